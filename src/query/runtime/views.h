@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // What queries work out of tables, kept for those that come after: numbered rows and topologies.
-// What rests on fragments alone serves every image that has the same ones (Views); the rest serves
-// queries of one image (ImageViews). All of it is derived, and may be forgotten at any time.
+// The views of an image (ImageViews) are derived from those of an earlier image, at the cost of the
+// rows that changed in between (view_cache.h). All of it may be forgotten at any time.
 //
 // What one query needs as a whole, it makes itself. What only many queries gain by is made beside
 // them: none of them waits, they look up single rows until it is there.
@@ -14,14 +14,14 @@
 #include <list>
 #include <map>
 #include <memory>
-#include <set>
-#include <string>
+#include <optional>
 #include <utility>
 #include <vector>
 
 #include "base/env/mutex.h"
 #include "base/env/worker.h"
 #include "braid/result.h"
+#include "query/runtime/view_cache.h"
 #include "storage/index/topology.h"
 #include "storage/table/numbered_rows.h"
 
@@ -54,14 +54,21 @@ class ImageViews : public std::enable_shared_from_this<ImageViews> {
                                                           const std::function<Status()>& may_go_on)
       BRAID_EXCLUDES(mutex_);
   /// What rows() or topology() has already built; otherwise nullptr.
-  std::shared_ptr<const table::NumberedRows> cached_rows(TableId table) BRAID_EXCLUDES(mutex_);
-  std::shared_ptr<const index::Topology> cached_topology(TableId table) BRAID_EXCLUDES(mutex_);
+  std::shared_ptr<const table::NumberedRows> cached_rows(TableId table) BRAID_EXCLUDES(mutex_) {
+    return get(table, &TableViews::rows);
+  }
+  std::shared_ptr<const index::Topology> cached_topology(TableId table) BRAID_EXCLUDES(mutex_) {
+    return get(table, &TableViews::topology);
+  }
+  /// The number of rows in this image or its nearest cached ancestor, including hidden ones.
+  std::optional<std::uint64_t> known_row_count(const table::Image& image, TableId table)
+      BRAID_EXCLUDES(mutex_);
   /// Counts these look-ups, and says whether the table, of edges their topology, is to be used as a
-  /// whole: it is at hand, or they alone are worth it. When those of many queries are, it is made
-  /// beside them. `keeps_image`: see runtime::Source.
+  /// whole: it is at hand or can be derived, or they alone are worth it. When those of many queries
+  /// are, it is made beside them. `keeps_image`: see runtime::Source.
   bool are_many(const LookUps& look_ups, const table::Image& image,
                 const std::shared_ptr<const void>& keeps_image) BRAID_EXCLUDES(mutex_);
-  /// Has the table, of edges their topology, made beside the queries, once; false if nobody can.
+  /// Has the table, of edges their topology, made beside the queries; false if nobody can.
   bool make_beside(TableId table, const table::Image& image,
                    const std::shared_ptr<const void>& keeps_image) BRAID_EXCLUDES(mutex_);
 
@@ -70,45 +77,71 @@ class ImageViews : public std::enable_shared_from_this<ImageViews> {
       BRAID_EXCLUDES(mutex_);
 
  private:
-  Result<std::shared_ptr<const table::NumberedRows>> visible_rows(const table::Image& image,
-                                                                  TableId table,
-                                                                  const table::NumberedRows& all,
-                                                                  const table::MayGoOn& may_go_on)
-      BRAID_EXCLUDES(mutex_);
+  /// Null until they are asked for.
+  struct TableViews {
+    table::NumberedRows::Pointer rows;
+    index::Topology::Pointer topology;
+    /// The same, including hidden rows.
+    table::NumberedRows::Pointer all_rows;
+    index::Topology::Pointer all_edges;
+    /// Of statements that cannot build in the background.
+    double look_ups = 0;
+  };
+
+  template <class View>
+  View get(TableId table, View TableViews::* member) BRAID_EXCLUDES(mutex_) {
+    const env::Lock lock(mutex_);
+    const auto found = tables_.find(table);
+    return found == tables_.end() ? nullptr : found->second.*member;
+  }
+  /// Returns the view of another thread, if that came first.
+  template <class View>
+  View keep(TableId table, View TableViews::* member, View made) BRAID_EXCLUDES(mutex_) {
+    const env::Lock lock(mutex_);
+    View& kept = tables_[table].*member;
+    if (kept == nullptr) kept = std::move(made);
+    return kept;
+  }
+
+  /// table::origin_of() all tables that the view depends on.
+  static Result<base::Hash128> origin(const table::Image& image, const ViewCache::Key& key);
+  Result<ViewCache::Ancestor> ancestor(const table::Image& image, const ViewCache::Key& key,
+                                       const base::Hash128& wanted,
+                                       const table::MayGoOn& may_go_on);
+  Result<table::NumberedRows::Pointer> all_rows(const table::Image& image, TableId table,
+                                                const table::MayGoOn& may_go_on);
+  Result<index::Topology::Pointer> all_edges(const table::Image& image,
+                                             const schema::EdgeType& edge,
+                                             const table::MayGoOn& may_go_on);
+  Result<table::NumberedRows::Pointer> visible_rows(const table::Image& image, TableId table,
+                                                    const table::MayGoOn& may_go_on);
+  bool is_derivable(const LookUps& look_ups, const table::Image& image);
+  bool is_quick_to_open(const LookUps& look_ups, const table::Image& image);
 
   Views& views_;
+  /// Whether ancestor() made these views, which then does not recurse.
+  bool is_fork_ = false;
   env::Mutex mutex_;
   /// The most recently used first.
   std::list<std::pair<std::shared_ptr<const table::RowFilter>, std::shared_ptr<ImageViews>>>
       restricted_ BRAID_GUARDED_BY(mutex_);
-  std::map<TableId, std::shared_ptr<const table::NumberedRows>> rows_ BRAID_GUARDED_BY(mutex_);
-  std::map<TableId, std::shared_ptr<const index::Topology>> topologies_ BRAID_GUARDED_BY(mutex_);
-  std::map<TableId, double> look_ups_ BRAID_GUARDED_BY(mutex_);
-  /// What is made beside the queries, or was.
-  std::set<TableId> asked_ BRAID_GUARDED_BY(mutex_);
+  std::map<TableId, TableViews> tables_ BRAID_GUARDED_BY(mutex_);
 };
 
 class Views {
  public:
-  /// Of how many sets of fragments of a table is kept what rests on them: branches have their own,
-  /// and each load and fold makes another.
-  static constexpr std::size_t kVersionsMax = 3;
-  /// Of how many images what else was worked out is kept.
-  static constexpr std::size_t kImagesMax = 8;
+  /// See ViewCache.
+  static constexpr std::size_t kCacheBytes = std::size_t{256} << 20U;
+  /// How many ImageViews are kept, in all and for one branch. They save searching the cache.
+  static constexpr std::size_t kImagesMax = 32;
+  static constexpr std::size_t kImagesPerBranchMax = 4;
 
   /// `workers`: for what is made beside the queries; nullptr: there is none of that.
-  explicit Views(env::Workers* workers = nullptr) : workers_(workers) {}
+  explicit Views(env::Workers* workers = nullptr, std::size_t cache_bytes = kCacheBytes)
+      : cache_(cache_bytes), workers_(workers) {}
   ~Views() { stop(); }
   Views(const Views&) = delete;
   Views& operator=(const Views&) = delete;
-
-  Result<std::shared_ptr<const table::FragmentRows>> fragment_rows(const table::Image& image,
-                                                                   TableId table,
-                                                                   const table::MayGoOn& may_go_on)
-      BRAID_EXCLUDES(mutex_);
-  Result<std::shared_ptr<const index::FragmentTopology>> fragment_topology(
-      const table::Image& image, const schema::EdgeType& edge,
-      const std::function<Status()>& may_go_on) BRAID_EXCLUDES(mutex_);
 
   /// Images with equal ones are the same, and number their rows alike.
   struct ImageKey {
@@ -125,43 +158,58 @@ class Views {
   /// which somebody is about to replace.
   void note_failure(const Error& error) BRAID_EXCLUDES(mutex_);
 
-  /// Does the work soon, in another thread, unless stop() comes first; false if nobody will.
-  bool do_beside(std::function<void()> work) BRAID_EXCLUDES(work_mutex_);
+  /// Frees the views of a branch that will not be read again.
+  void forget(BranchIncarnation branch) { cache_.erase(branch); }
+
   /// `cancelled` after stop(): for long work beside the queries.
   Status may_go_on() const BRAID_EXCLUDES(work_mutex_);
   /// Waits for the work that is under way, which soon ends; forgets the rest and what comes
   /// later.
   void stop() BRAID_EXCLUDES(work_mutex_);
 
-  /// How often something was made, not found.
+  /// How often the rows or the topology of fragments were made, not found.
   std::uint64_t made() const BRAID_EXCLUDES(mutex_);
 
  private:
-  /// By table, and by what it was made of; of each table the last used first.
-  template <class T>
-  class Kept {
-   public:
-    std::shared_ptr<const T> find(TableId table, const std::string& key);
-    void add(TableId table, std::string key, std::shared_ptr<const T> made);
+  friend class ImageViews;
 
-   private:
-    using Entry = std::pair<std::string, std::shared_ptr<const T>>;
-    std::map<TableId, std::list<Entry>> entries_;
+  /// The lookups of all images since the table's views were last built in the background.
+  struct Demand {
+    double look_ups = 0;
+    bool is_queued = false;
   };
 
+  static std::size_t bytes_of(const table::FragmentRows& rows);
+  void add(const ViewCache::Key& key, const table::Image& image, ViewCache::Version version,
+           const ViewCache::Ancestor& ancestor = {}) BRAID_EXCLUDES(mutex_);
+  Result<std::shared_ptr<const table::FragmentRows>> fragment_rows(const table::Image& image,
+                                                                   TableId table,
+                                                                   const table::MayGoOn& may_go_on)
+      BRAID_EXCLUDES(mutex_);
+  /// Patches the arrays of similar fragments if some are cached.
+  Result<index::Topology::Pointer> new_topology(const table::Image& image,
+                                                const schema::EdgeType& edge,
+                                                const index::Topology::Tables& tables,
+                                                const table::MayGoOn& may_go_on)
+      BRAID_EXCLUDES(mutex_);
+
+  /// Returns the new total.
+  double count_look_ups(TableId table, double count) BRAID_EXCLUDES(work_mutex_);
+  /// Queues the work unless some is queued for the table; false if there are no workers.
+  bool build_beside(TableId table, std::function<void()> work) BRAID_EXCLUDES(work_mutex_);
   /// Does the first piece of what is to be done beside.
   env::NextStep step() BRAID_EXCLUDES(work_mutex_);
 
+  ViewCache cache_;
   mutable env::Mutex mutex_;
-  Kept<table::FragmentRows> rows_ BRAID_GUARDED_BY(mutex_);
-  Kept<index::FragmentTopology> topologies_ BRAID_GUARDED_BY(mutex_);
   /// The last used first.
   std::list<std::pair<ImageKey, std::shared_ptr<ImageViews>>> images_ BRAID_GUARDED_BY(mutex_);
   std::uint64_t made_ BRAID_GUARDED_BY(mutex_) = 0;
 
   env::Workers* const workers_;
   mutable env::Mutex work_mutex_;
-  std::deque<std::function<void()>> work_ BRAID_GUARDED_BY(work_mutex_);
+  std::map<TableId, Demand> demands_ BRAID_GUARDED_BY(work_mutex_);
+  std::deque<std::pair<TableId, std::function<void()>>> work_ BRAID_GUARDED_BY(work_mutex_);
   bool is_stopped_ BRAID_GUARDED_BY(work_mutex_) = false;
   /// Started by the first work.
   std::unique_ptr<env::Job> job_ BRAID_GUARDED_BY(work_mutex_);

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-// Applies row-level security to whole tables.
+// Applies row-level security to whole tables. After a commit only the changed rows are tested,
+// unless a node became visible or hidden, which also affects unchanged edges.
 #include <algorithm>
+#include <array>
+#include <bit>
 #include <vector>
 
 #include "query/runtime/views.h"
@@ -12,47 +15,102 @@ namespace {
 /// For how many row filters the views of one image are cached.
 constexpr std::size_t kRestrictedViewsMax = 32;
 
-struct Visibility {
-  table::RowBits base;
-  std::vector<bool> deltas;
+struct FilteredRows {
+  table::NumberedRows::Pointer all;
+  table::NumberedRows::Pointer visible;
 };
 
-Result<Visibility> test_rules(const table::Image& image, TableId table,
-                              const table::NumberedRows& all, const table::MayGoOn& may_go_on) {
-  Visibility visible;
-  BRAID_ASSIGN(visible.base, image.filter()->test_fragments(image, table, all.base(), may_go_on));
+struct VisibleRows {
+  std::shared_ptr<const table::RowFilter> filter;
+  FilteredRows rows;
+  /// The sources and targets of an edge table; null if they have no rules.
+  std::array<FilteredRows, 2> ends;
+};
+
+bool follows_from(const FilteredRows& now, const FilteredRows& earlier) {
+  return now.all->is_comparable_to(*earlier.all) && now.all->keeps_numbers_of(*earlier.all);
+}
+
+/// Whether each node that exists in both is visible in both or in neither.
+bool keeps_visibility(const FilteredRows& now, const FilteredRows& earlier) {
+  if (now.all == nullptr) return true;
+  return follows_from(now, earlier) &&
+         std::ranges::all_of(now.all->changed_since(*earlier.all), [&](table::RowNumber row) {
+           return row >= earlier.all->end() || !earlier.all->is_live(row) ||
+                  !now.all->is_live(row) ||
+                  now.visible->is_live(row) == earlier.visible->is_live(row);
+         });
+}
+
+/// Hides the edges of fragments whose source (kOut) or target (kIn) is hidden.
+Status hide_dangling_edges(const index::Topology& topology, state::Direction direction,
+                           const FilteredRows& nodes, table::RowBits& visible) {
+  std::vector<table::RowNumber> buffer;
+  for (table::RowNumber word = 0; word <= nodes.all->end() / 64; ++word) {
+    std::uint64_t hidden = nodes.all->live_word(word) & ~nodes.visible->live_word(word);
+    for (; hidden != 0; hidden &= hidden - 1) {
+      const auto node = 64 * word + static_cast<table::RowNumber>(std::countr_zero(hidden));
+      BRAID_ASSIGN(const auto range, topology.read(direction, node, table::kNoRow, buffer));
+      for (const table::RowNumber edge : range.edges) {
+        if (edge < topology.tables().edges->base()->end()) visible.clear(edge);
+      }
+    }
+  }
+  return Unit{};
+}
+
+Result<std::vector<bool>> test_changed_rows(const table::Image& image, TableId table,
+                                            const VisibleRows& view,
+                                            std::span<const table::RowNumber> changed) {
   std::vector<table::RowFilter::Row> live;
-  for (const auto& delta : all.deltas()) {
-    if (delta.is_live) live.push_back({&delta.row});
+  for (const table::RowNumber row : changed) {
+    if (const table::RowImage* const delta = view.rows.all->delta(row)) live.push_back({delta});
   }
   BRAID_ASSIGN(const std::vector<bool> passed, image.filter()->test(image, table, live));
+  const auto has_end = [&](std::size_t side, const std::string& id) {
+    return view.ends[side].all == nullptr || view.ends[side].visible->find(id) != table::kNoRow;
+  };
+  std::vector<bool> visible;
   auto next = passed.begin();
-  for (const auto& delta : all.deltas()) visible.deltas.push_back(delta.is_live && *next++);
+  for (const table::RowNumber row : changed) {
+    const table::RowImage* const delta = view.rows.all->delta(row);
+    visible.push_back(delta != nullptr && *next++ && has_end(0, delta->src) &&
+                      has_end(1, delta->dst));
+  }
   return visible;
 }
 
-/// Hides the edges whose source (kOut) or target (kIn) is not live in `nodes`.
-Status hide_dangling_edges(const table::NumberedRows& edges,
-                           const index::FragmentTopology& topology,
-                           const table::NumberedRows& nodes, state::Direction direction,
-                           Visibility& visible) {
-  const auto has_endpoint = [&](const table::RowImage& edge) {
-    return nodes.find(direction == state::Direction::kOut ? edge.src : edge.dst) != table::kNoRow;
-  };
-  for (table::RowNumber node = 0; node < nodes.base()->end(); ++node) {
-    if (nodes.is_live(node)) continue;
-    for (const table::RowNumber edge : topology.range(direction, node).edges)
-      visible.base.clear(edge);
+/// `earlier` may be null, and `topology` is null unless an endpoint is hidden.
+Result<table::NumberedRows::Pointer> apply_row_rules(const table::Image& image, TableId table,
+                                                     const VisibleRows& view,
+                                                     const VisibleRows* earlier,
+                                                     const index::Topology* topology,
+                                                     const table::MayGoOn& may_go_on) {
+  const table::NumberedRows& all = *view.rows.all;
+  table::NumberedRows::Pointer start;
+  std::vector<table::RowNumber> changed;
+  if (earlier != nullptr && follows_from(view.rows, earlier->rows) &&
+      std::ranges::equal(view.ends, earlier->ends, keeps_visibility)) {
+    start = earlier->rows.visible;
+    changed = all.changed_since(*earlier->rows.all);
+    if (changed.empty()) return start;
+  } else {
+    BRAID_ASSIGN(table::RowBits stored,
+                 image.filter()->test_fragments(image, table, all.base(), may_go_on));
+    for (const auto direction : {state::Direction::kOut, state::Direction::kIn}) {
+      const FilteredRows& nodes = view.ends[static_cast<std::size_t>(direction)];
+      if (topology != nullptr && nodes.all != nullptr)
+        BRAID_TRY(hide_dangling_edges(*topology, direction, nodes, stored));
+    }
+    start = table::NumberedRows::restricted(all.base(), std::move(stored));
+    changed = all.changed();
   }
-  for (const table::RowNumber edge : topology.unresolved()) {
-    const table::RowBlock& block = edges.base()->block_of(edge);
-    BRAID_ASSIGN(const auto stored,
-                 block.source->read({static_cast<std::uint32_t>(block.batch), edge - block.first}));
-    if (!has_endpoint(stored.row)) visible.base.clear(edge);
+  BRAID_ASSIGN(const std::vector<bool> visible, test_changed_rows(image, table, view, changed));
+  BRAID_TRY(all.base()->damage());
+  for (const FilteredRows& nodes : view.ends) {
+    if (nodes.all != nullptr) BRAID_TRY(nodes.all->base()->damage());
   }
-  for (std::size_t i = 0; i < visible.deltas.size(); ++i)
-    visible.deltas[i] = visible.deltas[i] && has_endpoint(edges.deltas()[i].row);
-  return Unit{};
+  return start->restricted_after(all, changed, visible);
 }
 
 }  // namespace
@@ -71,26 +129,46 @@ std::shared_ptr<ImageViews> ImageViews::restricted(
   return restricted_.front().second;
 }
 
-Result<std::shared_ptr<const table::NumberedRows>> ImageViews::visible_rows(
-    const table::Image& image, TableId table, const table::NumberedRows& all,
-    const table::MayGoOn& may_go_on) {
-  BRAID_ASSIGN(Visibility visible, test_rules(image, table, all, may_go_on));
+Result<table::NumberedRows::Pointer> ImageViews::visible_rows(const table::Image& image,
+                                                              TableId table,
+                                                              const table::MayGoOn& may_go_on) {
+  const auto view = std::make_shared<VisibleRows>();
+  view->filter = image.filter();
+  BRAID_ASSIGN(view->rows.all, all_rows(image, table, may_go_on));
+  Position written_at = view->rows.all->written_at();
+  index::Topology::Pointer edges;
   const schema::Schema& schema = image.schema();
-  const schema::EdgeType* const edge = schema.edge_type(table);
-  if (edge == nullptr) return all.restricted(visible.base, visible.deltas);
-  table::VisibilityReads* const reads = image.visibility_reads();
-  if (reads != nullptr && image.filter()->has_rules(table)) reads->add_table(table);
-  for (const auto& [endpoints, direction] :
-       {std::pair(schema.from_type(*edge).id, state::Direction::kOut),
-        std::pair(schema.to_type(*edge).id, state::Direction::kIn)}) {
-    if (!image.may_hide(endpoints)) continue;
-    if (reads != nullptr) reads->add_table(endpoints);
-    BRAID_ASSIGN(const auto nodes, rows(image, endpoints, may_go_on));
-    if (!nodes->has_hidden_rows()) continue;
-    BRAID_ASSIGN(const auto stored, views_.fragment_topology(image, *edge, may_go_on));
-    BRAID_TRY(hide_dangling_edges(all, *stored, *nodes, direction, visible));
+  if (const schema::EdgeType* const edge = schema.edge_type(table)) {
+    table::VisibilityReads* const reads = image.visibility_reads();
+    if (reads != nullptr && image.filter()->has_rules(table)) reads->add_table(table);
+    for (std::size_t side = 0; side < 2; ++side) {
+      const TableId nodes = (side == 0 ? schema.from_type(*edge) : schema.to_type(*edge)).id;
+      if (!image.may_hide(nodes)) continue;
+      if (reads != nullptr) reads->add_table(nodes);
+      FilteredRows& ends = view->ends[side];
+      BRAID_ASSIGN(ends.all, all_rows(image, nodes, may_go_on));
+      BRAID_ASSIGN(ends.visible, rows(image, nodes, may_go_on));
+      written_at = std::max(written_at, ends.all->written_at());
+      if (!ends.visible->has_hidden_rows()) continue;
+      BRAID_ASSIGN(edges, all_edges(image, *edge, may_go_on));
+    }
   }
-  return all.restricted(visible.base, visible.deltas);
+  const ViewCache::Key key{ViewCache::Kind::kVisibleRows, table, view->filter.get()};
+  BRAID_ASSIGN(const base::Hash128 wanted, origin(image, key));
+  const ViewCache::Ancestor found = views_.cache_.find(key, wanted, image.lineage());
+  BRAID_ASSIGN(
+      view->rows.visible,
+      apply_row_rules(image, table, *view, static_cast<const VisibleRows*>(found.view.get()),
+                      edges.get(), may_go_on));
+  if (table::is_cacheable(image)) {
+    const table::NumberedRows& all = *view->rows.all;
+    views_.add(
+        key, image,
+        {view, wanted, written_at, all.base().get(),
+         Views::bytes_of(*all.base()) + all.memory_bytes(), all.end() / 8 + all.memory_bytes() / 4},
+        found);
+  }
+  return view->rows.visible;
 }
 
 }  // namespace braid::exec

@@ -194,4 +194,23 @@ Result<std::span<const std::uint32_t>> PackedAdjacency::edges_of(
   return std::span<const std::uint32_t>(scratch);
 }
 
+Result<std::uint64_t> PackedAdjacency::estimate_degree(std::string_view node,
+                                                       state::Direction direction) const {
+  const auto from_directory = [&](const Buffer& file) -> std::uint64_t {
+    const std::size_t count = pages_per_side(*fragment_);
+    const auto* const directory =
+        reinterpret_cast<const OrdinalPage*>(file.data() + kDirectoryOffset);
+    const std::span pages(directory + (direction == state::Direction::kOut ? 0 : count), count);
+    const auto ending = std::ranges::equal_range(pages, columnar::packed::text_key(node), {},
+                                                 &OrdinalPage::last_key);
+    return ending.empty() ? 0 : (ending.size() - 1) * kOrdinalsPerPage;
+  };
+  if (!file_.empty()) return from_directory(file_);
+  const env::Lock lock(mutex_);
+  if (rebuilt_.empty()) {
+    BRAID_ASSIGN(rebuilt_, build(*fragment_, digest_));
+  }
+  return from_directory(rebuilt_);
+}
+
 }  // namespace braid::index

@@ -34,6 +34,10 @@ class PackedAdjacency final : public table::FragmentEdges {
   Result<std::span<const std::uint32_t>> edges_of(
       std::string_view node, state::Direction direction,
       std::vector<std::uint32_t>& scratch) const override BRAID_EXCLUDES(mutex_);
+  /// Reads only the directory.
+  Result<std::uint64_t> estimate_degree(std::string_view node,
+                                        state::Direction direction) const override
+      BRAID_EXCLUDES(mutex_);
 
  private:
   std::shared_ptr<const table::Fragment> fragment_;

@@ -2,141 +2,186 @@
 #include "storage/index/topology.h"
 
 #include <algorithm>
+#include <span>
 #include <utility>
 
-#include "base/env/cache_memory.h"
-#include "storage/index/topology_builder.h"
-
 namespace braid::index {
-namespace {
 
-using state::Direction;
-using table::FragmentRows;
-using table::kNoRow;
-using table::NumberedRows;
+/// Collects the entries that a new topology gains and loses, and then applies them by node.
+class Topology::Editor {
+ public:
+  Editor(Topology& topology, const table::MayGoOn& may_go_on)
+      : topology_(topology), may_go_on_(may_go_on) {}
 
-columnar::arrow::Buffer map_topology(const table::Image& image, const TopologyKey& key) {
-  return image.fragment_source()->topology_file(*key.owner, key.identity.low);
-}
-
-}  // namespace
-
-bool FragmentTopology::is_stored(const table::Image& image, const schema::EdgeType& type) {
-  const auto key = TopologyKey::of(image, type);
-  return key && !map_topology(image, *key).empty();
-}
-
-Result<std::shared_ptr<const FragmentTopology>> FragmentTopology::of(
-    const table::Image& image, const std::shared_ptr<const FragmentRows>& edges,
-    const std::shared_ptr<const FragmentRows>& sources,
-    const std::shared_ptr<const FragmentRows>& targets, const std::function<Status()>& may_go_on) {
-  auto topology = std::make_shared<FragmentTopology>(Token{});
-  if (edges->end() > 0) {
-    const TableId table = edges->fragments().front().pin->table;
-    const auto key = TopologyKey::of(image, *image.schema().edge_type(table));
-    if (key && key->edges == edges->end() && key->sources == sources->end() &&
-        key->targets == targets->end())
-      topology->file_ = TopologyFile::open(map_topology(image, *key), *key);
+  void remove(const NumberedEdge& entry) { changes_.push_back({entry, -1}); }
+  Status add(RowNumber edge) { return note(topology_.tables_, edge, 1); }
+  Status replace(const Tables& before, RowNumber edge) {
+    BRAID_TRY(note(before, edge, -1));
+    return add(edge);
   }
-  if (topology->file_) {
-    topology->built_.facts = topology->file_->facts();
-  } else {
-    const bool is_same = sources == targets;
-    BRAID_ASSIGN(const NodeResolver from, NodeResolver::of(sources, edges->end(), may_go_on));
-    BRAID_ASSIGN(const NodeResolver to,
-                 NodeResolver::of(targets, is_same ? 0 : edges->end(), may_go_on));
-    BRAID_ASSIGN(topology->built_, build_topology(*edges, from, is_same ? from : to, may_go_on));
-  }
-  for (const RowNumber node : topology->built_.facts.loops) {
-    topology->loops_.resize(sources->end());
-    topology->loops_[node] = true;
-  }
-  return std::shared_ptr<const FragmentTopology>(std::move(topology));
-}
 
-void FragmentTopology::prepare(std::size_t which) const {
-  LazyArray& lazy = arrays_[which];
-  const env::Lock lock(lazy.mutex);
-  if (lazy.is_ready) return;
-  if (file_) {
-    const std::size_t size_bytes = file_->size(which) * sizeof(std::uint32_t);
-    lazy.memory = env::CacheMemory::of_process().allocate(size_bytes);
-    auto* const values = reinterpret_cast<std::uint32_t*>(lazy.memory.get());
-    env::prefault(values, size_bytes);
-    file_->unpack(which, values);
-    lazy.values = {values, file_->size(which)};
-  } else {
-    lazy.values = built_.arrays[which];
+  Status apply() {
+    std::ranges::sort(changes_, {}, &Change::entry);
+    std::size_t kept = 0;
+    for (const Change& change : changes_) {
+      if (kept > 0 && changes_[kept - 1].entry == change.entry) {
+        --kept;  // its endpoints are the same as before
+      } else {
+        changes_[kept++] = change;
+      }
+    }
+    changes_.resize(kept);
+    BRAID_TRY(apply_to(topology_.edits_[0]));
+    BRAID_TRY(note_loops_and_parallel());
+    for (Change& change : changes_) std::swap(change.entry.source, change.entry.target);
+    std::ranges::sort(changes_, {}, &Change::entry);
+    return apply_to(topology_.edits_[1]);
   }
-  lazy.is_ready = true;
-}
 
-void Topology::add(RowNumber source, RowNumber target, RowNumber edge) {
-  if (source == kNoRow || target == kNoRow) return;
-  out_.push_back({source, {target, edge}});
-  in_.push_back({target, {source, edge}});
-}
-
-Result<std::shared_ptr<const Topology>> Topology::of(std::shared_ptr<const FragmentTopology> base,
-                                                     std::shared_ptr<const NumberedRows> edges,
-                                                     const NumberedRows& sources,
-                                                     const NumberedRows& targets) {
-  auto topology = std::make_shared<Topology>(Token{});
-  const FragmentRows& rows = *edges->base();
-  using Ends = std::pair<std::string_view, std::string_view>;
-  const auto ends_of = [&rows](RowNumber edge) -> Result<Ends> {
-    const table::RowBlock& block = rows.block_of(edge);
-    BRAID_ASSIGN(const std::string_view source, block.end_id(edge - block.first, true));
-    BRAID_ASSIGN(const std::string_view target, block.end_id(edge - block.first, false));
-    return Ends(source, target);
+ private:
+  struct Change {
+    NumberedEdge entry;
+    int growth = 0;
   };
-  for (const NumberedRows::Delta& delta : edges->deltas()) {
-    if (!delta.is_live) continue;
-    const table::RowImage& row = delta.row;
-    if (delta.number < rows.end()) {
-      BRAID_ASSIGN(const Ends stored, ends_of(delta.number));
-      if (stored == Ends(row.src, row.dst)) continue;
-      topology->moved_.push_back(delta.number);
+
+  Status step() { return ++steps_ % table::kRowsBetweenAsking == 0 ? may_go_on_() : Unit{}; }
+
+  Status note(const Tables& tables, RowNumber edge, int growth) {
+    if (edge >= tables.edges->end() || !tables.edges->is_live(edge)) return Unit{};
+    std::string_view source;
+    std::string_view target;
+    if (const table::RowImage* const row = tables.edges->delta(edge)) {
+      source = row->src;
+      target = row->dst;
+    } else {
+      const table::RowBlock& block = tables.edges->base()->block_of(edge);
+      const table::FragmentPlace place{block.batch, edge - block.first};
+      BRAID_ASSIGN(source, block.source->text(place, table::IdColumn::src, source_text_));
+      BRAID_ASSIGN(target, block.source->text(place, table::IdColumn::dst, target_text_));
     }
-    topology->add(sources.find(row.src), targets.find(row.dst), delta.number);
+    const NumberedEdge entry{tables.sources->find(source), tables.targets->find(target), edge};
+    BRAID_TRY(tables.sources->base()->damage());
+    BRAID_TRY(tables.targets->base()->damage());
+    if (entry.source != table::kNoRow && entry.target != table::kNoRow)
+      changes_.push_back({entry, growth});
+    return step();
   }
-  std::sort(topology->moved_.begin(), topology->moved_.end());
-  for (const RowNumber edge : base->unresolved()) {
-    const bool is_moved =
-        std::binary_search(topology->moved_.begin(), topology->moved_.end(), edge);
-    if (!edges->is_live(edge) || is_moved) continue;
-    BRAID_ASSIGN(const Ends stored, ends_of(edge));
-    topology->add(sources.find(stored.first), targets.find(stored.second), edge);
+
+  Status apply_to(Edits& edits) {
+    for (auto at = changes_.begin(); at != changes_.end();) {
+      const RowNumber node = at->entry.source;
+      std::vector<Neighbor> toggled;
+      std::int64_t growth = 0;
+      for (; at != changes_.end() && at->entry.source == node; ++at) {
+        toggled.push_back({at->entry.target, at->entry.edge});
+        growth += at->growth;
+      }
+      const EdgeEdits* const earlier = edits[node].get();
+      topology_.memory_bytes_ +=
+          2 * sizeof(Neighbor) * toggled.size() + (earlier == nullptr ? 3 * sizeof(EdgeEdits) : 0);
+      edits.set(node, std::make_shared<const EdgeEdits>(earlier, std::move(toggled), growth));
+      BRAID_TRY(step());
+    }
+    return Unit{};
   }
-  std::sort(topology->out_.begin(), topology->out_.end());
-  std::sort(topology->in_.begin(), topology->in_.end());
-  topology->is_plain_ =
-      edges->deltas().empty() && !edges->has_hidden_rows() && topology->out_.empty();
+
+  Status note_loops_and_parallel() {
+    std::vector<RowNumber> buffer;
+    for (const auto& [entry, growth] : changes_) {
+      if (growth < 0) continue;
+      if (entry.source == entry.target) topology_.added_loops_.set(entry.source, true);
+      if (topology_.may_have_parallel_) continue;
+      BRAID_ASSIGN(const Range between,
+                   topology_.read(state::Direction::kOut, entry.source, entry.target, buffer));
+      topology_.may_have_parallel_ = between.edges.size() > 1;
+      BRAID_TRY(step());
+    }
+    return Unit{};
+  }
+
+  Topology& topology_;
+  const table::MayGoOn& may_go_on_;
+  std::vector<Change> changes_;
+  std::size_t steps_ = 0;
+  std::string source_text_;
+  std::string target_text_;
+};
+
+Result<Topology::Pointer> Topology::of(std::shared_ptr<const TopologyBase> base,
+                                       const TopologyPatch& patch, const Tables& tables,
+                                       const table::MayGoOn& may_go_on) {
+  auto topology = std::make_shared<Topology>(Token{});
   topology->base_ = std::move(base);
-  topology->edges_ = std::move(edges);
-  return std::shared_ptr<const Topology>(std::move(topology));
+  topology->tables_ = tables;
+  topology->edits_ = {Edits(std::size_t{2} * tables.sources->end()),
+                      Edits(std::size_t{2} * tables.targets->end())};
+  topology->may_have_parallel_ = topology->stored().has_parallel();
+  const auto flushed = [](const table::NumberedRows::Pointer& rows) {
+    return std::make_shared<const table::NumberedRows>(rows->base());
+  };
+  const Tables before{flushed(tables.edges), flushed(tables.sources), flushed(tables.targets)};
+  Editor editor(*topology, may_go_on);
+  for (const NumberedEdge& entry : patch.stale) editor.remove(entry);
+  for (const RowNumber edge : patch.missing) BRAID_TRY(editor.add(edge));
+  for (const RowNumber edge : tables.edges->changed()) {
+    if (!std::ranges::binary_search(patch.missing, edge)) BRAID_TRY(editor.replace(before, edge));
+  }
+  BRAID_TRY(editor.apply());
+  return Pointer(std::move(topology));
 }
 
-void Topology::neighbors(Direction direction, RowNumber node, std::vector<Neighbor>& out) const {
-  const auto range = base_->range(direction, node);
-  const std::size_t before = out.size();
-  for (std::size_t i = 0; i < range.nodes.size(); ++i) {
-    const RowNumber edge = range.edges[i];
-    if (!is_plain_ &&
-        (!edges_->is_live(edge) || std::binary_search(moved_.begin(), moved_.end(), edge))) {
-      continue;
-    }
-    out.push_back({range.nodes[i], edge});
+// A node is removed only together with its edges, so the entries of unchanged edges stay right
+// (I5).
+Result<Topology::Pointer> Topology::after(const Pointer& earlier, const Tables& tables,
+                                          const table::MayGoOn& may_go_on) {
+  const Tables& before = earlier->tables_;
+  if (tables == before) return earlier;
+  if (!tables.sources->keeps_numbers_of(*before.sources) ||
+      !tables.targets->keeps_numbers_of(*before.targets))
+    return Pointer();
+  auto topology = std::make_shared<Topology>(*earlier);
+  topology->tables_ = tables;
+  Editor editor(*topology, may_go_on);
+  for (const RowNumber edge : tables.edges->changed_since(*before.edges))
+    BRAID_TRY(editor.replace(before, edge));
+  BRAID_TRY(editor.apply());
+  return Pointer(std::move(topology));
+}
+
+Topology::Pointer Topology::restricted(table::NumberedRows::Pointer visible) const {
+  auto topology = std::make_shared<Topology>(*this);
+  if (visible->has_hidden_rows()) topology->visible_ = std::move(visible);
+  return topology;
+}
+
+Result<std::uint32_t> Topology::degree(state::Direction direction, RowNumber node) const {
+  BRAID_ASSIGN(const std::uint32_t flushed, stored().degree(direction, node));
+  const EdgeEdits* const edited = edits(direction)[node].get();
+  return static_cast<std::uint32_t>(flushed + (edited == nullptr ? 0 : edited->growth()));
+}
+
+Result<Topology::Range> Topology::read_changed(state::Direction direction, RowNumber node,
+                                               RowNumber other,
+                                               std::vector<RowNumber>& buffer) const {
+  BRAID_ASSIGN(Range range, stored().read(direction, node, other, buffer));
+  const EdgeEdits* const edited = edits(direction)[node].get();
+  if (edited != nullptr && other == table::kNoRow) {
+    range = edited->built_list() != nullptr ? *edited->built_list() : edited->list(range);
+  } else if (edited != nullptr && edited->mentions(other)) {
+    range = edited->apply(range, other, buffer);
   }
-  if (is_plain_) return;
-  const std::vector<Extra>& extra = direction == Direction::kOut ? out_ : in_;
-  const auto first = std::lower_bound(extra.begin(), extra.end(), node,
-                                      [](const Extra& at, RowNumber n) { return at.node < n; });
-  const std::size_t middle = out.size();
-  for (auto at = first; at != extra.end() && at->node == node; ++at) out.push_back(at->neighbor);
-  if (middle == before || middle == out.size()) return;
-  const auto begin = out.begin() + static_cast<std::ptrdiff_t>(before);
-  std::inplace_merge(begin, out.begin() + static_cast<std::ptrdiff_t>(middle), out.end());
+  const auto is_visible = [this](RowNumber edge) { return visible_->is_live(edge); };
+  if (visible_ == nullptr || std::ranges::all_of(range.edges, is_visible)) return range;
+  const std::size_t capacity = range.edges.size();
+  std::vector<RowNumber> kept(2 * capacity);
+  std::size_t size = 0;
+  for (std::size_t i = 0; i < capacity; ++i) {
+    if (!is_visible(range.edges[i])) continue;
+    kept[size] = range.nodes[i];
+    kept[capacity + size++] = range.edges[i];
+  }
+  buffer = std::move(kept);
+  return Range{std::span(buffer).first(size), std::span(buffer).subspan(capacity, size)};
 }
 
 }  // namespace braid::index

@@ -7,8 +7,8 @@
 
 #include "base/util/assert.h"
 #include "storage/state/keys.h"
-#include "storage/state/range.h"
 #include "storage/table/effects.h"
+#include "storage/table/written_rows.h"
 
 namespace braid::table {
 namespace {
@@ -175,59 +175,22 @@ Result<std::optional<std::string>> Image::unique_holder(TableId table, std::uint
   return std::optional(entry->value);
 }
 
-// Of a row that is written often, one version counts and thousands may lie around it: past a few of
-// them the scan begins anew where they end.
-Status Image::collect_delta_versions(TableId table, const LineageStep& step, Position folded_up_to,
-                                     std::string_view first_id, DeltaVersions& newest_by_id) const {
-  // About what beginning anew costs, which without a cache is a block of each of the state's files.
-  const int steps_max = view_.is_cached() ? 16 : 256;
-  const std::string prefix = state::row_prefix(table, step.branch);
-  std::string row;
-  bool is_settled = false;
-  int steps = 0;
-  std::optional<std::string> from =
-      first_id.empty() ? prefix : state::row_version_prefix(table, step.branch, first_id);
-  while (from) {
-    const std::string begin = *std::exchange(from, std::nullopt);
-    Status status = Unit{};
-    BRAID_TRY(view_.scan(begin, prefix, [&](std::string_view key, std::string_view value) {
-      const std::string_view key_row = state::version_prefix_of(key).value_or(key);
-      if (key_row != row) {
-        row = key_row;
-        is_settled = false;
-        steps = 0;
-      } else if (++steps > steps_max) {
-        steps = 0;
-        from = is_settled ? state::range_end(row) : row + state::version_suffix(step.up_to);
-        return false;
-      }
-      if (is_settled) return true;
-      const auto decoded = state::decode_row_key(key);
-      const auto place = decode_row_value(value);
-      if (!decoded || !place) {
-        status = decoded ? place.error() : decoded.error();
-        return false;
-      }
-      if (decoded->position > step.up_to) return true;
-      is_settled = true;  // newest first
-      if (decoded->position <= folded_up_to) return true;
-      Version version{decoded->position, {}};
-      if (*place) version.place = **place;
-      newest_by_id.try_emplace(decoded->id, std::move(version));  // nearest step first
-      return true;
-    }));
-    BRAID_TRY(status);
+Result<Image::DeltaVersions> Image::delta_versions(TableId table, std::string_view first_id) const {
+  BRAID_ASSIGN(std::vector<WrittenRow> rows, unflushed_rows(*this, table, first_id));
+  DeltaVersions newest_by_id;
+  for (WrittenRow& row : rows) {
+    Version version{row.stamp, {}};
+    if (row.place) version.place = *row.place;
+    newest_by_id.emplace_hint(newest_by_id.end(), std::move(row.id), std::move(version));
   }
-  return Unit{};
+  return newest_by_id;
 }
 
-Result<Image::DeltaVersions> Image::delta_versions(TableId table, std::string_view first_id) const {
-  DeltaVersions newest_by_id;
-  BRAID_TRY(for_each_step(
-      table, [&](const LineageStep& step, std::size_t, const LayersAt& layers) -> Status {
-        return collect_delta_versions(table, step, layers.folded_up_to, first_id, newest_by_id);
-      }));
-  return newest_by_id;
+Image Image::ancestor(std::size_t steps) const {
+  BRAID_ASSERT(steps < lineage_.size());
+  Image image = whole();
+  image.lineage_.assign(lineage_.begin() + static_cast<std::ptrdiff_t>(steps), lineage_.end());
+  return image;
 }
 
 Result<std::vector<PinnedFragment>> Image::fragments(TableId table) const {
@@ -247,11 +210,9 @@ Result<std::vector<PinnedFragment>> Image::fragments(TableId table) const {
 Status Image::delta_rows(
     TableId table,
     const std::function<Status(std::string_view, Position, const RowPlace*)>& visit) const {
-  BRAID_ASSIGN(const DeltaVersions versions, delta_versions(table));
-  for (const auto& [id, version] : versions) {
-    BRAID_TRY(
-        visit(id, version.stamp, version.place ? &std::get<RowPlace>(*version.place) : nullptr));
-  }
+  BRAID_ASSIGN(const std::vector<WrittenRow> rows, unflushed_rows(*this, table, {}));
+  for (const WrittenRow& row : rows)
+    BRAID_TRY(visit(row.id, row.stamp, row.place ? &*row.place : nullptr));
   return Unit{};
 }
 

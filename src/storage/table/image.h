@@ -117,6 +117,10 @@ class Image {
 
   const schema::Schema& schema() const { return *schema_; }
   BranchIncarnation branch() const { return lineage_.front().branch; }
+  /// Newest first.
+  std::span<const LineageStep> lineage() const { return lineage_; }
+  /// whole() without its first `steps` steps: the rows at a fork, read under this schema.
+  Image ancestor(std::size_t steps) const;
   /// The same rows, for who reads whole tables once: through StateView::uncached().
   Image uncached() const {
     Image image = *this;
@@ -162,6 +166,10 @@ class Image {
   /// How many edges() there are.
   Result<std::uint64_t> degree(TableId edge_table, std::string_view node,
                                state::Direction direction) const;
+  /// About how many entries edges() would look at, including hidden and replaced ones. It stops
+  /// counting at `limit`.
+  Result<std::uint64_t> estimate_degree(TableId edge_table, std::string_view node,
+                                        state::Direction direction, std::uint64_t limit) const;
   /// Edges of the table that leave the node.
   Result<std::uint64_t> out_degree(TableId edge_table, std::string_view src) const;
   /// Every row of the table, by id; an error ends the scan and is passed on. Holds the places of
@@ -218,9 +226,6 @@ class Image {
   /// The row in this fragment.
   Result<std::optional<Version>> find_in(const PinnedFragment& pinned, std::string_view id) const;
   Result<DeltaVersions> delta_versions(TableId table, std::string_view first_id = {}) const;
-  /// Of one step, those after `folded_up_to`.
-  Status collect_delta_versions(TableId table, const LineageStep& step, Position folded_up_to,
-                                std::string_view first_id, DeltaVersions& newest_by_id) const;
 
   class NodeEdges;
   Status collect_delta_edges(TableId table, const LineageStep& step, Position after,

@@ -206,6 +206,30 @@ Result<std::uint64_t> Image::degree(TableId edge_table, std::string_view node,
   return degree;
 }
 
+Result<std::uint64_t> Image::estimate_degree(TableId edge_table, std::string_view node,
+                                             state::Direction direction,
+                                             std::uint64_t limit) const {
+  std::uint64_t entries = 0;
+  const auto add = [&](std::span<const PinnedFragment> layer) -> Status {
+    for (const PinnedFragment& pinned : layer) {
+      BRAID_ASSIGN(const auto adjacency, adjacency_of(pinned));
+      BRAID_ASSIGN(const std::uint64_t more, adjacency->estimate_degree(node, direction));
+      entries += more;
+    }
+    return Unit{};
+  };
+  BRAID_TRY(for_each_step(
+      edge_table, [&](const LineageStep& step, std::size_t, const LayersAt& layers) -> Status {
+        BRAID_TRY(add(layers.pinned));
+        if (layers.fold != nullptr) BRAID_TRY(add(layers.fold->fragments));
+        if (entries >= limit) return Unit{};
+        const std::string prefix =
+            state::adjacency_endpoint_prefix(direction, edge_table, step.branch, node);
+        return view_.scan(prefix, prefix, [&](auto, auto) { return ++entries < limit; });
+      }));
+  return std::min(entries, limit);
+}
+
 Result<std::uint64_t> Image::out_degree(TableId edge_table, std::string_view src) const {
   return degree(edge_table, src, state::Direction::kOut);
 }

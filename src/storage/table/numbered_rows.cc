@@ -2,123 +2,164 @@
 #include "storage/table/numbered_rows.h"
 
 #include <algorithm>
+#include <bit>
 #include <utility>
 
 #include "base/util/assert.h"
+#include "base/util/hash.h"
+#include "storage/table/written_rows.h"
 
 namespace braid::table {
+namespace {
 
-Result<std::shared_ptr<const NumberedRows>> NumberedRows::of(
-    const Image& image, TableId table, std::shared_ptr<const FragmentRows> base,
-    const MayGoOn& may_go_on) {
-  auto rows = std::make_shared<NumberedRows>(Token{});
-  rows->base_ = std::move(base);
-  BRAID_TRY(rows->collect(image, table, may_go_on));
-  if (rows->deltas_.size() >= kNoRow - rows->base_->end()) {
+// Unused buckets take no memory, and a table is flushed before their chains get long.
+constexpr std::uint32_t kAddedIdBuckets = 1U << 17U;
+
+std::uint32_t added_id_bucket(std::string_view id) {
+  return static_cast<std::uint32_t>(base::xxh3_128(id).low % kAddedIdBuckets);
+}
+
+}  // namespace
+
+NumberedRows::NumberedRows(std::shared_ptr<const FragmentRows> base)
+    : base_(std::move(base)),
+      base_live_(base_, &base_->live()),
+      live_words_(base_live_->words()),
+      flipped_(base_->end() / 32),
+      deltas_(std::size_t{base_->end()} * 2),
+      buckets_(kAddedIdBuckets / 8),
+      end_(base_->end()),
+      count_(base_->live_count()) {}
+
+Result<NumberedRows::Pointer> NumberedRows::of(const Image& image, TableId table,
+                                               std::shared_ptr<const FragmentRows> base,
+                                               const MayGoOn& may_go_on) {
+  return after(std::make_shared<const NumberedRows>(std::move(base)), {}, image, table, may_go_on);
+}
+
+Result<NumberedRows::Pointer> NumberedRows::after(const Pointer& earlier, Position shared,
+                                                  const Image& image, TableId table,
+                                                  const MayGoOn& may_go_on) {
+  BRAID_ASSERT(earlier->written_at_ <= shared);
+  BRAID_ASSIGN(auto written, rows_written_after(image, table, shared, may_go_on));
+  if (written.empty()) return earlier;
+  if (written.size() >= kNoRow - earlier->end_) {
     return Error(ErrorCode::resource_limit, "a table has more rows than can be numbered")
         .with("resource", "table_rows")
         .with("limit", kNoRow - 1);
   }
-  rows->number();
-  return std::shared_ptr<const NumberedRows>(std::move(rows));
+  auto rows = std::make_shared<NumberedRows>(*earlier);
+  std::size_t applied = 0;
+  for (WrittenRow& row : written) {  // T20: by first write
+    if (++applied % kRowsBetweenAsking == 0) BRAID_TRY(may_go_on());
+    BRAID_TRY(rows->apply(image, table, std::move(row)));
+  }
+  BRAID_TRY(rows->base_->damage());
+  return Pointer(std::move(rows));
 }
 
-Status NumberedRows::collect(const Image& image, TableId table, const MayGoOn& may_go_on) {
-  std::size_t looked_at = 0;
-  return image.delta_rows(
-      table, [&](std::string_view id, Position stamp, const RowPlace* place) -> Status {
-        if (looked_at++ % kRowsBetweenAsking == 0) BRAID_TRY(may_go_on());
-        const RowNumber older = base_->newest(id);
-        if (older != kNoRow && base_->stamp(older) > stamp) return Unit{};  // T11
-        Delta delta;
-        if (place == nullptr) {
-          if (older == kNoRow || !base_->is_live(older)) return Unit{};
-          delta.row.id = id;
-        } else {
-          BRAID_ASSIGN(StoredRow stored, image.read(table, {stamp, *place}));
-          delta.row = std::move(stored.row);
-          delta.is_live = true;
-        }
-        deltas_.push_back(std::move(delta));
-        return Unit{};
-      });
+Status NumberedRows::apply(const Image& image, TableId table, WrittenRow written) {
+  written_at_ = std::max(written_at_, written.stamp);
+  const RowNumber stored = base_->newest(written.id);
+  const bool is_stale = stored != kNoRow && base_->stamp(stored) > written.stamp;  // T11
+  const bool is_in_base = stored != kNoRow && base_->is_live(stored);
+  if (is_stale && is_in_base) return Unit{};
+  auto delta = std::make_shared<Delta>();
+  RowNumber row = is_in_base ? stored : find_added(written.id);
+  if (row == kNoRow) {
+    row = end_;
+    const std::uint32_t bucket = added_id_bucket(written.id);
+    delta->next_in_bucket = buckets_[bucket];
+    buckets_.set(bucket, row + 1);
+  } else if (const Delta* const replaced = deltas_[row].get()) {
+    delta->next_in_bucket = replaced->next_in_bucket;
+    memory_bytes_ -= replaced->memory_bytes;
+  }
+  delta->memory_bytes = 2 * sizeof(Delta);
+  delta->is_live = written.place && !is_stale;
+  if (delta->is_live) {
+    BRAID_ASSIGN(StoredRow read, image.read(table, {written.stamp, *written.place}));
+    delta->row = std::move(read.row);
+    delta->memory_bytes += written.place->size_bytes + sizeof(Value) * delta->row.values.size();
+  } else {
+    delta->row.id = std::move(written.id);
+  }
+  memory_bytes_ += delta->memory_bytes;
+  put(row, std::move(delta));
+  return Unit{};
 }
 
-// T20. Numbers behind those of the base belong to the deltas in their order, also to those that
-// change a row of the base and so never use theirs.
-void NumberedRows::number() {
-  const RowNumber base_end = base_->end();
-  end_ = base_end + static_cast<RowNumber>(deltas_.size());
-  count_ = base_->live_count();
-  live_ = RowBits(end_);
-  is_plain_ = deltas_.empty() && count_ == base_end;
-  if (!is_plain_ && count_ != base_end) {
-    for (RowNumber row = 0; row < base_end; ++row) {
-      if (!base_->is_live(row)) live_.clear(row);
-    }
+void NumberedRows::put(RowNumber row, std::shared_ptr<const Delta> delta) {
+  BRAID_ASSERT(row <= end_);
+  if (row == end_) {
+    ++end_;
+    ++count_;
   }
-  for (std::uint32_t i = 0; i < deltas_.size(); ++i) {
-    Delta& delta = deltas_[i];
-    const RowNumber older = base_->newest(delta.row.id);
-    const bool replaces = older != kNoRow && base_->is_live(older);
-    delta.number = replaces ? older : base_end + i;
-    if (replaces) {
-      live_.clear(base_end + i);
-      if (delta.is_live) {
-        changed_.emplace(older, i);
-        changed_blocks_.insert(base_->block_of(older).first);
-      } else {
-        live_.clear(older);
-        --count_;
-      }
-    } else if (delta.is_live) {
-      ++count_;
-    } else {
-      live_.clear(base_end + i);
-    }
+  if (delta->is_live != is_live(row)) {
+    flipped_.set(row / 64, flipped_[row / 64] ^ (std::uint64_t{1} << (row % 64)));
+    count_ = delta->is_live ? count_ + 1 : count_ - 1;
   }
+  deltas_.set(row, std::move(delta));
 }
 
-std::shared_ptr<const NumberedRows> NumberedRows::restricted(
-    const RowBits& visible_in_base, const std::vector<bool>& visible_deltas) const {
-  auto rows = std::make_shared<NumberedRows>(*this);
-  const auto hide = [&](RowNumber row) {
-    rows->live_.clear(row);
-    --rows->count_;
-    rows->is_plain_ = false;
-    rows->has_hidden_rows_ = true;
-  };
-  for (RowNumber row = 0; row < base_->end(); ++row) {
-    if (!visible_in_base[row] && live_[row] && delta(row) == nullptr) hide(row);
+NumberedRows::Pointer NumberedRows::restricted(std::shared_ptr<const FragmentRows> base,
+                                               RowBits visible) {
+  auto rows = std::make_shared<NumberedRows>(std::move(base));
+  for (RowNumber word = 0; word < rows->live_words_.size(); ++word) {
+    for (std::uint64_t dead = ~rows->live_words_[word]; dead != 0; dead &= dead - 1)
+      visible.clear(64 * word + static_cast<RowNumber>(std::countr_zero(dead)));
   }
-  for (std::size_t i = 0; i < deltas_.size(); ++i) {
-    if (!deltas_[i].is_live || visible_deltas[i]) continue;
-    const RowNumber row = deltas_[i].number;
-    hide(row);
-    rows->changed_.erase(row);
-    rows->deltas_[i] = {{deltas_[i].row.id, {}, {}, {}}, row, false};
-  }
+  rows->base_live_ = std::make_shared<const RowBits>(std::move(visible));
+  rows->live_words_ = rows->base_live_->words();
+  rows->count_ = rows->end_;
+  for (const std::uint64_t word : rows->live_words_)
+    rows->count_ -= static_cast<std::uint64_t>(std::popcount(~word));
+  rows->has_hidden_rows_ = rows->count_ != rows->base_->live_count();
   return rows;
 }
 
-const RowImage* NumberedRows::delta(RowNumber row) const {
-  if (row >= base_->end()) return &deltas_[row - base_->end()].row;
-  if (changed_.empty()) return nullptr;
-  const auto found = changed_.find(row);
-  return found == changed_.end() ? nullptr : &deltas_[found->second].row;
+NumberedRows::Pointer NumberedRows::restricted_after(const NumberedRows& all,
+                                                     std::span<const RowNumber> changed,
+                                                     const std::vector<bool>& visible) const {
+  auto rows = std::make_shared<NumberedRows>(*this);
+  for (std::size_t i = 0; i < changed.size(); ++i) {
+    std::shared_ptr<const Delta> delta = all.deltas_[changed[i]];
+    if (delta->is_live && !visible[i]) {
+      delta = std::make_shared<const Delta>(
+          Delta{{delta->row.id, {}, {}, {}}, false, delta->next_in_bucket});
+    }
+    rows->put(changed[i], std::move(delta));
+  }
+  rows->buckets_ = all.buckets_;
+  rows->written_at_ = all.written_at_;
+  rows->has_hidden_rows_ = rows->count_ != all.count_;
+  return rows;
 }
 
 std::string_view NumberedRows::id(RowNumber row) const {
-  return row < base_->end() ? base_->id(row) : deltas_[row - base_->end()].row.id;
+  return row < base_->end() ? base_->id(row) : deltas_[row]->row.id;
+}
+
+RowNumber NumberedRows::find_added(std::string_view id) const {
+  for (RowNumber entry = buckets_.empty() ? 0 : buckets_[added_id_bucket(id)]; entry != 0;) {
+    const Delta& delta = *deltas_[entry - 1];
+    if (delta.row.id == id) return entry - 1;
+    entry = delta.next_in_bucket;
+  }
+  return kNoRow;
 }
 
 RowNumber NumberedRows::find(std::string_view id) const {
-  const auto delta =
-      std::lower_bound(deltas_.begin(), deltas_.end(), id,
-                       [](const Delta& at, std::string_view text) { return at.row.id < text; });
-  if (delta != deltas_.end() && delta->row.id == id) return delta->is_live ? delta->number : kNoRow;
-  const RowNumber row = base_->newest(id);
-  return row != kNoRow && live_[row] ? row : kNoRow;
+  RowNumber row = find_added(id);
+  if (row == kNoRow) row = base_->newest(id);
+  return row != kNoRow && is_live(row) ? row : kNoRow;
+}
+
+bool NumberedRows::keeps_numbers_of(const NumberedRows& earlier) const {
+  return std::ranges::all_of(changed_since(earlier), [&](RowNumber row) {
+    const Delta* const before = earlier.deltas_[row].get();
+    return before == nullptr || (deltas_[row] != nullptr && deltas_[row]->row.id == before->row.id);
+  });
 }
 
 }  // namespace braid::table

@@ -2,6 +2,7 @@
 #include "engine/statements/cross_modal/staging_area.h"
 
 #include <algorithm>
+#include <atomic>
 #include <iterator>
 
 #include "base/util/assert.h"
@@ -16,9 +17,14 @@
 namespace braid::engine {
 namespace {
 
-/// A private fork is this plus the snapshot's position. No real incarnation is as high. The index
-/// cache remembers that a fork was empty at its snapshot, so snapshots must not share a number.
+/// Private forks are numbered from here. No real incarnation is as high.
 constexpr std::uint64_t kPrivateFork = std::uint64_t{1} << 63U;
+
+/// Views and index entries are cached by branch, so transactions must not share a number.
+BranchIncarnation new_private_fork() {
+  static std::atomic<std::uint64_t> next{kPrivateFork};
+  return BranchIncarnation{next++};
+}
 
 /// Every key of a footprint begins with its family, its table and its branch.
 constexpr std::size_t kBranchOffset = 1 + sizeof(std::uint64_t);
@@ -50,12 +56,17 @@ Result<QueryResult> read_recorded(const commit::DomainSet& domains, const state:
 
 StagingArea::StagingArea(const SnapshotCore& snapshot)
     : snapshot_(snapshot),
+      core_(snapshot.core()),
       store_(snapshot.core()->store()),
       position_(snapshot.root().position),
-      fork_{kPrivateFork + position_.value},
+      fork_(new_private_fork()),
       state_(snapshot.root().overlay, snapshot.root().state),
       domain_reads_(std::make_shared<commit::DomainReads>()) {
   domain_reads_->position = position_;
+}
+
+StagingArea::~StagingArea() {
+  if (const auto core = core_.lock()) core->views().forget(fork_);
 }
 
 Result<StagingArea::Encoded> StagingArea::changes_at(Position position) const {

@@ -21,6 +21,7 @@
 
 namespace braid::engine {
 
+class GraphCore;
 class SnapshotCore;
 
 /// The position at which the domain entries of an image's view are read.
@@ -33,6 +34,9 @@ class StagingArea final : private table::ChangeSource {
  public:
   /// The snapshot outlives it.
   explicit StagingArea(const SnapshotCore& snapshot);
+  ~StagingArea() override;
+  StagingArea(const StagingArea&) = delete;
+  StagingArea& operator=(const StagingArea&) = delete;
 
   /// Runs `build` on the staged graph and stages its changes. After an error nothing is staged, and
   /// every table counts as read, because the error may tell of any.
@@ -50,7 +54,8 @@ class StagingArea final : private table::ChangeSource {
 
   Result<Encoded> changes_at(Position position) const override;
   Result<Encoded> find_changes(Position position) const override;
-  Position durable_up_to() const override { return position_; }
+  /// A staged record is never replaced, and no other transaction has this fork.
+  Position durable_up_to() const override { return last(); }
 
   table::Image image() const;
   Position last() const { return Position{position_.value + encoded_.size()}; }
@@ -58,6 +63,7 @@ class StagingArea final : private table::ChangeSource {
   Status check_endpoints(const table::ChangeSet& changes) const;
 
   const SnapshotCore& snapshot_;
+  std::weak_ptr<GraphCore> core_;
   const history::Store& store_;
   Position position_;
   BranchIncarnation fork_;

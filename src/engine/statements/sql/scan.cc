@@ -203,6 +203,7 @@ class ScanOpener {
   Status read_blocks() {
     BRAID_ASSIGN(scan_.numbered, sources_.views.rows(sources_.image, table_.type->id,
                                                      [&] { return budget_.poll(); }));
+    BRAID_TRY(scan_.numbered->base()->check_ids());
     const bool has_values = std::ranges::any_of(scan_.request.columns, [&](const Column& column) {
       return is_sent_as_values(table_, column);
     });
@@ -216,8 +217,8 @@ class ScanOpener {
       for (std::uint32_t begin = 0; begin < block.rows; begin += step)
         scan_.ranges.push_back({&block, begin, std::min(begin + step, block.rows)});
     }
-    for (const auto& delta : scan_.numbered->deltas()) {
-      if (delta.is_live && scan_.numbered->is_live(delta.number)) BRAID_TRY(add(delta.row));
+    for (const table::RowNumber row : scan_.numbered->changed()) {
+      if (const table::RowImage* const delta = scan_.numbered->delta(row)) BRAID_TRY(add(*delta));
     }
     return Unit{};
   }

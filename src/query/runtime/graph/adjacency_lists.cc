@@ -6,6 +6,14 @@
 
 namespace braid::runtime {
 
+AdjacencyList::Range AdjacencyList::edited_range(const index::Topology& all, state::Direction side,
+                                                 table::RowNumber row,
+                                                 const index::EdgeEdits& edited) {
+  const index::Topology::Range* list = edited.built_list();
+  if (list == nullptr) list = &edited.list(all.stored().range(side, row));
+  return {0, static_cast<std::uint32_t>(list->nodes.size()), list};
+}
+
 NeighborSet::NeighborSet(AdjacencyLists lists)
     : lists_(std::move(lists)), far_(lists_.front().far) {
   for (AdjacencyList& list : lists_) {
@@ -18,8 +26,7 @@ void NeighborSet::mark(bool is_marked) {
   marks_.resize(lists_.front().far_rows);
   std::uint8_t* const marks = marks_.data();
   for (const AdjacencyList& list : lists_) {
-    const AdjacencyList::Range range = list.range(node_);
-    for (const table::RowNumber row : std::span(list.nodes + range.begin, range.size)) {
+    for (const table::RowNumber row : list.neighbors(node_)) {
       marks[row] = static_cast<std::uint8_t>(is_marked ? std::min(marks[row] + 1, UINT8_MAX) : 0);
     }
   }
@@ -31,7 +38,7 @@ void NeighborSet::select(Element node) {
   if (is_marked_) mark(false);
   node_ = node;
   probes_ = degree_ = 0;
-  for (const AdjacencyList& list : lists_) degree_ += list.range(node).size;
+  for (const AdjacencyList& list : lists_) degree_ += list.degree(node);
 }
 
 void NeighborSet::expect(std::size_t probes) {
@@ -47,10 +54,8 @@ void NeighborSet::expect(std::size_t probes) {
 void NeighborSet::neighbors(std::vector<Element>& out) const {
   out.clear();
   for (const AdjacencyList& list : lists_) {
-    const AdjacencyList::Range range = list.range(node_);
     const std::ptrdiff_t sorted = std::ssize(out);
-    for (std::uint32_t i = 0; i < range.size; ++i)
-      out.push_back(list.far + list.nodes[range.begin + i]);
+    for (const table::RowNumber row : list.neighbors(node_)) out.push_back(list.far + row);
     std::inplace_merge(out.begin(), out.begin() + sorted, out.end());
   }
   out.erase(std::unique(out.begin(), out.end()), out.end());

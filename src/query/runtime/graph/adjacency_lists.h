@@ -14,12 +14,13 @@ namespace braid::runtime {
 
 /// One table in one direction.
 struct AdjacencyList {
-  /// Positions in the arrays.
+  /// Positions in the stored arrays, or in the node's own list if its edges have changed.
   struct Range {
     std::uint32_t begin = 0;
     std::uint32_t size = 0;
+    const index::Topology::Range* edited = nullptr;
   };
-  const index::FragmentTopology* topology = nullptr;
+  const index::Topology* topology = nullptr;
   state::Direction direction = state::Direction::kOut;
   /// The first elements of the three tables.
   Element near = 0;
@@ -27,29 +28,66 @@ struct AdjacencyList {
   Element edges = 0;
   std::size_t far_rows = 0;
   std::span<const std::uint32_t> offsets = {};
+  /// Null if there are none.
+  const index::Topology::Edits* edits = nullptr;
   /// Null until load_nodes().
   const table::RowNumber* nodes = nullptr;
 
-  void load_nodes() { nodes = topology->nodes(direction).data(); }
-  /// Empty for a node of another table.
+  void load_nodes() { nodes = topology->stored().nodes(direction).data(); }
+
+  // A node of another table has no edges.
+  std::uint32_t degree(Element node) const {
+    const index::EdgeEdits* const edited = edits_of(node);
+    return stored_range(node).size +
+           (edited == nullptr ? 0 : static_cast<std::uint32_t>(edited->growth()));
+  }
   Range range(Element node) const {
-    const auto row = static_cast<std::size_t>(node - near);
-    if (row >= offsets.size() - 1) return {};
-    return {offsets[row], offsets[row + 1] - offsets[row]};
+    const index::EdgeEdits* const edited = edits_of(node);
+    if (edited == nullptr) [[likely]]
+      return stored_range(node);
+    return edited_range(*topology, direction, row_number(node), *edited);
+  }
+  /// Rows of the far table, ascending. Requires load_nodes(), as do nodes_of() and find().
+  std::span<const table::RowNumber> neighbors(Element node) const {
+    const Range all = range(node);
+    return {nodes_of(all) + all.begin, all.size};
+  }
+  // The arrays that a range has positions in.
+  const table::RowNumber* nodes_of(const Range& part) const {
+    return part.edited == nullptr ? nodes : part.edited->nodes.data();
+  }
+  const table::RowNumber* edges_of(const Range& part) const {
+    return (part.edited == nullptr ? topology->stored().edges(direction) : part.edited->edges)
+        .data();
   }
   /// The part of a range that leads to `end`. The search has no branch that depends on the data.
   Range find(Range within, Element end) const {
     const auto row = static_cast<std::uint64_t>(end - far);
     if (within.size == 0) return {};
+    const table::RowNumber* const rows = nodes_of(within);
     std::uint32_t at = within.begin;
     for (std::uint32_t size = within.size; size > 1; size -= size / 2) {
-      at += nodes[at + size / 2] <= row ? size / 2 : 0;
+      at += rows[at + size / 2] <= row ? size / 2 : 0;
     }
-    Range found{at, nodes[at] == row ? 1U : 0U};
-    if (!topology->has_parallel()) return found;
-    for (; found.begin > within.begin && nodes[found.begin - 1] == row; --found.begin) ++found.size;
+    Range found{at, rows[at] == row ? 1U : 0U, within.edited};
+    if (!topology->may_have_parallel()) return found;
+    for (; found.begin > within.begin && rows[found.begin - 1] == row; --found.begin) ++found.size;
     return found;
   }
+
+ private:
+  Range stored_range(Element node) const {
+    const auto row = static_cast<std::size_t>(node - near);
+    if (row >= offsets.size() - 1) return {};
+    return {offsets[row], offsets[row + 1] - offsets[row]};
+  }
+  const index::EdgeEdits* edits_of(Element node) const {
+    if (edits == nullptr || static_cast<std::uint64_t>(node - near) >= table::kNoRow)
+      return nullptr;
+    return (*edits)[row_number(node)].get();
+  }
+  static Range edited_range(const index::Topology& all, state::Direction side, table::RowNumber row,
+                            const index::EdgeEdits& edited);
 };
 using AdjacencyLists = std::vector<AdjacencyList>;
 

@@ -3,7 +3,19 @@
 
 #include <algorithm>
 
+#include "query/runtime/graph/changed_rows.h"
+
 namespace braid::runtime {
+namespace {
+
+// The list of a node with fewer edges is searched without a look at the other end.
+constexpr std::uint32_t kFewEdges = 16;
+
+state::Direction other_side_of(state::Direction direction) {
+  return direction == state::Direction::kOut ? state::Direction::kIn : state::Direction::kOut;
+}
+
+}  // namespace
 
 Result<std::shared_ptr<const index::Topology>> topology_of(GraphView& graph, TableReader& edges) {
   ReadContext& context = graph.context();
@@ -51,96 +63,137 @@ Status EdgeReader::expect(std::size_t nodes, double estimated_edges) {
   // have arrived, because a filter or a limit may leave few.
   constexpr std::size_t kLookupsPerNode = 4;
   constexpr std::size_t kManyNodes = 128;
-  std::size_t lookups = kLookupsPerNode * nodes;
-  if (nodes >= kManyNodes) lookups += static_cast<std::size_t>(std::min(estimated_edges, 1e12));
-  for (Route& route : routes_) BRAID_TRY(count_lookups(route, lookups));
+  // In a stored topology, finding the list of a node costs as much as reading so many edges.
+  constexpr std::size_t kEdgesPerNode = 16;
+  const std::size_t edges =
+      nodes < kManyNodes ? 0 : static_cast<std::size_t>(std::min(estimated_edges, 1e12));
+  for (Route& route : routes_) {
+    BRAID_TRY(count_lookups(route, kLookupsPerNode * nodes + edges));
+    if (route.topology != nullptr)
+      BRAID_TRY(route.topology->stored().expect(nodes + edges / kEdgesPerNode));
+  }
   return Unit{};
 }
 
 AdjacencyLists EdgeReader::lists(bool is_reversed) const {
   AdjacencyLists out;
-  if (!types_.empty() || graph_.context().reads) return out;
+  if (!types_.empty() || !graph_.changes().drafts.empty()) return out;
+  const std::optional<ReadSet>& reads = graph_.context().reads;
   for (const Route& route : routes_) {
-    const index::FragmentTopology* const plain = route.topology ? route.topology->plain() : nullptr;
-    if (plain == nullptr || (route.skips_loops && route.near == route.far && plain->has_loops()))
+    const index::Topology* const topology = route.topology.get();
+    if (topology == nullptr || !topology->has_lists() ||
+        (reads && !reads->covers(route.edges->type().id)) ||
+        (route.skips_loops && route.near == route.far && topology->may_have_loops()))
       return {};
-    const bool is_out = (route.direction == state::Direction::kOut) != is_reversed;
-    const state::Direction direction = is_out ? state::Direction::kOut : state::Direction::kIn;
+    const state::Direction direction =
+        is_reversed ? other_side_of(route.direction) : route.direction;
+    const index::Topology::Edits& edits = topology->edits(direction);
     const TableReader& near = is_reversed ? *route.far : *route.near;
     const TableReader& far = is_reversed ? *route.near : *route.far;
-    out.push_back({plain, direction, near.first(), far.first(), route.edges->first(),
-                   far.shared_rows()->end(), plain->offsets(direction)});
+    out.push_back({topology, direction, near.first(), far.first(), route.edges->first(),
+                   far.shared_rows()->end(), topology->stored().offsets(direction),
+                   edits.empty() ? nullptr : &edits});
     BRAID_ASSERT(!out.back().offsets.empty());
   }
   return out;
 }
 
-void EdgeReader::append_numbered(const Route& route, Element node, Element end,
-                                 std::vector<Hop>& out) {
+Status EdgeReader::append_numbered(const Route& route, Element node, Element end,
+                                   std::vector<Hop>& out) {
   const table::RowNumber from = route.near->number_of(node);
   const table::RowNumber to = end == kNoElement ? table::kNoRow : route.far->number_of(end);
-  const auto add = [&](table::RowNumber other, table::RowNumber edge) {
-    out.push_back({route.far->element_of(other), route.edges->element_of(edge)});
-  };
-  if (const index::FragmentTopology* const plain = route.topology->plain()) {
-    const auto range = plain->range(route.direction, from);
-    auto at = range.nodes.begin();
-    if (end != kNoElement) at = std::lower_bound(at, range.nodes.end(), to);
-    for (; at != range.nodes.end() && *at <= to; ++at) {
-      add(*at, range.edges[static_cast<std::size_t>(at - range.nodes.begin())]);
-    }
-    return;
+  BRAID_ASSIGN(const auto range, route.topology->read(route.direction, from, to, buffer_));
+  for (std::size_t i = 0; i < range.nodes.size(); ++i)
+    out.push_back({route.far->element_of(range.nodes[i]), route.edges->element_of(range.edges[i])});
+  return Unit{};
+}
+
+Result<bool> EdgeReader::is_end_smaller(const Route& route, Element node, Element end) {
+  if (route.topology != nullptr) {
+    BRAID_ASSIGN(const std::uint32_t near,
+                 route.topology->degree(route.direction, route.near->number_of(node)));
+    BRAID_ASSIGN(const std::uint32_t far,
+                 route.topology->degree(other_side_of(route.direction), route.far->number_of(end)));
+    return near >= kFewEdges && far < near;
   }
-  neighbors_.clear();
-  route.topology->neighbors(route.direction, from, neighbors_);
-  for (const index::Neighbor& neighbor : neighbors_) {
-    if (end == kNoElement || neighbor.node == to) add(neighbor.node, neighbor.edge);
+  // Both ends are counted up to a growing limit, which costs no more than the smaller one.
+  const table::Image& image = graph_.context().source.image;
+  const TableId table = route.edges->type().id;
+  for (std::uint64_t limit = kFewEdges;; limit *= 4) {
+    BRAID_ASSIGN(const std::uint64_t near,
+                 image.estimate_degree(table, route.near->id(node), route.direction, limit));
+    if (near < limit) return false;
+    BRAID_ASSIGN(
+        const std::uint64_t far,
+        image.estimate_degree(table, route.far->id(end), other_side_of(route.direction), limit));
+    if (far < limit) return true;
   }
 }
 
-Status EdgeReader::append_stored(Route& route, Element node, Element end, std::vector<Hop>& out) {
+// An edge between the two is in the lists of both, so either list is enough for the read set. With
+// the smaller one, writers that link different nodes to one hub do not conflict.
+Status EdgeReader::append_between(Route& route, Element node, Element end, std::vector<Hop>& out) {
   ReadContext& context = graph_.context();
   const TableId table = route.edges->type().id;
-  if (context.reads) context.reads->add_edges(table, route.near->id(node), route.direction);
-  if (route.topology != nullptr) {
-    append_numbered(route, node, end, out);
-    return Unit{};
-  }
+  if (route.topology != nullptr && (!context.reads || context.reads->covers(table)))
+    return append_numbered(route, node, end, out);
+  BRAID_ASSIGN(const bool is_reversed, is_end_smaller(route, node, end));
+  const state::Direction direction = is_reversed ? other_side_of(route.direction) : route.direction;
+  std::string_view from = route.near->id(node);
+  std::string_view to = route.far->id(end);
+  if (is_reversed) std::swap(from, to);
+  if (context.reads) context.reads->add_edges(table, from, direction);
+  if (route.topology != nullptr) return append_numbered(route, node, end, out);
+  std::size_t lookups = 2;
+  const auto visit = [&](const table::AdjacentEdge& found) -> Status {
+    ++lookups;
+    bool is_match = found.other == to;
+    if (found.other.empty()) {
+      BRAID_ASSIGN(const table::StoredRow stored, context.source.image.read(table, found.pointer));
+      is_match = (direction == state::Direction::kOut ? stored.row.dst : stored.row.src) == to;
+    }
+    if (is_match) {
+      BRAID_ASSIGN(const Element edge, route.edges->adopt(found.id, &found.pointer));
+      out.push_back({end, edge});
+    }
+    return context.budget.step(is_match || found.other.empty() ? 16 : 1);
+  };
+  BRAID_TRY(context.source.image.edges(table, from, direction, visit));
+  return count_lookups(route, lookups);
+}
+
+Status EdgeReader::append_stored(Route& route, Element node, Element end, std::vector<Hop>& out) {
+  if (end != kNoElement) return append_between(route, node, end, out);
+  ReadContext& context = graph_.context();
+  const TableId table = route.edges->type().id;
+  if (context.reads && !context.reads->covers(table))
+    context.reads->add_edges(table, route.near->id(node), route.direction);
+  if (route.topology != nullptr) return append_numbered(route, node, end, out);
   std::size_t lookups = 1;
   const auto visit = [&](const table::AdjacentEdge& found) -> Status {
     ++lookups;
-    if (end != kNoElement && !found.other.empty() && found.other != route.far->id(end)) {
-      return Unit{};
-    }
     BRAID_ASSIGN(const Element edge, route.edges->adopt(found.id, &found.pointer));
     BRAID_ASSIGN(const Element other,
                  found.other.empty() ? graph_.end_of(edge, route.direction == state::Direction::kIn)
                                      : route.far->adopt(found.other, nullptr));
-    if (end == kNoElement || other == end) out.push_back({other, edge});
+    out.push_back({other, edge});
     return context.budget.step(16);
   };
   BRAID_TRY(context.source.image.edges(table, route.near->id(node), route.direction, visit));
   return count_lookups(route, lookups);
 }
 
-void EdgeReader::append_created(const Route& route, Element node, Element end,
-                                std::vector<Hop>& out) {
-  Changes& changes = graph_.changes();
-  const auto& edges_of = changes.tables[table_position(route.edges->first())].edges_of;
-  const std::size_t side = route.direction == state::Direction::kOut ? 0 : 1;
-  auto edges = edges_of[side].find(node);
-  if (edges == edges_of[side].end()) return;
-  if (end != kNoElement) {  // search the shorter list
-    const auto arriving = edges_of[1 - side].find(end);
-    if (arriving == edges_of[1 - side].end()) return;
-    if (arriving->second.size() < edges->second.size()) edges = arriving;
+Status EdgeReader::append_created(const Route& route, Element node, Element end,
+                                  std::vector<Hop>& out) {
+  const bool is_out = route.direction == state::Direction::kOut;
+  created_.clear();
+  BRAID_TRY(find_created_edges(graph_, table_position(route.edges->first()), is_out ? node : end,
+                               is_out ? end : node, created_));
+  for (const Element edge : created_) {
+    const Draft& draft = *graph_.changes().find(edge);
+    out.push_back({is_out ? draft.target : draft.source, edge});
   }
-  for (const Element edge : edges->second) {
-    const Draft& draft = *changes.find(edge);
-    const Element far = side == 0 ? draft.target : draft.source;
-    const Element near = side == 0 ? draft.source : draft.target;
-    if (near == node && (end == kNoElement || far == end)) out.push_back({far, edge});
-  }
+  return Unit{};
 }
 
 Result<bool> EdgeReader::is_wanted(Element edge) {
@@ -160,7 +213,7 @@ Status EdgeReader::append(Element node, Element end, std::vector<Hop>& out) {
     std::size_t kept = out.size();
     if (!changes.is_new(node) && !changes.is_new(end))
       BRAID_TRY(append_stored(route, node, end, out));
-    if (has_changes) append_created(route, node, end, out);
+    if (has_changes) BRAID_TRY(append_created(route, node, end, out));
     followed += out.size() - kept;
     if (!route.skips_loops && !has_changes && types_.empty()) continue;
     for (std::size_t i = kept; i < out.size(); ++i) {

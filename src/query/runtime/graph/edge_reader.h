@@ -31,10 +31,12 @@ class EdgeReader {
   /// Announces that the edges of so many nodes are about to be read, and how many edges the
   /// plan expects in all.
   Status expect(std::size_t nodes, double estimated_edges);
-  /// Appends the edges of `node`; only those that lead to `end`, unless that is kNoElement.
+  /// Appends the edges of `node`; only those that lead to `end`, unless that is kNoElement. Those
+  /// between two nodes cost no more than the smaller degree.
   Status append(Element node, Element end, std::vector<Hop>& out);
 
   /// Empty if append() has more to do than to copy from these. `is_reversed`: from the other ends.
+  /// They record no reads, and are valid until the statement changes a row.
   AdjacencyLists lists(bool is_reversed = false) const;
 
  private:
@@ -50,15 +52,18 @@ class EdgeReader {
   };
 
   Status count_lookups(Route& route, std::size_t lookups);
+  Result<bool> is_end_smaller(const Route& route, Element node, Element end);
+  Status append_between(Route& route, Element node, Element end, std::vector<Hop>& out);
   Status append_stored(Route& route, Element node, Element end, std::vector<Hop>& out);
-  void append_numbered(const Route& route, Element node, Element end, std::vector<Hop>& out);
-  void append_created(const Route& route, Element node, Element end, std::vector<Hop>& out);
+  Status append_numbered(const Route& route, Element node, Element end, std::vector<Hop>& out);
+  Status append_created(const Route& route, Element node, Element end, std::vector<Hop>& out);
   Result<bool> is_wanted(Element edge);
 
   GraphView& graph_;
   std::span<const std::string> types_;
   std::vector<Route> routes_;
-  std::vector<index::Neighbor> neighbors_;
+  std::vector<table::RowNumber> buffer_;
+  std::vector<Element> created_;
 };
 
 }  // namespace braid::runtime

@@ -42,6 +42,11 @@ std::uint64_t hash_values(std::span<const Datum> values) {
 
 void ReadSet::add_table(TableId table) { tables_[table] = {true}; }
 
+bool ReadSet::covers(TableId table) const {
+  const auto found = tables_.find(table);
+  return found != tables_.end() && found->second.is_whole;
+}
+
 ReadSet::Reads* ReadSet::partial(TableId table) {
   Reads& reads = tables_[table];
   if (reads.rows.size() + reads.edges.size() > kSingleReadsMax) reads = {true};

@@ -27,6 +27,8 @@ class ReadSet {
   /// The fact that no other row has these values; without properties, this one label.
   void add_search(TableId table, const std::vector<std::string>& properties,
                   std::span<const Datum> values);
+  /// Whether the whole table counts as read.
+  bool covers(TableId table) const;
 
   /// The schema must outlive the change that the builder makes.
   void report(table::MutationBuilder& builder, const schema::Schema& schema,

@@ -53,13 +53,14 @@ Result<const table::NumberedRows*> TableReader::numbered() {
   context_.has_unfinished_view = !rows;
   BRAID_ASSIGN(rows_, std::move(rows));
   if (locals_ == nullptr || locals_->by_id.empty()) return rows_.get();
-  aliases_.assign(rows_->end(), table::kNoRow);
+  aliases_ = table::RowMap<table::RowNumber>(
+      std::min<std::size_t>(rows_->end(), 1024 * locals_->by_id.size()));
   numbers_.assign(locals_->rows.size(), table::kNoRow);
   for (const auto& [id, element] : locals_->by_id) {
     const Local& entry = local(element);
     const table::RowNumber number = locate(id, entry.pointer ? &*entry.pointer : nullptr);
     if (number == table::kNoRow) return missing_row(id);
-    aliases_[number] = row_number(element);
+    aliases_.set(number, row_number(element) + 1);
     numbers_[row_number(element)] = number;
   }
   return rows_.get();
@@ -106,7 +107,9 @@ Result<Element> TableReader::adopt(std::string_view id, const table::RowPointer*
       return known->second;
     }
   }
+  BRAID_TRY(memory_.grow(sizeof(Local) + 64));
   BRAID_ASSIGN(const Element element, allocate());
+  locals_->rows.back() = std::make_unique<Local>();
   Local& entry = local(element);
   if (pointer != nullptr) entry.pointer = *pointer;
   locals_->by_id.emplace(entry.id.emplace(id), element);
@@ -114,7 +117,7 @@ Result<Element> TableReader::adopt(std::string_view id, const table::RowPointer*
 }
 
 Result<Element> TableReader::allocate() {
-  BRAID_TRY(memory_.grow(sizeof(Local) + 64));
+  BRAID_TRY(memory_.grow(2 * sizeof(std::unique_ptr<Local>)));
   if (locals_ == nullptr) locals_ = std::make_unique<Locals>();
   locals_->rows.emplace_back();
   return first_ + kLocalBit + static_cast<Element>(locals_->rows.size() - 1);
@@ -153,8 +156,13 @@ const table::RowBlock& TableReader::block_of(table::RowNumber row) {
   return *last_block_;
 }
 
+void TableReader::record_read(Element element) {
+  context_.reads->add_row(type_->id, id(element));
+  is_covered_ = context_.reads->covers(type_->id);
+}
+
 Result<StoredRow> TableReader::row(Element element) {
-  if (context_.reads) context_.reads->add_row(type_->id, id(element));
+  note_read(element);
   if (rows_ == nullptr) {
     Local& entry = local(element);
     if (entry.row.image == nullptr && entry.row.block == nullptr) BRAID_TRY(load(entry));

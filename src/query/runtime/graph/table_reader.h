@@ -2,16 +2,16 @@
 // The committed rows of one table, as one statement sees them.
 //
 // At first rows are looked up one by one, so that a small query costs the same in a table of any
-// size. Once the lookups have cost as much as numbering the whole table, or if that is cached, the
-// reader switches to table::NumberedRows. A row keeps the Element that it first got.
-// Layer: runtime. Threads: one.
+// size. Once the lookups have cost as much as numbering the whole table, or if a cached numbering
+// can be brought up to date, the reader switches to table::NumberedRows. A row keeps the Element
+// that it first got. Layer: runtime. Threads: one.
 #pragma once
 
-#include <deque>
 #include <map>
 #include <memory>
 #include <optional>
 #include <unordered_map>
+#include <vector>
 
 #include "query/runtime/graph/read_set.h"
 #include "query/runtime/graph/stored_row.h"
@@ -66,8 +66,8 @@ class TableReader {
   bool has_aliases() const { return !aliases_.empty(); }
   // These two require numbered(), and a committed row.
   Element element_of(table::RowNumber row) const {
-    return first_ +
-           (has_aliases() && aliases_[row] != table::kNoRow ? kLocalBit + aliases_[row] : row);
+    const table::RowNumber alias = aliases_[row];
+    return first_ + (alias != 0 ? kLocalBit + alias - 1 : row);
   }
   table::RowNumber number_of(Element element) const {
     return (element & kLocalBit) == 0 ? row_number(element) : numbers_[row_number(element)];
@@ -82,6 +82,10 @@ class TableReader {
 
   std::string_view id(Element element) const;
   Result<StoredRow> row(Element element);
+  /// Adds the row to the read set, if the statement has one.
+  void note_read(Element element) {
+    if (context_.reads && !is_covered_) record_read(element);
+  }
 
  private:
   struct Local {
@@ -91,13 +95,15 @@ class TableReader {
     std::unique_ptr<table::RowImage> image;
   };
   struct Locals {
-    std::deque<Local> rows;
+    /// Null for a created row.
+    std::vector<std::unique_ptr<Local>> rows;
     std::unordered_map<std::string_view, Element> by_id;
     std::map<std::pair<const table::Fragment*, std::size_t>, table::RowBlock> blocks;
   };
 
-  Local& local(Element element) const { return locals_->rows[row_number(element)]; }
+  Local& local(Element element) const { return *locals_->rows[row_number(element)]; }
   Status count_lookup();
+  void record_read(Element element);
   table::RowNumber locate(std::string_view id, const table::RowPointer* pointer);
   const table::RowBlock& block_of(table::RowNumber row);
   Status load(Local& entry);
@@ -109,9 +115,12 @@ class TableReader {
   std::shared_ptr<const table::NumberedRows> rows_;
   const table::RowBlock* last_block_ = nullptr;
   std::unique_ptr<Locals> locals_;
-  /// For the rows found before the switch: the local number by row number, and the reverse.
-  std::vector<table::RowNumber> aliases_;
+  /// For the rows found before the switch: the local number plus one by row number, and the
+  /// reverse.
+  table::RowMap<table::RowNumber> aliases_;
   std::vector<table::RowNumber> numbers_;
+  /// Whether the read set has the whole table.
+  bool is_covered_ = false;
   LookupMeter meter_;
   datum::Reservation memory_;
 };

@@ -6,19 +6,16 @@
 namespace braid::runtime {
 namespace {
 
+/// The first element of a table, and an array of its rows.
+using StoredEntries = std::pair<Element, const table::RowNumber*>;
+
 /// Replaces each list number and position by the element there.
-void read_entries(const AdjacencyLists& lists, bool of_edges, std::vector<Element>& entries) {
-  const auto array_of = [of_edges](const AdjacencyList& list) {
-    if (!of_edges) return std::pair(list.far, list.nodes);
-    return std::pair(list.edges, list.topology->edges(list.direction).data());
-  };
-  if (lists.size() == 1) {
-    const auto [first, rows] = array_of(lists.front());
+void read_stored_entries(std::span<const StoredEntries> arrays, std::span<Element> entries) {
+  if (arrays.size() == 1) {
+    const auto [first, rows] = arrays.front();
     for (Element& entry : entries) entry = first + rows[entry];
     return;
   }
-  std::vector<std::pair<Element, const table::RowNumber*>> arrays(lists.size());
-  std::transform(lists.begin(), lists.end(), arrays.begin(), array_of);
   for (Element& entry : entries) {
     const auto [first, rows] = arrays[static_cast<std::size_t>(entry) >> 32U];
     entry = first + rows[row_number(entry)];
@@ -59,9 +56,10 @@ bool ListExpansion::read_columns() {
     if (excluded_nodes_.emplace_back(numbered(slot, Type::node)).empty()) return false;
   }
   const auto starts_at_loop = [this](const AdjacencyList& list) {
-    return list.topology->has_loops() &&
-           std::any_of(starts_.begin(), starts_.end(),
-                       [&](Element node) { return list.topology->has_loop(row_number(node)); });
+    return list.topology->may_have_loops() &&
+           std::any_of(starts_.begin(), starts_.end(), [&](Element node) {
+             return list.topology->may_have_loop(row_number(node));
+           });
   };
   if (expand_.distinct_from.empty()) return true;
   if (expand_.repeats_only_loops && std::none_of(lists_.begin(), lists_.end(), starts_at_loop))
@@ -77,7 +75,7 @@ Status ListExpansion::prepare_constraints() {
   if (expand_.within.empty()) return Unit{};
   std::size_t entries = 0;
   for (const AdjacencyList& list : lists_) {
-    for (const Element node : starts_) entries += list.range(node).size;
+    for (const Element node : starts_) entries += list.degree(node);
   }
   if (entries <= starts_.size()) return Unit{};  // checking each one later is as fast
   constraints_.reserve(expand_.within.size());
@@ -99,6 +97,7 @@ Status ListExpansion::prepare_constraints() {
 }
 
 Result<bool> ListExpansion::start(const Batch& input) {
+  if (!context_.graph.changes().drafts.empty()) return false;
   if (lists_.empty()) {
     lists_ = reader_.lists();
     if (lists_.empty()) return false;
@@ -107,7 +106,12 @@ Result<bool> ListExpansion::start(const Batch& input) {
                      context_.graph.table_of(list.edges).has_aliases();
     }
   }
-  const bool may_repeat_pairs = lists_.size() > 1 || lists_.front().topology->has_parallel();
+  // A few searches do not pay for building the edited list of a large node.
+  constexpr std::size_t kFewPairs = 8;
+  if (expand_.is_closing && input.size < std::min(kFewPairs, context_.batch_rows()) &&
+      std::ranges::any_of(lists_, [](const AdjacencyList& list) { return list.edits != nullptr; }))
+    return false;
+  const bool may_repeat_pairs = lists_.size() > 1 || lists_.front().topology->may_have_parallel();
   if (expand_.pattern.traversal == algebra::Traversal::reachable && may_repeat_pairs &&
       !expand_.may_drop_duplicates)
     return false;
@@ -124,7 +128,7 @@ Result<bool> ListExpansion::start(const Batch& input) {
 void ListExpansion::intersect(std::uint32_t row) {
   constexpr std::size_t kProbesPerSearch = 8;
   std::size_t degree = 0;
-  for (const AdjacencyList& list : lists_) degree += list.range(starts_[row]).size;
+  for (const AdjacencyList& list : lists_) degree += list.degree(starts_[row]);
   if (degree == 0) return;
   for (Constraint*& each : usable_) {
     each->set->select(each->nodes[row]);
@@ -150,9 +154,10 @@ void ListExpansion::intersect(std::uint32_t row) {
       for (const Element end : candidates_) add(i, end, list.find(range, end));
       continue;
     }
+    const table::RowNumber* const nodes = list.nodes_of(range);
     for (std::uint32_t at = range.begin; at < range.begin + range.size; ++at) {
-      const Element end = list.far + list.nodes[at];
-      if (smallest.count(end) != 0) add(i, end, {at, 1});
+      const Element end = list.far + nodes[at];
+      if (smallest.count(end) != 0) add(i, end, {at, 1, range.edited});
     }
   }
 }
@@ -190,11 +195,32 @@ void ListExpansion::find_runs() {
   row_ = rows;
 }
 
+void ListExpansion::read_entries(bool of_edges, std::vector<Element>& entries) const {
+  std::vector<StoredEntries> arrays(lists_.size());
+  std::ranges::transform(lists_, arrays.begin(), [of_edges](const AdjacencyList& list) {
+    return of_edges ? StoredEntries(list.edges, list.edges_of({}))
+                    : StoredEntries(list.far, list.nodes);
+  });
+  std::size_t done = 0;
+  for (const auto& [run, at] : edited_) {
+    read_stored_entries(arrays, std::span(entries).subspan(done, at - done));
+    const AdjacencyList& list = lists_[run.list];
+    const Element first = of_edges ? list.edges : list.far;
+    const table::RowNumber* const rows =
+        of_edges ? list.edges_of(run.range) : list.nodes_of(run.range);
+    done = at;
+    for (const table::RowNumber row : std::span(rows + run.range.begin, run.range.size))
+      entries[done++] = first + row;
+  }
+  read_stored_entries(arrays, std::span(entries).subspan(done));
+}
+
 ListExpansion::Output ListExpansion::take_runs() {
   // Writing in blocks, past the end of a run, saves a mispredicted branch for each short run.
   constexpr std::uint32_t kBlock = 4;
   const std::size_t room = std::min(entries_, context_.batch_rows());
   Output out{Selection(room + kBlock), std::vector<Element>(room + kBlock), {}};
+  edited_.clear();
   std::size_t made = 0;
   std::size_t left = entries_;
   Run* next = runs_.data() + run_;
@@ -211,10 +237,12 @@ ListExpansion::Output ListExpansion::take_runs() {
       for (std::uint32_t i = 0; i < kBlock; ++i) out.nodes[at + i] = entry + i;
       std::fill_n(&out.parents[at], kBlock, run.row);
     }
+    if (run.range.edited != nullptr) [[unlikely]]
+      edited_.push_back({{run.row, run.list, {run.range.begin, count, run.range.edited}}, made});
     made += count;
     left -= count;
     if (count == run.range.size) continue;
-    next->range = {run.range.begin + count, run.range.size - count};
+    next->range = {run.range.begin + count, run.range.size - count, run.range.edited};
     break;
   }
   run_ = static_cast<std::size_t>(next - runs_.data());
@@ -223,9 +251,9 @@ ListExpansion::Output ListExpansion::take_runs() {
   out.nodes.resize(made);
   if (needs_edges_ || !excluded_edges_.empty()) {
     out.edges = out.nodes;
-    read_entries(lists_, true, out.edges);
+    read_entries(true, out.edges);
   }
-  read_entries(lists_, false, out.nodes);
+  read_entries(false, out.nodes);
   context_.counters().edges_followed += made;
   return out;
 }
@@ -296,17 +324,19 @@ Result<Counts> ListExpansion::counts() {
   for (const AdjacencyList& each : lists_) {
     const AdjacencyList list = each;  // a copy, which the writes below cannot alias
     for (std::size_t row = 0; row < starts.size(); ++row) {
-      const std::uint32_t size = list.range(starts[row]).size;
+      const std::uint32_t size = list.degree(starts[row]);
       counts[row] += size;
       followed += size;
     }
     if (excluded_edges_.empty()) continue;
-    const table::RowNumber* const edges = list.topology->edges(list.direction).data();
     for (std::size_t row = 0; row < starts.size(); ++row) {
       const Element excluded = excluded_edges_.front()[row];
       if (table_position(excluded) != table_position(list.edges)) continue;
-      if (expand_.repeats_only_loops && !list.topology->has_loop(row_number(starts[row]))) continue;
+      if (expand_.repeats_only_loops && !list.topology->may_have_loop(row_number(starts[row])))
+        continue;
       const AdjacencyList::Range range = list.range(starts[row]);
+      BRAID_TRY(context_.budget.step(range.size / 16));
+      const table::RowNumber* const edges = list.edges_of(range);
       counts[row] -=
           std::count(edges + range.begin, edges + range.begin + range.size, row_number(excluded));
     }

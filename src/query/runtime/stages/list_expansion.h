@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Expands a batch over one edge by loops over adjacency arrays. It applies if the tables have no
-// unflushed edges, the statement only reads, and no node of the batch is null.
+// Expands a batch over one edge by loops over adjacency arrays. It applies if
+// EdgeReader::lists() provides them and no node of the batch is null.
 // Layer: runtime. Threads: one.
 #pragma once
 
@@ -39,6 +39,11 @@ class ListExpansion {
     std::uint32_t list = 0;
     AdjacencyList::Range range;
   };
+  /// A run of an edited list, and where it begins in the output.
+  struct EditedRun {
+    Run run;
+    std::size_t at = 0;
+  };
   /// One of Expand::within.
   struct Constraint {
     EdgeReader reader;
@@ -55,6 +60,7 @@ class ListExpansion {
   void find_runs();
   void intersect(std::uint32_t row);
   Output take_runs();
+  void read_entries(bool of_edges, std::vector<Element>& entries) const;
   void remove_excluded(Output& out) const;
   Counts count_between(std::span<const Element> ends);
 
@@ -85,6 +91,7 @@ class ListExpansion {
   std::size_t run_ = 0;
   std::size_t entries_ = 0;
   std::vector<Run> runs_;
+  std::vector<EditedRun> edited_;
 };
 
 }  // namespace braid::runtime

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Scan. It skips the blocks whose zone maps contradict the filter that follows it.
 #include <algorithm>
+#include <bit>
 
 #include "query/runtime/stages/stage.h"
 #include "storage/table/statistics.h"
@@ -27,7 +28,7 @@ class ScanStage final : public RowExpander {
  public:
   ScanStage(Context& context, const Operator& op, const algebra::Filter* filter)
       : RowExpander(context, op), scan_(details<algebra::Scan>()) {
-    if (filter == nullptr || context.writer || !context.switches().use_zone_maps) return;
+    if (filter == nullptr || !context.switches().use_zone_maps) return;
     if (context.source.image.is_restricted()) return;  // a profile would reveal hidden values
     using Kind = Expression::Kind;
     for (const Expression& test : filter->conditions) {
@@ -50,19 +51,20 @@ class ScanStage final : public RowExpander {
   Result<Batch> next() override {
     if (input_.size != 1 || !input_.origins.empty()) return RowExpander::next();
     BRAID_ASSIGN(const bool has_more, find_rows());
-    if (!has_more || !is_plain_) {
+    const auto size = static_cast<table::RowNumber>(
+        std::min<std::size_t>(context_.batch_rows(), run_end_ - next_));
+    const table::RowNumber live = has_more && !has_drafts_ && !is_skipping_ ? count_live(size) : 0;
+    if (live == 0 || (is_needed(scan_.slot) && (live < size || table_->has_aliases()))) {
       BRAID_ASSIGN(const std::size_t made, produce(context_.batch_rows()));
       Batch out = extend(Selection(made));
       attach(out);
       return out;
     }
-    const auto size = static_cast<table::RowNumber>(
-        std::min<std::size_t>(context_.batch_rows(), run_end_ - next_));
-    Batch out = needs_parents() ? extend(Selection(size)) : Batch{size};
+    Batch out = needs_parents() ? extend(Selection(live)) : Batch{live};
     if (is_needed(scan_.slot))
       out.set(scan_.slot, Column::sequence(type_, table_->first() + next_, size));
     next_ += size;
-    context_.counters().rows_scanned += size;
+    context_.counters().rows_scanned += live;
     return out;
   }
 
@@ -84,8 +86,8 @@ class ScanStage final : public RowExpander {
     BRAID_ASSIGN(rows_, table_->numbered());
     if (auto& reads = context_.graph.context().reads) reads->add_table(table_->type().id);
     Changes& changes = context_.graph.changes();
-    if (!changes.drafts.empty()) created_ = changes.tables[table_position(table_->first())].created;
-    is_plain_ = rows_->count() == rows_->end() && !table_->has_aliases() && changes.drafts.empty();
+    has_drafts_ = !changes.drafts.empty();
+    if (has_drafts_) created_ = changes.tables[table_position(table_->first())].created;
     const auto within = [&](std::uint64_t position) {
       return static_cast<table::RowNumber>(
           std::clamp(position, position_, position_ + rows_->end()) - position_);
@@ -96,6 +98,21 @@ class ScanStage final : public RowExpander {
     return Unit{};
   }
 
+  /// Of the rows from `row` on, up to `until` or the end of their word.
+  std::uint64_t live_bits(table::RowNumber row, table::RowNumber until) const {
+    const std::uint64_t bits = rows_->live_word(row / 64) >> (row % 64);
+    return until - row < 64 ? bits & ((std::uint64_t{1} << (until - row)) - 1) : bits;
+  }
+
+  /// Among the next `size` rows.
+  table::RowNumber count_live(table::RowNumber size) const {
+    if (rows_->count() == rows_->end()) return size;
+    int live = 0;
+    for (std::uint64_t row = next_; row < next_ + size; row = (row | 63U) + 1)
+      live += std::popcount(live_bits(static_cast<table::RowNumber>(row), next_ + size));
+    return static_cast<table::RowNumber>(live);
+  }
+
   bool can_skip(const table::RowBlock& block) {
     const auto rules_out = [&](const Expression* test) {
       const auto position = table_->type().property_index(test->operands[0].names[0]);
@@ -104,12 +121,13 @@ class ScanStage final : public RowExpander {
              !may_match(*zone, test->comparison, *context_.evaluator.single(test->operands[1]),
                         context_.graph.context().f32_as);
     };
-    return std::any_of(tests_.begin(), tests_.end(), rules_out) && !rows_->changes(block);
+    return !has_drafts_ && std::any_of(tests_.begin(), tests_.end(), rules_out);
   }
 
   /// Moves on until there are stored rows up to `run_end_`, or created ones. False at the end.
   Result<bool> find_rows() {
     while (next_ == run_end_) {
+      is_skipping_ = false;
       if (next_ == end_) {
         if (!created_.empty()) break;
         if (tables_opened_ == scan_.tables.size()) return false;
@@ -119,7 +137,8 @@ class ScanStage final : public RowExpander {
       } else {
         const table::RowBlock& block = rows_->base()->block_of(next_);
         run_end_ = std::min(block.first + block.rows, end_);
-        if (can_skip(block)) next_ = run_end_;
+        is_skipping_ = can_skip(block);
+        if (is_skipping_) next_ = rows_->next_changed(next_, run_end_);
       }
     }
     return true;
@@ -134,12 +153,18 @@ class ScanStage final : public RowExpander {
     while (found_.size() < before + room) {
       BRAID_ASSIGN(const bool has_more, find_rows());
       if (!has_more) break;
+      BRAID_TRY(context_.budget.step(next_ == run_end_ ? 1 : 64));
       if (next_ == run_end_) {
         add(created_.front());
         created_ = created_.subspan(1);
       }
-      for (; next_ < run_end_ && found_.size() < before + room; ++next_) {
-        if (rows_->is_live(next_)) add(table_->element_of(next_));
+      while (next_ < run_end_ && found_.size() < before + room) {
+        const std::size_t wanted = is_skipping_ ? 1 : before + room - found_.size();
+        const auto until = static_cast<table::RowNumber>(
+            std::min<std::size_t>({run_end_, next_ + wanted, (std::size_t{next_} | 63U) + 1}));
+        for (std::uint64_t bits = live_bits(next_, until); bits != 0; bits &= bits - 1)
+          add(table_->element_of(next_ + static_cast<table::RowNumber>(std::countr_zero(bits))));
+        next_ = is_skipping_ ? rows_->next_changed(until, run_end_) : until;
       }
     }
     context_.counters().rows_scanned += found_.size() - before;
@@ -163,8 +188,9 @@ class ScanStage final : public RowExpander {
   TableReader* table_ = nullptr;
   const table::NumberedRows* rows_ = nullptr;
   Type type_ = Type::node;
-  /// Whether its elements are consecutive.
-  bool is_plain_ = false;
+  bool has_drafts_ = false;
+  /// Whether a zone map rules out the rows up to `run_end_`, except those that have changed.
+  bool is_skipping_ = false;
   table::RowNumber next_ = 0;
   table::RowNumber run_end_ = 0;
   table::RowNumber end_ = 0;

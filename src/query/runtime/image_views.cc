@@ -1,0 +1,227 @@
+// SPDX-License-Identifier: Apache-2.0
+// Derives the views of one image from cached ones, and decides when a statement should use them.
+#include <algorithm>
+#include <cmath>
+
+#include "query/runtime/views.h"
+#include "storage/table/written_rows.h"
+
+namespace braid::exec {
+namespace {
+
+using ViewKind = ViewCache::Kind;
+
+// How many times faster than a full build a view is opened from its files, and is patched from one
+// of other fragments or filtered by row rules.
+constexpr double kStoredViewSpeedup = 16384;
+constexpr double kPatchedViewSpeedup = 32;
+// Opening any view costs about this many lookups. A read of edges does not wait for so many,
+// because it would then look up each neighbour.
+constexpr double kViewLookupsMin = 16;
+constexpr double kUnflushedRowsPerLookup = 2;
+// Deriving a view over this many records is always worth it.
+constexpr std::uint64_t kNearRecords = 256;
+
+}  // namespace
+
+Result<base::Hash128> ImageViews::origin(const table::Image& image, const ViewCache::Key& key) {
+  const schema::Schema& schema = image.schema();
+  const schema::EdgeType* const edge = schema.edge_type(key.table);
+  BRAID_ASSIGN(base::Hash128 sum, table::origin_of(image, key.table));
+  if (edge == nullptr || key.kind == ViewKind::kRows) return sum;
+  for (const TableId nodes : {schema.from_type(*edge).id, schema.to_type(*edge).id}) {
+    BRAID_ASSIGN(const base::Hash128 part, table::origin_of(image, nodes));
+    sum = {31 * sum.low + part.low, 31 * sum.high + part.high};
+  }
+  return sum;
+}
+
+// The first view of a branch or transaction is derived from the one at its fork, which is cached
+// for the parent. Its siblings, and the parent itself, then share that work.
+Result<ViewCache::Ancestor> ImageViews::ancestor(const table::Image& image,
+                                                 const ViewCache::Key& key,
+                                                 const base::Hash128& wanted,
+                                                 const table::MayGoOn& may_go_on) {
+  ViewCache::Ancestor found = views_.cache_.find(key, wanted, image.lineage());
+  const std::size_t fork = ViewCache::own_step(image.lineage()) + 1;
+  if (found.is_own || is_fork_ || fork == image.lineage().size()) return found;
+  const Position forked_at = image.lineage()[fork].up_to;
+  const table::SchemaVersion* const schema = image.schema_version();
+  if ((found.view != nullptr && found.shared == forked_at) ||
+      (schema != nullptr && schema->position > forked_at))
+    return found;
+  const table::Image parent = image.ancestor(fork);
+  const auto parents = origin(parent, key);
+  if (!parents || *parents != wanted || !table::is_cacheable(parent)) return found;
+  ImageViews at_fork(views_);
+  at_fork.is_fork_ = true;
+  if (key.kind == ViewKind::kRows) {
+    BRAID_TRY(at_fork.all_rows(parent, key.table, may_go_on));
+  } else {
+    BRAID_TRY(at_fork.all_edges(parent, *parent.schema().edge_type(key.table), may_go_on));
+  }
+  return views_.cache_.find(key, wanted, image.lineage());
+}
+
+// Two queries may derive the same view at once. They agree on the numbers (X1), as these follow
+// from the image.
+Result<table::NumberedRows::Pointer> ImageViews::all_rows(const table::Image& image, TableId table,
+                                                          const table::MayGoOn& may_go_on) {
+  if (auto known = get(table, &TableViews::all_rows)) return known;
+  const ViewCache::Key key{ViewKind::kRows, table};
+  BRAID_ASSIGN(const base::Hash128 wanted, origin(image, key));
+  BRAID_ASSIGN(const ViewCache::Ancestor found, ancestor(image, key, wanted, may_go_on));
+  auto made = std::static_pointer_cast<const table::NumberedRows>(found.view);
+  if (made != nullptr) {
+    BRAID_ASSIGN(made, table::NumberedRows::after(made, found.shared, image, table, may_go_on));
+  } else {
+    BRAID_ASSIGN(auto base, views_.fragment_rows(image, table, may_go_on));
+    BRAID_ASSIGN(made, table::NumberedRows::of(image, table, std::move(base), may_go_on));
+  }
+  made = keep(table, &TableViews::all_rows, std::move(made));
+  if (table::is_cacheable(image)) {
+    views_.add(key, image,
+               {made, wanted, made->written_at(), made->base().get(),
+                Views::bytes_of(*made->base()), made->memory_bytes()},
+               found);
+  }
+  return made;
+}
+
+Result<index::Topology::Pointer> ImageViews::all_edges(const table::Image& image,
+                                                       const schema::EdgeType& edge,
+                                                       const table::MayGoOn& may_go_on) {
+  if (auto known = get(edge.id, &TableViews::all_edges)) return known;
+  index::Topology::Tables tables;
+  BRAID_ASSIGN(tables.edges, all_rows(image, edge.id, may_go_on));
+  BRAID_ASSIGN(tables.sources, all_rows(image, image.schema().from_type(edge).id, may_go_on));
+  BRAID_ASSIGN(tables.targets, all_rows(image, image.schema().to_type(edge).id, may_go_on));
+  const ViewCache::Key key{ViewKind::kTopology, edge.id};
+  BRAID_ASSIGN(const base::Hash128 wanted, origin(image, key));
+  BRAID_ASSIGN(const ViewCache::Ancestor found, ancestor(image, key, wanted, may_go_on));
+  auto made = std::static_pointer_cast<const index::Topology>(found.view);
+  if (made != nullptr) {
+    BRAID_ASSIGN(made, index::Topology::after(made, tables, may_go_on));
+  }
+  if (made == nullptr) {
+    BRAID_ASSIGN(made, views_.new_topology(image.whole(), edge, tables, may_go_on));
+  }
+  made = keep(edge.id, &TableViews::all_edges, std::move(made));
+  if (table::is_cacheable(image)) {
+    const Position written_at = std::max(
+        {tables.edges->written_at(), tables.sources->written_at(), tables.targets->written_at()});
+    views_.add(key, image,
+               {made, wanted, written_at, made->base().get(), made->base()->memory_bytes(),
+                made->memory_bytes()},
+               found);
+  }
+  return made;
+}
+
+Result<table::NumberedRows::Pointer> ImageViews::rows(const table::Image& image, TableId table,
+                                                      const table::MayGoOn& may_go_on) {
+  if (auto known = cached_rows(table)) return known;
+  BRAID_ASSIGN(auto made, image.may_hide(table) ? visible_rows(image, table, may_go_on)
+                                                : all_rows(image, table, may_go_on));
+  return keep(table, &TableViews::rows, std::move(made));
+}
+
+Result<index::Topology::Pointer> ImageViews::topology(const table::Image& image,
+                                                      const schema::EdgeType& edge,
+                                                      const table::MayGoOn& may_go_on) {
+  if (auto known = cached_topology(edge.id)) return known;
+  BRAID_ASSIGN(auto made, all_edges(image, edge, may_go_on));
+  BRAID_TRY(rows(image, image.schema().from_type(edge).id, may_go_on));
+  BRAID_TRY(rows(image, image.schema().to_type(edge).id, may_go_on));
+  BRAID_ASSIGN(auto visible, rows(image, edge.id, may_go_on));
+  if (image.may_hide(edge.id)) made = made->restricted(std::move(visible));
+  return keep(edge.id, &TableViews::topology, std::move(made));
+}
+
+std::optional<std::uint64_t> ImageViews::known_row_count(const table::Image& image, TableId table) {
+  if (const auto own = get(table, &TableViews::all_rows)) return own->count();
+  const ViewCache::Key key{ViewKind::kRows, table};
+  const auto wanted = origin(image, key);
+  const auto view = wanted ? views_.cache_.find(key, *wanted, image.lineage()).view : nullptr;
+  if (view == nullptr) return std::nullopt;
+  return static_cast<const table::NumberedRows*>(view.get())->count();
+}
+
+// Catching up with the latest image costs each change once for all readers, so it always pays.
+bool ImageViews::is_derivable(const LookUps& look_ups, const table::Image& image) {
+  const bool is_edge = image.schema().edge_type(look_ups.table) != nullptr;
+  ViewCache::Key key{is_edge ? ViewKind::kTopology : ViewKind::kRows, look_ups.table};
+  if (image.may_hide(look_ups.table)) {
+    // A write would have to add whole tables to its read set.
+    if (image.visibility_reads() != nullptr || look_ups.count < kViewLookupsMin) return false;
+    key = {ViewKind::kVisibleRows, look_ups.table, image.filter().get()};
+  }
+  const auto wanted = origin(image, key);
+  if (!wanted) return false;
+  const ViewCache::Ancestor found = views_.cache_.find(key, *wanted, image.lineage());
+  return found.view != nullptr &&
+         (image.lineage().front().up_to.value <= found.shared.value + kNearRecords ||
+          (!found.has_later && table::is_cacheable(image)));
+}
+
+bool ImageViews::is_quick_to_open(const LookUps& look_ups, const table::Image& image) {
+  const auto pays = [&](double speedup) { return look_ups.count * speedup >= look_ups.worth; };
+  if (!pays(kStoredViewSpeedup)) return false;
+  const schema::Schema& schema = image.schema();
+  const schema::EdgeType* const edge = schema.edge_type(look_ups.table);
+  if (image.may_hide(look_ups.table) &&
+      (edge == nullptr || image.visibility_reads() != nullptr || !pays(kPatchedViewSpeedup)))
+    return false;
+  const auto has_few_unflushed = [&](TableId table) {
+    if (known_row_count(image, table)) return true;
+    const auto rows_max =
+        static_cast<std::uint64_t>((kViewLookupsMin + look_ups.count) * kUnflushedRowsPerLookup);
+    const auto unmerged = table::FragmentRows::unmerged_rows(image, table);
+    return unmerged && *unmerged <= rows_max &&
+           table::has_few_unflushed_rows(image, table, rows_max);
+  };
+  if (edge == nullptr) return has_few_unflushed(look_ups.table);
+  const bool may_patch = pays(kPatchedViewSpeedup) &&
+                         !views_.cache_.versions({ViewKind::kTopologyBase, edge->id}).empty();
+  return (may_patch || index::FragmentTopology::is_stored(image, *edge)) &&
+         has_few_unflushed(edge->id) && has_few_unflushed(schema.from_type(*edge).id) &&
+         has_few_unflushed(schema.to_type(*edge).id);
+}
+
+bool ImageViews::are_many(const LookUps& look_ups, const table::Image& image,
+                          const std::shared_ptr<const void>& keeps_image) {
+  const TableId table = look_ups.table;
+  const bool is_edge = image.schema().edge_type(table) != nullptr;
+  if (is_edge ? cached_topology(table) != nullptr : cached_rows(table) != nullptr) return true;
+  const bool are_several = look_ups.count >= kViewLookupsMin || (is_edge && keeps_image != nullptr);
+  if (look_ups.count >= look_ups.worth || is_derivable(look_ups, image) ||
+      (are_several && is_quick_to_open(look_ups, image)))
+    return true;
+  if (keeps_image == nullptr) {  // a write does not wait for a view that only others gain by
+    const env::Lock lock(mutex_);
+    return (tables_[table].look_ups += look_ups.count) >= look_ups.worth;
+  }
+  const double total = views_.count_look_ups(table, look_ups.count);
+  const bool has_doubled = std::ilogb(total + 1) != std::ilogb(total + 1 - look_ups.count);
+  const bool is_due =
+      total >= look_ups.worth || (has_doubled && total >= kViewLookupsMin &&
+                                  is_quick_to_open({table, total, look_ups.worth}, image));
+  return is_due && !make_beside(table, image, keeps_image);
+}
+
+bool ImageViews::make_beside(TableId table, const table::Image& image,
+                             const std::shared_ptr<const void>& keeps_image) {
+  if (keeps_image == nullptr) return false;
+  // The result serves later images, even if no query reads this one any more.
+  std::shared_ptr<ImageViews> self = weak_from_this().lock();
+  if (self == nullptr) self = std::make_shared<ImageViews>(views_);
+  return views_.build_beside(table, [self, image, keeps_image, table] {
+    const schema::EdgeType* const edge = image.schema().edge_type(table);
+    const auto may_go_on = [&all = self->views_] { return all.may_go_on(); };
+    // If it fails, lookups continue, and report the error if they meet it.
+    static_cast<void>(edge != nullptr ? self->topology(image, *edge, may_go_on).ok()
+                                      : self->rows(image, table, may_go_on).ok());
+  });
+}
+
+}  // namespace braid::exec

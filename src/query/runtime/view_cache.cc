@@ -1,0 +1,165 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "query/runtime/view_cache.h"
+
+#include <algorithm>
+#include <iterator>
+#include <set>
+
+namespace braid::exec {
+namespace {
+
+// For one view on one branch. The older versions serve readers whose snapshots are a little behind.
+constexpr std::size_t kViewVersionsMax = 8;
+constexpr std::size_t kViewBasesMax = 3;
+// What a version takes beyond its rows: the tree nodes that it does not share.
+constexpr std::size_t kViewVersionBytes = 8192;
+
+}  // namespace
+
+std::size_t ViewCache::own_step(Lineage lineage) {
+  std::size_t step = 0;
+  while (step + 1 < lineage.size() && lineage[step].up_to <= lineage[step + 1].up_to) ++step;
+  return step;
+}
+
+ViewCache::Ancestor ViewCache::find(const Key& key, const base::Hash128& origin, Lineage lineage) {
+  lineage = lineage.subspan(own_step(lineage));
+  Ancestor found;
+  const env::Lock lock(mutex_);
+  for (const table::LineageStep& step : lineage) {
+    const auto branch = branches_.find({step.branch, key});
+    if (branch == branches_.end()) continue;
+    const bool is_own = &step == lineage.data();
+    Entry* best = nullptr;
+    for (Entry& entry : branch->second) {
+      found.has_later = found.has_later || (is_own && entry.lineage.front().up_to > step.up_to);
+      if (entry.version.origin != origin) continue;
+      const Position shared = table::shared_up_to(entry.lineage, lineage);
+      if (entry.version.written_at > shared || (best != nullptr && shared <= found.shared))
+        continue;
+      best = &entry;
+      found.shared = shared;
+    }
+    if (best == nullptr) continue;
+    best->last_use = ++uses_;
+    found.view = best->version.view;
+    found.is_own = is_own;
+    found.inherited_bytes = is_own ? best->inherited_bytes : best->version.delta_bytes;
+    break;
+  }
+  return found;
+}
+
+std::vector<ViewCache::Version> ViewCache::versions(const Key& key) const {
+  const env::Lock lock(mutex_);
+  std::vector<const Entry*> found;
+  for (const auto& [name, entries] : branches_) {
+    if (name.second != key) continue;
+    for (const Entry& entry : entries) found.push_back(&entry);
+  }
+  std::ranges::sort(found, std::greater<>(), &Entry::last_use);
+  std::vector<Version> out;
+  for (const Entry* const entry : found) out.push_back(entry->version);
+  return out;
+}
+
+bool ViewCache::add(const Key& key, Lineage lineage, Version version, const Ancestor& ancestor) {
+  lineage = lineage.subspan(own_step(lineage));
+  Entries dropped;
+  const env::Lock lock(mutex_);
+  Entries& entries = branches_[{lineage.front().branch, key}];
+  const std::size_t inherited = std::min(ancestor.inherited_bytes, version.delta_bytes);
+  std::size_t counted = inherited;
+  for (Entry& entry : entries) {
+    if (entry.version.origin != version.origin) continue;
+    counted = std::max(counted, std::min(entry.version.delta_bytes, version.delta_bytes));
+    if (entry.version.view != version.view) continue;
+    if (entry.lineage.front().up_to < lineage.front().up_to)
+      entry.lineage.assign(lineage.begin(), lineage.end());
+    entry.last_use = ++uses_;
+    return false;
+  }
+  added_bytes_ += kViewVersionBytes + version.delta_bytes - counted +
+                  (ancestor.view == nullptr ? version.base_bytes : 0);
+  entries.push_back({std::move(version), {lineage.begin(), lineage.end()}, inherited, ++uses_});
+  drop_old_versions(entries, dropped);
+  return added_bytes_ > bytes_max_ / 16 && evict(dropped);
+}
+
+// The version of the latest image stays, however many past commits are read.
+void ViewCache::drop_old_versions(Entries& entries, Entries& dropped) {
+  const auto bases = [&entries] {
+    std::size_t count = 0;
+    for (auto at = entries.begin(); at != entries.end(); ++at) {
+      const auto is_same = [&](const Entry& other) {
+        return other.version.base == at->version.base;
+      };
+      count += std::none_of(entries.begin(), at, is_same) ? 1 : 0;
+    }
+    return count;
+  };
+  while (entries.size() > kViewVersionsMax || bases() > kViewBasesMax) {
+    const auto latest = std::ranges::max_element(
+        entries, {}, [](const Entry& entry) { return entry.lineage.front().up_to; });
+    const auto unused = std::ranges::min_element(entries, {}, [&](const Entry& entry) {
+      return &entry == &*latest ? UINT64_MAX : entry.last_use;
+    });
+    dropped.push_back(std::move(*unused));
+    entries.erase(unused);
+  }
+}
+
+bool ViewCache::evict(Entries& dropped) {
+  added_bytes_ = 0;
+  std::map<std::uint64_t, Branches::iterator, std::greater<>> by_use;
+  for (auto at = branches_.begin(); at != branches_.end(); ++at)
+    by_use.emplace(std::ranges::max_element(at->second, {}, &Entry::last_use)->last_use, at);
+  std::map<const void*, std::size_t> shared_bytes;
+  const auto count_bytes = [&shared_bytes](const Entries& entries) {
+    std::size_t own = 0;
+    std::size_t more = 0;
+    for (const Entry& entry : entries) {
+      own = std::max(own, entry.version.delta_bytes - entry.inherited_bytes);
+      std::size_t& counted = shared_bytes[entry.version.base];
+      const std::size_t shared =
+          std::max(counted, entry.version.base_bytes + entry.inherited_bytes);
+      more += kViewVersionBytes + shared - std::exchange(counted, shared);
+    }
+    return own + more;
+  };
+  std::set<std::pair<Kind, TableId>> views;
+  std::vector<Branches::iterator> others;
+  std::size_t staying_bytes = 0;
+  for (const auto& [use, at] : by_use) {
+    if (views.emplace(at->first.second.kind, at->first.second.table).second) {
+      staying_bytes += count_bytes(at->second);
+    } else {
+      others.push_back(at);
+    }
+  }
+  const std::size_t budget = std::max(bytes_max_, 2 * staying_bytes);
+  std::size_t bytes = 0;
+  for (const auto at : others) {
+    bytes += count_bytes(at->second);
+    if (bytes <= budget) continue;
+    std::ranges::move(at->second, std::back_inserter(dropped));
+    branches_.erase(at);
+  }
+  return bytes > budget;
+}
+
+void ViewCache::erase(BranchIncarnation branch) {
+  Branches dropped;
+  const env::Lock lock(mutex_);
+  auto at = branches_.lower_bound({branch, Key{Kind::kFragmentRows, {}}});
+  while (at != branches_.end() && at->first.first == branch)
+    dropped.insert(branches_.extract(at++));
+}
+
+void ViewCache::clear() {
+  Branches dropped;
+  const env::Lock lock(mutex_);
+  dropped.swap(branches_);
+}
+
+}  // namespace braid::exec
