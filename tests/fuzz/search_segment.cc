@@ -15,8 +15,10 @@ namespace {
 std::size_t search_body(std::string body, const std::string& query) {
   const auto segment = TextSegment::open(SegmentBytes::of(std::move(body)), 1);
   if (!segment) return 0;
-  const TextView view{
-      "english", {{0, std::make_shared<TextSegment>(*segment)}}, {0}, table::RowBits(1), 1, 1};
+  TextView view{.language = "english", .documents = 1, .words = 1};
+  view.parts.push_back(
+      {0, std::make_shared<TextSegment>(*segment), std::make_shared<std::vector<RowNumber>>(1)});
+  view.unflushed.set(0, 1);
   std::size_t found = 0;
   using enum TextQuery::Mode;
   for (const auto mode : {any, all, phrase, prefix, fuzzy}) {

@@ -8,6 +8,7 @@
 #include "engine/core/graph_core.h"
 #include "engine/core/index_repair.h"
 #include "storage/directory/directory_leases.h"
+#include "storage/search/segment_cache.h"
 #include "txn/maintenance/holders.h"
 #include "txn/projection/runner.h"
 #include "txn/write/branch_operation.h"
@@ -24,8 +25,9 @@ WriteOptions for_whole_graph(const std::string& actor) {
 }
 
 /// Cached views keep their files mapped, and a deleted file takes space until it is unmapped.
-void drop_views(exec::Views& views) {
-  views.note_failure(Error(ErrorCode::corrupt, "the views may refer to deleted files"));
+void drop_views(GraphCore& core) {
+  core.segments().clear();
+  core.views().note_failure(Error(ErrorCode::corrupt, "the views may refer to deleted files"));
 }
 
 Result<OptimizeReport> run_optimize(GraphCore& core, const OptimizeOptions& options) {
@@ -81,16 +83,16 @@ Result<CleanupReport> run_cleanup(GraphCore& core, const CleanupOptions& options
     static_cast<void>(core.upgrade_format(backend::kLeasesFormat).ok());
   }
   auto layers = core.store().roots.get()->layers;
-  if (loan != nullptr) drop_views(core.views());
+  if (loan != nullptr) drop_views(core);
   const auto between_steps = [&] {
     const auto current = core.store().roots.get()->layers;
-    if (std::exchange(layers, current) != current) drop_views(core.views());
+    if (std::exchange(layers, current) != current) drop_views(core);
     return should_yield && should_yield();
   };
   BRAID_ASSIGN(CleanupReport report, core.maintenance()->cleanup(options, plan, between_steps));
   BRAID_ASSIGN(report.held_by,
                maintenance::list_holders(gateway.writer(), plan, options, report.kept_for_reader));
-  if (report.files_removed > 0) drop_views(core.views());
+  if (report.files_removed > 0) drop_views(core);
   pause.reset();
   if (!expires || (should_yield && should_yield())) return report;
   // The indexes of the deleted files hold their values. `projection status` reports other errors.

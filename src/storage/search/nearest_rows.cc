@@ -79,8 +79,10 @@ Status NearestRows::scan(std::size_t fragment, const MayGoOn& may_go_on) {
 
 Status NearestRows::widen(const MayGoOn& may_go_on) {
   constexpr std::size_t kFirstDepth = 16;
-  for (std::size_t i = 0; rounds_ == 0 && i < rows_.deltas().size(); ++i) {
-    if (rows_.deltas()[i].is_live) BRAID_TRY(add(rows_.deltas()[i].number));
+  const auto changed = rounds_ == 0 ? rows_.changed() : std::vector<RowNumber>();
+  for (std::size_t i = 0; i < changed.size(); ++i) {
+    if (i % table::kRowsBetweenAsking == 0) BRAID_TRY(may_go_on());
+    if (rows_.delta(changed[i]) != nullptr) BRAID_TRY(add(changed[i]));
   }
   depth_ = std::max(kFirstDepth, 4 * depth_);
   for (std::size_t fragment = 0; fragment < parts_.size(); ++fragment) {
@@ -103,6 +105,7 @@ Result<RowNumber> NearestRows::next(const MayGoOn& may_go_on) {
     return row;
   }
   for (; next_null_ < rows_.end(); ++next_null_) {
+    if (next_null_ % table::kRowsBetweenAsking == 0) BRAID_TRY(may_go_on());
     if (!rows_.is_live(next_null_)) continue;
     BRAID_ASSIGN(const float* const vector, vectors_.at(next_null_));
     if (vector == nullptr || query_.empty()) return next_null_++;

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "storage/search/segment_cache.h"
 
-#include <fmt/format.h>
-
 #include "base/util/hash.h"
 
 namespace braid::search {
@@ -32,37 +30,6 @@ Result<TextSegment> text_of_fragment(const SegmentFiles& files, const table::Fra
   return TextSegment::open(SegmentBytes::of(std::move(built)), pin.summary.rows);
 }
 
-Status add_unflushed(const table::NumberedRows& rows, const Field& field, const MayGoOn& may_go_on,
-                     TextView& view) {
-  BRAID_ASSIGN(Analyzer analyzer, Analyzer::make(field.language));
-  TextSegmentBuilder builder(std::move(analyzer));
-  for (const table::NumberedRows::Delta& delta : rows.deltas()) {
-    if (delta.number < rows.base()->end()) view.is_current.clear(delta.number);
-    const auto* const text =
-        delta.is_live ? delta.row.values[field.property].as<std::string>() : nullptr;
-    if (text == nullptr) continue;
-    if (view.unflushed.size() % 256 == 0) BRAID_TRY(may_go_on());
-    view.unflushed.push_back(delta.number);
-    BRAID_TRY(builder.add(*text));
-  }
-  BRAID_ASSIGN(auto segment, shared(TextSegment::open(SegmentBytes::of(std::move(builder).finish()),
-                                                      view.unflushed.size())));
-  view.parts.push_back({rows.base()->end(), std::move(segment)});
-  return Unit{};
-}
-
-void count_documents(const table::NumberedRows& rows, TextView& view) {
-  for (const TextView::Part& part : view.parts) {
-    RowNumber document = part.first;
-    for (const std::uint32_t length : part.segment->lengths()) {
-      if (document < rows.base()->end() && !rows.is_live(document)) view.is_current.clear(document);
-      if (!view.is_current[document++] || length == kNoText) continue;
-      view.documents += 1;
-      view.words += length;
-    }
-  }
-}
-
 }  // namespace
 
 template <class T, class Make>
@@ -72,7 +39,7 @@ Result<std::shared_ptr<const T>> SegmentCache::cached(const Key& key,
   {
     const env::Lock lock(mutex_);
     const auto found = entries_.find(key);
-    if (found != entries_.end() && !found->second.user.expired()) {
+    if (found != entries_.end()) {
       found->second.user = user;
       return std::static_pointer_cast<const T>(found->second.value);
     }
@@ -88,22 +55,34 @@ Result<std::shared_ptr<const T>> SegmentCache::cached(const Key& key,
 Result<std::shared_ptr<const TextView>> SegmentCache::text(
     const std::shared_ptr<const table::NumberedRows>& rows, const Field& field,
     const MayGoOn& may_go_on) {
-  const auto make = [&]() -> Result<std::shared_ptr<const TextView>> {
-    const table::FragmentRows& stored = *rows->base();
-    TextView view{.language = field.language, .is_current = table::RowBits(rows->end())};
-    for (std::size_t i = 0; i < stored.fragments().size(); ++i) {
-      const Key key(base::as_view(stored.fragments()[i].pin->digest), field.identity);
-      const auto open = [&] {
-        return shared(text_of_fragment(files_, stored, i, field, may_go_on));
-      };
-      BRAID_ASSIGN(auto segment, cached<TextSegment>(key, rows->base(), open));
-      view.parts.push_back({stored.first_of(i), std::move(segment)});
-    }
-    BRAID_TRY(add_unflushed(*rows, field, may_go_on, view));
-    count_documents(*rows, view);
-    return std::make_shared<const TextView>(std::move(view));
-  };
-  return cached<TextView>({fmt::to_string(fmt::ptr(rows)), field.identity}, rows, make);
+  const auto [source, changed] = views_.nearest(rows, field);
+  if (source && changed.empty()) return source;
+  rows_indexed_ += source ? changed.size() : rows->changed().size();
+  BRAID_ASSIGN(auto view,
+               shared(source ? derive_text_view(*source, changed, *rows, field, may_go_on)
+                             : build_text(*rows, field, may_go_on)));
+  views_.add(rows, field, view, source);
+  return view;
+}
+
+Result<TextView> SegmentCache::build_text(const table::NumberedRows& rows, const Field& field,
+                                          const MayGoOn& may_go_on) {
+  const table::FragmentRows& stored = *rows.base();
+  std::vector<TextView::Part> parts;
+  for (std::size_t i = 0; i < stored.fragments().size(); ++i) {
+    BRAID_TRY(may_go_on());
+    const Key key(base::as_view(stored.fragments()[i].pin->digest), field.identity);
+    const auto open = [&] { return shared(text_of_fragment(files_, stored, i, field, may_go_on)); };
+    BRAID_ASSIGN(auto segment, cached<TextSegment>(key, rows.base(), open));
+    parts.push_back({stored.first_of(i), std::move(segment)});
+  }
+  return build_text_view(std::move(parts), rows, field, may_go_on);
+}
+
+void SegmentCache::clear() {
+  views_.clear();
+  const env::Lock lock(mutex_);
+  entries_.clear();
 }
 
 Result<VectorSegments> SegmentCache::vectors(const table::NumberedRows& rows, const Field& field) {

@@ -4,12 +4,14 @@
 // Layer: search. Threads: any.
 #pragma once
 
+#include <atomic>
 #include <map>
 
 #include "base/env/mutex.h"
 #include "storage/search/nearest_rows.h"
 #include "storage/search/segment_files.h"
 #include "storage/search/text_search.h"
+#include "storage/search/text_view_cache.h"
 
 namespace braid::search {
 
@@ -21,6 +23,11 @@ class SegmentCache {
       const std::shared_ptr<const table::NumberedRows>& rows, const Field& field,
       const MayGoOn& may_go_on);
   Result<VectorSegments> vectors(const table::NumberedRows& rows, const Field& field);
+  /// Releases all cached text and files.
+  void clear() BRAID_EXCLUDES(mutex_);
+
+  /// How many unflushed rows were indexed or found changed, for all text views together.
+  std::uint64_t rows_indexed() const { return rows_indexed_; }
 
  private:
   struct Entry {
@@ -28,15 +35,19 @@ class SegmentCache {
     std::weak_ptr<const void> user;
     std::shared_ptr<const void> value;
   };
-  /// A fragment's digest, or the address of a snapshot's rows; and Field::identity.
+  /// A fragment's digest, and Field::identity.
   using Key = std::pair<std::string, std::uint64_t>;
 
   /// Calls `make` without the lock if there is no entry. Null results are not kept.
   template <class T, class Make>
   Result<std::shared_ptr<const T>> cached(const Key& key, const std::shared_ptr<const void>& user,
                                           const Make& make) BRAID_EXCLUDES(mutex_);
+  Result<TextView> build_text(const table::NumberedRows& rows, const Field& field,
+                              const MayGoOn& may_go_on);
 
   const SegmentFiles files_;
+  TextViewCache views_;
+  std::atomic<std::uint64_t> rows_indexed_{0};
   env::Mutex mutex_;
   std::map<Key, Entry> entries_ BRAID_GUARDED_BY(mutex_);
 };

@@ -55,11 +55,10 @@ Result<std::string> build_segment(Blocks blocks, const Field& field, const MayGo
     return build_vector_segment(vectors, may_go_on);
   }
   BRAID_ASSIGN(Analyzer analyzer, Analyzer::make(field.language));
-  TextSegmentBuilder builder(std::move(analyzer));
+  TextSegmentBuilder builder(std::move(analyzer), may_go_on);
   for (const table::RowBlock& block : blocks) {
     BRAID_ASSIGN(const columnar::arrow::Array* const column, column_of(block, field));
     for (std::size_t row = 0; row < block.rows; ++row) {
-      if (row % 256 == 0) BRAID_TRY(may_go_on());
       const bool is_null = column == nullptr || column->is_null(row);
       BRAID_TRY(builder.add(is_null ? std::nullopt : std::optional(column->bytes(row))));
     }

@@ -169,7 +169,7 @@ class TextFinder {
       const TextSegment::Entry entry = part.segment->entry(entries[0]);
       out.reserve(entry.rows.size());
       BRAID_TRY(part.segment->for_each_row(entry, [&](std::uint32_t row, std::uint32_t count) {
-        if (view_.is_current[part.first + row]) out.push_back({part.first + row, count});
+        if (view_.is_current(part, row)) out.push_back({part.first + row, count});
       }));
     }
     return out;
@@ -212,9 +212,13 @@ std::vector<Hit> hits_of(const TextView& view, const ScoredList& found) {
   std::vector<Hit> hits;
   hits.reserve(found.size());
   for (const Scored& each : found) hits.push_back({each.document, static_cast<float>(each.score)});
-  const std::uint32_t first = view.parts.back().first;
-  const auto tail = std::ranges::lower_bound(hits, first, {}, &Hit::row);
-  for (auto hit = tail; hit != hits.end(); ++hit) hit->row = view.unflushed[hit->row - first];
+  auto tail = hits.end();
+  for (auto part = view.parts.rbegin(); part != view.parts.rend() && part->rows; ++part) {
+    while (tail != hits.begin() && std::prev(tail)->row >= part->first) {
+      --tail;
+      tail->row = (*part->rows)[tail->row - part->first];
+    }
+  }
   std::ranges::sort(tail, hits.end(), {}, &Hit::row);
   std::ranges::inplace_merge(hits, tail, {}, &Hit::row);
   return hits;

@@ -4,8 +4,7 @@
 // Layer: search. Threads: any.
 #pragma once
 
-#include "storage/search/field.h"
-#include "storage/search/text_segment.h"
+#include "storage/search/text_view.h"
 
 namespace braid::search {
 
@@ -21,23 +20,6 @@ struct TextQuery {
   friend bool operator==(const TextQuery&, const TextQuery&) = default;
 };
 Result<TextQuery::Mode> text_mode_named(std::string_view name);
-
-/// One text property of one table in one snapshot. Its *documents* are the rows of the fragments,
-/// followed by the unflushed rows.
-struct TextView {
-  struct Part {
-    std::uint32_t first = 0;
-    std::shared_ptr<const TextSegment> segment;
-  };
-  std::string_view language;
-  /// The last one has the unflushed rows, whose numbers are in `unflushed`.
-  std::vector<Part> parts = {};
-  std::vector<RowNumber> unflushed = {};
-  /// The documents that the snapshot shows, and totals of those that are not null.
-  table::RowBits is_current = {};
-  std::uint64_t documents = 0;
-  std::uint64_t words = 0;
-};
 
 /// Sorted by row. Every score is positive.
 Result<std::vector<Hit>> find_text(const TextView& view, const TextQuery& query,

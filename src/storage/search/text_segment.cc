@@ -5,8 +5,62 @@
 #include <numeric>
 
 namespace braid::search {
+namespace {
 
-void TextSegmentBuilder::Postings::end_row() {
+class TextSegmentWriter {
+ public:
+  /// In the order of words and then stems. Skips a word without rows. The stem outlives the writer.
+  void add(std::string_view word, std::string_view stem, Postings postings) {
+    postings.end_row();
+    if (postings.rows.view().empty()) return;
+    offsets_.push_back(entries_.size());
+    entries_.bytes(word);
+    entries_.bytes(stems_.emplace_back(stem));
+    entries_.varint(postings.rows.size());
+    entries_.varint(postings.positions.size());
+    entries_.raw(postings.rows.view());
+    entries_.raw(postings.positions.view());
+  }
+
+  std::string finish(const std::vector<std::uint32_t>& lengths) const {
+    std::vector<std::uint32_t> by_stem(stems_.size());
+    std::iota(by_stem.begin(), by_stem.end(), 0U);
+    std::ranges::stable_sort(by_stem, {}, [&](std::uint32_t i) { return stems_[i]; });
+    base::ByteWriter out;
+    out.u32(static_cast<std::uint32_t>(lengths.size()));
+    out.u32(static_cast<std::uint32_t>(stems_.size()));
+    write_numbers(out, offsets_);
+    write_numbers(out, by_stem);
+    write_numbers(out, lengths);
+    out.raw(entries_.view());
+    return std::move(out).take();
+  }
+
+ private:
+  base::ByteWriter entries_;
+  std::vector<std::uint64_t> offsets_;
+  std::vector<std::string_view> stems_;
+};
+
+Status copy_postings(const TextMergeInput& input, const TextSegment::Entry& entry, Postings& out) {
+  base::ByteReader positions(entry.positions);
+  BRAID_TRY(input.segment->for_each_row(entry, [&](std::uint32_t row, std::uint32_t count) {
+    const bool is_kept = input.new_rows[row] != table::kNoRow;
+    for (std::uint32_t i = 0; i < count; ++i) {
+      const std::uint64_t gap = positions.varint();
+      if (is_kept) out.positions.varint(gap);
+    }
+    if (!is_kept) return;
+    out.row = input.new_rows[row];
+    out.count = count;
+    out.end_row();
+  }));
+  return positions.finish("a list of word positions");
+}
+
+}  // namespace
+
+void Postings::end_row() {
   if (count == 0) return;
   rows.varint((std::uint64_t{row - written_row} << 1U) | (count > 1 ? 1U : 0U));
   if (count > 1) rows.varint(count);
@@ -14,7 +68,7 @@ void TextSegmentBuilder::Postings::end_row() {
   count = position = 0;
 }
 
-Result<TextSegmentBuilder::Postings*> TextSegmentBuilder::postings_of(std::string_view token) {
+Result<Postings*> TextSegmentBuilder::postings_of(std::string_view token) {
   const auto [known, is_new] = spellings_.try_emplace(token);
   if (is_new) {
     BRAID_ASSIGN(const Word word, analyzer_.analyze(token));
@@ -26,9 +80,11 @@ Result<TextSegmentBuilder::Postings*> TextSegmentBuilder::postings_of(std::strin
 
 Status TextSegmentBuilder::add(std::optional<std::string_view> text) {
   const auto row = static_cast<std::uint32_t>(lengths_.size());
+  if (steps_++ % table::kRowsBetweenAsking == 0) BRAID_TRY(may_go_on_());
   lengths_.push_back(text ? 0 : kNoText);
   BRAID_TRY(analyzer_.split(text.value_or(""), tokens_));
   for (std::uint32_t position = 0; position < tokens_.size(); ++position) {
+    if (steps_++ % table::kRowsBetweenAsking == 0) BRAID_TRY(may_go_on_());
     BRAID_ASSIGN(Postings* const postings, postings_of(tokens_[position]));
     if (postings->row != row) postings->end_row();
     postings->row = row;
@@ -45,31 +101,40 @@ std::string TextSegmentBuilder::finish() && {
   sorted.reserve(words_.size());
   for (auto& [key, postings] : words_) sorted.emplace_back(key, &postings);
   std::sort(sorted.begin(), sorted.end());
-  base::ByteWriter entries;
-  std::vector<std::uint64_t> offsets;
-  std::vector<std::string_view> stems;
-  for (const auto& [key, kept] : sorted) {
-    Postings postings = std::move(*kept);
-    postings.end_row();
-    offsets.push_back(entries.size());
-    entries.bytes(key.substr(0, key.find('\0')));
-    entries.bytes(stems.emplace_back(key.substr(key.find('\0') + 1)));
-    entries.varint(postings.rows.size());
-    entries.varint(postings.positions.size());
-    entries.raw(postings.rows.view());
-    entries.raw(postings.positions.view());
+  TextSegmentWriter writer;
+  for (const auto& [key, postings] : sorted) {
+    const std::size_t separator = key.find('\0');
+    writer.add(key.substr(0, separator), key.substr(separator + 1), std::move(*postings));
   }
-  std::vector<std::uint32_t> by_stem(sorted.size());
-  std::iota(by_stem.begin(), by_stem.end(), 0U);
-  std::ranges::sort(by_stem, {}, [&](std::uint32_t i) { return std::pair(stems[i], i); });
-  base::ByteWriter out;
-  out.u32(static_cast<std::uint32_t>(lengths_.size()));
-  out.u32(static_cast<std::uint32_t>(sorted.size()));
-  write_numbers(out, offsets);
-  write_numbers(out, by_stem);
-  write_numbers(out, lengths_);
-  out.raw(entries.view());
-  return std::move(out).take();
+  return writer.finish(lengths_);
+}
+
+Result<std::string> merge_text_segments(std::span<const TextMergeInput> inputs,
+                                        const table::MayGoOn& may_go_on) {
+  std::vector<std::uint32_t> lengths;
+  std::vector<std::pair<TextSegment::Entry, const TextMergeInput*>> entries;
+  const auto key_of = [](const auto& entry) {
+    return std::pair(entry.first.word, entry.first.stem);
+  };
+  for (const TextMergeInput& input : inputs) {
+    for (std::size_t row = 0; row < input.new_rows.size(); ++row) {
+      if (input.new_rows[row] != table::kNoRow) lengths.push_back(input.segment->lengths()[row]);
+    }
+    const auto middle = std::ssize(entries);
+    for (std::uint32_t i = 0; i < input.segment->entry_count(); ++i)
+      entries.emplace_back(input.segment->entry(i), &input);
+    std::ranges::inplace_merge(entries, entries.begin() + middle, {}, key_of);
+  }
+  TextSegmentWriter writer;
+  Postings postings;
+  for (std::size_t i = 0; i < entries.size(); ++i) {
+    if (i % table::kRowsBetweenAsking == 0) BRAID_TRY(may_go_on());
+    const auto& [entry, input] = entries[i];
+    BRAID_TRY(copy_postings(*input, entry, postings));
+    if (i + 1 == entries.size() || key_of(entries[i + 1]) != key_of(entries[i]))
+      writer.add(entry.word, entry.stem, std::exchange(postings, {}));
+  }
+  return writer.finish(lengths);
 }
 
 Result<TextSegment> TextSegment::open(SegmentBytes body, std::size_t rows) {

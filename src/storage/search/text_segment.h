@@ -10,34 +10,40 @@
 
 #include "storage/search/analyzer.h"
 #include "storage/search/segment_bytes.h"
+#include "storage/table/row_numbers.h"
 
 namespace braid::search {
 
 /// The length of a null text.
 inline constexpr std::uint32_t kNoText = UINT32_MAX;
 
+/// The lists of one word while they are written.
+struct Postings {
+  base::ByteWriter rows;
+  base::ByteWriter positions;
+  /// The row whose occurrences are being counted, and the last one that was written.
+  std::uint32_t row = 0;
+  std::uint32_t written_row = 0;
+  std::uint32_t count = 0;
+  std::uint32_t position = 0;
+  bool is_stop_word = false;
+  void end_row();
+};
+
 class TextSegmentBuilder {
  public:
-  explicit TextSegmentBuilder(Analyzer analyzer) : analyzer_(std::move(analyzer)) {}
+  explicit TextSegmentBuilder(Analyzer analyzer, table::MayGoOn may_go_on = table::go_on)
+      : analyzer_(std::move(analyzer)), may_go_on_(std::move(may_go_on)) {}
   /// Adds the next row. The text must outlive the builder.
   Status add(std::optional<std::string_view> text);
   std::string finish() &&;
 
  private:
-  struct Postings {
-    base::ByteWriter rows;
-    base::ByteWriter positions;
-    /// The row whose occurrences are being counted, and the last one that was written.
-    std::uint32_t row = 0;
-    std::uint32_t written_row = 0;
-    std::uint32_t count = 0;
-    std::uint32_t position = 0;
-    bool is_stop_word = false;
-    void end_row();
-  };
   Result<Postings*> postings_of(std::string_view token);
 
   Analyzer analyzer_;
+  table::MayGoOn may_go_on_;
+  std::size_t steps_ = 0;
   /// By the word, a zero byte and its stem.
   std::unordered_map<std::string, Postings> words_;
   std::unordered_map<std::string_view, Postings*> spellings_;
@@ -59,6 +65,7 @@ class TextSegment {
 
   /// The number of words in each row, without stop words.
   std::span<const std::uint32_t> lengths() const { return lengths_; }
+  std::size_t size_bytes() const { return entries_.size() + lengths_.size_bytes(); }
   /// Entries are sorted by word.
   std::uint32_t entry_count() const { return static_cast<std::uint32_t>(by_stem_.size()); }
   Entry entry(std::uint32_t index) const;
@@ -90,5 +97,15 @@ class TextSegment {
   std::span<const std::uint32_t> lengths_;
   std::string_view entries_;
 };
+
+struct TextMergeInput {
+  const TextSegment* segment = nullptr;
+  /// The number of each row in the result, or table::kNoRow to drop it.
+  std::vector<table::RowNumber> new_rows = {};
+};
+/// The body that a builder would make of the remaining rows, without analysing them again.
+/// Requires: the new numbers count up from 0 through all inputs.
+Result<std::string> merge_text_segments(std::span<const TextMergeInput> inputs,
+                                        const table::MayGoOn& may_go_on);
 
 }  // namespace braid::search

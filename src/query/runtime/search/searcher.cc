@@ -56,7 +56,9 @@ bool is_same_argument(const Column& column, std::size_t row, const Datum& known)
   const Datum value = column[row];
   if (value.type() != known.type()) return false;
   if (value.is(Type::string)) return value.text() == known.text();
-  if (value.is(Type::list)) return &value.elements() == &known.elements();
+  if (value.is(Type::list))
+    return value.elements().data() == known.elements().data() &&
+           value.elements().size() == known.elements().size();
   return value.is_packed() && value.bits() == known.bits();
 }
 
