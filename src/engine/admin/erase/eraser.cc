@@ -10,6 +10,7 @@
 #include "engine/core/graph_core.h"
 #include "storage/directory/lock_wait.h"
 #include "storage/remote/storage.h"
+#include "storage/search/segment_cache.h"
 #include "txn/commit/hold.h"
 #include "txn/maintenance/truncation.h"
 #include "txn/projection/runner.h"
@@ -224,6 +225,8 @@ Status Eraser::delete_old_files() {
                     [](bool is_reading) { return is_reading; });
   const bool is_held = has_old_snapshot();
   core_.changes_->clear();
+  core_.segments().clear();
+  core_.rdf_indexes().clear();
   BRAID_ASSIGN(const CleanupReport cleaned, core_.maintenance_->cleanup({}, {}, {}));
   if (cleaned.lacked_space) return Error(ErrorCode::no_space, "the disk is full");
   if (!is_held && !cleaned.kept_for_reader) return Unit{};

@@ -1,44 +1,161 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "engine/statements/rdf/index_cache.h"
 
-#include "engine/core/snapshot_core.h"
-#include "query/lang/sparql/rdf/quad_index.h"
+#include <set>
+#include <tuple>
+#include <utility>
+#include <vector>
+
+#include "engine/statements/rdf/changed_rows.h"
+#include "storage/table/table_version.h"
 
 namespace braid::engine {
 
-RdfIndexCache::Key RdfIndexCache::key_for(const SnapshotCore& snapshot) {
-  const manifest::Branch& branch = snapshot.branch();
-  return {branch.incarnation, branch.head ? branch.head->position : Position{},
-          snapshot.image().filter(), snapshot.root().layers->erased_at()};
-}
-
-RdfIndexCache::Index RdfIndexCache::find(const SnapshotCore& snapshot) {
-  const Key key = key_for(snapshot);
-  const env::Lock lock(mutex_);
-  for (auto entry = entries_.begin(); entry != entries_.end(); ++entry) {
-    if (entry->first != key) continue;
-    entries_.splice(entries_.begin(), entries_, entry);
-    return entry->second;
+struct CachedRdfIndex {
+  /// What the quads depend on apart from commits: the schema, the row rules and the last erasure.
+  using Scope = std::tuple<Position, std::shared_ptr<const table::RowFilter>, Position>;
+  static Scope scope_of(const table::Image& image) {
+    const table::SchemaVersion* const version = image.schema_version();
+    return {version == nullptr ? Position{} : version->position, image.filter(), image.erased_at()};
   }
-  return nullptr;
+
+  CachedRdfIndex(const table::Image& image, Lineage steps, rdf::QuadIndexPointer quads,
+                 rdf::RowIds staged = {})
+      : scope(scope_of(image)),
+        lineage(steps.begin(), steps.end()),
+        index(std::move(quads)),
+        stale(std::move(staged)) {}
+
+  Position erased_at() const { return std::get<2>(scope); }
+
+  Scope scope;
+  std::vector<table::LineageStep> lineage;
+  rdf::QuadIndexPointer index;
+  /// The rows in which `index` differs from the snapshot, because a transaction has built it.
+  rdf::RowIds stale;
+  /// Keeps each local query from listing the same large change again.
+  mutable std::atomic<bool> has_failed_cheaply{false};
+};
+
+namespace {
+
+/// Beyond this many changed rows, an index is not derived.
+std::uint64_t changed_rows_max(const CachedRdfIndex& source, rdf::IndexEffort effort) {
+  constexpr std::uint64_t kCheapRowsMax = 1'024;
+  constexpr std::uint64_t kScannedRowsPerLookup = 4;
+  if (effort == rdf::IndexEffort::kAny)
+    return kCheapRowsMax + (source.index->runs().front()->rows.size() / kScannedRowsPerLookup);
+  return effort == rdf::IndexEffort::kCheap && !source.has_failed_cheaply ? kCheapRowsMax : 0;
 }
 
-void RdfIndexCache::add(const SnapshotCore& snapshot, Index built) {
-  constexpr std::size_t kIndexesMax = 4;
-  constexpr std::uint64_t kCachedBytesMax = std::uint64_t{1} << 30U;
-  if (built->size_bytes() > kCachedBytesMax) return;
-  const Key key = key_for(snapshot);
-  std::list<std::pair<Key, Index>> evicted;  // freed after the lock is released
+Result<rdf::RowIds> rows_to_reindex(const CachedRdfIndex& source, const table::Image& image,
+                                    ChangedRows& committed, datum::Budget& budget) {
+  const Position shared = table::shared_up_to(source.lineage, image.lineage());
+  BRAID_ASSIGN(rdf::RowIds ids, staged_row_ids(image, shared, budget));
+  BRAID_TRY(committed.add(source.lineage, shared, ids));
+  BRAID_TRY(committed.add(image.lineage(), shared, ids));
+  for (const auto& [table, stale] : source.stale) ids[table].insert(stale.begin(), stale.end());
+  return ids;
+}
+
+}  // namespace
+
+Result<rdf::FoundIndex> RdfIndexCache::get(const history::Store& store, const rdf::Mapping& mapping,
+                                           rdf::IndexEffort effort, datum::Budget& budget) {
+  const table::Image& image = mapping.image();
+  const Lineage lineage = image.lineage();
+  const auto root = store.roots.get();  // keeps cleanup away from the writes that are listed
+  const bool uses_cache =
+      table::is_cacheable(image) && image.erased_at() == root->layers->erased_at();
+  const Entry source = uses_cache ? nearest(*root, image) : nullptr;
+  rdf::FoundIndex found;
+  if (source) {
+    ChangedRows committed(store, *root, image, changed_rows_max(*source, effort), budget);
+    // If the changes cannot be listed, the scan below reports any error that matters.
+    if (auto changed = rows_to_reindex(*source, image, committed, budget)) {
+      for (const auto& of_table : *changed) rows_indexed_ += of_table.second.size();
+      BRAID_ASSIGN(found.index,
+                   rdf::derive_index(*source->index, *std::move(changed), mapping, budget));
+    }
+  }
+  if (!found.index && effort == rdf::IndexEffort::kCheap) {
+    if (source) source->has_failed_cheaply = true;
+    return found;
+  }
+  if (!found.index || (effort == rdf::IndexEffort::kInRowOrder && found.index->runs().size() > 1)) {
+    BRAID_TRY(budget.poll());
+    BRAID_ASSIGN(found.index, rdf::build_index(mapping, budget));
+    if (!found.index) return found;
+    found.built_bytes = found.index->runs().front()->size_bytes();
+    rows_indexed_ += found.index->runs().front()->rows.size();
+  }
+  if (!uses_cache) return found;
+  if (is_staged(lineage.front()) && (!source || source->lineage.front().branch != image.branch())) {
+    // The transaction's own entry serves no other request, so its snapshot gets one too.
+    BRAID_ASSIGN(rdf::RowIds staged, staged_row_ids(image, {}, budget));
+    add(std::make_shared<CachedRdfIndex>(image, lineage.subspan(1), found.index, std::move(staged)),
+        source);
+  }
+  const bool is_cached = source && source->lineage.front().branch == image.branch() &&
+                         source->lineage.front().up_to == lineage.front().up_to &&
+                         source->stale.empty() && found.built_bytes == 0;
+  if (!is_cached) add(std::make_shared<CachedRdfIndex>(image, lineage, found.index), source);
+  return found;
+}
+
+void RdfIndexCache::clear() {
+  std::list<Entry> evicted;  // freed after the lock is released
   const env::Lock lock(mutex_);
   evicted.swap(entries_);
-  std::uint64_t bytes = built->size_bytes();
-  entries_.emplace_back(key, std::move(built));
-  for (const auto& [old, kept] : evicted) {
-    const bool is_superseded =
-        old.branch == key.branch && old.row_filter == key.row_filter && old.head <= key.head;
-    if (is_superseded || old.erased_at < key.erased_at) continue;
-    bytes += kept->size_bytes();
-    if (bytes <= kCachedBytesMax && entries_.size() < kIndexesMax) entries_.emplace_back(old, kept);
+}
+
+RdfIndexCache::Entry RdfIndexCache::nearest(const manifest::Root& root, const table::Image& image) {
+  const CachedRdfIndex::Scope scope = CachedRdfIndex::scope_of(image);
+  const env::Lock lock(mutex_);
+  entries_.remove_if([&](const Entry& entry) { return entry->erased_at() < image.erased_at(); });
+  auto best = entries_.end();
+  std::tuple<Position, std::uint64_t, bool> best_rank;
+  for (auto at = entries_.begin(); at != entries_.end(); ++at) {
+    const Lineage lineage = (*at)->lineage;
+    const bool is_same_branch = lineage.front().branch == image.branch();
+    if ((*at)->scope != scope || (is_staged(lineage.front()) && !is_same_branch)) continue;
+    const Position shared = table::shared_up_to(lineage, image.lineage());
+    // The longest common history, and then the fewest records after it.
+    const std::tuple rank(shared, UINT64_MAX - lineage.front().up_to.value, is_same_branch);
+    if (best != entries_.end() && rank <= best_rank) continue;
+    if (has_unreachable_writes(root, lineage, shared)) continue;
+    best = at;
+    best_rank = rank;
+  }
+  if (best == entries_.end()) return nullptr;
+  entries_.splice(entries_.begin(), entries_, best);
+  return *best;
+}
+
+void RdfIndexCache::add(const Entry& added, const Entry& source) {
+  constexpr std::size_t kIndexesMax = 64;
+  constexpr std::size_t kTransactionsMax = 8;
+  constexpr std::uint64_t kCachedBytesMax = std::uint64_t{1} << 30U;
+  const table::LineageStep& head = added->lineage.front();
+  std::list<Entry> candidates;  // the evicted ones are freed after the lock is released
+  const env::Lock lock(mutex_);
+  candidates.swap(entries_);
+  candidates.push_front(added);
+  std::set<const rdf::QuadRun*> counted;
+  std::uint64_t bytes = 0;
+  std::size_t transactions = 0;
+  for (const Entry& entry : candidates) {
+    const table::LineageStep& own = entry->lineage.front();
+    if (entry == source && own.branch == head.branch && own.up_to <= head.up_to) continue;
+    if (is_staged(own) && ++transactions > kTransactionsMax) continue;
+    std::uint64_t total = bytes;
+    for (const auto& run : entry->index->runs()) {
+      if (!counted.contains(run.get())) total += run->size_bytes();
+    }
+    if (total > kCachedBytesMax || entries_.size() == kIndexesMax) continue;
+    for (const auto& run : entry->index->runs()) counted.insert(run.get());
+    bytes = total;
+    entries_.push_back(entry);
   }
 }
 

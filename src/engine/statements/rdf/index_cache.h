@@ -1,45 +1,45 @@
 // SPDX-License-Identifier: Apache-2.0
-// The RDF indexes of the snapshots that were queried last.
+// The RDF indexes of the snapshots that were used last. The index of another snapshot is derived
+// from the nearest one with the same schema and row rules, but never across an erasure.
 // Threads: any.
 #pragma once
 
+#include <atomic>
+#include <cstdint>
 #include <list>
 #include <memory>
-#include <utility>
 
 #include "base/env/mutex.h"
-#include "braid/ids.h"
-
-namespace braid::rdf {
-class QuadIndex;
-}  // namespace braid::rdf
+#include "query/lang/sparql/rdf/index_source.h"
+#include "txn/history/store.h"
 
 namespace braid::engine {
 
-class SnapshotCore;
+struct CachedRdfIndex;
 
 class RdfIndexCache {
  public:
-  using Index = std::shared_ptr<const rdf::QuadIndex>;
-  /// Null if there is none.
-  Index find(const SnapshotCore& snapshot) BRAID_EXCLUDES(mutex_);
-  void add(const SnapshotCore& snapshot, Index built) BRAID_EXCLUDES(mutex_);
+  /// An rdf::IndexSource. The image may have the staged writes of a transaction.
+  Result<rdf::FoundIndex> get(const history::Store& store, const rdf::Mapping& mapping,
+                              rdf::IndexEffort effort, datum::Budget& budget)
+      BRAID_EXCLUDES(mutex_);
+  void clear() BRAID_EXCLUDES(mutex_);
+
+  /// How many rows were scanned or found changed, for all indexes together.
+  std::uint64_t rows_indexed() const { return rows_indexed_; }
 
  private:
-  /// Snapshots with equal keys have the same quads.
-  struct Key {
-    BranchIncarnation branch;
-    Position head;
-    /// Held so that its address is not reused.
-    std::shared_ptr<const void> row_filter;
-    Position erased_at;
-    friend bool operator==(const Key&, const Key&) = default;
-  };
-  static Key key_for(const SnapshotCore& snapshot);
+  using Entry = std::shared_ptr<const CachedRdfIndex>;
+
+  /// Null if no entry can serve.
+  Entry nearest(const manifest::Root& root, const table::Image& image) BRAID_EXCLUDES(mutex_);
+  /// Replaces `source` if that is an earlier version of the same branch.
+  void add(const Entry& added, const Entry& source) BRAID_EXCLUDES(mutex_);
 
   env::Mutex mutex_;
   /// The most recently used first.
-  std::list<std::pair<Key, Index>> entries_ BRAID_GUARDED_BY(mutex_);
+  std::list<Entry> entries_ BRAID_GUARDED_BY(mutex_);
+  std::atomic<std::uint64_t> rows_indexed_{0};
 };
 
 }  // namespace braid::engine

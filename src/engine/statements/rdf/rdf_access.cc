@@ -7,6 +7,15 @@
 #include "formats/input/value_reader.h"
 
 namespace braid::engine {
+namespace {
+
+rdf::IndexSource rdf_indexes_of(GraphCore& core) {
+  return [&core](const rdf::Mapping& mapping, rdf::IndexEffort effort, datum::Budget& budget) {
+    return core.rdf_indexes().get(core.store(), mapping, effort, budget);
+  };
+}
+
+}  // namespace
 
 std::optional<Value> read_json_literal(std::string_view text, const columnar::PropertyType& type) {
   load::JsonCursor cursor(text);
@@ -29,11 +38,8 @@ Status read_rdf(const SnapshotCore& snapshot, const QueryOptions& options, const
       callers_limits(snapshot.caller(),
                      {options.memory_bytes_max, options.time_ms_max, options.cancellation}));
   BRAID_TRY(budget.poll());
-  const auto cached = core.rdf_indexes().find(snapshot);
-  rdf::QuadStore store(rdf_mapping_of(snapshot.image()), budget, cached, nullptr);
-  Status done = work(store, budget);
-  if (store.stored().index() != cached) core.rdf_indexes().add(snapshot, store.stored().index());
-  return done;
+  rdf::QuadStore store(rdf_mapping_of(snapshot.image()), budget, rdf_indexes_of(core), nullptr);
+  return work(store, budget);
 }
 
 write::WriteRequest::Plan plan_rdf_write(GraphCore& core, const MutateOptions& options,
@@ -47,7 +53,7 @@ write::WriteRequest::Plan plan_rdf_write(GraphCore& core, const MutateOptions& o
     datum::Budget budget(core.env().clock, limits_of_run(*allowance, limits));
     table::MutationBuilder builder(image, {writer->hash_salt(), embedded.get()});
     {
-      rdf::QuadStore store(rdf_mapping_of(image), budget, nullptr, &builder);
+      rdf::QuadStore store(rdf_mapping_of(image), budget, rdf_indexes_of(core), &builder);
       BRAID_TRY(change(store, budget));
       BRAID_TRY(store.write_rows());
     }

@@ -18,7 +18,7 @@ std::unique_ptr<rdf::Mapping> rdf_mapping_of(const table::Image& image);
 
 using RdfWork = std::function<Status(rdf::QuadStore&, datum::Budget&)>;
 
-/// Runs `work` under the limits of the options and the caller, and caches an index that it builds.
+/// Runs `work` under the limits of the options and the caller.
 /// Requires: the read is authorised.
 Status read_rdf(const SnapshotCore& snapshot, const QueryOptions& options, const RdfWork& work);
 

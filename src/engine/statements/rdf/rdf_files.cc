@@ -131,6 +131,7 @@ Result<RdfLoadResult> commit_rdf_load(GraphCore& core, std::vector<RdfSource> so
 Status write_rdf_export(rdf::QuadStore& store, datum::Budget& budget,
                         const RdfExportOptions& options, const ExportSink& sink) {
   rdf::StoredQuads& stored = store.stored();
+  stored.require_row_order();
   rdf::IdQuad pattern{};
   if (options.graph) {
     pattern[3] = options.graph->empty() ? rdf::kDefaultGraphId

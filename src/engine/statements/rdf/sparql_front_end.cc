@@ -36,7 +36,8 @@ Status run_sparql_query(const SnapshotCore& snapshot, std::string_view text,
   if (options.mode == QueryOptions::Mode::kExplain) request.is_explain = true;
   BRAID_ASSIGN(sparql::Bindings bindings, sparql_bindings(parameters));
   SparqlInputs inputs(std::move(bindings), options.dataset);
-  return read_rdf(snapshot, options, [&](rdf::QuadStore& store, datum::Budget& budget) {
+  return read_rdf(snapshot, options, [&](rdf::QuadStore& store, datum::Budget& budget) -> Status {
+    BRAID_TRY(store.stored().prefer_index());
     return work(request, inputs.context(store, budget, snapshot.core()->env().random));
   });
 }

@@ -254,13 +254,13 @@ class Planner {
                         const std::vector<PendingFilter>& filters, const Scope& scope) {
     const Pattern* best = cheapest(rest, filters, scope);
     rdf::StoredQuads& stored = runtime_.context().store.stored();
-    if (stored.index() || !is_triple(*best) ||
+    if (stored.has_index() || !is_triple(*best) ||
         estimate_matches(runtime_, *best, scope.possible) < kScanEstimate)
       return best;
     rdf::IdQuad key{};
     for (std::size_t i = 0; i < 3; ++i)
       key[i] = runtime_.id_of(best->nodes[i], runtime_.initial_row());
-    if (const auto quads = stored.candidates(key); !quads) runtime_.check(quads.error());
+    runtime_.check(stored.prepare(key));
     return cheapest(rest, filters, scope);
   }
 

@@ -56,9 +56,10 @@ Status Mapping::edges_of(const NodeName& node, state::Direction direction,
   return Unit{};
 }
 
-Status Mapping::check_all_in_quads(const Term* graph) const {
+Status Mapping::check_all_in_quads(const Term* graph, datum::Budget& budget) const {
   for (const schema::EdgeType& type : image_.schema().edge_types()) {
     BRAID_TRY(image_.scan(type.id, [&](const table::StoredRow& edge) -> Status {
+      BRAID_TRY(budget.step());
       if (!has_own_properties(type, edge.row)) return Unit{};
       return edge_quad(type, edge.row, [&](const Statement& quad) -> Status {
         const bool is_in_graph =
@@ -72,7 +73,7 @@ Status Mapping::check_all_in_quads(const Term* graph) const {
     for (std::size_t i = 0; graph == nullptr && i < type.properties.size(); ++i) {
       if (type.properties[i].type.kind != columnar::ScalarKind::blob) continue;
       BRAID_TRY(image_.scan(type.id, [&](const table::StoredRow& node) -> Status {
-        if (node.row.values[i].is_null()) return Unit{};
+        if (node.row.values[i].is_null()) return budget.step();
         return lost_in_move("a Blob property", node.row);
       }));
     }

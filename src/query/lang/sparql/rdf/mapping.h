@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "query/datum/budget.h"
 #include "query/lang/sparql/rdf/statement.h"
 #include "storage/table/mutation_builder.h"
 
@@ -55,7 +56,7 @@ class Mapping {
                   const EdgeSink& sink) const;
   /// `unsupported` if the graph has an edge with properties, or a Blob property. Null stands for
   /// the default graph.
-  Status check_all_in_quads(const Term* graph) const;
+  Status check_all_in_quads(const Term* graph, datum::Budget& budget) const;
 
  protected:
   /// Removes every edge that stands for one of the quads.

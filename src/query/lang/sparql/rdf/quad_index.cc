@@ -2,117 +2,92 @@
 #include "query/lang/sparql/rdf/quad_index.h"
 
 #include <algorithm>
-#include <bit>
-#include <numeric>
-#include <utility>
-
-#include "base/util/hash.h"
-#include "storage/schema/schema.h"
 
 namespace braid::rdf {
-namespace {
 
-/// With its hash slots and its offsets in an index.
-std::uint64_t numbered_term_bytes(const Term& term) {
-  return sizeof(Term) + 64 + term.value.size() + term.datatype.size() + term.language.size();
-}
-
-}  // namespace
-
-QuadOrder QuadOrder::for_pattern(const IdQuad& pattern) {
-  QuadOrder order{0, 0};
-  if (pattern[0] == 0 && pattern[1] != 0) {
-    order.first = 1;
-  } else if (pattern[1] == 0 && pattern[2] != 0) {
-    order.first = 2;
-  } else if (pattern[0] == 0) {
-    order.first = 3;
+std::uint32_t QuadIndex::find(const Term& value) const {
+  for (const auto& run : runs_) {
+    if (const std::uint32_t id = run->terms.find(value)) return id;
   }
-  while (order.length < 4 && pattern[order.position(order.length)] != 0) ++order.length;
-  return order;
+  return 0;
 }
 
-std::uint32_t TermNumbers::hash_of(const Term& term) {
-  const std::string language = schema::folded_name(term.language);
-  const std::string_view suffix = language.empty() ? term.datatype : language;
-  return static_cast<std::uint32_t>(base::xxh3_128(term.value).low +
-                                    (suffix.empty() ? 0 : base::xxh3_128(suffix).high));
-}
-
-std::size_t TermNumbers::slot_of(const Term& term, std::uint32_t hash) const {
-  const std::size_t mask = slots_.size() - 1;
-  std::size_t i = hash & mask;
-  while (slots_[i].id != 0 && (slots_[i].hash != hash || at(slots_[i].id) != term))
-    i = (i + 1) & mask;
-  return i;
-}
-
-void TermNumbers::rehash() {
-  const std::size_t mask = std::bit_ceil((terms_.size() + 4) * 3) - 1;
-  const std::uint32_t end = end_id();
-  for (const Slot& slot : std::exchange(slots_, std::vector<Slot>(mask + 1))) {
-    if (slot.id == 0 || slot.id >= end) continue;
-    std::size_t i = slot.hash & mask;
-    while (slots_[i].id != 0) i = (i + 1) & mask;
-    slots_[i] = slot;
-  }
-}
-
-std::uint32_t TermNumbers::add(const Term& term) {
-  const std::uint32_t hash = hash_of(term);
-  Slot& slot = slots_[slot_of(term, hash)];
-  if (slot.id != 0) return slot.id;
-  const std::uint32_t id = end_id();
-  terms_.push_back(term);
-  slot = {hash, id};
-  bytes_ += numbered_term_bytes(term);
-  if (terms_.size() * 2 > slots_.size()) rehash();
-  return id;
-}
-
-void TermNumbers::truncate(std::uint32_t id) {
-  for (; end_id() > id; terms_.pop_back()) bytes_ -= numbered_term_bytes(terms_.back());
-  rehash();
-}
-
-QuadIndex::QuadIndex(TermNumbers numbers, std::vector<IdQuad> quads,
-                     std::vector<std::uint32_t> graphs)
-    : terms_(std::move(numbers)), graphs_(std::move(graphs)) {
-  for (const std::size_t position : {3U, 2U, 1U, 0U}) {
-    sort_by(position, quads);
-    quads = std::exchange(sorted_[position], {});
-  }
-  quads.erase(std::unique(quads.begin(), quads.end()), quads.end());
-  sort_by(0, quads);
-  sort_by(3, quads);
-  sort_by(2, quads);
-  sort_by(1, sorted_[2]);
-  for (std::uint32_t id = terms_.begin_id(); id < terms_.end_id(); ++id) {
-    if (offsets_[3][id] != offsets_[3][id + 1]) graphs_.push_back(id);
-  }
-  std::sort(graphs_.begin(), graphs_.end());
-  graphs_.erase(std::unique(graphs_.begin(), graphs_.end()), graphs_.end());
-}
-
-void QuadIndex::sort_by(std::size_t position, const std::vector<IdQuad>& quads) {
-  std::vector<std::uint32_t>& offsets = offsets_[position];
-  offsets.assign(std::size_t{terms_.end_id()} + 2, 0);
-  for (const IdQuad& quad : quads) ++offsets[quad[position] + 2];
-  std::partial_sum(offsets.begin(), offsets.end(), offsets.begin());
-  sorted_[position].resize(quads.size());
-  for (const IdQuad& quad : quads) sorted_[position][offsets[quad[position] + 1]++] = quad;
-}
-
-std::span<const IdQuad> QuadIndex::range(const IdQuad& pattern) const {
+QuadCursor QuadIndex::range(const IdQuad& pattern) const {
   const QuadOrder order = QuadOrder::for_pattern(pattern);
-  const std::vector<IdQuad>& quads = sorted_[order.first];
-  if (order.length == 0) return quads;
-  const std::vector<std::uint32_t>& offsets = offsets_[order.first];
-  const std::size_t id = pattern[order.first];
-  if (id + 1 >= offsets.size()) return {};
-  const auto [begin, end] =
-      std::equal_range(quads.data() + offsets[id], quads.data() + offsets[id + 1], pattern, order);
-  return {begin, end};
+  QuadCursor cursor(order.first);
+  for (const auto& run : runs_) {
+    // A small run has most predicates but few objects, so this usually saves the longer search.
+    const bool lacks_object = order.first == 1 && order.length > 1 && run != runs_.front() &&
+                              run->sorted[2].range(pattern, {2, 1}).empty();
+    if (!lacks_object) cursor.add(run->sorted[order.first].range(pattern, order));
+  }
+  return cursor;
+}
+
+std::int64_t QuadIndex::count(const IdQuad& pattern) const {
+  const QuadOrder order = QuadOrder::for_pattern(pattern);
+  std::int64_t total = 0;
+  for (const auto& run : runs_) {
+    const SortedQuads& sorted = run->sorted[order.first];
+    total += sorted.weight_of(sorted.range(pattern, order));
+  }
+  return total;
+}
+
+// A large group is sampled in proportion to its size, which the harmonic mean corrects. EXPLAIN
+// shows the result, so removed quads must not count: the caller may have no access to them.
+double QuadIndex::group_size(const IdQuad& pattern, const std::array<bool, 3>& is_known) const {
+  constexpr std::size_t kSamplesMax = 8;
+  const QuadOrder order = QuadOrder::for_pattern(pattern);
+  double sampled_quads = 0;
+  double groups = 0;
+  for (const auto& run : runs_) {
+    const QuadSpan quads = run->sorted[order.first].range(pattern, order);
+    const std::size_t samples = std::min(kSamplesMax, quads.size());
+    for (std::size_t sample = 0; sample < samples; ++sample) {
+      IdQuad key = quads[((2 * sample) + 1) * quads.size() / (2 * samples)].quad;
+      if (runs_.size() > 1 && count(key) == 0) continue;
+      for (std::size_t i = 0; i < key.size(); ++i) {
+        if (i >= is_known.size() || !is_known[i]) key[i] = 0;
+      }
+      const double share = static_cast<double>(quads.size()) / static_cast<double>(samples);
+      sampled_quads += share;
+      groups += share / static_cast<double>(count(key));
+    }
+  }
+  return groups > 0 ? sampled_quads / groups : static_cast<double>(count(pattern));
+}
+
+std::int64_t QuadIndex::multiplicity(const IdQuad& quad) const {
+  std::int64_t total = count(quad);
+  for (const auto& run : runs_) total += run->duplicates.weight_of(run->duplicates.range(quad, {}));
+  return total;
+}
+
+RowQuads::Row QuadIndex::row(const RowQuads::Key& key) const {
+  for (auto run = runs_.rbegin(); run != runs_.rend(); ++run) {
+    if (const auto found = (*run)->rows.find(key)) return *found;
+  }
+  return {key};
+}
+
+bool QuadIndex::has_graph(std::uint32_t graph) const {
+  std::int64_t total = 0;
+  for (const auto& run : runs_) {
+    if (const auto found = run->graphs.find(graph); found != run->graphs.end())
+      total += found->second;
+  }
+  return total > 0;
+}
+
+std::set<std::uint32_t> QuadIndex::named_graphs() const {
+  std::set<std::uint32_t> graphs;
+  for (const auto& run : runs_) {
+    for (const auto& entry : run->graphs) {
+      if (has_graph(entry.first)) graphs.insert(entry.first);
+    }
+  }
+  return graphs;
 }
 
 }  // namespace braid::rdf

@@ -26,12 +26,7 @@ Result<std::vector<std::uint32_t>> QuadStore::named_graphs() {
 Result<bool> QuadStore::has_graph(std::uint32_t graph) {
   if (graph == kDefaultGraphId || is_mounted(graph)) return true;
   if (const auto found = graphs_.find(graph); found != graphs_.end()) return found->second;
-  if (stored_.index()) return std::ranges::binary_search(stored_.index()->named_graphs(), graph);
-  BRAID_ASSIGN(const bool is_marked, stored_.has_marker(graph));
-  if (is_marked) return true;
-  // Another language may have deleted the marker and left the quads.
-  BRAID_ASSIGN(const auto graphs, stored_.named_graphs());
-  return std::ranges::binary_search(graphs, graph);
+  return stored_.has_graph(graph);
 }
 
 Status QuadStore::set_present(const IdQuad& quad, bool is_present) {
@@ -117,10 +112,10 @@ Status QuadStore::check_move(std::uint32_t source, std::uint32_t target) {
                  "a MOVE to another Braid graph could delete edges that row rules hide")
         .with("remedy", "use ADD, or run it as an actor who is exempt from row rules");
   }
-  if (is_mounted(source)) return mounts_[source]->mapping_->check_all_in_quads(nullptr);
-  if (source == kDefaultGraphId) return mapping_->check_all_in_quads(nullptr);
+  if (is_mounted(source)) return mounts_[source]->mapping_->check_all_in_quads(nullptr, budget_);
+  if (source == kDefaultGraphId) return mapping_->check_all_in_quads(nullptr, budget_);
   const Term name = stored_.term(source);
-  return mapping_->check_all_in_quads(&name);
+  return mapping_->check_all_in_quads(&name, budget_);
 }
 
 Status QuadStore::write_markers() {

@@ -20,12 +20,12 @@ namespace braid::rdf {
 class QuadStore {
  public:
   /// As StoredQuads. Changes need a `builder`.
-  QuadStore(std::unique_ptr<Mapping> mapping, datum::Budget& budget,
-            std::shared_ptr<const QuadIndex> cached, table::MutationBuilder* builder)
+  QuadStore(std::unique_ptr<Mapping> mapping, datum::Budget& budget, IndexSource indexes,
+            table::MutationBuilder* builder)
       : mapping_(std::move(mapping)),
         budget_(budget),
         builder_(builder),
-        stored_(*mapping_, budget, std::move(cached), builder),
+        stored_(*mapping_, budget, std::move(indexes), builder),
         memory_(budget) {}
 
   StoredQuads& stored() { return stored_; }
@@ -37,15 +37,15 @@ class QuadStore {
       BRAID_ASSIGN(const bool goes_on, match_mounted(pattern, std::cref(visit)));
       if (!goes_on) return Unit{};
     }
-    BRAID_ASSIGN(const auto quads, stored_.candidates(pattern));
-    for (const IdQuad& quad : quads) {
-      if (!fits_pattern(pattern, quad) || (!removed_.empty() && removed_.contains(quad))) continue;
-      if (!visit(quad)) return Unit{};
-    }
-    if (added_[0]->empty()) return Unit{};
+    const auto unless_removed = [&](const IdQuad& quad) {
+      return (!removed_.empty() && removed_.contains(quad)) || visit(quad);
+    };
+    BRAID_ASSIGN(const bool wants_more, stored_.match(pattern, unless_removed));
+    if (!wants_more || added_[0]->empty()) return Unit{};
     const QuadOrder order = QuadOrder::for_pattern(pattern);
     const Added& added = added_in(order.first);
     for (auto at = added.lower_bound(pattern); at != added.end() && !order(pattern, *at); ++at) {
+      BRAID_TRY(budget_.step());
       if (fits_pattern(pattern, *at) && !visit(*at)) break;
     }
     return Unit{};

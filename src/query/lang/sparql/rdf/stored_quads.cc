@@ -9,20 +9,14 @@
 
 namespace braid::rdf {
 
-StoredQuads::StoredQuads(const Mapping& mapping, datum::Budget& budget,
-                         std::shared_ptr<const QuadIndex> cached, table::MutationBuilder* reads)
+StoredQuads::StoredQuads(const Mapping& mapping, datum::Budget& budget, IndexSource indexes,
+                         table::MutationBuilder* reads)
     : mapping_(mapping),
       budget_(budget),
-      index_(std::move(cached)),
+      indexes_(std::move(indexes)),
       reads_(reads),
-      local_(index_ ? TermNumbers(index_->terms().end_id()) : TermNumbers()),
       term_memory_(budget),
       quad_memory_(budget) {}
-
-std::uint32_t StoredQuads::intern(const Term& value) {
-  const std::uint32_t id = index_ ? index_->terms().find(value) : 0;
-  return id != 0 ? id : local_.add(value);
-}
 
 IdQuad StoredQuads::numbered(const Statement& statement) {
   return {intern(statement.subject), intern(statement.predicate), intern(statement.object),
@@ -36,9 +30,9 @@ Statement StoredQuads::statement_of(const IdQuad& quad) const {
 
 Status StoredQuads::scan_rows(const StatementSink& sink,
                               const std::function<void(const Term&)>& on_marker) {
+  note_all_read();
   const table::Image image = mapping_.image().uncached();
   for (const schema::NodeType& type : image.schema().node_types()) {
-    if (reads_ != nullptr) reads_->read_table(type.id);
     BRAID_TRY(image.scan(type.id, [&](const table::StoredRow& node) -> Status {
       BRAID_TRY(budget_.step());
       if (const auto graph = mapping_.marked_graph(node.row); graph && on_marker) on_marker(*graph);
@@ -46,7 +40,6 @@ Status StoredQuads::scan_rows(const StatementSink& sink,
     }));
   }
   for (const schema::EdgeType& type : image.schema().edge_types()) {
-    if (reads_ != nullptr) reads_->read_table(type.id);
     BRAID_TRY(image.scan(type.id, [&](const table::StoredRow& edge) -> Status {
       BRAID_TRY(budget_.step());
       return mapping_.edge_quad(type, edge.row, sink);
@@ -55,37 +48,36 @@ Status StoredQuads::scan_rows(const StatementSink& sink,
   return Unit{};
 }
 
+void StoredQuads::note_all_read() {
+  if (reads_ == nullptr) return;
+  const schema::Schema& types = mapping_.image().schema();
+  for (const schema::NodeType& type : types.node_types()) reads_->read_table(type.id);
+  for (const schema::EdgeType& type : types.edge_types()) reads_->read_table(type.id);
+}
+
+Status StoredQuads::use_index(IndexEffort effort) {
+  BRAID_ASSIGN(FoundIndex found, indexes_(mapping_, effort, budget_));
+  if (!found.index) return Unit{};
+  note_all_read();
+  terms_.attach(std::move(found.index));
+  return quad_memory_.grow(found.built_bytes);
+}
+
 Status StoredQuads::try_to_index() {
-  if (index_ || is_too_large_) return Unit{};
-  // The second limit keeps the numbers of terms and quads within 32 bits.
-  const std::uint64_t bytes_max = std::min(budget_.bytes_max() / 2, std::uint64_t{64} << 30U);
-  const std::uint32_t first_new = local_.end_id();
-  std::vector<IdQuad> quads;
-  std::vector<std::uint32_t> graphs;
-  const auto add = [&](const Statement& statement) -> Status {
-    quads.push_back(numbered(statement));
-    const std::uint64_t bytes = local_.size_bytes() + (quads.size() * QuadIndex::kBytesPerQuad);
-    is_too_large_ = bytes > bytes_max || !term_memory_.resize(bytes);
-    if (is_too_large_) return Error(ErrorCode::resource_limit, "the RDF index is too large");
-    return Unit{};
-  };
-  const Status scanned =
-      scan_rows(add, [&](const Term& graph) { graphs.push_back(intern(graph)); });
-  if (!scanned) {
-    local_.truncate(first_new);
-    return is_too_large_ ? account() : scanned;
-  }
-  // The index takes over the request's terms, so that their numbers stay valid.
-  TermNumbers rest(local_.end_id());
-  index_ = std::make_shared<const QuadIndex>(std::exchange(local_, std::move(rest)),
-                                             std::move(quads), std::move(graphs));
-  term_memory_.clear();
-  return quad_memory_.grow(index_->size_bytes());
+  if (has_index() || is_too_large_) return Unit{};
+  BRAID_TRY(use_index(effort_));
+  is_too_large_ = !has_index();
+  return Unit{};
 }
 
 bool StoredQuads::is_local(const IdQuad& pattern) const {
   return pattern[0] != 0 || (pattern[1] != 0 && pattern[2] != 0 && !term(pattern[2]).is_literal() &&
                              term(pattern[1]).value != kTypeIri);
+}
+
+bool StoredQuads::fits(std::uint32_t id, const Term* given) const {
+  if (id == 0) return true;
+  return id == kDefaultGraphId ? given == nullptr : given != nullptr && term(id) == *given;
 }
 
 Status StoredQuads::read_rows(const IdQuad& key, const StatementSink& sink) {
@@ -106,7 +98,7 @@ Status StoredQuads::read_rows(const IdQuad& key, const StatementSink& sink) {
                            });
 }
 
-Result<std::span<const IdQuad>> StoredQuads::read_range(const IdQuad& key, const IdQuad& pattern) {
+Result<QuadSpan> StoredQuads::read_range(const IdQuad& key, const IdQuad& pattern) {
   QuadOrder order{QuadOrder::for_pattern(key).first};
   auto found = read_.find(key);
   if (found == read_.end()) {
@@ -114,29 +106,25 @@ Result<std::span<const IdQuad>> StoredQuads::read_range(const IdQuad& key, const
     constexpr std::uint64_t kStepsPerRead = 64;
     BRAID_TRY(budget_.step(kStepsPerRead));
     BRAID_TRY(quad_memory_.grow(kEntryBytes));
-    std::vector<IdQuad> quads;
-    const auto fits = [&](std::uint32_t id, const Term* given) {
-      if (id == 0) return true;
-      return id == kDefaultGraphId ? given == nullptr : given != nullptr && term(id) == *given;
-    };
+    std::vector<WeightedQuad> quads;
     BRAID_TRY(read_rows(key, [&](const Statement& quad) -> Status {
       BRAID_TRY(budget_.step());
       if (!fits(key[1], &quad.predicate) || !fits(key[2], &quad.object) ||
           !fits(key[3], quad.graph))
         return Unit{};
-      quads.push_back(numbered(quad));
-      BRAID_TRY(quad_memory_.grow(2 * sizeof(IdQuad)));
+      quads.push_back({numbered(quad)});
+      BRAID_TRY(quad_memory_.grow(2 * sizeof(WeightedQuad)));
       return account();
     }));
-    std::sort(quads.begin(), quads.end(), order);
-    quads.erase(std::unique(quads.begin(), quads.end()), quads.end());
+    std::ranges::sort(quads, order, &WeightedQuad::quad);
+    quads.erase(std::ranges::unique(quads, {}, &WeightedQuad::quad).begin(), quads.end());
     found = read_.emplace(key, std::move(quads)).first;
   }
   order.length = 0;
   while (order.length < 4 && pattern[order.position(order.length)] != 0) ++order.length;
   const auto [begin, end] =
-      std::equal_range(found->second.begin(), found->second.end(), pattern, order);
-  return std::span<const IdQuad>(begin, end);
+      std::ranges::equal_range(found->second, pattern, order, &WeightedQuad::quad);
+  return QuadSpan(begin, end);
 }
 
 Result<bool> StoredQuads::has_read_many_nodes() {
@@ -154,11 +142,12 @@ Result<bool> StoredQuads::has_read_many_nodes() {
   return read_.size() >= nodes_worth_index_;
 }
 
-Result<std::span<const IdQuad>> StoredQuads::candidates(const IdQuad& pattern) {
-  if (index_) return index_->range(pattern);
+Status StoredQuads::prepare(const IdQuad& pattern) {
   BRAID_ASSIGN(const bool has_read_many, has_read_many_nodes());
-  if (has_read_many || !is_local(pattern)) BRAID_TRY(try_to_index());
-  if (index_) return index_->range(pattern);
+  return has_read_many || !is_local(pattern) ? try_to_index() : Unit{};
+}
+
+Result<QuadSpan> StoredQuads::read_candidates(const IdQuad& pattern) {
   if (pattern[0] != 0) return read_range({pattern[0]}, pattern);
   // A join on literals would scan once for each value, so it reads the whole predicate instead.
   constexpr std::uint64_t kNarrowScansMax = 8;
@@ -169,7 +158,7 @@ Result<std::span<const IdQuad>> StoredQuads::candidates(const IdQuad& pattern) {
 }
 
 Result<bool> StoredQuads::contains(const IdQuad& quad) {
-  if (index_) return !index_->range(quad).empty();
+  if (has_index()) return terms_.index()->count(terms_.to_index(quad)) != 0;
   BRAID_ASSIGN(const auto found, read_range({quad[0]}, quad));
   return !found.empty();
 }
@@ -177,8 +166,12 @@ Result<bool> StoredQuads::contains(const IdQuad& quad) {
 Result<std::vector<std::uint32_t>> StoredQuads::named_graphs() {
   if (!mapping_.image().schema().is_schemaless()) return std::vector<std::uint32_t>();
   BRAID_TRY(try_to_index());
-  if (index_) return index_->named_graphs();
   std::set<std::uint32_t> graphs;
+  if (has_index()) {
+    for (const std::uint32_t id : terms_.index()->named_graphs())
+      graphs.insert(terms_.from_index(id));
+    return std::vector(graphs.begin(), graphs.end());
+  }
   const auto add = [&](const Term& graph) { graphs.insert(intern(graph)); };
   const auto visit = [&](const Statement& quad) {
     if (quad.graph != nullptr) add(*quad.graph);
@@ -190,15 +183,27 @@ Result<std::vector<std::uint32_t>> StoredQuads::named_graphs() {
 
 Status StoredQuads::stream(std::uint32_t graph, const StatementSink& sink) {
   BRAID_TRY(try_to_index());
-  if (index_) {
-    for (const IdQuad& quad : index_->range({0, 0, 0, graph})) BRAID_TRY(sink(statement_of(quad)));
-    return Unit{};
+  if (has_index()) {
+    Status sent = Unit{};
+    BRAID_TRY(match({0, 0, 0, graph}, [&](const IdQuad& quad) {
+      sent = sink(statement_of(quad));
+      return sent.ok();
+    }));
+    return sent;
   }
   const auto filter = [&](const Statement& quad) -> Status {
-    const std::uint32_t own = quad.graph == nullptr ? kDefaultGraphId : local_.find(*quad.graph);
-    return graph == 0 || graph == own ? sink(quad) : Unit{};
+    return fits(graph, quad.graph) ? sink(quad) : Unit{};
   };
   return scan_rows(filter, {});
+}
+
+Result<bool> StoredQuads::has_graph(std::uint32_t graph) {
+  if (has_index()) return terms_.index()->has_graph(terms_.to_index(graph));
+  BRAID_ASSIGN(const bool is_marked, has_marker(graph));
+  if (is_marked) return true;
+  // Another language may have deleted the marker and left the quads.
+  BRAID_ASSIGN(const auto graphs, named_graphs());
+  return std::ranges::binary_search(graphs, graph);
 }
 
 Result<bool> StoredQuads::has_marker(std::uint32_t graph) {
