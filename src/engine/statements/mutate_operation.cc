@@ -118,6 +118,8 @@ write::WriteRequest GraphCore::mutation_request(const QueryText& query,
       runtime::Request how = asked;
       how.limits = limits_of_run(*allowance, std::move(how.limits));
       table::MutationBuilder builder(image, {writer_->hash_salt(), vectors.get()});
+      const datum::Budget budget(how.clock, how.limits);
+      builder.watch([&budget] { return budget.poll(); });
       const auto applied = runtime::apply_writes(
           writes, {values, fresh_ids, views_, fragments_->indexes()}, how, image, builder);
       if (!applied) {

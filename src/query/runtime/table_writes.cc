@@ -200,6 +200,7 @@ Status WriteRun::offer(const CandidateRow& row) {
 }
 
 Status WriteRun::offer_committed(TableReader& reader, Element element) {
+  BRAID_TRY(context_.budget.step());
   const std::string_view id = reader.id(element);
   if (builder_.pending(type_.id).contains(id)) return Unit{};
   BRAID_ASSIGN(const StoredRow row, reader.row(element));
@@ -323,6 +324,7 @@ Result<Counters> apply_writes(const std::shared_ptr<const algebra::TableWrites>&
       continue;
     }
     BRAID_ASSIGN(const bool is_search, run.find_rows());
+    BRAID_TRY(context.graph.damage());
     if (is_search && run.row_count() > kPredicateRowsMax) {
       builder.read_table(write.table);
     } else if (is_search) {

@@ -7,11 +7,13 @@
 #include <fmt/format.h>
 
 #include "base/util/assert.h"
+#include "base/util/text_order.h"
 #include "base/value/value_codec.h"
 #include "storage/state/keys.h"
 #include "storage/table/edge_tables.h"
 #include "storage/table/embedded_vectors.h"
 #include "storage/table/endpoint_ids.h"
+#include "storage/table/numbered_rows.h"
 
 namespace braid::table {
 namespace {
@@ -76,28 +78,67 @@ void MutationBuilder::read_edges(TableId table, std::string_view node, Direction
       state::adjacency_endpoint_prefix(direction, table, image_.branch(), node));
 }
 
+Status MutationBuilder::step() {
+  constexpr std::uint64_t kRowsBetweenPolls = 64;
+  return ++steps_ % kRowsBetweenPolls == 0 && poll_ ? poll_() : Unit{};
+}
+
+Status MutationBuilder::expect(TableId table_id, std::size_t rows,
+                               std::shared_ptr<const NumberedRows> stored) {
+  Table& table = table_of(table_id);
+  table.rows.reserve(table.rows.size() + rows);
+  table.before.reserve(table.rows.size() + rows);
+  if (stored == nullptr || image_.is_restricted()) return Unit{};
+  // Branches share the numbering of equal files, but a row's stamp is where its branch pinned it.
+  BRAID_ASSIGN(const auto fragments, FragmentRows::ordered_fragments(image_, table_id));
+  const auto is_same = [](const PinnedFragment& left, const PinnedFragment& right) {
+    return left.position == right.position && left.pin->object == right.pin->object;
+  };
+  if (std::ranges::equal(fragments, stored->base()->fragments(), is_same))
+    table.stored = std::move(stored);
+  return Unit{};
+}
+
+Result<std::optional<StoredRow>> MutationBuilder::stored_row(const Table& table,
+                                                             std::string_view id) const {
+  if (table.stored == nullptr) return image_.row(table.type->id, id);
+  const RowNumber number = table.stored->find(id);
+  BRAID_TRY(table.stored->base()->damage());
+  if (number == kNoRow) return std::optional<StoredRow>();
+  if (table.stored->delta(number) != nullptr) return image_.row(table.type->id, id);
+  const RowBlock& block = table.stored->base()->block_of(number);
+  BRAID_ASSIGN(FragmentRow read, block.source->read({block.batch, number - block.first}));
+  return std::optional(StoredRow{read.stamp.value_or(block.pinned), std::move(read.row)});
+}
+
+MutationBuilder::Row MutationBuilder::row_at(Table& table, std::size_t position) {
+  auto& [id, now] = table.rows[position];
+  return {position, id, now, table.before[position]};
+}
+
 std::optional<MutationBuilder::Row> MutationBuilder::known(Table& table, std::string_view id) {
   const auto found = table.rows.find(id);
   if (found == table.rows.end()) return std::nullopt;
-  return Row{found->first, found->second, table.before.at(found->first)};
+  return row_at(table, static_cast<std::size_t>(found - table.rows.begin()));
 }
 
 MutationBuilder::Row MutationBuilder::enter(Table& table, std::string_view id,
                                             std::optional<StoredRow> stored) {
-  const auto added = table.rows.emplace(std::string(id), std::nullopt).first;
-  Before& before = table.before[added->first];
+  table.rows.add(std::string(id));
+  Before& before = table.before.emplace_back();
   before.ordinal = kNoOrdinal;
   if (stored) {
     before.stamp = stored->stamp;
     before.row = std::move(stored->row);
   }
-  return {added->first, added->second, before};
+  return row_at(table, table.rows.size() - 1);
 }
 
 // T17: from the image only what no statement has looked at.
 Result<MutationBuilder::Row> MutationBuilder::row_of(Table& table, std::string_view id) {
+  BRAID_TRY(step());
   if (const auto row = known(table, id)) return *row;
-  BRAID_ASSIGN(auto stored, image_.row(table.type->id, id));
+  BRAID_ASSIGN(auto stored, stored_row(table, id));
   const bool is_there = stored.has_value();
   const Row row = enter(table, id, std::move(stored));
   if (is_there) row.now = row.before.row;
@@ -116,21 +157,44 @@ Status MutationBuilder::insert(const RowWrite& row) {
   RowImage made;
   BRAID_TRY(make_row(write, made));
   Table& table = table_of(row.type->id);
+  table.has_unchecked_endpoints = true;
+  BRAID_ASSIGN(const Row found, claim_id(table, write, made.id));
+  return put(table, found, write, made);
+}
+
+Result<std::optional<std::string>> MutationBuilder::create(RowWrite& row) {
+  RowImage made;
+  BRAID_TRY(make_row(row, made));
+  Table& table = table_of(row.type->id);
+  BRAID_ASSIGN(const Row found, claim_id(table, row, made.id));
+  if (found.now) return std::optional(std::move(made.id));
+  BRAID_TRY(put(table, found, row, made));
+  return std::optional<std::string>();
+}
+
+Result<MutationBuilder::Row> MutationBuilder::claim_id(Table& table, const RowWrite& write,
+                                                       std::string_view id) {
   // Nobody else can write a row whose id was drawn for it.
-  if (row.id || row.type->is_keyed()) read_key(row.type->id, made.id);
+  if (write.id || write.type->is_keyed()) read_key(write.type->id, id);
   // Checked now, because removing the new row again would cascade to the edges of the hidden one.
-  BRAID_ASSIGN(const bool is_hidden, image_.hides(row.type->id, made.id));
-  if (is_hidden) return exists_already(row, made.id);
-  BRAID_ASSIGN(const Row found, row_of(table, made.id));
+  BRAID_ASSIGN(const bool is_hidden, image_.hides(write.type->id, id));
+  if (is_hidden) return exists_already(write, id);
+  BRAID_ASSIGN(const Row found, row_of(table, id));
+  if (found.now && !write.type->is_keyed()) return exists_already(write, id);
+  return found;
+}
+
+Status MutationBuilder::put(Table& table, Row found, RowWrite& write, RowImage& made) {
   const bool is_stored = found.before.stamp != Position{};
-  if (found.now && !row.type->is_keyed()) return exists_already(row, made.id);
   const RowImage* const other = found.now ? &*found.now : is_stored ? &found.before.row : nullptr;
   if (other != nullptr && (other->src != made.src || other->dst != made.dst)) {
-    return other_ends(row, *other);
+    return other_ends(write, *other);
   }
-  found.before.ordinal = row.ordinal;
-  if (const schema::NodeType* const node = embedding_type(row.type->id)) {
-    write = row;
+  found.before.ordinal = write.ordinal;
+  if (const schema::NodeType* const node = embedding_type(write.type->id)) {
+    // make_row() has taken these.
+    write.fresh_id = made.id;
+    for (auto& [index, value] : write.assigned) value = made.values[index];
     BRAID_TRY(assign_embedded_vectors(*node, found.now ? &*found.now : nullptr, *vectors_,
                                       write.assigned));
     BRAID_TRY(make_row(write, made));
@@ -142,10 +206,7 @@ Status MutationBuilder::insert(const RowWrite& row) {
     return Unit{};
   }
   if (found.before.is_out_of_hash) BRAID_TRY(bring_back(table, found.before));
-  if (table.is_edge && !is_stored) {
-    table.new_edges[0].emplace(made.src, made.id);
-    table.new_edges[1].emplace(made.dst, made.id);
-  }
+  if (table.is_edge && !is_stored) table.unindexed_edges.push_back(found.position);
   found.now = std::move(made);
   return Unit{};
 }
@@ -224,7 +285,7 @@ Status MutationBuilder::remove_all(TableId table_id, std::span<const std::string
     BRAID_ASSIGN(const Row row, row_of(table, id));
     if (!row.now) continue;
     take_away(table, row);
-    gone.push_back(row.id);
+    gone.push_back(id);
   }
   if (table.is_edge || gone.empty()) return Unit{};
   const schema::Schema& schema = image_.schema();
@@ -252,8 +313,16 @@ Status MutationBuilder::remove_edges(const schema::EdgeType& type, const Directi
                                      const Nodes& nodes, bool by_node) {
   Table& edges = table_of(type.id);
   if (!by_node) read_table(type.id);
+  for (const std::size_t position : std::exchange(edges.unindexed_edges, {})) {
+    BRAID_TRY(step());
+    const std::optional<RowImage>& edge = edges.rows[position].second;
+    if (!edge) continue;
+    edges.new_edges[0].emplace(edge->src, position);
+    edges.new_edges[1].emplace(edge->dst, position);
+  }
   for (const Direction direction : directions) {
     for (const std::string_view node : nodes) {
+      BRAID_TRY(step());
       remove_new_edges(edges, node, direction);
       if (!by_node) continue;
       read_edges(type.id, node, direction);
@@ -267,6 +336,7 @@ Status MutationBuilder::remove_edges(const schema::EdgeType& type, const Directi
   if (scans) return remove_by_scan(edges, directions, nodes);
   for (const Direction direction : directions) {
     for (const std::string_view node : nodes) {
+      BRAID_TRY(step());
       BRAID_TRY(remove_stored_edges(edges, node, direction));
     }
   }
@@ -276,7 +346,7 @@ Status MutationBuilder::remove_edges(const schema::EdgeType& type, const Directi
 void MutationBuilder::remove_new_edges(Table& edges, std::string_view node, Direction direction) {
   const auto [begin, end] = edges.new_edges[direction == Direction::kOut ? 0 : 1].equal_range(node);
   for (auto edge = begin; edge != end; ++edge) {
-    const Row row = *known(edges, edge->second);
+    const Row row = row_at(edges, edge->second);
     // One that was removed and made again may have other ends by now.
     if (row.now && end_of(*row.now, direction) == node) take_away(edges, row);
   }
@@ -286,6 +356,7 @@ Status MutationBuilder::remove_stored_edges(Table& edges, std::string_view node,
                                             Direction direction) {
   const TableId table = edges.type->id;
   return image_.whole().edges(table, node, direction, [&](const AdjacentEdge& edge) -> Status {
+    BRAID_TRY(step());
     const auto row = known(edges, edge.id);
     if (row && !row->now) return Unit{};
     read_key(table, edge.id);
@@ -304,6 +375,7 @@ Status MutationBuilder::remove_by_scan(Table& edges, const Directions& direction
   const TableId table = edges.type->id;
   const std::unordered_set<std::string_view> gone(nodes.begin(), nodes.end());
   const auto remove = [&](const StoredRow& edge) -> Status {
+    BRAID_TRY(step());
     const bool loses_an_end = std::any_of(
         directions.begin(), directions.end(),
         [&](Direction direction) { return gone.contains(end_of(edge.row, direction)); });
@@ -325,10 +397,10 @@ Result<bool> MutationBuilder::is_scan_less(TableId edges, std::size_t look_ups) 
   return rows <= look_ups * kRowsALookUp;
 }
 
-Status MutationBuilder::settle(const Table& table, std::string_view id,
-                               std::optional<RowImage>& now, PendingRows::Table& out) {
+Status MutationBuilder::settle(const Table& table, Row row, PendingRows::Table& out) {
+  BRAID_TRY(step());
   const schema::RecordType& type = *table.type;
-  const Before& before = table.before.at(id);
+  const auto& [position, id, now, before] = row;
   const bool was_there = before.stamp != Position{};
   RowChange change{ChangeKind::insert, before.stamp, {}};
   if (!now) {
@@ -358,13 +430,25 @@ Status MutationBuilder::settle(const Table& table, std::string_view id,
 
 Result<BuiltChanges> MutationBuilder::finish() && {
   PendingRows pending(image_);
+  bool is_searched = false;
   for (auto& [id, table] : tables_) {
     PendingRows::Table rows;
     rows.type = table.type;
-    for (auto& [row, now] : table.rows) BRAID_TRY(settle(table, row, now, rows));
+    // T18 keeps the ends of every other edge. Row rules also record which ends are visible.
+    rows.are_endpoints_checked = !table.has_unchecked_endpoints && !image_.is_restricted();
+    rows.changes.reserve(table.rows.size());
+    rows.ordinals.reserve(table.rows.size());
+    const auto id_at = [&all = table.rows](std::size_t at) -> std::string_view {
+      return all[at].first;
+    };
+    for (const std::size_t position : base::order_of_texts(table.rows.size(), id_at))
+      BRAID_TRY(settle(table, row_at(table, position), rows));
+    is_searched = is_searched || !table.type->uniques.empty() || rows.removes ||
+                  (table.is_edge && !rows.are_endpoints_checked);
+    table = {};
     if (!rows.changes.empty()) pending.add_table(id, std::move(rows));
   }
-  pending.index();
+  if (is_searched) pending.index();
   BuiltChanges out;
   out.footprint = std::move(footprint_);
   BRAID_TRY(validate_image(pending, out.footprint, {}, EdgesOfRemoved::kRemovedToo));  // T7 T18

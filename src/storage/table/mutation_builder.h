@@ -13,12 +13,12 @@
 #include <cstdint>
 #include <functional>
 #include <map>
+#include <memory>
 #include <optional>
 #include <set>
 #include <span>
 #include <string>
 #include <string_view>
-#include <unordered_map>
 #include <utility>
 #include <vector>
 
@@ -26,10 +26,12 @@
 #include "storage/table/change_builder.h"
 #include "storage/table/image.h"
 #include "storage/table/row_hash.h"
+#include "storage/table/rows_by_id.h"
 #include "storage/table/validators.h"
 
 namespace braid::table {
 
+class NumberedRows;
 class VectorSource;
 
 class MutationBuilder {
@@ -43,6 +45,16 @@ class MutationBuilder {
   /// The image outlives the builder.
   MutationBuilder(const Image& image, const Options& options);
 
+  /// Every loop over rows calls `poll` at intervals, and ends with its error.
+  void watch(std::function<Status()> poll) { poll_ = std::move(poll); }
+  /// Prepares for writes to N more rows. `stored`, unless null, is the table in this image, and
+  /// replaces the lookups there.
+  Status expect(TableId table, std::size_t rows, std::shared_ptr<const NumberedRows> stored);
+
+  /// Adds a row, and takes the values of `row`. If a visible row has its key, it adds nothing and
+  /// returns that row's id. Requires: the ends of an edge are the ids of nodes that exist, and the
+  /// caller has reported reading them. Errors: as insert().
+  Result<std::optional<std::string>> create(RowWrite& row);
   /// Of a keyed type an upsert by id: named properties are set, others keep their value. Of another
   /// type a new row, with row.fresh_id unless row.id is given; `key_conflict` if it is there.
   /// Errors: as build_changes().
@@ -61,7 +73,7 @@ class MutationBuilder {
   Status remove_all(TableId table, std::span<const std::string> ids);
 
   /// Where the rows stand that statements have looked at or changed; nullopt: not there.
-  using Pending = std::map<std::string, std::optional<RowImage>, std::less<>>;
+  using Pending = RowsById;
   /// Until the next statement changes something.
   const Pending& pending(TableId table) const;
 
@@ -98,31 +110,43 @@ class MutationBuilder {
     const schema::RecordType* type = nullptr;
     bool is_edge = false;
     Pending rows;
-    /// Of each of `rows`, whose ids these are.
-    std::unordered_map<std::string_view, Before> before;
-    /// Edges that the image does not have, by source and by destination.
-    std::multimap<std::string, std::string, std::less<>> new_edges[2];
+    /// One for each of `rows`.
+    std::vector<Before> before;
+    std::shared_ptr<const NumberedRows> stored;
+    /// The positions of the edges that the image does not have, by source and by destination.
+    /// They wait in `unindexed_edges` until a node is removed.
+    std::multimap<std::string, std::size_t, std::less<>> new_edges[2];
+    std::vector<std::size_t> unindexed_edges;
+    bool has_unchecked_endpoints = false;
     /// The image has no row of it. Absent: nobody looked.
     std::optional<bool> is_unwritten;
     std::size_t removed = 0;
   };
+  /// Valid until another row of its table is entered.
   struct Row {
-    /// Stays where it is.
+    std::size_t position;
     const std::string& id;
     std::optional<RowImage>& now;
     Before& before;
   };
-  /// Of one table, by ids that stay.
+  /// Of one table, by id.
   using Nodes = std::vector<std::string_view>;
   using Directions = std::vector<state::Direction>;
 
   Table& table_of(TableId table);
+  Status step();
+  static Row row_at(Table& table, std::size_t position);
+  Result<std::optional<StoredRow>> stored_row(const Table& table, std::string_view id) const;
   /// The row if a statement has looked at it.
   static std::optional<Row> known(Table& table, std::string_view id);
   /// Notes how the image has a row that no statement has looked at; `now` is left to the caller.
   static Row enter(Table& table, std::string_view id, std::optional<StoredRow> stored);
   /// The row, from the image when it is first asked for.
   Result<Row> row_of(Table& table, std::string_view id);
+  /// row_of() for the id of a row that is about to be inserted.
+  Result<Row> claim_id(Table& table, const RowWrite& write, std::string_view id);
+  /// Inserts or upserts `made`, which make_row() has made of `write`.
+  Status put(Table& table, Row found, RowWrite& write, RowImage& made);
   /// A row that was removed comes back: its values count again.
   Status bring_back(const Table& table, Before& before);
   void take_away(Table& table, Row row);
@@ -137,8 +161,7 @@ class MutationBuilder {
   /// Whether to go over all edges is less than so many look-ups of a node's.
   Result<bool> is_scan_less(TableId edges, std::size_t look_ups) const;
   /// Appends the row unless it ends as it was.
-  Status settle(const Table& table, std::string_view id, std::optional<RowImage>& now,
-                PendingRows::Table& out);
+  Status settle(const Table& table, Row row, PendingRows::Table& out);
 
   const Image& image_;
   VectorSource* vectors_;
@@ -147,6 +170,8 @@ class MutationBuilder {
   Footprint footprint_;
   RowHash hash_;
   RowCounts counts_;
+  std::function<Status()> poll_;
+  std::uint64_t steps_ = 0;
 };
 
 }  // namespace braid::table

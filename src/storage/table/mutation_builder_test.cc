@@ -56,6 +56,25 @@ TEST_F(MutationTest, RowsThatEndAsTheyWereAreNoChange) {
   EXPECT_EQ(built->counts, RowCounts{});
 }
 
+TEST_F(MutationTest, ACascadeAndTheFinalCheckEndAtTheDeadline) {
+  std::vector<RowWrite> rows{person("hub")};
+  for (int i = 0; i < 100; ++i) {
+    rows.push_back(person(std::to_string(i)));
+    rows.push_back(edge("Knows", std::to_string(i), "hub"));
+  }
+  world_.load(rows);
+  const auto late = []() -> Status { return Error(ErrorCode::deadline_exceeded, "late"); };
+
+  start();
+  builder_->watch(late);
+  EXPECT_EQ(builder_->remove(kPerson, "hub").error().code(), ErrorCode::deadline_exceeded);
+
+  start();
+  ASSERT_TRUE(builder_->remove(kPerson, "hub").ok());
+  builder_->watch(late);
+  EXPECT_EQ(std::move(*builder_).finish().error().code(), ErrorCode::deadline_exceeded);
+}
+
 // T18
 TEST_F(MutationTest, NodeGoesWithItsEdgesBothWays) {
   world_.load({person("ann"), person("bob"), person("cy"), edge("Knows", "ann", "bob"),
