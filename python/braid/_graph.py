@@ -54,8 +54,9 @@ class Statement:
     def __init__(self, graph: "Graph", text: str, lang: Language | None, name: str | None) -> None:
         self._graph, self._text = graph, text
         self._statements = graph._backend.statements
-        self._options = given(lang=lang or language_of(text), name=name, branch=graph.branch,
-                              snapshot=graph._at)
+        self._options = {**graph._place, "lang": lang or language_of(text)}
+        if name is not None:
+            self._options["name"] = name
         self._compiled: Any = text
 
     def _prepare(self) -> "Statement":
@@ -83,8 +84,15 @@ class Statement:
                timeout: float | None = None, max_memory: int | None = None,
                cancel: Cancellation | None = None, **write: str | int | None) -> Receipt:
         """As `Graph.mutate`."""
-        options = {**self._options, **_limits(timeout, max_memory), **self._graph._write(write),
-                   "all": all}
+        return self._mutate(params, all, timeout, max_memory, cancel, write)
+
+    def _mutate(self, params: Params | None, all: bool, timeout: float | None,
+                max_memory: int | None, cancel: Cancellation | None, write: Options) -> Receipt:
+        options = {**self._options, "all": all}
+        if timeout is not None or max_memory is not None:
+            options |= _limits(timeout, max_memory)
+        if write or self._graph._at is not None:
+            options |= self._graph._write(write)
         try:
             body, table = self._statements.mutate(self._compiled, params, options, cancel)
         except errors.Error as error:
@@ -104,6 +112,7 @@ class Graph:
 
     def __init__(self, backend: Backend, branch: str | None = None, at: str | None = None) -> None:
         self._backend, self._branch, self._at = backend, branch, at
+        self._place = given(branch=self.branch, snapshot=at)
         # Results keep this, and must not keep the graph open.
         self._schema = functools.partial(_read_schema, weakref.ref(backend), self.branch, at)
 
@@ -175,8 +184,8 @@ class Graph:
                max_memory: int | None = None, cancel: Cancellation | None = None,
                **write: str | int | None) -> Receipt:
         """Commits one statement. `all` allows a .gq update or delete without `where`."""
-        return Statement(self, text, lang, name).mutate(
-            params, all=all, timeout=timeout, max_memory=max_memory, cancel=cancel, **write)
+        return Statement(self, text, lang, name)._mutate(
+            params, all, timeout, max_memory, cancel, write)
 
     def prepare(self, text: str, lang: Language | None = None, *,
                 name: str | None = None) -> Statement:

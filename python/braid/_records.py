@@ -112,13 +112,18 @@ class MergeResult:
 
 
 _RECEIPT_FIELDS = {each.name for each in dataclasses.fields(Receipt)} - {"rows"}
+_RECEIPT_DEFAULTS = vars(Receipt())
 
 
 def receipt(body: Json, rows: Rows = _NO_ROWS) -> Receipt:
     if "receipt" in body:  # a command has these members at the top level
         commit_id = body["commit"] and body["commit"]["graph_commit_id"]
         body = {**body, **body["receipt"], "commit": commit_id}
-    return Receipt(rows=rows, **{name: body[name] for name in _RECEIPT_FIELDS & body.keys()})
+    if not _RECEIPT_FIELDS.issuperset(body):
+        body = {name: body[name] for name in _RECEIPT_FIELDS & body.keys()}
+    made = object.__new__(Receipt)  # its constructor makes a slow call for each frozen field
+    object.__setattr__(made, "__dict__", {**_RECEIPT_DEFAULTS, "rows": rows, "results": [], **body})
+    return made
 
 
 def commit(row: Json) -> Commit:

@@ -5,10 +5,12 @@
 #include <cstdlib>
 
 #include "blocking.h"
+#include "engine/api/domain_operations.h"
 #include "engine/api/typed_json.h"
 #include "engine/local/holder.h"
 #include "engine/statements/language.h"
 #include "formats/json/json.h"
+#include "results.h"
 #include "values.h"
 
 namespace braid::python {
@@ -64,30 +66,13 @@ void check_column(const Table& table, std::size_t column) {
   if (column >= table.columns.size()) throw py::index_error("column index out of range");
 }
 
-py::list table_rows(const Table& table, std::size_t begin, std::size_t end,
-                    const py::type& row_class) {
-  auto* const type = reinterpret_cast<PyTypeObject*>(row_class.ptr());
-  if (PyType_IsSubtype(type, &PyTuple_Type) == 0) throw py::type_error("expected a tuple class");
-  py::list rows;
-  for (std::size_t row = begin; row < std::min(end, table.size()); ++row) {
-    const py::tuple cells(table.columns.size());
-    for (std::size_t column = 0; column < table.columns.size(); ++column)
-      cells[column] = to_python(table.cell(row, column));
-    const auto made = py::reinterpret_steal<py::object>(
-        PyTuple_Type.tp_new(type, py::make_tuple(cells).ptr(), nullptr));
-    if (!made) throw py::error_already_set();
-    rows.append(made);
-  }
-  return rows;
-}
-
 py::list table_column(const Table& table, std::size_t column) {
   check_column(table, column);
   py::list values;
   for (const Table::Chunk& chunk : table.chunks) {
     check_signals();
-    for (std::size_t row = 0; row < chunk.rows; ++row)
-      values.append(to_python(chunk.parts[column][row]));
+    const CellReader cells(chunk.parts[column]);
+    for (std::size_t row = 0; row < chunk.rows; ++row) values.append(cells[row]);
   }
   return values;
 }
@@ -139,6 +124,24 @@ TablePointer run_query(Connection& connection, py::handle text, py::handle param
   })));
 }
 
+/// The members of braid.Receipt, without those that have their default.
+py::dict receipt_members(const Receipt& receipt) {
+  py::dict members;
+  if (receipt.commit) members["commit"] = receipt.commit->to_string();
+  if (receipt.replayed) members["replayed"] = true;
+  if (!receipt.results.empty()) members["results"] = to_python(api::domain_results(receipt));
+  members["key"] = receipt.key;
+  const std::pair<const char*, std::uint64_t> numbers[] = {
+      {"version", receipt.version.value},         {"nodes_inserted", receipt.nodes_inserted},
+      {"nodes_updated", receipt.nodes_updated},   {"nodes_deleted", receipt.nodes_deleted},
+      {"edges_inserted", receipt.edges_inserted}, {"edges_updated", receipt.edges_updated},
+      {"edges_deleted", receipt.edges_deleted}};
+  for (const auto& [name, number] : numbers) {
+    if (number != 0) members[name] = number;
+  }
+  return members;
+}
+
 py::tuple run_mutation(Connection& connection, py::handle text, py::handle params,
                        const py::dict& given, py::handle cancel) {
   const capi::Statement statement = statement_of(text);
@@ -147,8 +150,7 @@ py::tuple run_mutation(Connection& connection, py::handle text, py::handle param
   capi::Written written = unwrap(interruptible(token_of(cancel), [&](const Cancellation& token) {
     return connection.execute(statement, parameters, with_token(options, token));
   }));
-  return py::make_tuple(to_python(capi::receipt_fields(written.receipt)),
-                        share(std::move(written.rows)));
+  return py::make_tuple(receipt_members(written.receipt), share(std::move(written.rows)));
 }
 
 /// Without `typed_values`, a value that JSON lacks is its text, as it would be for a server.
@@ -232,7 +234,7 @@ void bind_transactions(ConnectionClass& type) {
     unwrap(without_gil([&] { return self.stage({id}, operation); }));
   });
   type.def("commit", [](Connection& self, std::uint64_t id) {
-    return to_python(capi::receipt_fields(unwrap(without_gil([&] { return self.commit({id}); }))));
+    return receipt_members(unwrap(without_gil([&] { return self.commit({id}); })));
   });
   type.def("rollback",
            [](Connection& self, std::uint64_t id) { without_gil([&] { self.rollback({id}); }); });
@@ -291,8 +293,8 @@ py::handle find_hook(const char* module_name, const char* name) {
 
 PYBIND11_MODULE(_braid, scope) {
   hooks = {find_hook("braid.errors", "from_response"), find_hook("braid._values", "simplify"),
-           find_hook("braid._values", "from_tagged"), find_hook("braid._values", "from_days"),
-           find_hook("braid._values", "from_ms")};
+           find_hook("braid._values", "from_tagged"), find_hook("braid._values", "Node"),
+           find_hook("braid._values", "Edge")};
   InterruptScope::initialise(
       find_hook("threading", "main_thread")().attr("ident").cast<pthread_t>());
   scope.attr("version") = braid_version();

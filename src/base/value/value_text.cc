@@ -65,21 +65,27 @@ Result<std::string> member_text(const KeyMember& member) {
 }
 
 template <class T>
+void append_digits(std::string& out, T value) {
+  char digits[32];
+  const auto end = std::to_chars(digits, digits + sizeof digits, value);
+  out.append(digits, static_cast<std::size_t>(end.ptr - digits));
+}
+
+template <class T>
 void append_integer(std::string& out, T value, const JsonOptions& options) {
   const bool quoted = options.safe_integers && (std::cmp_greater(value, kSafeIntegerMax) ||
                                                 std::cmp_less(value, -kSafeIntegerMax));
   if (quoted) out += '"';
-  out += std::to_string(value);
+  append_digits(out, value);
   if (quoted) out += '"';
 }
 
 template <class T>
 void append_float(std::string& out, T value) {
-  const std::string text = shortest(value);
   if (std::isfinite(value)) {
-    out += text;
+    append_digits(out, value);
   } else {
-    out += '"' + text + '"';
+    out += '"' + shortest(value) + '"';
   }
 }
 

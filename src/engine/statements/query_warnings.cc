@@ -6,6 +6,7 @@
 #include "engine/core/snapshot_core.h"
 #include "engine/statements/compiled_query.h"
 #include "engine/statements/rdf/sparql_context.h"
+#include "engine/statements/statement_write.h"
 
 namespace braid {
 namespace {
@@ -50,8 +51,8 @@ std::vector<std::string> mutation_warnings(const Graph& graph, std::string_view 
   if (options.language != Language::kCypher) return {};
   const engine::Permit permit(graph);
   const auto work = [&](engine::GraphCore& core) -> Result<WarningTexts> {
-    BRAID_ASSIGN(const auto head, core.snapshot(options.branch, permit.caller()));
-    BRAID_ASSIGN(WarningTexts texts, cypher_warnings(core, head->catalog(), text, parameters));
+    BRAID_ASSIGN(const auto catalog, engine::head_catalog(core, options.branch));
+    BRAID_ASSIGN(WarningTexts texts, cypher_warnings(core, catalog, text, parameters));
     if (!texts.empty() && !permit.check(engine::need::change(options.branch, "mutate")))
       BRAID_TRY(permit.check(engine::need::read(options.branch)));
     return texts;

@@ -8,6 +8,7 @@
 #include "engine/statements/cross_modal/staging_area.h"
 #include "engine/statements/query_run.h"
 #include "engine/statements/request_vectors.h"
+#include "txn/history/branches.h"
 
 namespace braid::engine {
 namespace {
@@ -73,6 +74,13 @@ std::uint64_t memory_limit_of(const MutateOptions& options) {
 }
 
 }  // namespace
+
+Result<std::shared_ptr<const schema::Catalog>> head_catalog(GraphCore& core,
+                                                            std::string_view branch) {
+  BRAID_ASSIGN(const auto root, core.root());
+  BRAID_ASSIGN(const manifest::Branch* const head, history::find_branch(*root, branch));
+  return root->catalogs->at(head->catalog)->catalog;
+}
 
 runtime::Request request_for_write(GraphCore& core, const MutateOptions& options) {
   const env::Clock& clock = core.env().clock;
@@ -147,17 +155,27 @@ Result<StatementResult> GraphCore::execute(const QueryText& query, const Paramet
   // Only the compiled statement tells which of the two actions it needs.
   if (!permit.check(need::read(options.branch))) BRAID_TRY(permit.check(change));
   StatementResult result;
+  // On shared storage, only a snapshot waits for the commits of other servers.
+  std::shared_ptr<const SnapshotCore> head;
+  const auto catalog = [&]() -> Result<std::shared_ptr<const schema::Catalog>> {
+    if (shared_ == nullptr) return head_catalog(*this, options.branch);
+    BRAID_ASSIGN(head, snapshot(options.branch, options.caller));
+    return head->catalog();
+  }();
   // What does not compile goes to the gateway, which may hold a receipt for it.
-  if (const auto head = snapshot(options.branch, options.caller)) {
-    const auto compiled = queries_.compile(query, (*head)->catalog());
+  if (catalog) {
+    const auto compiled = queries_.compile(query, *catalog);
     if (!compiled && (options_.open.read_only || !permit.check(change))) return compiled.error();
     if (compiled && (*compiled)->is_query()) {
-      BRAID_ASSIGN(result.returned, (*head)->run(query, parameters,
-                                                 {.name = {},
-                                                  .memory_bytes_max = memory_limit_of(options),
-                                                  .time_ms_max = options.time_ms_max,
-                                                  .cancellation = options.cancellation}));
-      result.receipt.version = (*head)->branch().version;
+      if (head == nullptr) {
+        BRAID_ASSIGN(head, snapshot(options.branch, options.caller));
+      }
+      BRAID_ASSIGN(result.returned, head->run(query, parameters,
+                                              {.name = {},
+                                               .memory_bytes_max = memory_limit_of(options),
+                                               .time_ms_max = options.time_ms_max,
+                                               .cancellation = options.cancellation}));
+      result.receipt.version = head->branch().version;
       return result;
     }
   }

@@ -13,6 +13,10 @@ namespace braid::engine {
 
 class GraphCore;
 
+/// The catalog of a branch, without the cost of a snapshot.
+Result<std::shared_ptr<const schema::Catalog>> head_catalog(GraphCore& core,
+                                                            std::string_view branch);
+
 /// The time, settings and limits of a statement that writes.
 runtime::Request request_for_write(GraphCore& core, const MutateOptions& options);
 
