@@ -162,10 +162,11 @@ Result<bool> JsonlReader::read(LoadRow& row) {
   BRAID_ASSIGN(const bool found, skip_to_record());
   if (!found) return false;
   row.line = place_.line;
-  // An array may be one long line, whose end must not be searched for each record.
+  // Many records may share one long line, whose end must not be searched for each of them.
+  constexpr std::uint32_t kIndentMax = 64;
   if (array_ != InArray::none) {
     array_ = InArray::record;
-  } else if (read_line(row)) {
+  } else if (place_.column <= kIndentMax && read_line(row)) {
     return true;
   }
   BRAID_ASSIGN(const std::string_view text, frame_record(row));
