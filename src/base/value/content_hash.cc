@@ -36,6 +36,8 @@ constexpr char kNodeTag = 'n';
 constexpr char kEdgeTag = 'e';
 // What a varint takes at most.
 constexpr std::size_t kLengthBytes = 10;
+// A load has many hashers at once: none keeps the memory of its largest value.
+constexpr std::size_t kKeptBytesMax = 4'096;
 
 bool comes_before(const std::pair<ContentHash::Part, base::Hash128>& sum, ContentHash::Part part) {
   return sum.first < part;
@@ -174,20 +176,41 @@ base::Hash128 row_hash(const HashScope& scope, const RowIdentity& row) {
 void CellHasher::begin_row(const HashScope& scope, const RowIdentity& row) {
   constexpr std::size_t kUsualValueBytes = 64;
   salt_ = scope.salt;
-  bytes_.clear();
-  base::ByteWriter writer(std::move(bytes_));
-  writer.reserve(kCellHeadBytes + row.bytes().size() + kUsualValueBytes);
-  writer.u8(kCellTag);
-  writer.u64(scope.table.value);
-  writer.u64(0);  // of the property
-  writer.raw(row.bytes());
-  value_at_ = writer.size();
-  bytes_ = std::move(writer).take();
+  value_at_ = kCellHeadBytes + row.bytes().size();
+  if (bytes_.size() < value_at_) bytes_.resize(value_at_ + kUsualValueBytes);
+  bytes_[0] = kCellTag;
+  std::memcpy(bytes_.data() + 1, &scope.table.value, sizeof scope.table.value);
+  row.bytes().copy(bytes_.data() + kCellHeadBytes, row.bytes().size());
+}
+
+base::Hash128 CellHasher::hash_form(PropertyId property, std::uint8_t form,
+                                    std::string_view bytes) {
+  const std::size_t size = value_at_ + 1 + bytes.size();
+  if (bytes_.size() < size) bytes_.resize(size);
+  std::memcpy(bytes_.data() + kPropertyAt, &property.value, sizeof property.value);
+  bytes_[value_at_] = static_cast<char>(form);
+  bytes.copy(bytes_.data() + value_at_ + 1, bytes.size());
+  const base::Hash128 sum = base::xxh3_128({bytes_.data(), size}, salt_);
+  if (size > kKeptBytesMax) bytes_ = std::string(bytes_, 0, value_at_);
+  return sum;
+}
+
+base::Hash128 CellHasher::hash_text(PropertyId property, std::string_view text) {
+  return hash_form(property, static_cast<std::uint8_t>(Form::string), text);
+}
+
+base::Hash128 CellHasher::hash_integer(PropertyId property, std::int64_t number) {
+  return hash_form(property, static_cast<std::uint8_t>(number < 0 ? Form::negative : Form::natural),
+                   {reinterpret_cast<const char*>(&number), sizeof number});
 }
 
 base::Hash128 CellHasher::hash(PropertyId property, const Value& value,
                                const Value* initial_default) {
   if (value.is_null()) return {};  // V6
+  if (initial_default == nullptr) {
+    if (const auto* text = value.as<std::string>()) return hash_text(property, *text);
+    if (const auto* number = value.as<std::int64_t>()) return hash_integer(property, *number);
+  }
   std::memcpy(bytes_.data() + kPropertyAt, &property.value, sizeof property.value);
   bytes_.resize(value_at_);
   base::ByteWriter writer(std::move(bytes_));
@@ -198,8 +221,6 @@ base::Hash128 CellHasher::hash(PropertyId property, const Value& value,
     return {};  // V6
   }
   const base::Hash128 hash = base::xxh3_128(bytes_, salt_);
-  // A load has many hashers at once: none keeps the memory of its largest value.
-  constexpr std::size_t kKeptBytesMax = 4'096;
   if (bytes_.capacity() > kKeptBytesMax) bytes_ = std::string(bytes_, 0, value_at_);
   return hash;
 }

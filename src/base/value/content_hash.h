@@ -76,8 +76,13 @@ class CellHasher {
   /// is none). Requires: begin_row().
   base::Hash128 hash(PropertyId property, const Value& value,
                      const Value* initial_default = nullptr);
+  /// hash() of a String, and of a signed integer.
+  base::Hash128 hash_text(PropertyId property, std::string_view text);
+  base::Hash128 hash_integer(PropertyId property, std::int64_t number);
 
  private:
+  base::Hash128 hash_form(PropertyId property, std::uint8_t form, std::string_view bytes);
+
   std::uint64_t salt_ = 0;
   /// What all cells of the row have in common, but for the number of the property, then a value.
   std::string bytes_;

@@ -77,6 +77,8 @@ Status FragmentFile::open(const table::FragmentOptions& options) {
 
 Status FragmentFile::append(const table::FragmentRow& row) { return parts_->writer->append(row); }
 
+table::FragmentWriter& FragmentFile::writer() { return *parts_->writer; }
+
 Result<table::Pin> FragmentFile::finish() {
   BRAID_ASSERT(parts_ != nullptr);
   table::Pin pin;

@@ -92,7 +92,6 @@ class alignas(kCacheLineBytes) Part {
         rows_(&rows),
         begin_(begin),
         end_(end),
-        named_by_(options.named),
         hash_(options.hash_salt) {}
 
   void count() {
@@ -129,7 +128,6 @@ class alignas(kCacheLineBytes) Part {
   void take(BuiltChanges& out, RowHash& hash, std::vector<std::string>& edge_keys) {
     append(std::exchange(keys_[0], {}), out.footprint.keys);
     append(std::exchange(keys_[1], {}), edge_keys);
-    out.named.insert(out.named.end(), named_.begin(), named_.end());
     std::move(moved_.begin(), moved_.end(), std::back_inserter(out.moved));
     hash.add(std::move(hash_));
     out.counts.nodes_inserted += counts_.nodes_inserted;
@@ -154,7 +152,6 @@ class alignas(kCacheLineBytes) Part {
     if (write.id || write.type->is_keyed()) {
       keys_[write.is_edge ? 1 : 0].push_back(
           state::row_version_prefix(table, stored_->image().branch(), change.row.id));
-      if (named_by_ != nullptr) named_.push_back(named_by_->hash_of(table, change.row.id));
     }
     BRAID_ASSIGN(const auto pointer, stored_->find_stored(table, change.row.id));
     if (!pointer) {
@@ -206,8 +203,6 @@ class alignas(kCacheLineBytes) Part {
   const RowSource* rows_;
   std::size_t begin_;
   std::size_t end_;
-  const RowSet* named_by_;
-  std::vector<base::Hash128> named_;
   std::vector<EdgeMove> moved_;
   std::map<const schema::RecordType*, Share> shares_;
   const schema::RecordType* last_type_ = nullptr;
@@ -282,30 +277,24 @@ void add_other_tables_of_edge_types(const schema::Schema& schema, Tables& tables
   }
 }
 
-/// Selects the stored rows that an overwrite replaces. In a schemaless graph they are those that
-/// share a label or edge type with a loaded row. Having no label counts as one more label.
+std::vector<std::string> overwrite_labels_of(const RowImage& row) {
+  std::vector<std::string> names = labels_or_type(row);
+  if (names.empty()) names.emplace_back();
+  return names;
+}
+
+/// Selects the stored rows that an overwrite replaces.
 std::function<bool(const RowImage&)> overwritten_rows(const RowSource& rows,
                                                       const schema::RecordType& type) {
   if (!type.is_schemaless) return [](const RowImage&) { return true; };
-  const auto groups_of = [](const RowImage& row) {
-    std::vector<std::string> names = labels_or_type(row);
-    if (names.empty()) names.emplace_back();
-    return names;
-  };
-  std::set<std::string> loaded;
+  OverwrittenLabels loaded;
   RowWrite write;
   for (std::size_t i = 0; i < rows.size(); ++i) {
     if (rows.type(i).id != type.id) continue;
     rows.read(i, write);
-    RowImage row;
-    row.values.resize(type.properties.size());
-    for (auto& [index, value] : write.assigned) row.values[index] = std::move(value);
-    for (std::string& name : groups_of(row)) loaded.insert(std::move(name));
+    loaded.add(write);
   }
-  return [groups_of, names = std::move(loaded)](const RowImage& row) {
-    return std::ranges::any_of(groups_of(row),
-                               [&](const std::string& name) { return names.contains(name); });
-  };
+  return [labels = std::move(loaded)](const RowImage& row) { return labels.matches(row); };
 }
 
 /// Removes the edges that a replace has inserted into another table of their type.
@@ -336,6 +325,18 @@ Status remove_from_old_tables(const Image& image, Tables& tables, RowHash& hash,
 }
 
 }  // namespace
+
+void OverwrittenLabels::add(RowWrite& loaded) {
+  RowImage row;
+  row.values.resize(loaded.type->properties.size());
+  for (auto& [index, value] : loaded.assigned) row.values[index] = std::move(value);
+  for (std::string& name : overwrite_labels_of(row)) names_.insert(std::move(name));
+}
+
+bool OverwrittenLabels::matches(const RowImage& stored) const {
+  return std::ranges::any_of(overwrite_labels_of(stored),
+                             [&](const std::string& name) { return names_.contains(name); });
+}
 
 Result<bool> lay_over(const RowWrite& write, WriteMode mode, const StoredRow& stored,
                       RowChange& change) {
@@ -464,7 +465,7 @@ Result<std::optional<std::string>> key_id(const schema::RecordType& type, const 
 
 Result<BuiltChanges> build_changes(const RowSource& rows, const BuildOptions& options,
                                    const Image& image) {
-  PendingRows pending(image, options.others);
+  PendingRows pending(image);
   if (rows.size() >= kLookRows) BRAID_TRY(pending.look_for_unwritten());
   std::vector<Part> parts = make_parts(rows, options, pending);
   // What is one part is not worth the waking of others.

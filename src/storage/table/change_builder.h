@@ -12,6 +12,7 @@
 
 #include <cstddef>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -20,7 +21,6 @@
 #include "storage/table/change_set.h"
 #include "storage/table/footprint.h"
 #include "storage/table/image.h"
-#include "storage/table/row_set.h"
 #include "storage/table/row_source.h"
 
 namespace braid::table {
@@ -57,8 +57,6 @@ struct BuiltChanges {
   ChangeSet changes;
   Footprint footprint;
   RowCounts counts;
-  /// The rows whose ids the client chose, as BuildOptions::named asks for them.
-  std::vector<base::Hash128> named;
   /// Only with WriteMode::replace. The commit must record them (commit::MovedEdge).
   std::vector<EdgeMove> moved = {};
 };
@@ -69,11 +67,18 @@ struct BuildOptions {
   std::uint64_t hash_salt = 0;
   /// Who builds: what comes out, errors too, is the same whoever does.
   env::Crew crew = {};
-  /// Of a change that is built in pieces: what the other pieces write, as far as edges may end
-  /// there.
-  const RowSet* others = nullptr;
-  /// If given: whoever finds rows that occur in two pieces wants their hashes.
-  const RowSet* named = nullptr;
+};
+
+/// Selects the rows of a schemaless table that an overwrite replaces: those that share a label or
+/// edge type with a loaded row. Having no label counts as one more label.
+class OverwrittenLabels {
+ public:
+  /// Consumes the values of `loaded`.
+  void add(RowWrite& loaded);
+  bool matches(const RowImage& stored) const;
+
+ private:
+  std::set<std::string> names_;
 };
 
 inline constexpr std::size_t kRowIdBytesMax = 16 * 1024;

@@ -10,6 +10,7 @@
 #include "storage/table/fragment.h"
 #include "storage/table/fragment_columns.h"
 #include "storage/table/fragment_sums.h"
+#include "storage/table/row_view.h"
 #include "storage/table/statistics_builder.h"
 
 namespace braid::table {
@@ -19,13 +20,13 @@ namespace arrow = columnar::arrow;
 
 // Bounds the footer to about 15 MiB. Later values of the fragment are stored in their column.
 constexpr std::size_t kFragmentChunksMax = 131'072;
+constexpr std::size_t kUnmeasuredBytesMax = 4'096;
 
 arrow::Field required_field(std::string_view name, arrow::TypeId type) {
   return {.name = std::string(name), .type = type, .nullable = false};
 }
 
 Status append_text(arrow::ArrayBuilder& builder, std::string_view text) {
-  BRAID_ASSERT(builder.type().id() == arrow::TypeId::utf8);
   return static_cast<arrow::BytesBuilder&>(builder).append(text);
 }
 
@@ -115,45 +116,77 @@ Result<std::unique_ptr<FragmentWriter>> FragmentWriter::begin(arrow::Sink& sink,
 }
 
 Status FragmentWriter::append(const FragmentRow& row) {
-  BRAID_ASSERT(summary_.rows == 0 || summary_.last_id < row.row.id);  // T8
   BRAID_ASSERT(row.row.values.size() == type_.properties.size());
   BRAID_ASSERT(options_.with_previous || row.previous == Position{});
   BRAID_ASSERT(options_.with_stamps == row.stamp.has_value());
   BRAID_ASSERT(!row.removed || (options_.with_removed && row.previous != Position{}));
-  BRAID_TRY(append_values(row));
-  if (summary_.rows == 0) summary_.first_id = row.row.id;
-  summary_.last_id = row.row.id;
-  ++summary_.rows;
-  ++batch_rows_;
-  if (batch_rows_ < options_.batch_rows && memory_bytes() < options_.batch_bytes) return Unit{};
-  return write_batch();
+  BRAID_TRY(begin_row(row.row.id, row.row.src, row.row.dst));
+  for (std::size_t i = 0; i < row.row.values.size(); ++i)
+    BRAID_TRY(append_value(i, row.row.values[i]));
+  return end_row(row.previous, row.stamp.value_or(Position{}), row.removed);
 }
 
-Status FragmentWriter::append_values(const FragmentRow& row) {
-  std::size_t column = 0;
-  BRAID_TRY(append_text(*builders_[column++], row.row.id));
-  if (is_edge_) {
-    BRAID_TRY(append_text(*builders_[column++], row.row.src));
-    BRAID_TRY(append_text(*builders_[column++], row.row.dst));
-  }
-  for (std::size_t i = 0; i < type_.properties.size(); ++i) {
-    const Blob* const blob = row.row.values[i].as<Blob>();
-    if (blob != nullptr && blob->bytes.size() > kInlineBlobBytesMax && options_.store_blob &&
-        type_.properties[i].type.kind == columnar::ScalarKind::blob &&
-        chunk_count_ < kFragmentChunksMax) {
-      BRAID_ASSIGN(BlobManifest manifest, options_.store_blob(blob->bytes));
-      chunk_count_ += manifest.chunks.size();
-      const FragmentCell cell{batches_, batch_rows_, column};
-      chunked_.emplace(cell, std::move(manifest));
-      BRAID_TRY(append_property(*builders_[column++], type_.properties[i].type, Blob{}));
-      continue;
+Status FragmentWriter::insert(const RowView& row) {
+  BRAID_ASSERT(!options_.with_stamps);
+  BRAID_TRY(begin_row(row.id, row.src, row.dst));
+  for (std::size_t i = 0; i < row.cells.size(); ++i) {
+    const CellView& cell = row.cells[i];
+    arrow::ArrayBuilder& builder = *builders_[leading_columns(is_edge_) + i];
+    if (cell.is_null) {
+      builder.append_null();
+    } else if (cell.kind == CellView::Kind::kInt64) {
+      static_cast<arrow::FixedBuilder<std::int64_t>&>(builder).append(cell.integer);
+    } else if (cell.kind == CellView::Kind::kInt32) {
+      static_cast<arrow::FixedBuilder<std::int32_t>&>(builder).append(
+          static_cast<std::int32_t>(cell.integer));
+    } else if (cell.kind == CellView::Kind::kValue) {
+      BRAID_TRY(append_value(i, cell.value));
+    } else {
+      unmeasured_bytes_ += cell.bytes.size();
+      BRAID_TRY(append_text(builder, cell.bytes));
     }
-    BRAID_TRY(append_property(*builders_[column++], type_.properties[i].type, row.row.values[i]));
   }
-  if (options_.with_previous) append_number(*builders_[column++], row.previous.value);
-  if (options_.with_stamps) append_number(*builders_[column++], row.stamp->value);
-  if (options_.with_removed) append_number(*builders_[column++], row.removed ? 1 : 0);
-  return Unit{};
+  return end_row({}, {}, false);
+}
+
+Status FragmentWriter::begin_row(std::string_view id, std::string_view src, std::string_view dst) {
+  BRAID_ASSERT(summary_.rows == 0 || summary_.last_id < id);  // T8
+  if (summary_.rows == 0) summary_.first_id = id;
+  if (summary_.last_id.size() != id.size()) summary_.last_id.resize(id.size());
+  id.copy(summary_.last_id.data(), id.size());
+  unmeasured_bytes_ += id.size() + src.size() + dst.size() + 8 * builders_.size();
+  if (is_edge_) {
+    BRAID_TRY(append_text(*builders_[kSourceColumn], src));
+    BRAID_TRY(append_text(*builders_[kTargetColumn], dst));
+  }
+  return append_text(*builders_[kIdColumn], id);
+}
+
+Status FragmentWriter::append_value(std::size_t property, const Value& value) {
+  const columnar::PropertyType& type = type_.properties[property].type;
+  const std::size_t column = leading_columns(is_edge_) + property;
+  unmeasured_bytes_ = kUnmeasuredBytesMax;
+  const Blob* const blob = value.as<Blob>();
+  if (blob == nullptr || blob->bytes.size() <= kInlineBlobBytesMax || !options_.store_blob ||
+      type.kind != columnar::ScalarKind::blob || chunk_count_ >= kFragmentChunksMax)
+    return append_property(*builders_[column], type, value);
+  BRAID_ASSIGN(BlobManifest manifest, options_.store_blob(blob->bytes));
+  chunk_count_ += manifest.chunks.size();
+  chunked_.emplace(FragmentCell{batches_, batch_rows_, column}, std::move(manifest));
+  return append_property(*builders_[column], type, Blob{});
+}
+
+Status FragmentWriter::end_row(Position previous, Position stamp, bool removed) {
+  std::size_t column = leading_columns(is_edge_) + type_.properties.size();
+  if (options_.with_previous) append_number(*builders_[column++], previous.value);
+  if (options_.with_stamps) append_number(*builders_[column++], stamp.value);
+  if (options_.with_removed) append_number(*builders_[column], removed ? 1 : 0);
+  ++summary_.rows;
+  if (++batch_rows_ >= options_.batch_rows) return write_batch();
+  if (unmeasured_bytes_ < kUnmeasuredBytesMax) return Unit{};
+  unmeasured_bytes_ = 0;
+  if (memory_bytes() < options_.batch_bytes) return Unit{};
+  return write_batch();
 }
 
 std::size_t FragmentWriter::memory_bytes() const {

@@ -63,6 +63,19 @@ Error missing_endpoint(const RowRef& edge, const schema::NodeType& node_type, st
       "in an identity, a Date is written as days since 1970-01-01: \"19787\" for 2024-03-05");
 }
 
+Error removed_endpoint(const schema::Schema& schema, const schema::EdgeType& type,
+                       const RowImage& edge, bool is_source) {
+  const schema::NodeType& node_type = is_source ? schema.from_type(type) : schema.to_type(type);
+  const std::string& node = is_source ? edge.src : edge.dst;
+  return row_error(ErrorCode::constraint_violation,
+                   fmt::format("{} \"{}\" would go while the {} \"{}\" ends there", node_type.name,
+                               node, shown_type_name(type, edge), edge.id),
+                   type, kNoOrdinal, edge.id)
+      .with("constraint", "endpoint")
+      .with("field", is_source ? "from" : "to")
+      .with("value", node);
+}
+
 Error wrong_cardinality(const RowRef& row, const schema::EdgeType& type,
                         const schema::NodeType& from, std::string_view source,
                         std::uint64_t degree) {

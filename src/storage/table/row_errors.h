@@ -19,6 +19,8 @@ Error row_violation(std::string constraint, std::string message, const RowRef& r
 Error not_unique(const RowRef& row, std::uint32_t unique, const std::string& holder);
 Error missing_endpoint(const RowRef& edge, const schema::NodeType& node_type, std::string_view id,
                        std::string_view which);
+Error removed_endpoint(const schema::Schema& schema, const schema::EdgeType& type,
+                       const RowImage& edge, bool is_source);
 Error wrong_cardinality(const RowRef& row, const schema::EdgeType& type,
                         const schema::NodeType& from, std::string_view source,
                         std::uint64_t degree);

@@ -6,6 +6,7 @@
 #include "base/util/assert.h"
 #include "base/value/document.h"
 #include "base/value/value_codec.h"
+#include "storage/table/row_view.h"
 
 namespace braid::table {
 std::uint64_t content_hash_salt(const GraphId& graph) {
@@ -35,6 +36,45 @@ void RowHash::add(RowHash&& other) {
   sums_ += std::move(other.sums_);
 }
 
+void RowHash::begin_row(const schema::RecordType& type, bool is_edge, std::string_view id,
+                        std::string_view src, std::string_view dst) {
+  if (is_edge) {
+    identity_.set_edge(id, src, dst);
+  } else {
+    identity_.set_node(id);
+  }
+  begin(type);
+  if (!type.properties.empty()) cells_.begin_row({salt_, type.id}, identity_);
+}
+
+void RowHash::add_cell(std::size_t property, const base::Hash128& change) {
+  if (property + 1 < kSumsMax) {
+    open_[property + 1] += change;
+  } else {
+    sums_.add({type_->id, type_->properties[property].id}, change);
+  }
+}
+
+void RowHash::insert(const schema::RecordType& type, bool is_edge, const RowView& row) {
+  begin_row(type, is_edge, row.id, row.src, row.dst);
+  open_[0] += columnar::row_hash({salt_, type.id}, identity_);
+  for (std::size_t i = 0; i < row.cells.size(); ++i) {
+    const CellView& cell = row.cells[i];
+    if (cell.is_null) continue;
+    const PropertyId property = type.properties[i].id;
+    switch (cell.kind) {
+      case CellView::Kind::kText:
+      case CellView::Kind::kDocument: add_cell(i, cells_.hash_text(property, cell.bytes)); break;
+      case CellView::Kind::kInt32:
+      case CellView::Kind::kInt64: add_cell(i, cells_.hash_integer(property, cell.integer)); break;
+      case CellView::Kind::kValue:
+        add_cell(i, type.properties[i].type.kind == columnar::ScalarKind::json
+                        ? cells_.hash_text(property, columnar::encode_document(cell.value))
+                        : cells_.hash(property, cell.value));
+    }
+  }
+}
+
 void RowHash::replace(const schema::RecordType& type, bool is_edge, const RowImage* before,
                       const RowImage* after) {
   BRAID_ASSERT(before != nullptr || after != nullptr);
@@ -46,13 +86,7 @@ void RowHash::replace(const schema::RecordType& type, bool is_edge, const RowIma
   }
   const columnar::HashScope scope{salt_, type.id};
   const RowImage& row = before != nullptr ? *before : *after;
-  if (is_edge) {
-    identity_.set_edge(row.id, row.src, row.dst);
-  } else {
-    identity_.set_node(row.id);
-  }
-  begin(type);
-  if (!type.properties.empty()) cells_.begin_row(scope, identity_);
+  begin_row(type, is_edge, row.id, row.src, row.dst);
   if (before == nullptr) open_[0] += columnar::row_hash(scope, identity_);
   if (after == nullptr) open_[0] -= columnar::row_hash(scope, identity_);
   for (std::size_t i = 0; i < type.properties.size(); ++i) {
@@ -65,16 +99,12 @@ void RowHash::replace(const schema::RecordType& type, bool is_edge, const RowIma
     const bool is_json = type.properties[i].type.kind == columnar::ScalarKind::json;
     const auto hash = [&](const Value& value) {
       if (!is_json || value.is_null()) return cells_.hash(property, value);
-      return cells_.hash(property, columnar::encode_document(value));
+      return cells_.hash_text(property, columnar::encode_document(value));
     };
     base::Hash128 change;
     if (new_value != nullptr) change += hash(*new_value);
     if (old_value != nullptr) change -= hash(*old_value);
-    if (i + 1 < kSumsMax) {
-      open_[i + 1] += change;
-    } else {
-      sums_.add({type.id, property}, change);
-    }
+    add_cell(i, change);
   }
 }
 

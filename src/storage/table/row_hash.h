@@ -14,6 +14,8 @@
 
 namespace braid::table {
 
+struct RowView;
+
 /// The salt of a graph's content hashes; a function of its id.
 std::uint64_t content_hash_salt(const GraphId& graph);
 
@@ -27,6 +29,8 @@ class RowHash {
   /// `before` becomes `after`; nullptr: the row is not there. Only cells that differ are hashed.
   void replace(const schema::RecordType& type, bool is_edge, const RowImage* before,
                const RowImage* after);
+  /// replace() for a new row.
+  void insert(const schema::RecordType& type, bool is_edge, const RowView& row);
   /// Takes out what a schema change removes from a row: the values of dropped properties, or the
   /// whole row if `after`, the new version of its type, is null.
   void drop(const schema::RecordType& type, bool is_edge, const RowImage& row,
@@ -41,6 +45,9 @@ class RowHash {
 
   /// From now on the sums are this type's.
   void begin(const schema::RecordType& type);
+  void begin_row(const schema::RecordType& type, bool is_edge, std::string_view id,
+                 std::string_view src, std::string_view dst);
+  void add_cell(std::size_t property, const base::Hash128& change);
   void add_open_to(columnar::ContentHash& sums) const;
 
   std::uint64_t salt_;

@@ -18,6 +18,7 @@
 #include <vector>
 
 #include "storage/table/change_builder.h"
+#include "storage/table/row_set.h"
 #include "storage/table/validators.h"
 
 namespace braid::table {

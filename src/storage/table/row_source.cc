@@ -2,6 +2,7 @@
 #include "storage/table/row_source.h"
 
 #include <algorithm>
+#include <cstring>
 #include <iterator>
 #include <limits>
 
@@ -33,9 +34,10 @@ std::uint64_t PackedBlock::number_of(const schema::RecordType& type) {
   return static_cast<std::uint64_t>(found - types_.begin());
 }
 
-void PackedBlock::add(const schema::RecordType& type, bool is_edge,
-                      const std::optional<std::string>& id, std::string_view src,
-                      std::string_view dst, const Assigned& assigned, UnknownEndpoints unknown) {
+[[gnu::flatten]] void PackedBlock::add(const schema::RecordType& type, bool is_edge,
+                                       const std::optional<std::string>& id, std::string_view src,
+                                       std::string_view dst, const Assigned& assigned,
+                                       UnknownEndpoints unknown) {
   BRAID_ASSERT(bytes_.size() <= std::numeric_limits<std::uint32_t>::max());
   begins_.push_back(static_cast<std::uint32_t>(bytes_.size()));
   const bool is_drawn = !id && !type.is_keyed();
@@ -66,8 +68,7 @@ UnknownEndpoints PackedBlock::unknown_endpoints(std::size_t index) const {
 
 void PackedBlock::add_as(const schema::RecordType& type, const PackedBlock& from,
                          std::size_t index) {
-  const std::size_t end = index + 1 < from.size() ? from.begins_[index + 1] : from.bytes_.size();
-  base::ByteReader reader(std::string_view(from.bytes_).substr(0, end).substr(from.begins_[index]));
+  base::ByteReader reader(from.row_bytes(index));
   begins_.push_back(static_cast<std::uint32_t>(bytes_.size()));
   base::ByteWriter writer(std::move(bytes_));
   const std::uint8_t flags = reader.u8();
@@ -79,11 +80,17 @@ void PackedBlock::add_as(const schema::RecordType& type, const PackedBlock& from
   bytes_ = std::move(writer).take();
 }
 
-void PackedBlock::draw_ids(const std::function<Ulid()>& draw) {
+void PackedBlock::draw_ids(const Ulid& first, std::uint64_t offset) {
+  const std::string_view bytes(reinterpret_cast<const char*>(first.bytes.data()),
+                               sizeof(UlidBytes));
+  const std::uint64_t high = base::big_endian_u64(bytes.substr(0, 8));
+  const std::uint64_t low = base::big_endian_u64(bytes.substr(8));
   for (const std::uint32_t begin : begins_) {
     if ((static_cast<std::uint8_t>(bytes_[begin]) & kIdDrawn) == 0) continue;
-    const Ulid id = draw();
-    std::copy(id.bytes.begin(), id.bytes.end(), bytes_.begin() + begin + 1);
+    const std::uint64_t sum = low + offset++;
+    const std::uint64_t id[] = {__builtin_bswap64(sum < low ? high + 1 : high),
+                                __builtin_bswap64(sum)};
+    std::memcpy(bytes_.data() + begin + 1, id, sizeof id);
   }
 }
 
@@ -93,16 +100,34 @@ void PackedBlock::shrink() {
 }
 
 void PackedBlock::read(std::size_t index, RowWrite& out) const {
-  base::ByteReader reader(std::string_view(bytes_).substr(begins_[index]));
+  const PackedRow row(row_bytes(index));
+  row.read(*types_[row.type_number], out);
+}
+
+[[gnu::flatten]] PackedRow::PackedRow(std::string_view bytes) {
+  base::ByteReader reader(bytes);
   const std::uint8_t flags = reader.u8();
-  out.is_edge = (flags & kIsEdge) != 0;
+  is_edge = (flags & kIsEdge) != 0;
+  if ((flags & kIdDrawn) != 0) generated_id = reader.raw(sizeof(UlidBytes));
+  type_number = reader.varint();
+  if ((flags & kIdGiven) != 0) id = reader.bytes();
+  if (is_edge) {
+    src = reader.bytes();
+    dst = reader.bytes();
+  }
+  values = reader.raw(reader.remaining());
+}
+
+void PackedRow::read(const schema::RecordType& type, RowWrite& out) const {
+  out.type = &type;
+  out.is_edge = is_edge;
   out.fresh_id.clear();
-  if ((flags & kIdDrawn) != 0) out.fresh_id = Ulid{reader.array<UlidBytes>()}.to_string();
-  out.type = types_[reader.varint()];
-  out.id.reset();
-  if ((flags & kIdGiven) != 0) out.id.emplace(reader.bytes());
-  out.src = out.is_edge ? reader.bytes() : std::string_view();
-  out.dst = out.is_edge ? reader.bytes() : std::string_view();
+  if (!generated_id.empty())
+    out.fresh_id = Ulid{base::ByteReader(generated_id).array<UlidBytes>()}.to_string();
+  out.id = id;
+  out.src = src;
+  out.dst = dst;
+  base::ByteReader reader(values);
   out.assigned.clear();
   const std::uint64_t count = reader.varint();
   out.assigned.reserve(std::min<std::uint64_t>(count, out.type->properties.size()));
@@ -128,28 +153,33 @@ bool PackedBlock::is_drawn(std::size_t index) const {
 }
 
 const schema::RecordType& PackedBlock::type(std::size_t index) const {
+  return *types_[type_number(index)];
+}
+
+std::size_t PackedBlock::type_number(std::size_t index) const {
+  if (types_.size() == 1) return 0;
   base::ByteReader reader(std::string_view(bytes_).substr(begins_[index]));
   if ((reader.u8() & kIdDrawn) != 0) reader.raw(sizeof(UlidBytes));
-  return *types_[reader.varint()];
+  return reader.varint();
 }
 
 std::string PackedBlock::packed() const {
   base::ByteWriter writer;
   writer.reserve(bytes_.size() + 4 * begins_.size());
-  for (const std::uint32_t begin : begins_) writer.u32(begin);
   writer.raw(bytes_);
+  writer.raw({reinterpret_cast<const char*>(begins_.data()), 4 * begins_.size()});
   return std::move(writer).take();
 }
 
 PackedBlock PackedBlock::unpacked(std::vector<const schema::RecordType*> types, std::size_t rows,
-                                  std::string_view bytes) {
+                                  std::string bytes) {
+  BRAID_ASSERT(bytes.size() >= 4 * rows);
   PackedBlock block;
   block.types_ = std::move(types);
-  base::ByteReader reader(bytes);
-  block.begins_.reserve(rows);
-  for (std::size_t i = 0; i < rows; ++i) block.begins_.push_back(reader.u32());
-  block.bytes_ = reader.raw(reader.remaining());
-  BRAID_ASSERT(!reader.failed());
+  block.begins_.resize(rows);
+  bytes.copy(reinterpret_cast<char*>(block.begins_.data()), 4 * rows, bytes.size() - 4 * rows);
+  bytes.resize(bytes.size() - 4 * rows);
+  block.bytes_ = std::move(bytes);
   return block;
 }
 
@@ -160,16 +190,7 @@ void PackedRows::add(PackedBlock block) {
 void PackedRows::add(std::shared_ptr<const PackedBlock> block, std::size_t first) {
   if (block->size() == 0) return;
   const std::size_t rows = block->size();
-  parts_.push_back({std::move(block), first, size_, {}});
-  size_ += rows;
-}
-
-void PackedRows::add(std::shared_ptr<const PackedBlock> block, std::size_t first,
-                     std::vector<std::uint32_t> indexes) {
-  if (indexes.empty()) return;
-  const std::size_t rows = indexes.size();
-  if (rows == block->size()) indexes = {};
-  parts_.push_back({std::move(block), first, size_, std::move(indexes)});
+  parts_.push_back({std::move(block), first, size_});
   size_ += rows;
 }
 
@@ -179,8 +200,7 @@ PackedRows::Place PackedRows::place_of(std::size_t index) const {
       std::upper_bound(parts_.begin(), parts_.end(), index,
                        [](std::size_t left, const Part& right) { return left < right.begin; });
   const Part& part = *std::prev(after);
-  const std::size_t at = index - part.begin;
-  return {part, part.indexes.empty() ? at : part.indexes[at]};
+  return {part, index - part.begin};
 }
 
 void PackedRows::read(std::size_t index, RowWrite& out) const {

@@ -69,6 +69,25 @@ class PlainRows final : public RowSource {
   const std::vector<RowWrite>& rows_;
 };
 
+/// The parts of one row of a PackedBlock. They point into its bytes.
+struct PackedRow {
+  explicit PackedRow(std::string_view bytes);
+  /// Fills all of `out` but the ordinal.
+  void read(const schema::RecordType& type, RowWrite& out) const;
+
+  bool is_edge = false;
+  /// An index into PackedBlock::types().
+  std::size_t type_number = 0;
+  /// The 16 bytes of a ULID, or empty.
+  std::string_view generated_id;
+  std::optional<std::string_view> id;
+  std::string_view src;
+  std::string_view dst;
+  /// A count; then for each value twice its property's index, plus one if it is null, and its
+  /// encoding.
+  std::string_view values;
+};
+
 /// Some rows, one behind the other in one string. At most 4 GiB.
 class PackedBlock {
  public:
@@ -84,8 +103,8 @@ class PackedBlock {
   /// Adds a row of another block under `type`, which has the same properties. Its endpoint types
   /// count as known.
   void add_as(const schema::RecordType& type, const PackedBlock& from, std::size_t index);
-  /// Calls `draw` for each row that needs an id, in order.
-  void draw_ids(const std::function<Ulid()>& draw);
+  /// Gives the rows that need an id consecutive ones, beginning `offset` after `first`.
+  void draw_ids(const Ulid& first, std::uint64_t offset);
   /// How many rows were added that need one.
   std::size_t undrawn() const { return undrawn_; }
 
@@ -100,6 +119,13 @@ class PackedBlock {
   bool is_drawn(std::size_t index) const;
   /// Requires: index < size().
   const schema::RecordType& type(std::size_t index) const;
+  /// The index of that type in types().
+  std::size_t type_number(std::size_t index) const;
+  /// For a PackedRow. Requires: index < size().
+  std::string_view row_bytes(std::size_t index) const {
+    const std::size_t end = index + 1 < size() ? begins_[index + 1] : bytes_.size();
+    return {bytes_.data() + begins_[index], end - begins_[index]};
+  }
   /// Lets go of spare room.
   void shrink();
   /// All but the ordinal. Requires: index < size().
@@ -110,7 +136,7 @@ class PackedBlock {
   /// The block that was packed. Requires: `bytes` is what packed() gave of a block with these types
   /// and so many rows.
   static PackedBlock unpacked(std::vector<const schema::RecordType*> types, std::size_t rows,
-                              std::string_view bytes);
+                              std::string bytes);
 
  private:
   std::uint64_t number_of(const schema::RecordType& type);
@@ -127,9 +153,6 @@ class PackedRows final : public RowSource {
   void add(PackedBlock block);
   /// `first`: the ordinal of the block's first row.
   void add(std::shared_ptr<const PackedBlock> block, std::size_t first);
-  /// Of the block only the rows at these indexes.
-  void add(std::shared_ptr<const PackedBlock> block, std::size_t first,
-           std::vector<std::uint32_t> indexes);
   std::size_t size() const override { return size_; }
   void read(std::size_t index, RowWrite& out) const override;
   const schema::RecordType& type(std::size_t index) const override;
@@ -140,8 +163,6 @@ class PackedRows final : public RowSource {
     std::size_t first_ordinal = 0;
     /// The index here of its first row.
     std::size_t begin = 0;
-    /// Empty: all rows of the block.
-    std::vector<std::uint32_t> indexes;
   };
   struct Place {
     const Part& part;

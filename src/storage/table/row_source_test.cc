@@ -65,12 +65,7 @@ TEST(PackedRows, IdsAreDrawnInOrderForUnkeyedRowsWithoutOneAndForNoOthers) {
   add(block, node("Doc", {{0, "t"}}));
   add(block, with_id(node("Doc", {{0, "t"}}), "d"));
   add(block, edge("Cites", "d", "d"));
-  std::uint8_t drawn = 0;
-  block.draw_ids([&drawn] {
-    Ulid id;
-    id.bytes.back() = ++drawn;
-    return id;
-  });
+  block.draw_ids(*Ulid::parse("0000000000000FZZZZZZZZZZZY"), 1);
   PackedRows packed;
   packed.add(std::move(block));
 
@@ -80,27 +75,26 @@ TEST(PackedRows, IdsAreDrawnInOrderForUnkeyedRowsWithoutOneAndForNoOthers) {
     packed.read(i, read);
     ids.push_back(read.fresh_id);
   }
-  EXPECT_THAT(ids, testing::ElementsAre("", "00000000000000000000000001", "",
-                                        "00000000000000000000000002"));
+  EXPECT_THAT(ids, testing::ElementsAre("", "0000000000000FZZZZZZZZZZZZ", "",
+                                        "0000000000000G000000000000"));
 }
 
 // T13
-TEST(PackedRows, OfSomeOfABlockKeepTheirOrdinals) {
+TEST(PackedRows, OfSharedBlocksKeepTheirOrdinals) {
   const std::vector<RowWrite> rows = rows_of_every_kind();
   PackedBlock block;
   for (const RowWrite& row : rows) add(block, row);
   const auto shared = std::make_shared<const PackedBlock>(std::move(block));
   PackedRows packed;
-  packed.add(shared, 100, {1, 4});
-  packed.add(shared, 200, {});
-  packed.add(shared, 300, {0, 1, 2, 3, 4, 5});
+  packed.add(shared, 100);
+  packed.add(shared, 300);
 
-  ASSERT_EQ(packed.size(), 8U);
+  ASSERT_EQ(packed.size(), 12U);
   RowWrite read;
-  packed.read(1, read);
+  packed.read(4, read);
   expect_same(read, rows[4]);
   EXPECT_EQ(read.ordinal, 104U);
-  packed.read(7, read);
+  packed.read(11, read);
   expect_same(read, rows[5]);
   EXPECT_EQ(read.ordinal, 305U);
 }

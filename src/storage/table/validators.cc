@@ -58,6 +58,8 @@ RowRef row_at(const PendingRows::Table& table, std::size_t at) {
   return {*table.type, table.changes[at], table.ordinals[at]};
 }
 
+}  // namespace
+
 // One unique constraint over the rows written: among themselves, then against the image.
 Status validate_unique(const PendingRows& rows, const PendingRows::Table& table,
                        std::uint32_t ordinal, Footprint& footprint) {
@@ -93,12 +95,13 @@ Status validate_unique(const PendingRows& rows, const PendingRows::Table& table,
   return Unit{};
 }
 
+namespace {
+
 // `pending`: what the change does to that node, if anything.
 Status validate_endpoint(const PendingRows& rows, const RowRef& edge,
                          const schema::NodeType& node_type, std::string_view id,
                          std::string_view which, const RowChange* pending, Footprint& footprint) {
   bool exists = pending != nullptr && pending->kind != ChangeKind::remove;
-  if (pending == nullptr && rows.is_written_besides(node_type.id, id)) return Unit{};
   if (pending == nullptr) {  // else whoever wrote it has noted its key
     footprint.keys.push_back(state::row_version_prefix(node_type.id, rows.image().branch(), id));
     BRAID_ASSIGN(const auto stored, rows.find_stored(node_type.id, id));
@@ -154,9 +157,6 @@ class EndpointCheck {
     for (std::size_t at = begin; at < end; ++at) ids[at - begin] = table_.changes[at].row.*end_of;
     const std::span<const std::string_view> asked(ids.data(), end - begin);
     rows_.find_all(nodes, asked, found);
-    for (std::size_t i = 0; i < asked.size(); ++i) {
-      if (found[i] == nullptr) rows_.expect(nodes, asked[i]);
-    }
   }
 
   const PendingRows& rows_;
@@ -303,16 +303,7 @@ Status validate_removed_ends(const PendingRows& rows, const schema::EdgeType& ty
     if (rows.find(type.id, edge.row.id) != nullptr) return Unit{};  // removed, or validated as new
     const bool loses_from = from_goes && is_removed(rows, from.id, edge.row.src);
     if (!loses_from && !(to_goes && is_removed(rows, to.id, edge.row.dst))) return Unit{};
-    const schema::NodeType& node_type = loses_from ? from : to;
-    const std::string& node = loses_from ? edge.row.src : edge.row.dst;
-    return row_error(
-               ErrorCode::constraint_violation,
-               fmt::format("{} \"{}\" would go while the {} \"{}\" ends there", node_type.name,
-                           node, shown_type_name(type, edge.row), edge.row.id),
-               type, kNoOrdinal, edge.row.id)
-        .with("constraint", "endpoint")
-        .with("field", loses_from ? "from" : "to")
-        .with("value", node);
+    return removed_endpoint(schema, type, edge.row, loses_from);
   });
 }
 
@@ -530,7 +521,7 @@ Status validate_image(const PendingRows& rows, Footprint& footprint, const env::
       });
     }
     const schema::EdgeType* type = schema.edge_type(id);
-    if (type == nullptr) continue;
+    if (type == nullptr || of.are_endpoints_checked) continue;
     for (std::size_t begin = 0; begin < of.changes.size(); begin += kPartRows) {
       const std::size_t end = std::min(begin + kPartRows, of.changes.size());
       checks.add([&rows, &of, type, begin, end](Footprint& read) {

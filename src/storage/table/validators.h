@@ -21,7 +21,6 @@
 #include "storage/table/change_set.h"
 #include "storage/table/footprint.h"
 #include "storage/table/image.h"
-#include "storage/table/row_set.h"
 #include "storage/table/text_index.h"
 
 namespace braid::table {
@@ -29,9 +28,7 @@ namespace braid::table {
 /// The rows that a change writes, by table and id, over the image that it was built on.
 class PendingRows {
  public:
-  /// `others`, if given: rows that the same change writes besides, all of which stay.
-  explicit PendingRows(const Image& image, const RowSet* others = nullptr)
-      : image_(&image), others_(others) {}
+  explicit PendingRows(const Image& image) : image_(&image) {}
 
   struct Row {
     const schema::RecordType* type = nullptr;
@@ -48,6 +45,9 @@ class PendingRows {
     bool removes = false;
     /// Places in `changes`; without it: search by id.
     std::optional<TextIndex> index;
+    /// The builder knows that the endpoints of these edges exist, and has added them to the read
+    /// set.
+    bool are_endpoints_checked = false;
   };
 
   /// False if the row is there already.
@@ -68,13 +68,6 @@ class PendingRows {
   void find_all(TableId table, std::span<const std::string_view> ids,
                 std::span<const RowChange*> out) const;
   bool removes_of(TableId table) const;
-  bool is_written_besides(TableId table, std::string_view id) const {
-    return others_ != nullptr && others_->contains(table, id);
-  }
-  /// Says that is_written_besides() will be asked soon.
-  void expect(TableId table, std::string_view id) const {
-    if (others_ != nullptr) others_->expect(table, id);
-  }
   const std::map<TableId, Table>& tables() const { return tables_; }
   /// nullptr: no rows of it are written.
   const Table* table(TableId id) const;
@@ -92,7 +85,6 @@ class PendingRows {
 
  private:
   const Image* image_;
-  const RowSet* others_;
   std::map<TableId, Table> tables_;
   std::set<TableId> unwritten_;
   std::map<std::pair<TableId, std::string_view>, std::string_view> old_sources_;
@@ -119,6 +111,10 @@ enum class EdgesOfRemoved : std::uint8_t {
 /// the footprint.
 Status validate_image(const PendingRows& rows, Footprint& footprint, const env::Crew& crew = {},
                       EdgesOfRemoved edges = EdgesOfRemoved::kLookedFor);
+/// One unique constraint of one table, as validate_image() checks it. It reads only the values of
+/// the constraint's members. Requires: `footprint` is empty.
+Status validate_unique(const PendingRows& rows, const PendingRows::Table& table,
+                       std::uint32_t ordinal, Footprint& footprint);
 
 /// An error about a row, with the details that every caller needs.
 Error row_error(ErrorCode code, std::string message, const schema::RecordType& type,

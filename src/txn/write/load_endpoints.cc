@@ -28,19 +28,13 @@ std::set<const schema::RecordType*> candidate_node_types(const LoadRows& rows,
 Status collect_loaded_nodes(const LoadRows& rows, const std::set<const schema::RecordType*>& types,
                             table::RowSet& out) {
   out.reserve(rows.named(false));
-  for (const LoadRows::Piece& piece : rows.pieces(false, {.rows = 1})) {
-    BRAID_ASSIGN(const table::PackedRows nodes, rows.rows_of(piece, false));
-    for (std::size_t i = 0; i < nodes.size(); ++i) {
-      const schema::RecordType& type = nodes.type(i);
-      if (!types.contains(&type)) continue;
-      table::RowWrite node;
-      nodes.read(i, node);
-      if (!node.id && !type.is_keyed()) continue;
-      BRAID_ASSIGN(const std::string id, table::id_of(std::move(node)));
-      out.add(out.hash_of(type.id, id));
-    }
-  }
-  return Unit{};
+  return rows.for_each(false, [&](table::RowWrite& node, table::UnknownEndpoints) -> Status {
+    const schema::RecordType& type = *node.type;
+    if (!types.contains(&type) || (!node.id && !type.is_keyed())) return Unit{};
+    BRAID_ASSIGN(const std::string id, table::id_of(std::move(node)));
+    out.add(out.hash_of(type.id, id));
+    return Unit{};
+  });
 }
 
 Status resolve_endpoint_types(LoadRows& rows, const table::Image& image,

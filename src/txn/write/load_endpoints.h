@@ -9,6 +9,7 @@
 #include <string_view>
 
 #include "storage/table/change_builder.h"
+#include "storage/table/row_set.h"
 #include "txn/write/load_rows.h"
 
 namespace braid::write {

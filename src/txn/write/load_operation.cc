@@ -4,13 +4,13 @@
 #include "txn/write/load_operation.h"
 
 #include <algorithm>
-#include <limits>
 #include <tuple>
 
 #include <fmt/format.h>
 
 #include "base/env/real.h"
 #include "braid/caller.h"
+#include "storage/table/row_filter.h"
 #include "txn/commit/conditions.h"
 #include "txn/history/branches.h"
 #include "txn/history/topologies.h"
@@ -39,16 +39,19 @@ table::WriteMode write_mode_of(LoadMode mode) {
   return table::WriteMode::append;
 }
 
-// Parts of the memory that a load may take: for rows that wait, pieces that are being built, ids
-// that are remembered, keys of the footprint.
+// Parts of the memory that a load may take: for rows that wait, pieces that are being built, sorted
+// records, the ids of nodes, keys of the footprint.
 constexpr std::uint64_t kBaseBytes = std::uint64_t{16} << 20;  // of the process, whatever it loads
 static_assert(kBaseBytes < kLoadMemoryBytesMin);
 constexpr std::uint64_t kShares = 16;
-constexpr std::uint64_t kRowsShare = 4;
+constexpr std::uint64_t kRowsShare = 3;
 constexpr std::uint64_t kPiecesShare = 6;
-constexpr std::uint64_t kIdsShare = 4;
+constexpr std::uint64_t kSortedShare = 2;
+constexpr std::uint64_t kIdsShare = 3;
 constexpr std::uint64_t kKeysShare = 1;
-static_assert(kRowsShare + kPiecesShare + kIdsShare + kKeysShare < kShares);
+static_assert(kRowsShare + kPiecesShare + kSortedShare + kIdsShare + kKeysShare < kShares);
+// For a step before or after the pieces.
+constexpr std::uint64_t kStepShare = kPiecesShare + kSortedShare + kIdsShare;
 
 std::uint64_t share_of(const LoadOptions& options, std::uint64_t shares) {
   return (options.memory_bytes - kBaseBytes) / kShares * shares;
@@ -60,8 +63,21 @@ constexpr std::uint64_t kKeyBytes = 112;
 constexpr std::size_t kPieceRowsMin = 16'384;
 // More rows are built faster in pieces, however much memory there is.
 constexpr std::size_t kOnePieceRowsMax = 262'144;
-// Rows that are all built at once, in a load that cannot be built in pieces.
-constexpr std::uint64_t kWholeRowsMax = std::uint64_t{4} << 20;
+// The rows that a step may hold in memory if it cannot spill them, whatever the limit, and what
+// each further one takes.
+constexpr std::uint64_t kHeldRowsMin = std::uint64_t{4} << 20;
+constexpr std::uint64_t kHeldRowBytes = 1'024;
+
+Status check_row_count(std::uint64_t count, std::uint64_t limit, std::string_view what,
+                       const char* resource) {
+  if (count <= limit) return Unit{};
+  return Error(ErrorCode::resource_limit, fmt::format("the {} must fit into memory: raise the "
+                                                      "load's limit, or load fewer rows at a time",
+                                                      what))
+      .with("resource", resource)
+      .with("limit", limit)
+      .with("actual", count);
+}
 
 /// Sorted, so that the record does not depend on the number of threads.
 std::vector<commit::MovedEdge> moved_edges_of(std::vector<table::EdgeMove> moves) {
@@ -99,9 +115,9 @@ class LoadAttempts {
                                const table::Image& image) -> Result<commit::Outcome> {
       BRAID_TRY(resolve_endpoints(image));
       BRAID_TRY(budget_.poll());
-      // Under row rules, an edge also depends on the values of its endpoints.
-      if (!image.is_restricted()) change.reliance = reliance(image.schema());
-      if (is_one_piece(image.schema())) return commit_whole(change, image);
+      change.reliance = reliance(image);
+      BRAID_TRY(check_size(image.schema()));
+      if (is_one_piece(image)) return commit_whole(change, image);
       BRAID_TRY(writer_.claim_space(/*only_deletes=*/false));
       return commit_pieces(change, image);
     };
@@ -115,13 +131,12 @@ class LoadAttempts {
     BRAID_TRY(check_size(image.schema()));
     commit::Outcome outcome;
     outcome.receipt.version = branch.version;
-    if (is_one_piece(image.schema())) {
+    if (is_one_piece(image)) {
       BRAID_ASSIGN(const table::PackedRows all, rows_.all());
       BRAID_ASSIGN(const table::BuiltChanges built, table::build_changes(all, build_, image));
       outcome.receipt.counts = built.counts;
     } else {
-      BRAID_ASSIGN(const StagedPieces staged,
-                   stage_pieces(rows_, piece_options(), image, writer_.fragments(), {}));
+      BRAID_ASSIGN(const StagedPieces staged, stage(image, {}));
       outcome.receipt.counts = staged.built.counts;
     }
     return outcome;
@@ -157,6 +172,14 @@ class LoadAttempts {
 
   Status screen(const table::Image& image, BadRows& bad_rows, std::optional<LoadVectors>& vectors) {
     BRAID_TRY(check_size(image.schema()));
+    BRAID_TRY(check_id_count(rows_.named(false) + rows_.named(true),
+                             "ids of a load that skips bad rows or computes vectors"));
+    const auto has_card = [&](const schema::RecordType& type) {
+      const schema::EdgeType* const edge = image.schema().edge_type(type.id);
+      return edge != nullptr && edge->cardinality.max;
+    };
+    BRAID_TRY(check_held_rows(
+        has_card, "edges with a @card of a load that skips bad rows or computes vectors"));
     return bad_rows.screen(rows_, image, build_.mode, writer_.env().random.u64(),
                            vectors ? &*vectors : nullptr);
   }
@@ -166,8 +189,7 @@ class LoadAttempts {
     std::optional<LoadVectors> vectors = make_vectors(image);
     BRAID_TRY(screen(image, bad_rows, vectors));
     if (!vectors || bad_rows.failure() != nullptr) return Unit{};
-    if (!can_be_pieces(rows_, build_.mode, image.schema()))
-      BRAID_TRY(check_size(image.schema(), vectors->added_bytes()));
+    BRAID_TRY(check_size(image.schema(), vectors->added_bytes()));
     BRAID_TRY(vectors->fill(rows_, bad_rows));
     if (!vectors->has_refusals() || !options_.skip_bad_rows) return Unit{};
     // Other rows may depend on the refused ones, as their edges do.
@@ -176,41 +198,75 @@ class LoadAttempts {
 
   Status resolve_endpoints(const table::Image& image) {
     if (!rows_.has_unknown_endpoints()) return Unit{};
+    BRAID_TRY(
+        check_id_count(rows_.named(false),
+                       "node ids of a load whose edges do not name the types of their endpoints"));
     return resolve_endpoint_types(rows_, image, build_, writer_.env().random.u64());
   }
 
-  std::size_t ids_max() const {
-    return share_of(options_, kIdsShare) / table::RowSet::kBytesPerRow;
+  Status check_id_count(std::uint64_t count, std::string_view what) const {
+    return check_row_count(count, share_of(options_, kStepShare) / table::RowSet::kBytesPerRow,
+                           what, "load_ids");
+  }
+
+  template <class IsHeld>
+  Status check_held_rows(const IsHeld& is_held, std::string_view what) const {
+    std::uint64_t count = 0;
+    for (std::size_t block = 0; block < rows_.block_count(); ++block) {
+      for (const LoadRows::TypeRows& part : rows_.types_in(block))
+        count += is_held(*part.type) ? part.rows : 0;
+    }
+    return check_row_count(count, std::max(kHeldRowsMin, options_.memory_bytes / kHeldRowBytes),
+                           what, "load_rows");
   }
 
   Status check_size(const schema::Schema& schema, std::uint64_t added_bytes = 0) const {
-    if (!is_one_piece(schema)) return check_id_count(rows_, ids_max());
-    added_bytes += rows_.element_bytes();
-    const bool fits = (rows_.is_in_memory() && added_bytes == 0) ||
-                      rows_.bytes() + added_bytes <= options_.memory_bytes;
-    if (!fits || rows_.size() > kWholeRowsMax) {
-      return Error(ErrorCode::resource_limit,
-                   "a load that overwrites, or with unique constraints or limits of cardinality, "
-                   "must fit into memory: load fewer rows at a time")
-          .with("resource", "load_rows")
-          .with("limit", kWholeRowsMax)
-          .with("actual", rows_.size());
+    if (can_be_pieces(rows_, build_.mode, schema)) {
+      return check_held_rows([](const auto& type) { return !type.uniques.empty(); },
+                             "values of unique constraints");
     }
-    return Unit{};
+    constexpr std::string_view kWhat = "rows of a load that may move edges to other node types";
+    BRAID_TRY(check_held_rows([](const auto&) { return true; }, kWhat));
+    return check_row_count(rows_.bytes() + rows_.element_bytes() + added_bytes,
+                           options_.memory_bytes, kWhat, "load_rows");
   }
 
-  PieceOptions piece_options() const {
-    const std::size_t keys_max = writer_.options().load.keys_max;
-    return {build_,
-            piece_size(),
-            ids_max(),
-            keys_max != 0 ? keys_max : share_of(options_, kKeysShare) / kKeyBytes,
-            writer_.env().random.u64(),
-            [this]() -> Status {
-              BRAID_TRY(budget_.poll());
-              return writer_.check_open();
-            },
-            options_.dry_run};
+  /// Each thread needs some memory. With plenty of it, further threads work while others sync.
+  std::size_t piece_threads() const {
+    const std::uint64_t mib = share_of(options_, kPiecesShare) >> 20U;
+    const std::size_t with_waiting = build_.crew.for_files().threads();
+    if (mib / with_waiting >= 64) return with_waiting;
+    return std::clamp<std::size_t>(mib / 8, 1, build_.crew.threads());
+  }
+
+  Result<StagedPieces> stage(const table::Image& image, const Ulid& operation) const {
+    const std::size_t threads = piece_threads();
+    PieceOptions pieces{
+        .build = build_,
+        .piece_rows = std::max(rows_.size() / build_.crew.threads() + 1, kOnePieceRowsMax),
+        .piece_bytes = share_of(options_, kPiecesShare) / threads,
+        .sorted_bytes = share_of(options_, kSortedShare),
+        .id_bytes = share_of(options_, kIdsShare),
+        .keys_max = share_of(options_, kKeysShare) / kKeyBytes,
+        .is_dry_run = options_.dry_run};
+    pieces.build.crew = env::Crew(writer_.env().workers, threads);
+    pieces.go_on = [this]() -> Status {
+      BRAID_TRY(budget_.poll());
+      return writer_.check_open();
+    };
+    // Its files tell as much as its keys would (docs/decisions/0027).
+    if (reliance(image) == commit::Reliance::kOwnRows) pieces.keys_max = kPieceRowsMin;
+    const LoadSizes& sizes = writer_.options().load;
+    if (sizes.rows_bytes != 0) pieces.sorted_bytes = pieces.id_bytes = sizes.rows_bytes;
+    if (sizes.piece_rows != 0) pieces.piece_rows = std::max(sizes.piece_rows, rows_.size() / 8);
+    if (sizes.keys_max != 0) pieces.keys_max = sizes.keys_max;
+    // Under row rules, an edge also depends on the values of its endpoints.
+    const auto reads = std::make_shared<table::VisibilityReads>();
+    BRAID_ASSIGN(StagedPieces staged,
+                 stage_pieces(writer_.env(), rows_, pieces, image.restricted(image.filter(), reads),
+                              writer_.fragments(), operation));
+    reads->append_to(staged.built.footprint, image.branch());
+    return staged;
   }
 
   /// Who overwrites means the rows that were there, and not those that came meanwhile.
@@ -219,31 +275,38 @@ class LoadAttempts {
                                                       : WhenTouched::kPreparedAgain;
   }
 
-  /// Before it is known whether all of its rows are written. Rows that can be built in pieces
-  /// depend on nothing but rows of the same ids, and the ends of edges.
-  commit::Reliance reliance(const schema::Schema& schema) const {
-    if (!can_be_pieces(rows_, build_.mode, schema)) return commit::Reliance::kAnyRow;
+  /// Whether the rows depend on nothing but rows of the same ids, and the ends of edges.
+  bool are_rows_independent(const schema::Schema& schema) const {
+    const auto& types = rows_.types();
+    const auto is_counted = [&](const schema::EdgeType& edge) {
+      return edge.cardinality.limits() &&
+             (types.contains(&edge) || types.contains(&schema.from_type(edge)));
+    };
+    return build_.mode != table::WriteMode::overwrite &&
+           can_be_pieces(rows_, build_.mode, schema) &&
+           std::ranges::all_of(types, [](const auto* type) { return type->uniques.empty(); }) &&
+           std::ranges::none_of(schema.edge_types(), is_counted);
+  }
+
+  /// Before it is known whether all of its rows are written.
+  commit::Reliance reliance(const table::Image& image) const {
+    if (image.is_restricted() || !are_rows_independent(image.schema()))
+      return commit::Reliance::kAnyRow;
     return build_.mode == table::WriteMode::append ? commit::Reliance::kOwnRows
                                                    : commit::Reliance::kOwnAndPresentRows;
   }
 
-  LoadRows::PieceSize piece_size() const {
-    constexpr std::uint64_t kAny = std::numeric_limits<std::uint64_t>::max();
-    if (writer_.options().load.piece_rows != 0) return {writer_.options().load.piece_rows, kAny};
-    if (rows_.size() <= kPieceRowsMin && rows_.is_one_piece({kAny, options_.memory_bytes / 2}))
-      return {kAny, kAny};
-    return {std::max(rows_.size() / build_.crew.threads(), kOnePieceRowsMax),
-            share_of(options_, kPiecesShare) / build_.crew.threads()};
-  }
-
-  bool is_one_piece(const schema::Schema& schema) const {
-    if (!can_be_pieces(rows_, build_.mode, schema)) return true;
-    return rows_.size() <= kOnePieceRowsMax && rows_.is_in_memory() &&
-           rows_.is_one_piece(piece_size());
+  bool is_one_piece(const table::Image& image) const {
+    if (!can_be_pieces(rows_, build_.mode, image.schema())) return true;
+    if (!rows_.is_in_memory()) return false;
+    if (const std::size_t rows = writer_.options().load.piece_rows) return rows_.size() <= rows;
+    if (rows_.size() <= kPieceRowsMin) return rows_.built_bytes() <= options_.memory_bytes / 2;
+    // Pieces are faster, but they write files even if few rows change, and may have more conflicts.
+    return reliance(image) != commit::Reliance::kOwnRows && rows_.size() <= kOnePieceRowsMax &&
+           rows_.built_bytes() <= share_of(options_, kPiecesShare) / 2;
   }
 
   Result<commit::Outcome> commit_whole(commit::PreparedChange& change, const table::Image& image) {
-    BRAID_TRY(check_size(image.schema()));
     if (all_ == nullptr) {
       BRAID_ASSIGN(table::PackedRows all, rows_.all());
       all_ = std::make_shared<const table::PackedRows>(std::move(all));
@@ -267,14 +330,13 @@ class LoadAttempts {
     StagedWrite write(gateway_);
     BRAID_ASSIGN(auto answered, write.arm(change.batch));
     if (answered) return *std::move(answered);
-    BRAID_ASSIGN(StagedPieces staged,
-                 stage_pieces(rows_, piece_options(), image, writer_.fragments(), write.id()));
+    BRAID_ASSIGN(StagedPieces staged, stage(image, write.id()));
     BRAID_TRY(budget_.poll());
     change.built = std::move(staged.built);
     change.revision.moved_edges = moved_edges_of(std::move(change.built.moved));
     std::uint64_t written = 0;
     for (const table::Pin& pin : staged.pins) written += pin.summary.rows;
-    if (written == rows_.size() && !image.is_restricted())
+    if (written == rows_.size() && change.reliance == commit::Reliance::kOwnAndPresentRows)
       change.reliance = commit::Reliance::kOwnRows;
     if (!staged.pins.empty()) {
       commit::prepare_staged(change, std::move(staged.pins), std::move(staged.tables),
@@ -351,7 +413,7 @@ void store_load_topologies(const Writer& writer, const LoadOptions& options, std
   if (options.dry_run || rows < kRowsMin) return;
   history::store_topologies(
       writer.store(), options.branch,
-      {[&writer] { return writer.check_open(); }, share_of(options, kPiecesShare + kIdsShare),
+      {[&writer] { return writer.check_open(); }, share_of(options, kStepShare),
        rows * kEdgesPerRow, env::Crew(writer.env().workers, options.threads)});
 }
 

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-// A load of more rows than stand in memory: built and staged piece by piece, nodes before edges,
-// several pieces beside one another. Each piece is built on the same image; what pieces must know
-// of each other are the rows that they write, by hashes.
+// Builds a large load in bounded memory. The rows of each table are sorted by id and divided into
+// ranges, called pieces, which are built in parallel on one image: first the nodes, then the edges
+// (docs/decisions/0011).
 //
 // Invariants
 //   G10 The outcome is that of building all rows at once, whatever the pieces and the threads: the
-//       same rows, counts and content hash, or an error. Which one, where there are several: the
-//       first piece's, nodes before edges; then that of a row that occurs in two pieces.
+//       same rows, counts and content hash, or an error. Of several errors, it is that of the first
+//       invalid node, or else of the first invalid edge, or else one between rows.
 // Layer: write.
 // Threads: a function of its caller's.
 #pragma once
@@ -17,6 +17,7 @@
 #include <memory>
 #include <vector>
 
+#include "base/env/env.h"
 #include "braid/result.h"
 #include "storage/fragments/fragment_store.h"
 #include "storage/manifest/commit_meta.h"
@@ -27,18 +28,21 @@
 
 namespace braid::write {
 
+inline constexpr std::uint64_t kRowsPerPoll = 4'096;
+
 struct PieceOptions {
   table::BuildOptions build;
-  LoadRows::PieceSize size;
-  /// How many ids may be remembered, for those that the client chose.
-  std::size_t ids_max = 0;
+  /// The planned size of a piece, and the memory of the thread that builds it.
+  std::size_t piece_rows = 0;
+  std::uint64_t piece_bytes = 0;
+  /// The memory for sorted records, and for the ids of nodes. What exceeds it is spilled.
+  std::uint64_t sorted_bytes = 0;
+  std::uint64_t id_bytes = 0;
   /// How many keys the footprint may have; beyond, tables take their place.
   std::size_t keys_max = 0;
-  /// The seed of their hashes, which nobody else knows.
-  std::uint64_t seed = 0;
-  /// Asked before each piece, on any thread, if given: its error ends the work.
+  /// Called on any thread, before each piece and every kRowsPerPoll rows. Its error ends the work.
   std::function<Status()> go_on = nullptr;
-  /// Builds and checks the rows, but writes no files.
+  /// Builds and checks the rows, but writes no fragments.
   bool is_dry_run = false;
 };
 
@@ -46,22 +50,18 @@ struct PieceOptions {
 struct StagedPieces {
   std::vector<table::Pin> pins;
   std::vector<manifest::TableCounts> tables;
-  /// Counts, footprint and hash parts; no rows.
+  /// Counts, footprint and hash parts. Of the rows, only what unique constraints need.
   table::BuiltChanges built;
   /// The rows that others may write too; nullptr: too many to remember.
   std::shared_ptr<const commit::KeySet> rows;
 };
 
-/// Whether the rows may be built in pieces. Not in an overwrite, and not where rows depend on each
-/// other otherwise than by their ids: uniques, limits of cardinality.
+/// False if the load may move an edge to another table.
 bool can_be_pieces(const LoadRows& rows, table::WriteMode mode, const schema::Schema& schema);
 
-/// `resource_limit` {load_ids} if more than `ids_max` rows have a key or a given id.
-Status check_id_count(const LoadRows& rows, std::size_t ids_max);
-
-/// Errors: those of table::build_changes(), of the files, and `resource_limit` {load_ids} for more
-/// ids than may be remembered. After an error, discard() what the operation wrote.
-Result<StagedPieces> stage_pieces(const LoadRows& rows, const PieceOptions& options,
+/// Errors: those of table::build_changes() and of the files. After an error, discard() what the
+/// operation wrote.
+Result<StagedPieces> stage_pieces(env::Env& env, const LoadRows& rows, const PieceOptions& options,
                                   const table::Image& image, fragments::FragmentStore& store,
                                   const Ulid& operation);
 

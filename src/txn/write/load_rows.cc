@@ -17,24 +17,9 @@ namespace {
 // Of a place in the private file: line and byte.
 constexpr std::size_t kPlaceBytes = 8;
 
-std::string encode_places(const std::vector<load::RowBlock::Offset>& places) {
-  base::ByteWriter writer;
-  writer.reserve(places.size() * kPlaceBytes);
-  for (const load::RowBlock::Offset& place : places) {
-    writer.u32(place.line);
-    writer.u32(place.byte);
-  }
-  return std::move(writer).take();
-}
-
-// The id that comes so many after this one.
-Ulid after(Ulid id, std::uint64_t count) {
-  for (auto byte = id.bytes.rbegin(); byte != id.bytes.rend() && count > 0; ++byte) {
-    count += *byte;
-    *byte = static_cast<std::uint8_t>(count & 0xFF);
-    count >>= 8;
-  }
-  return id;
+std::string_view bytes_of_places(const std::vector<load::RowBlock::Offset>& places) {
+  static_assert(sizeof(load::RowBlock::Offset) == kPlaceBytes);
+  return {reinterpret_cast<const char*>(places.data()), places.size() * kPlaceBytes};
 }
 
 // While a row is built it is there as bytes, as a whole row with the memory of each of its texts,
@@ -43,31 +28,25 @@ constexpr std::uint64_t kBuiltRowBytes = 320;
 constexpr std::uint64_t kBuiltIdBytes = 320;
 constexpr std::uint64_t kBuiltTimesPacked = 3;
 
-// Of a block. Pairs: of its nodes, of its edges.
+// Of a block.
 struct Counts {
   /// Ids that the blocks before it need.
   std::uint64_t drawn_before = 0;
   bool has_unknown_endpoints = false;
-  std::size_t rows[2] = {0, 0};
-  std::size_t named[2] = {0, 0};
-  std::uint64_t built_bytes[2] = {0, 0};
+  std::vector<LoadRows::TypeRows> types;
 };
 
-void count(const table::PackedBlock& block, Counts& counts) {
+Counts count(const table::PackedBlock& block) {
+  Counts counts;
+  for (const schema::RecordType* type : block.types()) counts.types.push_back({type});
   for (std::size_t i = 0; i < block.size(); ++i) {
-    const std::size_t kind = block.is_edge(i) ? 1 : 0;
-    const bool is_named = !block.is_drawn(i);
-    counts.rows[kind] += 1;
+    LoadRows::TypeRows& part = counts.types[block.type_number(i)];
+    if (part.rows++ == 0) part.is_edge = block.is_edge(i);
+    part.named += block.is_drawn(i) ? 0U : 1U;
+    part.bytes += static_cast<std::uint32_t>(block.row_bytes(i).size());
     if (block.unknown_endpoints(i).any()) counts.has_unknown_endpoints = true;
-    counts.named[kind] += is_named ? 1 : 0;
-    counts.built_bytes[kind] += kBuiltRowBytes + (is_named ? kBuiltIdBytes : 0) +
-                                block.type(i).properties.size() * sizeof(Value);
   }
-  for (const std::size_t kind : {0U, 1U}) {
-    // As if rows of both kinds were equally long.
-    counts.built_bytes[kind] += kBuiltTimesPacked * block.size_bytes() * counts.rows[kind] /
-                                std::max<std::size_t>(block.size(), 1);
-  }
+  return counts;
 }
 
 }  // namespace
@@ -81,11 +60,8 @@ Status LoadRows::add(std::vector<load::RowBlock> blocks, const env::Crew& crew) 
     counts[i].drawn_before = std::exchange(drawn_, drawn_ + undrawn);
   }
   crew.run(blocks.size(), [&](std::size_t i) {
-    std::uint64_t number = counts[i].drawn_before;
-    blocks[i].rows.draw_ids([&] { return after(*first_id_, number++); });
-    Counts own = counts[i];  // which no other thread writes beside
-    count(blocks[i].rows, own);
-    counts[i] = own;
+    if (first_id_) blocks[i].rows.draw_ids(*first_id_, counts[i].drawn_before);
+    counts[i] = count(blocks[i].rows);
   });
   for (std::size_t i = 0; i < blocks.size(); ++i) {
     load::RowBlock& from = blocks[i];
@@ -96,15 +72,14 @@ Status LoadRows::add(std::vector<load::RowBlock> blocks, const env::Crew& crew) 
     block.first_row = size_;
     block.first = from.first;
     block.rows = from.rows.size();
-    const std::uint64_t element_bytes = from.elements * sizeof(Value);
-    element_bytes_ += element_bytes;
-    block.edges = counts[i].rows[1];
+    element_bytes_ += from.elements * sizeof(Value);
     block.has_unknown_endpoints = counts[i].has_unknown_endpoints;
-    for (const std::size_t kind : {0U, 1U}) {
-      block.built_bytes[kind] =
-          counts[i].built_bytes[kind] + element_bytes * counts[i].rows[kind] / block.rows;
-      block.named[kind] = counts[i].named[kind];
-      named_[kind] += counts[i].named[kind];
+    block.types = std::move(counts[i].types);
+    for (const TypeRows& part : block.types) {
+      if (part.is_edge) block.edges += part.rows;
+      named_[part.is_edge ? 1 : 0] += part.named;
+      built_bytes_ += (kBuiltRowBytes + part.type->properties.size() * sizeof(Value)) * part.rows +
+                      kBuiltIdBytes * part.named + kBuiltTimesPacked * part.bytes;
     }
     types_.insert(from.rows.types().begin(), from.rows.types().end());
     size_ += block.rows;
@@ -165,6 +140,7 @@ Result<table::PackedBlock> LoadRows::with_edge_tables(const Block& block,
 
 Status LoadRows::replace_rows(Block& block, table::PackedBlock rows) {
   types_.insert(rows.types().begin(), rows.types().end());
+  block.types = count(rows).types;
   if (block.packed != nullptr) {
     block.packed = std::make_shared<const table::PackedBlock>(std::move(rows));
   } else {
@@ -173,7 +149,6 @@ Status LoadRows::replace_rows(Block& block, table::PackedBlock rows) {
     const std::string bytes = rows.packed();
     BRAID_ASSIGN(block.at, run_->append(bytes + places));
     block.packed_bytes = bytes.size();
-    block.spilled_types = rows.types();
   }
   block.has_unknown_endpoints = false;
   return Unit{};
@@ -186,9 +161,8 @@ Status LoadRows::spill(Block& block) {
   }
   std::string bytes = block.packed->packed();
   block.packed_bytes = bytes.size();
-  bytes += encode_places(block.places);
+  bytes += bytes_of_places(block.places);
   BRAID_ASSIGN(block.at, run_->append(bytes));
-  block.spilled_types = block.packed->types();
   block.packed.reset();
   std::vector<load::RowBlock::Offset>().swap(block.places);
   return Unit{};
@@ -196,9 +170,11 @@ Status LoadRows::spill(Block& block) {
 
 Result<std::shared_ptr<const table::PackedBlock>> LoadRows::packed(const Block& block) const {
   if (block.packed != nullptr) return block.packed;
-  BRAID_ASSIGN(const std::string bytes, run_->read(block.at, block.packed_bytes));
+  BRAID_ASSIGN(std::string bytes, run_->read(block.at, block.packed_bytes));
+  std::vector<const schema::RecordType*> types;
+  for (const TypeRows& part : block.types) types.push_back(part.type);
   return std::make_shared<const table::PackedBlock>(
-      table::PackedBlock::unpacked(block.spilled_types, block.rows, bytes));
+      table::PackedBlock::unpacked(std::move(types), block.rows, std::move(bytes)));
 }
 
 Result<load::RowBlock::Offset> LoadRows::place(const Block& block, std::size_t row) const {
@@ -221,64 +197,13 @@ Result<table::PackedRows> LoadRows::all() const {
   return rows;
 }
 
-std::vector<LoadRows::Piece> LoadRows::pieces(bool of_edges, const PieceSize& size) const {
-  std::vector<Piece> out;
-  Piece piece;
-  std::size_t rows = 0;
-  std::uint64_t bytes = 0;
-  // A piece of this many rows also ends where a new type begins, so that few tables are split.
-  constexpr std::size_t kRowsBeforeNewType = 16'384;
-  std::set<const schema::RecordType*> seen;
-  for (const Block& block : blocks_) {
-    const std::size_t known = seen.size();
-    seen.insert(block.types().begin(), block.types().end());
-    if (rows >= kRowsBeforeNewType && seen.size() > known) {
-      out.push_back(piece);
-      rows = 0;
-    }
-    if (rows == 0) {
-      piece = {piece.end, piece.end, 0};
-      bytes = 0;
-    }
-    rows += of_edges ? block.edges : block.rows - block.edges;
-    bytes += block.built_bytes[of_edges ? 1 : 0];
-    piece.named += block.named[of_edges ? 1 : 0];
-    piece.end += 1;
-    if (rows == 0 || (rows < size.rows && bytes < size.built_bytes)) continue;
-    out.push_back(piece);
-    rows = 0;
-  }
-  if (rows > 0) out.push_back(piece);
-  return out;
+Result<LoadRows::BlockRows> LoadRows::block(std::size_t index) const {
+  BRAID_ASSIGN(auto rows, packed(blocks_[index]));
+  return BlockRows{std::move(rows), blocks_[index].first_row};
 }
 
-std::set<const schema::RecordType*> LoadRows::types(const Piece& piece) const {
-  std::set<const schema::RecordType*> out;
-  for (std::size_t i = piece.begin; i < piece.end; ++i) {
-    out.insert(blocks_[i].types().begin(), blocks_[i].types().end());
-  }
-  return out;
-}
-
-bool LoadRows::is_one_piece(const PieceSize& size) const {
-  std::uint64_t bytes = 0;
-  for (const Block& block : blocks_) bytes += block.built_bytes[0] + block.built_bytes[1];
-  return size_ <= size.rows && bytes <= size.built_bytes;
-}
-
-Result<table::PackedRows> LoadRows::rows_of(const Piece& piece, bool of_edges) const {
-  table::PackedRows rows;
-  for (std::size_t i = piece.begin; i < piece.end; ++i) {
-    const Block& block = blocks_[i];
-    if ((of_edges ? block.edges : block.rows - block.edges) == 0) continue;
-    BRAID_ASSIGN(auto packed, this->packed(block));
-    std::vector<std::uint32_t> indexes;
-    for (std::uint32_t row = 0; row < block.rows; ++row) {
-      if (packed->is_edge(row) == of_edges) indexes.push_back(row);
-    }
-    rows.add(std::move(packed), block.first_row, std::move(indexes));
-  }
-  return rows;
+Result<LoadRows::BlockRows> LoadRows::block_with(std::size_t ordinal) const {
+  return block(static_cast<std::size_t>(&block_of(ordinal) - blocks_.data()));
 }
 
 const LoadRows::Block& LoadRows::block_of(std::size_t row) const {
@@ -316,7 +241,7 @@ Status LoadRows::for_each(bool of_edges, const RowVisitor& visit) const {
 std::vector<LoadRows::Block> LoadRows::take_blocks() {
   types_.clear();
   size_ = named_[0] = named_[1] = 0;
-  bytes_ = bytes_in_memory_ = 0;
+  bytes_ = built_bytes_ = bytes_in_memory_ = 0;
   return std::exchange(blocks_, {});
 }
 

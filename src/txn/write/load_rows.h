@@ -68,27 +68,27 @@ class LoadRows {
   /// All rows. Errors: those of the private file.
   Result<table::PackedRows> all() const;
 
-  /// Blocks [begin, end) that have so many nodes, or edges, between them.
-  struct Piece {
-    std::size_t begin = 0;
-    std::size_t end = 0;
-    /// How many of its rows have ids that the client chose.
-    std::size_t named = 0;
+  /// The memory for building all rows at once, by an estimate on the high side.
+  std::uint64_t built_bytes() const { return built_bytes_ + element_bytes_; }
+
+  /// The rows of one type in one block.
+  struct TypeRows {
+    const schema::RecordType* type = nullptr;
+    std::uint32_t rows = 0;
+    /// Those with ids that the client chose.
+    std::uint32_t named = 0;
+    std::uint32_t bytes = 0;
+    bool is_edge = false;
   };
-  /// A piece ends behind the block with which it has so many rows, or takes so much memory while
-  /// it is built, by an estimate on the high side.
-  struct PieceSize {
-    std::size_t rows = 0;
-    std::uint64_t built_bytes = 0;
+  struct BlockRows {
+    std::shared_ptr<const table::PackedBlock> packed;
+    std::size_t first_ordinal = 0;
   };
-  /// Whether all rows together are no more than one piece.
-  bool is_one_piece(const PieceSize& size) const;
-  /// All nodes, or all edges, in pieces of at most that size.
-  std::vector<Piece> pieces(bool of_edges, const PieceSize& size) const;
-  /// The types of all rows between its ends.
-  std::set<const schema::RecordType*> types(const Piece& piece) const;
-  /// The nodes, or edges, of a piece. Errors: those of the private file.
-  Result<table::PackedRows> rows_of(const Piece& piece, bool of_edges) const;
+  std::size_t block_count() const { return blocks_.size(); }
+  std::span<const TypeRows> types_in(std::size_t index) const { return blocks_[index].types; }
+  /// Errors: those of the private file.
+  Result<BlockRows> block(std::size_t index) const;
+  Result<BlockRows> block_with(std::size_t ordinal) const;
 
   /// Says where the row of a validation error stands: it has a detail "row".
   Error locate(const Error& error) const;
@@ -114,21 +114,14 @@ class LoadRows {
     std::size_t rows = 0;
     std::size_t edges = 0;
     bool has_unknown_endpoints = false;
-    /// Of its nodes and of its edges.
-    std::size_t named[2] = {0, 0};
-    /// The same; an estimate.
-    std::uint64_t built_bytes[2] = {0, 0};
+    /// In the order of PackedBlock::types().
+    std::vector<TypeRows> types;
     /// In memory; nullptr: not there any more.
     std::shared_ptr<const table::PackedBlock> packed;
     std::vector<load::RowBlock::Offset> places;
     /// Else: where they are in the private file, one behind the other.
     std::uint64_t at = 0;
     std::size_t packed_bytes = 0;
-    std::vector<const schema::RecordType*> spilled_types;
-
-    const std::vector<const schema::RecordType*>& types() const {
-      return packed != nullptr ? packed->types() : spilled_types;
-    }
   };
 
   /// Empties this object, so that its rows can be added again.
@@ -152,6 +145,7 @@ class LoadRows {
   std::set<const schema::RecordType*> types_;
   std::size_t size_ = 0;
   std::uint64_t bytes_ = 0;
+  std::uint64_t built_bytes_ = 0;
   std::uint64_t element_bytes_ = 0;
   std::uint64_t bytes_in_memory_ = 0;
   /// Nodes and edges.

@@ -260,7 +260,7 @@ TEST(LoadPieces, RetryIsAnsweredAndAnotherRequestRefused) {
             ErrorCode::idempotency_conflict);
 }
 
-TEST(LoadPieces, WhatDependsOnOtherRowsIsBuiltAtOnceWhereverItWaited) {
+TEST(LoadPieces, CardinalityCountsStoredEdges) {
   Loader loader(2, R"(node Item { slug: String @key
   count: I64
   note: String? @unique }
@@ -272,7 +272,7 @@ edge Link: Item -> Item @card(0..2))");
   EXPECT_EQ(findings_of(handle_of(*loader.core).verify()), "");
 }
 
-TEST(LoadPieces, OverwriteIsBuiltAtOnce) {
+TEST(LoadPieces, OverwriteRemovesTheOtherRows) {
   Loader loader(2);
   ASSERT_GOOD(loader.load(item("a", 1) + item("b", 2), LoadMode::kAppend, "k"));
   ASSERT_GOOD(loader.load(item("a", 3) + item("c", 4), LoadMode::kOverwrite, "o"));

@@ -353,26 +353,27 @@ TEST_P(ConfirmedOperationCounts, OfOverwritingAreAScanMoreThanOfMerging) {
 // Each piece has the two files of staged edges.
 TEST_P(PiecewiseOperationCounts, OfEdgesAreTwoFilesForEachPiece) {
   constexpr std::uint64_t kKey = 2;
-  constexpr std::uint64_t kRows = 4;
-  constexpr std::uint64_t kEnds = 2 * kRows;
+  constexpr std::uint64_t kScan = 1;  // of the unflushed nodes, however many edges there are
   std::vector<LoadSource> sources = rows_of(links(2));
   sources.push_back(LoadSource::from_text("more", link("a", "old2") + link("a", "old3")));
   EXPECT_EQ(cost_of([&] { return handle_of(*core_).load(std::move(sources), keyed(fresh_key())); }),
-            (Cost{2, 6, 2, 4, kKey + kRows + kEnds}));
+            (Cost{2, 6, 2, 4, kKey + kScan}));
 }
 
 // The records of one staged change, and a file for each piece.
 TEST_P(PiecewiseOperationCounts, AreAFileForEachPiece) {
   constexpr std::uint64_t kKey = 2;
-  constexpr std::uint64_t kRows = 4;
+  constexpr std::uint64_t kScan = 1;  // of the unflushed rows
   const auto cost_of_two_sources = [&](std::int64_t value, LoadMode mode) {
     std::vector<LoadSource> sources = rows_of(items("m", 2, value));
     sources.push_back(LoadSource::from_text("more", items("n", 2, value)));
     return cost_of(
         [&] { return handle_of(*core_).load(std::move(sources), keyed(fresh_key(), mode)); });
   };
-  EXPECT_EQ(cost_of_two_sources(0, LoadMode::kAppend), (Cost{2, 4, 2, 2, kKey + kRows}));
-  EXPECT_EQ(cost_of_two_sources(7, LoadMode::kMerge), (Cost{2, 4, 2, 2, kKey + kRows}));
+  EXPECT_EQ(cost_of_two_sources(0, LoadMode::kAppend), (Cost{2, 4, 2, 2, kKey + kScan}));
+  EXPECT_EQ(cost_of_two_sources(7, LoadMode::kMerge), (Cost{2, 4, 2, 2, kKey + kScan}));
+  // The second scan is for edges of the removed nodes.
+  EXPECT_EQ(cost_of_two_sources(8, LoadMode::kOverwrite), (Cost{2, 4, 2, 2, kKey + 2 * kScan}));
 }
 
 }  // namespace

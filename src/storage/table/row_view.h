@@ -1,0 +1,59 @@
+// SPDX-License-Identifier: Apache-2.0
+// A new row whose strings and integers are read in place from a PackedRow. A bulk load hashes and
+// writes it without creating a Value for them.
+// Layer: table. Threads: one.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "storage/table/row_source.h"
+
+namespace braid::table {
+
+struct CellView {
+  /// Selects the members that are set. A document has both its `bytes` and its `value`.
+  enum class Kind : std::uint8_t { kText, kInt32, kInt64, kDocument, kValue };
+  Kind kind = Kind::kValue;
+  bool is_null = true;
+  std::string_view bytes;
+  std::int64_t integer = 0;
+  Value value;
+};
+
+struct RowView {
+  std::string_view id;
+  std::string_view src;
+  std::string_view dst;
+  /// One for each property of the type.
+  std::vector<CellView> cells;
+};
+
+/// Reads the rows of one type. It reports no errors: where it declines, the caller uses make_row()
+/// and validate_row().
+class RowViewReader {
+ public:
+  explicit RowViewReader(const schema::RecordType& type);
+
+  /// The id that make_row() gives a valid row. It lasts until the next call of this function.
+  std::optional<std::string_view> id_of(const PackedRow& row);
+  /// Null unless the row is known to pass make_row() and validate_row() as an insert.
+  const RowView* read(const PackedRow& row, std::string_view id);
+
+ private:
+  std::size_t read_cell(base::ByteReader& in);
+  bool is_valid(std::size_t property) const;
+  std::string_view generated_id(std::string_view bytes);
+
+  const schema::RecordType& type_;
+  /// Set if the key is a single string or signed integer.
+  std::optional<std::size_t> key_;
+  RowView view_;
+  Ulid ulid_;
+  std::string id_ = Ulid().to_string();
+};
+
+}  // namespace braid::table

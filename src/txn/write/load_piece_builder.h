@@ -1,0 +1,123 @@
+// SPDX-License-Identifier: Apache-2.0
+// Builds one piece of a load: the rows of one table within a range of ids. It joins them with the
+// stored rows, validates them and writes them to a fragment, and holds one row at a time.
+// Layer: write. Threads: one.
+#pragma once
+
+#include <atomic>
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "storage/table/row_hash.h"
+#include "storage/table/row_view.h"
+#include "txn/write/load_node_checks.h"
+
+namespace braid::write {
+
+/// Keeps the error of the invalid row that comes first in the input (G10). Threads: any.
+class FirstRowError {
+ public:
+  void add(std::size_t ordinal, Error error) BRAID_EXCLUDES(mutex_);
+  /// table::kNoOrdinal while there is none.
+  std::size_t ordinal() const { return ordinal_.load(std::memory_order_relaxed); }
+  Status status() BRAID_EXCLUDES(mutex_);
+
+ private:
+  std::atomic<std::size_t> ordinal_ = table::kNoOrdinal;
+  env::Mutex mutex_;
+  Status status_ BRAID_GUARDED_BY(mutex_) = Unit{};
+};
+
+struct BuiltPiece {
+  std::vector<table::Pin> pins;
+  manifest::TableCounts counts;
+  std::vector<table::HashPart> hash_parts;
+  std::vector<std::string> keys;
+  std::vector<table::EdgeMove> moved;
+  /// The changes of a table with unique constraints, with only the values that those have.
+  table::PendingRows::Table unique_rows;
+};
+
+/// What all pieces share.
+struct PieceContext {
+  const LoadPlan& plan;
+  NodeChecks& checks;
+  fragments::FragmentStore& store;
+  Ulid operation;
+  std::atomic<std::size_t> files = 0;
+  FirstRowError error = {};
+};
+
+/// An estimate of the memory that the statistics and indexes of a fragment need while it is
+/// written.
+struct FragmentCost {
+  explicit FragmentCost(const schema::RecordType& type);
+  std::uint64_t bytes(std::uint64_t rows, std::uint64_t packed_bytes) const {
+    return per_row * rows + per_packed_byte * packed_bytes;
+  }
+  std::uint64_t per_row = 48;
+  std::uint64_t per_packed_byte = 1;
+};
+
+/// An invalid row goes to PieceContext::error, after which all builders only validate. The
+/// functions return the other errors.
+class PieceBuilder {
+ public:
+  /// `number` ascends with the ranges of a table.
+  PieceBuilder(PieceContext& context, const TablePlan& table, std::uint64_t number);
+
+  /// Call it first if the table needs a sort.
+  Status begin(std::string_view first_id);
+  /// The rows come in the order of their ids, and then of their ordinals.
+  Status add(std::string_view id, std::string_view packed, std::size_t ordinal);
+  /// Adds the table's rows of a block. Requires: the table needs no sort.
+  Status add_block(std::size_t block);
+  /// `end_id` is where the next range begins, if there is one.
+  Result<BuiltPiece> finish(std::optional<std::string_view> end_id);
+
+ private:
+  Status next_row();
+  Result<const table::RowPointer*> find_stored(std::string_view id);
+  /// Removes the stored rows before `end_id` that an overwrite replaces.
+  Status remove_before(std::optional<std::string_view> end_id);
+  Status remove(table::StoredRow stored);
+  Status add_new(std::string_view id, const table::PackedRow& packed);
+  Status add_values(const table::PackedRow& packed, const table::RowPointer* pointer);
+  /// Makes `change_`, and returns whether it differs from `stored`.
+  Result<bool> make_change(const table::StoredRow* stored);
+  Status note_insert(std::string_view id, std::string_view src, std::string_view dst);
+  Status note_update(const table::RowImage& before);
+  Status note_endpoints(std::string_view src, std::string_view dst);
+  Status count_edge(std::string_view src, NodeChecks::Fact fact);
+  Status write_change();
+  /// Leaves `file_` null if the row is not to be written.
+  Status prepare_file(std::size_t packed_bytes);
+  Status end_file();
+
+  PieceContext& context_;
+  const LoadPlan& plan_;
+  const TablePlan& table_;
+  const schema::RecordType& type_;
+  const bool is_edge_;
+  /// Whether each row is needed as a RowImage.
+  const bool needs_values_;
+  const FragmentCost cost_;
+  table::RowViewReader views_;
+  table::RowCursor stored_;
+  table::RowHash hash_;
+  NodeChecks::Writer checks_;
+  std::unique_ptr<fragments::FragmentFile> file_;
+  std::uint64_t file_bytes_ = 0;
+  BuiltPiece out_;
+  std::string previous_id_;
+  // Of the current row.
+  NodeChecks::Origin origin_;
+  table::RowWrite write_;
+  table::RowChange change_;
+};
+
+}  // namespace braid::write

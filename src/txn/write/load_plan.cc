@@ -1,0 +1,136 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "txn/write/load_plan.h"
+
+#include <algorithm>
+#include <atomic>
+#include <cstring>
+
+#include "storage/table/edge_tables.h"
+
+namespace braid::write {
+namespace {
+
+/// Also adds the tables of an edge table's endpoints.
+TablePlan& planned_table(LoadPlan& plan, const schema::RecordType& type) {
+  TablePlan& table = plan.tables[type.id];
+  if (table.type != nullptr) return table;
+  const schema::Schema& schema = plan.image.schema();
+  table.type = &type;
+  table.edge = schema.edge_type(type.id);
+  if (table.edge == nullptr) return table;
+  table.sources = &planned_table(plan, schema.from_type(*table.edge));
+  table.targets = &planned_table(plan, schema.to_type(*table.edge));
+  return table;
+}
+
+void plan_loaded_rows(LoadPlan& plan) {
+  // A table whose rows are spread more thinly is sorted, so that few tables read each block.
+  constexpr std::uint64_t kReadsPerRowMax = 8;
+  std::map<TableId, std::uint64_t> rows_read;
+  for (std::size_t block = 0; block < plan.rows.block_count(); ++block) {
+    std::uint64_t block_rows = 0;
+    for (const LoadRows::TypeRows& part : plan.rows.types_in(block)) block_rows += part.rows;
+    for (const LoadRows::TypeRows& part : plan.rows.types_in(block)) {
+      TablePlan& table = planned_table(plan, *part.type);
+      table.blocks.push_back({block, part.rows});
+      table.rows += part.rows;
+      table.named_rows += part.named;
+      table.packed_bytes += part.bytes;
+      rows_read[part.type->id] += block_rows;
+    }
+  }
+  for (auto& [id, table] : plan.tables) {
+    table.needs_sort = table.named_rows > 0 || rows_read[id] > kReadsPerRowMax * table.rows;
+    if (table.edge == nullptr) continue;
+    for (const TablePlan* nodes : {table.sources, table.targets})
+      plan.tables.at(nodes->type->id).references += table.rows;
+  }
+}
+
+Status plan_overwrite(LoadPlan& plan) {
+  const schema::Schema& schema = plan.image.schema();
+  for (auto& [id, table] : plan.tables) {
+    if (table.rows == 0) continue;
+    table.is_overwritten = true;
+    if (table.edge == nullptr) continue;
+    for (const schema::EdgeType& other : schema.tables_of(*table.edge))
+      planned_table(plan, other).is_overwritten = true;
+  }
+  if (!schema.is_schemaless()) return Unit{};
+  const auto add_labels = [&](table::RowWrite& row, table::UnknownEndpoints) -> Status {
+    plan.tables.at(row.type->id).overwritten_labels.add(row);
+    return Unit{};
+  };
+  BRAID_TRY(plan.rows.for_each(false, add_labels));
+  return plan.rows.for_each(true, add_labels);
+}
+
+void plan_cardinalities(LoadPlan& plan) {
+  const schema::Schema& schema = plan.image.schema();
+  for (const schema::EdgeType& edge : schema.edge_types()) {
+    const auto sources = plan.tables.find(schema.from_type(edge).id);
+    if (!edge.cardinality.limits() || sources == plan.tables.end()) continue;
+    const auto counted = table::tables_with_same_source(schema, edge);
+    if (counted.front() != &edge) continue;
+    const bool is_written = std::ranges::any_of(
+        counted, [&](const schema::EdgeType* each) { return plan.tables.contains(each->id); });
+    if (is_written || edge.cardinality.min > 0) sources->second.limited_edges.push_back(&edge);
+    if (!is_written) continue;
+    for (const schema::EdgeType* each : counted) planned_table(plan, *each).counted_as = &edge;
+  }
+}
+
+}  // namespace
+
+void TablePlan::make_key(std::string_view id, std::string& key) const {
+  if (key.size() != kPrefixBytes + id.size()) key.resize(kPrefixBytes + id.size());
+  const std::uint32_t prefix = __builtin_bswap32(number);
+  std::memcpy(key.data(), &prefix, kPrefixBytes);
+  id.copy(key.data() + kPrefixBytes, id.size());
+}
+
+Status LoadPlan::make() {
+  const bool overwrites = options.build.mode == table::WriteMode::overwrite;
+  plan_loaded_rows(*this);
+  if (overwrites) BRAID_TRY(plan_overwrite(*this));
+  plan_cardinalities(*this);
+  std::uint64_t keys = 0;
+  for (auto& [id, table] : tables) {
+    table.number = static_cast<std::uint32_t>(by_number.size());
+    by_number.push_back(&table);
+    if (table.named_rows + table.references > 0 || table.is_overwritten ||
+        table.counted_as != nullptr) {
+      BRAID_ASSIGN(table.stored, table::TableParts::of(image, id));
+    }
+    if (table.is_overwritten) {
+      table.needs_sort = table.needs_sort || table.stored.versions > 0;
+    } else if (overwrites) {  // a conflict fails an overwrite, so it has keys whenever they fit
+      keys += std::min(table.references, table.stored.versions);
+    } else {
+      keys += table.named_rows + table.rows * table.type->uniques.size() +
+              (table.stored.versions > 0 ? table.references : 0);
+    }
+  }
+  has_keys = keys <= options.keys_max;
+  return Unit{};
+}
+
+const TablePlan* LoadPlan::find(TableId table) const {
+  const auto found = tables.find(table);
+  return found == tables.end() ? nullptr : &found->second;
+}
+
+Status LoadPlan::run(std::size_t count, const std::function<Status(std::size_t)>& task) const {
+  std::vector<Status> statuses(count, Unit{});
+  std::atomic<bool> has_failed = false;
+  options.build.crew.run(count, [&](std::size_t i) {
+    if (has_failed) return;
+    statuses[i] = options.go_on();
+    if (statuses[i]) statuses[i] = task(i);
+    if (!statuses[i]) has_failed = true;
+  });
+  for (Status& status : statuses) BRAID_TRY(std::move(status));
+  return Unit{};
+}
+
+}  // namespace braid::write
