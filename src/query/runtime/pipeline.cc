@@ -174,6 +174,7 @@ Result<Batch> Pipeline::advance() {
     if (batch.size == 0 && at > source_) {
       --at;
     } else if (++at == steps_.size()) {
+      BRAID_TRY(context_.budget.step(batch.size));
       return batch;
     } else if (batch.size > 0) {
       BRAID_TRY(push(at, std::move(batch)));

@@ -1,7 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "query/runtime/subplan.h"
 
+#include <algorithm>
+
 namespace braid::runtime {
+namespace {
+
+bool has_one_value(const Column& column) {
+  const Datum first = column[0];
+  for (std::size_t row = column.size(); row-- > 1;) {
+    if (!first.is_identical(column[row])) return false;
+  }
+  return true;
+}
+
+}  // namespace
 
 Subplan::Subplan(Context& context, const algebra::Relation& relation)
     : context_(context),
@@ -49,6 +62,24 @@ Result<Batch> Subplan::next() {
   return Batch();
 }
 
+std::optional<Slot> Subplan::memo_key() {
+  std::optional<Slot> key;
+  std::vector<std::pair<Slot, Datum>> fixed;
+  for (const auto& [slot, values] : argument_.columns) {
+    if (argument_.columns.size() > 1 && has_one_value(*values)) {
+      fixed.emplace_back(slot, (*values)[0]);
+    } else if (std::exchange(key, slot)) {
+      return std::nullopt;
+    }
+  }
+  if (!key || !memo_.accepts(argument_, *key)) return std::nullopt;
+  if (!fixed_arguments_) fixed_arguments_ = fixed;
+  const auto is_same = [](const auto& left, const auto& right) {
+    return left.first == right.first && left.second.is_identical(right.second);
+  };
+  return std::ranges::equal(fixed, *fixed_arguments_, is_same) ? key : std::nullopt;
+}
+
 Result<Counts> Subplan::memoized(const Batch& outer, Result<Counts> (Subplan::*compute)()) {
   start(outer);
   if (is_pure_ && argument_.columns.empty()) {
@@ -56,10 +87,9 @@ Result<Counts> Subplan::memoized(const Batch& outer, Result<Counts> (Subplan::*c
     BRAID_ASSIGN(const Counts one, (this->*compute)());
     return Counts(outer.size, one.front());
   }
-  if (!is_pure_ || is_one_count_ || argument_.columns.size() != 1) return (this->*compute)();
-  const Slot slot = argument_.columns.front().first;
-  if (!memo_.accepts(outer, slot)) return (this->*compute)();
-  return memo_.values(*outer.column(slot), [&](const Selection& rows) {
+  const std::optional<Slot> key = is_pure_ && !is_one_count_ ? memo_key() : std::nullopt;
+  if (!key) return (this->*compute)();
+  return memo_.values(*outer.column(*key), [&](const Selection& rows) {
     argument_ = argument_.gather(rows);
     return (this->*compute)();
   });

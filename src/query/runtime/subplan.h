@@ -4,6 +4,8 @@
 // Layer: runtime. Threads: one.
 #pragma once
 
+#include <optional>
+#include <utility>
 #include <vector>
 
 #include "query/runtime/node_memo.h"
@@ -26,6 +28,8 @@ class Subplan {
 
  private:
   Result<Counts> memoized(const Batch& outer, Result<Counts> (Subplan::*compute)());
+  /// The one argument that varies, if the others have the values for which the memo was filled.
+  std::optional<Slot> memo_key();
   Result<Counts> find_any();
   Result<Counts> count_all();
 
@@ -42,6 +46,7 @@ class Subplan {
   /// Whether the relation is one step that only counts, which is as fast as the memo.
   bool is_one_count_ = false;
   NodeMemo memo_;
+  std::optional<std::vector<std::pair<Slot, Datum>>> fixed_arguments_;
 
   Batch argument_;
   /// The outer row that is running; with all rows at once, 0 until they are done.

@@ -13,7 +13,7 @@ import model
 from driver import Driver
 from generator import Generator
 
-SWITCHES = 13
+SWITCHES = 18
 
 
 def executor_of(seed):
@@ -57,8 +57,8 @@ class RandomStatements(unittest.TestCase):
                 self.check(gq, rows, language="gq")
                 continue
             text, *result = chance.choices(
-                [generator.shortest, generator.nearest, generator.subgraphs, generator.read],
-                [1, 1, 3, 5])[0]()
+                [generator.shortest, generator.nearest, generator.subgraphs, generator.read,
+                 generator.starts, generator.ends], [1, 1, 3, 5, 4, 2])[0]()
             self.check(writes + text, *result)
 
     def test_results_equal_the_model(self):

@@ -221,6 +221,90 @@ class Generator:
         return (f"{match} p = {edge_text(step)} RETURN a.k, b.k, min(length(p))",
                 [(*ends, length) for ends, length in least.items()], False)
 
+    def ends(self):
+        """The distinct ends of trails, with a condition on the whole path."""
+        random = self.random
+        least = random.randrange(4)
+        step = Step("a", "e", "b", random.choice([["S"], ["R"], ["R", "S"]]),
+                    random.choice(["->", "<-", "-"]), (least, random.randint(least, 4)))
+        first = Step("c", "f", "a", [random.choice("RS")], "->") if random.random() < 0.3 else None
+        function, own = random.choice([("nodes", ["n.k", "n.v"]), ("relationships", ["n.w"])])
+        known = random.choice(["", "a", "ab"])
+        test, holds = self.condition(own * 2 + [f"{name}.v" for name in known])
+        quantifier = random.choice(["all", "none", None])
+        word, fits = random.choice(list(COMPARISONS.items()))
+        length = random.choice([None, None, None, 1, 2, 3])
+        found = set()
+        for c in self.graph.nodes:
+            for used, a in self.graph.trails(c, first, ()) if first else [((), c)]:
+                for trail, b in self.graph.trails(a, step, used):
+                    edges = used + trail
+                    nodes = [c] + [end for edge in edges for end in (edge.source, edge.target)]
+                    if (not length or fits(len(edges), length)) and (not quantifier or all(
+                            holds({"a": a, "b": b, "n": n}) is (quantifier == "all")
+                            for n in (nodes if function == "nodes" else edges))):
+                        found.add((a.properties["k"], b.properties["k"]))
+        kind = random.choice(["MATCH", "OPTIONAL MATCH"]) if known == "a" else "MATCH"
+        if kind != "MATCH":
+            found |= {(a.properties["k"], None) for a in self.graph.nodes
+                      if all(start != a.properties["k"] for start, _ in found)}
+        text = "".join(f"MATCH ({name}:N) " for name in known) + f"{kind} p = "
+        text += (f"(c)-[:{first.types[0]}]->" if first else "") + edge_text(step) + " WHERE "
+        text += f"{quantifier}(n IN {function}(p) WHERE {test})" if quantifier else "true"
+        text += f" AND length(p) {word} {length}" if length else ""
+        return f"{text} RETURN DISTINCT a.k, b.k", list(found), False
+
+    def start(self, pattern, listed, depth=0):
+        """A condition from which a plan can start, like condition(). `xs` is the list `listed`."""
+        random = self.random
+        kind = random.randrange(*[(2, 9), (0, 7), (0, 3)][depth])
+        names = list(pattern.labels)
+        name = random.choice(names)
+        if kind <= 1:
+            field = f"{name}.k" if kind else random.choice(fields_of(pattern))
+            constant = random.choice(DOMAINS[field[-1]])
+            return f"{field} = {json.dumps(constant)}", lambda row: value_of(row, field) == constant
+        if kind == 2:
+            name = random.choice(names + [step.edge for step in pattern.steps if not step.hops])
+            return f"{name} IN xs", lambda row: row[name] in listed
+        if kind <= 4:
+            inner = self.pattern([name, random.choice(names)])
+            text, holds = self.start(inner, listed, 2)
+            form, wanted = random.choice([("EXISTS {}", True)] * 3 + [
+                ("COUNT {} > 0", True), ("NOT EXISTS {}", False), ("COUNT {} = 0", False)])
+            return (form.format(f"{{ MATCH {', '.join(pattern_parts(inner))} WHERE {text} }}"),
+                    lambda row: any(map(holds, self.graph.match(inner, row))) == wanted)
+        word, combine = (" AND ", all) if kind == 5 else (" OR ", any)
+        parts = [self.start(pattern, listed, depth + 1)
+                 for _ in range(2 if kind == 5 else random.randint(2, 3))]
+        return (f"({word.join(text for text, _ in parts)})",
+                lambda row: combine(holds(row) for _, holds in parts))
+
+    def starts(self):
+        """A pattern that only an OR, a list or a subquery restricts."""
+        random = self.random
+        weight = random.choice(DOMAINS["w"])
+        listed = [each for edge in self.graph.edges if edge.properties["w"] == weight
+                  for each in (edge, edge.target)]
+        text = (f"MATCH ()-[e {{w: {weight}}}]->(n) "
+                "WITH collect(n) + collect(e) + [null, 1] AS xs ")
+        rows, known = [{}], []
+        if random.random() < 0.3:
+            text += "MATCH (o:A) "
+            rows, known = self.graph.match(Pattern({"o": "A"}, []), {}), ["o"]
+        pattern = self.pattern(known)
+        while len(matches := [found for row in rows
+                              for found in self.graph.match(pattern, row)]) > 60:
+            pattern = self.pattern(known)
+        where, holds = self.start(pattern, listed)
+        matches = list(filter(holds, matches))
+        if random.random() < 0.3:
+            text += "OPTIONAL "
+            matches += [row for row in rows
+                        if all(found.get("o") is not row.get("o") for found in matches)]
+        ending, *result = self.ending(fields_of(pattern), matches)
+        return f"{text}MATCH {', '.join(pattern_parts(pattern))} WHERE {where} {ending}", *result
+
     def subgraphs(self):
         """Counts a tree or a cycle of which little is read, over one or several clauses."""
         random = self.random

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "query/lang/cypher/lowerer.h"
+#include "query/plan/analysis.h"
 
 namespace braid::cypher {
 namespace {
@@ -25,16 +26,61 @@ std::optional<Slot> path_of(const algebra::EdgePattern& edge, const PendingMatch
   return std::nullopt;
 }
 
-/// Where a traversal takes conditions on each element of `list`; nullptr if none produces it.
-std::vector<algebra::Binding>* step_conditions(const Expression& list, PendingMatch& pending) {
-  for (algebra::EdgePattern& edge : pending.match.edges) {
-    if (edge.traversal == algebra::Traversal::edge || edge.slot < pending.first) continue;
-    if (list.kind == Expression::Kind::slot && list.slot == edge.slot) return &edge.each_edge;
-    const std::optional<Slot> path = path_of(edge, pending);
-    if (path && argument_of(list, "relationships") == path) return &edge.each_edge;
-    if (path && argument_of(list, "nodes") == path) return &edge.each_node;
+/// Makes a test of each element of `list` part of the Match. False if the pattern has no such list.
+bool add_step_condition(const Expression& list, const algebra::Binding& test,
+                        PendingMatch& pending) {
+  const bool is_on_nodes = argument_of(list, "nodes").has_value();
+  const std::optional<Slot> path = argument_of(list, is_on_nodes ? "nodes" : "relationships");
+  PathSlots slots;
+  if (list.kind == Expression::Kind::slot) slots.edges = {list.slot};
+  for (const PathSlots& each : pending.paths) {
+    if (path && each.path == path) slots = each;
   }
-  return nullptr;
+  // A search also tests elements that end up on no path.
+  if (slots.edges.size() > 1 && (algebra::can_fail(test.value) || algebra::is_volatile(test.value)))
+    return false;
+  std::vector<algebra::EdgePattern*> searches;
+  for (algebra::EdgePattern& edge : pending.match.edges) {
+    if (edge.traversal == algebra::Traversal::edge || std::erase(slots.edges, edge.slot) == 0)
+      continue;
+    if (edge.slot < pending.first) return false;
+    searches.push_back(&edge);
+    std::erase_if(slots.nodes, [&](Slot node) { return node == edge.from || node == edge.to; });
+  }
+  if (searches.empty()) return false;
+  for (algebra::EdgePattern* edge : searches)
+    (is_on_nodes ? edge->each_node : edge->each_edge).push_back(test);
+  for (const Slot single : is_on_nodes ? slots.nodes : slots.edges) {
+    pending.match.conditions.push_back(
+        algebra::binary(Expression::Kind::let, algebra::slot_value(single), test.value));
+    pending.match.conditions.back().slot = test.slot;
+  }
+  return true;
+}
+
+/// Turns a comparison of a trail's length with a number into its hops. False for other conditions.
+bool add_hop_bounds(const Expression& condition, PendingMatch& pending) {
+  using enum datum::Comparison;
+  const datum::Comparison comparison = condition.comparison;
+  if (condition.kind != Expression::Kind::compare || comparison == not_equal) return false;
+  const Expression& length = condition.operands[0];
+  const datum::Datum& number = condition.operands[1].value;
+  if (!number.is(datum::Type::integer) || number.bits() < 1 || number.bits() > INT32_MAX)
+    return false;
+  const auto hops = static_cast<std::uint32_t>(number.bits());
+  for (algebra::EdgePattern& edge : pending.match.edges) {
+    if (edge.traversal != algebra::Traversal::trails || edge.slot < pending.first) continue;
+    if (argument_of(length, "size") != edge.slot &&
+        argument_of(length, "length") != path_of(edge, pending).value_or(edge.slot)) {
+      continue;
+    }
+    if (comparison != greater && comparison != greater_equal)
+      edge.hops_max = std::min(edge.hops_max, comparison == less ? hops - 1 : hops);
+    if (comparison != less && comparison != less_equal)
+      edge.hops_min = std::max(edge.hops_min, comparison == greater ? hops + 1 : hops);
+    return true;
+  }
+  return false;
 }
 
 /// Whether a condition that reads the path once, and fails for a shortest path, fails for every
@@ -236,18 +282,18 @@ void Lowerer::add_condition(Expression condition, std::size_t first_read, Pendin
   const bool is_not_any =
       condition.kind == Kind::negation && condition.operands[0].kind == Kind::for_any;
   if (is_not_any || condition.kind == Kind::for_all || condition.kind == Kind::for_none) {
-    Expression& quantifier = is_not_any ? condition.operands[0] : condition;
-    std::vector<algebra::Binding>* steps = step_conditions(quantifier.operands[0], pending);
+    const Expression& quantifier = is_not_any ? condition.operands[0] : condition;
+    algebra::Binding test{quantifier.slot, quantifier.operands[1]};
+    if (quantifier.kind != Kind::for_all)
+      test.value = algebra::unary(Kind::negation, std::move(test.value));
     // The one read of the pattern's own variables is then that of the list.
     const auto is_own = [&](Slot slot) { return slot >= pending.first && slot < pending.end; };
-    if (steps != nullptr && std::ranges::count_if(reads, is_own) == 1) {
-      Expression& test = quantifier.operands[1];
-      steps->push_back({quantifier.slot, quantifier.kind == Kind::for_all
-                                             ? std::move(test)
-                                             : algebra::unary(Kind::negation, std::move(test))});
+    if (std::ranges::count_if(reads, is_own) == 1 &&
+        add_step_condition(quantifier.operands[0], test, pending)) {
       return;
     }
   }
+  if (add_hop_bounds(condition, pending)) return;
   check(check_shortest_paths(condition, reads, pending));
   const bool reads_path = std::ranges::any_of(pending.paths, [&](const PathSlots& slots) {
     return slots.path && std::ranges::count(reads, *slots.path) != 0;

@@ -3,6 +3,7 @@
 
 #include <cmath>
 
+#include "query/plan/optimizer/estimates.h"
 #include "query/plan/ranking.h"
 
 namespace braid::optimizer {
@@ -143,7 +144,10 @@ class AccessChooser {
       }
       out.lookup.equal.push_back(use(restriction.equal, out));
     }
-    out.rows = out.lookup.one_of ? kAssumedListSize : 1;
+    out.rows = 1;
+    if (!out.lookup.one_of) return out;
+    const auto size = Estimator(context_, scope_).list_size(*out.lookup.one_of);
+    out.rows = std::max(size.value_or(kAssumedListSize), 2.0);
     return out;
   }
 
@@ -193,6 +197,7 @@ class AccessChooser {
     if (!is_unique || fixed < properties.size()) {
       candidate.rows *= rows_per_value(std::span(properties).first(fixed));
     }
+    candidate.rows = std::min(candidate.rows, table_rows_);
     if (!lookup.one_of && fixed < properties.size()) add_range(candidate);
     if (candidate.conditions.empty() && !lookup.is_ordered) return;
     if (candidate.is_literal && !lookup.one_of && !candidate.conditions.empty()) {

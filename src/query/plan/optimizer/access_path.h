@@ -20,6 +20,10 @@ struct AccessPath {
   /// Whether the rows depend on other slots.
   bool is_correlated = false;
 
+  /// Whether it expects at most one row of each table.
+  bool is_point() const {
+    return !conditions.empty() && rows <= static_cast<double>(lookups.size());
+  }
   bool is_ordered() const { return !lookups.empty() && lookups.front().is_ordered; }
 };
 

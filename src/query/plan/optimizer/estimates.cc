@@ -29,7 +29,45 @@ double fraction_where(const Distribution& values, const Test& test) {
   return std::max(fraction, least) * (1 - values.null_fraction);
 }
 
+/// Without the operator's nested relations.
+double own_work(const Operator& op, double input) {
+  constexpr double kRandomAccessWork = 4;
+  constexpr double kHashWork = 12;
+  constexpr double kConnectionWork = 256;
+  const double output = op.estimated_rows;
+  if (const auto* const expand = as<algebra::Expand>(op)) {
+    if (expand->pattern.hops_max <= 1) return kRandomAccessWork * (input + output);
+    return expand->is_closing ? kConnectionWork * input : kHashWork * (input + output);
+  }
+  if (const auto* const join = as<algebra::Join>(op); join != nullptr && !join->right.empty())
+    return kHashWork * join->right.back().estimated_rows + kRandomAccessWork * input + output;
+  if (algebra::is<algebra::IndexLookup>(op)) return kRandomAccessWork * output;
+  if (algebra::is<algebra::Distinct>(op)) return kRandomAccessWork * input;
+  return std::max(input, output);
+}
+
+double subquery_work(const Expression& expression, double runs) {
+  double work = expression.relation ? work_of(*expression.relation, 1) : 0;
+  if (expression.kind == Kind::exists && work > 0)  // it stops at the first result
+    work /= std::max(expression.relation->back().estimated_rows / std::max(runs, 1.0), 1.0);
+  for (const Expression& operand : expression.operands) work += subquery_work(operand, runs);
+  return work;
+}
+
 }  // namespace
+
+double work_of(const Relation& relation, double rows) {
+  double work = 0;
+  for (const Operator& op : relation) {
+    work += own_work(op, rows);
+    const auto parts = algebra::parts_of(op);
+    for (const Expression* expression : parts.expressions) work += subquery_work(*expression, rows);
+    for (const Relation* inner : parts.relations)
+      work += work_of(*inner, algebra::is<algebra::Join>(op) ? 1 : rows);
+    rows = op.estimated_rows;
+  }
+  return work;
+}
 
 const Tables* Estimator::tables_of(const Expression& element) const {
   if (element.kind != Kind::slot) return nullptr;
@@ -100,6 +138,7 @@ double Estimator::selectivity(const Expression& condition) const {
     case Kind::compare:
     case Kind::starts_with: return of_comparison(condition);
     case Kind::negation: return std::max(1 - selectivity(operands[0]), 0.01);
+    case Kind::coalesce: return operands.empty() ? 0 : selectivity(operands[0]);
     case Kind::all_of:
       for (const Expression& operand : operands) product *= selectivity(operand);
       return product;
@@ -113,13 +152,18 @@ double Estimator::selectivity(const Expression& condition) const {
     }
     case Kind::in_list: {
       const auto values = distribution(operands[0]);
-      const Expression& list = operands[1];
-      std::size_t size = list.kind == Kind::list ? list.operands.size() : 8;
-      if (list.value.is(datum::Type::list)) size = list.value.elements().size();
-      return values ? std::min(static_cast<double>(size) / values->distinct, 1.0) : kPrefixFraction;
+      const double size = list_size(operands[1]).value_or(8);
+      return values ? std::min(size / values->distinct, 1.0) : kPrefixFraction;
     }
     default: return kUnknownFraction;
   }
+}
+
+std::optional<double> Estimator::list_size(const Expression& list) const {
+  if (list.kind == Kind::list) return static_cast<double>(list.operands.size());
+  if (list.value.is(datum::Type::list)) return static_cast<double>(list.value.elements().size());
+  const SlotFacts* const facts = list.kind == Kind::slot ? scope_.find(list.slot) : nullptr;
+  return facts == nullptr ? std::nullopt : facts->list_size;
 }
 
 double Estimator::rows_after(const Operator& op) const {
@@ -163,12 +207,15 @@ FanOut fan_out_of(const PatternEdge& edge, Slot from, const Pattern& pattern,
   out.weighted = std::max(out.mean, all.sum_of_squares / std::max(edge.rows, 1.0));
   out.coverage = std::min({all.nodes / starts, out.mean, 1.0});
   if (!edge.is_one_hop()) {
-    const double onward = direction == Direction::both ? out.weighted : out.mean;
+    const double onward =
+        direction == Direction::both ? out.weighted : edge.rows / std::max(starts, ends);
     double paths = edge.pattern.hops_min == 0 ? 1 : 0;
     out.coverage = std::max(out.coverage, paths);
     for (std::uint32_t hop = 0; hop < std::min(edge.pattern.hops_max, kHopsEstimatedMax); ++hop) {
       paths += out.mean * std::pow(onward, hop);
     }
+    // A breadth-first search follows each edge once. Listing even more paths is rarely feasible.
+    paths = std::min(paths, 1 + edge.rows * sides);
     if (edge.pattern.traversal > algebra::Traversal::trails) paths = std::min(paths, ends);
     out.mean = out.weighted = paths;
   }

@@ -19,6 +19,8 @@ class Estimator {
   double selectivity(const Expression& condition) const;
   /// Of a Filter, Aggregate or Distinct. For other operators, the rows of the scope.
   double rows_after(const Operator& op) const;
+  /// Nothing unless the list is written out or collected.
+  std::optional<double> list_size(const Expression& list) const;
 
  private:
   const Tables* tables_of(const Expression& element) const;
@@ -31,6 +33,9 @@ class Estimator {
   const Scope& scope_;
   const Pattern* pattern_;
 };
+
+/// The work of planned operators and their subqueries for so many input rows, in scanned rows.
+double work_of(const Relation& relation, double rows);
 
 /// The matches of a step for each node at one of its ends.
 struct FanOut {

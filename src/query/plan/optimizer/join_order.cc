@@ -82,7 +82,7 @@ void JoinOrder::add_edge(std::size_t position) {
 
 void JoinOrder::add_condition(const Condition& condition) {
   Link link{0, condition.selectivity, condition.separates ? 0 : kConditionCost,
-            condition.is_correlated};
+            condition.varies_with_input};
   for (const Slot slot : condition.needs) link.members |= set_of(slot);
   algebra::visit_all(condition.expression, {[&](const Operator&) { link.cost = kSubqueryCost; }});
   // The others are evaluated, or evaluated again, after the whole pattern.

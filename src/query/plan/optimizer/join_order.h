@@ -64,7 +64,7 @@ class JoinOrder {
     Set members = 0;
     double selectivity = 1;
     double cost = 0;
-    /// Whether it uses other slots too.
+    /// Whether it uses other slots too, whose values vary.
     bool is_correlated = false;
   };
 

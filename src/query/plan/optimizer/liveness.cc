@@ -34,6 +34,21 @@ Duplicates duplicates_before(Operator& op, Duplicates after) {
   return algebra::is<algebra::Limit>(op) ? Duplicates{} : after;
 }
 
+/// A named path or a column of a Union that nothing reads would keep a search listing its edges.
+void remove_unread(Operator& op, const SlotSet& live) {
+  if (auto* const project = as<algebra::Project>(op); project && project->bindings.size() == 1) {
+    const algebra::Binding& only = project->bindings.front();
+    if (only.value.kind == Expression::Kind::path && !live.contains(only.slot))
+      project->bindings.clear();
+  } else if (auto* const all = as<algebra::Union>(op)) {
+    for (auto at = std::ssize(all->slots); at-- > 0;) {
+      if (live.contains(all->slots.begin()[at])) continue;
+      all->slots.erase(all->slots.begin() + at);
+      for (auto& branch : all->branches) branch.slots.erase(branch.slots.begin() + at);
+    }
+  }
+}
+
 class Liveness {
  public:
   Liveness(algebra::Statement& statement, const Switches& switches)
@@ -44,6 +59,7 @@ class Liveness {
     for (auto op = relation.rbegin(); op != relation.rend(); ++op) {
       if (auto* const expand = as<algebra::Expand>(*op)) collapse(*expand, duplicates, live);
       if (auto* const apply = as<algebra::Apply>(*op)) collapse(*apply, duplicates, live);
+      remove_unread(*op, live);
       const SlotSet mentioned = algebra::slots_of(*op);
       SlotSet kept;
       op->dropped.clear();
@@ -54,9 +70,13 @@ class Liveness {
           kept.insert(slot);
         }
       }
-      mark_nested(*op, std::move(kept));
+      mark_nested(*op, std::move(kept), {duplicates.may_collapse && !duplicates.are_counted});
       duplicates = duplicates_before(*op, duplicates);
     }
+    std::erase_if(relation, [](const Operator& op) {
+      const auto* const project = as<algebra::Project>(op);
+      return project != nullptr && project->bindings.empty();
+    });
   }
 
  private:
@@ -70,7 +90,10 @@ class Liveness {
   void collapse(algebra::Expand& expand, Duplicates duplicates, SlotSet& live) {
     using algebra::Traversal;
     algebra::EdgePattern& pattern = expand.pattern;
-    expand.may_drop_duplicates = duplicates.may_collapse && !duplicates.are_counted;
+    const auto is_volatile = [](const auto& step) { return algebra::is_volatile(step.value); };
+    expand.may_drop_duplicates = duplicates.may_collapse && !duplicates.are_counted &&
+                                 std::ranges::none_of(pattern.each_edge, is_volatile) &&
+                                 std::ranges::none_of(pattern.each_node, is_volatile);
     if (!duplicates.may_collapse || !switches_.factorize || live.contains(pattern.slot)) return;
     if (!expand.is_closing && live.contains(pattern.to)) return;
     if (pattern.traversal != Traversal::edge && pattern.traversal != Traversal::reachable) return;
@@ -94,20 +117,20 @@ class Liveness {
     }
   }
 
-  void mark_nested(Operator& op, SlotSet kept) {
+  /// `results`: of a nested relation whose rows become those of the operator.
+  void mark_nested(Operator& op, SlotSet kept, Duplicates results) {
     for (Expression* expression : algebra::parts_of(op).expressions) mark(*expression);
     if (auto* const apply = as<algebra::Apply>(op)) {
       using ApplyKind = algebra::Apply::Kind;
       if (apply->count_into) return mark(apply->inner, {}, {true, true});
-      if (apply->kind != ApplyKind::inner && apply->kind != ApplyKind::optional) kept.clear();
-      mark(apply->inner, std::move(kept),
-           {apply->kind == ApplyKind::semi || apply->kind == ApplyKind::anti});
+      if (apply->kind <= ApplyKind::optional) return mark(apply->inner, std::move(kept), results);
+      mark(apply->inner, {}, {apply->kind != ApplyKind::effect});
     } else if (auto* const join = as<algebra::Join>(op)) {
       for (const Expression& key : join->right_keys) algebra::add_slots(key, kept);
-      mark(join->right, std::move(kept), {});
+      mark(join->right, std::move(kept), results);
     } else if (auto* const both = as<algebra::Union>(op)) {
       for (algebra::Union::Branch& branch : both->branches) {
-        mark(branch.relation, {branch.slots.begin(), branch.slots.end()}, {});
+        mark(branch.relation, {branch.slots.begin(), branch.slots.end()}, results);
       }
     } else if (auto* const merge = as<algebra::Merge>(op)) {
       mark(merge->on_create, kept, {});

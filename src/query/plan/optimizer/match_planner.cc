@@ -6,6 +6,7 @@
 
 #include "query/plan/optimizer/access_path.h"
 #include "query/plan/optimizer/estimates.h"
+#include "query/plan/optimizer/join_choice.h"
 #include "query/plan/optimizer/join_order.h"
 
 namespace braid::optimizer {
@@ -23,10 +24,6 @@ using Placement = Condition::Placement;
 constexpr std::size_t kNodesForAllStartsMax = 16;
 /// Alternatives that are compared for one step, which keeps large patterns linear.
 constexpr std::size_t kAlternativesMax = 64;
-
-/// Of one row in a hash join, in the units of JoinOrder.
-constexpr double kBuildCost = 20;
-constexpr double kProbeCost = 5;
 
 bool is_subset(const Tables& some, const Tables& all) {
   return std::all_of(some.begin(), some.end(), [&](TableId table) { return contains(all, table); });
@@ -69,9 +66,10 @@ class PartialPlan {
   std::vector<AccessPath> starts(const WantedOrder* order) const;
   double rows_after_filters(const AccessPath& path) const;
   void start(AccessPath path);
-  bool prefers_hash_join(const AccessPath& path) const;
+  bool look_up_far_end();
   Status start_or_join();
   Status join(Slot member);
+  void emit_join(PartialPlan right, const SlotSet& slots);
   Status complete();
 
   bool follow_cheapest_order();
@@ -101,6 +99,8 @@ class PartialPlan {
   double cost_ = 0;
   std::set<Slot> open_nodes_;
   std::optional<Slot> last_bound_;
+  /// Whether each row so far comes from a lookup of its own.
+  bool is_after_point_lookup_ = false;
   /// The unplaced edges that have a defined end.
   std::set<std::size_t> frontier_;
   std::vector<std::size_t> placed_edges_;
@@ -113,6 +113,7 @@ void PartialPlan::emit(Operator op, double factor) {
   op.estimated_rows = scope_.all_rows();
   cost_ += scope_.rows;
   operators_.push_back(std::move(op));
+  is_after_point_lookup_ = false;
 }
 
 void PartialPlan::filter(Expression condition, double factor, Filter::Mode mode) {
@@ -208,11 +209,13 @@ void PartialPlan::start(AccessPath path) {
   const double rows = path.rows;
   const std::vector<std::size_t> counted = path.conditions;
   const bool is_scan = path.lookups.empty();
+  const bool is_point = path.is_point();
   const bool is_exact = demand_.is_read_only && path.lookups.size() == 1 &&
                         (path.lookups.front().by <= algebra::IndexLookup::By::key ||
                          path.lookups.front().by == algebra::IndexLookup::By::text);
   for (const std::size_t position : counted) is_condition_placed_[position] = is_exact;
   emit(to_operator(std::move(path), context_), rows);
+  is_after_point_lookup_ = is_point;
   if (const auto node = pattern_.nodes.find(slot); node != pattern_.nodes.end()) {
     bind_node(slot, node->second.tables, !is_scan);
     place_conditions(slot, counted);
@@ -225,17 +228,22 @@ void PartialPlan::start(AccessPath path) {
   }
 }
 
-bool PartialPlan::prefers_hash_join(const AccessPath& path) const {
-  constexpr double kProbesMin = 1024;
-  constexpr double kRowsHashedPerProbe = 100;
-  if (!demand_.is_read_only || path.lookups.empty() || scope_.rows < kProbesMin) return false;
-  const algebra::IndexLookup& lookup = path.lookups.front();
-  const auto is_correlated = [](const Expression& value) {
-    return !algebra::slots_of(value).empty();
-  };
-  return lookup.by == algebra::IndexLookup::By::properties &&
-         std::any_of(lookup.equal.begin(), lookup.equal.end(), is_correlated) &&
-         scope_.rows * kRowsHashedPerProbe > context_.statistics.rows(lookup.table);
+// Any node can be a hub, whatever the statistics say. With both ends known, the runtime finds an
+// edge from the end that has fewer.
+bool PartialPlan::look_up_far_end() {
+  if (!context_.switches.choose_order || frontier_.size() > kAlternativesMax) return false;
+  if (scope_.has_many_rows() && !is_after_point_lookup_) return false;
+  for (const std::size_t position : frontier_) {
+    const PatternEdge& edge = pattern_.edges[position];
+    const Slot end = scope_.has(edge.pattern.from) ? edge.pattern.to : edge.pattern.from;
+    if (!edge.is_adjacency() || scope_.has(end) || pattern_.conditions_of.at(end).empty()) continue;
+    AccessPath path =
+        choose_access(end, pattern_.nodes.at(end).tables, pattern_, scope_, nullptr, context_);
+    if (!path.is_point() || (is_detached_ && path.is_correlated)) continue;
+    start(std::move(path));
+    return true;
+  }
+  return false;
 }
 
 Status PartialPlan::start_or_join() {
@@ -243,15 +251,7 @@ Status PartialPlan::start_or_join() {
   AccessPath& best = *std::min_element(paths.begin(), paths.end(), [&](auto& left, auto& right) {
     return rows_after_filters(left) < rows_after_filters(right);
   });
-  const bool is_repeated_work =
-      !best.scanned.empty() || (!best.is_correlated && best.rows > 1) || prefers_hash_join(best);
-  // Conditions on the steps of a path can use slots that the right side of a join does not have.
-  const bool can_detach = std::all_of(pattern_.edges.begin(), pattern_.edges.end(), [](auto& edge) {
-    return edge.pattern.each_edge.empty() && edge.pattern.each_node.empty() && !edge.is_shortest();
-  });
-  if (scope_.has_many_rows() && is_repeated_work && can_detach && open_nodes_.contains(best.slot)) {
-    return join(best.slot);
-  }
+  if (prefers_join(best, pattern_, scope_, demand_, context_)) return join(best.slot);
   start(std::move(best));
   return Unit{};
 }
@@ -262,37 +262,33 @@ Status PartialPlan::join(Slot member) {
   JoinOrder order(pattern_, all_rows, context_);
   PartialPlan part(pattern_, Scope{}, all_rows, order, context_);
   part.is_detached_ = true;
-  for (Slots waiting{member}; !waiting.empty();) {
-    const Slot slot = waiting.back();
-    waiting.pop_back();
-    if (!part.open_nodes_.insert(slot).second) continue;
-    for (const std::size_t position : pattern_.nodes.at(slot).edges) {
-      const algebra::EdgePattern& edge = pattern_.edges[position].pattern;
-      waiting.push_back(edge.from == slot ? edge.to : edge.from);
-    }
+  const SlotSet component = component_of(member, pattern_);
+  for (const Slot slot : component) {
+    if (pattern_.nodes.contains(slot)) part.open_nodes_.insert(slot);
   }
-  BRAID_ASSIGN(PartialPlan right, std::move(part).cheapest(nullptr));
+  BRAID_ASSIGN(PartialPlan right, PartialPlan(part).cheapest(nullptr));
+  const double cost = right.cost_ + kBuildCost * right.scope_.rows;
+  if (const auto slot = node_to_join(component, cost, pattern_, scope_, context_)) {
+    const PatternNode& node = pattern_.nodes.at(*slot);
+    part.start({*slot, {}, node.tables, node.rows});
+    frontier_ = part.frontier_;
+    emit_join(std::move(part), {*slot});
+  } else {
+    emit_join(std::move(right), component);
+  }
+  return Unit{};
+}
+
+void PartialPlan::emit_join(PartialPlan right, const SlotSet& slots) {
   algebra::Join step{std::move(right.operators_)};
-  const auto uses_only = [](const Expression& value, const Scope& side) {
-    const SlotSet slots = algebra::slots_of(value);
-    return !slots.empty() &&
-           std::all_of(slots.begin(), slots.end(), [&](Slot slot) { return side.has(slot); });
-  };
-  std::vector<std::size_t> keys;
   for (std::size_t i = 0; i < pattern_.conditions.size(); ++i) {
     if (right.is_condition_placed_[i]) is_condition_placed_[i] = true;
-    const Expression& condition = pattern_.conditions[i].expression;
-    if (!context_.switches.hash_joins || pattern_.conditions[i].placement == Placement::last ||
-        condition.kind != Kind::compare || condition.comparison != Comparison::equal) {
-      continue;
-    }
-    for (std::size_t side = 0; side < 2; ++side) {
-      if (!uses_only(condition.operands[side], scope_)) continue;
-      if (!uses_only(condition.operands[1 - side], right.scope_)) continue;
-      step.left_keys.push_back(condition.operands[side]);
-      step.right_keys.push_back(condition.operands[1 - side]);
-      keys.push_back(i);
-    }
+  }
+  std::vector<std::size_t> keys;
+  for (const JoinKey& key : join_keys(slots, pattern_, scope_, context_)) {
+    step.left_keys.push_back(*key.left);
+    step.right_keys.push_back(*key.right);
+    keys.push_back(key.condition);
   }
   double matches = right.scope_.rows;
   for (const std::size_t key : keys) matches *= pattern_.conditions[key].selectivity;
@@ -306,7 +302,6 @@ Status PartialPlan::join(Slot member) {
   for (const std::size_t position : right.placed_edges_) note_placed(position);
   // The keys are checked again, since the hash table treats NaN and nested nulls as equal.
   for (const auto& [slot, facts] : right.scope_.slots) place_conditions(slot, keys);
-  return Unit{};
 }
 
 bool PartialPlan::follow_cheapest_order() {
@@ -519,7 +514,7 @@ Status PartialPlan::complete() {
     BRAID_TRY(context_.budget.poll());
     if (frontier_.empty()) {
       BRAID_TRY(start_or_join());
-    } else if (!follow_cheapest_order()) {
+    } else if (!look_up_far_end() && !follow_cheapest_order()) {
       expand(next_edge());
     }
   }
@@ -558,8 +553,7 @@ Relation PartialPlan::finish(Scope& scope) && {
       }
     }
   }
-  for (auto& [slot, facts] : scope_.slots) scope.slots[slot] = std::move(facts);
-  scope.rows = scope_.rows;
+  scope.adopt(std::move(scope_));
   return std::move(operators_);
 }
 
@@ -569,8 +563,7 @@ Result<Relation> plan_match(algebra::Match match, Scope& scope, const Demand& de
                             const Context& context) {
   const Pattern pattern = resolve(std::move(match), scope, context);
   JoinOrder order(pattern, demand, context);
-  PartialPlan empty(pattern, Scope{&scope, {}, scope.rows, scope.is_repeated, scope.runs}, demand,
-                    order, context);
+  PartialPlan empty(pattern, scope.continued(), demand, order, context);
   empty.begin();
   BRAID_ASSIGN(PartialPlan plan, std::move(empty).cheapest(demand.order));
   return std::move(plan).finish(scope);

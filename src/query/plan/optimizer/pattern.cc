@@ -54,15 +54,6 @@ bool fails_for_some_rows(const Expression& expression) {
   return kind == Kind::in_list && expression.operands[1].kind == Kind::property;
 }
 
-Condition::Placement placement_of(const Expression& condition, const Context& context) {
-  if (algebra::is_volatile(condition)) return Placement::last;
-  if (!context.statement.may_skip_errors) {
-    return algebra::can_fail(condition) ? Placement::last : Placement::early;
-  }
-  const bool may_fail = condition.kind == Kind::property || fails_for_some_rows(condition);
-  return may_fail ? Placement::tentative : Placement::early;
-}
-
 void resolve_node(PatternNode& node, const SlotFacts* facts, const schema::Schema& schema) {
   for (const schema::NodeType& type : schema.node_types()) {
     const auto has = [&](const std::string& label) { return algebra::has_label(type, label); };
@@ -173,7 +164,10 @@ void add_condition(Expression expression, Pattern& pattern, const Scope& scope,
       at->second.push_back(pattern.conditions.size());
       condition.needs.push_back(slot);
     }
-    condition.is_correlated = condition.is_correlated || scope.has(slot);
+    if (const SlotFacts* const facts = scope.find(slot)) {
+      condition.is_correlated = true;
+      condition.varies_with_input = condition.varies_with_input || !facts->is_fixed;
+    }
   }
   condition.placement = placement_of(expression, context);
   const auto is_node = [&](const Expression& side) {
@@ -190,6 +184,26 @@ void add_condition(Expression expression, Pattern& pattern, const Scope& scope,
 }
 
 }  // namespace
+
+std::vector<Expression> conjuncts_of(std::vector<Expression> conditions, const Context& context) {
+  std::vector<Expression> out;
+  for (Expression& each : conditions)
+    flatten(std::move(each), out, context.statement.may_skip_errors);
+  return out;
+}
+
+Condition::Placement placement_of(const Expression& condition, const Context& context) {
+  if (algebra::is_volatile(condition)) return Placement::last;
+  if (!context.statement.may_skip_errors) {
+    return algebra::can_fail(condition) ? Placement::last : Placement::early;
+  }
+  const bool may_fail = condition.kind == Kind::property || fails_for_some_rows(condition);
+  return may_fail ? Placement::tentative : Placement::early;
+}
+
+bool runs_subquery(const Expression& expression) {
+  return expression.relation || std::ranges::any_of(expression.operands, runs_subquery);
+}
 
 Pattern resolve(algebra::Match match, const Scope& scope, const Context& context) {
   Pattern pattern;
@@ -218,7 +232,17 @@ Pattern resolve(algebra::Match match, const Scope& scope, const Context& context
   for (Expression& condition : match.conditions) {
     flatten(std::move(condition), conditions, context.statement.may_skip_errors);
   }
-  for (Expression& each : conditions) add_condition(std::move(each), pattern, scope, context);
+  // A subquery runs only for the rows that the cheap conditions keep.
+  std::vector<Expression> later;
+  for (Expression& each : conditions) {
+    if (runs_subquery(each) ||
+        (!later.empty() && placement_of(each, context) != Placement::early)) {
+      later.push_back(std::move(each));
+    } else {
+      add_condition(std::move(each), pattern, scope, context);
+    }
+  }
+  for (Expression& each : later) add_condition(std::move(each), pattern, scope, context);
   for (auto& [slot, node] : pattern.nodes) resolve_node(node, scope.find(slot), context.schema);
   for (PatternEdge& edge : pattern.edges) narrow(edge, pattern, context.schema);
   for (auto edge = pattern.edges.rbegin(); edge != pattern.edges.rend(); ++edge) {

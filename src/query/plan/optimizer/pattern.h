@@ -51,6 +51,8 @@ struct Condition {
   Slots needs;
   /// Whether it uses a slot that was defined before.
   bool is_correlated = false;
+  /// Whether one of those is not SlotFacts::is_fixed.
+  bool varies_with_input = false;
   Placement placement = Placement::early;
   /// The fraction of rows that it is expected to keep.
   double selectivity = 1;
@@ -68,6 +70,11 @@ struct Pattern {
   /// Every Condition::separates, with the smaller slot first.
   std::set<std::pair<Slot, Slot>> separated;
 };
+
+/// Splits each AND whose operands may be evaluated apart.
+std::vector<Expression> conjuncts_of(std::vector<Expression> conditions, const Context& context);
+Condition::Placement placement_of(const Expression& condition, const Context& context);
+bool runs_subquery(const Expression& expression);
 
 Pattern resolve(algebra::Match match, const Scope& scope, const Context& context);
 

@@ -46,6 +46,11 @@ struct SlotFacts {
   /// Set if the slot holds a node of one of these tables, or null.
   std::optional<Tables> tables = {};
   bool may_be_null = true;
+  /// Of a collected list: its expected size, and the tables of its elements if they are nodes.
+  std::optional<double> list_size = {};
+  std::optional<Tables> element_tables = {};
+  /// Whether it is expected to have one value in all rows.
+  bool is_fixed = false;
 };
 
 /// The slots that are defined, and the expected number of rows.
@@ -59,6 +64,12 @@ struct Scope {
   double runs = 1;
 
   Scope nested() const { return {this, {}, 1, has_many_rows(), all_rows()}; }
+  /// For the next operators, whose slots adopt() may later add to this scope.
+  Scope continued() const { return {this, {}, rows, is_repeated, runs}; }
+  void adopt(Scope later) {
+    for (auto& [slot, facts] : later.slots) slots[slot] = std::move(facts);
+    rows = later.rows;
+  }
   double all_rows() const { return std::min(rows * runs, 1e100); }
   bool has_many_rows() const { return is_repeated || rows > 1; }
   const SlotFacts* find(Slot slot) const {
@@ -89,6 +100,8 @@ struct Demand {
   const WantedOrder* order = nullptr;
   /// If set, the steps to slots that are not read can be counted instead of followed.
   std::function<bool(Slot)> is_read = {};
+  /// The first match for each input row is enough.
+  bool needs_one_match = false;
 };
 
 }  // namespace braid::optimizer

@@ -28,8 +28,7 @@ void search_least_lengths(std::span<Operator, 3> three) {
   const algebra::Binding path = project->bindings[0];
   if (path.value.kind != Kind::path || path.value.operands.size() != 2 ||
       path.value.operands[1].slot != edge.slot || edge.traversal != algebra::Traversal::trails ||
-      edge.hops_min > 1 || !edge.each_edge.empty() || !edge.each_node.empty() ||
-      algebra::is_volatile(three[0]) || algebra::is_volatile(three[2])) {
+      edge.hops_min > 1 || algebra::is_volatile(three[0]) || algebra::is_volatile(three[2])) {
     return;
   }
   SlotSet used;
@@ -46,6 +45,42 @@ void search_least_lengths(std::span<Operator, 3> three) {
   for (algebra::Aggregate::Call& call : aggregate->calls) {
     if (is_least_length_of(call, path.slot)) call.arguments[0] = algebra::slot_value(edge.slot);
   }
+}
+
+void negate_equality(Expression& expression) {
+  if (expression.kind != Kind::negation) return;
+  Expression& test = expression.operands[0];
+  if (test.kind != Kind::compare || test.comparison != datum::Comparison::equal ||
+      test.operands[0].kind != Kind::slot || test.operands[1].kind != Kind::slot) {
+    return;
+  }
+  test.comparison = datum::Comparison::not_equal;
+  expression = Expression(std::move(test));
+}
+
+void count_without_list(Expression& expression) {
+  if (!expression.function || expression.function->name != "size") return;
+  const Expression& list = expression.operands[0];
+  if (list.kind != Kind::collect) return;
+  Relation rows = *list.relation;
+  const auto* const last = rows.size() < 2 ? nullptr : as<algebra::Project>(rows.back());
+  if (last != nullptr && last->bindings.size() == 1 && last->bindings[0].value.kind <= Kind::slot)
+    rows.pop_back();
+  expression = {.kind = Kind::count, .relation = std::make_shared<const Relation>(std::move(rows))};
+}
+
+void test_without_count(Expression& expression) {
+  using enum datum::Comparison;
+  if (expression.kind != Kind::compare || expression.operands[0].kind != Kind::count) return;
+  const auto is = [&](datum::Comparison comparison, std::int64_t number) {
+    const datum::Datum& bound = expression.operands[1].value;
+    return expression.comparison == comparison && bound.is(datum::Type::integer) &&
+           bound.bits() == number;
+  };
+  const bool wants_none = is(equal, 0) || is(less, 1);
+  if (!wants_none && !is(greater, 0) && !is(greater_equal, 1) && !is(not_equal, 0)) return;
+  Expression exists{.kind = Kind::exists, .relation = expression.operands[0].relation};
+  expression = wants_none ? algebra::unary(Kind::negation, std::move(exists)) : std::move(exists);
 }
 
 class Simplifier {
@@ -65,6 +100,7 @@ class Simplifier {
           search_least_lengths(std::span(relation).subspan(at).first<3>());
         define(*match, matched);
       }
+      if (const auto* const project = as<algebra::Project>(op)) note_paths(*project, matched);
       const auto parts = algebra::parts_of(op);
       seen_.insert(parts.slots.begin(), parts.slots.end());
       for (Expression* expression : parts.expressions) simplify(*expression);
@@ -88,6 +124,7 @@ class Simplifier {
   void define(const algebra::Match& match, SlotSet& matched) {
     for (const algebra::EdgePattern& edge : match.edges) {
       if (!seen_.contains(edge.slot)) matched.insert(edge.slot);
+      if (edge.traversal != algebra::Traversal::edge) edge_lists_.insert(edge.slot);
     }
     for (const algebra::NodePattern& node : match.nodes) {
       if (seen_.contains(node.slot)) continue;
@@ -98,6 +135,22 @@ class Simplifier {
       }
       if (types.size() == 1) types_[node.slot] = types[0];
     }
+  }
+
+  void note_paths(const algebra::Project& project, const SlotSet& matched) {
+    for (const auto& [slot, value] : project.bindings) {
+      if (value.kind != Kind::path || value.operands.size() != 2) continue;
+      const Slot edges = value.operands[1].slot;
+      if (matched.contains(edges) && edge_lists_.contains(edges)) edges_of_[slot] = edges;
+    }
+  }
+
+  void read_edges_without_path(Expression& call) const {
+    if (!call.function || call.operands.size() != 1 || call.operands[0].kind != Kind::slot) return;
+    const auto edges = edges_of_.find(call.operands[0].slot);
+    if (edges == edges_of_.end()) return;
+    if (call.function->name == "length") call.operands[0].slot = edges->second;
+    if (call.function->name == "relationships") call = algebra::slot_value(edges->second);
   }
 
   /// The type of the node if the value is its id or its whole key; otherwise null.
@@ -130,7 +183,12 @@ class Simplifier {
       simplify(inner);
       expression.relation = std::make_shared<const Relation>(std::move(inner));
     }
-    if (kind != Kind::compare || expression.comparison != datum::Comparison::not_equal) return;
+    read_edges_without_path(expression);
+    negate_equality(expression);
+    count_without_list(expression);
+    test_without_count(expression);
+    if (expression.kind != Kind::compare || expression.comparison != datum::Comparison::not_equal)
+      return;
     const schema::NodeType* const type = identified_by(operands[0]);
     if (type == nullptr || type != identified_by(operands[1]) ||
         operands[0].kind != operands[1].kind)
@@ -159,6 +217,8 @@ class Simplifier {
   algebra::Statement& statement_;
   const schema::Schema& schema_;
   SlotSet seen_;
+  SlotSet edge_lists_;
+  std::map<Slot, Slot> edges_of_;
   std::map<Slot, const schema::NodeType*> types_;
 };
 

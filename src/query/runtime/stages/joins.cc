@@ -182,6 +182,7 @@ class UnionStage final : public Stage {
   Result<Batch> next() override {
     for (; run_ < input_.size * branches_.size(); ++run_, current_ = {}) {
       const std::size_t branch = run_ % branches_.size();
+      if (input_.is_settled(run_ / branches_.size())) continue;
       if (current_.size == 0) {
         current_ = input_.row(run_ / branches_.size());
         branches_[branch]->start(current_);

@@ -5,65 +5,23 @@
 #include <unordered_set>
 
 #include "query/runtime/stages/element_map.h"
+#include "query/runtime/stages/path_stage.h"
 #include "query/runtime/stages/reachability.h"
-#include "query/runtime/stages/stage.h"
 
 namespace braid::runtime {
 namespace {
 
-class PathSearch : public RowExpander {
+class PathSearch : public PathStage {
  public:
   PathSearch(Context& context, const Operator& op)
-      : RowExpander(context, op),
-        expand_(details<algebra::Expand>()),
-        pattern_(expand_.pattern),
-        needs_paths_(is_needed(pattern_.slot)),
-        memory_(context.budget),
-        reader_(context.graph, expand_.tables, pattern_.direction, pattern_.types) {
-    starts_small_ = true;
-  }
+      : PathStage(context, op), needs_paths_(is_needed(pattern_.slot)) {}
 
  protected:
-  /// Reads the ends of the row. The start is kNoElement if nothing can match.
-  Result<Element> begin_row(std::size_t row) {
-    BRAID_ASSIGN(const Element node, node_at(*input_.column(pattern_.from), row));
-    if (expand_.is_closing) {
-      BRAID_ASSIGN(end_, node_at(*input_.column(pattern_.to), row));
-    }
-    if (node == kNoElement || (expand_.is_closing && end_ == kNoElement) ||
-        pattern_.hops_min > pattern_.hops_max) {
-      return kNoElement;
-    }
-    edges_at(input_, expand_.distinct_from, row, used_);
-    hops_.assign(1, {node});
-    BRAID_TRY(restrict_hops(pattern_.each_node, Type::node));
-    return hops_.empty() ? kNoElement : node;
-  }
-
   /// Replaces `hops_` by the permitted steps from a node at this distance from the start.
   Status load_hops(Element node, std::size_t distance) {
     hops_.clear();
     if (distance >= pattern_.hops_max) return Unit{};
-    BRAID_TRY(reader_.append(node, distance + 1 == pattern_.hops_max ? end_ : kNoElement, hops_));
-    return keep_permitted_hops();
-  }
-
-  /// The same for the steps that lead to a node.
-  Status load_hops_to(Element node) {
-    if (!reverse_reader_)
-      reverse_reader_.emplace(context_.graph, expand_.tables, reverse(pattern_.direction),
-                              pattern_.types);
-    hops_.clear();
-    BRAID_TRY(reverse_reader_->append(node, kNoElement, hops_));
-    return keep_permitted_hops();
-  }
-
-  Status keep_permitted_hops() {
-    for (const Element edge : used_) {
-      std::erase_if(hops_, [edge](const Hop& hop) { return hop.edge == edge; });
-    }
-    BRAID_TRY(restrict_hops(pattern_.each_edge, Type::edge));
-    return restrict_hops(pattern_.each_node, Type::node);
+    return load_hops_from(node, distance + 1 == pattern_.hops_max ? end_ : kNoElement);
   }
 
   bool is_result(Element node, std::size_t distance) const {
@@ -72,6 +30,7 @@ class PathSearch : public RowExpander {
 
   /// `edges`: from the start on.
   Status emit(Element node, std::span<const Element> edges, std::size_t distance) {
+    BRAID_TRY(context_.budget.step(distance));
     nodes_.push_back(node);
     if (!needs_paths_) return Unit{};
     if (pattern_.traversal == algebra::Traversal::reachable) {
@@ -88,12 +47,7 @@ class PathSearch : public RowExpander {
     return Unit{};
   }
 
-  const algebra::Expand& expand_;
-  const algebra::EdgePattern& pattern_;
   const bool needs_paths_;
-  Element end_ = kNoElement;
-  std::vector<Hop> hops_;
-  datum::Reservation memory_;
 
  private:
   Status prepare() final {
@@ -107,23 +61,6 @@ class PathSearch : public RowExpander {
     if (needs_paths_) out.set(pattern_.slot, std::exchange(paths_, {}));
   }
 
-  Status restrict_hops(const std::vector<algebra::Binding>& conditions, Type type) {
-    for (const algebra::Binding& condition : conditions) {
-      if (hops_.empty()) break;
-      std::vector<Element> elements;
-      for (const Hop& hop : hops_) elements.push_back(type == Type::node ? hop.node : hop.edge);
-      Batch steps = input_.gather(Selection(hops_.size(), static_cast<std::uint32_t>(row_)));
-      steps.set(condition.slot, Column(type, std::move(elements)));
-      BRAID_ASSIGN(const Selection kept, context_.evaluator.select(condition.value, steps));
-      for (std::size_t i = 0; i < kept.size(); ++i) hops_[i] = hops_[kept[i]];
-      hops_.resize(kept.size());
-    }
-    return Unit{};
-  }
-
-  EdgeReader reader_;
-  std::optional<EdgeReader> reverse_reader_;
-  std::vector<Element> used_;
   std::vector<Element> nodes_;
   Column paths_;
 };

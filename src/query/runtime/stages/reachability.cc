@@ -8,24 +8,20 @@
 #include <vector>
 
 #include "query/runtime/stages/element_map.h"
+#include "query/runtime/stages/path_stage.h"
+#include "query/runtime/stages/trail_ends.h"
 #include "storage/index/closure.h"
 #include "storage/schema/transitive.h"
 
 namespace braid::runtime {
 namespace {
 
-class Reachability final : public RowExpander {
+class Reachability final : public PathStage {
  public:
   Reachability(Context& context, const Operator& op, const schema::EdgeType* edge)
-      : RowExpander(context, op),
-        expand_(details<algebra::Expand>()),
-        pattern_(expand_.pattern),
+      : PathStage(context, op),
         edge_(edge),
-        counts_cycles_(pattern_.traversal != algebra::Traversal::reachable),
-        memory_(context.budget),
-        reader_(context.graph, expand_.tables, pattern_.direction, pattern_.types) {
-    starts_small_ = true;
-  }
+        counts_cycles_(pattern_.traversal != algebra::Traversal::reachable) {}
 
  private:
   struct Visit {
@@ -39,6 +35,7 @@ class Reachability final : public RowExpander {
     out_.clear();
     lengths_.clear();
     queue_.clear();
+    may_share_search_ = expand_.is_closing && has_fixed_steps();
     if (!has_asked_ && edge_ != nullptr && context_.source.closure_of) {
       BRAID_ASSIGN(closure_, context_.source.closure_of(*edge_));
       has_asked_ = true;
@@ -50,12 +47,9 @@ class Reachability final : public RowExpander {
     found_.clear();
     numbers_.clear();
     is_row_done_ = true;
-    BRAID_ASSIGN(const Element from, node_at(*input_.column(pattern_.from), row));
-    if (expand_.is_closing) {
-      BRAID_ASSIGN(end_, node_at(*input_.column(pattern_.to), row));
-    }
-    if (from == kNoElement || (expand_.is_closing && end_ == kNoElement)) return Unit{};
-    if (expand_.is_closing && from != end_ && !queue_.empty() && queue_.front().node == from) {
+    BRAID_ASSIGN(const Element from, begin_row(row));
+    if (from == kNoElement) return Unit{};
+    if (may_share_search_ && from != end_ && !queue_.empty() && queue_.front().node == from) {
       // Rows with the same start share one search.
       const std::uint32_t place = seen_.find(end_);
       is_row_done_ = place != ElementMap::kAbsent && report(queue_[place]);
@@ -128,8 +122,7 @@ class Reachability final : public RowExpander {
 
   Status expand_next() {
     const Visit from = queue_[expanded_++];
-    hops_.clear();
-    BRAID_TRY(reader_.append(from.node, kNoElement, hops_));
+    BRAID_TRY(load_hops_from(from.node));
     for (const Hop& hop : hops_) {
       const auto fresh = static_cast<std::uint32_t>(queue_.size());
       const std::uint32_t place = seen_.insert(hop.node, fresh);
@@ -178,14 +171,11 @@ class Reachability final : public RowExpander {
     lengths_.clear();
   }
 
-  const algebra::Expand& expand_;
-  const algebra::EdgePattern& pattern_;
   /// Null unless a closure can answer.
   const schema::EdgeType* const edge_;
   /// Whether a node reaches itself over any cycle, and not only over a loop.
   const bool counts_cycles_;
-  datum::Reservation memory_;
-  Element end_ = kNoElement;
+  bool may_share_search_ = false;
   bool has_found_start_ = false;
   bool is_row_done_ = false;
   /// Results of the input row that are not in `out_` yet.
@@ -201,13 +191,69 @@ class Reachability final : public RowExpander {
   std::size_t listed_ = 0;
 
   // Without one.
-  EdgeReader reader_;
   ElementMap seen_;
   std::vector<Visit> queue_;
   /// Of the shortest cycle through the start so far; 0 if there is none.
   std::uint32_t cycle_length_ = 0;
   std::size_t expanded_ = 0;
-  std::vector<Hop> hops_;
+};
+
+/// For trails of at least two edges.
+class TrailEndStage final : public PathStage {
+ public:
+  TrailEndStage(Context& context, const Operator& op)
+      : PathStage(context, op),
+        search_(pattern_, [this](Element node) { return hops_from(node); }, context.budget) {}
+
+ private:
+  Result<std::span<const Hop>> hops_from(Element node) {
+    BRAID_TRY(load_hops_from(node));
+    return std::span<const Hop>(hops_);
+  }
+
+  Status prepare() override {
+    out_.clear();
+    shared_start_ = kNoElement;
+    may_share_search_ = has_fixed_steps();
+    return reader_.expect(input_.size, 0);
+  }
+
+  Status start(std::size_t row) override {
+    BRAID_ASSIGN(const Element from, begin_row(row));
+    is_row_done_ = from == kNoElement;
+    returned_ = 0;
+    if (is_row_done_ || from == shared_start_) return Unit{};
+    search_.start(from);
+    if (may_share_search_) shared_start_ = from;
+    return Unit{};
+  }
+
+  Result<std::size_t> produce(std::size_t room) override {
+    const std::size_t before = out_.size();
+    while (!is_row_done_ && out_.size() - before < room) {
+      if (expand_.is_closing ? search_.has_end(end_) : returned_ < search_.ends().size()) {
+        out_.push_back(expand_.is_closing ? end_ : search_.ends()[returned_++]);
+        is_row_done_ = expand_.is_closing;
+      } else if (search_.is_done()) {
+        is_row_done_ = true;
+      } else {
+        BRAID_TRY(search_.advance());
+      }
+    }
+    return out_.size() - before;
+  }
+
+  void attach(Batch& out) override {
+    out.set(pattern_.to, Column(Type::node, std::exchange(out_, {})));
+  }
+
+  TrailEnds search_;
+  /// Consecutive rows with this start continue one search.
+  Element shared_start_ = kNoElement;
+  bool may_share_search_ = false;
+  bool is_row_done_ = false;
+  std::size_t returned_ = 0;
+  std::vector<Element> out_;
 };
 
 }  // namespace
@@ -220,17 +266,24 @@ StagePointer make_reachability(Context& context, const Operator& op) {
     return std::make_unique<Reachability>(context, op, nullptr);
   const bool is_any_trail = pattern.traversal == Traversal::trails && expand.may_drop_duplicates;
   const bool needs_path = std::ranges::count(op.dropped, pattern.slot) == 0;
-  if ((!is_any_trail && pattern.traversal != Traversal::reachable) || needs_path ||
-      pattern.hops_min > 1 || !expand.distinct_from.empty() || !pattern.each_edge.empty() ||
-      !pattern.each_node.empty()) {
-    return nullptr;
+  if ((!is_any_trail && pattern.traversal != Traversal::reachable) || needs_path) return nullptr;
+  const bool may_search = is_any_trail && context.switches().search_breadth_first;
+  if (pattern.hops_min > 1) {
+    // Short trails to a known end are listed faster, because their last edge is looked up.
+    if (!may_search || (expand.is_closing && pattern.hops_max <= 3) ||
+        pattern.hops_min > std::min(pattern.hops_max, TrailEnds::kHopsMinMax)) {
+      return nullptr;
+    }
+    return std::make_unique<TrailEndStage>(context, op);
   }
+  const bool permits_all_steps =
+      expand.distinct_from.empty() && pattern.each_edge.empty() && pattern.each_node.empty();
   const schema::EdgeType* edge = nullptr;
-  if (pattern.hops_max == algebra::kUnboundedHops &&
+  if (permits_all_steps && pattern.hops_max == algebra::kUnboundedHops &&
       pattern.direction != algebra::Direction::both) {
     edge = schema::transitive_type(context.graph.schema(), expand.tables);
   }
-  if (edge == nullptr && !(is_any_trail && context.switches().factorize)) return nullptr;
+  if (edge == nullptr && !may_search) return nullptr;
   return std::make_unique<Reachability>(context, op, edge);
 }
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The stage that answers an Expand from a transitive closure.
+// The stages for an Expand over several edges that needs only the nodes that it reaches.
 // Layer: runtime. Threads: one.
 #pragma once
 
@@ -7,7 +7,7 @@
 
 namespace braid::runtime {
 
-/// Null unless the operator asks only which nodes a @transitive edge type reaches.
+/// Null if the paths themselves have to be searched.
 StagePointer make_reachability(Context& context, const Operator& op);
 
 }  // namespace braid::runtime

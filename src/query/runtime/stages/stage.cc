@@ -39,9 +39,14 @@ Result<Batch> RowExpander::next() {
   Selection parents;
   while (row_ < input_.size && parents.size() < batch_rows_) {
     if (!input_.is_settled(row_)) {
-      if (!std::exchange(is_started_, true)) BRAID_TRY(start(row_));
+      const bool is_new = !std::exchange(is_started_, true);
+      if (is_new) BRAID_TRY(start(row_));
+      // The first results of a row may settle it, so each row starts small.
+      if (is_new && starts_small_ && input_.settled != nullptr)
+        batch_rows_ = std::min(parents.size() + 16, context_.batch_rows());
       const std::size_t room = batch_rows_ - parents.size();
       BRAID_ASSIGN(const std::size_t made, produce(room));
+      BRAID_TRY(context_.budget.step());
       parents.insert(parents.end(), made, static_cast<std::uint32_t>(row_));
       if (made == room) break;
     }
