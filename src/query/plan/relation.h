@@ -197,7 +197,7 @@ struct Apply {
 struct Union {
   struct Branch {
     Relation relation;
-    /// Where each of Union::slots gets its value.
+    /// Where each of Union::slots gets its value. It may be that slot itself.
     Slots slots;
   };
   std::vector<Branch> branches;
@@ -317,6 +317,13 @@ struct Merge {
   Relation match;
   Relation on_create;
   Relation on_match;
+  /// `match` before planning, if each condition is `element.name = value` and the values depend
+  /// only on the input row. The runtime can then join many rows with it.
+  std::shared_ptr<const Match> pattern = {};
+  /// The updates do not change those values.
+  bool has_fixed_values = false;
+  /// The updates of different elements commute with each other, and with matching and creating.
+  bool may_defer_updates = false;
 };
 
 struct Operator {
