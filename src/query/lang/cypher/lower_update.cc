@@ -120,6 +120,7 @@ void Lowerer::lower_merge(const Clause& clause, Scope& scope, Relation& out) {
   emit_path(pending.paths[0], merge.on_create);
   lower_assignments(clause.on_create, scope, merge.on_create);
   lower_assignments(clause.assignments, scope, merge.on_match);
+  if (!error_) prepare_for_join(merge, parameter_slots_);
   emit(out, std::move(merge));
 }
 

@@ -70,6 +70,53 @@ void add_reads(const Expression& expression, const algebra::SlotSet& plain,
   out.is_any = out.is_any || kind != Kind::property;
 }
 
+/// Whether it is `element.name = value`, for one of the `own` slots, which the value does not use.
+bool is_join_condition(const Expression& test, const algebra::SlotSet& own) {
+  using Kind = Expression::Kind;
+  if (test.kind != Kind::compare || test.comparison != datum::Comparison::equal) return false;
+  const Expression& property = test.operands[0];
+  const Expression& value = test.operands[1];
+  bool varies = has_subquery(value) || algebra::is_volatile(value);
+  const auto look = [&](const Expression& part) {
+    varies = varies || (part.kind == Kind::slot && own.contains(part.slot)) ||
+             (part.kind >= Kind::text_match && part.kind <= Kind::vector_distance);
+  };
+  algebra::visit_all(value, {.on_expression = look});
+  return !varies && property.kind == Kind::property && property.operands[0].kind == Kind::slot &&
+         own.contains(property.operands[0].slot);
+}
+
+/// As add_reads(). The id of a new row depends on its properties too.
+void add_reads_and_ids(const Expression& value, const algebra::SlotSet& plain, PropertyNames& out) {
+  out.add_read(value, plain);
+  const auto look = [&out](const Expression& part) {
+    out.is_any = out.is_any || part.kind == Expression::Kind::row_id ||
+                 part.kind == Expression::Kind::element_id;
+  };
+  algebra::visit_all(value, {.on_expression = look});
+}
+
+/// Whether all items change the same one of the `own` slots, and read what they write only there.
+bool stay_on_one_element(std::span<const algebra::Update::Item* const> items,
+                         const PropertyNames& written, const algebra::SlotSet& own,
+                         algebra::SlotSet plain) {
+  PropertyNames read;
+  for (const algebra::Update::Item* const item : items) {
+    const Expression& target = item->target;
+    if (target.kind != Expression::Kind::slot || !own.contains(target.slot) ||
+        target.slot != items.front()->target.slot)
+      return false;
+    plain.insert(target.slot);
+    if (item->so_far) plain.insert(*item->so_far);
+    add_reads_and_ids(item->value, plain, read);
+    const bool copies = item->kind == AssignmentKind::replace_properties ||
+                        item->kind == AssignmentKind::merge_properties;
+    if (copies && item->value.kind != Expression::Kind::map && !is_plain(item->value, plain))
+      return false;
+  }
+  return !read.overlaps(written);
+}
+
 }  // namespace
 
 bool PropertyNames::overlaps(const PropertyNames& other) const {
@@ -126,6 +173,32 @@ bool reads_own_writes(const algebra::Update& update, const algebra::SlotSet& pla
       read.is_any = true;
   }
   return read.overlaps(written);
+}
+
+void prepare_for_join(algebra::Merge& merge, const algebra::SlotSet& plain) {
+  const auto* const match = algebra::as<algebra::Match>(merge.match.front());
+  if (match == nullptr || std::ranges::any_of(merge.match, algebra::is<algebra::Filter>)) return;
+  algebra::SlotSet own;
+  for (const auto& element : algebra::as<algebra::Create>(merge.on_create.front())->elements)
+    own.insert(element.slot);
+  PropertyNames tested{{kLabelsName}};
+  PropertyNames read;
+  for (const Expression& test : match->conditions) {
+    if (!is_join_condition(test, own)) return;
+    tested.names.insert(test.operands[0].names[0]);
+    add_reads_and_ids(test.operands[1], plain, read);
+  }
+  std::vector<const algebra::Update::Item*> items;
+  PropertyNames written;
+  for (const algebra::Relation* const branch : {&merge.on_create, &merge.on_match}) {
+    if (branch->empty() || !algebra::is<algebra::Update>(branch->back())) continue;
+    for (const auto& item : algebra::as<algebra::Update>(branch->back())->items)
+      written.add_written(*items.emplace_back(&item));
+  }
+  merge.pattern = std::make_shared<const algebra::Match>(*match);
+  merge.has_fixed_values = !read.overlaps(written);
+  merge.may_defer_updates = merge.has_fixed_values && !tested.overlaps(written) &&
+                            stay_on_one_element(items, written, own, plain);
 }
 
 }  // namespace braid::cypher

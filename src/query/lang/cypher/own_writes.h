@@ -32,4 +32,7 @@ void let_accumulate(std::span<algebra::Update::Item> items, algebra::Statement& 
 /// Whether it may read what it writes, other than by accumulating.
 bool reads_own_writes(const algebra::Update& update, const algebra::SlotSet& plain);
 
+/// Sets Merge::pattern and the members that follow it, as far as they hold.
+void prepare_for_join(algebra::Merge& merge, const algebra::SlotSet& plain);
+
 }  // namespace braid::cypher

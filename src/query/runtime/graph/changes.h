@@ -5,25 +5,31 @@
 
 #include <array>
 #include <map>
-#include <optional>
+#include <memory_resource>
 #include <set>
 #include <string>
+#include <string_view>
 #include <unordered_map>
 #include <vector>
 
 #include "query/runtime/graph/element.h"
+#include "query/runtime/graph/hash_chains.h"
 
 namespace braid::runtime {
 
 /// A row that the statement has created, changed or deleted.
 struct Draft {
+  explicit Draft(std::pmr::memory_resource* arena) : assigned(arena) {}
+
   bool is_new = false;
   bool is_deleted = false;
   bool is_detached = false;
+  /// Its position in TableChanges::rows.
+  std::uint32_t number = 0;
   /// Null removes a property.
-  std::map<std::string, Datum, std::less<>> assigned;
+  std::pmr::map<std::string_view, Datum> assigned;
   /// In a schemaless graph, if they were set: the sorted labels, or the type of an edge.
-  std::optional<std::vector<std::string>> labels;
+  const std::vector<std::string>* labels = nullptr;
   // Of a new row. A keyed row has a provisional id until its key is complete.
   std::string id;
   Element source = kNoElement;
@@ -33,23 +39,29 @@ struct Draft {
 };
 
 struct TableChanges {
+  /// In the order of their first change.
+  std::vector<std::pair<Element, const Draft*>> rows;
   std::vector<Element> created;
-  /// Gets an entry each time a row is created or changed.
-  std::vector<Element> log;
-  /// The created edges by source, and by target.
-  std::array<std::unordered_map<Element, std::vector<Element>>, 2> edges_of;
+  /// Gets the Draft::number each time a row is created or changed.
+  std::vector<std::uint32_t> log;
 
-  /// Changed rows by the hash of some of their properties, as of a position in the log. Entries for
-  /// values that a row no longer has remain.
+  /// Rows by a hash, as of a position in the log. changed_rows.h updates an index when it is read.
   struct Index {
     std::size_t log_size = 0;
-    std::set<std::pair<std::uint64_t, Element>> entries;
+    HashChains chains;
   };
-  std::map<std::vector<std::string>, Index> indexes;
+  Index by_id;
+  /// The created edges by source, by target, and by both.
+  std::array<Index, 3> by_ends;
+  std::map<std::vector<std::string>, Index> by_properties;
 };
 
 struct Changes {
-  std::unordered_map<Element, Draft> drafts;
+  std::pmr::monotonic_buffer_resource arena;
+  std::pmr::unordered_map<Element, Draft> drafts{&arena};
+  // The property names and labels that the drafts refer to, other than those of the schema.
+  std::set<std::string, std::less<>> names;
+  std::set<std::vector<std::string>> label_sets;
   /// By the position of the table.
   std::map<std::size_t, TableChanges> tables;
   /// Grows with every change.

@@ -23,72 +23,97 @@ Error schema_fault(std::string message) {
 
 Result<Draft*> GraphWriter::change(Element element) {
   Changes& changes = graph_.changes();
-  const auto [at, is_first] = changes.drafts.try_emplace(element);
-  changes.tables[table_position(element)].log.push_back(element);
+  if (element != last_.element) {
+    const auto [at, is_first] = changes.drafts.try_emplace(element, &changes.arena);
+    last_ = {element, &at->second, &changes.tables[table_position(element)]};
+    if (is_first) {
+      last_.draft->number = static_cast<std::uint32_t>(last_.table->rows.size());
+      last_.table->rows.emplace_back(element, last_.draft);
+      BRAID_TRY(memory_.grow(kDraftBytes));
+    }
+  }
+  std::vector<std::uint32_t>& log = last_.table->log;
+  if (log.size() == log.capacity()) BRAID_TRY(memory_.grow(log.size() * sizeof(log[0])));
+  log.push_back(last_.draft->number);
   ++changes.version;
-  at->second.span = span_;
-  BRAID_TRY(memory_.grow(is_first ? kDraftBytes : sizeof(Element)));
+  last_.draft->span = span_;
   BRAID_TRY(graph_.context().budget.step(16));
-  return &at->second;
+  return last_.draft;
 }
 
-Result<Element> GraphWriter::create(TableReader& table) {
-  BRAID_ASSIGN(const Element element, table.allocate());
+Result<const std::vector<std::string>*> GraphWriter::intern_labels(
+    std::vector<std::string> sorted) {
+  const auto [at, is_first] = graph_.changes().label_sets.insert(std::move(sorted));
+  if (is_first) BRAID_TRY(memory_.grow(kAssignmentBytes + 2 * at->size() * sizeof(std::string)));
+  return &*at;
+}
+
+Result<Element> GraphWriter::create(const NewRows& kind) {
+  BRAID_ASSIGN(const Element element, kind.table->allocate());
   BRAID_ASSIGN(Draft* const draft, change(element));
   draft->is_new = true;
   draft->id = next_id_.to_string();
   for (auto byte = next_id_.bytes.rbegin(); byte != next_id_.bytes.rend(); ++byte) {
     if (++*byte != 0) break;
   }
-  if (table.type().is_schemaless) draft->labels.emplace();
-  graph_.changes().tables[table_position(element)].created.push_back(element);
+  draft->labels = kind.stored_labels;
+  last_.table->created.push_back(element);
   return element;
 }
 
-Result<Element> GraphWriter::create_node(const std::vector<std::string>& labels) {
+Result<Element> GraphWriter::create_node(NewRows& kind) {
+  if (kind.table != nullptr) return create(kind);
   const schema::Schema& schema = graph_.schema();
   const schema::NodeType* type = schema.is_schemaless() ? schema.node_types().data() : nullptr;
-  for (const std::string& label : labels) {
+  for (const std::string& label : kind.labels) {
     if (type == nullptr) type = schema.node_type(label);
   }
   if (type == nullptr) return schema_fault("a new node needs its node type as a label");
-  BRAID_ASSIGN(const Element node, create(graph_.table(type->id)));
-  BRAID_TRY(set_labels(node, labels, true));
+  kind.table = &graph_.table(type->id);
+  if (type->is_schemaless) {
+    const std::set<std::string> distinct(kind.labels.begin(), kind.labels.end());
+    BRAID_ASSIGN(kind.stored_labels, intern_labels({distinct.begin(), distinct.end()}));
+  }
+  BRAID_ASSIGN(const Element node, create(kind));
+  // This checks that the other labels are interfaces of the type.
+  if (kind.labels.size() > 1) BRAID_TRY(set_labels(node, kind.labels, true));
   return node;
 }
 
-Result<Element> GraphWriter::create_edge(const std::string& type, Element source, Element target,
+Result<Element> GraphWriter::create_edge(NewRows& kind, Element source, Element target,
                                          bool is_undirected) {
   BRAID_TRY(graph_.check_exists(source));
   BRAID_TRY(graph_.check_exists(target));
   const schema::Schema& schema = graph_.schema();
-  const schema::EdgeType* table = schema.is_schemaless() ? schema.edge_types().data() : nullptr;
-  if (table == nullptr) {
-    for (const schema::EdgeType* pair : algebra::edge_tables(schema, type)) {
-      if (pair->from == table_position(source) && pair->to == table_position(target)) table = pair;
+  const std::string& type = kind.labels.front();
+  const auto fits = [&](const schema::EdgeType* table) {
+    return table->from == table_position(source) && table->to == table_position(target);
+  };
+  if (kind.table == nullptr && schema.is_schemaless()) {
+    kind.table = &graph_.table(schema.edge_types().front().id);
+    BRAID_ASSIGN(kind.stored_labels, intern_labels({type}));
+  } else if (kind.table == nullptr || !fits(kind.table->edge_type())) {
+    kind.table = nullptr;
+    for (const schema::EdgeType* table : algebra::edge_tables(schema, type)) {
+      if (fits(table)) kind.table = &graph_.table(table->id);
     }
   }
-  if (table == nullptr && is_undirected) return create_edge(type, target, source);
-  if (table == nullptr) {
+  if (kind.table == nullptr && is_undirected) return create_edge(kind, target, source);
+  if (kind.table == nullptr) {
     return schema_fault(
         fmt::format("the schema has no edge {}: {} -> {}; check the direction and the labels", type,
                     graph_.table_of(source).type().name, graph_.table_of(target).type().name));
   }
-  BRAID_ASSIGN(const Element edge, create(graph_.table(table->id)));
-  Draft& draft = graph_.changes().drafts.at(edge);
-  draft.source = source;
-  draft.target = target;
-  if (draft.labels) draft.labels->push_back(type);
-  auto& adjacency = graph_.changes().tables[table_position(edge)].edges_of;
-  adjacency[0][source].push_back(edge);
-  adjacency[1][target].push_back(edge);
-  if (table->is_keyed()) BRAID_TRY(update_id(edge, draft));
+  BRAID_ASSIGN(const Element edge, create(kind));
+  last_.draft->source = source;
+  last_.draft->target = target;
+  if (kind.table->type().is_keyed()) BRAID_TRY(update_id(edge, *last_.draft));
   return edge;
 }
 
 Status GraphWriter::update_id(Element element, Draft& draft) {
   const schema::RecordType& type = graph_.table_of(element).type();
-  table::RowImage row;
+  table::RowImage& row = key_;  // only the members of the key are read
   row.values.resize(type.properties.size());
   if (draft.source != kNoElement) {
     row.src = graph_.id(draft.source).text();
@@ -101,41 +126,55 @@ Status GraphWriter::update_id(Element element, Draft& draft) {
     BRAID_ASSIGN(row.values[member.property], to_stored(at->second, type, at->first));
   }
   BRAID_ASSIGN(auto id, table::key_id(type, row));
-  draft.id = *std::move(id);
+  draft.id.swap(*id);  // frees the provisional id
   return Unit{};
 }
 
-Result<Datum> GraphWriter::stored_form(Element element, const std::string& name,
-                                       const Datum& value) {
+Result<Datum> GraphWriter::stored_form(Element element, std::string_view name, const Datum& value) {
   const schema::RecordType& type = graph_.table_of(element).type();
   if (type.is_schemaless || value.is_null()) return value;
   BRAID_ASSIGN(const Value stored, to_stored(value, type, name));
   return datum::from_value(stored, graph_.context().f32_as);
 }
 
-Status GraphWriter::set_property(Element element, const std::string& name, Datum value,
-                                 bool is_copied) {
-  BRAID_TRY(graph_.check_exists(element));
+void GraphWriter::resolve(PropertyName& name, const schema::RecordType& type) {
+  name = {name.text, &type};
+  if (type.is_schemaless) {
+    auto& names = graph_.changes().names;
+    const auto known = names.find(name.text);
+    name.text = known == names.end() ? *names.emplace(name.text).first : *known;
+  } else if (const auto position = type.property_index(name.text)) {
+    const schema::Property& declared = type.properties[*position];
+    name = {declared.name, &type, &declared, type.is_key_member(*position)};
+  }
+}
+
+Status GraphWriter::set_property(Element element, PropertyName& name, Datum value, bool is_copied) {
+  if (element != last_.element || last_.draft->is_deleted) BRAID_TRY(graph_.check_exists(element));
   const schema::RecordType& type = graph_.table_of(element).type();
-  if (!type.is_schemaless) {
-    if (value.is_null() && type.property(name) == nullptr) return Unit{};
-    BRAID_ASSIGN(value, stored_form(element, name, value));
-  } else if (!is_copied) {
-    BRAID_TRY(check_schemaless_value(value, name));
+  if (name.type != &type) resolve(name, type);
+  if (type.is_schemaless) {
+    if (!is_copied) BRAID_TRY(check_schemaless_value(value, name.text));
+  } else if (name.declared == nullptr && value.is_null()) {
+    return Unit{};
+  } else if (name.declared == nullptr || !is_stored_as_is(value, name.declared->type)) {
+    BRAID_ASSIGN(value, stored_form(element, name.text, value));
   }
   BRAID_ASSIGN(Draft* const draft, change(element));
-  const auto [at, is_first] = draft->assigned.try_emplace(name);
+  const std::size_t count = draft->assigned.size();
+  const auto at = draft->assigned.try_emplace(draft->assigned.end(), name.text);
+  const bool is_first = draft->assigned.size() > count;
   const std::uint64_t growth =
       value.total_bytes() - std::min(value.total_bytes(), at->second.total_bytes());
   BRAID_TRY(memory_.grow(2 * growth + (is_first ? kAssignmentBytes : 0)));
   at->second = std::move(value);
-  const bool is_key = type.is_keyed() && type.is_key_member(*type.property_index(name));
-  return draft->is_new && is_key ? update_id(element, *draft) : Unit{};
+  return draft->is_new && name.is_key ? update_id(element, *draft) : Unit{};
 }
 
 Status GraphWriter::set_labels(Element node, const std::vector<std::string>& labels,
                                bool are_present) {
   BRAID_TRY(graph_.check_exists(node));
+  BRAID_TRY(graph_.context().budget.step(16));
   BRAID_ASSIGN(const auto before, graph_.labels(node));
   std::set<std::string> after(before.begin(), before.end());
   for (const std::string& label : labels) {
@@ -147,19 +186,19 @@ Status GraphWriter::set_labels(Element node, const std::vector<std::string>& lab
   }
   if (after.size() == before.size()) return Unit{};
   BRAID_ASSIGN(Draft* const draft, change(node));
-  draft->labels.emplace(after.begin(), after.end());
+  BRAID_ASSIGN(draft->labels, intern_labels({after.begin(), after.end()}));
   return Unit{};
 }
 
-Result<std::vector<Hop>> GraphWriter::edges_of(Element node) {
+Result<std::span<const Hop>> GraphWriter::edges_of(Element node) {
   if (!all_edges_) {
     std::vector<TableId> tables;
     for (const schema::EdgeType& type : graph_.schema().edge_types()) tables.push_back(type.id);
     all_edges_.emplace(graph_, tables, algebra::Direction::both, std::span<const std::string>());
   }
-  std::vector<Hop> hops;
-  BRAID_TRY(all_edges_->append(node, kNoElement, hops));
-  return hops;
+  hops_.clear();
+  BRAID_TRY(all_edges_->append(node, kNoElement, hops_));
+  return std::span<const Hop>(hops_);
 }
 
 Status GraphWriter::remove(Element element, bool detach) {
@@ -171,14 +210,14 @@ Status GraphWriter::remove(Element element, bool detach) {
     return Unit{};
   }
   if (std::exchange(draft->is_detached, true)) return Unit{};
-  BRAID_ASSIGN(const std::vector<Hop> hops, edges_of(element));
+  BRAID_ASSIGN(const auto hops, edges_of(element));
   for (const Hop& hop : hops) BRAID_TRY(remove(hop.edge, false));
   return Unit{};
 }
 
 Status GraphWriter::check_deleted_nodes() {
   for (const Element node : undetached_) {
-    BRAID_ASSIGN(const std::vector<Hop> hops, edges_of(node));
+    BRAID_ASSIGN(const auto hops, edges_of(node));
     BRAID_ASSIGN(const bool has_hidden,
                  graph_.context().source.image.hides_edges_of(graph_.table_of(node).type().id,
                                                               graph_.id(node).text()));

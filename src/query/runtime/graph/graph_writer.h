@@ -13,6 +13,21 @@ namespace braid::runtime {
 
 class GraphWriter {
  public:
+  // The caller sets the first member of these two. The writer caches its lookups in the others,
+  // so a caller that writes many rows keeps the object.
+  struct NewRows {
+    /// The labels of a node, or the one type of an edge.
+    const std::vector<std::string>& labels;
+    TableReader* table = nullptr;
+    const std::vector<std::string>* stored_labels = nullptr;
+  };
+  struct PropertyName {
+    std::string_view text;
+    const schema::RecordType* type = nullptr;
+    const schema::Property* declared = nullptr;
+    bool is_key = false;
+  };
+
   /// Rows without a key get consecutive ids, starting at `first_id`.
   GraphWriter(GraphView& graph, Ulid first_id)
       : graph_(graph), next_id_(first_id), memory_(graph.context().budget) {}
@@ -20,15 +35,14 @@ class GraphWriter {
   /// The position in the statement that later errors about the following writes point at.
   void set_span(SourceSpan span) { span_ = span; }
 
-  Result<Element> create_node(const std::vector<std::string>& labels);
+  Result<Element> create_node(NewRows& kind);
   /// `is_undirected`: the ends are exchanged if the schema has the edge only that way.
-  Result<Element> create_edge(const std::string& type, Element source, Element target,
+  Result<Element> create_edge(NewRows& kind, Element source, Element target,
                               bool is_undirected = false);
   /// What reading the property gives once it has been set to this value.
-  Result<Datum> stored_form(Element element, const std::string& name, const Datum& value);
+  Result<Datum> stored_form(Element element, std::string_view name, const Datum& value);
   /// Null removes the property. `is_copied`: the value was read from another node or edge.
-  Status set_property(Element element, const std::string& name, Datum value,
-                      bool is_copied = false);
+  Status set_property(Element element, PropertyName& name, Datum value, bool is_copied = false);
   Status set_labels(Element node, const std::vector<std::string>& labels, bool are_present);
   Status remove(Element element, bool detach);
   /// `constraint_violation` if a deleted node still has an edge.
@@ -36,13 +50,24 @@ class GraphWriter {
 
  private:
   Result<Draft*> change(Element element);
-  Result<Element> create(TableReader& table);
+  Result<Element> create(const NewRows& kind);
+  void resolve(PropertyName& name, const schema::RecordType& type);
+  Result<const std::vector<std::string>*> intern_labels(std::vector<std::string> sorted);
   Status update_id(Element element, Draft& draft);
-  Result<std::vector<Hop>> edges_of(Element node);
+  /// Valid until the next call.
+  Result<std::span<const Hop>> edges_of(Element node);
 
   GraphView& graph_;
   Ulid next_id_;
   SourceSpan span_;
+  /// The row that was changed last.
+  struct {
+    Element element = kNoElement;
+    Draft* draft = nullptr;
+    TableChanges* table = nullptr;
+  } last_;
+  table::RowImage key_;
+  std::vector<Hop> hops_;
   std::optional<EdgeReader> all_edges_;
   std::vector<Element> undetached_;
   datum::Reservation memory_;

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "query/runtime/graph/property_values.h"
 
+#include <cmath>
+
 #include <fmt/format.h>
 
 #include "base/value/number.h"
@@ -33,6 +35,17 @@ std::string_view remedy_for(const Datum& value, columnar::ScalarKind kind) {
 
 }  // namespace
 
+bool is_stored_as_is(const Datum& value, const columnar::PropertyType& declared) {
+  if (declared.shape != columnar::Shape::scalar) return false;
+  switch (declared.kind) {
+    case columnar::ScalarKind::i64: return value.is(Type::integer);
+    case columnar::ScalarKind::f64: return value.is(Type::real) && std::isfinite(value.as_real());
+    case columnar::ScalarKind::string:
+      return value.is(Type::string) && value.text().size() <= columnar::kValueBytesMax;
+    default: return false;
+  }
+}
+
 Result<Value> to_stored(const Datum& value, const schema::RecordType& type, std::string_view name) {
   const schema::Property* const property = type.property(name);
   if (property == nullptr) {
@@ -41,6 +54,7 @@ Result<Value> to_stored(const Datum& value, const schema::RecordType& type, std:
   }
   if (value.is_null()) return Value();
   const columnar::PropertyType& declared = property->type;
+  if (is_stored_as_is(value, declared)) return datum::to_value(value, {});
   const auto refusal = [&] {
     const std::string expected = columnar::to_string(declared);
     return invalid_property(

@@ -14,6 +14,9 @@ namespace braid::runtime {
 /// The value to store in the named property of a typed row. `type_error` {field, expected}.
 Result<Value> to_stored(const Datum& value, const schema::RecordType& type, std::string_view name);
 
+/// Whether the value certainly fits the type and is read back unchanged. A quick test.
+bool is_stored_as_is(const Datum& value, const columnar::PropertyType& declared);
+
 /// `type_error` for what openCypher does not allow in a property: maps, nodes, edges and paths,
 /// also inside lists.
 Status check_schemaless_value(const Datum& value, std::string_view name);

@@ -7,32 +7,39 @@
 
 #include "base/util/error_reason.h"
 #include "query/runtime/graph/property_values.h"
+#include "query/runtime/planning.h"
 #include "storage/schema/schemaless.h"
 
 namespace braid::runtime {
 namespace {
 
-using Assignments = std::vector<std::pair<std::size_t, Value>>;
-
 class Stager {
  public:
   Stager(GraphView& graph, table::MutationBuilder& builder) : graph_(graph), builder_(builder) {
-    for (const auto& [element, draft] : graph.changes().drafts) rows_.emplace_back(element, &draft);
-    std::sort(rows_.begin(), rows_.end());  // nodes first
+    rows_.reserve(graph.changes().drafts.size());
+    for (const auto& [position, changed] : graph.changes().tables) {  // nodes first
+      const auto added = rows_.insert(rows_.end(), changed.rows.begin(), changed.rows.end());
+      if (!std::is_sorted(added, rows_.end())) std::sort(added, rows_.end());
+    }
   }
 
   Result<table::BuiltChanges> run() {
     ReadContext& context = graph_.context();
     if (context.reads) context.reads->report(builder_, graph_.schema(), context.f32_as);
+    builder_.watch([&context] { return context.budget.poll(); });
+    for (const auto& [position, changed] : graph_.changes().tables) {
+      if (!changed.rows.empty())
+        BRAID_TRY(announce(graph_.table_at(position), changed.rows.size()));
+    }
     std::map<TableId, std::vector<std::string>> removed;
     for (const auto& [element, draft] : rows_) {
       if (!draft->is_deleted || draft->is_new) continue;
+      BRAID_TRY(context.budget.step());
       removed[graph_.table_of(element).type().id].emplace_back(graph_.id(element).text());
     }
     for (const auto& [table, ids] : removed) BRAID_TRY(builder_.remove_all(table, ids));
     for (std::size_t i = 0; i < rows_.size(); ++i) {
       if (rows_[i].second->is_deleted) continue;
-      BRAID_TRY(context.budget.step(64));
       const Status written = write(i);
       if (!written) return located(in_statement(written.error()), rows_[i].second->span);
     }
@@ -51,66 +58,103 @@ class Stager {
     return position < rows_.size() ? located(plain, rows_[position].second->span) : plain;
   }
 
-  Result<Assignments> assignments(Element element, const Draft& draft) {
-    const TableReader& table = graph_.table_of(element);
-    Assignments out;
-    if (!table.type().is_schemaless) {
-      for (const auto& [name, value] : draft.assigned) {
-        BRAID_ASSIGN(Value stored, to_stored(value, table.type(), name));
-        out.emplace_back(*table.type().property_index(name), std::move(stored));
-      }
-      return out;
-    }
-    if (draft.labels && table.edge_type() != nullptr) {
-      out.emplace_back(schema::kTypeProperty, draft.labels->front());
-    } else if (draft.labels) {
-      out.emplace_back(schema::kLabelsProperty,
-                       Value::List(draft.labels->begin(), draft.labels->end()));
-    }
-    BRAID_ASSIGN(Datum::Map properties, graph_.properties(element));
-    BRAID_ASSIGN(Value document, graph_.to_value(Datum::map(std::move(properties))));
-    out.emplace_back(schema::kPropertiesProperty, std::move(document));
-    return out;
+  /// The builder finds many rows faster in the numbered table than by a lookup for each.
+  Status announce(TableReader& table, std::size_t rows) {
+    const ReadContext& context = graph_.context();
+    const TableId id = table.type().id;
+    const double lookups = static_cast<double>(rows) * context.options.rows_per_lookup;
+    constexpr double kManyRows = 4096;
+    const bool are_many = lookups >= kManyRows && !context.source.image.is_restricted();
+    // These lookups are cheaper than those of a query, and most batches commit to a new view.
+    if (are_many && lookups > 4 * (kManyRows + flushed_rows(context.source.image, id)))
+      BRAID_TRY(table.numbered());
+    return builder_.expect(id, rows, are_many ? table.shared_rows() : nullptr);
   }
 
-  // MutationBuilder::insert() would update a row that has the key.
-  Status check_key_is_free(const table::RowWrite& row) {
-    BRAID_ASSIGN(const std::string id, table::id_of(row));
-    const auto& pending = builder_.pending(row.type->id);
-    if (const auto known = pending.find(id); known != pending.end()) {
-      if (!known->second) return Unit{};
-    } else {
-      BRAID_ASSIGN(const auto stored, graph_.context().source.image.find(row.type->id, id));
-      if (!stored) return Unit{};
+  template <class Entries>
+  Status assign_document(const Entries& entries) {
+    Value::Object document;
+    document.names.reserve(entries.size());
+    document.values.reserve(entries.size());
+    for (const auto& [name, value] : entries) {
+      if (value.is_null()) continue;
+      BRAID_ASSIGN(Value member, graph_.to_value(value));
+      document.names.emplace_back(name);
+      document.values.push_back(std::move(member));
     }
-    return Error(ErrorCode::key_conflict,
-                 fmt::format("{} \"{}\" already exists", row.type->name, id),
-                 {{"type", row.type->name},
-                  {"id", id},
-                  {"remedy", "MERGE on the key alone, then SET the other properties"}});
+    row_.assigned.emplace_back(schema::kPropertiesProperty, std::move(document));
+    return Unit{};
+  }
+
+  Status assign(Element element, const Draft& draft) {
+    const schema::RecordType& type = *row_.type;
+    row_.assigned.clear();
+    if (!type.is_schemaless) {
+      for (const auto& [name, value] : draft.assigned) {
+        const std::size_t position = position_of(name);
+        BRAID_ASSIGN(Value stored, is_stored_as_is(value, type.properties[position].type)
+                                       ? datum::to_value(value, {})
+                                       : to_stored(value, type, name));
+        row_.assigned.emplace_back(position, std::move(stored));
+      }
+      return Unit{};
+    }
+    if (draft.labels && row_.is_edge) {
+      row_.assigned.emplace_back(schema::kTypeProperty, draft.labels->front());
+    } else if (draft.labels) {
+      row_.assigned.emplace_back(schema::kLabelsProperty,
+                                 Value::List(draft.labels->begin(), draft.labels->end()));
+    }
+    if (draft.is_new) return assign_document(draft.assigned);
+    BRAID_ASSIGN(const Datum::Map properties, graph_.properties(element));  // sorted by name
+    return assign_document(properties);
+  }
+
+  /// Of the row's next property. Most rows assign the same ones as the row before.
+  std::size_t position_of(std::string_view name) {
+    if (positions_.size() == row_.assigned.size()) positions_.push_back(0);
+    std::size_t& position = positions_[row_.assigned.size()];
+    const auto& properties = row_.type->properties;
+    if (position >= properties.size() || properties[position].name.data() != name.data())
+      position = *row_.type->property_index(name);
+    return position;
+  }
+
+  std::string_view endpoint_id(Element node) {
+    if (const Draft* const draft = graph_.changes().find(node); draft && draft->is_new)
+      return draft->id;
+    const TableReader& table = graph_.table_of(node);
+    const std::string_view id = table.id(node);
+    builder_.read_key(table.type().id, id);
+    return id;
   }
 
   Status write(std::size_t position) {
     const auto [element, draft] = rows_[position];
-    table::RowWrite row;
-    row.type = &graph_.table_of(element).type();
-    BRAID_ASSIGN(row.assigned, assignments(element, *draft));
-    if (!draft->is_new)
-      return builder_.update(row.type->id, graph_.id(element).text(), row.assigned);
-    row.ordinal = position;
-    row.fresh_id = draft->id;
-    row.is_edge = draft->source != kNoElement;
-    if (row.is_edge) {
-      row.src = graph_.id(draft->source).text();
-      row.dst = graph_.id(draft->target).text();
-    }
-    if (row.type->is_keyed()) BRAID_TRY(check_key_is_free(row));
-    return builder_.insert(row);
+    const TableReader& table = graph_.table_of(element);
+    row_.type = &table.type();
+    row_.is_edge = table.edge_type() != nullptr;
+    BRAID_TRY(assign(element, *draft));
+    if (!draft->is_new) return builder_.update(row_.type->id, table.id(element), row_.assigned);
+    row_.ordinal = position;
+    row_.fresh_id = draft->id;
+    // GraphWriter has checked that no edge ends at a deleted node.
+    row_.src = row_.is_edge ? endpoint_id(draft->source) : "";
+    row_.dst = row_.is_edge ? endpoint_id(draft->target) : "";
+    BRAID_ASSIGN(const std::optional<std::string> taken, builder_.create(row_));
+    if (!taken) return Unit{};
+    return Error(ErrorCode::key_conflict,
+                 fmt::format("{} \"{}\" already exists", row_.type->name, *taken),
+                 {{"type", row_.type->name},
+                  {"id", *taken},
+                  {"remedy", "MERGE on the key alone, then SET the other properties"}});
   }
 
   GraphView& graph_;
   table::MutationBuilder& builder_;
   std::vector<std::pair<Element, const Draft*>> rows_;
+  table::RowWrite row_;
+  std::vector<std::size_t> positions_;
 };
 
 }  // namespace

@@ -5,6 +5,7 @@
 #include <unordered_set>
 
 #include "query/runtime/graph/row_finder.h"
+#include "query/runtime/graph/row_hash_index.h"
 #include "query/runtime/join_table.h"
 #include "query/runtime/pipeline.h"
 #include "query/runtime/planning.h"
@@ -33,12 +34,11 @@ class LookupStage final : public RowExpander {
     ++probes_;
     if (lookup_.by != algebra::IndexLookup::By::properties || lookup_.equal.empty() ||
         lookup_.one_of || lookup_.low || lookup_.high || lookup_.prefix || lookup_.is_ordered ||
-        context_.writer || !context_.switches().hash_joins || !std::has_single_bit(probes_) ||
-        probes_ == 1) {
+        !context_.switches().hash_joins || !std::has_single_bit(probes_) || probes_ == 1) {
       return false;
     }
-    // Rows that are not flushed yet are not counted.
-    const double rows = 4096 + flushed_rows(context_.source.image, lookup_.table);
+    // Rows that are not flushed yet may not be counted.
+    const double rows = 4096 + estimated_rows(context_.source, lookup_.table);
     const auto lookups = static_cast<double>(probes_ + rows_found_);
     return lookups * context_.request.options.rows_per_lookup > rows &&
            context_.budget.check_room(static_cast<std::uint64_t>(rows) * 512).ok();
@@ -64,6 +64,43 @@ class LookupStage final : public RowExpander {
     return Unit{};
   }
 
+  /// A statement that writes needs a hash table that follows its changes.
+  Status hash_changing_table() {
+    const double spent =
+        static_cast<double>(probes_ + rows_found_) * context_.request.options.rows_per_lookup;
+    BRAID_ASSIGN(const bool is_worth,
+                 RowHashIndex::is_worth_building(context_.graph, {&lookup_.table, 1}, spent));
+    if (!is_worth) return Unit{};
+    auto hash_of = [this, values = std::vector<Datum>(lookup_.equal.size())](
+                       Element row) mutable -> Result<std::optional<std::uint64_t>> {
+      for (std::size_t i = 0; i < values.size(); ++i) {
+        BRAID_ASSIGN(values[i], context_.graph.property(row, lookup_.properties[i]));
+        if (values[i].is_null()) return std::optional<std::uint64_t>();
+      }
+      return std::optional(hash_values(values));
+    };
+    changing_ = std::make_unique<RowHashIndex>(context_.graph, context_.graph.table(lookup_.table),
+                                               std::move(hash_of));
+    hashed_names_ = lookup_.properties;
+    hashed_names_.resize(lookup_.equal.size());
+    return Unit{};
+  }
+
+  Status probe_changing_table() {
+    BRAID_TRY(changing_->refresh());
+    waiting_.clear();
+    changing_->find(hash_values(probe_.equal), hashed_names_, probe_.equal, waiting_);
+    std::sort(waiting_.rbegin(), waiting_.rend());
+    return context_.budget.step(4 + waiting_.size());
+  }
+
+  std::size_t produce_waiting(std::size_t room) {
+    const std::size_t made = std::min(room, waiting_.size());
+    std::copy_n(waiting_.rbegin(), made, std::back_inserter(found_));
+    waiting_.resize(waiting_.size() - made);
+    return made;
+  }
+
   Result<std::size_t> produce_hashed(std::size_t room) {
     if (first_matches_.empty()) {
       BRAID_ASSIGN(const auto keys, context_.evaluator.evaluate(lookup_.equal, input_));
@@ -87,11 +124,16 @@ class LookupStage final : public RowExpander {
 
   Status start(std::size_t row) override {
     if (hashed_ != nullptr) return Unit{};
-    if (is_hashing_due()) return hash_table();
+    if (changing_ == nullptr && is_hashing_due()) {
+      if (!context_.writer) return hash_table();
+      // The order of the matches must not depend on the number of hidden rows.
+      if (!context_.source.image.is_restricted()) BRAID_TRY(hash_changing_table());
+    }
     probe_.equal.clear();
     for (const Expression& member : lookup_.equal) {
       BRAID_ASSIGN(probe_.equal.emplace_back(), value_of(member, row));
     }
+    if (changing_ != nullptr) return probe_changing_table();
     for (const auto& [expression, value] :
          {std::pair(&lookup_.low, &probe_.low), std::pair(&lookup_.high, &probe_.high),
           std::pair(&lookup_.prefix, &probe_.prefix)}) {
@@ -112,8 +154,10 @@ class LookupStage final : public RowExpander {
 
   Result<std::size_t> produce(std::size_t room) override {
     if (hashed_ != nullptr) return produce_hashed(room);
+    if (changing_ != nullptr) return produce_waiting(room);
     std::size_t made = 0;
     while (made < room) {
+      BRAID_TRY(context_.budget.step(finder_.is_scanning() ? room - made : 1));
       if (finder_.is_scanning()) {
         const std::size_t before = found_.size();
         if (finder_.scan(room - made, found_) == 0) break;
@@ -159,6 +203,10 @@ class LookupStage final : public RowExpander {
   std::unique_ptr<JoinTable> hashed_;
   Selection first_matches_;
   Selection matches_;
+  std::unique_ptr<RowHashIndex> changing_;
+  std::vector<std::string> hashed_names_;
+  /// The matches of the row that are still to come, in reverse order.
+  std::vector<Element> waiting_;
 };
 
 }  // namespace

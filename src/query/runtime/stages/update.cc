@@ -2,6 +2,7 @@
 // Update. It collects the changes of all rows, so that no value sees them, and then makes them.
 #include <algorithm>
 #include <map>
+#include <memory_resource>
 #include <unordered_map>
 
 #include "query/runtime/eval/primitives.h"
@@ -20,9 +21,9 @@ struct PendingUpdate {
     bool is_copied = false;
   };
   Element element = kNoElement;
+  std::pmr::map<std::string, Assigned> assigned;
   /// If set, the element loses the properties that are not assigned.
   const UpdateItem* replaced_by = nullptr;
-  std::map<std::string, Assigned> assigned = {};
   std::vector<const UpdateItem*> label_changes = {};
 };
 
@@ -33,8 +34,7 @@ class UpdateStage final : public Stage {
 
   void reset(const Batch& argument) override {
     Stage::reset(argument);
-    pending_.clear();
-    positions_.clear();
+    clear();
     memory_.clear();
   }
 
@@ -48,16 +48,22 @@ class UpdateStage final : public Stage {
   }
 
   Status finish() override {
-    positions_.clear();
     memory_.clear();  // the writer counts what it takes over
     for (PendingUpdate& update : pending_) BRAID_TRY(write(std::move(update)));
-    pending_.clear();
+    clear();
     return Unit{};
   }
 
  private:
   /// Of a pending element, and of one of its properties.
   static constexpr std::uint64_t kEntryBytes = 128;
+  static constexpr std::size_t kArenaBytes = 768;
+
+  void clear() {
+    pending_.clear();
+    positions_ = decltype(positions_)(&arena_);
+    arena_.release();
+  }
 
   /// Whether taking each item for all rows gives the same as taking each row for all items.
   Result<bool> are_rows_independent(const Batch& batch) {
@@ -142,7 +148,7 @@ class UpdateStage final : public Stage {
     const auto [at, is_first] = positions_.try_emplace(element, pending_.size());
     if (is_first) {
       BRAID_TRY(memory_.grow(kEntryBytes));
-      pending_.push_back({element});
+      pending_.push_back({element, decltype(PendingUpdate::assigned)(&arena_)});
     }
     PendingUpdate& update = pending_[at->second];
     if (item.kind >= UpdateItem::Kind::add_labels) {
@@ -163,6 +169,7 @@ class UpdateStage final : public Stage {
   }
 
   Status assign(PendingUpdate& update, const std::string& name, PendingUpdate::Assigned value) {
+    BRAID_TRY(context_.budget.step());
     const bool is_new = update.assigned.insert_or_assign(name, std::move(value)).second;
     return is_new ? memory_.grow(kEntryBytes + name.size()) : Status(Unit{});
   }
@@ -175,7 +182,8 @@ class UpdateStage final : public Stage {
       for (const auto& entry : old)
         update.assigned.try_emplace(entry.first, PendingUpdate::Assigned{{}, item});
     }
-    for (auto& [name, assigned] : update.assigned) {
+    for (auto& [text, assigned] : update.assigned) {
+      GraphWriter::PropertyName name{text};
       writer.set_span(assigned.item->span);
       BRAID_TRY(located(
           writer.set_property(update.element, name, std::move(assigned.value), assigned.is_copied),
@@ -190,8 +198,9 @@ class UpdateStage final : public Stage {
   }
 
   const std::vector<UpdateItem>& items_;
+  std::pmr::monotonic_buffer_resource arena_{kArenaBytes};
   std::vector<PendingUpdate> pending_;
-  std::unordered_map<Element, std::size_t> positions_;
+  std::pmr::unordered_map<Element, std::size_t> positions_{&arena_};
   datum::Reservation memory_;
 };
 

@@ -1,0 +1,67 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "query/runtime/stages/element_creator.h"
+
+#include <algorithm>
+
+#include <fmt/format.h>
+
+namespace braid::runtime {
+
+ElementCreator::ElementCreator(Context& context, const algebra::Create::Element& element,
+                               bool rejects_nulls)
+    : context_(context), element_(element), rejects_nulls_(rejects_nulls), kind_{element.labels} {
+  if (!element.properties || element.properties->kind != Expression::Kind::map) return;
+  const std::vector<std::string>& names = element.properties->names;
+  names_.reserve(names.size());
+  for (std::size_t i = 0; i < names.size(); ++i)
+    names_.emplace_back(GraphWriter::PropertyName{names[i]}, i);
+  // Of equal names the last one counts.
+  std::sort(names_.begin(), names_.end(), [](const auto& left, const auto& right) {
+    return std::pair(left.first.text, right.second) < std::pair(right.first.text, left.second);
+  });
+  const auto is_same = [](const auto& left, const auto& right) {
+    return left.first.text == right.first.text;
+  };
+  names_.erase(std::unique(names_.begin(), names_.end(), is_same), names_.end());
+}
+
+Status ElementCreator::evaluate(const Batch& rows) {
+  if (!element_.properties) return Unit{};
+  const Expression& map = *element_.properties;
+  const auto parts = names_.empty() ? std::span(&map, 1) : std::span(map.operands);
+  BRAID_ASSIGN(values_, located(context_.evaluator.evaluate(parts, rows), map.span));
+  return Unit{};
+}
+
+Result<Element> ElementCreator::write(std::size_t row, Element source, Element target) {
+  if (element_.is_edge && (source == kNoElement || target == kNoElement)) {
+    return datum::fault("SemanticError", "InvalidArgumentValue",
+                        "an end of the new relationship is null; filter such rows out first");
+  }
+  GraphWriter& writer = *context_.writer;
+  writer.set_span(element_.span);
+  BRAID_ASSIGN(const Element created,
+               element_.is_edge ? writer.create_edge(kind_, source, target, element_.is_undirected)
+                                : writer.create_node(kind_));
+  for (auto& [name, column] : names_) BRAID_TRY(assign(created, name, (*values_[column])[row]));
+  if (!names_.empty() || values_.empty()) return created;
+  const Datum map = (*values_.front())[row];
+  if (!map.is(Type::map)) return datum::wrong_type("a pattern", "a Map of properties", map);
+  for (const auto& [text, value] : map.entries()) {
+    GraphWriter::PropertyName name{text};
+    BRAID_TRY(assign(created, name, value));
+  }
+  return created;
+}
+
+Status ElementCreator::assign(Element created, GraphWriter::PropertyName& name, Datum value) {
+  if (rejects_nulls_ && !datum::compare(datum::Comparison::equal, value, value).value_or(false)) {
+    return datum::fault("SemanticError", "MergeReadOwnWrites",
+                        fmt::format("MERGE can never match the property {}, which is null or "
+                                    "NaN; assign it with SET instead",
+                                    name.text));
+  }
+  return context_.writer->set_property(created, name, std::move(value));
+}
+
+}  // namespace braid::runtime

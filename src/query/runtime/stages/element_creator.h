@@ -1,0 +1,41 @@
+// SPDX-License-Identifier: Apache-2.0
+// Creates one element of a CREATE or MERGE pattern for the rows of a batch. It evaluates the
+// properties by column, and looks up the labels and property names once.
+// Layer: runtime. Threads: one.
+#pragma once
+
+#include <utility>
+#include <vector>
+
+#include "query/runtime/context.h"
+
+namespace braid::runtime {
+
+class ElementCreator {
+ public:
+  ElementCreator(Context& context, const algebra::Create::Element& element, bool rejects_nulls);
+
+  const algebra::Create::Element& element() const { return element_; }
+  Status evaluate(const Batch& rows);
+  /// For a row of the last evaluate(). A node ignores the ends.
+  Result<Element> create(std::size_t row, Element source, Element target) {
+    return located(write(row, source, target), element_.span);
+  }
+  /// Frees the values of the last evaluate().
+  void clear() { values_.clear(); }
+
+ private:
+  Result<Element> write(std::size_t row, Element source, Element target);
+  Status assign(Element created, GraphWriter::PropertyName& name, Datum value);
+
+  Context& context_;
+  const algebra::Create::Element& element_;
+  const bool rejects_nulls_;
+  GraphWriter::NewRows kind_;
+  /// Of a map literal, sorted by name, with the position in `values_`. If it is empty, `values_`
+  /// has at most one column, which holds maps.
+  std::vector<std::pair<GraphWriter::PropertyName, std::size_t>> names_;
+  std::vector<ColumnPointer> values_;
+};
+
+}  // namespace braid::runtime
