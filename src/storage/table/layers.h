@@ -144,6 +144,13 @@ class FragmentEdges {
   virtual Result<std::span<const std::uint32_t>> edges_of(
       std::string_view node, state::Direction direction,
       std::vector<std::uint32_t>& scratch) const = 0;
+  /// The size of edges_of(), or up to a few hundred less.
+  virtual Result<std::uint64_t> estimate_degree(std::string_view node,
+                                                state::Direction direction) const {
+    std::vector<std::uint32_t> scratch;
+    BRAID_ASSIGN(const auto ordinals, edges_of(node, direction, scratch));
+    return std::uint64_t{ordinals.size()};
+  }
 };
 
 /// Opens what pins name.
