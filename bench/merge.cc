@@ -3,8 +3,11 @@
 
 #include <algorithm>
 #include <chrono>
+#include <cstdio>
 #include <cstdlib>
 #include <filesystem>
+#include <fstream>
+#include <functional>
 #include <sys/resource.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -51,17 +54,81 @@ Status fill_graph(const std::string& path, std::uint64_t rows) {
   return graph.close();
 }
 
-/// In a child process, so that the memory of the load is not counted for the merges.
-Status make_graph(const std::string& path, std::uint64_t rows) {
+/// Keeps the memory of one step from being counted for another.
+Status in_child_process(const std::function<Status()>& step) {
+  std::fflush(stdout);
   const pid_t child = ::fork();
   if (child == 0) {
-    const Status filled = fill_graph(path, rows);
-    if (!filled) fmt::print(stderr, "{}\n", to_string(filled.error()));
-    std::_Exit(filled ? 0 : 1);
+    const Status done = step();
+    if (!done) fmt::print(stderr, "{}\n", to_string(done.error()));
+    std::fflush(stdout);
+    std::_Exit(done ? 0 : 1);
   }
   int status = -1;
   if (child > 0 && ::waitpid(child, &status, 0) == child && status == 0) return Unit{};
-  return Error(ErrorCode::io_error, "the graph could not be created").with("path", path);
+  return Error(ErrorCode::io_error, "a step of the benchmark failed");
+}
+
+/// The source loads the even rows.
+struct LargeMerge {
+  const char* name;
+  /// The merge's time divided by that of the load.
+  double target;
+  /// The target inserts this many odd rows.
+  std::uint64_t target_rows = 0;
+  /// The even rows exist before the branch does.
+  bool updates = false;
+  /// The source then updates every thousandth row, so that none of its files can be adopted.
+  bool rewrites = false;
+};
+
+/// Leaves the milliseconds of the source's load in a file beside the graph.
+Status prepare_large(const std::string& path, const LargeMerge& merge, std::uint64_t rows) {
+  BRAID_ASSIGN(Graph graph, Graph::init(path, kMergeSchema));
+  if (merge.updates) BRAID_TRY(write_items(graph, "main", 0, 2, rows, 0));
+  BRAID_TRY(graph.create_branch("side"));
+  BRAID_ASSIGN(const double load_ms, write_items(graph, "side", 0, 2, rows, merge.updates ? 1 : 0));
+  if (merge.rewrites) BRAID_TRY(write_items(graph, "side", 0, 2000, rows / 1000, 2));
+  if (merge.target_rows > 0)
+    BRAID_TRY(write_items(graph, "main", 1, rows / merge.target_rows * 2, merge.target_rows, 0));
+  std::ofstream(path + ".ms") << load_ms;
+  return graph.close();
+}
+
+Status time_large(const std::string& path, const LargeMerge& merge, std::uint64_t rows) {
+  double load_ms = 0;
+  std::ifstream(path + ".ms") >> load_ms;
+  BRAID_ASSIGN(Graph graph, Graph::open(path));
+  const auto start = std::chrono::steady_clock::now();
+  BRAID_ASSIGN(const MergeResult result, graph.merge("side"));
+  const double merge_ms =
+      std::chrono::duration<double, std::milli>(std::chrono::steady_clock::now() - start).count();
+  if (!result.receipt || result.receipt->nodes_inserted + result.receipt->nodes_updated != rows)
+    return Error(ErrorCode::internal, "the merge did not bring in the changed rows");
+  rusage usage{};
+  ::getrusage(RUSAGE_SELF, &usage);
+  fmt::print(
+      "{} rows, {}: {:.0f} ms; load {:.0f} ms; ratio {:.2f} (target {}); {} MiB (target 256)\n",
+      rows, merge.name, merge_ms, load_ms, merge_ms / load_ms, merge.target,
+      usage.ru_maxrss / 1024);
+  return graph.close();
+}
+
+Status bench_large_merges(const std::string& path, std::uint64_t rows) {
+  const LargeMerge merges[] = {
+      {"fast-forward", 0.1},
+      {"merge with 50 rows", 1, 50},
+      {"merge with as many rows", 1, rows},
+      {"merge of updates", 1, 50, true},
+      {"merge that rewrites the files", 1, 50, false, true},
+      {"merge of updates that rewrites the files", 1, 50, true, true},
+  };
+  for (const LargeMerge& merge : merges) {
+    BRAID_TRY(in_child_process([&] { return prepare_large(path, merge, rows); }));
+    BRAID_TRY(in_child_process([&] { return time_large(path, merge, rows); }));
+    std::filesystem::remove_all(path);
+  }
+  return Unit{};
 }
 
 struct MergeTimes {
@@ -105,8 +172,9 @@ Status bench_merge(const MergeBenchOptions& options) {
   const std::string large = options.directory + "/large";
   const std::uint64_t large_rows = options.rows * options.scale;
   std::filesystem::create_directories(options.directory);
-  BRAID_TRY(make_graph(small, options.rows));
-  BRAID_TRY(make_graph(large, large_rows));
+  BRAID_TRY(bench_large_merges(options.directory + "/bulk", 10 * options.rows));
+  BRAID_TRY(in_child_process([&] { return fill_graph(small, options.rows); }));
+  BRAID_TRY(in_child_process([&] { return fill_graph(large, large_rows); }));
 
   BRAID_ASSIGN(const MergeTimes in_small,
                time_merges(small, options.rows, 50, options.repetitions));

@@ -12,7 +12,8 @@ namespace braid::bench {
 struct MergeBenchOptions {
   /// Must not exist.
   std::string directory;
-  /// Of the smaller graph, at least 4,000; the larger has `scale` times as many.
+  /// Of the smaller graph, at least 4,000; the larger has `scale` times as many. The large merges
+  /// have ten times as many.
   std::uint64_t rows = 100'000;
   std::uint64_t scale = 100;
   std::uint64_t repetitions = 11;

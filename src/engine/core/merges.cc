@@ -2,6 +2,8 @@
 // The methods of Graph for merges, reverts, cherry-picks and schema changes.
 #include "engine/core/merges.h"
 
+#include <type_traits>
+
 #include "engine/core/graph_calls.h"
 #include "engine/core/handles.h"
 #include "storage/index/index_store.h"
@@ -27,19 +29,21 @@ void index_new_schema(GraphCore& core, std::string_view branch) {
   core.fragments().indexes().backfill({history::image_of(core.store(), *present, **found)});
 }
 
-/// Calls `work(writer)` while no other merge or schema change runs.
+/// Calls `work(writer, lock)`. No other merge or schema change commits while the lock is held.
 template <class Work>
-auto revise(GraphCore& core, const Work& work) -> decltype(work(**core.writer())) {
+auto revise(GraphCore& core, const Work& work)
+    -> std::invoke_result_t<Work, const write::Writer&, merge::RevisionLock&> {
   BRAID_ASSIGN(const write::Writer* const writer, core.writer());
-  const env::Lock lock(core.revision_mutex());
-  return work(*writer);
+  merge::RevisionLock lock(core.revision_mutex());
+  return work(*writer, lock);
 }
 
 /// The same for work that may give `branch` another schema.
 template <class Work>
 auto revise(GraphCore& core, std::string_view branch, const Work& work) {
-  return revise(core, [&](const write::Writer& writer) {
-    auto result = work(writer);
+  return revise(core, [&](const write::Writer& writer, merge::RevisionLock& lock) {
+    auto result = work(writer, lock);
+    lock.reacquire();
     if (result) index_new_schema(core, branch);
     return result;
   });
@@ -64,8 +68,8 @@ Result<MergeResult> replay_revision(Graph& graph, write::Method method, std::str
                                     std::string_view revision, const MergeOptions& options) {
   const Graph bulk = Handles::for_bulk_work(graph);
   const Permit permit(bulk);
-  const auto replay = [&](const write::Writer& writer) {
-    return merge::replay_commit(writer, method, revision, *permit.options(options));
+  const auto replay = [&](const write::Writer& writer, merge::RevisionLock& lock) {
+    return merge::replay_commit(writer, lock, method, revision, *permit.options(options));
   };
   return permit.run({need::change(options.branch, name), need::revision(revision, options.branch),
                      need::read(options.branch)},
@@ -77,8 +81,8 @@ Result<MergeResult> replay_revision(Graph& graph, write::Method method, std::str
 Result<MergeResult> engine::run_merge(GraphCore& core, std::string_view source,
                                       const MergeOptions& options,
                                       std::span<const DomainRequest> operations) {
-  return revise(core, options.branch, [&](const write::Writer& writer) {
-    return merge::merge_branch(writer, source, options, operations);
+  return revise(core, options.branch, [&](const write::Writer& writer, merge::RevisionLock& lock) {
+    return merge::merge_branch(writer, lock, source, options, operations);
   });
 }
 
@@ -117,7 +121,7 @@ Result<PendingMerge> Graph::resolve_conflicts(const std::vector<ConflictResoluti
                                               const WriteOptions& options) {
   const Graph bulk = Handles::for_bulk_work(*this);
   const Permit permit(bulk);
-  const auto resolve_all = [&](const write::Writer& writer) {
+  const auto resolve_all = [&](const write::Writer& writer, merge::RevisionLock&) {
     return merge::resolve_conflicts(writer, resolutions, *permit.options(options));
   };
   return permit.run(
@@ -135,7 +139,7 @@ Status Graph::abort_merge(const WriteOptions& options) {
   const Permit permit(*this);
   return permit.run({need::all_rows(), need::read(options.branch)}, [&](GraphCore& core) -> Status {
     BRAID_TRY(check_pending_merge(permit, core, options.branch, "abort_merge"));
-    return revise(core, [&](const write::Writer& writer) {
+    return revise(core, [&](const write::Writer& writer, merge::RevisionLock&) {
       return merge::abort_merge(writer, *permit.options(options));
     });
   });
@@ -152,7 +156,7 @@ Result<MergeResult> Graph::cherry_pick(std::string_view revision, const MergeOpt
 Result<SchemaResult> Graph::apply_schema(std::string_view schema, const SchemaOptions& options) {
   const Graph bulk = Handles::for_bulk_work(*this);
   const Permit permit(bulk);
-  const auto change = [&](const write::Writer& writer) {
+  const auto change = [&](const write::Writer& writer, merge::RevisionLock&) {
     return merge::apply_schema(writer, schema, *permit.options(options));
   };
   return permit.run({need::on_target(Action::kSchemaApply, {}, options.branch, "apply_schema")},

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "txn/history/written_rows.h"
 
+#include <algorithm>
+
 #include "txn/commit/committed_rows.h"
 #include "txn/commit/replay.h"
 
@@ -11,6 +13,41 @@ namespace {
 constexpr std::uint64_t kIdEntryBytes = 80;
 
 Position position_of(const Revision& commit) { return commit ? commit->position : Position{}; }
+
+/// Calls `visit(record, is on the path of to)`, newest first, while it returns true. Returns the
+/// common first-parent ancestor, unless it was stopped.
+template <class Visit>
+Result<Revision> walk_to_common_ancestor(const Store& store, Revision from, Revision to,
+                                         const Visit& visit) {
+  for (bool continues = true; continues && from != to;) {
+    BRAID_TRY(store.step_commit());
+    const bool is_forward = position_of(from) < position_of(to);
+    Revision& newer = is_forward ? to : from;
+    BRAID_ASSIGN(const log::Record record, log::read_one(store.log, newer->position));
+    BRAID_ASSIGN(continues, visit(record, is_forward));
+    BRAID_ASSIGN(const CommitLinks links, links_of(record));
+    newer = links.first_parent();
+  }
+  return from;
+}
+
+/// By the tags of its sections, because cleanup may have removed the list of moved edges.
+bool changes_only_rows(const log::Record& record) {
+  return std::ranges::none_of(record.sections, [](const log::Section& section) {
+    return section.tag == state::number_of(state::SectionTag::schema) ||
+           section.tag == state::number_of(state::SectionTag::moved_edges);
+  });
+}
+
+/// Moves a cursor forward to the first row whose id is not below `id`, by steps if that is near.
+Status advance_to(table::FragmentCursor& cursor, std::string_view id) {
+  constexpr int kStepsPerSeek = 12;
+  for (int steps = 0; cursor.valid() && cursor.id() < id; ++steps) {
+    if (steps == kStepsPerSeek) return cursor.seek(id);
+    BRAID_TRY(cursor.next());
+  }
+  return Unit{};
+}
 
 }  // namespace
 
@@ -33,65 +70,155 @@ void IdMerge::add(std::size_t tag, std::shared_ptr<const IdSet> set) {
 }
 
 Status IdMerge::add(std::size_t tag, std::shared_ptr<const table::Fragment> fragment) {
-  table::FragmentCursor cursor(std::move(fragment));
+  table::FragmentCursor cursor(fragment);
   BRAID_TRY(cursor.seek(first_id_));
   if (!cursor.valid()) return Unit{};
   Entry first(cursor.id(), tag);
-  sources_.emplace(std::move(first), Source{nullptr, {}, std::move(cursor)});
+  sources_.emplace(std::move(first), Source{nullptr, {}, std::move(cursor), std::move(fragment)});
+  return Unit{};
+}
+
+Status IdMerge::advance_lowest(std::string_view at_least) {
+  auto node = sources_.extract(sources_.begin());
+  Source& source = node.mapped();
+  if (std::optional<table::FragmentCursor>& cursor = source.in_fragment) {
+    BRAID_TRY(cursor->next());
+    BRAID_TRY(advance_to(*cursor, at_least));
+    if (!cursor->valid()) return Unit{};
+    node.key().first = cursor->id();
+  } else {
+    const std::set<std::string>& ids = source.set->ids();
+    if (++source.in_set != ids.end() && *source.in_set < at_least)
+      source.in_set = ids.lower_bound(std::string(at_least));
+    if (source.in_set == ids.end()) return Unit{};
+    node.key().first = *source.in_set;
+  }
+  sources_.insert(sources_.begin(), std::move(node));
   return Unit{};
 }
 
 Result<std::optional<IdMerge::Entry>> IdMerge::next() {
   if (sources_.empty()) return std::optional<Entry>();
   Entry lowest = sources_.begin()->first;
-  while (!sources_.empty() && sources_.begin()->first == lowest) {
-    auto node = sources_.extract(sources_.begin());
-    Source& source = node.mapped();
-    if (std::optional<table::FragmentCursor>& cursor = source.in_fragment) {
-      BRAID_TRY(cursor->next());
-      if (!cursor->valid()) continue;
-      node.key().first = cursor->id();
-    } else {
-      if (++source.in_set == source.set->ids().end()) continue;
-      node.key().first = *source.in_set;
-    }
-    sources_.insert(std::move(node));
-  }
+  while (!sources_.empty() && sources_.begin()->first == lowest) BRAID_TRY(advance_lowest());
   return std::optional(std::move(lowest));
+}
+
+Status IdMerge::skip_to(std::string_view id) {
+  while (!sources_.empty() && sources_.begin()->first.first < id) BRAID_TRY(advance_lowest(id));
+  return Unit{};
+}
+
+Result<std::vector<std::string>> IdMerge::sample(std::uint64_t step) const {
+  std::vector<std::string> ids;
+  for (const auto& [entry, source] : sources_) {
+    if (source.set != nullptr) {
+      std::uint64_t count = 0;
+      for (const std::string& id : source.set->ids()) {
+        if (++count % step == 0) ids.push_back(id);
+      }
+      continue;
+    }
+    for (std::uint64_t row = step - 1; row < source.fragment->rows(); row += step) {
+      BRAID_ASSIGN(const auto place, source.fragment->place_of(static_cast<std::uint32_t>(row)));
+      BRAID_ASSIGN(ids.emplace_back(), source.fragment->id_at(place));
+    }
+  }
+  std::ranges::sort(ids);
+  return ids;
+}
+
+Result<std::optional<std::string>> IdMerge::next_shared(const Store& store,
+                                                        std::span<const std::size_t> groups,
+                                                        std::vector<std::size_t>& tags) {
+  tags.clear();
+  while (!sources_.empty()) {
+    BRAID_TRY(store.step_row());
+    const Entry& lowest = sources_.begin()->first;
+    const auto other = std::ranges::find_if(sources_, [&](const auto& source) {
+      return groups[source.first.second] != groups[lowest.second];
+    });
+    if (other == sources_.end()) break;
+    if (other->first.first != lowest.first) {
+      BRAID_TRY(advance_lowest(other->first.first));
+      continue;
+    }
+    std::string id = lowest.first;
+    while (!sources_.empty() && sources_.begin()->first.first == id) {
+      tags.push_back(sources_.begin()->first.second);
+      BRAID_TRY(advance_lowest());
+    }
+    return std::optional(std::move(id));
+  }
+  return std::optional<std::string>();
 }
 
 Result<WrittenRows> WrittenRows::between(const Store& store, const manifest::Root& root,
                                          const CommitView& from, const CommitView& to,
                                          std::uint64_t id_bytes_max) {
   WrittenRows rows(store, from, to);
-  Revision newer = from.branch.head;
-  Revision older = to.branch.head;
-  while (newer != older) {
-    BRAID_TRY(store.step_commit());
-    if (position_of(newer) < position_of(older)) std::swap(newer, older);
-    BRAID_ASSIGN(const log::Record record, log::read_one(store.log, newer->position));
-    BRAID_TRY(rows.add_commit(root, record));
+  const auto add = [&](const log::Record& record, bool is_forward) -> Result<bool> {
+    BRAID_TRY(rows.add_commit(root, record, is_forward));
     if (rows.id_bytes_ > id_bytes_max) {
       for (const auto& [table, written] : std::exchange(rows.written_, {}))
         rows.unknown_.insert(table);
       rows.id_bytes_ = 0;
     }
-    BRAID_ASSIGN(const CommitLinks links, links_of(record));
-    newer = links.first_parent();
-  }
-  if (newer) rows.common_ = &from.version().as_of(newer->position).catalog->schema();
+    return true;
+  };
+  BRAID_ASSIGN(const Revision common,
+               walk_to_common_ancestor(store, from.branch.head, to.branch.head, add));
+  if (common) rows.common_ = &from.version().as_of(common->position).catalog->schema();
   return rows;
 }
 
-Status WrittenRows::add_commit(const manifest::Root& root, const log::Record& record) {
+Result<bool> WrittenRows::exceed(const Store& store, const CommitView& from, const CommitView& to,
+                                 std::uint64_t rows_max, std::uint64_t file_bytes_max) {
+  std::uint64_t rows = 0;
+  std::uint64_t file_bytes = 0;
+  const auto is_within = [&] { return rows <= rows_max && file_bytes <= file_bytes_max; };
+  const auto add = [&](const log::Record& record, bool) -> Result<bool> {
+    BRAID_ASSIGN(const commit::CommitRecord commit, commit::decode_commit(record, store.graph));
+    if (!commit.meta) return commit::does_not_follow(record.position, "parent");
+    for (const manifest::TableCounts& counts : commit.meta->tables)
+      rows += counts.inserted + counts.updated + counts.removed;
+    for (const table::Pin& pin : commit.pins) file_bytes += pin.size_bytes;
+    return is_within();
+  };
+  BRAID_TRY(walk_to_common_ancestor(store, from.branch.head, to.branch.head, add));
+  return !is_within();
+}
+
+WrittenRows::Extent WrittenRows::extent(TableId table) const {
+  const auto found = extents_.find(table);
+  return found == extents_.end() ? Extent{} : found->second;
+}
+
+const WrittenRows::Written* WrittenRows::written(TableId table) const {
+  const auto found = written_.find(table);
+  return found == written_.end() || unknown_.contains(table) ? nullptr : &found->second;
+}
+
+Status WrittenRows::add_commit(const manifest::Root& root, const log::Record& record,
+                               bool is_forward) {
   BRAID_ASSIGN(const commit::CommitRecord commit, commit::decode_commit(record, store_->graph));
   if (!commit.meta) return commit::does_not_follow(record.position, "parent");
-  if (commit::is_reduced(record, state::SectionTag::changes)) {
-    for (const manifest::TableCounts& counts : commit.meta->tables) unknown_.insert(counts.table);
-    return Unit{};
+  const bool is_reduced = commit::is_reduced(record, state::SectionTag::changes);
+  // A schema change may alter the hash of a table without writing its rows.
+  bool is_needed = commit.meta->catalog == record.position;
+  for (const manifest::TableCounts& counts : commit.meta->tables) {
+    Extent& sum = extents_[counts.table];
+    sum.rows += counts.inserted + counts.updated + counts.removed;
+    sum.removed += is_forward ? counts.removed : counts.inserted;
+    if (is_reduced) unknown_.insert(counts.table);
+    is_needed = is_needed || !unknown_.contains(counts.table);
   }
-  const auto schema = root.catalogs->at(commit.meta->catalog)->schema();
-  BRAID_ASSIGN(const table::ChangeSet changes, commit::inline_rows_of(record, *schema));
+  if (!is_needed) return Unit{};
+  if (is_reduced || std::ranges::any_of(record.sections, &log::Section::replaced))
+    hash_change_.reset();
+  if (is_reduced) return Unit{};
+  BRAID_ASSIGN(const table::ChangeSet changes,
+               commit::inline_rows_of(record, root.catalogs->schema_at(commit.meta->catalog)));
   for (const table::TableChanges& table : changes.tables) {
     if (unknown_.contains(table.table)) continue;
     std::shared_ptr<IdSet>& ids = written_[table.table].in_records;
@@ -100,11 +227,31 @@ Status WrittenRows::add_commit(const manifest::Root& root, const log::Record& re
     for (const table::RowChange& change : table.rows) BRAID_TRY(ids->insert(change.row.id));
     id_bytes_ += ids->bytes();
   }
-  for (const table::Pin& pin : commit.pins) {
-    if (!root.layers->names(pin.object)) unknown_.insert(pin.table);
-    if (!unknown_.contains(pin.table)) written_[pin.table].pins.emplace_back(pin, schema);
+  add_files(root, commit, is_forward && changes_only_rows(record));
+  if (!hash_change_) return Unit{};
+  for (const table::HashPart& part : changes.hash_parts) {
+    if (is_forward) {
+      hash_change_->add({part.table, part.property}, part.delta);
+    } else {
+      hash_change_->remove({part.table, part.property}, part.delta);
+    }
   }
   return Unit{};
+}
+
+void WrittenRows::add_files(const manifest::Root& root, const commit::CommitRecord& commit,
+                            bool is_plain_change) {
+  if (commit.pins.empty()) return;
+  for (const manifest::TableCounts& counts : commit.meta->tables) {
+    Files files{{}, root.catalogs->at(commit.meta->catalog)->schema(), counts, is_plain_change};
+    for (const table::Pin& pin : commit.pins) {
+      if (pin.table != counts.table) continue;
+      if (!root.layers->names(pin.object)) unknown_.insert(pin.table);
+      files.pins.push_back(pin);
+    }
+    if (!unknown_.contains(counts.table))
+      written_[counts.table].in_files.push_back(std::move(files));
+  }
 }
 
 bool WrittenRows::needs_scan(schema::TypeRef from, schema::TypeRef to) const {
@@ -115,6 +262,11 @@ bool WrittenRows::needs_scan(schema::TypeRef from, schema::TypeRef to) const {
     if (from_->branch.catalog != to_->branch.catalog) return true;
     if (to.is_edge && !unknown_.empty()) return true;
   }
+  return has_replaced_values(from, to);
+}
+
+bool WrittenRows::has_replaced_values(schema::TypeRef from, schema::TypeRef to) const {
+  if (common_ == nullptr) return false;
   const schema::RecordType* const common = table::type_of(*common_, to->id);
   if (!from || from->id != to->id) {
     return common != nullptr || (from && table::type_of(*common_, from->id) != nullptr);
@@ -150,11 +302,13 @@ Status WrittenRows::add_written(TableId table, std::size_t tag, IdMerge& ids) co
   const auto found = written_.find(table);
   if (found == written_.end()) return Unit{};
   if (found->second.in_records != nullptr) ids.add(tag, found->second.in_records);
-  for (const auto& [pin, schema] : found->second.pins) {
-    if (pin.summary.last_id < ids.first_id()) continue;
-    BRAID_TRY(store_->step_commit());
-    BRAID_ASSIGN(auto fragment, commit::open_pinned(pin, schema, store_->fragments));
-    BRAID_TRY(ids.add(tag, std::move(fragment)));
+  for (const Files& files : found->second.in_files) {
+    for (const table::Pin& pin : files.pins) {
+      if (pin.summary.last_id < ids.first_id()) continue;
+      BRAID_TRY(store_->step_commit());
+      BRAID_ASSIGN(auto fragment, commit::open_pinned(pin, files.schema, store_->fragments));
+      BRAID_TRY(ids.add(tag, std::move(fragment)));
+    }
   }
   return Unit{};
 }

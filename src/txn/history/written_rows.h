@@ -8,11 +8,14 @@
 #include <memory>
 #include <optional>
 #include <set>
+#include <span>
 #include <string>
 #include <utility>
 #include <vector>
 
+#include "base/value/content_hash.h"
 #include "storage/schema/evolution.h"
+#include "txn/commit/record.h"
 #include "txn/history/branches.h"
 
 namespace braid::history {
@@ -45,13 +48,26 @@ class IdMerge {
   using Entry = std::pair<std::string, std::size_t>;
   /// Each pair of id and tag once, in ascending order; nullopt at the end.
   Result<std::optional<Entry>> next();
+  /// Passes over the ids below `id`.
+  Status skip_to(std::string_view id);
+  /// Every `step`th id of each source, sorted.
+  Result<std::vector<std::string>> sample(std::uint64_t step) const;
+  /// The next id that occurs in more than one group, and in `tags` the sources that have it.
+  /// `groups` has the group of each tag. Ranges of ids that only one group has are not read.
+  Result<std::optional<std::string>> next_shared(const Store& store,
+                                                 std::span<const std::size_t> groups,
+                                                 std::vector<std::size_t>& tags);
 
  private:
   struct Source {
     std::shared_ptr<const IdSet> set;
     std::set<std::string>::const_iterator in_set;
     std::optional<table::FragmentCursor> in_fragment;
+    std::shared_ptr<const table::Fragment> fragment = nullptr;
   };
+  /// Moves the lowest source to its next id, and on to `at_least`.
+  Status advance_lowest(std::string_view at_least = {});
+
   std::string first_id_;
   /// By their current entries.
   std::multimap<Entry, Source> sources_;
@@ -73,21 +89,49 @@ class WrittenRows {
   Status add_candidates(schema::TypeRef from, schema::TypeRef to, std::size_t tag,
                         IdMerge& ids) const;
 
- private:
-  struct Written {
-    std::shared_ptr<IdSet> in_records;
-    /// Each with the schema that it was written under.
-    std::vector<std::pair<table::Pin, std::shared_ptr<const schema::Schema>>> pins;
-  };
+  /// Whether the commits wrote more rows, or more bytes of files, than this. Reads no rows.
+  static Result<bool> exceed(const Store& store, const CommitView& from, const CommitView& to,
+                             std::uint64_t rows_max, std::uint64_t file_bytes_max);
 
+  /// Upper bounds on the change of a table from `from` to `to`.
+  struct Extent {
+    std::uint64_t rows = 0;
+    std::uint64_t removed = 0;
+  };
+  Extent extent(TableId table) const;
+
+  /// The files that one commit wrote to a table.
+  struct Files {
+    std::vector<table::Pin> pins;
+    std::shared_ptr<const schema::Schema> schema;
+    manifest::TableCounts counts;
+    /// The commit leads to `to`, changes no schema and moves no edge.
+    bool is_plain_change = false;
+  };
+  struct Written {
+    /// May be null.
+    std::shared_ptr<IdSet> in_records;
+    std::vector<Files> in_files;
+  };
+  /// Null if the table was not written, or if its written rows are not known.
+  const Written* written(TableId table) const;
+  /// The content hash of `to` minus that of `from`, valid for the tables that written() knows.
+  /// Nullopt if an erasure or a repair has rewritten one of the commits.
+  const std::optional<columnar::ContentHash>& hash_change() const { return hash_change_; }
+  /// Whether a schema change has replaced values without writing their rows.
+  bool has_replaced_values(schema::TypeRef from, schema::TypeRef to) const;
+
+ private:
   WrittenRows(const Store& store, const CommitView& from, const CommitView& to)
       : store_(&store), from_(&from), to_(&to) {}
-  Status add_commit(const manifest::Root& root, const log::Record& record);
+  /// `is_forward`: the commit is on the path of `to`.
+  Status add_commit(const manifest::Root& root, const log::Record& record, bool is_forward);
+  void add_files(const manifest::Root& root, const commit::CommitRecord& commit,
+                 bool is_plain_change);
   Status add_written(TableId table, std::size_t tag, IdMerge& ids) const;
   Status add_stored(const table::Image& image, TableId table, std::size_t tag, IdMerge& ids) const;
   /// Adds the edges of the written nodes that row-level security hides in only one of the commits.
   Status add_edges_of_hidden_nodes(const schema::EdgeType& type, IdSet& edges) const;
-  /// Whether a schema change has replaced values without writing their rows.
   bool needs_scan(schema::TypeRef from, schema::TypeRef to) const;
 
   const Store* store_;
@@ -96,6 +140,8 @@ class WrittenRows {
   /// Of the common ancestor; null if there is none.
   const schema::Schema* common_ = nullptr;
   std::map<TableId, Written> written_;
+  std::map<TableId, Extent> extents_;
+  std::optional<columnar::ContentHash> hash_change_{std::in_place};
   std::uint64_t id_bytes_ = 0;
   /// Tables whose written rows are not known, as when cleanup has removed the files.
   std::set<TableId> unknown_;

@@ -37,6 +37,7 @@ class Conflicts {
   std::optional<ConflictResolution> report(MergeConflict conflict);
 
   MergeStrategy strategy() const { return strategy_; }
+  const Resolutions& resolutions() const { return *given_; }
   bool are_all_resolved() const;
   /// The memory of the conflicts that were added since the last call.
   std::uint64_t take_new_bytes() { return std::exchange(new_bytes_, 0); }

@@ -7,17 +7,11 @@
 #include "storage/schema/evolution.h"
 #include "storage/state/keys.h"
 #include "storage/table/effects.h"
-#include "storage/table/schemaless_row.h"
 #include "storage/table/validators.h"
+#include "txn/merge/merged_rows.h"
 
 namespace braid::merge {
 namespace {
-
-bool has_new_required(const schema::RecordType& before, const schema::RecordType& after) {
-  return std::ranges::any_of(after.properties, [&](const schema::Property& property) {
-    return !property.type.nullable && before.property(property.id) == nullptr;
-  });
-}
 
 bool has_other_endpoints(const schema::Schema& before, const schema::Schema& after, TableId table) {
   const schema::EdgeType* const was = before.edge_type(table);
@@ -35,11 +29,33 @@ std::uint64_t memory_of(const table::RowImage& row) {
   return bytes;
 }
 
+bool has_new_required(const schema::RecordType& before, const schema::RecordType& after) {
+  return std::ranges::any_of(after.properties, [&](const schema::Property& property) {
+    return !property.type.nullable && before.property(property.id) == nullptr;
+  });
+}
+
 Status check_values(const schema::RecordType& type, const table::RowImage& row) {
   for (std::size_t i = 0; i < row.values.size(); ++i)
     BRAID_TRY(table::check_assigned(type, i, row.values[i]));
   const table::RowChange change{table::ChangeKind::insert, {}, row};
   return table::validate_row({type, change, table::kNoOrdinal});
+}
+
+Draft::Draft(const history::Store& store, const MergedRows& merged)
+    : Draft(store, merged.image(kOurs), merged.schema()) {
+  merged_ = &merged;
+}
+
+Status Draft::recheck_source(TableId edge_table, const std::string& node) {
+  rechecked_sources_[edge_table].insert(node);
+  return hold(2 * sizeof(std::string) + node.size());
+}
+
+bool Draft::empty() const {
+  const auto is_empty = [](const auto& entry) { return entry.second.empty(); };
+  return std::ranges::all_of(tables_, is_empty) &&
+         std::ranges::all_of(rechecked_sources_, is_empty);
 }
 
 Status Draft::adopt_schema() {
@@ -78,18 +94,23 @@ Status Draft::adopt_schema() {
 // The state keys a unique index by the ordinal of its constraint. The newest entry of a tuple is
 // trusted only if that row still has the tuple (T5), so an ordinal may change its meaning, provided
 // that every row with a tuple is written again.
-bool Draft::is_index_kept(TableId table, std::uint32_t constraint) const {
-  const schema::RecordType* const before = table::type_of(stored_.schema(), table);
-  const schema::RecordType& after = *table::type_of(schema_, table);
-  if (before == nullptr || constraint >= before->uniques.size()) return false;
-  return std::ranges::equal(before->uniques[constraint], after.uniques[constraint],
+bool keeps_unique_index(const schema::RecordType& before, const schema::RecordType& after,
+                        std::uint32_t constraint) {
+  if (constraint >= before.uniques.size()) return false;
+  return std::ranges::equal(before.uniques[constraint], after.uniques[constraint],
                             [&](const schema::Member& a, const schema::Member& b) {
                               if (a.kind != schema::Member::Kind::property || b.kind != a.kind)
                                 return a.kind == b.kind;
-                              const schema::Property& was = before->properties[a.property];
+                              const schema::Property& was = before.properties[a.property];
                               const schema::Property& is = after.properties[b.property];
                               return was.id == is.id && was.type.kind == is.type.kind;
                             });
+}
+
+bool Draft::is_index_kept(TableId table, std::uint32_t constraint) const {
+  const schema::RecordType* const before = table::type_of(stored_.schema(), table);
+  return before != nullptr &&
+         keeps_unique_index(*before, *table::type_of(schema_, table), constraint);
 }
 
 Status Draft::adopt_table(const schema::RecordType& before, bool is_edge, bool is_tightened) {
@@ -155,12 +176,15 @@ Result<Draft::Row*> Draft::enter(TableId table, const std::string& id,
   // The row is there before and after, and again as a change.
   BRAID_TRY(hold(sizeof(Rows::value_type) + sizeof(table::RowChange) + id.size() +
                  (stored ? 2 * memory_of(stored->row) : 0)));
-  if (is_stored(table))
+  if (merged_ == nullptr && is_stored(table)) {
     BRAID_TRY(note_key(table, state::row_version_prefix(table, stored_.branch(), id)));
+    if (stored) {
+      stored->row =
+          table::convert_row(std::move(stored->row), *table::type_of(stored_.schema(), table),
+                             *table::type_of(schema_, table));
+    }
+  }
   if (stored) {
-    stored->row =
-        table::convert_row(std::move(stored->row), *table::type_of(stored_.schema(), table),
-                           *table::type_of(schema_, table));
     row.after = stored->row;
     row.before = std::move(stored);
   }
@@ -168,8 +192,13 @@ Result<Draft::Row*> Draft::enter(TableId table, const std::string& id,
 }
 
 Result<Draft::Row*> Draft::row(TableId table, const std::string& id) {
+  Rows& known = tables_[table];
+  if (const auto found = known.find(id); found != known.end()) return &found->second;
   std::optional<table::StoredRow> stored;
-  if (is_stored(table) && !tables_[table].contains(id)) {
+  if (merged_ != nullptr) {
+    BRAID_ASSIGN(MaybeRow merged, merged_->row(table, id));
+    if (merged) stored = table::StoredRow{{}, *std::move(merged)};
+  } else if (is_stored(table)) {
     BRAID_ASSIGN(stored, stored_.row(table, id));
   }
   return enter(table, id, std::move(stored));
@@ -179,6 +208,7 @@ Result<bool> Draft::exists(TableId table, const std::string& id) {
   const Rows& known = tables_[table];
   if (const auto found = known.find(id); found != known.end())
     return found->second.after.has_value();
+  if (merged_ != nullptr) return merged_->exists(table, id);
   if (!is_stored(table)) return false;
   BRAID_TRY(note_key(table, state::row_version_prefix(table, stored_.branch(), id)));
   BRAID_ASSIGN(const auto pointer, stored_.find(table, id));
@@ -187,6 +217,7 @@ Result<bool> Draft::exists(TableId table, const std::string& id) {
 
 Result<std::vector<std::string>> Draft::stored_edges(TableId table, const std::string& node,
                                                      state::Direction direction) {
+  if (merged_ != nullptr) return merged_->edges(table, node, direction);
   std::vector<std::string> ids;
   if (!is_stored(table)) return ids;
   BRAID_TRY(
@@ -200,62 +231,32 @@ Result<std::vector<std::string>> Draft::stored_edges(TableId table, const std::s
 
 Result<std::optional<std::string>> Draft::stored_holder(TableId table, std::uint32_t constraint,
                                                         const std::string& tuple) {
+  if (merged_ != nullptr) {
+    // If there are several, they are all in the draft.
+    BRAID_ASSIGN(const auto holders, merged_->holders(table, constraint, tuple));
+    return holders.empty() ? std::optional<std::string>() : holders.front();
+  }
   if (!is_index_kept(table, constraint)) return std::optional<std::string>();
   BRAID_TRY(
       note_key(table, state::unique_version_prefix(table, stored_.branch(), constraint, tuple)));
   return stored_.unique_holder(table, constraint, tuple);
 }
 
-void Draft::finish_row(const schema::RecordType& type, Row& row, Finished& out,
-                       history::TypeTotals& totals) {
-  const bool is_changed = row.is_changed();
-  if (!is_changed && !(row.is_reindexed && row.after)) return;
-  const bool is_edge = schema_.edge_type(type.id) != nullptr;
-  std::vector<table::TableChanges>& tables = out.built.changes.tables;
-  if (tables.empty() || tables.back().table != type.id) tables.push_back({type.id, {}});
-  const table::RowImage* const before = row.before ? &row.before->row : nullptr;
-  TypeChange& total =
-      totals.of(table::shown_type_name(type, row.after ? *row.after : *before), is_edge);
-  hash_.replace(type, is_edge, before, row.after ? &*row.after : nullptr);
-  table::RowChange& change = tables.back().rows.emplace_back();
-  if (before == nullptr) {
-    total.inserted += 1;
-    change.row = *std::move(row.after);
-    return;
-  }
-  change.previous = row.before->stamp;
-  if (!row.after) {
-    total.deleted += 1;
-    change.kind = table::ChangeKind::remove;
-    change.row = {before->id, before->src, before->dst, std::vector<Value>(type.properties.size())};
-    return;
-  }
-  total.updated += is_changed ? 1 : 0;
-  if (before->src != row.after->src)
-    out.moved_edges.push_back({type.id, before->id, before->src, state::Direction::kOut});
-  if (before->dst != row.after->dst)
-    out.moved_edges.push_back({type.id, before->id, before->dst, state::Direction::kIn});
-  change.kind = table::ChangeKind::update;
-  change.row = *std::move(row.after);
-}
-
-Draft::Finished Draft::finish() && {
-  Finished out;
-  history::TypeTotals totals;
+FinishedRows Draft::finish() && {
+  ChangeSummary summary;
+  std::vector<table::TableChanges> changes;
   for (auto& [table, rows] : tables_) {
-    const schema::RecordType& type = *table::type_of(schema_, table);
-    for (auto& [id, row] : rows) finish_row(type, row, out, totals);
+    const schema::TypeRef type{table::type_of(schema_, table), schema_.edge_type(table) != nullptr};
+    for (auto& [id, row] : rows) {
+      if (!row.is_changed() && !(row.is_reindexed && row.after)) continue;
+      if (changes.empty() || changes.back().table != table) changes.push_back({table, {}});
+      hash_.replace(*type.record, type.is_edge, row.before ? &row.before->row : nullptr,
+                    row.after ? &*row.after : nullptr);
+      changes.back().rows.push_back(summary.add(type, row.before, std::move(row.after)));
+    }
   }
-  out.totals = std::move(totals).take();
-  std::erase_if(out.totals, [](const TypeChange& total) {
-    return total.inserted + total.updated + total.deleted == 0;
-  });
-  table::RowCounts& counts = out.built.counts;
-  for (const TypeChange& total : out.totals) {
-    (total.is_edge ? counts.edges_inserted : counts.nodes_inserted) += total.inserted;
-    (total.is_edge ? counts.edges_updated : counts.nodes_updated) += total.updated;
-    (total.is_edge ? counts.edges_deleted : counts.nodes_deleted) += total.deleted;
-  }
+  FinishedRows out = std::move(summary).finish();
+  out.built.changes.tables = std::move(changes);
   out.memory = std::move(memory_);
   out.built.changes.hash_parts = hash_.parts();
   out.built.footprint.keys = std::move(keys_read_);

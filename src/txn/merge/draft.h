@@ -15,11 +15,12 @@
 #include "braid/graph_types.h"
 #include "storage/table/change_builder.h"
 #include "storage/table/row_hash.h"
-#include "txn/commit/revision_change.h"
-#include "txn/history/shown_rows.h"
 #include "txn/history/store.h"
+#include "txn/merge/change_summary.h"
 
 namespace braid::merge {
+
+class MergedRows;
 
 class Draft {
  public:
@@ -31,6 +32,9 @@ class Draft {
         schema_(schema),
         hash_(table::content_hash_salt(store.graph)),
         memory_(store) {}
+  /// A draft whose "stored" rows are those of a bulk merge. It holds only the rows that break a
+  /// constraint and their repairs, records no reads, and is not finished.
+  Draft(const history::Store& store, const MergedRows& merged);
 
   struct Row {
     /// As it is stored, converted to the new schema.
@@ -64,6 +68,13 @@ class Draft {
   /// rebuilt, because all of its rows are in the draft.
   Result<std::optional<std::string>> stored_holder(TableId table, std::uint32_t constraint,
                                                    const std::string& tuple);
+  /// Has the number of edges that leave the node checked, although the draft changes none of them.
+  Status recheck_source(TableId edge_table, const std::string& node);
+  const std::set<std::string>& rechecked_sources(TableId edge_table) {
+    return rechecked_sources_[edge_table];
+  }
+  /// Whether it has no rows and no rechecked sources.
+  bool empty() const;
   /// Makes a concurrent write to a stored table a conflict.
   void depend_on(TableId table) { tables_read_.insert(table); }
 
@@ -80,15 +91,8 @@ class Draft {
   /// "Type" or "Type.property" for each one that is dropped while it holds data.
   const std::vector<std::string>& dropped_data() const { return dropped_data_; }
 
-  struct Finished {
-    table::BuiltChanges built;
-    std::vector<commit::MovedEdge> moved_edges;
-    /// Without rows that are only reindexed.
-    std::vector<TypeChange> totals;
-    history::Charge memory;
-  };
   /// Requires: there are no violations.
-  Finished finish() &&;
+  FinishedRows finish() &&;
 
  private:
   Status adopt_table(const schema::RecordType& before, bool is_edge, bool is_tightened);
@@ -96,20 +100,25 @@ class Draft {
   void note_dropped(const schema::RecordType& before, const schema::RecordType* after,
                     const table::RowImage& row);
   Status note_key(TableId table, std::string key);
-  void finish_row(const schema::RecordType& type, Row& row, Finished& out,
-                  history::TypeTotals& totals);
 
   const history::Store& store_;
   const table::Image& stored_;
   const schema::Schema& schema_;
+  const MergedRows* merged_ = nullptr;
   table::RowHash hash_;
   history::Charge memory_;
   std::map<TableId, Rows> tables_;
+  std::map<TableId, std::set<std::string>> rechecked_sources_;
   std::set<TableId> new_cardinalities_;
   std::vector<std::string> dropped_data_;
   std::set<TableId> tables_read_;
   std::vector<std::string> keys_read_;
 };
+
+bool has_new_required(const schema::RecordType& before, const schema::RecordType& after);
+/// Whether a unique constraint of `after` can use the stored index of `before`.
+bool keeps_unique_index(const schema::RecordType& before, const schema::RecordType& after,
+                        std::uint32_t constraint);
 
 /// An estimate.
 std::uint64_t memory_of(const table::RowImage& row);

@@ -7,6 +7,7 @@
 
 #include "txn/commit/conditions.h"
 #include "txn/history/history.h"
+#include "txn/merge/bulk_writer.h"
 #include "txn/merge/merge_session.h"
 #include "txn/merge/schema_operation.h"
 #include "txn/merge/three_way.h"
@@ -35,8 +36,9 @@ std::optional<CommitId> id_of(const Revision& commit) {
 Result<MergePlan> plan_three_way(const history::Store& store, const Revision& base,
                                  const BaseVersions& bases, const CommitView& ours,
                                  const CommitView& theirs, MergeStrategy strategy,
-                                 const Resolutions& resolutions) {
-  BRAID_ASSIGN(ThreeWayResult merged, three_way(store, bases, ours, theirs, strategy, resolutions));
+                                 const Resolutions& resolutions, const PlanContext& context) {
+  BRAID_ASSIGN(ThreeWayResult merged,
+               three_way(store, bases, ours, theirs, strategy, resolutions, context));
   MergePlan plan{
       {Outcome::kConflicts, id_of(base), id_of(theirs.branch.head), std::move(merged.conflicts)},
       std::move(merged.commit)};
@@ -44,6 +46,9 @@ Result<MergePlan> plan_three_way(const history::Store& store, const Revision& ba
   plan.result.outcome = Outcome::kMerged;
   plan.result.schema = std::move(merged.schema);
   plan.result.changes = plan.commit->rows.totals;
+  if (plan.commit->bulk != nullptr && context.lock == nullptr) {
+    BRAID_ASSIGN(plan.result.changes, count_merge(*plan.commit->bulk));
+  }
   return plan;
 }
 
@@ -74,7 +79,8 @@ Error base_error(const Error& error) {
 }
 
 Result<MergePlan> plan_branch_merge(const history::Store& store, const CommitView& target,
-                                    const MergeSession& session, MergeStrategy strategy) {
+                                    const MergeSession& session, MergeStrategy strategy,
+                                    const PlanContext& context = {}) {
   const manifest::Root& root = *target.root;
   BRAID_ASSIGN(const Revision source,
                history::resolve(store, root, session.source, target.branch.name));
@@ -99,11 +105,16 @@ Result<MergePlan> plan_branch_merge(const history::Store& store, const CommitVie
   const Result<BaseVersions> versions = virtual_bases.of(bases);
   if (!versions) return base_error(versions.error());
   BRAID_ASSIGN(MergePlan plan, plan_three_way(store, base, *versions, target, theirs, strategy,
-                                              session.resolutions));
+                                              session.resolutions, context));
   if (!plan.commit) return plan;
   if (base == target.branch.head) plan.result.outcome = Outcome::kFastForward;
   plan.result.source_deleted = session.delete_source;
   plan.commit->merge = commit::MergeSource{theirs.branch, base, deleted};
+  plan.commit->fits_head = [&store, source, bases](const CommitView& head) -> Result<bool> {
+    BRAID_ASSIGN(const auto pending, find_session(head));
+    BRAID_ASSIGN(const auto present, history::merge_bases(store, head.branch.head, source));
+    return !pending && present == bases;
+  };
   return plan;
 }
 
@@ -215,8 +226,8 @@ Result<MergeResult> plan_merge(const history::Store& store, const CommitView& ta
   return std::move(plan.result);
 }
 
-Result<MergeResult> merge_branch(const write::Writer& writer, std::string_view source,
-                                 const MergeOptions& options,
+Result<MergeResult> merge_branch(const write::Writer& writer, RevisionLock& lock,
+                                 std::string_view source, const MergeOptions& options,
                                  std::span<const DomainRequest> operations) {
   BRAID_ASSIGN(const write::Gateway gateway,
                writer.enter(write::Method::merge, options, operations));
@@ -229,8 +240,12 @@ Result<MergeResult> merge_branch(const write::Writer& writer, std::string_view s
     BRAID_ASSIGN(const auto pending, find_session(target));
     BRAID_ASSIGN(const MergeSession session, session_for(pending, source, options));
     if (session.delete_source) BRAID_TRY(writer.authorise(write::Method::delete_branch, on_source));
-    BRAID_ASSIGN(MergePlan plan, plan_branch_merge(store, target, session, options.strategy));
+    // Only the lock protects the session.
+    if (pending || options.strategy == MergeStrategy::kManual) lock.keep();
+    BRAID_ASSIGN(MergePlan plan, plan_branch_merge(store, target, session, options.strategy,
+                                                   {writer.options().inline_budget, &lock}));
     result = std::move(plan.result);
+    if (plan.commit) plan.commit->totals = &result.changes;
     merged_before.reset();
     if (plan.commit && !plan.commit->merge && session.delete_source)
       merged_before = *target.root->branch(source);
@@ -243,15 +258,16 @@ Result<MergeResult> merge_branch(const write::Writer& writer, std::string_view s
   };
   BRAID_ASSIGN(std::optional<Receipt> receipt,
                commit_revision(gateway, request_digest(write::Method::merge, source, options),
-                               options, planner, operations));
+                               options, planner, &lock, operations));
   if (!receipt) return result;
   if (merged_before && !receipt->replayed)
     BRAID_TRY(write::delete_if_unmoved(gateway, *merged_before, options));
   return with_receipt(writer.store(), std::move(result), *std::move(receipt), operations.size());
 }
 
-Result<MergeResult> replay_commit(const write::Writer& writer, write::Method method,
-                                  std::string_view revision, const MergeOptions& options) {
+Result<MergeResult> replay_commit(const write::Writer& writer, RevisionLock& lock,
+                                  write::Method method, std::string_view revision,
+                                  const MergeOptions& options) {
   BRAID_ASSIGN(const write::Gateway gateway, writer.enter(method, options));
   if (options.strategy == MergeStrategy::kManual || options.delete_source) {
     return Error(ErrorCode::unsupported,
@@ -274,13 +290,15 @@ Result<MergeResult> replay_commit(const write::Writer& writer, write::Method met
     const CommitView& base = is_revert ? after : before;
     const CommitInput input(base);
     BRAID_ASSIGN(MergePlan plan, plan_three_way(store, base.branch.head, {&input}, target,
-                                                is_revert ? before : after, options.strategy, {}));
+                                                is_revert ? before : after, options.strategy, {},
+                                                {writer.options().inline_budget, &lock}));
     result = std::move(plan.result);
+    if (plan.commit) plan.commit->totals = &result.changes;
     return std::move(plan.commit);
   };
   BRAID_ASSIGN(
       std::optional<Receipt> receipt,
-      commit_revision(gateway, request_digest(method, revision, options), options, planner));
+      commit_revision(gateway, request_digest(method, revision, options), options, planner, &lock));
   if (!receipt) return result;
   return with_receipt(writer.store(), std::move(result), *std::move(receipt));
 }

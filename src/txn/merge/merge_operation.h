@@ -9,19 +9,21 @@
 
 #include "braid/merge.h"
 #include "txn/history/branches.h"
+#include "txn/merge/revision_lock.h"
 #include "txn/write/writer.h"
 
 namespace braid::merge {
 
 /// `operations` commit in the record of the merge, even if there is nothing to merge.
-Result<MergeResult> merge_branch(const write::Writer& writer, std::string_view source,
-                                 const MergeOptions& options,
+Result<MergeResult> merge_branch(const write::Writer& writer, RevisionLock& lock,
+                                 std::string_view source, const MergeOptions& options,
                                  std::span<const DomainRequest> operations);
 Result<MergeResult> plan_merge(const history::Store& store, const history::CommitView& target,
                                std::string_view source, const MergeOptions& options);
 /// `method`: Method::revert or Method::cherry_pick.
-Result<MergeResult> replay_commit(const write::Writer& writer, write::Method method,
-                                  std::string_view revision, const MergeOptions& options);
+Result<MergeResult> replay_commit(const write::Writer& writer, RevisionLock& lock,
+                                  write::Method method, std::string_view revision,
+                                  const MergeOptions& options);
 
 Result<PendingMerge> pending_merge(const history::Store& store, const history::CommitView& target);
 /// PendingMerge::source, without planning. Empty if no merge is pending, or its source is gone.

@@ -6,16 +6,91 @@
 #include "braid/caller.h"
 #include "storage/schema/evolution.h"
 #include "txn/commit/conditions.h"
+#include "txn/merge/bulk_writer.h"
 #include "txn/write/callers_function.h"
+#include "txn/write/staged_write.h"
 #include "txn/write/write_operation.h"
 
 namespace braid::merge {
 namespace {
 
+/// The present head of the change's branch. `read_set_changed` if the branch was deleted, its
+/// schema changed, or rows were erased.
+Result<history::CommitView> present_head(const write::Writer& writer,
+                                         const commit::PreparedChange& change) {
+  BRAID_ASSIGN(auto root, writer.root());
+  const manifest::Branch* const branch = root->branch(change.token.branch);
+  if (branch == nullptr || branch->catalog != change.token.catalog ||
+      root->layers->erased_at() > change.token.based_on)
+    return commit::read_set_changed(change, commit::kSchemaMember, root->position);
+  return head_view(writer.store(), std::move(root), branch->name);
+}
+
+/// Takes the lock again if it was released, and checks that no merge has invalidated the plan.
+Status relock(const write::Writer& writer, RevisionLock* lock, const commit::PreparedChange& change,
+              const PlannedCommit& planned) {
+  if (lock == nullptr || !lock->reacquire() || !planned.fits_head) return Unit{};
+  BRAID_ASSIGN(const history::CommitView head, present_head(writer, change));
+  BRAID_ASSIGN(const bool fits, planned.fits_head(head));
+  if (fits) return Unit{};
+  return commit::read_set_changed(change, "merge base", head.root->position);
+}
+
+/// Validates a bulk merge against the commits after `validated`, and advances that to the head.
+Status validate_to_head(const write::Writer& writer, commit::PreparedChange& change,
+                        BulkMerge& bulk, history::CommitView& validated) {
+  BRAID_ASSIGN(history::CommitView head, present_head(writer, change));
+  BRAID_ASSIGN(const bool conflicts, bulk.conflicts_with(validated, head));
+  if (conflicts) return commit::read_set_changed(change, "rows", head.root->position);
+  commit::note_untouched(change, head.root->position);
+  validated = std::move(head);
+  return Unit{};
+}
+
+// The read set names whole tables. The sequencer finds no write to them, because the commits up to
+// the barrier are validated here, row by row, and the barrier holds back later ones.
+Result<commit::Outcome> commit_bulk(const write::Gateway& gateway, commit::PreparedChange& change,
+                                    const PlannedCommit& planned, const history::CommitView& target,
+                                    RevisionLock* lock) {
+  constexpr int kValidationsBeforeBarrier = 3;
+  const write::Writer& writer = gateway.writer();
+  BulkMerge& bulk = *planned.bulk;
+  BRAID_ASSIGN(const auto loan,
+               writer.claim_space(bulk.only_deletes() && change.operations.empty()));
+  write::StagedWrite staged(gateway);
+  BRAID_ASSIGN(auto answered, staged.arm(change.batch));
+  if (answered) return *std::move(answered);
+  BRAID_TRY(present_head(writer, change));  // from here on, the intent keeps erasures out
+  BRAID_ASSIGN(WrittenMerge written, write_merge(bulk, writer, staged.id()));
+  if (planned.totals != nullptr) *planned.totals = std::move(written.rows.totals);
+  change.revision.moved_edges = std::move(written.rows.moved_edges);
+  if (written.pins.empty()) {
+    change.build = [](const table::Image&) -> Result<table::BuiltChanges> {
+      return table::BuiltChanges{};
+    };
+    BRAID_TRY(commit::prepare_inline(change, target.image, writer.env().random));
+    change.build = nullptr;
+  } else {
+    change.built = std::move(written.rows.built);
+    commit::prepare_staged(change, std::move(written.pins), std::move(written.tables), nullptr,
+                           change.schema(target.image), writer.env().random);
+  }
+  change.built.footprint.tables = bulk.tables_read();
+  history::CommitView validated = target;
+  for (int i = 0; i < kValidationsBeforeBarrier; ++i) {
+    if (i + 1 == kValidationsBeforeBarrier) BRAID_TRY(relock(writer, lock, change, planned));
+    BRAID_TRY(validate_to_head(writer, change, bulk, validated));
+  }
+  const auto barrier = gateway->hold(change);
+  if (barrier == nullptr) return commit::Sequencer::why_given_up(change);
+  BRAID_TRY(validate_to_head(writer, change, bulk, validated));
+  return staged.commit(change);
+}
+
 /// Fills in what the change writes, and commits it.
 Result<commit::Outcome> commit_plan(const write::Gateway& gateway, commit::PreparedChange& change,
                                     PlannedCommit& planned, const history::CommitView& target,
-                                    std::span<const DomainRequest> requested) {
+                                    std::span<const DomainRequest> requested, RevisionLock* lock) {
   if (!planned.operations.empty()) {
     // They follow from the graph's state, and are not part of what the caller sent.
     const base::Digest request = change.batch.request_digest;
@@ -28,6 +103,8 @@ Result<commit::Outcome> commit_plan(const write::Gateway& gateway, commit::Prepa
   change.newest_catalog = target.root->catalogs->newest();
   if (planned.catalog != nullptr) change.revision.catalog = schema::encode(*planned.catalog);
   change.revision.merge = planned.merge;
+  if (planned.bulk != nullptr) return commit_bulk(gateway, change, planned, target, lock);
+  BRAID_TRY(relock(gateway.writer(), lock, change, planned));
   change.revision.moved_edges = std::move(planned.rows.moved_edges);
   // Called once: with kRefused the sequencer does not build again.
   change.build = [&](const table::Image&) -> Result<table::BuiltChanges> {
@@ -58,6 +135,7 @@ Result<history::CommitView> head_view(const history::Store& store,
 Result<std::optional<Receipt>> commit_revision(const write::Gateway& gateway,
                                                const base::Digest& request,
                                                const WriteOptions& options, const Planner& plan,
+                                               RevisionLock* lock,
                                                std::span<const DomainRequest> operations) {
   const write::Writer& writer = gateway.writer();
   BRAID_ASSIGN(auto root, writer.root());
@@ -75,7 +153,16 @@ Result<std::optional<Receipt>> commit_revision(const write::Gateway& gateway,
     if (target.branch.incarnation != batch.scope.branch)
       return history::no_branch(*root, options.branch);
     BRAID_TRY(commit::check_conditions(batch, options.if_commit, target.branch));
-    BRAID_ASSIGN(std::optional<PlannedCommit> planned, plan(target));
+    // The next holder of the lock could wait at the barrier, which would be a deadlock.
+    if (lock != nullptr && retry.has_barrier()) lock->keep();
+    Result<std::optional<PlannedCommit>> made = plan(target);
+    if (lock != nullptr &&
+        writer.store().roots.get()->layers->erased_at() != root->layers->erased_at()) {
+      lock->keep();  // an erasure has changed what the planner was reading
+      BRAID_ASSIGN(root, writer.root());
+      continue;
+    }
+    BRAID_ASSIGN(std::optional<PlannedCommit> planned, std::move(made));
     if (!planned) return std::optional<Receipt>();
     if (planned->catalog != nullptr && gateway.method() != write::Method::apply_schema)
       BRAID_TRY(writer.authorise(write::Method::apply_schema, options));
@@ -88,11 +175,12 @@ Result<std::optional<Receipt>> commit_revision(const write::Gateway& gateway,
                                                         *root, target.branch, attempt);
     change.patience = &retry;
     const Result<commit::Outcome> outcome =
-        commit_plan(gateway, change, *planned, target, operations);
+        commit_plan(gateway, change, *planned, target, operations, lock);
     if (outcome) return std::optional(write::to_receipt(*outcome, batch.idempotency_key));
     if (outcome.error().code() != ErrorCode::read_set_changed) return outcome.error();
     retry.note_conflict(change);
     if (!retry.may_repeat()) return outcome.error();
+    if (lock != nullptr) lock->reacquire();
     BRAID_TRY(retry.wait());
     BRAID_ASSIGN(root, writer.root());
   }

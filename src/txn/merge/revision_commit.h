@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Commits what a merge, revert, cherry-pick or schema change has planned on a snapshot. If a
 // concurrent commit changes something that the plan read, it plans again.
-// Threads: any, but one at a time for each graph: a concurrent merge could move the merge base.
+// Threads: any, under the RevisionLock of the graph.
 #pragma once
 
 #include <functional>
@@ -12,16 +12,25 @@
 
 #include "txn/history/branches.h"
 #include "txn/merge/draft.h"
+#include "txn/merge/revision_lock.h"
 #include "txn/write/writer.h"
 
 namespace braid::merge {
 
+class BulkMerge;
+
 struct PlannedCommit {
-  Draft::Finished rows = {};
+  FinishedRows rows = {};
   /// Null if the schema stays.
   std::shared_ptr<const schema::Catalog> catalog = nullptr;
+  /// If set, it produces the rows at the commit, and `rows` is empty.
+  std::shared_ptr<BulkMerge> bulk = nullptr;
   std::optional<commit::MergeSource> merge = {};
   std::vector<DomainRequest> operations = {};
+  /// If the lock was released: whether the plan still fits the ancestry of the target's new head.
+  std::function<Result<bool>(const history::CommitView& head)> fits_head = {};
+  /// Receives the totals of `bulk`.
+  std::vector<TypeChange>* totals = nullptr;
 };
 
 /// Plans on the head of the target branch. Nullopt: nothing is to be written.
@@ -34,10 +43,12 @@ Result<history::CommitView> head_view(const history::Store& store,
                                       std::string_view branch);
 
 /// Returns the receipt, which may be a replayed one; nullopt if the planner wrote nothing.
-/// `operations` are part of the request, and are decided before those of the plan.
+/// `operations` are part of the request, and are decided before those of the plan. `lock` is
+/// needed if the planner may release it.
 Result<std::optional<Receipt>> commit_revision(const write::Gateway& gateway,
                                                const base::Digest& request,
                                                const WriteOptions& options, const Planner& plan,
+                                               RevisionLock* lock = nullptr,
                                                std::span<const DomainRequest> operations = {});
 
 }  // namespace braid::merge

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "txn/history/diff.h"
+#include "txn/merge/bulk_merge.h"
 #include "txn/merge/constraint_resolver.h"
 #include "txn/merge/row_merge.h"
 
@@ -16,14 +17,15 @@ namespace {
 class ThreeWay {
  public:
   ThreeWay(const history::Store& store, const BaseVersions& bases, const history::CommitView& ours,
-           const history::CommitView& theirs)
+           const history::CommitView& theirs, bool is_large)
       : store_(store),
         ours_(ours),
         theirs_(theirs),
         our_input_(ours),
         their_input_(theirs),
         inputs_{bases, &our_input_, &their_input_},
-        changes_(store, *ours.root) {}
+        changes_(store, *ours.root),
+        is_large_(is_large) {}
 
   /// Nullopt if constraints had to be relaxed; then it must run again.
   Result<std::optional<ThreeWayResult>> run(Conflicts conflicts) {
@@ -31,16 +33,14 @@ class ThreeWay {
     BRAID_ASSIGN(const MergedSchema merged,
                  merge_schemas(inputs_, changes_, relaxed_, supply, conflicts));
     const std::shared_ptr<const schema::Catalog>& catalog = merged.catalog;
-    Draft draft(store_, ours_.image, catalog->schema());
-    BRAID_TRY(draft.adopt_schema());
-    MergedTables tables;
-    for (const TypeSlot& slot : merged.slots) {
-      if (!slot.merged) continue;
-      const schema::TypeRef type = type_for(catalog->schema(), merged.slots, slot);
-      const MergedTable& table = tables.try_emplace(type->id, slot, type, inputs_).first->second;
-      BRAID_TRY(merge_rows(table, draft, conflicts));
+    std::shared_ptr<BulkMerge> bulk;
+    if (is_large_) {
+      BRAID_ASSIGN(bulk, BulkMerge::open(store_, inputs_, merged, conflicts));
     }
-    BRAID_ASSIGN(std::optional<Deadlock> deadlock, resolve_violations(draft, tables, conflicts));
+    Draft draft(store_, ours_.image, catalog->schema());
+    MergedTables tables;
+    BRAID_ASSIGN(std::optional<Deadlock> deadlock,
+                 bulk ? bulk->plan(conflicts) : plan_in_memory(merged, tables, draft, conflicts));
     if (deadlock) {
       const std::size_t slot = deadlock->table->slot().group;
       if (may_relax(deadlock->table->slot(), deadlock->winner) &&
@@ -51,8 +51,9 @@ class ThreeWay {
     ThreeWayResult result;
     result.schema = schema::list_changes(ours_.image.schema(), catalog->schema());
     if (conflicts.are_all_resolved()) {
-      result.commit = PlannedCommit{std::move(draft).finish(),
-                                    catalog == ours_.version().catalog ? nullptr : catalog};
+      result.commit =
+          PlannedCommit{std::move(draft).finish(),
+                        catalog == ours_.version().catalog ? nullptr : catalog, std::move(bulk)};
     }
     result.conflicts = std::move(conflicts).take();
     return std::optional(std::move(result));
@@ -65,6 +66,18 @@ class ThreeWay {
            std::ranges::any_of(slot.properties, [&](const PropertySlot& property) {
              return property.merged != property.sides[winner];
            });
+  }
+
+  Result<std::optional<Deadlock>> plan_in_memory(const MergedSchema& merged, MergedTables& tables,
+                                                 Draft& draft, Conflicts& conflicts) {
+    BRAID_TRY(draft.adopt_schema());
+    for (const TypeSlot& slot : merged.slots) {
+      if (!slot.merged) continue;
+      const schema::TypeRef type = type_for(draft.schema(), merged.slots, slot);
+      const MergedTable& table = tables.try_emplace(type->id, slot, type, inputs_).first->second;
+      BRAID_TRY(merge_rows(table, draft, conflicts));
+    }
+    return resolve_violations(draft, tables, conflicts);
   }
 
   Status merge_rows(const MergedTable& table, Draft& draft, Conflicts& conflicts) {
@@ -105,6 +118,7 @@ class ThreeWay {
   CommitInput their_input_;
   MergeInputs inputs_;
   SideChanges changes_;
+  bool is_large_;
   std::map<std::size_t, Side> relaxed_;
 };
 
@@ -112,8 +126,13 @@ class ThreeWay {
 
 Result<ThreeWayResult> three_way(const history::Store& store, const BaseVersions& bases,
                                  const history::CommitView& ours, const history::CommitView& theirs,
-                                 MergeStrategy strategy, const Resolutions& resolutions) {
-  ThreeWay merge(store, bases, ours, theirs);
+                                 MergeStrategy strategy, const Resolutions& resolutions,
+                                 const PlanContext& context) {
+  BRAID_ASSIGN(const bool is_large,
+               history::WrittenRows::exceed(store, *bases.front()->commits().front(), theirs,
+                                            context.small.rows_max, context.small.bytes_max));
+  if (is_large && context.lock != nullptr) context.lock->release();
+  ThreeWay merge(store, bases, ours, theirs, is_large);
   for (;;) {  // each further round relaxes one more type
     BRAID_ASSIGN(std::optional<ThreeWayResult> result, merge.run(Conflicts(strategy, resolutions)));
     BRAID_TRY(store.poll());

@@ -144,6 +144,8 @@ class TypeCheck {
       if (draft_.is_stored(type_->id)) draft_.depend_on(type_->id);
       BRAID_TRY(sources.insert_all(draft_.stored(), {&nodes, false}));
     }
+    for (const std::string& node : draft_.rechecked_sources(type_->id))
+      BRAID_TRY(sources.insert(node));
     for (const auto& [id, row] : rows_) {
       if (!row.is_rechecked && row.before && row.after && row.before->row.src == row.after->src)
         continue;

@@ -91,6 +91,22 @@ class OnEveryBackEnd:
         self.assertGreater(self.json("doctor")["objects_bytes"], 250_000)
         self.verify()
 
+    def test_adopted_files_outlive_the_source(self):
+        self.create()
+        self.braid("branch create side")
+        rows = [node(f"p{i}") for i in range(5000)] + [edge("p0", "p1")]
+        self.braid("load --branch side --data -", data="\n".join(map(json.dumps, rows)))
+        loaded = set(self.keys("objects/fragments/"))
+        self.change_machine()
+        self.braid("branch merge side --delete-branch")
+        self.braid("mutate -e", insert("last"))
+        self.expire()
+        self.assertEqual(loaded & set(self.keys("objects/")), set())
+        self.change_machine()
+        self.assertEqual(self.query(COUNT), [(5004,)])
+        self.assertEqual(self.edges(), [("Bob", "Carol"), ("p0", "p1")])
+        self.verify()
+
     def test_cleanup_frees_the_store(self):
         self.create()
         self.load_many()

@@ -120,14 +120,17 @@ std::pair<Words, Words> labels_of(const std::vector<MergeConflict>& conflicts) {
 class History {
  public:
   History(std::uint64_t seed, std::map<std::string, int>& seen)
-      : random_(seed), machine_(seed), seen_(seen) {}
+      : random_(seed), machine_(seed), seen_(seen) {
+    // With 0 rows, all commits write files, and merges are bulk merges where possible.
+    options_.inline_budget.rows_max = std::array{30U, 0U, 30U, 1U}[seed % 4];
+  }
 
   void run() {
     State first;
     first.shape.is_unique = below(2) == 0;
     if (below(2) == 0) first.shape.optional.insert('Q');
-    core_ = *engine::GraphCore::init(machine_.env, "/g", schema_text(first.shape, 'a'), {},
-                                     graph_test::manual_options());
+    core_ =
+        *engine::GraphCore::init(machine_.env, "/g", schema_text(first.shape, 'a'), {}, options_);
     first.rows = {{{'P', "a"}, {{'a', "1"}, {'u', "1"}}},
                   {{'P', "b"}, {{'x', "1"}}},
                   {{'P', "c"}, {}},
@@ -379,7 +382,7 @@ class History {
       ASSERT_GOOD(handle_of(*core_).cleanup({.keep_commits = 1, .older_than_ms = {}}));
     } else {
       core_.reset();
-      auto reopened = engine::GraphCore::open(machine_.env, "/g", graph_test::manual_options());
+      auto reopened = engine::GraphCore::open(machine_.env, "/g", options_);
       ASSERT_GOOD(reopened);
       core_ = *std::move(reopened);
     }
@@ -388,6 +391,7 @@ class History {
   std::mt19937_64 random_;
   graph_test::SimMachine machine_;
   std::map<std::string, int>& seen_;
+  engine::CoreOptions options_ = graph_test::manual_options();
   std::shared_ptr<engine::GraphCore> core_;
   std::vector<Commit> commits_;
   std::map<std::string, std::size_t> heads_;

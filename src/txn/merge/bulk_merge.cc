@@ -1,0 +1,304 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "txn/merge/bulk_merge.h"
+
+#include <algorithm>
+#include <functional>
+#include <set>
+#include <utility>
+
+#include "storage/table/edge_tables.h"
+#include "txn/commit/committed_rows.h"
+#include "txn/merge/row_merge.h"
+
+namespace braid::merge {
+namespace {
+
+/// For the ids that one side wrote in log records. Beyond it, their tables are scanned.
+constexpr std::uint64_t kWrittenIdBytesMax = std::uint64_t{32} << 20;
+/// An allowance for cursors and their pages.
+constexpr std::uint64_t kCursorBytes = std::uint64_t{1} << 20;
+/// The pins must fit into the commit's record.
+constexpr std::size_t kAdoptedPinBytesMax = std::size_t{256} << 10;
+
+// The tags of the sources of a table's ids. Each file of theirs has its own.
+constexpr std::size_t kOurIdsTag = 0;
+constexpr std::size_t kTheirIdsTag = 1;
+constexpr std::size_t kFirstFileTag = 2;
+
+bool extends_type(const schema::RecordType& before, const schema::RecordType& after) {
+  if (table::drops_values(before, &after) || has_new_required(before, after) ||
+      before.uniques.size() != after.uniques.size())
+    return false;
+  for (std::uint32_t i = 0; i < after.uniques.size(); ++i) {
+    if (!keeps_unique_index(before, after, i)) return false;
+  }
+  return true;
+}
+
+/// Whether any valid graph of `before` is a valid graph of `after`, with the same ids and indexes.
+bool extends_schema(const schema::Schema& before, const schema::Schema& after) {
+  if (&before == &after) return true;
+  for (const schema::TypeRef type : schema::types_of(before)) {
+    const schema::RecordType* const kept = table::type_of(after, type->id);
+    if (kept == nullptr || !extends_type(*type.record, *kept)) return false;
+  }
+  for (const schema::EdgeType& edge : after.edge_types()) {
+    if (!edge.cardinality.limits()) continue;
+    const schema::EdgeType* const was = before.edge_type(edge.id);
+    const bool has_sources = table::type_of(before, after.from_type(edge).id) != nullptr;
+    if (was != nullptr ? was->table_count != edge.table_count
+                       : edge.cardinality.min > 0 && has_sources)
+      return false;
+  }
+  return std::ranges::count(schema::list_changes(before, after), SchemaChange::Kind::kTighten,
+                            &SchemaChange::kind) == 0;
+}
+
+MergedTables tables_of_result(const MergedSchema& merged, const MergeInputs& inputs) {
+  MergedTables tables;
+  for (const TypeSlot& slot : merged.slots) {
+    if (!slot.merged) continue;
+    const schema::TypeRef type = type_for(merged.catalog->schema(), merged.slots, slot);
+    tables.try_emplace(type->id, slot, type, inputs);
+  }
+  return tables;
+}
+
+std::uint64_t written_id_bytes_max(const history::Store& store) {
+  return std::min(kWrittenIdBytesMax, store.budget ? store.budget->bytes_max() / 4 : UINT64_MAX);
+}
+
+}  // namespace
+
+BulkMerge::BulkMerge(Token, history::Store store, const MergeInputs& inputs, MergedSchema merged,
+                     const Conflicts& conflicts)
+    : store_(std::move(store)),
+      memory_(store_),
+      commits_{CommitInput(*inputs.of(kBase).commits().front()),
+               CommitInput(*inputs.ours->commits().front()),
+               CommitInput(*inputs.theirs->commits().front())},
+      inputs_{{&commits_[kBase]}, &commits_[kOurs], &commits_[kTheirs]},
+      merged_(std::move(merged)),
+      tables_(tables_of_result(merged_, inputs_)),
+      rows_(store_, {&view(kBase).image, &view(kOurs).image, &view(kTheirs).image},
+            merged_.catalog->schema(), tables_, conflicts),
+      draft_(store_, rows_) {}
+
+Result<std::shared_ptr<BulkMerge>> BulkMerge::open(const history::Store& store,
+                                                   const MergeInputs& inputs,
+                                                   const MergedSchema& merged,
+                                                   const Conflicts& conflicts) {
+  const auto is_extended = [&](Side side) {
+    return extends_schema(inputs.of(kBase).schema(), inputs.of(side).schema()) &&
+           extends_schema(inputs.of(side).schema(), merged.catalog->schema());
+  };
+  if (store.rows != nullptr || inputs.bases.size() != 1 || inputs.of(kBase).commits().size() != 1 ||
+      !is_extended(kOurs) || !is_extended(kTheirs))
+    return std::shared_ptr<BulkMerge>();
+  auto bulk = std::make_shared<BulkMerge>(Token{}, store, inputs, merged, conflicts);
+  BRAID_TRY(bulk->memory_.grow(kCursorBytes));
+  for (const Side side : {kOurs, kTheirs}) {
+    BRAID_ASSIGN(bulk->written_[side], history::WrittenRows::between(
+                                           bulk->store_, *bulk->view(kOurs).root, bulk->view(kBase),
+                                           bulk->view(side), written_id_bytes_max(store)));
+    for (const TypeSlot& slot : merged.slots) {
+      if (slot.types[side] &&
+          bulk->written_[side]->has_replaced_values(slot.types[kBase], slot.types[side]))
+        return std::shared_ptr<BulkMerge>();
+    }
+  }
+  return bulk;
+}
+
+Status BulkMerge::add_their_sources(schema::TypeRef type, history::IdMerge& ids,
+                                    std::vector<std::size_t>& groups) {
+  const history::WrittenRows::Written* const written = their_writes().written(type->id);
+  if (written == nullptr || !their_writes().hash_change())
+    return writes_of(kTheirs).add_ids(rows_, type->id, kTheirIdsTag, ids);
+  if (written->in_records != nullptr) ids.add(kTheirIdsTag, written->in_records);
+  for (const history::WrittenRows::Files& commit : written->in_files) {
+    const std::size_t group = groups.size();  // the files of one commit share no row
+    for (const table::Pin& pin : commit.pins) {
+      BRAID_TRY(store_.step_commit());
+      BRAID_ASSIGN(auto fragment, commit::open_pinned(pin, commit.schema, store_.fragments));
+      BRAID_TRY(ids.add(groups.size(), fragment));
+      groups.push_back(group);
+      const bool is_adoptable =
+          commit.is_plain_change &&
+          !table::drops_values(*table::type_of(*commit.schema, type->id), type.record);
+      files_[type->id].push_back({&pin, &commit, std::move(fragment), is_adoptable});
+    }
+  }
+  return Unit{};
+}
+
+Status BulkMerge::merge_shared_rows(const MergedTable& table, Conflicts& conflicts) {
+  const schema::TypeRef type = table.type();
+  if (!table.slot().types[kTheirs] || their_writes().extent(type->id).rows == 0) return Unit{};
+  history::IdMerge ids;
+  std::vector<std::size_t> groups{kOurIdsTag, kTheirIdsTag};
+  BRAID_TRY(writes_of(kOurs).add_ids(rows_, type->id, kOurIdsTag, ids));
+  BRAID_TRY(add_their_sources(type, ids, groups));
+  RowVersions versions = rows_.versions(type->id);
+  std::vector<std::size_t> tags;
+  for (;;) {
+    BRAID_ASSIGN(const auto id, ids.next_shared(store_, groups, tags));
+    if (!id) return Unit{};
+    for (const std::size_t tag : tags) {
+      if (tag >= kFirstFileTag) files_[type->id][tag - kFirstFileTag].is_adopted = false;
+    }
+    if (std::ranges::count(tags, kOurIdsTag) == 0) continue;
+    BRAID_TRY(versions.seek(*id));
+    if (!versions.is_written(kOurs) || !versions.is_written(kTheirs)) continue;
+    BRAID_ASSIGN(const Sides<MaybeRow> sides, versions.rows());
+    if (sides[kOurs] == sides[kBase]) continue;
+    BRAID_ASSIGN(const MaybeRow row, merge_row(table, *id, sides, {}, conflicts));
+    BRAID_TRY(memory_.grow(conflicts.take_new_bytes()));
+    if (row) BRAID_TRY(check_combined_row(rows_, *type.record, sides, *row, draft_));
+  }
+}
+
+Status BulkMerge::choose_adopted_files() {
+  std::vector<SourceFile*> adopted;
+  for (auto& [table, files] : files_) {
+    for (SourceFile& file : files) {
+      for (const auto& [id, row] : draft_.rows(table)) {
+        if (!file.is_adopted || !file.pin->may_have(id) || !row.is_changed()) continue;
+        BRAID_ASSIGN(const auto place, file.fragment->find(id));
+        file.is_adopted = !place;
+      }
+      if (file.is_adopted) adopted.push_back(&file);
+    }
+  }
+  std::ranges::sort(adopted, std::greater<>(),
+                    [](const SourceFile* file) { return file->pin->size_bytes; });
+  std::size_t pin_bytes = 0;
+  for (SourceFile* const file : adopted) {
+    pin_bytes += table::encode_pins({*file->pin}).size();
+    file->is_adopted = pin_bytes <= kAdoptedPinBytesMax;
+  }
+  return Unit{};
+}
+
+Result<std::optional<Deadlock>> BulkMerge::plan(Conflicts& conflicts) {
+  for (const TypeSlot& slot : merged_.slots) {
+    if (!slot.merged) continue;
+    const TableId table = type_for(rows_.schema(), merged_.slots, slot)->id;
+    BRAID_TRY(merge_shared_rows(tables_.at(table), conflicts));
+  }
+  BRAID_TRY(cross_check(rows_, writes_of(kOurs), writes_of(kTheirs), draft_));
+  BRAID_ASSIGN(std::optional<Deadlock> deadlock, resolve_violations(draft_, tables_, conflicts));
+  BRAID_TRY(choose_adopted_files());
+  return deadlock;
+}
+
+Result<history::IdMerge> BulkMerge::ids_to_write(TableId table) {
+  history::IdMerge ids;
+  auto repaired = std::make_shared<history::IdSet>(store_);
+  for (const auto& [id, row] : draft_.rows(table)) {
+    if (row.is_changed()) BRAID_TRY(repaired->insert(id));
+  }
+  ids.add(0, std::move(repaired));
+  if (files(table).empty()) {
+    BRAID_TRY(writes_of(kTheirs).add_ids(rows_, table, 0, ids));
+  } else if (const auto& in_records = their_writes().written(table)->in_records) {
+    ids.add(0, in_records);
+  }
+  for (const SourceFile& file : files(table)) {
+    if (!file.is_adopted) BRAID_TRY(ids.add(0, file.fragment));
+  }
+  return ids;
+}
+
+bool BulkMerge::only_deletes() const {
+  return std::ranges::all_of(tables_, [this](const auto& entry) {
+    const history::WrittenRows::Extent extent = their_writes().extent(entry.first);
+    return extent.rows == extent.removed;
+  });
+}
+
+std::vector<TableId> BulkMerge::tables_read() const {
+  const schema::Schema& schema = rows_.schema();
+  // A repair may have read any table.
+  const bool has_repairs = !draft_.empty();
+  const auto is_written = [&](TableId table) {
+    return has_repairs || their_writes().extent(table).rows > 0;
+  };
+  std::set<TableId> read;
+  for (const schema::NodeType& nodes : schema.node_types()) {
+    if (is_written(nodes.id)) read.insert(nodes.id);
+  }
+  for (const schema::EdgeType& edges : schema.edge_types()) {
+    const TableId from = schema.from_type(edges).id;
+    const TableId to = schema.to_type(edges).id;
+    if (is_written(from) || is_written(to)) read.insert(edges.id);
+    if (!is_written(edges.id)) continue;
+    read.insert({from, to});
+    for (const schema::EdgeType* const counted : table::tables_with_same_source(schema, edges))
+      read.insert(counted->id);
+  }
+  return {read.begin(), read.end()};
+}
+
+Status BulkMerge::enter_suspects(const MergedRows& merged, Draft& draft) {
+  for (const schema::TypeRef type : schema::types_of(rows_.schema())) {
+    for (const std::string& node : draft_.rechecked_sources(type->id))
+      BRAID_TRY(draft.recheck_source(type->id, node));
+    for (const auto& [id, planned] : draft_.rows(type->id)) {
+      BRAID_ASSIGN(Draft::Row* const row, draft.row(type->id, id));
+      if (row->after) BRAID_TRY(check_combined_row(merged, *type.record, {}, *row->after, draft));
+    }
+  }
+  return Unit{};
+}
+
+Result<bool> BulkMerge::needs_other_repairs(const history::CommitView& later, Draft& draft) {
+  const CommitInput ours(later);
+  const MergeInputs inputs{inputs_.bases, &ours, inputs_.theirs};
+  const MergedTables tables = tables_of_result(merged_, inputs);
+  Conflicts conflicts = rows_.new_conflicts();
+  BRAID_ASSIGN(const auto deadlock, resolve_violations(draft, tables, conflicts));
+  if (deadlock || !conflicts.are_all_resolved()) return true;
+  for (const auto& entry : tables) {
+    const Draft::Rows& planned = draft_.rows(entry.first);
+    for (const auto& [id, row] : draft.rows(entry.first)) {
+      const auto found = planned.find(id);
+      if (found == planned.end() ? row.is_changed() : found->second.after != row.after) return true;
+    }
+  }
+  return false;
+}
+
+Result<bool> BulkMerge::conflicts_with(const history::CommitView& earlier,
+                                       const history::CommitView& later) {
+  BRAID_TRY(store_.poll());
+  if (earlier.branch.head == later.branch.head) return false;
+  BRAID_ASSIGN(const history::WrittenRows written,
+               history::WrittenRows::between(store_, *later.root, earlier, later,
+                                             written_id_bytes_max(store_)));
+  const MergedRows merged = rows_.with_ours(later.image);
+  const SideWrites concurrent{kOurs, earlier.image, written};
+  for (const auto& [id, table] : tables_) {
+    if (their_writes().extent(id).rows == 0 && draft_.rows(id).empty()) continue;
+    history::IdMerge ids;
+    BRAID_TRY(concurrent.add_ids(merged, id, 0, ids));
+    RowVersions versions = merged.versions(id);
+    OrderedLookup planned(earlier.image, *table.type().record);
+    for (;;) {
+      BRAID_TRY(store_.step_row());
+      BRAID_ASSIGN(const auto entry, ids.next());
+      if (!entry) break;
+      BRAID_TRY(versions.seek(entry->first));
+      if (!versions.is_written(kTheirs) && !draft_.rows(id).contains(entry->first)) continue;
+      BRAID_TRY(planned.seek(entry->first));
+      if (planned.stamp() != versions.of(kOurs).stamp()) return true;
+    }
+  }
+  Draft violations(store_, merged);
+  BRAID_TRY(cross_check(merged, concurrent, writes_of(kTheirs), violations));
+  if (draft_.empty()) return !violations.empty();
+  BRAID_TRY(enter_suspects(merged, violations));
+  return needs_other_repairs(later, violations);
+}
+
+}  // namespace braid::merge

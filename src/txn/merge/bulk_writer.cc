@@ -1,0 +1,383 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "txn/merge/bulk_writer.h"
+
+#include <algorithm>
+#include <array>
+#include <atomic>
+#include <deque>
+#include <iterator>
+#include <string>
+#include <utility>
+
+#include "storage/schema/schemaless.h"
+#include "storage/table/effects.h"
+#include "storage/table/schemaless_row.h"
+
+namespace braid::merge {
+namespace {
+
+/// Building the indexes of a file takes memory for each of its rows.
+constexpr std::uint64_t kMergedFileRowsMax = std::uint64_t{1} << 19;
+constexpr std::uint64_t kRowsBetweenOpenChecks = 4'096;
+/// A table is written in at most this many ranges of ids at a time, each with its own buffers.
+constexpr std::size_t kRangesMax = 4;
+constexpr std::uint64_t kRangeBatchRows = 65'536;
+constexpr std::uint64_t kRangeBatchBytes = std::uint64_t{16} << 20;
+
+/// What the tables of a merge add to. Helper threads change only `next_ordinal`.
+struct MergeOutput {
+  /// Null if the rows are only counted.
+  const write::Writer* writer = nullptr;
+  Ulid operation;
+  history::Charge memory;
+  std::atomic<std::size_t> next_ordinal = 0;
+  ChangeSummary summary = {};
+  columnar::ContentHash hash = {};
+  std::vector<table::Pin> pins = {};
+  std::vector<manifest::TableCounts> tables = {};
+  std::vector<table::TableChanges> indexed = {};
+};
+
+/// table::shown_type_name() from the column of labels or edge types.
+void read_type_name(const columnar::arrow::Array& column, bool is_edge, std::size_t row,
+                    std::string& name) {
+  name.clear();
+  if (column.is_null(row)) return;
+  if (is_edge) {
+    name = column.bytes(row);
+    return;
+  }
+  const columnar::arrow::ListRange labels = column.list(row);
+  for (std::size_t i = 0; i < labels.size; ++i) {
+    if (!name.empty()) name += ':';
+    name += column.child().bytes(labels.begin + i);
+  }
+}
+
+/// The store with a budget that another thread may use.
+history::Store for_helper_thread(history::Store store) {
+  if (store.budget) store.budget = std::make_shared<base::Budget>(*store.budget, Cancellation());
+  return store;
+}
+
+/// Writes one part of a table: its adopted files, or a range of its other rows.
+class MergedTableWriter {
+ public:
+  MergedTableWriter(BulkMerge& merge, schema::TypeRef type, MergeOutput& out)
+      : merge_(merge),
+        store_(for_helper_thread(merge.store())),
+        repairs_(merge.repairs(type->id)),
+        type_(type),
+        shared_type_(merge.catalog(), type.record),
+        out_(out),
+        hash_(table::content_hash_salt(store_.graph)),
+        counts_{type->id},
+        buffer_memory_(store_),
+        index_memory_(store_) {
+    for (const BulkMerge::SourceFile& file : merge.files(type->id)) {
+      if (file.is_adopted) adopted_.push_back(&file);
+    }
+  }
+
+  Status write_adopted() {
+    BRAID_TRY(count_adopted_files());
+    return out_.writer == nullptr || adopted_.empty() ? Status(Unit{}) : adopt_files();
+  }
+
+  /// The ids from `first` on and, unless `end` is null, below that.
+  Status write_range(history::IdMerge ids, std::string_view first, const std::string* end) {
+    BRAID_TRY(ids.skip_to(first));
+    RowVersions versions = merge_.rows().versions(type_->id);
+    for (;;) {
+      BRAID_TRY(store_.step_row());
+      BRAID_ASSIGN(const auto entry, ids.next());
+      if (!entry || (end != nullptr && entry->first >= *end)) break;
+      BRAID_TRY(versions.seek(entry->first));
+      const auto repair = repairs_.find(entry->first);
+      if (repair != repairs_.end()) {
+        BRAID_TRY(write_merged(entry->first, versions, &repair->second));
+      } else if (versions.is_written(kTheirs)) {
+        BRAID_TRY(versions.is_written(kOurs) ? write_merged(entry->first, versions, nullptr)
+                                             : write_theirs(versions));
+      }
+    }
+    for (OpenFile& file : files_) BRAID_TRY(finish(file));
+    return Unit{};
+  }
+
+  /// Call it last, on the thread of the merge.
+  Status add_to_output() {
+    out_.summary.add(std::move(summary_));
+    std::ranges::move(pins_, std::back_inserter(out_.pins));
+    for (const table::HashPart& part : hash_.parts())
+      out_.hash.add({part.table, part.property}, part.delta);
+    if (counts_ == manifest::TableCounts{type_->id}) return Unit{};
+    if (out_.tables.empty() || out_.tables.back().table != type_->id)
+      out_.tables.push_back({type_->id});
+    out_.tables.back().inserted += counts_.inserted;
+    out_.tables.back().updated += counts_.updated;
+    out_.tables.back().removed += counts_.removed;
+    if (!indexed_.empty()) out_.indexed.push_back({type_->id, std::move(indexed_)});
+    const std::uint64_t index_bytes = index_memory_.bytes();
+    index_memory_.release(index_bytes);
+    return out_.memory.grow(index_bytes);
+  }
+
+ private:
+  struct OpenFile {
+    std::unique_ptr<fragments::FragmentFile> file;
+    std::uint64_t rows = 0;
+  };
+
+  /// With adopted files, the hash starts from the change of theirs, which its records have. Only
+  /// the rows for which the merge makes another change are hashed.
+  bool starts_from_their_hash() const { return !adopted_.empty(); }
+
+  Status adopt_files() {
+    for (const auto& [part, delta] : merge_.their_writes().hash_change()->parts()) {
+      if (part.table == type_->id) out_.hash.add(part, delta);
+    }
+    std::vector<Result<table::Pin>> pins(adopted_.size(), table::Pin{});
+    const auto adopt = [&](std::size_t i) -> Result<table::Pin> {
+      BRAID_TRY(store_.poll());
+      BRAID_TRY(out_.writer->check_open());
+      return store_.fragments.adopt(out_.operation, out_.next_ordinal + i, *adopted_[i]->pin,
+                                    shared_type_, type_.is_edge);
+    };
+    env::Crew(store_.env.workers, 0).run(pins.size(), [&](std::size_t i) { pins[i] = adopt(i); });
+    out_.next_ordinal += pins.size();
+    for (Result<table::Pin>& pin : pins) {
+      if (!pin) return pin.error();
+      pins_.push_back(*std::move(pin));
+    }
+    return Unit{};
+  }
+
+  void count(table::ChangeKind kind, std::uint64_t rows) {
+    switch (kind) {
+      case table::ChangeKind::insert: counts_.inserted += rows; break;
+      case table::ChangeKind::update: counts_.updated += rows; break;
+      case table::ChangeKind::remove: counts_.removed += rows; break;
+    }
+  }
+
+  void count_adopted(const std::string& name, table::ChangeKind kind, std::uint64_t rows) {
+    count(kind, rows);
+    TypeChange& total = summary_.totals().of(name, type_.is_edge);
+    switch (kind) {
+      case table::ChangeKind::insert: total.inserted += rows; break;
+      case table::ChangeKind::update: total.updated += rows; break;
+      case table::ChangeKind::remove: total.deleted += rows; break;
+    }
+  }
+
+  bool needs_index_rows() const {
+    return out_.writer != nullptr && table::has_index_effects(*type_.record);
+  }
+
+  /// Reads no rows where the counts of the file's commit are enough.
+  Status count_adopted_files() {
+    for (const BulkMerge::SourceFile* const file : adopted_) {
+      const manifest::TableCounts& all = file->commit->counts;
+      const bool has_one_kind = all.removed == 0 && (all.inserted == 0 || all.updated == 0);
+      const bool is_whole_commit =
+          std::ranges::count(adopted_, file->commit, &BulkMerge::SourceFile::commit) ==
+          std::ssize(file->commit->pins);
+      const auto kind = all.inserted > 0 ? table::ChangeKind::insert : table::ChangeKind::update;
+      if (needs_index_rows() || (!has_one_kind && (type_->is_schemaless || !is_whole_commit))) {
+        BRAID_TRY(read_adopted(*file->pin));
+      } else if (type_->is_schemaless) {
+        BRAID_TRY(count_labels(*file->fragment, kind));
+      } else if (has_one_kind) {
+        count_adopted(type_->name, kind, file->pin->summary.rows);
+      } else if (file->pin == &file->commit->pins.front()) {
+        count_adopted(type_->name, table::ChangeKind::insert, all.inserted);
+        count_adopted(type_->name, table::ChangeKind::update, all.updated);
+        count_adopted(type_->name, table::ChangeKind::remove, all.removed);
+      }
+    }
+    return Unit{};
+  }
+
+  Status count_labels(const table::Fragment& fragment, table::ChangeKind kind) {
+    static_assert(schema::kLabelsProperty == schema::kTypeProperty);
+    std::string name;
+    for (std::size_t batch = 0; batch < fragment.batch_count(); ++batch) {
+      BRAID_TRY(store_.poll());
+      BRAID_ASSIGN(const auto* const column, fragment.values(batch, schema::kLabelsProperty));
+      if (column == nullptr) return Error(ErrorCode::corrupt, "a data file has no label column");
+      for (std::size_t row = 0; row < column->length(); ++row) {
+        read_type_name(*column, type_.is_edge, row, name);
+        count_adopted(name, kind, 1);
+      }
+    }
+    return Unit{};
+  }
+
+  Status read_adopted(const table::Pin& pin) {
+    BRAID_ASSIGN(auto fragment, store_.fragments.fragment(pin, shared_type_, type_.is_edge));
+    table::FragmentCursor cursor(std::move(fragment));
+    OrderedLookup ours(merge_.rows().image(kOurs), *type_.record);
+    BRAID_TRY(cursor.seek(""));
+    while (cursor.valid()) {
+      BRAID_TRY(store_.step_row());
+      BRAID_ASSIGN(table::FragmentRow row, cursor.row());
+      MaybeRow labelled;
+      if (row.removed && type_->is_schemaless) {
+        BRAID_TRY(ours.seek(row.row.id));
+        BRAID_ASSIGN(labelled, ours.row());
+      }
+      count_adopted(table::shown_type_name(*type_.record, labelled ? *labelled : row.row),
+                    table::kind_of(row), 1);
+      BRAID_TRY(keep_for_index(std::move(row)));
+      BRAID_TRY(cursor.next());
+    }
+    return Unit{};
+  }
+
+  /// The sequencer derives the entries of unique indexes from these rows.
+  Status keep_for_index(table::FragmentRow&& row) {
+    if (row.removed || !needs_index_rows()) return Unit{};
+    for (std::size_t i = 0; i < row.row.values.size(); ++i) {
+      const auto has_property = [i](const std::vector<schema::Member>& members) {
+        return std::ranges::count(members, schema::Member{schema::Member::Kind::property, i}) > 0;
+      };
+      if (std::ranges::none_of(type_->uniques, has_property)) row.row.values[i] = Value();
+    }
+    BRAID_TRY(index_memory_.grow(sizeof(table::RowChange) + memory_of(row.row)));
+    indexed_.push_back({table::kind_of(row), row.previous, std::move(row.row)});
+    return Unit{};
+  }
+
+  void hash(const MaybeRow& before, const MaybeRow& after) {
+    if (out_.writer == nullptr || (!before && !after)) return;
+    hash_.replace(*type_.record, type_.is_edge, before ? &*before : nullptr,
+                  after ? &*after : nullptr);
+  }
+
+  Status write_theirs(const RowVersions& versions) {
+    BRAID_ASSIGN(MaybeRow ours, versions.of(kOurs).row());
+    BRAID_ASSIGN(MaybeRow theirs, versions.of(kTheirs).row());
+    if (!starts_from_their_hash()) hash(ours, theirs);
+    return write_change(versions.of(kOurs).stamp(), std::move(ours), std::move(theirs));
+  }
+
+  Status write_merged(const std::string& id, const RowVersions& versions,
+                      const Draft::Row* repair) {
+    BRAID_ASSIGN(Sides<MaybeRow> sides, versions.rows());
+    if (starts_from_their_hash()) hash(sides[kTheirs], sides[kBase]);
+    MaybeRow ours = sides[kOurs];
+    BRAID_ASSIGN(MaybeRow merged, repair != nullptr
+                                      ? Result<MaybeRow>(repair->after)
+                                      : merge_.rows().combine(type_->id, id, std::move(sides)));
+    hash(ours, merged);
+    return write_change(versions.of(kOurs).stamp(), std::move(ours), std::move(merged));
+  }
+
+  Status write_change(Position stamp, MaybeRow&& before, MaybeRow&& after) {
+    if (before == after) return Unit{};
+    std::optional<table::StoredRow> stored;
+    if (before) stored = table::StoredRow{stamp, *std::move(before)};
+    table::RowChange change = summary_.add(type_, stored, std::move(after));
+    count(change.kind, 1);
+    if (out_.writer == nullptr) return Unit{};
+    table::FragmentRow row{
+        std::move(change.row), change.previous, {}, change.kind == table::ChangeKind::remove};
+    BRAID_TRY(append(row));
+    return keep_for_index(std::move(row));
+  }
+
+  Status append(const table::FragmentRow& row) {
+    OpenFile& open = files_[row.removed ? 1 : 0];
+    if (open.rows % kRowsBetweenOpenChecks == 0) BRAID_TRY(out_.writer->check_open());
+    if (open.file == nullptr) {
+      BRAID_ASSIGN(open.file, store_.fragments.begin(out_.operation, out_.next_ordinal++,
+                                                     shared_type_, type_.is_edge,
+                                                     {.batch_rows = kRangeBatchRows,
+                                                      .batch_bytes = kRangeBatchBytes,
+                                                      .with_previous = true,
+                                                      .with_removed = row.removed}));
+    }
+    // The file buffers one batch, and the first stands for the others.
+    if (open.rows < kRangeBatchRows && buffer_memory_.bytes() < kRangeBatchBytes)
+      BRAID_TRY(buffer_memory_.grow(memory_of(row.row)));
+    BRAID_TRY(open.file->append(row));
+    return ++open.rows % kMergedFileRowsMax == 0 ? finish(open) : Status(Unit{});
+  }
+
+  Status finish(OpenFile& open) {
+    if (open.file == nullptr) return Unit{};
+    BRAID_ASSIGN(table::Pin pin, open.file->finish());
+    pins_.push_back(std::move(pin));
+    open.file.reset();
+    return Unit{};
+  }
+
+  BulkMerge& merge_;
+  history::Store store_;
+  const Draft::Rows& repairs_;
+  schema::TypeRef type_;
+  std::shared_ptr<const schema::RecordType> shared_type_;
+  MergeOutput& out_;
+  std::vector<const BulkMerge::SourceFile*> adopted_;
+  table::RowHash hash_;
+  manifest::TableCounts counts_;
+  history::Charge buffer_memory_;
+  history::Charge index_memory_;
+  ChangeSummary summary_;
+  std::vector<table::Pin> pins_;
+  std::vector<table::RowChange> indexed_;
+  /// For live rows and for removed rows. The next flush drops the second kind of file.
+  std::array<OpenFile, 2> files_;
+};
+
+Status produce_table(BulkMerge& merge, schema::TypeRef type, MergeOutput& out) {
+  constexpr std::size_t kSamplesPerRangeMin = 8;
+  const commit::InlineBudget small =
+      out.writer != nullptr ? out.writer->options().inline_budget : commit::InlineBudget{};
+  BRAID_ASSIGN(const history::IdMerge ids, merge.ids_to_write(type->id));
+  BRAID_ASSIGN(const auto samples, ids.sample(std::max<std::uint64_t>(small.rows_max, 1)));
+  const std::size_t ranges =
+      std::clamp<std::size_t>(samples.size() / kSamplesPerRangeMin, 1, kRangesMax);
+  std::deque<MergedTableWriter> parts;
+  for (std::size_t i = 0; i <= ranges; ++i) parts.emplace_back(merge, type, out);
+  BRAID_TRY(parts.back().write_adopted());
+  const auto start_of = [&](std::size_t range) {
+    return &samples[range * samples.size() / ranges];
+  };
+  std::vector<Status> statuses(ranges, Unit{});
+  env::Crew(merge.store().env.workers, 0).run(ranges, [&](std::size_t i) {
+    statuses[i] = parts[i].write_range(ids, i == 0 ? std::string_view() : *start_of(i),
+                                       i + 1 == ranges ? nullptr : start_of(i + 1));
+  });
+  for (Status& status : statuses) BRAID_TRY(std::move(status));
+  for (MergedTableWriter& part : parts) BRAID_TRY(part.add_to_output());
+  return Unit{};
+}
+
+Result<WrittenMerge> produce_merge(BulkMerge& merge, const write::Writer* writer,
+                                   const Ulid& operation) {
+  MergeOutput out{writer, operation, history::Charge(merge.store())};
+  for (const auto& [id, table] : merge.tables()) BRAID_TRY(produce_table(merge, table.type(), out));
+  WrittenMerge written{std::move(out.summary).finish(), std::move(out.pins), std::move(out.tables)};
+  written.rows.memory = std::move(out.memory);
+  table::ChangeSet& changes = written.rows.built.changes;
+  changes.tables = std::move(out.indexed);
+  for (const auto& [part, delta] : out.hash.parts())
+    changes.hash_parts.push_back({part.table, part.property, delta});
+  return written;
+}
+
+}  // namespace
+
+Result<WrittenMerge> write_merge(BulkMerge& merge, const write::Writer& writer,
+                                 const Ulid& operation) {
+  return produce_merge(merge, &writer, operation);
+}
+
+Result<std::vector<TypeChange>> count_merge(BulkMerge& merge) {
+  BRAID_ASSIGN(WrittenMerge counted, produce_merge(merge, nullptr, {}));
+  return std::move(counted.rows.totals);
+}
+
+}  // namespace braid::merge

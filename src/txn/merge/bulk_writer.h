@@ -1,0 +1,27 @@
+// SPDX-License-Identifier: Apache-2.0
+// Produces the files of a planned bulk merge: adopts some, and streams the other rows into new
+// ones. Threads: one, which starts helpers.
+#pragma once
+
+#include <vector>
+
+#include "txn/merge/bulk_merge.h"
+#include "txn/write/writer.h"
+
+namespace braid::merge {
+
+struct WrittenMerge {
+  /// Without a read set. Its change set has only the ids and values that unique indexes need.
+  FinishedRows rows;
+  std::vector<table::Pin> pins;
+  std::vector<manifest::TableCounts> tables;
+};
+
+/// The files are durable and named by `operation`, a bulk write that has begun.
+Result<WrittenMerge> write_merge(BulkMerge& merge, const write::Writer& writer,
+                                 const Ulid& operation);
+
+/// The totals that write_merge() would give.
+Result<std::vector<TypeChange>> count_merge(BulkMerge& merge);
+
+}  // namespace braid::merge

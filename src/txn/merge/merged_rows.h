@@ -1,0 +1,78 @@
+// SPDX-License-Identifier: Apache-2.0
+// The result of merging three snapshots row by row, before any constraint is checked. Nothing is
+// stored: each row is merged when it is asked for.
+// Threads: one.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "txn/merge/constraint_resolver.h"
+#include "txn/merge/ordered_lookup.h"
+
+namespace braid::merge {
+
+/// The three versions of one row after another, in ascending order of id.
+class RowVersions {
+ public:
+  RowVersions(const Sides<const table::Image*>& images, const schema::RecordType& type)
+      : sides_{{{*images[kBase], type}, {*images[kOurs], type}, {*images[kTheirs], type}}} {}
+
+  Status seek(const std::string& id);
+  const OrderedLookup& of(Side side) const { return sides_[side]; }
+  /// Whether the side has another version than the base. The values may still be equal.
+  bool is_written(Side side) const { return sides_[side].stamp() != sides_[kBase].stamp(); }
+  Result<Sides<MaybeRow>> rows() const;
+
+ private:
+  Sides<OrderedLookup> sides_;
+};
+
+class MergedRows {
+ public:
+  /// All but `conflicts`, whose strategy and resolutions are copied, outlive this. Requires: tables
+  /// and properties have the same ids in `schema` and in the images that have them.
+  MergedRows(const history::Store& store, const Sides<const table::Image*>& images,
+             const schema::Schema& schema, const MergedTables& tables, const Conflicts& conflicts)
+      : store_(store),
+        images_(images),
+        schema_(schema),
+        tables_(tables),
+        strategy_(conflicts.strategy()),
+        resolutions_(conflicts.resolutions()) {}
+  /// The same merge into a later version of ours.
+  MergedRows with_ours(const table::Image& ours) const;
+
+  const schema::Schema& schema() const { return schema_; }
+  const table::Image& image(Side side) const { return *images_[side]; }
+  /// Null if the side lacks the table.
+  schema::TypeRef type_on(Side side, TableId table) const {
+    return tables_.at(table).slot().types[side];
+  }
+  RowVersions versions(TableId table) const { return {images_, *tables_.at(table).type().record}; }
+
+  /// An empty list with the strategy and resolutions of this merge, which outlives it.
+  Conflicts new_conflicts() const { return {strategy_, resolutions_}; }
+  /// merge_row() without reporting conflicts.
+  Result<MaybeRow> combine(TableId table, const std::string& id, Sides<MaybeRow> rows) const;
+  Result<MaybeRow> row(TableId table, const std::string& id) const;
+  Result<bool> exists(TableId table, const std::string& id) const;
+  /// The ids of the edges at a node. Adds to `examined` how many the two sides have there.
+  Result<std::vector<std::string>> edges(TableId table, const std::string& node,
+                                         state::Direction direction,
+                                         std::uint64_t* examined = nullptr) const;
+  /// The rows that have a unique tuple both in the result and on one of the sides.
+  Result<std::vector<std::string>> holders(TableId table, std::uint32_t constraint,
+                                           const std::string& tuple) const;
+
+ private:
+  const history::Store& store_;
+  Sides<const table::Image*> images_;
+  const schema::Schema& schema_;
+  const MergedTables& tables_;
+  MergeStrategy strategy_;
+  Resolutions resolutions_;
+};
+
+}  // namespace braid::merge
