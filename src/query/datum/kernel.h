@@ -53,7 +53,7 @@ Column map_packed(Type type, const Column& values, const Operation& operation) {
 }
 
 /// Longer strings are left to loops that check the deadline between rows.
-inline constexpr std::size_t kKernelTextBytesMax = 16'384;
+inline constexpr std::size_t kKernelTextBytesMax = 4096;
 
 inline bool is_kernel_text(const Datum& value) {
   return value.is(Type::string) && value.text().size() <= kKernelTextBytesMax;

@@ -134,9 +134,9 @@ std::string count_of(const std::string& value) { return "return { count(" + valu
 
 TEST(QueryLimits, WhatFunctionsMakeOfOneBatchCountsWhileItIsMade) {
   Settings options;
-  options.limits.memory_bytes = kItems * kTextBytes / 2;
+  options.limits.memory_bytes = kItems * kTextBytes / 5;  // a batch can end with its fragment
   Settings in_parts = options;
-  in_parts.batch_rows = 10;
+  in_parts.batch_rows = 5;
   for (const std::string value : {"lower($a.text)", "length(upper($a.text))", "[lower($a.text)]",
                                   "coalesce(lower($a.text), \"\")"}) {
     const std::string text = kPairs + count_of(value);
@@ -151,14 +151,18 @@ TEST(QueryLimits, WhatFunctionsMakeOfOneBatchCountsWhileItIsMade) {
 
 TEST(QueryLimits, LongTextsOfOneBatchAreWorkThatTheClockSees) {
   Settings options;
-  options.limits.time_ms = 40;  // looks: some for each of five batches, 100 for 100 MB of text
+  options.switches.memoize = false;  // otherwise each item is computed only once
+  options.limits.time_ms = 1'000'000;
+  const SlowClock plain;
+  EXPECT_EQ(limit_hit(kAllPairs + count_of("$a.text"), options, plain), "");
+  // 100 MB of text take about 100 more looks.
+  options.limits.time_ms = static_cast<std::uint64_t>(plain.looks()) + 50;
   const std::string cells = "return { $a.text }";
   for (const std::string& text :
        {count_of("lower($a.text)"), count_of("length($a.text)"),
         count_of("substring($a.text, 9000)"), count_of("$a.text contains \"b\""), cells}) {
     EXPECT_EQ(limit_hit(kAllPairs + text, options, SlowClock()), "query_time_ms") << text;
   }
-  EXPECT_EQ(limit_hit(kAllPairs + count_of("$a.text"), options, SlowClock()), "");
 }
 
 TEST(QueryLimits, OfRowsBeyondTheLimitNothingIsMade) {
@@ -167,7 +171,7 @@ TEST(QueryLimits, OfRowsBeyondTheLimitNothingIsMade) {
   options.rows_max = 50;
   const std::string texts = "return { $a.text }";
   const std::string made = "return { lower($a.text) }";
-  EXPECT_EQ(limit_hit(kPairs + texts, options), "query_rows");
+  EXPECT_EQ(limit_hit(kAllPairs + texts, options), "query_rows");
   EXPECT_EQ(limit_hit(kPairs + made + " limit 5", options), "");
   options.rows_max = 0;
   EXPECT_EQ(limit_hit(kPairs + texts, options), "query_memory_bytes");
