@@ -1,35 +1,51 @@
 // SPDX-License-Identifier: Apache-2.0
-// Times the query on standard input as bench/snb/cypher_bench.cc does.
-//   node kuzu_cypher.js DATABASE WARM_MS
+// Runs and times the requests of bench/snb/compare.py on Kùzu or Ladybug. bench/snb/systems.py
+// describes the input and the output. The times exclude the conversion of rows to JavaScript.
+//   PEER=kuzu node kuzu_cypher.js DATABASE TIMEOUT_MS <REQUESTS
 "use strict";
 
 const fs = require("fs");
-const kuzu = require("kuzu");
+const kuzu = require(process.env.PEER ?? "kuzu");
 
-const [path, warm_ms] = process.argv.slice(2);
-const text = fs.readFileSync(0, "utf8");
-const database = new kuzu.Database(path);
+const [path, timeout_ms] = process.argv.slice(2);
+const database = new kuzu.Database(path, 2 ** 33);
 database.initSync();
 const connection = new kuzu.Connection(database);
 connection.initSync();
+connection.setQueryTimeout(Number(timeout_ms));
+const statements = new Map();
 
-function timed(query) {
-  const start = process.hrtime.bigint();
-  const result = query();
-  const ms = Number(process.hrtime.bigint() - start) / 1e6;
-  const rows = result.getAllSync().map(Object.values);
-  result.close();
-  return { ms, rows };
+function run({ text, parameters }) {
+  if (!statements.has(text)) statements.set(text, connection.prepareSync(text));
+  return connection.executeSync(statements.get(text), parameters ?? {});
 }
 
-const first = timed(() => connection.querySync(text));
-const prepared = connection.prepareSync(text);
-const times = [];
-for (let spent = 0; times.length === 0 || spent < Number(warm_ms); spent += times.at(-1)) {
-  times.push(timed(() => connection.executeSync(prepared, {})).ms);
+function answer({ steps, repeat_ms }) {
+  const times = [];
+  const end = performance.now() + (repeat_ms ?? 0);
+  let last;
+  do {
+    for (const step of steps) {
+      last?.close();
+      const began = performance.now();
+      last = run(step);
+      if (step.timed !== false) times.push(performance.now() - began);
+    }
+  } while (performance.now() < end);
+  const names = last.getColumnNamesSync();
+  const rows = last.getAllSync().map((row) => names.map((name) => row[name]));
+  last.close();
+  return { ms: times.sort((a, b) => a - b)[times.length >> 1] ?? 0, rows };
 }
-times.sort((a, b) => a - b);
-const answer = { first_ms: first.ms, warm_ms: times[times.length >> 1], rows: first.rows };
-console.log(JSON.stringify(answer, (_, value) => (typeof value === "bigint" ? Number(value) : value)));
+
+for (const line of fs.readFileSync(0, "utf8").split("\n").filter(Boolean)) {
+  let out;
+  try {
+    out = answer(JSON.parse(line));
+  } catch (error) {
+    out = { error: error.message };
+  }
+  console.log(JSON.stringify(out, (_, value) => (typeof value === "bigint" ? Number(value) : value)));
+}
 connection.closeSync();
 database.closeSync();

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 // Loads CSV files into a new Kùzu database, with the statements that come with the data, and says
-// how long each part took, as one line of JSON.
+// how long each part took, as one line of JSON. PEER names another package with the same interface.
 //   node kuzu_load.js DATABASE DATA_FOLDER [--count]
 "use strict";
 
 const fs = require("fs");
 const path = require("path");
-const kuzu = require("kuzu");
+const kuzu = require(process.env.PEER ?? "kuzu");
 
 const [database_path, data, count] = process.argv.slice(2);
 const statements = (file) =>

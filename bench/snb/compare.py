@@ -1,133 +1,203 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Runs the same Cypher text on Braid and Kùzu, checks the answers and prints the times.
+"""Runs the same Cypher on Braid, Kùzu and Ladybug, checks the answers and prints the times.
 
-Each query gets a new process. "First" is its first run after the database is opened, with parsing
-and planning. "Warm" is the median of later runs of the prepared statement. The data and databases
-in DIRECTORY are made on first use. Needs the target cypher_bench and the packages of bench/peers.
-
-Kùzu can take minutes for a count over two labels. It then gets one query for each label, whose
-answers and times are added up; * marks these.
+docs/user/speed.md describes the states and the method. The data and databases in DIRECTORY are made
+on first use. Needs the targets braid and cypher_bench, and the packages of bench/peers.
 """
 
 import argparse
-import json
-import math
+import collections
+import itertools
 import re
 import statistics
-import subprocess
 import sys
-import time
 from pathlib import Path
-from typing import Any
 
 import dataset
+import hub
+import official
+from systems import PACKAGES, PEERS, Json, System, are_same_rows
+from workload import Query, Writes, own_queries
 
-HERE = Path(__file__).resolve().parent
-PEERS = HERE.parent / "peers"
-EITHER = ":Post|Comment)"
-Measurement = dict[str, Any]
-
-
-def run(*command: object, given: str = "", seconds: float | None = None) -> str:
-    return subprocess.run([str(word) for word in command], input=given, check=True,
-                          stdout=subprocess.PIPE, encoding="utf-8", timeout=seconds).stdout
-
-
-def report_load(path: Path, seconds: float) -> None:
-    print(f"{path.parent.name}: {path.name} loaded in {seconds:.2f} s, "
-          f"{run('du', '-sm', path).split()[0]} MiB", file=sys.stderr)
+SUITES = ["ldbc", "lsqb", "hub", *official.FILES]
+BRANCHES = [f"agent-{i}" for i in range(10)]
+COMMITS_PER_QUERY = 5
+UNFLUSHED_COMMITS = 5000
+BRANCH_COMMITS = 100
+# A request, with the title and state for which its answer counts, if any.
+Plan = list[tuple[tuple[str, str] | None, Json]]
+Answers = dict[tuple[str, str], Json]
 
 
-def prepare(options: argparse.Namespace, name: str, scale: int) -> Path:
-    folder: Path = options.directory / f"{name}-{scale}"
-    data, graph = folder / "data", folder / "braid"
-    if not (data / "copy.cypher").exists():
-        dataset.write(PEERS / f"node_modules/kuzu/kuzu-source/dataset/{name}-sf01", scale, data)
-    if not graph.exists():
-        run(options.programs / "braid", "init", graph, "--schema", data / "schema.pg")
-        start = time.monotonic()
-        run(options.programs / "braid", "load", graph, "--data", data / "*.csv", "--memory=12G")
-        report_load(graph, time.monotonic() - start)
-    if not (folder / "kuzu").exists():
-        times = json.loads(run("node", PEERS / "kuzu_load.js", folder / "kuzu", data))
-        report_load(folder / "kuzu", times["copy_s"] + times["close_s"])
-    return folder
+def prepare_data(directory: Path, suite: str, scale: int) -> Path:
+    data = directory.resolve() / f"{suite}-{scale}" / "data"
+    if (data / "copy.cypher").exists():
+        return data
+    if suite == "hub":
+        hub.write(data)
+    elif suite in official.FILES:
+        official.write(prepare_data(directory, "ldbc", scale), suite, data)
+    else:
+        dataset.write(PEERS / f"node_modules/kuzu/kuzu-source/dataset/{suite}-sf01", scale, data)
+    return data
 
 
-def is_same(ours: object, theirs: object) -> bool:
-    # Kùzu's Node client returns every number as a double.
-    if isinstance(ours, int | float) and isinstance(theirs, int | float):
-        return math.isclose(ours, theirs, rel_tol=1e-12 if isinstance(ours, float) else 0)
-    if isinstance(ours, list) and isinstance(theirs, list):
-        return len(ours) == len(theirs) and all(map(is_same, ours, theirs))
-    return ours == theirs
+def run_plan(system: System, plan: Plan) -> Answers:
+    answers: Answers = {}
+    for (key, _), answer in zip(plan, system.ask([request for _, request in plan]), strict=True):
+        if key is None:
+            if "error" in answer:
+                print(f"{system.name}: {answer['error'][:200]}", file=sys.stderr)
+        elif key not in answers or "error" in answer:
+            answers[key] = answer
+        elif "error" not in (half := answers[key]):
+            answers[key] = {"ms": half["ms"] + answer["ms"],
+                            "rows": [[half["rows"][0][0] + answer["rows"][0][0]]]}
+    return answers
 
 
-def ask_peer(options: argparse.Namespace, folder: Path, query: str) -> Measurement:
-    def ask(label: str, seconds: float | None) -> Measurement:
-        return dict(json.loads(run("node", PEERS / "kuzu_cypher.js", folder / "kuzu",
-                                   options.warm_ms, given=query.replace(EITHER, label),
-                                   seconds=seconds)))
-
-    can_split = EITHER in query and query.endswith("RETURN count(*) AS n")
-    try:  # with Kùzu's spelling of "either label"
-        return ask(":Post:Comment)", options.peer_seconds if can_split else None)
-    except subprocess.TimeoutExpired:
-        halves = [ask(label, None) for label in (":Post)", ":Comment)")]
-    return {"rows": [[sum(half["rows"][0][0] for half in halves)]], "is_split": True,
-            **{key: sum(half[key] for half in halves) for key in ("first_ms", "warm_ms")}}
+def warm_plan(system: System, query: Query, state: str, places: list[Json]) -> Plan:
+    """Runs the query once in each place, and then times it while the places take turns."""
+    steps = [{**step, **place} for step in query.steps() for place in places]
+    first = (query.title, "first") if state == "warm" else None
+    return [(first, {"steps": steps[-len(places):]}),
+            ((query.title, state), {"steps": steps, "repeat_ms": system.options.warm_ms})]
 
 
-def measure_peer(options: argparse.Namespace, folder: Path, query: str) -> Measurement:
-    file = folder / "kuzu.json"
-    known: dict[str, Measurement] = json.loads(file.read_text()) if file.exists() else {}
-    if not options.reuse_peer or query not in known:
-        known[query] = ask_peer(options, folder, query)
-        file.write_text(json.dumps(known))
-    return known[query]
+def commit_plan(system: System, parts: list[list[Query]]) -> Plan:
+    """Every system makes the same commits, also for a query that it cannot run."""
+    writes = Writes(system.folder / "data")
+    plan: Plan = []
+    for queries in parts:
+        commits = [writes.activity() for _ in range(COMMITS_PER_QUERY)]
+        if not queries:
+            plan.append((None, {"steps": commits}))
+            continue
+        pairs = zip(commits, itertools.cycle(queries[0].steps()))
+        plan.append(((queries[0].title, "commit"), {"steps": [*itertools.chain(*pairs)]}))
+        plan += [((half.title, "commit"), {"steps": half.steps()}) for half in queries[1:]]
+    return plan
+
+
+def unflushed_plan(system: System, queries: list[Query]) -> Plan:
+    """Each branch and the past commit have the rows that a peer has after the same commits."""
+    def reads(state: str, places: list[Json]) -> Plan:
+        return [entry for query in queries for entry in warm_plan(system, query, state, places)]
+
+    writes = Writes(system.folder / "data")
+    commits = list(itertools.islice(writes.mixture(), UNFLUSHED_COMMITS))
+    if system.is_peer:
+        return [(None, {"steps": commits}), *reads("unflushed", [{}])]
+    last = [{**step, "branch": branch}
+            for step in commits[-BRANCH_COMMITS:] for branch in ["main", *BRANCHES]]
+    return [(None, {"steps": commits[:-BRANCH_COMMITS]}),
+            (None, {"branches": BRANCHES, "steps": last}),
+            *reads("unflushed", [{}]),
+            *reads("branches", [{"branch": branch} for branch in BRANCHES]),
+            (None, {"steps": [writes.activity() for _ in range(BRANCH_COMMITS)]}),
+            *reads("past", [{"revision": f"main~{BRANCH_COMMITS}"}])]
+
+
+def measure(system: System, queries: list[Query]) -> Answers:
+    answers: Answers = {}
+    parts: list[list[Query]] = []
+    for query in queries:
+        parts.append([])
+        if system.is_peer and query.title in official.WRONG_IN_PEERS:
+            continue
+        # A peer can take minutes for a count over two labels. It then gets one query for each.
+        for tried in filter(None, [[query], query.halves() if system.is_peer else []]):
+            answers |= run_plan(system, [entry for part in tried
+                                         for entry in warm_plan(system, part, "warm", [{}])])
+            if "error" not in answers[query.title, "warm"]:
+                parts[-1] = tried
+                break
+    if "commit" in system.options.states:
+        answers |= run_plan(system, commit_plan(system, parts))
+    if "unflushed" in system.options.states:
+        answers |= run_plan(system, unflushed_plan(system, [*itertools.chain(*parts)]))
+    return answers
+
+
+def report(answers: dict[str, Answers], ratios: dict[str, list[float]]) -> int:
+    """Prints a table, adds to each state's ratios, and returns the number of Braid's failures."""
+    states = list(dict.fromkeys(state for _, state in answers["braid"]))
+    print(" " * 36 + "".join(f"{state:>10}{'ratio':>8} " for state in states))
+    failed = 0
+    for title in dict.fromkeys(title for title, _ in answers["braid"]):
+        line = f"{title:36}"
+        notes: dict[str, str] = {}
+        for state in states:
+            key = title, "unflushed" if state in ("branches", "past") else state
+            ours = answers["braid"].get((title, state), {"error": "not run"})
+            peers = {name: answers[name].get(key, {"error": "not run"}) for name in PACKAGES}
+            times = []
+            for name, answer in {"braid": ours, **peers}.items():
+                if "error" in answer:
+                    notes.setdefault(name, f"{state}: {answer['error']}")
+                elif name in peers and "rows" in ours:
+                    if are_same_rows(ours["rows"], answer["rows"]):
+                        times.append((answer["ms"], name))
+                    else:
+                        notes[name] = (f"{state}: DIFFERENT {str(answer['rows'])[:80]}, "
+                                       f"Braid {ours['rows']}")
+            line += f"{ours.get('ms', 0):10.3f}"
+            if times:
+                ratios[state].append(min(times)[0] / ours["ms"])
+                line += f"{ratios[state][-1]:8.1f}{min(times)[1][0].upper()}"
+            else:
+                failed += "error" in ours or any("rows" in peer for peer in peers.values())
+                line += f"{'-':>8} "
+            if ours.get("rows") == []:
+                notes.setdefault("braid", f"{state}: no rows")
+        print(line, *(f"    {name}, {note.splitlines()[0][:200]}" for name, note in notes.items()),
+              sep="\n", flush=True)
+    return failed
 
 
 def compare(options: argparse.Namespace, scale: int) -> int:
-    """Prints one table, and returns the number of answers that differ or are empty."""
-    folders = {name: prepare(options, name, scale) for name in ("ldbc", "lsqb")}
-    print(f"\n{f'Scale {scale}, in ms':36}" + "".join(
-        f"{word:>9}" for word in ("first", "Kùzu", "ratio", "warm", "Kùzu", "ratio")))
-    ratios: dict[str, list[float]] = {"first_ms": [], "warm_ms": []}
+    ratios: dict[str, list[float]] = collections.defaultdict(list)
     failed = 0
-    for name, folder in folders.items():
-        text = (HERE / f"{name}.cypher").read_text(encoding="utf-8")
-        for title, query in re.findall(r"\n\n// (.*)\n([^;]*);", text):
-            if not re.search(options.only, title):
-                continue
-            theirs = measure_peer(options, folder, query)
-            ours = json.loads(run(options.programs / "cypher_bench", folder / "braid",
-                                  options.warm_ms, options.threads, query))
-            line = f"{title + ' *' * ('is_split' in theirs):36}"
-            for key, column in ratios.items():
-                column.append(theirs[key] / ours[key])
-                line += f"{ours[key]:9.3f}{theirs[key]:9.2f}{column[-1]:9.2f}"
-            if not ours["rows"] or not is_same(ours["rows"], theirs["rows"]):
-                failed += 1
-                line += f"\n  DIFFERENT OR EMPTY\n  Braid: {ours['rows']}\n  Kùzu: {theirs['rows']}"
-            print(line, flush=True)
-    print(f"{'geometric mean':36}" + "".join(
-        f"{statistics.geometric_mean(column):27.2f}" for column in ratios.values()))
+    for suite in options.suites:
+        queries = (official.queries(suite, options.official) if suite in official.FILES
+                   else [] if suite == "hub" else own_queries(suite))
+        queries = [query for query in queries if re.search(options.only, query.title)]
+        if not queries and (suite != "hub" or scale != 1 or options.only):
+            continue
+        folder = prepare_data(options.directory, suite, scale).parent
+        answers = {}
+        for system in (System(name, folder, options) for name in ("braid", *PACKAGES)):
+            system.load()
+            answers[system.name] = measure(system, queries) if queries else run_plan(
+                system, [((title, "hub"), request) for title, request in hub.requests().items()])
+        print(f"\n{suite} at scale {scale}: Braid's ms, and the ratio of the faster peer (K or L)")
+        failed += report(answers, ratios)
+    print()
+    for state, column in ratios.items():
+        print(f"{state:10} geometric mean {statistics.geometric_mean(column):6.1f}; "
+              f"{sum(ratio < 1 for ratio in column)} of {len(column)} are slower")
     return failed
 
 
 def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("directory", type=Path)
-    parser.add_argument("--programs", type=Path, default=HERE.parents[1] / "build/release/bin")
+    parser.add_argument("--programs", type=Path, default=PEERS.parents[1] / "build/release/bin")
     parser.add_argument("--scales", type=int, nargs="+", default=[1, 10])
+    parser.add_argument("--suites", nargs="+", choices=SUITES, default=SUITES)
+    parser.add_argument("--states", nargs="*", choices=["commit", "unflushed"],
+                        default=["commit", "unflushed"],
+                        help="besides first and warm; unflushed includes branches and past")
+    parser.add_argument("--official", type=Path, nargs="+", default=[], metavar="CHECKOUT",
+                        help="of LDBC's ldbc_snb_interactive_v1_impls and ldbc_snb_bi")
     parser.add_argument("--only", default="", help="a regular expression for the queries' titles")
     parser.add_argument("--threads", type=int, default=0, help="for Braid; 0: all cores")
     parser.add_argument("--warm-ms", type=int, default=300, help="time for each query's warm runs")
-    parser.add_argument("--peer-seconds", type=float, default=3, help="before a count is split")
-    parser.add_argument("--reuse-peer", action="store_true", help="keep Kùzu's earlier results")
+    parser.add_argument("--peer-seconds", type=float, default=3, help="time limit of a statement")
+    parser.add_argument("--reuse-peer", action="store_true", help="keep the peers' earlier results")
     options = parser.parse_args()
     failed = sum(compare(options, scale) for scale in options.scales)
-    print(f"{failed} answers differ")
+    print(f"{failed} of Braid's answers are errors, or differ from those of every peer")
     return 1 if failed else 0
 
 

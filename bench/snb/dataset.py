@@ -14,7 +14,7 @@ from collections.abc import Iterator
 from pathlib import Path
 
 GROWING = {"Person", "Forum", "Post", "Comment"}
-TYPES = {"INT64": "I64", "INT32": "I32", "STRING": "String"}
+TYPES = {"INT64": "I64", "INT32": "I32", "STRING": "String", "TIMESTAMP": "DateTime"}
 GENERATION_IDS = 1 << 46
 
 
