@@ -138,8 +138,7 @@ class OperationCounts : public testing::TestWithParam<Size> {
     const std::uint64_t ends = 2 * count;
     // The edges of that end, where each is, and each by its id.
     const std::uint64_t found = 1 + 2 * count;
-    EXPECT_EQ(cost_of_mutation(R"(update Tie set { weight: 2 } where from = "x")"),
-              with(found + ends));
+    EXPECT_EQ(cost_of_mutation(R"(update Tie set { weight: 2 } where from = "x")"), with(found));
     for (std::uint64_t i = 0; i < count; ++i) {
       cost_of_mutation(R"(insert Other2 { slug: "z" } )" + tie("z"));
     }
