@@ -288,7 +288,7 @@ TEST_F(CliProgram, ShowSaysWhatAnUpdateAndADeleteChanged) {
 TEST_F(CliProgram, DamagedStateIsMadeAgainByWhoeverMeetsIt) {
   const std::string graph = make_graph();
   std::string rows;
-  for (int i = 0; i < 3'000; ++i) {
+  for (int i = 0; i < 2'000; ++i) {  // too few for an early flush
     const std::string slug = "p" + std::to_string(i);
     rows += R"({"type":"Person","data":{"slug":")" + slug + R"(","name":"P"}})" + "\n";
   }
@@ -314,7 +314,7 @@ TEST_F(CliProgram, DamagedStateIsMadeAgainByWhoeverMeetsIt) {
         ASSERT_EQ(ran.status, 0) << entry.path() << " " << at << " " << ran.err;
         if (ran.err.starts_with("note: ")) ++met;
         const Ran again = braid(count);
-        EXPECT_EQ(again.out, "n\r\n3002\r\n");
+        EXPECT_EQ(again.out, "n\r\n2002\r\n");
         EXPECT_EQ(again.err, "");
       }
       bytes[at] = static_cast<char>(bytes[at] ^ 0x10);
