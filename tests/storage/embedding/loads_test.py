@@ -63,9 +63,6 @@ class Loads(EndpointCase):
     def test_vectors_that_exceed_the_memory_for_rows(self):
         self.create(SCHEMA.replace("Vector(4)", "Vector(2048)") + "edge Next: Doc -> Doc", rows=())
         rows = [doc(str(i), str(i % 7)) for i in range(9000)]
-        self.refused("resource_limit", "load --data - --memory 64M --mode overwrite --yes",
-                     data=jsonl(*rows))
-        self.assertEqual(self.sent(), [])
         edge = {"edge": "Next", "from": "0", "to": "1799"}
         receipt = self.json("load --data - --memory 64M", data=jsonl(edge, *rows[:1800]))
         self.assertEqual((receipt["nodes_inserted"], receipt["edges_inserted"]), (1800, 1))
@@ -74,6 +71,11 @@ class Loads(EndpointCase):
             self.query("MATCH (d:Doc) WHERE d.name ENDS WITH '99' RETURN d.name, d.v",
                        "--lang cypher"),
             [(str(i), vector_of(str(i % 7), 2048)) for i in range(99, 1800, 100)])
+        self.json("load --data - --memory 64M --mode overwrite --yes", data=jsonl(*rows))
+        self.assertCountEqual(
+            self.query("MATCH (d:Doc) WHERE d.name ENDS WITH '999' RETURN d.name, d.v",
+                       "--lang cypher"),
+            [(str(i), vector_of(str(i % 7), 2048)) for i in range(999, 9000, 1000)])
 
 
 if __name__ == "__main__":
