@@ -99,7 +99,7 @@ def comparable(result: Any, is_ordered: bool) -> list[Any]:
         members = [getattr(node, "properties", node) for node, in result]
         result = [({"nick": None} | each | {"seen": each["seen"].replace(tzinfo=None)})
                   for each in members]
-        return sorted(result, key=lambda each: each["n"])
+        return sorted(result, key=lambda each: int(each["n"]))
     return list(result) if is_ordered else sorted(result)
 
 

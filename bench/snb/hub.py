@@ -42,11 +42,13 @@ def requests() -> dict[str, Json]:
     return {
         "find an edge of the hub": {"steps": steps(f"{edge} RETURN b.id", leaves)},
         "merge an edge of the hub": writes(
-            "MATCH (a:Item {id: 0}), (b:Item {id: $n}) MERGE (a)-[:Link]->(b)", range(-5, 0), edges),
+            "MATCH (a:Item {id: 0}), (b:Item {id: $n}) MERGE (a)-[:Link]->(b)",
+            range(-5, 0), edges),
         "delete an edge of the hub": writes(f"{edge} DELETE r", leaves, edges),
         "filter the hub's neighbours": {"steps": steps(
             "MATCH (:Item {id: 0})-[:Link]->(b:Item {score: $n}) RETURN count(*)", range(5))},
-        "UNWIND: create nodes": writes(f"{batch} CREATE (:Item {{id: i, score: 1}})", starts, nodes),
+        "UNWIND: create nodes": writes(
+            f"{batch} CREATE (:Item {{id: i, score: 1}})", starts, nodes),
         "UNWIND: update nodes": writes(
             f"{batch} MATCH (a:Item {{id: i}}) SET a.score = 2", starts, nodes),
         "UNWIND: create edges": writes(

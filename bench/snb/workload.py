@@ -45,7 +45,8 @@ class Query:
 
     def steps(self) -> list[Json]:
         """One step for each set of parameters."""
-        return [{"text": self.text, "parameters": {name: PARAMETERS[name][i] for name in self.names}}
+        return [{"text": self.text,
+                 "parameters": {name: PARAMETERS[name][i] for name in self.names}}
                 for i in range(len(PERSONS) if self.names else 1)]
 
     def halves(self) -> list["Query"]:

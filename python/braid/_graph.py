@@ -88,7 +88,7 @@ class Statement:
 
     def _mutate(self, params: Params | None, all: bool, timeout: float | None,
                 max_memory: int | None, cancel: Cancellation | None, write: Options) -> Receipt:
-        options = {**self._options, "all": all}
+        options: dict[str, Any] = {**self._options, "all": all}
         if timeout is not None or max_memory is not None:
             options |= _limits(timeout, max_memory)
         if write or self._graph._at is not None:

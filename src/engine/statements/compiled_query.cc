@@ -99,8 +99,9 @@ Result<std::shared_ptr<const algebra::Statement>> CompiledQuery::plan(
     const env::Lock lock(mutex_);
     CachedPlan& cached = plans_[kind];
     known = cached.plan;
+    ++cached.runs;
     // The first runs number the tables, which makes their sizes known.
-    const bool is_due = std::has_single_bit(++cached.runs) ||
+    const bool is_due = std::has_single_bit(cached.runs) ||
                         cached.runs % kComparisonInterval == 0 ||
                         position.value >= cached.position.value + kComparisonInterval;
     if (known != nullptr && !is_due && cached.layers.lock() == layers) return statement_of_known();

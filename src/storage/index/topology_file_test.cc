@@ -19,7 +19,7 @@ class StoredLists : public testing::Test {
   static constexpr std::uint32_t kNodeCount = 768;
 
   StoredLists() {
-    std::mt19937 random(7);
+    std::mt19937 random(7);  // NOLINT(bugprone-random-generator-seed): repeatable
     auto& arrays = topology_.arrays;
     arrays[kOffsets] = {0};
     for (std::uint32_t node = 0; node < kNodeCount; ++node) {

@@ -95,18 +95,6 @@ void IdTable::replace(std::string_view id, RowNumber before, RowNumber row) {
   slots_[at].row = row;
 }
 
-Result<std::string> FragmentRows::signature(const Image& image, TableId table) {
-  BRAID_ASSIGN(const auto fragments, image.fragments(table));
-  std::string out = std::to_string(type_of(image.schema(), table)->layout()) + '\n';
-  for (const PinnedFragment& pinned : fragments) {
-    out += pinned.pin->object;
-    out += '\n';
-    if (pinned.deletes != nullptr) out += pinned.deletes->object;
-    out += '\n';
-  }
-  return out;
-}
-
 Result<std::vector<PinnedFragment>> FragmentRows::ordered_fragments(const Image& image,
                                                                     TableId table) {
   BRAID_ASSIGN(auto fragments, image.fragments(table));

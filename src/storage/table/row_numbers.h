@@ -129,8 +129,6 @@ class FragmentRows {
   static Result<std::uint64_t> unmerged_rows(const Image& image, TableId table);
   /// Oldest first, the order in which their rows are numbered. Stored topologies depend on it.
   static Result<std::vector<PinnedFragment>> ordered_fragments(const Image& image, TableId table);
-  /// Equal for images whose fragments of the table, and what of them counts, are the same.
-  static Result<std::string> signature(const Image& image, TableId table);
 
   /// Numbers are below it.
   RowNumber end() const { return end_; }

@@ -86,7 +86,7 @@ class DeadEntryModel : public TaskGraph, public testing::WithParamInterface<bool
     EXPECT_EQ(std::multiset(found->ids.begin(), found->ids.end()), expected);
   }
 
-  std::mt19937 random_{5};
+  std::mt19937 random_{5};  // NOLINT(bugprone-random-generator-seed): repeatable
 };
 
 // I9. BRAID_INDEX_STEPS sets the length of the history.

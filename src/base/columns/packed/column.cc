@@ -234,7 +234,8 @@ Result<const arrow::Array*> Column::all() const {
 }
 
 Result<const arrow::Array*> Column::all_if_due(std::size_t reads) const {
-  if (whole_ != nullptr || (reads_ += reads) * kDecodedRowsPerRead >= rows()) return all();
+  if (whole_ != nullptr || (reads_.fetch_add(reads) + reads) * kDecodedRowsPerRead >= rows())
+    return all();
   return static_cast<const arrow::Array*>(nullptr);
 }
 

@@ -50,7 +50,7 @@ inline std::uint64_t decimal_value(std::string_view text) {
   if (text.size() >= 8) {
     // The first word is padded with zeros, so that whole words follow it.
     std::size_t end = (text.size() - 1) % 8 + 1;
-    for (std::uint64_t word = digits_at(text.data()) << (64 - 8 * end); are_digits(word);
+    for (std::uint64_t word = digits_at(&text.front()) << (64 - 8 * end); are_digits(word);
          end += 8) {
       value = value * 100'000'000 + value_of_digits(word);
       if (end == text.size()) return value;

@@ -150,7 +150,7 @@ std::optional<Column> trim_kernel(Columns arguments, std::size_t /*rows*/, TextB
 template <bool ToUpper>
 std::uint64_t word_in_case(std::uint64_t word) {
   constexpr std::uint64_t kEachByte = 0x0101010101010101U;
-  constexpr std::uint64_t kFirst = ToUpper ? 'a' : 'A';
+  constexpr std::uint64_t kFirst = ToUpper ? U'a' : U'A';
   // The top bit of a byte is set from the first letter on, and from beyond the last letter on.
   const std::uint64_t letters =
       (word + (0x80 - kFirst) * kEachByte) ^ (word + (0x80 - kFirst - 26) * kEachByte);

@@ -32,7 +32,7 @@ class StoredList {
   const Value* value_ = nullptr;
   const columnar::arrow::Array* elements_ = nullptr;
   columnar::arrow::ListRange range_;
-  columnar::ScalarKind kind_ = {};
+  columnar::ScalarKind kind_ = columnar::ScalarKind::i64;
   std::string_view document_;
 };
 
