@@ -36,7 +36,7 @@ RowViewReader::RowViewReader(const schema::RecordType& type) : type_(type) {
 
 // Consecutive ids mostly differ only in their last ten bits, which are two digits.
 std::string_view RowViewReader::generated_id(std::string_view bytes) {
-  constexpr std::string_view kDigits = "0123456789ABCDEFGHJKMNPQRSTVWXYZ";
+  constexpr std::string_view kUlidDigits = "0123456789ABCDEFGHJKMNPQRSTVWXYZ";
   const unsigned tail =
       static_cast<std::uint8_t>(bytes[14]) * 256U + static_cast<std::uint8_t>(bytes[15]);
   if (std::memcmp(bytes.data(), ulid_.bytes.data(), 14) != 0 ||
@@ -44,8 +44,8 @@ std::string_view RowViewReader::generated_id(std::string_view bytes) {
     std::memcpy(ulid_.bytes.data(), bytes.data(), ulid_.bytes.size());
     id_ = ulid_.to_string();
   }
-  id_[24] = kDigits[tail / 32 % 32];
-  id_[25] = kDigits[tail % 32];
+  id_[24] = kUlidDigits[tail / 32 % 32];
+  id_[25] = kUlidDigits[tail % 32];
   return id_;
 }
 
