@@ -89,7 +89,7 @@ MATCH (p:Person {id: $personId})-[:knows*1..3]-(f:Person) WHERE f.id <> p.id
 RETURN count(DISTINCT f.id) AS n;
 
 // newest comments
-MATCH (c:Comment)
+MATCH (c:Comment) WHERE c.creationDate IS NOT NULL
 RETURN c.id AS id, c.content AS content, c.creationDate AS created ORDER BY created DESC, id LIMIT 20;
 
 // filtered sum
