@@ -87,6 +87,8 @@ TEST(PlanWork, AGuardedValueIsNoStart) {
       {"UNWIND [0, 1] AS x MATCH (a:Item) WHERE (x = 0 AND a.k >= 0) OR a.k = 30 / x RETURN "
        "count(*)",
        "[1001]", kLinearWork},
+      {"UNWIND [0] AS x MATCH (a:Item) WHERE a.k = 3 OR (a.mail = -1 AND a.k = 1 / x) RETURN a.k",
+       "[3]", kLinearWork},
       {"UNWIND [0, []] AS x MATCH (a:Item) WHERE x <> 0 AND a IN x RETURN count(*)", "[0]",
        kLinearWork},
   });

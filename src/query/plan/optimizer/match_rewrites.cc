@@ -40,6 +40,18 @@ bool is_safe(const Expression& condition, const Context& context) {
   return placement_of(condition, context) == Condition::Placement::early;
 }
 
+/// Whether an AND may keep a function or subscript from failing that needs none of the `open`
+/// slots. A lookup would compute that value before the AND tests any row.
+bool has_guarded_value(const Expression& value, const SlotSet& open, bool is_guarded = false) {
+  const bool may_fail =
+      value.kind == Kind::subscript || (value.function && value.function->can_fail);
+  if (is_guarded && may_fail && !uses_any(value, open)) return true;
+  return std::ranges::any_of(value.operands, [&](const Expression& operand) {
+    const bool follows_test = value.kind == Kind::all_of && &operand != value.operands.data();
+    return has_guarded_value(operand, open, is_guarded || follows_test);
+  });
+}
+
 bool is_equality(const Expression& condition) {
   return condition.kind == Kind::compare && condition.comparison == datum::Comparison::equal;
 }
@@ -158,7 +170,7 @@ class ConditionRewriter {
     const std::vector<Expression>& operands = condition_.operands;
     const auto restricts = [&](const Expression& operand) { return uses_any(operand, open_); };
     if (operands.empty() || operands.size() > kBranchesMax ||
-        !std::ranges::all_of(operands, restricts)) {
+        !std::ranges::all_of(operands, restricts) || has_guarded_value(condition_, open_)) {
       return;
     }
     // A branch evaluates the values of its lookups before the earlier operands.
