@@ -178,8 +178,9 @@ class PlanPrinter {
     }
     if (const auto* lookup = as<IndexLookup>(op)) return lookup_text(*lookup);
     if (const auto* filter = as<Filter>(op)) {
-      return (filter->mode == Filter::Mode::recheck ? "again after an error " : "") +
-             joined(texts(filter->conditions));
+      constexpr const char* kModes[] = {"", "", "again after an error ", "no error in ",
+                                        "an error in "};
+      return kModes[static_cast<std::size_t>(filter->mode)] + joined(texts(filter->conditions));
     }
     if (const auto* project = as<Project>(op)) return joined(texts(project->bindings));
     if (const auto* unwind = as<Unwind>(op)) return text(unwind->list);

@@ -151,6 +151,9 @@ struct Filter {
     exact,
     tentative,  ///< keeps the rows if a condition fails, since they may be removed later
     recheck,    ///< repeats tentative conditions, if one has failed
+    // The conditions of these are values of any type.
+    computable,      ///< keeps the rows for which none of them fails
+    not_computable,  ///< keeps the other rows
   };
   std::vector<Expression> conditions;
   Mode mode = Mode::exact;

@@ -82,13 +82,21 @@ TEST(PlanWork, APatternStartsFromWhatItsConditionsSay) {
   });
 }
 
-TEST(PlanWork, AGuardedValueIsNoStart) {
+TEST(PlanWork, AStartRaisesNoErrorThatAScanAvoids) {
   expect_answers({
       {"UNWIND [0, 1] AS x MATCH (a:Item) WHERE (x = 0 AND a.k >= 0) OR a.k = 30 / x RETURN "
        "count(*)",
        "[1001]", kLinearWork},
       {"UNWIND [0] AS x MATCH (a:Item) WHERE a.k = 3 OR (a.mail = -1 AND a.k = 1 / x) RETURN a.k",
        "[3]", kLinearWork},
+      {"UNWIND [0, 1] AS x MATCH (a:Item) WHERE a.k >= 0 OR a.k = 6 / x RETURN count(*)", "[2000]",
+       kLinearWork},
+      {"UNWIND ['x', [1]] AS m MATCH (a:Item)-[:Link]->(b) WHERE a.mail < 0 AND (a.k = 1 OR b.k IN "
+       "m) RETURN count(*)",
+       "[0]", kLinearWork},
+      {"UNWIND [[5, 7]] AS p MATCH (a:Item)-[:Link]->(b:Item) WHERE (a.k = p[0] AND b.k = p[1]) OR "
+       "(a.k = p[1] AND b.k = p[0]) RETURN a.k",
+       "[5]"},
       {"UNWIND [0, []] AS x MATCH (a:Item) WHERE x <> 0 AND a IN x RETURN count(*)", "[0]",
        kLinearWork},
   });

@@ -59,6 +59,8 @@ double subquery_work(const Expression& expression, double runs) {
 double work_of(const Relation& relation, double rows) {
   double work = 0;
   for (const Operator& op : relation) {
+    const auto* const filter = as<algebra::Filter>(op);
+    if (filter != nullptr && filter->mode == algebra::Filter::Mode::not_computable) break;
     work += own_work(op, rows);
     const auto parts = algebra::parts_of(op);
     for (const Expression* expression : parts.expressions) work += subquery_work(*expression, rows);

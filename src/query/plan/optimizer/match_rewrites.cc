@@ -40,17 +40,46 @@ bool is_safe(const Expression& condition, const Context& context) {
   return placement_of(condition, context) == Condition::Placement::early;
 }
 
-/// Whether an AND may keep a function or subscript from failing that needs none of the `open`
-/// slots. A lookup would compute that value before the AND tests any row.
-bool has_guarded_value(const Expression& value, const SlotSet& open, bool is_guarded = false) {
-  const bool may_fail =
-      value.kind == Kind::subscript || (value.function && value.function->can_fail);
-  if (is_guarded && may_fail && !uses_any(value, open)) return true;
-  return std::ranges::any_of(value.operands, [&](const Expression& operand) {
-    const bool follows_test = value.kind == Kind::all_of && &operand != value.operands.data();
-    return has_guarded_value(operand, open, is_guarded || follows_test);
-  });
-}
+/// Collects the largest parts of conditions that need only the input row, and can fail.
+struct InputValues {
+  const Scope& scope;
+  std::vector<Expression> found = {};
+
+  bool needs_only_input(const Expression& value) const {
+    return std::ranges::all_of(algebra::slots_of(value),
+                               [&](Slot slot) { return scope.has(slot); });
+  }
+
+  bool can_fail(const Expression& value) const {
+    if (value.kind <= Kind::slot) return false;
+    if (value.kind == Kind::property && value.operands[0].kind == Kind::slot)
+      return !scope.find(value.operands[0].slot)->tables;
+    if (value.kind != Kind::list && value.kind != Kind::compare && value.kind != Kind::is_null)
+      return true;
+    return std::ranges::any_of(value.operands, [&](const auto& each) { return can_fail(each); });
+  }
+
+  void add(const Expression& value) {
+    if (needs_only_input(value)) {
+      if (can_fail(value)) found.push_back(value);
+      return;
+    }
+    for (const Expression& operand : value.operands) add(operand);
+    if (value.relation) add(*value.relation);
+    if (value.kind != Kind::in_list) return;
+    const Expression& list = value.operands[1];
+    if (list.kind != Kind::list && !list.value.is(datum::Type::list) && needs_only_input(list))
+      found.push_back(algebra::binary(Kind::in_list, algebra::literal({}), list));
+  }
+
+  void add(const Relation& relation) {
+    for (const Operator& op : relation) {
+      const auto parts = algebra::parts_of(op);
+      for (const Expression* value : parts.expressions) add(*value);
+      for (const Relation* inner : parts.relations) add(*inner);
+    }
+  }
+};
 
 bool is_equality(const Expression& condition) {
   return condition.kind == Kind::compare && condition.comparison == datum::Comparison::equal;
@@ -131,6 +160,7 @@ class ConditionRewriter {
       : match_(match),
         condition_(match.conditions[position]),
         open_(open_slots(match, scope)),
+        scope_(scope),
         context_(context) {}
 
   std::vector<MatchRewrite> rewrites() && {
@@ -170,7 +200,7 @@ class ConditionRewriter {
     const std::vector<Expression>& operands = condition_.operands;
     const auto restricts = [&](const Expression& operand) { return uses_any(operand, open_); };
     if (operands.empty() || operands.size() > kBranchesMax ||
-        !std::ranges::all_of(operands, restricts) || has_guarded_value(condition_, open_)) {
+        !std::ranges::all_of(operands, restricts)) {
       return;
     }
     // A branch evaluates the values of its lookups before the earlier operands.
@@ -184,7 +214,9 @@ class ConditionRewriter {
           algebra::binary(Kind::coalesce, operand, algebra::literal(datum::Datum::boolean(false)));
       branch.conditions.back() = algebra::unary(Kind::negation, std::move(is_true));
     }
-    out_.push_back({{std::move(all)}});
+    InputValues early{scope_};
+    for (const Expression& condition : match_.conditions) early.add(condition);
+    out_.push_back({{std::move(all)}, {}, std::move(early.found), &match_});
   }
 
   void unwind(const Expression& element, const Expression& list) {
@@ -253,6 +285,7 @@ class ConditionRewriter {
   const Match& match_;
   const Expression& condition_;
   const SlotSet open_;
+  const Scope& scope_;
   const Context& context_;
   std::vector<MatchRewrite> out_;
 };

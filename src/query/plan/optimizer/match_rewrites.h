@@ -23,6 +23,10 @@ struct MatchRewrite {
   /// branch is its operand of the OR.
   Operator first;
   algebra::Match rest = {};
+  /// The values of the input row that a Union may compute although the Match would not, and that
+  /// can fail. A row for which one fails must run `original` instead.
+  std::vector<Expression> early_values = {};
+  const algebra::Match* original = nullptr;
 };
 
 /// The forms that start from one condition. Requires: the conditions are conjuncts_of() the Match.

@@ -231,7 +231,7 @@ class Planner {
                             double work_max) {
     Scope& scope = out.scope;
     if (auto* const all = as<algebra::Union>(rewrite.first)) {
-      BRAID_ASSIGN(const bool is_planned, plan_branches(*all, scope, work_max));
+      BRAID_ASSIGN(const bool is_planned, plan_union(*all, rewrite, scope, work_max));
       if (!is_planned) return false;
     } else if (auto* const join = as<algebra::Join>(rewrite.first)) {
       BRAID_TRY(plan_right_side(*join, scope));
@@ -247,6 +247,24 @@ class Planner {
     rewrite.first.estimated_rows = scope.all_rows();
     BRAID_ASSIGN(out.steps, plan_pattern(rewrite.rest, scope, demand));
     out.steps.insert(out.steps.begin(), std::move(rewrite.first));
+    return true;
+  }
+
+  Result<bool> plan_union(algebra::Union& all, MatchRewrite& rewrite, Scope& scope,
+                          double work_max) {
+    using algebra::Filter;
+    if (rewrite.early_values.empty()) return plan_branches(all, scope, work_max);
+    Scope inside = scope.nested();
+    const double input_rows = scope.all_rows();
+    for (Expression& value : rewrite.early_values) BRAID_TRY(plan(value, inside));
+    BRAID_ASSIGN(Relation original, plan_as_written(*rewrite.original, inside, {is_read_only_}));
+    BRAID_ASSIGN(const bool is_planned, plan_branches(all, scope, work_max));
+    if (!is_planned) return false;
+    original.insert(original.begin(), {Filter{rewrite.early_values, Filter::Mode::not_computable}});
+    Relation split{{Filter{std::move(rewrite.early_values), Filter::Mode::computable}}, {all}};
+    split.front().estimated_rows = input_rows;
+    split.back().estimated_rows = scope.all_rows();
+    all.branches = {{std::move(split), all.slots}, {std::move(original), all.slots}};
     return true;
   }
 

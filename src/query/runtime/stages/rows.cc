@@ -19,6 +19,7 @@ class FilterStage final : public Stage {
     using Mode = algebra::Filter::Mode;
     const auto& filter = details<algebra::Filter>();
     input_ = std::move(batch);
+    if (filter.mode >= Mode::computable) return select_by_errors(filter);
     if (filter.mode == Mode::recheck && !context_.root.has_deferred_error) return Unit{};
     const auto rows = context_.evaluator.select(filter.conditions, input_);
     if (rows) {
@@ -28,6 +29,23 @@ class FilterStage final : public Stage {
     } else {
       return rows.error();
     }
+    return Unit{};
+  }
+
+ private:
+  Status select_by_errors(const algebra::Filter& filter) {
+    Selection rows;
+    for (std::uint32_t row = 0; row < input_.size; ++row) {
+      const Batch one = input_.row(row);
+      bool has_failed = false;
+      for (std::size_t i = 0; i < filter.conditions.size() && !has_failed; ++i) {
+        const auto value = context_.evaluator.evaluate(filter.conditions[i], one);
+        has_failed = !value.ok();
+        if (has_failed && value.error().code() != ErrorCode::type_error) return value.error();
+      }
+      if (has_failed == (filter.mode == algebra::Filter::Mode::not_computable)) rows.push_back(row);
+    }
+    if (rows.size() < input_.size) input_ = extend(rows);
     return Unit{};
   }
 };
