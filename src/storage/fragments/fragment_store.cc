@@ -307,10 +307,10 @@ Result<std::string> RunFile::read(std::uint64_t offset, std::size_t size) const 
   return wrong_file(path_, "cut short");
 }
 
-Result<std::unique_ptr<FragmentFile>> FragmentStore::write_rows(const Ulid& operation,
-                                                                std::size_t ordinal,
-                                                                const table::TableChanges& changes,
-                                                                const schema::Schema& schema) {
+Result<std::unique_ptr<FragmentFile>> FragmentStore::write_rows(
+    const Ulid& operation, std::size_t ordinal, const table::TableChanges& changes,
+    const schema::Schema& schema, const std::function<Status()>& may_go_on) {
+  constexpr std::size_t kRowsBetweenChecks = 1'024;
   // Of the caller's schema, which lives as long as this call.
   const std::shared_ptr<const schema::RecordType> type(std::shared_ptr<const void>(),
                                                        table::type_of(schema, changes.table));
@@ -324,7 +324,9 @@ Result<std::unique_ptr<FragmentFile>> FragmentStore::write_rows(const Ulid& oper
   const bool is_edge = schema.edge_type(type->id) != nullptr;
   BRAID_ASSIGN(auto file, begin(operation, ordinal, type, is_edge, options));
   table::FragmentRow row;  // one for all: its memory is used again
+  std::size_t rows = 0;
   for (const table::RowChange& change : changes.rows) {
+    if (may_go_on && rows++ % kRowsBetweenChecks == 0) BRAID_TRY(may_go_on());
     row.row = change.row;
     row.previous = change.previous;
     row.removed = change.kind == table::ChangeKind::remove;
@@ -337,8 +339,8 @@ Result<std::vector<table::Pin>> FragmentStore::stage(
     const Ulid& operation, const std::vector<table::TableChanges>& changes,
     const schema::Schema& schema, const StageOptions& options) {
   const auto stage_one = [&](std::size_t i) -> Result<table::Pin> {
-    BRAID_ASSIGN(const auto file,
-                 write_rows(operation, options.first_ordinal + i, changes[i], schema));
+    BRAID_ASSIGN(const auto file, write_rows(operation, options.first_ordinal + i, changes[i],
+                                             schema, options.may_go_on));
     if (options.written) options.written(i);
     return file->finish();
   };

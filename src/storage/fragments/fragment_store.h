@@ -147,6 +147,8 @@ class FragmentStore : public table::FragmentSource {
     /// Told once the rows of the table at this place are not needed here any more, before its index
     /// is made: by whoever of the crew wrote them.
     std::function<void(std::size_t)> written = nullptr;
+    /// Called at intervals, from any thread of the crew. Its error ends the writing.
+    std::function<Status()> may_go_on = nullptr;
   };
   /// Writes the rows of each table into a fragment of its own, all of them durable (G3), and the
   /// indexes of those with edges as far as that succeeds (G5). After an error, discard() what was
@@ -243,7 +245,8 @@ class FragmentStore : public table::FragmentSource {
   /// All rows of one table; not yet finished.
   Result<std::unique_ptr<FragmentFile>> write_rows(const Ulid& operation, std::size_t ordinal,
                                                    const table::TableChanges& changes,
-                                                   const schema::Schema& schema);
+                                                   const schema::Schema& schema,
+                                                   const std::function<Status()>& may_go_on);
   Status write_index(const table::Pin& pin, const std::shared_ptr<const schema::RecordType>& type);
   struct FoundFile {
     std::string path;

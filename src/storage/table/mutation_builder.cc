@@ -430,6 +430,7 @@ Status MutationBuilder::settle(const Table& table, Row row, PendingRows::Table& 
 
 Result<BuiltChanges> MutationBuilder::finish() && {
   PendingRows pending(image_);
+  pending.watch([this] { return step(); });
   bool is_searched = false;
   for (auto& [id, table] : tables_) {
     PendingRows::Table rows;

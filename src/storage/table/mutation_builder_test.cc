@@ -75,6 +75,20 @@ TEST_F(MutationTest, ACascadeAndTheFinalCheckEndAtTheDeadline) {
   EXPECT_EQ(std::move(*builder_).finish().error().code(), ErrorCode::deadline_exceeded);
 }
 
+TEST_F(MutationTest, TheCheckOfConstraintsEndsAtTheDeadline) {
+  start();
+  for (int i = 0; i < 640; ++i)
+    ASSERT_TRUE(builder_->insert(person(std::to_string(i), {{kCodeAt, std::to_string(i)}})).ok());
+  int polls = 0;  // one for 64 rows: the first 10 come before the unique values are checked
+  builder_->watch([&]() -> Status {
+    if (++polls <= 12) return Unit{};
+    return Error(ErrorCode::deadline_exceeded, "late");
+  });
+  const auto built = std::move(*builder_).finish();
+  ASSERT_FALSE(built.ok());
+  EXPECT_EQ(built.error().code(), ErrorCode::deadline_exceeded);
+}
+
 // T18
 TEST_F(MutationTest, NodeGoesWithItsEdgesBothWays) {
   world_.load({person("ann"), person("bob"), person("cy"), edge("Knows", "ann", "bob"),

@@ -73,6 +73,7 @@ Status validate_unique(const PendingRows& rows, const PendingRows::Table& table,
   for (std::size_t at = 0; at < table.changes.size(); ++at) {
     const RowChange& change = table.changes[at];
     if (change.kind == ChangeKind::remove) continue;
+    BRAID_TRY(rows.step());
     const auto tuple = unique_tuple(type, type.uniques[ordinal], change.row);
     if (!tuple) continue;
     keys.push_back(state::unique_version_prefix(type.id, rows.image().branch(), ordinal, *tuple));
@@ -143,6 +144,7 @@ class EndpointCheck {
     for (std::size_t at = begin; at < end; ++at) {
       const RowRef edge = row_at(table_, at);
       if (edge.change.kind == ChangeKind::remove) continue;
+      BRAID_TRY(rows_.step());
       BRAID_TRY(validate_endpoint(rows_, edge, from_, edge.change.row.src, "from",
                                   sources[at - begin], footprint));
       BRAID_TRY(validate_endpoint(rows_, edge, to_, edge.change.row.dst, "to", targets[at - begin],
@@ -197,6 +199,7 @@ class CardinalityCheck {
     }
     const bool removes_nodes = rows_.removes_of(from_.id);
     for (const Touched& source : touched_) {
+      BRAID_TRY(rows_.step());
       if (removes_nodes) {
         const RowChange* node = rows_.find(from_.id, source.id);
         if (node != nullptr && node->kind == ChangeKind::remove) continue;
@@ -513,8 +516,10 @@ Status validate_image(const PendingRows& rows, Footprint& footprint, const env::
   Checks checks;
   for (const auto& [id, table] : rows.tables()) {
     const PendingRows::Table& of = table;
-    for (std::size_t at = 0; rows.image().is_restricted() && at < of.changes.size(); ++at)
+    for (std::size_t at = 0; rows.image().is_restricted() && at < of.changes.size(); ++at) {
+      BRAID_TRY(rows.step());
       BRAID_TRY(check_row_security(rows.image(), row_at(of, at)));
+    }
     for (std::uint32_t ordinal = 0; ordinal < of.type->uniques.size(); ++ordinal) {
       checks.add([&rows, &of, ordinal](Footprint& read) {
         return validate_unique(rows, of, ordinal, read);

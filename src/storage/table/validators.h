@@ -6,6 +6,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <limits>
 #include <map>
 #include <optional>
@@ -74,6 +75,10 @@ class PendingRows {
   std::map<TableId, Table> take() && { return std::move(tables_); }
   const Image& image() const { return *image_; }
 
+  /// The checks call `step` for each row, and end with its error. Requires: they run on one thread.
+  void watch(std::function<Status()> step) { step_ = std::move(step); }
+  Status step() const { return step_ ? step_() : Unit{}; }
+
   /// Notes tables that were never written: of those, the image need not be asked. Costs a seek for
   /// each type of the schema.
   Status look_for_unwritten();
@@ -85,6 +90,7 @@ class PendingRows {
 
  private:
   const Image* image_;
+  std::function<Status()> step_;
   std::map<TableId, Table> tables_;
   std::set<TableId> unwritten_;
   std::map<std::pair<TableId, std::string_view>, std::string_view> old_sources_;

@@ -56,15 +56,15 @@ std::uint64_t Retry::time_left_ms() const {
   return time_ms_max_ - std::min(spent_ms(), time_ms_max_ - 1);
 }
 
-Status Retry::check() const {
+Status Retry::check_while(std::string_view activity) const {
   if ((cancellation_ && cancellation_->is_cancelled()) ||
       (caller_ != nullptr && caller_->cancellation && caller_->cancellation->is_cancelled()))
     return Error(ErrorCode::cancelled, "the write was cancelled, and nothing was committed");
   if (time_ms_max_ == 0 || spent_ms() < time_ms_max_) return Unit{};
   const bool is_callers = time_ms_max_ == time_left_of(caller_, began_ns_);
   return Error(ErrorCode::deadline_exceeded,
-               "the write reached its time limit while other writes were in its way, and nothing "
-               "was committed; try again, or raise the limit")
+               "the write reached its time limit while " + std::string(activity) +
+                   ", and nothing was committed; try again, or raise the limit")
       .with("resource", "query_time_ms")
       .with("limit", is_callers ? caller_->time_ms_max : time_ms_max_);
 }

@@ -7,6 +7,7 @@
 #include <cstdint>
 #include <memory>
 #include <optional>
+#include <string_view>
 
 #include "braid/query_types.h"
 #include "txn/write/gateway.h"
@@ -39,7 +40,9 @@ class Retry final : public commit::Patience {
 
   /// The request is a statement with these limits.
   void observe(const Allowance& allowance);
-  Status check() const override;
+  Status check() const override { return check_while("other writes were in its way"); }
+  /// Fails if the request is cancelled or out of time. `activity` completes the message.
+  Status check_while(std::string_view activity) const;
   /// What is left of the statement's time, at least 1. 0 before a conflict, or without a limit.
   std::uint64_t time_left_ms() const;
 

@@ -21,7 +21,7 @@ constexpr std::uint64_t kSequencerRunMs = 3;
 
 /// Puts the rows of a change that was built into fragments, which the change pins then.
 Status stage(const Writer& writer, commit::PreparedChange& change, const schema::Schema& schema,
-             const Ulid& operation, const env::Crew& crew) {
+             const Ulid& operation, const env::Crew& crew, const Retry* statement) {
   std::vector<table::TableChanges>& tables = change.built.changes.tables;
   commit::StagedRows rows(change.built.changes, change.token.branch);
   const auto written = [&](std::size_t i) {
@@ -30,8 +30,11 @@ Status stage(const Writer& writer, commit::PreparedChange& change, const schema:
     if (table::has_index_effects(*type)) return;  // the committer needs its rows
     std::vector<table::RowChange>().swap(tables[i].rows);
   };
-  BRAID_ASSIGN(auto pins,
-               writer.fragments().stage(operation, tables, schema, {crew.for_files(), 0, written}));
+  const auto may_go_on = [statement]() -> Status {
+    return statement == nullptr ? Unit{} : statement->check_while("its rows were being stored");
+  };
+  BRAID_ASSIGN(auto pins, writer.fragments().stage(operation, tables, schema,
+                                                   {crew.for_files(), 0, written, may_go_on}));
   commit::prepare_staged(change, std::move(pins), rows.counts(), rows.keys(), schema,
                          writer.env().random);
   return Unit{};
@@ -122,7 +125,7 @@ Receipt to_receipt(const commit::Outcome& outcome, const std::string& key) {
 
 Result<commit::Outcome> commit_built(const Gateway& gateway, commit::PreparedChange& change,
                                      const table::Image& image, WhenTouched when_touched,
-                                     const env::Crew& crew) {
+                                     const env::Crew& crew, const Retry* statement) {
   const Writer& writer = gateway.writer();
   env::Env& env = writer.env();
   if (image.is_restricted())
@@ -140,7 +143,7 @@ Result<commit::Outcome> commit_built(const Gateway& gateway, commit::PreparedCha
   BRAID_ASSIGN(auto answered, staged.arm(change.batch));
   if (answered) return *std::move(answered);
   BRAID_TRY(writer.check_open());  // whoever opens the graph next waits for this call
-  BRAID_TRY(stage(writer, change, change.schema(image), staged.id(), crew));
+  BRAID_TRY(stage(writer, change, change.schema(image), staged.id(), crew, statement));
   return staged.commit(change);
 }
 
@@ -229,7 +232,8 @@ Result<commit::Outcome> commit_planned(const Gateway& gateway, const WriteReques
     change.domain_reads = plan.domain_reads;
     change.operations = request.operations;
     return commit_built(gateway, change, image, plan.when_touched,
-                        env::Crew(writer.env().workers, 0));
+                        env::Crew(writer.env().workers, 0),
+                        plan.allowance != nullptr ? &retry : nullptr);
   };
   // A copy of the function would be allocated.
   auto outcome = commit_attempts(gateway, batch, options, std::move(root),

@@ -41,9 +41,10 @@ enum class WhenTouched : std::uint8_t {
 };
 /// Builds the change on the image by its `build`, and commits it. If its rows are too many for a
 /// record they are put into fragments before. Of the change, its batch is left after.
+/// The limits of `statement`, unless null, also end the writing of the fragments.
 Result<commit::Outcome> commit_built(const Gateway& gateway, commit::PreparedChange& change,
                                      const table::Image& image, WhenTouched when_touched,
-                                     const env::Crew& crew);
+                                     const env::Crew& crew, const Retry* statement = nullptr);
 
 struct Attempts {
   WhenTouched when_touched = WhenTouched::kRefused;

@@ -290,6 +290,26 @@ TEST_F(ScriptedRuns, AllRunsShareOneTimeLimit) {
   EXPECT_EQ(limits, (std::vector<std::uint64_t>{100, 40}));
 }
 
+TEST_F(ScriptedRuns, TheTimeLimitEndsTheWritingOfDataFiles) {
+  const std::string text = "UNWIND range(1, 3000) AS i CREATE (:Item {slug: '" +
+                           std::string(500, 's') + "' + i, count: i})";
+  MutateOptions options;
+  options.language = Language::kCypher;
+  options.key = "large";
+  options.time_ms_max = 100;
+  core_->failpoints().arm(env::Failpoint::staging_after_arm, [&]() -> Status {
+    machine_.clock.advance_ms(100);
+    return Unit{};
+  });
+
+  EXPECT_EQ(code_of(graph_.mutate(text, {}, options)), ErrorCode::deadline_exceeded);
+  EXPECT_EQ(run(graph_, "MATCH (i:Item) RETURN count(*)"), "[1]");
+
+  options.time_ms_max = 101;
+  EXPECT_GOOD(graph_.mutate(text, {}, options));
+  EXPECT_EQ(run(graph_, "MATCH (i:Item) RETURN count(*)"), "[3001]");
+}
+
 TEST_F(ScriptedRuns, TheCallersTimeLimitCountsFromItsBeginning) {
   MutateOptions options;
   options.caller = std::make_shared<const Caller>(

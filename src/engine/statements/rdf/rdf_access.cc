@@ -52,6 +52,7 @@ write::WriteRequest::Plan plan_rdf_write(GraphCore& core, const MutateOptions& o
     BRAID_ASSIGN(const write::Writer* const writer, core.writer());
     datum::Budget budget(core.env().clock, limits_of_run(*allowance, limits));
     table::MutationBuilder builder(image, {writer->hash_salt(), embedded.get()});
+    builder.watch([&budget] { return budget.poll(); });
     {
       rdf::QuadStore store(rdf_mapping_of(image), budget, rdf_indexes_of(core), &builder);
       BRAID_TRY(change(store, budget));

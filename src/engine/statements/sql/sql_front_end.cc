@@ -174,6 +174,7 @@ struct SqlWrite {
     if (sources.user_access) BRAID_TRY(add_user_tables(sources.user_data, scope, sources.tables));
     StatementRun statement(std::move(sources),
                            {limits.machine, limits_of_run(*plan.allowance, limits.budget)});
+    builder.watch([&statement] { return statement.poll(); });
     BRAID_TRY(statement.start("write", query.text, parameters));
     BRAID_TRY(change_graph_table(statement, fresh_id));
     if (statement.has_read_user_table()) {
