@@ -73,7 +73,7 @@ foreach(layer IN ITEMS
     formats/input formats/json formats/output
     txn/commit txn/recovery txn/history txn/projection txn/write txn/domain txn/merge txn/maintenance
     query/datum query/plan query/runtime query/algorithms
-    query/lang/gq query/lang/cypher query/lang/sql query/lang/graphql query/lang/sparql
+    query/lang/gq query/lang/cypher query/lang/sql query/lang/graphql query/lang/sparql query/apoc
     engine engine/operations engine/api engine/local
     server/config server/http server/identity server/policy server/cluster server/pipeline server/omnigraph
     server/routes

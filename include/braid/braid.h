@@ -21,6 +21,7 @@
 #include "braid/kv.h"
 #include "braid/multi_graph.h"
 #include "braid/outbox.h"
+#include "braid/point.h"
 #include "braid/projections.h"
 #include "braid/query_warnings.h"
 #include "braid/rdf.h"

@@ -119,6 +119,8 @@ struct Caller {
   /// from there for all calls together. Absent: it counts anew for each call, and does not
   /// limit merges, schema changes, or a load that has read its input.
   std::optional<std::int64_t> began_ns = {};
+  /// Whether LOAD CSV may read OpenOptions::import_directory. It never may under row rules.
+  bool may_import = false;
 };
 
 }  // namespace braid

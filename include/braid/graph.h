@@ -203,6 +203,9 @@ class Graph {
   Result<SchemaResult> apply_schema(std::string_view schema, const SchemaOptions& options = {});
   /// The changes that apply_schema() would make, and the rows that prevent them.
   Result<SchemaPlan> plan_schema(std::string_view schema, std::string_view branch = "main") const;
+  /// A typed schema for the rows and declarations of a schemaless branch, as `.pg` text.
+  /// plan_schema() lists the rows that no type could hold. A typed branch gives its own schema.
+  Result<std::string> propose_schema(std::string_view branch = "main") const;
 
   /// Gives the revision `options.from` a permanent name. Tags and branches share one set of names.
   /// Cleanup keeps a tagged commit readable. Errors: those of create_branch().

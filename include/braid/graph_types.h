@@ -109,6 +109,9 @@ struct OpenOptions {
   /// Whether a handle that writes advances projections in the background. optimize() always does.
   bool background_projections = true;
   StorageOptions storage = {};
+  /// LOAD CSV reads the files below this directory. Empty: none. "/" allows every file, including
+  /// links and names relative to the working directory. See also Caller::may_import.
+  std::string import_directory = {};
 };
 
 /// One input of a load.
@@ -304,6 +307,8 @@ struct QueryOptions {
 struct QueryResult {
   std::vector<std::string> columns;
   std::vector<std::vector<Value>> rows;
+  /// What the run itself noticed, such as a CSV row with extra fields. See also query_warnings.h.
+  std::vector<std::string> warnings = {};
 };
 
 /// Rows of one type that a commit touched.

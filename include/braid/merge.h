@@ -110,7 +110,8 @@ struct PendingMerge {
 
 /// A row that does not satisfy a new schema.
 struct SchemaViolation {
-  /// "required", "type", "range", "check", "unique", "endpoint" or "cardinality".
+  /// "required", "type", "range", "check", "unique", "endpoint" or "cardinality". In a conversion
+  /// also "label" or "key".
   std::string constraint;
   std::string type;
   std::string id;
@@ -121,16 +122,19 @@ struct SchemaViolation {
 struct SchemaPlan {
   /// Empty if the schema stays as it is, or only its order or layout changes.
   std::vector<SchemaChange> changes = {};
-  /// The first 10. The schema can be applied only if there is none.
+  /// The first 10; of a conversion, 1,000. The schema can be applied only if there is none.
   std::vector<SchemaViolation> violations = {};
   std::uint64_t violation_count = 0;
-  /// "Type" or "Type.property" for each one that is dropped while it holds data.
+  /// "Type" or "Type.property" for each one that is dropped while it holds data. A conversion
+  /// also describes the values that it changes.
   std::vector<std::string> dropped_data = {};
 };
 
 struct SchemaOptions : WriteOptions {
   /// Allows the change to drop types or properties that hold data.
   bool allow_drop = false;
+  /// Allows a typed schema on a schemaless branch, whose rows are then converted.
+  bool convert = false;
 };
 
 struct SchemaResult {

@@ -49,6 +49,8 @@ class QueryCursor {
   const std::vector<std::string>& columns() const;
   /// The next batch of rows; empty after the last. After an error, every call returns that error.
   Result<std::vector<std::vector<Value>>> next();
+  /// QueryResult::warnings, for the rows so far.
+  const std::vector<std::string>& warnings() const;
 
  private:
   std::unique_ptr<engine::CursorCore> core_;

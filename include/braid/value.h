@@ -52,7 +52,7 @@ class Value {
                    double, std::string, Blob, Date, DateTime, List, Vector, Object>;
 
   /// Identifies the values that have no alternative of their own. Read them with the accessors in
-  /// temporal.h and elements.h.
+  /// temporal.h, elements.h and point.h.
   enum class Tag : std::uint8_t {
     kNone = 0,
     // The variant holds the ISO 8601 text. These numbers are stored.
@@ -66,6 +66,8 @@ class Value {
     kNode = 7,  ///< `@id`, `@labels` and the properties
     kEdge = 8,  ///< `@id`, `@type`, `@src`, `@dst` and the properties
     kPath = 9,  ///< `nodes` and `edges`
+    /// The variant holds text such as `SRID=7203;POINT (1 2)`. This number is stored.
+    kPoint = 10,
   };
 
   Value() = default;

@@ -8,7 +8,7 @@ from ._open import init, open
 from ._records import OURS, THEIRS, Branch, Change, Commit, Conflict, Diff, MergeResult, Receipt
 from ._rows import Row, Rows
 from ._transaction import Transaction
-from ._values import Edge, Node, Path, Temporal
+from ._values import Edge, Node, Path, Point, Temporal
 from ._work import PermanentFailure, WorkItem, WorkReport
 from .errors import (
     AlreadyExistsError,
@@ -52,7 +52,7 @@ __all__ = [
     "FencedError", "GoneError", "Graph", "IdempotencyConflictError", "InvalidError",
     "KeyConflictError", "LoadWarning", "LockedError", "MergeConflictsError", "MergeResult",
     "MissingDependencyError", "Node", "NotFoundError", "OURS", "OutcomeUnknownError", "ParseError",
-    "Path", "PermanentFailure", "PreconditionFailedError", "QueryWarning", "ReadOnlyError",
+    "Path", "PermanentFailure", "Point", "PreconditionFailedError", "QueryWarning", "ReadOnlyError",
     "ReadSetChangedError", "Receipt", "Row", "Rows", "StaleFenceError", "Statement", "THEIRS",
     "Temporal", "Transaction", "TypeCheckError", "UnauthenticatedError", "UnavailableError",
     "UnsupportedError", "WorkItem", "WorkReport", "init", "open",

@@ -243,12 +243,19 @@ class Graph:
     def schema(self) -> str:
         return self._schema()
 
+    def propose_schema(self) -> str:
+        """A typed schema for the head of this schemaless branch."""
+        return str(self.command("schema propose", branch=self.branch)["schema"])
+
     def apply_schema(self, schema: str | os.PathLike[str], *, allow_drop: bool = False,
-                     **write: str | int | None) -> Receipt:
-        """Replaces the schema. `allow_drop` allows it to drop types or properties with data."""
+                     convert: bool = False, **write: str | int | None) -> Receipt:
+        """Replaces the schema. `allow_drop` allows it to drop types or properties with data.
+
+        `convert` allows it to make a schemaless branch typed.
+        """
         return _records.receipt(self._command(
             "schema/apply", self._write(write), schema=_loading.schema_text(schema),
-            yes=allow_drop, branch=self.branch))
+            yes=allow_drop, convert=convert or None, branch=self.branch))
 
     # Branches and history
 

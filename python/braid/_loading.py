@@ -28,7 +28,7 @@ from ._values import items_of
 _ENDPOINTS = [(first + suffix, second + suffix) for suffix in ("", "_id")
               for first, second in [("src", "dst"), ("from", "to"), ("source", "target")]]
 _MARKERS = {"$object", "$float", "$base64", "$date", "$time", "$localtime", "$datetime",
-            "$localdatetime", "$duration"}
+            "$localdatetime", "$duration", "$point"}
 _PLAIN_DIGITS_MAX = 100
 _TYPE_COLUMNS = (":label", "type", "label", "labels", "edge")
 _PLURALS = {"people": "person", "children": "child", "women": "woman", "vertices": "vertex",

@@ -117,7 +117,10 @@ def check_existing(backend: Backend, schema: str, exist_ok: bool) -> None:
     if not exist_ok:
         raise AlreadyExistsError("the graph exists", remedy="open it, or pass exist_ok=True")
     with contextlib.suppress(UnsupportedError, ConstraintViolationError):
-        if not backend.call("commands/schema/plan", {"schema": schema}).decoded()["schema"]:
+        changes = backend.call("commands/schema/plan", {"schema": schema}).decoded()["schema"]
+        # Statements may have created indexes and constraints since.
+        if all(not one["after"] and one["before"].startswith(("index ", "constraint "))
+               for one in changes):
             return
     raise AlreadyExistsError("the graph exists with another schema",
                              remedy="open it and call apply_schema()")

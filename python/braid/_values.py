@@ -18,7 +18,7 @@ from .errors import TypeCheckError
 
 # The index of a name is its Value::Tag.
 _TAGS = ("", "date", "localtime", "time", "localdatetime", "datetime", "duration",
-         "node", "edge", "path")
+         "node", "edge", "path", "point")
 _DURATION = re.compile(r"P(?:(-?\d+)D)?T?(?:(-?\d+)H)?(?:(?<=[TH])(-?\d+)M)?(?:(-?[\d.]+)S)?")
 _NANOSECONDS = re.compile(r"\.\d{7}")
 _UNIT_NANOSECONDS = {"h": 3600 * 10**9, "m": 60 * 10**9, "s": 10**9, "ms": 10**6, "us": 1000,
@@ -80,6 +80,21 @@ class Temporal:
         return self.text
 
 
+@dataclass(frozen=True, slots=True)
+class Point:
+    """`srid` is 7203 or 9157 (Cartesian), or 4326 or 4979 (WGS 84, where `x` is the longitude)."""
+
+    srid: int
+    x: float
+    y: float
+    z: float | None = None
+
+    def __str__(self) -> str:
+        given = (self.x, self.y) if self.z is None else (self.x, self.y, self.z)
+        numbers = " ".join(repr(float(number)).removesuffix(".0") for number in given)
+        return f"SRID={self.srid};POINT {'' if self.z is None else 'Z '}({numbers})"
+
+
 def element(members: dict[str, Any]) -> Node | Edge:
     properties = {name.removeprefix("@"): value for name, value in members.items()
                   if name[:1] != "@" or name[:2] == "@@"}
@@ -109,6 +124,9 @@ def from_tagged(tag: int, content: Any) -> Any:
         return element(content)
     if kind == "path":
         return Path(tuple(content["nodes"]), tuple(content["edges"]))
+    if kind == "point":
+        srid = int(content.removeprefix("SRID=").partition(";")[0])
+        return Point(srid, *map(float, content.partition("(")[2][:-1].split()))
     if not _NANOSECONDS.search(content):
         with contextlib.suppress(ValueError, OverflowError, zoneinfo.ZoneInfoNotFoundError):
             return _parse_temporal(kind, content)
@@ -192,11 +210,13 @@ def items_of(series: Any) -> list[Any]:
 
 
 def simplify(value: Any) -> tuple[int, Any]:
-    """A temporal tag with ISO 8601 text, or 0 with a simpler value."""
+    """The tag and text of a point or temporal value, or 0 with a simpler value."""
     if type(value).__name__ in ("NAType", "NaTType"):
         return 0, None
     if temporal := _as_temporal(value):
         return _TAGS.index(temporal.kind), temporal.text
+    if isinstance(value, Point):
+        return _TAGS.index("point"), str(value)
     if isinstance(value, (Node, Edge)):
         return 0, value.properties
     if isinstance(value, Path):

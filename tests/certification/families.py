@@ -323,6 +323,12 @@ CYPHER = """MATCH (gone:Person {slug: 'p4'}), (friend:Person {slug: 'p0'})
             CREATE (new)-[:Knows]->(friend)
             SET friend.count = friend.count + 5
             DETACH DELETE gone"""
+# The same change through procedures.
+APOC = """MATCH (gone:Person {slug: 'p4'}), (friend:Person {slug: 'p0'})
+          CALL apoc.merge.node(['Person'], {slug: 'cy'}, {name: 'Cy'}) YIELD node AS new
+          CALL apoc.create.relationship(new, 'Knows', {}, friend) YIELD rel
+          CALL apoc.create.setProperty(friend, 'count', friend.count + 5) YIELD node
+          DETACH DELETE gone"""
 FIRST_CAS = ["cas", "cursor", "1", "--expect-absent"]
 NEXT_CAS = ["cas", "cursor", "1", "--expect", "0"]
 SMALL = ["-e", 'query q() { insert Person { slug: "dan", name: "Dan" } '
@@ -407,6 +413,7 @@ FAMILIES = [
            lambda m: m["main"].nodes["Person", "p1"].pop("note")),
     Family("cherry_pick", ["cherry-pick", "graph", "side"], merge_aside),
     Family("cypher", ["mutate", "graph", "--lang", "cypher", "-e", CYPHER], cypher_writes),
+    Family("apoc", ["mutate", "graph", "--lang", "cypher", "-e", APOC], cypher_writes),
     ADD_INDEX,
     load("load_indexed", LONG_PEOPLE, long_people, route="staged", setup=(ADD_INDEX,)),
     Family("load_csv", ["load", "graph", "--data", "long.csv", "--type", "Person",

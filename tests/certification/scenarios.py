@@ -273,5 +273,23 @@ MULTI_GRAPH = Scenario(
     files={"graph/.keep": ""}, store="graph/a", refused=("--if-version b 99", "stale_version"),
     recover="transaction recover graph/a --with graph/b")
 
+
+def refuses_duplicate(trial):
+    """The branch `twin` has a second item with the same number."""
+    answer = trial.run("branch merge graph twin --dry-run")
+    return "unique_violation" in answer.out + answer.err
+
+
+DECLARATIONS = Scenario(
+    "declarations", [cypher("SHOW INDEXES YIELD name AS x"), ITEMS, refuses_duplicate],
+    [[], [0], False],
+    [Step(statement("mutate", "cypher", text), [names, [0], "u" in names], (ROWS,))
+     for text, names in (("CREATE CONSTRAINT u FOR (i:Item) REQUIRE i.n IS KEY", ["u"]),
+                         ("CREATE FULLTEXT INDEX f FOR (i:Item) ON EACH [i.name]", ["f", "u"]),
+                         ("DROP CONSTRAINT u", ["f"]))],
+    setup=("init graph --schemaless", "mutate graph -e 'CREATE (:Item {n: 0})'",
+           "branch create graph twin", "mutate graph --branch twin -e 'CREATE (:Item {n: 0})'"),
+    recover="mutate graph -e 'MATCH (n:None) DELETE n'")
+
 MATRIX = {one.name: one for one in [*GRAPH_WRITES, KEY_VALUE, CROSS_MODAL, MULTI_GRAPH, *DOMAINS]}
-STEPPED = {one.name: one for one in [*DOMAINS, CROSS_MODAL_LIBRARY, OUTBOX]}
+STEPPED = {one.name: one for one in [*DOMAINS, CROSS_MODAL_LIBRARY, OUTBOX, DECLARATIONS]}

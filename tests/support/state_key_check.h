@@ -39,6 +39,7 @@ inline Status check_key(std::string_view key) {
     case KeyFamily::idempotency: return status_of(decode_idempotency_key(key));
     case KeyFamily::meta:
       if (key == kStampKey || key == kAppliedKey || key == kCoveredKey) return Unit{};
+      if (key == kBulkCountKey || key == kBulkSumKey) return Unit{};
       break;
     case KeyFamily::erasure:
       if (key.size() == 1) return Unit{};

@@ -33,15 +33,18 @@ enum class Marker : std::uint8_t {
   kList = 10,
   kObject = 11,
 };
-/// The marker of a temporal string is this number plus its Value::Tag.
+/// The marker of a temporal string or a point is this number plus its Value::Tag.
 constexpr std::uint8_t kTemporalMarkerBase = 16;
 constexpr std::uint64_t kCanonicalNan = 0x7FF8000000000000;
 
-bool is_temporal_tag(Value::Tag tag) {
-  return tag >= Value::Tag::kDate && tag <= Value::Tag::kDuration;
+bool is_text_tag(Value::Tag tag) {
+  return (tag >= Value::Tag::kDate && tag <= Value::Tag::kDuration) || tag == Value::Tag::kPoint;
 }
 
 bool is_valid_text(std::string_view text) {
+  constexpr std::size_t kShortBytes = 32;  // below it, the call costs more than a loop
+  const auto is_ascii = [](char byte) { return static_cast<unsigned char>(byte) < 0x80; };
+  if (text.size() < kShortBytes && std::ranges::all_of(text, is_ascii)) return true;
   return simdjson::validate_utf8(text.data(), text.size());
 }
 
@@ -57,9 +60,10 @@ Error document_too_deep() {
 }
 
 Result<Value> canonical_at(const Value& value, std::size_t depth) {
-  if (value.tag() > Value::Tag::kDuration) return not_a_document("a node, edge or path");
+  if (value.tag() > Value::Tag::kDuration && value.tag() != Value::Tag::kPoint)
+    return not_a_document("a node, edge or path");
   if (const auto* text = value.as<std::string>()) {
-    return is_temporal_tag(value.tag()) ? canonical_temporal(value.tag(), *text) : value;
+    return is_text_tag(value.tag()) ? canonical_temporal(value.tag(), *text) : value;
   }
   if (const auto* number = value.as<std::int32_t>()) return Value(std::int64_t{*number});
   if (const auto* number = value.as<std::uint32_t>()) return Value(std::int64_t{*number});
@@ -96,13 +100,13 @@ class DocumentCheck {
   Status check(const Value& value, std::size_t depth) {
     BRAID_TRY(count(sizeof(std::uint64_t)));
     const auto* text = value.as<std::string>();
-    if (value.tag() != Value::Tag::kNone && (text == nullptr || !is_temporal_tag(value.tag()))) {
+    if (value.tag() != Value::Tag::kNone && (text == nullptr || !is_text_tag(value.tag()))) {
       return not_a_document("a node, edge or path");
     }
-    if (is_temporal_tag(value.tag())) {
+    if (is_text_tag(value.tag())) {
       BRAID_ASSIGN(const Value canonical, canonical_temporal(value.tag(), *text));
       if (!same_value(canonical, value))
-        return not_a_document("a temporal value that is not in canonical form");
+        return not_a_document("a point or temporal value that is not in canonical form");
     }
     if (text != nullptr) return check_text(*text);
     if (const auto* blob = value.as<Blob>()) return count(blob->bytes.size());
@@ -173,7 +177,7 @@ void put_document(base::ByteWriter& writer, const Value& value) {
   if (const auto* text = value.as<std::string>()) {
     const auto temporal =
         static_cast<std::uint8_t>(kTemporalMarkerBase + static_cast<int>(value.tag()));
-    writer.u8(is_temporal_tag(value.tag()) ? temporal : static_cast<std::uint8_t>(Marker::kString));
+    writer.u8(is_text_tag(value.tag()) ? temporal : static_cast<std::uint8_t>(Marker::kString));
     writer.raw(*text);
   } else if (const auto* integer = value.as<std::int64_t>()) {
     put_signed(writer, Marker::kInteger, *integer);
@@ -294,7 +298,7 @@ DocumentView view_document(std::string_view bytes) {
   bytes.remove_prefix(1);
   if (marker > kTemporalMarkerBase) {
     const auto tag = static_cast<Value::Tag>(marker - kTemporalMarkerBase);
-    return {.kind = is_temporal_tag(tag) ? kTemporal : kCorrupt, .tag = tag, .bytes = bytes};
+    return {.kind = is_text_tag(tag) ? kTemporal : kCorrupt, .tag = tag, .bytes = bytes};
   }
   base::ByteReader reader(bytes);
   DocumentView view;

@@ -2,9 +2,9 @@
 // Documents: the values of Json properties, and the properties of schemaless nodes and edges.
 //
 // A *canonical* document is a tree of null, bool, I64, U64 (only above the range of I64), F64,
-// String, Blob, Date, DateTime, temporal strings (Value::Tag 1 to 6), lists, and objects whose keys
-// are sorted by bytes and distinct. It has exactly one encoding (docs/formats/documents.md). The
-// bytes of a member or element are themselves an encoded document.
+// String, Blob, Date, DateTime, temporal strings (Value::Tag 1 to 6), points, lists, and objects
+// whose keys are sorted by bytes and distinct. It has exactly one encoding
+// (docs/formats/documents.md). The bytes of a member or element are themselves an encoded document.
 // Layer: value.
 // Threads: pure functions.
 #pragma once
@@ -50,7 +50,7 @@ struct DocumentView {
     kBlob,      ///< `bytes`
     kDate,      ///< `integer` days
     kDateTime,  ///< `integer` milliseconds
-    kTemporal,  ///< `tag`, and the ISO 8601 text in `bytes`
+    kTemporal,  ///< also a point: `tag`, and the canonical text in `bytes`
     kList,      ///< use for_each_element() or decode_document()
     kObject,    ///< use find_member(), for_each_member() or decode_document()
     kCorrupt,

@@ -10,6 +10,7 @@
 #include "base/temporal/iso.h"
 #include "base/temporal/text.h"
 #include "base/value/base64.h"
+#include "base/value/point.h"
 #include "base/value/value_text.h"
 
 namespace braid::columnar {
@@ -18,13 +19,20 @@ namespace {
 constexpr std::string_view kObjectKey = "$object";
 constexpr std::string_view kFloatKey = "$float";
 constexpr std::string_view kBlobKey = "$base64";
+constexpr std::string_view kPointKey = "$point";
 /// The index of a temporal type's key is its Value::Tag.
 constexpr std::array<std::string_view, 9> kReservedKeys = {
     kObjectKey,  "$date",     "$localtime", "$time", "$localdatetime",
     "$datetime", "$duration", kFloatKey,    kBlobKey};
 
 bool has_reserved_form(const Value::Object& object) {
-  return object.names.size() == 1 && std::ranges::count(kReservedKeys, object.names.front()) > 0;
+  if (object.names.size() != 1) return false;
+  if (object.names.front() == kPointKey) {
+    // Exports from before points existed do not wrap ordinary objects with this key.
+    const auto* text = object.values.front().as<std::string>();
+    return text != nullptr && text->starts_with(kPointPrefix);
+  }
+  return std::ranges::count(kReservedKeys, object.names.front()) > 0;
 }
 
 /// Empty unless the value is a scalar that JSON lacks.
@@ -32,6 +40,7 @@ std::string_view reserved_key_of(const Value& value) {
   if (const auto* real = value.as<double>()) return std::isfinite(*real) ? "" : kFloatKey;
   if (value.is<Blob>()) return kBlobKey;
   Value::Tag tag = value.tag();
+  if (tag == Value::Tag::kPoint) return kPointKey;
   if (value.is<Date>()) tag = Value::Tag::kDate;
   if (value.is<DateTime>()) tag = Value::Tag::kZonedDateTime;
   if (tag == Value::Tag::kNone || tag > Value::Tag::kDuration) return {};
@@ -63,6 +72,7 @@ void append_document(std::string& out, const Value& value, bool is_extended) {
 }
 
 Result<Value> unwrap_scalar(std::string_view key, const std::string& text) {
+  if (key == kPointKey) return canonical_temporal(Value::Tag::kPoint, text);
   if (key == kBlobKey) {
     auto bytes = parse_base64(text);
     if (!bytes) return Error(ErrorCode::type_error, "expected base 64 with padding");
@@ -126,6 +136,10 @@ Result<Value> from_extended_json(const Value& document) {
 }
 
 Result<Value> canonical_temporal(Value::Tag tag, std::string_view text) {
+  if (tag == Value::Tag::kPoint) {
+    BRAID_ASSIGN(const PointValue point, parse_point(text));
+    return make_point(point);
+  }
   if (tag != Value::Tag::kDate && tag != Value::Tag::kZonedDateTime) {
     Result<std::string> canonical = temporal::canonical_text(static_cast<std::uint8_t>(tag), text);
     if (!canonical) return Error(ErrorCode::type_error, canonical.error().message());

@@ -58,7 +58,8 @@ void append_extended_json(std::string& out, const Value& document);
 Result<Value> from_extended_json(const Value& document);
 
 /// The stored form of a temporal value: a Date or DateTime if one holds it exactly, and otherwise
-/// its canonical text with the tag. Errors: `type_error`. Requires: a tag from 1 to 6.
+/// its canonical text with the tag. Errors: `type_error`. Requires: a tag from 1 to 6, or that of
+/// a point, which is stored in the same way.
 Result<Value> canonical_temporal(Value::Tag tag, std::string_view text);
 
 }  // namespace braid::columnar

@@ -48,7 +48,8 @@ std::string_view kind_name(const Value& value) {
                                             "Duration",
                                             "node",
                                             "edge",
-                                            "path"};
+                                            "path",
+                                            "Point"};
   const auto tag = static_cast<std::size_t>(value.tag());
   if (tag != 0 && tag < std::size(kTagNames)) return kTagNames[tag];
   return kNames[value.variant().index()];

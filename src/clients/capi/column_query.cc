@@ -318,7 +318,8 @@ Result<Table> query_columns(const Snapshot& snapshot, const engine::QueryText& q
   const engine::CompiledQuery* const compiled = run->batched();
   if (compiled == nullptr) {
     BRAID_ASSIGN(engine::TypedResult rows, run->collect_with_types());
-    rows.warnings = query_warnings(snapshot, query.text, parameters, query.language);
+    for (std::string& text : query_warnings(snapshot, query.text, parameters, query.language))
+      rows.warnings.push_back(std::move(text));
     return Table::of(std::move(rows));
   }
   Table table{run->columns(), engine::static_types_of(*compiled)};
@@ -326,6 +327,7 @@ Result<Table> query_columns(const Snapshot& snapshot, const engine::QueryText& q
     return collect_chunks(plan, context, pipeline, table);
   }));
   if (const auto& find = compiled->statement().warnings) table.warnings = find(parameters);
+  table.warnings.insert(table.warnings.end(), run->warnings().begin(), run->warnings().end());
   return table;
 }
 

@@ -116,6 +116,7 @@ Result<Graph> open_graph(const std::string& location, const std::optional<std::s
   OpenOptions how{.read_only = options.read_only, .lock_wait_ms = options.wait_ms};
   how.process_name = "a program that embeds Braid";
   BRAID_ASSIGN(how.embedding, ops::embedding_from_environment());
+  how.import_directory = env::environment_variable("BRAID_IMPORT_DIR").value_or("");
   if (!schema) return Graph::open(location, how);
   if (location == ":memory:") return Graph::in_memory(*schema, how);
   return Graph::init(location, *schema, {options.if_not_exists, actor_of(options)}, how);

@@ -5,6 +5,7 @@
 
 #include <fmt/format.h>
 
+#include "base/env/terminal.h"
 #include "base/util/error_reason.h"
 #include "braid/projections.h"
 #include "clients/cli/reject_files.h"
@@ -24,6 +25,13 @@ Result<std::optional<KeyUse>> find_key_without_lock(const Arguments& arguments) 
   BRAID_ASSIGN(const Graph graph, Graph::open(ops::graph_of(arguments), open));
   BRAID_TRY(graph.awaits_recovery());  // gives the writer's last record time to become visible
   return graph.find_key(arguments.text(ops::kKey), arguments.text(ops::kActor));
+}
+
+/// Only the statements that the user gives may read the user's files.
+std::string import_directory_of(const Arguments& arguments) {
+  const std::string_view command = arguments.operation().name;
+  if (command == "mcp" || command == "studio" || command == "work run") return {};
+  return env::environment_variable("BRAID_IMPORT_DIR").value_or("/");
 }
 
 Error key_is_in_use(const KeyUse& use) {
@@ -103,6 +111,7 @@ void Context::catch_up(const Graph& graph) const {
 Result<Graph> Context::reader(OpenOptions open) const {
   open.read_only = true;
   open.renew_state = ignores_state_;
+  open.import_directory = import_directory_of(arguments());
   BRAID_ASSIGN(open.embedding, ops::embedding_from_environment());
   BRAID_ASSIGN(Graph graph, arguments().session != nullptr
                                 ? arguments().session->reader(open)
@@ -120,6 +129,7 @@ Result<Graph> Context::wait_for_lock() const {
   constexpr std::uint32_t kServerCheckMs = 1'000;
   const std::string path = ops::graph_of(arguments());
   OpenOptions open = open_options();
+  open.import_directory = import_directory_of(arguments());
   for (std::uint32_t left_ms = open.lock_wait_ms;;) {
     open.lock_wait_ms = can_move_to_server_ ? std::min(left_ms, kServerCheckMs) : left_ms;
     left_ms -= open.lock_wait_ms;

@@ -44,13 +44,13 @@ TEST(FormatStampText, PrintsWhatTheFormatPrescribes) {
 }
 
 TEST(FormatStampText, AnotherFormatIsToldApartFromDamage) {
-  for (const char* number : {"0", "8", "4294967295", "4294967296", "99999999999999999999999"}) {
+  for (const char* number : {"0", "9", "4294967295", "4294967296", "99999999999999999999999"}) {
     // A later format may have other lines behind its number.
     const auto other =
         backend::parse_format_stamp(std::string("braid graph\nformat: ") + number + "\nnews: 1\n");
     ASSERT_EQ(code_of(other), ErrorCode::format_mismatch) << number;
     EXPECT_EQ(*other.error().detail("found"), number);
-    EXPECT_EQ(*other.error().detail("supported"), "7");
+    EXPECT_EQ(*other.error().detail("supported"), "8");
   }
 }
 

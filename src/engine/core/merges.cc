@@ -11,6 +11,7 @@
 #include "txn/merge/merge_operation.h"
 #include "txn/merge/revision_commit.h"
 #include "txn/merge/schema_operation.h"
+#include "txn/merge/schema_proposal.h"
 
 namespace braid {
 
@@ -84,6 +85,12 @@ Result<MergeResult> engine::run_merge(GraphCore& core, std::string_view source,
   return revise(core, options.branch, [&](const write::Writer& writer, merge::RevisionLock& lock) {
     return merge::merge_branch(writer, lock, source, options, operations);
   });
+}
+
+Result<StatementResult> engine::run_schema_change(
+    GraphCore& core, std::string_view branch,
+    const std::function<Result<StatementResult>()>& change) {
+  return revise(core, branch, [&](const write::Writer&, merge::RevisionLock&) { return change(); });
 }
 
 Result<MergeResult> Graph::merge(std::string_view source, const MergeOptions& options) {
@@ -161,6 +168,15 @@ Result<SchemaResult> Graph::apply_schema(std::string_view schema, const SchemaOp
   };
   return permit.run({need::on_target(Action::kSchemaApply, {}, options.branch, "apply_schema")},
                     [&](GraphCore& core) { return revise(core, options.branch, change); });
+}
+
+Result<std::string> Graph::propose_schema(std::string_view branch) const {
+  const auto propose = [&](const auto& store, const auto& root) -> Result<std::string> {
+    BRAID_ASSIGN(const history::CommitView target, merge::head_view(store, root, branch));
+    return merge::propose_schema(store, target.image);
+  };
+  return engine::run_read(Handles::for_bulk_work(*this), {need::all_rows(), need::read(branch)},
+                          propose);
 }
 
 Result<SchemaPlan> Graph::plan_schema(std::string_view schema, std::string_view branch) const {

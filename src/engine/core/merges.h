@@ -2,6 +2,7 @@
 // Graph::merge() for callers that commit domain operations with the merge. Threads: any.
 #pragma once
 
+#include <functional>
 #include <span>
 #include <string_view>
 
@@ -12,5 +13,10 @@ namespace braid::engine {
 /// The caller has authorised it.
 Result<MergeResult> run_merge(GraphCore& core, std::string_view source, const MergeOptions& options,
                               std::span<const DomainRequest> operations = {});
+
+/// Calls `change` while no merge or other schema change can commit, then writes the index files
+/// that the new schema of `branch` needs.
+Result<StatementResult> run_schema_change(GraphCore& core, std::string_view branch,
+                                          const std::function<Result<StatementResult>()>& change);
 
 }  // namespace braid::engine

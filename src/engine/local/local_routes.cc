@@ -303,6 +303,7 @@ Result<RouteResponse> call_route(const Graph& graph, const std::string& location
     return Error(ErrorCode::bad_request, "the option \"snapshot\" does not apply to this call");
   auto caller = std::make_shared<Caller>();
   caller->cancellation = options.statement.cancellation;
+  caller->may_import = !request.guest_headers;
   if (request.guest_headers) caller->time_ms_max = options.statement.time_ms_max;
   // An operation that no server runs declares no actions.
   if (!route->actions.empty())

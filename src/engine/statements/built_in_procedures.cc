@@ -4,16 +4,21 @@
 #include <vector>
 
 #include "engine/data/series/series_procedures.h"
+#include "engine/statements/declaration_procedures.h"
 #include "query/algorithms/procedures.h"
+#include "query/apoc/procedures.h"
 #include "query/runtime/built_in_procedure.h"
+#include "query/runtime/search/index_procedures.h"
 
 namespace braid::engine {
 
 algebra::ProcedureSignatures built_in_procedures() {
   static const std::vector<std::vector<runtime::BuiltInProcedure>> kFamilies = {
       // One line for each family of procedures.
-      algorithms::procedures(),
-      series_procedures(),
+      algorithms::procedures(),  apoc::create_procedures(), apoc::declaration_procedures(),
+      apoc::expand_procedures(), apoc::meta_procedures(),   apoc::refactor_procedures(),
+      apoc::system_procedures(), series_procedures(),       runtime::search_index_procedures(),
+      declaration_procedures(),
   };
   static const auto kSignatures = [] {
     std::vector<const algebra::ProcedureSignature*> signatures;

@@ -6,7 +6,9 @@
 
 #include "engine/statements/built_in_procedures.h"
 #include "engine/statements/front_end.h"
+#include "engine/statements/schema_statement.h"
 #include "query/lang/cypher/compile.h"
+#include "query/lang/cypher/schema_command.h"
 #include "query/lang/gq/lower.h"
 #include "query/plan/analysis.h"
 
@@ -30,6 +32,10 @@ Result<std::shared_ptr<const CompiledQuery>> CompiledQuery::compile(
     }
     BRAID_ASSIGN(statement, cypher::compile(query.text, schema, procedures, built_in_procedures()));
     statement.may_skip_errors = true;
+    if (statement.relation.empty() && statement.mode != algebra::Statement::Mode::explain) {
+      BRAID_ASSIGN(out->schema_command_, cypher::schema_command_of(query.text));
+      if (out->schema_command_ != nullptr) statement.parameters = out->schema_command_->parameters;
+    }
   } else {
     BRAID_ASSIGN(out->gq_, gq::compile(query.text, query.name, schema));
     if (const ir::ReadQuery* const read = out->gq_read()) {
@@ -43,9 +49,20 @@ Result<std::shared_ptr<const CompiledQuery>> CompiledQuery::compile(
     if (out->gq_->mode == gq::Compiled::Mode::explain) statement.mode = Mode::explain;
     if (out->gq_->mode == gq::Compiled::Mode::profile) statement.mode = Mode::profile;
   }
-  out->writes_ = out->gq_mutation() != nullptr || algebra::writes(statement.relation);
+  out->writes_ = out->gq_mutation() != nullptr || algebra::writes(statement.relation) ||
+                 (out->schema_command_ != nullptr && !is_optional_schema_statement(*out));
   out->is_volatile_ = std::any_of(statement.relation.begin(), statement.relation.end(),
                                   [](const auto& op) { return algebra::is_volatile(op); });
+  return out;
+}
+
+std::shared_ptr<const CompiledQuery> CompiledQuery::of(
+    algebra::Statement part, std::shared_ptr<const schema::Catalog> catalog) {
+  auto out = std::make_shared<CompiledQuery>();
+  out->catalog_ = std::move(catalog);
+  out->statement_ = std::move(part);
+  out->writes_ = algebra::writes(out->statement_.relation);
+  out->is_volatile_ = true;
   return out;
 }
 

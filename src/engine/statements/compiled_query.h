@@ -15,6 +15,10 @@
 #include "query/plan/table_write.h"
 #include "query/runtime/planning.h"
 
+namespace braid::cypher {
+struct SchemaCommand;
+}  // namespace braid::cypher
+
 namespace braid::engine {
 
 class CompiledQuery {
@@ -24,6 +28,10 @@ class CompiledQuery {
       const QueryText& query, std::shared_ptr<const schema::Catalog> catalog,
       const Procedures& procedures);
 
+  /// For a part of a Cypher statement.
+  static std::shared_ptr<const CompiledQuery> of(algebra::Statement part,
+                                                 std::shared_ptr<const schema::Catalog> catalog);
+
   const schema::Catalog* catalog() const { return catalog_.get(); }
   /// Without operators for a .gq mutation.
   const algebra::Statement& statement() const { return statement_; }
@@ -32,6 +40,8 @@ class CompiledQuery {
   const ir::Mutation* gq_mutation() const;
   /// Of a .gq mutation.
   const algebra::TableWrites& table_writes() const { return table_writes_; }
+  /// Null unless running it creates or drops an index or constraint.
+  const cypher::SchemaCommand* schema_command() const { return schema_command_.get(); }
   bool writes() const { return writes_; }
   /// Whether running it returns rows, or a plan, and changes nothing.
   bool is_query() const {
@@ -55,6 +65,7 @@ class CompiledQuery {
   std::optional<gq::Compiled> gq_;
   algebra::Statement statement_;
   algebra::TableWrites table_writes_;
+  std::shared_ptr<const cypher::SchemaCommand> schema_command_;
   bool writes_ = false;
   bool is_volatile_ = false;
 

@@ -48,6 +48,7 @@ Result<runtime::Rows> CursorCore::next() {
   if (run_ == nullptr) return runtime::Rows();
   auto rows = guarded([this] {
     auto some = run_->next();
+    warnings_ = run_->warnings();
     if (some && !some->empty()) graph_->idle_cursors().add(*this, idle_ms_max_);
     return some;
   });

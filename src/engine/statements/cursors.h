@@ -32,6 +32,7 @@ class CursorCore {
 
   const std::vector<std::string>& columns() const { return columns_; }
   Result<std::vector<std::vector<Value>>> next();
+  const std::vector<std::string>& warnings() const { return warnings_; }
   /// Requires: no other call is under way.
   void expire();
 
@@ -44,6 +45,7 @@ class CursorCore {
   std::unique_ptr<QueryRun> run_;
   const std::vector<std::string> columns_;
   const std::uint64_t idle_ms_max_;
+  std::vector<std::string> warnings_;
   Status outcome_ = Unit{};
 };
 

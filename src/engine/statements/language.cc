@@ -233,13 +233,27 @@ struct Opening {
   Language transfer() {
     if (words.is_at_term()) return kSparql;
     const Word word = words.next();
-    if (word.is("csv")) return usual;
+    if (word.is("csv")) return kCypher;
     return word.is_any({"silent", "graph", "default"}) ? kSparql : kSql;
   }
 
   Language show() {
     const auto [first, second] = words.peek<2>();
-    return first.is("tables") || second.is("tables") ? kSql : usual;
+    const bool is_of_cypher = std::ranges::any_of(words.peek<4>(), [](Word word) {
+      return word.is_any({"index", "indexes", "constraint", "constraints", "function", "functions",
+                          "procedure", "procedures"});
+    });
+    return first.is("tables") || second.is("tables") ? kSql : is_of_cypher ? kCypher : usual;
+  }
+
+  /// A field of GraphQL may have the name of a clause.
+  Language brace() {
+    const Word word = words.next();
+    if (!word.is_any({"{", "match", "optional", "return", "with", "unwind", "for", "let", "call",
+                      "when", "create", "insert", "merge", "foreach", "load"}))
+      return kGraphql;
+    const auto script = Script::of({text, {}, kGraphql}, {});
+    return script && script->writes(0).ok() ? kGraphql : kCypher;
   }
 
   Language unknown() { return usual; }
@@ -273,7 +287,7 @@ constexpr FirstKeyword kFirstKeywords[] = {{"match", &Opening::match},
                                            {"detach", &Opening::only<kCypher>},
                                            {"remove", &Opening::only<kCypher>},
                                            {"drop", &Opening::create},
-                                           {"{", &Opening::only<kGraphql>},
+                                           {"{", &Opening::brace},
                                            {"mutation", &Opening::only<kGraphql>},
                                            {"fragment", &Opening::only<kGraphql>},
                                            {"subscription", &Opening::only<kGraphql>},
@@ -304,6 +318,12 @@ constexpr FirstKeyword kFirstKeywords[] = {{"match", &Opening::match},
                                            {"reset", &Opening::unknown},
                                            {"use", &Opening::unknown},
                                            {"as", &Opening::unknown},
+                                           {"cypher", &Opening::only<kCypher>},
+                                           {"let", &Opening::only<kCypher>},
+                                           {"for", &Opening::only<kCypher>},
+                                           {"filter", &Opening::only<kCypher>},
+                                           {"when", &Opening::only<kCypher>},
+                                           {"finish", &Opening::only<kCypher>},
                                            {"explain", nullptr},
                                            {"profile", nullptr},
                                            {"(", nullptr},

@@ -7,8 +7,10 @@
 #include "engine/core/graph_core.h"
 #include "engine/statements/branch_statement.h"
 #include "engine/statements/front_end.h"
+#include "engine/statements/import/in_transactions.h"
 #include "engine/statements/request_digest.h"
 #include "engine/statements/request_vectors.h"
+#include "engine/statements/schema_statement.h"
 #include "engine/statements/statement_write.h"
 #include "query/lang/gq/compile.h"
 #include "query/runtime/table_writes.h"
@@ -44,7 +46,8 @@ std::shared_ptr<const algebra::TableWrites> table_writes_of(
     constexpr auto kProperty = &algebra::TableWrite::Assignment::property;
     for (std::size_t i = 0; i < type.properties.size(); ++i) {
       const bool is_computed = node != nullptr && node->embed_of(i) != nullptr;
-      if (type.properties[i].type.nullable && !is_computed &&
+      const schema::Property& property = type.properties[i];
+      if ((property.type.nullable || !property.default_value.is_null()) && !is_computed &&
           std::ranges::count(each.assignments, i, kProperty) == 0) {
         each.assignments.push_back({i, algebra::literal({})});
       }
@@ -142,6 +145,16 @@ Result<Receipt> GraphCore::mutate(std::string_view text, const Parameters& param
     return std::move(done.receipt);
   }
   const auto commit = [&](const QueryText& query) -> Result<Receipt> {
+    if (runs_in_transactions(query)) {
+      BRAID_ASSIGN(StatementResult done,
+                   execute_in_transactions(*this, query, parameters, options));
+      return std::move(done.receipt);
+    }
+    if (const auto compiled = find_schema_statement(*this, query, options.branch)) {
+      BRAID_ASSIGN(StatementResult done,
+                   execute_schema_statement(*this, *compiled, query, parameters, options));
+      return std::move(done.receipt);
+    }
     if (!uses_front_end(query.language))
       return write(mutation_request(query, parameters, options), options);
     BRAID_ASSIGN(const bool writes, front_end_writes(query));
@@ -159,6 +172,10 @@ Result<Receipt> GraphCore::commit(const Transaction& transaction, const MutateOp
   BRAID_ASSIGN(const write::Writer* const side, writer());
   if (!transaction.mutation)
     return write::commit_operations(*side, transaction.operations, options);
+  if (transaction.operations.empty() &&
+      find_schema_statement(*this, {*transaction.mutation, options.name, options.language},
+                            options.branch))
+    return mutate(*transaction.mutation, transaction.parameters, options);
   return write_identified(
       {*transaction.mutation, options.name, options.language}, [&](const QueryText& query) {
         write::WriteRequest request = mutation_request(query, transaction.parameters, options);

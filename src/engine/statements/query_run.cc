@@ -4,7 +4,9 @@
 #include "engine/core/graph_core.h"
 #include "engine/core/handles.h"
 #include "engine/statements/branch_statement.h"
+#include "engine/statements/import/load_csv.h"
 #include "engine/statements/request_vectors.h"
+#include "engine/statements/schema_statement.h"
 #include "query/plan/printer.h"
 
 namespace braid::engine {
@@ -62,12 +64,18 @@ Result<std::unique_ptr<QueryRun>> QueryRun::start(const SnapshotCore& snapshot,
     return run;
   }
   BRAID_ASSIGN(request.parameters, compiled.bind(parameters));
+  if (compiled.schema_command() != nullptr) {
+    run->result_.warnings = {skipped_index_warning(
+        Error(ErrorCode::bad_request, "a query only reads, so run it as a mutation"))};
+    return run;
+  }
   if (compiled.is_volatile()) request.random_seed = core.env().random.u64();
   request.workers = &core.env().workers;
   if (options.threads != 0) request.options.threads = options.threads;
   request.temporary_bytes_max = options.temporary_bytes_max;
   request.is_search_exact = options.exact_search;
   embed_search_text(core, request);
+  serve_load_csv(request, core.options().open, snapshot.caller().get());
   request.wants_profile = mode == Mode::profile;
   run->result_.columns = compiled.columns();
   run->execution_.emplace(*run->plan_, std::move(source), std::move(request));
@@ -140,6 +148,7 @@ Result<QueryResult> QueryRun::collect() {
     auto rows = execution_->collect();
     note_end(rows);
     BRAID_ASSIGN(result_.rows, std::move(rows));
+    result_.warnings = execution_->warnings();
   }
   return std::move(result_);
 }
@@ -149,6 +158,7 @@ Result<TypedResult> QueryRun::collect_with_types() {
   if (stream_) rows.types = stream_->column_types();
   if (execution_) rows.types = static_types_of(*compiled_);
   BRAID_ASSIGN(rows.result, collect());
+  rows.warnings = rows.result.warnings;
   return rows;
 }
 

@@ -24,6 +24,10 @@ class QueryRun {
   explicit QueryRun(GraphCore& core) : core_(core) {}
 
   const std::vector<std::string>& columns() const { return result_.columns; }
+  /// QueryResult::warnings, for the rows so far.
+  const std::vector<std::string>& warnings() const {
+    return execution_ ? execution_->warnings() : result_.warnings;
+  }
   /// Empty after the last row.
   Result<runtime::Rows> next();
   /// All rows. The run is then used up.

@@ -109,7 +109,8 @@ Result<TypedResult> query_with_types(const Snapshot& snapshot, const QueryText& 
     BRAID_ASSIGN(const auto* const core, authorised_core(snapshot, Action::kRead));
     BRAID_ASSIGN(const auto run, QueryRun::start(*core, query, parameters, options));
     BRAID_ASSIGN(TypedResult rows, run->collect_with_types());
-    rows.warnings = query_warnings(snapshot, query.text, parameters, query.language);
+    for (std::string& text : query_warnings(snapshot, query.text, parameters, query.language))
+      rows.warnings.push_back(std::move(text));
     return rows;
   });
 }
@@ -122,6 +123,7 @@ TypedResult with_types(QueryResult rows, const Graph& graph, const QueryText& qu
   options.branch = branch;
   options.language = query.language;
   out.warnings = mutation_warnings(graph, query.text, parameters, options);
+  out.warnings.insert(out.warnings.end(), out.result.warnings.begin(), out.result.warnings.end());
   if (out.result.columns.empty()) return out;
   const Result<Snapshot> snapshot = graph.read(branch);
   if (!snapshot) return out;

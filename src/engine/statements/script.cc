@@ -82,7 +82,8 @@ Error with_script_key(const Error& error, const std::string& key) {
   return base::without_detail(error, "key").with("key", key);
 }
 
-/// Adds the receipt of a later statement.
+}  // namespace
+
 void add_receipt(Receipt& all, Receipt next) {
   for (const auto count :
        {&Receipt::nodes_inserted, &Receipt::nodes_updated, &Receipt::nodes_deleted,
@@ -94,8 +95,6 @@ void add_receipt(Receipt& all, Receipt next) {
   next.replayed = next.replayed && all.replayed;
   all = std::move(next);
 }
-
-}  // namespace
 
 Error placed_in_script(const Error& error, const SourceSpan& statement) {
   if (!error.span()) return error;
@@ -112,11 +111,14 @@ Result<StatementShape> inspect_cypher(std::string_view statement) {
   BRAID_TRY(cypher::Parser(statement, std::move(tokens), tree).parse_statement());
   if (tree.root == nullptr) return StatementShape{.writes = true};
   StatementShape shape;
-  shape.ends_in_return = tree.root->branches.back().back().kind == cypher::Clause::Kind::returning;
+  shape.ends_in_return = cypher::returns_rows(*tree.root);
   if (tree.mode == algebra::Statement::Mode::explain) return shape;
   for (const cypher::Query& query : tree.queries) {
     for (const cypher::Clauses& clauses : query.branches) {
-      shape.writes = shape.writes || std::ranges::any_of(clauses, &cypher::Clause::writes);
+      for (const cypher::Clause& clause : clauses)
+        shape.has_batches = shape.has_batches || !clause.batching.empty();
+      shape.writes = shape.writes || shape.has_batches ||
+                     std::ranges::any_of(clauses, &cypher::Clause::writes);
     }
   }
   return shape;
@@ -279,6 +281,8 @@ Result<StatementResult> Script::execute(Graph& graph, const Parameters& paramete
       if (options.if_version) options.if_version = done.receipt.version;
     }
     if (steps.done) BRAID_TRY(steps.done(i, done));
+    std::vector<std::string>& warnings = done.returned.warnings;
+    warnings.insert(warnings.begin(), all.returned.warnings.begin(), all.returned.warnings.end());
     all.returned = std::move(done.returned);
     if (!has_receipt) {
       all.receipt = std::move(done.receipt);

@@ -111,9 +111,14 @@ inline constexpr std::string_view kBareGqHead = "query shell(";
 /// Moves the position of an error in one statement to its position in the script.
 Error placed_in_script(const Error& error, const SourceSpan& statement);
 
+/// Adds the receipt of a later commit of the same request.
+void add_receipt(Receipt& all, Receipt next);
+
 struct StatementShape {
   bool writes = false;
   bool ends_in_return = false;
+  /// It has IN TRANSACTIONS.
+  bool has_batches = false;
 };
 /// Checks the syntax of one statement.
 Result<StatementShape> inspect_cypher(std::string_view statement);

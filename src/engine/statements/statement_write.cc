@@ -6,8 +6,12 @@
 #include "engine/core/graph_core.h"
 #include "engine/statements/branch_statement.h"
 #include "engine/statements/cross_modal/staging_area.h"
+#include "engine/statements/import/in_transactions.h"
+#include "engine/statements/import/load_csv.h"
 #include "engine/statements/query_run.h"
 #include "engine/statements/request_vectors.h"
+#include "engine/statements/schema_statement.h"
+#include "query/plan/external_calls.h"
 #include "txn/history/branches.h"
 
 namespace braid::engine {
@@ -20,7 +24,7 @@ struct StatementBuild {
   std::shared_ptr<const void> layers;
   std::uint64_t hash_salt = 0;
   runtime::Request request;
-  std::shared_ptr<QueryResult> returned;
+  RunOutput output;
   std::shared_ptr<embedding::VectorTable> vectors;
   std::shared_ptr<commit::DomainReads> domain_reads;
   std::shared_ptr<const write::Allowance> allowance;
@@ -49,21 +53,29 @@ struct StatementBuild {
     BRAID_ASSIGN(const auto plan, compiled->plan(source, layers, request.options,
                                                  datum::Budget(request.clock, limited.limits)));
     runtime::Execution execution(*plan, source, std::move(limited));
-    BRAID_ASSIGN(runtime::Rows rows, execution.collect());
+    runtime::Rows rows;
+    if (output.reader) {
+      BRAID_TRY(execution.read_batches(output.reader));
+    } else {
+      BRAID_ASSIGN(rows, execution.collect());
+    }
     core.count(execution.counters());
-    if (returned != nullptr) {
+    if (const auto& returned = output.returned) {
       *returned = request.wants_profile ? plan_result(execution.profile())
                                         : QueryResult{compiled->columns(), std::move(rows)};
+      returned->warnings = execution.warnings();
     }
     return execution.changes(table::MutationBuilder(image, {hash_salt, vectors.get()}));
   }
 };
 
-bool calls_registered_procedure(const algebra::Relation& relation) {
+/// Whether it calls a registered procedure or reads a file.
+bool may_block(const algebra::Relation& relation) {
   bool calls = false;
   const auto look = [&calls](const algebra::Operator& op) {
     const auto* const call = algebra::as<algebra::ProcedureCall>(op);
-    calls = calls || (call != nullptr && call->procedure != nullptr);
+    calls = calls || (call != nullptr && call->procedure != nullptr) ||
+            algebra::is_external(op, algebra::External::csv_rows);
   };
   algebra::visit_all(relation, {.on_operator = look});
   return calls;
@@ -113,20 +125,38 @@ Result<write::WriteRequest::Plan> plan_statement(
     GraphCore& core, std::shared_ptr<const CompiledQuery> compiled, const Parameters& parameters,
     const MutateOptions& options, std::shared_ptr<QueryResult> returned,
     std::shared_ptr<embedding::VectorTable> vectors, const Ulid* first_id) {
+  if (compiled->schema_command() != nullptr && !is_optional_schema_statement(*compiled))
+    return schema_statement_not_alone();
   if (returned != nullptr && (!compiled->statement().outputs.empty() ||
                               compiled->statement().mode != algebra::Statement::Mode::run)) {
     BRAID_TRY(Permit(core, options.caller).check(need::read(options.branch)));
+  }
+  for (const algebra::Operator& op : compiled->statement().relation) {
+    if (!algebra::is_external(op, algebra::External::batches_begin)) continue;
+    return Error(ErrorCode::unsupported, "IN TRANSACTIONS cannot be part of another transaction")
+        .with("remedy", "run the statement on its own")
+        .at(algebra::as<algebra::ProcedureCall>(op)->span);
   }
   const env::Env& env = core.env();
   runtime::Request request = request_for_write(core, options);
   BRAID_ASSIGN(request.parameters, compiled->bind(parameters));
   if (compiled->is_volatile()) request.random_seed = env.random.u64();
   request.first_id = first_id != nullptr ? *first_id : env::make_ulid(env.clock, env.random);
+  serve_load_csv(request, core.options().open, options.caller.get());
+  return plan_run(core, std::move(compiled), std::move(request), options, {std::move(returned)},
+                  std::move(vectors));
+}
+
+Result<write::WriteRequest::Plan> plan_run(GraphCore& core,
+                                           std::shared_ptr<const CompiledQuery> compiled,
+                                           runtime::Request request, const MutateOptions& options,
+                                           RunOutput output,
+                                           std::shared_ptr<embedding::VectorTable> vectors) {
   embed_search_text(vectors, request);
   request.wants_profile = compiled->statement().mode == algebra::Statement::Mode::profile;
   BRAID_ASSIGN(const write::Writer* const writer, core.writer());
   BRAID_ASSIGN(const auto root, core.root());
-  const bool calls_out = calls_registered_procedure(compiled->statement().relation);
+  const bool calls_out = may_block(compiled->statement().relation);
   auto plan = repeatable_plan(options, calls_out ? write::WhenTouched::kPreparedOutside
                                                  : write::WhenTouched::kPreparedAgain);
   plan.allowance->calls_out = calls_out;
@@ -136,7 +166,7 @@ Result<write::WriteRequest::Plan> plan_statement(
                               root->layers,
                               writer->hash_salt(),
                               std::move(request),
-                              std::move(returned),
+                              std::move(output),
                               std::move(vectors),
                               plan.domain_reads,
                               plan.allowance,
@@ -150,6 +180,8 @@ Result<StatementResult> GraphCore::execute(const QueryText& query, const Paramet
   if (is_branch_statement(query.text, query.language)) {
     return execute_branch_statement(*this, query.text, parameters, options);
   }
+  if (runs_in_transactions(query))
+    return execute_in_transactions(*this, query, parameters, options);
   const Permit permit(*this, options.caller);
   const Need change = need::change(options.branch, "mutate");
   // Only the compiled statement tells which of the two actions it needs.
@@ -166,6 +198,10 @@ Result<StatementResult> GraphCore::execute(const QueryText& query, const Paramet
   if (catalog) {
     const auto compiled = queries_.compile(query, *catalog);
     if (!compiled && (options_.open.read_only || !permit.check(change))) return compiled.error();
+    if (compiled && (*compiled)->schema_command() != nullptr) {
+      BRAID_TRY(permit.check(change));
+      return execute_schema_statement(*this, **compiled, query, parameters, options);
+    }
     if (compiled && (*compiled)->is_query()) {
       if (head == nullptr) {
         BRAID_ASSIGN(head, snapshot(options.branch, options.caller));

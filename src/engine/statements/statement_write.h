@@ -6,7 +6,7 @@
 #include <memory>
 
 #include "engine/statements/compiled_query.h"
-#include "query/runtime/context.h"
+#include "query/runtime/execution.h"
 #include "txn/write/write_operation.h"
 
 namespace braid::engine {
@@ -33,5 +33,18 @@ Result<write::WriteRequest::Plan> plan_statement(
     GraphCore& core, std::shared_ptr<const CompiledQuery> compiled, const Parameters& parameters,
     const MutateOptions& options, std::shared_ptr<QueryResult> returned,
     std::shared_ptr<embedding::VectorTable> vectors, const Ulid* first_id = nullptr);
+
+/// Where each run of a statement leaves its rows.
+struct RunOutput {
+  std::shared_ptr<QueryResult> returned;
+  /// If set, it takes the rows, and `returned` gets only the warnings.
+  runtime::Execution::BatchReader reader = {};
+};
+/// plan_statement() for a request that is complete and authorised.
+Result<write::WriteRequest::Plan> plan_run(GraphCore& core,
+                                           std::shared_ptr<const CompiledQuery> compiled,
+                                           runtime::Request request, const MutateOptions& options,
+                                           RunOutput output,
+                                           std::shared_ptr<embedding::VectorTable> vectors);
 
 }  // namespace braid::engine

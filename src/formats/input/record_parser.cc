@@ -14,6 +14,7 @@
 #include "formats/input/endpoint_id.h"
 #include "formats/input/omnigraph_id.h"
 #include "formats/input/schemaless_record.h"
+#include "storage/schema/default_value.h"
 #include "storage/schema/endpoint_keys.h"
 
 namespace braid::load {
@@ -494,7 +495,9 @@ bool RecordParser::read_property(const JsonToken& name, std::size_t index) {
 
 std::optional<ValueProblem> RecordParser::read_value_of(std::size_t property, Value& out) {
   const ValueContext context{values_, warnings_, type_->properties[property].name, row_->line};
-  return read_value(cursor_, type_->properties[property].type, out, &context);
+  std::optional<columnar::PropertyType> storage;
+  return read_value(cursor_, schema::written_type(type_->properties[property], storage), out,
+                    &context);
 }
 
 bool RecordParser::identify() {

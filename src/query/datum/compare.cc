@@ -8,6 +8,7 @@
 
 #include "base/util/hash.h"
 #include "query/datum/kernel.h"
+#include "query/datum/point.h"
 #include "query/datum/temporal.h"
 #include "query/datum/text.h"
 
@@ -16,9 +17,9 @@ namespace {
 
 /// The position of each type in the order of values of different types.
 constexpr auto kTypeRanks = [] {
-  std::array<std::uint8_t, static_cast<std::size_t>(Type::duration) + 1> ranks{};
+  std::array<std::uint8_t, static_cast<std::size_t>(Type::point) + 1> ranks{};
   std::uint8_t next = 0;
-  for (const Type type : {Type::map, Type::node, Type::edge, Type::list, Type::path,
+  for (const Type type : {Type::map, Type::node, Type::edge, Type::list, Type::path, Type::point,
                           Type::date_time, Type::local_date_time, Type::date, Type::time,
                           Type::local_time, Type::duration, Type::bytes, Type::string,
                           Type::boolean, Type::integer, Type::natural, Type::real, Type::null}) {
@@ -78,7 +79,7 @@ std::optional<bool> equal_datums(const Datum& left, const Datum& right) {
 /// For `<` and its relatives: nullopt if the values are not comparable, unordered for NaN.
 std::optional<std::partial_ordering> relate(const Datum& left, const Datum& right) {
   if (left.is_number() && right.is_number()) return compare_numbers(left, right);
-  if (left.type() != right.type() || left.is_null()) return std::nullopt;
+  if (left.type() != right.type() || left.is_null() || left.is(Type::point)) return std::nullopt;
   if (left.is(Type::map) || left.is(Type::duration)) {
     if (equal_datums(left, right) == true) return std::partial_ordering::equivalent;
     return std::nullopt;
@@ -267,6 +268,7 @@ std::weak_ordering order(const Datum& left, const Datum& right) {
                                                     right.elements().begin(),
                                                     right.elements().end(), order);
     case Type::map: return order_maps(left.entries(), right.entries());
+    case Type::point: return std::compare_weak_order_fallback(point_of(left), point_of(right));
     case Type::duration: return temporal::order(duration_of(left), duration_of(right));
     default: return temporal::order(moment_of(left), moment_of(right));
   }
@@ -281,6 +283,10 @@ std::uint64_t hash_of(const Datum& value) {
     case Type::list:
     case Type::path:
     case Type::map: return hash_container(value);
+    case Type::point: {
+      const PointValue& point = point_of(value);
+      return mix_hash(mix_hash(hash_real(point.x), hash_real(point.y)), hash_real(point.z));
+    }
     case Type::duration: {
       const temporal::Duration& amount = duration_of(value);
       return hash_words(value.type(), {amount.months, amount.days, amount.seconds, amount.nanos});

@@ -9,6 +9,7 @@
 #include "base/temporal/iso.h"
 #include "base/util/utf8.h"
 #include "query/datum/budget.h"
+#include "query/datum/point.h"
 #include "query/datum/temporal.h"
 
 namespace braid::datum {
@@ -65,6 +66,10 @@ Result<Datum> import_value(const Value& value, F32As how, std::uint32_t depth) {
   }
   if (value.tag() != Value::Tag::kNone && value.tag() <= Value::Tag::kDuration)
     return import_temporal(value);
+  if (value.tag() == Value::Tag::kPoint) {
+    if (const std::optional<PointValue> point = as_point(value)) return from_point(*point);
+    return Error(ErrorCode::bad_request, "a point is malformed; create it with make_point()");
+  }
   if (value.is_null()) return Datum();
   if (const auto* held = value.as<std::int64_t>()) return Datum::integer(*held);
   if (const auto* held = value.as<std::string>()) return import_text(*held, Type::string);
@@ -149,6 +154,7 @@ Result<Value> to_value(const Datum& value, const ElementReader& read_element) {
       BRAID_ASSIGN(path.values[1], export_elements(value.elements(), 1, 2, read_element));
       return Value::tagged(Value::Tag::kPath, std::move(path));
     }
+    case Type::point: return make_point(point_of(value));
     default: return export_temporal(value);
   }
 }

@@ -12,10 +12,10 @@
 namespace braid::datum {
 
 std::string_view name_of(Type type) {
-  static constexpr std::array<std::string_view, 18> kNames = {
-      "Null",  "Boolean",   "Integer", "Integer",       "Float",        "String",
-      "Bytes", "List",      "Map",     "Node",          "Relationship", "Path",
-      "Date",  "LocalTime", "Time",    "LocalDateTime", "DateTime",     "Duration"};
+  static constexpr std::array<std::string_view, 19> kNames = {
+      "Null", "Boolean",       "Integer",  "Integer",      "Float", "String", "Bytes",
+      "List", "Map",           "Node",     "Relationship", "Path",  "Date",   "LocalTime",
+      "Time", "LocalDateTime", "DateTime", "Duration",     "Point"};
   return kNames[static_cast<std::size_t>(type)];
 }
 

@@ -42,6 +42,7 @@ enum class Type : std::uint8_t {
   local_date_time,
   date_time,
   duration,
+  point,
 };
 /// For messages: "Integer", "Relationship", ...
 std::string_view name_of(Type type);
@@ -135,7 +136,7 @@ class Datum {
   static Datum map(Map entries);
   /// A node, followed by any number of pairs of an edge and a node.
   static Datum path(List elements);
-  /// A temporal value that is not packed.
+  /// A point, or a temporal value that is not packed.
   template <class T>
   static Datum boxed(Type type, T value) {
     return {packed(type, 0), std::make_unique<BoxOf<T>>(std::move(value)).release()};
@@ -147,7 +148,7 @@ class Datum {
   bool is_true() const { return type_ == Type::boolean && bits_ != 0; }
   bool is_number() const { return type_ >= Type::integer && type_ <= Type::real; }
   bool is_element() const { return type_ == Type::node || type_ == Type::edge; }
-  bool is_temporal() const { return type_ >= Type::date; }
+  bool is_temporal() const { return type_ >= Type::date && type_ <= Type::duration; }
   bool has_text() const { return type_ == Type::string || type_ == Type::bytes; }
   bool is_packed() const { return box_ == nullptr && !has_text(); }
   /// Whether one is a copy of the other. Takes constant time; equal values need not be identical.

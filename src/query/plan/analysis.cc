@@ -37,6 +37,18 @@ class PartCollector {
     slots({pattern.slot, pattern.from, pattern.to});
     bindings(pattern.each_edge);
     bindings(pattern.each_node);
+    if (!pattern.path) return;
+    auto& path = *pattern.path;
+    for (auto& segment : path.segments) {
+      slots(segment.slots);
+      if (&segment != &path.segments.back()) slots({segment.junction});
+      all(segment.conditions);
+      all(segment.junction_conditions);
+    }
+    optional(path.count);
+    all(path.conditions);
+    all(path.bounds);
+    all(path.end_conditions);
   }
 
   void graph_reads(auto& op) {
@@ -44,6 +56,9 @@ class PartCollector {
       for (const NodePattern& node : match->nodes) out_.slots.push_back(node.slot);
       for (auto& pattern : match->edges) edge(pattern);
       all(match->conditions);
+    } else if (auto* dynamic = as<DynamicMatch>(op)) {
+      slots(dynamic->inputs);
+      slots(parts_of(dynamic->incomplete.front()).slots);
     } else if (auto* scan = as<Scan>(op)) {
       slots({scan->slot});
     } else if (auto* lookup = as<IndexLookup>(op)) {
@@ -107,6 +122,7 @@ class PartCollector {
     if (auto* create = as<Create>(op)) {
       for (auto& element : create->elements) {
         optional(element.properties);
+        optional(element.dynamic_labels);
         slots({element.slot});
         if (element.is_edge) slots({element.source, element.target});
       }
@@ -139,7 +155,7 @@ bool has_call(const Expression& expression, FunctionFlag flag) {
 }
 
 bool has_call(const Operator& op, FunctionFlag flag) {
-  if (is<ProcedureCall>(op)) return true;
+  if (is<ProcedureCall, DynamicMatch>(op)) return true;
   if (const auto* aggregate = as<Aggregate>(op); aggregate && flag == &datum::Function::can_fail) {
     for (const Aggregate::Call& each : aggregate->calls) {
       if (each.function) return true;
@@ -202,6 +218,7 @@ void visit_all(const Relation& relation, const Visitor& visitor) {
 
 void visit_all(const Operator& op, const Visitor& visitor) {
   if (visitor.on_operator) visitor.on_operator(op);
+  if (const auto* dynamic = as<DynamicMatch>(op)) visit_all(dynamic->incomplete, visitor);
   const auto parts = parts_of(op);
   for (const Expression* expression : parts.expressions) visit_all(*expression, visitor);
   for (const Relation* inner : parts.relations) visit_all(*inner, visitor);
@@ -226,6 +243,8 @@ Direction reverse(Direction direction) {
 }
 
 bool writes(const Operator& op) {
+  if (const auto* call = as<ProcedureCall>(op))
+    return call->built_in != nullptr && call->built_in->writes;
   if (const auto* apply = as<Apply>(op)) return writes(apply->inner);
   if (const auto* both = as<Union>(op)) {
     for (const Union::Branch& branch : both->branches) {

@@ -39,10 +39,11 @@ constexpr std::array kExpressionWords = {
     "scalar"};
 static_assert(kExpressionWords.size() == static_cast<std::size_t>(Expression::Kind::scalar) + 1);
 
-constexpr std::array kOperatorWords = {"match",     "scan",     "find",   "expand", "filter",
-                                       "project",   "unwind",   "join",   "apply",  "union",
-                                       "aggregate", "distinct", "sort",   "limit",  "call",
-                                       "create",    "update",   "delete", "merge"};
+constexpr std::array kOperatorWords = {"match",  "scan",    "find",      "expand",
+                                       "filter", "project", "unwind",    "join",
+                                       "apply",  "union",   "aggregate", "distinct",
+                                       "sort",   "limit",   "call",      "create",
+                                       "update", "delete",  "merge",     "plan and match for each"};
 static_assert(kOperatorWords.size() == std::variant_size_v<decltype(Operator::details)>);
 
 std::string literal_text(const datum::Datum& literal) {
@@ -91,6 +92,7 @@ class PlanPrinter {
     if (const auto* node = schema_.node_type(table)) return node->name;
     return std::string(declared_name(*schema_.edge_type(table)));
   }
+  static std::string text(const std::vector<std::string>& labels) { return joined(labels, "&"); }
   std::string text(const Binding& binding) const {
     const std::string value = text(binding.value);
     return value == text(binding.slot) ? value : value + " as " + text(binding.slot);
@@ -104,6 +106,7 @@ class PlanPrinter {
                        call.arguments.empty() ? "*" : joined(texts(call.arguments)),
                        text(call.slot));
   }
+  std::string text(const DynamicMatch::Part& part) const { return text(part.names); }
   std::string text(const Create::Element& element) const { return text(element.slot); }
   std::string text(const Update::Item& item) const { return text(item.target); }
 
@@ -161,6 +164,9 @@ class PlanPrinter {
     }
     std::string more = word_for(pattern.traversal,
                                 std::array{"", "", " shortest", " all shortest", "", " nearest"});
+    if (pattern.path && pattern.path->count) more += " " + text(*pattern.path->count);
+    if (pattern.path && !pattern.path->is_only_for_cycles) more += " by path pattern";
+    if (!expand.to_labels.empty()) more += ":" + joined(texts(expand.to_labels), "|");
     for (const Slot slot : expand.other_than) more += ", not " + text(slot);
     for (const Expand::Neighbors& set : expand.within) more += ", intersect with " + text(set.of);
     return fmt::format("{} {} {}[{}]{} {}{}",
@@ -174,7 +180,8 @@ class PlanPrinter {
 
   std::string arguments(const Operator& op) const {
     if (const auto* scan = as<Scan>(op)) {
-      return text(scan->slot) + ": " + joined(texts(scan->tables), "|");
+      return text(scan->slot) + ": " +
+             joined(scan->labels.empty() ? texts(scan->tables) : texts(scan->labels), "|");
     }
     if (const auto* lookup = as<IndexLookup>(op)) return lookup_text(*lookup);
     if (const auto* filter = as<Filter>(op)) {
@@ -182,6 +189,7 @@ class PlanPrinter {
                                         "an error in "};
       return kModes[static_cast<std::size_t>(filter->mode)] + joined(texts(filter->conditions));
     }
+    if (const auto* dynamic = as<DynamicMatch>(op)) return joined(texts(dynamic->parts));
     if (const auto* project = as<Project>(op)) return joined(texts(project->bindings));
     if (const auto* unwind = as<Unwind>(op)) return text(unwind->list);
     if (const auto* join = as<Join>(op); join && !join->left_keys.empty()) {

@@ -25,6 +25,8 @@ struct ProcedureSignature {
   /// A call may omit the arguments after these, which are then null.
   std::size_t required_arguments = 0;
   std::vector<Field> results;
+  /// It changes the graph, for one input row after the other.
+  bool writes = false;
 };
 
 /// The signatures must outlive the statements that are compiled with them.

@@ -24,6 +24,10 @@
 #include "query/plan/expression.h"
 #include "query/plan/procedure_signature.h"
 
+namespace braid::schema {
+class Schema;
+}  // namespace braid::schema
+
 namespace braid::algebra {
 
 inline constexpr std::uint32_t kUnboundedHops = UINT32_MAX;
@@ -55,6 +59,52 @@ enum class Traversal : std::uint8_t {
 
 enum class Direction : std::uint8_t { outgoing, incoming, both };
 
+/// A sequence of edges that a path repeats.
+struct PathSegment {
+  struct Step {
+    Direction direction = Direction::outgoing;
+    std::vector<std::string> types = {};
+  };
+  std::vector<Step> steps;
+  /// Where the conditions see one repetition: a node, then an edge and a node for each step.
+  Slots slots = {};
+  std::vector<Expression> conditions = {};
+  std::uint32_t repetitions_min = 1;
+  std::uint32_t repetitions_max = 1;
+  /// The node between this segment and the next, and the conditions on it.
+  Slot junction = 0;
+  std::vector<Expression> junction_conditions = {};
+};
+
+/// What a path may repeat: anything, only nodes, or nothing.
+enum class PathMode : std::uint8_t { walk, trail, acyclic };
+
+/// The paths of an edge pattern that its other members cannot describe. With Traversal::trails it
+/// matches all paths of one segment. For each pair of ends, `shortest` matches the `count` shortest
+/// paths, and `all_shortest` all paths of the `count` smallest lengths.
+///
+/// With several segments, EdgePattern::slot holds the list of edges of the first, and then a
+/// junction and such a list for each of the others.
+struct PathPattern {
+  std::vector<PathSegment> segments;
+  PathMode mode = PathMode::trail;
+  /// Uses no slots. Nothing stands for 1.
+  std::optional<Expression> count = {};
+  // These see a path in the slots of the edge pattern, before paths are selected.
+  std::vector<Expression> conditions = {};
+  /// If one fails, it fails for every longer path between the same ends; with Traversal::trails,
+  /// for every continuation of the path.
+  std::vector<Expression> bounds = {};
+  /// Set by the optimizer. Later operators reject the ends that fail these, so it may omit them.
+  std::vector<Expression> end_conditions = {};
+  /// The slots of the Match that must be defined first.
+  Slots needs = {};
+  /// Whether a path that has edges may end where it starts.
+  bool has_cycles = true;
+  /// The rest of the edge pattern describes the paths between different nodes exactly.
+  bool is_only_for_cycles = false;
+};
+
 struct EdgePattern {
   /// The edge, or the list of a path's edges in order from `from` to `to`.
   Slot slot = 0;
@@ -73,6 +123,8 @@ struct EdgePattern {
   std::vector<Binding> each_node = {};
   /// Match::has_distinct_edges applies among the edges with the same number.
   std::uint32_t clause = 0;
+  /// If set, `direction` and `types` cover all of its steps, and the hops limit the whole path.
+  std::optional<PathPattern> path = {};
 };
 
 /// Extends each row with every match of a pattern. The optimizer replaces it by scans, index
@@ -86,12 +138,34 @@ struct Match {
   std::vector<Expression> conditions = {};
   /// No edge occurs twice in one match.
   bool has_distinct_edges = true;
+  /// If the plan has a choice, it starts at one of these nodes or edges.
+  Slots starts = {};
 };
+
+/// A Match with labels, edge types or property names that depend on the row. The runtime completes
+/// and plans it once for each combination of them.
+struct DynamicMatch {
+  using Names = std::vector<std::string>;
+  struct Part {
+    /// Holds a list of strings.
+    Slot names = 0;
+    std::function<void(const Names&, const schema::Schema&, Match&)> add;
+  };
+  /// One Match, which the optimizer does not see.
+  Relation incomplete;
+  std::vector<Part> parts;
+  /// The slots of the input that the complete Match uses, and those of the parts.
+  Slots inputs = {};
+};
+
+/// In a schemaless graph: a row passes if it has all labels of one of the lists. Empty: any row.
+using LabelTest = std::vector<std::vector<std::string>>;
 
 /// Every row of some node tables.
 struct Scan {
   Slot slot = 0;
   std::vector<TableId> tables;
+  LabelTest labels = {};
 };
 
 /// Rows of one table by key or secondary index. It may return too many, so its conditions follow
@@ -115,6 +189,10 @@ struct IndexLookup {
   bool is_ordered = false;
   bool descending = false;
   bool nulls_first = false;
+  /// It may omit the rows that fail this.
+  LabelTest labels = {};
+  /// In a schemaless graph, a label or edge type that the pattern requires, or empty.
+  std::string label = {};
 };
 
 /// Follows an edge pattern, of fixed or variable length, from its defined `from` slot.
@@ -123,6 +201,7 @@ struct Expand {
     Slot of = 0;
     Direction direction = Direction::outgoing;
     std::vector<TableId> tables;
+    std::vector<std::string> types = {};
   };
   EdgePattern pattern;
   std::vector<TableId> tables = {};
@@ -138,11 +217,12 @@ struct Expand {
   std::optional<Slot> count_into = {};
   /// The result does not depend on how often it returns equal rows.
   bool may_drop_duplicates = false;
-  // These two apply to a single hop.
+  // These three apply to a single hop.
   /// Nodes that `to` must differ from.
   Slots other_than = {};
   /// Later operators keep only the rows whose `to` is in all of these sets, so it may omit others.
   std::vector<Neighbors> within = {};
+  LabelTest to_labels = {};
 };
 
 /// Keeps the rows for which all conditions are true, evaluating them in order.
@@ -275,6 +355,8 @@ struct Create {
     /// The edge is made in the other direction if the schema allows only that.
     bool is_undirected = false;
     SourceSpan span = {};
+    /// A list of strings, which follow `labels`.
+    std::optional<Expression> dynamic_labels = {};
   };
   std::vector<Element> elements;
   /// For MERGE, which could never match a null property.
@@ -289,7 +371,7 @@ struct Update {
       set_property,        ///< `names[0]`; null removes it
       replace_properties,  ///< with those of a map, node or edge
       merge_properties,
-      add_labels,
+      add_labels,  ///< `names`, and the strings of `value` if that is a list
       remove_labels,
     };
     Kind kind = Kind::set_property;
@@ -331,7 +413,8 @@ struct Merge {
 
 struct Operator {
   std::variant<Match, Scan, IndexLookup, Expand, Filter, Project, Unwind, Join, Apply, Union,
-               Aggregate, Distinct, Sort, Limit, ProcedureCall, Create, Update, Delete, Merge>
+               Aggregate, Distinct, Sort, Limit, ProcedureCall, Create, Update, Delete, Merge,
+               DynamicMatch>
       details;
   // Set by the optimizer.
   double estimated_rows = 0;

@@ -18,7 +18,9 @@
 namespace braid::runtime {
 
 class JoinTable;
+class ProcedureCursor;
 class Searcher;
+struct Context;
 
 struct Request {
   const env::Clock& clock;
@@ -42,6 +44,9 @@ struct Request {
   env::Workers* workers = nullptr;
   /// Of its spill files at any time. 0: it does not spill.
   std::uint64_t temporary_bytes_max = 0;
+  /// Serves the calls of plan/external_calls.h. Empty: they fail.
+  std::function<std::unique_ptr<ProcedureCursor>(const algebra::ProcedureCall&, Context&)>
+      open_external = {};
 };
 
 /// What one operator has returned.
@@ -110,12 +115,16 @@ struct Context {
   GraphView graph;
   std::optional<GraphWriter> writer;
   std::shared_ptr<Searcher> searcher;
+  /// Those made for a DynamicMatch. They outlive all state that is kept by address.
+  std::vector<std::unique_ptr<const algebra::Relation>> dynamic_plans;
   Evaluator evaluator;
   /// algebra::Statement::may_skip_errors.
   bool may_skip_errors = false;
   /// Whether a tentative filter has kept rows because of an error. Only the root's is used.
   std::atomic<bool> has_deferred_error{false};
   std::map<const algebra::Operator*, Measured> measured;
+  /// QueryResult::warnings. Only the root has any.
+  std::vector<std::string> warnings;
   /// The rows that all operators have returned, and an allowance for each batch.
   std::uint64_t work = 0;
   std::map<const algebra::Operator*, std::shared_ptr<const JoinTable>> join_tables;

@@ -35,6 +35,7 @@ class Execution {
 
   /// The plan with the rows that each operator has returned. Requires: Request::wants_profile.
   std::vector<std::string> profile();
+  const std::vector<std::string>& warnings() const { return context_.warnings; }
   const Counters& counters() { return context_.counters(); }
 
  private:

@@ -28,7 +28,9 @@ Result<base::Hash128> ImageViews::origin(const table::Image& image, const ViewCa
   const schema::Schema& schema = image.schema();
   const schema::EdgeType* const edge = schema.edge_type(key.table);
   BRAID_ASSIGN(base::Hash128 sum, table::origin_of(image, key.table));
-  if (edge == nullptr || key.kind == ViewKind::kRows) return sum;
+  if (edge == nullptr || (key.kind != ViewKind::kTopology && key.kind != ViewKind::kVisibleRows &&
+                          key.kind != ViewKind::kSelectedEdges))
+    return sum;
   for (const TableId nodes : {schema.from_type(*edge).id, schema.to_type(*edge).id}) {
     BRAID_ASSIGN(const base::Hash128 part, table::origin_of(image, nodes));
     sum = {31 * sum.low + part.low, 31 * sum.high + part.high};
@@ -41,7 +43,7 @@ Result<base::Hash128> ImageViews::origin(const table::Image& image, const ViewCa
 Result<ViewCache::Ancestor> ImageViews::ancestor(const table::Image& image,
                                                  const ViewCache::Key& key,
                                                  const base::Hash128& wanted,
-                                                 const table::MayGoOn& may_go_on) {
+                                                 const BuildView& build) {
   ViewCache::Ancestor found = views_.cache_.find(key, wanted, image.lineage());
   const std::size_t fork = ViewCache::own_step(image.lineage()) + 1;
   if (found.is_own || is_fork_ || fork == image.lineage().size()) return found;
@@ -55,11 +57,7 @@ Result<ViewCache::Ancestor> ImageViews::ancestor(const table::Image& image,
   if (!parents || *parents != wanted || !table::is_cacheable(parent)) return found;
   ImageViews at_fork(views_);
   at_fork.is_fork_ = true;
-  if (key.kind == ViewKind::kRows) {
-    BRAID_TRY(at_fork.all_rows(parent, key.table, may_go_on));
-  } else {
-    BRAID_TRY(at_fork.all_edges(parent, *parent.schema().edge_type(key.table), may_go_on));
-  }
+  BRAID_TRY(build(at_fork, parent));
   return views_.cache_.find(key, wanted, image.lineage());
 }
 
@@ -70,7 +68,11 @@ Result<table::NumberedRows::Pointer> ImageViews::all_rows(const table::Image& im
   if (auto known = get(table, &TableViews::all_rows)) return known;
   const ViewCache::Key key{ViewKind::kRows, table};
   BRAID_ASSIGN(const base::Hash128 wanted, origin(image, key));
-  BRAID_ASSIGN(const ViewCache::Ancestor found, ancestor(image, key, wanted, may_go_on));
+  const auto build = [&](ImageViews& views, const table::Image& fork) -> Status {
+    BRAID_TRY(views.all_rows(fork, table, may_go_on));
+    return Unit{};
+  };
+  BRAID_ASSIGN(const ViewCache::Ancestor found, ancestor(image, key, wanted, std::cref(build)));
   auto made = std::static_pointer_cast<const table::NumberedRows>(found.view);
   if (made != nullptr) {
     BRAID_ASSIGN(made, table::NumberedRows::after(made, found.shared, image, table, may_go_on));
@@ -98,7 +100,11 @@ Result<index::Topology::Pointer> ImageViews::all_edges(const table::Image& image
   BRAID_ASSIGN(tables.targets, all_rows(image, image.schema().to_type(edge).id, may_go_on));
   const ViewCache::Key key{ViewKind::kTopology, edge.id};
   BRAID_ASSIGN(const base::Hash128 wanted, origin(image, key));
-  BRAID_ASSIGN(const ViewCache::Ancestor found, ancestor(image, key, wanted, may_go_on));
+  const auto build = [&](ImageViews& views, const table::Image& fork) -> Status {
+    BRAID_TRY(views.all_edges(fork, *fork.schema().edge_type(edge.id), may_go_on));
+    return Unit{};
+  };
+  BRAID_ASSIGN(const ViewCache::Ancestor found, ancestor(image, key, wanted, std::cref(build)));
   auto made = std::static_pointer_cast<const index::Topology>(found.view);
   if (made != nullptr) {
     BRAID_ASSIGN(made, index::Topology::after(made, tables, may_go_on));

@@ -20,6 +20,9 @@ struct Options {
   std::size_t threads = 0;
   /// A thread takes so much work at a time, in rows that operators return.
   std::uint64_t morsel_work = 65'536;
+
+  /// How much sooner than by default a derived view is built.
+  double eagerness() const { return rows_per_lookup / Options().rows_per_lookup; }
 };
 
 struct Counters {

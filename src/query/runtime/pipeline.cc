@@ -6,6 +6,7 @@
 #include "query/runtime/parallel/segment.h"
 #include "query/runtime/spill/external_stages.h"
 #include "query/runtime/spill/limits.h"
+#include "query/runtime/stages/dynamic_match.h"
 
 namespace braid::runtime {
 namespace {
@@ -18,6 +19,7 @@ StagePointer make_stage(Context& context, std::span<const Operator> rest) {
     return make_scan(context, op, following ? algebra::as<algebra::Filter>(*following) : nullptr);
   if (is<algebra::IndexLookup>(op)) return make_lookup(context, op);
   if (is<algebra::Expand>(op)) return make_expand(context, op);
+  if (is<algebra::DynamicMatch>(op)) return make_dynamic_match(context, op);
   const bool spills = context.spilling.is_on;
   if (spills && is<algebra::Join>(op)) return spill::make_external_join(context, op);
   if (spills && is<algebra::Aggregate>(op)) return spill::make_external_aggregate(context, op);
@@ -28,6 +30,7 @@ StagePointer make_stage(Context& context, std::span<const Operator> rest) {
     const auto* const limit = is_fixed ? algebra::as<algebra::Limit>(*following) : nullptr;
     return spills ? spill::make_external_sort(context, op, limit) : make_sort(context, op, limit);
   }
+  if (is<algebra::ProcedureCall>(op)) return make_row_stage(context, op);
   return algebra::writes(op) ? make_write(context, op) : make_row_stage(context, op);
 }
 

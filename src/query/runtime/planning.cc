@@ -7,6 +7,7 @@
 #include "query/plan/optimizer/optimizer.h"
 #include "query/plan/printer.h"
 #include "query/runtime/graph/row_finder.h"
+#include "query/runtime/schemaless/label_sample.h"
 #include "storage/table/statistics.h"
 
 namespace braid::runtime {
@@ -64,8 +65,9 @@ std::optional<optimizer::Degrees> merged_degrees(const Fragments& fragments, boo
 class SnapshotStatistics final : public optimizer::Statistics {
  public:
   // Statistics describe hidden rows too, and a plan could reveal their values.
-  SnapshotStatistics(const Source& source, const Options& options)
+  SnapshotStatistics(const Source& source, const Options& options, const datum::Budget& budget)
       : source_(source),
+        views_(source, [&budget] { return budget.poll(); }),
         is_detailed_(options.switches.use_statistics && !source.image.is_restricted()) {}
 
   std::vector<PlannedSize> sizes() const {
@@ -85,7 +87,8 @@ class SnapshotStatistics final : public optimizer::Statistics {
     const auto [known, is_new] = values_.try_emplace({table, property});
     const schema::RecordType* type = source_.image.schema().node_type(table);
     if (type == nullptr) type = source_.image.schema().edge_type(table);
-    if (const auto position = type->property_index(property); is_new && position) {
+    if (const auto position = type->property_index(property);
+        is_new && position && !type->is_schemaless) {
       known->second = merged_distribution(described_fragments(table), *position);
     }
     return known->second;
@@ -96,11 +99,22 @@ class SnapshotStatistics final : public optimizer::Statistics {
     return known->second;
   }
   double rows_labelled(TableId table, const std::string& label) override {
-    rows(table);  // the plan depends on it
+    const double all = rows(table);  // the plan depends on it
+    if (!has_counts()) return all / 8;
     double& known = labelled_[{table, label}];
-    if (known == 0) known = 32 + estimate({table, true, {}, {Value(label)}});
+    if (known == 0) known = 32 + count_labelled(table, label);
     return known;
   }
+  std::optional<optimizer::Distribution> values_labelled(TableId table, const std::string& label,
+                                                         const std::string& property) override {
+    const auto [known, is_new] = labelled_values_.try_emplace({table, label, property});
+    if (is_new) known->second = sampled_distribution(table, label, property);
+    return known->second;
+  }
+  const optimizer::EdgeSample& edges_labelled(TableId table, const std::string& type) override {
+    return sample_of(table, type).edges;
+  }
+  bool has_counts() override { return !source_.image.is_restricted(); }
   double rows_found(const algebra::IndexLookup& lookup) override {
     Probe probe;
     for (const algebra::Expression& member : lookup.equal) probe.equal.push_back(member.value);
@@ -125,6 +139,56 @@ class SnapshotStatistics final : public optimizer::Statistics {
     return found ? static_cast<double>(*found) : 0;
   }
 
+  // The index gives only a rough estimate of many unflushed rows.
+  double count_labelled(TableId table, const std::string& label) const {
+    const auto all = source_.views.known_row_count(source_.image, table);
+    if (all && static_cast<double>(*all) > 2 * flushed_rows(source_.image, table)) {
+      const auto key = exec::DerivedViews::labelled_rows(table, {{label}});
+      if (const auto found = views_.get<index::LabelledRows>(key))
+        return static_cast<double>((*found)->count());
+    }
+    return estimate({table, true, {}, {Value(label)}});
+  }
+
+  const exec::LabelSample& sample_of(TableId table, const std::string& label) {
+    static const exec::LabelSample kEmpty;
+    const auto [known, is_new] = samples_.try_emplace({table, label});
+    if (is_new && is_detailed_ && flushed_rows(source_.image, table) > 0) {
+      const auto key = exec::DerivedViews::label_sample(table, label);
+      if (const auto sample = views_.get<exec::LabelSample>(key)) known->second = *sample;
+    }
+    return known->second != nullptr ? *known->second : kEmpty;
+  }
+
+  std::optional<optimizer::Distribution> sampled_distribution(TableId table,
+                                                              const std::string& label,
+                                                              const std::string& name) {
+    constexpr std::size_t kProbesMax = 3;
+    const exec::LabelSample& sample = sample_of(table, label);
+    const auto found = sample.properties.find(name);
+    if (found == sample.properties.end()) return std::nullopt;
+    const auto& [scalars, hashes] = found->second;
+    const double present = static_cast<double>(hashes.size()) / static_cast<double>(sample.size);
+    optimizer::Distribution out{1 - present, rows_labelled(table, label) * present};
+    for (const Datum& value : scalars)
+      out.histogram.emplace_back(value, 1 / static_cast<double>(hashes.size()));
+    if (const double rate = exec::collision_rate(hashes, 0); rate > 0) {
+      out.distinct = std::min(out.distinct, 1 / rate);
+      return out;
+    }
+    // The index tells unique values from rare ones. It also counts the rows of other labels, so a
+    // few matches are taken for one.
+    constexpr double kSharedKeyRowsMax = 4;
+    double repeats =
+        scalars.empty() ? 1 : out.distinct / static_cast<double>(hashes.size() * hashes.size());
+    for (std::size_t i = 0; i < kProbesMax && repeats > kSharedKeyRowsMax; ++i) {
+      if (const auto value = datum::to_value(scalars[i * scalars.size() / kProbesMax], {}))
+        repeats = std::min(repeats, estimate({table, false, {name}, {*value}}));
+    }
+    if (repeats > kSharedKeyRowsMax) out.distinct /= repeats;
+    return out;
+  }
+
   Fragments described_fragments(TableId table) const {
     Fragments out;
     const auto all = source_.image.fragments(table);
@@ -137,7 +201,11 @@ class SnapshotStatistics final : public optimizer::Statistics {
   }
 
   const Source& source_;
+  const exec::DerivedViews views_;
   const bool is_detailed_;
+  std::map<std::pair<TableId, std::string>, std::shared_ptr<const exec::LabelSample>> samples_;
+  std::map<std::tuple<TableId, std::string, std::string>, std::optional<optimizer::Distribution>>
+      labelled_values_;
   std::map<std::pair<TableId, std::string>, std::optional<optimizer::Distribution>> values_;
   std::map<std::pair<TableId, bool>, std::optional<optimizer::Degrees>> degrees_;
   std::map<TableId, double> rows_;
@@ -168,7 +236,7 @@ Result<algebra::Statement> make_plan(const algebra::Statement& statement, const 
   std::vector<PlannedSize> assumed;
   Result<algebra::Statement> plan = algebra::Statement();
   for (int attempt = 0; attempt < kAttemptsMax; ++attempt) {
-    SnapshotStatistics statistics(source, options);
+    SnapshotStatistics statistics(source, options, budget);
     plan =
         optimizer::optimize(statement, source.image.schema(), statistics, options.switches, budget);
     assumed = statistics.sizes();

@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include "query/plan/external_calls.h"
 #include "query/runtime/context.h"
 
 namespace braid::runtime {
@@ -84,10 +85,23 @@ class RegisteredCursor final : public ProcedureCursor {
   std::size_t taken_ = 0;
 };
 
+class UnservedCursor final : public ProcedureCursor {
+ public:
+  Status start(const Datum::List& /*arguments*/) override {
+    return Error(ErrorCode::unsupported, "LOAD CSV and IN TRANSACTIONS cannot be used here");
+  }
+  Result<bool> next(Datum::List& /*row*/) override { return false; }
+};
+
 }  // namespace
 
 std::unique_ptr<ProcedureCursor> open_procedure(const algebra::ProcedureCall& call,
                                                 Context& context) {
+  if (algebra::is_external(call)) {
+    const auto& open = context.request.open_external;
+    if (auto cursor = open ? open(call, context) : nullptr) return cursor;
+    return std::make_unique<UnservedCursor>();
+  }
   if (call.built_in != nullptr)
     return static_cast<const BuiltInProcedure*>(call.built_in)->open(context);
   return std::make_unique<RegisteredCursor>(*call.procedure, context.graph);

@@ -79,11 +79,36 @@ bool ViewCache::add(const Key& key, Lineage lineage, Version version, const Ance
     entry.last_use = ++uses_;
     return false;
   }
-  added_bytes_ += kViewVersionBytes + version.delta_bytes - counted +
+  added_bytes_ += kViewVersionBytes + key.name.size() + version.delta_bytes - counted +
                   (ancestor.view == nullptr ? version.base_bytes : 0);
   entries.push_back({std::move(version), {lineage.begin(), lineage.end()}, inherited, ++uses_});
   drop_old_versions(entries, dropped);
-  return added_bytes_ > bytes_max_ / 16 && evict(dropped);
+  const bool has_lost_origin =
+      key.name.empty() && std::ranges::any_of(dropped, [&](const Entry& old) {
+        return std::ranges::none_of(
+            entries, [&](const Entry& kept) { return kept.version.origin == old.version.origin; });
+      });
+  const bool has_evicted = added_bytes_ > bytes_max_ / 16 && evict(dropped);
+  if (has_lost_origin || has_evicted) drop_orphans(dropped);
+  return has_evicted;
+}
+
+// A named view keeps the rows alive that it was derived from, but does not count their memory.
+void ViewCache::drop_orphans(Entries& dropped) {
+  std::set<std::uint64_t> lost;
+  for (const Entry& entry : dropped) lost.insert(entry.version.origin.low);
+  for (const auto& [place, entries] : branches_) {
+    if (!place.second.name.empty()) continue;
+    for (const Entry& entry : entries) lost.erase(entry.version.origin.low);
+  }
+  if (lost.empty()) return;
+  for (auto& [place, entries] : branches_) {
+    const auto orphans = std::ranges::partition(
+        entries, [&](const Entry& entry) { return !lost.contains(entry.version.origin.low); });
+    std::ranges::move(orphans, std::back_inserter(dropped));
+    entries.erase(orphans.begin(), orphans.end());
+  }
+  std::erase_if(branches_, [](const auto& branch) { return branch.second.empty(); });
 }
 
 // The version of the latest image stays, however many past commits are read.

@@ -3,14 +3,16 @@
 // of an image is derived with the least work.
 //
 // The most recently used branch of each view always stays. The others share a memory budget, in
-// which data that several of them refer to counts once.
-// Layer: exec. Threads: any.
+// which data that several of them refer to counts once. Views that differ only in their name count
+// as one view here. A named view is dropped with the last unnamed one of its origin. Layer: exec.
+// Threads: any.
 #pragma once
 
 #include <cstdint>
 #include <map>
 #include <memory>
 #include <span>
+#include <string>
 #include <utility>
 #include <vector>
 
@@ -24,12 +26,25 @@ class ViewCache {
   using Lineage = std::span<const table::LineageStep>;
 
   /// Determines the type of a view.
-  enum class Kind : std::uint8_t { kFragmentRows, kTopologyBase, kRows, kTopology, kVisibleRows };
+  enum class Kind : std::uint8_t {
+    kFragmentRows,
+    kTopologyBase,
+    kRows,
+    kTopology,
+    kVisibleRows,
+    // Those of schemaless/derived_views.h.
+    kLabelledRows,
+    kSelectedEdges,
+    kValueIndex,
+    kLabelSample
+  };
   struct Key {
     Kind kind = Kind::kRows;
     TableId table;
     /// The row filter of kVisibleRows, which the view keeps alive.
     const void* filter = nullptr;
+    /// Tells the derived views of one kind apart.
+    std::string name = {};
     friend auto operator<=>(const Key&, const Key&) = default;
   };
 
@@ -86,6 +101,7 @@ class ViewCache {
 
   // These move entries to `dropped`, so that they are freed outside the lock.
   static void drop_old_versions(Entries& entries, Entries& dropped);
+  void drop_orphans(Entries& dropped) BRAID_REQUIRES(mutex_);
   bool evict(Entries& dropped) BRAID_REQUIRES(mutex_);
 
   const std::size_t bytes_max_;

@@ -3,6 +3,8 @@
 
 #include <algorithm>
 
+#include "query/runtime/schemaless/member_column.h"
+
 namespace braid::exec {
 namespace {
 
@@ -13,6 +15,11 @@ constexpr std::uint64_t kStoredEdgesPerPatchedEdge = 256;
 constexpr std::size_t kPatchCandidatesMax = 4;
 
 }  // namespace
+
+Views::Views(env::Workers* workers, std::size_t cache_bytes)
+    : cache_(cache_bytes),
+      members_(std::make_shared<MemberCache>(cache_bytes)),
+      workers_(workers) {}
 
 // Mostly the hash table of ids.
 std::size_t Views::bytes_of(const table::FragmentRows& rows) {

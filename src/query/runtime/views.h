@@ -27,6 +27,8 @@
 
 namespace braid::exec {
 
+class DerivedViews;
+class MemberCache;
 class Views;
 
 /// Rows and edges that a plan looks up one by one. Where queries ask for many, one after the other,
@@ -77,6 +79,9 @@ class ImageViews : public std::enable_shared_from_this<ImageViews> {
       BRAID_EXCLUDES(mutex_);
 
  private:
+  friend class DerivedViews;
+  using BuildView = std::function<Status(ImageViews&, const table::Image&)>;
+
   /// Null until they are asked for.
   struct TableViews {
     table::NumberedRows::Pointer rows;
@@ -106,8 +111,7 @@ class ImageViews : public std::enable_shared_from_this<ImageViews> {
   /// table::origin_of() all tables that the view depends on.
   static Result<base::Hash128> origin(const table::Image& image, const ViewCache::Key& key);
   Result<ViewCache::Ancestor> ancestor(const table::Image& image, const ViewCache::Key& key,
-                                       const base::Hash128& wanted,
-                                       const table::MayGoOn& may_go_on);
+                                       const base::Hash128& wanted, const BuildView& build);
   Result<table::NumberedRows::Pointer> all_rows(const table::Image& image, TableId table,
                                                 const table::MayGoOn& may_go_on);
   Result<index::Topology::Pointer> all_edges(const table::Image& image,
@@ -126,6 +130,8 @@ class ImageViews : public std::enable_shared_from_this<ImageViews> {
   std::list<std::pair<std::shared_ptr<const table::RowFilter>, std::shared_ptr<ImageViews>>>
       restricted_ BRAID_GUARDED_BY(mutex_);
   std::map<TableId, TableViews> tables_ BRAID_GUARDED_BY(mutex_);
+  /// The cache owns them, so that their memory is bounded.
+  std::map<ViewCache::Key, std::weak_ptr<const void>> derived_ BRAID_GUARDED_BY(mutex_);
 };
 
 class Views {
@@ -137,8 +143,7 @@ class Views {
   static constexpr std::size_t kImagesPerBranchMax = 4;
 
   /// `workers`: for what is made beside the queries; nullptr: there is none of that.
-  explicit Views(env::Workers* workers = nullptr, std::size_t cache_bytes = kCacheBytes)
-      : cache_(cache_bytes), workers_(workers) {}
+  explicit Views(env::Workers* workers = nullptr, std::size_t cache_bytes = kCacheBytes);
   ~Views() { stop(); }
   Views(const Views&) = delete;
   Views& operator=(const Views&) = delete;
@@ -171,12 +176,19 @@ class Views {
   std::uint64_t made() const BRAID_EXCLUDES(mutex_);
 
  private:
+  friend class DerivedViews;
   friend class ImageViews;
 
   /// The lookups of all images since the table's views were last built in the background.
   struct Demand {
     double look_ups = 0;
     bool is_queued = false;
+  };
+
+  struct DerivedDemand {
+    /// That statements have done without the view since it was last built.
+    double work = 0;
+    bool was_built = false;
   };
 
   static std::size_t bytes_of(const table::FragmentRows& rows);
@@ -201,6 +213,7 @@ class Views {
   env::NextStep step() BRAID_EXCLUDES(work_mutex_);
 
   ViewCache cache_;
+  const std::shared_ptr<MemberCache> members_;
   mutable env::Mutex mutex_;
   /// The last used first.
   std::list<std::pair<ImageKey, std::shared_ptr<ImageViews>>> images_ BRAID_GUARDED_BY(mutex_);
@@ -209,6 +222,8 @@ class Views {
   env::Workers* const workers_;
   mutable env::Mutex work_mutex_;
   std::map<TableId, Demand> demands_ BRAID_GUARDED_BY(work_mutex_);
+  /// By a hash of the key.
+  std::map<std::uint64_t, DerivedDemand> derived_demands_ BRAID_GUARDED_BY(work_mutex_);
   std::deque<std::pair<TableId, std::function<void()>>> work_ BRAID_GUARDED_BY(work_mutex_);
   bool is_stopped_ BRAID_GUARDED_BY(work_mutex_) = false;
   /// Started by the first work.

@@ -49,6 +49,14 @@ Status plan_schema_change(const GraphName& name, const Graph& graph, const Graph
                           const policy::Policy* default_policy, GraphRow& row, Plan& plan) {
   const auto schema = graph.plan_schema(wanted.schema.text);
   if (!schema) return wanted.schema.locate(schema.error());
+  // An unchanged file leaves the indexes and constraints that statements have created.
+  const auto drops_named = [](const SchemaChange& change) {
+    return change.after.empty() &&
+           (change.before.starts_with("index ") || change.before.starts_with("constraint "));
+  };
+  if (row.config.schema.text == wanted.schema.text &&
+      std::ranges::all_of(schema->changes, drops_named))
+    return Unit{};
   if (!schema->violations.empty()) {
     const SchemaViolation& first = schema->violations.front();
     // Permission to deploy is not permission to read rows, so none is named.

@@ -358,6 +358,7 @@ Result<Graph> RouteCall::handle_under(const std::shared_ptr<Permissions>& permis
   if (permissions == permissions_) caller->nonce = identity().nonce;
   caller->cancellation = transport_.cancellation();
   caller->memory = memory_;
+  caller->may_import = true;  // only `serve --import-dir` opens a served graph with one
   caller->time_ms_max = is_uploading_ ? 0 : time_ms_max_;
   if (pipeline_.options().limits.times_whole_request) caller->began_ns = began_ns_;
   if (!permissions->is_local()) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Fragments that are written row by row.
 #include "base/util/assert.h"
+#include "base/value/point.h"
 #include "storage/fragments/chunk_store.h"
 #include "storage/fragments/fragment_store.h"
 
@@ -94,6 +95,9 @@ Result<table::Pin> FragmentFile::finish() {
   }
   if (store_.upgrade_format_ && parts_->writer->is_packed()) {
     BRAID_TRY(store_.upgrade_format_(table::kPackedFormat));
+  }
+  if (store_.upgrade_format_ && parts_->writer->has_point()) {
+    BRAID_TRY(store_.upgrade_format_(columnar::kPointFormat));
   }
   if (parts_->chunks) {
     BRAID_TRY(parts_->chunks->finish());

@@ -121,6 +121,15 @@ Result<std::shared_ptr<const table::Fragment>> FragmentStore::fragment(
     const env::Lock lock(mutex_);
     if (auto found = find_open(pin.object, type->layout())) return found;
   }
+  BRAID_ASSIGN(auto fragment, uncached_fragment(pin, type, is_edge));
+  const env::Lock lock(mutex_);
+  if (auto found = find_open(pin.object, type->layout())) return found;
+  return open_.emplace(pin.object, std::move(fragment))->second;
+}
+
+Result<std::shared_ptr<const table::Fragment>> FragmentStore::uncached_fragment(
+    const table::Pin& pin, const std::shared_ptr<const schema::RecordType>& type,
+    bool is_edge) const {
   BRAID_ASSIGN(const auto mapped, map(pin));
   auto fragment =
       table::Fragment::open(mapped->bytes(), mapped, type, is_edge, path_of(pin.object), blobs());
@@ -128,9 +137,7 @@ Result<std::shared_ptr<const table::Fragment>> FragmentStore::fragment(
   if ((*fragment)->rows() != pin.summary.rows) {
     return wrong_file(path_of(pin.object), "of another number of rows than its pin says");
   }
-  const env::Lock lock(mutex_);
-  if (auto found = find_open(pin.object, type->layout())) return found;
-  return open_.emplace(pin.object, *std::move(fragment))->second;
+  return fragment;
 }
 
 std::shared_ptr<const table::Fragment> FragmentStore::find_open(const std::string& object,
@@ -292,7 +299,11 @@ RunFile::RunFile(env::FileSystem& files, std::string path, std::unique_ptr<env::
 
 RunFile::~RunFile() {
   file_.reset();
-  static_cast<void>(files_.remove(path_).ok());
+  unlink();
+}
+
+void RunFile::unlink() {
+  if (std::exchange(has_name_, false)) static_cast<void>(files_.remove(path_).ok());
 }
 
 Result<std::uint64_t> RunFile::append(std::string_view bytes) {

@@ -64,12 +64,15 @@ class RunFile {
   /// Where they are.
   Result<std::uint64_t> append(std::string_view bytes);
   Result<std::string> read(std::uint64_t offset, std::size_t size) const;
+  /// Removes the name now. The file stays readable.
+  void unlink();
 
  private:
   env::FileSystem& files_;
   const std::string path_;
   std::unique_ptr<env::File> file_;
   std::uint64_t size_bytes_ = 0;
+  bool has_name_ = true;
 };
 
 class FragmentStore : public table::FragmentSource {
@@ -101,6 +104,9 @@ class FragmentStore : public table::FragmentSource {
   Result<std::shared_ptr<const table::Fragment>> fragment(
       const table::Pin& pin, const std::shared_ptr<const schema::RecordType>& type,
       bool is_edge) const override BRAID_EXCLUDES(mutex_);
+  Result<std::shared_ptr<const table::Fragment>> uncached_fragment(
+      const table::Pin& pin, const std::shared_ptr<const schema::RecordType>& type,
+      bool is_edge) const override;
   Result<std::shared_ptr<const table::DeletionVector>> deletes(
       const table::PinnedFragment& pinned) const override BRAID_EXCLUDES(mutex_);
   Status check_whole(const table::Pin& pin) const override BRAID_EXCLUDES(mutex_);

@@ -57,6 +57,26 @@ Result<std::shared_ptr<const FragmentTopology>> FragmentTopology::of(
   return std::shared_ptr<const FragmentTopology>(std::move(topology));
 }
 
+std::shared_ptr<const FragmentTopology> FragmentTopology::of(TopologyArrays arrays,
+                                                             std::array<RowNumber, 2> first_nodes) {
+  auto topology = std::make_shared<FragmentTopology>(Token{});
+  for (std::size_t side = 0; side < 2; ++side) {
+    const std::vector<std::uint32_t>& begins = arrays.arrays[side * kArraysPerSide + kOffsets];
+    for (std::size_t i = 1; i < begins.size(); ++i)
+      topology->nodes_with_edges_[side] += begins[i] != begins[i - 1] ? 1 : 0;
+  }
+  for (const auto& values : arrays.arrays)
+    topology->array_bytes_ += sizeof(RowNumber) * values.size();
+  topology->first_nodes_ = first_nodes;
+  topology->facts_ = std::exchange(arrays.facts, {});
+  topology->built_ = std::move(arrays);
+  if (topology->has_loops())
+    topology->loops_.resize(std::size_t{topology->facts_.loops.back()} + 1);
+  for (const RowNumber node : topology->facts_.loops) topology->loops_[node] = true;
+  topology->is_unpacked_ = true;
+  return topology;
+}
+
 Status FragmentTopology::unpack() const {
   if (is_unpacked()) return Unit{};
   const env::Lock lock(mutex_);
@@ -108,6 +128,7 @@ Result<std::uint32_t> FragmentTopology::degree(state::Direction direction, RowNu
   }
   BRAID_TRY(unpack());
   const std::span<const std::uint32_t> begins = offsets(direction);
+  node -= first_node(direction);
   return std::size_t{node} + 1 < begins.size() ? begins[std::size_t{node} + 1] - begins[node] : 0;
 }
 

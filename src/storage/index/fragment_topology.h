@@ -37,6 +37,10 @@ class FragmentTopology {
       const std::shared_ptr<const table::FragmentRows>& sources,
       const std::shared_ptr<const table::FragmentRows>& targets, const table::MayGoOn& may_go_on);
 
+  /// Of arrays whose offsets begin at these nodes, by direction.
+  static std::shared_ptr<const FragmentTopology> of(TopologyArrays arrays,
+                                                    std::array<RowNumber, 2> first_nodes);
+
   /// Whether of() will find a file. Does not verify it.
   static bool is_stored(const table::Image& image, const schema::EdgeType& type);
 
@@ -67,12 +71,13 @@ class FragmentTopology {
   // These five require is_unpacked().
   Range range(state::Direction direction, RowNumber node) const {
     const std::span<const std::uint32_t> begins = offsets(direction);
+    node -= first_node(direction);
     if (std::size_t{node} + 1 >= begins.size()) return {};
     const std::uint32_t begin = begins[node];
     const std::uint32_t size = begins[std::size_t{node} + 1] - begin;
     return {nodes(direction).subspan(begin, size), edges(direction).subspan(begin, size)};
   }
-  /// Where the range of each node begins, followed by where the last one ends.
+  /// Where the range of each node from first_node() on begins, followed by where the last one ends.
   std::span<const std::uint32_t> offsets(state::Direction direction) const {
     return array(side_of(direction) + kOffsets);
   }
@@ -83,6 +88,15 @@ class FragmentTopology {
     return array(side_of(direction) + kEdges);
   }
   bool has_loop(RowNumber node) const { return node < loops_.size() && loops_[node]; }
+
+  RowNumber first_node(state::Direction direction) const {
+    return first_nodes_[static_cast<std::size_t>(direction)];
+  }
+  // These two are 0 unless it was made of arrays.
+  std::size_t nodes_with_edges(state::Direction direction) const {
+    return nodes_with_edges_[static_cast<std::size_t>(direction)];
+  }
+  std::size_t array_bytes() const { return array_bytes_; }
 
   /// Whether two edges go the same way between the same nodes.
   bool has_parallel() const { return facts_.has_parallel; }
@@ -122,6 +136,9 @@ class FragmentTopology {
 
   std::optional<TopologyFile> file_;
   TopologyFacts facts_;
+  std::array<RowNumber, 2> first_nodes_{};
+  std::array<std::size_t, 2> nodes_with_edges_{};
+  std::size_t array_bytes_ = 0;
   /// The cost of unpacking, less that of the reads so far.
   mutable std::atomic<std::int64_t> allowance_{0};
   mutable env::Mutex mutex_;

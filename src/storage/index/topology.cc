@@ -5,6 +5,8 @@
 #include <span>
 #include <utility>
 
+#include "storage/index/edge_selection.h"
+
 namespace braid::index {
 
 /// Collects the entries that a new topology gains and loses, and then applies them by node.
@@ -18,6 +20,50 @@ class Topology::Editor {
   Status replace(const Tables& before, RowNumber edge) {
     BRAID_TRY(note(before, edge, -1));
     return add(edge);
+  }
+
+  /// Treats the entries noted so far as candidates, and keeps those that the topology must gain or
+  /// lose to be its selection of `whole`.
+  Status reconcile(const Topology& whole) {
+    std::ranges::sort(changes_, {}, &Change::entry);
+    std::array<std::vector<RowNumber>, 2> buffers;
+    Range all;
+    Range own;
+    NumberedEdge last;
+    for (const Change& candidate : std::exchange(changes_, {})) {
+      const NumberedEdge& entry = candidate.entry;
+      if (entry == last) continue;
+      if (entry.source != last.source || entry.target != last.target) {
+        constexpr auto kOut = state::Direction::kOut;
+        BRAID_ASSIGN(all, whole.read(kOut, entry.source, entry.target, buffers[0]));
+        BRAID_ASSIGN(own, topology_.read(kOut, entry.source, entry.target, buffers[1]));
+      }
+      last = entry;
+      const bool is_wanted = topology_.selection_->contains(entry) &&
+                             std::ranges::binary_search(all.edges, entry.edge);
+      if (is_wanted != std::ranges::binary_search(own.edges, entry.edge))
+        changes_.push_back({entry, is_wanted ? 1 : -1});
+      BRAID_TRY(step());
+    }
+    return Unit{};
+  }
+
+  /// Notes the edges of the nodes that are in only one of the two. Those of a new node are new.
+  Status note_relabelled(const Topology& whole, state::Direction direction, const LabelledRows* now,
+                         const LabelledRows* before) {
+    if (now == nullptr) return Unit{};
+    std::vector<RowNumber> buffer;
+    for (const RowNumber node : now->differences(*before)) {
+      if (node >= before->all().end()) break;
+      BRAID_ASSIGN(const Range range, whole.read(direction, node, table::kNoRow, buffer));
+      for (std::size_t i = 0; i < range.nodes.size(); ++i) {
+        NumberedEdge entry{node, range.nodes[i], range.edges[i]};
+        if (direction == state::Direction::kIn) std::swap(entry.source, entry.target);
+        if (topology_.selection_->has_type(entry.edge)) changes_.push_back({entry});
+        BRAID_TRY(step());
+      }
+    }
+    return Unit{};
   }
 
   Status apply() {
@@ -107,19 +153,27 @@ class Topology::Editor {
   std::string target_text_;
 };
 
-Result<Topology::Pointer> Topology::of(std::shared_ptr<const TopologyBase> base,
-                                       const TopologyPatch& patch, const Tables& tables,
-                                       const table::MayGoOn& may_go_on) {
-  auto topology = std::make_shared<Topology>(Token{});
-  topology->base_ = std::move(base);
-  topology->tables_ = tables;
-  topology->edits_ = {Edits(std::size_t{2} * tables.sources->end()),
-                      Edits(std::size_t{2} * tables.targets->end())};
-  topology->may_have_parallel_ = topology->stored().has_parallel();
+Topology Topology::of_arrays(std::shared_ptr<const TopologyBase> base,
+                             std::shared_ptr<const TopologyPatch> patch, const Tables& tables) {
   const auto flushed = [](const table::NumberedRows::Pointer& rows) {
     return std::make_shared<const table::NumberedRows>(rows->base());
   };
-  const Tables before{flushed(tables.edges), flushed(tables.sources), flushed(tables.targets)};
+  Topology out(Token{});
+  out.base_ = std::move(base);
+  out.patch_ = std::move(patch);
+  out.tables_ = {flushed(tables.edges), flushed(tables.sources), flushed(tables.targets)};
+  out.edits_ = {Edits(std::size_t{2} * tables.sources->end()),
+                Edits(std::size_t{2} * tables.targets->end())};
+  out.may_have_parallel_ = out.stored().has_parallel();
+  return out;
+}
+
+Result<Topology::Pointer> Topology::of(std::shared_ptr<const TopologyBase> base,
+                                       const TopologyPatch& patch, const Tables& tables,
+                                       const table::MayGoOn& may_go_on) {
+  auto topology = std::make_shared<Topology>(
+      of_arrays(std::move(base), std::make_shared<const TopologyPatch>(patch), tables));
+  const Tables before = std::exchange(topology->tables_, tables);
   Editor editor(*topology, may_go_on);
   for (const NumberedEdge& entry : patch.stale) editor.remove(entry);
   for (const RowNumber edge : patch.missing) BRAID_TRY(editor.add(edge));
@@ -144,6 +198,53 @@ Result<Topology::Pointer> Topology::after(const Pointer& earlier, const Tables& 
   Editor editor(*topology, may_go_on);
   for (const RowNumber edge : tables.edges->changed_since(*before.edges))
     BRAID_TRY(editor.replace(before, edge));
+  BRAID_TRY(editor.apply());
+  return Pointer(std::move(topology));
+}
+
+Result<Topology::Pointer> Topology::selected(const EdgeSelection& selection,
+                                             const Topology& similar, bool is_wider,
+                                             const table::MayGoOn& may_go_on) const {
+  std::shared_ptr<const TopologyBase> arrays = similar.base_;
+  if (is_wider) {
+    BRAID_ASSIGN(arrays, selection.filter(similar.base_, may_go_on));
+  }
+  Topology start = of_arrays(std::move(arrays), similar.patch_, tables_);
+  start.selection_ = std::make_shared<const EdgeSelection>(selection.flushed());
+  return reselect(start, *similar.patch_, selection, may_go_on);
+}
+
+Result<Topology::Pointer> Topology::selected_after(const Pointer& earlier,
+                                                   const EdgeSelection& selection,
+                                                   const table::MayGoOn& may_go_on) const {
+  if (tables_ == earlier->tables_) return earlier;
+  // The sources and targets of a schemaless graph are one table.
+  if (!tables_.sources->keeps_numbers_of(*earlier->tables_.sources)) return Pointer();
+  return reselect(*earlier, {}, selection, may_go_on);
+}
+
+Result<Topology::Pointer> Topology::reselect(const Topology& earlier, const TopologyPatch& patch,
+                                             const EdgeSelection& selection,
+                                             const table::MayGoOn& may_go_on) const {
+  const EdgeSelection& before = *earlier.selection_;
+  auto topology = std::make_shared<Topology>(earlier);
+  topology->tables_ = tables_;
+  topology->selection_ = std::make_shared<const EdgeSelection>(selection);
+  Editor editor(*topology, may_go_on);
+  for (const NumberedEdge& entry : patch.stale) {
+    if (before.contains(entry)) editor.remove(entry);
+  }
+  for (const RowNumber edge : patch.missing) {
+    if (selection.has_type(edge)) BRAID_TRY(editor.add(edge));
+  }
+  for (const RowNumber edge : tables_.edges->changed_since(*earlier.tables_.edges)) {
+    if (before.has_type(edge) || selection.has_type(edge))
+      BRAID_TRY(editor.replace(earlier.tables_, edge));
+  }
+  using enum state::Direction;
+  BRAID_TRY(editor.note_relabelled(*this, kOut, selection.sources.get(), before.sources.get()));
+  BRAID_TRY(editor.note_relabelled(*this, kIn, selection.targets.get(), before.targets.get()));
+  BRAID_TRY(editor.reconcile(*this));
   BRAID_TRY(editor.apply());
   return Pointer(std::move(topology));
 }

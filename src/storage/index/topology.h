@@ -21,6 +21,8 @@
 
 namespace braid::index {
 
+struct EdgeSelection;
+
 class Topology {
   struct Token {
     explicit Token() = default;
@@ -40,6 +42,15 @@ class Topology {
   /// Requires: the same fragments.
   static Result<Pointer> after(const Pointer& earlier, const Tables& tables,
                                const table::MayGoOn& may_go_on);
+  /// The edges of this topology that are in `selection`, which is of the same image. The arrays are
+  /// those of `similar`, which has the same fragments: a selection by the same test, or, if
+  /// `is_wider`, a topology from which they are filtered.
+  Result<Pointer> selected(const EdgeSelection& selection, const Topology& similar, bool is_wider,
+                           const table::MayGoOn& may_go_on) const;
+  /// The same from an earlier selection, under the conditions of after(). It also looks at the
+  /// edges of the nodes that have entered or left the selection.
+  Result<Pointer> selected_after(const Pointer& earlier, const EdgeSelection& selection,
+                                 const table::MayGoOn& may_go_on) const;
   /// A copy that omits the edges that are not live in `visible`.
   Pointer restricted(table::NumberedRows::Pointer visible) const;
 
@@ -74,10 +85,18 @@ class Topology {
 
  private:
   class Editor;
+  /// Without edits and unflushed rows.
+  static Topology of_arrays(std::shared_ptr<const TopologyBase> base,
+                            std::shared_ptr<const TopologyPatch> patch, const Tables& tables);
+  Result<Pointer> reselect(const Topology& earlier, const TopologyPatch& patch,
+                           const EdgeSelection& selection, const table::MayGoOn& may_go_on) const;
   Result<Range> read_changed(state::Direction direction, RowNumber node, RowNumber other,
                              std::vector<RowNumber>& buffer) const;
 
   std::shared_ptr<const TopologyBase> base_;
+  std::shared_ptr<const TopologyPatch> patch_;
+  /// Null if it has all edges of the table.
+  std::shared_ptr<const EdgeSelection> selection_;
   Tables tables_;
   std::array<Edits, 2> edits_{Edits(), Edits()};
   table::RowMap<bool> added_loops_;

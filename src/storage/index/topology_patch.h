@@ -29,6 +29,7 @@ struct TopologyBase {
 
   /// Once all arrays are unpacked.
   std::size_t memory_bytes() const {
+    if (lists->array_bytes() != 0) return lists->array_bytes();
     return sizeof(RowNumber) *
            (std::size_t{4} * rows.edges->end() + rows.sources->end() + rows.targets->end());
   }

@@ -25,7 +25,8 @@ Value stored_form(const columnar::PropertyType& type, const Value& value) {
 }  // namespace
 
 std::optional<UniqueLookup> as_unique_lookup(const schema::RecordType& type, const Lookup& lookup) {
-  if (lookup.equal.empty() || (!type.is_keyed() && type.uniques.empty())) return std::nullopt;
+  if (lookup.equal.empty() || type.is_schemaless || (!type.is_keyed() && type.uniques.empty()))
+    return std::nullopt;
   table::RowImage row;
   row.values.resize(type.properties.size());
   for (std::size_t i = 0; i < lookup.equal.size(); ++i) {

@@ -21,13 +21,13 @@ constexpr std::array<std::string_view, 9> kOnProperties = {
     "key",   "unique",      "index",       "range",      "check",
     "embed", "description", "instruction", "rename_from"};
 
-bool is_name(std::string_view text, Annotated annotated) {
+bool is_name(std::string_view text) {
   const auto is_upper = [](char c) { return c >= 'A' && c <= 'Z'; };
   const auto is_lower = [](char c) { return (c >= 'a' && c <= 'z') || c == '_'; };
   const auto is_digit = [](char c) { return c >= '0' && c <= '9'; };
   if (text.empty()) return false;
   const char first = text.front();
-  if (annotated == Annotated::type ? !is_upper(first) : !is_lower(first)) return false;
+  if (is_digit(first)) return false;
   return std::all_of(text.begin(), text.end(),
                      [&](char c) { return is_upper(c) || is_lower(c) || is_digit(c); });
 }
@@ -69,7 +69,7 @@ Status set_former_name(std::string& out, const Annotation& annotation, Annotated
   if (!out.empty()) {
     return type_error(annotation.name.place, "@rename_from stands here twice; keep one");
   }
-  if (!is_name(text, annotated)) {
+  if (!is_name(text)) {
     return type_error(annotation.argument_place,
                       annotated == Annotated::type
                           ? "@rename_from of a type takes a type's name, such as \"Person\""
@@ -121,7 +121,8 @@ bool is_known_on_type(std::string_view name) {
 }
 
 bool is_known_on_property(std::string_view name) {
-  return std::find(kOnProperties.begin(), kOnProperties.end(), name) != kOnProperties.end();
+  return name == "=" ||
+         std::find(kOnProperties.begin(), kOnProperties.end(), name) != kOnProperties.end();
 }
 
 namespace {

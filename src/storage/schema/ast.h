@@ -15,6 +15,7 @@
 
 #include "base/value/type.h"
 #include "braid/error.h"
+#include "storage/schema/named_declaration.h"
 
 namespace braid::schema {
 
@@ -174,8 +175,9 @@ using Declaration = std::variant<InterfaceDeclaration, NodeDeclaration, EdgeDecl
 /// A whole `.pg` text, in the order it declares.
 struct Document {
   std::vector<Declaration> declarations;
-  /// The text is the one word `schemaless`, and there are no declarations.
+  /// The text begins with the word `schemaless`, and `declarations` is empty.
   bool is_schemaless = false;
+  std::vector<NamedDeclaration> named = {};
   friend bool operator==(const Document&, const Document&) = default;
 };
 

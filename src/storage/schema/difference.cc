@@ -37,8 +37,13 @@ std::string first_missing(const std::vector<std::string>& lines,
 
 Status check_same(std::string_view in_graph, std::string_view given) {
   if (in_graph == given) return Unit{};
-  const std::vector<std::string> there = lines_of(in_graph);
+  std::vector<std::string> there = lines_of(in_graph);
   const std::vector<std::string> asked = lines_of(given);
+  // Statements may have added named declarations since the graph was created.
+  std::erase_if(there, [&](const std::string& line) {
+    return (line.starts_with("constraint ") || line.starts_with("index ")) &&
+           std::ranges::count(asked, line) == 0;
+  });
   const std::string only_there = first_missing(there, asked);
   const std::string only_asked = first_missing(asked, there);
   if (only_there.empty() && only_asked.empty()) return Unit{};

@@ -12,6 +12,8 @@
 
 #include "base/value/convert.h"
 #include "base/value/value_text.h"
+#include "storage/schema/named_rules.h"
+#include "storage/schema/named_syntax.h"
 #include "storage/schema/printer.h"
 
 namespace braid::schema {
@@ -163,9 +165,9 @@ class TypeComparison {
   /// Under the later names of their members, so that a rename does not show as a change.
   Annotations tuples(TypeRef type, bool is_earlier) const {
     Annotations out;
-    for (const auto& [name, list] :
-         {std::pair("unique", &type->uniques), std::pair("index", &type->indexes)}) {
-      for (const std::vector<Member>& tuple : *list) {
+    for (const auto& [name, list] : {std::pair("unique", own_uniques(*type.record)),
+                                     std::pair("index", own_indexes(*type.record))}) {
+      for (const std::vector<Member>& tuple : list) {
         std::vector<std::string> names;
         for (const Member& member : tuple) names.push_back(member_name(type, member, is_earlier));
         const std::string text = fmt::format("@{}({})", name, fmt::join(names, ", "));
@@ -234,6 +236,31 @@ std::string heading_text(const Schema& schema, TypeRef type) {
   return fmt::format("edge {}: {}", type->name, endpoints_text(schema, *type.edge()));
 }
 
+void list_named_changes(const Schema& earlier, const Schema& later,
+                        std::vector<SchemaChange>& out) {
+  using Kind = SchemaChange::Kind;
+  for (const NamedDeclaration& was : earlier.document().named) {
+    if (later.named(was.name) != nullptr) continue;
+    out.push_back({was.is_constraint() ? Kind::kRelax : Kind::kAlter,
+                   subject_of(was),
+                   was.is_edge,
+                   {},
+                   print(was),
+                   {}});
+  }
+  for (const NamedDeclaration& is : later.document().named) {
+    const NamedDeclaration* const was = earlier.named(is.name);
+    if (was != nullptr && *was == is) continue;
+    const Kind otherwise = was != nullptr && was->is_constraint() ? Kind::kRelax : Kind::kAlter;
+    out.push_back({is.is_constraint() ? Kind::kTighten : otherwise,
+                   subject_of(is),
+                   is.is_edge,
+                   {},
+                   was != nullptr ? print(*was) : "",
+                   print(is)});
+  }
+}
+
 }  // namespace
 
 std::vector<TypeRef> types_of(const Schema& schema) {
@@ -251,7 +278,8 @@ Pairing pair_types(const std::vector<TypeRef>& earlier, const std::vector<TypeRe
     return (*nodes)[b.from] == a.from && (*nodes)[b.to] == a.to;
   };
   const auto is_alike = [&](TypeRef a, TypeRef b) {
-    return a.is_edge == b.is_edge && (!a.is_edge || joins_same_pair(*a.edge(), *b.edge())) &&
+    return a.is_edge == b.is_edge && a->is_schemaless == b->is_schemaless &&
+           (!a.is_edge || joins_same_pair(*a.edge(), *b.edge())) &&
            has_same_key(*a.record, *b.record) && has_same_key(*b.record, *a.record);
   };
   return pair_up(
@@ -296,6 +324,8 @@ Annotations annotations_of(const Notes& notes) {
 
 Annotations annotations_of(const RecordType& type, std::size_t property) {
   Annotations out = annotations_of(type.properties[property].notes);
+  if (const std::string& text = type.properties[property].default_text; !text.empty())
+    out["="] = "= " + text;
   if (const Range* const range = type.range_of(property)) {
     const columnar::ScalarKind kind = type.properties[property].type.kind;
     Annotation annotation;
@@ -357,6 +387,7 @@ std::vector<SchemaChange> list_changes(const Schema& earlier, const Schema& late
       comparison.add(Kind::kTighten, {}, endpoints_text(earlier, *was), endpoints_text(later, *is));
     }
   }
+  list_named_changes(earlier, later, out);
   return out;
 }
 

@@ -24,7 +24,7 @@ enum class TokenKind : std::uint8_t {
   string,      ///< `text` has the escapes resolved
   integer,     ///< DIGIT+
   floating,    ///< DIGIT+ "." DIGIT+ [exponent]
-  symbol,      ///< { } ( ) [ ] : , = ? @ - -> ..
+  symbol,      ///< { } ( ) [ ] : , = ? @ | - -> ..
   end,
 };
 

@@ -58,6 +58,7 @@ class Linter {
     std::string message = fmt::format(
         "@{} is not an annotation that Braid knows; it is kept and has no effect", name);
     if (meant == "key") message += fmt::format(", so that {} is no key of {}", property, type);
+    if (name == "default") message += "; write a default after the type, as in count: I32 = 0";
     if (meant) message += fmt::format("; did you mean @{}?", *meant);
     findings_.push_back({Severity::warning, "L203", std::move(message), annotation.name.place.span,
                          type, property});

@@ -11,6 +11,8 @@
 #include <fmt/format.h>
 
 #include "braid/schemaless.h"
+#include "storage/schema/default_value.h"
+#include "storage/schema/named_syntax.h"
 #include "storage/schema/token_reader.h"
 
 namespace braid::schema {
@@ -100,9 +102,14 @@ Result<Document> Parser::document() {
     if (token.kind == TokenKind::end) return out;
     std::string_view word;
     if (token.kind == TokenKind::identifier) word = token.text;
+    if (word == "constraint" || word == "index") {
+      BRAID_ASSIGN(out.named.emplace_back(), parse_named(tokens_, word == "constraint"));
+      continue;
+    }
     if (out.is_schemaless || (word == kSchemaless && !out.declarations.empty())) {
       return Error(ErrorCode::parse_error,
-                   "a schemaless graph has no declarations; remove them or the word \"schemaless\"")
+                   "a schemaless graph declares only constraints and indexes; remove this or the "
+                   "word \"schemaless\"")
           .at(token.span);
     }
     if (word == kSchemaless) {
@@ -114,15 +121,14 @@ Result<Document> Parser::document() {
     } else if (word == "edge") {
       BRAID_ASSIGN(out.declarations.emplace_back(), edge_declaration());
     } else {
-      return expected(token, "interface, node or edge");
+      return expected(token, "interface, node, edge, constraint or index");
     }
   }
 }
 
 Result<InterfaceDeclaration> Parser::interface_declaration() {
   InterfaceDeclaration out;
-  BRAID_ASSIGN(out.name, tokens_.expect_name(TokenKind::type_name,
-                                             "the interface's name, with a capital first letter"));
+  BRAID_ASSIGN(out.name, tokens_.expect_word("the interface's name"));
   BRAID_TRY(tokens_.expect_symbol("{", "\"{\" and the interface's properties"));
   BRAID_ASSIGN(Body inside, body(Where::interface_body));
   out.properties = std::move(inside.properties);
@@ -131,8 +137,7 @@ Result<InterfaceDeclaration> Parser::interface_declaration() {
 
 Result<NodeDeclaration> Parser::node_declaration() {
   NodeDeclaration out;
-  BRAID_ASSIGN(out.name, tokens_.expect_name(TokenKind::type_name,
-                                             "the node type's name, with a capital first letter"));
+  BRAID_ASSIGN(out.name, tokens_.expect_word("the node type's name"));
   BRAID_TRY(type_annotations(out.annotations));
   BRAID_ASSIGN(out.interfaces, implemented_interfaces());
   BRAID_TRY(tokens_.expect_symbol("{", out.interfaces.empty()
@@ -149,8 +154,7 @@ Result<std::vector<Name>> Parser::implemented_interfaces() {
   BRAID_ASSIGN(bool more, tokens_.next_is(TokenKind::identifier, "implements"));
   if (more) BRAID_TRY(tokens_.next());
   while (more) {
-    BRAID_ASSIGN(out.emplace_back(),
-                 tokens_.expect_name(TokenKind::type_name, "the name of an interface"));
+    BRAID_ASSIGN(out.emplace_back(), tokens_.expect_word("the name of an interface"));
     BRAID_ASSIGN(more, tokens_.take_symbol(","));
   }
   return out;
@@ -158,16 +162,13 @@ Result<std::vector<Name>> Parser::implemented_interfaces() {
 
 Result<EdgeDeclaration> Parser::edge_declaration() {
   EdgeDeclaration out;
-  BRAID_ASSIGN(out.name, tokens_.expect_name(TokenKind::type_name,
-                                             "the edge type's name, with a capital first letter"));
+  BRAID_ASSIGN(out.name, tokens_.expect_word("the edge type's name"));
   BRAID_TRY(tokens_.expect_symbol(":", "\":\" as in edge Knows: Person -> Person"));
   for (bool more = true; more;) {
     Endpoints& pair = out.endpoints.emplace_back();
-    BRAID_ASSIGN(pair.from, tokens_.expect_name(TokenKind::type_name,
-                                                "the name of the node type that the edge leaves"));
+    BRAID_ASSIGN(pair.from, tokens_.expect_word("the name of the node type that the edge leaves"));
     BRAID_TRY(tokens_.expect_symbol("->", "\"->\" as in edge Knows: Person -> Person"));
-    BRAID_ASSIGN(pair.to, tokens_.expect_name(TokenKind::type_name,
-                                              "the name of the node type that the edge enters"));
+    BRAID_ASSIGN(pair.to, tokens_.expect_word("the name of the node type that the edge enters"));
     BRAID_ASSIGN(more, tokens_.take_symbol(","));
   }
 
@@ -213,7 +214,7 @@ Result<Parser::Body> Parser::body(Where where) {
       continue;
     }
     BRAID_ASSIGN(const Token* token, tokens_.peek());
-    if (token->kind == TokenKind::identifier) {
+    if (token->kind == TokenKind::identifier || token->kind == TokenKind::type_name) {
       BRAID_ASSIGN(out.properties.emplace_back(), property());
       if (!constraint_ahead_) BRAID_TRY(tokens_.take_symbol(","));
     } else if (token->kind == TokenKind::symbol && token->text == "}") {
@@ -231,7 +232,7 @@ Result<Parser::Body> Parser::body(Where where) {
 
 Result<PropertyDeclaration> Parser::property() {
   PropertyDeclaration out;
-  BRAID_ASSIGN(out.name, tokens_.expect_name(TokenKind::identifier, "the property's name"));
+  BRAID_ASSIGN(out.name, tokens_.expect_word("the property's name"));
   BRAID_TRY(tokens_.expect_symbol(":", "\":\" and the property's type"));
   BRAID_ASSIGN(out.type, type());
   BRAID_TRY(property_annotations(out.annotations));
@@ -331,6 +332,11 @@ Result<Annotation> Parser::type_annotation(Name name) {
 
 Status Parser::property_annotations(std::vector<Annotation>& out) {
   for (;;) {
+    BRAID_ASSIGN(const bool has_default, tokens_.next_is_symbol("="));
+    if (has_default) {
+      BRAID_ASSIGN(out.emplace_back(), parse_default(tokens_));
+      continue;
+    }
     BRAID_ASSIGN(const bool more, tokens_.next_is_symbol("@"));
     if (!more) return Unit{};
     Annotation annotation;
@@ -397,6 +403,7 @@ Result<bool> Parser::constraint_annotation(ConstraintKind kind, Annotation& out)
   }
   BRAID_ASSIGN(const Token* token, tokens_.peek());
   const bool names_a_property = token->kind == TokenKind::identifier ||
+                                token->kind == TokenKind::type_name ||
                                 (token->kind == TokenKind::symbol && token->text == "@");
   if (names_a_property) return false;
   if (kind == ConstraintKind::range) {
@@ -434,9 +441,8 @@ Result<Constraint> Parser::constraint(ConstraintAhead ahead) {
     if (!single) {
       BRAID_ASSIGN(member.with_at, tokens_.take_symbol("@"));
     }
-    BRAID_ASSIGN(member.name, tokens_.expect_name(
-                                  TokenKind::identifier,
-                                  member.with_at ? "src or dst after \"@\"" : "a property's name"));
+    BRAID_ASSIGN(member.name, tokens_.expect_word(member.with_at ? "src or dst after \"@\""
+                                                                 : "a property's name"));
     if (single) break;
     BRAID_ASSIGN(more, tokens_.take_symbol(","));
   }

@@ -10,6 +10,8 @@
 
 #include "base/util/assert.h"
 #include "braid/schemaless.h"
+#include "storage/schema/default_value.h"
+#include "storage/schema/named_syntax.h"
 
 namespace braid::schema {
 namespace {
@@ -27,25 +29,8 @@ std::string float_text(double value) {
   return text;
 }
 
-std::string quoted(std::string_view text) {
-  constexpr std::string_view kEscaped = "\"\\\n\r\t\b\f";
-  constexpr std::string_view kNames = "\"\\nrtbf";
-  std::string out = "\"";
-  for (const char c : text) {
-    if (const std::size_t index = kEscaped.find(c); index != std::string_view::npos) {
-      out += '\\';
-      out += kNames[index];
-    } else if (static_cast<unsigned char>(c) < 0x20) {
-      out += fmt::format("\\u{:04x}", static_cast<unsigned>(c));
-    } else {
-      out += c;
-    }
-  }
-  return out + '"';
-}
-
 std::string literal_text(const Literal& literal) {
-  if (const auto* text = std::get_if<std::string>(&literal)) return quoted(*text);
+  if (const auto* text = std::get_if<std::string>(&literal)) return string_literal(*text);
   if (const auto* number = std::get_if<double>(&literal)) return float_text(*number);
   if (const auto* number = std::get_if<std::uint64_t>(&literal)) return std::to_string(*number);
   return std::get<bool>(literal) ? "true" : "false";
@@ -66,6 +51,8 @@ std::string bound_text(const Bound& bound) {
 }
 
 std::string annotation_text(const Annotation& annotation) {
+  if (is_default(annotation))
+    return "= " + std::get<Annotation::Identifier>(annotation.argument).text;
   std::string out = "@" + annotation.name.text;
   if (annotation.bound) return out + "(" + bound_text(*annotation.bound) + ")";
   if (const auto* literal = std::get_if<Literal>(&annotation.argument)) {
@@ -109,7 +96,7 @@ std::string constraint_text(const Constraint& constraint) {
     out += member.name.text;
   }
   if (constraint.bound) out += ", " + bound_text(*constraint.bound);
-  if (constraint.kind == ConstraintKind::check) out += ", " + quoted(constraint.pattern);
+  if (constraint.kind == ConstraintKind::check) out += ", " + string_literal(constraint.pattern);
   return out + ")";
 }
 
@@ -169,15 +156,35 @@ void append(std::string& out, const EdgeDeclaration& declaration) {
 
 }  // namespace
 
+std::string print(const Literal& literal) { return literal_text(literal); }
+
 std::string print(const Annotation& annotation) { return annotation_text(annotation); }
 
+std::string string_literal(std::string_view text) {
+  constexpr std::string_view kEscaped = "\"\\\n\r\t\b\f";
+  constexpr std::string_view kNames = "\"\\nrtbf";
+  std::string out = "\"";
+  for (const char c : text) {
+    if (const std::size_t index = kEscaped.find(c); index != std::string_view::npos) {
+      out += '\\';
+      out += kNames[index];
+    } else if (static_cast<unsigned char>(c) < 0x20) {
+      out += fmt::format("\\u{:04x}", static_cast<unsigned>(c));
+    } else {
+      out += c;
+    }
+  }
+  return out + '"';
+}
+
 std::string print(const Document& document) {  // P1
-  if (document.is_schemaless) return fmt::format("{}\n", kSchemaless);
-  std::string out;
+  std::string out = document.is_schemaless ? fmt::format("{}\n", kSchemaless) : "";
   for (const Declaration& declaration : document.declarations) {
     if (!out.empty()) out += "\n";
     std::visit([&out](const auto& one) { append(out, one); }, declaration);
   }
+  if (!out.empty() && !document.named.empty()) out += "\n";
+  for (const NamedDeclaration& declaration : document.named) out += print(declaration) + "\n";
   return out;
 }
 

@@ -9,6 +9,7 @@
 #pragma once
 
 #include <string>
+#include <string_view>
 
 #include "storage/schema/ast.h"
 
@@ -18,5 +19,8 @@ namespace braid::schema {
 std::string print(const Document& document);
 /// One annotation, with its `@`.
 std::string print(const Annotation& annotation);
+/// In quotes, with escapes.
+std::string string_literal(std::string_view text);
+std::string print(const Literal& literal);
 
 }  // namespace braid::schema

@@ -11,6 +11,7 @@
 
 #include "base/util/assert.h"
 #include "storage/schema/annotation_rules.h"
+#include "storage/schema/default_value.h"
 #include "storage/schema/schema.h"
 
 namespace braid::schema {
@@ -54,6 +55,8 @@ std::size_t cost_of(const PropertyDeclaration& declaration) {
   for (const Annotation& annotation : declaration.annotations) {
     cost += 4 * kEach + annotation.name.text.size();
     if (const auto* literal = std::get_if<Literal>(&annotation.argument)) add(*literal);
+    if (is_default(annotation))
+      cost += kEach * std::get<Annotation::Identifier>(annotation.argument).text.size();
     for (const NamedArgument& named : annotation.named_arguments) {
       cost += kEach + named.name.text.size();
       add(named.value);
@@ -183,6 +186,14 @@ Status RecordBuilder::finish(const std::vector<Constraint>& constraints, RecordT
     }
   }
   for (const Constraint& constraint : constraints) BRAID_TRY(apply_constraint(constraint));
+  for (std::size_t property = 0; property < origins_.size(); ++property) {
+    for (const Annotation& annotation : origins_[property].declaration->annotations) {
+      if (!is_default(annotation)) continue;
+      if (embedded_.contains(property))
+        return type_error(annotation.name.place, "@embed computes this vector; remove the default");
+      BRAID_TRY(set_default(out, property, annotation));
+    }
+  }
   return Unit{};
 }
 

@@ -10,7 +10,15 @@
 
 namespace braid::schema {
 
+/// Adds named declarations, default values, conversions to a typed graph, and points.
+inline constexpr std::uint32_t kOpenGraphFormat = 8;
+
+/// Whether the text has a default value, a type in lower case or a property with a capital.
+bool has_open_graph_syntax(const Document& document);
+
 inline std::uint32_t required_format(const Schema& schema) {
+  if (!schema.document().named.empty()) return kOpenGraphFormat;
+  if (has_open_graph_syntax(schema.document())) return kOpenGraphFormat;
   for (const EdgeType& edge : schema.edge_types()) {
     if (edge.property_index("id") || edge.property_index("src") || edge.property_index("dst"))
       return 4;

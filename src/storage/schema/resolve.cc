@@ -11,6 +11,7 @@
 #include <fmt/format.h>
 
 #include "storage/schema/annotation_rules.h"
+#include "storage/schema/named_rules.h"
 #include "storage/schema/parser.h"
 #include "storage/schema/printer.h"
 #include "storage/schema/record_builder.h"
@@ -66,9 +67,10 @@ class Resolver {
   }
 
   Result<Schema> run() &&;
-  static Result<Schema> schemaless();
+  static Result<Schema> schemaless(Document document);
 
  private:
+  static Result<Schema> with_named(Schema schema);
   Status collect_names();
   /// An interface must be right on its own, whoever implements it.
   Status check_interface(const InterfaceDeclaration& declaration);
@@ -108,16 +110,25 @@ Result<Schema> Resolver::run() && {
     }
   }
   schema_.rebuild_lookups();
-  return std::move(schema_);
+  return with_named(std::move(schema_));
 }
 
-Result<Schema> Resolver::schemaless() {
+Result<Schema> Resolver::with_named(Schema schema) {
+  BRAID_TRY(attach_named(schema, [&](const RecordType& table, bool is_edge) -> RecordType& {
+    if (!is_edge) return schema.node_types_[schema.nodes_by_name_.at(table.name)];
+    const auto index = static_cast<const EdgeType*>(&table) - schema.edge_types_.data();
+    return schema.edge_types_[static_cast<std::size_t>(index)];
+  }));
+  return schema;
+}
+
+Result<Schema> Resolver::schemaless(Document document) {
   BRAID_ASSIGN(Document tables, parse(kSchemalessTables));
   BRAID_ASSIGN(Schema schema, Resolver(std::move(tables)).run());
-  schema.document_ = {.declarations = {}, .is_schemaless = true};
+  schema.document_ = std::move(document);
   schema.node_types_.front().is_schemaless = true;
   schema.edge_types_.front().is_schemaless = true;
-  return schema;
+  return with_named(std::move(schema));
 }
 
 Status Resolver::collect_names() {
@@ -282,12 +293,12 @@ Status Resolver::add_tables(const EdgeDeclaration& declaration, EdgeType edge,
 }
 
 Result<Schema> resolve_stored(Document document) {
-  if (document.is_schemaless) return Resolver::schemaless();
+  if (document.is_schemaless) return Resolver::schemaless(std::move(document));
   return Resolver(std::move(document), /*is_stored=*/true).run();
 }
 
 Result<Schema> resolve(Document document) {
-  if (document.is_schemaless) return Resolver::schemaless();
+  if (document.is_schemaless) return Resolver::schemaless(std::move(document));
   return Resolver(std::move(document)).run();
 }
 

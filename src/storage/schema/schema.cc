@@ -79,6 +79,11 @@ const Embed* NodeType::embed_of(std::size_t property_position) const {
   return found == embeds.end() ? nullptr : &*found;
 }
 
+const NamedDeclaration* Schema::named(std::string_view name) const {
+  const auto found = std::ranges::find(document_.named, name, &NamedDeclaration::name);
+  return found == document_.named.end() ? nullptr : &*found;
+}
+
 const NodeType* Schema::node_type(std::string_view name) const {
   return find_in(node_types_, nodes_by_name_, name);
 }

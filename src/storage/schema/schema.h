@@ -35,6 +35,9 @@ class Schema {
   const std::vector<NodeType>& node_types() const { return node_types_; }
   const std::vector<EdgeType>& edge_types() const { return edge_types_; }
 
+  /// The constraint or index of Document::named with this name, or nullptr.
+  const NamedDeclaration* named(std::string_view name) const;
+
   /// By exact name, or nullptr. Pointers live as long as the schema.
   const NodeType* node_type(std::string_view name) const;
   /// By EdgeType::table_name. The name of an edge type with several tables gives the first one.

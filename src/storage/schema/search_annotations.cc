@@ -7,15 +7,10 @@
 
 #include <fmt/format.h>
 
+#include "storage/schema/text_analyzers.h"
+
 namespace braid::schema {
 namespace {
-
-constexpr std::string_view kSearchLanguages[] = {
-    kSimpleLanguage, "arabic",    "armenian",   "basque",   "catalan", "danish",
-    "dutch",         "english",   "finnish",    "french",   "german",  "greek",
-    "hindi",         "hungarian", "indonesian", "irish",    "italian", "lithuanian",
-    "nepali",        "norwegian", "portuguese", "romanian", "russian", "serbian",
-    "spanish",       "swedish",   "tamil",      "turkish",  "yiddish"};
 
 /// The word or string in `@name(...)`; nothing if there is no such annotation.
 Result<std::optional<std::string_view>> word_argument(std::span<const Annotation> annotations,
@@ -48,10 +43,21 @@ Result<Metric> metric_named(std::string_view name) {
 Result<std::optional<std::string_view>> declared_language(std::span<const Annotation> annotations) {
   BRAID_ASSIGN(const auto name, word_argument(annotations, "fulltext", kDefaultLanguage));
   if (!name) return name;
-  const auto* const known = std::ranges::find(kSearchLanguages, *name);
-  if (known != std::end(kSearchLanguages)) return std::optional(*known);
+  const auto languages = search_languages();
+  const auto known = std::ranges::find(languages, *name);
+  if (known != languages.end()) return std::optional(*known);
   return Error(ErrorCode::type_error, fmt::format("@fulltext has no language \"{}\"; use one of {}",
-                                                  *name, fmt::join(kSearchLanguages, ", ")));
+                                                  *name, fmt::join(languages, ", ")));
+}
+
+Result<std::string_view> language_of_analyzer(std::string_view analyzer) {
+  std::vector<std::string_view> names;
+  for (const TextAnalyzer& each : text_analyzers()) {
+    if (each.name == analyzer) return std::string_view(each.language);
+    names.push_back(each.name);
+  }
+  return Error(ErrorCode::type_error, fmt::format("there is no analyzer \"{}\"; use one of {}",
+                                                  analyzer, fmt::join(names, ", ")));
 }
 
 Result<Metric> declared_metric(std::span<const Annotation> annotations) {

@@ -15,12 +15,16 @@
 
 namespace braid::schema {
 
-enum class Metric : std::uint8_t { l2, cosine, dot };
 Result<Metric> metric_named(std::string_view name);
 
 /// The language without stemming and stop words.
 inline constexpr std::string_view kSimpleLanguage = "simple";
 inline constexpr std::string_view kDefaultLanguage = "english";
+
+/// The analyzer of a named full-text index that names none.
+inline constexpr std::string_view kDefaultAnalyzer = "standard-no-stop-words";
+/// The language that implements the analyzer of a named full-text index. The text is static.
+Result<std::string_view> language_of_analyzer(std::string_view analyzer);
 
 /// Nothing without `@fulltext`. The text is static.
 Result<std::optional<std::string_view>> declared_language(std::span<const Annotation> annotations);

@@ -65,6 +65,12 @@ Result<Name> TokenReader::expect_name(TokenKind kind, std::string_view what) {
   return Name{std::move(token.text), Place{token.span}};
 }
 
+Result<Name> TokenReader::expect_word(std::string_view what) {
+  BRAID_ASSIGN(const Token* const token, lexer_.peek());
+  return expect_name(token->kind == TokenKind::type_name ? token->kind : TokenKind::identifier,
+                     what);
+}
+
 Result<std::string> TokenReader::expect_string(Place& place, std::string_view what) {
   BRAID_ASSIGN(Token token, lexer_.next());
   if (token.kind != TokenKind::string) return expected(token, what);

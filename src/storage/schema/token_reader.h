@@ -41,6 +41,8 @@ class TokenReader {
   /// Returns the place of the symbol.
   Result<SourceSpan> expect_symbol(std::string_view symbol, std::string_view what);
   Result<Name> expect_name(TokenKind kind, std::string_view what);
+  /// The name of a type or property, which may begin in either case.
+  Result<Name> expect_word(std::string_view what);
   Result<std::string> expect_string(Place& place, std::string_view what);
   Result<std::uint64_t> expect_integer(Place& place, std::string_view what);
   Result<Literal> expect_literal(Place& place, std::string_view what);

@@ -10,6 +10,7 @@
 #include <compare>
 #include <cstddef>
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -20,6 +21,7 @@
 #include "base/value/type.h"
 #include "braid/error.h"
 #include "braid/ids.h"
+#include "braid/value.h"
 #include "storage/schema/ast.h"
 #include "storage/schema/pattern.h"
 
@@ -47,14 +49,22 @@ struct Property {
   /// The interface that it came from; empty when the type declares it itself.
   std::string from_interface;
   SourceSpan span;
+  /// What a new row without a value gets. Null: there is no default.
+  Value default_value;
+  /// As `.pg` writes it.
+  std::string default_text;
 };
 
-/// A part of a key, unique tuple or index: a property, or an edge's endpoint.
+/// A part of a key, unique tuple or index: a property, or an edge's endpoint. A unique tuple of a
+/// schemaless table is a `label`, which the row must have, and then `field`s of its properties.
 struct Member {
-  enum class Kind : std::uint8_t { source = 1, target = 2, property = 3 };
+  enum class Kind : std::uint8_t { source = 1, target = 2, property = 3, field = 4, label = 5 };
   Kind kind = Kind::property;
-  /// Only of a property.
+  /// The column that holds the value, unless the member is an endpoint.
   std::size_t property = 0;
+  /// Only of a field or label.
+  std::string name = {};
+  bool is_endpoint() const { return kind == Kind::source || kind == Kind::target; }
   friend auto operator<=>(const Member&, const Member&) = default;
 };
 
@@ -120,6 +130,13 @@ struct RecordType {
   std::vector<Check> checks;
   /// One of the two tables of a schemaless graph (schemaless.h).
   bool is_schemaless = false;
+  /// The named declarations that can apply to rows of this table, in the order declared.
+  std::vector<std::shared_ptr<const NamedDeclaration>> named;
+  /// How many of `uniques` and of `indexes`, at their ends, only `named` asks for.
+  std::size_t named_unique_count = 0;
+  std::size_t named_index_count = 0;
+  /// Whether one of `named` is a key, required or type constraint.
+  bool has_named_value_constraints = false;
 
   /// The index into `properties`, or nothing.
   std::optional<std::size_t> property_index(std::string_view property_name) const;

@@ -51,6 +51,37 @@ bool continues_word(UChar32 code, bool is_in_word) {
   return is_in_word && (is_mark(code) || code == kSoftHyphen);
 }
 
+using TokenRule = schema::TextAnalyzer::Tokens;
+
+/// Whether this punctuation is inside a word, as in can't, example.org and 1,000.
+bool joins_word(UChar32 before, UChar32 code, std::string_view rest) {
+  const bool joins_letters = code == '.' || code == '\'' || code == u'’';
+  if (rest.empty() || (!joins_letters && code != ',')) return false;
+  std::size_t at = 0;
+  const UChar32 after = next_code_point(rest, at);
+  return (u_isdigit(before) && u_isdigit(after)) ||
+         (joins_letters && u_isalpha(before) && u_isalpha(after));
+}
+
+/// The URL or email address in a text without spaces, or an empty text.
+std::string_view address_in(std::string_view text) {
+  constexpr std::string_view kAround = "<>()[]{}\"'.,;:!?@";
+  text.remove_prefix(std::min(text.find_first_not_of(kAround), text.size()));
+  text = text.substr(0, text.find_last_not_of(kAround) + 1);
+  const bool is_address = text.find("://") != std::string_view::npos ||
+                          text.find('.', text.find('@')) != std::string_view::npos;
+  return is_address ? text : std::string_view();
+}
+
+/// A segment reserves the bytes 0 and 1, so they become Unicode's symbols for them.
+std::string without_reserved_bytes(std::string text) {
+  constexpr std::string_view kReserved("\0\1", 2);
+  if (text.find_first_of(kReserved) == std::string::npos) return text;
+  std::string out;
+  for (const char c : text) out += c == '\0' ? "␀" : c == '\1' ? "␁" : std::string_view(&c, 1);
+  return out;
+}
+
 bool is_ascii(std::string_view text) {
   return std::ranges::all_of(text, [](char c) { return static_cast<std::uint8_t>(c) < kAsciiEnd; });
 }
@@ -58,7 +89,7 @@ bool is_ascii(std::string_view text) {
 Result<std::string> fold_case(std::string_view token) {
   std::string out;
   if (is_ascii(token)) {
-    for (const char c : token) out += static_cast<char>(c | 0x20);  // digits have this bit
+    for (const char c : token) out += c >= 'A' && c <= 'Z' ? static_cast<char>(c | 0x20) : c;
     return out;
   }
   UErrorCode code = U_ZERO_ERROR;
@@ -107,6 +138,8 @@ void decode_code_points(std::string_view text, std::u32string& out) {
 
 }  // namespace
 
+std::span<const std::string_view> stop_words() { return kEnglishStopWords; }
+
 void Analyzer::Close::operator()(sb_stemmer* stemmer) const { sb_stemmer_delete(stemmer); }
 void Analyzer::Close::operator()(UBreakIterator* breaker) const { ubrk_close(breaker); }
 
@@ -117,29 +150,65 @@ std::uint32_t Analyzer::version() {
 
 Result<Analyzer> Analyzer::make(std::string_view language) {
   Analyzer out;
-  if (language == schema::kSimpleLanguage) return out;
-  out.has_stop_words_ = language == "english";
+  const auto named =
+      std::ranges::find(schema::text_analyzers(), language, &schema::TextAnalyzer::language);
+  if (named != schema::text_analyzers().end()) {
+    out.rules_ = *named;
+    language = named->stemmer;
+  } else {
+    out.rules_ = {{}, {}, TokenRule::alphanumeric, language == "english", true};
+  }
+  if (language.empty() || language == schema::kSimpleLanguage) return out;
   out.stemmer_.reset(sb_stemmer_new(std::string(language).c_str(), nullptr));
   if (out.stemmer_ != nullptr) return out;
   return Error(ErrorCode::unsupported, "the installed libstemmer lacks " + std::string(language));
 }
 
 Status Analyzer::split(std::string_view text, std::vector<std::string_view>& tokens) {
-  constexpr UChar32 kFirstScriptWithoutSpaces = 0x0E00;  // Thai
   tokens.clear();
+  if (rules_.tokens == TokenRule::whitespace || rules_.tokens == TokenRule::addresses)
+    return split_at_spaces(text, tokens);
+  if (rules_.tokens != TokenRule::whole) return split_words(text, tokens);
+  if (!text.empty()) tokens.push_back(text);
+  return Unit{};
+}
+
+Status Analyzer::split_at_spaces(std::string_view text, std::vector<std::string_view>& tokens) {
+  for (std::size_t at = 0; at < text.size();) {
+    const std::size_t begin = at;
+    std::size_t end = at;
+    while (at < text.size() && !u_isUWhiteSpace(next_code_point(text, at))) end = at;
+    const std::string_view run = text.substr(begin, end - begin);
+    const std::string_view token = rules_.tokens == TokenRule::addresses ? address_in(run) : run;
+    if (token.empty()) {
+      BRAID_TRY(split_words(run, tokens));
+    } else {
+      tokens.push_back(token);
+    }
+  }
+  return Unit{};
+}
+
+Status Analyzer::split_words(std::string_view text, std::vector<std::string_view>& tokens) {
+  constexpr UChar32 kFirstScriptWithoutSpaces = 0x0E00;  // Thai
+  const bool joins = rules_.tokens == TokenRule::words || rules_.tokens == TokenRule::addresses;
   for (std::size_t at = 0; at < text.size();) {
     const std::size_t begin = at;
     std::size_t end = at;
     UChar32 highest = 0;
-    while (at < text.size()) {
-      const UChar32 code = next_code_point(text, at);
-      if (!continues_word(code, end > begin)) break;
-      highest = std::max(highest, code);
+    for (UChar32 code = 0; at < text.size();) {
+      const UChar32 before = std::exchange(code, next_code_point(text, at));
+      if (rules_.tokens == TokenRule::letters && u_isdigit(code)) break;
+      if (continues_word(code, end > begin)) {
+        highest = std::max(highest, code);
+      } else if (!joins || (code != '_' && !joins_word(before, code, text.substr(at)))) {
+        break;
+      }
       end = at;
     }
     if (highest >= kFirstScriptWithoutSpaces) {
       BRAID_TRY(split_run(text.substr(begin, end - begin), tokens));
-    } else if (end > begin) {
+    } else if (highest != 0) {
       tokens.push_back(truncated_word(text.substr(begin, end - begin)));
     }
   }
@@ -162,8 +231,25 @@ Status Analyzer::split_run(std::string_view run, std::vector<std::string_view>& 
   return Unit{};
 }
 
+Result<std::string> Analyzer::normalize(std::string_view text) const {
+  std::string out = without_reserved_bytes(std::string(text));
+  if (!rules_.folds_case()) return out;
+  BRAID_ASSIGN(out, fold_case(out));
+  if (rules_.folds_accents) return fold_accents(out);
+  return out;
+}
+
 Result<Word> Analyzer::analyze(std::string_view token) {
-  BRAID_ASSIGN(const std::string lower, fold_case(token));
+  if (!rules_.folds_accents) {
+    BRAID_ASSIGN(const std::string text, normalize(token));
+    return Word{text, text,
+                rules_.has_stop_words &&
+                    std::ranges::binary_search(kEnglishStopWords, std::string_view(text))};
+  }
+  BRAID_ASSIGN(std::string lower, fold_case(token));
+  constexpr std::string_view kApostrophe = "’";  // the stemmers know only that of ASCII
+  for (auto at = lower.find(kApostrophe); at != std::string::npos; at = lower.find(kApostrophe, at))
+    lower.replace(at, kApostrophe.size(), "'");
   std::string_view stem = lower;
   if (stemmer_ != nullptr) {
     const sb_symbol* const found =
@@ -176,15 +262,16 @@ Result<Word> Analyzer::analyze(std::string_view token) {
   Word word;
   BRAID_ASSIGN(word.text, fold_accents(lower));
   BRAID_ASSIGN(word.stem, fold_accents(stem));
-  word.is_stop_word =
-      has_stop_words_ && std::ranges::binary_search(kEnglishStopWords, std::string_view(lower));
+  word.is_stop_word = rules_.has_stop_words &&
+                      std::ranges::binary_search(kEnglishStopWords, std::string_view(lower));
   if (word.is_stop_word) word.stem = kStopMark + word.text;
   return word;
 }
 
-EditDistance::EditDistance(std::string_view word) {
+EditDistance::EditDistance(std::string_view word, bool allows_swaps) : allows_swaps_(allows_swaps) {
   decode_code_points(word, word_);
   row_.resize(word_.size() + 1);
+  previous_ = before_previous_ = row_;
 }
 
 bool EditDistance::is_within(std::string_view other, std::size_t edits) {
@@ -192,15 +279,25 @@ bool EditDistance::is_within(std::string_view other, std::size_t edits) {
   decode_code_points(other, other_);
   if (other_.size() > word_.size() + edits) return false;
   std::iota(row_.begin(), row_.end(), std::size_t{0});
-  for (const char32_t code : other_) {
-    std::size_t diagonal = row_[0]++;
+  for (std::size_t j = 0; j < other_.size(); ++j) {
+    before_previous_.swap(previous_);
+    previous_.swap(row_);
+    row_[0] = j + 1;
     for (std::size_t i = 1; i < row_.size(); ++i) {
-      const std::size_t replaced = diagonal + (word_[i - 1] == code ? 0 : 1);
-      diagonal = std::exchange(row_[i], std::min({replaced, row_[i] + 1, row_[i - 1] + 1}));
+      const std::size_t replaced = previous_[i - 1] + (word_[i - 1] == other_[j] ? 0 : 1);
+      row_[i] = std::min({replaced, previous_[i] + 1, row_[i - 1] + 1});
+      if (allows_swaps_ && i > 1 && j > 0 && word_[i - 1] == other_[j - 1] &&
+          word_[i - 2] == other_[j])
+        row_[i] = std::min(row_[i], before_previous_[i - 2] + 1);
     }
     if (std::ranges::min(row_) > edits) return false;
   }
   return row_.back() <= edits;
+}
+
+double EditDistance::similarity() const {
+  const std::size_t length = std::max<std::size_t>(std::min(word_.size(), other_.size()), 1);
+  return std::max(1 - (static_cast<double>(row_.back()) / static_cast<double>(length)), 0.0);
 }
 
 }  // namespace braid::search

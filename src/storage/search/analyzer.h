@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "braid/result.h"
+#include "storage/schema/text_analyzers.h"
 
 struct sb_stemmer;
 struct UBreakIterator;
@@ -22,7 +23,10 @@ inline constexpr std::size_t kWordBytesMax = 255;
 /// The stem of a stop word is this byte and the word, so it equals no other stem.
 inline constexpr char kStopMark = '\x01';
 
-/// Both forms are in lower case, and their Latin letters have no accents.
+/// Sorted.
+std::span<const std::string_view> stop_words();
+
+/// Most analyzers put both forms in lower case.
 struct Word {
   std::string text;
   std::string stem;
@@ -31,6 +35,7 @@ struct Word {
 
 class Analyzer {
  public:
+  /// `language`: that of `@fulltext`, or schema::TextAnalyzer::language.
   static Result<Analyzer> make(std::string_view language);
   /// Changes with the rules here and with the version of ICU.
   static std::uint32_t version();
@@ -38,6 +43,12 @@ class Analyzer {
   /// Replaces `tokens` by the words of a UTF-8 text, as it spells them.
   Status split(std::string_view text, std::vector<std::string_view>& tokens);
   Result<Word> analyze(std::string_view token);
+  /// Folds case and accents as analyze() does.
+  Result<std::string> normalize(std::string_view text) const;
+  bool folds_case() const { return rules_.folds_case(); }
+  /// Whether it belongs to a named index. That stores no stop words, and treats a text without
+  /// other words as null.
+  bool is_named() const { return !rules_.name.empty(); }
 
  private:
   struct Close {
@@ -45,10 +56,12 @@ class Analyzer {
     void operator()(UBreakIterator* breaker) const;
   };
 
+  Status split_words(std::string_view text, std::vector<std::string_view>& tokens);
+  Status split_at_spaces(std::string_view text, std::vector<std::string_view>& tokens);
   /// For letters and digits without spaces, such as a Chinese or Thai sentence.
   Status split_run(std::string_view run, std::vector<std::string_view>& tokens);
 
-  bool has_stop_words_ = false;
+  schema::TextAnalyzer rules_;
   std::unique_ptr<sb_stemmer, Close> stemmer_;
   std::unique_ptr<UBreakIterator, Close> breaker_;
 };
@@ -56,13 +69,19 @@ class Analyzer {
 /// The Levenshtein distance to one word, in code points.
 class EditDistance {
  public:
-  explicit EditDistance(std::string_view word);
+  /// `allows_swaps`: exchanging two adjacent code points is one edit.
+  explicit EditDistance(std::string_view word, bool allows_swaps = false);
   bool is_within(std::string_view other, std::size_t edits);
+  /// After is_within() was true: 1 minus the edits for each code point of the shorter word.
+  double similarity() const;
 
  private:
   std::u32string word_;
   std::u32string other_;
   std::vector<std::size_t> row_;
+  std::vector<std::size_t> previous_;
+  std::vector<std::size_t> before_previous_;
+  bool allows_swaps_;
 };
 
 }  // namespace braid::search

@@ -31,10 +31,18 @@ struct Field {
   std::size_t dimensions = 0;
   /// Changes whenever the same fragment needs a different index.
   std::uint64_t identity = 0;
+  /// The named index that it belongs to, if any. Zero dimensions then stand for the most common
+  /// length in each fragment.
+  std::shared_ptr<const schema::NamedDeclaration> index = nullptr;
+  /// In a schemaless table: which of that index's properties it is.
+  const std::string* member = nullptr;
 };
 
 /// `type_error` if the property has another type, or a wrong annotation.
 Result<Field> field_of(Kind kind, const schema::RecordType& type, std::size_t property);
+/// One of the properties of a full-text or vector index. Nothing if the table lacks it.
+std::optional<Field> field_of(const std::shared_ptr<const schema::NamedDeclaration>& index,
+                              const schema::RecordType& type, std::size_t number);
 std::vector<Field> indexed_fields(Kind kind, const schema::RecordType& type);
 
 /// A row with its score or distance.

@@ -3,10 +3,13 @@
 
 #include <algorithm>
 
+#include "storage/search/field_values.h"
+
 namespace braid::search {
 
 Result<const float*> VectorReader::at(RowNumber row) {
   if (const table::RowImage* const image = rows_.is_plain() ? nullptr : rows_.delta(row)) {
+    if (field_.index != nullptr) return read_vector(*image, field_, buffer_).data();
     const auto* const vector = image->values[field_.property].as<Value::Vector>();
     return vector == nullptr ? nullptr : vector->data();
   }
@@ -64,6 +67,20 @@ Status NearestRows::scan(std::size_t fragment, const MayGoOn& may_go_on) {
   Part& part = parts_[fragment];
   part.is_scanned = true;
   auto found = part.found.begin();
+  if (const VectorSegment* const segment = segments_[fragment].get()) {
+    const FragmentVectors& vectors = segment->vectors();
+    const RowNumber first = rows_.base()->first_of(fragment);
+    for (std::size_t i = 0; i < vectors.rows.size(); ++i) {
+      if (i % table::kRowsBetweenAsking == 0) BRAID_TRY(may_go_on());
+      const RowNumber row = first + vectors.rows[i];
+      if (found != part.found.end() && *found == row) {
+        ++found;
+      } else if (is_in_fragment(row)) {
+        waiting_.push_back({row, distance_(query_.data(), vectors.values[i])});
+      }
+    }
+    return Unit{};
+  }
   for (const table::RowBlock& block : blocks_of(*rows_.base(), fragment)) {
     BRAID_TRY(may_go_on());
     for (RowNumber row = block.first; row < block.first + block.rows; ++row) {
@@ -96,14 +113,18 @@ Status NearestRows::widen(const MayGoOn& may_go_on) {
   return Unit{};
 }
 
-Result<RowNumber> NearestRows::next(const MayGoOn& may_go_on) {
+Result<std::optional<Hit>> NearestRows::next_hit(const MayGoOn& may_go_on) {
   if (taken_++ == depth_ && !query_.empty()) BRAID_TRY(widen(may_go_on));
-  if (!waiting_.empty()) {
-    const RowNumber row = waiting_.front().row;
-    std::ranges::pop_heap(waiting_, std::greater{}, &Hit::value);
-    waiting_.pop_back();
-    return row;
-  }
+  if (waiting_.empty()) return std::optional<Hit>();
+  const Hit hit = waiting_.front();
+  std::ranges::pop_heap(waiting_, std::greater{}, &Hit::value);
+  waiting_.pop_back();
+  return std::optional(hit);
+}
+
+Result<RowNumber> NearestRows::next(const MayGoOn& may_go_on) {
+  BRAID_ASSIGN(const std::optional<Hit> hit, next_hit(may_go_on));
+  if (hit) return hit->row;
   for (; next_null_ < rows_.end(); ++next_null_) {
     if (next_null_ % table::kRowsBetweenAsking == 0) BRAID_TRY(may_go_on());
     if (!rows_.is_live(next_null_)) continue;

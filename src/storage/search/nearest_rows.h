@@ -12,7 +12,7 @@ namespace braid::search {
 class VectorReader {
  public:
   VectorReader(const table::NumberedRows& rows, const Field& field) : rows_(rows), field_(field) {}
-  /// Returns nullptr for a null vector.
+  /// Returns nullptr for a null vector. For a named index, the row must be unflushed.
   Result<const float*> at(RowNumber row);
 
  private:
@@ -20,6 +20,7 @@ class VectorReader {
   const Field field_;
   const table::RowBlock* block_ = nullptr;
   const columnar::arrow::Array* column_ = nullptr;
+  std::vector<float> buffer_;
 };
 
 /// One for each fragment; null where the fragment must be scanned.
@@ -33,6 +34,8 @@ class NearestRows {
 
   /// kNoRow after the last. Rows without a vector come after all others.
   Result<RowNumber> next(const MayGoOn& may_go_on);
+  /// The next row that has a vector, with its distance.
+  Result<std::optional<Hit>> next_hit(const MayGoOn& may_go_on);
   std::size_t memory_bytes() const { return waiting_.capacity() * sizeof(Hit); }
 
  private:

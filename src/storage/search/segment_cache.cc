@@ -85,19 +85,53 @@ void SegmentCache::clear() {
   entries_.clear();
 }
 
+Result<std::shared_ptr<const VectorSegment>> SegmentCache::graph(const table::NumberedRows& rows,
+                                                                 std::size_t fragment,
+                                                                 const Field& field,
+                                                                 const VectorSegment* known) {
+  const table::Pin& pin = *rows.base()->fragments()[fragment].pin;
+  if (!field.is_indexed || pin.summary.rows < kGraphVectorsMin)
+    return std::shared_ptr<const VectorSegment>();
+  const auto open = [&]() -> Result<std::shared_ptr<const VectorSegment>> {
+    BRAID_ASSIGN(const auto stored, read_if_usable(files_, pin, field));
+    if (!stored) return std::shared_ptr<const VectorSegment>();
+    if (known != nullptr) return shared(VectorSegment::open(*stored, known->vectors()));
+    BRAID_ASSIGN(auto values, FragmentVectors::of(blocks_of(*rows.base(), fragment), field));
+    return shared(VectorSegment::open(*stored, std::move(values)));
+  };
+  return cached<VectorSegment>(Key(base::as_view(pin.digest), field.identity), rows.base(), open);
+}
+
 Result<VectorSegments> SegmentCache::vectors(const table::NumberedRows& rows, const Field& field) {
   VectorSegments out(rows.base()->fragments().size());
-  for (std::size_t i = 0; i < out.size() && field.is_indexed; ++i) {
-    const table::Pin& pin = *rows.base()->fragments()[i].pin;
-    if (pin.summary.rows < kGraphVectorsMin) continue;
-    const auto open = [&]() -> Result<std::shared_ptr<const VectorSegment>> {
-      BRAID_ASSIGN(const auto stored, read_if_usable(files_, pin, field));
-      if (!stored) return std::shared_ptr<const VectorSegment>();
-      BRAID_ASSIGN(auto values, FragmentVectors::of(blocks_of(*rows.base(), i), field));
-      return shared(VectorSegment::open(*stored, std::move(values)));
+  for (std::size_t i = 0; i < out.size(); ++i) {
+    BRAID_ASSIGN(out[i], graph(rows, i, field, nullptr));
+  }
+  return out;
+}
+
+Result<VectorSegments> SegmentCache::vectors(const table::NumberedRows& rows, const Field& field,
+                                             std::size_t dimensions, const MayGoOn& may_go_on) {
+  VectorSegments out(rows.base()->fragments().size());
+  for (std::size_t i = 0; i < out.size(); ++i) {
+    const auto without_graph = [&](std::size_t length) {
+      const auto read = [&]() -> Result<std::shared_ptr<const VectorSegment>> {
+        Field sized = field;
+        sized.dimensions = length;
+        BRAID_ASSIGN(auto values,
+                     FragmentVectors::of(blocks_of(*rows.base(), i), sized, may_go_on));
+        return shared(VectorSegment::open({}, std::move(values)));
+      };
+      const Key key(base::as_view(rows.base()->fragments()[i].pin->digest),
+                    field.identity + 1 + length);
+      return cached<VectorSegment>(key, rows.base(), read);
     };
-    const Key key(base::as_view(pin.digest), field.identity);
-    BRAID_ASSIGN(out[i], cached<VectorSegment>(key, rows.base(), open));
+    BRAID_ASSIGN(out[i], without_graph(field.dimensions));
+    if (out[i]->vectors().rows.empty()) continue;
+    BRAID_ASSIGN(auto better, out[i]->vectors().distance.dimensions == dimensions
+                                  ? graph(rows, i, field, out[i].get())
+                                  : without_graph(dimensions));
+    if (better != nullptr) out[i] = std::move(better);
   }
   return out;
 }

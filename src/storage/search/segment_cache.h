@@ -23,6 +23,10 @@ class SegmentCache {
       const std::shared_ptr<const table::NumberedRows>& rows, const Field& field,
       const MayGoOn& may_go_on);
   Result<VectorSegments> vectors(const table::NumberedRows& rows, const Field& field);
+  /// For a named index: a segment with the vectors of this length for every fragment, also where
+  /// there is no graph.
+  Result<VectorSegments> vectors(const table::NumberedRows& rows, const Field& field,
+                                 std::size_t dimensions, const MayGoOn& may_go_on);
   /// Releases all cached text and files.
   void clear() BRAID_EXCLUDES(mutex_);
 
@@ -42,6 +46,10 @@ class SegmentCache {
   template <class T, class Make>
   Result<std::shared_ptr<const T>> cached(const Key& key, const std::shared_ptr<const void>& user,
                                           const Make& make) BRAID_EXCLUDES(mutex_);
+  /// Null if there is no file. `known`: a segment that has read the vectors already, or null.
+  Result<std::shared_ptr<const VectorSegment>> graph(const table::NumberedRows& rows,
+                                                     std::size_t fragment, const Field& field,
+                                                     const VectorSegment* known);
   Result<TextView> build_text(const table::NumberedRows& rows, const Field& field,
                               const MayGoOn& may_go_on);
 

@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 
 #include "base/util/hash.h"
+#include "storage/search/field_values.h"
 #include "storage/search/text_segment.h"
 #include "storage/search/vector_segment.h"
 
@@ -51,16 +52,17 @@ std::string segment_name(const table::Pin& pin, const Field& field) {
 
 Result<std::string> build_segment(Blocks blocks, const Field& field, const MayGoOn& may_go_on) {
   if (field.kind == Kind::vector) {
-    BRAID_ASSIGN(const FragmentVectors vectors, FragmentVectors::of(blocks, field));
+    BRAID_ASSIGN(const FragmentVectors vectors, FragmentVectors::of(blocks, field, may_go_on));
     return build_vector_segment(vectors, may_go_on);
   }
   BRAID_ASSIGN(Analyzer analyzer, Analyzer::make(field.language));
   TextSegmentBuilder builder(std::move(analyzer), may_go_on);
+  Texts texts;
   for (const table::RowBlock& block : blocks) {
-    BRAID_ASSIGN(const columnar::arrow::Array* const column, column_of(block, field));
+    BRAID_ASSIGN(const BlockValues values, BlockValues::of(block, field));
     for (std::size_t row = 0; row < block.rows; ++row) {
-      const bool is_null = column == nullptr || column->is_null(row);
-      BRAID_TRY(builder.add(is_null ? std::nullopt : std::optional(column->bytes(row))));
+      BRAID_TRY(values.read_texts(row, texts));
+      BRAID_TRY(builder.add_all(texts));
     }
   }
   return std::move(builder).finish();

@@ -12,9 +12,6 @@ namespace {
 
 using Mode = TextQuery::Mode;
 
-constexpr double kSaturation = 1.2;     // k1
-constexpr double kLengthWeight = 0.75;  // b
-
 struct QueryWord {
   Word word;
   std::uint32_t offset = 0;
@@ -54,13 +51,6 @@ void add_scores(ScoredList& total, ScoredList more) {
   }
   total.insert(total.end(), more.begin(), more.end());
   merge_scores(total, middle);
-}
-
-Error long_query(std::string_view unit, std::size_t limit) {
-  return Error(ErrorCode::resource_limit,
-               fmt::format("the search text has more than {} {}; shorten it", limit, unit))
-      .with("resource", "search_text")
-      .with("limit", limit);
 }
 
 Result<std::vector<QueryWord>> query_words(std::string_view language, const TextQuery& query) {
@@ -225,6 +215,13 @@ std::vector<Hit> hits_of(const TextView& view, const ScoredList& found) {
 }
 
 }  // namespace
+
+Error long_query(std::string_view unit, std::size_t limit) {
+  return Error(ErrorCode::resource_limit,
+               fmt::format("the search text has more than {} {}; shorten it", limit, unit))
+      .with("resource", "search_text")
+      .with("limit", limit);
+}
 
 Result<Mode> text_mode_named(std::string_view name) {
   constexpr std::string_view kNames[] = {"any", "all", "phrase", "prefix", "fuzzy"};

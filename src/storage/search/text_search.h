@@ -12,6 +12,12 @@ inline constexpr std::size_t kQueryBytesMax = 65'536;
 inline constexpr std::size_t kQueryWordsMax = 1'024;
 inline constexpr std::int64_t kEditsMax = 4;
 
+Error long_query(std::string_view unit, std::size_t limit);
+
+// The parameters of BM25.
+inline constexpr double kSaturation = 1.2;     // k1
+inline constexpr double kLengthWeight = 0.75;  // b
+
 struct TextQuery {
   enum class Mode : std::uint8_t { any, all, phrase, prefix, fuzzy };
   std::string text;

@@ -78,20 +78,28 @@ Result<Postings*> TextSegmentBuilder::postings_of(std::string_view token) {
   return known->second;
 }
 
-Status TextSegmentBuilder::add(std::optional<std::string_view> text) {
+Status TextSegmentBuilder::add_all(std::span<const std::string_view> texts) {
+  constexpr std::uint32_t kPositionsBetweenTexts = 100;
   const auto row = static_cast<std::uint32_t>(lengths_.size());
   if (steps_++ % table::kRowsBetweenAsking == 0) BRAID_TRY(may_go_on_());
-  lengths_.push_back(text ? 0 : kNoText);
-  BRAID_TRY(analyzer_.split(text.value_or(""), tokens_));
-  for (std::uint32_t position = 0; position < tokens_.size(); ++position) {
-    if (steps_++ % table::kRowsBetweenAsking == 0) BRAID_TRY(may_go_on_());
-    BRAID_ASSIGN(Postings* const postings, postings_of(tokens_[position]));
-    if (postings->row != row) postings->end_row();
-    postings->row = row;
-    postings->positions.varint(position - std::exchange(postings->position, position));
-    ++postings->count;
-    if (!postings->is_stop_word) ++lengths_.back();
+  std::uint32_t length = 0;
+  std::uint32_t next = 0;
+  for (const std::string_view text : texts) {
+    BRAID_TRY(analyzer_.split(text, tokens_));
+    for (const std::string_view token : tokens_) {
+      if (steps_++ % table::kRowsBetweenAsking == 0) BRAID_TRY(may_go_on_());
+      const std::uint32_t position = next++;
+      BRAID_ASSIGN(Postings* const postings, postings_of(token));
+      if (postings->is_stop_word && analyzer_.is_named()) continue;
+      if (postings->row != row) postings->end_row();
+      postings->row = row;
+      postings->positions.varint(position - std::exchange(postings->position, position));
+      ++postings->count;
+      if (!postings->is_stop_word) ++length;
+    }
+    next += kPositionsBetweenTexts;
   }
+  lengths_.push_back(texts.empty() || (length == 0 && analyzer_.is_named()) ? kNoText : length);
   return Unit{};
 }
 

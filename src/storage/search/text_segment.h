@@ -35,7 +35,11 @@ class TextSegmentBuilder {
   explicit TextSegmentBuilder(Analyzer analyzer, table::MayGoOn may_go_on = table::go_on)
       : analyzer_(std::move(analyzer)), may_go_on_(std::move(may_go_on)) {}
   /// Adds the next row. The text must outlive the builder.
-  Status add(std::optional<std::string_view> text);
+  Status add(std::optional<std::string_view> text) {
+    return text ? add_all({&*text, 1}) : add_all({});
+  }
+  /// The same for the elements of a list, which a phrase does not cross. Empty for null.
+  Status add_all(std::span<const std::string_view> texts);
   std::string finish() &&;
 
  private:

@@ -5,6 +5,8 @@
 #include <iterator>
 #include <utility>
 
+#include "storage/search/field_values.h"
+
 namespace braid::search {
 namespace {
 
@@ -73,13 +75,13 @@ Status index_unflushed(TextView& view, std::span<const RowNumber> changed, const
   BRAID_ASSIGN(Analyzer analyzer, Analyzer::make(field.language));
   TextSegmentBuilder builder(std::move(analyzer), may_go_on);
   std::vector<RowNumber> rows;
+  Texts texts;
   for (const RowNumber row : changed) {
     const table::RowImage* const image = row < view.rows->end() ? view.rows->delta(row) : nullptr;
-    const auto* const text =
-        image == nullptr ? nullptr : image->values[field.property].as<std::string>();
-    if (text != nullptr) {
+    if (image != nullptr) read_texts(*image, field, texts);
+    if (image != nullptr && !texts.empty()) {
       rows.push_back(row);
-      BRAID_TRY(builder.add(*text));
+      BRAID_TRY(builder.add_all(texts));
     } else if (view.unflushed[row] != 0) {
       view.unflushed.set(row, 0);
     }

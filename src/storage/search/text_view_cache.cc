@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "storage/search/text_view_cache.h"
 
+#include <map>
+#include <set>
 #include <utility>
 
 namespace braid::search {
@@ -35,19 +37,22 @@ TextViewCache::Nearest TextViewCache::nearest(const Rows& rows, const Field& fie
 
 void TextViewCache::add(const Rows& rows, const Field& field, View view, const View& source) {
   // These limit the views whose rows are no longer cached or in use.
-  constexpr std::size_t kOutdatedViewsMax = 16;
+  constexpr std::size_t kOutdatedViewsMax = 16;  // of one field
   constexpr std::size_t kOutdatedBytesMax = std::size_t{256} << 20U;
   std::list<Entry> evicted;  // freed after the lock is released
   const env::Lock lock(mutex_);
-  std::size_t views = 0;
+  std::map<std::uint64_t, std::size_t> views_by_field;
+  // The fields of one snapshot share its rows.
+  std::set<std::weak_ptr<const table::NumberedRows>, std::owner_less<>> counted;
   std::size_t bytes = 0;
   for (auto next = entries_.begin(); next != entries_.end();) {
     const auto entry = next++;
     if (entry->view == source) entry->has_successor = true;
     if (!entry->rows.expired()) continue;
+    std::size_t& views = views_by_field[entry->field];
     if (!entry->has_successor && views < kOutdatedViewsMax && bytes < kOutdatedBytesMax) {
       views += 1;
-      bytes += entry->view->rows->memory_bytes();
+      if (counted.insert(entry->rows).second) bytes += entry->view->rows->memory_bytes();
       for (const TextView::Part& part : entry->view->parts) bytes += part.segment->size_bytes();
     } else {
       evicted.splice(evicted.end(), entries_, entry);

@@ -3,6 +3,10 @@
 
 #include <algorithm>
 #include <array>
+#include <deque>
+#include <map>
+
+#include "storage/search/field_values.h"
 
 namespace braid::search {
 namespace {
@@ -16,9 +20,42 @@ void prefetch_vector(const float* values, std::size_t size) {
     __builtin_prefetch(values + i);
 }
 
+/// For a named index. It copies the vectors that the fragment does not hold as F32.
+Result<FragmentVectors> accepted_vectors(Blocks blocks, const Field& field,
+                                         const MayGoOn& may_go_on) {
+  struct Group {
+    std::vector<const float*> values;
+    std::vector<std::uint32_t> rows;
+    std::deque<std::vector<float>> copies;
+  };
+  std::map<std::size_t, Group> by_length{{field.dimensions, {}}};
+  std::vector<float> buffer;
+  for (const table::RowBlock& block : blocks) {
+    BRAID_TRY(may_go_on());
+    BRAID_ASSIGN(const BlockValues values, BlockValues::of(block, field));
+    for (std::uint32_t row = 0; row < block.rows; ++row) {
+      BRAID_ASSIGN(auto vector, values.read_vector(row, buffer));
+      if (vector.empty()) continue;
+      Group& group = by_length[vector.size()];
+      if (vector.data() == buffer.data()) vector = group.copies.emplace_back(buffer);
+      group.values.push_back(vector.data());
+      group.rows.push_back(block.ordinal + row);
+    }
+  }
+  auto& [length, group] = *std::ranges::max_element(
+      by_length, {}, [](const auto& each) { return each.second.rows.size(); });
+  FragmentVectors out{Distance(field.metric, length), std::move(group.values),
+                      std::move(group.rows)};
+  out.owners.push_back(std::make_shared<std::deque<std::vector<float>>>(std::move(group.copies)));
+  if (!blocks.empty()) out.owners.push_back(blocks.front().source);
+  return out;
+}
+
 }  // namespace
 
-Result<FragmentVectors> FragmentVectors::of(Blocks blocks, const Field& field) {
+Result<FragmentVectors> FragmentVectors::of(Blocks blocks, const Field& field,
+                                            const MayGoOn& may_go_on) {
+  if (field.index != nullptr) return accepted_vectors(blocks, field, may_go_on);
   FragmentVectors out{Distance(field.metric, field.dimensions)};
   for (const table::RowBlock& block : blocks) {
     BRAID_ASSIGN(const columnar::arrow::Array* const column, column_of(block, field));

@@ -23,7 +23,8 @@ inline constexpr std::size_t kGraphVectorsMin = 2'048;
 
 /// The vectors of a fragment that are not null. Each is a *node* of the graph.
 struct FragmentVectors {
-  static Result<FragmentVectors> of(Blocks blocks, const Field& field);
+  static Result<FragmentVectors> of(Blocks blocks, const Field& field,
+                                    const MayGoOn& may_go_on = table::go_on);
 
   Distance distance;
   std::vector<const float*> values = {};
@@ -50,6 +51,7 @@ class VectorSegment {
   /// `corrupt` unless it is a graph of these vectors.
   static Result<VectorSegment> open(SegmentBytes body, FragmentVectors vectors);
 
+  const FragmentVectors& vectors() const { return vectors_; }
   /// The beam that reached the target recall for the 10 nearest rows; 0 if a scan is better.
   std::size_t beam() const { return beam_; }
   /// `beam` rows of the fragment, in any order. Nothing if it finds fewer, or if a scan would cost

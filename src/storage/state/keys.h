@@ -80,6 +80,9 @@ inline constexpr std::string_view kStampKey = "m/format";
 inline constexpr std::string_view kAppliedKey = "m/applied";
 /// Of a state on disk: for how many positions it has the batches. A value as position_value().
 inline constexpr std::string_view kCoveredKey = "m/covered";
+/// The number of batches that did not move the position, as last stored and as a sum.
+inline constexpr std::string_view kBulkCountKey = "m/bulk_count";
+inline constexpr std::string_view kBulkSumKey = "m/bulk_sum";
 std::string stamp_value(const Stamp& stamp);
 /// `format_mismatch` {found, supported} for a format that this program does not read.
 Result<Stamp> decode_stamp_value(std::string_view value);

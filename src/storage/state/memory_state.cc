@@ -28,7 +28,8 @@ Applied MemoryState::applied() const {
 
 Status MemoryState::apply(const std::vector<StateWrite>& writes, const Applied& applied) {
   const env::Lock lock(mutex_);
-  BRAID_ASSERT(applied.position > applied_.position || applied == kLoading);  // S2
+  const bool is_bulk = applied == applied_ && !writes.empty();
+  BRAID_ASSERT(applied.position > applied_.position || is_bulk || applied == kLoading);  // S2
   for (const StateWrite& write : writes) {
     BRAID_ASSERT(!is_meta_key(write.key));  // S1
     if (write.value) {

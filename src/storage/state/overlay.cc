@@ -153,6 +153,11 @@ std::shared_ptr<const Overlay::Run> Overlay::make_run(const std::vector<Passing>
   return run;
 }
 
+void Overlay::push(const Bulk& held) {
+  bytes_ += held.write.entries->memory_bytes();
+  bulk_.push_back(held);
+}
+
 void Overlay::push(Level level) {
   entries_ += level.run->slots.size();
   bytes_ += level.run->bytes_held();
@@ -160,10 +165,11 @@ void Overlay::push(Level level) {
 }
 
 std::shared_ptr<const Overlay> Overlay::with(PositionRange positions,
-                                             const std::vector<StateWrite>& writes) const {
+                                             const std::vector<StateWrite>& writes,
+                                             const std::vector<BulkWrite>& bulk) const {
   BRAID_ASSERT(positions.first <= positions.last);
   BRAID_ASSERT(positions.first > last());  // S2
-  if (writes.empty() && !levels_.empty()) {
+  if (writes.empty() && bulk.empty() && !levels_.empty()) {
     auto out = std::make_shared<Overlay>(*this);
     out->levels_.back().last = positions.last;
     return out;
@@ -190,7 +196,9 @@ std::shared_ptr<const Overlay> Overlay::with(PositionRange positions,
   auto out = std::make_shared<Overlay>(Token{});
   out->levels_.reserve(kept + 1);
   for (std::size_t i = 0; i < kept; ++i) out->push(levels_[i]);
-  out->push({.last = positions.last, .run = make_run(entries)});
+  out->push(Level{.last = positions.last, .run = make_run(entries)});
+  for (const Bulk& held : bulk_) out->push(held);
+  for (const BulkWrite& write : bulk) out->push(Bulk{positions.last, write});
   return out;
 }
 
@@ -201,6 +209,9 @@ std::shared_ptr<const Overlay> Overlay::without(Position applied) const {
   out->levels_.reserve(levels_.size());
   for (const Level& level : levels_) {
     if (level.last > applied) out->push(level);
+  }
+  for (const Bulk& held : bulk_) {
+    if (held.last > applied) out->push(held);
   }
   return out;
 }

@@ -21,6 +21,7 @@
 #include <vector>
 
 #include "braid/ids.h"
+#include "storage/state/bulk_entries.h"
 #include "storage/state/state.h"
 
 namespace braid::state {
@@ -52,7 +53,8 @@ class Overlay : public std::enable_shared_from_this<Overlay> {
   /// This overlay and the effects of one more group. Requires: positions beyond last(). A group
   /// without writes is fine.
   std::shared_ptr<const Overlay> with(PositionRange positions,
-                                      const std::vector<StateWrite>& writes) const;
+                                      const std::vector<StateWrite>& writes,
+                                      const std::vector<BulkWrite>& bulk = {}) const;
   /// Without the runs whose positions are all <= `applied`.
   std::shared_ptr<const Overlay> without(Position applied) const;
 
@@ -65,6 +67,14 @@ class Overlay : public std::enable_shared_from_this<Overlay> {
             const std::function<bool(const OverlayEntryView&)>& visit) const;
   /// The last entry, removals included, with key < end whose key begins with `prefix`.
   std::optional<OverlayEntryView> seek_before(std::string_view end, std::string_view prefix) const;
+
+  struct Bulk {
+    /// Of its group.
+    Position last;
+    BulkWrite write;
+  };
+  /// These entries are in none of the results above.
+  const std::vector<Bulk>& bulk() const { return bulk_; }
 
   /// The newest position whose effects are held; 0 if none.
   Position last() const;
@@ -109,8 +119,10 @@ class Overlay : public std::enable_shared_from_this<Overlay> {
   /// Requires: ascending keys, each once.
   static std::shared_ptr<const Run> make_run(const std::vector<Passing>& entries);
   void push(Level level);
+  void push(const Bulk& held);
 
   std::vector<Level> levels_;  // oldest first
+  std::vector<Bulk> bulk_;
   std::size_t entries_ = 0;
   std::size_t bytes_ = 0;
 };

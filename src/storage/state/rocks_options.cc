@@ -68,7 +68,7 @@ class NeighbourhoodTransform final : public rocksdb::SliceTransform {
   }
 };
 
-// Of kCoveredKey, the only one that is merged. False makes RocksDB report damage.
+// Of kCoveredKey and kBulkSumKey. False makes RocksDB report damage.
 class PositionSum final : public rocksdb::AssociativeMergeOperator {
  public:
   const char* Name() const override { return "braid.position_sum"; }

@@ -86,6 +86,8 @@ struct RocksState::Database {
   const std::uint64_t cache_bytes;
   rocksdb::Options settings;
   std::unique_ptr<rocksdb::DB> db;
+  /// Whether the last batch had bulk entries. Only apply() uses it.
+  bool follows_bulk = false;
 
   rocksdb::Status open() {
     rocksdb::DB* opened = nullptr;
@@ -114,9 +116,23 @@ struct RocksState::Database {
     if (!status.ok()) return error(status);
     return std::optional<std::string>(std::move(value));
   }
+  /// A flush may consist of bulk batches alone. The next batch repeats their count, so that the
+  /// loss of that flush is noticed (S13).
+  Status count_bulk_batches(rocksdb::WriteBatch& batch, bool is_bulk) const {
+    BRAID_ASSIGN(const auto stored, get(kBulkCountKey));
+    BRAID_ASSIGN(const Position count, decode_position_value(stored.value_or(position_value({}))));
+    rocksdb::Status status =
+        batch.Put(kBulkCountKey, position_value(is_bulk ? count.next() : count));
+    if (status.ok() && is_bulk) status = batch.Merge(kBulkSumKey, position_value({1}));
+    if (!status.ok()) return error(status);
+    return Unit{};
+  }
+
   Status check_covered(Position applied) const {  // S13
     BRAID_ASSIGN(const auto stored, get(kCoveredKey));
-    if (stored == position_value(applied)) return Unit{};
+    BRAID_ASSIGN(const auto bulk_count, get(kBulkCountKey));
+    BRAID_ASSIGN(const auto bulk_sum, get(kBulkSumKey));
+    if (stored == position_value(applied) && bulk_count == bulk_sum) return Unit{};
     return error(rocksdb::Status::Corruption("a flush is missing"));
   }
   /// What the state says about itself (S10).
@@ -388,7 +404,8 @@ Error RocksState::remember(const rocksdb::Status& status) {
 Status RocksState::apply(const std::vector<StateWrite>& writes, const Applied& applied) {
   BRAID_TRY(database_->require_writable());
   const Position before = this->applied().position;
-  BRAID_ASSERT(applied.position > before || applied == kLoading);  // S2
+  const bool is_bulk = applied == this->applied() && applied != kLoading && !writes.empty();
+  BRAID_ASSERT(applied.position > before || is_bulk || applied == kLoading);  // S2
   BRAID_TRY(recover_from_failure());
   rocksdb::WriteBatch batch;
   rocksdb::Status status;
@@ -399,6 +416,7 @@ Status RocksState::apply(const std::vector<StateWrite>& writes, const Applied& a
     if (!status.ok()) return database_->error(status);
   }
   charge_filter();
+  if (is_bulk || database_->follows_bulk) BRAID_TRY(database_->count_bulk_batches(batch, is_bulk));
   status = batch.Put(kAppliedKey, applied_value(applied));
   const Position added{applied.position.value - before.value};
   if (status.ok()) status = batch.Merge(kCoveredKey, position_value(added));  // S13
@@ -407,6 +425,7 @@ Status RocksState::apply(const std::vector<StateWrite>& writes, const Applied& a
   const env::Lock lock(mutex_);
   if (!status.ok()) return remember(status);
   applied_ = applied;
+  database_->follows_bulk = is_bulk;
   return Unit{};
 }
 

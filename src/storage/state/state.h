@@ -4,7 +4,7 @@
 //
 // Invariants
 //   S1  A batch is applied whole or not at all, together with the position and chain hash of the
-//       last record it reflects.
+//       last record it reflects. Only the entries of bulk_entries.h come before their record.
 //   S2  Only durable records are applied, in order of position.
 //   S3  Keys that carry a position (keys.h) are written once and never changed: a reader of an
 //       older position only skips what is newer, and needs no snapshot of the store. They go only
@@ -48,7 +48,7 @@ class State {
  public:
   virtual ~State() = default;
   virtual Applied applied() const = 0;
-  /// Applies the writes in order and moves to `applied` (S1).
+  /// Applies the writes in order and moves to `applied` (S1). For bulk entries, that is applied().
   virtual Status apply(const std::vector<StateWrite>& writes, const Applied& applied) = 0;
   /// Removes entries that no reader looks at any more; the position stays. After a crash some may
   /// be there again. Never while something is applied.

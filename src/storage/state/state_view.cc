@@ -7,6 +7,24 @@
 #include "storage/state/range.h"
 
 namespace braid::state {
+namespace {
+
+Result<std::optional<VersionedEntry>> newest_bulk_entry(const Overlay& overlay,
+                                                        std::string_view version_prefix,
+                                                        Position at) {
+  std::optional<VersionedEntry> newest;
+  if (!version_prefix.starts_with(static_cast<char>(KeyFamily::unique))) return newest;
+  for (const Overlay::Bulk& held : overlay.bulk()) {
+    BRAID_ASSIGN(auto entry, held.write.entries->find(version_prefix));
+    if (!entry) continue;
+    const Position position = entry->position.value_or(held.write.position);
+    if (position <= at && (!newest || position > newest->position))
+      newest = {position, std::move(entry->value)};
+  }
+  return newest;
+}
+
+}  // namespace
 
 using FoundEntry = std::optional<std::pair<std::string, std::string>>;
 
@@ -89,15 +107,18 @@ Status StateView::scan(std::string_view from, std::string_view prefix,
 Result<std::optional<VersionedEntry>> newest_at(const StateView& view,
                                                 std::string_view version_prefix, Position at) {
   BRAID_ASSERT(is_version_prefix(version_prefix));
+  // Before the state is read, because bulk entries are released as soon as they are applied (S4).
+  BRAID_ASSIGN(auto in_bulk, newest_bulk_entry(view.overlay(), version_prefix, at));
   std::string from(version_prefix);
   from += version_suffix(at);  // whatever was written since stands before it (S3)
   BRAID_ASSIGN(FoundEntry found, view.seek(from, version_prefix));
-  if (!found) return std::optional<VersionedEntry>();
+  if (!found) return in_bulk;
   const std::string_view suffix = std::string_view(found->first).substr(version_prefix.size());
   if (suffix.size() != kVersionSuffixBytes) {
     return Error(ErrorCode::corrupt, "a state key has no position at its end")
         .with("key", base::hex(std::string_view(found->first).substr(0, 64)));
   }
+  if (in_bulk && in_bulk->position > position_of_suffix(suffix)) return in_bulk;
   return std::optional<VersionedEntry>(
       {.position = position_of_suffix(suffix), .value = std::move(found->second)});
 }

@@ -17,6 +17,7 @@
 
 namespace braid::state {
 
+/// Only newest_at() includes the unique entries of Overlay::bulk().
 class StateView {
  public:
   /// The state alone.

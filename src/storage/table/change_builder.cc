@@ -13,8 +13,10 @@
 #include "base/value/document_text.h"
 #include "base/value/value_codec.h"
 #include "base/value/value_text.h"
+#include "storage/schema/default_value.h"
 #include "storage/state/keys.h"
 #include "storage/table/built_table.h"
+#include "storage/table/conflict_terms.h"
 #include "storage/table/row_hash.h"
 #include "storage/table/schemaless_row.h"
 #include "storage/table/validators.h"
@@ -33,6 +35,7 @@ Status make_fresh(RowWrite& write, RowImage& row) {
     Status fits = check_assigned(*write.type, index, row.values[index]);
     if (!fits) return std::move(fits).error().with("row", write.ordinal);
   }
+  schema::fill_defaults(*write.type, row.values);
   return Unit{};
 }
 
@@ -443,6 +446,8 @@ Result<std::optional<std::string>> key_id(const schema::RecordType& type, const 
     switch (member.kind) {
       case schema::Member::Kind::source: members.push_back({&kEndpointType, &src}); break;
       case schema::Member::Kind::target: members.push_back({&kEndpointType, &dst}); break;
+      case schema::Member::Kind::field:
+      case schema::Member::Kind::label: break;  // only named constraints have these
       case schema::Member::Kind::property: {
         const schema::Property& property = type.properties[member.property];
         const Value& value = row.values[member.property];
@@ -501,6 +506,7 @@ Result<BuiltChanges> build_changes(const RowSource& rows, const BuildOptions& op
     out.changes.tables.push_back({id, std::move(table.changes)});
   }
   out.changes.hash_parts = hash.parts();
+  out.terms = written_terms(hash.labels(), out.changes, image.schema());
   return out;
 }
 

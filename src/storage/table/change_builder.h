@@ -59,6 +59,7 @@ struct BuiltChanges {
   RowCounts counts;
   /// Only with WriteMode::replace. The commit must record them (commit::MovedEdge).
   std::vector<EdgeMove> moved = {};
+  WrittenTerms terms = {};
 };
 
 struct BuildOptions {

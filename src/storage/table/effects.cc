@@ -5,6 +5,8 @@
 #include "base/value/value_codec.h"
 #include "storage/state/keys.h"
 #include "storage/table/index_definition.h"
+#include "storage/table/named_constraints.h"
+#include "storage/table/sort_key.h"
 
 namespace braid::table {
 namespace {
@@ -85,6 +87,17 @@ std::optional<std::string> unique_tuple(const schema::RecordType& type,
     switch (member.kind) {
       case schema::Member::Kind::source: writer.bytes(row.src); break;
       case schema::Member::Kind::target: writer.bytes(row.dst); break;
+      case schema::Member::Kind::label:
+        if (value_of_member(row.values, member).is_null()) return std::nullopt;
+        break;
+      case schema::Member::Kind::field: {
+        const Value& value = value_of_member(row.values, member);
+        if (value.is_null()) return std::nullopt;
+        std::string key;  // equal for 1 and 1.0
+        append_sort_key(key, value);
+        writer.raw(key);
+        break;
+      }
       case schema::Member::Kind::property: {
         const Value& value = row.values[member.property];
         if (value.is_null()) return std::nullopt;

@@ -5,7 +5,10 @@
 // Threads: values.
 #pragma once
 
+#include <cstdint>
 #include <functional>
+#include <optional>
+#include <set>
 #include <span>
 #include <string>
 #include <vector>
@@ -15,12 +18,33 @@
 
 namespace braid::table {
 
+/// The hash of a label, or of a property with its value, in a schemaless table (conflict_terms.h).
+using Term = std::uint64_t;
+
+/// Selects the rows that have all of these terms.
+struct TermQuery {
+  std::optional<Term> label;
+  std::vector<Term> values = {};
+  friend auto operator<=>(const TermQuery&, const TermQuery&) = default;
+};
+
+/// The terms of the schemaless rows that a change writes. Nothing stands for all terms.
+struct WrittenTerms {
+  /// Before and after the change.
+  std::optional<std::set<Term>> labels = {};
+  /// After the change.
+  std::optional<std::vector<Term>> values = {};
+};
+
 /// Rows were looked for by what they are like. Those that were found are in the footprint by their
 /// keys; this tells of others that would be found now.
 struct Predicate {
   TableId table;
   /// Whether one of these rows of the table is, or may be, such a row. Pure; any thread.
+  /// Empty: every write that `terms` does not rule out is a conflict, also a removal.
   std::function<bool(std::span<const RowImage>)> may_mean;
+  /// Unless it is empty, such a row satisfies one of these.
+  std::vector<TermQuery> terms = {};
 };
 
 struct Footprint {

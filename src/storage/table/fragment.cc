@@ -346,6 +346,16 @@ Result<std::optional<std::string_view>> Fragment::bytes_at(FragmentPlace place,
   });
 }
 
+Result<std::string_view> Fragment::bytes_at(FragmentPlace place, std::size_t property,
+                                            std::string& scratch) const {
+  const auto& index = columns_.properties[property];
+  if (!index) return std::string_view();
+  return with_column(place.batch, *index, [&](const Column& column) -> Result<std::string_view> {
+    if (column.is_null(place.row)) return std::string_view();
+    return column.text(place.row, scratch);
+  });
+}
+
 Result<Value> Fragment::stored_value(FragmentPlace place, std::size_t property) const {
   const auto& index = columns_.properties[property];
   if (!index) return Value();

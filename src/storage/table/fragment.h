@@ -143,6 +143,7 @@ class FragmentWriter {
   std::size_t memory_bytes() const;
   /// Valid after finish().
   bool is_packed() const { return is_packed_; }
+  bool has_point() const { return has_point_; }
 
   FragmentWriter(Token, columnar::arrow::Sink& sink, const schema::RecordType& type, bool is_edge,
                  const FragmentOptions& options);
@@ -167,6 +168,7 @@ class FragmentWriter {
   std::size_t unmeasured_bytes_ = 0;
   std::size_t batches_ = 0;
   bool is_packed_ = false;
+  bool has_point_ = false;
   /// The row counts and column sizes of the packed batches.
   std::string directory_;
   std::unique_ptr<StatisticsBuilder> statistics_;
@@ -239,6 +241,9 @@ class Fragment {
   Result<std::optional<std::uint64_t>> integer_at(FragmentPlace place, std::size_t property) const;
   /// Lives as long as the fragment. Requires: a String, an enum or Json.
   Result<std::optional<std::string_view>> bytes_at(FragmentPlace place, std::size_t property) const;
+  /// The same without caching: it may point into `scratch`. Empty for a null.
+  Result<std::string_view> bytes_at(FragmentPlace place, std::size_t property,
+                                    std::string& scratch) const;
   /// An id that lives as long as the fragment.
   Result<std::string_view> text(FragmentPlace place, IdColumn which) const;
   /// The same without caching: it may point into `scratch`.

@@ -7,6 +7,8 @@
 #include "base/columns/packed/column.h"
 #include "base/util/assert.h"
 #include "base/value/base64.h"
+#include "base/value/point.h"
+#include "storage/schema/schemaless.h"
 #include "storage/table/fragment.h"
 #include "storage/table/fragment_columns.h"
 #include "storage/table/fragment_sums.h"
@@ -218,6 +220,11 @@ Status FragmentWriter::write_batch() {
   std::vector<arrow::ArrayPointer> columns;
   for (const auto& builder : builders_) columns.push_back(builder->finish());
   if (statistics_ != nullptr) statistics_->add(columns);
+  for (std::size_t row = 0; type_.is_schemaless && !has_point_ && row < batch_rows_; ++row) {
+    const arrow::Array& documents =
+        *columns[leading_columns(is_edge_) + schema::kPropertiesProperty];
+    has_point_ = columnar::encoded_document_contains_point(documents.bytes(row));
+  }
   if (batches_++ == 0) {
     is_packed_ = batch_rows_ >= options_.packed_rows_min &&
                  options_.batch_rows <= columnar::packed::kColumnRowsMax;

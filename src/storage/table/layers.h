@@ -161,6 +161,11 @@ class FragmentSource {
   virtual Result<std::shared_ptr<const Fragment>> fragment(
       const Pin& pin, const std::shared_ptr<const schema::RecordType>& type,
       bool is_edge) const = 0;
+  /// As fragment(), for one pass over its rows: what is read is freed with the result.
+  virtual Result<std::shared_ptr<const Fragment>> uncached_fragment(
+      const Pin& pin, const std::shared_ptr<const schema::RecordType>& type, bool is_edge) const {
+    return fragment(pin, type, is_edge);
+  }
   /// The fragment is, byte for byte, what its pin says: before its rows are written elsewhere, or
   /// what they were made from goes. Reads all of it, once a process; `corrupt` {file} if not.
   virtual Status check_whole(const Pin& pin) const = 0;

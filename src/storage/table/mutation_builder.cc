@@ -10,6 +10,7 @@
 #include "base/util/text_order.h"
 #include "base/value/value_codec.h"
 #include "storage/state/keys.h"
+#include "storage/table/conflict_terms.h"
 #include "storage/table/edge_tables.h"
 #include "storage/table/embedded_vectors.h"
 #include "storage/table/endpoint_ids.h"
@@ -267,7 +268,7 @@ Status MutationBuilder::update(TableId table_id, std::string_view id,
           .with("constraint", "key")
           .with("field", type.properties[index].name);
     }
-    now = value;
+    now = value.is_null() ? type.properties[index].default_value : value;
   }
   return Unit{};
 }
@@ -458,6 +459,7 @@ Result<BuiltChanges> MutationBuilder::finish() && {
     out.changes.tables.push_back({id, std::move(table.changes)});
   }
   out.changes.hash_parts = hash_.parts();
+  out.terms = written_terms(hash_.labels(), out.changes, image_.schema());
   out.counts = counts_;
   return out;
 }

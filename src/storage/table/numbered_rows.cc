@@ -102,6 +102,11 @@ void NumberedRows::put(RowNumber row, std::shared_ptr<const Delta> delta) {
   deltas_.set(row, std::move(delta));
 }
 
+void NumberedRows::edit(RowNumber row, RowImage image, bool is_live) {
+  const RowNumber next = deltas_[row] == nullptr ? 0 : deltas_[row]->next_in_bucket;
+  put(row, std::make_shared<const Delta>(Delta{std::move(image), is_live, next}));
+}
+
 NumberedRows::Pointer NumberedRows::restricted(std::shared_ptr<const FragmentRows> base,
                                                RowBits visible) {
   auto rows = std::make_shared<NumberedRows>(std::move(base));

@@ -49,6 +49,10 @@ class NumberedRows {
                            const std::vector<bool>& visible) const;
   bool has_hidden_rows() const { return has_hidden_rows_; }
 
+  /// Replaces or removes a row in a private copy, or appends one if `row` is end(). find() does not
+  /// find an appended row. The original must stay alive while the copy is edited.
+  void edit(RowNumber row, RowImage image, bool is_live);
+
   const std::shared_ptr<const FragmentRows>& base() const { return base_; }
   /// Numbers are below it.
   RowNumber end() const { return end_; }

@@ -7,25 +7,12 @@
 
 #include <fmt/format.h>
 
+#include "base/value/value_text.h"
+#include "storage/schema/named_rules.h"
+#include "storage/table/named_constraints.h"
 #include "storage/table/schemaless_row.h"
 
 namespace braid::table {
-namespace {
-
-std::string names_of(const schema::RecordType& type, const std::vector<schema::Member>& members) {
-  std::string names;
-  for (const schema::Member& member : members) {
-    if (!names.empty()) names += ", ";
-    switch (member.kind) {
-      case schema::Member::Kind::source: names += "src"; break;
-      case schema::Member::Kind::target: names += "dst"; break;
-      case schema::Member::Kind::property: names += type.properties[member.property].name; break;
-    }
-  }
-  return names;
-}
-
-}  // namespace
 
 Error row_violation(std::string constraint, std::string message, const RowRef& row) {
   return row_error(ErrorCode::constraint_violation, std::move(message), row.type, row.ordinal,
@@ -35,13 +22,28 @@ Error row_violation(std::string constraint, std::string message, const RowRef& r
 
 Error not_unique(const RowRef& row, std::uint32_t unique, const std::string& holder) {
   const schema::RecordType& type = row.type;
-  const std::string names = names_of(type, type.uniques[unique]);
-  return row_violation("unique",
-                       fmt::format("{} \"{}\" has the same ({}) as \"{}\", which must be unique",
-                                   type.name, row.change.row.id, names, holder),
-                       row)
-      .with("field", names)
-      .with("holder", holder);
+  const std::string names = member_names(type, type.uniques[unique]);
+  const schema::NamedDeclaration* const owner = schema::owner_of_unique(type, unique);
+  std::string message =
+      fmt::format("{} \"{}\" has the same ({}) as \"{}\", which must be unique",
+                  constrained_name(type, owner), row.change.row.id, names, holder);
+  const Error error =
+      with_declaration(row_violation("unique", std::move(message), row), type, owner)
+          .with("field", names)
+          .with("holder", holder);
+  constexpr std::size_t kShownBytesMax = 200;
+  const RowImage& image = row.change.row;
+  std::string text;
+  for (const schema::Member& member : type.uniques[unique]) {
+    if (member.kind == schema::Member::Kind::label) continue;
+    if (!text.empty()) text += ", ";
+    if (!member.is_endpoint()) {
+      columnar::append_json(text, value_of_member(image.values, member));
+    } else {
+      text += member.kind == schema::Member::Kind::source ? image.src : image.dst;
+    }
+  }
+  return text.size() <= kShownBytesMax ? error.with("value", text) : error;
 }
 
 Error missing_endpoint(const RowRef& edge, const schema::NodeType& node_type, std::string_view id,

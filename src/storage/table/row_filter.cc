@@ -149,7 +149,7 @@ Error without_hidden_rows(const Image& image, const Error& error) {
   Error out(error.code(), *constraint == "unique"
                               ? "another row already has this value of a @unique constraint"
                               : "a node would have more or fewer edges than @card allows");
-  for (const char* const name : {"row", "type", "constraint", "field", "expected"}) {
+  for (const char* const name : {"row", "type", "constraint", "name", "field", "expected"}) {
     if (const std::string* const value = error.detail(name)) out = out.with(name, *value);
   }
   return out;

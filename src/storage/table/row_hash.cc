@@ -6,6 +6,8 @@
 #include "base/util/assert.h"
 #include "base/value/document.h"
 #include "base/value/value_codec.h"
+#include "storage/schema/schemaless.h"
+#include "storage/table/conflict_terms.h"
 #include "storage/table/row_view.h"
 
 namespace braid::table {
@@ -34,6 +36,15 @@ void RowHash::add(RowHash&& other) {
   other.add_open_to(other.sums_);
   other.open_ = {};
   sums_ += std::move(other.sums_);
+  labels_.merge(other.labels_);
+}
+
+void RowHash::note_labels(TableId table, const Value& labels) {
+  if (const auto* const name = labels.as<std::string>()) {
+    labels_.insert(label_term(table, *name));
+  } else if (const auto* const list = labels.as<Value::List>()) {
+    for (const Value& label : *list) note_labels(table, label);
+  }
 }
 
 void RowHash::begin_row(const schema::RecordType& type, bool is_edge, std::string_view id,
@@ -58,6 +69,11 @@ void RowHash::add_cell(std::size_t property, const base::Hash128& change) {
 void RowHash::insert(const schema::RecordType& type, bool is_edge, const RowView& row) {
   begin_row(type, is_edge, row.id, row.src, row.dst);
   open_[0] += columnar::row_hash({salt_, type.id}, identity_);
+  if (type.is_schemaless) {
+    const CellView& cell = row.cells[schema::kLabelsProperty];
+    if (cell.kind == CellView::Kind::kText) labels_.insert(label_term(type.id, cell.bytes));
+    if (cell.kind == CellView::Kind::kValue) note_labels(type.id, cell.value);
+  }
   for (std::size_t i = 0; i < row.cells.size(); ++i) {
     const CellView& cell = row.cells[i];
     if (cell.is_null) continue;
@@ -83,6 +99,10 @@ void RowHash::replace(const schema::RecordType& type, bool is_edge, const RowIma
     // The endpoints are part of the identity that every cell is hashed with.
     replace(type, is_edge, before, nullptr);
     return replace(type, is_edge, nullptr, after);
+  }
+  for (const RowImage* const version : {before, after}) {
+    if (type.is_schemaless && version != nullptr)
+      note_labels(type.id, version->values[schema::kLabelsProperty]);
   }
   const columnar::HashScope scope{salt_, type.id};
   const RowImage& row = before != nullptr ? *before : *after;

@@ -11,6 +11,7 @@
 #include "base/value/content_hash.h"
 #include "braid/ids.h"
 #include "storage/table/change_set.h"
+#include "storage/table/footprint.h"
 
 namespace braid::table {
 
@@ -38,6 +39,8 @@ class RowHash {
   /// Adds what another one of the same salt has summed.
   void add(RowHash&& other);
   std::vector<HashPart> parts() const;
+  /// The labels and edge types of the schemaless rows that it has seen, before and after.
+  const std::set<Term>& labels() const { return labels_; }
 
  private:
   /// Sums that stand in this object: of the rows of one type and of its first properties.
@@ -48,6 +51,7 @@ class RowHash {
   void begin_row(const schema::RecordType& type, bool is_edge, std::string_view id,
                  std::string_view src, std::string_view dst);
   void add_cell(std::size_t property, const base::Hash128& change);
+  void note_labels(TableId table, const Value& labels);
   void add_open_to(columnar::ContentHash& sums) const;
 
   std::uint64_t salt_;
@@ -59,6 +63,7 @@ class RowHash {
   /// Of the row at hand; kept for their memory.
   columnar::RowIdentity identity_;
   columnar::CellHasher cells_;
+  std::set<Term> labels_;
 };
 
 }  // namespace braid::table

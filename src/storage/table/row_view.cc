@@ -6,7 +6,9 @@
 #include <cstring>
 
 #include "base/util/assert.h"
+#include "base/value/document.h"
 #include "base/value/value_codec.h"
+#include "storage/schema/schemaless.h"
 #include "storage/table/change_builder.h"
 #include "storage/table/schemaless_row.h"
 
@@ -24,7 +26,67 @@ CellView::Kind view_kind_of(const columnar::PropertyType& type) {
   }
 }
 
+Value value_of_cell(const CellView& cell) {
+  if (cell.is_null) return {};
+  switch (cell.kind) {
+    case CellView::Kind::kText: return std::string(cell.bytes);
+    case CellView::Kind::kInt32: return static_cast<std::int32_t>(cell.integer);
+    case CellView::Kind::kInt64: return cell.integer;
+    case CellView::Kind::kDocument: return *columnar::decode_document(cell.bytes);  // T13
+    default: return cell.value;
+  }
+}
+
+/// Whether the properties of a schemaless row are valid, as far as that shows without decoding
+/// them.
+bool has_only_plain_members(std::string_view document) {
+  constexpr std::size_t kBytesMax = std::size_t{1} << 20U;
+  using enum columnar::DocumentView::Kind;
+  bool is_plain = document.size() <= kBytesMax;
+  const auto check = [&](std::string_view, std::string_view value) {
+    const auto kind = columnar::view_document(value).kind;
+    is_plain = is_plain && (kind == kString || kind == kInteger || kind == kFloat ||
+                            kind == kBool || kind == kDate || kind == kDateTime);
+  };
+  return columnar::for_each_member(document, check) && is_plain;
+}
+
+bool is_unique_label(const schema::RecordType& type, std::string_view label) {
+  return std::ranges::any_of(type.uniques,
+                             [&](const auto& members) { return members.front().name == label; });
+}
+
 }  // namespace
+
+bool has_unique_label(const schema::RecordType& type, const Value& labels) {
+  if (const auto* const name = labels.as<std::string>()) return is_unique_label(type, *name);
+  const auto* const list = labels.as<Value::List>();
+  return list != nullptr && std::ranges::any_of(*list, [&](const Value& label) {
+           return has_unique_label(type, label);
+         });
+}
+
+bool copy_unique_values(const schema::RecordType& type, const RowView& row, RowImage& out) {
+  if (type.uniques.empty()) return false;
+  out.values.resize(type.properties.size());
+  if (type.is_schemaless) {
+    const CellView& labels = row.cells[schema::kLabelsProperty];
+    const bool is_edge = labels.kind == CellView::Kind::kText;
+    if (is_edge ? !is_unique_label(type, labels.bytes) : !has_unique_label(type, labels.value))
+      return false;
+    std::ranges::transform(row.cells, out.values.begin(), value_of_cell);
+  }
+  out.id = row.id;
+  out.src = row.src;
+  out.dst = row.dst;
+  for (const auto& members : type.uniques) {
+    for (const schema::Member& member : members) {
+      if (member.kind == schema::Member::Kind::property)
+        out.values[member.property] = value_of_cell(row.cells[member.property]);
+    }
+  }
+  return true;
+}
 
 RowViewReader::RowViewReader(const schema::RecordType& type) : type_(type) {
   for (const schema::Property& property : type.properties)
@@ -55,7 +117,7 @@ std::optional<std::string_view> RowViewReader::id_of(const PackedRow& row) {
   if (!key_ || row.id) return std::nullopt;
   base::ByteReader in(row.values);
   for (std::uint64_t left = in.varint(); left > 0; --left) {
-    if (read_cell(in) != *key_) continue;
+    if (read_cell(row.values, in) != *key_) continue;
     const CellView& key = view_.cells[*key_];
     if (key.is_null) break;
     if (key.kind == CellView::Kind::kText) return key.bytes;
@@ -65,7 +127,7 @@ std::optional<std::string_view> RowViewReader::id_of(const PackedRow& row) {
   return std::nullopt;
 }
 
-std::size_t RowViewReader::read_cell(base::ByteReader& in) {
+std::size_t RowViewReader::read_cell(std::string_view values, base::ByteReader& in) {
   const std::uint64_t head = in.varint();
   const std::size_t property = head / 2;
   CellView& cell = view_.cells[property];
@@ -76,11 +138,18 @@ std::size_t RowViewReader::read_cell(base::ByteReader& in) {
   } else if (cell.kind < CellView::Kind::kDocument) {
     const std::uint64_t zigzag = in.varint();
     cell.integer = static_cast<std::int64_t>((zigzag >> 1U) ^ (0 - (zigzag & 1U)));
+  } else if (cell.kind == CellView::Kind::kDocument) {
+    cell.bytes = in.bytes();
+  } else if (!labels_.empty() && values.substr(in.offset()).starts_with(labels_)) {
+    in.raw(labels_.size());
   } else {
-    if (cell.kind == CellView::Kind::kDocument) cell.bytes = base::ByteReader(in).bytes();
+    const std::size_t begin = in.offset();
     Result<Value> decoded = columnar::decode_value(in, type_.properties[property].type);
     BRAID_ASSERT(decoded.ok());  // T13
     cell.value = *std::move(decoded);
+    if (type_.is_schemaless)
+      labels_ =
+          is_valid_value(property, cell.value) ? values.substr(begin, in.offset() - begin) : "";
   }
   return property;
 }
@@ -89,20 +158,27 @@ bool RowViewReader::is_valid(std::size_t property) const {
   const CellView& cell = view_.cells[property];
   if (cell.is_null) return type_.properties[property].type.nullable && !type_.is_schemaless;
   if (cell.kind < CellView::Kind::kDocument) return !type_.is_schemaless || !cell.bytes.empty();
-  return check_assigned(type_, property, cell.value) &&
-         (!type_.is_schemaless || check_schemaless_column(property, cell.value));
+  if (cell.kind == CellView::Kind::kValue)
+    return !labels_.empty() || is_valid_value(property, cell.value);
+  return (type_.is_schemaless && has_only_plain_members(cell.bytes)) ||
+         is_valid_value(property, value_of_cell(cell));
+}
+
+bool RowViewReader::is_valid_value(std::size_t property, const Value& value) const {
+  return check_assigned(type_, property, value) &&
+         (!type_.is_schemaless || check_schemaless_column(property, value));
 }
 
 const RowView* RowViewReader::read(const PackedRow& row, std::string_view id) {
-  if (!type_.ranges.empty() || !type_.checks.empty() || id.empty() ||
-      std::max({id.size(), row.src.size(), row.dst.size()}) > kRowIdBytesMax)
+  if (!type_.ranges.empty() || !type_.checks.empty() || type_.has_named_value_constraints ||
+      id.empty() || std::max({id.size(), row.src.size(), row.dst.size()}) > kRowIdBytesMax)
     return nullptr;
   view_.id = id;
   view_.src = row.src;
   view_.dst = row.dst;
   for (CellView& cell : view_.cells) cell.is_null = true;
   base::ByteReader in(row.values);
-  for (std::uint64_t left = in.varint(); left > 0; --left) read_cell(in);
+  for (std::uint64_t left = in.varint(); left > 0; --left) read_cell(row.values, in);
   for (std::size_t i = 0; i < view_.cells.size(); ++i) {
     if (!is_valid(i)) return nullptr;
   }

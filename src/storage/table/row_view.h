@@ -10,12 +10,13 @@
 #include <string_view>
 #include <vector>
 
+#include "storage/table/change_set.h"
 #include "storage/table/row_source.h"
 
 namespace braid::table {
 
 struct CellView {
-  /// Selects the members that are set. A document has both its `bytes` and its `value`.
+  /// Selects the members that are set. A document has its `bytes`.
   enum class Kind : std::uint8_t { kText, kInt32, kInt64, kDocument, kValue };
   Kind kind = Kind::kValue;
   bool is_null = true;
@@ -32,6 +33,11 @@ struct RowView {
   std::vector<CellView> cells;
 };
 
+/// Whether a unique constraint of a schemaless table applies to these labels, or to this edge type.
+bool has_unique_label(const schema::RecordType& type, const Value& labels);
+/// Copies what unique_tuple() reads, and the id. False if no constraint applies to the row.
+bool copy_unique_values(const schema::RecordType& type, const RowView& row, RowImage& out);
+
 /// Reads the rows of one type. It reports no errors: where it declines, the caller uses make_row()
 /// and validate_row().
 class RowViewReader {
@@ -44,14 +50,17 @@ class RowViewReader {
   const RowView* read(const PackedRow& row, std::string_view id);
 
  private:
-  std::size_t read_cell(base::ByteReader& in);
+  std::size_t read_cell(std::string_view values, base::ByteReader& in);
   bool is_valid(std::size_t property) const;
+  bool is_valid_value(std::size_t property, const Value& value) const;
   std::string_view generated_id(std::string_view bytes);
 
   const schema::RecordType& type_;
   /// Set if the key is a single string or signed integer.
   std::optional<std::size_t> key_;
   RowView view_;
+  /// The encoding of the labels in `view_` if they are valid. Most rows repeat them.
+  std::string labels_;
   Ulid ulid_;
   std::string id_ = Ulid().to_string();
 };

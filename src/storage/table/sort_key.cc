@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "base/temporal/text.h"
+#include "base/value/point.h"
 
 namespace braid::table {
 namespace {
@@ -19,6 +20,7 @@ enum class KeyType : char {
   end = 0x01,  // of a list
   map = 0x10,
   list = 0x20,
+  point = 0x28,
   zoned_date_time = 0x30,
   local_date_time = 0x31,
   date = 0x32,
@@ -96,7 +98,16 @@ void put_temporal(std::string& out, KeyType type, std::string_view key) {
   out.append(key);
 }
 
+void put_point(std::string& out, std::string_view text) {
+  const Result<PointValue> point = columnar::parse_point(text);
+  if (!point) return append_text_key(out, text);
+  put_key_type(out, KeyType::point);
+  put_integer(out, static_cast<std::int64_t>(point->system));
+  for (const double coordinate : {point->x, point->y, point->z}) put_real(out, coordinate);
+}
+
 void put_tagged(std::string& out, Value::Tag tag, std::string_view text) {
+  if (tag == Value::Tag::kPoint) return put_point(out, text);
   constexpr std::array kByTag = {KeyType::date,
                                  KeyType::local_time,
                                  KeyType::time,

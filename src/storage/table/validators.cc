@@ -15,6 +15,7 @@
 #include "storage/state/keys.h"
 #include "storage/table/edge_tables.h"
 #include "storage/table/effects.h"
+#include "storage/table/named_constraints.h"
 #include "storage/table/row_errors.h"
 #include "storage/table/row_filter.h"
 #include "storage/table/schemaless_row.h"
@@ -507,6 +508,7 @@ Status validate_row(const RowRef& row) {
         .with("value", beginning_of(*text))
         .with("expected", std::string(check.pattern.text()));
   }
+  if (type.has_named_value_constraints) return validate_named(row);
   return Unit{};
 }
 

@@ -48,8 +48,8 @@ Result<Followed> follow_own_log(const SequencerParts& parts, const manifest::Roo
   erased.layers = pending->layers;
   BRAID_ASSIGN(Followed followed, follow(parts.log, erased, parts.fragments, parts.domains));
   followed.writes.insert(followed.writes.begin(), pending->writes.begin(), pending->writes.end());
-  followed.root->overlay =
-      root.overlay->with({root.position.next(), followed.root->position}, followed.writes);
+  followed.root->overlay = root.overlay->with({root.position.next(), followed.root->position},
+                                              followed.writes, followed.bulk);
   return followed;
 }
 

@@ -17,6 +17,7 @@
 #include "txn/commit/intent_change.h"
 #include "txn/commit/own_rows.h"
 #include "txn/commit/predicate_check.h"
+#include "txn/commit/stored_points.h"
 
 namespace braid::commit {
 namespace {
@@ -328,7 +329,7 @@ std::string GroupDecision::touched_part(const PreparedChange& change) const {
 
 state::StateView GroupDecision::group_view() const {
   if (members_.empty()) return root_->view();
-  return {root_->overlay->with({first(), last()}, writes_), root_->state};
+  return {root_->overlay->with({first(), last()}, writes_, bulk_), root_->state};
 }
 
 table::Image GroupDecision::image_for(const PreparedChange& change) const {
@@ -358,6 +359,9 @@ GroupDecision::Verdict GroupDecision::add(Member member, log::RecordDraft draft,
   member.batch = &member.change->batch;
   const schema::Catalog* const catalog = member.change->catalog.get();
   if (catalog != nullptr) require_format(schema::required_format(catalog->schema()));
+  if (catalog != nullptr && heads_.catalogs->schema_at(manifest::kFirstCatalog).is_schemaless())
+    require_format(schema::kOpenGraphFormat);  // it may be a conversion
+  if (stores_point(*member.change)) require_format(columnar::kPointFormat);
   for (const DomainRequest& request : member.change->operations) {
     require_format((*parts_.domains.requested(request.domain))->format());
     if (request.domain == kMultiGraphDomain) recent_.set_may_have_hold(true);
@@ -400,7 +404,7 @@ void GroupDecision::note_last() {
   retire_intent(heads_, change.batch.batch_id, member.position, writes_);
   // Noted before it is durable: if it never will be, a change or two is prepared again for nothing.
   recent_.add(member.position, std::span(writes_).subspan(writes_before), tables,
-              change.token.branch);
+              change.token.branch, change.built.terms);
   if (change.pins.empty()) return;
   recent_.add_staged(member.position, change.staged_rows, tables, change.token.branch);
 }
@@ -417,6 +421,7 @@ void GroupDecision::note_commit(Member& member) {
     append_commit_effects(source, member.position, {}, {}, schema, writes_);
     append_staged_row_effects(change.built.changes, schema, {meta.branch, member.position},
                               writes_);
+    if (change.unique_entries != nullptr) bulk_.push_back({member.position, change.unique_entries});
     heads_.layers = heads_.layers->with(member.position, meta.branch, change.pins);
   }
   member.changes = std::make_shared<const std::string>(std::move(change.encoded.bytes));
@@ -525,7 +530,7 @@ void GroupDecision::seal() {
   // Under constant load a root is made from the one before it, never from the published one: what
   // the state has applied leaves here, or never.
   next_root_->overlay =
-      root_->overlay->without(parts_.roots.applied())->with({first(), last()}, writes_);
+      root_->overlay->without(parts_.roots.applied())->with({first(), last()}, writes_, bulk_);
   next_root_->state = root_->state;
   pending_root_ = std::make_shared<const manifest::Root>(*next_root_);
   is_sealed_.store(true, std::memory_order_release);
@@ -549,7 +554,8 @@ PublishedGroup GroupDecision::take_group(const base::Digest& last_hash) {
           std::move(writes_),
           std::move(moved_),
           std::move(heads_.branches),
-          heads_.counters};
+          heads_.counters,
+          std::move(bulk_)};
 }
 
 }  // namespace braid::commit

@@ -169,6 +169,7 @@ class GroupDecision {
   std::vector<log::RecordDraft> drafts_;
   std::uint64_t bytes_ = 0;
   std::vector<state::StateWrite> writes_;
+  std::vector<state::BulkWrite> bulk_;
   /// Set once the group has a transaction.
   std::optional<PendingState> domain_state_;
   std::uint32_t format_needed_ = 1;

@@ -13,6 +13,7 @@
 #include "txn/commit/change_source.h"
 #include "txn/commit/committed_rows.h"
 #include "txn/commit/conditions.h"
+#include "txn/commit/fragment_uniques.h"
 #include "txn/commit/own_rows.h"
 #include "txn/commit/predicate_check.h"
 #include "txn/commit/record.h"
@@ -88,7 +89,7 @@ class PastWrites {
     for (const table::Pin& pin : commit.pins) {
       if (!keyed_tables_.contains({pin.table, commit.meta->branch})) continue;
       const table::RecordPlace place{commit.meta->branch, record.position};
-      const Status noted = note_rows(pin, place, rows, writes);
+      const Status noted = note_rows(pin, place, rows);
       if (!noted && !is_lost(noted.error())) return noted;
       is_readable = is_readable && noted.ok();
     }
@@ -102,7 +103,7 @@ class PastWrites {
   }
 
   Status note_rows(const table::Pin& pin, table::RecordPlace place,
-                   std::vector<std::uint64_t>& rows, std::vector<state::StateWrite>& writes) {
+                   std::vector<std::uint64_t>& rows) {
     BRAID_ASSIGN(const auto fragment, open_pinned(pin, schema_, fragments_));
     const schema::RecordType* const type = table::type_of(*schema_, pin.table);
     table::FragmentCursor cursor(fragment);
@@ -110,13 +111,13 @@ class PastWrites {
     while (cursor.valid() && rows.size() <= RecentWrites::kStagedRowsMax) {
       rows.push_back(
           KeySet::hash_of(state::row_version_prefix(pin.table, place.branch, cursor.id())));
-      if (table::has_index_effects(*type)) {
-        BRAID_ASSIGN(const table::FragmentRow row, cursor.row());
-        table::append_index_effects(row.row, !row.removed, *type, place, writes);
-      }
       BRAID_TRY(cursor.next());
     }
-    return Unit{};
+    if (cursor.valid() || !table::has_index_effects(*type)) return Unit{};
+    return FragmentUniques(fragment, *type, place.branch).scan([&](const auto& entry) -> Status {
+      rows.push_back(KeySet::hash_of(entry.version_prefix));
+      return Unit{};
+    });
   }
 
   const manifest::Catalogs& catalogs_;

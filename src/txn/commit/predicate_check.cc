@@ -45,10 +45,11 @@ std::string met_predicate(const RecentWrites& recent, const table::Footprint& fo
                           const schema::Schema& schema) {
   std::size_t bytes_left = kBytesMax;
   for (const table::Predicate& predicate : footprint.predicates) {  // C20
+    if (!recent.may_concern(predicate, branch, range.since)) continue;
     auto positions = recent.writes_to(predicate.table, branch, range.since);
     if (positions) std::erase_if(*positions, [&](Position at) { return at > range.up_to; });
     if (positions && positions->empty()) continue;
-    const auto rows = positions
+    const auto rows = positions && predicate.may_mean
                           ? rows_written(*positions, predicate.table, changes, schema, bytes_left)
                           : std::nullopt;
     if (rows && (rows->empty() || !predicate.may_mean(*rows))) continue;

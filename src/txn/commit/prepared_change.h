@@ -95,6 +95,9 @@ struct PreparedChange {
   /// With pins: the rows in them, for those who rely on one; nullptr: they are too many to
   /// remember.
   std::shared_ptr<const KeySet> staged_rows;
+  /// With pins: the unique entries of the rows that `built` does not hold; may be null. Their
+  /// version prefixes are in `staged_rows`, unless that is null.
+  std::shared_ptr<state::BulkEntries> unique_entries;
   /// With pins: how many rows of each table they have, by table.
   std::vector<manifest::TableCounts> staged_tables;
   /// Of a staged write: its commit ends the intent, which reserves its key.

@@ -47,7 +47,8 @@ void RecentWrites::grow() {
 }
 
 void RecentWrites::add(Position position, std::span<const state::StateWrite> writes,
-                       std::span<const TableId> tables, BranchIncarnation branch) {
+                       std::span<const TableId> tables, BranchIncarnation branch,
+                       const table::WrittenTerms& terms) {
   keys_noted_ += writes.size();
   if (writes.size() > kSmallRecordWrites) add_large(position);
   while (keys_noted_ > slots_.size() && slots_.size() < slots_max_) grow();
@@ -59,9 +60,14 @@ void RecentWrites::add(Position position, std::span<const state::StateWrite> wri
     note(state::version_prefix_of(write.key).value_or(write.key));
     if (const auto node = state::endpoint_prefix_of(write.key)) note(*node);
   }
+  const auto note_term = [&](table::Term term) { terms_.add(branch, term, position); };
+  if (terms.labels) std::ranges::for_each(*terms.labels, note_term);
+  if (terms.values) std::ranges::for_each(*terms.values, note_term);
   for (const TableId table : tables) {
     TableWrites& written = tables_[{table, branch}];
     written.last = std::max(written.last, position);
+    if (!terms.labels) written.any_label = written.last;
+    if (!terms.values) written.any_value = written.last;
     std::deque<Position>& positions = written.positions;
     // What stood from there on did not come to be.
     while (!positions.empty() && positions.back() >= position) positions.pop_back();
@@ -132,6 +138,19 @@ std::optional<std::vector<Position>> RecentWrites::writes_to(TableId table,
   if (since < found->second.forgotten) return std::nullopt;
   const std::deque<Position>& all = found->second.positions;
   return std::vector<Position>(std::upper_bound(all.begin(), all.end(), since), all.end());
+}
+
+bool RecentWrites::may_concern(const table::Predicate& predicate, BranchIncarnation branch,
+                               Position since) const {
+  if (since < floor_ || predicate.terms.empty()) return true;
+  const auto found = tables_.find({predicate.table, branch});
+  if (found == tables_.end() || found->second.last <= since) return false;
+  const TableWrites& written = found->second;
+  const auto is_written = [&](table::Term term) { return terms_.last_write(branch, term) > since; };
+  return std::ranges::any_of(predicate.terms, [&](const table::TermQuery& query) {
+    return (!query.label || written.any_label > since || is_written(*query.label)) &&
+           (written.any_value > since || std::ranges::all_of(query.values, is_written));
+  });
 }
 
 bool RecentWrites::may_be_written_after(Position since, std::string_view key) const {

@@ -30,6 +30,7 @@
 #include "storage/state/state.h"
 #include "storage/state/state_view.h"
 #include "storage/table/footprint.h"
+#include "txn/commit/recent_terms.h"
 
 namespace braid::commit {
 
@@ -60,7 +61,8 @@ class RecentWrites {
   /// of an edge also for all edges of its node; `tables` are those of `branch`. Positions ascend,
   /// but for those of a group that did not come to be and are used again.
   void add(Position position, std::span<const state::StateWrite> writes,
-           std::span<const TableId> tables, BranchIncarnation branch = {});
+           std::span<const TableId> tables, BranchIncarnation branch = {},
+           const table::WrittenTerms& terms = {});
 
   /// The staged record at `position` wrote these rows, which the state does not show: a key among
   /// them counts as touched without asking. Of too many the oldest are forgotten: then, and if
@@ -84,6 +86,9 @@ class RecentWrites {
   /// all of them are remembered.
   std::optional<std::vector<Position>> writes_to(TableId table, BranchIncarnation branch,
                                                  Position since) const;
+  /// False if the terms of the predicate show that no write after `since` concerns it.
+  bool may_concern(const table::Predicate& predicate, BranchIncarnation branch,
+                   Position since) const;
   /// Whether the key, a version prefix or one without versions, was or may have been written after
   /// `since`.
   bool may_be_written_after(Position since, std::string_view key) const;
@@ -116,6 +121,9 @@ class RecentWrites {
     Position forgotten;
     /// The last one of which it is not known which rows it wrote.
     Position any_row;
+    /// The last ones that did not report their labels, and their values.
+    Position any_label;
+    Position any_value;
   };
   struct Staged {
     Position position;
@@ -136,6 +144,7 @@ class RecentWrites {
   std::size_t keys_noted_ = 0;
   std::vector<Position> slots_;  // a power of two
   std::unordered_map<Table, TableWrites, HashOfTable> tables_;
+  RecentTerms terms_;
   std::deque<Staged> staged_;  // oldest first
   std::size_t staged_rows_ = 0;
   Position last_staged_;

@@ -2,6 +2,7 @@
 #include "txn/commit/replay.h"
 
 #include <algorithm>
+#include <iterator>
 #include <set>
 #include <string_view>
 #include <vector>
@@ -17,6 +18,7 @@
 #include "txn/commit/conditions.h"
 #include "txn/commit/erasure.h"
 #include "txn/commit/event_index.h"
+#include "txn/commit/fragment_uniques.h"
 #include "txn/commit/intent_change.h"
 
 namespace braid::commit {
@@ -375,7 +377,7 @@ Status Replay::apply_layers(const log::Record& record, std::vector<state::StateW
     });
     if (!lacks_rows) continue;
     for (const table::PinnedFragment& fragment : fold->fragments) {
-      if (fragment.position.value < fold->branch.value) continue;  // all of it is the parent's
+      if (fragment.position.value <= fold->branch.value) continue;  // all of it is the parent's
       BRAID_TRY(append_fragment_effects(*fragment.pin, {fold->branch, fragment.position}, writes));
     }
   }
@@ -405,24 +407,24 @@ Status Replay::append_fragment_effects(const table::Pin& pin, table::RecordPlace
   if (type == nullptr) return does_not_follow(place.position, "pin");
   if (!table::has_index_effects(*type)) return Unit{};
   const bool is_edge = schema->edge_type(pin.table) != nullptr;
-  auto fragment = fragments_.fragment(pin, type, is_edge);
+  auto fragment = fragments_.uncached_fragment(pin, type, is_edge);
   if (!fragment) {
     // Perhaps nobody needs it any more: a later record says so, or it is missed.
     unread_.emplace(pin.object, Unread{place.branch, pin.table, fragment.error()});
     return Unit{};
   }
-  table::FragmentCursor cursor(*fragment);
-  BRAID_TRY(cursor.seek(""));
-  while (cursor.valid()) {
-    BRAID_ASSIGN(const table::FragmentRow row, cursor.row());
-    // A fold also has what its branch was forked with: that is the parent's, and in its place.
-    const Position stamp = row.stamp.value_or(place.position);
-    if (stamp.value > place.branch.value) {
-      table::append_index_effects(row.row, !row.removed, *type, {place.branch, stamp}, writes);
-    }
-    BRAID_TRY(cursor.next());
+  constexpr std::uint64_t kBulkRowsMin = 1'024;
+  constexpr std::uint64_t kBulkBytesMin = std::uint64_t{1} << 20U;
+  const state::BulkWrite entries{
+      place.position, std::make_shared<FragmentUniques>(*std::move(fragment), *type, place.branch)};
+  if (bulk_ != nullptr && (pin.summary.rows >= kBulkRowsMin || pin.size_bytes >= kBulkBytesMin)) {
+    bulk_->push_back(entries);
+    return Unit{};
   }
-  return Unit{};
+  return entries.for_each_batch([&](std::vector<state::StateWrite> batch) -> Status {
+    std::ranges::move(batch, std::back_inserter(writes));
+    return Unit{};
+  });
 }
 
 Result<Followed> follow(const log::CommitLog& log, const manifest::Root& root,
@@ -432,6 +434,7 @@ Result<Followed> follow(const log::CommitLog& log, const manifest::Root& root,
   followed.root = std::make_shared<manifest::Root>(root);
   if (tail.last <= root.position) return followed;
   Replay replay(log.graph(), heads_of(root), fragments, domains);
+  replay.collect_bulk_writes(followed.bulk);
   BRAID_TRY(log.read(root.position.next(), tail.last, [&](const log::Record& record) {
     ++followed.records;
     return replay.apply(record, followed.writes);
@@ -445,7 +448,8 @@ Result<Followed> follow(const log::CommitLog& log, const manifest::Root& root,
   next.branches = replay.heads().branches;
   next.layers = replay.heads().layers;
   next.intents = replay.heads().intents;
-  next.overlay = root.overlay->with({root.position.next(), tail.last}, followed.writes);
+  next.overlay =
+      root.overlay->with({root.position.next(), tail.last}, followed.writes, followed.bulk);
   return followed;
 }
 

@@ -101,6 +101,8 @@ class Replay {
   bool lacks_rows() const { return !unread_.empty(); }
   /// Moves over `record` and appends its effects.
   Status apply(const log::Record& record, std::vector<state::StateWrite>& writes);
+  /// From now on, the unique entries of large fragments go to `bulk`, which outlives this.
+  void collect_bulk_writes(std::vector<state::BulkWrite>& bulk) { bulk_ = &bulk; }
   /// After the last record: the error of a fragment that could not be read, unless a later record
   /// gave up the history that it belonged to.
   Status finish() const;
@@ -128,6 +130,7 @@ class Replay {
   Heads heads_;
   const table::FragmentSource& fragments_;
   DomainSet domains_;
+  std::vector<state::BulkWrite>* bulk_ = nullptr;
   /// Fragments whose rows are missing from the effects, by name.
   std::map<std::string, Unread> unread_;
 };
@@ -138,6 +141,7 @@ struct Followed {
   /// Without branch records, which nobody reads but who opens a state: there may be thousands.
   std::vector<state::StateWrite> writes;
   std::uint64_t records = 0;
+  std::vector<state::BulkWrite> bulk = {};
 };
 /// Replays the records from `root` to the log's tail; their effects are in the overlay.
 Result<Followed> follow(const log::CommitLog& log, const manifest::Root& root,

@@ -45,6 +45,11 @@ struct MovedEdge {
   state::Direction direction = state::Direction::kOut;
   friend bool operator==(const MovedEdge&, const MovedEdge&) = default;
 };
+
+/// An estimate of all copies that a commit makes of one MovedEdge: in its record and its effects.
+inline std::uint64_t moved_edge_memory(std::string_view id, std::string_view node) {
+  return 512 + 8 * (id.size() + node.size());
+}
 std::string encode(const std::vector<MovedEdge>& edges);
 Result<std::vector<MovedEdge>> decode_moved_edges(std::string_view bytes);
 

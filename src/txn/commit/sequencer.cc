@@ -523,7 +523,8 @@ Status Sequencer::catch_up() {
                          std::move(followed.writes),
                          {},
                          followed.root->branches,
-                         followed.root->counters};
+                         followed.root->counters,
+                         std::move(followed.bulk)};
     for (const manifest::Branch* const branch : group.branches.list()) {
       group.moved.push_back(branch->incarnation);  // any of them may have
     }

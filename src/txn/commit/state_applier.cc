@@ -75,6 +75,7 @@ void StateApplier::take_some() noexcept {  // memory that runs out half-way woul
   for (PublishedGroup& group : taken) {
     in_flight_bytes_ += group.bytes();
     std::move(group.writes.begin(), group.writes.end(), std::back_inserter(in_flight_.writes));
+    std::ranges::move(group.bulk, std::back_inserter(in_flight_.bulk));
     moved.insert(moved.end(), group.moved.begin(), group.moved.end());
     in_flight_.last = group.last;
     in_flight_.hash = group.hash;
@@ -92,6 +93,7 @@ Result<bool> StateApplier::apply_some() {
   if (in_flight_.records == 0) take_some();
   if (in_flight_.records == 0) return false;
   Status status = failpoints_.hit(env::Failpoint::state_before_apply);
+  if (status) status = state::apply_bulk_writes(in_flight_.bulk, state_);
   if (status) status = state_.apply(in_flight_.writes, {in_flight_.last, in_flight_.hash});
   {
     const env::Lock lock(mutex_);
@@ -112,6 +114,7 @@ std::uint64_t PublishedGroup::bytes() const {
   for (const state::StateWrite& write : writes) {
     sum += write.key.size() + (write.value ? write.value->size() : 0);
   }
+  for (const state::BulkWrite& write : bulk) sum += write.entries->memory_bytes();
   return sum;
 }
 

@@ -35,6 +35,7 @@ struct PublishedGroup {
   /// As they are after it.
   manifest::BranchMap branches;
   manifest::Counters counters;
+  std::vector<state::BulkWrite> bulk = {};
 
   /// Of keys and values.
   std::uint64_t bytes() const;

@@ -51,7 +51,7 @@ std::uint64_t sorted_entry_bytes(const std::pair<std::string, std::string>& entr
 
 Status check_type_names(const DiffSelection& selection, const schema::Schema& from,
                         const schema::Schema& to) {
-  if (to.is_schemaless()) return Unit{};
+  if (from.is_schemaless() || to.is_schemaless()) return Unit{};
   for (const std::string& name : selection.types) {
     const auto has_it = [&](const schema::Schema& schema) {
       return schema.node_type(name) != nullptr || schema.edge_type(name) != nullptr;

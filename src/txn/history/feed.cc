@@ -6,6 +6,7 @@
 #include <utility>
 #include <vector>
 
+#include "storage/table/conversion_point.h"
 #include "storage/table/schemaless_row.h"
 #include "txn/commit/committed_rows.h"
 #include "txn/history/history.h"
@@ -245,6 +246,16 @@ Result<RowHistory> row_history(const Store& store, const manifest::Root& root, c
   }
   std::ranges::stable_sort(history.entries, std::greater<>(),
                            [](const RowHistory::Entry& entry) { return entry.commit.position; });
+  const table::SchemaVersion* const conversion = table::conversion_of(*root.catalogs->at(catalog));
+  if (conversion != nullptr && !history.entries.empty() &&
+      history.entries.back().commit.position == conversion->position) {
+    BRAID_ASSIGN(const CommitLinks links, links_at(store.log, conversion->position));
+    BRAID_ASSIGN(RowHistory earlier,
+                 history_in_table(store, root, links.first_parent(),
+                                  table::table_before(*conversion, row.is_edge), row, options));
+    history.is_truncated = history.is_truncated || earlier.is_truncated;
+    for (RowHistory::Entry& entry : earlier.entries) history.entries.push_back(std::move(entry));
+  }
   if (options.limit != 0 && history.entries.size() > options.limit)
     history.entries.resize(options.limit);
   return history;

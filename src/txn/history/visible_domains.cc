@@ -9,6 +9,7 @@
 #include "base/value/fields.h"
 #include "braid/caller.h"
 #include "txn/history/branches.h"
+#include "txn/history/series_owner.h"
 
 namespace braid::history {
 namespace {
@@ -20,13 +21,10 @@ Result<bool> is_series_visible(const Store& store, const Caller* caller, const s
   const auto root = store.roots.get();
   BRAID_ASSIGN(const auto* const branch, find_branch(*root, manifest::kMainBranch));
   const table::Image image = image_seen_by(store, caller, root, *branch);
-  for (const schema::NodeType& type : image.schema().node_types()) {
-    const std::string prefix = type.is_schemaless ? "" : type.name + ':';
-    if (!node->starts_with(prefix)) continue;
-    BRAID_ASSIGN(const auto found, image.find(type.id, node->substr(prefix.size())));
-    return found.has_value() || !image.may_hide(type.id);
-  }
-  return false;
+  BRAID_ASSIGN(const auto owner, series_owner(image, *node));
+  if (!owner) return false;
+  BRAID_ASSIGN(const auto found, image.find(owner->table, owner->id));
+  return found.has_value() || !image.may_hide(owner->table);
 }
 
 const std::string* series_node_of(const DomainRequest& request) {

@@ -286,8 +286,8 @@ bool WrittenRows::has_replaced_values(schema::TypeRef from, schema::TypeRef to) 
 Status WrittenRows::add_candidates(schema::TypeRef from, schema::TypeRef to, std::size_t tag,
                                    IdMerge& ids) const {
   if (needs_scan(from, to)) {
-    if (from) BRAID_TRY(add_stored(from_->image, from->id, tag, ids));
-    return add_stored(to_->image, to->id, tag, ids);
+    if (from) BRAID_TRY(add_stored_ids(*store_, from_->image, from->id, tag, ids));
+    return add_stored_ids(*store_, to_->image, to->id, tag, ids);
   }
   BRAID_TRY(add_written(to->id, tag, ids));
   if (from && from->id != to->id) BRAID_TRY(add_written(from->id, tag, ids));
@@ -313,9 +313,9 @@ Status WrittenRows::add_written(TableId table, std::size_t tag, IdMerge& ids) co
   return Unit{};
 }
 
-Status WrittenRows::add_stored(const table::Image& image, TableId table, std::size_t tag,
-                               IdMerge& ids) const {
-  auto unflushed = std::make_shared<IdSet>(*store_);
+Status add_stored_ids(const Store& store, const table::Image& image, TableId table, std::size_t tag,
+                      IdMerge& ids) {
+  auto unflushed = std::make_shared<IdSet>(store);
   BRAID_TRY(image.uncached().delta_rows(
       table, [&](std::string_view id, Position, const table::RowPlace* place) {
         return place == nullptr || id < ids.first_id() ? Status(Unit{}) : unflushed->insert(id);

@@ -73,6 +73,10 @@ class IdMerge {
   std::multimap<Entry, Source> sources_;
 };
 
+/// Adds the ids of all rows of a table, and some of removed rows.
+Status add_stored_ids(const Store& store, const table::Image& image, TableId table, std::size_t tag,
+                      IdMerge& ids);
+
 /// The rows written on the first-parent paths from two commits to their common first-parent
 /// ancestor. No others differ, because a merge commit stores its whole change against its first
 /// parent.
@@ -129,7 +133,6 @@ class WrittenRows {
   void add_files(const manifest::Root& root, const commit::CommitRecord& commit,
                  bool is_plain_change);
   Status add_written(TableId table, std::size_t tag, IdMerge& ids) const;
-  Status add_stored(const table::Image& image, TableId table, std::size_t tag, IdMerge& ids) const;
   /// Adds the edges of the written nodes that row-level security hides in only one of the commits.
   Status add_edges_of_hidden_nodes(const schema::EdgeType& type, IdSet& edges) const;
   bool needs_scan(schema::TypeRef from, schema::TypeRef to) const;

@@ -8,9 +8,11 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "storage/archive/entry_file.h"
+#include "storage/state/bulk_entries.h"
 #include "txn/maintenance/truncation.h"
 
 namespace braid::maintenance {
@@ -23,6 +25,9 @@ class ImageWriter {
 
   /// A later write to a key replaces an earlier one.
   Status add(std::vector<state::StateWrite> writes);
+  Status add_bulk(const state::BulkWrite& write) {
+    return write.for_each_batch([this](auto batch) { return add(std::move(batch)); });
+  }
   /// Sets `image` and `keys`.
   Status finish(archive::Manifest& next);
 

@@ -131,12 +131,15 @@ Result<WrittenArchive> write_files(const history::Store& store, const archive::A
     }
   }
   commit::Replay replay(store.graph, std::move(heads), store.fragments, store.domains);
+  std::vector<state::BulkWrite> bulk;
+  replay.collect_bulk_writes(bulk);
   ImageWriter image(folder, previous, plan);
   std::vector<state::StateWrite> writes;
   BRAID_TRY(
       log.read(previous.up_to.last.next(), plan.up_to, [&](const log::Record& record) -> Status {
         out.manifest.up_to = {record.position, record.hash, record.epoch, record.time_ms};
         BRAID_TRY(replay.apply(record, writes));
+        for (; !bulk.empty(); bulk.pop_back()) BRAID_TRY(image.add_bulk(bulk.back()));
         BRAID_TRY(image.add(std::exchange(writes, {})));
         return records.add(record);
       }));

@@ -120,7 +120,9 @@ PropertyDefinition merge_property(const PropertySlot& slot, AttributeMerger& mer
   merged.embed = all.or_from(none).value(&PropertyDefinition::embed);
   // One side made it an enumeration, and the other gave it what only a String can have.
   const auto is_check = [](const auto& entry) { return entry.first.starts_with("check "); };
-  if (is_enum_definition(&merged) && std::ranges::any_of(merged.annotations, is_check)) {
+  const bool is_optional_with_default = merged.type.nullable && merged.annotations.contains("=");
+  if ((is_enum_definition(&merged) && std::ranges::any_of(merged.annotations, is_check)) ||
+      is_optional_with_default) {
     merger.has_conflict = true;
     return *slot.sides[merger.winner];
   }

@@ -6,6 +6,7 @@
 #include <set>
 #include <utility>
 
+#include "base/env/random.h"
 #include "storage/table/edge_tables.h"
 #include "txn/commit/committed_rows.h"
 #include "txn/merge/row_merge.h"
@@ -13,8 +14,6 @@
 namespace braid::merge {
 namespace {
 
-/// For the ids that one side wrote in log records. Beyond it, their tables are scanned.
-constexpr std::uint64_t kWrittenIdBytesMax = std::uint64_t{32} << 20;
 /// An allowance for cursors and their pages.
 constexpr std::uint64_t kCursorBytes = std::uint64_t{1} << 20;
 /// The pins must fit into the commit's record.
@@ -25,47 +24,13 @@ constexpr std::size_t kOurIdsTag = 0;
 constexpr std::size_t kTheirIdsTag = 1;
 constexpr std::size_t kFirstFileTag = 2;
 
-bool extends_type(const schema::RecordType& before, const schema::RecordType& after) {
-  if (table::drops_values(before, &after) || has_new_required(before, after) ||
-      before.uniques.size() != after.uniques.size())
-    return false;
-  for (std::uint32_t i = 0; i < after.uniques.size(); ++i) {
-    if (!keeps_unique_index(before, after, i)) return false;
-  }
-  return true;
+std::uint64_t holder_bytes_max(const history::Store& store) {
+  constexpr std::uint64_t kBytesMax = std::uint64_t{48} << 20U;
+  return std::min(kBytesMax, store.budget ? store.budget->bytes_max() / 8 : UINT64_MAX);
 }
 
-/// Whether any valid graph of `before` is a valid graph of `after`, with the same ids and indexes.
-bool extends_schema(const schema::Schema& before, const schema::Schema& after) {
-  if (&before == &after) return true;
-  for (const schema::TypeRef type : schema::types_of(before)) {
-    const schema::RecordType* const kept = table::type_of(after, type->id);
-    if (kept == nullptr || !extends_type(*type.record, *kept)) return false;
-  }
-  for (const schema::EdgeType& edge : after.edge_types()) {
-    if (!edge.cardinality.limits()) continue;
-    const schema::EdgeType* const was = before.edge_type(edge.id);
-    const bool has_sources = table::type_of(before, after.from_type(edge).id) != nullptr;
-    if (was != nullptr ? was->table_count != edge.table_count
-                       : edge.cardinality.min > 0 && has_sources)
-      return false;
-  }
-  return std::ranges::count(schema::list_changes(before, after), SchemaChange::Kind::kTighten,
-                            &SchemaChange::kind) == 0;
-}
-
-MergedTables tables_of_result(const MergedSchema& merged, const MergeInputs& inputs) {
-  MergedTables tables;
-  for (const TypeSlot& slot : merged.slots) {
-    if (!slot.merged) continue;
-    const schema::TypeRef type = type_for(merged.catalog->schema(), merged.slots, slot);
-    tables.try_emplace(type->id, slot, type, inputs);
-  }
-  return tables;
-}
-
-std::uint64_t written_id_bytes_max(const history::Store& store) {
-  return std::min(kWrittenIdBytesMax, store.budget ? store.budget->bytes_max() / 4 : UINT64_MAX);
+bool has_one_base(const MergeInputs& inputs) {
+  return inputs.bases.size() == 1 && inputs.of(kBase).commits().size() == 1;
 }
 
 }  // namespace
@@ -77,36 +42,32 @@ BulkMerge::BulkMerge(Token, history::Store store, const MergeInputs& inputs, Mer
       commits_{CommitInput(*inputs.of(kBase).commits().front()),
                CommitInput(*inputs.ours->commits().front()),
                CommitInput(*inputs.theirs->commits().front())},
-      inputs_{{&commits_[kBase]}, &commits_[kOurs], &commits_[kTheirs]},
+      inputs_{has_one_base(inputs) ? BaseVersions{&commits_[kBase]} : inputs.bases,
+              &commits_[kOurs], &commits_[kTheirs]},
       merged_(std::move(merged)),
       tables_(tables_of_result(merged_, inputs_)),
+      changes_(store_, *view(kOurs).root),
+      new_holders_(store_.env.random.u64(), holder_bytes_max(store_)),
+      holder_memory_(store_),
       rows_(store_, {&view(kBase).image, &view(kOurs).image, &view(kTheirs).image},
-            merged_.catalog->schema(), tables_, conflicts),
+            merged_.catalog->schema(), tables_, alignments_, new_holders_, conflicts),
       draft_(store_, rows_) {}
 
 Result<std::shared_ptr<BulkMerge>> BulkMerge::open(const history::Store& store,
                                                    const MergeInputs& inputs,
                                                    const MergedSchema& merged,
                                                    const Conflicts& conflicts) {
-  const auto is_extended = [&](Side side) {
-    return extends_schema(inputs.of(kBase).schema(), inputs.of(side).schema()) &&
-           extends_schema(inputs.of(side).schema(), merged.catalog->schema());
-  };
-  if (store.rows != nullptr || inputs.bases.size() != 1 || inputs.of(kBase).commits().size() != 1 ||
-      !is_extended(kOurs) || !is_extended(kTheirs))
-    return std::shared_ptr<BulkMerge>();
+  if (store.rows != nullptr) return std::shared_ptr<BulkMerge>();
   auto bulk = std::make_shared<BulkMerge>(Token{}, store, inputs, merged, conflicts);
   BRAID_TRY(bulk->memory_.grow(kCursorBytes));
   for (const Side side : {kOurs, kTheirs}) {
     BRAID_ASSIGN(bulk->written_[side], history::WrittenRows::between(
                                            bulk->store_, *bulk->view(kOurs).root, bulk->view(kBase),
                                            bulk->view(side), written_id_bytes_max(store)));
-    for (const TypeSlot& slot : merged.slots) {
-      if (slot.types[side] &&
-          bulk->written_[side]->has_replaced_values(slot.types[kBase], slot.types[side]))
-        return std::shared_ptr<BulkMerge>();
-    }
   }
+  const Sides<std::optional<history::WrittenRows>> none;
+  bulk->alignments_ = align_tables(bulk->inputs_, bulk->rows_.schema(), bulk->tables_,
+                                   has_one_base(inputs) ? bulk->written_ : none);
   return bulk;
 }
 
@@ -158,6 +119,45 @@ Status BulkMerge::merge_shared_rows(const MergedTable& table, Conflicts& conflic
   }
 }
 
+Result<history::IdMerge> BulkMerge::candidates(const MergedTable& table, bool with_all_ours) {
+  const Sides<schema::TypeRef>& types = table.slot().types;
+  BRAID_ASSIGN(history::IdMerge ids, changes_.candidates(inputs_, kTheirs, types[kTheirs]));
+  for (const Side side : {kOurs, kTheirs}) {
+    if (types[side] && (table.needs_rewrite() || (side == kOurs && with_all_ours)))
+      BRAID_TRY(history::add_stored_ids(store_, rows_.image(side), types[side]->id, 0, ids));
+  }
+  return ids;
+}
+
+Status BulkMerge::check_changes(const MergedTable& table, ChangeCheck& check,
+                                Conflicts& conflicts) {
+  const TableAlignment& alignment = rows_.alignment(table.type()->id);
+  BRAID_ASSIGN(history::IdMerge ids, candidates(table, alignment.rechecks_rows));
+  for (;;) {
+    BRAID_ASSIGN(const auto entry, ids.next());
+    if (!entry) return Unit{};
+    // merge_shared_rows() reports the conflicts of an aligned table.
+    BRAID_ASSIGN(const MergedChange change,
+                 alignment.is_aligned
+                     ? rows_.change(table.type()->id, entry->first)
+                     : merge_stored_row(table, rows_.image(kOurs), entry->first, conflicts));
+    BRAID_TRY(memory_.grow(conflicts.take_new_bytes()));
+    if (change.before && change.before->row == change.after && !alignment.rechecks_rows) continue;
+    BRAID_TRY(check.check(table.type(), change.before ? &change.before->row : nullptr,
+                          change.after ? &*change.after : nullptr));
+    if (new_holders_.memory_bytes() > holder_memory_.bytes())
+      BRAID_TRY(holder_memory_.grow(new_holders_.memory_bytes() - holder_memory_.bytes()));
+  }
+}
+
+Status BulkMerge::check_all_sources(const schema::EdgeType& type, ChangeCheck& check) {
+  return rows_.image(kOurs).uncached().scan(rows_.schema().from_type(type).id,
+                                            [&](const table::StoredRow& node) -> Status {
+                                              BRAID_TRY(store_.step_row());
+                                              return check.check_source(type, node.row.id);
+                                            });
+}
+
 Status BulkMerge::choose_adopted_files() {
   std::vector<SourceFile*> adopted;
   for (auto& [table, files] : files_) {
@@ -181,10 +181,15 @@ Status BulkMerge::choose_adopted_files() {
 }
 
 Result<std::optional<Deadlock>> BulkMerge::plan(Conflicts& conflicts) {
+  ChangeCheck check(rows_, draft_, &new_holders_);
   for (const TypeSlot& slot : merged_.slots) {
     if (!slot.merged) continue;
     const TableId table = type_for(rows_.schema(), merged_.slots, slot)->id;
-    BRAID_TRY(merge_shared_rows(tables_.at(table), conflicts));
+    if (rows_.is_aligned(table)) BRAID_TRY(merge_shared_rows(tables_.at(table), conflicts));
+    if (check.concerns(table, their_writes().extent(table).removed))
+      BRAID_TRY(check_changes(tables_.at(table), check, conflicts));
+    if (rows_.alignment(table).rechecks_sources)
+      BRAID_TRY(check_all_sources(*rows_.schema().edge_type(table), check));
   }
   BRAID_TRY(cross_check(rows_, writes_of(kOurs), writes_of(kTheirs), draft_));
   BRAID_ASSIGN(std::optional<Deadlock> deadlock, resolve_violations(draft_, tables_, conflicts));
@@ -194,11 +199,15 @@ Result<std::optional<Deadlock>> BulkMerge::plan(Conflicts& conflicts) {
 
 Result<history::IdMerge> BulkMerge::ids_to_write(TableId table) {
   history::IdMerge ids;
+  if (!rows_.is_aligned(table)) {
+    BRAID_ASSIGN(ids, candidates(tables_.at(table), !rows_.alignment(table).new_indexes.empty()));
+  }
   auto repaired = std::make_shared<history::IdSet>(store_);
   for (const auto& [id, row] : draft_.rows(table)) {
     if (row.is_changed()) BRAID_TRY(repaired->insert(id));
   }
   ids.add(0, std::move(repaired));
+  if (!rows_.is_aligned(table)) return ids;
   if (files(table).empty()) {
     BRAID_TRY(writes_of(kTheirs).add_ids(rows_, table, 0, ids));
   } else if (const auto& in_records = their_writes().written(table)->in_records) {
@@ -213,8 +222,13 @@ Result<history::IdMerge> BulkMerge::ids_to_write(TableId table) {
 bool BulkMerge::only_deletes() const {
   return std::ranges::all_of(tables_, [this](const auto& entry) {
     const history::WrittenRows::Extent extent = their_writes().extent(entry.first);
-    return extent.rows == extent.removed;
+    return extent.rows == extent.removed && rows_.is_aligned(entry.first);
   });
+}
+
+bool BulkMerge::reads_all_rows(const schema::RecordType& ours) const {
+  return table::drops_values(ours, table::type_of(rows_.schema(), ours.id)) ||
+         rows_.alignment(ours.id).rechecks_rows || tables_.at(ours.id).needs_rewrite();
 }
 
 std::vector<TableId> BulkMerge::tables_read() const {
@@ -222,9 +236,12 @@ std::vector<TableId> BulkMerge::tables_read() const {
   // A repair may have read any table.
   const bool has_repairs = !draft_.empty();
   const auto is_written = [&](TableId table) {
-    return has_repairs || their_writes().extent(table).rows > 0;
+    return has_repairs || !rows_.is_aligned(table) || their_writes().extent(table).rows > 0;
   };
   std::set<TableId> read;
+  for (const schema::TypeRef type : schema::types_of(inputs_.ours->schema())) {
+    if (reads_all_rows(*type.record)) read.insert(type->id);
+  }
   for (const schema::NodeType& nodes : schema.node_types()) {
     if (is_written(nodes.id)) read.insert(nodes.id);
   }
@@ -269,6 +286,31 @@ Result<bool> BulkMerge::needs_other_repairs(const history::CommitView& later, Dr
   return false;
 }
 
+Result<bool> BulkMerge::has_merged_row(const MergedTable& table, const MergedRows& merged,
+                                       const SideWrites& concurrent) {
+  const TableId id = table.type()->id;
+  if (merged.is_aligned(id) && their_writes().extent(id).rows == 0 && draft_.rows(id).empty())
+    return false;
+  history::IdMerge ids;
+  BRAID_TRY(concurrent.add_ids(merged, id, 0, ids));
+  RowVersions versions = merged.versions(id);
+  OrderedLookup planned(concurrent.earlier, *table.type().record);
+  for (;;) {
+    BRAID_TRY(store_.step_row());
+    BRAID_ASSIGN(const auto entry, ids.next());
+    if (!entry) return false;
+    BRAID_TRY(versions.seek(entry->first));
+    bool is_merged = versions.is_written(kTheirs);
+    if (!merged.is_aligned(id)) {
+      BRAID_ASSIGN(const MergedChange change, merged.change(id, entry->first));
+      is_merged = change.is_merged;
+    }
+    if (!is_merged && !draft_.rows(id).contains(entry->first)) continue;
+    BRAID_TRY(planned.seek(entry->first));
+    if (planned.stamp() != versions.of(kOurs).stamp()) return true;
+  }
+}
+
 Result<bool> BulkMerge::conflicts_with(const history::CommitView& earlier,
                                        const history::CommitView& later) {
   BRAID_TRY(store_.poll());
@@ -278,24 +320,14 @@ Result<bool> BulkMerge::conflicts_with(const history::CommitView& earlier,
                                              written_id_bytes_max(store_)));
   const MergedRows merged = rows_.with_ours(later.image);
   const SideWrites concurrent{kOurs, earlier.image, written};
-  for (const auto& [id, table] : tables_) {
-    if (their_writes().extent(id).rows == 0 && draft_.rows(id).empty()) continue;
-    history::IdMerge ids;
-    BRAID_TRY(concurrent.add_ids(merged, id, 0, ids));
-    RowVersions versions = merged.versions(id);
-    OrderedLookup planned(earlier.image, *table.type().record);
-    for (;;) {
-      BRAID_TRY(store_.step_row());
-      BRAID_ASSIGN(const auto entry, ids.next());
-      if (!entry) break;
-      BRAID_TRY(versions.seek(entry->first));
-      if (!versions.is_written(kTheirs) && !draft_.rows(id).contains(entry->first)) continue;
-      BRAID_TRY(planned.seek(entry->first));
-      if (planned.stamp() != versions.of(kOurs).stamp()) return true;
-    }
+  for (const schema::TypeRef type : schema::types_of(inputs_.ours->schema())) {
+    if (written.extent(type->id).rows == 0) continue;
+    if (reads_all_rows(*type.record)) return true;
+    BRAID_ASSIGN(const bool is_shared, has_merged_row(tables_.at(type->id), merged, concurrent));
+    if (is_shared) return true;
   }
   Draft violations(store_, merged);
-  BRAID_TRY(cross_check(merged, concurrent, writes_of(kTheirs), violations));
+  BRAID_TRY(check_later_writes(merged, concurrent, writes_of(kTheirs), violations));
   if (draft_.empty()) return !violations.empty();
   BRAID_TRY(enter_suspects(merged, violations));
   return needs_other_repairs(later, violations);

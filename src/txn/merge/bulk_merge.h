@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Plans a large merge without holding its rows (docs/decisions/0031). Planning reads the rows that
-// both sides wrote, and what cross_checks.h needs. Only conflicts and their repairs stay in memory.
-// bulk_writer.h then produces the files.
+// both sides wrote, and what cross_checks.h needs; of an unaligned table (table_alignment.h), all
+// that change. Only conflicts and their repairs stay in memory. bulk_writer.h then produces the
+// files.
 //
 // A file of theirs is adopted if no other commit of either side, and no repair, wrote one of its
 // rows. Ours then has exactly the row versions that the file replaced, and theirs still has the
@@ -13,6 +14,7 @@
 #include <optional>
 #include <vector>
 
+#include "txn/merge/change_checks.h"
 #include "txn/merge/cross_checks.h"
 
 namespace braid::merge {
@@ -23,8 +25,8 @@ class BulkMerge {
   };
 
  public:
-  /// Null if there are several merge bases, or if the schemas differ in a way that requires stored
-  /// rows to be checked or rewritten. Keeps copies of its arguments.
+  /// Null under a row policy. Keeps copies of its arguments, except of several merge bases, which
+  /// outlive it.
   static Result<std::shared_ptr<BulkMerge>> open(const history::Store& store,
                                                  const MergeInputs& inputs,
                                                  const MergedSchema& merged,
@@ -53,6 +55,8 @@ class BulkMerge {
   const history::Store& store() const { return store_; }
   const std::shared_ptr<const schema::Catalog>& catalog() const { return merged_.catalog; }
 
+  /// Whether several threads may merge rows. A merge of several bases caches the last row.
+  bool is_thread_safe() const { return inputs_.bases.size() == 1; }
   bool only_deletes() const;
   /// The tables in which a concurrent write may conflict with the plan.
   std::vector<TableId> tables_read() const;
@@ -67,6 +71,15 @@ class BulkMerge {
   Status add_their_sources(schema::TypeRef type, history::IdMerge& ids,
                            std::vector<std::size_t>& groups);
   Status merge_shared_rows(const MergedTable& table, Conflicts& conflicts);
+  /// The ids of the rows that theirs may have changed, or that are rewritten.
+  Result<history::IdMerge> candidates(const MergedTable& table, bool with_all_ours);
+  /// Merges and checks each row that changes.
+  Status check_changes(const MergedTable& table, ChangeCheck& check, Conflicts& conflicts);
+  Status check_all_sources(const schema::EdgeType& type, ChangeCheck& check);
+  /// Whether the plan depends on every row of this table of ours.
+  bool reads_all_rows(const schema::RecordType& ours) const;
+  Result<bool> has_merged_row(const MergedTable& table, const MergedRows& merged,
+                              const SideWrites& concurrent);
   Status choose_adopted_files();
   /// Enters the rows and sources of the plan's draft into that of a later version of ours.
   Status enter_suspects(const MergedRows& merged, Draft& draft);
@@ -79,6 +92,10 @@ class BulkMerge {
   MergeInputs inputs_;
   MergedSchema merged_;
   MergedTables tables_;
+  SideChanges changes_;
+  TableAlignments alignments_;
+  table::SpillMap new_holders_;
+  history::Charge holder_memory_;
   MergedRows rows_;
   Draft draft_;
   /// Of ours and theirs, since the base.

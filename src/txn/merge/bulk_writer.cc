@@ -12,6 +12,7 @@
 #include "storage/schema/schemaless.h"
 #include "storage/table/effects.h"
 #include "storage/table/schemaless_row.h"
+#include "txn/write/sorted_uniques.h"
 
 namespace braid::merge {
 namespace {
@@ -35,7 +36,6 @@ struct MergeOutput {
   columnar::ContentHash hash = {};
   std::vector<table::Pin> pins = {};
   std::vector<manifest::TableCounts> tables = {};
-  std::vector<table::TableChanges> indexed = {};
 };
 
 /// table::shown_type_name() from the column of labels or edge types.
@@ -67,13 +67,14 @@ class MergedTableWriter {
       : merge_(merge),
         store_(for_helper_thread(merge.store())),
         repairs_(merge.repairs(type->id)),
+        alignment_(merge.rows().alignment(type->id)),
         type_(type),
         shared_type_(merge.catalog(), type.record),
         out_(out),
         hash_(table::content_hash_salt(store_.graph)),
         counts_{type->id},
         buffer_memory_(store_),
-        index_memory_(store_) {
+        moved_memory_(store_) {
     for (const BulkMerge::SourceFile& file : merge.files(type->id)) {
       if (file.is_adopted) adopted_.push_back(&file);
     }
@@ -92,6 +93,10 @@ class MergedTableWriter {
       BRAID_TRY(store_.step_row());
       BRAID_ASSIGN(const auto entry, ids.next());
       if (!entry || (end != nullptr && entry->first >= *end)) break;
+      if (!alignment_.is_aligned) {
+        BRAID_TRY(write_unaligned(entry->first));
+        continue;
+      }
       BRAID_TRY(versions.seek(entry->first));
       const auto repair = repairs_.find(entry->first);
       if (repair != repairs_.end()) {
@@ -117,10 +122,9 @@ class MergedTableWriter {
     out_.tables.back().inserted += counts_.inserted;
     out_.tables.back().updated += counts_.updated;
     out_.tables.back().removed += counts_.removed;
-    if (!indexed_.empty()) out_.indexed.push_back({type_->id, std::move(indexed_)});
-    const std::uint64_t index_bytes = index_memory_.bytes();
-    index_memory_.release(index_bytes);
-    return out_.memory.grow(index_bytes);
+    const std::uint64_t moved_bytes = moved_memory_.bytes();
+    moved_memory_.release(moved_bytes);
+    return out_.memory.grow(moved_bytes);
   }
 
  private:
@@ -171,10 +175,6 @@ class MergedTableWriter {
     }
   }
 
-  bool needs_index_rows() const {
-    return out_.writer != nullptr && table::has_index_effects(*type_.record);
-  }
-
   /// Reads no rows where the counts of the file's commit are enough.
   Status count_adopted_files() {
     for (const BulkMerge::SourceFile* const file : adopted_) {
@@ -184,7 +184,7 @@ class MergedTableWriter {
           std::ranges::count(adopted_, file->commit, &BulkMerge::SourceFile::commit) ==
           std::ssize(file->commit->pins);
       const auto kind = all.inserted > 0 ? table::ChangeKind::insert : table::ChangeKind::update;
-      if (needs_index_rows() || (!has_one_kind && (type_->is_schemaless || !is_whole_commit))) {
+      if (!has_one_kind && (type_->is_schemaless || !is_whole_commit)) {
         BRAID_TRY(read_adopted(*file->pin));
       } else if (type_->is_schemaless) {
         BRAID_TRY(count_labels(*file->fragment, kind));
@@ -221,7 +221,7 @@ class MergedTableWriter {
     BRAID_TRY(cursor.seek(""));
     while (cursor.valid()) {
       BRAID_TRY(store_.step_row());
-      BRAID_ASSIGN(table::FragmentRow row, cursor.row());
+      BRAID_ASSIGN(const table::FragmentRow row, cursor.row());
       MaybeRow labelled;
       if (row.removed && type_->is_schemaless) {
         BRAID_TRY(ours.seek(row.row.id));
@@ -229,23 +229,8 @@ class MergedTableWriter {
       }
       count_adopted(table::shown_type_name(*type_.record, labelled ? *labelled : row.row),
                     table::kind_of(row), 1);
-      BRAID_TRY(keep_for_index(std::move(row)));
       BRAID_TRY(cursor.next());
     }
-    return Unit{};
-  }
-
-  /// The sequencer derives the entries of unique indexes from these rows.
-  Status keep_for_index(table::FragmentRow&& row) {
-    if (row.removed || !needs_index_rows()) return Unit{};
-    for (std::size_t i = 0; i < row.row.values.size(); ++i) {
-      const auto has_property = [i](const std::vector<schema::Member>& members) {
-        return std::ranges::count(members, schema::Member{schema::Member::Kind::property, i}) > 0;
-      };
-      if (std::ranges::none_of(type_->uniques, has_property)) row.row.values[i] = Value();
-    }
-    BRAID_TRY(index_memory_.grow(sizeof(table::RowChange) + memory_of(row.row)));
-    indexed_.push_back({table::kind_of(row), row.previous, std::move(row.row)});
     return Unit{};
   }
 
@@ -274,8 +259,28 @@ class MergedTableWriter {
     return write_change(versions.of(kOurs).stamp(), std::move(ours), std::move(merged));
   }
 
+  Status write_unaligned(const std::string& id) {
+    BRAID_ASSIGN(MergedChange change, merge_.rows().change(type_->id, id));
+    if (const auto repair = repairs_.find(id); repair != repairs_.end())
+      change.after = repair->second.after;
+    const Position stamp = change.before ? change.before->stamp : Position{};
+    MaybeRow ours = change.before ? MaybeRow(std::move(change.before->row)) : MaybeRow();
+    hash(ours, change.after);
+    return write_change(stamp, std::move(ours), std::move(change.after));
+  }
+
+  bool enters_new_index(const MaybeRow& row) const {
+    return row && std::ranges::any_of(alignment_.new_indexes, [&](std::uint32_t i) {
+             return table::unique_tuple(*type_.record, type_->uniques[i], *row).has_value();
+           });
+  }
+
   Status write_change(Position stamp, MaybeRow&& before, MaybeRow&& after) {
-    if (before == after) return Unit{};
+    if (before == after && !enters_new_index(after)) return Unit{};
+    for (const auto end : {&table::RowImage::src, &table::RowImage::dst}) {
+      if (before && after && *before.*end != *after.*end)
+        BRAID_TRY(moved_memory_.grow(commit::moved_edge_memory(before->id, *before.*end)));
+    }
     std::optional<table::StoredRow> stored;
     if (before) stored = table::StoredRow{stamp, *std::move(before)};
     table::RowChange change = summary_.add(type_, stored, std::move(after));
@@ -283,8 +288,7 @@ class MergedTableWriter {
     if (out_.writer == nullptr) return Unit{};
     table::FragmentRow row{
         std::move(change.row), change.previous, {}, change.kind == table::ChangeKind::remove};
-    BRAID_TRY(append(row));
-    return keep_for_index(std::move(row));
+    return append(row);
   }
 
   Status append(const table::FragmentRow& row) {
@@ -316,6 +320,7 @@ class MergedTableWriter {
   BulkMerge& merge_;
   history::Store store_;
   const Draft::Rows& repairs_;
+  const TableAlignment& alignment_;
   schema::TypeRef type_;
   std::shared_ptr<const schema::RecordType> shared_type_;
   MergeOutput& out_;
@@ -323,10 +328,9 @@ class MergedTableWriter {
   table::RowHash hash_;
   manifest::TableCounts counts_;
   history::Charge buffer_memory_;
-  history::Charge index_memory_;
+  history::Charge moved_memory_;
   ChangeSummary summary_;
   std::vector<table::Pin> pins_;
-  std::vector<table::RowChange> indexed_;
   /// For live rows and for removed rows. The next flush drops the second kind of file.
   std::array<OpenFile, 2> files_;
 };
@@ -337,8 +341,8 @@ Status produce_table(BulkMerge& merge, schema::TypeRef type, MergeOutput& out) {
       out.writer != nullptr ? out.writer->options().inline_budget : commit::InlineBudget{};
   BRAID_ASSIGN(const history::IdMerge ids, merge.ids_to_write(type->id));
   BRAID_ASSIGN(const auto samples, ids.sample(std::max<std::uint64_t>(small.rows_max, 1)));
-  const std::size_t ranges =
-      std::clamp<std::size_t>(samples.size() / kSamplesPerRangeMin, 1, kRangesMax);
+  const std::size_t ranges = std::clamp<std::size_t>(samples.size() / kSamplesPerRangeMin, 1,
+                                                     merge.is_thread_safe() ? kRangesMax : 1);
   std::deque<MergedTableWriter> parts;
   for (std::size_t i = 0; i <= ranges; ++i) parts.emplace_back(merge, type, out);
   BRAID_TRY(parts.back().write_adopted());
@@ -355,14 +359,31 @@ Status produce_table(BulkMerge& merge, schema::TypeRef type, MergeOutput& out) {
   return Unit{};
 }
 
+/// Takes the values of dropped types and properties out of the content hash.
+Status hash_dropped_values(const BulkMerge& merge, MergeOutput& out) {
+  const table::Image ours = merge.rows().image(kOurs).uncached();
+  table::RowHash hash(table::content_hash_salt(merge.store().graph));
+  for (const schema::TypeRef type : schema::types_of(ours.schema())) {
+    const schema::RecordType* const after = table::type_of(merge.rows().schema(), type->id);
+    if (!table::drops_values(*type.record, after)) continue;
+    BRAID_TRY(ours.scan(type->id, [&](const table::StoredRow& stored) {
+      hash.drop(*type.record, type.is_edge, stored.row, after);
+      return merge.store().step_row();
+    }));
+  }
+  for (const table::HashPart& part : hash.parts())
+    out.hash.add({part.table, part.property}, part.delta);
+  return Unit{};
+}
+
 Result<WrittenMerge> produce_merge(BulkMerge& merge, const write::Writer* writer,
                                    const Ulid& operation) {
   MergeOutput out{writer, operation, history::Charge(merge.store())};
   for (const auto& [id, table] : merge.tables()) BRAID_TRY(produce_table(merge, table.type(), out));
+  if (writer != nullptr) BRAID_TRY(hash_dropped_values(merge, out));
   WrittenMerge written{std::move(out.summary).finish(), std::move(out.pins), std::move(out.tables)};
   written.rows.memory = std::move(out.memory);
   table::ChangeSet& changes = written.rows.built.changes;
-  changes.tables = std::move(out.indexed);
   for (const auto& [part, delta] : out.hash.parts())
     changes.hash_parts.push_back({part.table, part.property, delta});
   return written;
@@ -372,7 +393,12 @@ Result<WrittenMerge> produce_merge(BulkMerge& merge, const write::Writer* writer
 
 Result<WrittenMerge> write_merge(BulkMerge& merge, const write::Writer& writer,
                                  const Ulid& operation) {
-  return produce_merge(merge, &writer, operation);
+  BRAID_ASSIGN(WrittenMerge written, produce_merge(merge, &writer, operation));
+  BRAID_ASSIGN(written.unique_entries,
+               write::sort_unique_entries(
+                   merge.store(), written.pins, {merge.catalog(), &merge.rows().schema()},
+                   merge.rows().image(kOurs).branch(), [&writer] { return writer.check_open(); }));
+  return written;
 }
 
 Result<std::vector<TypeChange>> count_merge(BulkMerge& merge) {

@@ -11,10 +11,11 @@
 namespace braid::merge {
 
 struct WrittenMerge {
-  /// Without a read set. Its change set has only the ids and values that unique indexes need.
+  /// Without a read set. Its change set has no rows.
   FinishedRows rows;
   std::vector<table::Pin> pins;
   std::vector<manifest::TableCounts> tables;
+  std::shared_ptr<state::BulkEntries> unique_entries = nullptr;
 };
 
 /// The files are durable and named by `operation`, a bulk write that has begun.

@@ -12,6 +12,8 @@
 #include "base/value/value_text.h"
 #include "formats/input/value_reader.h"
 #include "storage/table/edge_tables.h"
+#include "storage/table/named_constraints.h"
+#include "txn/merge/schemaless_columns.h"
 #include "txn/merge/violations.h"
 
 namespace braid::merge {
@@ -25,7 +27,7 @@ class ViolationResolver {
     using Kind = MergeConflict::Kind;
     const MergedTable& table = tables_.at(violation.type->id);
     Sides<Value> values;
-    std::string type_name = violation.type->name;
+    std::string type_name = violation.type_name();
     Kind kind = Kind::kCardinalityViolation;
     if (violation.kind == Violation::Kind::kCardinality) {
       for (const Side side : {kBase, kOurs, kTheirs}) {
@@ -43,7 +45,7 @@ class ViolationResolver {
       const bool is_orphan = violation.kind == Violation::Kind::kEndpoint;
       kind = is_orphan ? Kind::kOrphanEdge : Kind::kValueConstraintViolation;
       BRAID_ASSIGN(const auto rows, table.rows(violation.id));
-      type_name = table.type_name(rows);
+      if (violation.declaration == nullptr) type_name = table.type_name(rows);
       for (const Side side : {kBase, kOurs, kTheirs}) {
         values[side] = is_orphan ? table.row_value(rows[side])
                                  : table.cell_value(rows[side], violation.members);
@@ -100,11 +102,14 @@ class ViolationResolver {
   }
 
   Status set_value(const Violation& violation, const Value& value) {
-    const std::size_t property = violation.members.front().property;
+    const schema::Member& member = violation.members.back();
     BRAID_ASSIGN(Draft::Row* const row, draft_.row(violation.type->id, violation.id));
     if (!row->after) return Unit{};
-    BRAID_ASSIGN(row->after->values[property],
-                 resolution_value(*violation.type.record, property, value));
+    BRAID_ASSIGN(const Value converted,
+                 member.kind == schema::Member::Kind::field
+                     ? resolved_field(value)
+                     : resolution_value(*violation.type.record, member.property, value));
+    table::assign_member(row->after->values, member, converted);
     return Unit{};
   }
 
@@ -210,7 +215,8 @@ Result<std::optional<Deadlock>> resolve_violations(Draft& draft, const MergedTab
       const bool is_repeated = conflict.resolution && !applied.insert(conflict.id).second;
       if (is_repeated && conflict.resolution->choice != ConflictResolution::Choice::kValue) {
         const Side winner = winner_of(std::exchange(conflict.resolution, std::nullopt));
-        return std::optional(Deadlock{&tables.at(violation.type->id), winner, std::move(conflict)});
+        return std::optional(Deadlock{&tables.at(violation.type->id), winner, std::move(conflict),
+                                      violation.declaration});
       }
       if (is_repeated) conflict.resolution.reset();  // the given value breaks the constraint too
       if (!conflict.resolution) {

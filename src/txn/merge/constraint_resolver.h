@@ -23,6 +23,8 @@ struct Deadlock {
   Side winner = kOurs;
   /// Without a resolution.
   MergeConflict conflict;
+  /// As in Violation.
+  const schema::NamedDeclaration* declaration = nullptr;
 };
 
 Result<std::optional<Deadlock>> resolve_violations(Draft& draft, const MergedTables& tables,

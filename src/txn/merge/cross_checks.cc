@@ -7,6 +7,7 @@
 
 #include "storage/table/edge_tables.h"
 #include "storage/table/effects.h"
+#include "txn/merge/change_checks.h"
 
 namespace braid::merge {
 namespace {
@@ -15,10 +16,11 @@ class CrossCheck {
  public:
   CrossCheck(const MergedRows& merged, const SideWrites& ours, const SideWrites& theirs,
              Draft& draft)
-      : merged_(merged), ours_(ours), theirs_(theirs), draft_(draft) {}
+      : merged_(merged), ours_(ours), theirs_(theirs), draft_(draft), changes_(merged, draft) {}
 
   Status run() {
     for (const schema::TypeRef type : schema::types_of(merged_.schema())) {
+      if (!merged_.is_aligned(type->id)) continue;
       BRAID_TRY(check_uniques(*type.record));
       if (!type.is_edge) continue;
       for (const state::Direction direction : {state::Direction::kOut, state::Direction::kIn}) {
@@ -26,6 +28,20 @@ class CrossCheck {
         BRAID_TRY(check_endpoints(*type.edge(), direction, theirs_));
       }
       if (type.edge()->cardinality.limits()) BRAID_TRY(check_cardinality(*type.edge()));
+    }
+    return Unit{};
+  }
+
+  Status check_our_changes() {
+    for (const schema::TypeRef type : schema::types_of(merged_.schema())) {
+      if (!changes_.concerns(type->id, ours_.rows.extent(type->id).removed)) continue;
+      const auto check = [&](const std::string&, const OrderedLookup& earlier,
+                             const OrderedLookup& later) -> Status {
+        BRAID_ASSIGN(const MaybeRow before, earlier.row());
+        BRAID_ASSIGN(const MaybeRow after, later.row());
+        return changes_.check(type, before ? &*before : nullptr, after ? &*after : nullptr);
+      };
+      BRAID_TRY(for_each_written(ours_, *type.record, check));
     }
     return Unit{};
   }
@@ -122,41 +138,15 @@ class CrossCheck {
     return for_each_written(other, type, check_edge);
   }
 
-  /// The tables whose edges count against one limit.
-  struct CountedEdges {
-    std::vector<const schema::EdgeType*> tables;
-    /// Nodes with many edges, which are counted only once.
-    std::set<std::string> hubs = {};
-  };
-
-  Status check_source(CountedEdges& counted, const std::string& node) {
-    constexpr std::uint64_t kHubEdgesMin = 8;
-    if (counted.hubs.contains(node)) return Unit{};
-    std::uint64_t count = 0;
-    std::uint64_t examined = 0;
-    for (const schema::EdgeType* const type : counted.tables) {
-      BRAID_ASSIGN(const auto edges,
-                   merged_.edges(type->id, node, state::Direction::kOut, &examined));
-      count += edges.size();
-    }
-    if (examined >= kHubEdgesMin) counted.hubs.insert(node);
-    const schema::EdgeType& type = *counted.tables.front();
-    if (count >= type.cardinality.min && (!type.cardinality.max || count <= *type.cardinality.max))
-      return Unit{};
-    BRAID_ASSIGN(const bool exists, merged_.exists(merged_.schema().from_type(type).id, node));
-    // If a missing node has edges, a repair may restore it.
-    return exists || count > 0 ? draft_.recheck_source(type.id, node) : Status(Unit{});
-  }
-
   Status check_cardinality(const schema::EdgeType& first) {
-    CountedEdges counted{table::tables_with_same_source(merged_.schema(), first)};
-    if (counted.tables.front() != &first) return Unit{};
+    const auto counted = table::tables_with_same_source(merged_.schema(), first);
+    if (counted.front() != &first) return Unit{};
     const schema::NodeType& nodes = merged_.schema().from_type(first);
     std::vector<TableId> tables;
-    for (const schema::EdgeType* const type : counted.tables) tables.push_back(type->id);
+    for (const schema::EdgeType* const type : counted) tables.push_back(type->id);
     if (first.cardinality.min > 0) tables.push_back(nodes.id);
     const SideWrites& writes = smaller_side(tables);
-    for (const schema::EdgeType* const type : counted.tables) {
+    for (const schema::EdgeType* const type : counted) {
       OrderedLookup other(merged_.image(other_than(writes).side), *type);
       const auto check = [&](const std::string& id, const OrderedLookup& before,
                              const OrderedLookup& after) -> Status {
@@ -164,7 +154,8 @@ class CrossCheck {
         std::set<std::string> sources;
         for (const OrderedLookup* const version : {&before, &after, &std::as_const(other)}) {
           BRAID_ASSIGN(const MaybeRow edge, version->row());
-          if (edge && sources.insert(edge->src).second) BRAID_TRY(check_source(counted, edge->src));
+          if (edge && sources.insert(edge->src).second)
+            BRAID_TRY(changes_.check_source(first, edge->src));
         }
         return Unit{};
       };
@@ -172,7 +163,7 @@ class CrossCheck {
     }
     if (first.cardinality.min == 0) return Unit{};
     return for_each_written(writes, nodes, [&](const std::string& id, const auto&, const auto&) {
-      return check_source(counted, id);
+      return changes_.check_source(first, id);
     });
   }
 
@@ -180,6 +171,7 @@ class CrossCheck {
   const SideWrites& ours_;
   const SideWrites& theirs_;
   Draft& draft_;
+  ChangeCheck changes_;
 };
 
 }  // namespace
@@ -197,14 +189,18 @@ Status cross_check(const MergedRows& merged, const SideWrites& ours, const SideW
   return CrossCheck(merged, ours, theirs, draft).run();
 }
 
+Status check_later_writes(const MergedRows& merged, const SideWrites& ours,
+                          const SideWrites& theirs, Draft& draft) {
+  CrossCheck check(merged, ours, theirs, draft);
+  BRAID_TRY(check.run());
+  return check.check_our_changes();
+}
+
 Status check_combined_row(const MergedRows& merged, const schema::RecordType& type,
                           const Sides<MaybeRow>& sides, const table::RowImage& row, Draft& draft) {
   if (row == sides[kOurs] || row == sides[kTheirs]) return Unit{};
-  if (!check_values(type, row)) {
-    BRAID_ASSIGN(Draft::Row* const invalid, draft.row(type.id, row.id));
-    invalid->is_rechecked = true;
-  }
-  for (std::uint32_t i = 0; i < type.uniques.size(); ++i) {
+  BRAID_ASSIGN(const bool has_tuples, check_own_values(type, row, draft));
+  for (std::uint32_t i = 0; has_tuples && i < type.uniques.size(); ++i) {
     const auto tuple = table::unique_tuple(type, type.uniques[i], row);
     const auto is_indexed_on = [&](Side side) {
       return sides[side] && table::unique_tuple(type, type.uniques[i], *sides[side]) == tuple;

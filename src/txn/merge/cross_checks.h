@@ -2,6 +2,7 @@
 // Finds the constraints that a bulk merge breaks, and puts the rows involved into a draft, where
 // violations.h reports them. Each side is valid by itself, so a violation needs a change of both.
 // It is therefore enough to read the changes of one side, and each constraint takes the smaller.
+// That holds only for aligned tables; change_checks.h covers the others.
 // Threads: one.
 #pragma once
 
@@ -26,6 +27,10 @@ struct SideWrites {
 /// merge is known to be valid. Rows that combine values of both sides need check_combined_row().
 Status cross_check(const MergedRows& merged, const SideWrites& ours, const SideWrites& theirs,
                    Draft& draft);
+
+/// cross_check() and a ChangeCheck for rows that ours wrote later, and that theirs has not changed.
+Status check_later_writes(const MergedRows& merged, const SideWrites& ours,
+                          const SideWrites& theirs, Draft& draft);
 
 /// For a row of the result that may equal neither ours nor theirs.
 Status check_combined_row(const MergedRows& merged, const schema::RecordType& type,

@@ -4,24 +4,16 @@
 #include <algorithm>
 #include <utility>
 
+#include "storage/schema/default_value.h"
 #include "storage/schema/evolution.h"
+#include "storage/schema/named_rules.h"
 #include "storage/state/keys.h"
 #include "storage/table/effects.h"
 #include "storage/table/validators.h"
 #include "txn/merge/merged_rows.h"
+#include "txn/merge/schema_step.h"
 
 namespace braid::merge {
-namespace {
-
-bool has_other_endpoints(const schema::Schema& before, const schema::Schema& after, TableId table) {
-  const schema::EdgeType* const was = before.edge_type(table);
-  const schema::EdgeType* const is = after.edge_type(table);
-  return was != nullptr && is != nullptr &&
-         (before.from_type(*was).id != after.from_type(*is).id ||
-          before.to_type(*was).id != after.to_type(*is).id);
-}
-
-}  // namespace
 
 std::uint64_t memory_of(const table::RowImage& row) {
   std::uint64_t bytes = row.id.size() + row.src.size() + row.dst.size();
@@ -30,6 +22,7 @@ std::uint64_t memory_of(const table::RowImage& row) {
 }
 
 bool has_new_required(const schema::RecordType& before, const schema::RecordType& after) {
+  if (schema::has_new_value_constraint(before, after)) return true;
   return std::ranges::any_of(after.properties, [&](const schema::Property& property) {
     return !property.type.nullable && before.property(property.id) == nullptr;
   });
@@ -61,32 +54,11 @@ bool Draft::empty() const {
 Status Draft::adopt_schema() {
   const schema::Schema& before = stored_.schema();
   if (&before == &schema_) return Unit{};
-  const std::vector<SchemaChange> changes = schema::list_changes(before, schema_);
-  for (const schema::TypeRef type : schema::types_of(before)) {
-    const schema::RecordType* const after = table::type_of(schema_, type->id);
-    const bool is_tightened =
-        after != nullptr && (has_new_required(*type.record, *after) ||
-                             std::ranges::any_of(changes, [&](const SchemaChange& change) {
-                               return change.kind == SchemaChange::Kind::kTighten &&
-                                      change.type == after->name &&
-                                      change.is_edge == type.is_edge && !change.property.empty();
-                             }));
-    BRAID_TRY(adopt_table(*type.record, type.is_edge, is_tightened));
-  }
+  const SchemaStep step(before, schema_);
+  for (const schema::TypeRef type : schema::types_of(before))
+    BRAID_TRY(adopt_table(*type.record, type.is_edge, step));
   for (const schema::EdgeType& edge : schema_.edge_types()) {
-    const schema::EdgeType* const was = before.edge_type(edge.id);
-    const bool is_same_source = was != nullptr && !has_other_endpoints(before, schema_, edge.id);
-    const schema::Cardinality held = is_same_source ? was->cardinality : schema::Cardinality{};
-    const bool has_lower_max =
-        was != nullptr && edge.cardinality.max && (!held.max || edge.cardinality.max < held.max);
-    const bool may_lose_edges =
-        was != nullptr && edge.cardinality.min > 0 &&
-        std::ranges::any_of(before.tables_of(*was), [&](const schema::EdgeType& other) {
-          const schema::EdgeType* const kept = schema_.edge_type(other.id);
-          return kept == nullptr || kept->first_table != edge.first_table;
-        });
-    if (edge.cardinality.min > held.min || has_lower_max || may_lose_edges)
-      new_cardinalities_.insert(edge.id);
+    if (step.tightens_cardinality(edge.id)) new_cardinalities_.insert(edge.id);
   }
   return Unit{};
 }
@@ -100,7 +72,7 @@ bool keeps_unique_index(const schema::RecordType& before, const schema::RecordTy
   return std::ranges::equal(before.uniques[constraint], after.uniques[constraint],
                             [&](const schema::Member& a, const schema::Member& b) {
                               if (a.kind != schema::Member::Kind::property || b.kind != a.kind)
-                                return a.kind == b.kind;
+                                return a.kind == b.kind && a.name == b.name;
                               const schema::Property& was = before.properties[a.property];
                               const schema::Property& is = after.properties[b.property];
                               return was.id == is.id && was.type.kind == is.type.kind;
@@ -113,14 +85,12 @@ bool Draft::is_index_kept(TableId table, std::uint32_t constraint) const {
          keeps_unique_index(*before, *table::type_of(schema_, table), constraint);
 }
 
-Status Draft::adopt_table(const schema::RecordType& before, bool is_edge, bool is_tightened) {
+Status Draft::adopt_table(const schema::RecordType& before, bool is_edge, const SchemaStep& step) {
   const schema::RecordType* const after = table::type_of(schema_, before.id);
-  std::vector<std::uint32_t> new_indexes;
-  for (std::uint32_t i = 0; after != nullptr && i < after->uniques.size(); ++i) {
-    if (!is_index_kept(before.id, i)) new_indexes.push_back(i);
-  }
+  const std::vector<std::uint32_t> new_indexes = step.new_indexes(before.id);
+  const bool is_tightened = step.tightens_values(before.id);
   const bool drops = table::drops_values(before, after);
-  const bool has_new_endpoints = has_other_endpoints(stored_.schema(), schema_, before.id);
+  const bool has_new_endpoints = step.changes_endpoints(before.id);
   if (!drops && !is_tightened && !has_new_endpoints && new_indexes.empty()) return Unit{};
   depend_on(before.id);
   return stored_.uncached().scan(before.id, [&](const table::StoredRow& stored) -> Status {
@@ -186,6 +156,7 @@ Result<Draft::Row*> Draft::enter(TableId table, const std::string& id,
   }
   if (stored) {
     row.after = stored->row;
+    schema::fill_defaults(*table::type_of(schema_, table), row.after->values);
     row.before = std::move(stored);
   }
   return &row;

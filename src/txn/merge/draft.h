@@ -21,6 +21,7 @@
 namespace braid::merge {
 
 class MergedRows;
+class SchemaStep;
 
 class Draft {
  public:
@@ -95,7 +96,7 @@ class Draft {
   FinishedRows finish() &&;
 
  private:
-  Status adopt_table(const schema::RecordType& before, bool is_edge, bool is_tightened);
+  Status adopt_table(const schema::RecordType& before, bool is_edge, const SchemaStep& step);
   bool is_index_kept(TableId table, std::uint32_t constraint) const;
   void note_dropped(const schema::RecordType& before, const schema::RecordType* after,
                     const table::RowImage& row);

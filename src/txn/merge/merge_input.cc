@@ -13,9 +13,12 @@ namespace {
 Result<bool> has_values_beyond(const history::Store& store, const MergeInput& base,
                                schema::TypeRef before, const MergeInput& side,
                                schema::TypeRef after, std::optional<std::size_t> property,
-                               const history::IdSet& ids) {
+                               history::IdMerge ids) {
   const schema::Pairing pairing = schema::pair_properties(*before.record, *after.record);
-  for (const std::string& id : ids.ids()) {
+  for (;;) {
+    BRAID_ASSIGN(const auto entry, ids.next());
+    if (!entry) break;
+    const std::string& id = entry->first;
     BRAID_TRY(store.step_row());
     BRAID_ASSIGN(const MaybeRow is, side.row(after->id, id));
     if (!is) continue;
@@ -32,6 +35,11 @@ Result<bool> has_values_beyond(const history::Store& store, const MergeInput& ba
 }
 
 }  // namespace
+
+std::uint64_t written_id_bytes_max(const history::Store& store) {
+  constexpr std::uint64_t kBytesMax = std::uint64_t{32} << 20U;
+  return std::min(kBytesMax, store.budget ? store.budget->bytes_max() / 4 : UINT64_MAX);
+}
 
 Result<MaybeRow> CommitInput::row(TableId table, const std::string& id) const {
   BRAID_ASSIGN(auto stored, view_.image.row(table, id));
@@ -67,17 +75,17 @@ schema::TypeRef SideChanges::counterpart(const schema::Schema& from, const schem
 Result<const history::WrittenRows*> SideChanges::written_between(const View& from, const View& to) {
   auto found = written_.find({&from, &to});
   if (found == written_.end()) {
-    BRAID_ASSIGN(auto written, history::WrittenRows::between(store_, root_, from, to));
+    BRAID_ASSIGN(auto written, history::WrittenRows::between(store_, root_, from, to,
+                                                             written_id_bytes_max(store_)));
     found = written_.emplace(std::pair(&from, &to), std::move(written)).first;
   }
   return &found->second;
 }
 
-Result<history::IdSet> SideChanges::candidates(const MergeInputs& inputs, Side side,
-                                               schema::TypeRef type) {
-  history::IdSet ids(store_);
-  if (!type) return ids;
+Result<history::IdMerge> SideChanges::candidates(const MergeInputs& inputs, Side side,
+                                                 schema::TypeRef type) {
   history::IdMerge merged;
+  if (!type) return merged;
   std::set<const View*> bases;
   for (const MergeInput* const base : inputs.bases) {
     for (const View* const commit : base->commits()) bases.insert(commit);
@@ -92,21 +100,28 @@ Result<history::IdSet> SideChanges::candidates(const MergeInputs& inputs, Side s
           written->add_candidates(counterpart(base->image.schema(), schema, own), own, 0, merged));
     }
   }
-  for (;;) {
-    BRAID_ASSIGN(const auto entry, merged.next());
-    if (!entry) return ids;
-    BRAID_TRY(ids.insert(entry->first));
-  }
+  return merged;
 }
 
 Result<MergedSchema> merge_schemas(const MergeInputs& inputs, SideChanges& changes,
                                    const std::map<std::size_t, Side>& relaxed,
-                                   const IdSupply& supply, Conflicts& conflicts) {
+                                   const RelaxedNames& relaxed_names, const IdSupply& supply,
+                                   Conflicts& conflicts) {
   std::vector<const schema::Schema*> bases;
   std::vector<Interfaces> base_interfaces;
   for (const MergeInput* const base : inputs.bases) {
     bases.push_back(&base->schema());
     base_interfaces.push_back(interfaces_of(base->schema()));
+  }
+  const auto is_of_other_kind = [&](const schema::Schema* side) {
+    return side->is_schemaless() != inputs.ours->schema().is_schemaless();
+  };
+  if (is_of_other_kind(&inputs.theirs->schema()) || std::ranges::any_of(bases, is_of_other_kind)) {
+    return Error(ErrorCode::unsupported,
+                 "a merge, revert or cherry-pick cannot cross the conversion to a typed graph")
+        .with("remedy",
+              "copy the rows with export and load, or create a branch from a commit "
+              "before the conversion, merge there, and convert that branch");
   }
   MergedSchema merged;
   merged.slots = align_schemas({bases.front(), &inputs.ours->schema(), &inputs.theirs->schema()},
@@ -129,7 +144,9 @@ Result<MergedSchema> merge_schemas(const MergeInputs& inputs, SideChanges& chang
   const Interfaces interfaces =
       merge_interfaces(base_interfaces, interfaces_of(inputs.ours->schema()),
                        interfaces_of(inputs.theirs->schema()), merged.slots, conflicts);
-  BRAID_ASSIGN(merged.catalog, merged_catalog(merged.slots, interfaces,
+  auto named = merge_named(bases, inputs.ours->schema(), inputs.theirs->schema(), merged.slots,
+                           relaxed_names, conflicts);
+  BRAID_ASSIGN(merged.catalog, merged_catalog(merged.slots, interfaces, std::move(named),
                                               {inputs.of(kBase).catalog(), inputs.ours->catalog(),
                                                inputs.theirs->catalog()},
                                               supply));

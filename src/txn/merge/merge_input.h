@@ -15,6 +15,7 @@
 #include "txn/history/diff.h"
 #include "txn/merge/conflicts.h"
 #include "txn/merge/merged_catalog.h"
+#include "txn/merge/named_merge.h"
 
 namespace braid::merge {
 
@@ -69,6 +70,9 @@ struct MergeInputs {
   }
 };
 
+/// For the ids that one side wrote in log records. Beyond it, their tables are scanned.
+std::uint64_t written_id_bytes_max(const history::Store& store);
+
 /// Finds the rows that a side may have changed, and remembers what it has read for that.
 class SideChanges {
  public:
@@ -78,7 +82,7 @@ class SideChanges {
 
   const history::Store& store() const { return store_; }
   /// The ids of the rows of `type`, a type of the side, that may differ from a version of the base.
-  Result<history::IdSet> candidates(const MergeInputs& inputs, Side side, schema::TypeRef type);
+  Result<history::IdMerge> candidates(const MergeInputs& inputs, Side side, schema::TypeRef type);
 
  private:
   using View = history::CommitView;
@@ -103,6 +107,7 @@ struct MergedSchema {
 /// Merges the definitions, as merge_definitions() does, into a catalog. Errors: merged_catalog().
 Result<MergedSchema> merge_schemas(const MergeInputs& inputs, SideChanges& changes,
                                    const std::map<std::size_t, Side>& relaxed,
-                                   const IdSupply& supply, Conflicts& conflicts);
+                                   const RelaxedNames& relaxed_names, const IdSupply& supply,
+                                   Conflicts& conflicts);
 
 }  // namespace braid::merge

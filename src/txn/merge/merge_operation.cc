@@ -101,14 +101,15 @@ Result<MergePlan> plan_branch_merge(const history::Store& store, const CommitVie
         PlannedCommit{}};
   }
   BRAID_ASSIGN(const CommitView theirs, history::view_of(store, root, source));
-  VirtualBases virtual_bases(store, root);
-  const Result<BaseVersions> versions = virtual_bases.of(bases);
+  const auto virtual_bases = std::make_shared<VirtualBases>(store, root);
+  const Result<BaseVersions> versions = virtual_bases->of(bases);
   if (!versions) return base_error(versions.error());
   BRAID_ASSIGN(MergePlan plan, plan_three_way(store, base, *versions, target, theirs, strategy,
                                               session.resolutions, context));
   if (!plan.commit) return plan;
   if (base == target.branch.head) plan.result.outcome = Outcome::kFastForward;
   plan.result.source_deleted = session.delete_source;
+  plan.commit->bases = virtual_bases;
   plan.commit->merge = commit::MergeSource{theirs.branch, base, deleted};
   plan.commit->fits_head = [&store, source, bases](const CommitView& head) -> Result<bool> {
     BRAID_ASSIGN(const auto pending, find_session(head));

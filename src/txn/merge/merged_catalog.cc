@@ -162,6 +162,7 @@ schema::TypeRef type_for(const schema::Schema& schema, const std::vector<TypeSlo
 
 Result<std::shared_ptr<const schema::Catalog>> merged_catalog(
     std::vector<TypeSlot> types, const Interfaces& interfaces,
+    std::vector<schema::NamedDeclaration> named,
     const Sides<std::shared_ptr<const schema::Catalog>>& catalogs, const IdSupply& supply) {
   const std::shared_ptr<const schema::Catalog>& ours = catalogs[kOurs];
   const schema::Catalog& theirs = *catalogs[kTheirs];
@@ -173,9 +174,17 @@ Result<std::shared_ptr<const schema::Catalog>> merged_catalog(
   const bool prefers_theirs =
       ours->text() == catalogs[kBase]->text() && ours->text() != theirs.text();
   const bool is_theirs = (!is_ours || prefers_theirs) && is_that_of(kTheirs);
-  if (is_ours && !is_theirs) return ours;
-  BRAID_ASSIGN(schema::Schema schema, is_theirs ? schema::resolve(theirs.schema().document())
-                                                : generate_schema(types, interfaces));
+  if (is_ours && !is_theirs && named == ours->schema().document().named) return ours;
+  schema::Document document = (is_theirs ? theirs : *ours).schema().document();
+  if (!is_ours && !is_theirs) {
+    BRAID_ASSIGN(const schema::Schema generated, generate_schema(types, interfaces));
+    document = generated.document();
+  }
+  document.named = std::move(named);
+  if (is_ours && document == ours->schema().document()) return ours;
+  Result<schema::Schema> resolved = schema::resolve(std::move(document));
+  if (!resolved) return invalid_combination(resolved.error().message());
+  schema::Schema& schema = *resolved;
   IdChooser chooser(*ours, supply);
   schema::StableIds ids;
   ids.nodes.resize(schema.node_types().size());

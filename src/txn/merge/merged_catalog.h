@@ -28,6 +28,7 @@ struct IdSupply {
 /// valid schema.
 Result<std::shared_ptr<const schema::Catalog>> merged_catalog(
     std::vector<TypeSlot> types, const Interfaces& interfaces,
+    std::vector<schema::NamedDeclaration> named,
     const Sides<std::shared_ptr<const schema::Catalog>>& catalogs, const IdSupply& supply);
 
 /// The type of `schema` that a merged slot became.

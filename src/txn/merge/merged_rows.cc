@@ -10,6 +10,13 @@
 
 namespace braid::merge {
 
+bool is_mistyped(const schema::RecordType& type, const table::RowImage& row) {
+  for (std::size_t i = 0; i < row.values.size(); ++i) {
+    if (!table::check_assigned(type, i, row.values[i])) return true;
+  }
+  return false;
+}
+
 Status RowVersions::seek(const std::string& id) {
   for (OrderedLookup& side : sides_) BRAID_TRY(side.seek(id));
   return Unit{};
@@ -35,8 +42,17 @@ Result<MaybeRow> MergedRows::combine(TableId table, const std::string& id,
   return merge_row(tables_.at(table), id, std::move(rows), {}, unreported);
 }
 
+Result<MergedChange> MergedRows::change(TableId table, const std::string& id) const {
+  Conflicts unreported = new_conflicts();
+  return merge_stored_row(tables_.at(table), image(kOurs), id, unreported);
+}
+
 Result<MaybeRow> MergedRows::row(TableId table, const std::string& id) const {
   BRAID_TRY(store_.step_row());
+  if (!is_aligned(table)) {
+    BRAID_ASSIGN(MergedChange merged, change(table, id));
+    return std::move(merged.after);
+  }
   RowVersions found = versions(table);
   BRAID_TRY(found.seek(id));
   if (!found.is_written(kOurs)) return found.of(kTheirs).row();
@@ -46,6 +62,13 @@ Result<MaybeRow> MergedRows::row(TableId table, const std::string& id) const {
 }
 
 Result<bool> MergedRows::exists(TableId table, const std::string& id) const {
+  int count = 0;
+  for (const Side side : {kOurs, kTheirs}) {
+    if (!type_on(side, table)) break;
+    BRAID_ASSIGN(const auto found, image(side).find(type_on(side, table)->id, id));
+    if (!found) break;
+    if (++count == 2) return true;
+  }
   BRAID_ASSIGN(const MaybeRow merged, row(table, id));
   return merged.has_value();
 }
@@ -56,10 +79,11 @@ Result<std::vector<std::string>> MergedRows::edges(TableId table, const std::str
   std::map<std::string, int> side_counts;
   for (const Side side : {kOurs, kTheirs}) {
     if (!type_on(side, table)) continue;
-    BRAID_TRY(image(side).edges(table, node, direction, [&](const table::AdjacentEdge& edge) {
-      ++side_counts[std::string(edge.id)];
-      return store_.step_row();
-    }));
+    BRAID_TRY(image(side).edges(type_on(side, table)->id, node, direction,
+                                [&](const table::AdjacentEdge& edge) {
+                                  ++side_counts[std::string(edge.id)];
+                                  return store_.step_row();
+                                }));
   }
   if (examined != nullptr) *examined += side_counts.size();
   std::vector<std::string> ids;
@@ -78,11 +102,17 @@ Result<std::vector<std::string>> MergedRows::holders(TableId table, std::uint32_
   const schema::RecordType& type = *tables_.at(table).type().record;
   std::vector<std::string> ids;
   for (const Side side : {kOurs, kTheirs}) {
-    if (!type_on(side, table)) continue;
-    BRAID_ASSIGN(const auto id, image(side).unique_holder(table, constraint, tuple));
+    std::optional<std::string> id;
+    if (side == kTheirs && !is_aligned(table)) {
+      BRAID_ASSIGN(id, new_holders_.get_text({table, tuple, constraint}));
+    } else if (const schema::TypeRef own = type_on(side, table);
+               own && own->id == table && keeps_unique_index(*own.record, type, constraint)) {
+      BRAID_ASSIGN(id, image(side).unique_holder(table, constraint, tuple));
+    }
     if (!id || std::ranges::count(ids, *id) > 0) continue;
     BRAID_ASSIGN(const MaybeRow merged, row(table, *id));
-    if (merged && table::unique_tuple(type, type.uniques[constraint], *merged) == tuple)
+    if (merged && !is_mistyped(type, *merged) &&
+        table::unique_tuple(type, type.uniques[constraint], *merged) == tuple)
       ids.push_back(*id);
   }
   return ids;

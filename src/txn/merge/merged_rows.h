@@ -8,10 +8,16 @@
 #include <string>
 #include <vector>
 
+#include "storage/table/spill_map.h"
 #include "txn/merge/constraint_resolver.h"
 #include "txn/merge/ordered_lookup.h"
+#include "txn/merge/row_merge.h"
+#include "txn/merge/table_alignment.h"
 
 namespace braid::merge {
+
+/// Whether a value does not have the type of its property. Such a row has no unique tuples.
+bool is_mistyped(const schema::RecordType& type, const table::RowImage& row);
 
 /// The three versions of one row after another, in ascending order of id.
 class RowVersions {
@@ -31,14 +37,18 @@ class RowVersions {
 
 class MergedRows {
  public:
-  /// All but `conflicts`, whose strategy and resolutions are copied, outlive this. Requires: tables
-  /// and properties have the same ids in `schema` and in the images that have them.
+  /// All but `conflicts`, whose strategy and resolutions are copied, outlive this. `new_holders`
+  /// has a row for each unique value of an unaligned table that our indexes lack.
   MergedRows(const history::Store& store, const Sides<const table::Image*>& images,
-             const schema::Schema& schema, const MergedTables& tables, const Conflicts& conflicts)
+             const schema::Schema& schema, const MergedTables& tables,
+             const TableAlignments& alignments, const table::SpillMap& new_holders,
+             const Conflicts& conflicts)
       : store_(store),
         images_(images),
         schema_(schema),
         tables_(tables),
+        alignments_(alignments),
+        new_holders_(new_holders),
         strategy_(conflicts.strategy()),
         resolutions_(conflicts.resolutions()) {}
   /// The same merge into a later version of ours.
@@ -50,19 +60,24 @@ class MergedRows {
   schema::TypeRef type_on(Side side, TableId table) const {
     return tables_.at(table).slot().types[side];
   }
+  const TableAlignment& alignment(TableId table) const { return alignments_.at(table); }
+  bool is_aligned(TableId table) const { return alignment(table).is_aligned; }
+  /// Of an unaligned table, only the stamps of ours have a meaning.
   RowVersions versions(TableId table) const { return {images_, *tables_.at(table).type().record}; }
 
   /// An empty list with the strategy and resolutions of this merge, which outlives it.
   Conflicts new_conflicts() const { return {strategy_, resolutions_}; }
   /// merge_row() without reporting conflicts.
   Result<MaybeRow> combine(TableId table, const std::string& id, Sides<MaybeRow> rows) const;
+  /// merge_stored_row() without reporting conflicts.
+  Result<MergedChange> change(TableId table, const std::string& id) const;
   Result<MaybeRow> row(TableId table, const std::string& id) const;
   Result<bool> exists(TableId table, const std::string& id) const;
   /// The ids of the edges at a node. Adds to `examined` how many the two sides have there.
   Result<std::vector<std::string>> edges(TableId table, const std::string& node,
                                          state::Direction direction,
                                          std::uint64_t* examined = nullptr) const;
-  /// The rows that have a unique tuple both in the result and on one of the sides.
+  /// The rows that have a unique tuple both in the result and in an index or `new_holders`.
   Result<std::vector<std::string>> holders(TableId table, std::uint32_t constraint,
                                            const std::string& tuple) const;
 
@@ -71,6 +86,8 @@ class MergedRows {
   Sides<const table::Image*> images_;
   const schema::Schema& schema_;
   const MergedTables& tables_;
+  const TableAlignments& alignments_;
+  const table::SpillMap& new_holders_;
   MergeStrategy strategy_;
   Resolutions resolutions_;
 };

@@ -7,7 +7,9 @@
 
 #include "base/value/convert.h"
 #include "base/value/value_codec.h"
+#include "storage/schema/default_value.h"
 #include "storage/schema/schemaless.h"
+#include "storage/table/named_constraints.h"
 #include "storage/table/schemaless_row.h"
 #include "txn/history/history.h"
 
@@ -17,12 +19,13 @@ namespace {
 using MemberKind = schema::Member::Kind;
 
 std::string member_name(const schema::RecordType& type, const schema::Member& member) {
+  if (member.kind == MemberKind::field) return member.name;
   if (member.kind == MemberKind::property) return type.properties[member.property].name;
   return member.kind == MemberKind::source ? "from" : "to";
 }
 
 Value member_value(const table::RowImage& row, const schema::Member& member) {
-  if (member.kind == MemberKind::property) return row.values[member.property];
+  if (!member.is_endpoint()) return table::value_of_member(row.values, member);
   return member.kind == MemberKind::source ? row.src : row.dst;
 }
 
@@ -71,6 +74,8 @@ table::RowImage MergedTable::convert(const table::RowImage& stored, const Column
       out.values[i] = fallback->values[i];
     }
   }
+  // On all sides alike, so that a default which a schema change has stored is no update.
+  schema::fill_defaults(*type_.record, out.values);
   return out;
 }
 
@@ -115,6 +120,9 @@ bool MergedTable::needs_rewrite() const {
   if (!continues_ours()) return slot_.types[kOurs] || !bases_.empty();
   for (std::size_t i = 0; i < type_->properties.size(); ++i) {
     const std::optional<std::size_t>& ours = columns_[kOurs][i];
+    if (!type_->properties[i].default_value.is_null() &&
+        (!ours || slot_.types[kOurs]->properties[*ours].type.nullable))
+      return true;
     const auto has_it = [i](const BaseTable& base) { return base.columns[i].has_value(); };
     if (ours ? slot_.types[kOurs]->properties[*ours].id != type_->properties[i].id
              : std::ranges::any_of(bases_, has_it))
@@ -198,6 +206,8 @@ Value MergedTable::row_value(const std::optional<table::RowImage>& row) const {
 
 Value MergedTable::cell_value(const std::optional<table::RowImage>& row, const Cell& cell) const {
   if (!row) return {};
+  if (!cell.empty() && cell.front().kind == MemberKind::label)
+    return cell_value(row, Cell(cell.begin() + 1, cell.end()));
   if (cell.size() == 1) return member_value(*row, cell.front());
   Value::Object object;
   for (const schema::Member& member : cell) {
@@ -232,8 +242,11 @@ bool same_cell(const table::RowImage& left, const table::RowImage& right, const 
 
 void copy_cell(const table::RowImage& from, table::RowImage& to, const Cell& cell) {
   for (const schema::Member& member : cell) {
-    if (member.kind == MemberKind::property)
-      to.values[member.property] = from.values[member.property];
+    if (member.kind == MemberKind::label && from.values[member.property].is<std::string>()) {
+      to.values[member.property] = from.values[member.property];  // the type of an edge
+    } else if (!member.is_endpoint()) {
+      table::assign_member(to.values, member, table::value_of_member(from.values, member));
+    }
     if (member.kind == MemberKind::source) to.src = from.src;
     if (member.kind == MemberKind::target) to.dst = from.dst;
   }

@@ -65,13 +65,14 @@ Result<commit::Outcome> commit_bulk(const write::Gateway& gateway, commit::Prepa
   if (planned.totals != nullptr) *planned.totals = std::move(written.rows.totals);
   change.revision.moved_edges = std::move(written.rows.moved_edges);
   if (written.pins.empty()) {
-    change.build = [](const table::Image&) -> Result<table::BuiltChanges> {
-      return table::BuiltChanges{};
+    change.build = [&](const table::Image&) -> Result<table::BuiltChanges> {
+      return std::move(written.rows.built);
     };
     BRAID_TRY(commit::prepare_inline(change, target.image, writer.env().random));
     change.build = nullptr;
   } else {
     change.built = std::move(written.rows.built);
+    change.unique_entries = std::move(written.unique_entries);
     commit::prepare_staged(change, std::move(written.pins), std::move(written.tables), nullptr,
                            change.schema(target.image), writer.env().random);
   }

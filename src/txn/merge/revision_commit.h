@@ -31,6 +31,8 @@ struct PlannedCommit {
   std::function<Result<bool>(const history::CommitView& head)> fits_head = {};
   /// Receives the totals of `bulk`.
   std::vector<TypeChange>* totals = nullptr;
+  /// Keeps alive the merge bases that `bulk` reads.
+  std::shared_ptr<const void> bases = nullptr;
 };
 
 /// Plans on the head of the target branch. Nullopt: nothing is to be written.

@@ -126,4 +126,30 @@ Result<MaybeRow> merge_row(const MergedTable& table, const std::string& id, Side
   return RowMerger(table, id, std::move(rows), std::move(rivals), conflicts).run();
 }
 
+Result<MergedChange> merge_stored_row(const MergedTable& table, const table::Image& ours,
+                                      const std::string& id, Conflicts& conflicts) {
+  const Sides<schema::TypeRef>& types = table.slot().types;
+  MergedChange change;
+  if (!types[kOurs] && !types[kTheirs]) return change;
+  BRAID_ASSIGN(BaseRow base, table.base_row(id));
+  Sides<MaybeRow> rows;
+  rows[kBase] = std::move(base.row);
+  BRAID_ASSIGN(rows[kTheirs], table.row(kTheirs, id, rows[kBase]));
+  if (types[kOurs]) {
+    BRAID_ASSIGN(change.before, ours.row(types[kOurs]->id, id));
+  }
+  change.is_merged = !base.rivals.empty() || rows[kTheirs] != rows[kBase] || table.needs_rewrite();
+  if (change.is_merged) {
+    rows[kOurs] = table.project(kOurs, change.before ? &change.before->row : nullptr, rows[kBase]);
+    BRAID_ASSIGN(change.after,
+                 merge_row(table, id, std::move(rows), std::move(base.rivals), conflicts));
+  }
+  if (!table.continues_ours()) change.before.reset();
+  if (!change.before) return change;
+  change.before->row =
+      table::convert_row(std::move(change.before->row), *types[kOurs].record, *table.type().record);
+  if (!change.is_merged) change.after = change.before->row;
+  return change;
+}
+
 }  // namespace braid::merge

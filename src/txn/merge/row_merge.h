@@ -15,4 +15,17 @@ namespace braid::merge {
 Result<MaybeRow> merge_row(const MergedTable& table, const std::string& id, Sides<MaybeRow> rows,
                            std::vector<MaybeRow> rivals, Conflicts& conflicts);
 
+/// What a merge does to one of our rows.
+struct MergedChange {
+  /// In the columns of the result. Not set either if the result does not continue our table.
+  std::optional<table::StoredRow> before;
+  MaybeRow after;
+  /// False if the row stays as ours has it, whatever that is.
+  bool is_merged = false;
+};
+
+/// Reads the versions of a row and merges them. `ours` may be later than the table's input.
+Result<MergedChange> merge_stored_row(const MergedTable& table, const table::Image& ours,
+                                      const std::string& id, Conflicts& conflicts);
+
 }  // namespace braid::merge

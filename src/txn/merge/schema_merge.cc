@@ -96,6 +96,7 @@ class DefinitionMerger {
  private:
   static void relax(PropertyDefinition& merged, const std::optional<PropertyDefinition>& winner) {
     merged.type.nullable = merged.type.nullable || !winner || winner->type.nullable;
+    if (merged.type.nullable) merged.annotations.erase("=");  // the default
     if (!winner) return;
     if (!columnar::is_readable_as(winner->type, merged.type) ||
         (merged.type.shape == columnar::Shape::enumeration &&

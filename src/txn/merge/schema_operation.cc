@@ -8,6 +8,9 @@
 #include <fmt/format.h>
 
 #include "base/value/convert.h"
+#include "storage/schema/named_syntax.h"
+#include "storage/schema/parser.h"
+#include "txn/merge/conversion.h"
 #include "txn/merge/revision_commit.h"
 #include "txn/merge/violations.h"
 
@@ -58,18 +61,23 @@ Status check_evolution(const schema::RecordType& before, const schema::RecordTyp
   return Unit{};
 }
 
+bool converts(const history::CommitView& target, std::string_view text) {
+  if (!target.image.schema().is_schemaless()) return false;
+  const Result<schema::Document> document = schema::parse(text);
+  return document && !document->is_schemaless;
+}
+
 /// A type that cannot evolve, but has no rows, starts again under new ids.
 Result<std::shared_ptr<const schema::Catalog>> next_catalog(const history::CommitView& target,
                                                             std::string_view text) {
   const std::shared_ptr<const schema::Catalog>& current = target.version().catalog;
+  // No type continues a schemaless table, whatever its name.
+  const schema::Catalog* const previous = converts(target, text) ? nullptr : current.get();
   BRAID_ASSIGN(const schema::Catalog catalog,
-               schema::make_catalog(text, {current.get(), target.root->catalogs->next_id()}));
+               schema::make_catalog(text, {previous, target.root->catalogs->next_id()}));
   if (catalog.text() == current->text()) return current;
-  if (current->schema().is_schemaless() || catalog.schema().is_schemaless()) {
-    return Error(ErrorCode::unsupported,
-                 current->schema().is_schemaless()
-                     ? "the graph is schemaless, so it has no schema to change"
-                     : "a typed graph cannot become schemaless")
+  if (!current->schema().is_schemaless() && catalog.schema().is_schemaless()) {
+    return Error(ErrorCode::unsupported, "a typed graph cannot become schemaless")
         .with("remedy", "create a new graph with init, and load the rows into it");
   }
   schema::StableIds ids = catalog.ids();
@@ -92,6 +100,15 @@ Result<std::shared_ptr<const schema::Catalog>> next_catalog(const history::Commi
   return std::make_shared<const schema::Catalog>(std::move(made));
 }
 
+std::vector<std::string> dropped_named(const schema::Schema& before, const schema::Schema& after) {
+  std::vector<std::string> headings;
+  for (const schema::NamedDeclaration& declaration : before.document().named) {
+    if (after.named(declaration.name) == nullptr)
+      headings.push_back(schema::heading_of(declaration));
+  }
+  return headings;
+}
+
 struct Migration {
   SchemaPlan plan;
   PlannedCommit commit;
@@ -105,19 +122,24 @@ Result<Migration> plan_migration(const history::Store& store, const history::Com
   migration.plan.changes = schema::list_changes(target.image.schema(), catalog->schema());
   Draft draft(store, target.image, catalog->schema());
   BRAID_TRY(draft.adopt_schema());
+  const bool is_conversion = converts(target, text);
+  if (is_conversion) BRAID_TRY(convert_rows(draft, migration.plan));
   BRAID_ASSIGN(const std::vector<Violation> violations, find_violations(draft));
   BRAID_TRY(store.poll());
-  migration.plan.violation_count = violations.size();
+  migration.plan.violation_count += violations.size();
   for (const Violation& one : violations) {
-    if (migration.plan.violations.size() == kViolationsListed) break;
+    if (migration.plan.violations.size() == (is_conversion ? kMisfitsListed : kViolationsListed))
+      break;
     const bool is_of_node = one.kind == Violation::Kind::kCardinality;
     const std::string& type =
-        is_of_node ? catalog->schema().from_type(*one.type.edge()).name : one.type->name;
+        is_of_node ? catalog->schema().from_type(*one.type.edge()).name : one.type_name();
     migration.plan.violations.push_back(
         {one.constraint, type, one.id, one.property(), one.message});
   }
-  migration.plan.dropped_data = draft.dropped_data();
-  if (violations.empty()) migration.commit = {std::move(draft).finish(), catalog};
+  if (!is_conversion) migration.plan.dropped_data = draft.dropped_data();
+  for (std::string& heading : dropped_named(target.image.schema(), catalog->schema()))
+    migration.plan.dropped_data.push_back(std::move(heading));
+  if (migration.plan.violation_count == 0) migration.commit = {std::move(draft).finish(), catalog};
   return migration;
 }
 
@@ -134,14 +156,14 @@ Error violated(const SchemaPlan& plan) {
           .with("type", first.type)
           .with("id", first.id)
           .with("violations", plan.violation_count);
-  for (std::size_t i = 0; i < plan.violations.size(); ++i) {
+  for (std::size_t i = 0; i < std::min(plan.violations.size(), kViolationsListed); ++i) {
     const SchemaViolation& one = plan.violations[i];
     error = error.with(fmt::format("violation_{}", i + 1),
                        fmt::format("{} {}: {}", one.type, one.id, one.message));
   }
-  return error.with("remedy",
-                    is_added ? "add the property as nullable, set its values, then make it required"
-                             : "update or delete these rows, then apply the schema again");
+  return error.with(
+      "remedy", is_added ? "give the property a default, as in `n: I32 = 0`, or add it as nullable"
+                         : "update or delete these rows, then apply the schema again");
 }
 
 }  // namespace
@@ -164,10 +186,28 @@ Result<SchemaResult> apply_schema(const write::Writer& writer, std::string_view 
   const history::Store store = history::with_budget(writer.store(), options.caller.get());
   const Planner plan =
       [&](const history::CommitView& target) -> Result<std::optional<PlannedCommit>> {
+    const bool is_conversion = converts(target, text);
+    if (is_conversion && !options.convert) {
+      return Error(ErrorCode::unsupported, "the graph is schemaless, and this schema is typed")
+          .with("remedy", "to convert the graph, use \"braid schema apply --convert\"");
+    }
     BRAID_ASSIGN(Migration migration, plan_migration(store, target, text));
     if (!migration.plan.violations.empty()) return violated(migration.plan);
     if (!migration.plan.dropped_data.empty() && !options.allow_drop) {
       const std::string& first = migration.plan.dropped_data.front();
+      if (first.starts_with("index ") || first.starts_with("constraint ")) {
+        return Error(ErrorCode::confirmation_required,
+                     fmt::format("the new schema drops {}",
+                                 fmt::join(migration.plan.dropped_data, ", ")))
+            .with("remedy",
+                  "to keep an index or constraint, copy its line from `braid schema show`");
+      }
+      if (is_conversion) {
+        return Error(ErrorCode::confirmation_required,
+                     fmt::format("the conversion drops {}",
+                                 fmt::join(migration.plan.dropped_data, ", ")))
+            .with("remedy", "start from the schema that \"braid schema propose\" prints");
+      }
       const bool is_node = target.image.schema().node_type(first) != nullptr;
       return Error(ErrorCode::confirmation_required,
                    fmt::format("the new schema drops {} with the data in it",

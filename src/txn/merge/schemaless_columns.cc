@@ -84,6 +84,10 @@ Result<Value> SchemalessColumns::resolved_value(std::size_t column, const Value&
     return Error(ErrorCode::type_error,
                  "this conflict is about a label or an edge type; choose ours or theirs");
   }
+  return resolved_field(given);
+}
+
+Result<Value> resolved_field(const Value& given) {
   BRAID_ASSIGN(const Value canonical, columnar::canonical_document(given));
   BRAID_ASSIGN(Value value, columnar::from_extended_json(canonical));
   BRAID_TRY(columnar::check_document(Value::List{value}));  // at the depth that it has in a row

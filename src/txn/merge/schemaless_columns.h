@@ -13,6 +13,9 @@
 
 namespace braid::merge {
 
+/// The value of a property for a resolution, as SchemalessColumns::resolved_value() gives it.
+Result<Value> resolved_field(const Value& given);
+
 class SchemalessColumns {
  public:
   /// Rewrites the versions in place. A label's column holds true or null.

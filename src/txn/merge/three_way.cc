@@ -17,7 +17,7 @@ namespace {
 class ThreeWay {
  public:
   ThreeWay(const history::Store& store, const BaseVersions& bases, const history::CommitView& ours,
-           const history::CommitView& theirs, bool is_large)
+           const history::CommitView& theirs, bool is_large, std::uint64_t rows_max)
       : store_(store),
         ours_(ours),
         theirs_(theirs),
@@ -25,16 +25,18 @@ class ThreeWay {
         their_input_(theirs),
         inputs_{bases, &our_input_, &their_input_},
         changes_(store, *ours.root),
-        is_large_(is_large) {}
+        is_large_(is_large),
+        rows_max_(rows_max) {}
 
   /// Nullopt if constraints had to be relaxed; then it must run again.
   Result<std::optional<ThreeWayResult>> run(Conflicts conflicts) {
     const IdSupply supply{ours_.root->catalogs->next_id(), ours_.version().previous.get()};
     BRAID_ASSIGN(const MergedSchema merged,
-                 merge_schemas(inputs_, changes_, relaxed_, supply, conflicts));
+                 merge_schemas(inputs_, changes_, relaxed_, relaxed_names_, supply, conflicts));
     const std::shared_ptr<const schema::Catalog>& catalog = merged.catalog;
     std::shared_ptr<BulkMerge> bulk;
-    if (is_large_) {
+    BRAID_ASSIGN(const std::uint64_t affected, rows_affected_by_schema(inputs_, merged));
+    if (is_large_ || affected > rows_max_) {
       BRAID_ASSIGN(bulk, BulkMerge::open(store_, inputs_, merged, conflicts));
     }
     Draft draft(store_, ours_.image, catalog->schema());
@@ -42,6 +44,9 @@ class ThreeWay {
     BRAID_ASSIGN(std::optional<Deadlock> deadlock,
                  bulk ? bulk->plan(conflicts) : plan_in_memory(merged, tables, draft, conflicts));
     if (deadlock) {
+      if (deadlock->declaration != nullptr &&
+          relaxed_names_.emplace(deadlock->declaration->name, deadlock->winner).second)
+        return std::optional<ThreeWayResult>();
       const std::size_t slot = deadlock->table->slot().group;
       if (may_relax(deadlock->table->slot(), deadlock->winner) &&
           relaxed_.emplace(slot, deadlock->winner).second)
@@ -82,14 +87,19 @@ class ThreeWay {
 
   Status merge_rows(const MergedTable& table, Draft& draft, Conflicts& conflicts) {
     const Sides<schema::TypeRef>& types = table.slot().types;
-    BRAID_ASSIGN(history::IdSet ids, changes_.candidates(inputs_, kTheirs, types[kTheirs]));
+    BRAID_ASSIGN(history::IdMerge ids, changes_.candidates(inputs_, kTheirs, types[kTheirs]));
     const bool is_rewritten = table.needs_rewrite();
     if (is_rewritten) {
       if (table.continues_ours()) draft.depend_on(table.type()->id);
-      BRAID_TRY(ids.insert_all(ours_.image, types[kOurs]));
-      BRAID_TRY(ids.insert_all(theirs_.image, types[kTheirs]));
+      if (types[kOurs])
+        BRAID_TRY(history::add_stored_ids(store_, ours_.image, types[kOurs]->id, 0, ids));
+      if (types[kTheirs])
+        BRAID_TRY(history::add_stored_ids(store_, theirs_.image, types[kTheirs]->id, 0, ids));
     }
-    for (const std::string& id : ids.ids()) {
+    for (;;) {
+      BRAID_ASSIGN(const auto entry, ids.next());
+      if (!entry) break;
+      const std::string& id = entry->first;
       BRAID_TRY(store_.step_row());
       BRAID_ASSIGN(BaseRow base, table.base_row(id));
       Sides<MaybeRow> rows;
@@ -119,7 +129,9 @@ class ThreeWay {
   MergeInputs inputs_;
   SideChanges changes_;
   bool is_large_;
+  std::uint64_t rows_max_;
   std::map<std::size_t, Side> relaxed_;
+  RelaxedNames relaxed_names_;
 };
 
 }  // namespace
@@ -128,12 +140,18 @@ Result<ThreeWayResult> three_way(const history::Store& store, const BaseVersions
                                  const history::CommitView& ours, const history::CommitView& theirs,
                                  MergeStrategy strategy, const Resolutions& resolutions,
                                  const PlanContext& context) {
-  BRAID_ASSIGN(const bool is_large,
-               history::WrittenRows::exceed(store, *bases.front()->commits().front(), theirs,
-                                            context.small.rows_max, context.small.bytes_max));
+  bool is_large = false;
+  for (const MergeInput* const base : bases) {
+    for (const history::CommitView* const commit : base->commits()) {
+      if (is_large) break;
+      BRAID_ASSIGN(is_large,
+                   history::WrittenRows::exceed(store, *commit, theirs, context.small.rows_max,
+                                                context.small.bytes_max));
+    }
+  }
   if (is_large && context.lock != nullptr) context.lock->release();
-  ThreeWay merge(store, bases, ours, theirs, is_large);
-  for (;;) {  // each further round relaxes one more type
+  ThreeWay merge(store, bases, ours, theirs, is_large, context.small.rows_max);
+  for (;;) {  // each further round relaxes one more type or named constraint
     BRAID_ASSIGN(std::optional<ThreeWayResult> result, merge.run(Conflicts(strategy, resolutions)));
     BRAID_TRY(store.poll());
     if (result) return *std::move(result);

@@ -5,6 +5,7 @@
 
 #include <fmt/format.h>
 
+#include "storage/schema/named_rules.h"
 #include "txn/merge/edge_groups.h"
 
 namespace braid::merge {
@@ -62,9 +63,9 @@ TypeDefinition define_type(schema::TypeRef type, const std::vector<std::size_t>&
   definition.name = type->name;
   definition.annotations = schema::annotations_of(type->notes);
   definition.key = in_slots(type->key, property_slots);
-  for (const Tuple& tuple : type->uniques)
+  for (const Tuple& tuple : schema::own_uniques(*type.record))
     definition.uniques.push_back(in_slots(tuple, property_slots));
-  for (const Tuple& tuple : type->indexes)
+  for (const Tuple& tuple : schema::own_indexes(*type.record))
     definition.indexes.push_back(in_slots(tuple, property_slots));
   if (type.is_edge) {
     definition.endpoints = {type_slots[type.edge()->from], type_slots[type.edge()->to]};

@@ -7,8 +7,10 @@
 
 #include <fmt/format.h>
 
+#include "storage/schema/named_rules.h"
 #include "storage/table/edge_tables.h"
 #include "storage/table/effects.h"
+#include "storage/table/named_constraints.h"
 #include "txn/history/written_rows.h"
 
 namespace braid::merge {
@@ -42,6 +44,8 @@ class TypeCheck {
     const Status valid = check_values(*type_.record, row);
     if (valid) return;
     const Error& error = valid.error();
+    if (const std::string* const declared = error.detail("name"))
+      return report_named(*draft_.schema().named(*declared), row, error);
     const std::string* const constraint = error.detail("constraint");
     const std::size_t property = *type_->property_index(*error.detail("field"));
     const std::string& name = type_->properties[property].name;
@@ -57,6 +61,19 @@ class TypeCheck {
                         ? error.message()
                         : fmt::format("{} of {} is not a value of {}", name, type_->name,
                                       to_string(type_->properties[property].type))});
+  }
+
+  void report_named(const schema::NamedDeclaration& declaration, const table::RowImage& row,
+                    const Error& error) {
+    schema::NamedDeclaration broken = declaration;
+    broken.properties = {*error.detail("field")};
+    out_.push_back({.kind = Violation::Kind::kValue,
+                    .constraint = *error.detail("constraint"),
+                    .type = type_,
+                    .id = row.id,
+                    .members = schema::members_of(broken, *type_.record),
+                    .message = error.message(),
+                    .declaration = &declaration});
   }
 
   Status check_unique(std::uint32_t constraint) {
@@ -87,8 +104,9 @@ class TypeCheck {
       Violation violation{
           Violation::Kind::kUnique, "unique", type_,
           *holders.ids.begin(),     members,  {holders.ids.begin(), holders.ids.end()}};
+      violation.declaration = schema::owner_of_unique(*type_.record, constraint);
       violation.message = fmt::format(
-          "{} \"{}\" and \"{}\"{} have the same ({}), which must be unique", type_->name,
+          "{} \"{}\" and \"{}\"{} have the same ({}), which must be unique", violation.type_name(),
           violation.rows[0], violation.rows[1],
           violation.rows.size() > 2 ? fmt::format(" and {} more", violation.rows.size() - 2) : "",
           violation.property());
@@ -213,17 +231,10 @@ class TypeCheck {
 
 }  // namespace
 
-std::string Violation::property() const {
-  std::string names;
-  for (const schema::Member& member : members) {
-    if (!names.empty()) names += ", ";
-    if (member.kind == schema::Member::Kind::property) {
-      names += type->properties[member.property].name;
-    } else {
-      names += member.kind == schema::Member::Kind::source ? "src" : "dst";
-    }
-  }
-  return names;
+std::string Violation::property() const { return table::member_names(*type.record, members); }
+
+const std::string& Violation::type_name() const {
+  return table::constrained_name(*type.record, declaration);
 }
 
 Result<std::vector<Violation>> find_violations(Draft& draft) {

@@ -30,9 +30,13 @@ struct Violation {
   std::string message = {};
   /// For kCardinality, the edges that leave the node, each with its table.
   std::vector<std::pair<TableId, std::string>> edges = {};
+  /// The named constraint that is broken, if any.
+  const schema::NamedDeclaration* declaration = nullptr;
 
   /// The members' names, separated by commas.
   std::string property() const;
+  /// The name of the type, or the label that a constraint of a schemaless graph names.
+  const std::string& type_name() const;
 };
 
 /// By type in schema order, then by kind and row.

@@ -109,7 +109,7 @@ Result<const MergeInput*> VirtualBases::merged_input(MergeInputs inputs, Side wi
   Conflicts conflicts(strategy, none);
   // Nothing is stored under these ids, so it keeps those of the sides wherever it can.
   BRAID_ASSIGN(MergedSchema merged,
-               merge_schemas(inputs, changes_, {}, {next_id_, nullptr}, conflicts));
+               merge_schemas(inputs, changes_, {}, {}, {next_id_, nullptr}, conflicts));
   next_id_ = std::max(next_id_, merged.catalog->next_id());
   merges_.push_back(std::make_unique<MergedInput>(std::move(inputs), std::move(merged), strategy));
   return static_cast<const MergeInput*>(merges_.back().get());

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "storage/schema/evolution.h"
+#include "storage/table/conversion_point.h"
 #include "txn/commit/committed_rows.h"
 #include "txn/history/history.h"
 #include "txn/projection/audit.h"
@@ -77,6 +78,20 @@ RowOrigin merged_origin(const manifest::Root& root, const RowWrite& write,
   return origin;
 }
 
+/// Whether it is a conversion, or stores the default of a property that was absent or optional.
+bool may_change_rows(const table::SchemaVersion& version) {
+  if (version.previous == nullptr) return false;
+  for (const schema::TypeRef type : schema::types_of(version.catalog->schema())) {
+    const auto* const before = table::type_of(version.previous->catalog->schema(), type->id);
+    for (const schema::Property& property : type->properties) {
+      if (before == nullptr || property.default_value.is_null()) continue;
+      const schema::Property* const was = before->property(property.id);
+      if (was == nullptr || was->type.nullable) return true;
+    }
+  }
+  return table::is_conversion(version);
+}
+
 RowChange::Kind public_kind(table::ChangeKind kind) {
   if (kind == table::ChangeKind::insert) return RowChange::Kind::kInserted;
   return kind == table::ChangeKind::update ? RowChange::Kind::kUpdated : RowChange::Kind::kDeleted;
@@ -96,6 +111,12 @@ Lineage trace_writes(const manifest::Root& root, std::vector<RowWrite> writes, R
         if (const auto kind = change.mapped()) {
           lineage.entries.push_back({write.entry, public_kind(*kind), origin.merged_by});
           if (write.merge) origins.push_back(merged_origin(root, write, write.merge->fork, table));
+          const table::SchemaVersion& version = *root.catalogs->at(write.meta.catalog);
+          if (version.position == write.entry.position && table::is_conversion(version)) {
+            const bool is_edge = version.catalog->schema().edge_type(table) != nullptr;
+            origins.push_back(
+                {origin.branch, {table::table_before(version, is_edge)}, origin.merged_by});
+          }
         } else {
           lineage.is_truncated = true;
         }
@@ -112,8 +133,9 @@ Lineage trace_writes(const manifest::Root& root, std::vector<RowWrite> writes, R
 Result<LogIndex::Keys> LineageProjection::keys_of(const manifest::Root& root,
                                                   const LoggedWrite& write) const {
   Keys keys;
-  // A schema change may store rows again, to index them, but changes none.
-  if (!write.commit.meta || write.commit.batch.operations.front().surface == "schema apply")
+  // A schema change may store rows again, to index them, without changing them.
+  if (!write.commit.meta || (write.commit.batch.operations.front().surface == "schema apply" &&
+                             !may_change_rows(*root.catalogs->at(write.commit.meta->catalog))))
     return keys;
   if (commit::is_reduced(write.record, state::SectionTag::changes))
     return Keys{number_key(KeyKind::kBulkWrite, 0)};

@@ -5,6 +5,7 @@
 
 #include "storage/archive/entry_file.h"
 #include "storage/state/memory_state.h"
+#include "storage/table/effects.h"
 #include "txn/commit/committed_rows.h"
 
 namespace braid::recovery {
@@ -39,17 +40,18 @@ Result<bool> ObsoleteEntries::contains(std::string_view key, std::string_view va
   // Each version of a row has its own unique entries.
   const auto fold = layers.fold_at(gap->until);
   if (fold == nullptr) return false;
-  return is_superseded(*fold, value, written);
+  return is_superseded(*fold, key, value, written);
 }
 
-Result<bool> ObsoleteEntries::is_superseded(const table::Fold& fold, std::string_view id,
-                                            Position written) {
-  std::shared_ptr<const schema::Schema>& schema = schemas_[fold.up_to];
+Result<bool> ObsoleteEntries::is_superseded(const table::Fold& fold, std::string_view key,
+                                            std::string_view id, Position written) {
+  auto& [schema, changed_at] = schemas_[fold.up_to];
   if (schema == nullptr) {
     BRAID_ASSIGN(const log::Record record, log::read_one(log_, fold.up_to));
     BRAID_ASSIGN(const commit::CommitRecord commit, commit::decode_commit(record, log_.graph()));
     if (!commit.meta) return commit::does_not_follow(fold.up_to, "fold");
     schema = root_.catalogs->at(commit.meta->catalog)->schema();
+    changed_at = commit.meta->catalog;
   }
   for (const table::PinnedFragment& pinned : fold.fragments) {
     if (!pinned.pin->may_have(id)) continue;
@@ -63,7 +65,14 @@ Result<bool> ObsoleteEntries::is_superseded(const table::Fold& fold, std::string
       if (deletes->contains(ordinal)) continue;
     }
     BRAID_ASSIGN(const auto stamp, fragment->stamp(*place));
-    return stamp.value_or(pinned.position) > written;
+    if (stamp.value_or(pinned.position) > written) return true;
+    if (changed_at <= written) return false;
+    // The constraint may have been dropped, and another may have its ordinal.
+    BRAID_ASSIGN(const state::UniqueKey entry, state::decode_unique_key(key));
+    const schema::RecordType& type = *table::type_of(*schema, entry.table);
+    if (entry.constraint >= type.uniques.size()) return true;
+    BRAID_ASSIGN(const table::FragmentRow holder, fragment->read(*place));
+    return table::unique_tuple(type, type.uniques[entry.constraint], holder.row) != entry.tuple;
   }
   return true;
 }

@@ -33,15 +33,17 @@ class ObsoleteEntries {
   Result<bool> contains(std::string_view key, std::string_view value);
 
  private:
-  /// Whether the fold lacks the row, or has a version from after `written`.
-  Result<bool> is_superseded(const table::Fold& fold, std::string_view id, Position written);
+  /// Whether the fold lacks the row, has a version from after `written`, or has a schema in which
+  /// the row does not make the unique entry `key`.
+  Result<bool> is_superseded(const table::Fold& fold, std::string_view key, std::string_view id,
+                             Position written);
 
   const manifest::Root& root_;
   const log::CommitLog& log_;
   const table::FragmentSource& fragments_;
   const table::Readers readers_;
-  /// By the position of a fold.
-  std::map<Position, std::shared_ptr<const schema::Schema>> schemas_;
+  /// By the position of a fold: its schema, and the position that stores it.
+  std::map<Position, std::pair<std::shared_ptr<const schema::Schema>, Position>> schemas_;
 };
 
 }  // namespace braid::recovery

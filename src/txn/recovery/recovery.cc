@@ -180,9 +180,11 @@ class EffectSink {
       : state_(state), into_(into), writes_max_(writes_max) {}
 
   std::vector<state::StateWrite>& writes() { return writes_; }
+  std::vector<state::BulkWrite>& bulk() { return bulk_; }
   Status after(const log::Record& record, const commit::Replay& replay) {
     last_ = {record.position, record.hash};
-    if (into_ == ReplayInto::overlay || writes_.size() < writes_max_) return Unit{};
+    if (into_ == ReplayInto::overlay || (writes_.size() < writes_max_ && bulk_.empty()))
+      return Unit{};
     return flush(replay);
   }
   Status flush(const commit::Replay& replay) {
@@ -193,6 +195,7 @@ class EffectSink {
         writes_.push_back({state::branch_key(branch->incarnation), {}});
       }
     }
+    BRAID_TRY(state::apply_bulk_writes(bulk_, state_));
     BRAID_TRY(state_.apply(writes_, last_));
     writes_.clear();
     last_ = {};
@@ -204,6 +207,7 @@ class EffectSink {
   const ReplayInto into_;
   const std::size_t writes_max_;
   std::vector<state::StateWrite> writes_;
+  std::vector<state::BulkWrite> bulk_;
   state::Applied last_;
 };
 
@@ -318,6 +322,7 @@ Result<std::shared_ptr<manifest::Root>> replay_rest(const log::CommitLog& log,
   const Position applied = state->applied().position;
   commit::Replay replay(log.graph(), std::move(heads), fragments, domains);
   EffectSink sink(*state, into, limits.writes_max);
+  replay.collect_bulk_writes(sink.bulk());
   BRAID_TRY(log.read(applied.next(), tail.last, [&](const log::Record& record) -> Status {
     const Status replayed = replay.apply(record, sink.writes());
     if (!replayed) return with_way_out(replayed.error(), record.position);
@@ -338,7 +343,7 @@ Result<std::shared_ptr<manifest::Root>> replay_rest(const log::CommitLog& log,
   root->intents = replay.heads().intents;
   root->overlay = state::Overlay::empty();
   if (into == ReplayInto::overlay && tail.last > applied) {
-    root->overlay = root->overlay->with({applied.next(), tail.last}, sink.writes());
+    root->overlay = root->overlay->with({applied.next(), tail.last}, sink.writes(), sink.bulk());
   }
   root->state = std::move(state);
   return root;

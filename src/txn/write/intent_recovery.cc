@@ -4,10 +4,9 @@
 #include <algorithm>
 #include <utility>
 
-#include "storage/table/effects.h"
-#include "txn/commit/committed_rows.h"
 #include "txn/commit/conditions.h"
 #include "txn/commit/past_writes.h"
+#include "txn/write/sorted_uniques.h"
 
 namespace braid::write {
 namespace {
@@ -37,28 +36,6 @@ bool is_final(const Error& error) {
 commit::IntentStep next_step(const Intent& intent, IntentPhase phase, FoundWrite found,
                              std::string reason = {}) {
   return {intent.operation, intent.epoch + 1, phase, found, std::move(reason)};
-}
-
-// Those which leave more in the state than themselves: the committer needs them.
-Result<std::vector<table::TableChanges>> indexed_rows(
-    const std::vector<table::Pin>& pins, const std::shared_ptr<const schema::Schema>& schema,
-    const fragments::FragmentStore& store) {
-  std::vector<table::TableChanges> tables;
-  for (const table::Pin& pin : pins) {
-    const schema::RecordType* const type = table::type_of(*schema, pin.table);
-    if (type != nullptr && !table::has_index_effects(*type)) continue;
-    BRAID_ASSIGN(const auto fragment, commit::open_pinned(pin, schema, store));
-    table::TableChanges changes{pin.table, {}};
-    table::FragmentCursor cursor(fragment);
-    BRAID_TRY(cursor.seek(""));
-    while (cursor.valid()) {
-      BRAID_ASSIGN(table::FragmentRow row, cursor.row());
-      changes.rows.push_back({table::kind_of(row), row.previous, std::move(row.row)});
-      BRAID_TRY(cursor.next());
-    }
-    tables.push_back(std::move(changes));
-  }
-  return tables;
 }
 
 }  // namespace
@@ -227,7 +204,9 @@ Status IntentRecovery::roll_forward(const Intent& intent) {
     return roll_back(intent, FoundWrite::foreign, std::string(name_of(status.error().code())));
   }
   const auto schema = root->catalogs->at(change.token.catalog)->schema();
-  BRAID_ASSIGN(change.built.changes.tables, indexed_rows(change.pins, schema, store_.fragments));
+  BRAID_ASSIGN(change.unique_entries,
+               sort_unique_entries(store_, change.pins, schema, change.token.branch,
+                                   [] { return Status(Unit{}); }));
   // Before the first record: one that cannot be ended is tried again and again.
   root = roots_.get();
   BRAID_ASSIGN(const std::string touched,

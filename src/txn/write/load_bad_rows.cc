@@ -35,12 +35,10 @@ Status BadRows::add(BadRow row) {
   return report_.front().error;
 }
 
-void BadRows::add_node(const tabular::BadNode& node) {
-  if (node.type == nullptr) {
-    has_unidentified_node_ = true;
-  } else {
-    nodes_.emplace(node.type->id, node.id);
-  }
+Status BadRows::add_node(const tabular::BadNode& node) {
+  if (node.type != nullptr) return nodes_.set({node.type->id, node.id});
+  has_unidentified_node_ = true;
+  return Unit{};
 }
 
 Status BadRows::reject(LoadRows& rows, std::size_t ordinal, const Error& error) {
@@ -56,7 +54,7 @@ Status BadRows::remove_rejected(LoadRows& rows) {
 }
 
 Status BadRows::screen(LoadRows& rows, const table::Image& image, table::WriteMode mode,
-                       std::uint64_t seed, LoadVectors* vectors) {
+                       LoadVectors* vectors) {
   if (std::exchange(has_unidentified_node_, false) && rows.has_unknown_endpoints() &&
       options_.warn) {
     BRAID_TRY(call_out("warn", [&]() -> Status {
@@ -68,18 +66,20 @@ Status BadRows::screen(LoadRows& rows, const table::Image& image, table::WriteMo
     }));
   }
   table::ScreenOptions options{.mode = mode,
-                               .named_rows = rows.named(false) + rows.named(true),
-                               .seed = seed,
+                               .memory_bytes = limits_.memory_bytes,
+                               .map_bytes = limits_.map_bytes,
+                               .seed = limits_.seed,
                                .ambiguity_remedy = kAmbiguousEndpointRemedy};
-  options.rejected_nodes = std::exchange(nodes_, {});
+  table::SpillMap rejected_nodes = std::exchange(nodes_, {limits_.seed, limits_.map_bytes / 8});
   if (mode == table::WriteMode::overwrite)
     options.overwritten = overwritten_tables(rows, image.schema());
   options.reject = [&](std::size_t ordinal, const Error& error) {
     return reject(rows, ordinal, error);
   };
-  table::RowScreen checks(image, std::move(options));
+  table::RowScreen checks(image, std::move(options), rejected_nodes);
   BRAID_TRY(checks.begin());
   const auto check = [&](table::RowWrite& row, table::UnknownEndpoints unknown) -> Status {
+    BRAID_TRY(limits_.poll(row.ordinal));
     if (is_rejected(row.ordinal)) return Unit{};
     if (vectors != nullptr) BRAID_TRY(vectors->add_placeholders(row));
     return checks.add(row, unknown);

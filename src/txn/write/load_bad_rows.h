@@ -6,8 +6,8 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <map>
-#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -15,15 +15,30 @@
 #include "braid/graph_types.h"
 #include "formats/input/tabular/bad_node.h"
 #include "storage/table/change_builder.h"
+#include "storage/table/spill_map.h"
 #include "txn/write/load_rows.h"
 
 namespace braid::write {
 
 class LoadVectors;
 
+/// For a step of a load that looks up its ids before the rows are built.
+struct StepLimits {
+  std::uint64_t memory_bytes = 0;
+  /// The part of it for a table::SpillMap, and the random seed of that.
+  std::uint64_t map_bytes = 0;
+  std::uint64_t seed = 0;
+  /// Its error ends the step. Any thread may call it.
+  std::function<Status()> go_on = nullptr;
+
+  Status poll(std::size_t ordinal) const { return ordinal % 1'024 == 0 ? go_on() : Unit{}; }
+};
+
 class BadRows {
  public:
-  explicit BadRows(const LoadOptions& options) : options_(options) {}
+  /// Both outlive this.
+  BadRows(const LoadOptions& options, const StepLimits& limits)
+      : options_(options), limits_(limits), nodes_(limits.seed, limits.map_bytes / 8) {}
 
   /// Whether the load looks for more bad rows after the first.
   bool are_wanted() const { return options_.skip_bad_rows || options_.bad_row != nullptr; }
@@ -31,19 +46,21 @@ class BadRows {
   /// Returns an error if the search must stop, because the report is full or the callback failed.
   Status add(BadRow row);
   /// Remembers the node of a row that could not be parsed.
-  void add_node(const tabular::BadNode& node);
-  bool has_node(TableId table, const std::string& id) const { return nodes_.contains({table, id}); }
+  Status add_node(const tabular::BadNode& node);
+  Result<bool> has_node(TableId table, const std::string& id) const {
+    return nodes_.contains({table, id});
+  }
   /// add() for one of `rows`, which stays there until remove_rejected().
   Status reject(LoadRows& rows, std::size_t ordinal, const Error& error);
   bool is_rejected(std::size_t ordinal) const {
     return ordinal < is_rejected_.size() && is_rejected_[ordinal];
   }
   Status remove_rejected(LoadRows& rows);
-  /// Rejects the rows that violate a constraint once the rejected ones are left out. `seed`
-  /// is random. `vectors` is null unless the load computes some. Errors: those of add(), of the
+  /// Rejects the rows that violate a constraint once the rejected ones are left out.
+  /// `vectors` is null unless the load computes some. Errors: those of add(), of the
   /// image and of the spill files.
   Status screen(LoadRows& rows, const table::Image& image, table::WriteMode mode,
-                std::uint64_t seed, LoadVectors* vectors);
+                LoadVectors* vectors);
 
   /// The error of the first row that was added and not skipped, or null.
   const Error* failure() const { return report_.empty() ? nullptr : &report_.front().error; }
@@ -54,11 +71,12 @@ class BadRows {
   Status deliver(const BadRow& row) const;
 
   const LoadOptions& options_;
+  const StepLimits& limits_;
   std::map<std::size_t, std::string> headers_;
   std::vector<BadRow> report_;
   /// By ordinal; empty while no row is rejected.
   std::vector<bool> is_rejected_;
-  std::set<std::pair<TableId, std::string>> nodes_;
+  table::SpillMap nodes_;
   bool has_unidentified_node_ = false;
 };
 

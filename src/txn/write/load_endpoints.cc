@@ -26,22 +26,21 @@ std::set<const schema::RecordType*> candidate_node_types(const LoadRows& rows,
 }  // namespace
 
 Status collect_loaded_nodes(const LoadRows& rows, const std::set<const schema::RecordType*>& types,
-                            table::RowSet& out) {
-  out.reserve(rows.named(false));
+                            const StepLimits& limits, table::SpillMap& out) {
   return rows.for_each(false, [&](table::RowWrite& node, table::UnknownEndpoints) -> Status {
+    BRAID_TRY(limits.poll(node.ordinal));
     const schema::RecordType& type = *node.type;
     if (!types.contains(&type) || (!node.id && !type.is_keyed())) return Unit{};
     BRAID_ASSIGN(const std::string id, table::id_of(std::move(node)));
-    out.add(out.hash_of(type.id, id));
-    return Unit{};
+    return out.set({type.id, id});
   });
 }
 
 Status resolve_endpoint_types(LoadRows& rows, const table::Image& image,
-                              const table::BuildOptions& options, std::uint64_t seed) {
+                              const table::BuildOptions& options, const StepLimits& limits) {
   const std::set<const schema::RecordType*> types = candidate_node_types(rows, image.schema());
-  table::RowSet loaded(seed);
-  BRAID_TRY(collect_loaded_nodes(rows, types, loaded));
+  table::SpillMap loaded(limits.seed, limits.map_bytes);
+  BRAID_TRY(collect_loaded_nodes(rows, types, limits, loaded));
   std::set<TableId> with_stored_rows;
   for (const schema::RecordType* type : types) {
     if (options.mode == table::WriteMode::overwrite && rows.types().contains(type)) continue;
@@ -49,12 +48,15 @@ Status resolve_endpoint_types(LoadRows& rows, const table::Image& image,
     if (!is_empty) with_stored_rows.insert(type->id);
   }
   const table::NodeExists exists = [&](TableId nodes, std::string_view id) -> Result<bool> {
-    if (loaded.contains(nodes, id)) return true;
+    BRAID_ASSIGN(const bool is_loaded, loaded.contains({nodes, id}));
+    if (is_loaded) return true;
     if (!with_stored_rows.contains(nodes)) return false;
     BRAID_ASSIGN(const auto stored, image.find(nodes, id));
     return stored.has_value();
   };
-  const auto choose = [&](const table::RowWrite& edge, table::UnknownEndpoints unknown) {
+  const auto choose = [&](const table::RowWrite& edge,
+                          table::UnknownEndpoints unknown) -> Result<const schema::EdgeType*> {
+    BRAID_TRY(limits.poll(edge.ordinal));
     return table::choose_edge_table(image.schema(), edge, unknown, exists,
                                     kAmbiguousEndpointRemedy);
   };

@@ -9,7 +9,8 @@
 #include <string_view>
 
 #include "storage/table/change_builder.h"
-#include "storage/table/row_set.h"
+#include "storage/table/spill_map.h"
+#include "txn/write/load_bad_rows.h"
 #include "txn/write/load_rows.h"
 
 namespace braid::write {
@@ -18,13 +19,13 @@ inline constexpr std::string_view kAmbiguousEndpointRemedy =
     R"(name the node type in the record with "from_type" or "to_type", )"
     "or for a table with --from-type or --to-type";
 
-/// Adds the load's nodes of these types to an empty set.
+/// Adds the load's nodes of these types to the map.
 Status collect_loaded_nodes(const LoadRows& rows, const std::set<const schema::RecordType*>& types,
-                            table::RowSet& out);
+                            const StepLimits& limits, table::SpillMap& out);
 
 /// Assigns each edge to the table whose node types hold its endpoints, in `image` or in the load
-/// itself. `seed` is random. Errors: those of table::choose_edge_table() and of the spill file.
+/// itself. Errors: those of table::choose_edge_table() and of the spill file.
 Status resolve_endpoint_types(LoadRows& rows, const table::Image& image,
-                              const table::BuildOptions& options, std::uint64_t seed);
+                              const table::BuildOptions& options, const StepLimits& limits);
 
 }  // namespace braid::write

@@ -218,10 +218,10 @@ class SourceReader {
     text.elements_max = elements_max();
     text.window_bytes = target_.options.memory_bytes / kWindowParts;
     if (target_.bad_rows.are_wanted()) {
-      text.bad_record = [&](Error error, std::string record) {
+      text.bad_record = [&](Error error, std::string record) -> Status {
         if (target_.options.skip_bad_rows && !target_.schema.is_schemaless()) {
           if (const auto node = tabular::bad_node_of_record(target_.schema, record, options.values))
-            target_.bad_rows.add_node(*node);
+            BRAID_TRY(target_.bad_rows.add_node(*node));
         }
         return target_.bad_rows.add({std::move(error), index_, std::move(record)});
       };
@@ -240,7 +240,8 @@ class SourceReader {
     const auto take = [&](DecodedRows decoded) -> Status {
       BRAID_TRY(target_.check_open());
       target_.bad_rows.set_header(index_, table.header());
-      for (const tabular::BadNode& node : decoded.bad_nodes) target_.bad_rows.add_node(node);
+      for (const tabular::BadNode& node : decoded.bad_nodes)
+        BRAID_TRY(target_.bad_rows.add_node(node));
       for (BadRow& row : decoded.bad) {
         row.source = index_;
         BRAID_TRY(target_.bad_rows.add(std::move(row)));

@@ -54,6 +54,7 @@ struct LoadTarget {
   ProgressTeller& progress;
   LoadRows& rows;
   BadRows& bad_rows;
+  const StepLimits& limits;
   /// Grows with the rows, up to `options.memory_bytes`.
   base::Reservation& memory;
   /// Fails once the graph is closed. Called from any thread.

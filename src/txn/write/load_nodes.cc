@@ -3,7 +3,6 @@
 
 #include <optional>
 #include <string>
-#include <unordered_set>
 #include <utility>
 
 #include <fmt/format.h>
@@ -31,28 +30,33 @@ std::optional<Value> value_of_id(const std::string& id, const columnar::Property
 class NodeCreator {
  public:
   NodeCreator(const LoadTarget& target, const table::Image& image)
-      : target_(target), image_(image), loaded_(target.env.random.u64()) {}
+      : target_(target), image_(image), loaded_(target.limits.seed, target.limits.map_bytes) {}
 
   Status run(const std::map<std::size_t, InputOptions>& sources) {
     LoadRows& rows = target_.rows;
-    BRAID_TRY(collect_loaded_nodes(rows, rows.types(), loaded_));
+    BRAID_TRY(collect_loaded_nodes(rows, rows.types(), target_.limits, loaded_));
     BRAID_TRY(
         rows.for_each(true, [&](table::RowWrite& edge, table::UnknownEndpoints unknown) -> Status {
           const auto source = sources.find(rows.file_of(edge.ordinal));
           if (source == sources.end()) return Unit{};
+          BRAID_TRY(target_.limits.poll(edge.ordinal));
+          if (source->first != file_ || created_.size_bytes() >= kCreatedBytesMax)
+            BRAID_TRY(flush());
+          file_ = source->first;
           Status added = add_endpoint(edge, true, unknown.source, source->second.from_type);
           if (added) added = add_endpoint(edge, false, unknown.target, source->second.to_type);
           return added ? added : rows.locate(added.error().with("row", edge.ordinal));
         }));
-    for (auto& [file, nodes] : created_) {
-      rows.resume_file(file);
-      BRAID_TRY(rows.add(std::move(nodes).take(), target_.crew));
-    }
-    return Unit{};
+    return flush();
   }
 
  private:
-  static constexpr std::uint64_t kIdBytes = 96;
+  static constexpr std::size_t kCreatedBytesMax = std::size_t{1} << 20U;
+
+  Status flush() {
+    target_.rows.resume_file(file_);
+    return target_.rows.add(std::exchange(created_, {}).take(), target_.crew);
+  }
 
   static Error cannot_create(const std::string& id, std::string_view cause, std::string remedy) {
     return Error(ErrorCode::type_error,
@@ -61,9 +65,10 @@ class NodeCreator {
   }
 
   Result<bool> exists(TableId table, const std::string& id) {
-    if (ids_[table].contains(id) || loaded_.contains(table, id) ||
-        target_.bad_rows.has_node(table, id))
-      return true;
+    BRAID_ASSIGN(const bool is_loaded, loaded_.contains({table, id}));
+    if (is_loaded) return true;
+    BRAID_ASSIGN(const bool is_bad, target_.bad_rows.has_node(table, id));
+    if (is_bad) return true;
     BRAID_ASSIGN(const auto stored, image_.find(table, id));
     return stored.has_value();
   }
@@ -85,16 +90,12 @@ class NodeCreator {
     if (is_ambiguous)
       return cannot_create(id, "several node types are possible",
                            std::string(kAmbiguousEndpointRemedy));
-    bytes_ += kIdBytes + 2 * id.size();
-    if (bytes_ > target_.options.memory_bytes / 2)
-      return Error(ErrorCode::resource_limit, "the nodes to create do not fit in memory")
-          .with("remedy", "raise --memory");
     load::LoadRow node;
     node.node_type = &type;
     node.id = id;
     BRAID_TRY(assign_values(id, label, node));
-    ids_[type.id].insert(id);
-    created_[target_.rows.file_of(edge.ordinal)].add(
+    BRAID_TRY(loaded_.set({type.id, id}));
+    created_.add(
         node, target_.options.skip_bad_rows ? std::optional<std::string_view>("") : std::nullopt);
     return Unit{};
   }
@@ -121,7 +122,7 @@ class NodeCreator {
         if (!key)
           return cannot_create(id, "it is not a valid key of " + type.name, "correct the endpoint");
         node.assigned.emplace_back(i, *std::move(key));
-      } else if (!property.type.nullable) {
+      } else if (!property.type.nullable && property.default_value.is_null()) {
         return cannot_create(id, fmt::format("{}.{} is required", type.name, property.name),
                              "make the property optional with '?', or load the nodes from a file");
       }
@@ -131,11 +132,11 @@ class NodeCreator {
 
   const LoadTarget& target_;
   const table::Image& image_;
-  table::RowSet loaded_;
-  /// The new nodes by their table, and by the source that first names them.
-  std::map<TableId, std::unordered_set<std::string>> ids_;
-  std::map<std::size_t, load::BlockBuilder> created_;
-  std::uint64_t bytes_ = 0;
+  /// Includes the new nodes.
+  table::SpillMap loaded_;
+  /// New nodes that are not yet among the rows, and the source that first names them.
+  load::BlockBuilder created_;
+  std::size_t file_ = 0;
 };
 
 }  // namespace

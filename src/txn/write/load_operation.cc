@@ -63,20 +63,16 @@ constexpr std::uint64_t kKeyBytes = 112;
 constexpr std::size_t kPieceRowsMin = 16'384;
 // More rows are built faster in pieces, however much memory there is.
 constexpr std::size_t kOnePieceRowsMax = 262'144;
-// The rows that a step may hold in memory if it cannot spill them, whatever the limit, and what
-// each further one takes.
-constexpr std::uint64_t kHeldRowsMin = std::uint64_t{4} << 20;
-constexpr std::uint64_t kHeldRowBytes = 1'024;
 
-Status check_row_count(std::uint64_t count, std::uint64_t limit, std::string_view what,
-                       const char* resource) {
-  if (count <= limit) return Unit{};
-  return Error(ErrorCode::resource_limit, fmt::format("the {} must fit into memory: raise the "
-                                                      "load's limit, or load fewer rows at a time",
-                                                      what))
-      .with("resource", resource)
-      .with("limit", limit)
-      .with("actual", count);
+StepLimits step_limits(const Writer& writer, const LoadOptions& options,
+                       const base::Budget& budget) {
+  const std::uint64_t bytes = share_of(options, kStepShare);
+  const std::uint64_t forced_bytes = writer.options().load.rows_bytes;
+  return {bytes, forced_bytes != 0 ? forced_bytes : bytes / 8 * 7, writer.env().random.u64(),
+          [&writer, &budget]() -> Status {
+            BRAID_TRY(budget.poll());
+            return writer.check_open();
+          }};
 }
 
 /// Sorted, so that the record does not depend on the number of threads.
@@ -100,14 +96,15 @@ class LoadAttempts {
   /// The rows point into `catalog`.
   LoadAttempts(const Gateway& gateway, const LoadOptions& options, LoadRows& rows,
                std::shared_ptr<const schema::Catalog> catalog, const table::BuildOptions& build,
-               const base::Budget& budget)
+               const base::Budget& budget, const StepLimits& limits)
       : writer_(gateway.writer()),
         gateway_(gateway),
         options_(options),
         rows_(rows),
         catalog_(std::move(catalog)),
         build_(build),
-        budget_(budget) {}
+        budget_(budget),
+        limits_(limits) {}
 
   Result<commit::Outcome> run(commit::MutationBatch& batch,
                               std::shared_ptr<const manifest::Root> root) {
@@ -116,7 +113,6 @@ class LoadAttempts {
       BRAID_TRY(resolve_endpoints(image));
       BRAID_TRY(budget_.poll());
       change.reliance = reliance(image);
-      BRAID_TRY(check_size(image.schema()));
       if (is_one_piece(image)) return commit_whole(change, image);
       BRAID_TRY(writer_.claim_space(/*only_deletes=*/false));
       return commit_pieces(change, image);
@@ -128,7 +124,6 @@ class LoadAttempts {
   /// Builds the rows as run() does, and writes nothing.
   Result<commit::Outcome> dry_run(const table::Image& image, const manifest::Branch& branch) {
     BRAID_TRY(resolve_endpoints(image));
-    BRAID_TRY(check_size(image.schema()));
     commit::Outcome outcome;
     outcome.receipt.version = branch.version;
     if (is_one_piece(image)) {
@@ -171,17 +166,7 @@ class LoadAttempts {
   }
 
   Status screen(const table::Image& image, BadRows& bad_rows, std::optional<LoadVectors>& vectors) {
-    BRAID_TRY(check_size(image.schema()));
-    BRAID_TRY(check_id_count(rows_.named(false) + rows_.named(true),
-                             "ids of a load that skips bad rows or computes vectors"));
-    const auto has_card = [&](const schema::RecordType& type) {
-      const schema::EdgeType* const edge = image.schema().edge_type(type.id);
-      return edge != nullptr && edge->cardinality.max;
-    };
-    BRAID_TRY(check_held_rows(
-        has_card, "edges with a @card of a load that skips bad rows or computes vectors"));
-    return bad_rows.screen(rows_, image, build_.mode, writer_.env().random.u64(),
-                           vectors ? &*vectors : nullptr);
+    return bad_rows.screen(rows_, image, build_.mode, vectors ? &*vectors : nullptr);
   }
 
   /// Checks the rows first, so that an invalid load sends no text to the endpoint.
@@ -189,46 +174,15 @@ class LoadAttempts {
     std::optional<LoadVectors> vectors = make_vectors(image);
     BRAID_TRY(screen(image, bad_rows, vectors));
     if (!vectors || bad_rows.failure() != nullptr) return Unit{};
-    BRAID_TRY(check_size(image.schema(), vectors->added_bytes()));
     BRAID_TRY(vectors->fill(rows_, bad_rows));
     if (!vectors->has_refusals() || !options_.skip_bad_rows) return Unit{};
     // Other rows may depend on the refused ones, as their edges do.
-    return bad_rows.screen(rows_, image, build_.mode, writer_.env().random.u64(), nullptr);
+    return bad_rows.screen(rows_, image, build_.mode, nullptr);
   }
 
   Status resolve_endpoints(const table::Image& image) {
     if (!rows_.has_unknown_endpoints()) return Unit{};
-    BRAID_TRY(
-        check_id_count(rows_.named(false),
-                       "node ids of a load whose edges do not name the types of their endpoints"));
-    return resolve_endpoint_types(rows_, image, build_, writer_.env().random.u64());
-  }
-
-  Status check_id_count(std::uint64_t count, std::string_view what) const {
-    return check_row_count(count, share_of(options_, kStepShare) / table::RowSet::kBytesPerRow,
-                           what, "load_ids");
-  }
-
-  template <class IsHeld>
-  Status check_held_rows(const IsHeld& is_held, std::string_view what) const {
-    std::uint64_t count = 0;
-    for (std::size_t block = 0; block < rows_.block_count(); ++block) {
-      for (const LoadRows::TypeRows& part : rows_.types_in(block))
-        count += is_held(*part.type) ? part.rows : 0;
-    }
-    return check_row_count(count, std::max(kHeldRowsMin, options_.memory_bytes / kHeldRowBytes),
-                           what, "load_rows");
-  }
-
-  Status check_size(const schema::Schema& schema, std::uint64_t added_bytes = 0) const {
-    if (can_be_pieces(rows_, build_.mode, schema)) {
-      return check_held_rows([](const auto& type) { return !type.uniques.empty(); },
-                             "values of unique constraints");
-    }
-    constexpr std::string_view kWhat = "rows of a load that may move edges to other node types";
-    BRAID_TRY(check_held_rows([](const auto&) { return true; }, kWhat));
-    return check_row_count(rows_.bytes() + rows_.element_bytes() + added_bytes,
-                           options_.memory_bytes, kWhat, "load_rows");
+    return resolve_endpoint_types(rows_, image, build_, limits_);
   }
 
   /// Each thread needs some memory. With plenty of it, further threads work while others sync.
@@ -247,13 +201,11 @@ class LoadAttempts {
         .piece_bytes = share_of(options_, kPiecesShare) / threads,
         .sorted_bytes = share_of(options_, kSortedShare),
         .id_bytes = share_of(options_, kIdsShare),
+        .moved_bytes = share_of(options_, kStepShare),
         .keys_max = share_of(options_, kKeysShare) / kKeyBytes,
         .is_dry_run = options_.dry_run};
     pieces.build.crew = env::Crew(writer_.env().workers, threads);
-    pieces.go_on = [this]() -> Status {
-      BRAID_TRY(budget_.poll());
-      return writer_.check_open();
-    };
+    pieces.go_on = limits_.go_on;
     // Its files tell as much as its keys would (docs/decisions/0027).
     if (reliance(image) == commit::Reliance::kOwnRows) pieces.keys_max = kPieceRowsMin;
     const LoadSizes& sizes = writer_.options().load;
@@ -275,16 +227,25 @@ class LoadAttempts {
                                                       : WhenTouched::kPreparedAgain;
   }
 
-  /// Whether the rows depend on nothing but rows of the same ids, and the ends of edges.
+  bool may_move_edges() const {
+    return build_.mode == table::WriteMode::replace && rows_.named(true) > 0;
+  }
+
+  /// Whether the rows depend on nothing but rows of the same ids, and the ends of edges. Which
+  /// unique constraints apply to schemaless rows is known only once they are built.
   bool are_rows_independent(const schema::Schema& schema) const {
     const auto& types = rows_.types();
     const auto is_counted = [&](const schema::EdgeType& edge) {
       return edge.cardinality.limits() &&
              (types.contains(&edge) || types.contains(&schema.from_type(edge)));
     };
+    const auto is_dependent = [&](const schema::RecordType* type) {
+      const schema::EdgeType* const edge = schema.edge_type(type->id);
+      return (!type->uniques.empty() && !type->is_schemaless) ||
+             (edge != nullptr && may_move_edges() && table::can_change_table(*edge));
+    };
     return build_.mode != table::WriteMode::overwrite &&
-           can_be_pieces(rows_, build_.mode, schema) &&
-           std::ranges::all_of(types, [](const auto* type) { return type->uniques.empty(); }) &&
+           std::ranges::none_of(types, is_dependent) &&
            std::ranges::none_of(schema.edge_types(), is_counted);
   }
 
@@ -297,7 +258,6 @@ class LoadAttempts {
   }
 
   bool is_one_piece(const table::Image& image) const {
-    if (!can_be_pieces(rows_, build_.mode, image.schema())) return true;
     if (!rows_.is_in_memory()) return false;
     if (const std::size_t rows = writer_.options().load.piece_rows) return rows_.size() <= rows;
     if (rows_.size() <= kPieceRowsMin) return rows_.built_bytes() <= options_.memory_bytes / 2;
@@ -311,7 +271,9 @@ class LoadAttempts {
       BRAID_ASSIGN(table::PackedRows all, rows_.all());
       all_ = std::make_shared<const table::PackedRows>(std::move(all));
     }
-    if (build_.mode == table::WriteMode::replace && rows_.named(true) > 0) {
+    if (std::ranges::any_of(rows_.types(), [](const auto* type) { return !type->uniques.empty(); }))
+      change.reliance = commit::Reliance::kAnyRow;
+    if (may_move_edges()) {
       // The sequencer cannot rebuild the list of moved edges, so commit_attempts() retries instead.
       BRAID_ASSIGN(table::BuiltChanges built, table::build_changes(*all_, build_, image));
       change.revision.moved_edges = moved_edges_of(std::move(built.moved));
@@ -333,6 +295,8 @@ class LoadAttempts {
     BRAID_ASSIGN(StagedPieces staged, stage(image, write.id()));
     BRAID_TRY(budget_.poll());
     change.built = std::move(staged.built);
+    change.unique_entries = std::move(staged.unique_entries);
+    if (change.unique_entries != nullptr) change.reliance = commit::Reliance::kAnyRow;
     change.revision.moved_edges = moved_edges_of(std::move(change.built.moved));
     std::uint64_t written = 0;
     for (const table::Pin& pin : staged.pins) written += pin.summary.rows;
@@ -352,6 +316,7 @@ class LoadAttempts {
   const std::shared_ptr<const schema::Catalog> catalog_;
   const table::BuildOptions build_;
   const base::Budget& budget_;
+  const StepLimits& limits_;
   /// Once they are wanted in one piece; whoever builds again may outlive this.
   std::shared_ptr<const table::PackedRows> all_;
 };
@@ -486,20 +451,21 @@ Result<Receipt> commit_load(const Writer& writer, std::vector<LoadSource> source
                                        ? writer.options().load.rows_bytes
                                        : share_of(options, kRowsShare);
   LoadRows rows(writer.env(), writer.fragments(), rows_bytes);
-  BadRows bad_rows(options);
+  const StepLimits limits = step_limits(writer, options, budget);
+  BadRows bad_rows(options, limits);
   const auto image = [&] {
     return history::image_seen_by(writer.store(), options.caller.get(), root, branch);
   };
   const Result<base::Digest> request = read_sources(
       std::move(sources), {writer.env(), catalog->schema(), options, crew, progress, rows, bad_rows,
-                           memory, [&writer] { return writer.check_open(); }, image});
+                           limits, memory, [&writer] { return writer.check_open(); }, image});
   if (!request) {
     bad_rows.report();
     return bad_rows.failure() != nullptr ? *bad_rows.failure() : request.error();
   }
   batch.request_digest = *request;
   LoadAttempts load(gateway, options, rows, catalog,
-                    {write_mode_of(options.mode), writer.hash_salt(), crew}, budget);
+                    {write_mode_of(options.mode), writer.hash_salt(), crew}, budget, limits);
   if (bad_rows.failure() != nullptr) return load.fail(*bad_rows.failure(), image(), bad_rows);
   if (options.skip_bad_rows || load.needs_vectors())
     BRAID_TRY(load.prepare_rows(image(), bad_rows));

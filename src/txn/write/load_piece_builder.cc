@@ -8,23 +8,9 @@
 #include "storage/table/index_definition.h"
 #include "storage/table/row_filter.h"
 #include "storage/table/schemaless_row.h"
+#include "txn/commit/revision_change.h"
 
 namespace braid::write {
-namespace {
-
-table::RowChange with_unique_values(const schema::RecordType& type, const table::RowChange& from) {
-  table::RowChange out{from.kind, from.previous, {from.row.id, from.row.src, from.row.dst, {}}};
-  for (const auto& members : type.uniques) {
-    for (const schema::Member& member : members) {
-      if (member.kind != schema::Member::Kind::property) continue;
-      out.row.values.resize(std::max(out.row.values.size(), member.property + 1));
-      out.row.values[member.property] = from.row.values[member.property];
-    }
-  }
-  return out;
-}
-
-}  // namespace
 
 void FirstRowError::add(std::size_t ordinal, Error error) {
   const env::Lock lock(mutex_);
@@ -51,12 +37,13 @@ PieceBuilder::PieceBuilder(PieceContext& context, const TablePlan& table, std::u
       table_(table),
       type_(*table.type),
       is_edge_(table.edge != nullptr),
-      needs_values_(!type_.uniques.empty() || plan_.image.may_hide(type_.id)),
+      needs_values_(plan_.image.may_hide(type_.id)),
       cost_(type_),
       views_(type_),
       stored_(plan_.image, table.stored),
       hash_(plan_.options.build.hash_salt),
       checks_(context.checks),
+      uniques_(context.uniques, type_),
       origin_{type_.id, number << 36U} {
   out_.counts.table = type_.id;
 }
@@ -102,6 +89,18 @@ Status PieceBuilder::add(std::string_view id, std::string_view packed, std::size
   return stored_.next();
 }
 
+Status PieceBuilder::add_departure(std::string_view id) {
+  BRAID_TRY(next_row());
+  if (id == previous_id_) return Unit{};
+  previous_id_ = id;
+  BRAID_ASSIGN(const table::RowPointer* const pointer, find_stored(id));
+  if (pointer == nullptr) return Unit{};
+  if (plan_.has_keys)
+    out_.keys.push_back(state::row_version_prefix(type_.id, plan_.image.branch(), id));
+  BRAID_ASSIGN(table::StoredRow stored, plan_.image.read(type_.id, *pointer));
+  return remove(std::move(stored));
+}
+
 Result<const table::RowPointer*> PieceBuilder::find_stored(std::string_view id) {
   if (!stored_.valid()) return nullptr;
   BRAID_TRY(table_.is_overwritten ? remove_before(id) : stored_.seek(id));
@@ -129,6 +128,7 @@ Status PieceBuilder::remove_before(std::optional<std::string_view> end_id) {
 Status PieceBuilder::remove(table::StoredRow stored) {
   hash_.replace(type_, is_edge_, &stored.row, nullptr);
   ++out_.counts.removed;
+  BRAID_TRY(uniques_.give_up(stored.row));
   change_ = {table::ChangeKind::remove, stored.stamp, std::move(stored.row)};
   std::ranges::fill(change_.row.values, Value());
   origin_.ordinal = table::kNoOrdinal;
@@ -141,6 +141,8 @@ Status PieceBuilder::add_new(std::string_view id, const table::PackedRow& packed
   const table::RowView* const view = needs_values_ ? nullptr : views_.read(packed, id);
   if (view == nullptr) return add_values(packed, nullptr);
   hash_.insert(type_, is_edge_, *view);
+  if (table::copy_unique_values(type_, *view, change_.row))
+    BRAID_TRY(uniques_.take(change_.row, origin_.ordinal));
   BRAID_TRY(note_insert(id, packed.src, packed.dst));
   BRAID_TRY(prepare_file(packed.values.size()));
   if (file_ == nullptr) return Unit{};
@@ -181,6 +183,7 @@ Status PieceBuilder::add_values(const table::PackedRow& packed, const table::Row
   const table::RowImage& row = change_.row;
   if (!*differs) return is_edge_ ? checks_.keep_edge(*table_.edge, row, origin_.sequence) : Unit{};
   hash_.replace(type_, is_edge_, pointer != nullptr ? &stored.row : nullptr, &row);
+  BRAID_TRY(uniques_.take(row, origin_.ordinal));
   BRAID_TRY(pointer != nullptr ? note_update(stored.row) : note_insert(row.id, row.src, row.dst));
   BRAID_TRY(prepare_file(packed.values.size()));
   return write_change();
@@ -198,6 +201,7 @@ Status PieceBuilder::note_insert(std::string_view id, std::string_view src, std:
 
 Status PieceBuilder::note_update(const table::RowImage& before) {
   ++out_.counts.updated;
+  BRAID_TRY(uniques_.give_up(before));
   if (!is_edge_) return Unit{};
   const table::RowImage& after = change_.row;
   if (before.src != after.src) {
@@ -205,10 +209,23 @@ Status PieceBuilder::note_update(const table::RowImage& before) {
     BRAID_TRY(count_edge(after.src, NodeChecks::Fact::kGainsEdge));
   }
   if (before.src != after.src || before.dst != after.dst) {
-    out_.moved.push_back({type_.id, before.id, before.src == after.src ? "" : before.src,
-                          before.dst == after.dst ? "" : before.dst});
+    BRAID_TRY(note_move({type_.id, before.id, before.src == after.src ? "" : before.src,
+                         before.dst == after.dst ? "" : before.dst}));
   }
   return note_endpoints(after.src, after.dst);
+}
+
+Status PieceBuilder::note_move(table::EdgeMove move) {
+  for (const std::string* const node : {&move.old_src, &move.old_dst}) {
+    if (!node->empty()) context_.moved_bytes += commit::moved_edge_memory(move.id, *node);
+  }
+  out_.moved.push_back(std::move(move));
+  if (context_.moved_bytes <= plan_.options.moved_bytes) return Unit{};
+  return Error(ErrorCode::resource_limit,
+               "the list of edges whose endpoints change does not fit in the memory of the load")
+      .with("resource", "moved_edges_bytes")
+      .with("limit", plan_.options.moved_bytes)
+      .with("remedy", "raise --memory, or move fewer edges in one load");
 }
 
 Status PieceBuilder::note_endpoints(std::string_view src, std::string_view dst) {
@@ -224,10 +241,6 @@ Status PieceBuilder::count_edge(std::string_view src, NodeChecks::Fact fact) {
 }
 
 Status PieceBuilder::write_change() {
-  if (!type_.uniques.empty()) {
-    out_.unique_rows.changes.push_back(with_unique_values(type_, change_));
-    out_.unique_rows.ordinals.push_back(origin_.ordinal);
-  }
   if (file_ == nullptr) return Unit{};
   table::FragmentRow row{std::move(change_.row), change_.previous, std::nullopt,
                          change_.kind == table::ChangeKind::remove};
@@ -249,7 +262,7 @@ Status PieceBuilder::prepare_file(std::size_t packed_bytes) {
   table::FragmentOptions format;
   format.batch_bytes = std::min<std::uint64_t>(format.batch_bytes, options.piece_bytes / 3);
   format.with_previous = stored_.valid() && options.build.mode != table::WriteMode::append;
-  format.with_removed = stored_.valid() && table_.is_overwritten;
+  format.with_removed = stored_.valid() && (table_.is_overwritten || table_.may_lose_edges);
   // The schema of the image outlives the file.
   BRAID_ASSIGN(file_,
                context_.store.begin(context_.operation, context_.files++,
@@ -268,8 +281,10 @@ Result<BuiltPiece> PieceBuilder::finish(std::optional<std::string_view> end_id) 
   if (context_.error.ordinal() != table::kNoOrdinal) return BuiltPiece();
   if (table_.is_overwritten) BRAID_TRY(remove_before(end_id));
   BRAID_TRY(checks_.finish());
+  BRAID_TRY(uniques_.finish());
   if (file_ != nullptr) BRAID_TRY(end_file());
   out_.hash_parts = hash_.parts();
+  out_.labels = hash_.labels();
   return std::move(out_);
 }
 

@@ -8,6 +8,7 @@
 #include <cstdint>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -15,6 +16,7 @@
 #include "storage/table/row_hash.h"
 #include "storage/table/row_view.h"
 #include "txn/write/load_node_checks.h"
+#include "txn/write/load_unique_checks.h"
 
 namespace braid::write {
 
@@ -38,17 +40,18 @@ struct BuiltPiece {
   std::vector<table::HashPart> hash_parts;
   std::vector<std::string> keys;
   std::vector<table::EdgeMove> moved;
-  /// The changes of a table with unique constraints, with only the values that those have.
-  table::PendingRows::Table unique_rows;
+  std::set<table::Term> labels;
 };
 
 /// What all pieces share.
 struct PieceContext {
   const LoadPlan& plan;
   NodeChecks& checks;
+  UniqueChecks& uniques;
   fragments::FragmentStore& store;
   Ulid operation;
   std::atomic<std::size_t> files = 0;
+  std::atomic<std::uint64_t> moved_bytes = 0;
   FirstRowError error = {};
 };
 
@@ -74,6 +77,8 @@ class PieceBuilder {
   Status begin(std::string_view first_id);
   /// The rows come in the order of their ids, and then of their ordinals.
   Status add(std::string_view id, std::string_view packed, std::size_t ordinal);
+  /// Removes a stored edge that moves to another table, unless add() was just called with its id.
+  Status add_departure(std::string_view id);
   /// Adds the table's rows of a block. Requires: the table needs no sort.
   Status add_block(std::size_t block);
   /// `end_id` is where the next range begins, if there is one.
@@ -91,6 +96,7 @@ class PieceBuilder {
   Result<bool> make_change(const table::StoredRow* stored);
   Status note_insert(std::string_view id, std::string_view src, std::string_view dst);
   Status note_update(const table::RowImage& before);
+  Status note_move(table::EdgeMove move);
   Status note_endpoints(std::string_view src, std::string_view dst);
   Status count_edge(std::string_view src, NodeChecks::Fact fact);
   Status write_change();
@@ -110,6 +116,7 @@ class PieceBuilder {
   table::RowCursor stored_;
   table::RowHash hash_;
   NodeChecks::Writer checks_;
+  UniqueChecks::Writer uniques_;
   std::unique_ptr<fragments::FragmentFile> file_;
   std::uint64_t file_bytes_ = 0;
   BuiltPiece out_;

@@ -19,6 +19,11 @@ namespace {
 // Of a larger row, only the id is sorted. The row is then read from its block.
 constexpr std::size_t kSortedRowBytesMax = std::size_t{128} << 10U;
 
+// Unique entries stay in memory after the load has returned, until they are applied.
+constexpr std::uint64_t kUniqueBytesMax = std::uint64_t{16} << 20U;
+// The order of the record for an edge that leaves its table. It follows the rows with the same id.
+constexpr std::uint64_t kDepartureOrder = UINT64_MAX;
+
 struct Piece {
   const TablePlan* table = nullptr;
   std::uint64_t packed_bytes = 0;
@@ -52,7 +57,13 @@ class Stager {
         options_(plan.options),
         facts_(store, new_id(), sort_limits(plan_, options_.sorted_bytes / 4)),
         checks_(plan, facts_, env.random.u64()),
-        context_{plan, checks_, store, operation} {}
+        uniques_(plan,
+                 std::make_shared<RecordSorter>(
+                     store, new_id(),
+                     sort_limits(plan_, std::min(options_.sorted_bytes / 4, kUniqueBytesMax)))),
+        context_{plan, checks_, uniques_, store, operation} {
+    out_.built.terms.labels.emplace();
+  }
 
   Result<StagedPieces> run() && {
     BRAID_TRY(pass(false));
@@ -62,9 +73,7 @@ class Stager {
     }
     BRAID_TRY(checks_.end_nodes(std::move(with_removed)));
     BRAID_TRY(pass(true));
-    remember_rows();
-    Status valid = check_uniques();
-    if (valid) valid = checks_.finish(out_.built.footprint);
+    const Status valid = check_constraints();
     if (!valid) return table::without_hidden_rows(plan_.image, valid.error());
     summarize();
     return std::move(out_);
@@ -105,9 +114,11 @@ class Stager {
     const std::size_t tasks = std::min(blocks.size(), options_.build.crew.threads());
     BRAID_TRY(plan_.run(tasks, [&](std::size_t task) -> Status {
       RecordSorter::Writer writer(sorted);
+      RecordSorter::Writer departures(sorted);
       const std::size_t end = (task + 1) * blocks.size() / tasks;
       for (std::size_t i = task * blocks.size() / tasks; i < end; ++i)
-        BRAID_TRY(sort_block(blocks[i], of_edges, writer));
+        BRAID_TRY(sort_block(blocks[i], of_edges, writer, departures));
+      BRAID_TRY(departures.flush());
       return writer.flush();
     }));
     return sorted.finish(options_.go_on);
@@ -118,7 +129,8 @@ class Stager {
     return table->needs_sort && (table->edge != nullptr) == of_edges ? table : nullptr;
   }
 
-  Status sort_block(std::size_t block, bool of_edges, RecordSorter::Writer& writer) {
+  Status sort_block(std::size_t block, bool of_edges, RecordSorter::Writer& writer,
+                    RecordSorter::Writer& departures) {
     BRAID_TRY(options_.go_on());
     BRAID_ASSIGN(const LoadRows::BlockRows rows, plan_.rows.block(block));
     std::vector<std::pair<const TablePlan*, table::RowViewReader>> readers;
@@ -145,6 +157,27 @@ class Stager {
       }
       const std::string_view bytes = rows.packed->row_bytes(i);
       BRAID_TRY(writer.add({key, ordinal, bytes.size() > kSortedRowBytesMax ? "" : bytes}));
+      if (of_edges && options_.build.mode == table::WriteMode::replace && row.generated_id.empty())
+        BRAID_TRY(add_departures(
+            *table->edge, std::string_view(key).substr(TablePlan::kPrefixBytes), departures));
+    }
+    return Unit{};
+  }
+
+  /// An edge that is new in its table leaves the other tables of its type.
+  Status add_departures(const schema::EdgeType& type, std::string_view id,
+                        RecordSorter::Writer& departures) const {
+    if (!table::can_change_table(type)) return Unit{};
+    for (const schema::EdgeType& other : plan_.image.schema().tables_of(type)) {
+      const TablePlan& table = *plan_.find(other.id);
+      if (other.id == type.id || table.stored.versions == 0) continue;
+      BRAID_ASSIGN(const auto old, plan_.image.find(other.id, id));
+      if (!old) continue;
+      BRAID_ASSIGN(const auto own, plan_.image.find(type.id, id));
+      if (own) break;
+      std::string key;
+      table.make_key(id, key);
+      BRAID_TRY(departures.add({key, kDepartureOrder, {}}));
     }
     return Unit{};
   }
@@ -178,6 +211,7 @@ class Stager {
     if (piece.table->needs_sort) {
       BRAID_TRY(builder.begin(id_in(piece.range.begin)));
       BRAID_TRY(sorted.scan(piece.range, [&](const RecordSorter::Record& row) -> Status {
+        if (row.order == kDepartureOrder) return builder.add_departure(id_in(row.key));
         if (!row.payload.empty()) return builder.add(id_in(row.key), row.payload, row.order);
         BRAID_TRY(options_.go_on());
         BRAID_ASSIGN(const LoadRows::BlockRows rows, plan_.rows.block_with(row.order));
@@ -199,12 +233,7 @@ class Stager {
     for (const table::HashPart& part : piece.hash_parts) hash_[{id, part.property}] += part.delta;
     move_to_end(std::move(piece.pins), out_.pins);
     move_to_end(std::move(piece.moved), out_.built.moved);
-    if (piece.unique_rows.changes.empty()) return;
-    table::PendingRows::Table& rows = unique_rows_[id];
-    rows.type = plan_.find(id)->type;
-    rows.changes.reserve(plan_.find(id)->rows);
-    move_to_end(std::move(piece.unique_rows.changes), rows.changes);
-    move_to_end(std::move(piece.unique_rows.ordinals), rows.ordinals);
+    out_.built.terms.labels->merge(piece.labels);
   }
 
   // No transaction relies on a row with a generated id before this commit is visible.
@@ -218,23 +247,10 @@ class Stager {
     out_.rows = std::make_shared<const commit::KeySet>(std::move(hashes));
   }
 
-  // The commit needs these rows in memory in any case, for the entries of the state store.
-  Status check_uniques() {
-    if (unique_rows_.empty()) return Unit{};
-    table::PendingRows pending(plan_.image);
-    BRAID_TRY(pending.look_for_unwritten());
-    for (auto& [id, rows] : unique_rows_) pending.add_table(id, std::move(rows));
-    for (const auto& [id, rows] : pending.tables()) {
-      for (std::uint32_t unique = 0; unique < rows.type->uniques.size(); ++unique) {
-        table::Footprint read;
-        BRAID_TRY(table::validate_unique(pending, rows, unique, read));
-        if (plan_.has_keys && !plan_.find(id)->is_overwritten)
-          move_to_end(std::move(read.keys), out_.built.footprint.keys);
-      }
-    }
-    for (auto& [id, rows] : std::move(pending).take())
-      out_.built.changes.tables.push_back({id, std::move(rows.changes)});
-    return Unit{};
+  Status check_constraints() {
+    BRAID_ASSIGN(out_.unique_entries, uniques_.finish(out_.built.footprint));
+    remember_rows();  // with the unique values, but without the keys that are only read
+    return checks_.finish(out_.built.footprint);
   }
 
   void summarize() {
@@ -253,7 +269,9 @@ class Stager {
     std::vector<TableId>& read = out_.built.footprint.tables;
     std::set<TableId> tables(read.begin(), read.end());
     for (const auto& [id, table] : plan_.tables) {
-      if (!plan_.has_keys || table.is_overwritten || table.counted_as != nullptr) tables.insert(id);
+      if (!plan_.has_keys || table.is_overwritten || table.may_lose_edges ||
+          table.counted_as != nullptr)
+        tables.insert(id);
     }
     read.assign(tables.begin(), tables.end());
   }
@@ -263,22 +281,14 @@ class Stager {
   const PieceOptions& options_;
   RecordSorter facts_;
   NodeChecks checks_;
+  UniqueChecks uniques_;
   PieceContext context_;
   std::map<TableId, manifest::TableCounts> counts_;
   std::map<std::pair<TableId, PropertyId>, base::Hash128> hash_;
-  std::map<TableId, table::PendingRows::Table> unique_rows_;
   StagedPieces out_;
 };
 
 }  // namespace
-
-bool can_be_pieces(const LoadRows& rows, table::WriteMode mode, const schema::Schema& schema) {
-  if (mode != table::WriteMode::replace || rows.named(true) == 0) return true;
-  return std::ranges::none_of(rows.types(), [&](const schema::RecordType* type) {
-    const schema::EdgeType* const edge = schema.edge_type(type->id);
-    return edge != nullptr && table::can_change_table(*edge);
-  });
-}
 
 Result<StagedPieces> stage_pieces(env::Env& env, const LoadRows& rows, const PieceOptions& options,
                                   const table::Image& image, fragments::FragmentStore& store,

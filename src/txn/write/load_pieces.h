@@ -38,6 +38,8 @@ struct PieceOptions {
   /// The memory for sorted records, and for the ids of nodes. What exceeds it is spilled.
   std::uint64_t sorted_bytes = 0;
   std::uint64_t id_bytes = 0;
+  /// The memory for edges whose endpoints change. The record lists them, so they cannot be spilled.
+  std::uint64_t moved_bytes = 0;
   /// How many keys the footprint may have; beyond, tables take their place.
   std::size_t keys_max = 0;
   /// Called on any thread, before each piece and every kRowsPerPoll rows. Its error ends the work.
@@ -50,14 +52,13 @@ struct PieceOptions {
 struct StagedPieces {
   std::vector<table::Pin> pins;
   std::vector<manifest::TableCounts> tables;
-  /// Counts, footprint and hash parts. Of the rows, only what unique constraints need.
+  /// Counts, footprint and hash parts, but no rows.
   table::BuiltChanges built;
   /// The rows that others may write too; nullptr: too many to remember.
   std::shared_ptr<const commit::KeySet> rows;
+  /// Null if there are none.
+  std::shared_ptr<state::BulkEntries> unique_entries;
 };
-
-/// False if the load may move an edge to another table.
-bool can_be_pieces(const LoadRows& rows, table::WriteMode mode, const schema::Schema& schema);
 
 /// Errors: those of table::build_changes() and of the files. After an error, discard() what the
 /// operation wrote.

@@ -65,6 +65,25 @@ Status plan_overwrite(LoadPlan& plan) {
   return plan.rows.for_each(true, add_labels);
 }
 
+void plan_moves(LoadPlan& plan) {
+  for (auto& [id, table] : plan.tables) {
+    if (table.edge == nullptr || table.named_rows == 0 || !table::can_change_table(*table.edge))
+      continue;
+    for (const schema::EdgeType& other : plan.image.schema().tables_of(*table.edge)) {
+      if (other.id != id) planned_table(plan, other).may_lose_edges = true;
+    }
+  }
+}
+
+/// About how many keys of usual size the unique values of a table add to the footprint.
+std::uint64_t unique_key_count(const TablePlan& table) {
+  constexpr std::uint64_t kUsualValueBytes = 128;
+  const std::uint64_t constraints = table.type->uniques.size();
+  // A schemaless row has few of the labels.
+  return std::max(table.rows, table.packed_bytes / kUsualValueBytes) *
+         (table.type->is_schemaless ? std::min<std::uint64_t>(constraints, 1) : constraints);
+}
+
 void plan_cardinalities(LoadPlan& plan) {
   const schema::Schema& schema = plan.image.schema();
   for (const schema::EdgeType& edge : schema.edge_types()) {
@@ -93,21 +112,23 @@ Status LoadPlan::make() {
   const bool overwrites = options.build.mode == table::WriteMode::overwrite;
   plan_loaded_rows(*this);
   if (overwrites) BRAID_TRY(plan_overwrite(*this));
+  if (options.build.mode == table::WriteMode::replace) plan_moves(*this);
   plan_cardinalities(*this);
   std::uint64_t keys = 0;
   for (auto& [id, table] : tables) {
     table.number = static_cast<std::uint32_t>(by_number.size());
     by_number.push_back(&table);
     if (table.named_rows + table.references > 0 || table.is_overwritten ||
-        table.counted_as != nullptr) {
+        table.counted_as != nullptr || table.may_lose_edges || !table.type->uniques.empty()) {
       BRAID_ASSIGN(table.stored, table::TableParts::of(image, id));
     }
-    if (table.is_overwritten) {
-      table.needs_sort = table.needs_sort || table.stored.versions > 0;
-    } else if (overwrites) {  // a conflict fails an overwrite, so it has keys whenever they fit
+    if ((table.is_overwritten || table.may_lose_edges) && table.stored.versions > 0)
+      table.needs_sort = true;
+    if (table.is_overwritten) continue;
+    if (overwrites) {  // a conflict fails an overwrite, so it has keys whenever they fit
       keys += std::min(table.references, table.stored.versions);
     } else {
-      keys += table.named_rows + table.rows * table.type->uniques.size() +
+      keys += table.named_rows + unique_key_count(table) +
               (table.stored.versions > 0 ? table.references : 0);
     }
   }

@@ -47,6 +47,9 @@ struct TablePlan {
   /// Of nodes: the edge types with a @card that leave them, each by its first table.
   std::vector<const schema::EdgeType*> limited_edges;
 
+  /// A replace may move stored edges from this table to another one of their type.
+  bool may_lose_edges = false;
+
   /// Null for nodes.
   const schema::EdgeType* edge = nullptr;
   const TablePlan* sources = nullptr;

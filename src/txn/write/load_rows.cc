@@ -225,13 +225,15 @@ Result<std::vector<load::RowBlock::Offset>> LoadRows::places(const Block& block)
 
 Status LoadRows::for_each(bool of_edges, const RowVisitor& visit) const {
   table::RowWrite row;
-  for (const Block& block : blocks_) {
+  for (std::size_t index = 0, count = blocks_.size(); index < count; ++index) {
+    const Block& block = blocks_[index];  // `visit` may invalidate it
+    const std::size_t first_row = block.first_row;
     if ((of_edges ? block.edges : block.rows - block.edges) == 0) continue;
     BRAID_ASSIGN(const auto rows, packed(block));
-    for (std::size_t i = 0; i < block.rows; ++i) {
+    for (std::size_t i = 0; i < rows->size(); ++i) {
       if (rows->is_edge(i) != of_edges) continue;
       rows->read(i, row);
-      row.ordinal = block.first_row + i;
+      row.ordinal = first_row + i;
       BRAID_TRY(visit(row, rows->unknown_endpoints(i)));
     }
   }

@@ -96,7 +96,7 @@ class LoadRows {
   Result<BadRow> bad_row(std::size_t row, const Error& error);
 
   using RowVisitor = std::function<Status(table::RowWrite&, table::UnknownEndpoints)>;
-  /// Visits all nodes, or all edges, in order.
+  /// Visits all nodes, or all edges, in order. Rows that `visit` adds are not visited.
   Status for_each(bool of_edges, const RowVisitor& visit) const;
   /// Removes the rows whose ordinals are marked. The others get new ordinals, after which bad_row()
   /// must not be called.

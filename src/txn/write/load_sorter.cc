@@ -11,6 +11,10 @@
 namespace braid::write {
 namespace {
 
+constexpr std::size_t kPageKeyBytesMax = 2'048;
+
+std::string_view page_key_of(std::string_view key) { return key.substr(0, kPageKeyBytesMax); }
+
 void write_sorted_record(const RecordSorter::Record& record, base::ByteWriter& out) {
   out.bytes(record.key);
   out.u64(record.order);
@@ -27,8 +31,8 @@ class RecordSorter::RunBuilder {
     constexpr std::size_t kPageBytes = 32'768;
     constexpr std::size_t kPageBytesPerKeyByte = 256;  // limits the memory of the first keys
     if (page_.empty()) {
-      page_bytes_ =
-          std::max(kPageBytes, kPageBytesPerKeyByte * base::ByteReader(encoded).bytes().size());
+      page_bytes_ = std::max(
+          kPageBytes, kPageBytesPerKeyByte * page_key_of(base::ByteReader(encoded).bytes()).size());
       if (encoded.size() >= page_bytes_) return sorter_.add_page(encoded, run_);
     }
     page_.append(encoded);
@@ -63,7 +67,8 @@ class RecordSorter::RunReader {
  public:
   RunReader(const RecordSorter& sorter, const Run& run, const Range& range)
       : sorter_(sorter), range_(range) {
-    auto first = std::ranges::lower_bound(run.pages, range.begin, {}, &Page::first_key);
+    auto first =
+        std::ranges::lower_bound(run.pages, page_key_of(range.begin), {}, &Page::first_key);
     if (first != run.pages.begin()) --first;
     pages_ = {first, run.pages.end()};
   }
@@ -88,8 +93,9 @@ class RecordSorter::RunReader {
   Status read_page() {
     const Page& page = pages_.front();
     pages_ = pages_.subspan(1);
-    is_boundary_page_ =
-        page.first_key < range_.begin || pages_.empty() || is_beyond(pages_.front().first_key);
+    is_boundary_page_ = page.first_key < range_.begin || pages_.empty() ||
+                        is_beyond(pages_.front().first_key) ||
+                        pages_.front().first_key.size() == kPageKeyBytesMax;
     std::string().swap(buffer_);
     if (page.bytes.empty()) {
       BRAID_ASSIGN(buffer_, sorter_.file_->read(page.offset, page.size_bytes));
@@ -137,14 +143,14 @@ Status RecordSorter::Writer::flush() {
 
 Status RecordSorter::add_page(std::string_view bytes, Run& run) {
   Page& page = run.pages.emplace_back();
-  page.first_key = base::ByteReader(bytes).bytes();
+  page.first_key = page_key_of(base::ByteReader(bytes).bytes());
   page.size_bytes = bytes.size();
   page.checksum = base::crc32c(bytes);
   {
     const env::Lock lock(mutex_);
     if (resident_bytes_ + bytes.size() > limits_.resident_bytes) {
       if (file_ == nullptr) {
-        BRAID_ASSIGN(file_, store_.begin_run(operation_.id()));
+        BRAID_ASSIGN(file_, store_.begin_run(operation_->id()));
       }
       BRAID_ASSIGN(page.offset, file_->append(bytes));
       run.buffer_bytes = std::max(run.buffer_bytes, bytes.size());
@@ -177,6 +183,11 @@ Status RecordSorter::finish(const std::function<Status()>& go_on) {
     runs_.erase(runs_.begin(), runs_.begin() + static_cast<std::ptrdiff_t>(count));
     BRAID_TRY(merged.finish());
   }
+}
+
+void RecordSorter::detach() {
+  if (file_ != nullptr) file_->unlink();
+  operation_.reset();
 }
 
 std::vector<RecordSorter::Range> RecordSorter::split(const Range& range, std::size_t count) const {

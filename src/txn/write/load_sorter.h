@@ -9,6 +9,7 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
@@ -58,16 +59,20 @@ class RecordSorter {
 
   /// `id` names the spill file.
   RecordSorter(fragments::FragmentStore& store, const Ulid& id, const Limits& limits)
-      : store_(store), limits_(limits), operation_(store, id) {}
+      : store_(store), limits_(limits), operation_(std::in_place, store, id) {}
 
   /// Merges runs until a scan can hold one page of each. `go_on` is called for each merged page.
   Status finish(const std::function<Status()>& go_on);
+  /// Removes the name of the spill file, after which this object only reads, and needs no store.
+  void detach();
+  std::uint64_t resident_bytes() const { return resident_bytes_; }
   /// Divides `range` into at most `count` ranges of about equal size.
   std::vector<Range> split(const Range& range, std::size_t count) const;
   Status scan(const Range& range, const Visitor& visit) const { return merge(runs_, range, visit); }
 
  private:
   struct Page {
+    /// A long key is truncated.
     std::string first_key;
     /// Empty if the page is in the file.
     std::string bytes;
@@ -89,7 +94,7 @@ class RecordSorter {
   fragments::FragmentStore& store_;
   const Limits limits_;
   /// Outlives the file (G4).
-  fragments::FragmentStore::Operation operation_;
+  std::optional<fragments::FragmentStore::Operation> operation_;
   /// Guards the following members while there are Writers.
   env::Mutex mutex_;
   std::unique_ptr<fragments::RunFile> file_;

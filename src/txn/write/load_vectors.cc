@@ -15,6 +15,8 @@ namespace {
 // kept for repeated texts.
 constexpr std::uint64_t kVectorGroupDivisor = 64;
 constexpr std::uint64_t kVectorCacheDivisor = 8;
+// The error of one row.
+constexpr std::uint64_t kRefusalBytes = 512;
 
 /// The most that the `@embed` vectors of one row can take.
 std::uint64_t embedded_bytes_max(const LoadRows& rows, const schema::Schema& schema) {
@@ -27,15 +29,6 @@ std::uint64_t embedded_bytes_max(const LoadRows& rows, const schema::Schema& sch
     most = std::max(most, bytes);
   }
   return most;
-}
-
-std::uint64_t vector_bytes_of(const table::RowWrite& row) {
-  std::uint64_t bytes = 0;
-  for (const auto& [property, value] : row.assigned) {
-    if (const auto* const vector = value.as<Value::Vector>())
-      bytes += vector->size() * sizeof(float);
-  }
-  return bytes;
 }
 
 }  // namespace
@@ -68,11 +61,8 @@ Status LoadVectors::assign(table::RowWrite& row) {
 }
 
 Status LoadVectors::add_placeholders(table::RowWrite& row) {
-  const std::uint64_t given_bytes = vector_bytes_of(row);
   vectors_.begin_pass();
-  BRAID_TRY(assign(row));
-  added_bytes_ += vector_bytes_of(row) - given_bytes;
-  return Unit{};
+  return assign(row);
 }
 
 Status LoadVectors::fill_group(std::span<table::RowWrite> group, const BadRows& bad_rows) {
@@ -94,7 +84,13 @@ Status LoadVectors::fill_group(std::span<table::RowWrite> group, const BadRows& 
     if (assigned.error().reason() != ErrorReason::kTextRefused) return assigned;
     refusals_.emplace_back(first_row + i, assigned.error());
   }
-  return Unit{};
+  const std::uint64_t refusals_max = options_.memory_bytes / kVectorCacheDivisor / kRefusalBytes;
+  if (refusals_.size() <= refusals_max || !options_.skip_bad_rows) return Unit{};
+  return Error(ErrorCode::resource_limit, "the embedding endpoint has refused too many texts")
+      .with("resource", "refused_texts")
+      .with("limit", refusals_max)
+      .with("cause", to_string(refusals_.front().second))
+      .with("remedy", "correct the texts, or raise --memory");
 }
 
 Status LoadVectors::fill(LoadRows& rows, BadRows& bad_rows) {

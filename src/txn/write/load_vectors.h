@@ -29,8 +29,6 @@ class LoadVectors {
 
   /// Lets the row be validated before its text is sent.
   Status add_placeholders(table::RowWrite& row);
-  /// The size of all vectors that add_placeholders() has added.
-  std::uint64_t added_bytes() const { return added_bytes_; }
   /// Fetches and adds the vectors of all rows that are not rejected, and rejects those whose text
   /// the endpoint refuses. A dry run adds placeholders instead. Errors: also those of
   /// BadRows::add().
@@ -44,7 +42,6 @@ class LoadVectors {
   const LoadOptions& options_;
   table::Image image_;
   embedding::VectorTable vectors_;
-  std::uint64_t added_bytes_ = 0;
   /// The ordinal of the first row of the next group.
   std::size_t next_row_ = 0;
   std::vector<std::pair<std::size_t, Error>> refusals_;

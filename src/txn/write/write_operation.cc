@@ -259,13 +259,16 @@ Result<Receipt> commit_request(const Writer& writer, const WriteRequest& request
     BRAID_ASSIGN(const auto answered, gateway.find_answer(batch));
     if (answered) return to_receipt(*answered, options.key);
   }
+  // Each further attempt follows a schema commit, and an application may create dozens of indexes
+  // while it writes.
+  constexpr int kSchemaAttemptsMax = 256;
   Retry own(gateway, options);
   Retry& retry = request.retry != nullptr ? *request.retry : own;
   for (int attempt = 1;; ++attempt) {
     auto outcome = commit_planned(gateway, request, options, batch, std::move(root), retry);
     if (outcome) return to_receipt(*outcome, batch.idempotency_key);
     const std::string* const member = outcome.error().detail("member");
-    if (member == nullptr || *member != commit::kSchemaMember || attempt == kAttemptsMax ||
+    if (member == nullptr || *member != commit::kSchemaMember || attempt == kSchemaAttemptsMax ||
         request.snapshot != nullptr)
       return std::move(outcome).error();
     BRAID_ASSIGN(root, writer.root());

@@ -78,7 +78,7 @@ export async function loadSchema(api: GraphApi): Promise<Schema> {
       }));
   return {
     source,
-    isTyped: source.trim() !== "schemaless",
+    isTyped: !source.startsWith("schemaless"),
     nodes: typesOf("node"),
     edges: typesOf("edge"),
   };

@@ -14,7 +14,7 @@ if(TARGET braid)
   foreach(name IN ITEMS shell_session omnigraph
       truncation truncation_model truncation_kill retention retention_model
       damage erase erase_kill erase_model algorithms packed_storage
-      erase_keys job_removal
+      erase_keys job_removal conversion defaults import_kill load_csv
       work work_kill fleet languages rdf
       branch_statement cypher_commands cypher_functions merge schema_change history
       series broker schemaless json_property projection blob edge_pairs spill)
@@ -49,7 +49,7 @@ add_library(nfs_locks MODULE nfs_locks.cc)
 # tools/ctest_targets finds the files in bin/ that have the name of their target.
 set_target_properties(nfs_locks PROPERTIES PREFIX "" SUFFIX "" LIBRARY_OUTPUT_DIRECTORY ${CMAKE_RUNTIME_OUTPUT_DIRECTORY})
 if(TARGET braid AND NOT BRAID_SANITIZE)  # they preload a library and measure memory
-  foreach(name IN ITEMS readers resources)
+  foreach(name IN ITEMS large_writes readers resources)
     add_test(NAME cli.${name} COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/${name}_test.py)
     set_tests_properties(cli.${name} PROPERTIES LABELS process TIMEOUT 900 ENVIRONMENT
       "BRAID_BINARY=$<TARGET_FILE:braid>;BRAID_NFS_LOCKS=$<TARGET_FILE:nfs_locks>;PYTHONDONTWRITEBYTECODE=1")

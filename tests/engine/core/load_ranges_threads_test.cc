@@ -19,6 +19,8 @@ edge Sees: B -> A, B -> B @card(0..3) { v: I64? }
 edge Knows: B -> B { v: I64?  @range(v, -5..5) }
 )";
 
+constexpr std::string_view kUniqueByLabel = "schemaless\nconstraint u on node A (u) unique\n";
+
 /// Mostly valid loads of overlapping sets of nodes, in a random order.
 class RandomLoads {
  public:
@@ -44,7 +46,7 @@ class RandomLoads {
         add(R"("type":"A")", fmt::format(R"("id":"{}","u":{},)", a, shift == 0 ? i : other));
       if (omitted / 2 % 2 == 0) add(R"("type":"B")", fmt::format(R"("id":{},{})", b, values()));
       if (omitted / 4 % 2 == 0) add_edge("Owns", a, other_b, id('o'));
-      if (omitted / 8 % 2 == 0) add_edge("Sees", b, below(2) == 0 ? a : other_b, "");
+      if (omitted / 8 % 2 == 0) add_edge("Sees", b, below(2) == 0 ? a : other_b, id('s'));
       if (omitted / 16 == 0) add_edge("Knows", b, other_b, below(4) == 0 ? "" : id('k'));
     }
     if (!lines_.empty() && below(12) == 0) lines_.emplace(random_.u64(), lines_.begin()->second);
@@ -140,6 +142,7 @@ void compare_loads(std::string_view schema, std::uint64_t seed, std::set<std::st
     LoadOptions options = keyed("", kModes[random.below(4)]);
     options.branch = branch;
     options.threads = 3;
+    options.skip_bad_rows = options.mode != LoadMode::kOverwrite && random.below(4) == 0;
     options.dry_run = random.below(10) == 0;
     const bool is_restricted = random.below(5) == 0;
     SCOPED_TRACE(fmt::format("seed {}, turn {}, mode {}\n{}", seed, turn,
@@ -164,9 +167,11 @@ void compare_loads(std::string_view schema, std::uint64_t seed, std::set<std::st
 TEST(LoadRanges, EveryModeAndConstraintHasTheOutcomeOfOnePiece) {
   const char* const seeds = std::getenv("BRAID_LOAD_SEEDS");
   std::set<std::string> outcomes;
-  for (std::uint64_t seed = 1; seed <= (seeds == nullptr ? 18 : std::stoull(seeds)); ++seed)
+  for (std::uint64_t seed = 1; seed <= (seeds == nullptr ? 24 : std::stoull(seeds)); ++seed)
     ASSERT_NO_FATAL_FAILURE(
-        compare_loads(seed % 3 == 0 ? kSchemaless : kConstrainedSchema, seed, outcomes));
+        compare_loads(std::array<std::string_view, 4>{kConstrainedSchema, kSchemaless,
+                                                      kConstrainedSchema, kUniqueByLabel}[seed % 4],
+                      seed, outcomes));
   for (const char* outcome : {"ok", "unique", "endpoint", "cardinality", "key_conflict", "refused"})
     EXPECT_TRUE(outcomes.contains(outcome)) << outcome;
 }

@@ -148,5 +148,24 @@ TEST(PlanWork, PathsThatNothingReadsAreNotListed) {
   });
 }
 
+TEST(PlanWork, APathPatternStartsAtItsCheaperEndAndReadsEachEdgeOnce) {
+  expect_answers({
+      {"MATCH (a) ((x)-[:Link]->(y) WHERE y.k = x.k + 1){1,9} (:Item {k: 50}) RETURN count(*)",
+       "[9]"},
+      {"MATCH ANY (a)-[:Link]->{1,2}()-[:Link]->(:Item {k: 50}) RETURN count(*)", "[8]"},
+      {"MATCH p = SHORTEST 2 (:Item {k: 5})-[:Link]->+(:Item {k: 35}) RETURN length(p)",
+       "[10][11]"},
+      {"MATCH SHORTEST 2 (:Item {k: 5})-[:Link]->+(b) RETURN count(*)", "[2000]", 4 * kItems},
+  });
+}
+
+TEST(PlanWork, DynamicLabelsUseTheIndexes) {
+  expect_answers({
+      {"MATCH (:$('Item') {code: -4})-[:$('Next')]->(b) RETURN b.k", "[5]"},
+      {"MATCH (a:$('Other')) RETURN count(*)", "[0]"},
+      {"UNWIND range(1, 20) AS k MERGE (a:$('Item') {code: -k}) RETURN sum(a.k)", "[210]"},
+  });
+}
+
 }  // namespace
 }  // namespace braid::graph_test

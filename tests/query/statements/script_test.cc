@@ -73,6 +73,14 @@ TEST(Languages, CypherIsDetected) {
     CREATE INDEX ON :P(k)
     CREATE CONSTRAINT c
     DROP INDEX i
+    CYPHER 5 MATCH (n)
+    LET a = 1
+    FOR a IN [1]
+    WHEN true THEN FINISH
+    INSERT (n)
+    LOAD CSV FROM 'f' AS row
+    SHOW VECTOR INDEXES
+    { MATCH (n) RETURN n } UNION RETURN 1 AS n
     MERGE into = (n))x");
 }
 
@@ -120,6 +128,11 @@ TEST(Languages, GraphqlIsDetected) {
     mutation { a }
     mutaton { a }
     fragment f on P { k })x");
+}
+
+TEST(Languages, AGraphqlFieldMayHaveTheNameOfAClause) {
+  EXPECT_EQ(engine::detect_language("{ match(id: 1) { name } }", Language::kCypher),
+            Language::kGraphql);
 }
 
 TEST(Languages, SparqlIsDetected) {

@@ -99,6 +99,7 @@ READS = [
     read("command_blob_stat_property", kind="node", **HIDDEN_BLOB),
     rows("export"), rows("command_export"), rows("command_export", type=["Cites"], format="csv"),
     read("schema"), read("snapshot"), read("command_schema_show"),
+    read("command_schema_propose"),
     read("command_schema_plan", schema=WIDER_SCHEMA),
     rows("blobs_get", **HIDDEN_BLOB), read("blobs_stat", **HIDDEN_BLOB),
     rows("command_blob_get_property", kind="node", **HIDDEN_BLOB),

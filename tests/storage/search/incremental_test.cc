@@ -185,6 +185,20 @@ TEST_F(Incremental, ACommitCostsItsOwnRowsAlsoUnderRowRules) {
   }
 }
 
+TEST_F(Incremental, ACommitCostsItsOwnRowsInEachPropertyOfANamedIndex) {
+  graph_ = *Graph::in_memory("schemaless");
+  std::string properties = "d.body";
+  for (int i = 1; i < 20; ++i) properties += fmt::format(", d.p{}", i);
+  write("CREATE FULLTEXT INDEX t FOR (d:Doc) ON EACH [" + properties + "]");
+  write(create_documents(0, 98));
+  for (int k = 99; k < 120; ++k) {
+    write(create_documents(k, k));
+    EXPECT_EQ(std::ssize(ask(*graph_.read(), "CALL db.index.fulltext.queryNodes('t', 'w1')")),
+              k + 1);
+    EXPECT_EQ(indexed().first, k == 99 ? 2000U : 20U);
+  }
+}
+
 TEST_F(Incremental, TenBranchesShareTheirCommonRows) {
   index_documents();
   for (int i = 0; i < 30; ++i) {

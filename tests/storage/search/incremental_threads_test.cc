@@ -27,6 +27,28 @@ TEST(IncrementalThreads, ReadersBesideWritersAndFlushesSeeTheirOwnSnapshot) {
   for (int thread = 0; thread < 4; ++thread) threads.emplace_back(work, thread);
 }
 
+TEST(IncrementalThreads, WritesThatSearchANamedIndexAreSerializable) {
+  Graph graph = *Graph::in_memory("schemaless");
+  ASSERT_GOOD(graph.mutate("CREATE FULLTEXT INDEX t FOR (d:Doc) ON EACH [d.t]", {}, writing()));
+  ASSERT_GOOD(graph.mutate("CREATE VECTOR INDEX v FOR (d:Doc) ON d.v", {}, writing()));
+  const auto insert_counts = [&](const std::string& read) {
+    for (int i = 0; i < 10; ++i) {
+      ASSERT_GOOD(graph.mutate(read + " WITH count(*) AS n CREATE (:Doc {n: n, t: 'a', v: [1]})",
+                               {}, writing()));
+      if (i != 5) continue;
+      ASSERT_GOOD(graph.optimize());
+    }
+  };
+  {
+    std::vector<std::jthread> threads;
+    for (const char* const read : {"CALL db.index.fulltext.queryNodes('t', 'a') YIELD node",
+                                   "CALL db.index.vector.queryNodes('v', 99, [1]) YIELD node",
+                                   "MATCH (:Doc)", "MATCH (:Doc {t: 'a'})"})
+      threads.emplace_back(insert_counts, read);
+  }
+  EXPECT_EQ(lines_in(ask(*graph.read(), "MATCH (d) RETURN count(DISTINCT d.n)")), Lines{"40"});
+}
+
 TEST(IncrementalThreads, UpdatesThroughACachedIndexAreSerializable) {
   Graph graph = *Graph::in_memory("schemaless");
   const auto insert_count = [&] {

@@ -13,12 +13,29 @@
 namespace braid::graph_test {
 namespace {
 
-constexpr const char* kConstrained = R"(
-node N { k: String @key  a: I64?  b: I64? @index  u: I64?  v: I64?  @unique(u, v) }
-edge E: N -> N @card(0..3) { w: I64? }
-node M { k: String @key }
-edge F: M -> N @card(1..2) { w: I64? }
-)";
+constexpr std::size_t kSchemaVariations = 8;
+
+/// Each bit of `variation` drops, adds or tightens something.
+std::string varied_schema(bool is_schemaless, std::size_t variation) {
+  const auto pick = [&](std::size_t bit, const char* usual, const char* varied) {
+    return ((variation >> bit) & 1U) == 0 ? usual : varied;
+  };
+  if (is_schemaless) {
+    return fmt::format("{}\n{}{}{}", kSchemaless,
+                       pick(0, "", "constraint u on node L0 (u) unique\n"),
+                       pick(1, "", "constraint uv on node N (u, v) unique\n"),
+                       pick(2, "", "constraint k on node L1 (k) key\n"));
+  }
+  return fmt::format(
+      R"(
+node N {{ k: String @key  {}  b: I64? @index  u: I64?  v: I64?  {} {} {} }}
+edge E: N -> N @card(0..{}) {{ {} }}
+{} {})",
+      pick(0, "a: I64?", ""), pick(1, "@unique(u, v)", ""), pick(2, "", "@unique(v)"),
+      pick(3, "", "@range(u, 1..)"), pick(4, "3", "2"), pick(5, "w: I64?", "w: I64?  x: I64?"),
+      pick(6, "node M { k: String @key }", ""),
+      pick(6, pick(7, "edge F: M -> N @card(1..2) { w: I64? }", "edge F: M -> N { w: I64? }"), ""));
+}
 
 /// The outcome, conflicts and totals, or the error.
 std::multiset<std::string> facts_of(const Result<MergeResult>& result) {
@@ -34,8 +51,11 @@ std::multiset<std::string> facts_of(const Result<MergeResult>& result) {
 class TwinGraphs {
  public:
   explicit TwinGraphs(std::uint64_t seed)
-      : random_(seed), is_schemaless_(seed % 3 == 0), ids_(seed % 4 == 1 ? 160 : 12) {
-    const std::string schema(is_schemaless_ ? kSchemaless : kConstrained);
+      : random_(seed),
+        is_schemaless_(seed % 3 == 0),
+        evolves_(seed % 5 > 1),
+        ids_(seed % 4 == 1 ? 160 : 12) {
+    const std::string schema = varied_schema(is_schemaless_, 0);
     engine::CoreOptions options = manual_options();
     options.inline_budget.rows_max = 1'000'000;
     plain_ = *engine::GraphCore::init(machine_.env, "/plain", schema, {}, options);
@@ -53,8 +73,16 @@ class TwinGraphs {
       SCOPED_TRACE(step);
       const bool is_main = below(2) == 0;
       const std::size_t dice = below(20);
+      if (dice < 4 && evolves_) on_both(random_schema(is_main ? "main" : "side"));
       if (dice < 14) on_both(random_write(is_main ? "main" : "side"));
       if (dice == 14) maintain();
+      if (dice > 17 && evolves_ && !is_cleaned_) {
+        const std::string earlier = fmt::format("at{}", step);
+        on_both([&](Graph graph) { return code_of(graph.create_branch(earlier)); });
+        merge("side", "main");
+        merge(earlier, "side");
+        continue;
+      }
       if (dice > 14) merge(is_main ? "side" : "main", is_main ? "main" : "side");
     }
     EXPECT_EQ(findings_of(handle_of(*bulk_).verify()), "");
@@ -67,7 +95,7 @@ class TwinGraphs {
   void on_both(const Write& write) {
     const std::optional<ErrorCode> error = write(handle_of(*bulk_));
     EXPECT_EQ(error, write(handle_of(*plain_)));
-    EXPECT_TRUE(!error || error == ErrorCode::constraint_violation) << name_of(*error);
+    EXPECT_TRUE(!error || evolves_ || error == ErrorCode::constraint_violation) << name_of(*error);
   }
 
   std::string node(std::size_t i, const std::string& more) {
@@ -82,6 +110,16 @@ class TwinGraphs {
                R"({{"edge":"{0}","id":"{0}{1}","from":"{2}","to":"n{3}","data":{{"w":{4}}}}})",
                type, i, from, to, below(4)) +
            "\n";
+  }
+
+  Write random_schema(const std::string& branch) {
+    std::size_t variation = 0;
+    for (std::size_t i = below(3); i > 0; --i)
+      variation |= std::size_t{1} << below(kSchemaVariations);
+    auto options = for_branch<SchemaOptions>(branch);
+    options.allow_drop = true;
+    const std::string text = varied_schema(is_schemaless_, variation);
+    return [=](Graph graph) { return code_of(graph.apply_schema(text, options)); };
   }
 
   Write random_write(const std::string& branch) {
@@ -129,7 +167,8 @@ class TwinGraphs {
     });
     const Result<MergeResult> result = call(handle_of(*bulk_));
     bulk_->failpoints().disarm(env::Failpoint::staging_after_arm);
-    ASSERT_GOOD(result);
+    ASSERT_TRUE(result || (evolves_ && code_of(result) == ErrorCode::schema_conflict))
+        << text_of(result);
     EXPECT_EQ(facts_of(result), facts_of(call(handle_of(*plain_))));
     EXPECT_EQ(export_of(*bulk_, target), export_of(*plain_, target));
     for (const char* const pattern : {"(:N {k: 'n1'})-[:E]-()", "(:N {b: 1})"})
@@ -157,6 +196,8 @@ class TwinGraphs {
 
   std::mt19937_64 random_;
   bool is_schemaless_;
+  /// Whether the schemas change, and merges have several bases.
+  bool evolves_;
   std::size_t ids_;
   bool is_cleaned_ = false;
   SimMachine machine_;

@@ -54,6 +54,10 @@ constexpr Field kQueries{.name = "queries",
                          .placeholder = "PATH",
                          .help = "A file or directory of stored queries",
                          .repeats = true};
+constexpr Field kImportDirectory{
+    .name = "import_dir",
+    .placeholder = "DIR",
+    .help = "Let LOAD CSV read the files below DIR; by default it reads none"};
 constexpr Field kCertificate{.name = "tls_cert",
                              .placeholder = "FILE",
                              .help = "Serve HTTPS with this PEM certificate chain"};
@@ -175,6 +179,7 @@ server::ServerOptions server_options(const Context& context) {
   if (arguments.text(kLog) == "errors") settings.logged_requests = Requests::kErrors;
   if (arguments.text(kLog) == "none") settings.logged_requests = Requests::kNone;
   settings.cluster.open.background_projections = true;
+  settings.cluster.open.import_directory = arguments.text(kImportDirectory);
   settings.cluster.open.process_name = "braid serve";
   std::string advertised = arguments.text(kAdvertise);
   if (advertised.ends_with('/')) advertised.pop_back();
@@ -196,6 +201,8 @@ Status run_serve(Context& context) {
     return context.reply_bytes(json::to_text(document) + '\n');
   }
   BRAID_TRY(ops::embedding_from_environment());
+  if (context.arguments().has(kImportDirectory))
+    BRAID_TRY(context.files().list(context.arguments().text(kImportDirectory)));
   const auto announce = [&](const std::string& url) -> Status {
     BRAID_TRY(context.reply(json::object({{"url", url}}), "listening on " + url + "\n"));
     return context.console().flush();
@@ -216,11 +223,11 @@ void declare(Commands& commands) {
                     "braid serve s3://graphs/people --older-than 30d",
                     "braid serve --print-routes"},
        .fields = ops::fields(kGraphs, kListen, kAdvertise, kCluster, kPolicy, kIdentities, kQueries,
-                             kCertificate, kPrivateKey, kNoTls, kAllowHost, kRequestSize, kLoadSize,
-                             kQueryMemory, kTotalTempSpace, kQueryTimeout, kClientTimeout, kGrace,
-                             kReads, kWrites, kStreams, kPerActor, kConnections, kLog, kKeep,
-                             kOlderThan, kKeepWork, kBackupTo, kCleanupInterval, kPrintRoutes,
-                             kPrintOpenApi, ops::kLockFields),
+                             kImportDirectory, kCertificate, kPrivateKey, kNoTls, kAllowHost,
+                             kRequestSize, kLoadSize, kQueryMemory, kTotalTempSpace, kQueryTimeout,
+                             kClientTimeout, kGrace, kReads, kWrites, kStreams, kPerActor,
+                             kConnections, kLog, kKeep, kOlderThan, kKeepWork, kBackupTo,
+                             kCleanupInterval, kPrintRoutes, kPrintOpenApi, ops::kLockFields),
        .check = check_serve,
        .run = in_terminal<run_serve>});
 }

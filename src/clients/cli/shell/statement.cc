@@ -14,8 +14,9 @@ namespace {
 /// Whether a line begins with a word that continues no complete statement of .gq.
 bool begins_anew(std::string_view line) {
   constexpr std::string_view kWords[] = {
-      "BRANCH",   "CALL",    "CREATE", "DELETE", "EXPLAIN", "FOREACH", "INSERT", "MATCH", "MERGE",
-      "OPTIONAL", "PROFILE", "QUERY",  "RETURN", "SELECT",  "UNWIND",  "UPDATE", "WITH"};
+      "BRANCH",   "CALL",    "CREATE", "CYPHER",  "DROP",    "FOR",    "LET",    "LOAD",
+      "SHOW",     "WHEN",    "DELETE", "EXPLAIN", "FOREACH", "INSERT", "MATCH",  "MERGE",
+      "OPTIONAL", "PROFILE", "QUERY",  "RETURN",  "SELECT",  "UNWIND", "UPDATE", "WITH"};
   const cypher::Token first{cypher::Token::Kind::word, std::string(gq::first_token(line)), {}};
   return std::ranges::any_of(kWords, [&](std::string_view word) { return first.is(word); });
 }

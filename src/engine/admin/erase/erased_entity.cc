@@ -45,10 +45,28 @@ class EntityFinder {
     }
     for (const auto& [table, ids] : entity_.rows)
       (node_tables_.contains(table) ? entity_.nodes : entity_.edges) += ids.size();
+    if (const auto& first = root_.catalogs->schema_at(manifest::kFirstCatalog);
+        first.is_schemaless()) {
+      entity_.nodes -= converted_rows(first.node_types().front().id);
+      entity_.edges -= converted_rows(first.edge_types().front().id);
+    }
     return std::move(entity_);
   }
 
  private:
+  /// The found rows of a schemaless table that were also found in a typed one.
+  std::size_t converted_rows(TableId former) const {
+    std::set<std::string_view> both;
+    for (const auto& [table, ids] : entity_.rows) {
+      if (table == former || node_tables_.contains(table) != node_tables_.contains(former))
+        continue;
+      for (const std::string& id : ids) {
+        if (entity_.has(former, id)) both.insert(id);
+      }
+    }
+    return both.size();
+  }
+
   void add_incident(TableId edges, state::Direction direction, TableId nodes) {
     if (!node_tables_.contains(nodes)) return;
     entity_.incident[{edges, direction}].insert(nodes);

@@ -6,6 +6,7 @@
 #include <set>
 #include <utility>
 
+#include "engine/admin/erase/converted_rows.h"
 #include "engine/admin/erase/redaction.h"
 #include "engine/core/graph_core.h"
 #include "storage/directory/lock_wait.h"
@@ -121,7 +122,8 @@ Status Eraser::erase_rows(const write::Gateway& gateway, const std::vector<RowNa
   BRAID_TRY(core_.drain_state());
   const auto root = core_.roots_.get();
   BRAID_TRY(refuse_unfinished_writes(*root));
-  BRAID_ASSIGN(const std::vector<NamedRow> names, resolve_row_names(*root, rows));
+  BRAID_ASSIGN(std::vector<NamedRow> names, resolve_row_names(*root, rows));
+  BRAID_TRY(follow_conversions(core_.store(), *root, names));
   BRAID_ASSIGN(const ErasedEntity entity, find_entity(core_.store(), *root, names));
   BRAID_ASSIGN(const ErasedJobs jobs, ErasedJobs::find(core_.store(), *root, entity, names));
   for (const NamedRow& name : names) {

@@ -146,12 +146,14 @@ class StateSalvage {
   }
 
   Status add_state(maintenance::ImageWriter& image) {
+    for (const auto& held : root_->overlay->bulk()) BRAID_TRY(image.add_bulk(held.write));
     Status added = Unit{};
     BRAID_TRY(
         root_->view().uncached().scan("", "", [&](std::string_view key, std::string_view value) {
           using enum state::KeyFamily;
           const auto family = state::key_family_of(key.front());
-          if (family == meta || family == commit || family == idempotency || family == branch)
+          if (family == meta || family == commit || family == idempotency || family == branch ||
+              state::is_early_entry(key, root_->position))
             return true;
           state::StateWrite entry{std::string(key), std::string(value)};
           added = values_.rewrite(entry);

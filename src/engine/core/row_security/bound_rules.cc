@@ -14,15 +14,16 @@ namespace braid::engine {
 namespace {
 
 /// The tables that have had the name in any schema. A merge may give a type another id, so tables
-/// that share any other name with one of these are included.
-std::set<TableId> tables_ever_named(const std::string& name, const manifest::Catalogs& catalogs) {
-  std::set<std::string> names{name};
+/// that share any other name with one of these are included. `names` gains those names.
+std::set<TableId> tables_ever_named(std::set<std::string>& names,
+                                    const manifest::Catalogs& catalogs) {
   std::set<TableId> tables;
   for (bool has_grown = true; has_grown;) {
     const std::size_t known = names.size() + tables.size();
     for (const auto& [position, version] : catalogs.versions()) {
       for (const schema::TypeRef type : schema::types_of(version->catalog->schema())) {
-        if (!names.contains(type->name) && !tables.contains(type->id)) continue;
+        if (type->is_schemaless || (!names.contains(type->name) && !tables.contains(type->id)))
+          continue;
         names.insert(type->name);
         tables.insert(type->id);
       }
@@ -30,6 +31,18 @@ std::set<TableId> tables_ever_named(const std::string& name, const manifest::Cat
     has_grown = names.size() + tables.size() > known;
   }
   return tables;
+}
+
+/// A conversion turns the further labels of a node into interfaces, and their rules must stay.
+std::set<TableId> tables_ever_implementing(const std::string& name,
+                                           const manifest::Catalogs& catalogs) {
+  std::set<std::string> names;
+  for (const auto& [position, version] : catalogs.versions()) {
+    for (const schema::NodeType& type : version->catalog->schema().node_types()) {
+      if (std::ranges::count(type.interfaces, name) > 0) names.insert(type.name);
+    }
+  }
+  return tables_ever_named(names, catalogs);
 }
 
 /// Whether renames have given one of the rule's names another meaning than it has on `main`.
@@ -58,15 +71,21 @@ Result<BoundRules> bind_row_rules(const RowPolicy& policy, const schema::Schema&
   const schema::Schema& on_main = present.catalogs->schema_at(main_branch->catalog);
   BoundRules bound;
   for (const RowPolicy::Rule& rule : policy.rules) {
-    const std::set<TableId> tables = tables_ever_named(rule.type, *present.catalogs);
-    if (tables.empty() && !schema.is_schemaless()) {
+    std::set<std::string> names{rule.type};
+    const std::set<TableId> tables = tables_ever_named(names, *present.catalogs);
+    const std::set<TableId> implementing = tables_ever_implementing(rule.type, *present.catalogs);
+    if (tables.empty() && implementing.empty() && !schema.is_schemaless()) {
       return Error(ErrorCode::denied, "a row rule names a type that this graph has never had")
           .with("type", rule.type)
           .with("remedy", "correct the policy");
     }
     for (const schema::TypeRef type : schema::types_of(schema)) {
-      if (!type->is_schemaless && !tables.contains(type->id)) continue;
-      auto& conditions = bound[type->id][type->is_schemaless ? rule.type : type->name];
+      const bool is_label = type->is_schemaless || implementing.contains(type->id);
+      if (!is_label && !tables.contains(type->id)) continue;
+      auto& conditions = bound[type->id][is_label ? rule.type : type->name];
+      if (type->is_schemaless) {  // the type may have been renamed after a conversion
+        for (const std::string& name : names) bound[type->id].try_emplace(name);
+      }
       if (!applies_to(rule, type)) continue;
       auto condition = RowCondition::compile(rule, policy.parameters, schema, type);
       if (condition && !has_swapped_name(*condition, type, on_main))

@@ -3,6 +3,7 @@
 // Layer: engine. Threads: immutable; any thread.
 #pragma once
 
+#include <algorithm>
 #include <span>
 #include <string>
 #include <vector>
@@ -52,9 +53,11 @@ class RowCondition {
   std::vector<Value> parameters_;
 };
 
-/// Whether the rule names the type. In a schemaless graph, it may apply to any node or edge.
+/// Whether the rule names the type or one of its interfaces. In a schemaless graph, it may apply to
+/// any node or edge.
 inline bool applies_to(const RowPolicy::Rule& rule, schema::TypeRef type) {
-  return type->is_schemaless || type->name == rule.type;
+  return type->is_schemaless || type->name == rule.type ||
+         (!type.is_edge && std::ranges::count(type.node()->interfaces, rule.type) > 0);
 }
 
 }  // namespace braid::engine

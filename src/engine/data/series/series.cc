@@ -5,8 +5,8 @@
 #include "engine/core/access/permit.h"
 #include "engine/core/guarded.h"
 #include "engine/core/snapshot_core.h"
-#include "engine/data/series/owner.h"
 #include "txn/domain/series/series_cursor.h"
+#include "txn/history/series_owner.h"
 
 namespace braid::series {
 namespace {
@@ -70,18 +70,10 @@ Result<std::optional<Info>> stat(const Snapshot& snapshot, const Id& id) {
   return found.empty() ? std::optional<Info>() : found.front();
 }
 
-std::optional<Owner> owner_of(const schema::Schema& schema, std::string_view node) {
-  if (schema.is_schemaless()) return Owner{schema.node_types().front().id, node};
-  for (const schema::NodeType& type : schema.node_types()) {
-    if (node.starts_with(type.name + ':')) return Owner{type.id, node.substr(type.name.size() + 1)};
-  }
-  return std::nullopt;
-}
-
 Result<bool> has_node(const Snapshot& snapshot, const Id& id) {
   BRAID_ASSIGN(const auto* const readable, engine::authorised_core(snapshot, Action::kRead));
   const table::Image& image = readable->image();
-  const auto owner = owner_of(image.schema(), id.node);
+  BRAID_ASSIGN(const auto owner, history::series_owner(image, id.node));
   if (!owner) return false;
   BRAID_ASSIGN(const auto found, image.find(owner->table, owner->id));
   return found.has_value();

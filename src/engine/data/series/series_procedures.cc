@@ -12,6 +12,7 @@
 #include "braid/temporal.h"
 #include "query/runtime/context.h"
 #include "txn/domain/series/series_cursor.h"
+#include "txn/history/series_owner.h"
 
 namespace braid::series {
 namespace {
@@ -43,6 +44,7 @@ class SeriesCall final : public runtime::ProcedureCursor {
     if (!rest.front().is(datum::Type::string))
       return datum::wrong_type(name(), "a series name, or a node and a series name", rest.front());
     id.name = rest.front().text();
+    if (!id.node.empty()) BRAID_TRY(follow_conversion(arguments.front().bits(), id));
     rest = rest.subspan(1);
     if (has_windows_) {
       BRAID_ASSIGN(windowing_.width_ms, width_of(rest.front()));
@@ -80,6 +82,32 @@ class SeriesCall final : public runtime::ProcedureCursor {
     BRAID_TRY(context_.budget.poll());
     if (context_.source.read_domain) return context_.source.read_domain(request);
     return Error(ErrorCode::unsupported, "this kind of statement cannot read a time series");
+  }
+
+  Result<bool> has_points(const Id& id) {
+    Cursor all([this](const DomainRequest& request) { return read(request); }, id, Range());
+    BRAID_ASSIGN(const auto first, all.points(1));
+    return !first.empty();
+  }
+
+  /// A series that began before the graph became typed names its node by the id alone.
+  Status follow_conversion(runtime::Element node, Id& id) {
+    const table::Image& image = context_.source.image;
+    const TableId table = context_.graph.table_of(node).type().id;
+    if (!history::is_converted_table(image, table)) return Unit{};
+    const Id former{id.name, std::string(context_.graph.id(node).text())};
+    BRAID_ASSIGN(const bool has_former, has_points(former));
+    if (!has_former) return Unit{};
+    BRAID_ASSIGN(const bool has_present, has_points(id));
+    BRAID_ASSIGN(const auto owner, history::series_owner(image, former.node));
+    if (has_present || !owner) {
+      return Error(ErrorCode::bad_request,
+                   "the series " + id.name + " of " + id.node +
+                       " is ambiguous: there is one under the id alone, from before the conversion")
+          .with("remedy", "copy its points to the node's elementId(), and drop it");
+    }
+    if (owner->table == table) id = former;
+    return Unit{};
   }
 
   /// Rounds up to a millisecond, which selects the same points at both ends of a range.

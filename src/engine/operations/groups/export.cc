@@ -75,8 +75,10 @@ std::string check_output(const Arguments& arguments) {
     if (arguments.text(kOutput).ends_with(extension))
       return fmt::format("export does not write {} files; see --format", extension);
   }
-  if (rdf_syntax_of(arguments))
+  if (rdf_syntax_of(arguments)) {
+    if (arguments.text(kOutput).ends_with('/')) return "RDF is one file; give --output its name";
     return arguments.has(kType) ? "--type cannot be used with RDF; use a CONSTRUCT query" : "";
+  }
   if (arguments.has(kRdfGraph))
     return "--rdf-graph requires an RDF format, such as --format turtle";
   if (!needs_directory(arguments) || (has_path(arguments) && !format_of_extension(arguments)))

@@ -135,10 +135,13 @@ Status reply_query_result(Call& call, const Snapshot& snapshot, const QueryInput
   // A result beyond --limit-rows replies with nothing.
   if (is_streamable(format_of(arguments)) && query.rows_max == 0) {
     BRAID_ASSIGN(QueryCursor cursor, snapshot.stream(text, input.parameters, query));
-    return stream_rows(call, cursor);
+    BRAID_TRY(stream_rows(call, cursor));
+    reply_query_warnings(call, cursor.warnings(), input, i);
+    return Unit{};
   }
   BRAID_ASSIGN(const QueryResult rows, snapshot.query(text, input.parameters, query));
   BRAID_TRY(call.reply_rows(rows));
+  reply_query_warnings(call, rows.warnings, input, i);
   return reply_row_count(call, rows.rows.size());
 }
 
@@ -200,6 +203,7 @@ Status run_script(Call& call, Graph graph, const QueryInput& input) {
     reply_query_warnings(
         call, mutation_warnings(graph, script.statement(i).text, input.parameters, options), input,
         i);
+    reply_query_warnings(call, result.returned.warnings, input, i);
     if (!result.returned.columns.empty()) return call.reply_returned(result);
     return call.reply_receipt(result.receipt, "no row matched, or all already had these values");
   };

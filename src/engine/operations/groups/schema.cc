@@ -32,6 +32,9 @@ constexpr Field kQueries{.name = "query_file",
 constexpr Field kGraphqlSchema =
     flag_field("graphql", "Print the generated GraphQL schema instead");
 
+constexpr Field kConvert =
+    flag_field("convert", "Convert a schemaless branch to this typed schema");
+
 constexpr Field kDataFiles{
     .name = "file",
     .type = FieldType::kFile,
@@ -63,6 +66,12 @@ Status run_show(Call& call) {
     BRAID_ASSIGN(const QueryResult printed, snapshot.query("{ _sdl }", {}, query));
     text = *printed.rows[0][0].as<std::string>();
   }
+  return call.reply({{"schema"}, {text}}, text);
+}
+
+Status run_propose(Call& call) {
+  BRAID_ASSIGN(const Graph graph, call.open_for_reading());
+  BRAID_ASSIGN(const std::string text, graph.propose_schema(call.arguments().text(kBranch)));
   return call.reply({{"schema"}, {text}}, text);
 }
 
@@ -114,7 +123,7 @@ Status run_plan(Call& call) {
   return Error(ErrorCode::constraint_violation, "existing rows violate the new schema")
       .with("violations", std::to_string(plan.violation_count))
       .with("remedy",
-            "correct these rows first; add a required property as nullable and set its values");
+            "correct these rows first; give a new required property a default, as in `n: I32 = 0`");
 }
 
 Error with_yes_hint(const Error& error) {
@@ -130,6 +139,7 @@ Status run_apply(Call& call) {
   BRAID_ASSIGN(const std::string text, call.read_source(arguments.text(kSchema), kSchemaBytesMax));
   SchemaOptions how{write_options_of(arguments)};
   how.allow_drop = arguments.has(kYes);
+  how.convert = arguments.has(kConvert);
   return call.write_graph([&](Graph& graph) -> Status {
     Result<SchemaResult> result = graph.apply_schema(text, how);
     if (!result && result.error().code() == ErrorCode::confirmation_required) {
@@ -191,6 +201,12 @@ void declare(Operations& table) {
                    .check = check_infer,
                    .run = run_infer,
                    .not_in = {.http = kNoGraph, .mcp = kNoGraph}});
+  table.push_back({.name = "schema propose",
+                   .summary = "Propose a typed schema for a schemaless graph",
+                   .examples = {"braid schema propose notes.braid > notes.pg"},
+                   .fields = fields(kGraph, kBranch),
+                   .access = reads_graph(),
+                   .run = run_propose});
   table.push_back({.name = "schema plan",
                    .summary = "Show what a new schema would change, and the rows that prevent it",
                    .examples = {"braid schema plan shop.braid --schema shop.pg"},
@@ -201,7 +217,7 @@ void declare(Operations& table) {
       {.name = "schema apply",
        .summary = "Change the schema of a branch",
        .examples = {"braid schema apply shop.braid --schema shop.pg --branch trial"},
-       .fields = fields(kGraph, kSchema,
+       .fields = fields(kGraph, kSchema, kConvert,
                         kYes.with_help("Allow dropping types and properties that hold data"),
                         kBranchWriteFields, kWriteFields),
        .access = {{kSchemaApply, kRead}, {"apply_schema"}},

@@ -11,14 +11,16 @@
 #include "engine/core/handles.h"
 #include "engine/core/row_edits.h"
 #include "engine/core/snapshot_core.h"
-#include "engine/data/series/owner.h"
 #include "engine/statements/branch_statement.h"
 #include "engine/statements/cross_modal/staging_area.h"
+#include "engine/statements/front_end.h"
 #include "engine/statements/request_vectors.h"
+#include "engine/statements/schema_statement.h"
 #include "engine/statements/statement_write.h"
 #include "txn/domain/cross_modal/cross_modal_domain.h"
 #include "txn/domain/series/series_cursor.h"
 #include "txn/history/history.h"
+#include "txn/history/series_owner.h"
 #include "txn/write/embedded_write.h"
 #include "txn/write/operation_rows.h"
 
@@ -49,6 +51,8 @@ class CrossModalTransaction::Open {
       return Error(ErrorCode::unsupported, "a branch statement cannot be part of a transaction");
     const engine::QueryText query{text, options_.name, options_.language};
     const auto compiled = core_.queries().compile(query, snapshot_->catalog());
+    if (compiled && (*compiled)->schema_command() != nullptr)
+      return stage_schema_statement(**compiled, query, parameters);
     const auto returned = std::make_shared<QueryResult>();
     // A replayed statement need not compile under the present schema.
     if (!compiled || !(*compiled)->is_query()) {
@@ -68,6 +72,7 @@ class CrossModalTransaction::Open {
   }
 
   Status set_vector(const NodeId& node, const std::string& property, const Value::Vector& vector) {
+    BRAID_TRY(use_data());
     if (!is_replay_) {
       BRAID_ASSIGN(const schema::NodeType* const type, find_node(node));
       BRAID_TRY(update_property(*type, node.id, property, vector));
@@ -90,9 +95,9 @@ class CrossModalTransaction::Open {
   }
 
   Status check_owner(const series::Id& id) {
+    BRAID_TRY(use_data());
     if (is_replay_ || id.node.empty()) return Unit{};
-    const schema::Schema& schema = snapshot_->image().schema();
-    const auto owner = series::owner_of(schema, id.node);
+    BRAID_ASSIGN(const auto owner, history::series_owner(snapshot_->image(), id.node));
     BRAID_ASSIGN(const bool exists, owner ? has_row(owner->table, owner->id) : Result<bool>(false));
     if (exists) return Unit{};
     return Error(ErrorCode::not_found, "the node of the series does not exist")
@@ -101,6 +106,7 @@ class CrossModalTransaction::Open {
   }
 
   Status stage(const DomainRequest& operation) {
+    BRAID_TRY(use_data());
     if (operations_.size() + 1 == kTransactionOperationsMax) {  // the manifest is one more
       return Error(ErrorCode::resource_limit, "the transaction has too many domain operations")
           .with("resource", "transaction_operations")
@@ -127,6 +133,7 @@ class CrossModalTransaction::Open {
   }
 
   Result<QueryResult> read(const DomainRequest& request) {
+    BRAID_TRY(use_data());
     return snapshot_->permit().read_domain(request, [&] { return area_.read(request); });
   }
 
@@ -157,6 +164,12 @@ class CrossModalTransaction::Open {
     // A second call after an unknown outcome must not commit twice.
     if (options_.key.empty())
       options_.key = env::make_ulid(core_.env().clock, core_.env().random).to_string();
+    if (!schema_edits_.empty()) {
+      BRAID_ASSIGN(StatementResult done,
+                   engine::commit_schema_edits(core_, write::Method::apply, schema_edits_, digest_,
+                                               options_));
+      return std::move(done.receipt);
+    }
     std::vector<DomainRequest> operations = operations_;
     if (has_writes)
       operations.push_back(
@@ -178,6 +191,43 @@ class CrossModalTransaction::Open {
   }
 
  private:
+  /// A transaction changes the schema or uses data, but not both.
+  Status use_data() {
+    if (needs_schema_edits_) return engine::schema_statement_not_alone();
+    schema_edits_.clear();
+    uses_data_ = true;
+    return Unit{};
+  }
+
+  /// Checks the statement against the snapshot's schema. The commit checks the rows.
+  Result<QueryResult> stage_schema_statement(const engine::CompiledQuery& compiled,
+                                             const engine::QueryText& query,
+                                             const Parameters& parameters) {
+    const bool is_optional = engine::is_optional_schema_statement(compiled);
+    if (uses_data_ && !is_optional) return engine::schema_statement_not_alone();
+    engine::BoundSchemaStatement bound;
+    if (uses_data_) {
+      bound.warnings = {engine::skipped_index_warning(engine::schema_statement_not_alone())};
+    } else {
+      BRAID_ASSIGN(bound, engine::bind_schema_statement(core_, compiled, parameters, options_));
+    }
+    if (bound.edit && !is_replay_) {
+      schema::Document edited = edited_schema_.value_or(snapshot_->image().schema().document());
+      BRAID_ASSIGN(bound.warnings, schema::apply_edits(edited, {&*bound.edit, 1}));
+      BRAID_TRY(schema::resolve_stored(edited));
+      edited_schema_ = std::move(edited);
+    }
+    if (bound.edit) schema_edits_.push_back(*std::move(bound.edit));
+    needs_schema_edits_ = needs_schema_edits_ || !is_optional;
+    add_rows_to_digest(engine::statement_digest(query, parameters));
+    ++counts_.statements;
+    return QueryResult{{}, {}, std::move(bound.warnings)};
+  }
+
+  void add_rows_to_digest(const base::Digest& step) {
+    add_to_digest("rows", columnar::make_fields({{"digest", base::hex_of(step)}}));
+  }
+
   // Digests are stored, so this chain must not change.
   void add_to_digest(std::string_view kind, const Value::Object& fields) {
     base::ByteWriter step;
@@ -188,6 +238,7 @@ class CrossModalTransaction::Open {
 
   Status run(write::WriteRequest::Plan plan,
              const std::shared_ptr<embedding::VectorTable>& vectors) {
+    BRAID_TRY(use_data());
     const Status staged = area_.stage_rows(write::fetching_vectors(std::move(plan.build), vectors));
     if (plan.domain_reads != nullptr) area_.domain_reads()->add(std::move(*plan.domain_reads));
     if (staged) return Unit{};
@@ -200,8 +251,9 @@ class CrossModalTransaction::Open {
   }
 
   Status stage_write(const write::WriteRequest& request) {
+    BRAID_TRY(use_data());
     if (!is_replay_) BRAID_TRY(run(request));
-    add_to_digest("rows", columnar::make_fields({{"digest", base::hex_of(request.digest)}}));
+    add_rows_to_digest(request.digest);
     return Unit{};
   }
 
@@ -253,6 +305,11 @@ class CrossModalTransaction::Open {
   /// Keeps the sweep away from their chunks.
   std::map<std::string, blob::Staged, std::less<>> blobs_;
   domain::ModalityCounts counts_;
+  std::vector<schema::NamedEdit> schema_edits_;
+  std::optional<schema::Document> edited_schema_;
+  /// Whether one of the edits is not optional.
+  bool needs_schema_edits_ = false;
+  bool uses_data_ = false;
   base::Digest digest_ = base::sha256("cross-modal\n");
 };
 

@@ -8,6 +8,7 @@
 #include "base/util/assert.h"
 #include "engine/core/graph_core.h"
 #include "engine/core/snapshot_core.h"
+#include "storage/table/conflict_terms.h"
 #include "storage/table/effects.h"
 #include "storage/table/row_hash.h"
 #include "txn/commit/record_time.h"
@@ -210,6 +211,7 @@ Result<table::BuiltChanges> StagingArea::net_changes() const {
     if (!rows.empty()) out.changes.tables.push_back({table_id, std::move(rows)});
   }
   out.changes.hash_parts = hash.parts();
+  out.terms = table::written_terms(hash.labels(), out.changes, staged.schema());
   out.footprint.keys.assign(keys_read_.begin(), keys_read_.end());
   out.footprint.tables.assign(tables_read_.begin(), tables_read_.end());
   out.footprint.predicates = predicates_;

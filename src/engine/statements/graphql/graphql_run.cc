@@ -7,12 +7,12 @@
 #include "engine/core/graph_core.h"
 #include "engine/core/handles.h"
 #include "engine/core/snapshot_core.h"
-#include "engine/data/series/owner.h"
 #include "engine/statements/request_vectors.h"
 #include "engine/statements/statement_write.h"
 #include "query/lang/graphql/response.h"
 #include "storage/table/mutation_builder.h"
 #include "txn/domain/series/series_cursor.h"
+#include "txn/history/series_owner.h"
 #include "txn/write/embedded_write.h"
 
 namespace braid::engine {
@@ -186,7 +186,8 @@ Result<Value> GraphqlRun::put_blob(const graphql::BoundField& field) {
 Result<Value> GraphqlRun::append_measurements(const graphql::BoundField& field) {
   const series::Id id{field.text("series"), field.text("node")};
   const auto read_owner = [&](const table::Image& image) -> Result<table::BuiltChanges> {
-    if (const auto owner = series::owner_of(image.schema(), id.node)) {
+    BRAID_ASSIGN(const auto owner, history::series_owner(image, id.node));
+    if (owner) {
       BRAID_ASSIGN(const auto found, image.find(owner->table, owner->id));
       table::MutationBuilder builder(image, {});
       builder.read_key(owner->table, owner->id);

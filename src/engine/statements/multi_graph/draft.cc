@@ -12,6 +12,7 @@
 #include "engine/statements/script.h"
 #include "engine/statements/statement_write.h"
 #include "txn/commit/hold.h"
+#include "txn/commit/stored_points.h"
 #include "txn/domain/multi_graph/multi_graph_domain.h"
 #include "txn/write/embedded_write.h"
 #include "txn/write/restricted_write.h"
@@ -108,6 +109,7 @@ Result<multi_graph::Images> Draft::finish() {
   multi_graph::Images images;
   if (built.changes.empty()) return images;
   const table::Image& image = snapshot_->image().whole();
+  if (commit::stores_point(built.changes)) BRAID_TRY(core().upgrade_format(columnar::kPointFormat));
   images.counts = built.counts;
   images.after = table::encode(built.changes, image.schema()).bytes;
   BRAID_TRY(reverse_changes(built.changes, image));

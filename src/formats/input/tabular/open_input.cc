@@ -190,6 +190,15 @@ Result<Input> input_of(LoadSource source) {
   return input;
 }
 
+Status decode_text(Input& input, load::Warnings& warnings) {
+  input.options.csv.skip_lines = 0;  // so that neither the name nor the delimiter is examined
+  BRAID_ASSIGN(const InputFormat format, detect_and_decode(input, warnings));
+  if (format != InputFormat::kParquet && format != InputFormat::kArrow) return Unit{};
+  return Error(ErrorCode::parse_error, "the file is Parquet or Arrow, not text")
+      .with("file", input.name)
+      .with("remedy", "read it with braid load");
+}
+
 void InputOpener::announce(std::span<const LoadSource> sources) {
   for (const LoadSource& source : sources) {
     if (!source.path.empty()) files_.push_back({source.name, {}, source.options, source.path});

@@ -41,6 +41,8 @@ struct Input {
 
 /// Reads the first bytes, to recognise compression whatever the name.
 Result<Input> input_of(LoadSource source);
+/// Converts an input that must be text to UTF-8. `warnings` outlives it. Errors: `parse_error`.
+Status decode_text(Input& input, load::Warnings& warnings);
 
 /// One of the two is set.
 struct OpenedInput {

@@ -186,6 +186,11 @@ Result<Datum> plus(const Call& call) {
   return on_numbers<'+'>(call);
 }
 
+Result<Datum> concatenate_alike(const Call& call) {
+  if (call[0].type() == call[1].type()) return plus(call);
+  return wrong_type(call.label, describe(type_set(call[0].type())) + " as argument 2", call[1]);
+}
+
 Result<Datum> minus(const Call& call) {
   if (call[0].is_temporal() && call[1].is(Type::duration))
     return add_duration(call[0], call[1], -1);
@@ -227,6 +232,8 @@ void add_arithmetic(Registry& registry) {
   const auto with = [](Kernel kernel) { return Traits{.kernel = kernel, .is_operator = true}; };
   registry.scalar("+", {kAnyType, kAnyType}, kQuantity | kString | kList, plus,
                   with(arithmetic_kernel<'+'>));
+  registry.scalar("||", {kString | kList, kString | kList}, kString | kList, concatenate_alike,
+                  with(nullptr));
   registry.scalar("-", {kQuantity, kQuantity}, kQuantity, minus, with(arithmetic_kernel<'-'>));
   registry.scalar("*", {kAmount, kAmount}, kAmount, multiply, with(arithmetic_kernel<'*'>));
   registry.scalar("/", {kAmount, kNumber}, kAmount, divide, with(arithmetic_kernel<'/'>));

@@ -166,6 +166,8 @@ Result<Datum> null_if(const Call& call) {
 }  // namespace
 
 std::string scalar_text(const Datum& value) {
+  if (value.is(Type::string)) return std::string(value.text());
+  if (value.is(Type::point)) return point_expression(value);
   if (value.is_temporal()) return full_temporal_text(value);
   if (value.is(Type::boolean)) return value.is_true() ? "true" : "false";
   if (value.is(Type::real)) return real_text(value.as_real());

@@ -138,6 +138,8 @@ class PatternTranslator {
     const bool is_caret = rest_.starts_with('^');
     const bool is_line = flags_.is_multiline && (is_caret || rest_.starts_with('$'));
     const unsigned before = behind_;
+    anchors.has_line_anchor |= is_line;
+    anchors.has_match_end |= rest_.starts_with("\\G");
     if (accept("^") || accept("\\A") || accept("\\G")) {
       translated += is_line ? "(?m:^)" : "\\A";
       if (is_line) behind_ |= kLineStart;
@@ -145,6 +147,7 @@ class PatternTranslator {
     } else if (accept("$") || accept("\\Z")) {
       translated += is_line ? "(?m:$)" : "\\z";
       behind_ |= is_line ? kLineEnd : kTextEnd;
+      anchors.has_end |= !is_line;
     } else if (const std::string_view escape = rest_.substr(0, 2);
                accept("\\z") || accept("\\b") || accept("\\B")) {
       translated += escape;
@@ -199,6 +202,7 @@ class PatternTranslator {
 
   void open_group() {
     const Flags outer = flags_;
+    bool captures = true;
     if (accept("?=") || accept("?!") || accept("?<=") || accept("?<!") || accept("?>"))
       return fail("lookaround and atomic groups are not supported");
     if (accept("?<") || accept("?P<")) {
@@ -207,6 +211,7 @@ class PatternTranslator {
         return fail("the name of a group is malformed");
       rest_.remove_prefix(end + 1);
     } else if (accept("?")) {
+      captures = false;
       read_flags();
       if (accept(")")) {
         if (is_at("*+?")) fail("a quantifier has nothing to repeat");
@@ -219,7 +224,7 @@ class PatternTranslator {
     }
     groups_.push_back({outer, behind_, std::exchange(alternatives_, 0)});
     is_at_start_ = false;
-    translated += "(?:";
+    translated += captures ? "(" : "(?:";
   }
   void read_flags() {
     constexpr std::pair<std::string_view, bool Flags::*> kFlags[] = {{"i", &Flags::ignores_case},
@@ -433,6 +438,40 @@ Result<bool> JavaPattern::matches(std::string_view text) const {
     is_doubtful = is_doubtful && RE2::FullMatch(text, *unanchored_);
   }
   if (!is_doubtful) return is_match;
+  return untestable_anchor();
+}
+
+Status JavaPattern::check_searchable(std::string_view text) const {
+  const auto is_last = [text](std::string_view end) { return text.ends_with(end); };
+  const bool is_doubtful =
+      (anchors_.has_end && std::ranges::any_of(kLineEndTexts, is_last)) ||
+      (anchors_.has_last_line_start && (text.empty() || text.ends_with('\n'))) ||
+      (anchors_.has_line_anchor &&
+       (text.find('\r') != std::string_view::npos || has_rare_line_end(text)));
+  if (is_doubtful) return untestable_anchor();
+  if (anchors_.has_match_end) return temporal::invalid("a search cannot use \\G; use \\A");
+  // The memory of a search grows with the square of this number.
+  constexpr int kGroupsMax = 100;
+  const int groups = program_->NumberOfCapturingGroups();
+  BRAID_TRY(temporal::check_range("the number of groups", groups, 0, kGroupsMax));
+  // RE2 cannot be interrupted, and its worst case takes seconds for so many steps.
+  constexpr std::int64_t kStepsMax = 2'000'000'000;
+  return temporal::check_range("the size in bytes of a text to search with this pattern",
+                               std::ssize(text), 0,
+                               kStepsMax / (1 + groups / 4) / (1 + program_->ProgramSize()));
+}
+
+std::vector<std::string_view> JavaPattern::find(std::string_view text, std::size_t from) const {
+  const int count = 1 + program_->NumberOfCapturingGroups();
+  std::vector<re2::StringPiece> groups(static_cast<std::size_t>(count));
+  std::vector<std::string_view> out;
+  if (program_->Match(text, from, text.size(), RE2::UNANCHORED, groups.data(), count)) {
+    for (const re2::StringPiece group : groups) out.emplace_back(group.data(), group.size());
+  }
+  return out;
+}
+
+Error JavaPattern::untestable_anchor() const {
   return temporal::invalid(fmt::format(
       "an anchor of the regular expression {} cannot be tested at the line ends of this "
       "text; match them with \\R, and the ends of the text with \\A and \\z",

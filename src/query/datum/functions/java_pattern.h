@@ -9,6 +9,7 @@
 #include <memory>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "braid/result.h"
 
@@ -27,6 +28,11 @@ class JavaPattern {
   /// Of the whole text. `type_error` if that depends on an anchor at a line end which RE2 does not
   /// treat as Java does.
   Result<bool> matches(std::string_view text) const;
+  /// The same error for find().
+  Status check_searchable(std::string_view text) const;
+  /// The first match from this byte on, then its groups; empty if there is none. A group that took
+  /// no part in the match has no data.
+  std::vector<std::string_view> find(std::string_view text, std::size_t from) const;
 
   /// The anchors that RE2 cannot test in every text.
   struct Anchors {
@@ -37,9 +43,16 @@ class JavaPattern {
     bool has_inner_line_end = false;
     /// A multiline `^` that can be last. Java does not find it at the end of the text.
     bool has_last_line_start = false;
+    /// Anywhere in the pattern.
+    bool has_end = false;
+    bool has_line_anchor = false;
+    /// `\G`, which equals `\A` only in the first match.
+    bool has_match_end = false;
   };
 
  private:
+  Error untestable_anchor() const;
+
   std::string source_;
   std::shared_ptr<const re2::RE2> program_;
   /// Set if the pattern has such anchors: it matches as if they held everywhere.

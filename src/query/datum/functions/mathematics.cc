@@ -35,6 +35,7 @@ constexpr RealFunction kRealFunctions[] = {
     {"atan", [](double x) { return std::atan(x); }},
     {"sinh", [](double x) { return std::sinh(x); }},
     {"cosh", [](double x) { return std::cosh(x); }},
+    {"coth", [](double x) { return x == 0 ? std::nan("") : 1 / std::tanh(x); }},
     {"tanh", [](double x) { return std::tanh(x); }},
     {"haversin", [](double x) { return (1 - std::cos(x)) / 2; }},
     {"degrees", [](double x) { return x * (180 / std::numbers::pi); }},

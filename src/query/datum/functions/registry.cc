@@ -32,6 +32,8 @@ struct BatchFunction {
         return datum::wrong_type(label, describe(types[i]) + position, call[i]);
       } else if (call[i].is(Type::string)) {
         steps += call[i].text().size() / kTextBytesPerStep;
+      } else if (traits.is_deep) {
+        steps += call[i].total_bytes() / sizeof(Datum);
       }
     }
     if (has_null && !traits.takes_null) return Datum();
@@ -72,12 +74,33 @@ struct BatchFunction {
   }
 };
 
+constexpr std::pair<const char*, const char*> kAliases[] = {
+    {"apoc.create.uuid", "randomuuid"},
+    {"collect_list", "collect"},
+    {"duration_between", "duration.between"},
+    {"local_datetime", "localdatetime"},
+    {"local_time", "localtime"},
+    {"path_length", "length"},
+    {"percentile_cont", "percentilecont"},
+    {"percentile_disc", "percentiledisc"},
+    {"stdev_pop", "stdevp"},
+    {"stdev_samp", "stdev"},
+    {"zoned_datetime", "datetime"},
+    {"zoned_time", "time"}};
+
 const Registry& built_ins() {
   static const Registry kRegistry = [] {
     Registry registry;
-    for (const auto add : {add_aggregates, add_arithmetic, add_conversions, add_lists,
-                           add_mathematics, add_strings, add_temporals})
+    for (const auto add :
+         {add_aggregates, add_arithmetic, add_conversions, add_lists, add_mathematics,
+          add_normal_forms, add_value_type, add_strings, add_temporals, add_apoc_maps,
+          add_apoc_values, add_collections, add_similarity, add_spatial, add_text_functions,
+          add_time_formats, add_vectors})
       add(registry);
+    for (const auto& [alias, name] : kAliases) {
+      registry.definitions[alias] = registry.definitions.at(name);
+      registry.names.emplace_back(alias);
+    }
     return registry;
   }();
   return kRegistry;
@@ -94,7 +117,7 @@ std::string describe(TypeSet types) {
     parts.emplace_back(text);
     types &= ~group;
   }
-  for (unsigned bit = 1; bit <= static_cast<unsigned>(Type::duration); ++bit) {
+  for (unsigned bit = 1; bit <= static_cast<unsigned>(Type::point); ++bit) {
     if ((types >> bit & 1U) != 0)
       parts.push_back(fmt::format("a {}", name_of(static_cast<Type>(bit))));
   }
@@ -104,6 +127,14 @@ std::string describe(TypeSet types) {
     text += parts[i];
   }
   return text;
+}
+
+Status Call::check_elements(std::size_t i, TypeSet types) const {
+  for (const Datum& element : list(i)) {
+    if (!is_in(element, types))
+      return wrong_type(label, describe(types) + " as each element", element);
+  }
+  return Unit{};
 }
 
 Result<Datum> checked_integer(Wide value, std::string_view what, bool allows_natural) {

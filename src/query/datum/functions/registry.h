@@ -30,10 +30,11 @@ inline constexpr TypeSet kString = type_set(Type::string);
 inline constexpr TypeSet kList = type_set(Type::list);
 inline constexpr TypeSet kMap = type_set(Type::map);
 inline constexpr TypeSet kDuration = type_set(Type::duration);
+inline constexpr TypeSet kPoint = type_set(Type::point);
 inline constexpr TypeSet kMoment =
     type_set(Type::date, Type::local_time, Type::time, Type::local_date_time, Type::date_time);
 /// What toString() accepts.
-inline constexpr TypeSet kPrintable = kBoolean | kNumber | kString | kMoment | kDuration;
+inline constexpr TypeSet kPrintable = kBoolean | kNumber | kString | kMoment | kDuration | kPoint;
 
 /// The least memory that a new string takes besides its text.
 inline constexpr std::size_t kStringOverheadBytes =
@@ -56,7 +57,7 @@ inline std::int64_t clamped(const Datum& value) {
 Error integer_overflow(std::string_view what);
 /// Fails on overflow. A result may be a natural only if an operand was one.
 Result<Datum> checked_integer(Wide value, std::string_view what, bool allows_natural = false);
-/// toString() of a boolean, number or temporal value.
+/// toString() of a value in kPrintable.
 std::string scalar_text(const Datum& value);
 /// The same for a packed column that is not constant; otherwise nothing.
 std::optional<Column> scalar_texts(const Column& values, TextBuilder& texts);
@@ -67,7 +68,7 @@ inline Datum constant_argument(const Column& column, Type type) {
 
 /// The arguments of a scalar function for one row.
 struct Call {
-  static constexpr std::size_t kArgumentsMax = 3;
+  static constexpr std::size_t kArgumentsMax = 5;
 
   /// For messages: "size()" or "the operator +".
   std::string_view label;
@@ -81,6 +82,22 @@ struct Call {
 
   const Datum& operator[](std::size_t i) const { return *arguments[i]; }
   datum::Budget& budget() const { return context.budget; }
+
+  // For an argument that may be null or left out.
+  bool has(std::size_t i) const { return i < size && !arguments[i]->is_null(); }
+  bool flag(std::size_t i, bool otherwise) const {
+    return has(i) ? arguments[i]->is_true() : otherwise;
+  }
+  std::int64_t integer(std::size_t i, std::int64_t otherwise) const {
+    return has(i) ? clamped(*arguments[i]) : otherwise;
+  }
+  std::string_view text(std::size_t i, std::string_view otherwise = {}) const {
+    return has(i) ? arguments[i]->text() : otherwise;
+  }
+  std::span<const Datum> list(std::size_t i) const {
+    return has(i) ? arguments[i]->elements() : std::span<const Datum>();
+  }
+  Status check_elements(std::size_t i, TypeSet types) const;
 };
 
 using RowFunction = std::function<Result<Datum>(const Call& call)>;
@@ -97,7 +114,17 @@ struct Traits {
   bool is_volatile = false;
   bool can_fail = true;
   bool is_operator = false;
+  /// It walks through its lists and maps, so the registry charges steps for their size.
+  bool is_deep = false;
+
+  constexpr Traits omitting(std::size_t count) const {
+    Traits out = *this;
+    out.optional = count;
+    return out;
+  }
 };
+inline constexpr Traits kDeep = {.is_deep = true};
+inline constexpr Traits kDeepOrNull = {.takes_null = true, .is_deep = true};
 
 struct Registry {
   void scalar(std::string_view name, std::initializer_list<TypeSet> arguments, TypeSet result,
@@ -111,12 +138,33 @@ struct Registry {
   std::vector<std::string_view> names;
 };
 
+class JavaPattern;
+/// Each thread keeps its most recently used patterns. The result is valid until the next call.
+Result<const JavaPattern*> compiled_pattern(std::string_view pattern, datum::Budget& budget);
+/// Takes linear time, which string_view::find does not promise.
+std::size_t find_text(std::string_view text, std::string_view part);
+/// replace() with a limit.
+Result<Datum> replace_first_texts(const Call& call);
+/// date(text, pattern) and its relatives.
+Result<Datum> parse_by_pattern(const Call& call, Type type);
+std::string point_expression(const Datum& value);
+
 void add_aggregates(Registry& registry);
+void add_apoc_maps(Registry& registry);
+void add_apoc_values(Registry& registry);
 void add_arithmetic(Registry& registry);
+void add_collections(Registry& registry);
 void add_conversions(Registry& registry);
 void add_lists(Registry& registry);
 void add_mathematics(Registry& registry);
+void add_normal_forms(Registry& registry);
+void add_value_type(Registry& registry);
+void add_similarity(Registry& registry);
+void add_spatial(Registry& registry);
 void add_strings(Registry& registry);
 void add_temporals(Registry& registry);
+void add_text_functions(Registry& registry);
+void add_time_formats(Registry& registry);
+void add_vectors(Registry& registry);
 
 }  // namespace braid::functions

@@ -52,18 +52,6 @@ inline std::size_t find_short_text(std::string_view text, std::string_view part)
   return at;
 }
 
-/// Takes linear time, which string_view::find does not promise.
-std::size_t find_text(std::string_view text, std::string_view part) {
-  constexpr std::size_t kShortPartBytesMax = 64;  // memmem() first builds a table
-  if (part.empty()) return 0;
-  if (part.size() > text.size()) return kNowhere;
-  if (part.size() == 1) return text.find(part.front());
-  if (part.size() <= kShortPartBytesMax) return find_short_text(text, part);
-  const void* found = memmem(text.data(), text.size(), part.data(), part.size());
-  return found == nullptr ? kNowhere
-                          : static_cast<std::size_t>(static_cast<const char*>(found) - text.data());
-}
-
 Result<std::int64_t> count_argument(const Call& call, std::size_t i) {
   if (clamped(call[i]) >= 0) return clamped(call[i]);
   return temporal::out_of_range(fmt::format("argument {} of {} must not be negative, but is {}",
@@ -204,6 +192,7 @@ Status for_each_part(std::string_view text, std::string_view separator, datum::B
 }
 
 Result<Datum> replace_text(const Call& call) {
+  if (call.size == 4) return replace_first_texts(call);
   const std::string_view text = call[0].text();
   const std::string_view search = call[1].text();
   const std::string_view replacement = call[2].text();
@@ -240,6 +229,7 @@ void cut_text(std::string_view text, std::string_view separator,
 }
 
 std::optional<Column> replace_kernel(Columns arguments, std::size_t /*rows*/, TextBuilder& texts) {
+  if (arguments.size() == 4) return std::nullopt;
   const Datum from = constant_argument(*arguments[1], Type::string);
   const Datum to = constant_argument(*arguments[2], Type::string);
   if (from.is_null() || to.is_null() || from.text().empty()) return std::nullopt;
@@ -317,7 +307,26 @@ std::optional<Column> text_kernel(Columns arguments, std::size_t /*rows*/, TextB
       [part = constant.text()](std::string_view text) { return Test(text, part); });
 }
 
-/// Each thread keeps its most recently used patterns. The result is valid until the next call.
+Result<Datum> matches_pattern(const Call& call) {
+  if (!call[0].is(Type::string) || !call[1].is(Type::string)) return Datum();
+  BRAID_ASSIGN(const JavaPattern* pattern, compiled_pattern(call[1].text(), call.budget()));
+  BRAID_ASSIGN(const bool is_match, pattern->matches(call[0].text()));
+  return Datum::boolean(is_match);
+}
+
+}  // namespace
+
+std::size_t find_text(std::string_view text, std::string_view part) {
+  constexpr std::size_t kShortPartBytesMax = 64;  // memmem() first builds a table
+  if (part.empty()) return 0;
+  if (part.size() > text.size()) return kNowhere;
+  if (part.size() == 1) return text.find(part.front());
+  if (part.size() <= kShortPartBytesMax) return find_short_text(text, part);
+  const void* found = memmem(text.data(), text.size(), part.data(), part.size());
+  return found == nullptr ? kNowhere
+                          : static_cast<std::size_t>(static_cast<const char*>(found) - text.data());
+}
+
 Result<const JavaPattern*> compiled_pattern(std::string_view pattern, datum::Budget& budget) {
   constexpr std::size_t kPatternBytesMax = 65'536;
   thread_local std::array<std::unique_ptr<JavaPattern>, 8> cache;
@@ -337,15 +346,6 @@ Result<const JavaPattern*> compiled_pattern(std::string_view pattern, datum::Bud
   std::rotate(cache.begin(), found, found + 1);
   return cache[0].get();
 }
-
-Result<Datum> matches_pattern(const Call& call) {
-  if (!call[0].is(Type::string) || !call[1].is(Type::string)) return Datum();
-  BRAID_ASSIGN(const JavaPattern* pattern, compiled_pattern(call[1].text(), call.budget()));
-  BRAID_ASSIGN(const bool is_match, pattern->matches(call[0].text()));
-  return Datum::boolean(is_match);
-}
-
-}  // namespace
 
 void add_strings(Registry& registry) {
   registry.scalar("substring", {kString, kInteger, kInteger}, kString, take_part<middle_part>,
@@ -367,8 +367,8 @@ void add_strings(Registry& registry) {
   registry.scalar("toLower", {kString}, kString, change_case<false>,
                   {.kernel = case_kernel<false>});
   registry.scalar("lower", {kString}, kString, change_case<false>, {.kernel = case_kernel<false>});
-  registry.scalar("replace", {kString, kString, kString}, kString, replace_text,
-                  {.kernel = replace_kernel});
+  registry.scalar("replace", {kString, kString, kString, kInteger}, kString, replace_text,
+                  {.optional = 1, .kernel = replace_kernel});
   registry.scalar("split", {kString, kString | kList}, kList, split_text, {.kernel = split_kernel});
   registry.scalar("ends with", {kAnyType, kAnyType}, kBoolean, test_text<has_suffix>,
                   {.kernel = text_kernel<has_suffix>, .can_fail = false, .is_operator = true});

@@ -75,6 +75,7 @@ Result<Datum> current_moment(const Call& call, Kind kind, std::int64_t now_ms) {
 Result<Datum> construct_moment(const Call& call, Kind kind) {
   const std::int64_t now_ms = call.context.now.ms;
   if (call.size == 0) return current_moment(call, kind, now_ms);
+  if (call.size == 2) return parse_by_pattern(call, datum::type_of(kind));
   const Datum& source = call[0];
   if (source.is(datum::type_of(kind))) return source;
   if (source.is(Type::string))
@@ -103,6 +104,7 @@ Result<Datum> truncate_moment(const Call& call, Kind kind) {
 }
 
 Result<Datum> construct_duration(const Call& call) {
+  if (call.size == 2) return parse_by_pattern(call, Type::duration);
   if (call[0].is(Type::duration)) return call[0];
   if (call[0].is(Type::string)) return from_temporal(temporal::parse_duration(call[0].text()));
   if (has_null_entry(call[0])) return Datum();
@@ -131,6 +133,7 @@ Result<Datum> timestamp(const Call& call) { return Datum::integer(call.context.n
 template <Type Out>
 std::optional<Column> construction_kernel(Columns arguments, std::size_t /*rows*/,
                                           TextBuilder& /*texts*/) {
+  if (arguments.size() > 1) return std::nullopt;
   if (arguments[0]->packed_type() == Out) return *arguments[0];
   return truncated_moments(*arguments[0], "day", Out);
 }
@@ -178,8 +181,8 @@ void add_moment_functions(Registry& registry, Kind kind) {
   if (kind == Kind::date) kernels = kMomentKernels<Type::date>;
   if (kind == Kind::date_time) kernels = kMomentKernels<Type::date_time>;
   registry.scalar(
-      name, {kString | kMap | kMoment}, result, construct,
-      {.optional = 1, .kernel = kernels.construct, .entries_kernel = kernels.from_fields});
+      name, {kString | kMap | kMoment, kString}, result, construct,
+      {.optional = 2, .kernel = kernels.construct, .entries_kernel = kernels.from_fields});
   registry.scalar(name + ".truncate", {kString, kMoment, kMap}, result, truncated,
                   {.optional = 2, .kernel = kernels.truncate});
   registry.scalar(name + ".statement", {kString | kMap}, result, at_start, {.optional = 1});
@@ -199,7 +202,8 @@ void add_temporals(Registry& registry) {
   registry.scalar("datetime.fromEpochMillis", {kInteger}, type_set(Type::date_time),
                   from_epoch_millis, {.kernel = epoch_kernel});
   registry.scalar("timestamp", {}, kInteger, timestamp, {.can_fail = false});
-  registry.scalar("duration", {kString | kMap | kDuration}, kDuration, construct_duration);
+  registry.scalar("duration", {kString | kMap | kDuration, kString}, kDuration, construct_duration,
+                  {.optional = 1});
   const auto add_difference = [&](std::string_view name, std::optional<temporal::Group> only) {
     registry.scalar(name, {kMoment, kMoment}, kDuration, [only](const Call& call) {
       return from_temporal(between(moment_of(call[0]), moment_of(call[1]), only));

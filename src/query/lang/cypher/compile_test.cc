@@ -68,11 +68,7 @@ TEST(CypherCompile, InvalidStatementHasItsReason) {
       {"MATCH ()-[r]->() RETURN length(r)", "InvalidArgumentType"},
       {"RETURN coalesce()", "InvalidNumberOfArguments"},
       {"MATCH p = shortestPath(()-[*2..]-()) RETURN p", "InvalidRelationshipPattern"},
-      {"MATCH p = shortestPath(()-[*]-()) WHERE length(p) > 1 RETURN p", "unsupported"},
-      {"MATCH shortestPath((a)-[* {x: a.x}]-()) RETURN a", "unsupported"},
-      {"MATCH ((a)-->(b)){1,3} RETURN b", "unsupported"},
-      {"LOAD CSV FROM 'a' AS row RETURN row", "unsupported"},
-      {"CREATE CONSTRAINT FOR (n:A) REQUIRE n.x IS UNIQUE", "unsupported"},
+      {"MATCH (n) CREATE CONSTRAINT FOR (n:A) REQUIRE n.x IS UNIQUE", "unsupported"},
       {"RETURN 1; RETURN 2", "unsupported"}};
   for (const auto& [text, reason] : cases) EXPECT_EQ(outcome(compiled(text)), reason) << text;
 }
@@ -106,12 +102,12 @@ TEST(CypherCompile, PropertyMustBelongToOneMatchingType) {
   EXPECT_EQ(outcome(compiled("MATCH (n:Named&!Company) RETURN n.city", kTyped)), "UnknownProperty");
 }
 
-TEST(CypherCompile, CreateIndexIsEmptyOnlyWithoutASchema) {
+TEST(CypherCompile, CreateIndexHasNoOperators) {
   for (const char* text :
        {"CREATE INDEX ON :Person(age)",
         "CREATE RANGE INDEX ages IF NOT EXISTS FOR (n:Person) ON (n.age, n.name)"}) {
     EXPECT_TRUE(compiled(text)->relation.empty());
-    EXPECT_EQ(outcome(compiled(text, kTyped)), "unsupported");
+    EXPECT_TRUE(compiled(text, kTyped)->relation.empty());
   }
 }
 

@@ -54,6 +54,8 @@ class IdGuards {
       return;
     }
     if (auto* const match = algebra::as<algebra::Match>(op)) return guard(*match, waiting);
+    if (auto* const dynamic = algebra::as<algebra::DynamicMatch>(op))
+      return guard(dynamic->incomplete.front(), waiting);
     note_ids(op);
     const auto parts = algebra::parts_of(op);
     for (Expression* value : parts.expressions)
@@ -69,6 +71,13 @@ class IdGuards {
       if (has_one_table(schema_, edge)) of_one_table_.insert(edge.slot);
       for (auto* const steps : {&edge.each_edge, &edge.each_node}) {
         for (algebra::Binding& step : *steps) guard(step.value, Effect::unknown, waiting);
+      }
+      if (!edge.path) continue;
+      for (Expression& test : edge.path->conditions) guard(test, Effect::unknown, waiting);
+      for (algebra::PathSegment& segment : edge.path->segments) {
+        for (auto* const tests : {&segment.conditions, &segment.junction_conditions}) {
+          for (Expression& test : *tests) guard(test, Effect::unknown, waiting);
+        }
       }
     }
     for (Expression& condition : match.conditions) guard(condition, Effect::selects, waiting);

@@ -106,6 +106,13 @@ class Lexer {
     return Unit{};
   }
 
+  /// A typographic dash next to the bracket or head of an arrow, as in text from a web page.
+  bool is_arrow_line(base::CodePoint next) const {
+    if (next.value < 0x2010 || next.value > 0x2015 || here_.byte == 0) return false;
+    const char after = peek(next.size);
+    return after == '[' || after == '>' || (after == '(' && text_[here_.byte - 1] == ']');
+  }
+
   Status read(Token& token) {
     if (peek() == '\'' || peek() == '"' || peek() == '`') return read_quoted(token);
     const base::CodePoint first = base::decode_utf8(rest());
@@ -115,6 +122,11 @@ class Lexer {
     } else if (is_name_part(first.value)) {
       token.kind = Token::Kind::word;
       skip_while(is_name_part);
+    } else if (is_arrow_line(first)) {
+      token.kind = Token::Kind::symbol;
+      token.text = "-";
+      skip(first.size);
+      return Unit{};
     } else if (first.value < ' ' || first.value > '~') {
       token.span.length = first.size;
       return syntax_error("InvalidUnicodeCharacter",
@@ -122,7 +134,8 @@ class Lexer {
                           token.span)
           .with("remedy", "use ASCII quotes and operators, and put unusual names in backticks");
     } else {
-      static constexpr std::string_view kPairs[] = {"..", "<>", "!=", "<=", ">=", "=~", "+=", "::"};
+      static constexpr std::string_view kPairs[] = {
+          "..", "<>", "!=", "<=", ">=", "=~", "+=", "::", "||"};
       token.kind = Token::Kind::symbol;
       skip(std::ranges::count(kPairs, rest().substr(0, 2)) != 0 ? 2 : 1);
     }
@@ -133,7 +146,7 @@ class Lexer {
   /// Includes adjoining letters, so that `12ab` is one invalid number.
   void skip_number() {
     const bool is_hexadecimal = peek(1) == 'x' || peek(1) == 'X';
-    while (is_digit(peek())) skip(1);
+    while (is_digit(peek()) || peek() == '_') skip(1);
     if (peek() == '.' && is_digit(peek(1))) skip(1);
     skip_while(is_name_part);
     const char last = text_[here_.byte - 1];
@@ -207,6 +220,7 @@ void pair_brackets(std::vector<Token>& tokens) {
   std::vector<std::uint32_t> open;
   for (std::uint32_t index = 0; index < tokens.size(); ++index) {
     if (tokens[index].kind != Token::Kind::symbol && !tokens[index].is("WHERE")) continue;
+    if (tokens[index].is("||")) continue;
     const char symbol = tokens[index].text.front();
     if (symbol == '(' || symbol == '[' || symbol == '{') open.push_back(index);
     if (open.empty()) continue;
@@ -228,10 +242,21 @@ Error invalid_number(const Token& token) {
                       token.span);
 }
 
-Result<datum::Datum> real_value(const Token& token, bool is_negative) {
-  const char* end = token.text.data() + token.text.size();
+/// Without each underscore that groups digits, as in 1_000 or 0x_ff.
+std::string ungrouped_digits(std::string_view text, bool is_hexadecimal) {
+  std::string out;
+  for (std::size_t at = 0; at < text.size(); ++at) {
+    const bool groups = text[at] == '_' && at + 1 < text.size() &&
+                        (is_hexadecimal ? text[at + 1] != '_' : is_digit(text[at + 1]));
+    if (!groups) out += text[at];
+  }
+  return out;
+}
+
+Result<datum::Datum> real_value(const Token& token, const std::string& text, bool is_negative) {
+  const char* end = text.data() + text.size();
   double value = 0;
-  const auto parsed = std::from_chars(token.text.data(), end, value);
+  const auto parsed = std::from_chars(text.data(), end, value);
   if (parsed.ptr != end) return invalid_number(token);
   // With a negative exponent, the number is too small and becomes zero.
   if (parsed.ec != std::errc{} && token.text.find('-') == std::string::npos) {
@@ -263,10 +288,10 @@ Result<std::vector<Token>> tokenize(std::string_view text) {
 }
 
 Result<datum::Datum> number_value(const Token& token, bool is_negative) {
-  const std::string& text = token.text;
-  const bool is_hexadecimal = text.starts_with("0x") || text.starts_with("0X");
+  const bool is_hexadecimal = token.text.starts_with("0x") || token.text.starts_with("0X");
+  const std::string text = ungrouped_digits(token.text, is_hexadecimal);
   if (!is_hexadecimal && text.find_first_of(".eE") != std::string::npos) {
-    return real_value(token, is_negative);
+    return real_value(token, text, is_negative);
   }
   const int radix = is_hexadecimal ? 16 : text.front() == '0' ? 8 : 10;
   const char* start = text.data() + (is_hexadecimal || text.starts_with("0o") ? 2 : 0);

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include <algorithm>
+#include <limits>
 #include <utility>
 
 #include "query/lang/cypher/inference.h"
@@ -88,7 +89,19 @@ Typed Lowerer::lower_by_kind(const Term& term, const Scope& scope) {
     case Kind::map_projection: return lower_map_projection(term, scope);
     case Kind::property:
     case Kind::subscript: return lower_access(term, scope);
-    case Kind::call: return lower_call(term, scope);
+    case Kind::call: {
+      if (term.name == "linenumber" || term.name == "file") return lower_csv_function(term);
+      if (!is_pattern_size(term)) return lower_call(term, scope);
+      Expression matches = lower_query_term(*term.operands[0], scope).value;
+      matches.kind = Expression::Kind::count;
+      return error_ ? Typed() : Typed{std::move(matches), {kInteger}};
+    }
+    case Kind::type_test: {
+      Expression test =
+          algebra::unary(Expression::Kind::call, lower(*term.operands[0], scope).value);
+      test.function = functions::type_predicate(*term.type);
+      return {std::move(test), {kBoolean}};
+    }
     case Kind::aggregate: return reject_aggregate(term, scope);
     case Kind::all_of: return lower_logic(Expression::Kind::all_of, term, scope);
     case Kind::any_of: return lower_logic(Expression::Kind::any_of, term, scope);
@@ -110,6 +123,7 @@ Typed Lowerer::lower_by_kind(const Term& term, const Scope& scope) {
     case Kind::collect: return lower_query_term(term, scope);
     case Kind::label:
     case Kind::any_label:
+    case Kind::dynamic_label:
     case Kind::pattern: break;
   }
   check(syntax_error("UnexpectedSyntax", "a pattern can only be used as a condition", term.span)
@@ -130,7 +144,15 @@ Typed Lowerer::lower_leaf(const Term& term, const Scope& scope) {
             term.value.is_null() ? null_type() : StaticType{type_set(term.value.type())}};
   }
   const Variable* variable = find_variable(term.name, scope, term.span);
-  return variable != nullptr ? read(*variable) : undefined(term.name, scope, term.span);
+  if (variable != nullptr) return read(*variable);
+  // A variable hides these literals, so that they are not reserved words.
+  using Limits = std::numeric_limits<double>;
+  const std::string word = schema::folded_name(term.name);
+  if (word != "inf" && word != "infinity" && word != "nan")
+    return undefined(term.name, scope, term.span);
+  return {algebra::literal(
+              datum::Datum::real(word == "nan" ? Limits::quiet_NaN() : Limits::infinity())),
+          {kFloat}};
 }
 
 Typed Lowerer::lower_collection(const Term& term, const Scope& scope) {
@@ -155,7 +177,7 @@ Typed Lowerer::lower_collection(const Term& term, const Scope& scope) {
 Typed Lowerer::lower_map_projection(const Term& term, const Scope& scope) {
   using Kind = Expression::Kind;
   const Expression owner =
-      lower_as(*term.operands[0], kMapLike | kTemporal, "a map projection", scope).value;
+      lower_as(*term.operands[0], kMapLike | kTemporal | kPoint, "a map projection", scope).value;
   Expression map = lower_collection(*term.operands[1], scope).value;
   if (term.name == "*") {
     map = merged_map(algebra::unary(Kind::properties, owner), std::move(map));
@@ -177,7 +199,7 @@ Typed Lowerer::lower_access(const Term& term, const Scope& scope) {
                             lower(*term.operands[1], scope).value),
             std::move(type)};
   }
-  if ((owner.type.types & (kMapLike | kTemporal)) == 0) {
+  if ((owner.type.types & (kMapLike | kTemporal | kPoint)) == 0) {
     // The TCK classifies a property of a path as a syntax error.
     check(datum::fault(owner.type.types == kPath ? "SyntaxError" : "TypeError",
                        "InvalidArgumentType",
@@ -261,7 +283,7 @@ Typed Lowerer::lower_label_test(const Term& term, const Scope& scope) {
   Typed subject = lower_as(*term.operands[0], kNode | kEdge, "a label test", scope);
   const bool is_variable = subject.value.kind == Expression::Kind::slot;
   const Slot slot = is_variable ? subject.value.slot : statement_.add_slot();
-  Expression test = label_condition(*term.operands[1], slot, subject.type.types);
+  Expression test = label_condition(*term.operands[1], slot, subject.type.types, scope);
   if (is_variable) return {std::move(test), {kBoolean}};
   return {let(slot, std::move(subject.value), std::move(test)), {kBoolean}};
 }
@@ -277,6 +299,7 @@ Typed Lowerer::lower_iteration(const Term& term, const Scope& scope) {
     out.accumulator = declare(term.names[1], {}, inner);
     out.operands.push_back(lower(*term.operands[1], scope).value);
     out.operands.push_back(lower(*term.operands[2], inner).value);
+    if (term.name == "allreduce") return lower_all_reduce(term, std::move(out), inner);
     return {std::move(out)};
   }
   out.operands.push_back(lower_condition(*term.operands[1], inner));
@@ -287,6 +310,26 @@ Typed Lowerer::lower_iteration(const Term& term, const Scope& scope) {
   Typed item = lower(*term.operands[2], inner);
   out.operands.push_back(std::move(item.value));
   return {std::move(out), item.type.list()};
+}
+
+Typed Lowerer::lower_all_reduce(const Term& term, Expression reduction, Scope& inner) {
+  using algebra::binary;
+  using Kind = Expression::Kind;
+  // The state is [accumulator, result so far]. It stays the same once the result is false.
+  const Slot before = std::exchange(reduction.accumulator, statement_.add_slot());
+  const Slot after = declare(term.names[1], {}, inner);
+  const Expression state = algebra::slot_value(reduction.accumulator);
+  Expression next =
+      binary(Kind::list, algebra::slot_value(after),
+             binary(Kind::all_of, element_at(state, 1), lower_condition(*term.operands[3], inner)));
+  Expression step =
+      binary(Kind::choice, algebra::unary(Kind::negation, element_at(state, 1)), state);
+  step.operands.push_back(let(before, element_at(state, 0),
+                              let(after, std::move(reduction.operands[2]), std::move(next))));
+  reduction.operands[1] = binary(Kind::list, std::move(reduction.operands[1]),
+                                 algebra::literal(datum::Datum::boolean(true)));
+  reduction.operands[2] = std::move(step);
+  return {element_at(std::move(reduction), 1), {kBoolean}};
 }
 
 }  // namespace braid::cypher

@@ -8,6 +8,7 @@
 #include "base/util/similar_name.h"
 #include "query/lang/cypher/inference.h"
 #include "query/lang/cypher/lowerer.h"
+#include "query/lang/cypher/missing_routines.h"
 
 namespace braid::cypher {
 namespace {
@@ -33,10 +34,12 @@ constexpr Intrinsic kIntrinsics[] = {
     {"startnode", Expression::Kind::source, kEdge, kNode},
     {"type", Expression::Kind::type_name, kEdge, kString}};
 
+constexpr std::string_view kDegreeFunctions[] = {"apoc.node.degree", "apoc.node.degree.in",
+                                                 "apoc.node.degree.out"};
+
 Error unknown_function(const Term& term) {
-  if (term.name == "point" || term.name == "distance" || term.name.starts_with("point.")) {
-    return unsupported("a spatial function", "store coordinates as numbers", term.span);
-  }
+  const std::string_view written = term.value.has_text() ? term.value.text() : term.name;
+  if (const auto missing = missing_routine(written, false, term.span)) return *missing;
   std::vector<std::string_view> known = functions::names();
   known.emplace_back("count");
   for (const Intrinsic& intrinsic : kIntrinsics) known.push_back(intrinsic.name);
@@ -46,6 +49,14 @@ Error unknown_function(const Term& term) {
 }
 
 }  // namespace
+
+std::vector<std::string_view> Lowerer::intrinsic_function_names() {
+  std::vector<std::string_view> names(std::begin(kSearchFunctions), std::end(kSearchFunctions));
+  for (const Intrinsic& intrinsic : kIntrinsics) names.push_back(intrinsic.name);
+  names.insert(names.end(), {"file", "linenumber"});
+  names.insert(names.end(), std::begin(kDegreeFunctions), std::end(kDegreeFunctions));
+  return names;
+}
 
 Typed Lowerer::lower_call(const Term& term, const Scope& scope) {
   const functions::Definition* definition = functions::find(term.name);
@@ -66,6 +77,7 @@ Typed Lowerer::lower_call(const Term& term, const Scope& scope) {
 Typed Lowerer::lower_intrinsic(const Term& term, const Scope& scope) {
   if (std::ranges::count(kSearchFunctions, term.name) > 0)
     return lower_search_function(term, scope);
+  if (std::ranges::count(kDegreeFunctions, term.name) > 0) return lower_apoc_degree(term, scope);
   const auto* intrinsic = std::ranges::find(kIntrinsics, term.name, &Intrinsic::name);
   if (intrinsic == std::end(kIntrinsics)) {
     check(unknown_function(term));
@@ -109,6 +121,11 @@ StaticType Lowerer::lower_arguments(const Term& term, const functions::Definitio
   for (std::size_t index = 0; index < term.operands.size(); ++index) {
     const Term& operand = *term.operands[index];
     const TypeSet wanted = definition.arguments[index];
+    if (wanted == kMap && (term.name == "point" || term.name.starts_with("apoc."))) {
+      Expression map = lower_as(operand, kMapLike, cited(term.name), scope).value;
+      arguments.push_back({algebra::unary(Expression::Kind::properties, std::move(map)), {kMap}});
+      continue;
+    }
     arguments.push_back(wanted == kBoolean ? Typed{lower_condition(operand, scope)}
                                            : lower_as(operand, wanted, cited(term.name), scope));
   }

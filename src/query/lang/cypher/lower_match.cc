@@ -1,160 +1,98 @@
 // SPDX-License-Identifier: Apache-2.0
 #include <algorithm>
-#include <set>
+#include <map>
 #include <utility>
 
-#include "query/lang/cypher/lowerer.h"
-#include "query/plan/analysis.h"
+#include "query/lang/cypher/match_lowerer.h"
+#include "query/lang/cypher/pattern_functions.h"
 
 namespace braid::cypher {
 namespace {
 
-/// The slot that is the only argument of a call of this library function.
-std::optional<Slot> argument_of(const Expression& call, std::string_view function) {
-  if (call.kind != Expression::Kind::call || call.function != functions::find(function)->scalar ||
-      call.operands[0].kind != Expression::Kind::slot) {
-    return std::nullopt;
-  }
-  return call.operands[0].slot;
+/// Positions count nodes and edges.
+const ElementSyntax& element_of_path(const PathSyntax& path, std::size_t position) {
+  if (position % 2 == 0) return path.nodes[position / 2];
+  return path.edges[position / 2];
 }
 
-/// The slot of the named path that consists of this edge pattern alone.
-std::optional<Slot> path_of(const algebra::EdgePattern& edge, const PendingMatch& pending) {
-  for (const PathSlots& slots : pending.paths) {
-    if (slots.edges.size() == 1 && slots.edges[0] == edge.slot) return slots.path;
-  }
-  return std::nullopt;
+StaticType type_in_path(const PathSyntax& path, std::size_t position) {
+  return {position % 2 == 0 ? kNode : kEdge, kAnyType, element_of_path(path, position).labels};
 }
 
-/// Makes a test of each element of `list` part of the Match. False if the pattern has no such list.
-bool add_step_condition(const Expression& list, const algebra::Binding& test,
-                        PendingMatch& pending) {
-  const bool is_on_nodes = argument_of(list, "nodes").has_value();
-  const std::optional<Slot> path = argument_of(list, is_on_nodes ? "nodes" : "relationships");
-  PathSlots slots;
-  if (list.kind == Expression::Kind::slot) slots.edges = {list.slot};
-  for (const PathSlots& each : pending.paths) {
-    if (path && each.path == path) slots = each;
-  }
-  // A search also tests elements that end up on no path.
-  if (slots.edges.size() > 1 && (algebra::can_fail(test.value) || algebra::is_volatile(test.value)))
-    return false;
-  std::vector<algebra::EdgePattern*> searches;
-  for (algebra::EdgePattern& edge : pending.match.edges) {
-    if (edge.traversal == algebra::Traversal::edge || std::erase(slots.edges, edge.slot) == 0)
-      continue;
-    if (edge.slot < pending.first) return false;
-    searches.push_back(&edge);
-    std::erase_if(slots.nodes, [&](Slot node) { return node == edge.from || node == edge.to; });
-  }
-  if (searches.empty()) return false;
-  for (algebra::EdgePattern* edge : searches)
-    (is_on_nodes ? edge->each_node : edge->each_edge).push_back(test);
-  for (const Slot single : is_on_nodes ? slots.nodes : slots.edges) {
-    pending.match.conditions.push_back(
-        algebra::binary(Expression::Kind::let, algebra::slot_value(single), test.value));
-    pending.match.conditions.back().slot = test.slot;
-  }
-  return true;
+Expression equal_slots(Slot left, Slot right) {
+  return algebra::compare(datum::Comparison::equal, algebra::slot_value(left),
+                          algebra::slot_value(right));
 }
 
-/// Turns a comparison of a trail's length with a number into its hops. False for other conditions.
-bool add_hop_bounds(const Expression& condition, PendingMatch& pending) {
-  using enum datum::Comparison;
-  const datum::Comparison comparison = condition.comparison;
-  if (condition.kind != Expression::Kind::compare || comparison == not_equal) return false;
-  const Expression& length = condition.operands[0];
-  const datum::Datum& number = condition.operands[1].value;
-  if (!number.is(datum::Type::integer) || number.bits() < 1 || number.bits() > INT32_MAX)
-    return false;
-  const auto hops = static_cast<std::uint32_t>(number.bits());
-  for (algebra::EdgePattern& edge : pending.match.edges) {
-    if (edge.traversal != algebra::Traversal::trails || edge.slot < pending.first) continue;
-    if (argument_of(length, "size") != edge.slot &&
-        argument_of(length, "length") != path_of(edge, pending).value_or(edge.slot)) {
-      continue;
+/// A search copies its conditions and wraps them in definitions. In nested subqueries that
+/// multiplies, so the parser's limits do not bound the result.
+struct LoweredSize {
+  static constexpr std::size_t kDepthMax = 2 * kExpressionDepthMax;
+  static constexpr std::size_t kSubqueriesMax = 8192;
+  std::size_t subqueries = 0;
+
+  bool fits(const Expression& value, std::size_t depth) {
+    if (depth > kDepthMax) return false;
+    if (value.relation && (++subqueries > kSubqueriesMax || !fits(*value.relation, depth)))
+      return false;
+    return std::ranges::all_of(value.operands,
+                               [&](const Expression& each) { return fits(each, depth + 1); });
+  }
+
+  bool fits(const Relation& relation, std::size_t depth) {
+    const auto does_fit = [&](const auto* part) { return this->fits(*part, depth + 1); };
+    return std::ranges::all_of(relation, [&](const algebra::Operator& op) {
+      if (const auto* dynamic = algebra::as<algebra::DynamicMatch>(op))
+        return does_fit(&dynamic->incomplete);
+      const auto parts = algebra::parts_of(op);
+      return std::ranges::all_of(parts.expressions, does_fit) &&
+             std::ranges::all_of(parts.relations, does_fit);
+    });
+  }
+};
+
+Status check_path_options(const Clause& clause, const PathSyntax& path) {
+  if (path.is_selective() && clause.paths.size() > 1 && !clause.repeats_elements) {
+    return semantic_error("InvalidRelationshipPattern",
+                          "a path with a selector must be the only path of its MATCH; put the "
+                          "others in a MATCH of their own",
+                          path.span);
+  }
+  for (const EdgeSyntax& edge : path.edges) {
+    if (edge.traversal > algebra::Traversal::trails &&
+        (clause.repeats_elements || path.has_prefix)) {
+      return semantic_error("InvalidRelationshipPattern",
+                            "shortestPath() cannot be combined with a selector, a path mode or "
+                            "REPEATABLE ELEMENTS; use ANY SHORTEST or ALL SHORTEST",
+                            path.span);
     }
-    if (comparison != greater && comparison != greater_equal)
-      edge.hops_max = std::min(edge.hops_max, comparison == less ? hops - 1 : hops);
-    if (comparison != less && comparison != less_equal)
-      edge.hops_min = std::max(edge.hops_min, comparison == greater ? hops + 1 : hops);
-    return true;
-  }
-  return false;
-}
-
-/// Whether a condition that reads the path once, and fails for a shortest path, fails for every
-/// longer path too.
-bool is_length_bound(const Expression& condition, Slot path) {
-  using enum datum::Comparison;
-  if (condition.kind == Expression::Kind::negation) {
-    const Expression& test = condition.operands[0];
-    return test.kind == Expression::Kind::is_null &&
-           test.operands[0].kind == Expression::Kind::slot;
-  }
-  if (condition.kind != Expression::Kind::compare || condition.comparison == equal ||
-      condition.comparison == not_equal)
-    return false;
-  const bool is_less = condition.comparison == less || condition.comparison == less_equal;
-  const Expression& smaller = condition.operands[is_less ? 0 : 1];
-  return argument_of(smaller, "length") == path || argument_of(smaller, "size") == path;
-}
-
-/// A condition in the WHERE of a shortest path asks for the shortest path that satisfies it, so
-/// filtering the result of the search would lose rows.
-Status check_shortest_paths(const Expression& condition, std::span<const Slot> reads,
-                            const PendingMatch& pending) {
-  for (const algebra::EdgePattern& edge : pending.match.edges) {
-    if (edge.traversal != algebra::Traversal::shortest &&
-        edge.traversal != algebra::Traversal::all_shortest)
-      continue;
-    const Slot path = path_of(edge, pending).value_or(edge.slot);
-    const auto uses =
-        std::ranges::count_if(reads, [&](Slot slot) { return slot == path || slot == edge.slot; });
-    if (uses == 0 ||
-        (uses == 1 && (is_length_bound(condition, path) || is_length_bound(condition, edge.slot))))
-      continue;
-    return unsupported("this condition on a shortest path",
-                       "use all() or none() over its nodes or relationships, with variables of "
-                       "earlier clauses only; or filter the shortest paths in a following WITH; or "
-                       "match a variable-length path and ORDER BY its length",
-                       condition.span);
+    if (clause.repeats_elements && path.mode == algebra::PathMode::walk &&
+        edge.hops_max == algebra::kUnboundedHops) {
+      return semantic_error("InvalidRelationshipPattern",
+                            "with REPEATABLE ELEMENTS this pattern can have infinitely many "
+                            "matches; give it an upper bound, as in {1,10}",
+                            edge.span);
+    }
   }
   return Unit{};
-}
-
-Expression for_each_edge(Slot list, Slot edge, Expression condition) {
-  Expression out =
-      algebra::binary(Expression::Kind::for_all, algebra::slot_value(list), std::move(condition));
-  out.slot = edge;
-  out.span = out.operands[1].span;
-  return out;
 }
 
 }  // namespace
 
 std::vector<PathSlots> Lowerer::lower_match(const Clause& clause, Scope& scope, Relation& out) {
   has_match_ = true;
-  PendingMatch pending{.first = next_slot()};
-  std::set<Slot> edges;
-  for (const PathSyntax& path : clause.paths) {
-    PathSlots& slots = pending.paths.emplace_back();
-    for (const ElementSyntax& node : path.nodes) {
-      slots.nodes.push_back(bind_element(node, {kNode, kAnyType, node.labels}, scope));
-    }
-    for (const EdgeSyntax& edge : path.edges) {
-      const StaticType type{kEdge, kAnyType, edge.labels};
-      slots.edges.push_back(bind_element(
-          edge, edge.traversal == algebra::Traversal::edge ? type : type.list(), scope));
-      if (edges.insert(slots.edges.back()).second) continue;
-      fail("RelationshipUniquenessViolation",
-           "the relationship " + cited(edge.variable) + " cannot occur twice in one pattern",
-           edge.span);
-    }
-    bind_path(path, slots, scope);
+  for (const PathSyntax& path : clause.paths) check(check_path_options(clause, path));
+  const std::span<const PathSyntax> paths = clause.paths;
+  const std::size_t together =
+      std::ranges::any_of(paths, &PathSyntax::is_selective) ? 1 : paths.size();
+  std::vector<PathSlots> all;
+  for (std::size_t at = 0; at < paths.size(); at += together) {
+    MatchLowerer match(*this, clause, paths.subspan(at, together), scope);
+    std::vector<PathSlots> slots = match.bind();
+    all.insert(all.end(), slots.begin(), slots.end());
+    match.lower(std::move(slots), out);
   }
-  emit_match(clause, pending, scope, out);
-  return std::move(pending.paths);
+  return all;
 }
 
 Slot Lowerer::bind_element(const ElementSyntax& element, const StaticType& type, Scope& scope) {
@@ -175,167 +113,292 @@ void Lowerer::bind_path(const PathSyntax& path, PathSlots& slots, Scope& scope) 
   slots.path = declare(path.variable, {kPath}, scope);
 }
 
-void Lowerer::emit_match(const Clause& clause, PendingMatch& pending, const Scope& scope,
-                         Relation& out) {
-  pending.end = next_slot();
-  std::size_t nodes = 0;
-  for (std::size_t number = 0; number < clause.paths.size(); ++number) {
-    const PathSlots& slots = pending.paths[number];
-    nodes += slots.nodes.size();
-    for (std::size_t index = 0; index < slots.edges.size(); ++index) {
-      const EdgeSyntax& edge = clause.paths[number].edges[index];
-      pending.match.edges.push_back({slots.edges[index], slots.nodes[index], slots.nodes[index + 1],
-                                     edge.direction,
-                                     plain_labels(edge.labels, Term::Kind::any_of, kEdge),
-                                     edge.traversal, edge.hops_min, edge.hops_max});
+Slot MatchLowerer::bind_element(const ElementSyntax& element, const StaticType& type, bool is_new) {
+  const Slot next = lowerer_.next_slot();
+  const Slot slot = lowerer_.bind_element(element, type, scope_);
+  if (slot == next || !is_new) return slot;
+  equalities_.push_back(equal_slots(next, slot));
+  return lowerer_.statement_.add_slot(element.variable);
+}
+
+Slot MatchLowerer::bind_edge(const EdgeSyntax& edge, bool is_selected) {
+  const Variable* const known = lowerer_.find_variable(edge.variable, scope_, edge.span);
+  const bool is_repeated = known != nullptr && edge_slots_.contains(known->slot);
+  const StaticType type{kEdge, kAnyType, edge.labels};
+  const Slot slot =
+      bind_element(edge, edge.traversal == algebra::Traversal::edge ? type : type.list(),
+                   is_selected || is_repeated);
+  edge_slots_.insert(known != nullptr ? known->slot : slot);
+  if (is_repeated && !clause_.repeats_elements) {
+    lowerer_.fail("RelationshipUniquenessViolation",
+                  "the relationship " + cited(edge.variable) + " cannot occur twice in one pattern",
+                  edge.span);
+  }
+  return slot;
+}
+
+Slot MatchLowerer::bind_group(const PathSyntax& group) {
+  std::optional<Slot> edges;
+  std::map<std::string_view, std::size_t> positions;
+  for (std::size_t position = 0; position <= 2 * group.edges.size(); ++position) {
+    const ElementSyntax& element = element_of_path(group, position);
+    if (element.variable.empty()) continue;
+    const std::size_t first = positions.try_emplace(element.variable, position).first->second;
+    if (first != position && first % 2 == position % 2) continue;
+    lowerer_.require_new(element.variable, scope_, element.span);
+    const Slot slot =
+        lowerer_.declare(element.variable, type_in_path(group, position).list(), scope_);
+    edge_slots_.insert(slot);
+    if (group.edges.size() == 1 && position == 1) {
+      edges = slot;
+    } else {
+      pending_.groups[slot] = {edge_count_, position};
     }
+  }
+  return edges ? *edges : lowerer_.statement_.add_slot();
+}
+
+std::vector<PathSlots> MatchLowerer::bind() {
+  std::vector<PathSlots> out;
+  for (const PathSyntax& path : paths_) {
+    PathSlots& slots = out.emplace_back();
+    // The search of a selector defines all slots between its ends, so the ends are bound first.
+    const std::size_t count = path.nodes.size();
+    slots.nodes.resize(count);
+    for (std::size_t turn = 0; turn < count; ++turn) {
+      const std::size_t at = !path.is_selective() || turn == 0 ? turn : count - turn;
+      slots.nodes[at] =
+          bind_element(path.nodes[at], type_in_path(path, 2 * at), path.is_selective() && turn > 1);
+    }
+    for (const EdgeSyntax& edge : path.edges) {
+      slots.edges.push_back(edge.group ? bind_group(*edge.group)
+                                       : bind_edge(edge, path.is_selective()));
+      ++edge_count_;
+    }
+    lowerer_.bind_path(path, slots, scope_);
+    for (const PathSyntax::Part& part : path.parts) {
+      const auto nodes = std::span(slots.nodes).subspan(part.first_node, part.edges + 1);
+      const auto edges = std::span(slots.edges).subspan(part.first_node, part.edges);
+      lowerer_.require_new(part.variable, scope_, part.span);
+      subpaths_.push_back({{nodes.begin(), nodes.end()},
+                           {edges.begin(), edges.end()},
+                           lowerer_.declare(part.variable, {kPath}, scope_)});
+    }
+  }
+  return out;
+}
+
+algebra::PathMode MatchLowerer::mode_of(const PathSyntax& path) const {
+  return clause_.repeats_elements ? path.mode : std::max(path.mode, algebra::PathMode::trail);
+}
+
+void MatchLowerer::add_shape(const PathSyntax& path, const PathSlots& slots) {
+  const auto types_of = [this](const EdgeSyntax& edge) {
+    return lowerer_.plain_labels(edge.labels, Term::Kind::any_of, kEdge);
+  };
+  for (const Slot node : slots.nodes) pending_.match.nodes.push_back({node});
+  const algebra::PathMode mode = mode_of(path);
+  for (std::size_t index = 0; index < slots.edges.size(); ++index) {
+    const EdgeSyntax& edge = path.edges[index];
+    algebra::EdgePattern pattern{slots.edges[index], slots.nodes[index], slots.nodes[index + 1],
+                                 edge.direction,     types_of(edge),     edge.traversal,
+                                 edge.hops_min,      edge.hops_max};
+    if (edge.group) {
+      algebra::PathSegment segment{{}, {}, {}, edge.hops_min, edge.hops_max};
+      for (const EdgeSyntax& step : edge.group->edges)
+        segment.steps.push_back({step.direction, types_of(step)});
+      for (std::size_t position = 0; position <= 2 * segment.steps.size(); ++position)
+        segment.slots.push_back(
+            lowerer_.statement_.add_slot(element_of_path(*edge.group, position).variable));
+      pattern.path = {.segments = {std::move(segment)}};
+      summarize_segments(pattern);
+    }
+    if (edge.traversal == algebra::Traversal::trails && mode != algebra::PathMode::trail)
+      pending_.path_of(pattern).mode = mode;
+    pending_.match.edges.push_back(std::move(pattern));
+  }
+  const bool is_implied =
+      mode <= (clause_.repeats_elements ? algebra::PathMode::walk : algebra::PathMode::trail);
+  const bool is_one_search =
+      path.edges.size() == 1 && path.edges[0].traversal == algebra::Traversal::trails;
+  if (!is_implied && !is_one_search && !path.is_selective())
+    pending_.match.conditions.push_back(obeys_mode(path_value(slots), mode));
+}
+
+void MatchLowerer::lower(std::vector<PathSlots> slots, Relation& out) {
+  std::size_t nodes = 0;
+  for (const PathSyntax& path : paths_) {
+    nodes += path.nodes.size() + path.parts.size();
+    for (const EdgeSyntax& edge : path.edges) nodes += edge.group ? edge.group->nodes.size() : 0;
   }
   if (nodes > kPatternNodesMax)
-    return check(limit_error(kPatternNodesMax, "nodes in one pattern", clause.span));
+    lowerer_.check(limit_error(kPatternNodesMax, "nodes in one pattern", clause_.span));
+  if (lowerer_.error_) return;
+  pending_.end = lowerer_.next_slot();
+  pending_.match.has_distinct_edges = !clause_.repeats_elements;
+  if (paths_.front().is_selective()) pending_.selector = PendingMatch::Selector::pending;
+  for (std::size_t number = 0; number < paths_.size(); ++number)
+    add_shape(paths_[number], slots[number]);
+  pending_.paths = std::move(slots);
+  pending_.paths.insert(pending_.paths.end(), subpaths_.begin(), subpaths_.end());
+  for (const auto& [slot, group] : pending_.groups) {
+    const algebra::EdgePattern& edge = pending_.match.edges[group.edge];
+    const std::size_t steps = edge.path->segments.front().steps.size();
+    pending_.derived.push_back({slot, group_variable(path_value(edge), steps, group.position)});
+  }
+  for (const PathSlots& each : pending_.paths) {
+    if (each.path) pending_.derived.push_back({*each.path, path_value(each)});
+  }
+  for (Expression& equality : equalities_) add_condition(std::move(equality));
+  std::size_t node_index = 0;
   std::size_t edge_index = 0;
-  for (std::size_t number = 0; number < clause.paths.size(); ++number) {
-    const PathSyntax& path = clause.paths[number];
-    for (std::size_t index = 0; index < path.nodes.size(); ++index) {
-      add_node(path.nodes[index], pending.paths[number].nodes[index], scope, pending);
+  for (const PathSyntax& path : paths_) {
+    for (const ElementSyntax& node : path.nodes) {
+      const bool is_end = &node == &path.nodes.front() || &node == &path.nodes.back();
+      add_node_conditions(node, node_index++, is_end || !path.is_selective());
     }
-    for (const EdgeSyntax& edge : path.edges)
-      add_edge_conditions(edge, edge_index++, scope, pending);
+    for (const EdgeSyntax& edge : path.edges) add_edge_conditions(edge, edge_index++);
+    for (const Term* condition : path.conditions) add_where(condition);
+    if (path.is_selective()) apply_selector(path);
   }
-  for (const Term* conjunct : flatten(clause.where, Term::Kind::all_of)) {
-    const std::size_t first_read = reads_.size();
-    add_condition(lower_condition(*conjunct, scope), first_read, pending);
-  }
-  emit(out, std::move(pending.match));
-  for (const PathSlots& slots : pending.paths) emit_path(slots, out);
-  if (!pending.path_conditions.empty())
-    emit(out, algebra::Filter{std::move(pending.path_conditions)});
-}
-
-void Lowerer::add_node(const ElementSyntax& node, Slot slot, const Scope& scope,
-                       PendingMatch& pending) {
-  pending.match.nodes.push_back({slot, plain_labels(node.labels, Term::Kind::all_of, kNode)});
-  if (node.labels != nullptr && pending.match.nodes.back().labels.empty()) {
-    pending.match.conditions.push_back(label_condition(*node.labels, slot, kNode));
-  }
-  add_filters(node, {slot, {kNode, kAnyType, node.labels}}, false, scope, pending);
-}
-
-void Lowerer::add_edge_conditions(const EdgeSyntax& edge, std::size_t index, const Scope& scope,
-                                  PendingMatch& pending) {
-  const algebra::EdgePattern& pattern = pending.match.edges[index];
-  const bool is_list = edge.traversal != algebra::Traversal::edge;
-  if (edge.labels != nullptr && pattern.types.empty()) {
-    const Slot slot = is_list ? statement_.add_slot() : pattern.slot;
-    Expression test = label_condition(*edge.labels, slot, kEdge);
-    reads_.push_back(pattern.slot);
-    add_condition(is_list ? for_each_edge(pattern.slot, slot, std::move(test)) : std::move(test),
-                  reads_.size() - 1, pending);
-  }
-  add_filters(edge, {pattern.slot, {kEdge, kAnyType, edge.labels}}, is_list, scope, pending);
-}
-
-void Lowerer::add_filters(const ElementSyntax& element, const Variable& variable, bool is_list,
-                          const Scope& scope, PendingMatch& pending) {
-  // Inside a variable-length pattern, the variable stands for each single relationship.
-  Scope inner{&scope};
-  const auto add = [&](const Term& term, const std::string* property) {
-    const Slot subject = is_list ? declare(element.variable, variable.type, inner) : variable.slot;
-    const std::size_t first_read = reads_.size();
-    reads_.push_back(variable.slot);
-    Expression test;
-    if (property == nullptr) {
-      test = lower_condition(term, inner);
-    } else {
-      Typed actual{algebra::property(algebra::slot_value(subject), *property),
-                   property_type(schema_, variable.type, *property)};
-      Typed wanted = lower(term, inner);
-      // MERGE stores it in this property, wherever it comes from.
-      wanted.type.inferred.stored.reset();
-      align_operands(actual, wanted, datum::Comparison::equal, term.span);
-      test = algebra::compare(datum::Comparison::equal, std::move(actual.value),
-                              std::move(wanted.value));
+  if (&paths_.back() == &clause_.paths.back()) {
+    for (const Hint& hint : clause_.hints) {
+      const Typed hinted =
+          lowerer_.lower_as(*hint.variable, kNode | kEdge | kList, "a hint", scope_);
+      if (hint.is_start) pending_.match.starts.push_back(hinted.value.slot);
     }
-    test.span = term.span;
-    add_condition(
-        is_list ? for_each_edge(variable.slot, subject, std::move(test)) : std::move(test),
-        first_read, pending);
-  };
-  if (const Term* map = element.properties) {
-    if (map->kind == Term::Kind::parameter) {
-      fail("InvalidParameterUse",
-           "MATCH and MERGE cannot take all properties from a parameter; list them, as in {name: "
-           "$map.name}",
-           map->span);
-    }
-    for (std::size_t index = 0; index < map->names.size() && !error_; ++index) {
-      check(check_property(schema_, variable.type, map->names[index], map->span));
-      add(*map->operands[index], &map->names[index]);
-    }
+    add_where(clause_.where);
   }
-  for (const Term* conjunct : flatten(element.where, Term::Kind::all_of)) add(*conjunct, nullptr);
-}
-
-void Lowerer::add_condition(Expression condition, std::size_t first_read, PendingMatch& pending) {
-  using Kind = Expression::Kind;
-  if (error_) return;
-  const std::span<const Slot> reads = std::span(reads_).subspan(first_read);
-  const bool is_not_any =
-      condition.kind == Kind::negation && condition.operands[0].kind == Kind::for_any;
-  if (is_not_any || condition.kind == Kind::for_all || condition.kind == Kind::for_none) {
-    const Expression& quantifier = is_not_any ? condition.operands[0] : condition;
-    algebra::Binding test{quantifier.slot, quantifier.operands[1]};
-    if (quantifier.kind != Kind::for_all)
-      test.value = algebra::unary(Kind::negation, std::move(test.value));
-    // The one read of the pattern's own variables is then that of the list.
-    const auto is_own = [&](Slot slot) { return slot >= pending.first && slot < pending.end; };
-    if (std::ranges::count_if(reads, is_own) == 1 &&
-        add_step_condition(quantifier.operands[0], test, pending)) {
-      return;
-    }
-  }
-  if (add_hop_bounds(condition, pending)) return;
-  check(check_shortest_paths(condition, reads, pending));
-  const bool reads_path = std::ranges::any_of(pending.paths, [&](const PathSlots& slots) {
-    return slots.path && std::ranges::count(reads, *slots.path) != 0;
+  const bool has_search = std::ranges::any_of(pending_.match.edges, [](const auto& edge) {
+    return edge.traversal != algebra::Traversal::edge;
   });
-  std::vector<Expression>& conditions =
-      reads_path ? pending.path_conditions : pending.match.conditions;
-  if (condition.kind != Kind::all_of) return conditions.push_back(std::move(condition));
-  for (Expression& operand : condition.operands) conditions.push_back(std::move(operand));
+  Relation steps = pending_.finish();
+  if (has_search && !LoweredSize().fits(steps, 0)) {
+    return lowerer_.check(Error(ErrorCode::resource_limit,
+                                "the conditions on this path use too many variables or subqueries; "
+                                "move some to a following WITH")
+                              .with("resource", "query_operations")
+                              .at(clause_.span));
+  }
+  emit_match(std::move(steps.front()), out);
+  for (algebra::Operator& op : std::span(steps).subspan(1)) out.push_back(std::move(op));
 }
 
-std::vector<std::string> Lowerer::plain_labels(const Term* labels, Term::Kind kind,
-                                               TypeSet owners) {
-  std::vector<std::string> names;
-  NameSet seen;
-  for (const Term* label : flatten(labels, kind)) {
-    if (label->kind != Term::Kind::label || error_) return {};
-    check(check_label(schema_, owners, *label));
-    if (seen.insert(label->name).second) names.push_back(label->name);
+void MatchLowerer::apply_selector(const PathSyntax& path) {
+  std::optional<Expression> count;
+  if (path.count != nullptr && path.count->kind == Term::Kind::parameter) {
+    count = selector_count(lowerer_.lower(*path.count, Scope{}).value);
+  } else if (path.count != nullptr && path.count->value.bits() != 1) {
+    count = algebra::literal(path.count->value);
   }
-  return names;
+  pending_.apply_selector(path.selector, std::move(count), mode_of(path));
 }
 
-Expression Lowerer::label_condition(const Term& labels, Slot subject, TypeSet owners) {
-  using Kind = Expression::Kind;
-  if (labels.kind == Term::Kind::any_label) {
-    const Kind accessor = owners == kEdge ? Kind::type_name : Kind::labels;
-    return algebra::compare(datum::Comparison::not_equal,
-                            algebra::unary(accessor, algebra::slot_value(subject)),
-                            algebra::literal(datum::Datum::list({})));
+void MatchLowerer::add_condition(Expression condition) {
+  if (!lowerer_.error_) pending_.add_condition(std::move(condition));
+}
+
+void MatchLowerer::add_where(const Term* where) {
+  for (const Term* conjunct : flatten(where, Term::Kind::all_of)) {
+    const std::size_t first_read = lowerer_.reads_.size();
+    Expression condition = lowerer_.lower_condition(*conjunct, scope_);
+    const auto is_own = [this](Slot slot) { return slot >= pending_.first && slot < pending_.end; };
+    if (conjunct->kind == Term::Kind::reduce && conjunct->name == "allreduce" &&
+        conjunct->operands[0]->depth <= 2 &&
+        std::ranges::count_if(std::span(lowerer_.reads_).subspan(first_read), is_own) == 1) {
+      const Expression list = lowerer_.lower(*conjunct->operands[0], scope_).value;
+      if (!pending_.own_slots(list).empty()) pending_.prune_prefixes(list, condition);
+    }
+    add_condition(std::move(condition));
   }
-  Expression out{.kind = Kind::has_labels,
-                 .names = plain_labels(&labels, Term::Kind::all_of, owners)};
-  if (!out.names.empty()) {
-    out.operands.push_back(algebra::slot_value(subject));
-    return out;
+}
+
+void MatchLowerer::add_node_conditions(const ElementSyntax& node, std::size_t index,
+                                       bool is_planned) {
+  const Variable variable{pending_.match.nodes[index].slot, {kNode, kAnyType, node.labels}};
+  ElementSyntax rest = node;
+  if (add_dynamic_properties(node, variable, add_node_labels(node.labels, index, is_planned)))
+    rest.properties = nullptr;
+  lower_filters(rest, variable, scope_,
+                [this](Expression test) { add_condition(std::move(test)); });
+}
+
+void MatchLowerer::add_edge_conditions(const EdgeSyntax& edge, std::size_t index) {
+  algebra::EdgePattern& pattern = pending_.match.edges[index];
+  if (edge.group) return add_group_conditions(*edge.group, pattern);
+  const bool has_type_test = edge.labels != nullptr && pattern.types.empty();
+  if (!has_type_test && edge.properties == nullptr && edge.where == nullptr) return;
+  // Inside a variable-length pattern, the variable stands for each single relationship.
+  const bool is_list = edge.traversal != algebra::Traversal::edge;
+  Scope inner{&scope_};
+  Variable variable{pattern.slot, {kEdge, kAnyType, edge.labels}};
+  if (is_list) variable.slot = lowerer_.declare(edge.variable, variable.type, inner);
+  const ConditionSink sink = [&](Expression test) {
+    if (is_list)
+      test = for_each_element(algebra::slot_value(pattern.slot), variable.slot, std::move(test));
+    add_condition(std::move(test));
+  };
+  const bool is_dynamic = has_type_test && add_edge_types(*edge.labels, index, variable.slot, sink);
+  ElementSyntax rest = static_cast<const ElementSyntax&>(edge);
+  if (!is_list && add_dynamic_properties(edge, variable, is_dynamic)) rest.properties = nullptr;
+  lower_filters(rest, variable, inner, sink);
+}
+
+void MatchLowerer::add_group_conditions(const PathSyntax& group, algebra::EdgePattern& pattern) {
+  const algebra::PathSegment& segment = pattern.path->segments.front();
+  const ConditionSink sink = [&](Expression test) {
+    if (!lowerer_.error_) pending_.add_repeated_condition(pattern, std::move(test));
+  };
+  Scope inner{&scope_};
+  for (std::size_t position = 0; position < segment.slots.size(); ++position) {
+    const std::string& name = element_of_path(group, position).variable;
+    const Slot slot = segment.slots[position];
+    if (name.empty()) continue;
+    const auto [known, is_new] =
+        inner.variables.try_emplace(name, Variable{slot, type_in_path(group, position)});
+    if (!is_new) sink(equal_slots(slot, known->second.slot));
   }
-  out.kind = labels.kind == Term::Kind::all_of   ? Kind::all_of
-             : labels.kind == Term::Kind::any_of ? Kind::any_of
-                                                 : Kind::negation;
-  for (const Term* operand : labels.operands)
-    out.operands.push_back(label_condition(*operand, subject, owners));
-  return out;
+  for (std::size_t position = 0; position < segment.slots.size(); ++position) {
+    const ElementSyntax& element = element_of_path(group, position);
+    const Variable variable{segment.slots[position], type_in_path(group, position)};
+    if (element.labels != nullptr &&
+        (position % 2 == 0 || segment.steps[position / 2].types.empty()))
+      sink(lowerer_.label_condition(*element.labels, variable.slot, variable.type.types, inner));
+    lower_filters(element, variable, inner, sink);
+  }
+  for (const Term* condition : group.conditions) {
+    for (const Term* conjunct : flatten(condition, Term::Kind::all_of))
+      sink(lowerer_.lower_condition(*conjunct, inner));
+  }
+}
+
+void MatchLowerer::lower_filters(const ElementSyntax& element, const Variable& variable,
+                                 const Scope& scope, const ConditionSink& sink) {
+  const Term* const map = element.properties;
+  if (map != nullptr && map->kind != Term::Kind::map) {
+    lowerer_.fail("InvalidParameterUse",
+                  "MATCH and MERGE cannot take all properties from a parameter; list them, as in "
+                  "{name: $map.name}",
+                  map->span);
+  }
+  for (std::size_t index = 0; map != nullptr && index < map->names.size() && !lowerer_.error_;
+       ++index) {
+    const std::string& name = map->names[index];
+    const Term& value = *map->operands[index];
+    lowerer_.check(check_property(lowerer_.schema_, variable.type, name, map->span));
+    Typed actual{algebra::property(algebra::slot_value(variable.slot), name),
+                 property_type(lowerer_.schema_, variable.type, name)};
+    Typed wanted = lowerer_.lower(value, scope);
+    // MERGE stores it in this property, wherever it comes from.
+    wanted.type.inferred.stored.reset();
+    lowerer_.align_operands(actual, wanted, datum::Comparison::equal, value.span);
+    Expression test = algebra::compare(datum::Comparison::equal, std::move(actual.value),
+                                       std::move(wanted.value));
+    test.span = value.span;
+    sink(std::move(test));
+  }
+  for (const Term* conjunct : flatten(element.where, Term::Kind::all_of))
+    sink(lowerer_.lower_condition(*conjunct, scope));
 }
 
 }  // namespace braid::cypher

@@ -5,6 +5,7 @@
 
 #include "base/util/similar_name.h"
 #include "query/lang/cypher/lowerer.h"
+#include "query/lang/cypher/missing_routines.h"
 
 namespace braid::cypher {
 namespace {
@@ -20,6 +21,10 @@ constexpr BuiltInProcedure kBuiltInProcedures[] = {
     {"db.labels", "label", kNode, Expression::Kind::labels},
     {"db.relationshipTypes", "relationshipType", kEdge, Expression::Kind::type_name},
     {"db.propertyKeys", "propertyKey", kNode | kEdge, Expression::Kind::keys}};
+
+constexpr std::string_view kMergeProcedures[] = {"apoc.merge.node", "apoc.merge.node.eager",
+                                                 "apoc.merge.relationship",
+                                                 "apoc.merge.relationship.eager"};
 
 TypeSet accepted_types(Procedure::Type type) {
   switch (type) {
@@ -40,6 +45,14 @@ TypeSet field_types(const algebra::ProcedureSignature::Field& field) {
 }
 
 }  // namespace
+
+std::vector<std::string_view> Lowerer::intrinsic_procedure_names() {
+  std::vector<std::string_view> names(std::begin(kSearchProcedures), std::end(kSearchProcedures));
+  names.insert(names.end(), std::begin(kSetVectorProcedures), std::end(kSetVectorProcedures));
+  names.insert(names.end(), std::begin(kMergeProcedures), std::end(kMergeProcedures));
+  for (const BuiltInProcedure& procedure : kBuiltInProcedures) names.push_back(procedure.name);
+  return names;
+}
 
 ResultColumns Lowerer::lower_procedure(const Clause& clause, bool is_standalone, Scope& scope,
                                        Relation& out) {
@@ -108,11 +121,15 @@ ResultColumns Lowerer::call_registered(const Clause& clause,
 ResultColumns Lowerer::call_by_signature(const Clause& clause,
                                          const algebra::ProcedureSignature& signature,
                                          const Scope& scope, Relation& out) {
-  if (!check_arity(clause.name, clause.terms.size(), signature.required_arguments,
+  if (clause.has_parentheses &&
+      !check_arity(clause.name, clause.terms.size(), signature.required_arguments,
                    signature.arguments.size(), clause.span)) {
     return {};
   }
   algebra::ProcedureCall call{.span = clause.span, .built_in = &signature};
+  for (std::size_t index = 0; !clause.has_parentheses && index < signature.required_arguments;
+       ++index)
+    call.arguments.push_back(parameter(signature.arguments[index].name));
   for (std::size_t index = 0; index < clause.terms.size(); ++index) {
     const auto& field = signature.arguments[index];
     const TypeSet wanted = field.type == datum::Type::real ? kInteger | kFloat : field_types(field);
@@ -124,7 +141,10 @@ ResultColumns Lowerer::call_by_signature(const Clause& clause,
     call.slots.push_back(statement_.add_slot(field.name));
     results.push_back({field.name, {call.slots.back(), {field_types(field)}}});
   }
-  emit(out, std::move(call));
+  // The arguments of a write see what it did for the rows before.
+  Relation each_row;
+  emit(signature.writes ? each_row : out, std::move(call));
+  if (signature.writes) emit_apply(false, std::move(each_row), out);
   return results;
 }
 
@@ -132,10 +152,15 @@ ResultColumns Lowerer::call_built_in(const Clause& clause, const Scope& scope, R
   for (const algebra::ProcedureSignature* signature : built_ins_) {
     if (signature->name == clause.name) return call_by_signature(clause, *signature, scope, out);
   }
+  if (std::ranges::count(kSetVectorProcedures, clause.name) > 0)
+    return call_set_vector(clause, scope, out);
+  if (std::ranges::count(kMergeProcedures, clause.name) > 0)
+    return call_apoc_merge(clause, scope, out);
   if (std::ranges::count(kSearchProcedures, clause.name) > 0)
     return call_search(clause, scope, out);
   const auto* found = std::ranges::find(kBuiltInProcedures, clause.name, &BuiltInProcedure::name);
   if (found == std::end(kBuiltInProcedures)) {
+    if (const auto missing = missing_routine(clause.name, true, clause.span)) check(*missing);
     NameSet known(std::begin(kSearchProcedures), std::end(kSearchProcedures));
     for (const BuiltInProcedure& procedure : kBuiltInProcedures) known.insert(procedure.name);
     for (const auto& procedure : procedures_) known.insert(procedure->name);

@@ -71,12 +71,15 @@ ResultColumns properties_of_replaced(const ResultColumns& columns, const Scope& 
 
 ResultColumns Lowerer::lower_projection(const Clause& clause, Scope& scope, Relation& out) {
   const bool aggregates =
+      clause.has_group_by ||
       std::ranges::any_of(clause.items, [](const Item& item) { return item.term->has_aggregate; });
   const bool reduces = aggregates || clause.is_distinct;
   ResultColumns columns = list_columns(
       clause, scope, clause.has_star && (reduces || clause.kind == Clause::Kind::returning));
   Scope reduced{scope.parent};
-  if (aggregates) {
+  if (clause.has_group_by) {
+    lower_group_by(clause, columns, scope, reduced, out);
+  } else if (aggregates) {
     lower_aggregation(columns, scope, reduced, out);
   } else {
     algebra::Project values;
@@ -117,6 +120,13 @@ ResultColumns Lowerer::lower_projection(const Clause& clause, Scope& scope, Rela
 }
 
 ResultColumns Lowerer::list_columns(const Clause& clause, const Scope& scope, bool expands_star) {
+  // The openCypher TCK requires an error for this one form.
+  if (clause.items.size() == 1 && !clause.items[0].has_alias &&
+      is_pattern_size(*clause.items[0].term)) {
+    check(syntax_error("UnexpectedSyntax", "size() of a pattern needs a name as the only column",
+                       clause.items[0].term->span)
+              .with("remedy", "add AS and a name, or write COUNT { pattern }"));
+  }
   NameSet names;
   for (const Item& item : clause.items) {
     if (names.insert(item.name).second) continue;
@@ -178,6 +188,47 @@ void Lowerer::lower_aggregation(ResultColumns& columns, const Scope& input, Scop
   }
   grouped.ungrouped = nullptr;
   grouped.is_beside_aggregate = false;
+  if (!values.bindings.empty()) emit(out, std::move(values));
+}
+
+void Lowerer::lower_group_by(const Clause& clause, ResultColumns& columns, const Scope& input,
+                             Scope& grouped, Relation& out) {
+  std::map<std::string_view, const Term*> aliased;
+  for (const Item& item : clause.items) {
+    if (!item.term->has_aggregate) aliased[item.name] = item.term;
+  }
+  algebra::Aggregate aggregate;
+  for (const Term* term : clause.terms) {
+    if (term->kind == Term::Kind::variable && aliased.contains(term->name))
+      term = aliased[term->name];
+    if (grouped.find_computed(*term) != nullptr) continue;
+    Typed value = lower(*term, input);
+    const Variable key{statement_.add_slot(), value.type};
+    aggregate.keys.push_back({key.slot, std::move(value.value)});
+    if (term->kind == Term::Kind::variable) {
+      grouped.variables[term->name] = key;
+    } else {
+      grouped.computed.insert({term->hash, {term, key}});
+    }
+  }
+  for (const ResultColumn& column : columns) {
+    if (is_aggregated(column)) add_aggregates(*column.term, input, grouped, aggregate);
+  }
+  for (const SortItem& key : clause.order) add_aggregates(*key.term, input, grouped, aggregate);
+  if (aggregate.keys.empty() && aggregate.calls.empty())
+    aggregate.calls.push_back({statement_.add_slot()});
+  emit(out, std::move(aggregate));
+
+  algebra::Project values;
+  grouped.ungrouped = &input;
+  for (ResultColumn& column : columns) {
+    if (column.term != nullptr) {
+      project(column, grouped, values);
+    } else if (const Variable* key = find_variable(column.name, grouped, clause.span)) {
+      column.variable = *key;
+    }
+  }
+  grouped.ungrouped = nullptr;
   if (!values.bindings.empty()) emit(out, std::move(values));
 }
 

@@ -1,64 +1,24 @@
 // SPDX-License-Identifier: Apache-2.0
+#include <algorithm>
 #include <utility>
 
 #include "query/lang/cypher/lowerer.h"
 
 namespace braid::cypher {
-namespace {
-
-/// The slots of a branch in the order of `columns`, whose types are widened to include the
-/// branch's. Nothing if the names differ.
-std::optional<algebra::Slots> align_columns(const ResultColumns& branch, ResultColumns& columns) {
-  if (branch.size() != columns.size()) return std::nullopt;
-  Scope by_name;
-  for (const ResultColumn& column : branch) by_name.variables[column.name] = column.variable;
-  algebra::Slots slots;
-  for (ResultColumn& column : columns) {
-    const Variable* found = by_name.find(column.name);
-    if (found == nullptr) return std::nullopt;
-    slots.push_back(found->slot);
-    StaticType either = null_type();
-    either.include(column.variable.type);
-    either.include(found->type);
-    either.types = column.variable.type.types | found->type.types;
-    column.variable.type = std::move(either);
-  }
-  return slots;
-}
-
-}  // namespace
-
-ResultColumns Lowerer::lower_query(const Query& query, const Scope* outer, Context context,
-                                   Relation& out) {
-  if (query.branches.size() == 1) return lower_branch(query.branches[0], outer, context, out);
-  algebra::Union all;
-  ResultColumns columns;
-  for (const Clauses& clauses : query.branches) {
-    Relation relation;
-    const ResultColumns branch = lower_branch(clauses, outer, context, relation);
-    if (all.branches.empty()) columns = branch;
-    std::optional<algebra::Slots> slots = align_columns(branch, columns);
-    if (!slots) {
-      fail("DifferentColumnsInUnion",
-           "all parts of a UNION must return the same column names; rename them with AS",
-           clauses.back().span);
-    }
-    if (error_) return {};
-    all.branches.push_back({std::move(relation), *std::move(slots)});
-  }
-  for (ResultColumn& column : columns) {
-    column.variable.slot = all.slots.emplace_back(statement_.add_slot(column.name));
-  }
-  algebra::Distinct distinct{all.slots};
-  emit(out, std::move(all));
-  if (query.is_distinct && !columns.empty()) emit(out, std::move(distinct));
-  return columns;
-}
 
 ResultColumns Lowerer::lower_branch(const Clauses& clauses, const Scope* outer, Context context,
-                                    Relation& out) {
-  Scope scope{context == Context::importing_call ? nullptr : outer};
+                                    Relation& out, const ResultColumns& input) {
   const Clause& last = clauses.back();
+  if (last.kind == Clause::Kind::block) return lower_block(last, outer, context, out, input);
+  Scope scope{context == Context::importing_call ? nullptr : outer};
+  for (const ResultColumn& column : input) scope.variables[column.name] = column.variable;
+  if (last.kind == Clause::Kind::conditional) {
+    if (input.empty()) return lower_conditional(last, scope, context, out);
+    Relation for_each_row;
+    ResultColumns returned = lower_conditional(last, scope, context, for_each_row);
+    emit_apply(false, std::move(for_each_row), out);
+    return returned;
+  }
   if (context == Context::statement && clauses.size() == 1 &&
       last.kind == Clause::Kind::procedure) {
     return lower_procedure(last, true, scope, out);
@@ -80,6 +40,13 @@ ResultColumns Lowerer::lower_branch(const Clauses& clauses, const Scope* outer, 
       require_aliases(last);
     }
     return columns;
+  }
+  if (last.kind == Clause::Kind::show) return columns;
+  if (last.kind == Clause::Kind::finish) {
+    if (context == Context::expression)
+      fail("InvalidClauseComposition",
+           "EXISTS, COUNT and COLLECT cannot end with FINISH; remove it", last.span);
+    return {};
   }
   const bool is_call = last.kind == Clause::Kind::procedure || last.kind == Clause::Kind::subquery;
   if (context != Context::expression && !last.writes() && !(is_call && columns.empty())) {
@@ -104,7 +71,9 @@ void Lowerer::import_variables(const Clause& with, const Scope& outer, Scope& sc
 }
 
 ResultColumns Lowerer::lower_clause(const Clause& clause, Scope& scope, Relation& out) {
-  if (is_read_only_ && clause.writes()) {
+  const bool is_registered = clause.kind == Clause::Kind::procedure &&
+                             std::ranges::count(procedures_, clause.name, &Procedure::name) > 0;
+  if (is_read_only_ && clause.writes() && !is_registered) {
     fail("InvalidClauseComposition",
          "EXISTS, COUNT and COLLECT subqueries cannot write; use CALL { }", clause.span);
   }
@@ -112,6 +81,8 @@ ResultColumns Lowerer::lower_clause(const Clause& clause, Scope& scope, Relation
   switch (clause.kind) {
     case Clause::Kind::match: {
       Relation inner;
+      if (clause.search != nullptr)
+        lower_search_subclause(clause, scope, clause.is_optional ? inner : out);
       lower_match(clause, scope, clause.is_optional ? inner : out);
       if (clause.is_optional) emit_apply(true, std::move(inner), out);
       break;
@@ -123,7 +94,15 @@ ResultColumns Lowerer::lower_clause(const Clause& clause, Scope& scope, Relation
     case Clause::Kind::with:
     case Clause::Kind::returning: return lower_projection(clause, scope, out);
     case Clause::Kind::procedure: return lower_procedure(clause, false, scope, out);
-    case Clause::Kind::subquery: return lower_subquery(clause, scope, out);
+    case Clause::Kind::subquery:
+      return clause.batching.empty() ? lower_subquery(clause, scope, out)
+                                     : lower_batches(clause, scope, out);
+    case Clause::Kind::load_csv: lower_load_csv(clause, scope, out); break;
+    case Clause::Kind::let: lower_let(clause, scope, out); break;
+    case Clause::Kind::show: return lower_show(clause, scope, out);
+    case Clause::Kind::finish:
+    case Clause::Kind::block:
+    case Clause::Kind::conditional: break;  // lower_branch() handles these
     case Clause::Kind::create: lower_create(clause, scope, out); break;
     case Clause::Kind::merge: lower_merge(clause, scope, out); break;
     case Clause::Kind::update: lower_assignments(clause.assignments, scope, out); break;
@@ -131,6 +110,15 @@ ResultColumns Lowerer::lower_clause(const Clause& clause, Scope& scope, Relation
     case Clause::Kind::for_each: lower_for_each(clause, scope, out); break;
   }
   return {};
+}
+
+void Lowerer::lower_let(const Clause& clause, Scope& scope, Relation& out) {
+  for (const Item& item : clause.items) {
+    require_new(item.name, scope, item.term->span);
+    if (item.term->has_aggregate)
+      fail("InvalidAggregation", "LET cannot aggregate; use WITH", item.term->span);
+  }
+  lower_projection(clause, scope, out);
 }
 
 void Lowerer::lower_unwind(const Clause& clause, Scope& scope, Relation& out) {

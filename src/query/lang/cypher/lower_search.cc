@@ -37,7 +37,9 @@ Status check_search_options(const Term& options, bool has_text, bool has_vector)
 
 Status check_searchable(const schema::Schema& schema, SourceSpan span) {
   if (!schema.is_schemaless()) return Unit{};
-  return unsupported("search in a schemaless graph", "load the data into a graph with a schema",
+  return unsupported("search in a schemaless graph without a named index",
+                     "create a FULLTEXT or VECTOR index, and call db.index.fulltext.queryNodes() "
+                     "or db.index.vector.queryNodes()",
                      span);
 }
 

@@ -3,7 +3,9 @@
 
 #include "query/lang/cypher/lowerer.h"
 #include "query/lang/cypher/map_functions.h"
+#include "query/lang/cypher/match_lowerer.h"
 #include "query/lang/cypher/own_writes.h"
+#include "query/lang/cypher/pattern_functions.h"
 
 namespace braid::cypher {
 
@@ -14,11 +16,11 @@ void Lowerer::lower_create(const Clause& clause, Scope& scope, Relation& out) {
     if (error_) return;
     for (algebra::Create::Element& element : create.elements) {
       // A subquery sees the elements before this one for all rows, and this one for none.
-      if (element.properties && has_subquery(*element.properties)) {
-        algebra::Project values;
-        compute_first(*element.properties, values);
-        emit(out, std::move(values));
+      algebra::Project values;
+      for (auto* const value : {&element.dynamic_labels, &element.properties}) {
+        if (*value && has_subquery(**value)) compute_first(**value, values);
       }
+      if (!values.bindings.empty()) emit(out, std::move(values));
       if (out.empty() || !algebra::is<algebra::Create>(out.back())) emit(out, algebra::Create{});
       algebra::as<algebra::Create>(out.back())->elements.push_back(std::move(element));
     }
@@ -35,6 +37,12 @@ void Lowerer::compute_first(Expression& value, algebra::Project& out) {
 
 PathSlots Lowerer::create_path(const PathSyntax& path, Scope& scope, algebra::Create& out) {
   const bool is_merge = out.rejects_nulls;
+  if (path.has_prefix || !path.parts.empty() || !path.conditions.empty()) {
+    check(syntax_error("UnexpectedSyntax",
+                       "a pattern of CREATE or MERGE cannot contain a selector, a path mode, WHERE "
+                       "or a named subpath; these are only for MATCH",
+                       path.span));
+  }
   PathSlots slots;
   for (const ElementSyntax& node : path.nodes) {
     if (find_variable(node.variable, scope, node.span) == nullptr) {
@@ -55,7 +63,8 @@ PathSlots Lowerer::create_path(const PathSyntax& path, Scope& scope, algebra::Cr
     require_new(edge.variable, scope, edge.span);
     if (edge.traversal != algebra::Traversal::edge) {
       fail("CreatingVarLength", "a variable-length relationship cannot be created", edge.span);
-    } else if (edge.labels == nullptr || edge.labels->kind != Term::Kind::label) {
+    } else if (edge.labels == nullptr || (edge.labels->kind != Term::Kind::label &&
+                                          edge.labels->kind != Term::Kind::dynamic_label)) {
       fail("NoSingleRelationshipType",
            "a new relationship needs exactly one type, as in -[:KNOWS]->", edge.span);
     } else if (edge.direction == algebra::Direction::both && !is_merge) {
@@ -81,23 +90,34 @@ algebra::Create::Element Lowerer::create_element(const ElementSyntax& element, T
                        element.where->span));
   }
   const StaticType owner{type, kAnyType, element.labels};
-  algebra::Create::Element out{.labels = written_labels(element.labels, type),
-                               .is_edge = type == kEdge,
-                               .span = element.span};
+  algebra::Create::Element out{.is_edge = type == kEdge, .span = element.span};
+  out.dynamic_labels = written_labels(element.labels, type, scope, out.labels);
   if (element.properties != nullptr)
     out.properties = written_properties(*element.properties, owner, scope);
   out.slot = declare(element.variable, owner, scope);
   return out;
 }
 
-std::vector<std::string> Lowerer::written_labels(const Term* labels, TypeSet owner) {
-  std::vector<std::string> names = plain_labels(labels, Term::Kind::all_of, owner);
-  if (labels != nullptr && names.empty() && !error_) {
-    check(syntax_error("UnexpectedSyntax",
-                       "expected labels such as :A:B; `|`, `!` and `%` are only for matching",
-                       labels->span));
+std::optional<Expression> Lowerer::written_labels(const Term* labels, TypeSet owner,
+                                                  const Scope& scope,
+                                                  std::vector<std::string>& names) {
+  Term fixed{Term::Kind::all_of};
+  std::vector<Expression> lists;
+  for (const Term* label : flatten(labels, Term::Kind::all_of)) {
+    if (label->kind == Term::Kind::label) {
+      fixed.operands.push_back(label);
+    } else if (label->kind == Term::Kind::dynamic_label && label->name == "all") {
+      lists.push_back(lower_label_names(*label, scope));
+    } else if (!error_) {
+      check(syntax_error(
+          "UnexpectedSyntax",
+          "expected labels such as :A:B; `|`, `!`, `%` and $any() are only for matching",
+          labels->span));
+    }
   }
-  return names;
+  names = plain_labels(&fixed, Term::Kind::all_of, owner);
+  if (lists.empty()) return std::nullopt;
+  return owner == kEdge ? single_type(std::move(lists.front())) : joined_names(std::move(lists));
 }
 
 Expression Lowerer::written_properties(const Term& properties, const StaticType& owner,
@@ -111,13 +131,13 @@ Expression Lowerer::written_properties(const Term& properties, const StaticType&
 }
 
 void Lowerer::lower_merge(const Clause& clause, Scope& scope, Relation& out) {
-  PendingMatch pending{.first = next_slot()};
+  MatchLowerer match(*this, clause, clause.paths, scope);
   algebra::Create create{{}, true};
-  pending.paths.push_back(create_path(clause.paths[0], scope, create));
+  const PathSlots slots = create_path(clause.paths[0], scope, create);
   algebra::Merge merge;
-  emit_match(clause, pending, scope, merge.match);
+  match.lower({slots}, merge.match);
   emit(merge.on_create, std::move(create));
-  emit_path(pending.paths[0], merge.on_create);
+  emit_path(slots, merge.on_create);
   lower_assignments(clause.on_create, scope, merge.on_create);
   lower_assignments(clause.assignments, scope, merge.on_match);
   if (!error_) prepare_for_join(merge, parameter_slots_);
@@ -139,7 +159,8 @@ void Lowerer::lower_assignments(const std::vector<Assignment>& assignments, cons
     algebra::Update::Item item{
         .kind = assignment.kind, .target = std::move(owner.value), .span = target.span};
     if (is_label) {
-      item.names = written_labels(target.operands[1], kNode);
+      item.value =
+          written_labels(target.operands[1], kNode, scope, item.names).value_or(Expression());
     } else if (target.kind == Term::Kind::property) {
       check(check_property(schema_, owner.type, target.name, target.span));
       item.names.push_back(target.name);

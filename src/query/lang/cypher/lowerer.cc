@@ -16,6 +16,11 @@ Expression let(Slot slot, Expression value, Expression body) {
   return out;
 }
 
+Expression element_at(Expression list, std::size_t position) {
+  return algebra::binary(Expression::Kind::subscript, std::move(list),
+                         algebra::literal(datum::Datum::natural(position)));
+}
+
 Expression nested_relation(Expression::Kind kind, Relation relation, Slot slot) {
   return {.kind = kind, .slot = slot, .relation = std::make_shared<Relation>(std::move(relation))};
 }
@@ -43,11 +48,8 @@ Result<algebra::Statement> Lowerer::lower_statement(const SyntaxTree& tree) {
       statement_.outputs.push_back(
           {std::move(column.name), column.variable.slot, {}, column_type(column.variable.type)});
     }
-  } else if (!schema_.is_schemaless()) {
-    return unsupported("CREATE INDEX on a typed graph",
-                       "add @index to the property in the schema and run `braid schema apply`",
-                       tree.span);
   }
+  finish_imports();
   if (error_) return *error_;
   if (algebra::writes(statement_.relation)) {
     if (reads_ids_) guard_ids(statement_, schema_);
@@ -88,7 +90,8 @@ const Variable* Lowerer::find_variable(std::string_view name, const Scope& scope
   if (variable == nullptr && scope.is_ungrouped(name)) {
     fail("AmbiguousAggregationExpression",
          cited(name) +
-             " is used next to an aggregate but is not a grouping key; make it a column of its own",
+             " is used next to an aggregate but is not a grouping key; make it a column of its "
+             "own, and list it in any GROUP BY",
          span);
   }
   return variable;

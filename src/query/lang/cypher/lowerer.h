@@ -46,23 +46,13 @@ struct PathSlots {
   std::optional<Slot> path;
 };
 
-/// A Match while its conditions are added.
-struct PendingMatch {
-  algebra::Match match = {};
-  std::vector<PathSlots> paths = {};
-  /// The pattern declares the slots from `first` up to, but not including, `end`.
-  Slot first = 0;
-  Slot end = 0;
-  /// Conditions on named paths, which are built after the Match.
-  std::vector<Expression> path_conditions = {};
-};
-
 template <class Details>
 void emit(Relation& out, Details details) {
   out.push_back(algebra::Operator{std::move(details)});
 }
 
 Expression let(Slot slot, Expression value, Expression body);
+Expression element_at(Expression list, std::size_t position);
 Expression nested_relation(Expression::Kind kind, Relation relation, Slot slot = 0);
 Expression path_value(const PathSlots& slots);
 /// Defines the slot of the path, if it has a name.
@@ -78,6 +68,10 @@ class Lowerer {
 
   Result<algebra::Statement> lower_statement(const SyntaxTree& tree);
   const Warnings& warnings() const { return warnings_; }
+
+  /// The functions and procedures that are lowered without a definition or signature.
+  static std::vector<std::string_view> intrinsic_function_names();
+  static std::vector<std::string_view> intrinsic_procedure_names();
 
  private:
   /// Where a query stands.
@@ -97,16 +91,42 @@ class Lowerer {
   void count_expansion(std::size_t variables, SourceSpan span);
   Expression parameter(const std::string& name);
 
+  // lower_composition.cc
+  /// `input`: the columns before NEXT. Without any, the query starts from one row.
+  ResultColumns lower_query(const Query& query, const Scope* outer, Context context, Relation& out,
+                            const ResultColumns& input = {});
+  ResultColumns lower_block(const Clause& clause, const Scope* outer, Context context,
+                            Relation& out, ResultColumns columns);
+  ResultColumns lower_conditional(const Clause& clause, const Scope& scope, Context context,
+                                  Relation& out);
+  /// Widens the types of `columns`, which the first branch sets.
+  void add_branch(Relation relation, const ResultColumns& returned, SourceSpan span,
+                  ResultColumns& columns, algebra::Union& all);
+  /// Replaces all rows by one, with a list that has a list of values for each of them.
+  Slot pack_rows(const ResultColumns& columns, Relation& out);
+  /// The reverse. Returns the columns with their new slots.
+  ResultColumns unpack_rows(Expression rows, ResultColumns columns, Relation& out);
+
+  // lower_show.cc
+  ResultColumns lower_show(const Clause& clause, Scope& scope, Relation& out);
+  ResultColumns list_routines(const Clause& clause, Relation& out);
+
   // lower_query.cc
-  ResultColumns lower_query(const Query& query, const Scope* outer, Context context, Relation& out);
   ResultColumns lower_branch(const Clauses& clauses, const Scope* outer, Context context,
-                             Relation& out);
+                             Relation& out, const ResultColumns& input);
+  void lower_let(const Clause& clause, Scope& scope, Relation& out);
   void import_variables(const Clause& with, const Scope& outer, Scope& scope, Relation& out);
   ResultColumns lower_clause(const Clause& clause, Scope& scope, Relation& out);
   void lower_unwind(const Clause& clause, Scope& scope, Relation& out);
   ResultColumns lower_subquery(const Clause& clause, Scope& scope, Relation& out);
   void lower_where(const Term* where, const Scope& scope, Relation& out);
   Typed lower_query_term(const Term& term, const Scope& scope);
+
+  // lower_import.cc
+  void lower_load_csv(const Clause& clause, Scope& scope, Relation& out);
+  Typed lower_csv_function(const Term& term);
+  ResultColumns lower_batches(const Clause& clause, Scope& scope, Relation& out);
+  void finish_imports();
 
   // lower_procedure.cc
   ResultColumns lower_procedure(const Clause& clause, bool is_standalone, Scope& scope,
@@ -120,6 +140,10 @@ class Lowerer {
                                   Relation& out);
   algebra::Union::Branch scan_names(TypeSet owner, Expression::Kind accessor);
 
+  // lower_apoc_merge.cc, lower_apoc_degree.cc
+  ResultColumns call_apoc_merge(const Clause& clause, const Scope& scope, Relation& out);
+  Typed lower_apoc_degree(const Term& term, const Scope& scope);
+
   // lower_search.cc
   static constexpr std::string_view kSearchFunctions[] = {"search.matches", "search.bm25",
                                                           "search.distance"};
@@ -131,11 +155,21 @@ class Lowerer {
   Expression lower_search_arm(const Clause& clause, std::size_t first, Expression::Kind kind,
                               const Term* options, const Scope& scope, Relation& rows);
 
+  // lower_search_index.cc
+  static constexpr std::string_view kSetVectorProcedures[] = {
+      "db.create.setNodeVectorProperty", "db.create.setRelationshipVectorProperty",
+      "db.create.setVectorProperty"};
+  /// Binds the searched variable and the score, before the pattern is matched.
+  void lower_search_subclause(const Clause& match, Scope& scope, Relation& out);
+  ResultColumns call_set_vector(const Clause& clause, const Scope& scope, Relation& out);
+
   // lower_projection.cc
   ResultColumns lower_projection(const Clause& clause, Scope& scope, Relation& out);
   ResultColumns list_columns(const Clause& clause, const Scope& scope, bool expands_star);
   void project(ResultColumn& column, const Scope& scope, algebra::Project& out);
   void lower_aggregation(ResultColumns& columns, const Scope& input, Scope& grouped, Relation& out);
+  void lower_group_by(const Clause& clause, ResultColumns& columns, const Scope& input,
+                      Scope& grouped, Relation& out);
   void add_aggregates(const Term& term, const Scope& input, Scope& grouped,
                       algebra::Aggregate& out);
   void lower_order(const Clause& clause, const ResultColumns& columns, Scope& scope, Relation& out);
@@ -146,26 +180,25 @@ class Lowerer {
   Typed reject_aggregate(const Term& term, const Scope& scope);
 
   // lower_match.cc
+  friend class MatchLowerer;
   std::vector<PathSlots> lower_match(const Clause& clause, Scope& scope, Relation& out);
   Slot bind_element(const ElementSyntax& element, const StaticType& type, Scope& scope);
   void bind_path(const PathSyntax& path, PathSlots& slots, Scope& scope);
-  void emit_match(const Clause& clause, PendingMatch& pending, const Scope& scope, Relation& out);
-  void add_node(const ElementSyntax& node, Slot slot, const Scope& scope, PendingMatch& pending);
-  void add_edge_conditions(const EdgeSyntax& edge, std::size_t index, const Scope& scope,
-                           PendingMatch& pending);
-  void add_filters(const ElementSyntax& element, const Variable& variable, bool is_list,
-                   const Scope& scope, PendingMatch& pending);
-  /// `first_read`: the size of `reads_` before the condition was lowered.
-  void add_condition(Expression condition, std::size_t first_read, PendingMatch& pending);
+
+  // lower_labels.cc
   /// Of a label expression that joins plain names with `kind`; otherwise empty.
   std::vector<std::string> plain_labels(const Term* labels, Term::Kind kind, TypeSet owners);
-  Expression label_condition(const Term& labels, Slot subject, TypeSet owners);
+  Expression label_condition(const Term& labels, Slot subject, TypeSet owners, const Scope& scope);
+  /// The list of strings that a dynamic label stands for.
+  Expression lower_label_names(const Term& label, const Scope& scope);
 
   // lower_update.cc
   void lower_create(const Clause& clause, Scope& scope, Relation& out);
   PathSlots create_path(const PathSyntax& path, Scope& scope, algebra::Create& out);
   algebra::Create::Element create_element(const ElementSyntax& element, TypeSet type, Scope& scope);
-  std::vector<std::string> written_labels(const Term* labels, TypeSet owner);
+  /// Adds the fixed labels to `names`, and returns the list of the dynamic ones.
+  std::optional<Expression> written_labels(const Term* labels, TypeSet owner, const Scope& scope,
+                                           std::vector<std::string>& names);
   /// Replaces the value by a slot, which is computed for all rows before the next operator writes.
   void compute_first(Expression& value, algebra::Project& out);
   Expression written_properties(const Term& properties, const StaticType& owner,
@@ -192,6 +225,8 @@ class Lowerer {
   Typed lower_case(const Term& term, const Scope& scope);
   Typed lower_label_test(const Term& term, const Scope& scope);
   Typed lower_iteration(const Term& term, const Scope& scope);
+  /// Turns the lowered reduce() of the first three operands into allReduce().
+  Typed lower_all_reduce(const Term& term, Expression reduction, Scope& inner);
 
   // lower_operands.cc
   /// Converts the operands of a comparison in a typed graph (stored_form.h), and prepares warnings
@@ -228,6 +263,7 @@ class Lowerer {
   algebra::SlotSet parameter_slots_;
   Warnings warnings_;
   bool has_match_ = false;
+  bool has_import_ = false;
   bool reads_ids_ = false;
   bool is_read_only_ = false;
   bool is_in_aggregate_ = false;

@@ -9,8 +9,10 @@
 #include <utility>
 #include <vector>
 
+#include "query/lang/cypher/lowerer.h"
 #include "query/lang/cypher/own_writes.h"
 #include "query/lang/cypher/schema_names.h"
+#include "query/plan/external_calls.h"
 
 namespace braid::cypher {
 namespace {
@@ -21,6 +23,12 @@ using algebra::is;
 using algebra::Operator;
 using algebra::Relation;
 using algebra::Slot;
+
+/// Null unless it is a Match or a DynamicMatch.
+const algebra::Match* pattern_in(const Operator& op) {
+  const auto* const dynamic = as<algebra::DynamicMatch>(op);
+  return as<algebra::Match>(dynamic == nullptr ? op : dynamic->incomplete.front());
+}
 
 /// Finds the writes whose result can depend on the order of the matches before them.
 class OrderAnalysis {
@@ -79,9 +87,11 @@ class OrderAnalysis {
   }
 
   bool depends_on_order(const Operator& op) {
+    // A retry must form the same batches.
+    if (algebra::is_external(op, algebra::External::batches_begin)) return true;
     if (const auto* const update = as<algebra::Update>(op)) return has_rival_values(*update);
     if (const auto* const merge = as<algebra::Merge>(op)) return has_rival_runs(*merge);
-    if (const auto* const match = as<algebra::Match>(op)) {
+    if (const auto* const match = pattern_in(op)) {
       note_match(*match);
     } else if (const auto* const project = as<algebra::Project>(op)) {
       for (const algebra::Binding& each : project->bindings)
@@ -134,6 +144,9 @@ class OrderAnalysis {
     const Matched inputs = inputs_of(algebra::slots_of(merge.match));
     for (const algebra::Create::Element& element : elements) {
       if (element.properties) read.add_read(*element.properties, plain_);
+      if (element.dynamic_labels) read.add_read(*element.dynamic_labels, plain_);
+      // A row that names more labels creates a node that a row with fewer would match.
+      has_any = has_any || (element.dynamic_labels && !element.is_edge);
       has_any = has_any || element.is_undirected ||
                 (element.properties && has_subquery(*element.properties));
       const Matched ends =
@@ -193,7 +206,7 @@ class MatchSorter {
   void sort(Relation& relation, Sequel sequel) {
     std::vector<bool> is_sorted(relation.size());
     for (std::size_t at = relation.size(); at-- > 0;) {
-      is_sorted[at] = sequel.needs_order && is<algebra::Match>(relation[at]);
+      is_sorted[at] = sequel.needs_order && pattern_in(relation[at]) != nullptr;
       sequel = before(relation[at], sequel);
     }
     if (std::find(is_sorted.begin(), is_sorted.end(), true) == is_sorted.end()) return;
@@ -211,8 +224,10 @@ class MatchSorter {
         out.push_back({algebra::Project{{number}}});
       }
       // The optimizer plans these together.
-      for (; at < relation.size() && is<algebra::Match, algebra::Filter>(relation[at]); ++at) {
-        if (const auto* const match = as<algebra::Match>(relation[at])) add_keys(*match, by_ids);
+      for (; at < relation.size() &&
+             is<algebra::Match, algebra::DynamicMatch, algebra::Filter>(relation[at]);
+           ++at) {
+        if (const auto* const match = pattern_in(relation[at])) add_keys(*match, by_ids);
         out.push_back(std::move(relation[at]));
       }
       if (!by_ids.keys.empty()) out.push_back({std::move(by_ids)});
@@ -262,6 +277,10 @@ class MatchSorter {
     const auto is_used = [this](Slot slot) {
       return !statement_.slot_names[slot].empty() || in_paths_.contains(slot);
     };
+    // The variables inside a selected path are computed from its slot.
+    const auto is_selected = [](const algebra::EdgePattern& edge) {
+      return edge.traversal > algebra::Traversal::trails;
+    };
     const auto id_of = [this](Slot slot, const auto& pattern) {
       using Kind = Expression::Kind;
       return algebra::unary(has_one_table(schema_, pattern) ? Kind::row_id : Kind::element_id,
@@ -271,7 +290,7 @@ class MatchSorter {
       if (is_used(node.slot)) out.keys.push_back({id_of(node.slot, node)});
     }
     for (const algebra::EdgePattern& edge : match.edges) {
-      if (!is_used(edge.slot)) continue;
+      if (!is_used(edge.slot) && !is_selected(edge)) continue;
       if (edge.traversal == algebra::Traversal::edge) {
         out.keys.push_back({id_of(edge.slot, edge)});
         continue;
@@ -281,7 +300,11 @@ class MatchSorter {
                           algebra::literal(datum::Datum::boolean(true)));
       ids.slot = statement_.add_slot();
       ids.operands.push_back(id_of(ids.slot, edge));
-      out.keys.push_back({std::move(ids)});
+      const std::size_t segments = edge.path ? edge.path->segments.size() : 1;
+      for (std::size_t segment = 0; segment < segments; ++segment) {
+        if (segments > 1) ids.operands[0] = element_at(algebra::slot_value(edge.slot), 2 * segment);
+        out.keys.push_back({ids});
+      }
     }
   }
 

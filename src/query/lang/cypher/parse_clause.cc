@@ -6,13 +6,9 @@
 namespace braid::cypher {
 
 Status Parser::parse_statement() {
-  if (take_if("EXPLAIN")) {
-    tree_.mode = algebra::Statement::Mode::explain;
-  } else if (take_if("PROFILE")) {
-    tree_.mode = algebra::Statement::Mode::profile;
-  }
+  parse_statement_options();
   tree_.span = peek().span;
-  if (!parse_create_index()) tree_.root = parse_query();
+  if (!parse_schema_command()) tree_.root = parse_query();
   if (take_if(";") && !at_end()) {
     fail(unsupported("more than one statement in a request", "run each statement separately",
                      peek().span));
@@ -22,68 +18,44 @@ Status Parser::parse_statement() {
   return Unit{};
 }
 
-bool Parser::parse_create_index() {
-  const bool has_method = at("RANGE", 1) || at("BTREE", 1);
-  if (!at("CREATE") || !at("INDEX", has_method ? 2 : 1) || at("=", 2)) return false;
-  while (!take_if("INDEX")) take();
-  if (accept("ON")) {
-    expect(":");
-    expect_name("a label");
-  } else {
-    if (!offers("FOR") && !offers("IF")) expect_name("an index name");
-    if (accept("IF")) {
-      expect("NOT");
-      expect("EXISTS");
-    }
-    expect("FOR");
-    parse_path();
-    expect("ON");
-  }
-  expect("(");
-  do {
-    parse_qualified_name();
-  } while (accept(","));
-  expect(")");
-  return true;
-}
-
 void Parser::reject_unsupported_clause() {
   struct Entry {
     std::string_view first;
     std::string_view second;
     std::string_view remedy;
   };
-  static constexpr std::string_view kIndexes =
-      "a schemaless graph indexes every property; in a typed graph, declare @index in the schema";
-  static constexpr std::string_view kConstraints =
-      "declare @key, @unique and other constraints in the schema of a typed graph; MERGE needs no "
-      "constraint";
+  static constexpr std::string_view kOwnStatement =
+      "send it as a statement of its own, without other clauses";
   static constexpr std::string_view kTransactions =
       "each statement is one transaction; to group statements, run them on a branch and merge it";
   static constexpr std::string_view kDatabases =
       "each graph is a directory that `braid init` creates; name the graph and branch in the "
       "request";
-  static constexpr Entry kEntries[] = {
-      {"LOAD", "CSV", "use `braid load`, or pass the rows as a parameter and UNWIND it"},
-      {"CREATE", "CONSTRAINT", kConstraints},
-      {"DROP", "CONSTRAINT", kConstraints},
-      {"CREATE", "TEXT", kIndexes},
-      {"CREATE", "FULLTEXT", kIndexes},
-      {"CREATE", "VECTOR", kIndexes},
-      {"CREATE", "POINT", kIndexes},
-      {"CREATE", "LOOKUP", kIndexes},
-      {"DROP", "INDEX", kIndexes},
-      {"CREATE", "UNIQUE", "use MERGE"},
-      {"START", "", "use MATCH"},
-      {"CREATE", "DATABASE", kDatabases},
-      {"DROP", "DATABASE", kDatabases},
-      {"USE", "", kDatabases},
-      {"SHOW", "", "call db.labels(), db.relationshipTypes() or db.propertyKeys()"},
-      {"USING", "", "remove the hint; the optimizer chooses indexes and joins"},
-      {"BEGIN", "", kTransactions},
-      {"COMMIT", "", kTransactions},
-      {"ROLLBACK", "", kTransactions},
-      {"IN", "TRANSACTIONS", kTransactions}};
+  static constexpr std::string_view kAccess = "use the tokens and the policy of the server";
+  static constexpr Entry kEntries[] = {{"CREATE", "CONSTRAINT", kOwnStatement},
+                                       {"DROP", "CONSTRAINT", kOwnStatement},
+                                       {"CREATE", "TEXT", kOwnStatement},
+                                       {"CREATE", "FULLTEXT", kOwnStatement},
+                                       {"CREATE", "VECTOR", kOwnStatement},
+                                       {"CREATE", "POINT", kOwnStatement},
+                                       {"CREATE", "LOOKUP", kOwnStatement},
+                                       {"CREATE", "INDEX", kOwnStatement},
+                                       {"DROP", "INDEX", kOwnStatement},
+                                       {"CREATE", "UNIQUE", "use MERGE"},
+                                       {"START", "", "use MATCH"},
+                                       {"CREATE", "DATABASE", kDatabases},
+                                       {"DROP", "DATABASE", kDatabases},
+                                       {"USE", "", kDatabases},
+                                       {"CREATE", "ALIAS", kDatabases},
+                                       {"CREATE", "COMPOSITE", kDatabases},
+                                       {"CREATE", "USER", kAccess},
+                                       {"CREATE", "ROLE", kAccess},
+                                       {"GRANT", "", kAccess},
+                                       {"DENY", "", kAccess},
+                                       {"REVOKE", "", kAccess},
+                                       {"BEGIN", "", kTransactions},
+                                       {"COMMIT", "", kTransactions},
+                                       {"ROLLBACK", "", kTransactions}};
   for (const Entry& entry : kEntries) {
     if (!at(entry.first)) continue;
     std::string construct(entry.first);
@@ -92,24 +64,9 @@ void Parser::reject_unsupported_clause() {
       construct.append(" ").append(entry.second);
       if (at("INDEX", 2)) construct.append(" INDEX");
     }
+    if (entry.remedy == kOwnStatement) construct.append(" inside a query");
     return fail(unsupported(construct, entry.remedy, peek().span));
   }
-}
-
-const Query* Parser::parse_query() {
-  Query& query = tree_.queries.emplace_back();
-  query.branches.push_back(parse_clauses());
-  while (offers("UNION")) {
-    const SourceSpan start = take().span;
-    const bool is_distinct = take_if("DISTINCT") || !accept("ALL");
-    if (query.branches.size() > 1 && is_distinct != query.is_distinct) {
-      fail(syntax_error("InvalidClauseComposition",
-                        "UNION and UNION ALL cannot be mixed; put one of them in CALL { }", start));
-    }
-    query.is_distinct = is_distinct;
-    query.branches.push_back(parse_clauses());
-  }
-  return &query;
 }
 
 void Parser::enter_subquery() {
@@ -126,7 +83,8 @@ const Query* Parser::parse_subquery() {
 
 Clauses Parser::parse_clauses() {
   Clauses clauses;
-  while (clauses.empty() || clauses.back().kind != Clause::Kind::returning) {
+  while (clauses.empty() || (clauses.back().kind != Clause::Kind::returning &&
+                             clauses.back().kind != Clause::Kind::finish)) {
     reject_unsupported_clause();
     Clause clause;
     clause.span = peek().span;
@@ -140,12 +98,15 @@ Clauses Parser::parse_clauses() {
 bool Parser::parse_reading_clause(Clause& clause) {
   clause.is_optional = accept("OPTIONAL");
   if (accept("MATCH")) {
-    clause.paths = parse_paths();
+    parse_match(clause);
     clause.where = parse_where();
+    parse_search(clause);
   } else if (accept("CALL")) {
     parse_call(clause);
   } else if (clause.is_optional) {
     fail_expecting();
+  } else if (take_if("LOAD")) {
+    parse_load_csv(clause);
   } else if (accept("UNWIND")) {
     clause.kind = Clause::Kind::unwind;
     clause.terms.push_back(parse_expression());
@@ -158,14 +119,43 @@ bool Parser::parse_reading_clause(Clause& clause) {
   } else if (accept("RETURN")) {
     clause.kind = Clause::Kind::returning;
     parse_projection(clause);
+  } else if (take_if("FOR")) {
+    clause.kind = Clause::Kind::unwind;
+    clause.name = expect_variable();
+    expect("IN");
+    clause.terms.push_back(parse_expression());
+  } else if (take_if("FINISH")) {
+    clause.kind = Clause::Kind::finish;
+  } else if (take_if("SHOW")) {
+    parse_show(clause);
   } else {
-    return false;
+    return parse_let(clause);
   }
   return true;
 }
 
+bool Parser::parse_let(Clause& clause) {
+  if (take_if("LET")) {
+    do {
+      std::string name = expect_variable();
+      expect("=");
+      clause.items.push_back({parse_expression(), std::move(name), true});
+    } while (accept(","));
+  } else if (take_if("FILTER")) {
+    if (at_prefix("WHERE")) skip();
+    clause.where = parse_expression();
+  } else if (at_any({"ORDER", "SKIP", "OFFSET", "LIMIT"})) {
+    parse_order_and_page(clause);
+  } else {
+    return false;
+  }
+  clause.kind = Clause::Kind::let;
+  clause.has_star = true;
+  return true;
+}
+
 bool Parser::parse_writing_clause(Clause& clause) {
-  if (accept("CREATE")) {
+  if (accept("CREATE") || take_if("INSERT")) {
     clause.kind = Clause::Kind::create;
     clause.paths = parse_paths();
   } else if (accept("MERGE")) {
@@ -180,9 +170,9 @@ bool Parser::parse_writing_clause(Clause& clause) {
   } else if (offers("SET") || offers("REMOVE")) {
     clause.kind = Clause::Kind::update;
     parse_assignments(take().is("REMOVE"), clause.assignments);
-  } else if (offers("DELETE") || offers("DETACH")) {
+  } else if (offers("DELETE") || offers("DETACH") || at("NODETACH")) {
     clause.kind = Clause::Kind::deletion;
-    clause.is_detaching = take_if("DETACH");
+    clause.is_detaching = !take_if("NODETACH") && take_if("DETACH");
     expect("DELETE");
     clause.terms = parse_expressions();
   } else if (accept("FOREACH")) {
@@ -193,18 +183,38 @@ bool Parser::parse_writing_clause(Clause& clause) {
   return true;
 }
 
+bool Parser::parse_set_quantifier() {
+  if (at_prefix("DISTINCT")) return take_if("DISTINCT");
+  if (at_modifier("ALL") && !(at("(", 1) && at("IN", 3))) skip();
+  return false;
+}
+
 void Parser::parse_projection(Clause& clause) {
-  clause.is_distinct = take_if("DISTINCT");
+  clause.is_distinct = parse_set_quantifier();
   clause.has_star = accept("*");
   for (bool more = !clause.has_star || accept(","); more; more = accept(",")) {
     const SourceSpan start = peek().span;
     clause.items.push_back(parse_alias(parse_expression(), start));
   }
-  if (at("GROUP") && at("BY", 1)) {
-    fail(unsupported("GROUP BY",
-                     "remove it; the columns without an aggregate are the grouping keys",
-                     peek().span));
+  if (take_words("GROUP BY")) parse_group_by(clause);
+  parse_order_and_page(clause);
+}
+
+void Parser::parse_group_by(Clause& clause) {
+  if (at("ALL") && !at_any({"(", ".", ","}, 1)) {
+    // Aggregates imply these keys. Without any, each group gives one row.
+    skip();
+    clause.is_distinct =
+        clause.is_distinct || std::ranges::none_of(clause.items, [](const Item& item) {
+          return item.term->has_aggregate;
+        });
+    return;
   }
+  clause.has_group_by = true;
+  if (!take_words("( )")) clause.terms = parse_expressions();
+}
+
+void Parser::parse_order_and_page(Clause& clause) {
   if (accept("ORDER")) {
     expect("BY");
     do {
@@ -237,12 +247,16 @@ void Parser::parse_call(Clause& clause) {
     expect(")");
   }
   if (!accept("YIELD")) return;
+  parse_yield_items(clause);
+  clause.where = parse_where();
+}
+
+void Parser::parse_yield_items(Clause& clause) {
   clause.has_star = accept("*");
   for (bool more = !clause.has_star; more; more = accept(",")) {
     const Term* field = parse_variable();
     clause.items.push_back(parse_alias(field, field->span));
   }
-  clause.where = parse_where();
 }
 
 void Parser::parse_call_subquery(Clause& clause) {
@@ -258,6 +272,7 @@ void Parser::parse_call_subquery(Clause& clause) {
   expect("{");
   clause.body = parse_subquery();
   expect("}");
+  parse_in_transactions(clause);
 }
 
 void Parser::parse_for_each(Clause& clause) {
@@ -282,6 +297,8 @@ void Parser::parse_assignments(bool is_removal, std::vector<Assignment>& out) {
   using enum algebra::Update::Item::Kind;
   do {
     const Term* target = parse_postfix();
+    if (take_if("IS"))
+      target = finish(start_term(Term::Kind::label_test, {target, parse_labels()}), target->span);
     if (target->kind == Term::Kind::label_test) {
       out.push_back({is_removal ? remove_labels : add_labels, target, nullptr});
     } else if (target->kind == Term::Kind::property || target->kind == Term::Kind::subscript) {

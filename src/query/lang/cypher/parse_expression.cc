@@ -2,7 +2,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "query/datum/functions/library.h"
 #include "query/lang/cypher/parser.h"
 #include "storage/schema/schema.h"
 
@@ -27,6 +26,8 @@ Precedence precedence_of(const Token& token) {
                                                                            {"ENDS", predicate},
                                                                            {"CONTAINS", predicate},
                                                                            {"=~", predicate},
+                                                                           {"::", predicate},
+                                                                           {"||", sum},
                                                                            {"+", sum},
                                                                            {"-", sum},
                                                                            {"*", product},
@@ -37,11 +38,6 @@ Precedence precedence_of(const Token& token) {
     if (token.is(spelling)) return level;
   }
   return none;
-}
-
-bool is_aggregate_name(std::string_view name) {
-  const functions::Definition* definition = functions::find(name);
-  return name == "count" || (definition != nullptr && definition->aggregate);
 }
 
 }  // namespace
@@ -64,6 +60,10 @@ const Term* Parser::constant(datum::Datum value, SourceSpan start) {
   return finish(term, start);
 }
 
+const Term* Parser::text_constant(std::string_view text, SourceSpan start) {
+  return constant(datum::Datum::string(std::string(text)), start);
+}
+
 void Parser::check_depth(std::size_t depth) {
   if (depth <= kExpressionDepthMax) return;
   fail(limit_error(kExpressionDepthMax, "levels of nested expressions or chained operators",
@@ -77,7 +77,6 @@ const Term* Parser::parse_expression(Precedence above) {
   for (Precedence level = precedence_of(peek()); level > above; level = precedence_of(peek())) {
     left = finish(parse_infix(left, level), start);
   }
-  if (at("|") && at("|", 1)) fail(unsupported("the operator ||", "use +", peek().span));
   if (at("NOT") && at("IN", 1)) fail(unsupported("NOT IN", "write NOT x IN list", peek().span));
   --expression_depth_;
   return left;
@@ -103,7 +102,7 @@ Term& Parser::parse_infix(const Term* left, Precedence level) {
   }
   Term& chain = start_term(kind, {left});
   while (precedence_of(peek()) == level) {
-    const Token& symbol = take();
+    const Token& symbol = skip();
     if (kind == Term::Kind::comparison) chain.names.push_back(symbol.text);
     chain.operands.push_back(parse_expression(level));
   }
@@ -111,15 +110,11 @@ Term& Parser::parse_infix(const Term* left, Precedence level) {
 }
 
 Term& Parser::parse_predicate(const Term* left) {
-  const Token& word = take();
+  if (at("::")) return parse_test(left);
+  const Token& word = skip();
   if (word.is("IS")) {
     const bool is_negated = accept("NOT");
-    if (at("::") || at("TYPED")) {
-      fail(unsupported("a type predicate", "compare with a conversion, as in toStringOrNull(x) = x",
-                       word.span));
-    }
-    expect("NULL");
-    Term& test = start_term(Term::Kind::is_null, {left});
+    Term& test = parse_test(left);
     return is_negated ? start_term(Term::Kind::negation, {finish(test, left->span)}) : test;
   }
   if (word.is("STARTS") || word.is("ENDS")) expect("WITH");
@@ -130,9 +125,30 @@ Term& Parser::parse_predicate(const Term* left) {
                     word.is("ENDS") ? "ends with" : schema::folded_name(word.text));
 }
 
+Term& Parser::parse_test(const Term* subject) {
+  if (accept("NULL")) return start_term(Term::Kind::is_null, {subject});
+  if (accept("::") || take_if("TYPED")) {
+    const ValueType& type = tree_.types.emplace_back(parse_type());
+    Term& test = start_term(Term::Kind::type_test, {subject}, to_text(type));
+    test.type = &type;
+    return test;
+  }
+  if (offers("NORMALIZED") || at("NORMALIZED", 1)) {
+    const SourceSpan start = peek().span;
+    const std::string_view form =
+        at("NORMALIZED") ? "NFC" : expect_one_of({"NFC", "NFD", "NFKC", "NFKD"});
+    skip();
+    return start_term(Term::Kind::call, {subject, text_constant(form, start)}, "is normalized");
+  }
+  if (at_any({"TRUE", "FALSE"})) fail_expecting("a label");
+  if (at_modifier("LABELED") || (at("LABELED") && at_any({"!", "%"}, 1))) skip();
+  return start_term(Term::Kind::label_test, {subject, parse_labels()});
+}
+
 const Term* Parser::parse_prefix() {
   const SourceSpan start = peek().span;
-  if (take_if("NOT")) {
+  if (at_prefix("NOT")) {
+    skip();
     return finish(start_term(Term::Kind::negation, {parse_expression(Precedence::conjunction)}),
                   start);
   }
@@ -175,7 +191,7 @@ const Term* Parser::parse_atom() {
   if (token.kind == Token::Kind::number) return parse_number();
   if (token.kind == Token::Kind::string)
     return constant(datum::Datum::string(take().text), token.span);
-  if (at_variable()) return parse_word();
+  if (at_name_in_expression()) return parse_word();
   if (at("TRUE") || at("FALSE"))
     return constant(datum::Datum::boolean(take().is("TRUE")), token.span);
   if (at("$")) return parse_parameter();
@@ -193,7 +209,9 @@ const Term* Parser::parse_atom() {
 
 const Term* Parser::parse_word() {
   const SourceSpan start = peek().span;
-  if (at("CASE") && !at(".", 1) && !at(",", 1) && !at(")", 1)) return parse_case();
+  if (at_prefix("CASE") && !at_any({".", ",", ")"}, 1)) return parse_case();
+  if (at("S") && peek(1).kind == Token::Kind::string && peek(1).span.byte == start.byte + 1)
+    fail(unsupported("string interpolation", "join the parts with + and toString()", start));
   if (at_shortest_path()) return parse_query_term(Term::Kind::shortest_path, start);
   if (at("{", 1)) {
     if (take_if("EXISTS")) return parse_query_term(Term::Kind::exists, start);
@@ -294,7 +312,7 @@ const Term* Parser::parse_map_projection() {
 }
 
 const Term* Parser::parse_case() {
-  const SourceSpan start = take().span;
+  const SourceSpan start = skip().span;
   Term& term = offers("WHEN") ? start_term(Term::Kind::searched_case)
                               : start_term(Term::Kind::simple_case, {parse_expression()});
   expect("WHEN");
@@ -319,6 +337,10 @@ const Term* Parser::parse_case_tests() {
       tests.push_back(finish(parse_infix(subject, level), start));
       continue;
     }
+    if (take_if(":")) {
+      tests.push_back(finish(start_term(Term::Kind::label_test, {subject, parse_labels()}), start));
+      continue;
+    }
     Term& equality = start_term(Term::Kind::comparison, {subject, parse_expression()});
     equality.names.emplace_back("=");
     tests.push_back(finish(equality, start));
@@ -331,45 +353,6 @@ std::string Parser::parse_qualified_name() {
   std::string name = expect_name("a name");
   while (take_if(".")) name.append(".").append(expect_name("a name"));
   return name;
-}
-
-const Term* Parser::parse_function() {
-  const SourceSpan start = peek().span;
-  Term& term = start_term(Term::Kind::call, {}, schema::folded_name(parse_qualified_name()));
-  const std::string& name = term.name;
-  expect("(");
-  if (name == "all" || name == "any" || name == "none" || name == "single") {
-    term.kind = Term::Kind::quantifier;
-    parse_iteration(term);
-    expect("WHERE");
-    term.operands.push_back(parse_expression());
-  } else if (name == "reduce") {
-    term.kind = Term::Kind::reduce;
-    std::string accumulator = expect_variable();
-    expect("=");
-    const Term* initial = parse_expression();
-    expect(",");
-    parse_iteration(term);
-    expect("|");
-    term.names.push_back(std::move(accumulator));
-    term.operands.push_back(initial);
-    term.operands.push_back(parse_expression());
-  } else if (name == "filter" || name == "extract") {
-    fail(unsupported(name + "()", "write [x IN list WHERE condition | value]", start));
-  } else {
-    if (is_aggregate_name(name)) term.kind = Term::Kind::aggregate;
-    term.is_distinct = take_if("DISTINCT");
-    const bool is_empty = name == "count" ? !term.is_distinct && accept("*") : offers(")");
-    if (!is_empty) term.operands = parse_expressions();
-  }
-  expect(")");
-  return finish(term, start);
-}
-
-void Parser::parse_iteration(Term& term) {
-  term.names.push_back(expect_variable());
-  expect("IN");
-  term.operands.push_back(parse_expression());
 }
 
 }  // namespace braid::cypher

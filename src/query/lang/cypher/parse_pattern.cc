@@ -5,18 +5,23 @@
 #include "query/lang/cypher/parser.h"
 
 namespace braid::cypher {
-namespace {
 
-Error quantified_pattern_error(SourceSpan span) {
-  return unsupported("a quantified or parenthesized path pattern",
-                     "use a variable-length relationship, as in (a)-[:KNOWS*1..3]->(b)", span);
+bool Parser::at_label_keyword(std::size_t ahead) const {
+  const auto begins_label = [this](std::size_t position) {
+    if (at("$", position)) return at("(", position + 1) || at("(", position + 2);
+    return at_any({"!", "%", "("}, position) ||
+           (peek(position).is_name() && !at("WHERE", position));
+  };
+  return at("IS", ahead) && begins_label(ahead + 1) &&
+         !(at("IS", ahead + 1) && begins_label(ahead + 2));
 }
 
-}  // namespace
+bool Parser::at_parenthesized_path() const { return at("(") && (at("(", 1) || at("=", 2)); }
 
 bool Parser::at_node(std::size_t ahead) const {
   if (!at("(", ahead++)) return false;
-  if (at_variable(ahead)) ++ahead;
+  if (at_variable(ahead) && !at_label_keyword(ahead)) ++ahead;
+  if (at_label_keyword(ahead)) return !at_any({"NULL", "NOT"}, ahead + 1);
   return at(")", ahead) || at(":", ahead) || at("{", ahead) || at("WHERE", ahead);
 }
 
@@ -48,9 +53,7 @@ PathSyntax Parser::parse_path() {
     path.variable = take().text;
     take();
   }
-  if (at("SHORTEST") || at("ANY") || at("ALL")) {
-    fail(unsupported("a path selector", "use shortestPath() or allShortestPaths()", peek().span));
-  }
+  parse_path_prefix(path);
   if (!at_shortest_path()) {
     parse_chain(path);
     return path;
@@ -59,11 +62,11 @@ PathSyntax Parser::parse_path() {
   expect("(");
   parse_chain(path);
   expect(")");
-  if (path.edges.size() != 1 || path.edges[0].hops_min > 1) {
-    fail(syntax_error(
-        "InvalidRelationshipPattern",
-        "a shortest path needs one relationship pattern with a minimum length of 0 or 1",
-        since(path.span)));
+  if (path.edges.size() != 1 || path.edges[0].hops_min > 1 || path.edges[0].group) {
+    fail(syntax_error("InvalidRelationshipPattern",
+                      "a shortest path needs one relationship pattern with a minimum length of 0 "
+                      "or 1; use ANY SHORTEST or ALL SHORTEST for other patterns",
+                      since(path.span)));
   } else {
     path.edges[0].traversal =
         is_single ? algebra::Traversal::shortest : algebra::Traversal::all_shortest;
@@ -71,28 +74,85 @@ PathSyntax Parser::parse_path() {
   return path;
 }
 
+// A quantified path pattern stands between two nodes. Those that are not written have no span.
 void Parser::parse_chain(PathSyntax& path) {
-  std::size_t parentheses = 0;
-  for (; at("(") && at("(", 1); take()) check_depth(++parentheses);
-  path.nodes.push_back(parse_node());
-  while (at("-") || (at("<") && at("-", 1))) {
-    path.edges.push_back(parse_edge());
-    parse_hop_quantifier(path.edges.back());
-    path.nodes.push_back(parse_node());
+  path.nodes.emplace_back();
+  do {
+    if (at_parenthesized_path()) {
+      append_path(path, parse_parenthesized_path());
+      continue;
+    }
+    path.nodes.back() = parse_node();
+    while (at("-") || (at("<") && at("-", 1))) {
+      path.edges.push_back(parse_edge());
+      parse_hop_quantifier(path.edges.back());
+      path.nodes.push_back(parse_node());
+    }
+  } while (at_parenthesized_path() || (at("(") && path.nodes.back().span.length == 0));
+}
+
+PathSyntax Parser::parse_parenthesized_path() {
+  check_depth(++expression_depth_);
+  PathSyntax inner;
+  inner.span = skip().span;
+  if (at("=", 1)) {
+    inner.variable = expect_variable();
+    skip();
   }
-  for (; parentheses > 0; --parentheses) {
-    expect(")");
-    if (at("{") || at("+") || at("*")) fail(quantified_pattern_error(peek().span));
+  parse_chain(inner);
+  if (const Term* const condition = parse_where()) inner.conditions.push_back(condition);
+  expect(")");
+  --expression_depth_;
+  if (!inner.variable.empty())
+    inner.parts.push_back({inner.variable, 0, inner.edges.size(), inner.span});
+  EdgeSyntax repeated;
+  parse_hop_quantifier(repeated);
+  if (repeated.traversal == algebra::Traversal::edge) return inner;
+  repeated.span = since(inner.span);
+  const auto refuse = [&](std::string_view problem) {
+    fail(syntax_error("InvalidRelationshipPattern",
+                      "a quantified path pattern " + std::string(problem), repeated.span));
+  };
+  if (inner.edges.empty()) refuse("needs a relationship, as in ((a)-->(b))+");
+  if (!inner.parts.empty()) refuse("cannot define a path variable; name the whole path");
+  for (const EdgeSyntax& edge : inner.edges) {
+    if (edge.traversal != algebra::Traversal::edge)
+      refuse("cannot contain a quantifier or a variable-length relationship; write out its steps");
   }
-  if (at("(") && at("(", 1)) fail(quantified_pattern_error(peek().span));
+  repeated.group = std::make_shared<const PathSyntax>(std::move(inner));
+  return {{}, std::vector<ElementSyntax>(2), {repeated}, repeated.span};
+}
+
+void Parser::append_path(PathSyntax& path, PathSyntax more) {
+  if (path.nodes.back().span.length == 0) {
+    path.nodes.back() = std::move(more.nodes.front());
+  } else if (more.nodes.front().span.length != 0) {
+    fail(syntax_error(
+        "UnexpectedSyntax",
+        "two node patterns cannot stand side by side; put a relationship or a comma between them",
+        more.span));
+  }
+  for (PathSyntax::Part& part : more.parts) {
+    part.first_node += path.edges.size();
+    path.parts.push_back(std::move(part));
+  }
+  path.conditions.insert(path.conditions.end(), more.conditions.begin(), more.conditions.end());
+  for (std::size_t index = 0; index < more.edges.size(); ++index) {
+    path.edges.push_back(std::move(more.edges[index]));
+    path.nodes.push_back(std::move(more.nodes[index + 1]));
+  }
+}
+
+void Parser::parse_element_names(ElementSyntax& element) {
+  if (at_variable() && !at_label_keyword(0)) element.variable = take().text;
+  if (accept(":") || take_if("IS")) element.labels = parse_labels();
 }
 
 ElementSyntax Parser::parse_node() {
   ElementSyntax node;
   const SourceSpan start = peek().span;
   expect("(");
-  if (at_variable()) node.variable = take().text;
-  if (accept(":")) node.labels = parse_labels();
+  parse_element_names(node);
   parse_element_filters(node);
   expect(")");
   node.span = since(start);
@@ -105,8 +165,7 @@ EdgeSyntax Parser::parse_edge() {
   const bool points_left = take_if("<");
   expect("-");
   if (accept("[")) {
-    if (at_variable()) edge.variable = take().text;
-    if (accept(":")) edge.labels = parse_labels();
+    parse_element_names(edge);
     parse_hops(edge);
     parse_element_filters(edge);
     expect("]");
@@ -193,14 +252,20 @@ const Term* Parser::parse_label_conjunction() {
 const Term* Parser::parse_label() {
   check_depth(++expression_depth_);
   const SourceSpan start = peek().span;
-  if (at("$")) {
-    fail(unsupported("a dynamic label or type",
-                     "write the name, or filter with $name IN labels(n) or type(r) = $name",
-                     start));
-  }
   const Term* out = nullptr;
   if (take_if("!")) {
     out = finish(start_term(Term::Kind::negation, {parse_label()}), start);
+  } else if (take_if("$")) {
+    const bool is_any = take_if("ANY");
+    if (!is_any) take_if("ALL");
+    if (!at("(")) {
+      fail(syntax_error("UnexpectedSyntax",
+                        "a dynamic label or type needs parentheses, as in $($name)", start));
+    }
+    skip();
+    const Term* const names = parse_expression();
+    expect(")");
+    out = finish(start_term(Term::Kind::dynamic_label, {names}, is_any ? "any" : "all"), start);
   } else if (take_if("%")) {
     out = finish(start_term(Term::Kind::any_label), start);
   } else if (take_if("(")) {
@@ -219,14 +284,18 @@ const Term* Parser::parse_query_term(Term::Kind kind, SourceSpan start) {
   const std::size_t outer_deepest = std::exchange(deepest_, 0);
   Term& term = start_term(kind);
   const bool has_braces = take_if("{");
-  if (has_braces && !at("(") && !at("=", 1) && !at_shortest_path()) {
+  if (has_braces && !at("(") && !at("=", 1) && !at_shortest_path() && !at_match_options()) {
     term.query = parse_query();
   } else {
     Query& query = tree_.queries.emplace_back();
     term.query = &query;
     Clause& match = query.branches.emplace_back().emplace_back();
     match.span = start;
-    match.paths = has_braces ? parse_paths() : std::vector{parse_path()};
+    if (has_braces) {
+      parse_match(match);
+    } else {
+      match.paths.push_back(parse_path());
+    }
     if (has_braces || kind == Term::Kind::pattern_comprehension) match.where = parse_where();
   }
   if (has_braces) expect("}");

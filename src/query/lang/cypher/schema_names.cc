@@ -14,12 +14,15 @@
 namespace braid::cypher {
 namespace {
 
-bool satisfies(const Term* labels, const std::function<bool(std::string_view)>& has_label) {
+/// `if_dynamic` is assumed of each dynamic label, and its opposite under a negation.
+bool satisfies(const Term* labels, const std::function<bool(std::string_view)>& has_label,
+               bool if_dynamic = true) {
   if (labels == nullptr) return true;
-  const auto holds = [&](const Term* operand) { return satisfies(operand, has_label); };
+  const auto holds = [&](const Term* operand) { return satisfies(operand, has_label, if_dynamic); };
   switch (labels->kind) {
     case Term::Kind::label: return has_label(labels->name);
-    case Term::Kind::negation: return !holds(labels->operands[0]);
+    case Term::Kind::dynamic_label: return if_dynamic;
+    case Term::Kind::negation: return !satisfies(labels->operands[0], has_label, !if_dynamic);
     case Term::Kind::any_of: return std::ranges::any_of(labels->operands, holds);
     default: return std::ranges::all_of(labels->operands, holds);
   }
@@ -124,7 +127,9 @@ StaticType property_type(const schema::Schema& schema, const StaticType& owner,
 bool has_one_table(const schema::Schema& schema, const algebra::NodePattern& node) {
   return schema.node_types().size() == 1 ||
          std::ranges::any_of(node.labels, [&schema](const std::string& label) {
-           return schema.node_type(label) != nullptr;
+           return std::ranges::count_if(schema.node_types(), [&](const schema::NodeType& type) {
+                    return algebra::has_label(type, label);
+                  }) == 1;
          });
 }
 

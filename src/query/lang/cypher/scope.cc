@@ -8,7 +8,7 @@ namespace braid::cypher {
 
 std::string describe(TypeSet types) {
   std::string out;
-  types &= kBoolean | kInteger | kFloat | kString | kList | kMapLike | kPath | kTemporal;
+  types &= kBoolean | kInteger | kFloat | kString | kList | kMapLike | kPath | kTemporal | kPoint;
   for (unsigned number = 0; types != 0; ++number, types >>= 1U) {
     if ((types & 1U) == 0) continue;
     if (!out.empty()) out += types == 1 ? " or " : ", ";

@@ -31,6 +31,7 @@ inline constexpr TypeSet kMap = type_set(datum::Type::map);
 inline constexpr TypeSet kNode = type_set(datum::Type::node);
 inline constexpr TypeSet kEdge = type_set(datum::Type::edge);
 inline constexpr TypeSet kPath = type_set(datum::Type::path);
+inline constexpr TypeSet kPoint = type_set(datum::Type::point);
 inline constexpr TypeSet kMapLike = kMap | kNode | kEdge;
 inline constexpr TypeSet kNumber = kInteger | kFloat | type_set(datum::Type::natural);
 inline constexpr TypeSet kDate = type_set(datum::Type::date);

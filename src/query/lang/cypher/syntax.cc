@@ -11,7 +11,9 @@ std::size_t lowered_levels(const Term& term) {
   switch (term.kind) {
     case Term::Kind::comparison: return 2 * term.names.size() - 1;
     case Term::Kind::simple_case: return 2;
+    case Term::Kind::dynamic_label:
     case Term::Kind::map_projection: return 3;
+    case Term::Kind::reduce: return term.name == "reduce" ? 1 : 7;
     default: return term.query != nullptr ? 3 : 1;
   }
 }
@@ -64,10 +66,21 @@ std::size_t outer_operand_count(const Term& term) {
   }
 }
 
+bool is_pattern_size(const Term& term) {
+  return term.kind == Term::Kind::call && term.name == "size" && !term.is_distinct &&
+         term.operands.size() == 1 && term.operands[0]->kind == Term::Kind::pattern;
+}
+
 Terms flatten(const Term* term, Term::Kind kind) {
   Terms out;
   if (term != nullptr) flatten_into(*term, kind, out);
   return out;
+}
+
+bool returns_rows(const Query& query) {
+  const Clause& last = query.branches.back().back();
+  if (!last.parts.empty()) return returns_rows(*last.parts.back());
+  return last.kind == Clause::Kind::returning || last.kind == Clause::Kind::show;
 }
 
 }  // namespace braid::cypher

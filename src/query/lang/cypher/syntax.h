@@ -6,14 +6,21 @@
 
 #include <cstdint>
 #include <deque>
+#include <list>
+#include <memory>
 #include <string>
 #include <vector>
 
+#include "query/datum/functions/value_type.h"
+#include "query/lang/cypher/writing_procedures.h"
 #include "query/plan/relation.h"
 
 namespace braid::cypher {
 
+using functions::ValueType;
+
 struct Query;
+struct SchemaCommand;
 struct Term;
 using Terms = std::vector<const Term*>;
 
@@ -34,6 +41,7 @@ struct Term {
     any_of,
     negation,
     is_null,
+    type_test,   ///< `type`, with its text as `name`
     comparison,  ///< a chain, with `names` between the operands
     in_list,
     starts_with,
@@ -41,16 +49,19 @@ struct Term {
     simple_case,    ///< subject, condition, value, ..., otherwise
     case_subject,   ///< the subject, in those conditions
 
-    /// A subject and a label expression, which combines the next two kinds with all_of, any_of and
-    /// negation.
+    /// A subject and a label expression, which combines the next three kinds with all_of, any_of
+    /// and negation.
     label_test,
     label,  ///< `name`
     any_label,
+    dynamic_label,  ///< the operand names labels; `name` is all or any
 
     // These declare the variables `names`.
     comprehension,  ///< list, condition, value
     quantifier,     ///< list, condition; `name` is all, any, none or single
-    reduce,         ///< list, initial value, next value; declares the element and the accumulator
+    /// List, initial value, next value, and for allReduce a condition. Declares the element and the
+    /// accumulator.
+    reduce,
 
     // These have a `query`, and their source text as `name`.
     pattern,                ///< one MATCH
@@ -66,6 +77,7 @@ struct Term {
   std::vector<std::string> names = {};
   datum::Datum value = {};
   const Query* query = nullptr;
+  const ValueType* type = nullptr;
   bool is_distinct = false;
   SourceSpan span = {};
 
@@ -82,6 +94,8 @@ void summarize(Term& term);
 bool same_term(const Term& left, const Term& right);
 /// How many of the first operands are outside the scope of the variables that the term declares.
 std::size_t outer_operand_count(const Term& term);
+/// Whether it is `size(pattern)`, which counts the matches.
+bool is_pattern_size(const Term& term);
 /// The operands of nested terms of one kind; only `term` if it is of another kind.
 Terms flatten(const Term* term, Term::Kind kind);
 
@@ -95,19 +109,47 @@ struct ElementSyntax {
   SourceSpan span;
 };
 
+struct PathSyntax;
+
 struct EdgeSyntax : ElementSyntax {
   algebra::Direction direction = algebra::Direction::both;
   algebra::Traversal traversal = algebra::Traversal::edge;
   std::uint32_t hops_min = 1;
   std::uint32_t hops_max = 1;
+  /// If set, this stands for a quantified path pattern, and the hops count its repetitions.
+  std::shared_ptr<const PathSyntax> group = {};
 };
 
 struct PathSyntax {
+  /// A named path in parentheses.
+  struct Part {
+    std::string variable;
+    std::size_t first_node = 0;
+    std::size_t edges = 0;
+    SourceSpan span;
+  };
   std::string variable;
   /// One more than there are edges.
   std::vector<ElementSyntax> nodes;
   std::vector<EdgeSyntax> edges;
   SourceSpan span;
+  std::vector<Part> parts = {};
+  /// The WHERE of each pair of parentheses that has no quantifier.
+  Terms conditions = {};
+  /// Whether a selector or a path mode is written.
+  bool has_prefix = false;
+  /// With `count`, as in algebra::PathPattern. ANY selects shortest paths too.
+  algebra::Traversal selector = algebra::Traversal::trails;
+  const Term* count = nullptr;
+  algebra::PathMode mode = algebra::PathMode::walk;
+
+  bool is_selective() const { return selector != algebra::Traversal::trails; }
+};
+
+/// A variable in a USING clause.
+struct Hint {
+  const Term* variable = nullptr;
+  bool is_start = false;
 };
 
 /// A column of WITH, RETURN or YIELD.
@@ -130,14 +172,36 @@ struct Assignment {
   const Term* value = nullptr;
 };
 
+/// SEARCH `variable` IN (... INDEX `index` FOR `query` ...) SCORE AS `score`
+struct SearchSyntax {
+  std::string variable;
+  std::string score;
+  bool is_vector = false;
+  const Term* index = nullptr;
+  const Term* query = nullptr;
+  /// A map with the analyzer, if one is named.
+  const Term* options = nullptr;
+  const Term* where = nullptr;
+  const Term* skip = nullptr;
+  const Term* limit = nullptr;
+  SourceSpan span;
+};
+
 struct Clause {
   enum class Kind : std::uint8_t {
     match,      ///< `paths`, `where`
     unwind,     ///< `terms[0]` AS `name`
-    with,       ///< `items`, `order`, `skip`, `limit`, `where`
+    with,       ///< `items`, GROUP BY `terms`, `order`, `skip`, `limit`, `where`
     returning,  ///< the same without `where`
     procedure,  ///< `name`(`terms`) YIELD `items`, `where`
     subquery,   ///< CALL (`terms`) { `body` }
+    let,        ///< LET, FILTER, ORDER BY, SKIP or LIMIT, in the form of `WITH *`
+    show,       ///< the rows of `name` that pass all `terms`; YIELD in the form of WITH
+    load_csv,   ///< `terms`: the URL, whether it has a header, and the delimiter; AS `name`
+    finish,
+    // These two are the only clause of their branch.
+    block,        ///< one of `parts` in braces, or several joined by NEXT
+    conditional,  ///< WHEN `terms` THEN `parts`; ELSE is one more part
     // The rest write.
     create,    ///< `paths`
     merge,     ///< `paths[0]`, `on_create`, and ON MATCH as `assignments`
@@ -151,6 +215,7 @@ struct Clause {
   std::string name;
   Terms terms;
   std::vector<PathSyntax> paths;
+  std::vector<Hint> hints;
   std::vector<Item> items;
   std::vector<SortItem> order;
   std::vector<Assignment> assignments;
@@ -159,13 +224,22 @@ struct Clause {
   const Term* skip = nullptr;
   const Term* limit = nullptr;
   const Query* body = nullptr;
+  const SearchSyntax* search = nullptr;
+  std::vector<const Query*> parts;
+  /// Of IN TRANSACTIONS: the arguments of algebra::External::batches_begin, and REPORT STATUS AS.
+  Terms batching;
+  std::string status;
   bool is_optional = false;
   bool is_distinct = false;
   bool is_detaching = false;
+  bool repeats_elements = false;
   bool has_star = false;
+  bool has_group_by = false;
   bool has_parentheses = false;
 
-  bool writes() const { return kind >= Kind::create; }
+  bool writes() const {
+    return kind >= Kind::create || (kind == Kind::procedure && is_writing_procedure(name));
+  }
 };
 
 using Clauses = std::vector<Clause>;
@@ -176,13 +250,19 @@ struct Query {
   bool is_distinct = false;
 };
 
+/// Whether it ends with RETURN or SHOW.
+bool returns_rows(const Query& query);
+
 struct SyntaxTree {
   algebra::Statement::Mode mode = algebra::Statement::Mode::run;
-  /// nullptr for CREATE INDEX.
+  /// Exactly one of these two is set.
   const Query* root = nullptr;
+  std::shared_ptr<const SchemaCommand> command;
   SourceSpan span;
   std::deque<Term> terms;
   std::deque<Query> queries;
+  std::list<SearchSyntax> searches;
+  std::deque<ValueType> types;
 };
 
 }  // namespace braid::cypher

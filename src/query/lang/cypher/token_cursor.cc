@@ -1,23 +1,79 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "query/lang/cypher/token_cursor.h"
 
+#include <array>
 #include <functional>
 
 #include "base/util/similar_name.h"
 #include "query/lang/cypher/errors.h"
 
 namespace braid::cypher {
+namespace {
+
+/// The keywords that can follow a complete expression.
+constexpr auto kFollowingWords = std::to_array<std::string_view>(
+    {"AND",    "AS",         "ASC",    "ASCENDING", "CALL",     "CONTAINS", "CREATE",   "DELETE",
+     "DESC",   "DESCENDING", "DETACH", "ELSE",      "END",      "ENDS",     "FILTER",   "FINISH",
+     "FOR",    "FOREACH",    "GROUP",  "IN",        "INSERT",   "IS",       "LET",      "LIMIT",
+     "LOAD",   "MATCH",      "MERGE",  "NEXT",      "NODETACH", "OFFSET",   "OPTIONAL", "OR",
+     "ORDER",  "REMOVE",     "RETURN", "SET",       "SKIP",     "STARTS",   "THEN",     "UNION",
+     "UNWIND", "WHEN",       "WHERE",  "WITH",      "XOR"});
+/// The keywords that can stand where an expression begins.
+constexpr auto kLeadingWords = std::to_array<std::string_view>(
+    {"ALL", "BOTH", "CASE", "DISTINCT", "FROM", "LEADING", "NOT", "TRAILING"});
+
+bool is_spelled_as(const Token& token, const auto& keywords) {
+  return std::ranges::any_of(keywords, [&](std::string_view keyword) {
+    return std::ranges::equal(
+        token.text, keyword, [](char written, char wanted) { return (written & ~0x20) == wanted; });
+  });
+}
+
+}  // namespace
 
 bool TokenCursor::at_variable(std::size_t ahead) const {
-  // Other keywords, such as `order` and `end`, are common as names.
-  static constexpr std::string_view kReserved[] = {"AND",    "AS",   "FALSE", "NOT",   "NULL", "OR",
-                                                   "RETURN", "THEN", "TRUE",  "WHERE", "WITH"};
+  if (!peek(ahead).is_name() || peek(ahead).text.empty()) return false;
+  if (at_any({"NOT", "WHERE"}, ahead)) return at_any({")", "]", ":", "=", "*"}, ahead + 1);
+  return !at_any({"TRUE", "FALSE", "NULL"}, ahead);
+}
+
+bool TokenCursor::at_name_in_expression() const {
+  // Otherwise a missing operand would be reported only after the keyword that follows it.
+  if (at_any({"AND", "AS", "NOT", "OR", "RETURN", "THEN", "WHERE", "WITH"})) return was_name();
+  return at_variable();
+}
+
+bool TokenCursor::can_follow_operand(std::size_t ahead) const {
   const Token& token = peek(ahead);
-  return token.is_name() && !token.text.empty() &&
-         std::ranges::none_of(kReserved, [&](std::string_view word) { return token.is(word); });
+  if (token.kind == Token::Kind::word) return is_spelled_as(token, kFollowingWords);
+  return token.kind == Token::Kind::end ||
+         (token.kind == Token::Kind::symbol && !at_any({"$", "("}, ahead));
+}
+
+bool TokenCursor::can_begin_operand(std::size_t ahead) const {
+  return !can_follow_operand(ahead) || was_name(ahead) || at_any({"[", "{", "+", "-"}, ahead);
+}
+
+bool TokenCursor::at_prefix(std::string_view keyword) const {
+  if (!at(keyword)) return false;
+  return !was_name() || can_begin_operand(1) || (keyword == "CASE" && at("WHEN", 1)) ||
+         (keyword == "DISTINCT" && at("*", 1));
+}
+
+bool TokenCursor::at_modifier(std::string_view keyword) const {
+  if (!at(keyword)) return false;
+  return was_name() ? !can_follow_operand(1) : can_begin_operand(1) || at("*", 1);
 }
 
 const Token& TokenCursor::take() {
+  const Token& token = skip();
+  if (token.is_name() && token.text.size() > 1 &&
+      (is_spelled_as(token, kFollowingWords) || is_spelled_as(token, kLeadingWords)))
+    keyword_names_.insert(token.text);
+  return token;
+}
+
+const Token& TokenCursor::skip() {
   const Token& token = peek();
   if (!at_end()) ++position_;
   expected_.clear();
@@ -26,7 +82,18 @@ const Token& TokenCursor::take() {
 
 bool TokenCursor::take_if(std::string_view spelling) {
   if (!at(spelling)) return false;
-  take();
+  skip();
+  return true;
+}
+
+bool TokenCursor::take_words(std::string_view words) {
+  std::size_t count = 0;
+  for (; !words.empty(); ++count) {
+    const std::string_view word = words.substr(0, words.find(' '));
+    if (!at(word, count)) return false;
+    words.remove_prefix(std::min(word.size() + 1, words.size()));
+  }
+  for (; count > 0; --count) skip();
   return true;
 }
 
@@ -39,13 +106,21 @@ void TokenCursor::expect(std::string_view spelling) {
   if (!accept(spelling)) fail_expecting();
 }
 
+std::string_view TokenCursor::expect_one_of(std::initializer_list<std::string_view> spellings) {
+  for (const std::string_view spelling : spellings) {
+    if (accept(spelling)) return spelling;
+  }
+  fail_expecting();
+  return {};
+}
+
 std::string TokenCursor::expect_name(std::string_view what) {
   if (!peek().is_name()) fail_expecting(what);
   return take().text;
 }
 
 std::string TokenCursor::expect_variable() {
-  if (!at_variable()) fail_expecting("a variable");
+  if (!at_variable() && !at_any({"NOT", "WHERE"})) fail_expecting("a variable");
   return take().text;
 }
 

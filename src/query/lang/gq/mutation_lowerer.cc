@@ -185,7 +185,7 @@ Status StatementLowerer::add_assignment(const syntax::Pair& pair, std::size_t pr
   const Status fit = ir::check_assignable(declared.type, value);
   if (!fit) return typing_fault(fit.error(), "T3", pair.value.span);
   const bool is_null = value.op == Operator::literal && value.literal.is_null();
-  if (is_null && !declared.type.nullable) {
+  if (is_null && !declared.type.nullable && declared.default_value.is_null()) {
     return type_fault(is_insert() ? "T12" : "T3", pair.value.span,
                       fmt::format("{} cannot be null", declared.name));
   }
@@ -203,6 +203,7 @@ Status StatementLowerer::check_complete() const {
   };
   for (std::size_t i = 0; i < type_->properties.size(); ++i) {
     if (type_->properties[i].type.nullable || given.contains(i)) continue;
+    if (!type_->properties[i].default_value.is_null()) continue;
     const schema::Embed* const embed = node_ == nullptr ? nullptr : node_->embed_of(i);
     if (embed == nullptr || !given.contains(embed->source)) miss(type_->properties[i].name);
   }

@@ -341,6 +341,7 @@ class Generator {
       field.type = std::string(nullable(field.type));
       const auto index = record.property_index(field.stored);
       if (node != nullptr && index && node->embed_of(*index) != nullptr) input.back() = field;
+      if (index && !record.properties[*index].default_value.is_null()) input.back() = field;
       if (!is_key(type, field)) update.push_back(std::move(field));
     }
     const auto add = [&](const char* verb, Role role, Fields arguments) {

@@ -4,6 +4,7 @@
 #include <cmath>
 
 #include "query/plan/optimizer/estimates.h"
+#include "query/plan/optimizer/label_estimates.h"
 #include "query/plan/ranking.h"
 
 namespace braid::optimizer {
@@ -18,6 +19,10 @@ constexpr const char* kRowIdField = "\xff";
 constexpr const char* kElementIdField = "\xfe";
 /// A scan is faster than an index that finds more than this part of a table.
 constexpr double kIndexedFractionMax = 0.3;
+/// A label with more rows is scanned in its bitmap, for which the table must be numbered.
+constexpr double kLookedUpLabelRowsMax = 256;
+/// For a range in an automatic index. Its entries include those of other labels.
+constexpr double kRowsScannedPerEntry = 50;
 constexpr double kAssumedListSize = 8;
 
 struct Bound {
@@ -48,11 +53,20 @@ class AccessChooser {
       const Condition& condition = pattern.conditions[position];
       if (condition.placement != Condition::Placement::last) note(condition.expression, position);
     }
+    if (const auto node = pattern.nodes.find(slot); node != pattern.nodes.end()) {
+      labels_ = node->second.required_labels;
+      return;
+    }
+    for (const PatternEdge& edge : pattern.edges) {
+      if (edge.pattern.slot == slot) labels_ = edge.required_types;
+    }
   }
+
+  double rows_of(TableId table) const { return rows_passing(table, labels_, context_); }
 
   std::optional<Candidate> best(TableId table) {
     table_ = table;
-    table_rows_ = context_.statistics.rows(table);
+    table_rows_ = rows_of(table);
     best_.reset();
     consider_identity(IndexLookup::By::id, {kRowIdField});
     consider_identity(IndexLookup::By::element_id, {kElementIdField});
@@ -61,7 +75,9 @@ class AccessChooser {
     if (type->is_keyed()) consider_identity(IndexLookup::By::key, names_of(type->key, *type));
     if (best_) return best_;
     if (context_.schema.is_schemaless()) {
-      consider_automatic_indexes();
+      consider_automatic_indexes(*type);
+      if (best_) best_->lookup.labels = labels_;
+      if (best_ && labels_.size() == 1 && !labels_[0].empty()) best_->lookup.label = labels_[0][0];
       return best_;
     }
     for (const Names& index : context_.statistics.indexes(*type)) {
@@ -182,12 +198,14 @@ class AccessChooser {
   double rows_per_value(std::span<const std::string> properties) const {
     double rows = table_rows_;
     for (const std::string& property : properties) {
-      const std::optional<Distribution> values = context_.statistics.values(table_, property);
+      const std::optional<Distribution> values =
+          labels_.empty() ? context_.statistics.values(table_, property)
+                          : values_passing(table_, labels_, property, context_);
       if (!values)
         return std::pow(table_rows_, 1.0 / static_cast<double>(1 + 3 * properties.size()));
       rows *= (1 - values->null_fraction) / values->distinct;
     }
-    return std::max(rows, 1.0);
+    return rows < 1.001 ? 1 : rows;
   }
 
   void consider_index(const Names& properties, bool is_unique) {
@@ -200,9 +218,21 @@ class AccessChooser {
     candidate.rows = std::min(candidate.rows, table_rows_);
     if (!lookup.one_of && fixed < properties.size()) add_range(candidate);
     if (candidate.conditions.empty() && !lookup.is_ordered) return;
-    if (candidate.is_literal && !lookup.one_of && !candidate.conditions.empty()) {
-      candidate.rows = context_.statistics.rows_found(lookup);
+    if (candidate.is_literal && !lookup.one_of && !candidate.conditions.empty() &&
+        context_.statistics.has_counts()) {
+      const double found = context_.statistics.rows_found(lookup);
+      if (!labels_.empty() && fixed == 0 && !lookup.is_ordered && found > kLookedUpLabelRowsMax &&
+          found * kRowsScannedPerEntry > table_rows_)
+        return;
+      // A few more entries than expected probably belong to other labels.
+      const bool is_shared = !labels_.empty() && fixed > 0 && found <= 8 * candidate.rows;
+      candidate.rows =
+          labels_.empty() ? found : std::min(found, is_shared ? candidate.rows : table_rows_);
     }
+    // An ordered read passes over the entries of other labels too.
+    if (lookup.is_ordered && !labels_.empty() &&
+        table_rows_ * table_rows_ < kRowsScannedPerEntry * context_.statistics.rows(table_))
+      return;
     const bool is_selective = candidate.rows <= table_rows_ * kIndexedFractionMax;
     if (is_selective || lookup.is_ordered || fixed > 0) offer(std::move(candidate));
   }
@@ -252,20 +282,31 @@ class AccessChooser {
     }
   }
 
-  void consider_automatic_indexes() {
+  bool has_unique_constraint(const schema::RecordType& type, const std::string& property) const {
+    return labels_.size() == 1 && std::ranges::any_of(type.uniques, [&](const auto& members) {
+             return members.size() == 2 && contains(labels_[0], members[0].name) &&
+                    members[1].name == property;
+           });
+  }
+
+  void consider_automatic_indexes(const schema::RecordType& type) {
     for (const auto& [property, restriction] : restrictions_) {
-      if (property != kRowIdField && property != kElementIdField) consider_index({property}, false);
+      if (property != kRowIdField && property != kElementIdField)
+        consider_index({property}, has_unique_constraint(type, property));
     }
     if (best_ && !best_->lookup.equal.empty()) add_other_equalities(*best_);
-    const auto node = pattern_.nodes.find(slot_);
     // A statement can add nodes to a label that is rare now, so a known value is the safer choice.
-    if (node == pattern_.nodes.end() || (best_ && !best_->is_literal && is_point(*best_))) return;
-    for (const std::string& label : node->second.labels) {
-      Candidate candidate{{.slot = slot_, .table = table_, .by = IndexLookup::By::label}};
-      candidate.lookup.equal.push_back(algebra::literal(datum::Datum::string(label)));
-      candidate.rows = context_.statistics.rows_labelled(table_, label);
-      if (candidate.rows <= table_rows_ * kIndexedFractionMax) offer(std::move(candidate));
-    }
+    if (!pattern_.nodes.contains(slot_) || (best_ && !best_->is_literal && is_point(*best_)))
+      return;
+    if (labels_.size() != 1 || labels_[0].empty()) return;
+    const bool is_rare =
+        table_rows_ <=
+        std::min(kLookedUpLabelRowsMax, context_.statistics.rows(table_) * kIndexedFractionMax);
+    if (!is_rare && context_.statistics.has_counts()) return;
+    Candidate candidate{{.slot = slot_, .table = table_, .by = IndexLookup::By::label},
+                        table_rows_};
+    candidate.lookup.equal.push_back(algebra::literal(datum::Datum::string(labels_[0][0])));
+    offer(std::move(candidate));
   }
 
   static bool is_point(const Candidate& candidate) {
@@ -287,7 +328,9 @@ class AccessChooser {
   const Context& context_;
   std::map<std::string, Restriction> restrictions_;
   std::vector<Bound> text_matches_;
+  algebra::LabelTest labels_;
   TableId table_;
+  /// Those that pass `labels_`.
   double table_rows_ = 0;
   std::optional<Candidate> best_;
 };
@@ -303,7 +346,7 @@ AccessPath choose_access(Slot slot, const Tables& tables, const Pattern& pattern
     std::optional<Candidate> found = context.switches.use_keys ? chooser.best(table) : std::nullopt;
     if (!found) {
       path.scanned.push_back(table);
-      path.rows += context.statistics.rows(table);
+      path.rows += chooser.rows_of(table);
       continue;
     }
     path.lookups.push_back(std::move(found->lookup));

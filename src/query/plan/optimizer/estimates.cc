@@ -3,6 +3,8 @@
 
 #include <cmath>
 
+#include "query/plan/optimizer/label_estimates.h"
+
 namespace braid::optimizer {
 namespace {
 
@@ -71,30 +73,33 @@ double work_of(const Relation& relation, double rows) {
   return work;
 }
 
-const Tables* Estimator::tables_of(const Expression& element) const {
-  if (element.kind != Kind::slot) return nullptr;
+std::pair<const Tables*, const algebra::LabelTest*> Estimator::tables_of(
+    const Expression& element) const {
+  if (element.kind != Kind::slot) return {};
   if (pattern_ != nullptr) {
     const auto node = pattern_->nodes.find(element.slot);
-    if (node != pattern_->nodes.end()) return &node->second.tables;
+    if (node != pattern_->nodes.end()) return {&node->second.tables, &node->second.likely_labels};
     for (const PatternEdge& edge : pattern_->edges) {
-      if (edge.pattern.slot == element.slot) return &edge.tables;
+      if (edge.pattern.slot == element.slot) return {&edge.tables, &edge.required_types};
     }
   }
   const SlotFacts* const facts = scope_.find(element.slot);
-  return facts != nullptr && facts->tables ? &*facts->tables : nullptr;
+  if (facts == nullptr || !facts->tables) return {};
+  return {&*facts->tables, &facts->likely_labels};
 }
 
 std::optional<Distribution> Estimator::distribution(const Expression& value) const {
   const bool is_property = value.kind == Kind::property;
   const bool is_id = value.kind == Kind::row_id || value.kind == Kind::element_id;
-  const Tables* const tables = tables_of(is_property || is_id ? value.operands[0] : value);
+  const auto [tables, labels] = tables_of(is_property || is_id ? value.operands[0] : value);
   if (tables == nullptr || tables->empty()) return std::nullopt;
   Statistics& statistics = context_.statistics;
   const TableId largest = *std::max_element(
       tables->begin(), tables->end(),
       [&](TableId a, TableId b) { return statistics.rows(a) < statistics.rows(b); });
-  if (is_property) return statistics.values(largest, value.names[0]);
-  return Distribution{.distinct = statistics.rows(largest)};
+  if (!is_property) return Distribution{.distinct = rows_passing(largest, *labels, context_)};
+  return labels->empty() ? statistics.values(largest, value.names[0])
+                         : values_passing(largest, *labels, value.names[0], context_);
 }
 
 double Estimator::of_equality(const Expression& left, const Expression& right) const {
@@ -200,7 +205,10 @@ FanOut fan_out_of(const PatternEdge& edge, Slot from, const Pattern& pattern,
   for (const TableId table : edge.tables) {
     for (const bool at_source : {true, false}) {
       if (direction == (at_source ? Direction::incoming : Direction::outgoing)) continue;
-      const Degrees one = context.statistics.degrees(table, at_source).value_or(Degrees{starts});
+      const Degrees one =
+          !edge.required_types.empty()
+              ? Degrees{starts, edge.degree_squares[at_source ? 0 : 1]}
+              : context.statistics.degrees(table, at_source).value_or(Degrees{starts});
       all.nodes += one.nodes;
       all.sum_of_squares += one.sum_of_squares;
     }
@@ -227,7 +235,9 @@ FanOut fan_out_of(const PatternEdge& edge, Slot from, const Pattern& pattern,
 
 bool share_lists(const PatternEdge& left, const PatternEdge& right, Slot node) {
   const Direction direction = left.direction_from(node);
-  return intersects(left.tables, right.tables) &&
+  const bool share_type = left.required_types.empty() || right.required_types.empty() ||
+                          intersects(left.required_types, right.required_types);
+  return share_type && intersects(left.tables, right.tables) &&
          (direction == Direction::both || direction != reverse(right.direction_from(node)));
 }
 

@@ -23,7 +23,8 @@ class Estimator {
   std::optional<double> list_size(const Expression& list) const;
 
  private:
-  const Tables* tables_of(const Expression& element) const;
+  /// Null if they are not known.
+  std::pair<const Tables*, const algebra::LabelTest*> tables_of(const Expression& element) const;
   /// Of a node, an edge, or a property of one.
   std::optional<Distribution> distribution(const Expression& value) const;
   double of_comparison(const Expression& condition) const;

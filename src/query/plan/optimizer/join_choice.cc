@@ -3,6 +3,8 @@
 
 #include <cmath>
 
+#include "query/plan/optimizer/label_estimates.h"
+
 namespace braid::optimizer {
 namespace {
 
@@ -18,7 +20,7 @@ bool has_many_probes(const algebra::IndexLookup& lookup, const Scope& scope,
     return !algebra::slots_of(value).empty();
   };
   return scope.rows >= kProbesMin && std::ranges::any_of(lookup.equal, is_correlated) &&
-         scope.rows * kRowsHashedPerProbe > context.statistics.rows(lookup.table);
+         scope.rows * kRowsHashedPerProbe > rows_passing(lookup.table, lookup.labels, context);
 }
 
 /// Whether the equalities that the index does not use make a join cheaper.
@@ -84,8 +86,10 @@ bool prefers_join(const AccessPath& path, const Pattern& pattern, const Scope& s
   const SlotSet component = component_of(path.slot, pattern);
   for (const PatternEdge& edge : pattern.edges) {
     // Conditions on the steps of a path can use slots that the right side of a join does not have.
-    const bool has_conditions = !edge.pattern.each_edge.empty() || !edge.pattern.each_node.empty();
-    if (edge.is_shortest() || (has_conditions && component.contains(edge.pattern.slot)))
+    const bool has_conditions =
+        edge.pattern.path || !edge.pattern.each_edge.empty() || !edge.pattern.each_node.empty();
+    if (edge.is_shortest() || !edge.needs().empty() ||
+        (has_conditions && component.contains(edge.pattern.slot)))
       return false;
   }
   if (!path.scanned.empty() || (!path.is_correlated && path.rows > 1)) return true;

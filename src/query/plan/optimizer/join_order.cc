@@ -33,10 +33,11 @@ std::size_t position_of(std::uint64_t set) {
 
 JoinOrder::JoinOrder(const Pattern& pattern, const Demand& demand, const Context& context)
     : pattern_(pattern), context_(context) {
-  is_usable_ = !pattern.edges.empty() &&
-               pattern.edges.size() + pattern.nodes.size() <= kMembersMax &&
-               std::none_of(pattern.edges.begin(), pattern.edges.end(),
-                            [](const PatternEdge& edge) { return edge.is_shortest(); });
+  is_usable_ =
+      !pattern.edges.empty() && pattern.edges.size() + pattern.nodes.size() <= kMembersMax &&
+      std::none_of(pattern.edges.begin(), pattern.edges.end(), [](const PatternEdge& edge) {
+        return edge.is_shortest() || !edge.needs().empty();
+      });
   if (!is_usable_) return;
   for (const auto& [slot, node] : pattern.nodes) nodes_.push_back({slot, node.rows});
   for (std::size_t i = 0; i < pattern.edges.size(); ++i) add_edge(i);
@@ -115,7 +116,8 @@ std::optional<JoinOrder::Plan> JoinOrder::cheapest(const Scope& scope,
     const AccessPath path = choose_access(node.slot, pattern_.nodes.at(node.slot).tables, pattern_,
                                           scope, nullptr, context_);
     if (path.rows <= 1 && !path.is_correlated && path.lookups.size() == 1 &&
-        path.lookups.front().by <= algebra::IndexLookup::By::key) {
+        (path.lookups.front().by <= algebra::IndexLookup::By::key ||
+         context_.schema.is_schemaless())) {
       keyed_ |= set_of(node.slot);
     }
   }

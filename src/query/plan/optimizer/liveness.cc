@@ -38,7 +38,8 @@ Duplicates duplicates_before(Operator& op, Duplicates after) {
 void remove_unread(Operator& op, const SlotSet& live) {
   if (auto* const project = as<algebra::Project>(op); project && project->bindings.size() == 1) {
     const algebra::Binding& only = project->bindings.front();
-    if (only.value.kind == Expression::Kind::path && !live.contains(only.slot))
+    const bool is_group = only.value.function && only.value.function->name == "group_variable";
+    if ((is_group || only.value.kind == Expression::Kind::path) && !live.contains(only.slot))
       project->bindings.clear();
   } else if (auto* const all = as<algebra::Union>(op)) {
     for (auto at = std::ssize(all->slots); at-- > 0;) {

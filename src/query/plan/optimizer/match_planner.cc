@@ -1,112 +1,25 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "query/plan/optimizer/match_planner.h"
 
-#include <cmath>
-#include <set>
-
-#include "query/plan/optimizer/access_path.h"
 #include "query/plan/optimizer/estimates.h"
 #include "query/plan/optimizer/join_choice.h"
-#include "query/plan/optimizer/join_order.h"
+#include "query/plan/optimizer/partial_plan.h"
 
 namespace braid::optimizer {
 namespace {
 
-using algebra::Direction;
 using algebra::Filter;
-using algebra::slot_value;
 using algebra::Traversal;
-using datum::Comparison;
-using Kind = Expression::Kind;
 using Placement = Condition::Placement;
 
 /// Larger patterns are planned from one start only.
 constexpr std::size_t kNodesForAllStartsMax = 16;
-/// Alternatives that are compared for one step, which keeps large patterns linear.
-constexpr std::size_t kAlternativesMax = 64;
 
 bool is_subset(const Tables& some, const Tables& all) {
   return std::all_of(some.begin(), some.end(), [&](TableId table) { return contains(all, table); });
 }
 
-Expression choice(Expression condition, Expression then, Expression otherwise) {
-  Expression out = algebra::binary(Kind::choice, std::move(condition), std::move(then));
-  out.operands.push_back(std::move(otherwise));
-  return out;
-}
-
-/// One plan under construction. It is copied to try several starts.
-class PartialPlan {
- public:
-  PartialPlan(const Pattern& pattern, Scope scope, const Demand& demand, JoinOrder& order,
-              const Context& context)
-      : pattern_(pattern),
-        join_order_(order),
-        context_(context),
-        demand_(demand),
-        scope_(std::move(scope)),
-        is_edge_placed_(pattern.edges.size()),
-        is_condition_placed_(pattern.conditions.size()) {}
-
-  /// Checks the slots that are defined before the pattern.
-  void begin();
-  /// Places all nodes and edges, in the cheapest order that it finds.
-  Result<PartialPlan> cheapest(const WantedOrder* order) &&;
-  /// Adds the remaining conditions.
-  Relation finish(Scope& scope) &&;
-
- private:
-  void emit(Operator op, double factor);
-  void filter(Expression condition, double factor, Filter::Mode mode = Filter::Mode::exact);
-  /// `source`: the tables that the node can come from, if known.
-  void bind_node(Slot slot, const std::optional<Tables>& source, bool is_label_counted = true);
-  void place_conditions(Slot slot, const std::vector<std::size_t>& counted = {});
-  void place_condition(std::size_t position, bool is_counted);
-
-  std::vector<AccessPath> starts(const WantedOrder* order) const;
-  double rows_after_filters(const AccessPath& path) const;
-  void start(AccessPath path);
-  bool look_up_far_end();
-  Status start_or_join();
-  Status join(Slot member);
-  void emit_join(PartialPlan right, const SlotSet& slots);
-  Status complete();
-
-  bool follow_cheapest_order();
-  void follow(const JoinOrder::Step* step);
-  void nest(const JoinOrder::Step& step);
-
-  Slot start_of(const PatternEdge& edge) const;
-  double fan_out(const PatternEdge& edge) const;
-  void add_intersections(std::size_t position, algebra::Expand& step) const;
-  std::size_t next_edge() const;
-  void expand(std::size_t position);
-  void place_defined_edge(std::size_t position);
-  void note_placed(std::size_t position);
-  bool may_share_edges(const PatternEdge& left, const PatternEdge& right) const {
-    return may_repeat_edge(left, right, pattern_, context_.schema);
-  }
-  void filter_shared_edges(std::size_t position);
-
-  const Pattern& pattern_;
-  JoinOrder& join_order_;
-  const Context& context_;
-  const Demand& demand_;
-  Scope scope_;
-  /// Whether this is the right side of a join, which cannot see the slots before the pattern.
-  bool is_detached_ = false;
-  Relation operators_;
-  double cost_ = 0;
-  std::set<Slot> open_nodes_;
-  std::optional<Slot> last_bound_;
-  /// Whether each row so far comes from a lookup of its own.
-  bool is_after_point_lookup_ = false;
-  /// The unplaced edges that have a defined end.
-  std::set<std::size_t> frontier_;
-  std::vector<std::size_t> placed_edges_;
-  std::vector<bool> is_edge_placed_;
-  std::vector<bool> is_condition_placed_;
-};
+}  // namespace
 
 void PartialPlan::emit(Operator op, double factor) {
   scope_.rows = std::min(scope_.rows * factor, 1e100);
@@ -125,16 +38,17 @@ void PartialPlan::filter(Expression condition, double factor, Filter::Mode mode)
   operators_.back().estimated_rows = scope_.all_rows();
 }
 
-void PartialPlan::bind_node(Slot slot, const std::optional<Tables>& source, bool is_label_counted) {
+void PartialPlan::bind_node(Slot slot, const std::optional<Tables>& source,
+                            bool has_labels_tested) {
   const PatternNode& node = pattern_.nodes.at(slot);
   const bool is_implied = source && is_subset(*source, node.labelled) &&
-                          (node.labels.empty() || !context_.schema.is_schemaless());
+                          (node.required_labels.empty() || has_labels_tested);
   if (!is_implied) {
-    const double all = is_label_counted ? 0 : context_.statistics.rows(node.labelled.front());
-    filter(has_labels(slot, node.labels), is_label_counted ? 1 : node.rows / all);
+    filter(has_labels(slot, node.labels), 1);
     for (const Expression& test : node.label_choices) filter(test, 1);
   }
-  scope_.slots[slot] = {node.tables, false};
+  scope_.slots[slot] = {
+      .tables = node.tables, .may_be_null = false, .likely_labels = node.likely_labels};
   if (open_nodes_.erase(slot) != 0) last_bound_ = slot;
   for (const std::size_t edge : node.edges) {
     if (!is_edge_placed_[edge]) frontier_.insert(edge);
@@ -190,6 +104,10 @@ std::vector<AccessPath> PartialPlan::starts(const WantedOrder* order) const {
       if (!is_detached_ || !path.is_correlated) out.push_back(std::move(path));
     }
   }
+  const auto is_other = [&](const AccessPath& path) {
+    return !contains(pattern_.starts, path.slot);
+  };
+  if (!std::ranges::all_of(out, is_other)) std::erase_if(out, is_other);
   return out;
 }
 
@@ -217,7 +135,12 @@ void PartialPlan::start(AccessPath path) {
   emit(to_operator(std::move(path), context_), rows);
   is_after_point_lookup_ = is_point;
   if (const auto node = pattern_.nodes.find(slot); node != pattern_.nodes.end()) {
-    bind_node(slot, node->second.tables, !is_scan);
+    if (is_scan && context_.schema.is_schemaless()) {
+      as<algebra::Scan>(operators_.back())->labels = node->second.required_labels;
+      if (rows > node->second.rows)
+        scope_.rows *= node->second.rows / rows;  // the others lack its edges
+    }
+    bind_node(slot, node->second.tables, is_scan);
     place_conditions(slot, counted);
     return;
   }
@@ -344,171 +267,6 @@ void PartialPlan::nest(const JoinOrder::Step& step) {
        step.kept_fraction);
 }
 
-// An edge between two known nodes is searched in the shorter lists, those of the larger table.
-// A path is searched from the node that was found earlier, which consecutive rows tend to share.
-Slot PartialPlan::start_of(const PatternEdge& edge) const {
-  const Slot from = edge.pattern.from;
-  const Slot to = edge.pattern.to;
-  if (!scope_.has(from)) return to;
-  if (scope_.has(to) && edge.pattern.traversal == Traversal::trails)
-    return from == last_bound_ ? to : from;
-  const bool has_choice = scope_.has(to) && edge.is_adjacency() && demand_.is_read_only;
-  return has_choice && pattern_.nodes.at(to).rows > pattern_.nodes.at(from).rows ? to : from;
-}
-
-double PartialPlan::fan_out(const PatternEdge& edge) const {
-  const Slot from = start_of(edge);
-  const FanOut fan = fan_out_of(edge, from, pattern_, context_);
-  if (scope_.has(edge.other_end(from))) return fan.between;
-  const std::vector<std::size_t>& others = pattern_.nodes.at(from).edges;
-  const bool turns = std::any_of(others.begin(), others.end(), [&](std::size_t other) {
-    return is_edge_placed_[other] && share_lists(edge, pattern_.edges[other], from);
-  });
-  return turns ? fan.weighted : fan.mean;
-}
-
-void PartialPlan::add_intersections(std::size_t position, algebra::Expand& step) const {
-  const Slot end = step.pattern.to;
-  for (const std::size_t other : pattern_.nodes.at(end).edges) {
-    const PatternEdge& edge = pattern_.edges[other];
-    const Slot known = edge.other_end(end);
-    if (other == position || !edge.is_adjacency() || !scope_.has(known)) continue;
-    step.within.push_back({known, edge.direction_from(known), edge.tables});
-  }
-}
-
-std::size_t PartialPlan::next_edge() const {
-  std::size_t best = *frontier_.begin();
-  double best_rank = HUGE_VAL;
-  std::size_t compared = 0;
-  for (const std::size_t position : frontier_) {
-    const PatternEdge& edge = pattern_.edges[position];
-    const Slot end = scope_.has(edge.pattern.from) ? edge.pattern.to : edge.pattern.from;
-    double rank = scope_.has(end) ? 0 : rows_after_filters({end, {}, {}, fan_out(edge)});
-    if (!context_.switches.choose_order) rank = 0;
-    if (edge.is_shortest()) rank = 1e200;  // it must avoid the edges of all other steps
-    if (rank < best_rank) {
-      best = position;
-      best_rank = rank;
-    }
-    if (++compared == kAlternativesMax) break;
-  }
-  return best;
-}
-
-void PartialPlan::filter_shared_edges(std::size_t position) {
-  if (!pattern_.has_distinct_edges) return;
-  const auto as_list = [](const PatternEdge& edge) {
-    Expression value = slot_value(edge.pattern.slot);
-    if (edge.pattern.traversal != Traversal::edge) return value;
-    return algebra::unary(Kind::list, std::move(value));
-  };
-  const PatternEdge& edge = pattern_.edges[position];
-  for (const std::size_t earlier : placed_edges_) {
-    const PatternEdge& other = pattern_.edges[earlier];
-    if (!may_share_edges(edge, other)) continue;
-    if (edge.pattern.traversal == Traversal::edge && other.pattern.traversal == Traversal::edge) {
-      filter(algebra::compare(Comparison::not_equal, slot_value(edge.pattern.slot),
-                              slot_value(other.pattern.slot)),
-             1);
-      continue;
-    }
-    const Slot each = context_.statement.add_slot();
-    Expression none =
-        algebra::binary(Kind::for_none, as_list(edge),
-                        algebra::binary(Kind::in_list, slot_value(each), as_list(other)));
-    none.slot = each;
-    filter(std::move(none), 1);
-  }
-}
-
-void PartialPlan::note_placed(std::size_t position) {
-  is_edge_placed_[position] = true;
-  frontier_.erase(position);
-  placed_edges_.push_back(position);
-  scope_.slots[pattern_.edges[position].pattern.slot] = {std::nullopt, false};
-}
-
-void PartialPlan::expand(std::size_t position) {
-  const PatternEdge& edge = pattern_.edges[position];
-  algebra::Expand step{edge.pattern, edge.tables};
-  step.is_reversed = start_of(edge) != edge.pattern.from;
-  if (step.is_reversed) {
-    std::swap(step.pattern.from, step.pattern.to);
-    step.pattern.direction = reverse(step.pattern.direction);
-  }
-  const Slot end = step.pattern.to;
-  const Direction direction = step.pattern.direction;
-  if (edge.is_shortest() && !scope_.has(end)) {  // with a known end, the search can stop early
-    AccessPath path =
-        choose_access(end, pattern_.nodes.at(end).tables, pattern_, scope_, nullptr, context_);
-    if (path.scanned.empty() && !path.conditions.empty() && path.rows <= 64) {
-      return start(std::move(path));
-    }
-  }
-  const bool is_closing = step.is_closing = scope_.has(end);
-  step.repeats_only_loops = direction != Direction::both;
-  for (std::size_t i = 0; pattern_.has_distinct_edges && i < placed_edges_.size(); ++i) {
-    if (!may_share_edges(edge, pattern_.edges[placed_edges_[i]])) continue;
-    const algebra::EdgePattern& other = pattern_.edges[placed_edges_[i]].pattern;
-    step.distinct_from.push_back(other.slot);
-    const bool arrives = (other.to == step.pattern.from && other.direction == direction) ||
-                         (other.from == step.pattern.from && other.direction == reverse(direction));
-    if (!arrives || other.traversal != Traversal::edge) step.repeats_only_loops = false;
-  }
-  if (!is_closing && edge.is_adjacency()) {
-    if (context_.switches.intersect) add_intersections(position, step);
-    for (const std::size_t each : pattern_.conditions_of.at(end)) {
-      const auto& pair = pattern_.conditions[each].separates;
-      const Slot other = !pair ? end : pair->first == end ? pair->second : pair->first;
-      if (!scope_.has(other)) continue;
-      step.other_than.push_back(other);
-      is_condition_placed_[each] = true;
-    }
-  }
-  emit({std::move(step)}, fan_out(edge));
-  note_placed(position);
-  if (!is_closing) {
-    std::optional<Tables> source;
-    if (edge.pattern.hops_min > 0) source = far_ends(edge.tables, direction, context_.schema);
-    bind_node(end, source);
-    place_conditions(end);
-  }
-  place_conditions(edge.pattern.slot);
-}
-
-// The ends of an edge that is already known are read from it.
-void PartialPlan::place_defined_edge(std::size_t position) {
-  const algebra::EdgePattern& edge = pattern_.edges[position].pattern;
-  Expression has_type{.kind = Kind::any_of};
-  for (const std::string& type : edge.types)
-    has_type.operands.push_back(has_labels(edge.slot, {type}));
-  filter(edge.types.empty() ? has_labels(edge.slot, {}) : std::move(has_type), 1);
-  filter_shared_edges(position);
-  note_placed(position);
-  const auto bind = [&](Slot slot, Expression nodes) {
-    if (scope_.has(slot)) {
-      return filter(algebra::binary(Kind::in_list, slot_value(slot), std::move(nodes)), 1);
-    }
-    emit({algebra::Unwind{{slot, std::move(nodes)}}}, 1);
-    bind_node(slot, std::nullopt);
-    place_conditions(slot);
-  };
-  const auto only = [](const Expression& node) { return algebra::unary(Kind::list, node); };
-  Expression near = algebra::unary(Kind::source, slot_value(edge.slot));
-  Expression far = algebra::unary(Kind::target, slot_value(edge.slot));
-  if (edge.direction == Direction::incoming) std::swap(near, far);
-  if (edge.direction != Direction::both) {
-    bind(edge.from, only(near));
-    bind(edge.to, only(far));
-    return;
-  }
-  bind(edge.from, choice(algebra::compare(Comparison::equal, near, far), only(near),
-                         algebra::binary(Kind::list, near, far)));
-  bind(edge.to,
-       only(choice(algebra::compare(Comparison::equal, slot_value(edge.from), near), far, near)));
-}
-
 Status PartialPlan::complete() {
   while (!frontier_.empty() || !open_nodes_.empty()) {
     BRAID_TRY(context_.budget.poll());
@@ -556,8 +314,6 @@ Relation PartialPlan::finish(Scope& scope) && {
   scope.adopt(std::move(scope_));
   return std::move(operators_);
 }
-
-}  // namespace
 
 Result<Relation> plan_match(algebra::Match match, Scope& scope, const Demand& demand,
                             const Context& context) {

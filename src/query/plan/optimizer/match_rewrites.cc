@@ -104,7 +104,7 @@ bool can_match_without(const Match& match, const SlotSet& slots, const Context& 
   return std::ranges::all_of(match.edges, [&](const EdgePattern& edge) {
     const bool is_long = edge.traversal == Traversal::trails && edge.hops_max > kListedHopsMax;
     return edge.traversal != Traversal::shortest && edge.traversal != Traversal::all_shortest &&
-           !slots.contains(edge.slot) && (!is_long || needs_only_ends(edge, match)) &&
+           !edge.path && !slots.contains(edge.slot) && (!is_long || needs_only_ends(edge, match)) &&
            std::ranges::all_of(edge.each_edge, is_independent) &&
            std::ranges::all_of(edge.each_node, is_independent);
   });

@@ -2,6 +2,7 @@
 #include "query/plan/optimizer/optimizer.h"
 
 #include "query/plan/optimizer/estimates.h"
+#include "query/plan/optimizer/label_estimates.h"
 #include "query/plan/optimizer/limits.h"
 #include "query/plan/optimizer/liveness.h"
 #include "query/plan/optimizer/match_planner.h"
@@ -58,7 +59,8 @@ void fuse_matches(Relation& relation) {
   Relation out;
   for (Operator& op : relation) {
     auto* const match = out.empty() ? nullptr : as<algebra::Match>(out.back());
-    if (auto* const filter = as<algebra::Filter>(op); filter != nullptr && match != nullptr) {
+    if (auto* const filter = as<algebra::Filter>(op);
+        filter != nullptr && match != nullptr && !algebra::is_volatile(out.back())) {
       move_all(filter->conditions, match->conditions);
     } else if (match != nullptr && can_be_fused(out.back()) && can_be_fused(op) &&
                !reuses_edge(*match, *as<algebra::Match>(op))) {
@@ -390,9 +392,12 @@ class Planner {
       facts.list_size = std::max(group_rows, kGeneratedRows);
       // Without tables, a pattern checks that the node has not been deleted.
       if (is_read_only_) facts.element_tables = facts_of(call.arguments[0], scope).tables;
+      facts.likely_labels = facts_of(call.arguments[0], scope).likely_labels;
       if (!call.is_distinct || !facts.element_tables) continue;
       double nodes = kGeneratedRows;
       for (const TableId table : *facts.element_tables) nodes += context_.statistics.rows(table);
+      if (!facts.likely_labels.empty())
+        nodes = rows_passing(context_.schema.node_types()[0].id, facts.likely_labels, context_);
       facts.list_size = std::min(*facts.list_size, nodes);
     }
   }
@@ -418,10 +423,11 @@ class Planner {
       }
     } else if (const auto* const unwind = as<algebra::Unwind>(op)) {
       const SlotFacts list = facts_of(unwind->list.value, scope);
-      scope.slots[unwind->list.slot] = {list.element_tables};
+      scope.slots[unwind->list.slot] = {.tables = list.element_tables,
+                                        .likely_labels = list.likely_labels};
       scope.rows =
           std::min(std::max(scope.rows, 1.0) * list.list_size.value_or(kGeneratedRows), 1e100);
-    } else if (algebra::is<algebra::ProcedureCall>(op)) {
+    } else if (algebra::is<algebra::ProcedureCall, algebra::DynamicMatch>(op)) {
       scope.rows = std::max(scope.rows, 1.0) * kGeneratedRows;
     }
   }

@@ -3,6 +3,7 @@
 // Layer: plan. Threads: pure functions.
 #pragma once
 
+#include <array>
 #include <optional>
 #include <string>
 #include <utility>
@@ -32,6 +33,13 @@ struct Degrees {
   double sum_of_squares = 0;
 };
 
+/// Some edges of one type in a schemaless graph. Each array has the source first.
+struct EdgeSample {
+  std::vector<std::array<std::vector<std::string>, 2>> labels;
+  /// The probability that two edges have the same node at this end.
+  std::array<double, 2> same_end = {};
+};
+
 /// What the optimizer knows of the stored data.
 class Statistics {
  public:
@@ -42,6 +50,12 @@ class Statistics {
   virtual std::optional<Degrees> degrees(TableId table, bool at_source) = 0;
   /// In a schemaless graph: the nodes with a label, or the edges of a type.
   virtual double rows_labelled(TableId table, const std::string& label) = 0;
+  /// Of those rows. Nothing, or an empty sample, if there are no statistics.
+  virtual std::optional<Distribution> values_labelled(TableId table, const std::string& label,
+                                                      const std::string& property) = 0;
+  virtual const EdgeSample& edges_labelled(TableId table, const std::string& type) = 0;
+  /// False if rows_labelled() is a guess and rows_found() must not be called.
+  virtual bool has_counts() = 0;
   /// For a lookup in a secondary index whose expressions are all literals.
   virtual double rows_found(const algebra::IndexLookup& lookup) = 0;
   /// In a typed graph: the properties of each index.

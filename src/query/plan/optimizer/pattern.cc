@@ -3,6 +3,7 @@
 
 #include "query/plan/names.h"
 #include "query/plan/optimizer/estimates.h"
+#include "query/plan/optimizer/label_estimates.h"
 
 namespace braid::optimizer {
 namespace {
@@ -66,7 +67,9 @@ void resolve_node(PatternNode& node, const SlotFacts* facts, const schema::Schem
                            return std::all_of(test.names.begin(), test.names.end(), has);
                          });
     };
-    if (!std::all_of(node.label_choices.begin(), node.label_choices.end(), passes)) continue;
+    if (!schema.is_schemaless() &&
+        !std::all_of(node.label_choices.begin(), node.label_choices.end(), passes))
+      continue;
     node.labelled.push_back(type.id);
     if (facts == nullptr || !facts->tables || contains(*facts->tables, type.id)) {
       node.tables.push_back(type.id);
@@ -112,24 +115,11 @@ void narrow(PatternEdge& edge, Pattern& pattern, const schema::Schema& schema) {
 
 void count_rows(Pattern& pattern, const Context& context) {
   Statistics& statistics = context.statistics;
-  const bool is_schemaless = context.schema.is_schemaless();
   for (auto& [slot, node] : pattern.nodes) {
     for (const TableId table : node.tables) node.rows += statistics.rows(table);
-    if (!is_schemaless || node.tables.empty()) continue;
-    for (const std::string& label : node.labels) {
-      node.rows = std::min(node.rows, statistics.rows_labelled(node.tables.front(), label));
-    }
   }
   for (PatternEdge& edge : pattern.edges) {
-    for (const TableId table : edge.tables) {
-      if (!is_schemaless || edge.pattern.types.empty()) {
-        edge.rows += statistics.rows(table);
-        continue;
-      }
-      for (const std::string& type : edge.pattern.types) {
-        edge.rows += statistics.rows_labelled(table, type);
-      }
-    }
+    for (const TableId table : edge.tables) edge.rows += statistics.rows(table);
   }
 }
 
@@ -156,7 +146,7 @@ void add_condition(Expression expression, Pattern& pattern, const Scope& scope,
     }
   }
   PatternNode* const chooser = chooser_of_labels(expression, pattern);
-  if (chooser != nullptr && !context.schema.is_schemaless())
+  if (chooser != nullptr && (!context.schema.is_schemaless() || chooser->label_choices.empty()))
     return chooser->label_choices.push_back(std::move(expression));
   Condition condition;
   for (const Slot slot : algebra::slots_of(expression)) {
@@ -208,6 +198,7 @@ bool runs_subquery(const Expression& expression) {
 Pattern resolve(algebra::Match match, const Scope& scope, const Context& context) {
   Pattern pattern;
   pattern.has_distinct_edges = match.has_distinct_edges;
+  pattern.starts = std::move(match.starts);
   std::vector<Expression> conditions;
   for (algebra::NodePattern& node : match.nodes) {
     auto& labels = pattern.nodes[node.slot].labels;
@@ -249,6 +240,7 @@ Pattern resolve(algebra::Match match, const Scope& scope, const Context& context
     narrow(*edge, pattern, context.schema);
   }
   count_rows(pattern, context);
+  if (context.schema.is_schemaless()) resolve_labels(pattern, scope, context);
   const Estimator estimator(context, scope, &pattern);
   for (Condition& each : pattern.conditions)
     each.selectivity = estimator.selectivity(each.expression);

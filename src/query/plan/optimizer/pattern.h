@@ -13,7 +13,7 @@ namespace braid::optimizer {
 
 struct PatternNode {
   std::vector<std::string> labels;
-  /// In a typed graph: further tests of its labels, such as `n:A OR n:B`.
+  /// Further tests of its labels, such as `n:A OR n:B`. At most one in a schemaless graph.
   std::vector<Expression> label_choices;
   /// The tables that have the labels, and those of them that the node's edges also allow.
   Tables labelled;
@@ -21,12 +21,18 @@ struct PatternNode {
   double rows = 0;
   /// Positions in Pattern::edges.
   std::vector<std::size_t> edges;
+  /// In a schemaless graph: both kinds of test as one, and see SlotFacts::likely_labels.
+  algebra::LabelTest required_labels;
+  algebra::LabelTest likely_labels;
 };
 
 struct PatternEdge {
   algebra::EdgePattern pattern;
   Tables tables;
   double rows = 0;
+  /// In a schemaless graph: its types, and Degrees::sum_of_squares of its sources and targets.
+  algebra::LabelTest required_types = {};
+  std::array<double, 2> degree_squares = {};
 
   bool is_one_hop() const { return pattern.hops_min == 1 && pattern.hops_max == 1; }
   /// Whether it is read from adjacency lists, without a search.
@@ -37,6 +43,9 @@ struct PatternEdge {
   Slot other_end(Slot end) const { return end == pattern.from ? pattern.to : pattern.from; }
   algebra::Direction direction_from(Slot end) const {
     return end == pattern.from ? pattern.direction : reverse(pattern.direction);
+  }
+  std::span<const Slot> needs() const {
+    return pattern.path ? std::span(pattern.path->needs) : std::span<const Slot>();
   }
   bool is_shortest() const {
     return pattern.traversal == algebra::Traversal::shortest ||
@@ -67,6 +76,7 @@ struct Pattern {
   /// For each slot that the pattern defines, the positions of the conditions that need it.
   std::map<Slot, std::vector<std::size_t>> conditions_of;
   bool has_distinct_edges = true;
+  Slots starts;
   /// Every Condition::separates, with the smaller slot first.
   std::set<std::pair<Slot, Slot>> separated;
 };

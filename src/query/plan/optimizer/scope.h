@@ -51,6 +51,9 @@ struct SlotFacts {
   std::optional<Tables> element_tables = {};
   /// Whether it is expected to have one value in all rows.
   bool is_fixed = false;
+  /// In a schemaless graph, the labels that the node, or those of the list, probably have. Only for
+  /// estimates.
+  algebra::LabelTest likely_labels = {};
 };
 
 /// The slots that are defined, and the expected number of rows.

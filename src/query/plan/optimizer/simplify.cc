@@ -28,7 +28,8 @@ void search_least_lengths(std::span<Operator, 3> three) {
   const algebra::Binding path = project->bindings[0];
   if (path.value.kind != Kind::path || path.value.operands.size() != 2 ||
       path.value.operands[1].slot != edge.slot || edge.traversal != algebra::Traversal::trails ||
-      edge.hops_min > 1 || algebra::is_volatile(three[0]) || algebra::is_volatile(three[2])) {
+      edge.path || edge.hops_min > 1 || algebra::is_volatile(three[0]) ||
+      algebra::is_volatile(three[2])) {
     return;
   }
   SlotSet used;
@@ -131,7 +132,8 @@ class Simplifier {
       matched.insert(node.slot);
       std::vector<const schema::NodeType*> types;
       for (const schema::NodeType& type : schema_.node_types()) {
-        if (node.labels.empty() || algebra::has_label(type, node.labels[0])) types.push_back(&type);
+        if (node.labels.empty() || type.is_schemaless || algebra::has_label(type, node.labels[0]))
+          types.push_back(&type);
       }
       if (types.size() == 1) types_[node.slot] = types[0];
     }

@@ -6,9 +6,11 @@
 #include <fmt/format.h>
 
 #include "query/datum/kernel.h"
+#include "query/datum/point.h"
 #include "query/datum/temporal_kernels.h"
 #include "query/datum/text.h"
 #include "query/runtime/eval/evaluator.h"
+#include "query/runtime/schemaless/label_reader.h"
 
 namespace braid::runtime {
 namespace {
@@ -26,6 +28,7 @@ Result<Datum> member_of(const Datum& owner, std::string_view name, GraphView& gr
     BRAID_TRY(graph.check_exists(owner.bits()));
     return graph.property(owner.bits(), name);
   }
+  if (owner.is(Type::point)) return datum::point_field(owner, name);
   if (owner.is_temporal()) return datum::temporal_field(owner, name);
   if (!owner.is(Type::map)) {
     return datum::wrong_type(fmt::format("`.{}`", name),
@@ -47,7 +50,8 @@ Result<Datum> subscript(const Datum& owner, const Datum& index, GraphView& graph
     if (!index.is(Type::integer)) return datum::wrong_type("a list index", "an Integer", index);
     return element_at(owner.elements(), index.bits());
   }
-  if (!owner.is(Type::map) && !owner.is_element() && !owner.is_temporal()) {
+  if (!owner.is(Type::map) && !owner.is_element() && !owner.is_temporal() &&
+      !owner.is(Type::point)) {
     return datum::wrong_type("`[]`", "a List, Map, Node or Relationship", owner);
   }
   if (index.is(Type::string)) return member_of(owner, index.text(), graph);
@@ -265,6 +269,13 @@ Result<Column> primitive(const Expression& expression, Operands operands, std::s
   if (kind == Primitive::has_labels && has_elements && first.nulls().empty() &&
       !graph.schema().is_schemaless() && graph.changes().drafts.empty()) {
     return labels_by_table(first, expression.names, graph);
+  }
+  constexpr std::size_t kManyLabelTests = 16;
+  if (kind == Primitive::has_labels && has_elements && graph.schema().is_schemaless() &&
+      !expression.names.empty() && !first.is_constant() &&
+      rows >= std::min(kManyLabelTests, graph.context().options.batch_rows)) {
+    TableReader& table = graph.table_at(first.packed_type() == Type::node ? 0 : 1);
+    return graph.label_reader(table, {expression.names}).passes(first);
   }
   if (auto out = primitive_kernel(expression, operands, rows)) return *std::move(out);
   Datum scratch;

@@ -14,6 +14,14 @@ AdjacencyList::Range AdjacencyList::edited_range(const index::Topology& all, sta
   return {0, static_cast<std::uint32_t>(list->nodes.size()), list};
 }
 
+double AdjacencyList::mean_degree(bool is_far) const {
+  using enum state::Direction;
+  std::size_t count =
+      topology->stored().nodes_with_edges((direction == kOut) != is_far ? kOut : kIn);
+  if (count == 0) count = is_far ? far_rows + 1 : offsets.size();
+  return offsets.back() / static_cast<double>(count);
+}
+
 NeighborSet::NeighborSet(AdjacencyLists lists)
     : lists_(std::move(lists)), far_(lists_.front().far) {
   for (AdjacencyList& list : lists_) {

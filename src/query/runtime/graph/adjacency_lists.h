@@ -30,10 +30,15 @@ struct AdjacencyList {
   std::span<const std::uint32_t> offsets = {};
   /// Null if there are none.
   const index::Topology::Edits* edits = nullptr;
+  /// The node that `offsets` begin with.
+  Element first_listed = 0;
   /// Null until load_nodes().
   const table::RowNumber* nodes = nullptr;
 
   void load_nodes() { nodes = topology->stored().nodes(direction).data(); }
+
+  /// At this end of the stored edges, or at the far end.
+  double mean_degree(bool is_far) const;
 
   // A node of another table has no edges.
   std::uint32_t degree(Element node) const {
@@ -77,7 +82,7 @@ struct AdjacencyList {
 
  private:
   Range stored_range(Element node) const {
-    const auto row = static_cast<std::size_t>(node - near);
+    const auto row = static_cast<std::size_t>(node - first_listed);
     if (row >= offsets.size() - 1) return {};
     return {offsets[row], offsets[row + 1] - offsets[row]};
   }

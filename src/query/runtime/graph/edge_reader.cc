@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "query/runtime/graph/changed_rows.h"
+#include "query/runtime/schemaless/label_reader.h"
 
 namespace braid::runtime {
 namespace {
@@ -30,9 +31,11 @@ Result<std::shared_ptr<const index::Topology>> topology_of(GraphView& graph, Tab
 }
 
 EdgeReader::EdgeReader(GraphView& graph, std::span<const TableId> tables,
-                       algebra::Direction direction, std::span<const std::string> types)
+                       algebra::Direction direction, std::span<const std::string> types,
+                       const algebra::LabelTest* far_labels)
     : graph_(graph) {
   if (graph.schema().is_schemaless()) types_ = types;
+  if (far_labels != nullptr && !far_labels->empty()) far_labels_ = far_labels;
   for (const TableId table : tables) {
     TableReader& edges = graph.table(table);
     TableReader* const sources = &graph.table_at(edges.edge_type()->from);
@@ -58,6 +61,59 @@ Status EdgeReader::count_lookups(Route& route, std::size_t lookups) {
   return Unit{};
 }
 
+bool EdgeReader::are_types_read(const Route& route) const {
+  const std::optional<ReadSet>& reads = graph_.context().reads;
+  const auto is_read = [&](std::string_view type) {
+    return reads->covers(route.edges->type().id, type);
+  };
+  return !reads || (types_.empty() ? is_read({}) : std::ranges::all_of(types_, is_read));
+}
+
+// A selection leaves edges out without reading them or their ends.
+EdgeReader::Selected EdgeReader::selectable(const Route& route) const {
+  if (types_.empty() && far_labels_ == nullptr) return Selected::none;
+  if (!graph_.context().reads) return Selected::all;
+  if (!are_types_read(route)) return Selected::none;
+  if (far_labels_ == nullptr ||
+      (graph_.changes().drafts.empty() && label_reader_ != nullptr && label_reader_->is_covered()))
+    return Selected::all;
+  return types_.empty() ? Selected::none : Selected::types;
+}
+
+std::pair<const index::Topology*, EdgeReader::Selected> EdgeReader::narrowest(
+    const Route& route) const {
+  if (types_.empty() && far_labels_ == nullptr) return {route.topology.get(), Selected::all};
+  if (const Selected level = selectable(route); level != Selected::none) {
+    if (const auto& view = route.selections[static_cast<std::size_t>(level)].view)
+      return {view.get(), level};
+  }
+  return {route.topology.get(), Selected::none};
+}
+
+Status EdgeReader::expect_tests(Route& route, std::size_t edges) {
+  constexpr double kEdgesFilteredPerTest = 32;
+  const Selected level = selectable(route);
+  if (level == Selected::none) return Unit{};
+  LazyView<index::Topology>& selection = route.selections[static_cast<std::size_t>(level)];
+  if (selection.view != nullptr) return Unit{};
+  const auto key_of = [&] {
+    const algebra::LabelTest any;
+    return exec::DerivedViews::selected_edges(
+        route.edges->type().id, types_, route.direction,
+        level == Selected::all && far_labels_ != nullptr ? *far_labels_ : any);
+  };
+  const table::NumberedRows::Pointer& rows = route.edges->shared_rows();
+  const auto cost_of = [&] {
+    const double stored = rows->base()->end();
+    return 256 + (stored + route.far->shared_rows()->end()) / kEdgesFilteredPerTest +
+           (rows->end() - stored);
+  };
+  BRAID_TRY(selection.expect(edges, graph_.context(), key_of, cost_of));
+  if (selection.view != nullptr && rows->has_hidden_rows())
+    selection.view = selection.view->restricted(rows);
+  return Unit{};
+}
+
 Status EdgeReader::expect(std::size_t nodes, double estimated_edges) {
   // Finding the edges of a node costs several lookups. An estimate is trusted only once many nodes
   // have arrived, because a filter or a limit may leave few.
@@ -69,20 +125,20 @@ Status EdgeReader::expect(std::size_t nodes, double estimated_edges) {
       nodes < kManyNodes ? 0 : static_cast<std::size_t>(std::min(estimated_edges, 1e12));
   for (Route& route : routes_) {
     BRAID_TRY(count_lookups(route, kLookupsPerNode * nodes + edges));
-    if (route.topology != nullptr)
-      BRAID_TRY(route.topology->stored().expect(nodes + edges / kEdgesPerNode));
+    if (route.topology == nullptr) continue;
+    BRAID_TRY(expect_tests(route, kLookupsPerNode * nodes + edges));
+    BRAID_TRY(route.topology->stored().expect(nodes + edges / kEdgesPerNode));
   }
   return Unit{};
 }
 
 AdjacencyLists EdgeReader::lists(bool is_reversed) const {
   AdjacencyLists out;
-  if (!types_.empty() || !graph_.changes().drafts.empty()) return out;
-  const std::optional<ReadSet>& reads = graph_.context().reads;
+  if (!graph_.changes().drafts.empty()) return out;
   for (const Route& route : routes_) {
-    const index::Topology* const topology = route.topology.get();
-    if (topology == nullptr || !topology->has_lists() ||
-        (reads && !reads->covers(route.edges->type().id)) ||
+    const auto [topology, selected] = narrowest(route);
+    if (topology == nullptr || selected != Selected::all || !topology->has_lists() ||
+        !are_types_read(route) ||
         (route.skips_loops && route.near == route.far && topology->may_have_loops()))
       return {};
     const state::Direction direction =
@@ -92,17 +148,23 @@ AdjacencyLists EdgeReader::lists(bool is_reversed) const {
     const TableReader& far = is_reversed ? *route.near : *route.far;
     out.push_back({topology, direction, near.first(), far.first(), route.edges->first(),
                    far.shared_rows()->end(), topology->stored().offsets(direction),
-                   edits.empty() ? nullptr : &edits});
+                   edits.empty() ? nullptr : &edits,
+                   near.first() + topology->stored().first_node(direction)});
     BRAID_ASSERT(!out.back().offsets.empty());
   }
   return out;
 }
 
-Status EdgeReader::append_numbered(const Route& route, Element node, Element end,
-                                   std::vector<Hop>& out) {
+Status EdgeReader::append_numbered(Route& route, Element node, Element end, std::vector<Hop>& out) {
   const table::RowNumber from = route.near->number_of(node);
   const table::RowNumber to = end == kNoElement ? table::kNoRow : route.far->number_of(end);
-  BRAID_ASSIGN(const auto range, route.topology->read(route.direction, from, to, buffer_));
+  const auto [topology, selected] = narrowest(route);
+  BRAID_ASSIGN(const auto range, topology->read(route.direction, from, to, buffer_));
+  appended_ = selected;
+  if (selected == Selected::none) {
+    BRAID_TRY(expect_tests(route, 1 + range.nodes.size()));
+    if (narrowest(route).second != selected) return append_numbered(route, node, end, out);
+  }
   for (std::size_t i = 0; i < range.nodes.size(); ++i)
     out.push_back({route.far->element_of(range.nodes[i]), route.edges->element_of(range.edges[i])});
   return Unit{};
@@ -135,14 +197,14 @@ Result<bool> EdgeReader::is_end_smaller(const Route& route, Element node, Elemen
 Status EdgeReader::append_between(Route& route, Element node, Element end, std::vector<Hop>& out) {
   ReadContext& context = graph_.context();
   const TableId table = route.edges->type().id;
-  if (route.topology != nullptr && (!context.reads || context.reads->covers(table)))
+  if (route.topology != nullptr && are_types_read(route))
     return append_numbered(route, node, end, out);
   BRAID_ASSIGN(const bool is_reversed, is_end_smaller(route, node, end));
   const state::Direction direction = is_reversed ? other_side_of(route.direction) : route.direction;
   std::string_view from = route.near->id(node);
   std::string_view to = route.far->id(end);
   if (is_reversed) std::swap(from, to);
-  if (context.reads) context.reads->add_edges(table, from, direction);
+  if (context.reads) context.reads->add_edges(table, from, direction, types_);
   if (route.topology != nullptr) return append_numbered(route, node, end, out);
   std::size_t lookups = 2;
   const auto visit = [&](const table::AdjacentEdge& found) -> Status {
@@ -166,8 +228,8 @@ Status EdgeReader::append_stored(Route& route, Element node, Element end, std::v
   if (end != kNoElement) return append_between(route, node, end, out);
   ReadContext& context = graph_.context();
   const TableId table = route.edges->type().id;
-  if (context.reads && !context.reads->covers(table))
-    context.reads->add_edges(table, route.near->id(node), route.direction);
+  if (context.reads && !are_types_read(route))
+    context.reads->add_edges(table, route.near->id(node), route.direction, types_);
   if (route.topology != nullptr) return append_numbered(route, node, end, out);
   std::size_t lookups = 1;
   const auto visit = [&](const table::AdjacentEdge& found) -> Status {
@@ -196,11 +258,38 @@ Status EdgeReader::append_created(const Route& route, Element node, Element end,
   return Unit{};
 }
 
-Result<bool> EdgeReader::is_wanted(Element edge) {
-  if (graph_.changes().is_deleted(edge)) return false;
-  if (types_.empty()) return true;
-  BRAID_ASSIGN(const auto type, graph_.labels(edge));
-  return std::find_first_of(types_.begin(), types_.end(), type.begin(), type.end()) != types_.end();
+Status EdgeReader::keep_wanted(const Route& route, Element node, std::size_t begin, Selected known,
+                               std::vector<Hop>& out) {
+  const Changes& changes = graph_.changes();
+  if (route.skips_loops || !changes.drafts.empty()) {
+    const auto is_dropped = [&](const Hop& hop) {
+      return (route.skips_loops && hop.node == node) || changes.is_deleted(hop.edge);
+    };
+    out.erase(
+        std::remove_if(out.begin() + static_cast<std::ptrdiff_t>(begin), out.end(), is_dropped),
+        out.end());
+  }
+  const auto keep = [&](LabelReader& reader, Element Hop::* tested) -> Status {
+    BRAID_TRY(reader.expect(out.size() - begin));
+    std::size_t kept = begin;
+    for (const Hop hop : std::span(out).subspan(begin)) {
+      BRAID_ASSIGN(const bool is_kept, reader.passes(hop.*tested));
+      if (is_kept) out[kept++] = hop;
+    }
+    out.resize(kept);
+    return Unit{};
+  };
+  if (known == Selected::none && !types_.empty() && out.size() > begin) {
+    if (type_reader_ == nullptr) {
+      algebra::LabelTest any_type;
+      for (const std::string& type : types_) any_type.push_back({type});
+      type_reader_ = &graph_.label_reader(*route.edges, any_type);
+    }
+    BRAID_TRY(keep(*type_reader_, &Hop::edge));
+  }
+  if (known == Selected::all || far_labels_ == nullptr || out.size() == begin) return Unit{};
+  if (label_reader_ == nullptr) label_reader_ = &graph_.label_reader(*route.far, *far_labels_);
+  return keep(*label_reader_, &Hop::node);
 }
 
 Status EdgeReader::append(Element node, Element end, std::vector<Hop>& out) {
@@ -210,17 +299,19 @@ Status EdgeReader::append(Element node, Element end, std::vector<Hop>& out) {
   for (Route& route : routes_) {
     if (table_position(node) != table_position(route.near->first())) continue;
     if (end != kNoElement && table_position(end) != table_position(route.far->first())) continue;
-    std::size_t kept = out.size();
-    if (!changes.is_new(node) && !changes.is_new(end))
+    if (!changes.is_new(node) && !changes.is_new(end)) {
+      const std::size_t begin = out.size();
+      appended_ = Selected::none;
       BRAID_TRY(append_stored(route, node, end, out));
-    if (has_changes) BRAID_TRY(append_created(route, node, end, out));
-    followed += out.size() - kept;
-    if (!route.skips_loops && !has_changes && types_.empty()) continue;
-    for (std::size_t i = kept; i < out.size(); ++i) {
-      BRAID_ASSIGN(const bool is_kept, is_wanted(out[i].edge));
-      if (is_kept && !(route.skips_loops && out[i].node == node)) out[kept++] = out[i];
+      followed += out.size() - begin;
+      if (route.skips_loops || has_changes || appended_ != Selected::all)
+        BRAID_TRY(keep_wanted(route, node, begin, appended_, out));
     }
-    out.resize(kept);
+    if (!has_changes) continue;
+    const std::size_t begin = out.size();
+    BRAID_TRY(append_created(route, node, end, out));
+    followed += out.size() - begin;
+    BRAID_TRY(keep_wanted(route, node, begin, Selected::none, out));
   }
   ReadContext& context = graph_.context();
   ++context.counters.nodes_expanded;

@@ -11,6 +11,7 @@
 #include "query/plan/relation.h"
 #include "query/runtime/graph/adjacency_lists.h"
 #include "query/runtime/graph/graph_view.h"
+#include "query/runtime/schemaless/lazy_view.h"
 
 namespace braid::runtime {
 
@@ -24,9 +25,9 @@ Result<std::shared_ptr<const index::Topology>> topology_of(GraphView& graph, Tab
 
 class EdgeReader {
  public:
-  /// `types` restricts the edges of a schemaless graph, and outlives the reader.
+  /// `types` and `far_labels` restrict the edges of a schemaless graph, and outlive the reader.
   EdgeReader(GraphView& graph, std::span<const TableId> tables, algebra::Direction direction,
-             std::span<const std::string> types);
+             std::span<const std::string> types, const algebra::LabelTest* far_labels = nullptr);
 
   /// Announces that the edges of so many nodes are about to be read, and how many edges the
   /// plan expects in all.
@@ -49,18 +50,39 @@ class EdgeReader {
     bool skips_loops = false;
     std::shared_ptr<const index::Topology> topology = {};
     LookupMeter meter = {};
+    /// For Selected::types and Selected::all.
+    std::array<LazyView<index::Topology>, 2> selections = {};
   };
+  /// Which restrictions the edges of a topology are known to meet.
+  enum class Selected : std::uint8_t { types, all, none };
+
+  /// The most that the read set and the changes of the statement allow.
+  Selected selectable(const Route& route) const;
+  /// The topology to read; null while edges are looked up singly.
+  std::pair<const index::Topology*, Selected> narrowest(const Route& route) const;
+  /// Announces that so many edges would have to be tested.
+  Status expect_tests(Route& route, std::size_t edges);
+  bool are_types_read(const Route& route) const;
+  /// Filters the hops from `begin` on.
+  Status keep_wanted(const Route& route, Element node, std::size_t begin, Selected known,
+                     std::vector<Hop>& out);
 
   Status count_lookups(Route& route, std::size_t lookups);
   Result<bool> is_end_smaller(const Route& route, Element node, Element end);
   Status append_between(Route& route, Element node, Element end, std::vector<Hop>& out);
   Status append_stored(Route& route, Element node, Element end, std::vector<Hop>& out);
-  Status append_numbered(const Route& route, Element node, Element end, std::vector<Hop>& out);
+  Status append_numbered(Route& route, Element node, Element end, std::vector<Hop>& out);
   Status append_created(const Route& route, Element node, Element end, std::vector<Hop>& out);
-  Result<bool> is_wanted(Element edge);
 
   GraphView& graph_;
   std::span<const std::string> types_;
+  /// Null if there are none.
+  const algebra::LabelTest* far_labels_ = nullptr;
+  /// Null until the first hop is tested.
+  LabelReader* type_reader_ = nullptr;
+  LabelReader* label_reader_ = nullptr;
+  /// Of the hops that append_stored() has just added.
+  Selected appended_ = Selected::none;
   std::vector<Route> routes_;
   std::vector<table::RowNumber> buffer_;
   std::vector<Element> created_;

@@ -5,6 +5,8 @@
 
 #include "query/plan/names.h"
 #include "query/runtime/graph/property_reader.h"
+#include "query/runtime/schemaless/label_reader.h"
+#include "query/runtime/schemaless/member_reader.h"
 
 namespace braid::runtime {
 
@@ -65,6 +67,23 @@ Result<Datum> GraphView::property(Element element, std::string_view name) {
   return row.property(reader.type(), name, context_.f32_as, &context_.budget);
 }
 
+Result<std::optional<Column>> GraphView::read_in_bulk(const Column& elements,
+                                                      std::string_view name) {
+  const Element sample =
+      elements.nulls().empty() ? elements.bits()[0] : std::ranges::max(elements.bits());
+  const std::pair key(table_position(sample), std::string(name));
+  if (!schema().is_schemaless()) {
+    auto& reader = property_readers_[key];
+    if (reader == nullptr) reader = std::make_shared<PropertyReader>(*this, name, sample);
+    return reader->read(elements);
+  }
+  if (table_of(sample).shared_rows() == nullptr) return std::nullopt;
+  auto& reader = member_readers_[key];
+  if (reader == nullptr) reader = std::make_shared<MemberReader>(*this, table_of(sample), name);
+  BRAID_ASSIGN(Column values, reader->read(elements));
+  return std::optional(std::move(values));
+}
+
 Result<Column> GraphView::property(const Column& elements, std::string_view name) {
   const std::span<const Element> bits = elements.bits();
   const bool is_by_position = changes_.drafts.empty() && !schema().is_schemaless();
@@ -73,11 +92,7 @@ Result<Column> GraphView::property(const Column& elements, std::string_view name
     for (std::size_t i = 0; context_.reads && i < bits.size(); ++i) {
       if (!elements.is_null(i)) table_of(bits[i]).note_read(bits[i]);
     }
-    const Element sample =
-        elements.nulls().empty() ? bits[0] : *std::max_element(bits.begin(), bits.end());
-    auto& many = property_readers_[{table_position(sample), std::string(name)}];
-    if (many == nullptr) many = std::make_shared<PropertyReader>(*this, name, sample);
-    BRAID_ASSIGN(std::optional<Column> values, many->read(elements));
+    BRAID_ASSIGN(std::optional<Column> values, read_in_bulk(elements, name));
     if (values) return *std::move(values);
   }
   TableReader* reader = nullptr;
@@ -153,6 +168,12 @@ Result<bool> GraphView::has_label(Element element, std::string_view label) {
   if (edge == nullptr || edge->is_schemaless) return false;
   const auto named = algebra::edge_tables(schema(), label);
   return std::find(named.begin(), named.end(), edge) != named.end();
+}
+
+LabelReader& GraphView::label_reader(TableReader& table, const index::LabelTest& test) {
+  auto& reader = label_readers_[table.edge_type() == nullptr ? 0 : 1][test];
+  if (reader == nullptr) reader = std::make_shared<LabelReader>(*this, table, test);
+  return *reader;
 }
 
 Result<Element> GraphView::end_of(Element edge, bool is_source) {

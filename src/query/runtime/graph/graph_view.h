@@ -14,6 +14,8 @@
 
 namespace braid::runtime {
 
+class LabelReader;
+class MemberReader;
 class PropertyReader;
 
 class GraphView {
@@ -55,6 +57,8 @@ class GraphView {
   /// The labels of a node, or the type of an edge. They are valid until the next call or change.
   Result<std::span<const std::string_view>> labels(Element element);
   Result<bool> has_label(Element element, std::string_view label);
+  /// Of a schemaless table. It lasts as long as the view.
+  LabelReader& label_reader(TableReader& table, const std::vector<std::vector<std::string>>& test);
   Result<Element> end_of(Element edge, bool is_source);
   /// The id of end_of(), without looking that node up.
   Result<Datum> end_id(Element edge, bool is_source);
@@ -63,10 +67,16 @@ class GraphView {
 
  private:
   Result<Value> element_value(Element element);
+  /// Nothing if the rows must be read singly.
+  Result<std::optional<Column>> read_in_bulk(const Column& elements, std::string_view name);
 
   ReadContext context_;
   std::vector<std::unique_ptr<TableReader>> tables_;
   std::map<std::pair<std::size_t, std::string>, std::shared_ptr<PropertyReader>> property_readers_;
+  std::map<std::pair<std::size_t, std::string>, std::shared_ptr<MemberReader>> member_readers_;
+  /// For nodes, and for edges.
+  std::array<std::map<std::vector<std::vector<std::string>>, std::shared_ptr<LabelReader>>, 2>
+      label_readers_;
   Changes changes_;
   std::vector<std::string_view> labels_;
 };

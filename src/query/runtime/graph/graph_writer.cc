@@ -58,15 +58,29 @@ Result<Element> GraphWriter::create(const NewRows& kind) {
   }
   draft->labels = kind.stored_labels;
   last_.table->created.push_back(element);
+  for (const schema::Property& property : kind.table->type().properties) {
+    if (property.default_value.is_null()) continue;
+    PropertyName name{property.name};
+    BRAID_TRY(set_property(element, name, {}, false));
+  }
   return element;
 }
 
 Result<Element> GraphWriter::create_node(NewRows& kind) {
   if (kind.table != nullptr) return create(kind);
   const schema::Schema& schema = graph_.schema();
+  const auto misfit = [&](const schema::NodeType& candidate) {
+    const auto lacks = [&](const std::string& label) {
+      return !algebra::has_label(candidate, label);
+    };
+    return std::ranges::any_of(kind.labels, lacks) ? SIZE_MAX : candidate.interfaces.size();
+  };
   const schema::NodeType* type = schema.is_schemaless() ? schema.node_types().data() : nullptr;
   for (const std::string& label : kind.labels) {
-    if (type == nullptr) type = schema.node_type(label);
+    const schema::NodeType* const named =
+        schema.is_schemaless() ? nullptr : schema.node_type(label);
+    // A label can name both a node type and an interface of another.
+    if (type == nullptr || (named != nullptr && misfit(*named) < misfit(*type))) type = named;
   }
   if (type == nullptr) return schema_fault("a new node needs its node type as a label");
   kind.table = &graph_.table(type->id);
@@ -132,7 +146,12 @@ Status GraphWriter::update_id(Element element, Draft& draft) {
 
 Result<Datum> GraphWriter::stored_form(Element element, std::string_view name, const Datum& value) {
   const schema::RecordType& type = graph_.table_of(element).type();
-  if (type.is_schemaless || value.is_null()) return value;
+  if (type.is_schemaless) return value;
+  if (value.is_null()) {
+    const schema::Property* const declared = type.property(name);
+    if (declared == nullptr) return value;
+    return datum::from_value(declared->default_value, graph_.context().f32_as);
+  }
   BRAID_ASSIGN(const Value stored, to_stored(value, type, name));
   return datum::from_value(stored, graph_.context().f32_as);
 }

@@ -4,9 +4,6 @@
 #include <algorithm>
 #include <bit>
 
-#include "base/value/document.h"
-#include "storage/schema/schemaless.h"
-
 namespace braid::runtime {
 namespace {
 
@@ -84,10 +81,8 @@ PropertyReader::Block& PropertyReader::entry_of(Element element) {
 }
 
 std::optional<std::size_t> PropertyReader::position_in(const TableReader& table) {
-  if (std::exchange(last_table_, &table) != &table) {
-    const schema::RecordType& type = table.type();
-    last_position_ = type.is_schemaless ? schema::kPropertiesProperty : type.property_index(name_);
-  }
+  if (std::exchange(last_table_, &table) != &table)
+    last_position_ = table.type().property_index(name_);
   return last_position_;
 }
 
@@ -98,14 +93,12 @@ Status PropertyReader::consider_block(Element element, std::size_t rows) {
   const table::RowBlock& block = all->base()->block_of(row_number(element));
   const auto position = position_in(table);
   if (!position) return Unit{};
-  const bool is_document = table.type().is_schemaless;
-  if (!is_document && scalar_kind(&table.type().properties[*position]) != kind_) return Unit{};
+  if (scalar_kind(&table.type().properties[*position]) != kind_) return Unit{};
   BRAID_ASSIGN(
       const columnar::arrow::Array* const array,
       block.source->values_if_due(block.batch, *position, std::min<std::size_t>(rows, block.rows)));
   if (array == nullptr) return Unit{};
-  if ((is_document || kind_ == columnar::ScalarKind::string) && !TextReader::can_read(*array))
-    return Unit{};
+  if (kind_ == columnar::ScalarKind::string && !TextReader::can_read(*array)) return Unit{};
   // An entry that a larger cache leaves in the wrong place is only missed.
   const std::size_t entries = std::bit_ceil(8 + 3 * (std::size_t{all->end()} >> kRowsPerEntryLog2));
   if (cache_.size() < std::min(entries, kEntriesMax)) cache_.resize(std::min(entries, kEntriesMax));
@@ -183,9 +176,7 @@ Result<Datum> PropertyReader::read_one(const Column& elements, std::size_t posit
   if (!property) return Datum();
   BRAID_ASSIGN(const StoredRow row, table.row(element));
   const ReadContext& context = graph_.context();
-  return table.type().is_schemaless
-             ? row.property(table.type(), name_, context.f32_as, &context.budget)
-             : row.property_at(table.type(), *property, context.f32_as, &context.budget);
+  return row.property_at(table.type(), *property, context.f32_as, &context.budget);
 }
 
 template <class Stored>
@@ -246,31 +237,8 @@ Result<std::optional<Column>> PropertyReader::read_text(const Column& elements) 
   return Column::of_datums(std::move(values));
 }
 
-Result<std::optional<Column>> PropertyReader::read_members(const Column& elements) {
-  datum::Budget& budget = graph_.context().budget;
-  std::vector<Datum> documents;
-  BRAID_ASSIGN(const Selection others, view_bytes(elements, documents));
-  Column out;
-  out.reserve(documents.size());
-  for (std::size_t at = 0, other = 0; at < documents.size(); ++at) {
-    Datum value;
-    if (other < others.size() && others[other] == at) {
-      BRAID_ASSIGN(value, read_one(elements, others[other++]));
-    } else if (!documents[at].is_null()) {
-      BRAID_ASSIGN(const auto member, columnar::find_member(documents[at].text(), name_));
-      if (member) {
-        BRAID_ASSIGN(value, view_of_document(*member, &budget));
-      }
-    }
-    BRAID_TRY(value.charge(budget));
-    out.push_back(std::move(value));
-  }
-  return out;
-}
-
 Result<std::optional<Column>> PropertyReader::read(const Column& elements) {
   using columnar::ScalarKind;
-  if (graph_.schema().is_schemaless()) return read_members(elements);
   switch (kind_.value_or(ScalarKind::json)) {
     case ScalarKind::boolean: return read_packed<bool>(elements, Type::boolean);
     case ScalarKind::i32: return read_packed<std::int32_t>(elements, Type::integer);

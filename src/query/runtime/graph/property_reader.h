@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Reads one property of many stored nodes or edges, straight from the arrays of
+// Reads one property of many stored nodes or edges of a typed graph, straight from the arrays of
 // their fragments. A block is decoded as a whole only after many of its rows have been asked for.
 // Layer: runtime. Threads: one.
 #pragma once
@@ -45,15 +45,14 @@ class PropertyReader {
   /// got.
   template <class TakeFrom>
   Result<Selection> visit(const Column& elements, const TakeFrom& take_from);
-  /// Of the property in the element's table, or of the document in a schemaless one.
+  /// Of the property in the element's table.
   std::optional<std::size_t> position_in(const TableReader& table);
   Result<Datum> read_one(const Column& elements, std::size_t position);
   template <class Stored>
   Result<std::optional<Column>> read_packed(const Column& elements, Type type);
-  /// visit() for strings and documents.
+  /// visit() for strings.
   Result<Selection> view_bytes(const Column& elements, std::vector<Datum>& values);
   Result<std::optional<Column>> read_text(const Column& elements);
-  Result<std::optional<Column>> read_members(const Column& elements);
 
   GraphView& graph_;
   const std::string name_;

@@ -5,24 +5,24 @@
 
 #include "query/datum/compare.h"
 #include "query/runtime/graph/stored_row.h"
+#include "storage/table/conflict_terms.h"
+#include "storage/table/schemaless_row.h"
 
 namespace braid::runtime {
 namespace {
 
-/// Beyond so many reads of one kind, the whole table counts as read.
+/// Beyond so many reads of one kind, their label or the whole table counts as read.
 constexpr std::size_t kSingleReadsMax = 4096;
+
+table::Term looked_up_term(TableId table, std::string_view property, const Datum& value) {
+  if (value.is(Type::string)) return table::text_term(table, property, value.text());
+  if (value.is_number()) return table::number_term(table, property, value.as_real());
+  return table::other_term(table, property);
+}
 
 bool may_be_found(const StoredRow& row, const schema::RecordType& type,
                   const std::vector<std::string>& properties, const std::set<std::uint64_t>& hashes,
                   datum::F32As f32_as) {
-  if (properties.empty()) {
-    std::vector<std::string_view> labels;
-    if (!row.labels(false, labels)) return true;
-    return std::any_of(labels.begin(), labels.end(), [&](std::string_view label) {
-      const Datum value = Datum::view(label);
-      return hashes.contains(hash_values({&value, 1}));
-    });
-  }
   std::vector<Datum> values;
   for (const std::string& name : properties) {
     auto value = row.property(type, name, f32_as);
@@ -42,32 +42,67 @@ std::uint64_t hash_values(std::span<const Datum> values) {
 
 void ReadSet::add_table(TableId table) { tables_[table] = {true}; }
 
-bool ReadSet::covers(TableId table) const {
+bool ReadSet::covers(TableId table, std::string_view label) const {
   const auto found = tables_.find(table);
-  return found != tables_.end() && found->second.is_whole;
+  return found != tables_.end() && (found->second.is_whole || found->second.labels.contains(label));
 }
 
 ReadSet::Reads* ReadSet::partial(TableId table) {
   Reads& reads = tables_[table];
-  if (reads.rows.size() + reads.edges.size() > kSingleReadsMax) reads = {true};
+  if (reads.unlabelled + reads.labels.size() > kSingleReadsMax) reads = {true};
   return reads.is_whole ? nullptr : &reads;
 }
 
-void ReadSet::add_row(TableId table, std::string_view id) {
-  if (Reads* reads = partial(table); reads && !reads->rows.contains(id)) reads->rows.emplace(id);
+void ReadSet::add_label(TableId table, std::string_view label) {
+  if (label.empty()) return add_table(table);
+  if (Reads* reads = partial(table); reads && !reads->labels.contains(label))
+    reads->labels.emplace(label);
 }
 
-void ReadSet::add_edges(TableId table, std::string_view node, state::Direction direction) {
-  if (Reads* reads = partial(table)) reads->edges.emplace(node, direction);
-}
+void ReadSet::add_row(TableId table, std::string_view id) { add_row(table, id, {}); }
 
-void ReadSet::add_search(TableId table, const std::vector<std::string>& properties,
-                         std::span<const Datum> values) {
+void ReadSet::add_row(TableId table, std::string_view id,
+                      std::span<const std::string_view> labels) {
   Reads* const reads = partial(table);
   if (reads == nullptr) return;
-  std::set<std::uint64_t>& hashes = reads->searches[properties];
+  const auto is_read = [&](std::string_view label) { return reads->labels.contains(label); };
+  if (std::ranges::any_of(labels, is_read) || reads->rows.contains(id)) return;
+  if (!labels.empty() && reads->rows.size() > kSingleReadsMax) return add_label(table, labels[0]);
+  reads->rows.emplace(id);
+  if (labels.empty()) ++reads->unlabelled;
+}
+
+void ReadSet::add_edges(TableId table, std::string_view node, state::Direction direction,
+                        std::span<const std::string> types) {
+  Reads* const reads = partial(table);
+  if (reads == nullptr) return;
+  const auto is_read = [&](const std::string& type) { return reads->labels.contains(type); };
+  if (types.empty()) {
+    if (reads->edges.emplace(node, direction).second) ++reads->unlabelled;
+  } else if (reads->edges.size() > kSingleReadsMax) {
+    reads->labels.insert(types.begin(), types.end());
+  } else if (!std::ranges::all_of(types, is_read)) {
+    reads->edges.emplace(node, direction);
+  }
+}
+
+void ReadSet::add_search(const schema::RecordType& type, std::string_view label,
+                         const std::vector<std::string>& properties,
+                         std::span<const Datum> values) {
+  if (!type.is_schemaless) label = {};
+  if (properties.empty()) return add_label(type.id, label);
+  Reads* const reads = partial(type.id);
+  if (reads == nullptr || reads->labels.contains(label)) return;
+  std::set<std::uint64_t>& hashes = reads->searches[{std::string(label), properties}];
   hashes.insert(hash_values(values));
-  if (hashes.size() > kSingleReadsMax) add_table(table);
+  if (type.is_schemaless) {
+    table::TermQuery query;
+    if (!label.empty()) query.label = table::label_term(type.id, label);
+    for (std::size_t i = 0; i < properties.size(); ++i)
+      query.values.push_back(looked_up_term(type.id, properties[i], values[i]));
+    reads->terms.insert(std::move(query));
+  }
+  if (hashes.size() > kSingleReadsMax) add_label(type.id, label);
 }
 
 void ReadSet::report(table::MutationBuilder& builder, const schema::Schema& schema,
@@ -76,17 +111,25 @@ void ReadSet::report(table::MutationBuilder& builder, const schema::Schema& sche
     if (reads.is_whole) builder.read_table(id);
     for (const std::string& row : reads.rows) builder.read_key(id, row);
     for (const auto& [node, direction] : reads.edges) builder.read_edges(id, node, direction);
+    if (!reads.labels.empty()) {
+      table::Predicate labelled{id, nullptr};
+      for (const std::string& label : reads.labels)
+        labelled.terms.push_back({table::label_term(id, label)});
+      builder.read_rows_like(std::move(labelled));
+    }
     if (reads.searches.empty()) continue;
     const auto may_mean = [searches = reads.searches, type = table::type_of(schema, id),
                            f32_as](std::span<const table::RowImage> rows) {
       for (const table::RowImage& row : rows) {
-        for (const auto& [properties, hashes] : searches) {
+        for (const auto& [key, hashes] : searches) {
+          const auto& [label, properties] = key;
+          if (!label.empty() && !table::has_label_or_type(row, {&label, 1})) continue;
           if (may_be_found({&row}, *type, properties, hashes, f32_as)) return true;
         }
       }
       return false;
     };
-    builder.read_rows_like({id, may_mean});
+    builder.read_rows_like({id, may_mean, {reads.terms.begin(), reads.terms.end()}});
   }
 }
 

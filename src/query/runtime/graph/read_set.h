@@ -23,12 +23,20 @@ class ReadSet {
   void add_table(TableId table);
   /// A row, or the fact that it does not exist.
   void add_row(TableId table, std::string_view id);
-  void add_edges(TableId table, std::string_view node, state::Direction direction);
-  /// The fact that no other row has these values; without properties, this one label.
-  void add_search(TableId table, const std::vector<std::string>& properties,
-                  std::span<const Datum> values);
-  /// Whether the whole table counts as read.
-  bool covers(TableId table) const;
+  /// A row of a schemaless table with its stored labels or type. One of those may stand for it.
+  void add_row(TableId table, std::string_view id, std::span<const std::string_view> labels);
+  /// All rows of a schemaless table that have, gain or lose this label or edge type. The empty
+  /// label stands for the whole table.
+  void add_label(TableId table, std::string_view label);
+  /// `types`: in a schemaless graph, the only edge types that matter; empty for all.
+  void add_edges(TableId table, std::string_view node, state::Direction direction,
+                 std::span<const std::string> types = {});
+  /// The fact that no other row has these values and, unless it is empty, this schemaless label.
+  /// Without values it is add_label().
+  void add_search(const schema::RecordType& type, std::string_view label,
+                  const std::vector<std::string>& properties, std::span<const Datum> values);
+  /// Whether the whole table counts as read, or all its rows with the label.
+  bool covers(TableId table, std::string_view label = {}) const;
 
   /// The schema must outlive the change that the builder makes.
   void report(table::MutationBuilder& builder, const schema::Schema& schema,
@@ -39,7 +47,14 @@ class ReadSet {
     bool is_whole = false;
     std::set<std::string, std::less<>> rows = {};
     std::set<std::pair<std::string, state::Direction>> edges = {};
-    std::map<std::vector<std::string>, std::set<std::uint64_t>> searches = {};
+    /// How many of the rows and edges have no label that could stand for them.
+    std::size_t unlabelled = 0;
+    std::set<std::string, std::less<>> labels = {};
+    /// By label and properties.
+    std::map<std::pair<std::string, std::vector<std::string>>, std::set<std::uint64_t>> searches =
+        {};
+    /// The same searches, in a schemaless table.
+    std::set<table::TermQuery> terms = {};
   };
   /// nullptr if the whole table counts as read.
   Reads* partial(TableId table);

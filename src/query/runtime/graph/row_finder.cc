@@ -2,12 +2,14 @@
 #include "query/runtime/graph/row_finder.h"
 
 #include <algorithm>
+#include <bit>
 #include <cmath>
 
 #include "base/value/number.h"
 #include "base/value/value_text.h"
 #include "query/runtime/graph/changed_rows.h"
 #include "query/runtime/planning.h"
+#include "query/runtime/schemaless/label_reader.h"
 
 namespace braid::runtime {
 namespace {
@@ -121,11 +123,27 @@ Status RowFinder::scan_if_cheaper(const index::Lookup& request) {
   BRAID_ASSIGN(const std::uint64_t estimate,
                index::estimate(source.image, request, source.indexes));
   const auto found = static_cast<double>(estimate);
-  const double stored = estimated_rows(source, lookup_.table);
+  double stored = estimated_rows(source, lookup_.table);
+  if (std::min(found, stored) < kFoundRowsMin) return Unit{};
+  if (!lookup_.labels.empty() && !source.image.is_restricted()) {
+    BRAID_ASSIGN(const index::LabelledRows* const rows, labels().build());
+    stored = static_cast<double>(rows->count());
+  }
   // So many rows are scanned and filtered in the time that the index takes for one.
-  const double speedup = table_.type().is_schemaless ? 10 : 200;
-  if (std::min(found, stored) < kFoundRowsMin || found * speedup < stored) return Unit{};
+  const double speedup = table_.type().is_schemaless ? 50 : 200;
+  return found * speedup < stored && lookup_.by != By::label ? Unit{} : start_scan();
+}
+
+LabelReader& RowFinder::labels() {
+  if (labels_ == nullptr) labels_ = &graph_.label_reader(table_, lookup_.labels);
+  return *labels_;
+}
+
+Status RowFinder::start_scan() {
   stop();
+  if (!lookup_.labels.empty()) {
+    BRAID_ASSIGN(labelled_, labels().build());
+  }
   BRAID_ASSIGN(scanned_, table_.numbered());
   next_row_ = 0;
   member_.reset();
@@ -134,13 +152,86 @@ Status RowFinder::scan_if_cheaper(const index::Lookup& request) {
 
 std::size_t RowFinder::scan(std::size_t room, std::vector<Element>& out) {
   std::size_t made = 0;
-  for (; made < room && next_row_ < scanned_->end(); ++next_row_) {
-    if (!scanned_->is_live(next_row_)) continue;
-    out.push_back(table_.element_of(next_row_));
-    ++made;
+  const table::RowNumber end = scanned_->end();
+  while (made < room && next_row_ < end) {
+    const table::RowNumber first = next_row_;
+    const auto count = static_cast<table::RowNumber>(
+        std::min<std::size_t>({room - made, end - first, 64 - first % 64}));
+    std::uint64_t bits = scanned_->live_word(first / 64);
+    if (labelled_ != nullptr) bits &= labelled_->word(first / 64);
+    for (bits = (bits >> (first % 64)) & (UINT64_MAX >> (64 - count)); bits != 0;
+         bits &= bits - 1, ++made)
+      out.push_back(
+          table_.element_of(first + static_cast<table::RowNumber>(std::countr_zero(bits))));
+    next_row_ = labelled_ == nullptr ? first + count : labelled_->next(first + count, end);
   }
   graph_.context().counters.rows_scanned += made;
   return made;
+}
+
+Result<bool> RowFinder::find_in_views(const Probe& probe) {
+  // Opening the stored index costs as much as hashing so many rows.
+  constexpr std::size_t kWorkPerProbe = 64;
+  constexpr std::size_t kFewRows = 4;
+  // A cursor over more rows lets a limit stop early.
+  constexpr std::size_t kRowsMax = 1024;
+  ReadContext& context = graph_.context();
+  // The order of the matches must not depend on the number of hidden rows.
+  if (probe.equal.empty() || lookup_.is_ordered || context.source.image.is_restricted())
+    return false;
+  BRAID_TRY(table_.count_lookup());
+  if (table_.shared_rows() == nullptr) return false;
+  if (lookup_.by == By::label) {
+    if (lookup_.labels.empty()) return false;
+    BRAID_TRY(labels().expect(kWorkPerProbe));
+    const index::LabelledRows* const rows = labels().rows();
+    if (rows == nullptr || rows->count() > kRowsMax) return false;
+    hashed_.clear();
+    for (table::RowNumber row = 0; hashed_.size() < rows->count(); row = hashed_.back() + 1)
+      hashed_.push_back(rows->next(row, rows->all().end()));
+    return true;
+  }
+  const auto cost_of = [this] {
+    // After an error, the statement continues without the bitmap.
+    const index::LabelledRows* const rows =
+        labels().expect(kWorkPerProbe * probes_) ? labels().rows() : nullptr;
+    return 256 +
+           static_cast<double>(rows != nullptr ? rows->count() : table_.shared_rows()->count());
+  };
+  ++probes_;
+  indexes_.resize(probe.equal.size());
+  bool is_found = false;
+  bool lacks_view = false;
+  for (std::size_t i = 0; i < indexes_.size() && !(is_found && hashed_.size() <= kFewRows); ++i) {
+    const std::size_t member = (i + member_.value_or(0)) % indexes_.size();
+    if (!exec::ValueIndex::can_find(probe.equal[member])) continue;
+    const auto key_of = [&] {
+      return exec::DerivedViews::value_index(lookup_.table, lookup_.labels,
+                                             lookup_.properties[member]);
+    };
+    BRAID_TRY(indexes_[member].expect(kWorkPerProbe, context, key_of, cost_of));
+    const auto& view = indexes_[member].view;
+    lacks_view = lacks_view || view == nullptr;
+    if (view == nullptr ||
+        !view->find(probe.equal[member], is_found ? hashed_.size() : kRowsMax, candidates_))
+      continue;
+    hashed_.swap(candidates_);
+    is_found = true;
+    if (hashed_.size() <= kFewRows) member_ = member;
+  }
+  // The stored index of a property without a view may be more selective.
+  return is_found && (hashed_.size() <= kFewRows || !lacks_view);
+}
+
+Status RowFinder::start_hashed(const Probe& probe) {
+  ReadContext& context = graph_.context();
+  if (context.reads) BRAID_TRY(add_changed(probe));
+  for (auto number = hashed_.rbegin(); number != hashed_.rend(); ++number) {
+    const Element row = table_.element_of(*number);
+    if (context.reads && !labels().is_covered()) table_.note_read(row);
+    if (graph_.changes().find(row) == nullptr) waiting_.push_back(row);
+  }
+  return context.budget.step(hashed_.size());
 }
 
 Status RowFinder::start(const Probe& probe) {
@@ -157,6 +248,10 @@ Status RowFinder::start(const Probe& probe) {
     std::ranges::reverse(waiting_);
     return Unit{};
   }
+  if (table_.type().is_schemaless) {
+    BRAID_ASSIGN(is_hashed_, find_in_views(probe));
+    if (is_hashed_) return start_hashed(probe);
+  }
   std::optional<index::Lookup> request = to_lookup(lookup_, probe);
   if (!request) return Unit{};
   if (table_.type().is_schemaless && probe.equal.size() > 1) {
@@ -165,15 +260,22 @@ Status RowFinder::start(const Probe& probe) {
   ++context.counters.keys_looked_up;
   BRAID_ASSIGN(cursor_, index::open(context.source.image, *request, context.source.indexes));
   if (!context.reads) return lookup_.is_ordered ? Unit{} : scan_if_cheaper(*request);
-  std::vector<std::string> fixed = lookup_.properties;
-  fixed.resize(std::min(fixed.size(), probe.equal.size()));
-  if (probe.equal.empty()) {
-    context.reads->add_table(lookup_.table);
-  } else {
-    context.reads->add_search(lookup_.table, fixed, probe.equal);
+  return add_changed(probe);
+}
+
+Status RowFinder::add_changed(const Probe& probe) {
+  ReadContext& context = graph_.context();
+  const std::size_t count = std::min(lookup_.properties.size(), probe.equal.size());
+  if (fixed_.size() != count) {
+    fixed_ = lookup_.properties;
+    fixed_.resize(count);
   }
-  BRAID_TRY(find_changed(graph_, table_position(table_.first()), fixed,
-                         std::span(probe.equal).first(fixed.size()), waiting_));
+  const bool is_by_label = lookup_.by == By::label && probe.equal[0].is(Type::string);
+  context.reads->add_search(table_.type(),
+                            is_by_label ? probe.equal[0].text() : std::string_view(lookup_.label),
+                            fixed_, probe.equal);
+  BRAID_TRY(find_changed(graph_, table_position(table_.first()), fixed_,
+                         std::span(probe.equal).first(count), waiting_));
   std::ranges::reverse(waiting_);
   return Unit{};
 }
@@ -190,8 +292,13 @@ Result<Element> RowFinder::next() {
     if (!match) break;
     ++rows_read_;
     BRAID_TRY(graph_.context().budget.step(8));
-    if (auto& reads = graph_.context().reads) reads->add_row(lookup_.table, match->id);
     BRAID_ASSIGN(const Element row, table_.adopt(match->id, &match->pointer));
+    if (graph_.context().reads && !lookup_.label.empty()) {
+      // The recorded search conflicts with a commit that gives this row the label.
+      BRAID_ASSIGN(const auto labels, table_.unrecorded_labels(row));
+      if (std::ranges::count(labels, lookup_.label) == 0) continue;
+    }
+    if (lookup_.by != By::label) table_.note_read(row);
     if (graph_.changes().find(row) == nullptr) return row;
   }
   cursor_.reset();

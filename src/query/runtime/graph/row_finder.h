@@ -10,6 +10,8 @@
 
 #include "query/plan/relation.h"
 #include "query/runtime/graph/graph_view.h"
+#include "query/runtime/schemaless/lazy_view.h"
+#include "query/runtime/schemaless/value_index.h"
 
 namespace braid::runtime {
 
@@ -40,8 +42,17 @@ class RowFinder {
   bool is_scanning() const { return scanned_ != nullptr; }
   /// Appends up to `room` rows, and returns how many.
   std::size_t scan(std::size_t room, std::vector<Element>& out);
+  /// Whether a hash index has answered the last probe.
+  bool is_hashed() const { return is_hashed_; }
 
  private:
+  LabelReader& labels();
+  /// Puts the stored rows into `hashed_` if a derived view can find them.
+  Result<bool> find_in_views(const Probe& probe);
+  Status start_hashed(const Probe& probe);
+  Status start_scan();
+  /// Records the search, and adds the rows that the statement has changed to `waiting_`.
+  Status add_changed(const Probe& probe);
   /// A schemaless graph has one index for each property. A choice is kept while it finds few rows.
   Result<index::Lookup> most_selective(const index::Lookup& all);
   Status scan_if_cheaper(const index::Lookup& request);
@@ -57,6 +68,19 @@ class RowFinder {
   /// What comes before and after the rest of the cursor, in reverse order.
   std::vector<index::Match> ahead_;
   std::vector<Element> waiting_;
+  /// The properties that the probes give values for.
+  std::vector<std::string> fixed_;
+
+  // In a schemaless graph.
+  LabelReader* labels_ = nullptr;
+  /// If set, a scan returns only these.
+  const index::LabelledRows* labelled_ = nullptr;
+  /// One for each value of a probe.
+  std::vector<LazyView<exec::ValueIndex>> indexes_;
+  std::vector<table::RowNumber> hashed_;
+  std::vector<table::RowNumber> candidates_;
+  std::size_t probes_ = 0;
+  bool is_hashed_ = false;
 };
 
 }  // namespace braid::runtime

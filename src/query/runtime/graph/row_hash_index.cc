@@ -55,13 +55,14 @@ Status RowHashIndex::refresh() {
   });
 }
 
-void RowHashIndex::find(std::uint64_t hash, const std::vector<std::string>& properties,
-                        std::span<const Datum> values, std::vector<Element>& out) {
+void RowHashIndex::find(std::uint64_t hash, std::string_view label,
+                        const std::vector<std::string>& properties, std::span<const Datum> values,
+                        std::vector<Element>& out) {
   ReadContext& context = graph_.context();
-  if (properties.empty() || context.source.image.is_restricted()) {
+  if (context.source.image.is_restricted()) {
     context.reads->add_table(table_.type().id);
   } else {
-    context.reads->add_search(table_.type().id, properties, values);
+    context.reads->add_search(table_.type(), label, properties, values);
   }
   const table::RowNumber end = stored_->end();
   chains_.for_each(hash, [&](HashChains::Item item) {

@@ -33,8 +33,9 @@ class RowHashIndex {
   Status refresh();
   // As of the last refresh(). They may include rows of another hash.
   std::size_t count(std::uint64_t hash) const { return chains_.count(hash); }
-  /// Appends the rows, and records a search for these values of these properties.
-  void find(std::uint64_t hash, const std::vector<std::string>& properties,
+  /// Appends the rows, and records a search for these values of these properties, under the
+  /// label unless it is empty.
+  void find(std::uint64_t hash, std::string_view label, const std::vector<std::string>& properties,
             std::span<const Datum> values, std::vector<Element>& out);
 
  private:

@@ -32,22 +32,6 @@ std::uint64_t count_encoded_values(std::string_view bytes, std::size_t depth) {
   return count;
 }
 
-/// False for what must be decoded: containers, blobs and most temporal types.
-bool view_scalar_document(std::string_view bytes, Datum& out) {
-  using Holds = columnar::DocumentView::Kind;
-  const columnar::DocumentView view = columnar::view_document(bytes);
-  switch (view.kind) {
-    case Holds::kBool: out = Datum::boolean(view.integer != 0); break;
-    case Holds::kInteger: out = Datum::integer(view.integer); break;
-    case Holds::kFloat: out = Datum::real(view.real); break;
-    case Holds::kString: out = Datum::view(view.bytes); break;
-    case Holds::kDate: out = Datum::packed(Type::date, view.integer); break;
-    case Holds::kDateTime: out = Datum::packed(Type::date_time, view.integer); break;
-    default: return false;
-  }
-  return true;
-}
-
 /// Type::null unless a fragment stores the property as one integer.
 Type integral_type(const columnar::PropertyType& declared) {
   if (declared.shape != Shape::scalar) return Type::null;
@@ -76,6 +60,21 @@ Result<Datum> view_of(const Value& value, datum::F32As f32_as) {
     return Datum::view(*text);
   }
   return datum::from_value(value, f32_as);
+}
+
+bool view_scalar_document(std::string_view bytes, Datum& out) {
+  using Holds = columnar::DocumentView::Kind;
+  const columnar::DocumentView view = columnar::view_document(bytes);
+  switch (view.kind) {
+    case Holds::kBool: out = Datum::boolean(view.integer != 0); break;
+    case Holds::kInteger: out = Datum::integer(view.integer); break;
+    case Holds::kFloat: out = Datum::real(view.real); break;
+    case Holds::kString: out = Datum::view(view.bytes); break;
+    case Holds::kDate: out = Datum::packed(Type::date, view.integer); break;
+    case Holds::kDateTime: out = Datum::packed(Type::date_time, view.integer); break;
+    default: return false;
+  }
+  return true;
 }
 
 Result<Datum> view_of_document(std::string_view bytes, const datum::Budget* budget) {

@@ -42,6 +42,8 @@ struct StoredRow {
 // These convert one stored value. The texts of the result point into it.
 Result<Datum> view_of(const Value& value, datum::F32As f32_as);
 Result<Datum> view_of_document(std::string_view bytes, const datum::Budget* budget);
+/// False for what must be decoded: containers, blobs and most temporal types.
+bool view_scalar_document(std::string_view bytes, Datum& out);
 /// Requires: `kind` is neither json nor blob.
 Result<Datum> view_of_scalar(const columnar::arrow::Array& array, columnar::ScalarKind kind,
                              std::size_t row, datum::F32As f32_as);

@@ -156,13 +156,26 @@ const table::RowBlock& TableReader::block_of(table::RowNumber row) {
   return *last_block_;
 }
 
+Result<std::span<const std::string_view>> TableReader::unrecorded_labels(Element element) {
+  stored_labels_.clear();
+  BRAID_ASSIGN(const StoredRow stored, unrecorded_row(element));
+  BRAID_TRY(stored.labels(edge_type_ != nullptr, stored_labels_));
+  return std::span<const std::string_view>(stored_labels_);
+}
+
 void TableReader::record_read(Element element) {
-  context_.reads->add_row(type_->id, id(element));
+  if (std::exchange(last_recorded_, element) == element) return;
+  if (type_->is_schemaless && !unrecorded_labels(element)) stored_labels_.clear();
+  context_.reads->add_row(type_->id, id(element), stored_labels_);
   is_covered_ = context_.reads->covers(type_->id);
 }
 
 Result<StoredRow> TableReader::row(Element element) {
   note_read(element);
+  return unrecorded_row(element);
+}
+
+Result<StoredRow> TableReader::unrecorded_row(Element element) {
   if (rows_ == nullptr) {
     Local& entry = local(element);
     if (entry.row.image == nullptr && entry.row.block == nullptr) BRAID_TRY(load(entry));

@@ -73,6 +73,8 @@ class TableReader {
     return (element & kLocalBit) == 0 ? row_number(element) : numbers_[row_number(element)];
   }
 
+  /// Switches to numbered rows if that is due.
+  Status count_lookup();
   /// kNoElement if there is no such row.
   Result<Element> find(std::string_view id);
   /// For a row that is known to exist. `pointer` may be null.
@@ -82,6 +84,8 @@ class TableReader {
 
   std::string_view id(Element element) const;
   Result<StoredRow> row(Element element);
+  /// Of a schemaless row, until the next call. The caller must cover the result in the read set.
+  Result<std::span<const std::string_view>> unrecorded_labels(Element element);
   /// Adds the row to the read set, if the statement has one.
   void note_read(Element element) {
     if (context_.reads && !is_covered_) record_read(element);
@@ -102,7 +106,7 @@ class TableReader {
   };
 
   Local& local(Element element) const { return *locals_->rows[row_number(element)]; }
-  Status count_lookup();
+  Result<StoredRow> unrecorded_row(Element element);
   void record_read(Element element);
   table::RowNumber locate(std::string_view id, const table::RowPointer* pointer);
   const table::RowBlock& block_of(table::RowNumber row);
@@ -121,6 +125,8 @@ class TableReader {
   std::vector<table::RowNumber> numbers_;
   /// Whether the read set has the whole table.
   bool is_covered_ = false;
+  std::vector<std::string_view> stored_labels_;
+  Element last_recorded_ = kNoElement;
   LookupMeter meter_;
   datum::Reservation memory_;
 };

@@ -7,6 +7,7 @@
 #include "query/runtime/parallel/segment.h"
 #include "query/runtime/parallel/thread_grant.h"
 #include "query/runtime/pipeline.h"
+#include "query/runtime/schemaless/label_reader.h"
 
 namespace braid::runtime {
 namespace {
@@ -83,6 +84,15 @@ class ParallelStage final : public Stage {
       scanned = 0;
       for (const TableId table : scan->tables) {
         BRAID_ASSIGN(const table::NumberedRows* const rows, context_.graph.table(table).numbered());
+        if (!scan->labels.empty()) {
+          LabelReader& reader =
+              context_.graph.label_reader(context_.graph.table(table), scan->labels);
+          BRAID_ASSIGN(const index::LabelledRows* const labelled, reader.build());
+          *scanned += labelled->positions();
+          dead_rows_ +=
+              *scanned - (rows->has_hidden_rows() ? 0 : std::min(*scanned, labelled->count()));
+          continue;
+        }
         *scanned += rows->end();
         dead_rows_ += rows->end() - rows->count();
       }

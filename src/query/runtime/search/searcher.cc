@@ -34,6 +34,20 @@ Result<search::TextQuery> text_query_of(const Datum::List& arguments) {
   return query;
 }
 
+/// Cheap; it may return false for equal values.
+bool is_same_argument(const Column& column, std::size_t row, const Datum& known) {
+  if (column.is_constant()) return true;
+  const Datum value = column[row];
+  if (value.type() != known.type()) return false;
+  if (value.is(Type::string)) return value.text() == known.text();
+  if (value.is(Type::list))
+    return value.elements().data() == known.elements().data() &&
+           value.elements().size() == known.elements().size();
+  return value.is_packed() && value.bits() == known.bits();
+}
+
+}  // namespace
+
 Result<std::vector<float>> query_vector_of(const Datum& list) {
   if (!list.is(Type::list))
     return datum::wrong_type("a vector search", "a List of numbers or a String", list);
@@ -50,23 +64,27 @@ Result<std::vector<float>> query_vector_of(const Datum& list) {
   return out;
 }
 
-/// Cheap; it may return false for equal values.
-bool is_same_argument(const Column& column, std::size_t row, const Datum& known) {
-  if (column.is_constant()) return true;
-  const Datum value = column[row];
-  if (value.type() != known.type()) return false;
-  if (value.is(Type::string)) return value.text() == known.text();
-  if (value.is(Type::list))
-    return value.elements().data() == known.elements().data() &&
-           value.elements().size() == known.elements().size();
-  return value.is_packed() && value.bits() == known.bits();
-}
-
-}  // namespace
-
 Searcher& Searcher::of(Context& context) {
   if (context.searcher == nullptr) context.searcher = std::make_shared<Searcher>(context);
   return *context.searcher;
+}
+
+Result<std::deque<IndexedTable>*> Searcher::tables_of(const schema::NamedDeclaration& index) {
+  if (context_.source.segments == nullptr)
+    return Error(ErrorCode::unsupported, "this statement cannot search an index");
+  std::deque<IndexedTable>& tables = indexes_[index.name];
+  const auto add = [&](const schema::RecordType& type) {
+    for (const auto& each : type.named) {
+      if (each->name == index.name)
+        tables.emplace_back(context_, context_.graph.table(type.id), each);
+    }
+  };
+  if (tables.empty()) {
+    std::ranges::for_each(context_.graph.schema().node_types(), add);
+    std::ranges::for_each(context_.graph.schema().edge_types(), add);
+  }
+  for (IndexedTable& table : tables) BRAID_TRY(table.refresh());
+  return &tables;
 }
 
 Result<std::optional<search::Field>> Searcher::open(search::Kind kind, TableReader& table,

@@ -3,15 +3,19 @@
 // Layer: runtime. Threads: one.
 #pragma once
 
+#include <deque>
 #include <list>
 #include <map>
 #include <memory>
 #include <tuple>
 
 #include "query/runtime/context.h"
+#include "query/runtime/search/indexed_table.h"
 #include "storage/search/segment_cache.h"
 
 namespace braid::runtime {
+
+Result<std::vector<float>> query_vector_of(const Datum& list);
 
 class Searcher {
  public:
@@ -36,6 +40,8 @@ class Searcher {
   Result<std::unique_ptr<search::NearestRows>> nearest(TableReader& table,
                                                        std::string_view property,
                                                        const Datum::List& arguments);
+  /// Of a named index of the schema, with the statement's changes so far.
+  Result<std::deque<IndexedTable>*> tables_of(const schema::NamedDeclaration& index);
 
  private:
   struct VectorQuery {
@@ -62,6 +68,7 @@ class Searcher {
   std::list<std::pair<TextKey, std::shared_ptr<const Matches>>> matches_;
   /// By model, dimensions and text.
   std::map<std::tuple<std::string, std::size_t, std::string>, std::vector<float>> embedded_;
+  std::map<std::string, std::deque<IndexedTable>> indexes_;
 };
 
 }  // namespace braid::runtime

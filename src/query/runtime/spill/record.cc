@@ -6,6 +6,7 @@
 #include <bit>
 
 #include "query/datum/compare.h"
+#include "query/datum/point.h"
 #include "query/datum/temporal.h"
 
 namespace braid::runtime::spill {
@@ -46,6 +47,11 @@ void put_value(const Datum& value, std::string& out) {
     case Type::bytes: return put_text(value.text(), out);
     case Type::list:
     case Type::path: return encode(value.elements(), out);
+    case Type::point: {
+      const PointValue& point = datum::point_of(value);
+      put(point.system, out);
+      return put(std::array{point.x, point.y, point.z}, out);
+    }
     case Type::duration: return put(value.unboxed<temporal::Duration>(), out);
     case Type::map:
       put(static_cast<std::uint32_t>(value.entries().size()), out);
@@ -75,6 +81,9 @@ Datum take_value(std::string_view& in) {
     case Type::bytes: return Datum::string(take_text(in), type);
     case Type::list: return Datum::list(take_values(in));
     case Type::path: return Datum::path(take_values(in));
+    case Type::point:
+      return datum::from_point(
+          {take<PointValue::System>(in), take<double>(in), take<double>(in), take<double>(in)});
     case Type::duration: return Datum::boxed(type, take<temporal::Duration>(in));
     case Type::map: {
       Datum::Map entries(take<std::uint32_t>(in));

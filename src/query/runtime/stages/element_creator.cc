@@ -26,6 +26,9 @@ ElementCreator::ElementCreator(Context& context, const algebra::Create::Element&
 }
 
 Status ElementCreator::evaluate(const Batch& rows) {
+  if (element_.dynamic_labels) {
+    BRAID_ASSIGN(dynamic_labels_, context_.evaluator.evaluate(*element_.dynamic_labels, rows));
+  }
   if (!element_.properties) return Unit{};
   const Expression& map = *element_.properties;
   const auto parts = names_.empty() ? std::span(&map, 1) : std::span(map.operands);
@@ -38,11 +41,15 @@ Result<Element> ElementCreator::write(std::size_t row, Element source, Element t
     return datum::fault("SemanticError", "InvalidArgumentValue",
                         "an end of the new relationship is null; filter such rows out first");
   }
-  GraphWriter& writer = *context_.writer;
-  writer.set_span(element_.span);
-  BRAID_ASSIGN(const Element created,
-               element_.is_edge ? writer.create_edge(kind_, source, target, element_.is_undirected)
-                                : writer.create_node(kind_));
+  std::vector<std::string> labels;
+  if (dynamic_labels_ != nullptr) {
+    labels = element_.labels;
+    const Datum more = (*dynamic_labels_)[row];
+    BRAID_TRY(context_.budget.step(more.total_bytes() / sizeof(Datum)));
+    for (const Datum& label : more.elements()) labels.emplace_back(label.text());
+  }
+  GraphWriter::NewRows of_row{labels};
+  BRAID_ASSIGN(const Element created, add_row(labels.empty() ? kind_ : of_row, source, target));
   for (auto& [name, column] : names_) BRAID_TRY(assign(created, name, (*values_[column])[row]));
   if (!names_.empty() || values_.empty()) return created;
   const Datum map = (*values_.front())[row];
@@ -52,6 +59,14 @@ Result<Element> ElementCreator::write(std::size_t row, Element source, Element t
     BRAID_TRY(assign(created, name, value));
   }
   return created;
+}
+
+Result<Element> ElementCreator::add_row(GraphWriter::NewRows& kind, Element source,
+                                        Element target) {
+  GraphWriter& writer = *context_.writer;
+  writer.set_span(element_.span);
+  return element_.is_edge ? writer.create_edge(kind, source, target, element_.is_undirected)
+                          : writer.create_node(kind);
 }
 
 Status ElementCreator::assign(Element created, GraphWriter::PropertyName& name, Datum value) {

@@ -26,6 +26,7 @@ class ElementCreator {
 
  private:
   Result<Element> write(std::size_t row, Element source, Element target);
+  Result<Element> add_row(GraphWriter::NewRows& kind, Element source, Element target);
   Status assign(Element created, GraphWriter::PropertyName& name, Datum value);
 
   Context& context_;
@@ -36,6 +37,7 @@ class ElementCreator {
   /// has at most one column, which holds maps.
   std::vector<std::pair<GraphWriter::PropertyName, std::size_t>> names_;
   std::vector<ColumnPointer> values_;
+  ColumnPointer dynamic_labels_;
 };
 
 }  // namespace braid::runtime

@@ -15,7 +15,8 @@ class ExpandStage final : public RowExpander {
         is_by_pair_(expand_.pattern.traversal == algebra::Traversal::reachable),
         needs_nodes_(!expand_.is_closing && is_needed(expand_.pattern.to)),
         needs_edges_(!is_by_pair_ && is_needed(expand_.pattern.slot)),
-        reader_(context.graph, expand_.tables, expand_.pattern.direction, expand_.pattern.types),
+        reader_(context.graph, expand_.tables, expand_.pattern.direction, expand_.pattern.types,
+                &expand_.to_labels),
         by_lists_(context, expand_, reader_, needs_edges_) {}
 
   Result<Batch> next() override {

@@ -82,7 +82,7 @@ Status ListExpansion::prepare_constraints() {
   for (std::size_t i = 0; i < expand_.within.size(); ++i) {
     const algebra::Expand::Neighbors& within = expand_.within[i];
     if (i == constraints_.size())
-      constraints_.push_back({{context_.graph, within.tables, within.direction, {}}});
+      constraints_.push_back({{context_.graph, within.tables, within.direction, within.types}});
     Constraint& constraint = constraints_[i];
     if (!constraint.set) {
       BRAID_TRY(constraint.reader.expect(input_->size, 0));
@@ -293,11 +293,9 @@ Result<ListExpansion::Output> ListExpansion::next() {
 // Reads the lists of whichever end is cheaper for this batch: one that repeats, or has few edges.
 Counts ListExpansion::count_between(std::span<const Element> ends) {
   const AdjacencyList& list = lists_.front();
-  const double edges = list.offsets.back();
-  const bool is_backward =
-      starts_.size() >= std::min<std::size_t>(32, context_.batch_rows()) &&
-      NeighborSet::cost_of_pairs(ends, edges / static_cast<double>(list.far_rows + 1)) <
-          NeighborSet::cost_of_pairs(starts_, edges / static_cast<double>(list.offsets.size()));
+  const bool is_backward = starts_.size() >= std::min<std::size_t>(32, context_.batch_rows()) &&
+                           NeighborSet::cost_of_pairs(ends, list.mean_degree(true)) <
+                               NeighborSet::cost_of_pairs(starts_, list.mean_degree(false));
   std::optional<NeighborSet>& set = is_backward ? backward_ : forward_;
   if (!set) set.emplace(reader_.lists(is_backward));
   Counts counts(starts_.size());

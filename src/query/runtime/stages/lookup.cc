@@ -31,6 +31,7 @@ class LookupStage final : public RowExpander {
   }
 
   bool is_hashing_due() {
+    if (finder_.is_hashed() && rows_found_ <= 4 * (probes_ + ++hashed_probes_)) return false;
     ++probes_;
     if (lookup_.by != algebra::IndexLookup::By::properties || lookup_.equal.empty() ||
         lookup_.one_of || lookup_.low || lookup_.high || lookup_.prefix || lookup_.is_ordered ||
@@ -46,7 +47,7 @@ class LookupStage final : public RowExpander {
 
   Status hash_table() {
     auto table = std::make_unique<JoinTable>(context_.budget);
-    const Operator scan{algebra::Scan{lookup_.slot, {lookup_.table}}};
+    const Operator scan{algebra::Scan{lookup_.slot, {lookup_.table}, lookup_.labels}};
     Pipeline all(context_, {&scan, 1});
     all.start({1});
     while (true) {
@@ -89,7 +90,8 @@ class LookupStage final : public RowExpander {
   Status probe_changing_table() {
     BRAID_TRY(changing_->refresh());
     waiting_.clear();
-    changing_->find(hash_values(probe_.equal), hashed_names_, probe_.equal, waiting_);
+    changing_->find(hash_values(probe_.equal), lookup_.label, hashed_names_, probe_.equal,
+                    waiting_);
     std::sort(waiting_.rbegin(), waiting_.rend());
     return context_.budget.step(4 + waiting_.size());
   }
@@ -199,6 +201,7 @@ class LookupStage final : public RowExpander {
   std::vector<Element> found_;
 
   std::uint64_t probes_ = 0;
+  std::uint64_t hashed_probes_ = 0;
   std::uint64_t rows_found_ = 0;
   std::unique_ptr<JoinTable> hashed_;
   Selection first_matches_;

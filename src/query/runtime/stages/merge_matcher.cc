@@ -68,6 +68,10 @@ void MergeMatcher::choose_lookup(Part& part, const algebra::Relation& plan) {
       part.looked_up.push_back(static_cast<std::size_t>(at - part.names.begin()));
     }
     part.lookup = {part.slot, type.id, by, names, std::vector<Expression>(count)};
+    if (type.is_schemaless && !part.labels.empty()) {
+      part.lookup.label = part.labels.front();
+      part.lookup.labels.emplace_back(part.labels.begin(), part.labels.end());
+    }
     part.finder = std::make_unique<RowFinder>(graph_, part.lookup);
   };
   if (!part.is_edge) {
@@ -185,15 +189,16 @@ Status MergeMatcher::find_candidates(Part& part) {
     return Unit{};
   }
   if (!part.indexes.empty()) {
+    const std::string_view label = part.labels.empty() ? std::string_view() : part.labels.front();
     for (const auto& index : part.indexes)
-      index->find(hash_of_row(part), part.names, part.values, candidates_);
+      index->find(hash_of_row(part), label, part.names, part.values, candidates_);
     return Unit{};
   }
   probe_.equal.clear();
   for (const std::size_t position : part.looked_up) probe_.equal.push_back(part.values[position]);
   BRAID_TRY(part.finder->start(probe_));
   while (true) {
-    if (!part.is_keyed()) add_cost(0);
+    if (!part.is_keyed() && !part.finder->is_hashed()) add_cost(0);
     BRAID_ASSIGN(const Element found, part.finder->next());
     if (found == kNoElement) return Unit{};
     BRAID_TRY(context_.budget.step(16));

@@ -5,6 +5,7 @@
 #include <unordered_set>
 
 #include "query/runtime/stages/element_map.h"
+#include "query/runtime/stages/path_matcher.h"
 #include "query/runtime/stages/path_stage.h"
 #include "query/runtime/stages/reachability.h"
 
@@ -47,6 +48,19 @@ class PathSearch : public PathStage {
     return Unit{};
   }
 
+  /// Emits up to `room` paths, and returns how many.
+  Result<std::size_t> emit_from(PathMatcher& matcher, std::size_t room) {
+    for (std::size_t made = 0; made < room; ++made) {
+      BRAID_ASSIGN(const Element node, matcher.next());
+      if (node == kNoElement) return made;
+      nodes_.push_back(node);
+      if (!needs_paths_) continue;
+      BRAID_ASSIGN(Datum path, matcher.value());
+      paths_.push_back(std::move(path));
+    }
+    return room;
+  }
+
   const bool needs_paths_;
 
  private:
@@ -63,6 +77,33 @@ class PathSearch : public PathStage {
 
   std::vector<Element> nodes_;
   Column paths_;
+};
+
+class PathPatternSearch final : public PathSearch {
+ public:
+  PathPatternSearch(Context& context, const Operator& op) : PathSearch(context, op) {
+    const bool needs_only_ends = expand_.may_drop_duplicates && !needs_paths_ &&
+                                 pattern_.path->segments.front().repetitions_min <= 1 &&
+                                 pattern_.path->bounds.empty() &&
+                                 context.switches().search_breadth_first;
+    const bool lists_all = pattern_.traversal == algebra::Traversal::trails && !needs_only_ends;
+    matcher_ =
+        lists_all ? make_path_lister(context, expand_) : make_path_selector(context, expand_);
+  }
+
+ private:
+  Status start(std::size_t row) override {
+    BRAID_ASSIGN(const Element node, begin_row(row));
+    has_start_ = node != kNoElement;
+    return has_start_ ? matcher_->start(input_, row, node, end_) : Unit{};
+  }
+
+  Result<std::size_t> produce(std::size_t room) override {
+    return emit_from(*matcher_, has_start_ ? room : 0);
+  }
+
+  std::unique_ptr<PathMatcher> matcher_;
+  bool has_start_ = false;
 };
 
 class TrailSearch final : public PathSearch {
@@ -150,6 +191,7 @@ class BreadthFirstSearch final : public PathSearch {
     visit_of_.clear();
     route_.clear();
     expanded_ = returned_ = 0;
+    has_way_back_ = is_listing_cycles_ = false;
     BRAID_ASSIGN(const Element node, begin_row(row));
     if (node == kNoElement) return Unit{};
     visit_of_.insert(node, 0);
@@ -212,6 +254,7 @@ class BreadthFirstSearch final : public PathSearch {
         if (!is_on_shortest_path(hop.node, from.distance + 1)) continue;
         const auto fresh = static_cast<std::uint32_t>(visits_.size());
         std::uint32_t visit = visit_of_.insert(hop.node, fresh);
+        has_way_back_ = has_way_back_ || visit == 0;
         const bool is_loop = expanded_ == 0 && visit == 0 && pattern_.hops_min > 0;
         if (is_by_pair && is_loop && !std::exchange(has_loop_, true)) visit = fresh;
         if (visit == fresh) visits_.push_back({hop.node, from.distance + 1});
@@ -260,7 +303,19 @@ class BreadthFirstSearch final : public PathSearch {
       }
       if (route_.empty()) ++returned_;
     }
-    return made;
+    if (made == room || !has_way_back_ || !pattern_.path) return made;
+    BRAID_ASSIGN(const std::size_t cycles, produce_cycles(room - made));
+    return made + cycles;
+  }
+
+  /// The shortest paths from the start to itself.
+  Result<std::size_t> produce_cycles(std::size_t room) {
+    const Element node = visits_.front().node;
+    if (!pattern_.path->has_cycles || (expand_.is_closing && node != end_)) return std::size_t{0};
+    if (cycles_ == nullptr) cycles_ = make_path_selector(context_, expand_);
+    if (!std::exchange(is_listing_cycles_, true))
+      BRAID_TRY(cycles_->start(input_, row_, node, node));
+    return emit_from(*cycles_, room);
   }
 
   std::vector<Visit> visits_;
@@ -273,6 +328,10 @@ class BreadthFirstSearch final : public PathSearch {
   std::vector<std::uint32_t> route_;
   bool has_loop_ = false;
   bool is_end_reached_ = false;
+  /// Whether some step has led to the start.
+  bool has_way_back_ = false;
+  bool is_listing_cycles_ = false;
+  std::unique_ptr<PathMatcher> cycles_;
 
   // The search from a known end. Once it has given the length, only shortest paths are followed.
   bool is_two_sided_ = false;
@@ -285,6 +344,8 @@ class BreadthFirstSearch final : public PathSearch {
 }  // namespace
 
 StagePointer make_path_search(Context& context, const Operator& op) {
+  const auto& path = algebra::as<algebra::Expand>(op)->pattern.path;
+  if (path && !path->is_only_for_cycles) return std::make_unique<PathPatternSearch>(context, op);
   if (StagePointer stage = make_reachability(context, op)) return stage;
   if (algebra::as<algebra::Expand>(op)->pattern.traversal == algebra::Traversal::trails) {
     return std::make_unique<TrailSearch>(context, op);

@@ -163,6 +163,7 @@ class ProcedureStage final : public RowExpander {
     for (const ColumnPointer& argument : arguments_) values_.push_back((*argument)[row]);
     if (call_.built_in != nullptr)
       BRAID_TRY(located(complete_arguments(*call_.built_in, values_), call_.span));
+    if (context_.writer) context_.writer->set_span(call_.span);
     BRAID_TRY(located(cursor_->start(values_), call_.span));
     return context_.budget.poll();
   }

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <bit>
 
+#include "query/runtime/graph/changed_rows.h"
+#include "query/runtime/schemaless/label_reader.h"
 #include "query/runtime/stages/stage.h"
 #include "storage/table/statistics.h"
 
@@ -44,6 +46,10 @@ class ScanStage final : public RowExpander {
 
   double rows_ahead(double /*more_input*/) const override {
     if (row_ >= input_.size || rows_ == nullptr || context_.writer) return 0;
+    if (labelled_ != nullptr) {
+      if (rows_->has_hidden_rows() || end_ != rows_->end() || range_.begin != 0) return 0;
+      return static_cast<double>(labelled_->count() - std::min(labelled_->count(), returned_));
+    }
     return std::max(static_cast<double>(std::min<std::uint64_t>(rows_->count(), end_)) - next_,
                     0.0);
   }
@@ -65,6 +71,7 @@ class ScanStage final : public RowExpander {
       out.set(scan_.slot, Column::sequence(type_, table_->first() + next_, size));
     next_ += size;
     context_.counters().rows_scanned += live;
+    returned_ += live;
     return out;
   }
 
@@ -74,7 +81,7 @@ class ScanStage final : public RowExpander {
     return start(0);
   }
   Status start(std::size_t /*row*/) override {
-    tables_opened_ = position_ = 0;
+    tables_opened_ = position_ = returned_ = 0;
     next_ = run_end_ = end_ = 0;
     created_ = {};
     return Unit{};
@@ -84,10 +91,11 @@ class ScanStage final : public RowExpander {
     table_ = &context_.graph.table(scan_.tables[tables_opened_++]);
     type_ = table_->edge_type() == nullptr ? Type::node : Type::edge;
     BRAID_ASSIGN(rows_, table_->numbered());
-    if (auto& reads = context_.graph.context().reads) reads->add_table(table_->type().id);
     Changes& changes = context_.graph.changes();
     has_drafts_ = !changes.drafts.empty();
     if (has_drafts_) created_ = changes.tables[table_position(table_->first())].created;
+    if (!scan_.labels.empty()) return open_labelled();
+    if (auto& reads = context_.graph.context().reads) reads->add_table(table_->type().id);
     const auto within = [&](std::uint64_t position) {
       return static_cast<table::RowNumber>(
           std::clamp(position, position_, position_ + rows_->end()) - position_);
@@ -98,15 +106,37 @@ class ScanStage final : public RowExpander {
     return Unit{};
   }
 
+  Status open_labelled() {
+    if (labels_ == nullptr) labels_ = &context_.graph.label_reader(*table_, scan_.labels);
+    BRAID_ASSIGN(labelled_, labels_->build());
+    labels_->record_all();
+    next_ = run_end_ = labelled_->row_at(range_.begin);
+    end_ = labelled_->row_at(range_.end);
+    if (!has_drafts_) return Unit{};
+    const auto note = [this](Element element, const Draft& draft) -> Status {
+      if (draft.labels == nullptr || !index::passes(scan_.labels, *draft.labels)) return Unit{};
+      if (!draft.is_new && labelled_->contains(table_->number_of(element))) return Unit{};
+      if (draft.number >= has_joined_.size()) has_joined_.resize(std::size_t{draft.number} + 1);
+      if (!has_joined_[draft.number]) joined_.push_back(element);
+      has_joined_[draft.number] = true;
+      return Unit{};
+    };
+    const TableChanges& changed = context_.graph.changes().tables[table_position(table_->first())];
+    BRAID_TRY(replay_changes(changed, log_size_, context_.budget, note));
+    created_ = joined_;
+    return Unit{};
+  }
+
   /// Of the rows from `row` on, up to `until` or the end of their word.
   std::uint64_t live_bits(table::RowNumber row, table::RowNumber until) const {
-    const std::uint64_t bits = rows_->live_word(row / 64) >> (row % 64);
+    const std::uint64_t wanted = labelled_ == nullptr ? UINT64_MAX : labelled_->word(row / 64);
+    const std::uint64_t bits = (rows_->live_word(row / 64) & wanted) >> (row % 64);
     return until - row < 64 ? bits & ((std::uint64_t{1} << (until - row)) - 1) : bits;
   }
 
   /// Among the next `size` rows.
   table::RowNumber count_live(table::RowNumber size) const {
-    if (rows_->count() == rows_->end()) return size;
+    if (labelled_ == nullptr && rows_->count() == rows_->end()) return size;
     int live = 0;
     for (std::uint64_t row = next_; row < next_ + size; row = (row | 63U) + 1)
       live += std::popcount(live_bits(static_cast<table::RowNumber>(row), next_ + size));
@@ -126,12 +156,16 @@ class ScanStage final : public RowExpander {
 
   /// Moves on until there are stored rows up to `run_end_`, or created ones. False at the end.
   Result<bool> find_rows() {
+    if (labelled_ != nullptr) next_ = labelled_->next(next_, run_end_);
     while (next_ == run_end_) {
       is_skipping_ = false;
       if (next_ == end_) {
         if (!created_.empty()) break;
         if (tables_opened_ == scan_.tables.size()) return false;
         BRAID_TRY(open_table());
+      } else if (labelled_ != nullptr) {
+        run_end_ = end_;
+        next_ = labelled_->next(next_, end_);
       } else if (next_ >= rows_->base()->end()) {
         run_end_ = end_;
       } else {
@@ -148,7 +182,10 @@ class ScanStage final : public RowExpander {
     const std::size_t before = found_.size();
     const Changes& changes = context_.graph.changes();
     const auto add = [&](Element element) {
-      if (!changes.is_deleted(element)) found_.push_back(element);
+      const Draft* const draft = changes.find(element);
+      if (draft == nullptr || (!draft->is_deleted && (draft->labels == nullptr ||
+                                                      index::passes(scan_.labels, *draft->labels))))
+        found_.push_back(element);
     };
     while (found_.size() < before + room) {
       BRAID_ASSIGN(const bool has_more, find_rows());
@@ -165,9 +202,11 @@ class ScanStage final : public RowExpander {
         for (std::uint64_t bits = live_bits(next_, until); bits != 0; bits &= bits - 1)
           add(table_->element_of(next_ + static_cast<table::RowNumber>(std::countr_zero(bits))));
         next_ = is_skipping_ ? rows_->next_changed(until, run_end_) : until;
+        if (labelled_ != nullptr) next_ = labelled_->next(next_, run_end_);
       }
     }
     context_.counters().rows_scanned += found_.size() - before;
+    returned_ += found_.size() - before;
     return found_.size() - before;
   }
 
@@ -196,6 +235,16 @@ class ScanStage final : public RowExpander {
   table::RowNumber end_ = 0;
   /// A write waits for the end of its input, so these do not change during the scan.
   std::span<const Element> created_;
+
+  // With Scan::labels.
+  LabelReader* labels_ = nullptr;
+  const index::LabelledRows* labelled_ = nullptr;
+  std::uint64_t returned_ = 0;
+  /// The rows that only the statement has given the labels, as of a position in its log, and the
+  /// same by Draft::number.
+  std::vector<Element> joined_;
+  std::vector<bool> has_joined_;
+  std::size_t log_size_ = 0;
 };
 
 }  // namespace

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <map>
 #include <memory_resource>
+#include <set>
 #include <unordered_map>
 
 #include "query/runtime/eval/primitives.h"
@@ -25,6 +26,8 @@ struct PendingUpdate {
   /// If set, the element loses the properties that are not assigned.
   const UpdateItem* replaced_by = nullptr;
   std::vector<const UpdateItem*> label_changes = {};
+  /// What the values of those items have named.
+  std::map<const UpdateItem*, std::set<std::string>> dynamic_labels = {};
 };
 
 class UpdateStage final : public Stage {
@@ -154,6 +157,12 @@ class UpdateStage final : public Stage {
     if (item.kind >= UpdateItem::Kind::add_labels) {
       std::erase(update.label_changes, &item);
       update.label_changes.push_back(&item);
+      if (!value.is(Type::list)) return Unit{};
+      for (const Datum& label : value.elements()) {
+        BRAID_TRY(context_.budget.step());
+        if (update.dynamic_labels[&item].emplace(label.text()).second)
+          BRAID_TRY(memory_.grow(kEntryBytes + label.text().size()));
+      }
       return Unit{};
     }
     if (item.kind == UpdateItem::Kind::set_property)
@@ -193,6 +202,10 @@ class UpdateStage final : public Stage {
       writer.set_span(item->span);
       const bool adds = item->kind == UpdateItem::Kind::add_labels;
       BRAID_TRY(located(writer.set_labels(update.element, item->names, adds), item->span));
+      const auto more = update.dynamic_labels.find(item);
+      if (more == update.dynamic_labels.end()) continue;
+      const std::vector<std::string> labels(more->second.begin(), more->second.end());
+      BRAID_TRY(located(writer.set_labels(update.element, labels, adds), item->span));
     }
     return Unit{};
   }

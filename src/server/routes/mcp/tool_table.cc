@@ -98,6 +98,7 @@ constexpr Note kNotes[] = {
     {"revert", kModifies, "`commit` is a commit id from `commits_list`, a tag or a branch's head."},
     {"tag_create", kAdds, "Review and merge a tag to get exactly what you saw."},
     {"kv_put", kModifies, "Keys are outside the graph, and are the same on all branches."},
+    {"schema_propose", kReads, "Review the text with `schema_plan`, then apply it with `convert`."},
     {"schema_plan", kReads, "Read the current text with `schema`, and pass it with your changes."},
     {"schema_apply", kModifies,
      "Types and properties that the text lacks are dropped, so call `schema_plan` first."},

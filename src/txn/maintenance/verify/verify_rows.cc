@@ -10,6 +10,7 @@
 #include "storage/index/index_store.h"
 #include "storage/manifest/hidden_branch.h"
 #include "storage/table/effects.h"
+#include "storage/table/named_constraints.h"
 #include "txn/commit/replay.h"
 
 namespace braid::verify {
@@ -459,9 +460,9 @@ bool VerifiedRows::can_be_checked(const Table& table) const {
 
 void VerifiedRows::finish(const manifest::Branch& branch, const schema::Schema& schema) {
   if (branch.forks.empty()) check_hash(branch, schema);
-  for (const schema::NodeType& type : schema.node_types()) check_uniques(branch, type);
+  for (const schema::NodeType& type : schema.node_types()) check_constraints(branch, type);
   for (const schema::EdgeType& type : schema.edge_types()) {
-    check_uniques(branch, type);
+    check_constraints(branch, type);
     check_ends(branch, type, schema);
   }
   if (manifest::is_hidden(branch.name)) return;
@@ -471,10 +472,19 @@ void VerifiedRows::finish(const manifest::Branch& branch, const schema::Schema& 
     count_rows({branch.incarnation, type.id});
 }
 
-void VerifiedRows::check_uniques(const manifest::Branch& branch, const schema::RecordType& type) {
+void VerifiedRows::check_constraints(const manifest::Branch& branch,
+                                     const schema::RecordType& type) {
   const Table table{branch.incarnation, type.id};
-  if (type.uniques.empty() || !can_be_checked(table)) return;
+  if ((type.uniques.empty() && !type.has_named_value_constraints) || !can_be_checked(table)) return;
   const std::vector<const LiveRow*> rows = shown(table);
+  for (std::size_t i = 0; type.has_named_value_constraints && i < rows.size(); ++i) {
+    const table::RowChange change{table::ChangeKind::insert, {}, rows[i]->as(type)};
+    const Status valid = table::validate_named({type, change, table::kNoOrdinal});
+    if (valid) continue;
+    note_(Error(ErrorCode::corrupt, "a row breaks a constraint: " + valid.error().message(),
+                valid.error().details())
+              .with("branch", branch.name));
+  }
   for (const std::vector<schema::Member>& members : type.uniques) {
     std::unordered_map<std::string, const LiveRow*> holders;
     for (const LiveRow* const row : rows) {

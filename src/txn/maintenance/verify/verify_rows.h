@@ -125,7 +125,7 @@ class VerifiedRows {
   void check_hash(const manifest::Branch& branch, const schema::Schema& schema);
   void check_ends(const manifest::Branch& branch, const schema::EdgeType& type,
                   const schema::Schema& schema);
-  void check_uniques(const manifest::Branch& branch, const schema::RecordType& type);
+  void check_constraints(const manifest::Branch& branch, const schema::RecordType& type);
   /// Whether rows of the table, or of what it was forked from, may be missing here.
   bool is_unknown(const Table& table) const;
   /// The same of one branch alone, as of a position.

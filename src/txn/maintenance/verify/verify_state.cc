@@ -174,7 +174,7 @@ bool VerifiedState::may_be_erased(std::string_view key) const {  // G8
 }
 
 bool VerifiedState::may_be_left(std::string_view key) const {
-  if (is_unread(key)) return true;
+  if (is_unread(key) || state::is_early_entry(key, image_.applied.position)) return true;
   const auto unique = state::decode_unique_key(key);
   return unique && unique->position <= floor_of(unique->table, unique->branch, unique->position);
 }

@@ -127,6 +127,8 @@ class SchemalessRows {
 
   std::optional<Error> read_columns(Value& data) {
     Value::Object object;
+    object.names.reserve(table_.properties.size());
+    object.values.reserve(table_.properties.size());
     for (const std::size_t column : table_.properties) {
       const Cell& cell = row_.cells[column];
       const HeaderField& field = header_.fields[column];

@@ -13,6 +13,7 @@
 #include "formats/input/tabular/mapping/cells.h"
 #include "formats/input/tabular/mapping/endpoints.h"
 #include "formats/input/tabular/mapping/names.h"
+#include "storage/schema/default_value.h"
 
 namespace braid::tabular {
 namespace {
@@ -209,7 +210,9 @@ class TypedRows {
       if (property.type.kind == columnar::ScalarKind::json && cell.kind == Cell::Kind::kString &&
           !header_.is_json)
         cell.kind = Cell::Kind::kQuoted;
-      auto problem = read_cell(cell, columns_[column], property.type, row_.line, warnings_, value);
+      std::optional<columnar::PropertyType> storage;
+      auto problem = read_cell(cell, columns_[column], schema::written_type(property, storage),
+                               row_.line, warnings_, value);
       cell.kind = kind;
       if (problem) {
         problem->message = binding.type->name + '.' + property.name + ": " + problem->message;

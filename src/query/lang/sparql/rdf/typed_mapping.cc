@@ -245,7 +245,8 @@ class TypedMapping final : public Mapping {
     for (std::size_t i = 0; i < cells.values.size(); ++i) {
       const schema::Property& property = node.type->properties[i];
       const Value::List& values = cells.values[i];
-      if (!cells.changed.contains(i) && (!is_new || property.type.nullable)) continue;
+      const bool is_optional = property.type.nullable || !property.default_value.is_null();
+      if (!cells.changed.contains(i) && (!is_new || is_optional)) continue;
       if (property.type.shape == Shape::list && !(values.empty() && property.type.nullable)) {
         row.assigned.emplace_back(i, values);
       } else if (values.size() > 1) {

@@ -71,6 +71,7 @@ std::optional<db::Value> moment_value(const temporal::Moment& moment) {
 }
 
 db::Value temporal_value(Value::Tag tag, const std::string& text) {
+  if (tag == Value::Tag::kPoint) return db::Value(text);
   std::optional<db::Value> value;
   if (tag == Value::Tag::kDuration) {
     if (const auto duration = temporal::parse_duration(text)) value = duration_value(*duration);

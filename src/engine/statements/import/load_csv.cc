@@ -1,0 +1,165 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "engine/statements/import/load_csv.h"
+
+#include <algorithm>
+#include <map>
+#include <optional>
+#include <set>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "engine/statements/import/import_file.h"
+#include "formats/input/decompress.h"
+#include "formats/input/tabular/csv/plain_rows.h"
+#include "formats/input/tabular/open_input.h"
+#include "query/plan/external_calls.h"
+#include "query/runtime/built_in_procedure.h"
+
+namespace braid::engine {
+namespace {
+
+class CsvCursor final : public runtime::ProcedureCursor {
+  using Datum = datum::Datum;
+
+ public:
+  CsvCursor(runtime::Context& context, const OpenOptions& options, const Caller* caller)
+      : context_(context),
+        options_(options),
+        caller_(caller),
+        buffers_(context.budget),
+        memory_(context.budget) {}
+
+  Status start(const Datum::List& arguments) override {
+    if (!arguments[0].is(datum::Type::string))
+      return datum::wrong_type("LOAD CSV", "a URL as a String", arguments[0]);
+    rows_.reset();
+    memory_.clear();
+    columns_.clear();
+    warned_.clear();
+    decoding_ = {};
+    width_ = 0;
+    has_header_ = arguments[1].is_true();
+    BRAID_ASSIGN(LoadSource source,
+                 open_import_file(options_.import_directory, caller_, arguments[0].text()));
+    BRAID_ASSIGN(tabular::Input input, tabular::input_of(std::move(source)));
+    load::count_decoder_memory(input.bytes,
+                               [this](std::uint64_t bytes) { return memory_.grow(bytes); });
+    BRAID_TRY(tabular::decode_text(input, decoding_));
+    file_ = Datum::string(input.name);
+    std::optional<char> delimiter;
+    if (!arguments[2].is_null()) delimiter = arguments[2].text().front();
+    rows_.emplace(input.name, std::move(input.bytes), delimiter,
+                  [this](std::uint64_t bytes) -> Status {
+                    BRAID_TRY(context_.budget.poll());
+                    return buffers_.resize(bytes);
+                  });
+    if (!has_header_) return Unit{};
+    BRAID_ASSIGN(const bool has_row, read_row());
+    return has_row ? take_header() : Unit{};
+  }
+
+  Result<bool> next(Datum::List& row) override {
+    BRAID_ASSIGN(const bool has_row, read_row());
+    if (!has_row) return false;
+    row[0] = has_header_ ? as_map() : as_list();
+    row[1] = Datum::natural(rows_->line());
+    row[2] = file_;
+    return true;
+  }
+
+ private:
+  /// Reports the first row of the file that has this problem.
+  void warn(std::string_view problem) {
+    constexpr std::size_t kWarningsMax = 20;
+    if (!warned_.insert(problem).second || context_.warnings.size() >= kWarningsMax) return;
+    std::string text = fmt::format("{}, line {}: {}", file_.text(), rows_->line(), problem);
+    if (std::ranges::count(context_.warnings, text) == 0)
+      context_.warnings.push_back(std::move(text));
+  }
+
+  Result<bool> read_row() {
+    BRAID_ASSIGN(const bool has_row, rows_->next());
+    if (!has_row) return false;
+    const tabular::csv::SplitRow& row = rows_->row();
+    BRAID_TRY(context_.budget.step(std::max(row.fields, width_)));
+    if (!decoding_.all().empty()) warn("the file is not UTF-8 and was read as Windows-1252");
+    if (width_ != 0) return true;
+    width_ = row.fields;
+    if (width_ == 1 && row.text.find_first_of(",;\t|") != std::string_view::npos)
+      warn("the row was read as one field; if it has several, give their FIELDTERMINATOR");
+    return true;
+  }
+
+  Status take_header() {
+    header_ = rows_->row().text;
+    named_width_ = rows_->row().filled;
+    for (std::size_t i = 0; i < named_width_; ++i) {
+      const std::string_view name = rows_->cells()[i].text;
+      if (name.empty()) {
+        warn("a column has no name and is ignored");
+      } else if (!columns_.insert_or_assign(std::string(name), i).second) {
+        warn("several columns have the same name, and only the last is read");
+      } else if (name.starts_with(' ') || name.ends_with(' ')) {
+        warn("the spaces around a column name are part of that name");
+      }
+    }
+    return memory_.grow(2 * header_.size() + 3 * sizeof(std::string) * width_);
+  }
+
+  Datum field(std::size_t position) const {
+    const std::vector<tabular::Cell>& cells = rows_->cells();
+    if (position >= cells.size() || cells[position].kind == tabular::Cell::Kind::kNull) return {};
+    return Datum::string(std::string(cells[position].text));
+  }
+
+  Datum as_list() const {
+    Datum::List fields(rows_->cells().size());
+    for (std::size_t i = 0; i < fields.size(); ++i) fields[i] = field(i);
+    return Datum::list(std::move(fields));
+  }
+
+  Datum as_map() {
+    const tabular::csv::SplitRow& row = rows_->row();
+    if (row.filled > named_width_) {
+      warn(
+          "the row has more fields than the header, and extra fields are ignored; quote the "
+          "values that contain the delimiter");
+    }
+    if (row.fields < named_width_)
+      warn("the row has fewer fields than the header, and missing fields are null");
+    if (row.text == header_) warn("the row repeats the header and was read as data");
+    Datum::Map entries;
+    entries.reserve(columns_.size());
+    for (const auto& [name, position] : columns_) entries.emplace_back(name, field(position));
+    return Datum::map(std::move(entries));
+  }
+
+  runtime::Context& context_;
+  const OpenOptions& options_;
+  const Caller* caller_;
+  datum::Reservation buffers_;
+  datum::Reservation memory_;
+  load::Warnings decoding_;
+  std::optional<tabular::csv::PlainRows> rows_;
+  Datum file_;
+  bool has_header_ = false;
+  std::string header_;
+  std::map<std::string, std::size_t> columns_;
+  /// The fields of the first row, and those up to the last name of the header.
+  std::size_t width_ = 0;
+  std::size_t named_width_ = 0;
+  std::set<std::string_view> warned_;
+};
+
+}  // namespace
+
+void serve_load_csv(runtime::Request& request, const OpenOptions& options, const Caller* caller) {
+  request.open_external = [&options, caller](const algebra::ProcedureCall& call,
+                                             runtime::Context& context) {
+    const bool is_csv = algebra::is_external(call, algebra::External::csv_rows);
+    return is_csv ? std::make_unique<CsvCursor>(context, options, caller) : nullptr;
+  };
+}
+
+}  // namespace braid::engine

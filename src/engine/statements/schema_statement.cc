@@ -1,0 +1,123 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "engine/statements/schema_statement.h"
+
+#include <utility>
+
+#include "engine/core/graph_core.h"
+#include "engine/core/merges.h"
+#include "engine/core/snapshot_core.h"
+#include "engine/statements/front_end.h"
+#include "engine/statements/statement_write.h"
+#include "query/lang/cypher/schema_command.h"
+#include "txn/merge/named_operation.h"
+
+namespace braid::engine {
+namespace {
+
+Status check_schema_permission(GraphCore& core, const MutateOptions& options) {
+  BRAID_TRY(Permit(core, options.caller)
+                .check(need::on_target(Action::kSchemaApply, {}, options.branch, "apply_schema")));
+  BRAID_ASSIGN(const write::Writer* const writer, core.writer());
+  return writer->authorise(write::Method::apply_schema, options);
+}
+
+Result<schema::NamedEdit> evaluate_command(GraphCore& core, const cypher::SchemaCommand& command,
+                                           const Parameters& parameters,
+                                           const MutateOptions& options) {
+  if (command.settings.empty() || command.defect)
+    return cypher::bind_command(command, parameters, {});
+  QueryOptions limits;
+  if (options.memory_bytes_max != 0) limits.memory_bytes_max = options.memory_bytes_max;
+  limits.time_ms_max = options.time_ms_max;
+  limits.cancellation = options.cancellation;
+  const std::string text = "RETURN " + command.settings + " AS settings";
+  BRAID_ASSIGN(const auto head, core.snapshot(options.branch, options.caller));
+  BRAID_ASSIGN(const QueryResult result,
+               head->run({text, {}, Language::kCypher}, parameters, limits));
+  return cypher::bind_command(command, parameters, result.rows.front().front());
+}
+
+}  // namespace
+
+std::shared_ptr<const CompiledQuery> find_schema_statement(GraphCore& core, const QueryText& query,
+                                                           std::string_view branch) {
+  if (query.language != Language::kCypher) return nullptr;
+  if (query.text.size() > QueryCache::kTextBytesMax) {  // it would be compiled twice
+    const std::string text = schema::folded_name(query.text);
+    if (text.find("index") == std::string::npos && text.find("constraint") == std::string::npos)
+      return nullptr;
+  }
+  const auto catalog = head_catalog(core, branch);
+  if (!catalog) return nullptr;
+  const auto compiled = core.queries().compile(query, *catalog);
+  return compiled && (*compiled)->schema_command() != nullptr ? *compiled : nullptr;
+}
+
+bool is_optional_schema_statement(const CompiledQuery& compiled) {
+  const cypher::SchemaCommand* const command = compiled.schema_command();
+  return command != nullptr && command->edit.creates_range_index() &&
+         compiled.catalog()->schema().is_schemaless();
+}
+
+std::string skipped_index_warning(const Error& cause) {
+  return "the index was not declared (" + cause.message() +
+         "); a schemaless graph indexes every property without it";
+}
+
+Error schema_statement_not_alone() {
+  return Error(ErrorCode::unsupported,
+               "a transaction that creates or drops indexes or constraints can do nothing else")
+      .with("reason", "ForbiddenDueToTransactionType")
+      .with("remedy", "run these statements in a transaction of their own");
+}
+
+Result<BoundSchemaStatement> bind_schema_statement(GraphCore& core, const CompiledQuery& compiled,
+                                                   const Parameters& parameters,
+                                                   const MutateOptions& options) {
+  const cypher::SchemaCommand& command = *compiled.schema_command();
+  const Status allowed = check_schema_permission(core, options);
+  if (is_optional_schema_statement(compiled)) {
+    if (!allowed && allowed.error().code() == ErrorCode::denied)
+      return BoundSchemaStatement{std::nullopt, {skipped_index_warning(allowed.error())}};
+    if (command.defect)
+      return BoundSchemaStatement{std::nullopt, {skipped_index_warning(*command.defect)}};
+  }
+  if (!allowed) return allowed.error();
+  BRAID_TRY(compiled.bind(parameters));
+  Result<schema::NamedEdit> edit = evaluate_command(core, command, parameters, options);
+  if (!edit) return edit.error().at(command.edit.declaration.span);
+  return BoundSchemaStatement{*std::move(edit), {}};
+}
+
+Result<StatementResult> commit_schema_edits(GraphCore& core, write::Method method,
+                                            std::span<const schema::NamedEdit> edits,
+                                            const base::Digest& request,
+                                            const MutateOptions& options) {
+  history::Store store = core.store();
+  store.budget =
+      std::make_shared<base::Budget>(core.env().clock, request_for_write(core, options).limits);
+  return run_schema_change(core, options.branch, [&]() -> Result<StatementResult> {
+    BRAID_ASSIGN(const write::Gateway gateway, core.enter(method, options));
+    return merge::commit_named_edits(gateway, store, edits, request, options);
+  });
+}
+
+Result<StatementResult> execute_schema_statement(GraphCore& core, const CompiledQuery& compiled,
+                                                 const QueryText& query,
+                                                 const Parameters& parameters,
+                                                 const MutateOptions& options) {
+  BRAID_ASSIGN(BoundSchemaStatement bound,
+               bind_schema_statement(core, compiled, parameters, options));
+  if (bound.edit) {
+    return commit_schema_edits(core, write::Method::mutate, {&*bound.edit, 1},
+                               statement_digest(query, parameters), options);
+  }
+  // An empty write, so that the key, fence and preconditions apply.
+  StatementResult result;
+  BRAID_ASSIGN(result.receipt,
+               core.write(core.mutation_request(query, parameters, options), options));
+  result.returned.warnings = std::move(bound.warnings);
+  return result;
+}
+
+}  // namespace braid::engine

@@ -1,0 +1,55 @@
+// SPDX-License-Identifier: Apache-2.0
+// The rows of a CSV file as they are written, for LOAD CSV. The statement gives the layout, so
+// unlike csv_source.h this detects no delimiter, header, title or comment.
+// Layer: input. Threads: one at a time.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "formats/input/tabular/csv/splitter.h"
+#include "formats/input/tabular/lookahead.h"
+
+namespace braid::tabular::csv {
+
+class PlainRows {
+ public:
+  /// Gets the size of the buffers before each read. Its error ends the reading.
+  using Charge = std::function<Status(std::uint64_t bytes)>;
+
+  /// `bytes` are UTF-8. Without a delimiter, it is that of a first line `sep=;`, or else a comma.
+  PlainRows(std::string name, load::ByteSource bytes, std::optional<char> delimiter, Charge charge);
+  PlainRows(const PlainRows&) = delete;
+  PlainRows& operator=(const PlainRows&) = delete;
+  ~PlainRows() = default;
+
+  /// Skips the rows whose fields are all empty. Errors: `parse_error` {file, line}.
+  Result<bool> next();
+  /// These describe the last row, until the next call.
+  const std::vector<Cell>& cells() const { return cells_; }
+  const SplitRow& row() const { return row_; }
+  std::uint64_t line() const { return chunk_line_ + row_.lines; }
+
+ private:
+  Status skip_preamble();
+  Status read_chunk();
+  void accept_backslash_quotes();
+  Error fault(std::string message, std::string remedy) const;
+
+  const std::string name_;
+  Lookahead in_;
+  std::optional<char> delimiter_;
+  const Charge charge_;
+  std::string chunk_;
+  std::uint64_t chunk_line_ = 1;
+  std::optional<Splitter> splitter_;
+  std::string requoted_;
+  std::optional<Splitter> requoted_splitter_;
+  SplitRow row_;
+  std::vector<Cell> cells_;
+};
+
+}  // namespace braid::tabular::csv

@@ -1,0 +1,170 @@
+// SPDX-License-Identifier: Apache-2.0
+// apoc.refactor.mergeNodes.
+#include <set>
+#include <tuple>
+
+#include "query/apoc/routine.h"
+#include "query/datum/functions/java_pattern.h"
+#include "query/datum/functions/value_counts.h"
+
+namespace braid::apoc {
+namespace {
+
+/// What happens to a property that both elements have.
+enum class Clash : std::uint8_t { overwrite, discard, combine };
+
+Result<Clash> clash_named(const Datum& value) {
+  const std::string_view name = value.is(Type::string) ? value.text() : "";
+  if (name == "overwrite" || name == "override") return Clash::overwrite;
+  if (name == "discard") return Clash::discard;
+  if (name == "combine") return Clash::combine;
+  return invalid_argument(
+      "`properties` must be 'overwrite', 'discard' or 'combine', or a map of these");
+}
+
+class NodeMerger {
+ public:
+  explicit NodeMerger(Routine& call) : call_(call), graph_(call.graph) {}
+
+  Status run() {
+    BRAID_TRY(configure(call_[1]));
+    BRAID_ASSIGN(const auto nodes, call_.elements_in(call_[0], Type::node));
+    if (nodes.empty()) return Unit{};
+    target_ = nodes.front();
+    BRAID_TRY(graph_.check_exists(target_));
+    members_.insert(nodes.begin(), nodes.end());
+    if (merges_edges_ && members_.size() > 1) BRAID_TRY(move_edges(target_));
+    for (const Element node : nodes) {
+      if (node == target_ || graph_.changes().is_deleted(node)) continue;
+      BRAID_ASSIGN(const Names labels, call_.labels(node));
+      BRAID_TRY(call_.writer().set_labels(target_, labels, true));
+      BRAID_TRY(move_edges(node));
+      BRAID_TRY(absorb(node, target_, Clash::overwrite));
+    }
+    return call_.emit({node_value(target_)});
+  }
+
+ private:
+  Status configure(const Datum& config) {
+    BRAID_TRY(check_options(config, {"properties", "mergeRels", "produceSelfRel",
+                                     "preserveExistingSelfRels", "singleElementAsArray"}));
+    BRAID_ASSIGN(merges_edges_, flag(config, "mergeRels", false));
+    BRAID_ASSIGN(makes_loops_, flag(config, "produceSelfRel", true));
+    BRAID_ASSIGN(keeps_loops_, flag(config, "preserveExistingSelfRels", true));
+    BRAID_ASSIGN(always_lists_, flag(config, "singleElementAsArray", false));
+    BRAID_ASSIGN(Datum rules, option(config, "properties"));
+    if (rules.is_null()) return Unit{};
+    if (!rules.is(Type::map)) rules = Datum::map({{".*", rules}});
+    otherwise_ = Clash::overwrite;
+    for (const auto& [source, name] : rules.entries()) {
+      BRAID_ASSIGN(const Clash clash, clash_named(name));
+      if (source == ".*") {
+        otherwise_ = clash;
+        continue;
+      }
+      constexpr std::uint64_t kPatternBytes = 65'536;
+      BRAID_TRY(call_.memory.grow(kPatternBytes));
+      BRAID_TRY(call_.budget.poll());
+      BRAID_ASSIGN(auto pattern, functions::JavaPattern::compile(source));
+      rules_.emplace_back(std::move(pattern), clash);
+    }
+    return Unit{};
+  }
+
+  Result<Clash> clash_of(std::string_view name, Clash usual) const {
+    std::optional<Clash> found;
+    for (const auto& [pattern, clash] : rules_) {
+      if (pattern.source() == name) return clash;
+      BRAID_ASSIGN(const bool matches, pattern.matches(name));
+      if (matches && !found) found = clash;
+    }
+    return found.value_or(otherwise_.value_or(usual));
+  }
+
+  /// Moves the properties, and deletes `from`. A node is not detached, so the statement fails if a
+  /// row rule hides one of its edges.
+  Status absorb(Element from, Element into, Clash usual) {
+    BRAID_ASSIGN(Datum::Map properties, graph_.properties(from));
+    for (auto& [text, value] : properties) {
+      BRAID_TRY(call_.budget.step(1 + rules_.size()));
+      BRAID_ASSIGN(const Datum present, graph_.property(into, text));
+      BRAID_ASSIGN(const Clash clash, present.is_null() ? Clash::overwrite : clash_of(text, usual));
+      if (clash == Clash::discard) continue;
+      if (clash == Clash::combine) {
+        BRAID_ASSIGN(value, combined(present, value));
+      }
+      runtime::GraphWriter::PropertyName name{text};
+      BRAID_TRY(call_.writer().set_property(into, name, std::move(value), /*is_copied=*/true));
+    }
+    return call_.writer().remove(from, /*detach=*/false);
+  }
+
+  Result<Datum> combined(const Datum& first, const Datum& second) {
+    functions::ValueCounts values(call_.budget);
+    BRAID_TRY(values.add(items_of(first)));
+    BRAID_TRY(values.add(items_of(second)));
+    const bool is_list =
+        always_lists_ || (first.is(Type::list) && !graph_.schema().is_schemaless());
+    return values.distinct().size() == 1 && !is_list ? values.distinct()[0]
+                                                     : Datum::list(values.distinct());
+  }
+
+  Status move_edges(Element node) {
+    std::vector<Hop> hops;
+    BRAID_TRY(call_.append_hops(node, {}, Direction::both, hops));
+    call_.sort_hops(hops);
+    for (const Hop& hop : hops) {
+      const bool stays = node == target_;
+      const bool is_loop = members_.contains(hop.node);
+      // An edge between the target and another member moves with that member.
+      if (stays && is_loop && (hop.node != node || keeps_loops_)) continue;
+      if (is_loop && !makes_loops_) {
+        BRAID_TRY(call_.writer().remove(hop.edge, false));
+        continue;
+      }
+      BRAID_ASSIGN(const Element start, graph_.end_of(hop.edge, true));
+      const Element other = is_loop ? target_ : hop.node;
+      BRAID_TRY(start == node ? place(hop.edge, target_, other, stays)
+                              : place(hop.edge, other, target_, stays));
+    }
+    return Unit{};
+  }
+
+  Status place(Element edge, Element from, Element to, bool stays) {
+    constexpr std::uint64_t kEntryBytes = 128;
+    BRAID_ASSIGN(const Names type, call_.labels(edge));
+    BRAID_TRY(call_.memory.grow(kEntryBytes + type[0].size()));
+    const auto [kept, is_first] = edges_.try_emplace({type[0], from, to}, edge);
+    if (stays && is_first) return Unit{};
+    if (is_first || !merges_edges_) {
+      runtime::GraphWriter::NewRows kind{type};
+      BRAID_ASSIGN(kept->second, call_.writer().create_edge(kind, from, to));
+    }
+    return absorb(edge, kept->second, Clash::combine);
+  }
+
+  Routine& call_;
+  runtime::GraphView& graph_;
+  bool merges_edges_ = false;
+  bool makes_loops_ = true;
+  bool keeps_loops_ = true;
+  bool always_lists_ = false;
+  std::vector<std::pair<functions::JavaPattern, Clash>> rules_;
+  std::optional<Clash> otherwise_;
+  Element target_ = runtime::kNoElement;
+  std::set<Element> members_;
+  /// The edges of the target, by type and ends.
+  std::map<std::tuple<std::string, Element, Element>, Element> edges_;
+};
+
+}  // namespace
+
+Procedures refactor_procedures() {
+  return {define({"apoc.refactor.mergeNodes",
+                  {{"nodes", Type::list}, {"config", Type::map}},
+                  1,
+                  {{"node", Type::node}}},
+                 [](Routine& call) { return NodeMerger(call).run(); })};
+}
+
+}  // namespace braid::apoc

@@ -1,0 +1,21 @@
+// SPDX-License-Identifier: Apache-2.0
+// The families of procedures in docs/languages/apoc.md.
+// Layer: apoc. Threads: any.
+#pragma once
+
+#include <vector>
+
+#include "query/runtime/built_in_procedure.h"
+
+namespace braid::apoc {
+
+using Procedures = std::vector<runtime::BuiltInProcedure>;
+
+Procedures create_procedures();
+Procedures declaration_procedures();
+Procedures expand_procedures();
+Procedures meta_procedures();
+Procedures refactor_procedures();
+Procedures system_procedures();
+
+}  // namespace braid::apoc

@@ -1,0 +1,16 @@
+// SPDX-License-Identifier: Apache-2.0
+// Datums as JSON text.
+// Layer: datum. Threads: pure functions.
+#pragma once
+
+#include <string_view>
+
+#include "query/datum/datum.h"
+
+namespace braid::functions {
+
+Result<datum::Datum> from_json(std::string_view text, datum::Budget& budget);
+/// A String. `type_error` if the value contains a node or edge.
+Result<datum::Datum> to_json(const datum::Datum& value, datum::Budget& budget);
+
+}  // namespace braid::functions

@@ -1,0 +1,51 @@
+// SPDX-License-Identifier: Apache-2.0
+// The rows of one fragment of a schemaless table that have a label or edge type, from the
+// fragment's index file. They include rows that were later replaced or deleted.
+// Layer: index. Threads: one.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+
+#include "storage/index/index_store.h"
+#include "storage/table/row_numbers.h"
+
+namespace braid::index {
+
+class LabelEntries {
+ public:
+  /// `image` and `store` outlive the result.
+  static Result<LabelEntries> open(const table::Image& image, const table::PinnedFragment& pinned,
+                                   const std::string& label, IndexStore& store);
+
+  const table::Fragment& fragment() const { return *rows_; }
+  // For a label that is longer than an index key, these two include others with the same start.
+  std::uint64_t size() const { return end_ - begin_; }
+  /// Ascending. Requires: position < size().
+  Result<std::uint32_t> ordinal(std::uint64_t position);
+
+  /// Calls `visit(first, count)` for ascending runs of exactly the rows with the label.
+  Status for_each_run(const std::function<void(std::uint32_t, std::uint32_t)>& visit,
+                      const table::MayGoOn& may_go_on);
+
+ private:
+  LabelEntries() = default;
+  Status seek(bool repairs);
+  Result<bool> has_label(std::uint32_t row) const;
+
+  IndexStore* store_ = nullptr;
+  const schema::RecordType* type_ = nullptr;
+  std::shared_ptr<const table::Pin> pin_;
+  std::shared_ptr<const table::Fragment> rows_;
+  std::string label_;
+  std::optional<IndexFile> file_;
+  std::uint64_t begin_ = 0;
+  std::uint64_t end_ = 0;
+  IndexBlock block_;
+  std::uint64_t block_number_ = UINT64_MAX;
+};
+
+}  // namespace braid::index

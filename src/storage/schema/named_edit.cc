@@ -1,0 +1,113 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "storage/schema/named_edit.h"
+
+#include <algorithm>
+
+#include <fmt/format.h>
+
+#include "base/util/hash.h"
+#include "storage/schema/named_rules.h"
+#include "storage/schema/named_syntax.h"
+
+namespace braid::schema {
+namespace {
+
+bool has_same_subject(const NamedDeclaration& a, const NamedDeclaration& b) {
+  return a.is_edge == b.is_edge && std::ranges::is_permutation(a.labels, b.labels) &&
+         a.properties == b.properties;
+}
+
+/// Whether `present` makes `wanted` redundant. The settings of an index are not compared.
+bool provides(const NamedDeclaration& present, const NamedDeclaration& wanted) {
+  return has_same_subject(present, wanted) &&
+         ((present.kind == wanted.kind && present.types == wanted.types) ||
+          (present.is_unique() && wanted.kind == NamedDeclaration::Kind::range));
+}
+
+bool excludes(const NamedDeclaration& present, const NamedDeclaration& wanted) {
+  return has_same_subject(present, wanted) &&
+         (present.kind == wanted.kind || (present.is_unique() && wanted.is_unique()));
+}
+
+/// The reasons are the last parts of Neo4j's status codes.
+Error already_declared(const NamedDeclaration& present, const NamedDeclaration& wanted) {
+  std::string reason = present.is_constraint() ? "Constraint" : "Index";
+  if (present.name == wanted.name)
+    reason = provides(present, wanted) ? "EquivalentSchemaRule" : reason + "WithName";
+  return Error(ErrorCode::already_exists, fmt::format("`{}` already exists", print(present)))
+      .with("name", present.name)
+      .with("reason", reason + "AlreadyExists")
+      .with("remedy",
+            provides(present, wanted) ? "add IF NOT EXISTS, or drop it first" : "drop it first");
+}
+
+Status create_named(Document& document, const NamedEdit& edit, std::vector<std::string>& warnings) {
+  const NamedDeclaration& wanted = edit.declaration;
+  BRAID_TRY(check_named(wanted));
+  std::vector<NamedDeclaration>& all = document.named;
+  auto found = std::ranges::find(all, wanted.name, &NamedDeclaration::name);
+  if (found == all.end())
+    found = std::ranges::find_if(all, [&](const auto& one) { return provides(one, wanted); });
+  if (found != all.end()) {
+    // An index cannot stand in for a constraint. Creating a range index again is never an error.
+    const bool is_skipped =
+        edit.creates_range_index() ||
+        (edit.is_conditional && (found->is_constraint() || !wanted.is_constraint()));
+    if (!is_skipped) return already_declared(*found, wanted);
+    if (!edit.is_conditional || *found != wanted)
+      warnings.push_back(fmt::format("nothing was created: `{}` already exists", print(*found)));
+    return Unit{};
+  }
+  found = std::ranges::find_if(all, [&](const auto& one) { return excludes(one, wanted); });
+  if (found != all.end()) return already_declared(*found, wanted);
+  all.push_back(wanted);
+  return Unit{};
+}
+
+Status drop_named(Document& document, const NamedEdit& edit) {
+  const bool is_constraint = edit.action == NamedEdit::Action::drop_constraint;
+  const std::string& name = edit.declaration.name;
+  const auto found = std::ranges::find(document.named, name, &NamedDeclaration::name);
+  const bool exists = found != document.named.end();
+  if (exists && found->is_constraint() == is_constraint) {
+    document.named.erase(found);
+    return Unit{};
+  }
+  const char* const reason = is_constraint ? "ConstraintDropFailed" : "IndexDropFailed";
+  if (exists && found->is_unique()) {
+    return Error(ErrorCode::bad_request,
+                 fmt::format("the index `{}` belongs to a constraint", name),
+                 {{"name", name}, {"reason", reason}, {"remedy", "use DROP CONSTRAINT"}});
+  }
+  if (edit.is_conditional) return Unit{};
+  return Error(ErrorCode::not_found,
+               fmt::format("there is no {} `{}`", is_constraint ? "constraint" : "index", name),
+               {{"name", name},
+                {"reason", reason},
+                {"remedy", fmt::format("add IF EXISTS, or list the names with SHOW {}",
+                                       is_constraint ? "CONSTRAINTS" : "INDEXES")}});
+}
+
+}  // namespace
+
+std::string generated_name(NamedDeclaration declaration) {
+  declaration.name.clear();
+  return fmt::format("{}_{:012x}", declaration.is_constraint() ? "constraint" : "index",
+                     base::xxh3_128(print(declaration)).low >> 16U);
+}
+
+Result<std::vector<std::string>> apply_edits(Document& document, std::span<const NamedEdit> edits) {
+  std::vector<std::string> warnings;
+  for (const NamedEdit& edit : edits) {
+    if (edit.action == NamedEdit::Action::create) {
+      BRAID_TRY(create_named(document, edit, warnings));
+    } else if (edit.action == NamedEdit::Action::drop_all_indexes) {
+      std::erase_if(document.named, [](const auto& one) { return !one.is_constraint(); });
+    } else {
+      BRAID_TRY(drop_named(document, edit));
+    }
+  }
+  return warnings;
+}
+
+}  // namespace braid::schema

@@ -1,0 +1,188 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "storage/schema/named_syntax.h"
+
+#include <algorithm>
+#include <array>
+#include <set>
+#include <utility>
+#include <vector>
+
+#include <fmt/format.h>
+
+#include "storage/schema/printer.h"
+#include "storage/schema/search_annotations.h"
+#include "storage/schema/token_reader.h"
+
+namespace braid::schema {
+namespace {
+
+// In the order of their enumerations. These words are stored.
+constexpr std::array<std::string_view, 10> kNamedKindWords = {
+    "unique", "key", "required", "type", "range", "text", "point", "lookup", "fulltext", "vector"};
+constexpr std::array<std::string_view, 11> kValueTypeWords = {
+    "Bool", "String",        "Integer",  "Float",    "Date", "LocalTime",
+    "Time", "LocalDateTime", "DateTime", "Duration", "Point"};
+constexpr std::array<std::string_view, 2> kMetricWords = {"l2", "cosine"};
+constexpr std::array<std::string_view, 2> kElementWords = {"node", "edge"};
+constexpr std::array<std::string_view, 1> kOnWord = {"on"};
+
+/// Returns the index of the next token in `words`.
+Result<std::size_t> read_choice(TokenReader& tokens, std::span<const std::string_view> words) {
+  BRAID_ASSIGN(const Token token, tokens.next());
+  const auto found = std::ranges::find(words, token.text);
+  if (token.kind == TokenKind::string || found == words.end()) {
+    return expected(token,
+                    fmt::format("{}{}", words.size() > 1 ? "one of " : "", fmt::join(words, ", ")));
+  }
+  return static_cast<std::size_t>(found - words.begin());
+}
+
+Result<Token> read_quotable(TokenReader& tokens, std::string_view what) {
+  BRAID_ASSIGN(Token token, tokens.next());
+  if (token.kind != TokenKind::identifier && token.kind != TokenKind::type_name &&
+      token.kind != TokenKind::string)
+    return expected(token, what);
+  return token;
+}
+
+Result<std::vector<std::string>> read_quotables(TokenReader& tokens, std::string_view separator,
+                                                std::string_view what) {
+  std::vector<std::string> names;
+  for (bool has_more = true; has_more;) {
+    BRAID_ASSIGN(Token name, read_quotable(tokens, what));
+    names.push_back(std::move(name.text));
+    BRAID_ASSIGN(has_more, tokens.take_symbol(separator));
+  }
+  return names;
+}
+
+Status read_value_types(TokenReader& tokens, NamedDeclaration& out) {
+  std::set<ValueType> types;
+  for (bool has_more = true; has_more;) {
+    BRAID_ASSIGN(const bool is_list, tokens.take_symbol("["));
+    BRAID_ASSIGN(const std::size_t kind, read_choice(tokens, kValueTypeWords));
+    if (is_list) BRAID_TRY(tokens.expect_symbol("]", "\"]\""));
+    types.insert({is_list, static_cast<ValueType::Kind>(kind)});
+    BRAID_ASSIGN(has_more, tokens.take_symbol("|"));
+  }
+  out.types.assign(types.begin(), types.end());
+  return Unit{};
+}
+
+Status read_search_settings(TokenReader& tokens, NamedDeclaration& out) {
+  const bool is_text = out.kind == NamedDeclaration::Kind::fulltext;
+  if (is_text) out.analyzer = kDefaultAnalyzer;
+  BRAID_ASSIGN(const bool has_settings, tokens.take_symbol("("));
+  if (!has_settings) return Unit{};
+  if (is_text) {
+    BRAID_ASSIGN(Token analyzer, read_quotable(tokens, "an analyzer such as \"english\""));
+    out.analyzer = std::move(analyzer.text);
+  } else {
+    BRAID_ASSIGN(const std::size_t metric, read_choice(tokens, kMetricWords));
+    out.metric = static_cast<Metric>(metric);
+    BRAID_ASSIGN(const bool has_dimensions, tokens.take_symbol(","));
+    if (has_dimensions) {
+      Place place;
+      BRAID_ASSIGN(const std::uint64_t count,
+                   tokens.expect_integer(place, "the number of dimensions"));
+      if (count == 0 || count > kIndexDimensionsMax) {
+        return Error(ErrorCode::parse_error,
+                     fmt::format("a vector index has 1 to {} dimensions", kIndexDimensionsMax))
+            .at(place.span);
+      }
+      out.dimensions = static_cast<std::uint32_t>(count);
+    }
+  }
+  BRAID_TRY(tokens.expect_symbol(")", "\")\""));
+  return Unit{};
+}
+
+std::string quoted_if_needed(const std::string& name) {
+  const auto is_initial = [](char c) {
+    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || c == '_';
+  };
+  const bool is_word =
+      !name.empty() && is_initial(name.front()) &&
+      std::ranges::all_of(name, [&](char c) { return is_initial(c) || (c >= '0' && c <= '9'); });
+  return is_word && name != "lookup" ? name : string_literal(name);
+}
+
+std::string quotables_text(const std::vector<std::string>& names, std::string_view separator) {
+  std::string out;
+  for (const std::string& name : names)
+    out.append(out.empty() ? "" : separator).append(quoted_if_needed(name));
+  return out;
+}
+
+}  // namespace
+
+Result<NamedDeclaration> parse_named(TokenReader& tokens, bool is_constraint) {
+  using Kind = NamedDeclaration::Kind;
+  NamedDeclaration out;
+  BRAID_ASSIGN(Token name, read_quotable(tokens, "a name"));
+  out.name = std::move(name.text);
+  out.span = name.span;
+  BRAID_TRY(read_choice(tokens, kOnWord));
+  BRAID_ASSIGN(const std::size_t element, read_choice(tokens, kElementWords));
+  out.is_edge = element == 1;
+  BRAID_ASSIGN(const bool is_lookup, tokens.next_is(TokenKind::identifier, "lookup"));
+  if (!is_lookup) {
+    BRAID_ASSIGN(out.labels, read_quotables(tokens, "|", "a label or edge type"));
+    BRAID_TRY(tokens.expect_symbol("(", "\"(\" and the names of properties"));
+    BRAID_ASSIGN(out.properties, read_quotables(tokens, ",", "a property's name"));
+    BRAID_TRY(tokens.expect_symbol(")", "\",\" and another property, or \")\""));
+  }
+  constexpr auto kFirstIndex = static_cast<std::size_t>(Kind::range);
+  const std::span<const std::string_view> words(kNamedKindWords);
+  BRAID_ASSIGN(
+      const std::size_t kind,
+      read_choice(tokens, is_constraint ? words.first(kFirstIndex) : words.subspan(kFirstIndex)));
+  out.kind = static_cast<Kind>(is_constraint ? kind : kFirstIndex + kind);
+  if (out.kind == Kind::type) BRAID_TRY(read_value_types(tokens, out));
+  if (out.kind == Kind::fulltext || out.kind == Kind::vector)
+    BRAID_TRY(read_search_settings(tokens, out));
+  return out;
+}
+
+std::string print(const NamedDeclaration& declaration) {
+  using Kind = NamedDeclaration::Kind;
+  std::string out = heading_of(declaration) + (declaration.is_edge ? " on edge " : " on node ");
+  if (!declaration.labels.empty()) {
+    out += fmt::format("{} ({}) ", quotables_text(declaration.labels, " | "),
+                       quotables_text(declaration.properties, ", "));
+  }
+  out += name_of(declaration.kind);
+  if (declaration.kind == Kind::type) out += " " + types_text(declaration.types);
+  if (declaration.kind == Kind::fulltext) out += "(" + string_literal(declaration.analyzer) + ")";
+  if (declaration.kind == Kind::vector) {
+    out += fmt::format("({}", kMetricWords[static_cast<std::size_t>(declaration.metric)]);
+    out += declaration.dimensions == 0 ? ")" : fmt::format(", {})", declaration.dimensions);
+  }
+  return out;
+}
+
+std::string heading_of(const NamedDeclaration& declaration) {
+  return (declaration.is_constraint() ? "constraint " : "index ") +
+         quoted_if_needed(declaration.name);
+}
+
+std::string subject_of(const NamedDeclaration& declaration) {
+  if (declaration.labels.empty()) return declaration.is_edge ? "Edge" : "Node";
+  return fmt::format("{}", fmt::join(declaration.labels, "|"));
+}
+
+std::string types_text(std::span<const ValueType> types) {
+  std::string out;
+  for (const ValueType& type : types) {
+    const std::string_view word = kValueTypeWords[static_cast<std::size_t>(type.kind)];
+    if (!out.empty()) out += " | ";
+    out += type.is_list ? fmt::format("[{}]", word) : std::string(word);
+  }
+  return out;
+}
+
+std::string_view name_of(NamedDeclaration::Kind kind) {
+  return kNamedKindWords[static_cast<std::size_t>(kind)];
+}
+
+}  // namespace braid::schema

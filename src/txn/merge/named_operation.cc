@@ -1,0 +1,79 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "txn/merge/named_operation.h"
+
+#include <algorithm>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "base/util/assert.h"
+#include "storage/schema/named_syntax.h"
+#include "txn/merge/revision_commit.h"
+#include "txn/merge/violations.h"
+
+namespace braid::merge {
+namespace {
+
+Error creation_failed(const std::vector<Violation>& violations) {
+  constexpr std::size_t kListedMax = 10;
+  const Violation& first = violations.front();
+  const schema::NamedDeclaration* const broken = first.declaration;
+  Error error = Error(ErrorCode::constraint_violation,
+                      "existing rows do not satisfy the " +
+                          (broken != nullptr ? schema::heading_of(*broken) : "schema"))
+                    .with("reason", "ConstraintCreationFailed")
+                    .with("constraint", first.constraint)
+                    .with("type", first.type_name())
+                    .with("field", first.property())
+                    .with("id", first.id)
+                    .with("violations", violations.size());
+  if (broken != nullptr) error = error.with("name", broken->name);
+  for (std::size_t i = 0; i < std::min(violations.size(), kListedMax); ++i) {
+    const Violation& one = violations[i];
+    error = error.with(fmt::format("violation_{}", i + 1),
+                       fmt::format("{} {}: {}", one.type_name(), one.id, one.message));
+  }
+  return error.with("remedy", "update or delete these rows, then create the constraint again");
+}
+
+Result<PlannedCommit> plan_named(const history::Store& store, const history::CommitView& target,
+                                 schema::Document document) {
+  const schema::Catalog& current = *target.version().catalog;
+  if (document.named == current.schema().document().named) return PlannedCommit();
+  schema::StableIds ids = current.ids();
+  ids.next_id = std::max(ids.next_id, target.root->catalogs->next_id());
+  BRAID_ASSIGN(schema::Schema schema, schema::resolve_stored(std::move(document)));
+  BRAID_ASSIGN(const schema::Catalog made, schema::Catalog::make(std::move(schema), ids));
+  // The commit uses exactly the catalog that recovery will read.
+  BRAID_ASSIGN(schema::Catalog decoded, schema::decode_catalog(schema::encode(made)));
+  const auto catalog = std::make_shared<const schema::Catalog>(std::move(decoded));
+  Draft draft(store, target.image, catalog->schema());
+  BRAID_TRY(draft.adopt_schema());
+  BRAID_ASSIGN(const std::vector<Violation> violations, find_violations(draft));
+  BRAID_TRY(store.poll());
+  if (!violations.empty()) return creation_failed(violations);
+  return PlannedCommit{std::move(draft).finish(), catalog};
+}
+
+}  // namespace
+
+Result<StatementResult> commit_named_edits(const write::Gateway& gateway,
+                                           const history::Store& store,
+                                           std::span<const schema::NamedEdit> edits,
+                                           const base::Digest& request,
+                                           const WriteOptions& options) {
+  StatementResult result;
+  const Planner plan =
+      [&](const history::CommitView& target) -> Result<std::optional<PlannedCommit>> {
+    schema::Document document = target.image.schema().document();
+    BRAID_ASSIGN(result.returned.warnings, schema::apply_edits(document, edits));
+    BRAID_ASSIGN(PlannedCommit planned, plan_named(store, target, std::move(document)));
+    return std::optional(std::move(planned));
+  };
+  BRAID_ASSIGN(std::optional<Receipt> receipt, commit_revision(gateway, request, options, plan));
+  BRAID_ASSERT(receipt.has_value());
+  result.receipt = *std::move(receipt);
+  return result;
+}
+
+}  // namespace braid::merge

@@ -1,0 +1,23 @@
+// SPDX-License-Identifier: Apache-2.0
+// Commits the statements that create or drop indexes and constraints.
+// Threads: as commit_revision().
+#pragma once
+
+#include <span>
+
+#include "base/util/hash.h"
+#include "storage/schema/named_edit.h"
+#include "txn/write/writer.h"
+
+namespace braid::merge {
+
+/// Applies the edits to the branch's newest schema, and checks the stored rows against the result.
+/// There is no commit if the schema stays the same. The result has warnings, and no rows.
+/// `store` carries the budget. Requires: the caller may change the schema.
+Result<StatementResult> commit_named_edits(const write::Gateway& gateway,
+                                           const history::Store& store,
+                                           std::span<const schema::NamedEdit> edits,
+                                           const base::Digest& request,
+                                           const WriteOptions& options);
+
+}  // namespace braid::merge
