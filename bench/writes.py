@@ -4,9 +4,9 @@
 
     PYTHONPATH=build/release/python python3 bench/writes.py
 
-SQLite runs in WAL mode with full sync. Its edges have foreign keys and an index on each end. Both
-get the same dictionaries and must end each step with the same totals. They take turns, each run
-has new files, and each figure is a median.
+SQLite runs in WAL mode with full sync. Its edges have foreign keys and an index on each end. It, a
+typed graph and a schemaless one get the same dictionaries and must end each step with the same
+totals. They take turns, each run has new files, and each figure is a median.
 """
 
 import argparse
@@ -72,25 +72,30 @@ def write_sqlite(peer: sqlite3.Connection, sql: str, rows: Rows, is_batch: bool)
 
 
 def measure(arguments: argparse.Namespace, count: int, is_batch: bool) -> dict[str, list[float]]:
-    """The seconds of Braid and of SQLite for each step."""
+    """The seconds of the typed graph, the schemaless one and SQLite for each step."""
     rows = [{"n": n, "other": (n * 7919 + 1) % count, "age": n % 90, "score": n / 7,
              "name": f"person-{n}"} for n in range(count)]
     clock: Callable[[], float] = time.process_time if arguments.cpu else time.perf_counter
-    seconds: dict[str, list[list[float]]] = {name: [[], []] for name in STEPS}
+    seconds: dict[str, list[list[float]]] = {name: [[], [], []] for name in STEPS}
     for _ in range(arguments.runs):
         with (tempfile.TemporaryDirectory(dir=arguments.directory) as folder,
-              braid.init(f"{folder}/g", "schemaless" if arguments.schemaless else SCHEMA) as graph,
+              braid.init(f"{folder}/g", SCHEMA) as typed,
+              braid.init(f"{folder}/l", "schemaless") as schemaless,
               contextlib.closing(sqlite3.connect(f"{folder}/s", isolation_level=None)) as peer):
             peer.executescript(TABLES)
-            writers = [functools.partial(write_braid, graph), functools.partial(write_sqlite, peer)]
-            for name, texts in STEPS.items():
+            writers = [functools.partial(write_braid, typed),
+                       functools.partial(write_braid, schemaless),
+                       functools.partial(write_sqlite, peer)]
+            for name, (statement, peer_statement) in STEPS.items():
+                texts = [statement, statement, peer_statement]
                 for write, text, taken in zip(writers, texts, seconds[name], strict=True):
                     start = clock()
                     write(text, rows, is_batch)
                     taken.append(clock() - start)
                 for cypher, sql in TOTALS.items():
-                    assert tuple(graph.query(cypher)[0]) == peer.execute(sql).fetchone(), name
-    return {name: [statistics.median(taken) for taken in both] for name, both in seconds.items()}
+                    for graph in (typed, schemaless):
+                        assert tuple(graph.query(cypher)[0]) == peer.execute(sql).fetchone(), name
+    return {name: [statistics.median(taken) for taken in runs] for name, runs in seconds.items()}
 
 
 def main() -> None:
@@ -98,19 +103,20 @@ def main() -> None:
     parser.add_argument("--commits", type=int, default=2000)
     parser.add_argument("--rows", type=int, default=100_000)
     parser.add_argument("--runs", type=int, default=5)
-    parser.add_argument("--schemaless", action="store_true")
     parser.add_argument("--cpu", action="store_true", help="measure CPU time, not elapsed time")
     parser.add_argument("--directory", default=".", help="a directory on the disk to measure")
     arguments = parser.parse_args()
     commits, rows = arguments.commits, arguments.rows
     print(f"Braid {braid.__version__}, SQLite {sqlite3.sqlite_version}")
     if commits:
-        for name, (ours, theirs) in measure(arguments, commits, is_batch=False).items():
+        for name, (ours, untyped, theirs) in measure(arguments, commits, is_batch=False).items():
             print(f"{name}, commits a second: Braid {commits / ours:,.0f}, "
+                  f"schemaless {commits / untyped:,.0f} ({untyped / ours:.1f} times the time), "
                   f"SQLite {commits / theirs:,.0f}")
     if rows:
-        for name, (ours, theirs) in measure(arguments, rows, is_batch=True).items():
-            print(f"{name}, {rows:,} rows in one commit: Braid {ours:.3f} s, SQLite {theirs:.3f} s")
+        for name, (ours, untyped, theirs) in measure(arguments, rows, is_batch=True).items():
+            print(f"{name}, {rows:,} rows in one commit: Braid {ours:.3f} s, "
+                  f"schemaless {untyped:.3f} s ({untyped / ours:.1f} times), SQLite {theirs:.3f} s")
 
 
 if __name__ == "__main__":

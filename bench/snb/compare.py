@@ -11,6 +11,7 @@ import itertools
 import re
 import statistics
 import sys
+import tempfile
 from pathlib import Path
 
 import dataset
@@ -20,6 +21,7 @@ from systems import PACKAGES, PEERS, Json, System, are_same_rows
 from workload import Query, Writes, own_queries
 
 SUITES = ["ldbc", "lsqb", "hub", *official.FILES]
+STATES = ["commit", "unflushed", "schemaless", "load"]
 BRANCHES = [f"agent-{i}" for i in range(10)]
 COMMITS_PER_QUERY = 5
 UNFLUSHED_COMMITS = 5000
@@ -155,8 +157,38 @@ def report(answers: dict[str, Answers], ratios: dict[str, list[float]]) -> int:
     return failed
 
 
+def report_schemaless(typed: Answers, answers: Answers, ratios: dict[str, list[float]]) -> int:
+    """Like report(), but a failure is an answer that differs from the typed graph's."""
+    states = list(dict.fromkeys(state for _, state in typed))
+    print(" " * 36 + "".join(f"{state:>10}{'ratio':>8} " for state in states))
+    failed = 0
+    for title in dict.fromkeys(title for title, _ in typed):
+        line, notes = f"{title:36}", []
+        for state in states:
+            ours, theirs = answers.get((title, state), {}), typed.get((title, state), {})
+            if "rows" in ours and "rows" in theirs and are_same_rows(ours["rows"], theirs["rows"]):
+                ratios[state].append(ours["ms"] / theirs["ms"])
+                line += f"{ours['ms']:10.3f}{ratios[state][-1]:8.1f} "
+            else:
+                line += f"{ours.get('ms', 0):10.3f}{'-':>8} "
+                notes.append(f"    {state}: DIFFERENT {str(ours)[:120]}, typed {str(theirs)[:120]}")
+        failed += len(notes)
+        print(line, *notes[:1], sep="\n", flush=True)
+    return failed
+
+
+def compare_loads(folder: Path, options: argparse.Namespace) -> float:
+    with tempfile.TemporaryDirectory(dir=folder) as scratch:
+        typed, ours = (System(name, folder, options).load_into(Path(scratch) / name)
+                       for name in ("braid", "schemaless"))
+    print(f"load: {typed:.2f} s typed, {ours:.2f} s schemaless, ratio {ours / typed:.1f}")
+    return ours / typed
+
+
 def compare(options: argparse.Namespace, scale: int) -> int:
     ratios: dict[str, list[float]] = collections.defaultdict(list)
+    slowdowns: dict[str, list[float]] = collections.defaultdict(list)
+    names = ["braid", *(["schemaless"] if "schemaless" in options.states else []), *PACKAGES]
     failed = 0
     for suite in options.suites:
         queries = (official.queries(suite, options.official) if suite in official.FILES
@@ -166,16 +198,24 @@ def compare(options: argparse.Namespace, scale: int) -> int:
             continue
         folder = prepare_data(options.directory, suite, scale).parent
         answers = {}
-        for system in (System(name, folder, options) for name in ("braid", *PACKAGES)):
+        for system in (System(name, folder, options) for name in names):
             system.load()
             answers[system.name] = measure(system, queries) if queries else run_plan(
                 system, [((title, "hub"), request) for title, request in hub.requests().items()])
         print(f"\n{suite} at scale {scale}: Braid's ms, and the ratio of the faster peer (K or L)")
         failed += report(answers, ratios)
+        if "schemaless" in answers:
+            print(f"\n{suite} at scale {scale}, schemaless: ms, and the ratio to the typed graph")
+            failed += report_schemaless(answers["braid"], answers["schemaless"], slowdowns)
+        if "load" in options.states and not options.only:
+            slowdowns["load"].append(compare_loads(folder, options))
     print()
     for state, column in ratios.items():
         print(f"{state:10} geometric mean {statistics.geometric_mean(column):6.1f}; "
               f"{sum(ratio < 1 for ratio in column)} of {len(column)} are slower")
+    for state, column in slowdowns.items():
+        print(f"schemaless, {state:10} geometric mean {statistics.geometric_mean(column):6.1f}; "
+              f"{sum(ratio > 2 for ratio in column)} of {len(column)} take over twice as long")
     return failed
 
 
@@ -185,9 +225,10 @@ def main() -> int:
     parser.add_argument("--programs", type=Path, default=PEERS.parents[1] / "build/release/bin")
     parser.add_argument("--scales", type=int, nargs="+", default=[1, 10])
     parser.add_argument("--suites", nargs="+", choices=SUITES, default=SUITES)
-    parser.add_argument("--states", nargs="*", choices=["commit", "unflushed"],
-                        default=["commit", "unflushed"],
-                        help="besides first and warm; unflushed includes branches and past")
+    parser.add_argument("--states", nargs="*", choices=STATES, default=STATES,
+                        help="besides first and warm; unflushed includes branches and past, "
+                             "schemaless repeats them all without a schema, and load times a load "
+                             "with and without one")
     parser.add_argument("--official", type=Path, nargs="+", default=[], metavar="CHECKOUT",
                         help="of LDBC's ldbc_snb_interactive_v1_impls and ldbc_snb_bi")
     parser.add_argument("--only", default="", help="a regular expression for the queries' titles")
@@ -197,7 +238,7 @@ def main() -> int:
     parser.add_argument("--reuse-peer", action="store_true", help="keep the peers' earlier results")
     options = parser.parse_args()
     failed = sum(compare(options, scale) for scale in options.scales)
-    print(f"{failed} of Braid's answers are errors, or differ from those of every peer")
+    print(f"{failed} of Braid's answers are errors, or differ from every peer or the typed graph")
     return 1 if failed else 0
 
 

@@ -26,6 +26,8 @@ import time
 from pathlib import Path
 from typing import Any
 
+import schemaless
+
 PEERS = Path(__file__).resolve().parents[1] / "peers"
 PACKAGES = {"kuzu": "kuzu", "ladybug": "@ladybugdb/core"}
 Json = dict[str, Any]
@@ -53,6 +55,8 @@ def peer_text(text: str) -> str:
 
 @dataclasses.dataclass
 class System:
+    """Its name is "braid", "schemaless" for Braid without a schema, or that of a peer."""
+
     name: str
     folder: Path
     options: argparse.Namespace
@@ -66,18 +70,28 @@ class System:
                               env={**os.environ, "PEER": PACKAGES.get(self.name, "")},
                               stdout=subprocess.PIPE, encoding="utf-8", timeout=seconds).stdout
 
-    def load(self) -> None:
-        data, path = self.folder / "data", self.folder / self.name
-        if path.exists():
-            return
+    def load_into(self, path: Path) -> float:
+        """Returns the seconds that it took."""
+        data, program = self.folder / "data", self.options.programs / "braid"
         if self.is_peer:
             times = json.loads(self.run("node", PEERS / "kuzu_load.js", path, data))
-            seconds = times["copy_s"] + times["close_s"]
-        else:
-            self.run(self.options.programs / "braid", "init", path, "--schema", data / "schema.pg")
+            return float(times["copy_s"] + times["close_s"])
+        with tempfile.TemporaryDirectory(dir=self.folder) as scratch:
+            if self.name == "schemaless":
+                schemaless.write(data, Path(scratch))
+                data = Path(scratch)
+                self.run(program, "init", path, "--schemaless")
+            else:
+                self.run(program, "init", path, "--schema", data / "schema.pg")
             start = time.monotonic()
-            self.run(self.options.programs / "braid", "load", path, "--data", data / "*.csv")
-            seconds = time.monotonic() - start
+            self.run(program, "load", path, "--data", data / "*.csv")
+            return time.monotonic() - start
+
+    def load(self) -> None:
+        path = self.folder / self.name
+        if path.exists():
+            return
+        seconds = self.load_into(path)
         print(f"{self.folder.name}: {self.name} loaded in {seconds:.2f} s, "
               f"{self.run('du', '-sm', path).split()[0]} MiB", file=sys.stderr)
 
