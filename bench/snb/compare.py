@@ -166,7 +166,8 @@ def report_schemaless(typed: Answers, answers: Answers, ratios: dict[str, list[f
         line, notes = f"{title:36}", []
         for state in states:
             ours, theirs = answers.get((title, state), {}), typed.get((title, state), {})
-            if "rows" in ours and "rows" in theirs and are_same_rows(ours["rows"], theirs["rows"]):
+            if "rows" in ours and "rows" in theirs and are_same_rows(
+                    *(official.with_ties_ordered(title, each["rows"]) for each in (ours, theirs))):
                 ratios[state].append(ours["ms"] / theirs["ms"])
                 line += f"{ours['ms']:10.3f}{ratios[state][-1]:8.1f} "
             else:

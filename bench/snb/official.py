@@ -9,6 +9,7 @@ import collections
 import datetime
 import re
 from pathlib import Path
+from typing import Any
 
 import dataset
 from workload import Query
@@ -18,6 +19,11 @@ FILES = {"interactive": r"interactive-(complex|short)-(\d+)", "bi": r"(bi)-(\d+)
 # count every like in the graph for one person.
 WRONG_IN_PEERS = {"short 7", "bi 13"}
 Rows = list[list[str]]
+
+
+def with_ties_ordered(title: str, rows: list[list[Any]]) -> list[list[Any]]:
+    """One query orders its paths by weight alone."""
+    return sorted(rows, key=lambda row: (-row[1], row[0])) if title == "complex 14" else rows
 
 
 def queries(suite: str, checkouts: list[Path]) -> list[Query]:

@@ -7,11 +7,22 @@ from pathlib import Path
 TYPES = {"int64": "long", "int32": "long", "string": "string", "timestamp": "datetime"}
 
 
+def interfaces_of(data: Path) -> dict[str, str]:
+    return dict(re.findall(r"node (\w+) implements (\w+)", (data / "schema.pg").read_text()))
+
+
+def with_interfaces(text: str, interfaces: dict[str, str]) -> str:
+    """Gives the nodes that a statement creates the labels that they have in the typed graph."""
+    for name, interface in interfaces.items():
+        text = text.replace(f":{name} {{id: $new", f":{name}:{interface} {{id: $new")
+    return text
+
+
 def write(data: Path, folder: Path) -> None:
     """A node's labels are its type and interface. Each node type is an ID space."""
     folder.mkdir(exist_ok=True)
     bodies = dict(re.findall(r"table (\w+) \((.*)\);", (data / "schema.cypher").read_text()))
-    interfaces = dict(re.findall(r"node (\w+) implements (\w+)", (data / "schema.pg").read_text()))
+    interfaces = interfaces_of(data)
     copies = re.findall(r'COPY (\w+) FROM "(.*)" \((.*)\)', (data / "copy.cypher").read_text())
     for name, file, options in copies:
         separator = "|" if "DELIM" in options else ","

@@ -97,9 +97,11 @@ class System:
 
     def ask(self, requests: list[Json]) -> list[Json]:
         """Runs the requests in one new process, on a copy of the database if any of them writes."""
-        if self.is_peer:
+        if self.name != "braid":
             texts = {step["text"] for request in requests for step in request["steps"]}
-            spelled = {text: peer_text(text) for text in texts}
+            interfaces = schemaless.interfaces_of(self.folder / "data")
+            spelled = {text: peer_text(text) if self.is_peer
+                       else schemaless.with_interfaces(text, interfaces) for text in texts}
             requests = [{**request, "steps": [{**step, "text": spelled[step["text"]]}
                                               for step in request["steps"]]}
                         for request in requests]

@@ -20,8 +20,8 @@ using ::testing::IsEmpty;
 using ::testing::SizeIs;
 
 Member of(std::size_t property) { return {Member::Kind::property, property}; }
-constexpr Member kSource{Member::Kind::source, 0};
-constexpr Member kTarget{Member::Kind::target, 0};
+const Member kSource{Member::Kind::source, 0};
+const Member kTarget{Member::Kind::target, 0};
 
 Schema resolved(std::string_view source) {
   Result<Document> document = parse(source);

@@ -36,9 +36,11 @@ Status PathStage::load_hops_from(Element node, Element end) {
 }
 
 Status PathStage::load_hops_to(Element node) {
-  if (!reverse_reader_)
+  if (!reverse_reader_) {
     reverse_reader_.emplace(context_.graph, expand_.tables, reverse(pattern_.direction),
                             pattern_.types);
+    BRAID_TRY(reverse_reader_->expect(1, 0));
+  }
   hops_.clear();
   BRAID_TRY(reverse_reader_->append(node, kNoElement, hops_));
   return keep_permitted_hops();
