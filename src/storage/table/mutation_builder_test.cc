@@ -78,7 +78,7 @@ TEST_F(MutationTest, ACascadeAndTheFinalCheckEndAtTheDeadline) {
 TEST_F(MutationTest, TheCheckOfConstraintsEndsAtTheDeadline) {
   start();
   for (int i = 0; i < 640; ++i)
-    ASSERT_TRUE(builder_->insert(person(std::to_string(i), {{kCodeAt, std::to_string(i)}})).ok());
+    ASSERT_TRUE(builder_->insert(person(std::to_string(i), {{kBadgeAt, std::int64_t{i}}})).ok());
   int polls = 0;  // one for 64 rows: the first 10 come before the unique values are checked
   builder_->watch([&]() -> Status {
     if (++polls <= 12) return Unit{};

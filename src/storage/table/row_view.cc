@@ -133,13 +133,11 @@ std::size_t RowViewReader::read_cell(std::string_view values, base::ByteReader& 
   CellView& cell = view_.cells[property];
   cell.is_null = head % 2 == 1;
   if (cell.is_null) return property;
-  if (cell.kind == CellView::Kind::kText) {
+  if (cell.kind == CellView::Kind::kText || cell.kind == CellView::Kind::kDocument) {
     cell.bytes = in.bytes();
   } else if (cell.kind < CellView::Kind::kDocument) {
     const std::uint64_t zigzag = in.varint();
     cell.integer = static_cast<std::int64_t>((zigzag >> 1U) ^ (0 - (zigzag & 1U)));
-  } else if (cell.kind == CellView::Kind::kDocument) {
-    cell.bytes = in.bytes();
   } else if (!labels_.empty() && values.substr(in.offset()).starts_with(labels_)) {
     in.raw(labels_.size());
   } else {

@@ -120,7 +120,7 @@ Receipt CommitSeries::total() const {
 
 Error CommitSeries::interrupted(const Error& error) const {
   if (!total_) return error;
-  const Error out =
+  Error out =
       base::without_detail(error, "key").with("key", key_).with("transactions_committed", commits_);
   if (commits_ == 0 || out.detail("remedy") != nullptr) return out;
   return out.with("remedy", "correct the cause, and send the statement with this key to continue");

@@ -110,7 +110,7 @@ class TimeScanner {
     std::string_view digits = run_of("0123456789");
     // Numbers that follow without a separator keep their widths.
     std::size_t reserved = 0;
-    while (++at < pattern_.parts.size() && is_number(pattern_.parts[at]))
+    for (++at; at < pattern_.parts.size() && is_number(pattern_.parts[at]); ++at)
       reserved += pattern_.parts[at].count;
     const bool is_fixed =
         is_strict ? is_fraction || (part.count > 1 && !has_sign && !is_among(part, "DAnN"))
