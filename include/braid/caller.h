@@ -100,6 +100,22 @@ struct RequestNonce {
   std::int64_t expires_ms = 0;
 };
 
+/// What SHOW DATABASES, SHOW CURRENT USER and the `dbms.*` procedures report of a server.
+struct ServerDescription {
+  struct Database {
+    std::string name;
+    bool is_default = false;
+    bool is_writer = true;
+  };
+  /// Those that the caller may know of.
+  std::vector<Database> databases;
+  /// The name of the handle's graph.
+  std::string database = {};
+  std::string address = {};
+  /// Of the caller.
+  std::vector<std::string> groups = {};
+};
+
 struct Caller {
   /// Replaces the actor of every write. Empty: the actor in the write's options is kept.
   std::string actor = {};
@@ -121,6 +137,12 @@ struct Caller {
   std::optional<std::int64_t> began_ns = {};
   /// Whether LOAD CSV may read OpenOptions::import_directory. It never may under row rules.
   bool may_import = false;
+  /// Empty: the graph is not served. Any thread may call it.
+  std::function<ServerDescription()> describe_server = {};
+  /// Changes the results of Cypher in three ways. The ids in a node or an edge are those of
+  /// elementId(). PROFILE returns the statement's rows and QueryResult::profile. The time between
+  /// two reads of a cursor does not count against `time_ms_max`, unless `began_ns` is set.
+  bool has_bolt_results = false;
 };
 
 }  // namespace braid

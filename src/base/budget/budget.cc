@@ -101,7 +101,7 @@ Status Budget::poll() const {
   if (limits_.time_ms == 0 && limits_.caller_time_ms == 0) return Unit{};
   const std::int64_t now_ns = clock_.steady_ns();
   for (const auto& [limit_ms, since_ns] :
-       {std::pair(limits_.time_ms, began_ns_),
+       {std::pair(limits_.time_ms, began_ns_.load(std::memory_order_relaxed)),
         std::pair(limits_.caller_time_ms, limits_.caller_began_ns)}) {
     if (limit_ms == 0 || std::cmp_less((now_ns - since_ns) / 1'000'000, limit_ms)) continue;
     return Error(ErrorCode::deadline_exceeded,

@@ -69,6 +69,8 @@ class Budget {
   Status admit(std::uint64_t count, std::uint64_t element_bytes = 1) const;
   /// `cancelled` or `deadline_exceeded` if the statement must end.
   Status poll() const;
+  /// Leaves this much time out of Limits::time_ms.
+  void skip_time(std::int64_t ns) { began_ns_.fetch_add(ns, std::memory_order_relaxed); }
   /// poll() for inner loops: looks at the clock only after some thousand steps.
   Status step(std::uint64_t steps = 1) {
     steps_ += steps;
@@ -89,7 +91,7 @@ class Budget {
   const env::Clock& clock_;
   Budget* const parent_ = nullptr;
   Limits limits_;
-  const std::int64_t began_ns_;
+  std::atomic<std::int64_t> began_ns_;
   std::atomic<std::uint64_t> held_bytes_{0};
   std::uint64_t steps_ = 0;
 };

@@ -60,6 +60,9 @@ struct Field {
   bool is_local = false;
   /// Replaces the result of spelled().
   std::string_view spelling = {};
+  /// Makes the value optional on the command line, and replaces it where it is left out. The next
+  /// word is the value only if it passes `check`.
+  std::string_view bare_value = {};
 
   constexpr bool is_flag() const { return type == FieldType::kFlag; }
   constexpr bool is_file() const { return type == FieldType::kFile; }

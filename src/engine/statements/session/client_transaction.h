@@ -1,0 +1,65 @@
+// SPDX-License-Identifier: Apache-2.0
+// A transaction whose statements arrive in separate requests, each with a handle of its own.
+// Threads: one at a time for each object.
+#pragma once
+
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "braid/graph.h"
+
+namespace braid::engine {
+
+/// The result of one statement. Later statements, and the end of the transaction, do not change it.
+class StatementRows {
+ public:
+  virtual ~StatementRows() = default;
+  /// The next rows; none after the last.
+  virtual Result<std::vector<std::vector<Value>>> next() = 0;
+  /// Everything but the rows. Until the last row, only the columns are final.
+  virtual const QueryResult& summary() const = 0;
+};
+
+std::unique_ptr<StatementRows> rows_of(QueryResult result);
+/// Computes the rows of a read as they are taken. The text and parameters need not outlive it.
+Result<std::unique_ptr<StatementRows>> stream_rows(const Snapshot& snapshot, std::string_view text,
+                                                   const Parameters& parameters,
+                                                   const QueryOptions& options);
+
+struct ClientTransactionOptions {
+  /// As in CrossModalTransaction::begin().
+  MutateOptions write = {};
+  /// A past state, which can only be read.
+  std::optional<ReadAt> at = {};
+  bool is_read_only = false;
+  /// Of what it stages, and of what it remembers of its reads.
+  std::uint64_t bytes_max = UINT64_MAX;
+};
+
+/// Each step takes the handle of its request, whose permissions, limits and cancellation apply to
+/// that step. All handles have the same graph, actor and row rules. Destroying it rolls it back.
+class ClientTransaction {
+ public:
+  /// Needs neither the permission to write nor a writable graph until the first write.
+  static Result<std::unique_ptr<ClientTransaction>> begin(Graph& graph,
+                                                          ClientTransactionOptions options);
+  virtual ~ClientTransaction() = default;
+
+  virtual Result<std::unique_ptr<StatementRows>> run(Graph& graph, std::string_view text,
+                                                     Language language,
+                                                     const Parameters& parameters) = 0;
+  /// Whether commit() writes to the log.
+  virtual bool has_writes() const = 0;
+  /// As CrossModalTransaction::is_replay().
+  virtual bool is_replay() const = 0;
+  /// As CrossModalTransaction::commit().
+  virtual Result<Receipt> commit(Graph& graph) = 0;
+  /// The state at which it began, without its writes.
+  virtual Result<Snapshot> snapshot(const Graph& graph) const = 0;
+};
+
+}  // namespace braid::engine
