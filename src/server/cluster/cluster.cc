@@ -143,6 +143,11 @@ class OpenCluster final : public Cluster {
     return Error(ErrorCode::unavailable, "the server cannot open the graph; its log has details")
         .with("cause", std::string(name_of(failure->code())));
   }
+  std::string default_graph(std::string_view tenant) const override {
+    const auto first = first_graphs_.find(tenant);
+    return registry_.default_graph(std::string(tenant),
+                                   first == first_graphs_.end() ? "" : first->second);
+  }
   std::vector<std::shared_ptr<const ServedGraph>> graphs() const override {
     return registry_.graphs();
   }
@@ -172,6 +177,8 @@ class OpenCluster final : public Cluster {
   Registry registry_;
   Administration administration_;
   std::vector<OpenGraph> fixed_;
+  /// By tenant.
+  std::map<std::string, std::string, std::less<>> first_graphs_;
   std::vector<std::unique_ptr<SharedGraph>> shared_;
 };
 
@@ -213,6 +220,7 @@ Status OpenCluster::start(const std::vector<GraphStatus>& fixed) {
   Status damage = Unit{};
   for (std::size_t i = 0; i < fixed.size(); ++i) {
     const GraphStatus& graph = fixed[i];
+    first_graphs_.try_emplace(graph.tenant, graph.name);
     auto handle = open_fixed(graph, options_.graphs[i]);
     if (!handle && handle.error().kind() == ErrorKind::kCorrupt) {
       registry_.publish(graph, handle.error());

@@ -89,6 +89,9 @@ class Cluster {
   /// Each tenant has its own names. `not_found`; `unavailable` if it could not be opened.
   virtual Result<std::shared_ptr<const ServedGraph>> find(std::string_view tenant,
                                                           std::string_view name) const = 0;
+  /// For a client that names no graph: the one named `neo4j`, or else the tenant's first of
+  /// ClusterOptions::graphs, or else its only one. Empty if there is none.
+  virtual std::string default_graph(std::string_view tenant) const = 0;
   /// Of all tenants.
   virtual std::vector<std::shared_ptr<const ServedGraph>> graphs() const = 0;
   /// For `graph_list` and `config_manage`; null if there is none.

@@ -46,6 +46,16 @@ bool Registry::is_fixed(const GraphName& name) const {
   return entry != nullptr && entry->status.incarnation.empty();
 }
 
+std::string Registry::default_graph(const std::string& tenant, const std::string& first) const {
+  const env::Lock lock(mutex_);
+  if (const Entry* const named = lookup({tenant, "neo4j"})) return named->status.name;
+  if (!first.empty()) return first;
+  const auto own = entries_.lower_bound({tenant, ""});
+  if (own == entries_.end() || own->first.first != tenant) return {};
+  const auto next = std::next(own);
+  return next == entries_.end() || next->first.first != tenant ? own->status.name : "";
+}
+
 std::vector<std::shared_ptr<const ServedGraph>> Registry::graphs() const {
   const env::Lock lock(mutex_);
   std::vector<std::shared_ptr<const ServedGraph>> out;

@@ -23,6 +23,8 @@ class Registry {
   Result<std::shared_ptr<const ServedGraph>> find(const GraphName& name) const;
   /// Whether the name refers to one of ClusterOptions::graphs.
   bool is_fixed(const GraphName& name) const;
+  /// As in Cluster. `first` may be empty.
+  std::string default_graph(const std::string& tenant, const std::string& first) const;
   std::vector<std::shared_ptr<const ServedGraph>> graphs() const;
   std::vector<GraphStatus> statuses() const;
   std::shared_ptr<const policy::Policy> tenant_policy(std::string_view tenant) const;

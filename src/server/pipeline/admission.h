@@ -38,6 +38,10 @@ struct Limits {
   std::size_t streams_max = 1'024;
   /// In each lane.
   std::size_t actor_requests_max = 128;
+  /// Of a transaction that spans requests. None may be 0.
+  std::uint32_t transaction_idle_ms_max = 60'000;
+  std::uint32_t transaction_age_ms_max = 3'600'000;
+  std::uint64_t transaction_bytes_max = std::uint64_t{256} << 20U;
 };
 
 enum class Lane : std::uint8_t { kRead, kWrite, kStream };

@@ -57,6 +57,19 @@ Status Permissions::check_any_graph() const {
       .with("actor", who.actor);
 }
 
+ServerDescription Permissions::describe_server() const {
+  constexpr Action kUses[] = {Action::kRead, Action::kChange};
+  ServerDescription out{
+      .databases = {}, .database = graph ? graph->name : "", .groups = who.groups};
+  const std::string usual = cluster_.default_graph(who.tenant);
+  for (const auto& each : cluster_.graphs()) {
+    if (each->tenant != who.tenant || (is_confined && each->name != out.database)) continue;
+    if (is_local() || check_any(each.get(), kUses))
+      out.databases.push_back({each->name, each->name == usual, each->is_writer});
+  }
+  return out;
+}
+
 Status Permissions::check_without_policy(Action action) const {
   // A server with identities lets no anonymous request get this far.
   if (who.proof == identity::Identity::Proof::kNone && !cluster_.has_policies()) return Unit{};

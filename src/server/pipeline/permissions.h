@@ -37,6 +37,8 @@ class Permissions {
   Status check_any_graph() const;
   /// Refuses a schema that would break a row rule of the present policy, also on the local socket.
   Status check_schema(const SchemaTransition& transition) const;
+  /// Lists the graphs in which the caller may read or change a branch.
+  ServerDescription describe_server() const;
   /// Whether one of the route's actions was checked.
   bool was_asked() const { return was_asked_; }
   /// Whether a write was authorised since the last call.

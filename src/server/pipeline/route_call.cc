@@ -197,6 +197,21 @@ Status RouteCall::run_inner(const Route* route, const identity::Identity& who,
   return run_handler();
 }
 
+Status RouteCall::identify_for(const Route& route) {
+  permissions_->route = &route;
+  return identify();
+}
+
+Status RouteCall::admit_to(const std::string* graph_name) {
+  BRAID_TRY(find_graph(graph_name));
+  BRAID_TRY(check_rights());
+  BRAID_TRY(admit());
+  if (permissions_->graph) {
+    BRAID_ASSIGN(graph_, handle_under(permissions_));
+  }
+  return Unit{};
+}
+
 Status RouteCall::identify() {
   identity::Identity& who = permissions_->who;
   if (!transport_.head().socket_path.empty()) {
@@ -343,10 +358,24 @@ Status RouteCall::read_fields(const Match& match) {
   return check_fields(*match.route, fields_);
 }
 
+std::shared_ptr<Caller> RouteCall::new_caller(const std::shared_ptr<Permissions>& permissions) {
+  auto caller = std::make_shared<Caller>();
+  caller->cancellation = transport_.cancellation();
+  caller->memory = memory_;
+  caller->time_ms_max = is_uploading_ ? 0 : time_ms_max_;
+  if (pipeline_.options().limits.times_whole_request) caller->began_ns = began_ns_;
+  if (!permissions_->is_local()) caller->actor = identity().actor;
+  caller->describe_server = [own = permissions ? permissions : permissions_] {
+    return own->describe_server();
+  };
+  adapt_caller(*caller);
+  return caller;
+}
+
 Result<Graph> RouteCall::handle_under(const std::shared_ptr<Permissions>& permissions) {
   const auto& target = permissions->graph;
   permissions->rules = cluster().policy_of(*target);
-  auto caller = std::make_shared<Caller>();
+  auto caller = new_caller(permissions);
   caller->authorise = [permissions](const ActionRequest& request) {
     return permissions->authorise(request);
   };
@@ -356,15 +385,9 @@ Result<Graph> RouteCall::handle_under(const std::shared_ptr<Permissions>& permis
     };
   }
   if (permissions == permissions_) caller->nonce = identity().nonce;
-  caller->cancellation = transport_.cancellation();
-  caller->memory = memory_;
   caller->may_import = true;  // only `serve --import-dir` opens a served graph with one
-  caller->time_ms_max = is_uploading_ ? 0 : time_ms_max_;
-  if (pipeline_.options().limits.times_whole_request) caller->began_ns = began_ns_;
-  if (!permissions->is_local()) {
-    caller->actor = identity().actor;
-    if (permissions->rules) caller->rows = permissions->rules->rows(identity(), target->name);
-  }
+  if (!permissions->is_local() && permissions->rules)
+    caller->rows = permissions->rules->rows(identity(), target->name);
   return target->graph.as(std::move(caller));
 }
 

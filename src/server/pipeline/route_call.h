@@ -90,6 +90,19 @@ class RouteCall : public Call, private ResponseChecks {
   /// Whether a body is read as JSON. Its type is ignored, so that a plain `curl -d` works.
   virtual bool is_json() const { return true; }
 
+  // For an adapter of another protocol. It takes these steps in place of run_http(), sends its own
+  // response, and ends with conclude().
+  Status identify_for(const Route& route);
+  /// Admits the request, and makes graph() unless `graph_name` is null.
+  Status admit_to(const std::string* graph_name);
+  Status move_to(Lane lane) { return ticket_.enter(lane, identity()); }
+  /// The limits and the identity of the request, without permissions.
+  std::shared_ptr<Caller> new_caller(const std::shared_ptr<Permissions>& permissions = {});
+  virtual void adapt_caller(Caller& /*caller*/) const {}
+  Status check_still_allowed() override;
+  /// For the log and the metrics.
+  void set_status(int status) { exchange_.set_status(status); }
+
  private:
   Status send_value(Value body, int status, const net::Headers& headers, std::string_view end);
   Status identify();
@@ -116,7 +129,6 @@ class RouteCall : public Call, private ResponseChecks {
   Result<std::size_t> receive(char* out, std::size_t size) override;
   void release() override;
   Status check_authorised() override;
-  Status check_still_allowed() override;
   /// Call it before the body is read: a slow body could outlast the stored nonce.
   Status check_nonce();
   void store_nonce() override;

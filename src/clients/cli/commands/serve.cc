@@ -87,6 +87,16 @@ constexpr Field kClientTimeout =
     ops::seconds_field("client_timeout",
                        "How long to wait for a client that stops sending or reading")
         .with_default("10");
+constexpr Field kTransactionIdle =
+    ops::seconds_field("transaction_idle_timeout",
+                       "Roll back a transaction that gets no request for this long")
+        .with_default("60");
+constexpr Field kTransactionAge =
+    ops::seconds_field("transaction_timeout", "Roll back a transaction that is open for this long")
+        .with_default("3600");
+constexpr Field kTransactionSize =
+    ops::size_field("max_transaction_size", "The memory of one open transaction")
+        .with_default("256M");
 constexpr Field kGrace =
     ops::seconds_field("shutdown_grace", "How long requests may continue after SIGTERM")
         .with_default("10");
@@ -129,7 +139,9 @@ std::string check_serve(const Arguments& arguments) {
   if (arguments.has(kCertificate) != arguments.has(kPrivateKey)) {
     return "--tls-cert and --tls-key must be given together";
   }
-  if (ops::milliseconds_of(arguments, kClientTimeout) == 0U) return "--client-timeout cannot be 0";
+  for (const Field& timeout : {kClientTimeout, kTransactionIdle, kTransactionAge}) {
+    if (ops::milliseconds_of(arguments, timeout) == 0U) return timeout.spelled() + " cannot be 0";
+  }
   if (arguments.has(kAdvertise) && !net::Origin::parse(arguments.text(kAdvertise))) {
     return "--advertise must be http://HOST[:PORT] or https://HOST[:PORT]";
   }
@@ -175,6 +187,9 @@ server::ServerOptions server_options(const Context& context) {
                                               .allowed_hosts = arguments.texts(kAllowHost),
                                               .shutdown_grace_ms = ms(kGrace)}};
   settings.pipeline.limits.times_whole_request = arguments.has(kQueryTimeout);
+  settings.pipeline.limits.transaction_idle_ms_max = ms(kTransactionIdle);
+  settings.pipeline.limits.transaction_age_ms_max = ms(kTransactionAge);
+  settings.pipeline.limits.transaction_bytes_max = bytes(kTransactionSize);
   using Requests = server::EventLog::Requests;
   if (arguments.text(kLog) == "errors") settings.logged_requests = Requests::kErrors;
   if (arguments.text(kLog) == "none") settings.logged_requests = Requests::kNone;
@@ -225,9 +240,10 @@ void declare(Commands& commands) {
        .fields = ops::fields(kGraphs, kListen, kAdvertise, kCluster, kPolicy, kIdentities, kQueries,
                              kImportDirectory, kCertificate, kPrivateKey, kNoTls, kAllowHost,
                              kRequestSize, kLoadSize, kQueryMemory, kTotalTempSpace, kQueryTimeout,
-                             kClientTimeout, kGrace, kReads, kWrites, kStreams, kPerActor,
-                             kConnections, kLog, kKeep, kOlderThan, kKeepWork, kBackupTo,
-                             kCleanupInterval, kPrintRoutes, kPrintOpenApi, ops::kLockFields),
+                             kClientTimeout, kTransactionIdle, kTransactionAge, kTransactionSize,
+                             kGrace, kReads, kWrites, kStreams, kPerActor, kConnections, kLog,
+                             kKeep, kOlderThan, kKeepWork, kBackupTo, kCleanupInterval,
+                             kPrintRoutes, kPrintOpenApi, ops::kLockFields),
        .check = check_serve,
        .run = in_terminal<run_serve>});
 }
