@@ -8,6 +8,8 @@
 #include "base/env/terminal.h"
 #include "base/util/error_reason.h"
 #include "braid/projections.h"
+#include "braid/storage.h"
+#include "clients/cli/bolt/url.h"
 #include "clients/cli/reject_files.h"
 #include "clients/cli/remote/client.h"
 #include "clients/cli/remote/endpoint.h"
@@ -32,6 +34,17 @@ std::string import_directory_of(const Arguments& arguments) {
   const std::string_view command = arguments.operation().name;
   if (command == "mcp" || command == "studio" || command == "work run") return {};
   return env::environment_variable("BRAID_IMPORT_DIR").value_or("/");
+}
+
+/// Such a URL would be taken for a directory, whose name errors quote in full.
+Status refuse_unknown_url_with_password(const Arguments& arguments) {
+  const std::string location = ops::graph_of(arguments);
+  const std::string shown = ops::printable_graph_of(arguments);
+  if (shown == location || is_storage_url(location) || ops::is_server_url(location)) return Unit{};
+  if (arguments.operation().name == "copy" && BoltUrl::has_scheme(location)) return Unit{};
+  return Error(ErrorCode::not_found, fmt::format("there is no graph at {}", shown))
+      .with("path", shown)
+      .with("remedy", "check the scheme of the URL; only \"braid copy\" reads from bolt://");
 }
 
 Error key_is_in_use(const KeyUse& use) {
@@ -66,6 +79,7 @@ void advance_after_command(const Context& context, Graph& graph) {
 }  // namespace
 
 Result<int> Context::run() {
+  BRAID_TRY(refuse_unknown_url_with_password(arguments()));
   BRAID_ASSIGN(std::optional<int> sent, remote::run_in_server(*this));
   if (sent) return *sent;
   Result<int> status = run_on_directory();

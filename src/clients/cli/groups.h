@@ -16,7 +16,8 @@
   X(studio, "doctor") X(cluster, "doctor") X(queries, "doctor") X(mcp, "doctor") \
   X(shell, "doctor") X(help, "")
 // These extend a group of operations, and are given all commands.
-#define BRAID_COMMAND_EXTENSIONS(X) X(transaction, "") X(restore_cluster, "") X(worker, "")
+#define BRAID_COMMAND_EXTENSIONS(X) \
+  X(transaction, "") X(restore_cluster, "") X(copy_bolt, "") X(worker, "")
 // clang-format on
 
 namespace braid::cli {

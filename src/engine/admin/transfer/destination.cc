@@ -13,6 +13,7 @@
 #include "storage/index/index_store.h"
 #include "storage/log/record_codec.h"
 #include "storage/manifest/hidden_branch.h"
+#include "storage/remote/entry.h"
 #include "storage/remote/new_shared_graph.h"
 #include "storage/remote/store/stores.h"
 #include "txn/history/topologies.h"
@@ -23,22 +24,28 @@ namespace {
 
 constexpr std::size_t kAppendBytes = std::size_t{2} << 20U;
 
-Result<std::unique_ptr<backend::NewGraph>> create_at(const std::string& location,
-                                                     const Origin& origin,
-                                                     const CopyOptions& options) {
+Status check_form_of_destination(const std::string& location, const CopyOptions& options) {
   const store::LocationKind kind = store::kind_of(location);
   if (!options.objects.empty() && kind != store::LocationKind::kPostgres) {
     return Error(ErrorCode::bad_request,
                  "only a graph in PostgreSQL can keep its data files elsewhere")
         .with("option", "objects");
   }
-  if (kind != store::LocationKind::kDirectory) {
-    return shared::create_graph(
-        env::real_env(), {location, options.objects, origin.stamp, origin.start()}, options.open);
-  }
+  if (kind != store::LocationKind::kDirectory) return Unit{};
   if (location.empty() || location.find("://") != std::string::npos) {
     return Error(ErrorCode::bad_request,
                  "the destination must be a directory, an s3:// URL or a postgresql:// URL");
+  }
+  return Unit{};
+}
+
+Result<std::unique_ptr<backend::NewGraph>> create_at(const std::string& location,
+                                                     const Origin& origin,
+                                                     const CopyOptions& options) {
+  BRAID_TRY(check_form_of_destination(location, options));
+  if (store::kind_of(location) != store::LocationKind::kDirectory) {
+    return shared::create_graph(
+        env::real_env(), {location, options.objects, origin.stamp, origin.start()}, options.open);
   }
   return backend::create_graph(env::real_env(), location, origin.stamp, origin.start(),
                                {options.open.lock_wait_ms, options.open.process_name});
@@ -118,6 +125,24 @@ bool is_inside(std::string_view inner, std::string_view outer) {
   const std::string below = resolved_location(inner);
   const std::string above = resolved_location(outer);
   return below != above && below.starts_with(above);
+}
+
+Status check_destination(const std::string& location, const CopyOptions& options) {
+  BRAID_TRY(check_form_of_destination(location, options));
+  env::Env& machine = env::real_env();
+  if (store::kind_of(location) == store::LocationKind::kDirectory) {
+    if (machine.files.stat(env::join(location, backend::kPartialFormatName))) return Unit{};
+    const bool is_new = env::leads_nowhere(machine.files, location);
+    BRAID_TRY(backend::GraphDirectory(machine, location).prepare_for_init());
+    return is_new ? machine.files.remove_directory(location) : Unit{};
+  }
+  BRAID_ASSIGN(const store::Stores stores,
+               store::connect(machine, location, store::Creation::kNone));
+  BRAID_ASSIGN(const auto head, shared::read_head(*stores.log));
+  if (!head || !head->stamp.ready) return Unit{};
+  const std::string shown = store::printable(location);
+  return Error(ErrorCode::already_exists, "there is a graph at " + shown + " already")
+      .with("path", shown);
 }
 
 Result<CopyReport> fill_graph(Source& source, const Selection& selection,

@@ -20,6 +20,9 @@ struct Selection {
 /// Whether `inner` is below `outer`. Each is a directory, which need not exist, or a storage URL.
 bool is_inside(std::string_view inner, std::string_view outer);
 
+/// Reports the usual reasons for which fill_graph() would refuse the location, and leaves nothing.
+Status check_destination(const std::string& location, const CopyOptions& options);
+
 /// Checks every digest and the hash chain. The graph exists only if this succeeds.
 Result<CopyReport> fill_graph(Source& source, const Selection& selection,
                               std::string_view destination, const CopyOptions& options);

@@ -54,10 +54,6 @@ constexpr Field kRowsOf{
     .placeholder = "BRANCH",
     .help = "Salvage the current rows of this branch instead of the history up to the damage"};
 
-CopyOptions copy_options(const Call& call) {
-  return {call.arguments().text(kObjects), call.open_options()};
-}
-
 Value::Object point_object(const HistoryPoint& point) {
   return {{"commit", "position", "time"},
           {commit_value(point.commit), point.position.value, DateTime{point.time_ms}}};
@@ -253,6 +249,10 @@ Status run_repair(Call& call) {
 
 void note_skipped(const Call& call, const std::vector<Error>& skipped) {
   for (const Error& error : skipped) call.note("skipped: " + printable(to_string(error)));
+}
+
+CopyOptions copy_options(const Call& call) {
+  return {call.arguments().text(kObjects), call.open_options()};
 }
 
 RestoreOptions restore_options(const Call& call) {

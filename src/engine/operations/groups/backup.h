@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The parts of `restore` that the restoration of a cluster shares.
+// The parts of `copy` and `restore` that the command line's extensions of them share.
 // Layer: operations.
 // Threads: one thread.
 #pragma once
@@ -8,6 +8,7 @@
 
 #include "braid/backup.h"
 #include "engine/operations/call.h"
+#include "engine/operations/common_fields.h"
 
 namespace braid::ops::backup_group {
 
@@ -24,6 +25,7 @@ inline constexpr Field kWholeCluster{
     .help = "Restore a cluster from the destination of serve --backup-to into a directory",
     .is_local = true};
 
+CopyOptions copy_options(const Call& call);
 RestoreOptions restore_options(const Call& call);
 void note_skipped(const Call& call, const std::vector<Error>& skipped);
 

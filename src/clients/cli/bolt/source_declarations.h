@@ -1,0 +1,31 @@
+// SPDX-License-Identifier: Apache-2.0
+// Declares what SHOW CONSTRAINTS and SHOW INDEXES of a Bolt database list. Their column
+// `createStatement` is not used: its syntax varies, and the source must not choose what runs here.
+// Layer: cli. Threads: one.
+#pragma once
+
+#include <cstdint>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "braid/graph.h"
+
+namespace braid::cli {
+
+/// Something that the source has and the copy lacks.
+struct Omission {
+  /// "constraint", "index", "setting" or "schema".
+  std::string kind;
+  std::string name;
+  std::string reason;
+};
+
+// Both return how many they have declared, and add the others to `omissions`.
+Result<std::uint64_t> copy_constraints(std::span<const Value::Object> rows, Graph& graph,
+                                       const WriteOptions& write, std::vector<Omission>& omissions);
+/// Skips the indexes that belong to constraints.
+Result<std::uint64_t> copy_indexes(std::span<const Value::Object> rows, Graph& graph,
+                                   const WriteOptions& write, std::vector<Omission>& omissions);
+
+}  // namespace braid::cli
