@@ -6,7 +6,6 @@
 #include "engine/api/errors.h"
 #include "engine/api/query_response.h"
 #include "engine/api/typed_json.h"
-#include "engine/operations/words.h"
 #include "formats/json/json.h"
 
 namespace braid::api {
@@ -28,17 +27,8 @@ LoadSource Call::body() {
 }
 
 Result<Snapshot> Call::snapshot() {
-  ReadAt at;
-  at.branch = text("branch", "main");
-  if (field("snapshot") == nullptr) return graph().read(at.branch);
-  const std::string given = text("snapshot");
-  if (given.empty()) return bad_field("snapshot", "is empty; name a revision or a time");
-  // As a revision, a text in the form of a commit id can also name an old branch or tag.
-  if (!ops::read_at(given, at) || at.commit) {
-    at.commit.reset();
-    at.revision = given;
-  }
-  return graph().read(at);
+  BRAID_ASSIGN(const ReadAt at, requested_state(*this));
+  return field("snapshot") == nullptr ? graph().read(at.branch) : graph().read(at);
 }
 
 Result<Graph> Call::other_graph(std::string_view name) {

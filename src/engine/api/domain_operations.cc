@@ -225,6 +225,13 @@ Status check_finish(Graph& graph, const DomainRequest& request) {
   return work::check_nothing_to_merge(graph, request.scope, operation.ticket);
 }
 
+shape::Field domain_results_field() {
+  using shape::integer, shape::list, shape::object, shape::required, shape::text;
+  return required(
+      list(object("results", {required(text("op")), required(text("scope")),
+                              required(integer("scope_version")), required(object("values"))})));
+}
+
 Value domain_results(const Receipt& receipt) {
   Value::List results;
   for (const DomainResult& result : receipt.results) {

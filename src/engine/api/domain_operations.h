@@ -13,6 +13,7 @@
 #include "braid/domain.h"
 #include "braid/graph.h"
 #include "braid/result.h"
+#include "engine/api/shape.h"
 
 namespace braid::api {
 
@@ -24,5 +25,6 @@ Result<DomainRequest> parse_domain_operation(const Value::Object& members);
 Status check_finish(Graph& graph, const DomainRequest& request);
 /// The member `results` of a response.
 Value domain_results(const Receipt& receipt);
+shape::Field domain_results_field();
 
 }  // namespace braid::api

@@ -16,9 +16,7 @@ Value::Object disposition(const Error& error) {
     return json::object({{"effects", effects}, {"action", action}});
   };
   if (error.code() == ErrorCode::outcome_unknown) return make("unknown", "reconcile");
-  if (detail_number(error, "parts_committed") + detail_number(error, "statements_committed") > 0) {
-    return make("partial", "reconcile");
-  }
+  if (has_partial_effects(error)) return make("partial", "reconcile");
   switch (error.kind()) {
     case ErrorKind::kConflict:
     case ErrorKind::kFenced:
@@ -76,6 +74,12 @@ std::vector<Field> error_fields() {
                        {"byte", Type::kInteger},
                        {"length", Type::kInteger}},
            .is_nullable = true}};
+}
+
+bool has_partial_effects(const Error& error) {
+  return detail_number(error, "parts_committed") > 0 ||
+         detail_number(error, "statements_committed") > 0 ||
+         detail_number(error, "transactions_committed") > 0;
 }
 
 std::uint64_t detail_number(const Error& error, std::string_view name, std::uint64_t fallback) {

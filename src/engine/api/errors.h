@@ -18,6 +18,8 @@ Value::Object error_object(const Error& error);
 /// Its members.
 std::vector<Field> error_fields();
 
+/// Whether the request had made some of its commits before it failed.
+bool has_partial_effects(const Error& error);
 std::uint64_t detail_number(const Error& error, std::string_view name, std::uint64_t fallback = 0);
 /// Null without a span.
 Value span_of(const Error& error, bool has_length);

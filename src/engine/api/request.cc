@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 
 #include "engine/operations/query_input.h"
+#include "engine/operations/words.h"
 #include "engine/statements/language.h"
 #include "formats/json/json.h"
 
@@ -28,6 +29,20 @@ Result<std::uint64_t> count_field(const Call& call, std::string_view name, std::
 
 Parameters requested_parameters(const Call& call) {
   return ops::parameters_of(json::member<Value::Object>(call.fields(), "params"));
+}
+
+Result<ReadAt> requested_state(const Call& call) {
+  ReadAt at;
+  at.branch = call.text("branch", "main");
+  if (call.field("snapshot") == nullptr) return at;
+  const std::string given = call.text("snapshot");
+  if (given.empty()) return bad_field("snapshot", "is empty; name a revision or a time");
+  // As a revision, a text in the form of a commit id can also name an old branch or tag.
+  if (!ops::read_at(given, at) || at.commit) {
+    at.commit.reset();
+    at.revision = given;
+  }
+  return at;
 }
 
 shape::Field language_field() {

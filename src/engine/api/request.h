@@ -32,5 +32,7 @@ Language requested_language(const Call& call);
 
 /// Call::write_options(), with the fields `name`, `lang`, `all` and the limits.
 Result<MutateOptions> requested_mutation(Call& call, std::optional<Language> detected = {});
+/// What the fields `branch` and `snapshot` name.
+Result<ReadAt> requested_state(const Call& call);
 
 }  // namespace braid::api

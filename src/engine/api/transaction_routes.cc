@@ -52,8 +52,8 @@ Status handle_transaction(Call& call) {
 }  // namespace
 
 void add_transaction_routes(Routes& routes) {
-  using shape::Fields, shape::branch, shape::flag, shape::integer, shape::join, shape::list,
-      shape::object, shape::required, shape::text;
+  using shape::Fields, shape::branch, shape::flag, shape::join, shape::list, shape::object,
+      shape::required, shape::text;
   const std::string help = fmt::format("Objects with `op` ({}) and its arguments",
                                        fmt::join(domain_operation_names(), ", "));
   const Fields request{required(list(object("operations", {}, help.c_str()))),
@@ -64,8 +64,6 @@ void add_transaction_routes(Routes& routes) {
                        typed_values_field(),
                        flag("all"),
                        branch()};
-  const Fields result{required(text("op")), required(text("scope")),
-                      required(integer("scope_version")), required(object("values"))};
   routes.push_back(
       {.name = "transaction",
        .method = "POST",
@@ -77,8 +75,7 @@ void add_transaction_routes(Routes& routes) {
        .commit_owners = {"commit", "mutate", "apply_schema"},
        .body = Route::Body::kJson,
        .request = join(request, limit_fields()),
-       .response = join({required(list(object("results", result))), list(text("warnings"))},
-                        receipt_shape()),
+       .response = join({domain_results_field(), list(text("warnings"))}, receipt_shape()),
        .handle = handle_transaction});
 }
 

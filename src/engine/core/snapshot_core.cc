@@ -3,7 +3,9 @@
 
 #include "base/util/assert.h"
 #include "engine/core/graph_core.h"
+#include "engine/core/handles.h"
 #include "engine/core/leased_roots.h"
+#include "engine/statements/procedures/origin.h"
 #include "engine/statements/query_run.h"
 #include "storage/remote/storage.h"
 #include "txn/history/branches.h"
@@ -62,11 +64,26 @@ SnapshotCore::SnapshotCore(std::shared_ptr<GraphCore> core,
   if (image_.is_restricted()) views_ = views_->restricted(image_.filter());
 }
 
-Status SnapshotCore::check(Action action) const {
+SnapshotCore::SnapshotCore(const SnapshotCore& other, CallerPointer who)
+    : core_(other.core_),
+      root_(other.root_),
+      branch_(other.branch_),
+      age_(other.age_),
+      caller_(std::move(who)),
+      image_(other.image_),
+      views_(other.views_) {}
+
+Status SnapshotCore::check_not_erased() const {
   if (image_.erased_at() < core_->store().roots.get()->layers->erased_at()) {
     return Error(ErrorCode::history_reclaimed, "rows were erased after this snapshot was taken")
+        .with("reason", "Outdated")
         .with("remedy", "take a new snapshot");
   }
+  return Unit{};
+}
+
+Status SnapshotCore::check(Action action) const {
+  BRAID_TRY(check_not_erased());
   if (age_ == Age::kPast) return permit().check_commit(action, branch_.head);
   return permit().check(need::action({action, branch_.name}));
 }
@@ -79,6 +96,10 @@ runtime::Source SnapshotCore::source() const {
   };
   if (image_.is_restricted()) made.closure_of = nullptr;  // its paths may cross hidden rows
   made.read_domain = [this](const DomainRequest& request) { return read(request); };
+  made.origin = [this]() -> Result<StatementOrigin> {
+    return StatementOrigin{Handles::graph(core_, caller_), core_->graph(),
+                           age_ == Age::kPast ? std::string() : branch_.name};
+  };
   return made;
 }
 

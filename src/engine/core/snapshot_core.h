@@ -23,12 +23,16 @@ class SnapshotCore {
   /// `branch`: one of the root's, or what one would be that was forked at the root's position.
   SnapshotCore(std::shared_ptr<GraphCore> core, std::shared_ptr<const manifest::Root> root,
                manifest::Branch branch, Age age = Age::kLatest, CallerPointer who = nullptr);
+  /// The same state for another caller, which has the same row rules.
+  SnapshotCore(const SnapshotCore& other, CallerPointer who);
 
   /// Null for a handle without restrictions.
   const CallerPointer& caller() const { return caller_; }
   Permit permit() const { return {*core_, caller_}; }
   /// Authorises kRead or kExport. The queries, reads and exports below authorise themselves.
   Status check(Action action) const;
+  /// `history_reclaimed` if rows were erased after it was taken. check() includes this.
+  Status check_not_erased() const;
   /// Whether the caller may know the schema and the head.
   bool is_visible() const { return check(Action::kRead) || check(Action::kExport); }
 

@@ -28,7 +28,9 @@ CursorCore::CursorCore(std::shared_ptr<const SnapshotCore> snapshot, std::unique
       columns_(run_->columns()),
       idle_ms_max_(idle_ms_max) {}
 
-CursorCore::~CursorCore() { graph_->idle_cursors().remove(*this); }
+CursorCore::~CursorCore() {
+  if (idle_ms_max_ != 0) graph_->idle_cursors().remove(*this);
+}
 
 void CursorCore::close(Status outcome) {
   run_.reset();
@@ -43,12 +45,14 @@ void CursorCore::expire() {
 }
 
 Result<runtime::Rows> CursorCore::next() {
-  graph_->idle_cursors().remove(*this);
+  if (idle_ms_max_ != 0) graph_->idle_cursors().remove(*this);
   BRAID_TRY(outcome_);
   if (run_ == nullptr) return runtime::Rows();
-  auto rows = guarded([this] {
+  auto rows = guarded([this]() -> Result<runtime::Rows> {
+    BRAID_TRY(snapshot_->check_not_erased());
     auto some = run_->next();
     warnings_ = run_->warnings();
+    if (some && some->empty()) profile_ = run_->profile();
     if (some && !some->empty()) graph_->idle_cursors().add(*this, idle_ms_max_);
     return some;
   });

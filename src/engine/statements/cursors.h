@@ -33,6 +33,8 @@ class CursorCore {
   const std::vector<std::string>& columns() const { return columns_; }
   Result<std::vector<std::vector<Value>>> next();
   const std::vector<std::string>& warnings() const { return warnings_; }
+  /// QueryResult::profile, after the last row.
+  const std::vector<std::string>& profile() const { return profile_; }
   /// Requires: no other call is under way.
   void expire();
 
@@ -46,6 +48,7 @@ class CursorCore {
   const std::vector<std::string> columns_;
   const std::uint64_t idle_ms_max_;
   std::vector<std::string> warnings_;
+  std::vector<std::string> profile_;
   Status outcome_ = Unit{};
 };
 

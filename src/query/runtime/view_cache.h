@@ -36,7 +36,8 @@ class ViewCache {
     kLabelledRows,
     kSelectedEdges,
     kValueIndex,
-    kLabelSample
+    kLabelSample,
+    kIntegerIds
   };
   struct Key {
     Kind kind = Kind::kRows;

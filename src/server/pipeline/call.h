@@ -17,6 +17,8 @@ namespace braid::server {
 
 using api::Field, api::Route, api::Routes;
 
+class Transactions;
+
 /// A request that an adapter, such as MCP, makes for its own caller.
 struct InnerRequest {
   /// Route::name.
@@ -49,6 +51,10 @@ class Call : public api::Call {
   /// Of the policy that graph() is under; empty if there is none.
   virtual std::string_view policy_version() const = 0;
   virtual cluster::Cluster& cluster() = 0;
+  /// For a request about something that the caller owns: needs one of the route's actions, on any
+  /// branch or scope.
+  virtual Status authorise_any() = 0;
+  virtual Transactions& transactions() = 0;
   virtual const Routes& routes() const = 0;
   /// Runs another route as the same identity, with that route's admission and permissions.
   virtual InnerResponse dispatch(InnerRequest request) = 0;

@@ -41,6 +41,7 @@ class Permissions {
   ServerDescription describe_server() const;
   /// Whether one of the route's actions was checked.
   bool was_asked() const { return was_asked_; }
+  void note_asked() { was_asked_ = true; }
   /// Whether a write was authorised since the last call.
   bool take_allowed_write() { return allowed_write_.exchange(false); }
   bool is_local() const { return who.proof == identity::Identity::Proof::kLocal; }

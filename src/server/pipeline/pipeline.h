@@ -16,6 +16,7 @@
 #include "server/pipeline/metrics.h"
 #include "server/pipeline/retention.h"
 #include "server/pipeline/router.h"
+#include "server/pipeline/transactions.h"
 
 namespace braid::server {
 
@@ -61,6 +62,7 @@ class Pipeline {
   const Router& router() const { return router_; }
   const std::string& openapi_text() const { return openapi_text_; }
   Admission& admission() { return admission_; }
+  Transactions& transactions() { return transactions_; }
   Forwarder& forwarder() { return forwarder_; }
   const std::shared_ptr<MemoryPool>& memory() const { return memory_; }
   const Metrics& metrics() const { return metrics_; }
@@ -78,6 +80,7 @@ class Pipeline {
   std::shared_ptr<MemoryPool> memory_;
   Metrics metrics_;
   Forwarder forwarder_{cluster_};
+  Transactions transactions_{cluster_, options_.limits, *options_.clock};
 };
 
 /// Adds the server's own routes, and declares each placeholder as a required field. Without a

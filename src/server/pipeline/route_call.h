@@ -40,11 +40,16 @@ class RouteCall : public Call, private ResponseChecks {
   const cluster::ServedGraph& served() const override;
   std::string_view policy_version() const override;
   cluster::Cluster& cluster() override { return pipeline_.cluster(); }
+  Transactions& transactions() override { return pipeline_.transactions(); }
   Status authorise(const ActionRequest& request) override {
     return permissions_->authorise(request);
   }
   bool is_allowed(const ActionRequest& request) override {
     return permissions_->check_policy(request).ok();
+  }
+  Status authorise_any() override {
+    permissions_->note_asked();
+    return check_rights();
   }
   Status admit_write() override;
   Result<WriteOptions> write_options() const override;

@@ -163,6 +163,7 @@ Status send_metrics(Pipeline& pipeline, Call& call) {
   if (const auto& connections = pipeline.options().connection_count) {
     gauge("http_connections", "Open connections", connections());
   }
+  gauge("open_transactions", "Open transactions of clients", pipeline.transactions().open_count());
   gauge("graphs", "Served graphs", call.cluster().graphs().size());
   gauge("commit_time_ahead_seconds", "The largest lead of a graph's commit time over the clock",
         commit_time_ahead_seconds(call.cluster(), call.identity().tenant));

@@ -10,6 +10,7 @@ namespace braid::api {
 server::Routes all_routes() {
   server::Routes routes = graph_routes();
   add_stored_query_routes(routes);
+  add_open_transaction_routes(routes);
   add_cluster_routes(routes);
   routes.push_back(mcp::protocol_route());
   routes.push_back(mcp::local_session_route());

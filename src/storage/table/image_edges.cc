@@ -4,9 +4,11 @@
 #include <algorithm>
 #include <deque>
 #include <iterator>
+#include <utility>
 
 #include "base/util/assert.h"
 #include "storage/state/keys.h"
+#include "storage/state/range.h"
 #include "storage/table/effects.h"
 #include "storage/table/image.h"
 
@@ -87,19 +89,31 @@ Status Image::collect_delta_edges(TableId table, const LineageStep& step, Positi
       state::adjacency_endpoint_prefix(edges.direction(), table, step.branch, edges.node());
   Status status = Unit{};
   std::optional<std::string> last;
-  BRAID_TRY(view_.scan(prefix, prefix, [&](std::string_view key, std::string_view value) {
+  // Beyond this many replaced versions of one edge, a seek is faster than stepping over them.
+  constexpr int kPassedVersionsMax = 16;
+  int passed = 0;
+  std::optional<std::string> resume;
+  const auto visit = [&](std::string_view key, std::string_view value) {
     auto decoded = state::decode_adjacency_key(key);
     const auto is_live = decode_adjacency_value(value);
     if (!decoded || !is_live) {
       status = decoded ? is_live.error() : decoded.error();
       return false;
     }
+    if (last == decoded->edge) {  // newest first
+      if (++passed <= kPassedVersionsMax) return true;
+      resume = state::range_end(key.substr(0, key.size() - state::kVersionSuffixBytes));
+      return false;
+    }
     if (decoded->position > step.up_to || decoded->position <= after) return true;  // T4 T11
-    if (last == decoded->edge) return true;                                         // newest first
+    passed = 0;
     last = decoded->edge;
     edges.add(std::move(decoded->edge), decoded->position, *is_live);
     return true;
-  }));
+  };
+  BRAID_TRY(view_.scan(prefix, prefix, visit));
+  while (const auto from = std::exchange(resume, std::nullopt))
+    BRAID_TRY(view_.scan(*from, prefix, visit));
   return status;
 }
 

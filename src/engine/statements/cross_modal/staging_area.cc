@@ -3,7 +3,7 @@
 
 #include <algorithm>
 #include <atomic>
-#include <iterator>
+#include <tuple>
 
 #include "base/util/assert.h"
 #include "engine/core/graph_core.h"
@@ -36,6 +36,36 @@ std::string branch_bytes(BranchIncarnation branch) {
   return bytes;
 }
 
+// Estimates, without the bytes of keys and values.
+constexpr std::uint64_t kStagedItemBytes = 96;
+constexpr std::uint64_t kStagedEntryBytes = 24;
+constexpr std::uint64_t kStagedPredicateBytes = 512;
+
+/// Joins the predicates of each table, so that the sequencer decodes a concurrent commit once and
+/// not once for each statement. The result refers to `all`.
+std::vector<table::Predicate> joined_predicates(const std::vector<table::Predicate>& all) {
+  // Other commits wait for these tests. More of them count as a conflict.
+  constexpr std::size_t kRowTestsMax = std::size_t{1} << 18U;
+  std::map<std::tuple<TableId, bool, bool>, std::vector<const table::Predicate*>> groups;
+  for (const table::Predicate& each : all)
+    groups[{each.table, each.may_mean != nullptr, each.terms.empty()}].push_back(&each);
+  std::vector<table::Predicate> joined;
+  for (auto& group : groups) {
+    const table::Predicate& first = *group.second.front();
+    std::set<table::TermQuery> terms;
+    for (const table::Predicate* each : group.second)
+      terms.insert(each->terms.begin(), each->terms.end());
+    joined.push_back({first.table, nullptr, {terms.begin(), terms.end()}});
+    if (!first.may_mean) continue;
+    joined.back().may_mean = [parts =
+                                  std::move(group.second)](std::span<const table::RowImage> rows) {
+      return parts.size() * rows.size() > kRowTestsMax ||
+             std::ranges::any_of(parts, [&](const auto* each) { return each->may_mean(rows); });
+    };
+  }
+  return joined;
+}
+
 }  // namespace
 
 Result<Position> domain_position(const table::Image& image) {
@@ -49,10 +79,12 @@ Result<Position> domain_position(const table::Image& image) {
 }
 
 Result<QueryResult> read_recorded(const commit::DomainSet& domains, const state::StateView& view,
-                                  const DomainRequest& request, commit::DomainReads& reads) {
+                                  const DomainRequest& request, commit::DomainReads& reads,
+                                  base::Budget* budget) {
   BRAID_ASSIGN(const auto* const handler, domains.requested(request.domain));
   BRAID_TRY(commit::check_request(request));
-  return handler->read(request, commit::DomainView(view, request.domain, reads.position, &reads));
+  return handler->read(request,
+                       commit::DomainView(view, request.domain, reads.position, &reads, budget));
 }
 
 StagingArea::StagingArea(const SnapshotCore& snapshot)
@@ -91,15 +123,56 @@ table::Image StagingArea::image() const {
           {root.layers, &store_.fragments}};
 }
 
-void StagingArea::add_footprint(table::Footprint footprint) {
-  const std::string fork = branch_bytes(fork_);
+void StagingArea::add_footprint(table::Footprint footprint, BranchIncarnation read_on) {
+  const std::string fork = branch_bytes(read_on);
   const std::string branch = branch_bytes(snapshot_.branch().incarnation);
   for (std::string& key : footprint.keys) {
     BRAID_ASSERT(key.compare(kBranchOffset, fork.size(), fork) == 0);
-    keys_read_.insert(key.replace(kBranchOffset, fork.size(), branch));
+    if (keys_read_.insert(key.replace(kBranchOffset, fork.size(), branch)).second)
+      bytes_ += kStagedItemBytes + key.size();
   }
   tables_read_.insert(footprint.tables.begin(), footprint.tables.end());
-  std::ranges::move(footprint.predicates, std::back_inserter(predicates_));
+  for (table::Predicate& predicate : footprint.predicates) {
+    if (tables_read_.contains(predicate.table)) continue;
+    bytes_ += kStagedPredicateBytes + (predicate.terms.size() * kStagedItemBytes);
+    predicates_.push_back(std::move(predicate));
+  }
+}
+
+void StagingArea::add_entries(const std::vector<state::StateWrite>& writes) {
+  for (const state::StateWrite& each : writes)
+    bytes_ += kStagedEntryBytes + each.key.size() + (each.value ? each.value->size() : 0);
+  state_.add(writes);
+}
+
+std::uint64_t StagingArea::bytes() const {
+  std::uint64_t entries = 0;
+  for (const auto& [name, read] : domain_reads_->domains)
+    entries += read.keys.size() + (2 * read.ranges.size());
+  return bytes_ + (entries * kStagedItemBytes);
+}
+
+void StagingArea::record_all_tables() {
+  for (const schema::RecordType* type : write::all_tables(snapshot_.image().schema()))
+    tables_read_.insert(type->id);
+}
+
+Result<table::BuiltChanges> StagingArea::build_on(const table::Image& on,
+                                                  const commit::BuildFunction& build) {
+  const auto& filter = snapshot_.image().filter();
+  Result<table::BuiltChanges> built =
+      filter == nullptr ? build(on) : write::restricted_build(build, filter)(on);
+  if (built) {
+    add_footprint(std::move(built->footprint), on.branch());
+  } else {
+    record_all_tables();
+  }
+  return built;
+}
+
+Status StagingArea::record_reads(const commit::BuildFunction& build) {
+  BRAID_TRY(build_on(snapshot_.image().whole(), build));
+  return Unit{};
 }
 
 // Removing an edge and adding its id again is an update in the end, which cannot move the edge.
@@ -127,26 +200,22 @@ Status StagingArea::check_endpoints(const table::ChangeSet& changes) const {
 
 Status StagingArea::stage_rows(const commit::BuildFunction& build) {
   const schema::Schema& schema = snapshot_.image().schema();
-  const auto& filter = snapshot_.image().filter();
-  Result<table::BuiltChanges> built =
-      filter == nullptr ? build(image()) : write::restricted_build(build, filter)(image());
-  if (!built) {
-    for (const schema::RecordType* type : write::all_tables(schema)) tables_read_.insert(type->id);
-    return built.error();
-  }
-  add_footprint(std::move(built->footprint));
-  const table::ChangeSet& changes = built->changes;
+  BRAID_ASSIGN(const table::BuiltChanges built, build_on(image(), build));
+  const table::ChangeSet& changes = built.changes;
   if (changes.empty()) return Unit{};
   BRAID_TRY(check_endpoints(changes));
   table::EncodedChangeSet encoded = table::encode(changes, schema);
   std::vector<state::StateWrite> writes;
   table::append_effects(changes, encoded, schema, {fork_, last().next()}, writes);
+  bytes_ += kStagedItemBytes + encoded.bytes.capacity();
   encoded_.push_back(std::make_shared<const std::string>(std::move(encoded.bytes)));
   for (const table::TableChanges& changed : changes.tables) {
-    for (const table::RowChange& change : changed.rows)
-      written_[changed.table].insert(change.row.id);
+    for (const table::RowChange& change : changed.rows) {
+      if (written_[changed.table].insert(change.row.id).second)
+        bytes_ += kStagedItemBytes + change.row.id.size();
+    }
   }
-  state_.add(writes);
+  add_entries(writes);
   return Unit{};
 }
 
@@ -171,7 +240,7 @@ Status StagingArea::stage_operation(const DomainRequest& request) {
   std::vector<state::StateWrite> writes;
   commit::DomainWrites entries(request.domain, position_, writes);
   BRAID_TRY(handler->apply(request.scope, *effect, entries));
-  state_.add(writes);
+  add_entries(writes);
   return Unit{};
 }
 
@@ -214,7 +283,7 @@ Result<table::BuiltChanges> StagingArea::net_changes() const {
   out.terms = table::written_terms(hash.labels(), out.changes, staged.schema());
   out.footprint.keys.assign(keys_read_.begin(), keys_read_.end());
   out.footprint.tables.assign(tables_read_.begin(), tables_read_.end());
-  out.footprint.predicates = predicates_;
+  out.footprint.predicates = joined_predicates(predicates_);
   return out;
 }
 

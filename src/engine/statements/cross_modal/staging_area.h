@@ -14,6 +14,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/budget/budget.h"
 #include "txn/commit/domain_decision.h"
 #include "txn/commit/domain_reads.h"
 #include "txn/commit/prepared_change.h"
@@ -28,7 +29,8 @@ class SnapshotCore;
 Result<Position> domain_position(const table::Image& image);
 /// Answers a domain read at `reads.position`, and adds what it read.
 Result<QueryResult> read_recorded(const commit::DomainSet& domains, const state::StateView& view,
-                                  const DomainRequest& request, commit::DomainReads& reads);
+                                  const DomainRequest& request, commit::DomainReads& reads,
+                                  base::Budget* budget = nullptr);
 
 class StagingArea final : private table::ChangeSource {
  public:
@@ -41,6 +43,9 @@ class StagingArea final : private table::ChangeSource {
   /// Runs `build` on the staged graph and stages its changes. After an error nothing is staged, and
   /// every table counts as read, because the error may tell of any.
   Status stage_rows(const commit::BuildFunction& build);
+  /// Runs `build` on the snapshot, without the staged rows, and records only what it reads.
+  Status record_reads(const commit::BuildFunction& build);
+  void record_all_tables();
   /// Decides the operation on the staged entries, and stages its effect.
   Status stage_operation(const DomainRequest& request);
   Result<QueryResult> read(const DomainRequest& request);
@@ -48,6 +53,8 @@ class StagingArea final : private table::ChangeSource {
   const std::shared_ptr<commit::DomainReads>& domain_reads() const { return domain_reads_; }
   /// The net change to the snapshot. Its predicates must not outlive this object.
   Result<table::BuiltChanges> net_changes() const;
+  /// An estimate of the memory of what is staged and recorded.
+  std::uint64_t bytes() const;
 
  private:
   using Encoded = std::shared_ptr<const std::string>;
@@ -59,7 +66,10 @@ class StagingArea final : private table::ChangeSource {
 
   table::Image image() const;
   Position last() const { return Position{position_.value + encoded_.size()}; }
-  void add_footprint(table::Footprint footprint);
+  /// Applies the row rules, and records what `build` reads.
+  Result<table::BuiltChanges> build_on(const table::Image& on, const commit::BuildFunction& build);
+  void add_footprint(table::Footprint footprint, BranchIncarnation read_on);
+  void add_entries(const std::vector<state::StateWrite>& writes);
   Status check_endpoints(const table::ChangeSet& changes) const;
 
   const SnapshotCore& snapshot_;
@@ -76,6 +86,7 @@ class StagingArea final : private table::ChangeSource {
   std::set<TableId> tables_read_;
   std::vector<table::Predicate> predicates_;
   std::shared_ptr<commit::DomainReads> domain_reads_;
+  std::uint64_t bytes_ = 0;
 };
 
 }  // namespace braid::engine

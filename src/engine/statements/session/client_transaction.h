@@ -24,6 +24,9 @@ class StatementRows {
   virtual const QueryResult& summary() const = 0;
 };
 
+/// An estimate.
+std::uint64_t memory_of_rows(const std::vector<std::vector<Value>>& rows);
+
 std::unique_ptr<StatementRows> rows_of(QueryResult result);
 /// Computes the rows of a read as they are taken. The text and parameters need not outlive it.
 Result<std::unique_ptr<StatementRows>> stream_rows(const Snapshot& snapshot, std::string_view text,
@@ -36,7 +39,7 @@ struct ClientTransactionOptions {
   /// A past state, which can only be read.
   std::optional<ReadAt> at = {};
   bool is_read_only = false;
-  /// Of what it stages, and of what it remembers of its reads.
+  /// Of what it stages, and of what it remembers of its reads. Exceeding it ends the transaction.
   std::uint64_t bytes_max = UINT64_MAX;
 };
 
@@ -52,14 +55,25 @@ class ClientTransaction {
   virtual Result<std::unique_ptr<StatementRows>> run(Graph& graph, std::string_view text,
                                                      Language language,
                                                      const Parameters& parameters) = 0;
+  /// As CrossModalTransaction::stage().
+  virtual Status stage(Graph& graph, const DomainRequest& operation) = 0;
+  virtual const std::string& branch() const = 0;
   /// Whether commit() writes to the log.
   virtual bool has_writes() const = 0;
   /// As CrossModalTransaction::is_replay().
   virtual bool is_replay() const = 0;
-  /// As CrossModalTransaction::commit().
+  /// As CrossModalTransaction::commit(), but without writes it ignores the key. After
+  /// `outcome_unknown`, it returns only a receipt or that error again.
   virtual Result<Receipt> commit(Graph& graph) = 0;
   /// The state at which it began, without its writes.
   virtual Result<Snapshot> snapshot(const Graph& graph) const = 0;
+
+  // Any thread may call these two, also during a step.
+  /// Why it can take no further step, such as its size limit or an erasure.
+  virtual Status check_usable() const = 0;
+  /// Makes later steps and unread results fail with `reason`. Also stops a running statement,
+  /// unless the options have a cancellation of their own.
+  virtual void interrupt(const Error& reason) = 0;
 };
 
 }  // namespace braid::engine

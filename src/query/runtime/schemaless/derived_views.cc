@@ -2,6 +2,7 @@
 #include "query/runtime/schemaless/derived_views.h"
 
 #include "base/util/coding.h"
+#include "query/runtime/integer_id_index.h"
 #include "query/runtime/schemaless/label_sample.h"
 #include "query/runtime/schemaless/value_index.h"
 #include "storage/index/edge_selection.h"
@@ -151,6 +152,13 @@ Result<ViewCache::Version> DerivedViews::make(const Key& key, const Relatives& r
   if (key.kind == ViewCache::Kind::kLabelledRows) return make_labelled_rows(key, relatives);
   if (key.kind == ViewCache::Kind::kSelectedEdges) return make_selected_edges(key, relatives);
   if (key.kind == ViewCache::Kind::kValueIndex) return make_value_index(key, relatives);
+  if (key.kind == ViewCache::Kind::kIntegerIds) {
+    BRAID_ASSIGN(const auto all, source_.views.all_rows(source_.image, key.table, may_go_on_));
+    const auto earlier = std::static_pointer_cast<const IntegerIdIndex>(relatives.similar);
+    BRAID_ASSIGN(const auto made, IntegerIdIndex::of(all, key.name, earlier, may_go_on_));
+    return ViewCache::Version{
+        made, {}, all->written_at(), made->stored(), made->stored_bytes(), made->unflushed_bytes()};
+  }
   auto sample = std::static_pointer_cast<const LabelSample>(relatives.similar);
   if (sample == nullptr) {
     const std::string label(base::ByteReader(key.name).bytes());

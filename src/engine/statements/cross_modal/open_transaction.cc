@@ -1,0 +1,341 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "engine/statements/cross_modal/open_transaction.h"
+
+#include <functional>
+#include <utility>
+
+#include "base/value/fields.h"
+#include "engine/core/graph_core.h"
+#include "engine/core/handles.h"
+#include "engine/core/row_edits.h"
+#include "engine/core/snapshot_core.h"
+#include "engine/statements/branch_statement.h"
+#include "engine/statements/front_end.h"
+#include "engine/statements/request_vectors.h"
+#include "engine/statements/schema_statement.h"
+#include "engine/statements/statement_write.h"
+#include "txn/domain/cross_modal/cross_modal_domain.h"
+#include "txn/domain/series/series_cursor.h"
+#include "txn/history/history.h"
+#include "txn/history/series_owner.h"
+#include "txn/merge/named_operation.h"
+#include "txn/write/embedded_write.h"
+#include "txn/write/operation_rows.h"
+
+namespace braid::engine {
+
+OpenTransaction::OpenTransaction(std::shared_ptr<const SnapshotCore> snapshot,
+                                 MutateOptions options, bool is_known)
+    : base_(std::move(snapshot)),
+      snapshot_(base_),
+      core_(*base_->core()),
+      options_(std::move(options)),
+      is_replay_(is_known),
+      area_(*base_) {}
+
+Result<bool> OpenTransaction::is_key_committed(const SnapshotCore& snapshot,
+                                               const WriteOptions& options) {
+  if (options.key.empty()) return false;
+  GraphCore& core = *snapshot.core();
+  BRAID_ASSIGN(const auto root, core.root());
+  BRAID_ASSIGN(const auto use, history::find_key(core.store(), *root, options.key, options.actor));
+  return use && !use->operation && use->position <= snapshot.root().position;
+}
+
+void OpenTransaction::set_caller(const CallerPointer& caller) {
+  if (caller == snapshot_->caller()) return;
+  snapshot_ = std::make_shared<const SnapshotCore>(*base_, caller);
+  options_.caller = caller;
+  may_write_ = false;
+}
+
+Status OpenTransaction::admit_write() {
+  if (may_write_) return Unit{};
+  BRAID_TRY(snapshot_->permit().check(need::change(options_.branch, "apply")));
+  BRAID_ASSIGN(const write::Gateway gateway, core_.enter(write::Method::apply, options_));
+  writer_ = &gateway.writer();
+  may_write_ = true;
+  return Unit{};
+}
+
+Status OpenTransaction::apply(const std::vector<GraphOperation>& operations) {
+  BRAID_TRY(stage_write(apply_request(core_, *writer_, operations)));
+  counts_.graph_operations += operations.size();
+  return Unit{};
+}
+
+OpenTransaction::Compiled OpenTransaction::compile(const QueryText& query) const {
+  if (is_branch_statement(query.text, query.language))
+    return Error(ErrorCode::unsupported, "a branch statement cannot be part of a transaction");
+  return core_.queries().compile(query, snapshot_->catalog());
+}
+
+Result<QueryResult> OpenTransaction::execute(const QueryText& query, const Compiled& compiled,
+                                             const Parameters& parameters) {
+  if (!compiled && (!is_replay_ || is_branch_statement(query.text, query.language)))
+    return compiled.error();
+  if (command_) return command_not_alone();
+  if (compiled && (*compiled)->calls_command()) {
+    if (uses_data_ || has_writes()) return command_not_alone();
+    BRAID_ASSIGN(StagedCommand staged, stage_command(core_, **compiled, parameters, options_));
+    command_ = std::move(staged.commit);
+    return std::move(staged.preview);
+  }
+  const auto returned = std::make_shared<QueryResult>();
+  // A replayed statement need not compile under the present schema.
+  if (!compiled || !(*compiled)->is_query()) {
+    BRAID_TRY(admit_write());
+    if (compiled && (*compiled)->schema_command() != nullptr)
+      return stage_schema_statement(**compiled, query, parameters);
+    BRAID_TRY(stage_write(core_.mutation_request(query, parameters, options_, returned)));
+    ++counts_.statements;
+  } else if ((*compiled)->statement().mode == algebra::Statement::Mode::explain) {
+    return snapshot_->run(query, parameters, {});
+  } else {
+    // Planned like a write, so that it records what it reads.
+    const auto vectors = make_vector_table(core_, request_for_write(core_, options_).limits);
+    BRAID_ASSIGN(auto plan,
+                 plan_statement(core_, *compiled, parameters, options_, returned, vectors));
+    BRAID_TRY(run(std::move(plan), vectors));
+  }
+  return std::move(*returned);
+}
+
+Status OpenTransaction::set_vector(const NodeId& node, const std::string& property,
+                                   const Value::Vector& vector) {
+  BRAID_TRY(use_data());
+  if (!is_replay_) {
+    BRAID_ASSIGN(const schema::NodeType* const type, find_node(node));
+    BRAID_TRY(update_property(*type, node.id, property, vector));
+  }
+  add_to_digest("vector",
+                {{"type", "id", "property", "vector"}, {node.type, node.id, property, vector}});
+  ++counts_.vectors;
+  return Unit{};
+}
+
+Result<std::string> OpenTransaction::put_blob(const LoadSource& source,
+                                              std::string_view name_space) {
+  const Permit permit = snapshot_->permit();
+  BRAID_TRY(permit.check(need::domain_change(blob::kDomain, name_space, "apply")));
+  Graph graph = Handles::graph(snapshot_->core());
+  BRAID_ASSIGN(const blob::Staged staged,
+               blob::stage(graph, permit.caller() ? permit.interruptible(source) : source));
+  BRAID_TRY(stage(staged.put_request(name_space)));
+  blobs_.emplace(staged.digest(), staged);
+  return staged.digest();
+}
+
+Status OpenTransaction::check_owner(const series::Id& id) {
+  BRAID_TRY(use_data());
+  if (is_replay_ || id.node.empty()) return Unit{};
+  BRAID_ASSIGN(const auto owner, history::series_owner(snapshot_->image(), id.node));
+  BRAID_ASSIGN(const bool exists, owner ? has_row(owner->table, owner->id) : Result<bool>(false));
+  if (exists) return Unit{};
+  return Error(ErrorCode::not_found, "the node of the series does not exist")
+      .with("node", id.node)
+      .with("remedy", "stage the node first, and name it as elementId() does");
+}
+
+Status OpenTransaction::stage(const DomainRequest& operation) {
+  BRAID_TRY(admit_write());
+  BRAID_TRY(use_data());
+  if (operations_.size() + 1 == kTransactionOperationsMax) {  // the manifest is one more
+    return Error(ErrorCode::resource_limit, "the transaction has too many domain operations")
+        .with("resource", "transaction_operations")
+        .with("limit", kTransactionOperationsMax - 1);
+  }
+  BRAID_TRY(snapshot_->permit().check(need::operations({&operation, 1}, "apply")));
+  BRAID_TRY(commit::check_request(operation));
+  if (const auto admitted = writer_->enter(write::Method::commit, options_, {&operation, 1});
+      !admitted)
+    return admitted.error();
+  if (!is_replay_) BRAID_TRY(area_.stage_operation(operation));
+  operations_.push_back(operation);
+  request_bytes_ += sizeof(operation) + base::memory_of(operation.arguments);
+  add_to_digest(operation.domain + ' ' + operation.operation + ' ' + operation.scope,
+                operation.arguments);
+  const auto* const values = columnar::find_field_as<Value::List>(operation.arguments, "values");
+  if (operation.domain == series::kDomain && values != nullptr) {
+    counts_.measurements += values->size();
+  } else if (operation.domain == blob::kDomain && operation.operation != "unref") {
+    ++counts_.blob_references;
+  } else {
+    ++counts_.other_operations;
+  }
+  return Unit{};
+}
+
+Result<QueryResult> OpenTransaction::read(const DomainRequest& request) {
+  BRAID_TRY(use_data());
+  return snapshot_->permit().read_domain(request, [&] { return area_.read(request); });
+}
+
+series::Cursor OpenTransaction::cursor(const series::Id& id, const series::Range& times) {
+  return {[this](const DomainRequest& request) { return read(request); }, id, times};
+}
+
+Result<std::string> OpenTransaction::get_blob(std::string_view digest, const blob::Range& bytes,
+                                              std::string_view name_space) {
+  // The bytes of a digest never change, so only the blob's existence is a read.
+  DomainRequest exists = blob::ref_request(digest, name_space);
+  exists.operation = "manifest";
+  if (const auto found = read(exists); !found) return found.error();
+  if (const auto staged = blobs_.find(digest); staged != blobs_.end())
+    return staged->second.get(bytes);
+  return blob::get(Snapshot(snapshot_), digest, bytes, name_space);
+}
+
+bool OpenTransaction::has_writes() const {
+  return counts_ != domain::ModalityCounts{} || !operations_.empty() || command_;
+}
+
+Receipt OpenTransaction::read_receipt() const {
+  Receipt receipt;
+  receipt.version = snapshot_->branch().version;
+  receipt.position = snapshot_->root().position;
+  return receipt;
+}
+
+Result<Receipt> OpenTransaction::commit() {
+  BRAID_TRY(snapshot_->permit().core({need::change(options_.branch, "apply").only_if(!command_)}));
+  if (!has_writes() && options_.key.empty()) return read_receipt();
+  // A second call after an unknown outcome must not commit twice.
+  if (options_.key.empty())
+    options_.key = env::make_ulid(core_.env().clock, core_.env().random).to_string();
+  if (command_) return command_(core_, options_);
+  if (!schema_edits_.empty()) {
+    BRAID_ASSIGN(StatementResult done, commit_schema_edits(core_, write::Method::apply,
+                                                           schema_edits_, digest_, options_));
+    return std::move(done.receipt);
+  }
+  std::vector<DomainRequest> operations = operations_;
+  if (has_writes())
+    operations.push_back(
+        domain::manifest_request(snapshot_->branch().incarnation, counts_, digest_));
+  write::WriteRequest request;
+  request.method = write::Method::apply;
+  request.digest = digest_;
+  request.operations = operations;
+  request.snapshot = {snapshot_, &snapshot_->root()};
+  request.plan = [this](const auto& /*catalog*/) -> Result<write::WriteRequest::Plan> {
+    if (is_replay_)
+      return Error(ErrorCode::key_expired, "the receipt of this key is no longer stored");
+    auto plan = repeatable_plan(options_, write::WhenTouched::kRefused);
+    plan.build = [this](const table::Image&) { return area_.net_changes(); };
+    plan.domain_reads = area_.domain_reads();
+    return plan;
+  };
+  return write::commit_request(*writer_, request, options_);
+}
+
+Status OpenTransaction::use_data() {
+  BRAID_TRY(base_->check_not_erased());
+  if (command_) return command_not_alone();
+  if (needs_schema_edits_) return schema_statement_not_alone();
+  schema_edits_.clear();
+  uses_data_ = true;
+  return Unit{};
+}
+
+Result<QueryResult> OpenTransaction::stage_schema_statement(const CompiledQuery& compiled,
+                                                            const QueryText& query,
+                                                            const Parameters& parameters) {
+  const bool is_optional = is_optional_schema_statement(compiled);
+  if (uses_data_ && !is_optional) return schema_statement_not_alone();
+  BoundSchemaStatement bound;
+  if (uses_data_) {
+    bound.warnings = {skipped_index_warning(schema_statement_not_alone())};
+  } else {
+    BRAID_ASSIGN(bound, bind_schema_statement(core_, compiled, parameters, options_));
+  }
+  StatementCounts changed;
+  if (bound.edit && !is_replay_) {
+    const schema::Document& before =
+        edited_schema_ ? *edited_schema_ : snapshot_->image().schema().document();
+    schema::Document edited = before;
+    BRAID_ASSIGN(bound.warnings, schema::apply_edits(edited, {&*bound.edit, 1}));
+    BRAID_TRY(schema::resolve_stored(edited));
+    changed = merge::count_named_changes(before, edited);
+    edited_schema_ = std::move(edited);
+  }
+  if (bound.edit) schema_edits_.push_back(*std::move(bound.edit));
+  request_bytes_ += sizeof(schema::NamedEdit) + query.text.size();
+  needs_schema_edits_ = needs_schema_edits_ || !is_optional;
+  add_rows_to_digest(statement_digest(query, parameters));
+  ++counts_.statements;
+  return QueryResult{{}, {}, std::move(bound.warnings), changed};
+}
+
+void OpenTransaction::add_rows_to_digest(const base::Digest& step) {
+  add_to_digest("rows", columnar::make_fields({{"digest", base::hex_of(step)}}));
+}
+
+// Digests are stored, so this chain must not change.
+void OpenTransaction::add_to_digest(std::string_view kind, const Value::Object& fields) {
+  base::ByteWriter step;
+  step.bytes(kind);
+  columnar::put_fields(step, fields);
+  digest_ = base::sha256({base::as_view(digest_), step.view()});
+}
+
+Status OpenTransaction::run(write::WriteRequest::Plan plan,
+                            const std::shared_ptr<embedding::VectorTable>& vectors) {
+  BRAID_TRY(use_data());
+  const Status staged = area_.stage_rows(write::fetching_vectors(std::move(plan.build), vectors));
+  if (plan.domain_reads != nullptr) area_.domain_reads()->add(std::move(*plan.domain_reads));
+  if (staged) return Unit{};
+  return write::with_embedding_remedy(staged.error(), snapshot_->image().schema(), *writer_);
+}
+
+Status OpenTransaction::run(const write::WriteRequest& request) {
+  BRAID_ASSIGN(auto plan, request.plan(snapshot_->catalog()));
+  return run(std::move(plan), request.vectors);
+}
+
+Status OpenTransaction::stage_write(const write::WriteRequest& request) {
+  BRAID_TRY(use_data());
+  if (!is_replay_) BRAID_TRY(run(request));
+  add_rows_to_digest(request.digest);
+  return Unit{};
+}
+
+Result<bool> OpenTransaction::has_row(TableId table_id, std::string_view id) {
+  bool exists = false;
+  BRAID_TRY(area_.stage_rows([&](const table::Image& image) -> Result<table::BuiltChanges> {
+    BRAID_ASSIGN(const auto found, image.find(table_id, id));
+    exists = found.has_value();
+    table::MutationBuilder builder(image, {});
+    builder.read_key(table_id, id);
+    return std::move(builder).finish();
+  }));
+  return exists;
+}
+
+Result<const schema::NodeType*> OpenTransaction::find_node(const NodeId& node) {
+  BRAID_ASSIGN(const schema::NodeType* const type,
+               write::find_node_table(snapshot_->image().schema(), node,
+                                      std::bind_front(&OpenTransaction::has_row, this)));
+  if (type != nullptr) return type;
+  return Error(ErrorCode::not_found, "the node does not exist").with("id", node.id);
+}
+
+Status OpenTransaction::update_property(const schema::NodeType& type, const std::string& id,
+                                        const std::string& property, const Value& value) {
+  if (type.is_schemaless)
+    return run(apply_request(core_, *writer_, {AddNode{{}, {{property, value}}, id}}));
+  const auto index = type.property_index(property);
+  if (!index) {
+    return Error(ErrorCode::type_error, "the node's type has no property with this name")
+        .with("type", type.name)
+        .with("field", property);
+  }
+  const std::vector<std::pair<std::size_t, Value>> assigned{{*index, value}};
+  return area_.stage_rows([&](const table::Image& image) -> Result<table::BuiltChanges> {
+    table::MutationBuilder builder(image, {writer_->hash_salt()});
+    BRAID_TRY(builder.update(type.id, id, assigned));
+    return std::move(builder).finish();
+  });
+}
+
+}  // namespace braid::engine

@@ -1,0 +1,105 @@
+// SPDX-License-Identifier: Apache-2.0
+// The state and the steps of a transaction of several statements. CrossModalTransaction and
+// ClientTransaction are its two handles, and braid/cross_modal.h describes the steps.
+// Threads: one at a time.
+#pragma once
+
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "braid/cross_modal.h"
+#include "engine/core/snapshot_core.h"
+#include "engine/statements/cross_modal/staging_area.h"
+#include "engine/statements/procedures/command_statement.h"
+#include "engine/statements/schema_statement.h"
+#include "txn/domain/cross_modal/cross_modal_domain.h"
+#include "txn/domain/series/series_cursor.h"
+#include "txn/write/write_operation.h"
+
+namespace braid::engine {
+
+class OpenTransaction {
+ public:
+  using Compiled = Result<std::shared_ptr<const CompiledQuery>>;
+
+  /// `is_known`: the result of is_key_committed().
+  OpenTransaction(std::shared_ptr<const SnapshotCore> snapshot, MutateOptions options,
+                  bool is_known);
+  static Result<bool> is_key_committed(const SnapshotCore& snapshot, const WriteOptions& options);
+
+  /// The next steps have this caller's permissions and limits. Its row rules must be the same.
+  void set_caller(const CallerPointer& caller);
+  /// Checks that the caller may write. Only execute() and stage() call it themselves.
+  Status admit_write();
+  /// Announces a read or write of data. A transaction that changes the schema can do neither.
+  Status use_data();
+
+  /// As the present caller sees it, without the staged writes.
+  const std::shared_ptr<const SnapshotCore>& snapshot() const { return snapshot_; }
+  const MutateOptions& options() const { return options_; }
+  StagingArea& area() { return area_; }
+  bool is_replay() const { return is_replay_; }
+  bool has_writes() const;
+  /// An estimate of its memory.
+  std::uint64_t bytes() const { return area_.bytes() + request_bytes_; }
+
+  Compiled compile(const QueryText& query) const;
+  Result<QueryResult> execute(const QueryText& query, const Compiled& compiled,
+                              const Parameters& parameters);
+  Status apply(const std::vector<GraphOperation>& operations);
+  Status set_vector(const NodeId& node, const std::string& property, const Value::Vector& vector);
+  Result<std::string> put_blob(const LoadSource& source, std::string_view name_space);
+  Status check_owner(const series::Id& id);
+  Status stage(const DomainRequest& operation);
+  Result<QueryResult> read(const DomainRequest& request);
+  series::Cursor cursor(const series::Id& id, const series::Range& times);
+  Result<std::string> get_blob(std::string_view digest, const blob::Range& bytes,
+                               std::string_view name_space);
+  Result<Receipt> commit();
+  /// Of a transaction without writes, whose reads were consistent at the snapshot.
+  Receipt read_receipt() const;
+
+ private:
+  /// Checks the statement against the snapshot's schema. The commit checks the rows.
+  Result<QueryResult> stage_schema_statement(const CompiledQuery& compiled, const QueryText& query,
+                                             const Parameters& parameters);
+  void add_rows_to_digest(const base::Digest& step);
+  void add_to_digest(std::string_view kind, const Value::Object& fields);
+  Status run(write::WriteRequest::Plan plan,
+             const std::shared_ptr<embedding::VectorTable>& vectors);
+  Status run(const write::WriteRequest& request);
+  Status stage_write(const write::WriteRequest& request);
+  Result<bool> has_row(TableId table_id, std::string_view id);
+  Result<const schema::NodeType*> find_node(const NodeId& node);
+  Status update_property(const schema::NodeType& type, const std::string& id,
+                         const std::string& property, const Value& value);
+
+  const std::shared_ptr<const SnapshotCore> base_;
+  std::shared_ptr<const SnapshotCore> snapshot_;
+  GraphCore& core_;
+  /// Null before the first admit_write().
+  const write::Writer* writer_ = nullptr;
+  bool may_write_ = false;
+  MutateOptions options_;
+  bool is_replay_;
+  StagingArea area_;
+  std::vector<DomainRequest> operations_;
+  /// Keeps the sweep away from their chunks.
+  std::map<std::string, blob::Staged, std::less<>> blobs_;
+  decltype(StagedCommand::commit) command_;
+  /// Of the operations and the schema edits.
+  std::uint64_t request_bytes_ = 0;
+  domain::ModalityCounts counts_;
+  std::vector<schema::NamedEdit> schema_edits_;
+  std::optional<schema::Document> edited_schema_;
+  /// Whether one of the edits is not optional.
+  bool needs_schema_edits_ = false;
+  bool uses_data_ = false;
+  base::Digest digest_ = base::sha256("cross-modal\n");
+};
+
+}  // namespace braid::engine

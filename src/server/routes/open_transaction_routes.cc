@@ -1,0 +1,196 @@
+// SPDX-License-Identifier: Apache-2.0
+// /transactions: a transaction whose steps are separate requests. All of them are admitted as
+// writes, so that a reader of shared storage forwards them to the one server that has it.
+#include <algorithm>
+#include <iterator>
+#include <utility>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "base/env/env.h"
+#include "engine/api/domain_operations.h"
+#include "engine/api/query_routes.h"
+#include "engine/api/response.h"
+#include "engine/api/typed_json.h"
+#include "formats/json/json.h"
+#include "server/pipeline/transactions.h"
+#include "server/routes/routes.h"
+
+namespace braid::api {
+namespace {
+
+using TransactionUse = server::Transactions::Use;
+
+Status begin_transaction(server::Call& call) {
+  engine::ClientTransactionOptions options;
+  BRAID_ASSIGN(options.write, requested_mutation(call));
+  options.is_read_only = call.flag("read_only");
+  if (call.field("snapshot") != nullptr) {
+    BRAID_ASSIGN(options.at, requested_state(call));
+  }
+  // The client needs the key if the server forgets the outcome of the commit.
+  if (options.write.key.empty())
+    options.write.key = env::make_ulid(env::real_env().clock, env::real_env().random).to_string();
+  const std::string key = options.write.key;
+  server::Transactions& all = call.transactions();
+  BRAID_ASSIGN(const std::string id, all.begin(call, std::move(options)));
+  Value::Object body;
+  {
+    BRAID_ASSIGN(const TransactionUse transaction, all.use(call, id));
+    body = json::object({{"id", id}, {"key", key}, {"is_replay", transaction->is_replay()}});
+  }
+  Status sent = call.reply(std::move(body));
+  if (!sent) all.end(id);
+  return sent;
+}
+
+/// The key, the purpose and the conditions must not seem to apply where they do not.
+Status refuse_write_headers(const Call& call) {
+  for (const char* const name :
+       {"idempotency-key", "braid-purpose", "braid-fence", "braid-if-commit", "braid-if-version"}) {
+    if (call.header(name) != nullptr)
+      return bad_field(name, "must be sent with the request that begins the transaction");
+  }
+  return Unit{};
+}
+
+/// Runs `work` on the transaction, releases it, and replies. A client that gets no reply cannot
+/// know what is staged, so the transaction is then rolled back.
+template <class Work, class Reply>
+Status take_transaction_step(server::Call& call, const Work& work, const Reply& reply) {
+  const std::string id = call.text("id");
+  BRAID_TRY(call.authorise_any());
+  BRAID_TRY(refuse_write_headers(call));
+  Status done = Unit{};
+  {
+    BRAID_ASSIGN(const TransactionUse transaction, call.transactions().use(call, id));
+    done = work(transaction);
+    if (call.cancellation().is_cancelled()) {
+      BRAID_TRY(call.transactions().roll_back(call, id));
+      return Error(ErrorCode::cancelled, "the request was cancelled");
+    }
+  }
+  BRAID_TRY(done);
+  Status sent = reply();
+  if (!sent) BRAID_TRY(call.transactions().roll_back(call, id));
+  return sent;
+}
+
+/// `is_held`: `rows` has them in memory, and counts them itself.
+Result<QueryResult> collect_statement_rows(Call& call, engine::StatementRows& rows, bool is_held) {
+  std::vector<std::vector<Value>> all;
+  for (;;) {
+    BRAID_ASSIGN(auto some, rows.next());
+    if (some.empty()) break;
+    if (!is_held) BRAID_TRY(call.hold(engine::memory_of_rows(some)));
+    std::ranges::move(some, std::back_inserter(all));
+  }
+  QueryResult result = rows.summary();
+  result.rows = std::move(all);
+  return result;
+}
+
+Status run_in_transaction(server::Call& call) {
+  engine::TypedResult typed;
+  Value::Object body;
+  const auto run = [&](const TransactionUse& transaction) -> Status {
+    BRAID_ASSIGN(const StatementText sent, sent_statement(call));
+    BRAID_ASSIGN(const engine::Script script, sent.script());
+    BRAID_ASSIGN(const engine::QueryText query, script.only());
+    const auto rows = transaction->run(call.graph(), query.text, query.language, sent.parameters);
+    if (!rows) return script.placed(rows.error(), 0);
+    auto result = collect_statement_rows(call, **rows, transaction->has_writes());
+    if (!result) return script.placed(result.error(), 0);
+    typed = engine::with_types(*std::move(result), call.graph(), query, sent.parameters,
+                               transaction->branch());
+    json::set(body, "has_writes", transaction->has_writes());
+    return Unit{};
+  };
+  return take_transaction_step(call, run, [&] {
+    if (!typed.warnings.empty()) json::set(body, "warnings", text_list(typed.warnings));
+    if (call.flag(kTypedValues)) return call.reply_typed(body, typed);
+    add_rows(body, std::move(typed.result));
+    return call.reply(std::move(body));
+  });
+}
+
+Status stage_in_transaction(server::Call& call) {
+  const auto stage = [&](const TransactionUse& transaction) -> Status {
+    BRAID_ASSIGN(const DomainRequest request,
+                 parse_domain_operation(*call.field("operation")->as<Value::Object>()));
+    BRAID_TRY(check_finish(call.graph(), request));
+    return transaction->stage(call.graph(), request);
+  };
+  return take_transaction_step(call, stage,
+                               [&] { return call.reply(json::object({{"has_writes", true}})); });
+}
+
+Status commit_transaction(server::Call& call) {
+  BRAID_TRY(call.authorise_any());
+  BRAID_TRY(refuse_write_headers(call));
+  BRAID_ASSIGN(const WriteOptions options, call.write_options());
+  BRAID_ASSIGN(const Receipt receipt, call.transactions().commit(call, call.text("id")));
+  Value::Object body = json::object({{"results", domain_results(receipt)}});
+  add_receipt(body, receipt, options);
+  return call.reply(std::move(body));
+}
+
+Status roll_back_transaction(server::Call& call) {
+  BRAID_TRY(call.authorise_any());
+  BRAID_TRY(call.transactions().roll_back(call, call.text("id")));
+  return call.reply(json::object({{"rolled_back", true}}));
+}
+
+}  // namespace
+
+void add_open_transaction_routes(server::Routes& routes) {
+  using shape::Fields, shape::flag, shape::integer, shape::join, shape::list, shape::object,
+      shape::required, shape::text;
+  using enum Action;
+  const auto add = [&](const std::string& step, const char* summary, Fields request,
+                       Fields response, Handler handle) -> Route& {
+    return routes.emplace_back(
+        Route{.name = "transactions_" + step,
+              .method = "POST",
+              .path = "/graphs/{graph}/transactions" + (step == "begin" ? "" : "/{id}/" + step),
+              .summary = summary,
+              .admission = Route::Admission::kWrite,
+              .actions = {kRead, kChange},
+              .commit_owners = {"apply"},
+              .body = Route::Body::kJson,
+              .request = std::move(request),
+              .response = std::move(response),
+              .handle = std::move(handle)});
+  };
+  const auto allow_statements = [](Route& route) {
+    route.actions = {kRead,         kChange,       kDomainRead,  kDomainChange,
+                     kBranchCreate, kBranchDelete, kBranchMerge, kSchemaApply};
+    route.commit_owners = {"apply", "create_branch", "delete_branch", "merge", "apply_schema"};
+  };
+  const Field has_writes = required(flag("has_writes", "Whether the transaction has written"));
+  add("begin", "Begin a transaction of several requests",
+      join({shape::branch(), shape::snapshot(), flag("read_only", "Refuse writes"), all_field()},
+           limit_fields()),
+      {required(text("id")), required(text("key", "Its idempotency key")),
+       required(flag("is_replay", "The key has committed, so writes are not executed"))},
+      begin_transaction);
+  allow_statements(
+      add("run", "Run a statement in a transaction",
+          {required(text("query", "One statement in Cypher or .gq")), parameters_field(),
+           language_field(), typed_values_field()},
+          {has_writes, required(integer("row_count")), required(list(text("columns"))),
+           column_types_field(), list(text("warnings")), required(list(object("rows")))},
+          run_in_transaction));
+  const std::string help =
+      fmt::format("`op` ({}) and its arguments", fmt::join(domain_operation_names(), ", "));
+  add("stage", "Add a domain operation to a transaction",
+      {required(object("operation", {}, help.c_str()))}, {has_writes}, stage_in_transaction)
+      .actions = {kDomainChange, kChange, kRead, kDomainRead};
+  allow_statements(add("commit", "Commit a transaction; it may be sent again", {},
+                       join({domain_results_field()}, receipt_shape()), commit_transaction));
+  add("rollback", "Roll back a transaction", {}, {required(flag("rolled_back"))},
+      roll_back_transaction);
+}
+
+}  // namespace braid::api
