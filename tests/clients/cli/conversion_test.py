@@ -176,6 +176,43 @@ class Conversion(TruncationCase):
         self.assertEqual(self.holders(secret(2)), {})
         self.verify()
 
+    def replace_bob_and_expire(self):
+        """Converts, and gives the ids of Bob and his edge to rows of other types."""
+        self.convert()
+        self.braid("mutate -e", "MATCH (p:Person) WHERE id(p) = 'bob' DETACH DELETE p")
+        self.load([{"type": "Node", "id": "bob", "data": {"Size": 5}},
+                   link("f", "ACTED_IN", "ann", "x", role=secret(4))])
+        self.expire()
+
+    def test_erasure_tells_a_deleted_row_from_its_namesake_by_its_labels(self):
+        self.create("schemaless", PEOPLE, ["old"])
+        self.replace_bob_and_expire()
+        self.braid("erase --node Node bob --edge ACTED_IN f --yes")
+        self.assertEqual(self.holders(secret(4)), {})
+        self.assertEqual(len(self.query(NODES)), 2)
+        self.assertEqual(len(self.query(NODES, "--branch old")), 3)
+        self.assertEqual(len(self.query(EDGES, "--branch old")), 2)
+        self.load([{"type": "Node", "id": "bob", "data": {"Size": 6}}])
+        self.braid("erase --node Person bob --yes")
+        self.assertEqual(self.holders(secret(2)), {})
+        self.assertEqual(len(self.query(NODES)), 3)
+        self.verify()
+
+    def test_erasure_refuses_a_namesake_that_labels_cannot_tell_apart(self):
+        for label, branches, other in (("Node", ["old", "older"], "Person"),
+                                       ("Guest", ["old"], "Guest")):
+            self.create("schemaless", [PEOPLE[0], row("bob", label, name=secret(2)), *PEOPLE[2:]],
+                        branches)
+            for branch in ["main", *branches[1:]]:
+                self.braid(f"mutate --branch {branch} -e",
+                           f"MATCH (n) WHERE id(n) = 'bob' REMOVE n:{label} SET n:Person")
+            self.replace_bob_and_expire()
+            self.refused("bad_request", "erase --node Node bob --yes")
+            self.assertEqual(len(self.query(NODES, "--branch old")), 3)
+            self.braid(f"erase --node Node bob --node {other} bob --yes")
+            self.assertEqual(self.holders(secret(2)), {})
+            self.verify()
+
     def test_a_series_stays_with_its_node(self):
         self.create("schemaless", PEOPLE)
         self.braid("series append pulse --node ann --time 2020-01-01 --value 1")

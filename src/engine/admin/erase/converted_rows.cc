@@ -2,11 +2,14 @@
 #include "engine/admin/erase/converted_rows.h"
 
 #include <algorithm>
+#include <map>
 #include <utility>
 #include <vector>
 
+#include "engine/admin/erase/erased_entity.h"
 #include "storage/schema/evolution.h"
 #include "storage/table/conversion_point.h"
+#include "storage/table/schemaless_row.h"
 #include "txn/history/branches.h"
 
 namespace braid::engine {
@@ -62,79 +65,211 @@ Result<IdHolders> holders_of_id(const ConversionWitness& witness, bool is_edge,
   return holders;
 }
 
-Error unknown_converted_type(const RowName& written, const std::string& other_type) {
-  return Error(ErrorCode::bad_request,
-               "the type " + other_type +
-                   " has this id too, and the expired history does not show which of the two "
-                   "rows was converted from the schemaless one")
-      .with("type", written.type)
-      .with("id", written.id)
-      .with("remedy", "name both rows in one erasure");
+/// The labels, or the edge type, of each stored version of a schemaless row.
+using LabelVersions = std::set<std::vector<std::string>>;
+
+Result<std::map<TableRow, LabelVersions>> labels_of_versions(const history::Store& store,
+                                                             const manifest::Root& root,
+                                                             std::span<const NamedRow> formers) {
+  BRAID_ASSIGN(const ErasedEntity entity, find_entity(store, root, formers));
+  std::map<TableRow, LabelVersions> found;
+  const RowVersionVisitor note = [&](TableId table, const table::RowImage& row) {
+    const bool is_deletion = std::ranges::all_of(row.values, &Value::is_null);
+    if (!is_deletion && entity.is_named(table, row.id))
+      found[{table, row.id}].insert(table::labels_or_type(row));
+  };
+  BRAID_TRY(store.log.read(store.log.first(), root.position, [&](const log::Record& record) {
+    return visit_logged_rows(root, record, note);
+  }));
+  for (const AffectedFile& file : entity.files) {
+    if (!entity.named.contains(file.pin->table)) continue;
+    BRAID_ASSIGN(const auto rows, store.fragments.fragment(*file.pin, file.type, file.is_edge));
+    for (const std::uint32_t ordinal : file.ordinals) {
+      BRAID_ASSIGN(const table::FragmentPlace place, rows->place_of(ordinal));
+      BRAID_ASSIGN(const table::FragmentRow stored, rows->read(place));
+      note(file.pin->table, stored.row);
+    }
+  }
+  return found;
 }
 
-/// `former` is a candidate of `name` in a schemaless table. `all` has the rows of every name.
-Status follow_converted_row(const std::vector<ConversionWitness>& witnesses, const TableRow& former,
-                            bool names_a_type, const std::set<TableRow>& all, NamedRow& name) {
-  const RowName& written = name.written;
-  std::vector<TableRow> copies;
-  bool is_meant = false;
-  std::string other_type;
-  for (const ConversionWitness& witness : witnesses) {
-    BRAID_ASSIGN(const IdHolders holders, holders_of_id(witness, written.is_edge, former.second));
+bool implements_label(schema::TypeRef type, const std::string& label) {
+  return !type.is_edge && std::ranges::count(type.node()->interfaces, label) > 0;
+}
+
+/// Those that a row with these labels is converted to. If there is none, the row had other labels
+/// by then, and any type is possible.
+std::vector<schema::TypeRef> possible_converted_types(const schema::Schema& schema, bool is_edge,
+                                                      const LabelVersions& versions) {
+  std::vector<schema::TypeRef> all;
+  std::vector<schema::TypeRef> fitting;
+  for (const schema::TypeRef type : schema::types_of(schema)) {
+    if (type.is_edge != is_edge) continue;
+    const auto has = [&](const std::string& label) {
+      return label == type->name || implements_label(type, label);
+    };
+    const auto fits = [&](const std::vector<std::string>& labels) {
+      return std::ranges::count(labels, type->name) > 0 && std::ranges::all_of(labels, has);
+    };
+    all.push_back(type);
+    if (std::ranges::any_of(versions, fits)) fitting.push_back(type);
+  }
+  return fitting.empty() ? all : fitting;
+}
+
+/// What is known about all names of one erasure.
+struct ConversionEvidence {
+  std::vector<ConversionWitness> witnesses;
+  std::set<TableRow> named;
+  /// The schemaless rows that are named by a label that is not a type.
+  std::set<TableRow> named_by_label;
+  /// Only if a conversion has expired.
+  std::map<TableRow, LabelVersions> labels;
+};
+
+bool has_typed_candidate(const NamedRow& name, TableId former) {
+  return std::ranges::any_of(name.candidates, [&](const auto& row) { return row.first != former; });
+}
+
+/// Decides whether a name means the schemaless row `former`.
+class ConvertedRow {
+ public:
+  ConvertedRow(const ConversionEvidence& evidence, const TableRow& former, bool names_a_type,
+               NamedRow& name)
+      : evidence_(evidence), former_(former), names_a_type_(names_a_type), name_(name) {}
+
+  Status follow() {
+    std::vector<std::pair<const table::SchemaVersion*, IdHolders>> found;
+    std::set<const table::SchemaVersion*> known;
+    for (const ConversionWitness& witness : evidence_.witnesses) {
+      BRAID_ASSIGN(IdHolders holders,
+                   holders_of_id(witness, name_.written.is_edge, former_.second));
+      if (holders.is_exact) known.insert(witness.conversion);
+      found.emplace_back(witness.conversion, std::move(holders));
+    }
+    for (const auto& [conversion, holders] : found) {
+      if (holders.is_exact || !known.contains(conversion))
+        BRAID_TRY(compare_holders(conversion->catalog->schema(), holders));
+    }
+    if (is_meant_ || other_type_.empty()) {
+      name_.candidates.insert(former_);
+      name_.candidates.insert(copies_.begin(), copies_.end());
+      return Unit{};
+    }
+    name_.candidates.erase(former_);
+    if (names_a_type_) return Unit{};
+    return refusal("the row with this id was converted to the type " + other_type_,
+                   "name it by its present type");
+  }
+
+ private:
+  bool is_named(schema::TypeRef type) const {
+    return name_.candidates.contains({type->id, former_.second}) ||
+           implements_label(type, name_.written.type);
+  }
+  bool is_spared(schema::TypeRef type) const {
+    return !is_named(type) && !evidence_.named.contains({type->id, former_.second});
+  }
+  Error refusal(const std::string& message, const std::string& remedy) const {
+    return Error(ErrorCode::bad_request, message)
+        .with("type", name_.written.type)
+        .with("id", name_.written.id)
+        .with("remedy", remedy);
+  }
+
+  Status compare_holders(const schema::Schema& schema, const IdHolders& holders) {
     bool has_named = false;
+    bool is_mere_label = !names_a_type_;
     std::string rival;
-    for (const schema::TypeRef type : schema::types_of(witness.conversion->catalog->schema())) {
-      if (type.is_edge != written.is_edge) continue;
-      const TableRow row{type->id, former.second};
-      const bool is_named =
-          name.candidates.contains(row) ||
-          (!type.is_edge && std::ranges::count(type.node()->interfaces, written.type) > 0);
+    for (const schema::TypeRef type : schema::types_of(schema)) {
+      if (type.is_edge != name_.written.is_edge) continue;
+      const TableRow row{type->id, former_.second};
+      is_mere_label = is_mere_label && !is_named(type);
       if (!holders.tables.contains(type->id)) {
         // It may have been converted to this type and deleted since.
-        if (!holders.is_exact && (is_named || !names_a_type)) copies.push_back(row);
+        if (!holders.is_exact && (is_named(type) || !names_a_type_)) copies_.push_back(row);
         continue;
       }
-      has_named = has_named || is_named;
-      if (is_named || holders.is_exact) copies.push_back(row);
-      if (!is_named && !all.contains(row)) rival = type->name;
-      other_type = type->name;
+      has_named = has_named || is_named(type);
+      if (is_named(type) || holders.is_exact) copies_.push_back(row);
+      if (is_spared(type)) rival = type->name;
+      other_type_ = type->name;
     }
-    if (has_named && !rival.empty()) return unknown_converted_type(written, rival);
-    is_meant = is_meant || has_named;
-  }
-  if (is_meant || other_type.empty()) {
-    name.candidates.insert(copies.begin(), copies.end());
+    if (has_named && !rival.empty()) {
+      return refusal("the type " + rival +
+                         " has this id too, and the expired history does not show which of the two "
+                         "rows was converted from the schemaless one",
+                     "name both rows in one erasure");
+    }
+    const auto labels = evidence_.labels.find(former_);
+    if (holders.is_exact || labels == evidence_.labels.end()) {
+      is_meant_ = is_meant_ || has_named;
+    } else if (is_mere_label) {
+      is_meant_ = is_meant_ || (!holders.tables.empty() && rival.empty());
+    } else {
+      return compare_labels(schema, labels->second);
+    }
     return Unit{};
   }
-  name.candidates.erase(former);
-  if (names_a_type) return Unit{};
-  return Error(ErrorCode::bad_request,
-               "the row with this id was converted to the type " + other_type)
-      .with("type", written.type)
-      .with("id", written.id)
-      .with("remedy", "name it by its present type");
-}
+
+  /// The converted row may have been deleted, so a row that has its id now need not be that row.
+  Status compare_labels(const schema::Schema& schema, const LabelVersions& versions) {
+    bool has_named = false;
+    std::string rival;
+    for (const schema::TypeRef type :
+         possible_converted_types(schema, name_.written.is_edge, versions)) {
+      has_named = has_named || is_named(type);
+      if (is_spared(type)) rival = type->name;
+      other_type_ = type->name;
+    }
+    is_meant_ = is_meant_ || has_named;
+    if (!has_named || rival.empty() ||
+        (names_a_type_ && evidence_.named_by_label.contains(former_)))
+      return Unit{};
+    return refusal(
+        "a schemaless row has this id too, and neither its labels nor the expired "
+        "history show whether it was converted to this type or to " +
+            rival,
+        "to erase both, name the id also with that type, or with any label that is not "
+        "a type");
+  }
+
+  const ConversionEvidence& evidence_;
+  const TableRow& former_;
+  const bool names_a_type_;
+  NamedRow& name_;
+  std::vector<TableRow> copies_;
+  bool is_meant_ = false;
+  std::string other_type_;
+};
 
 }  // namespace
 
 Status follow_conversions(const history::Store& store, const manifest::Root& root,
                           std::span<NamedRow> names) {
-  BRAID_ASSIGN(const auto witnesses, conversion_witnesses(store, root));
-  if (witnesses.empty()) return Unit{};
-  std::set<TableRow> all;
-  for (const NamedRow& name : names) all.insert(name.candidates.begin(), name.candidates.end());
-  for (NamedRow& name : names) {
-    const TableId former = table::table_before(*witnesses.front().conversion, name.written.is_edge);
-    std::set<std::string> ids;  // a key may be written otherwise than its id
-    bool names_a_type = false;
-    for (const auto& [table, id] : name.candidates) {
-      ids.insert(id);
-      names_a_type = names_a_type || table != former;
-    }
-    for (const std::string& id : ids) {
+  ConversionEvidence evidence;
+  BRAID_ASSIGN(evidence.witnesses, conversion_witnesses(store, root));
+  if (evidence.witnesses.empty()) return Unit{};
+  const auto former_table = [&](const NamedRow& name) {
+    return table::table_before(*evidence.witnesses.front().conversion, name.written.is_edge);
+  };
+  std::vector<NamedRow> formers;
+  for (const NamedRow& name : names) {
+    evidence.named.insert(name.candidates.begin(), name.candidates.end());
+    std::set<TableRow> rows;  // a key may be written otherwise than its id
+    for (const auto& [table, id] : name.candidates) rows.emplace(former_table(name), id);
+    if (!has_typed_candidate(name, former_table(name)))
+      evidence.named_by_label.insert(rows.begin(), rows.end());
+    formers.push_back({name.written, std::move(rows)});
+  }
+  if (!std::ranges::all_of(evidence.witnesses, &ConversionWitness::is_exact)) {
+    BRAID_ASSIGN(evidence.labels, labels_of_versions(store, root, formers));
+  }
+  for (std::size_t i = 0; i < names.size(); ++i) {
+    const bool names_a_type = has_typed_candidate(names[i], former_table(names[i]));
+    for (const TableRow& former : formers[i].candidates) {
       BRAID_TRY(store.step_row());
-      name.candidates.emplace(former, id);
-      BRAID_TRY(follow_converted_row(witnesses, {former, id}, names_a_type, all, name));
+      BRAID_TRY(ConvertedRow(evidence, former, names_a_type, names[i]).follow());
     }
   }
   return Unit{};

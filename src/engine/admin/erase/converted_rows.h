@@ -12,7 +12,8 @@
 namespace braid::engine {
 
 /// Adds the typed rows that a named row was converted to, and removes a schemaless row that only
-/// shares its id. `bad_request` for a label that the converted row no longer has.
+/// shares its id. `bad_request` for a label that the converted row no longer has, and if
+/// neither the history nor the labels show which row was converted.
 Status follow_conversions(const history::Store& store, const manifest::Root& root,
                           std::span<NamedRow> names);
 
