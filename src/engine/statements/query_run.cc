@@ -17,10 +17,27 @@ QueryResult plan_result(std::vector<std::string> lines) {
   return result;
 }
 
+std::vector<std::string> output_names(const algebra::Statement& statement) {
+  std::vector<std::string> names;
+  for (const algebra::Statement::Output& output : statement.outputs) names.push_back(output.name);
+  return names;
+}
+
+void add_counts(StatementCounts& all, const StatementCounts& more) {
+  using Counts = StatementCounts;
+  for (const auto count :
+       {&Counts::nodes_created, &Counts::nodes_deleted, &Counts::edges_created,
+        &Counts::edges_deleted, &Counts::properties_set, &Counts::labels_added,
+        &Counts::labels_removed, &Counts::indexes_added, &Counts::indexes_removed,
+        &Counts::constraints_added, &Counts::constraints_removed})
+    all.*count += more.*count;
+}
+
 Result<std::unique_ptr<QueryRun>> QueryRun::start(const SnapshotCore& snapshot,
                                                   const QueryText& query,
                                                   const Parameters& parameters,
-                                                  const QueryOptions& options) {
+                                                  const QueryOptions& options,
+                                                  const Observer& observe) {
   using Mode = algebra::Statement::Mode;
   BRAID_TRY(snapshot.check(Action::kRead));
   GraphCore& core = *snapshot.core();
@@ -77,15 +94,25 @@ Result<std::unique_ptr<QueryRun>> QueryRun::start(const SnapshotCore& snapshot,
   embed_search_text(core, request);
   serve_load_csv(request, core.options().open, snapshot.caller().get());
   request.wants_profile = mode == Mode::profile;
-  run->result_.columns = compiled.columns();
-  run->execution_.emplace(*run->plan_, std::move(source), std::move(request));
-  while (mode == Mode::profile && run->execution_) {
-    BRAID_ASSIGN(const runtime::Rows rows, run->next());
-    if (!rows.empty()) continue;
-    run->result_ = plan_result(run->execution_->profile());
-    run->execution_.reset();
-  }
+  request.has_bolt_results = query.language == Language::kCypher && snapshot.caller() != nullptr &&
+                             snapshot.caller()->has_bolt_results;
+  if (observe) observe(source, request);
+  BRAID_TRY(run->execute(std::move(source), std::move(request)));
   return run;
+}
+
+Status QueryRun::execute(runtime::Source source, runtime::Request request) {
+  keeps_profile_ = request.wants_profile && request.has_bolt_results;
+  const bool returns_plan = request.wants_profile && !keeps_profile_;
+  result_.columns = output_names(*plan_);
+  execution_.emplace(*plan_, std::move(source), std::move(request));
+  while (returns_plan && execution_) {
+    BRAID_ASSIGN(const runtime::Rows rows, next());
+    if (!rows.empty()) continue;
+    result_ = plan_result(execution_->profile());
+    execution_.reset();
+  }
+  return Unit{};
 }
 
 Status QueryRun::open_stream(const SnapshotCore& snapshot, const QueryText& query,
@@ -119,6 +146,7 @@ template <class T>
 void QueryRun::note_end(const Result<T>& outcome) {
   if (outcome) {
     core_.count(execution_->counters());
+    if (keeps_profile_) result_.profile = execution_->profile();
   } else {
     core_.views().note_failure(outcome.error());
   }

@@ -3,6 +3,7 @@
 // Threads: one at a time.
 #pragma once
 
+#include <functional>
 #include <memory>
 #include <optional>
 
@@ -16,11 +17,14 @@ namespace braid::engine {
 
 class QueryRun {
  public:
+  /// Sees the source and the request of an execution before it starts, and may change them.
+  using Observer = std::function<void(runtime::Source&, runtime::Request&)>;
   /// The snapshot outlives the run. `bad_request` {method} for a statement that writes.
   static Result<std::unique_ptr<QueryRun>> start(const SnapshotCore& snapshot,
                                                  const QueryText& query,
                                                  const Parameters& parameters,
-                                                 const QueryOptions& options);
+                                                 const QueryOptions& options,
+                                                 const Observer& observe = {});
   explicit QueryRun(GraphCore& core) : core_(core) {}
 
   const std::vector<std::string>& columns() const { return result_.columns; }
@@ -28,6 +32,8 @@ class QueryRun {
   const std::vector<std::string>& warnings() const {
     return execution_ ? execution_->warnings() : result_.warnings;
   }
+  /// QueryResult::profile, after the last row.
+  const std::vector<std::string>& profile() const { return result_.profile; }
   /// Empty after the last row.
   Result<runtime::Rows> next();
   /// All rows. The run is then used up.
@@ -40,6 +46,7 @@ class QueryRun {
   Status read_batches(const runtime::Execution::BatchReader& read);
 
  private:
+  Status execute(runtime::Source source, runtime::Request request);
   Status open_stream(const SnapshotCore& snapshot, const QueryText& query,
                      const Parameters& parameters, const QueryOptions& options);
   Result<runtime::Rows> next_streamed();
@@ -55,11 +62,15 @@ class QueryRun {
   std::unique_ptr<RowStream> stream_;
   std::uint64_t rows_max_ = 0;
   std::uint64_t rows_streamed_ = 0;
+  bool keeps_profile_ = false;
   /// Has rows only if there is no execution.
   QueryResult result_;
 };
 
 /// One row for each line, in the column `plan`.
 QueryResult plan_result(std::vector<std::string> lines);
+/// The columns of the statement's own rows, whatever its mode.
+std::vector<std::string> output_names(const algebra::Statement& statement);
+void add_counts(StatementCounts& all, const StatementCounts& more);
 
 }  // namespace braid::engine

@@ -13,6 +13,7 @@
 #include "engine/statements/branch_statement.h"
 #include "engine/statements/front_end.h"
 #include "engine/statements/language.h"
+#include "engine/statements/query_run.h"
 #include "engine/statements/script_scanner.h"
 #include "query/lang/cypher/errors.h"
 #include "query/lang/cypher/parser.h"
@@ -283,6 +284,7 @@ Result<StatementResult> Script::execute(Graph& graph, const Parameters& paramete
     if (steps.done) BRAID_TRY(steps.done(i, done));
     std::vector<std::string>& warnings = done.returned.warnings;
     warnings.insert(warnings.begin(), all.returned.warnings.begin(), all.returned.warnings.end());
+    add_counts(done.returned.counts, all.returned.counts);
     all.returned = std::move(done.returned);
     if (!has_receipt) {
       all.receipt = std::move(done.receipt);

@@ -8,6 +8,8 @@
 #include "engine/statements/cross_modal/staging_area.h"
 #include "engine/statements/import/in_transactions.h"
 #include "engine/statements/import/load_csv.h"
+#include "engine/statements/procedures/command_statement.h"
+#include "engine/statements/procedures/origin.h"
 #include "engine/statements/query_run.h"
 #include "engine/statements/request_vectors.h"
 #include "engine/statements/schema_statement.h"
@@ -39,6 +41,7 @@ struct StatementBuild {
   Result<table::BuiltChanges> run(const table::Image& image) const {
     exec::ImageViews views(core.views());
     runtime::Source source{image, views, core.fragments().indexes(), nullptr, &core.segments()};
+    source.origin = [&] { return origin_of(core, caller, image, allowance->is_in_sequencer); };
     domain_reads->domains.clear();
     source.read_domain = [&](const DomainRequest& read) -> Result<QueryResult> {
       if (allowance->is_in_sequencer && caller != nullptr && caller->authorise)
@@ -61,8 +64,13 @@ struct StatementBuild {
     }
     core.count(execution.counters());
     if (const auto& returned = output.returned) {
-      *returned = request.wants_profile ? plan_result(execution.profile())
-                                        : QueryResult{compiled->columns(), std::move(rows)};
+      *returned = QueryResult{output_names(*plan), std::move(rows)};
+      if (request.wants_profile && request.has_bolt_results) {
+        returned->profile = execution.profile();
+      } else if (request.wants_profile) {
+        *returned = plan_result(execution.profile());
+      }
+      returned->counts = execution.counts();
       returned->warnings = execution.warnings();
     }
     return execution.changes(table::MutationBuilder(image, {hash_salt, vectors.get()}));
@@ -96,9 +104,12 @@ Result<std::shared_ptr<const schema::Catalog>> head_catalog(GraphCore& core,
 
 runtime::Request request_for_write(GraphCore& core, const MutateOptions& options) {
   const env::Clock& clock = core.env().clock;
-  return {clock, DateTime{clock.now_ms()}, core.options().query,
-          callers_limits(options.caller,
-                         {memory_limit_of(options), options.time_ms_max, options.cancellation})};
+  runtime::Request request{
+      clock, DateTime{clock.now_ms()}, core.options().query,
+      callers_limits(options.caller,
+                     {memory_limit_of(options), options.time_ms_max, options.cancellation})};
+  request.has_bolt_results = options.caller != nullptr && options.caller->has_bolt_results;
+  return request;
 }
 
 write::WriteRequest::Plan repeatable_plan(const MutateOptions& options,
@@ -125,6 +136,7 @@ Result<write::WriteRequest::Plan> plan_statement(
     GraphCore& core, std::shared_ptr<const CompiledQuery> compiled, const Parameters& parameters,
     const MutateOptions& options, std::shared_ptr<QueryResult> returned,
     std::shared_ptr<embedding::VectorTable> vectors, const Ulid* first_id) {
+  if (compiled->calls_command()) return command_not_alone();
   if (compiled->schema_command() != nullptr && !is_optional_schema_statement(*compiled))
     return schema_statement_not_alone();
   if (returned != nullptr && (!compiled->statement().outputs.empty() ||
@@ -198,6 +210,8 @@ Result<StatementResult> GraphCore::execute(const QueryText& query, const Paramet
   if (catalog) {
     const auto compiled = queries_.compile(query, *catalog);
     if (!compiled && (options_.open.read_only || !permit.check(change))) return compiled.error();
+    if (compiled && (*compiled)->calls_command())
+      return execute_command(*this, **compiled, parameters, options);
     if (compiled && (*compiled)->schema_command() != nullptr) {
       BRAID_TRY(permit.check(change));
       return execute_schema_statement(*this, **compiled, query, parameters, options);

@@ -37,7 +37,7 @@ Result<write::WriteRequest::Plan> plan_statement(
 /// Where each run of a statement leaves its rows.
 struct RunOutput {
   std::shared_ptr<QueryResult> returned;
-  /// If set, it takes the rows, and `returned` gets only the warnings.
+  /// If set, it takes the rows, and `returned` gets only the warnings and counts.
   runtime::Execution::BatchReader reader = {};
 };
 /// plan_statement() for a request that is complete and authorised.

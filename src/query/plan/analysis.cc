@@ -148,6 +148,8 @@ bool has_call(const Expression& expression, FunctionFlag flag) {
   if (expression.function && *expression.function.*flag) return true;
   // It can fail, and is volatile because that depends on the earlier rows.
   if (expression.kind == Expression::Kind::one_type_per_id) return true;
+  // It can fail, and reads tables that the plan does not name, as a procedure does.
+  if (expression.kind == Expression::Kind::one_row_per_id) return true;
   for (const Expression& operand : expression.operands) {
     if (has_call(operand, flag)) return true;
   }

@@ -54,14 +54,18 @@ struct Expression {
     keys,
     row_id,      ///< the id of a node or edge, which is unique within its table
     element_id,  ///< a text that is unique among all nodes, or among all edges
+    integer_id,  ///< columnar::integer_id() of that text
     source,      ///< the node where an edge starts
     target,
 
-    // These have a state that lasts for one run of a statement that writes.
+    // These have a state that lasts for one run of a statement.
     row_number,  ///< an integer that grows with each row
     /// True. Fails if the first operand is a node or edge with the id of an earlier one from
     /// another table, and the other operands are also the same as they were then.
     one_type_per_id,
+    /// True. Fails if another node has the integer id of this node, or another edge that of this
+    /// edge. If the second operand is true, only the rows of its own table count.
+    one_row_per_id,
 
     // These search the property `names[0]` of the first operand. Null selects a default option.
     text_match,       ///< element, text, mode, edits; false if either text is null

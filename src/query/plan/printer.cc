@@ -28,15 +28,51 @@ std::string word_for(Enum value, const std::array<const char*, kSize>& words) {
   return words.at(static_cast<std::size_t>(value));
 }
 
-constexpr std::array kExpressionWords = {
-    "literal",   "parameter",   "slot",     "call",          "and",        "or",
-    "coalesce",  "case",        "let",      "not",           "is_null",    "compare",
-    "in",        "starts with", "list",     "map",           "path",       "property",
-    "subscript", "has_labels",  "labels",   "type",          "properties", "keys",
-    "id",        "element_id",  "source",   "target",        "row_number", "one_type_per_id",
-    "search",    "bm25",        "distance", "comprehension", "all",        "any",
-    "none",      "single",      "reduce",   "exists",        "count",      "collect",
-    "scalar"};
+constexpr std::array kExpressionWords = {"literal",
+                                         "parameter",
+                                         "slot",
+                                         "call",
+                                         "and",
+                                         "or",
+                                         "coalesce",
+                                         "case",
+                                         "let",
+                                         "not",
+                                         "is_null",
+                                         "compare",
+                                         "in",
+                                         "starts with",
+                                         "list",
+                                         "map",
+                                         "path",
+                                         "property",
+                                         "subscript",
+                                         "has_labels",
+                                         "labels",
+                                         "type",
+                                         "properties",
+                                         "keys",
+                                         "id",
+                                         "element_id",
+                                         "integer_id",
+                                         "source",
+                                         "target",
+                                         "row_number",
+                                         "one_type_per_id",
+                                         "one_row_per_id",
+                                         "search",
+                                         "bm25",
+                                         "distance",
+                                         "comprehension",
+                                         "all",
+                                         "any",
+                                         "none",
+                                         "single",
+                                         "reduce",
+                                         "exists",
+                                         "count",
+                                         "collect",
+                                         "scalar"};
 static_assert(kExpressionWords.size() == static_cast<std::size_t>(Expression::Kind::scalar) + 1);
 
 constexpr std::array kOperatorWords = {"match",  "scan",    "find",      "expand",
@@ -139,9 +175,10 @@ class PlanPrinter {
   }
 
   std::string lookup_text(const IndexLookup& lookup) const {
-    std::string out = fmt::format("{}: {} by {}", text(lookup.slot), text(lookup.table),
-                                  word_for(lookup.by, std::array{"id", "element id", "key", "index",
-                                                                 "label", "text", "distance"}));
+    std::string out =
+        fmt::format("{}: {} by {}", text(lookup.slot), text(lookup.table),
+                    word_for(lookup.by, std::array{"id", "element id", "key", "integer id", "index",
+                                                   "label", "text", "distance"}));
     if (!lookup.properties.empty()) out += " (" + joined(lookup.properties) + ")";
     if (lookup.by >= IndexLookup::By::text)
       return out + " for " + text(lookup.equal[0]) + (lookup.is_ordered ? ", best first" : "");

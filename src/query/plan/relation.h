@@ -173,7 +173,7 @@ struct Scan {
 struct IndexLookup {
   /// For `text` and `vector`, `equal` holds the operands of the search after the first. A vector
   /// lookup returns all rows, and its order is approximate.
-  enum class By : std::uint8_t { id, element_id, key, properties, label, text, vector };
+  enum class By : std::uint8_t { id, element_id, key, integer_id, properties, label, text, vector };
   Slot slot = 0;
   TableId table;
   By by = By::key;
@@ -443,6 +443,8 @@ struct Statement {
   /// Conditions that can fail may be evaluated early, or through an index. A plan may then skip a
   /// row that would have caused an error.
   bool may_skip_errors = false;
+  /// Whether id() is Expression::Kind::integer_id.
+  bool has_integer_ids = false;
   /// If set, finds what is probably a mistake, given the values of the parameters by name.
   std::function<std::vector<std::string>(const std::map<std::string, Value, std::less<>>&)>
       warnings = {};

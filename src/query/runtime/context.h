@@ -47,6 +47,8 @@ struct Request {
   /// Serves the calls of plan/external_calls.h. Empty: they fail.
   std::function<std::unique_ptr<ProcedureCursor>(const algebra::ProcedureCall&, Context&)>
       open_external = {};
+  /// Caller::has_bolt_results.
+  bool has_bolt_results = false;
 };
 
 /// What one operator has returned.
@@ -77,7 +79,8 @@ struct Context {
         calls{budget, request.now, request.random_seed},
         graph({source, request.options, budget, plan.f32_as}),
         evaluator(*this),
-        may_skip_errors(plan.may_skip_errors) {
+        may_skip_errors(plan.may_skip_errors),
+        takes_integer_ids(plan.has_integer_ids || request.has_bolt_results) {
     spilling.plan = plan.relation;
     if (!request.first_id) return;
     graph.context().reads.emplace();
@@ -120,6 +123,8 @@ struct Context {
   Evaluator evaluator;
   /// algebra::Statement::may_skip_errors.
   bool may_skip_errors = false;
+  /// Whether a procedure takes a number for the integer id of a node or edge.
+  bool takes_integer_ids = false;
   /// Whether a tentative filter has kept rows because of an error. Only the root's is used.
   std::atomic<bool> has_deferred_error{false};
   std::map<const algebra::Operator*, Measured> measured;

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "query/runtime/execution.h"
 
+#include <algorithm>
+
 #include <fmt/format.h>
 
 #include "query/datum/kernel.h"
@@ -16,19 +18,21 @@ constexpr std::uint64_t kRowBytes = 96;
 constexpr std::uint64_t kFetchedBytesMax = std::uint64_t{1} << 20U;
 
 /// A small list of nodes can stand for a very large value, so these are counted as they are read.
-Result<Value> cell_of(const Datum& cell, GraphView& graph) {
+Result<Value> cell_of(const Datum& cell, Context& context) {
+  const bool has_element_ids = context.request.has_bolt_results;
+  if (cell.is_element()) return context.graph.element_value(cell.bits(), has_element_ids);
   std::uint64_t bytes = 0;
   return datum::to_value(cell, [&](const Datum& element) -> Result<Value> {
-    BRAID_ASSIGN(Value value, graph.to_value(element));
+    BRAID_ASSIGN(Value value, context.graph.element_value(element.bits(), has_element_ids));
     bytes += size_of(value);
-    BRAID_TRY(graph.context().budget.admit(bytes));
+    BRAID_TRY(context.budget.admit(bytes));
     return value;
   });
 }
 
 /// Returns the size of the cell. The common types are constructed in place.
 Result<std::uint64_t> append_result_cell(const Datum& cell,
-                                         const algebra::Statement::Output& output, GraphView& graph,
+                                         const algebra::Statement::Output& output, Context& context,
                                          std::vector<Value>& row) {
   if (!output.convert && cell.is(Type::integer)) {
     row.emplace_back(cell.bits());
@@ -38,7 +42,7 @@ Result<std::uint64_t> append_result_cell(const Datum& cell,
     row.emplace_back(std::string(cell.text()));
     return sizeof(Value) + cell.text().size();
   }
-  Result<Value> value = cell.is_element() ? graph.to_value(cell) : cell_of(cell, graph);
+  Result<Value> value = cell_of(cell, context);
   if (!value) return std::move(value).error();
   if (output.convert) return size_of(row.emplace_back(output.convert(*std::move(value))));
   return size_of(row.emplace_back(*std::move(value)));
@@ -59,6 +63,25 @@ Execution::Execution(const algebra::Statement& plan, Source source, Request requ
       pipeline_(context_, plan.relation, /*runs_once=*/true),
       result_memory_(context_.budget) {
   pipeline_.start({1});
+  if (context_.request.has_bolt_results && context_.request.limits.time_ms != 0)
+    skipped_until_ns_ = context_.request.clock.steady_ns();
+}
+
+// Other threads compute ahead during a pause, and poll the budget until their queue is full. They
+// get one more time limit in advance, so only a thread that works for all of it fails.
+void Execution::pause_clock() {
+  if (!skipped_until_ns_) return;
+  constexpr std::uint64_t kLongestMs = std::uint64_t{1} << 40U;
+  const std::int64_t advance_ns =
+      static_cast<std::int64_t>(std::min(context_.request.limits.time_ms, kLongestMs)) * 1'000'000;
+  context_.budget.skip_time(advance_ns);
+  skipped_until_ns_ = context_.request.clock.steady_ns() + advance_ns;
+}
+
+void Execution::resume_clock() {
+  if (!skipped_until_ns_) return;
+  const std::int64_t now_ns = context_.request.clock.steady_ns();
+  context_.budget.skip_time(now_ns - std::exchange(*skipped_until_ns_, now_ns));
 }
 
 void Execution::note_failure(const Error& error) {
@@ -100,7 +123,7 @@ Status Execution::fetch(Rows& out) {
     row.reserve(plan_.outputs.size());
     for (const algebra::Statement::Output& output : plan_.outputs) {
       const Datum& cell = borrow(*batch_.column(output.slot), batch_row_, scratch);
-      BRAID_ASSIGN(std::uint64_t bytes, append_result_cell(cell, output, context_.graph, row));
+      BRAID_ASSIGN(std::uint64_t bytes, append_result_cell(cell, output, context_, row));
       if (row.size() == 1) bytes += kRowBytes;
       total += bytes;
       uncounted += bytes;
@@ -126,7 +149,9 @@ Status Execution::fetch_or_restart(Rows& out) {
 
 Result<Rows> Execution::next() {
   Rows rows;
+  resume_clock();
   BRAID_TRY(fetch_or_restart(rows));
+  pause_clock();
   has_returned_rows_ = true;
   result_memory_.clear();
   return rows;
@@ -134,6 +159,7 @@ Result<Rows> Execution::next() {
 
 Result<Rows> Execution::collect() {
   Rows rows;
+  resume_clock();
   for (std::uint64_t batches = 1;; ++batches) {
     BRAID_TRY(fetch_or_restart(rows));
     if (batch_.size == 0) return rows;

@@ -4,6 +4,7 @@
 #pragma once
 
 #include <functional>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -37,8 +38,14 @@ class Execution {
   std::vector<std::string> profile();
   const std::vector<std::string>& warnings() const { return context_.warnings; }
   const Counters& counters() { return context_.counters(); }
+  StatementCounts counts() const {
+    return context_.writer ? context_.writer->counts() : StatementCounts();
+  }
 
  private:
+  // These leave the time outside next() out of the time limit, under Request::has_bolt_results.
+  void pause_clock();
+  void resume_clock();
   void note_failure(const Error& error);
   /// Appends some rows; none after the last.
   Status fetch(Rows& out);
@@ -52,6 +59,8 @@ class Execution {
   std::size_t batch_row_ = 0;
   std::uint64_t result_rows_ = 0;
   bool has_returned_rows_ = false;
+  /// The budget already leaves out the time up to here. Unset if all time counts.
+  std::optional<std::int64_t> skipped_until_ns_;
   datum::Reservation result_memory_;
 };
 

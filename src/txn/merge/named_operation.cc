@@ -57,6 +57,19 @@ Result<PlannedCommit> plan_named(const history::Store& store, const history::Com
 
 }  // namespace
 
+StatementCounts count_named_changes(const schema::Document& before, const schema::Document& after) {
+  StatementCounts counts;
+  for (const schema::NamedDeclaration& one : after.named) {
+    if (std::ranges::find(before.named, one) == before.named.end())
+      ++(one.is_constraint() ? counts.constraints_added : counts.indexes_added);
+  }
+  for (const schema::NamedDeclaration& one : before.named) {
+    if (std::ranges::find(after.named, one) == after.named.end())
+      ++(one.is_constraint() ? counts.constraints_removed : counts.indexes_removed);
+  }
+  return counts;
+}
+
 Result<StatementResult> commit_named_edits(const write::Gateway& gateway,
                                            const history::Store& store,
                                            std::span<const schema::NamedEdit> edits,
@@ -67,12 +80,14 @@ Result<StatementResult> commit_named_edits(const write::Gateway& gateway,
       [&](const history::CommitView& target) -> Result<std::optional<PlannedCommit>> {
     schema::Document document = target.image.schema().document();
     BRAID_ASSIGN(result.returned.warnings, schema::apply_edits(document, edits));
+    result.returned.counts = count_named_changes(target.image.schema().document(), document);
     BRAID_ASSIGN(PlannedCommit planned, plan_named(store, target, std::move(document)));
     return std::optional(std::move(planned));
   };
   BRAID_ASSIGN(std::optional<Receipt> receipt, commit_revision(gateway, request, options, plan));
   BRAID_ASSERT(receipt.has_value());
   result.receipt = *std::move(receipt);
+  if (result.receipt.replayed) result.returned.counts = {};
   return result;
 }
 

@@ -11,8 +11,11 @@
 
 namespace braid::merge {
 
+/// The indexes and constraints that only one of the two has.
+StatementCounts count_named_changes(const schema::Document& before, const schema::Document& after);
+
 /// Applies the edits to the branch's newest schema, and checks the stored rows against the result.
-/// There is no commit if the schema stays the same. The result has warnings, and no rows.
+/// There is no commit if the schema stays the same. The result has warnings and counts.
 /// `store` carries the budget. Requires: the caller may change the schema.
 Result<StatementResult> commit_named_edits(const write::Gateway& gateway,
                                            const history::Store& store,

@@ -14,6 +14,7 @@
 #include "engine/statements/front_end.h"
 #include "engine/statements/import/commit_series.h"
 #include "engine/statements/import/load_csv.h"
+#include "engine/statements/query_run.h"
 #include "engine/statements/request_digest.h"
 #include "engine/statements/request_vectors.h"
 #include "engine/statements/script.h"
@@ -116,6 +117,7 @@ class BatchedStatement {
     const Status done = run_parts();
     if (!done) return series_.interrupted(done.error());
     result_.warnings = std::move(warnings_);
+    result_.counts = counts_;
     return StatementResult{series_.total(), std::move(result_)};
   }
 
@@ -248,6 +250,7 @@ class BatchedStatement {
     };
     BRAID_ASSIGN(Receipt receipt, series_.commit(content, step));
     note(returned->warnings);
+    if (!receipt.replayed) add_counts(counts_, returned->counts);
     if (!reader && !receipt.replayed) result_ = std::move(*returned);
     return receipt;
   }
@@ -381,7 +384,7 @@ class BatchedStatement {
     }
     if (parts_.rest.relation.size() == 1 && parts_.rest.outputs.empty()) return Unit{};
     BRAID_ASSIGN(const auto head, core_.snapshot(options_.branch, options_.caller));
-    for (const auto& output : parts_.rest.outputs) result_.columns.push_back(output.name);
+    result_.columns = output_names(parts_.rest);
     return read(*head, request_with(output_), [this](runtime::Execution& execution) -> Status {
       BRAID_ASSIGN(result_.rows, execution.collect());
       return Unit{};
@@ -420,6 +423,7 @@ class BatchedStatement {
   bool has_failure_ = false;
   bool has_lost_rows_ = false;
   QueryResult result_;
+  StatementCounts counts_;
   std::vector<std::string> warnings_;
 };
 

@@ -25,6 +25,11 @@ class IdGuards {
     algebra::Project waiting;
     for (std::size_t at = 0; at < relation.size(); ++at) {
       algebra::Operator& op = relation[at];
+      // The check of an integer id needs no other rows. It waits only so that the optimizer can
+      // plan these operators together.
+      if (statement_.has_integer_ids && !waiting.bindings.empty() &&
+          !algebra::is<algebra::Match, algebra::Filter>(op))
+        emit(out, std::exchange(waiting, {}));
       if (!waiting.bindings.empty() &&
           (algebra::writes(op) ||
            algebra::is<algebra::Aggregate, algebra::Distinct, algebra::Limit>(op))) {
@@ -110,13 +115,27 @@ class IdGuards {
       const auto found = owners_.find(value.slot);
       return found == owners_.end() ? nullptr : &found->second;
     }
-    if (value.kind == Kind::row_id) {
-      const Expression& owner = value.operands[0];
-      const bool is_safe = owner.kind == Kind::slot && of_one_table_.contains(owner.slot);
-      return is_safe ? nullptr : &owner;
-    }
+    if (value.kind == Kind::integer_id) return value.operands.data();
+    if (value.kind == Kind::row_id)
+      return is_of_one_table(value.operands[0]) ? nullptr : value.operands.data();
     const bool converts = value.function != nullptr && value.function->name.starts_with("to");
     return converts || value.kind == Kind::coalesce ? owner_of(value.operands[0]) : nullptr;
+  }
+
+  bool is_of_one_table(const Expression& owner) const {
+    return owner.kind == Kind::slot && of_one_table_.contains(owner.slot);
+  }
+
+  Expression check_of(const Expression& owner, const Expression& wanted) const {
+    if (statement_.has_integer_ids) {
+      return algebra::binary(Kind::one_row_per_id, owner,
+                             algebra::literal(datum::Datum::boolean(is_of_one_table(owner))));
+    }
+    // Ids that come from different rows are different requests.
+    Expression check = algebra::unary(Kind::one_type_per_id, owner);
+    for (const Slot slot : algebra::slots_of(wanted))
+      check.operands.push_back(algebra::slot_value(slot));
+    return check;
   }
 
   static Effect effect_of_operand(Kind kind, std::size_t position, Effect effect) {
@@ -149,16 +168,18 @@ class IdGuards {
   }
 
   void guard_test(Expression& test, Effect effect, algebra::Project& waiting) {
+    if (std::ranges::count(test.operands, Kind::integer_id, &Expression::kind) == 2) {
+      // This asks whether two rows are the same, which their element ids tell exactly.
+      for (Expression& side : test.operands) side.kind = Kind::element_id;
+      return;
+    }
     const bool is_equality = test.comparison == datum::Comparison::equal;
     if (is_equality == (effect == Effect::rejects)) return;
     Expression in_place{.kind = Kind::all_of};
     for (const std::size_t side : {0U, 1U}) {
       const Expression* const owner = owner_of(test.operands[side]);
       if (owner == nullptr) continue;
-      // Ids that come from different rows are different requests.
-      Expression check = algebra::unary(Kind::one_type_per_id, *owner);
-      for (const Slot slot : algebra::slots_of(test.operands[1 - side]))
-        check.operands.push_back(algebra::slot_value(slot));
+      Expression check = check_of(*owner, test.operands[1 - side]);
       check.span = test.operands[side].span;
       const bool is_local = std::ranges::any_of(
           algebra::slots_of(*owner), [this](Slot slot) { return local_.contains(slot); });
@@ -191,6 +212,10 @@ void guard_ids(algebra::Statement& statement, const schema::Schema& schema) {
   std::size_t end = statement.relation.size();
   while (!algebra::writes(statement.relation[end - 1])) --end;
   IdGuards(statement, schema).guard(statement.relation, end);
+}
+
+void guard_integer_ids(algebra::Statement& statement, const schema::Schema& schema) {
+  IdGuards(statement, schema).guard(statement.relation, statement.relation.size());
 }
 
 }  // namespace braid::cypher

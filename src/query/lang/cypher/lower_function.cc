@@ -100,6 +100,10 @@ Typed Lowerer::lower_intrinsic(const Term& term, const Scope& scope) {
     any_operand.include(argument.type);
     out.operands.push_back(std::move(argument.value));
   }
+  if (term.name == "id" && statement_.has_integer_ids) {
+    out.kind = Expression::Kind::integer_id;
+    return {std::move(out), {kInteger}};
+  }
   StaticType type{intrinsic->result, intrinsic->elements};
   if (term.name == "coalesce") type = any_operand;
   if (term.name == "id") type.inferred = {kString, 0, !schema_.is_schemaless()};

@@ -42,6 +42,8 @@ void emit_apply(bool is_optional, Relation inner, Relation& out) {
 
 Result<algebra::Statement> Lowerer::lower_statement(const SyntaxTree& tree) {
   statement_.mode = tree.mode;
+  statement_.has_integer_ids = tree.has_integer_ids;
+  if (tree.used_database != nullptr) lower_use(*tree.used_database);
   if (tree.root != nullptr) {
     for (ResultColumn& column :
          lower_query(*tree.root, nullptr, Context::statement, statement_.relation)) {
@@ -50,7 +52,9 @@ Result<algebra::Statement> Lowerer::lower_statement(const SyntaxTree& tree) {
     }
   }
   finish_imports();
+  check_commands(tree);
   if (error_) return *error_;
+  if (tree.has_integer_ids) guard_integer_ids(statement_, schema_);
   if (algebra::writes(statement_.relation)) {
     if (reads_ids_) guard_ids(statement_, schema_);
     if (has_match_) order_matches(statement_, schema_, parameter_slots_);

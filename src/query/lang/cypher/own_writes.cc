@@ -90,8 +90,8 @@ bool is_join_condition(const Expression& test, const algebra::SlotSet& own) {
 void add_reads_and_ids(const Expression& value, const algebra::SlotSet& plain, PropertyNames& out) {
   out.add_read(value, plain);
   const auto look = [&out](const Expression& part) {
-    out.is_any = out.is_any || part.kind == Expression::Kind::row_id ||
-                 part.kind == Expression::Kind::element_id;
+    out.is_any = out.is_any || (part.kind >= Expression::Kind::row_id &&
+                                part.kind <= Expression::Kind::integer_id);
   };
   algebra::visit_all(value, {.on_expression = look});
 }

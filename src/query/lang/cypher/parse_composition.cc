@@ -20,10 +20,13 @@ void Parser::parse_statement_options() {
         fail(unsupported("this version of Cypher", "write CYPHER 5 or CYPHER 25", version.span));
       }
     }
-    // The options tune Neo4j's planner and runtime, and do not change a result.
+    // The options other than `id` tune Neo4j's planner and runtime, and do not change a result.
     while (at("=", 1)) {
+      const bool is_id = at("ID");
       expect_name("an option");
       expect("=");
+      if (is_id && !at("INTEGER")) fail_expecting("`integer`");
+      tree_.has_integer_ids = tree_.has_integer_ids || is_id;
       if (!peek().is_name() && peek().kind != Token::Kind::number) fail_expecting("a value");
       skip();
     }

@@ -238,7 +238,8 @@ struct Clause {
   bool has_parentheses = false;
 
   bool writes() const {
-    return kind >= Kind::create || (kind == Kind::procedure && is_writing_procedure(name));
+    return kind >= Kind::create ||
+           (kind == Kind::procedure && (is_writing_procedure(name) || is_command_procedure(name)));
   }
 };
 
@@ -255,10 +256,14 @@ bool returns_rows(const Query& query);
 
 struct SyntaxTree {
   algebra::Statement::Mode mode = algebra::Statement::Mode::run;
+  /// CYPHER id=integer.
+  bool has_integer_ids = false;
   /// Exactly one of these two is set.
   const Query* root = nullptr;
   std::shared_ptr<const SchemaCommand> command;
   SourceSpan span;
+  /// The name after USE.
+  const Term* used_database = nullptr;
   std::deque<Term> terms;
   std::deque<Query> queries;
   std::list<SearchSyntax> searches;

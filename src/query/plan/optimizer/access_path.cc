@@ -17,6 +17,7 @@ using Names = std::vector<std::string>;
 // Not valid UTF-8, so no property has these names.
 constexpr const char* kRowIdField = "\xff";
 constexpr const char* kElementIdField = "\xfe";
+constexpr const char* kIntegerIdField = "\xfd";
 /// A scan is faster than an index that finds more than this part of a table.
 constexpr double kIndexedFractionMax = 0.3;
 /// A label with more rows is scanned in its bitmap, for which the table must be numbered.
@@ -73,6 +74,7 @@ class AccessChooser {
     const schema::RecordType* type = context_.schema.node_type(table);
     if (type == nullptr) type = context_.schema.edge_type(table);
     if (type->is_keyed()) consider_identity(IndexLookup::By::key, names_of(type->key, *type));
+    if (!best_) consider_identity(IndexLookup::By::integer_id, {kIntegerIdField});
     if (best_) return best_;
     if (context_.schema.is_schemaless()) {
       consider_automatic_indexes(*type);
@@ -107,6 +109,7 @@ class AccessChooser {
     if (field.operands[0].kind != Kind::slot || field.operands[0].slot != slot_) return nullptr;
     if (field.kind == Kind::row_id) return &restrictions_[kRowIdField];
     if (field.kind == Kind::element_id) return &restrictions_[kElementIdField];
+    if (field.kind == Kind::integer_id) return &restrictions_[kIntegerIdField];
     return field.kind == Kind::property ? &restrictions_[field.names[0]] : nullptr;
   }
 
@@ -291,7 +294,7 @@ class AccessChooser {
 
   void consider_automatic_indexes(const schema::RecordType& type) {
     for (const auto& [property, restriction] : restrictions_) {
-      if (property != kRowIdField && property != kElementIdField)
+      if (property != kRowIdField && property != kElementIdField && property != kIntegerIdField)
         consider_index({property}, has_unique_constraint(type, property));
     }
     if (best_ && !best_->lookup.equal.empty()) add_other_equalities(*best_);

@@ -90,7 +90,7 @@ std::pair<const Tables*, const algebra::LabelTest*> Estimator::tables_of(
 
 std::optional<Distribution> Estimator::distribution(const Expression& value) const {
   const bool is_property = value.kind == Kind::property;
-  const bool is_id = value.kind == Kind::row_id || value.kind == Kind::element_id;
+  const bool is_id = value.kind >= Kind::row_id && value.kind <= Kind::integer_id;
   const auto [tables, labels] = tables_of(is_property || is_id ? value.operands[0] : value);
   if (tables == nullptr || tables->empty()) return std::nullopt;
   Statistics& statistics = context_.statistics;

@@ -116,7 +116,7 @@ std::optional<JoinOrder::Plan> JoinOrder::cheapest(const Scope& scope,
     const AccessPath path = choose_access(node.slot, pattern_.nodes.at(node.slot).tables, pattern_,
                                           scope, nullptr, context_);
     if (path.rows <= 1 && !path.is_correlated && path.lookups.size() == 1 &&
-        (path.lookups.front().by <= algebra::IndexLookup::By::key ||
+        (path.lookups.front().by <= algebra::IndexLookup::By::integer_id ||
          context_.schema.is_schemaless())) {
       keyed_ |= set_of(node.slot);
     }

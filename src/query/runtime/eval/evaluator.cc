@@ -162,6 +162,8 @@ Result<ColumnPointer> Evaluator::strict(const Expression& expression, const Batc
     if (expression.function) return expression.function->apply(operands, rows, context_.calls);
     if (expression.kind >= Kind::text_match && expression.kind <= Kind::vector_distance)
       return Searcher::of(context_).evaluate(expression, operands, rows);
+    if (expression.kind == Kind::one_row_per_id)
+      return check_integer_ids(operands, rows, context_.graph);
     if (expression.kind == Kind::one_type_per_id) {
       auto& guard = id_guards_[&expression];
       if (guard == nullptr) guard = std::make_unique<IdGuard>(context_.graph);

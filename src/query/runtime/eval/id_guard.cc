@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "query/datum/compare.h"
+#include "query/runtime/graph/integer_ids.h"
 
 namespace braid::runtime {
 
@@ -36,6 +37,17 @@ Result<Column> IdGuard::check(std::span<const ColumnPointer> operands, std::size
                                     graph_.element_id(element.bits()).text()))
         .with("id", std::string(id.text()))
         .with("remedy", "name the type in the pattern, or select by elementId()");
+  }
+  return Column::constant(Datum::boolean(true));
+}
+
+Result<Column> check_integer_ids(std::span<const ColumnPointer> operands, std::size_t rows,
+                                 GraphView& graph) {
+  Element checked = kNoElement;
+  for (std::size_t row = 0; row < rows; ++row) {
+    const Datum element = (*operands[0])[row];
+    if (!element.is_element() || std::exchange(checked, element.bits()) == element.bits()) continue;
+    BRAID_TRY(graph.integer_ids().check_unique(element, (*operands[1])[row].is_true()));
   }
   return Column::constant(Datum::boolean(true));
 }

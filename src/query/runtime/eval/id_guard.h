@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The state of an Expression::Kind::one_type_per_id for one run of a statement.
+// Evaluates Expression::Kind::one_type_per_id and one_row_per_id for one run of a statement.
 // Layer: runtime. Threads: one.
 #pragma once
 
@@ -24,5 +24,9 @@ class IdGuard {
   std::unordered_map<std::string, Element> first_;
   datum::Reservation memory_;
 };
+
+/// For one_row_per_id. It returns what IdGuard::check() does.
+Result<Column> check_integer_ids(std::span<const ColumnPointer> operands, std::size_t rows,
+                                 GraphView& graph);
 
 }  // namespace braid::runtime

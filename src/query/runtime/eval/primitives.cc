@@ -132,7 +132,9 @@ Result<Datum> of_value(const Expression& expression, const Datum& first, Operand
     }
     case Primitive::row_id:
     case Primitive::element_id:
+    case Primitive::integer_id:
       if (!first.is_element()) return wrong_argument("id()", "a Node or Relationship", first);
+      if (kind == Primitive::integer_id) return Datum::integer(graph.integer_id(first.bits()));
       return kind == Primitive::row_id ? graph.id(first.bits()) : graph.element_id(first.bits());
     case Primitive::source:
     case Primitive::target: {

@@ -3,7 +3,9 @@
 
 #include <algorithm>
 
+#include "base/value/integer_id.h"
 #include "query/plan/names.h"
+#include "query/runtime/graph/integer_ids.h"
 #include "query/runtime/graph/property_reader.h"
 #include "query/runtime/schemaless/label_reader.h"
 #include "query/runtime/schemaless/member_reader.h"
@@ -55,6 +57,16 @@ std::string GraphView::element_id_prefix(const TableReader& table) {
 
 Datum GraphView::element_id(Element element) {
   return Datum::string(element_id_prefix(table_of(element)).append(id(element).text()));
+}
+
+std::int64_t GraphView::integer_id(Element element) {
+  if (schema().is_schemaless()) return columnar::integer_id(id(element).text());
+  return columnar::integer_id(element_id_prefix(table_of(element)).append(id(element).text()));
+}
+
+IntegerIds& GraphView::integer_ids() {
+  if (integer_ids_ == nullptr) integer_ids_ = std::make_shared<IntegerIds>(*this);
+  return *integer_ids_;
 }
 
 Result<Datum> GraphView::property(Element element, std::string_view name) {
@@ -200,8 +212,15 @@ Result<Value> GraphView::to_value(const Datum& value) {
   return datum::to_value(value, [this](const Datum& each) { return element_value(each.bits()); });
 }
 
-Result<Value> GraphView::element_value(Element element) {
-  const bool is_edge = table_of(element).edge_type() != nullptr;
+Result<Value> GraphView::element_value(Element element, bool has_element_ids) {
+  const schema::EdgeType* const edge = table_of(element).edge_type();
+  const bool is_edge = edge != nullptr;
+  const auto shown = [&](std::size_t table, const Datum& row_id) {
+    if (!has_element_ids) return std::string(row_id.text());
+    std::string text = element_id_prefix(table_at(table));
+    text += row_id.text();
+    return text;
+  };
   BRAID_ASSIGN(Datum::Map entries, properties(element));
   Value::Object object;
   object.names.reserve(entries.size() + (is_edge ? 4 : 2));
@@ -210,7 +229,7 @@ Result<Value> GraphView::element_value(Element element) {
     object.names.emplace_back(std::move(name));
     object.values.emplace_back(std::move(value));
   };
-  add("@id", std::string(id(element).text()));
+  add("@id", shown(table_position(element), id(element)));
   BRAID_ASSIGN(const auto names, labels(element));
   Value::List list;
   for (const std::string_view name : names) list.emplace_back(std::string(name));
@@ -218,7 +237,7 @@ Result<Value> GraphView::element_value(Element element) {
     add("@type", list.empty() ? Value() : std::move(list.front()));
     for (const bool is_source : {true, false}) {
       BRAID_ASSIGN(const Datum end, end_id(element, is_source));
-      add(is_source ? "@src" : "@dst", std::string(end.text()));
+      add(is_source ? "@src" : "@dst", shown(is_source ? edge->from : edge->to, end));
     }
   } else {
     add("@labels", std::move(list));

@@ -14,6 +14,7 @@
 
 namespace braid::runtime {
 
+class IntegerIds;
 class LabelReader;
 class MemberReader;
 class PropertyReader;
@@ -49,6 +50,8 @@ class GraphView {
   /// The text that element_id() puts before the ids of a table.
   static std::string element_id_prefix(const TableReader& table);
   Datum element_id(Element element);
+  std::int64_t integer_id(Element element);
+  IntegerIds& integer_ids();
   Result<Datum> property(Element element, std::string_view name);
   /// `elements`: a packed column of nodes or edges. Checks that they exist.
   Result<Column> property(const Column& elements, std::string_view name);
@@ -64,9 +67,10 @@ class GraphView {
   Result<Datum> end_id(Element edge, bool is_source);
   /// As a client gets it.
   Result<Value> to_value(const Datum& value);
+  /// `has_element_ids`: its id, and those of its ends, are as element_id() gives them.
+  Result<Value> element_value(Element element, bool has_element_ids = false);
 
  private:
-  Result<Value> element_value(Element element);
   /// Nothing if the rows must be read singly.
   Result<std::optional<Column>> read_in_bulk(const Column& elements, std::string_view name);
 
@@ -77,6 +81,7 @@ class GraphView {
   /// For nodes, and for edges.
   std::array<std::map<std::vector<std::vector<std::string>>, std::shared_ptr<LabelReader>>, 2>
       label_readers_;
+  std::shared_ptr<IntegerIds> integer_ids_;
   Changes changes_;
   std::vector<std::string_view> labels_;
 };

@@ -58,10 +58,12 @@ Result<Element> GraphWriter::create(const NewRows& kind) {
   }
   draft->labels = kind.stored_labels;
   last_.table->created.push_back(element);
+  ++(kind.table->edge_type() == nullptr ? counts_.nodes_created : counts_.edges_created);
+  counts_.labels_added += kind.distinct_labels;
   for (const schema::Property& property : kind.table->type().properties) {
     if (property.default_value.is_null()) continue;
     PropertyName name{property.name};
-    BRAID_TRY(set_property(element, name, {}, false));
+    BRAID_TRY(write_property(element, name, {}));
   }
   return element;
 }
@@ -84,9 +86,13 @@ Result<Element> GraphWriter::create_node(NewRows& kind) {
   }
   if (type == nullptr) return schema_fault("a new node needs its node type as a label");
   kind.table = &graph_.table(type->id);
-  if (type->is_schemaless) {
+  kind.distinct_labels = 1;
+  if (type->is_schemaless || kind.labels.size() > 1) {
     const std::set<std::string> distinct(kind.labels.begin(), kind.labels.end());
-    BRAID_ASSIGN(kind.stored_labels, intern_labels({distinct.begin(), distinct.end()}));
+    kind.distinct_labels = distinct.size();
+    if (type->is_schemaless) {
+      BRAID_ASSIGN(kind.stored_labels, intern_labels({distinct.begin(), distinct.end()}));
+    }
   }
   BRAID_ASSIGN(const Element node, create(kind));
   // This checks that the other labels are interfaces of the type.
@@ -168,7 +174,21 @@ void GraphWriter::resolve(PropertyName& name, const schema::RecordType& type) {
   }
 }
 
+bool GraphWriter::has_property(Element element, std::string_view name) {
+  const schema::RecordType& type = graph_.table_of(element).type();
+  if (!type.is_schemaless && type.property(name) == nullptr) return false;
+  // A value that is too large to read can still be removed.
+  const Result<Datum> value = graph_.property(element, name);
+  return !value || !value->is_null();
+}
+
 Status GraphWriter::set_property(Element element, PropertyName& name, Datum value, bool is_copied) {
+  if (!value.is_null() || has_property(element, name.text)) ++counts_.properties_set;
+  return write_property(element, name, std::move(value), is_copied);
+}
+
+Status GraphWriter::write_property(Element element, PropertyName& name, Datum value,
+                                   bool is_copied) {
   if (element != last_.element || last_.draft->is_deleted) BRAID_TRY(graph_.check_exists(element));
   const schema::RecordType& type = graph_.table_of(element).type();
   if (name.type != &type) resolve(name, type);
@@ -198,6 +218,7 @@ Status GraphWriter::set_labels(Element node, const std::vector<std::string>& lab
   std::set<std::string> after(before.begin(), before.end());
   for (const std::string& label : labels) {
     const bool is_changed = are_present ? after.insert(label).second : after.erase(label) > 0;
+    if (is_changed) ++(are_present ? counts_.labels_added : counts_.labels_removed);
     if (!is_changed || graph_.schema().is_schemaless()) continue;
     return schema_fault(fmt::format(
         "a {} cannot {} the label {}: in a typed graph, labels are the node's type and interfaces",
@@ -223,7 +244,9 @@ Result<std::span<const Hop>> GraphWriter::edges_of(Element node) {
 Status GraphWriter::remove(Element element, bool detach) {
   BRAID_ASSIGN(Draft* const draft, change(element));
   const bool was_deleted = std::exchange(draft->is_deleted, true);
-  if (graph_.table_of(element).edge_type() != nullptr) return Unit{};
+  const bool is_edge = graph_.table_of(element).edge_type() != nullptr;
+  if (!was_deleted) ++(is_edge ? counts_.edges_deleted : counts_.nodes_deleted);
+  if (is_edge) return Unit{};
   if (!detach) {
     if (!was_deleted) undetached_.push_back(element);
     return Unit{};

@@ -7,6 +7,7 @@
 #include <span>
 #include <string>
 
+#include "braid/graph_types.h"
 #include "query/runtime/graph/edge_reader.h"
 
 namespace braid::runtime {
@@ -20,6 +21,7 @@ class GraphWriter {
     const std::vector<std::string>& labels;
     TableReader* table = nullptr;
     const std::vector<std::string>* stored_labels = nullptr;
+    std::size_t distinct_labels = 0;
   };
   struct PropertyName {
     std::string_view text;
@@ -43,10 +45,18 @@ class GraphWriter {
   Result<Datum> stored_form(Element element, std::string_view name, const Datum& value);
   /// Null removes the property. `is_copied`: the value was read from another node or edge.
   Status set_property(Element element, PropertyName& name, Datum value, bool is_copied = false);
+  /// set_property() for a caller that adds to counts() itself.
+  Status write_property(Element element, PropertyName& name, Datum value, bool is_copied = false);
+  /// Whether removing it counts as a change.
+  bool has_property(Element element, std::string_view name);
   Status set_labels(Element node, const std::vector<std::string>& labels, bool are_present);
   Status remove(Element element, bool detach);
   /// `constraint_violation` if a deleted node still has an edge.
   Status check_deleted_nodes();
+
+  /// Each assignment of a value counts, and each removal of something that exists.
+  StatementCounts& counts() { return counts_; }
+  const StatementCounts& counts() const { return counts_; }
 
  private:
   Result<Draft*> change(Element element);
@@ -60,6 +70,7 @@ class GraphWriter {
   GraphView& graph_;
   Ulid next_id_;
   SourceSpan span_;
+  StatementCounts counts_;
   /// The row that was changed last.
   struct {
     Element element = kNoElement;

@@ -8,6 +8,7 @@
 #include "base/value/number.h"
 #include "base/value/value_text.h"
 #include "query/runtime/graph/changed_rows.h"
+#include "query/runtime/graph/integer_ids.h"
 #include "query/runtime/planning.h"
 #include "query/runtime/schemaless/label_reader.h"
 
@@ -238,6 +239,8 @@ Status RowFinder::start(const Probe& probe) {
   stop();
   ReadContext& context = graph_.context();
   BRAID_TRY(context.budget.step(16));
+  if (lookup_.by == By::integer_id)
+    return graph_.integer_ids().find(table_position(table_.first()), probe.equal[0], waiting_);
   if (lookup_.by <= By::key) {
     const std::optional<std::string> id = id_of(probe);
     if (!id) return Unit{};

@@ -76,7 +76,8 @@ Status ElementCreator::assign(Element created, GraphWriter::PropertyName& name, 
                                     "NaN; assign it with SET instead",
                                     name.text));
   }
-  return context_.writer->set_property(created, name, std::move(value));
+  if (!value.is_null()) ++context_.writer->counts().properties_set;
+  return context_.writer->write_property(created, name, std::move(value));
 }
 
 }  // namespace braid::runtime

@@ -20,6 +20,8 @@ struct PendingUpdate {
     Datum value;
     const UpdateItem* item = nullptr;
     bool is_copied = false;
+    /// Whether a replacement had removed the stored value before the first assignment.
+    bool follows_replacement = false;
   };
   Element element = kNoElement;
   std::pmr::map<std::string, Assigned> assigned;
@@ -168,18 +170,36 @@ class UpdateStage final : public Stage {
     if (item.kind == UpdateItem::Kind::set_property)
       return assign(update, item.names[0], {value, &item});
     BRAID_ASSIGN(Datum::Map entries, entries_of(value, "SET", context_.graph));
-    if (item.kind == UpdateItem::Kind::replace_properties) {
-      update.replaced_by = &item;
-      for (auto& entry : update.assigned) entry.second = {{}, &item};
-    }
+    const bool replaces = item.kind == UpdateItem::Kind::replace_properties;
+    if (replaces) discard_assigned(update, item, entries);
     for (auto& [name, entry] : entries)
       BRAID_TRY(assign(update, name, {std::move(entry), &item, value.is_element()}));
+    if (replaces) update.replaced_by = &item;
     return Unit{};
+  }
+
+  void discard_assigned(PendingUpdate& update, const UpdateItem& item, const Datum::Map& next) {
+    // A property that gets a new value counts once, in assign().
+    for (const auto& [name, value] : next) {
+      const auto at = update.assigned.find(name);
+      if (at != update.assigned.end() && !value.is_null()) at->second.value = {};
+    }
+    for (auto& [name, assigned] : update.assigned) {
+      if (!assigned.value.is_null()) ++context_.writer->counts().properties_set;
+      assigned = {{}, &item, false, assigned.follows_replacement};
+    }
   }
 
   Status assign(PendingUpdate& update, const std::string& name, PendingUpdate::Assigned value) {
     BRAID_TRY(context_.budget.step());
-    const bool is_new = update.assigned.insert_or_assign(name, std::move(value)).second;
+    const auto [at, is_new] = update.assigned.try_emplace(name);
+    value.follows_replacement =
+        is_new ? update.replaced_by != nullptr : at->second.follows_replacement;
+    if (!value.value.is_null() || !at->second.value.is_null() ||
+        (is_new && !value.follows_replacement &&
+         context_.writer->has_property(update.element, name)))
+      ++context_.writer->counts().properties_set;
+    at->second = std::move(value);
     return is_new ? memory_.grow(kEntryBytes + name.size()) : Status(Unit{});
   }
 
@@ -188,15 +208,18 @@ class UpdateStage final : public Stage {
     if (const UpdateItem* const item = update.replaced_by) {
       BRAID_TRY(located(context_.graph.check_exists(update.element), item->span));
       BRAID_ASSIGN(const Datum::Map old, context_.graph.properties(update.element));
-      for (const auto& entry : old)
-        update.assigned.try_emplace(entry.first, PendingUpdate::Assigned{{}, item});
+      for (const auto& entry : old) {
+        const auto [at, is_new] =
+            update.assigned.try_emplace(entry.first, PendingUpdate::Assigned{{}, item});
+        if (is_new || at->second.follows_replacement) ++writer.counts().properties_set;
+      }
     }
     for (auto& [text, assigned] : update.assigned) {
       GraphWriter::PropertyName name{text};
       writer.set_span(assigned.item->span);
-      BRAID_TRY(located(
-          writer.set_property(update.element, name, std::move(assigned.value), assigned.is_copied),
-          assigned.item->span));
+      BRAID_TRY(located(writer.write_property(update.element, name, std::move(assigned.value),
+                                              assigned.is_copied),
+                        assigned.item->span));
     }
     for (const UpdateItem* const item : update.label_changes) {
       writer.set_span(item->span);
