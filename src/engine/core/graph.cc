@@ -14,6 +14,7 @@
 #include "engine/core/handles.h"
 #include "engine/core/snapshot_core.h"
 #include "engine/statements/branch_statement.h"
+#include "engine/statements/procedures/command_statement.h"
 #include "txn/write/callers_function.h"
 #include "txn/write/load_operation.h"
 
@@ -209,9 +210,16 @@ Result<Receipt> Graph::mutate(std::string_view text, const Parameters& parameter
   // A branch statement calls the other methods of this handle.
   const bool is_about_branches =
       caller_ != nullptr && engine::is_branch_statement(text, options.language);
-  return permit.run(
-      {need::change(options.branch, "mutate").only_if(!is_about_branches)},
-      [&](GraphCore& core) { return core.mutate(text, parameters, *permit.options(options)); });
+  return permit.run({need::checked_by("Graph::mutate")}, [&](GraphCore& core) -> Result<Receipt> {
+    const auto own = permit.options(options);
+    if (const auto command =
+            engine::find_command(core, {text, options.name, options.language}, options.branch)) {
+      BRAID_ASSIGN(StatementResult done, engine::execute_command(core, *command, parameters, *own));
+      return std::move(done.receipt);
+    }
+    BRAID_TRY(permit.check(need::change(options.branch, "mutate").only_if(!is_about_branches)));
+    return core.mutate(text, parameters, *own);
+  });
 }
 
 Result<Receipt> Graph::commit(const Transaction& transaction, const MutateOptions& options) {

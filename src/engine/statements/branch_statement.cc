@@ -26,10 +26,6 @@ Result<BranchStatement> parse_branch_statement(std::string_view text,
   return *std::move(document.branch);
 }
 
-Value commit_cell(const std::optional<CommitId>& commit) {
-  return commit ? Value(commit->to_string()) : Value();
-}
-
 Value text_cell(const std::string& text) { return text.empty() ? Value() : Value(text); }
 
 Value row_cell(std::optional<RowState>& row, bool is_edge) {
@@ -40,6 +36,62 @@ Value row_cell(std::optional<RowState>& row, bool is_edge) {
     object.values.insert(object.values.begin(), {Value(row->from), Value(row->to)});
   }
   return std::move(object);
+}
+
+QueryResult merge_plan_row(const MergeResult& plan) {
+  QueryResult out{{"merge", "base", "changes", "conflicts"}, {}};
+  out.rows.push_back({merge_outcome_name(plan.outcome), commit_cell(plan.base), changes_cell(plan),
+                      conflicts_cell(plan)});
+  return out;
+}
+
+Result<QueryResult> read_branches(const Graph& graph, const BranchStatement& statement,
+                                  const std::string& branch) {
+  const std::string other = statement.other.value_or(branch);
+  switch (statement.kind) {
+    case BranchStatement::Kind::plan_merge: {
+      MergeOptions options;
+      options.branch = other;
+      BRAID_ASSIGN(const MergeResult plan, graph.plan_merge(statement.name, options));
+      return merge_plan_row(plan);
+    }
+    case BranchStatement::Kind::diff_into: {
+      BRAID_ASSIGN(Diff diff,
+                   graph.diff(other, statement.name, {.branch = branch, .from_merge_base = true}));
+      return diff_rows(std::move(diff));
+    }
+    case BranchStatement::Kind::diff_to: {
+      BRAID_ASSIGN(Diff diff, graph.diff(statement.name, other, {.branch = branch}));
+      return diff_rows(std::move(diff));
+    }
+    case BranchStatement::Kind::merge_base: {
+      BRAID_ASSIGN(const auto base, graph.merge_base(statement.name, other));
+      QueryResult out{{"commit"}, {}};
+      out.rows.push_back({commit_cell(base)});
+      return out;
+    }
+    default: return branch_rows(graph);
+  }
+}
+
+Result<StatementResult> merge_branches(Graph& graph, const BranchStatement& statement,
+                                       const WriteOptions& options) {
+  MergeOptions how{options};
+  how.branch = statement.other.value_or(options.branch);
+  BRAID_ASSIGN(const MergeResult merged, graph.merge(statement.name, how));
+  BRAID_TRY(check_no_conflicts(
+      merged, "add \"dry run\" to list them; resolve them with braid branch merge --strategy"));
+  StatementResult out{merged.receipt.value_or(Receipt()),
+                      {{"kind", "branch", "commit", "merge"}, {}}};
+  out.returned.rows.push_back(
+      {"merged", how.branch, commit_cell(out.receipt.commit), merge_outcome_name(merged.outcome)});
+  return out;
+}
+
+}  // namespace
+
+Value commit_cell(const std::optional<CommitId>& commit) {
+  return commit ? Value(commit->to_string()) : Value();
 }
 
 const char* merge_outcome_name(MergeResult::Outcome outcome) {
@@ -78,12 +130,16 @@ QueryResult diff_rows(Diff diff) {
   return out;
 }
 
-QueryResult merge_plan_row(const MergeResult& plan) {
+Value changes_cell(const MergeResult& plan) {
   Value::List changes;
   for (const TypeChange& each : plan.changes) {
     changes.emplace_back(Value::Object{{"type", "inserted", "updated", "deleted"},
                                        {each.type, each.inserted, each.updated, each.deleted}});
   }
+  return changes;
+}
+
+Value conflicts_cell(const MergeResult& plan) {
   Value::List conflicts;
   for (const MergeConflict& each : plan.conflicts) {
     if (each.resolution) continue;
@@ -92,56 +148,35 @@ QueryResult merge_plan_row(const MergeResult& plan) {
                       {name_of(each.kind), each.type, text_cell(each.row), text_cell(each.property),
                        each.base, each.ours, each.theirs}});
   }
-  QueryResult out{{"merge", "base", "changes", "conflicts"}, {}};
-  out.rows.push_back({merge_outcome_name(plan.outcome), commit_cell(plan.base), std::move(changes),
-                      std::move(conflicts)});
-  return out;
+  return conflicts;
 }
 
-Result<QueryResult> read_branches(const Graph& graph, const BranchStatement& statement,
-                                  const std::string& branch) {
-  const std::string other = statement.other.value_or(branch);
-  switch (statement.kind) {
-    case BranchStatement::Kind::plan_merge: {
-      MergeOptions options;
-      options.branch = other;
-      BRAID_ASSIGN(const MergeResult plan, graph.plan_merge(statement.name, options));
-      return merge_plan_row(plan);
-    }
-    case BranchStatement::Kind::diff_into: {
-      BRAID_ASSIGN(Diff diff,
-                   graph.diff(other, statement.name, {.branch = branch, .from_merge_base = true}));
-      return diff_rows(std::move(diff));
-    }
-    case BranchStatement::Kind::diff_to: {
-      BRAID_ASSIGN(Diff diff, graph.diff(statement.name, other, {.branch = branch}));
-      return diff_rows(std::move(diff));
-    }
-    case BranchStatement::Kind::merge_base: {
-      BRAID_ASSIGN(const auto base, graph.merge_base(statement.name, other));
-      QueryResult out{{"commit"}, {}};
-      out.rows.push_back({commit_cell(base)});
-      return out;
-    }
-    default: return branch_rows(graph);
-  }
+Status check_no_conflicts(const MergeResult& merged, std::string remedy) {
+  if (merged.outcome != MergeResult::Outcome::kConflicts) return Unit{};
+  const auto count = std::ranges::count_if(
+      merged.conflicts, [](const MergeConflict& each) { return !each.resolution; });
+  return Error(ErrorCode::merge_conflicts,
+               fmt::format("{} unresolved conflict{}; the branch is unchanged", count,
+                           count == 1 ? "" : "s"))
+      .with("remedy", std::move(remedy));
 }
 
-Result<StatementResult> create_or_delete(Graph& graph, const BranchStatement& statement,
-                                         const MutateOptions& options) {
+Result<StatementResult> create_or_delete_branch(Graph& graph, const std::string& name,
+                                                const std::optional<std::string>& from,
+                                                const MutateOptions& options) {
   if (options.if_commit || options.if_version) {
     return Error(
         ErrorCode::bad_request,
         "branch create and branch delete take no expected commit or version; leave it out");
   }
-  const bool creates = statement.kind == BranchStatement::Kind::create;
+  const bool creates = from.has_value();
   BranchOptions how{.actor = options.actor,
                     .purpose = options.purpose,
                     .key = options.key,
                     .fence = options.fence};
-  if (creates) how.from = statement.other.value_or(options.branch);
-  BRAID_ASSIGN(const BranchReceipt done, creates ? graph.create_branch(statement.name, how)
-                                                 : graph.delete_branch(statement.name, how));
+  if (creates) how.from = *from;
+  BRAID_ASSIGN(const BranchReceipt done,
+               creates ? graph.create_branch(name, how) : graph.delete_branch(name, how));
   StatementResult out;
   out.receipt.version = done.version;
   out.receipt.position = done.position;
@@ -153,29 +188,6 @@ Result<StatementResult> create_or_delete(Graph& graph, const BranchStatement& st
       {creates ? "created" : "deleted", done.name, commit_cell(done.commit)});
   return out;
 }
-
-Result<StatementResult> merge_branches(Graph& graph, const BranchStatement& statement,
-                                       const WriteOptions& options) {
-  MergeOptions how{options};
-  how.branch = statement.other.value_or(options.branch);
-  BRAID_ASSIGN(const MergeResult merged, graph.merge(statement.name, how));
-  if (merged.outcome == MergeResult::Outcome::kConflicts) {
-    const auto count = std::ranges::count_if(
-        merged.conflicts, [](const MergeConflict& each) { return !each.resolution; });
-    return Error(ErrorCode::merge_conflicts,
-                 fmt::format("{} unresolved conflict{}; the branch is unchanged", count,
-                             count == 1 ? "" : "s"))
-        .with("remedy",
-              "add \"dry run\" to list them; resolve them with braid branch merge --strategy");
-  }
-  StatementResult out{merged.receipt.value_or(Receipt()),
-                      {{"kind", "branch", "commit", "merge"}, {}}};
-  out.returned.rows.push_back(
-      {"merged", how.branch, commit_cell(out.receipt.commit), merge_outcome_name(merged.outcome)});
-  return out;
-}
-
-}  // namespace
 
 bool is_branch_statement(std::string_view text, Language language) {
   return language == Language::kGq && gq::syntax::is_branch_statement(text);
@@ -206,7 +218,11 @@ Result<StatementResult> execute_branch_statement(GraphCore& core, std::string_vi
   Graph graph = Handles::graph(core.shared_from_this(), options.caller);
   if (statement.kind == BranchStatement::Kind::merge)
     return merge_branches(graph, statement, options);
-  if (statement.writes()) return create_or_delete(graph, statement, options);
+  if (statement.kind == BranchStatement::Kind::create)
+    return create_or_delete_branch(graph, statement.name, statement.other.value_or(options.branch),
+                                   options);
+  if (statement.writes())
+    return create_or_delete_branch(graph, statement.name, std::nullopt, options);
   BRAID_ASSIGN(QueryResult rows, read_branches(graph, statement, options.branch));
   return StatementResult{{}, std::move(rows)};
 }

@@ -3,6 +3,7 @@
 // Threads: any.
 #pragma once
 
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -24,5 +25,20 @@ Result<QueryResult> query_branch_statement(const Graph& graph, std::string_view 
 Result<StatementResult> execute_branch_statement(GraphCore& core, std::string_view text,
                                                  const Parameters& parameters,
                                                  const MutateOptions& options);
+
+// Shared with Cypher's braid.branch.* procedures.
+
+Value commit_cell(const std::optional<CommitId>& commit);
+Value changes_cell(const MergeResult& plan);
+/// The unresolved ones.
+Value conflicts_cell(const MergeResult& plan);
+const char* merge_outcome_name(MergeResult::Outcome outcome);
+Result<QueryResult> branch_rows(const Graph& graph);
+QueryResult diff_rows(Diff diff);
+Status check_no_conflicts(const MergeResult& merged, std::string remedy);
+/// Without `from`, it deletes the branch. Returns one row of `kind`, `branch` and `commit`.
+Result<StatementResult> create_or_delete_branch(Graph& graph, const std::string& name,
+                                                const std::optional<std::string>& from,
+                                                const MutateOptions& options);
 
 }  // namespace braid::engine

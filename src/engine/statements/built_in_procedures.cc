@@ -5,6 +5,7 @@
 
 #include "engine/data/series/series_procedures.h"
 #include "engine/statements/declaration_procedures.h"
+#include "engine/statements/procedures/graph_procedure.h"
 #include "query/algorithms/procedures.h"
 #include "query/apoc/procedures.h"
 #include "query/runtime/built_in_procedure.h"
@@ -18,12 +19,17 @@ algebra::ProcedureSignatures built_in_procedures() {
       algorithms::procedures(),  apoc::create_procedures(), apoc::declaration_procedures(),
       apoc::expand_procedures(), apoc::meta_procedures(),   apoc::refactor_procedures(),
       apoc::system_procedures(), series_procedures(),       runtime::search_index_procedures(),
-      declaration_procedures(),
+      declaration_procedures(),  branch_readers(),          server_readers(),
   };
+  static const std::vector<std::vector<CommandProcedure>> kCommandFamilies = {branch_commands(),
+                                                                              schema_commands()};
   static const auto kSignatures = [] {
     std::vector<const algebra::ProcedureSignature*> signatures;
     for (const auto& family : kFamilies) {
       for (const runtime::BuiltInProcedure& procedure : family) signatures.push_back(&procedure);
+    }
+    for (const auto& family : kCommandFamilies) {
+      for (const CommandProcedure& command : family) signatures.push_back(&command);
     }
     return signatures;
   }();

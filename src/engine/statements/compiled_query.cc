@@ -6,6 +6,7 @@
 
 #include "engine/statements/built_in_procedures.h"
 #include "engine/statements/front_end.h"
+#include "engine/statements/procedures/command_statement.h"
 #include "engine/statements/schema_statement.h"
 #include "query/lang/cypher/compile.h"
 #include "query/lang/cypher/schema_command.h"
@@ -49,7 +50,10 @@ Result<std::shared_ptr<const CompiledQuery>> CompiledQuery::compile(
     if (out->gq_->mode == gq::Compiled::Mode::explain) statement.mode = Mode::explain;
     if (out->gq_->mode == gq::Compiled::Mode::profile) statement.mode = Mode::profile;
   }
-  out->writes_ = out->gq_mutation() != nullptr || algebra::writes(statement.relation) ||
+  const bool has_command = std::ranges::any_of(statement.relation, is_command_call);
+  out->calls_command_ = has_command && statement.mode != algebra::Statement::Mode::explain;
+  out->writes_ = has_command || out->gq_mutation() != nullptr ||
+                 algebra::writes(statement.relation) ||
                  (out->schema_command_ != nullptr && !is_optional_schema_statement(*out));
   out->is_volatile_ = std::any_of(statement.relation.begin(), statement.relation.end(),
                                   [](const auto& op) { return algebra::is_volatile(op); });

@@ -42,6 +42,8 @@ class CompiledQuery {
   const algebra::TableWrites& table_writes() const { return table_writes_; }
   /// Null unless running it creates or drops an index or constraint.
   const cypher::SchemaCommand* schema_command() const { return schema_command_.get(); }
+  /// Whether running it calls a command (procedures/command_statement.h). It then writes().
+  bool calls_command() const { return calls_command_; }
   bool writes() const { return writes_; }
   /// Whether running it returns rows, or a plan, and changes nothing.
   bool is_query() const {
@@ -66,6 +68,7 @@ class CompiledQuery {
   algebra::Statement statement_;
   algebra::TableWrites table_writes_;
   std::shared_ptr<const cypher::SchemaCommand> schema_command_;
+  bool calls_command_ = false;
   bool writes_ = false;
   bool is_volatile_ = false;
 

@@ -163,6 +163,18 @@ struct Opening {
     return first.is("into") && second.is_name() ? kSql : kCypher;
   }
 
+  /// Whether the object of a command is one that Neo4j's administration commands have.
+  bool is_administration() const {
+    const auto [first, second, third] = words.peek<3>();
+    const Word object = first.is("or")                                 ? third
+                        : first.is_any({"current", "default", "home"}) ? second
+                                                                       : first;
+    return usual != kSql && object.is_any({"database", "databases", "composite", "alias", "aliases",
+                                           "user", "users", "role", "roles", "privileges"});
+  }
+
+  Language use() { return usual == kGq && inspect_cypher(text).ok() ? kCypher : usual; }
+
   /// Also DROP.
   Language create() {
     const auto [first, second, third, fourth] = words.peek<4>();
@@ -170,7 +182,7 @@ struct Opening {
     if (first.is_any({"graph", "silent", "default", "named", "all"})) return kSparql;
     if (first.is("unique")) return second.is("index") ? kSql : kCypher;
     if (first.is("index")) return third.is("on") && fourth.is_name() ? kSql : kCypher;
-    if (second.is_any({"(", ")", "{", ":"})) return kCypher;
+    if (second.is_any({"(", ")", "{", ":"}) || is_administration()) return kCypher;
     const bool is_of_cypher = first.is_any({"range", "btree", "constraint", "text", "fulltext",
                                             "vector", "point", "lookup", "database"});
     return is_of_cypher ? kCypher : kSql;
@@ -238,6 +250,7 @@ struct Opening {
   }
 
   Language show() {
+    if (is_administration()) return kCypher;
     const auto [first, second] = words.peek<2>();
     const bool is_of_cypher = std::ranges::any_of(words.peek<4>(), [](Word word) {
       return word.is_any({"index", "indexes", "constraint", "constraints", "function", "functions",
@@ -316,7 +329,7 @@ constexpr FirstKeyword kFirstKeywords[] = {{"match", &Opening::match},
                                            {"show", &Opening::show},
                                            {"set", &Opening::unknown},
                                            {"reset", &Opening::unknown},
-                                           {"use", &Opening::unknown},
+                                           {"use", &Opening::use},
                                            {"as", &Opening::unknown},
                                            {"cypher", &Opening::only<kCypher>},
                                            {"let", &Opening::only<kCypher>},

@@ -17,39 +17,61 @@ Datum commonest_type(const Population::Types& types) {
   return Datum::view(functions::apoc_type_name(most->first.first));
 }
 
-Status emit_property_data(Routine& call, const Survey& survey, bool is_edge) {
-  const Declarations declarations = all_declarations(call.graph.schema());
+Status emit_property_data(Routine& call, const Declarations& declarations, bool is_edge,
+                          const std::string& label, const Population& group) {
   const Datum zero = Datum::integer(0);
   const Datum none = Datum::list({});
-  for (const auto& [label, group] : is_edge ? survey.edge_types : survey.labels) {
-    for (const auto& [name, types] : group.properties) {
-      const PropertyRules rules = rules_of(declarations, is_edge, label, name);
-      const Datum type = commonest_type(types);
-      BRAID_TRY(call.emit({text_value(label),
-                           text_value(name),
-                           zero,
-                           Datum::boolean(rules.is_unique),
-                           Datum::boolean(rules.is_indexed),
-                           Datum::boolean(rules.is_required),
-                           type,
-                           Datum::boolean(type.text() == "LIST"),
-                           {},
-                           zero,
-                           zero,
-                           none,
-                           none,
-                           Datum::view(is_edge ? "relationship" : "node")}));
-    }
+  for (const auto& [name, types] : group.properties) {
+    const PropertyRules rules = rules_of(declarations, is_edge, label, name);
+    const Datum type = commonest_type(types);
+    BRAID_TRY(call.emit({text_value(label),
+                         text_value(name),
+                         zero,
+                         Datum::boolean(rules.is_unique),
+                         Datum::boolean(rules.is_indexed),
+                         Datum::boolean(rules.is_required),
+                         type,
+                         Datum::boolean(type.text() == "LIST"),
+                         {},
+                         zero,
+                         zero,
+                         none,
+                         none,
+                         Datum::view(is_edge ? "relationship" : "node")}));
   }
   return Unit{};
 }
 
+/// The entries of a map, sorted by what `rank` gives for each.
+template <class Map, class Rank>
+auto ranked_entries(const Map& map, const Rank& rank) {
+  std::vector<const typename Map::value_type*> out;
+  for (const auto& entry : map) out.push_back(&entry);
+  std::ranges::stable_sort(out,
+                           [&rank](const auto* a, const auto* b) { return rank(*a) < rank(*b); });
+  return out;
+}
+
+/// Clients expect labels and types in the order of their creation. A typed graph derives ids from
+/// keys, so its names stay sorted.
 Status meta_data(Routine& call) {
   BRAID_ASSIGN(const Survey survey, Survey::take(call, call[0], true));
+  const Declarations declarations = all_declarations(call.graph.schema());
+  const auto age = [&call](const Population& group) {
+    return call.graph.schema().is_schemaless() ? std::string_view(group.first_id)
+                                               : std::string_view();
+  };
+  const auto group_age = [&](const auto& entry) { return age(entry.second); };
+  const auto incidences = ranked_entries(survey.incidences, [&](const auto& entry) {
+    return std::pair(age(survey.labels.at(entry.first.first)),
+                     age(survey.edge_types.at(entry.first.second)));
+  });
   const Datum no = Datum::boolean(false);
   for (const bool is_edge : {false, true}) {
-    BRAID_TRY(emit_property_data(call, survey, is_edge));
-    for (const auto& [key, at] : survey.incidences) {
+    for (const auto* entry : ranked_entries(is_edge ? survey.edge_types : survey.labels, group_age))
+      BRAID_TRY(emit_property_data(call, declarations, is_edge, entry->first, entry->second));
+    for (const auto* entry : incidences) {
+      const auto& [key, at] = *entry;
       if (at.starts == 0) continue;
       BRAID_TRY(call.emit({text_value(is_edge ? key.second : key.first),
                            text_value(is_edge ? key.first : key.second),

@@ -8,6 +8,7 @@
 #include "base/temporal/calendar.h"
 #include "query/lang/cypher/writing_procedures.h"
 #include "query/plan/names.h"
+#include "query/runtime/graph/integer_ids.h"
 #include "query/runtime/graph/row_finder.h"
 #include "query/runtime/pipeline.h"
 
@@ -115,6 +116,8 @@ Result<std::vector<Element>> Routine::elements_in(const Datum& value, Type type)
       out.push_back(item.bits());
     } else if (item.is(Type::string)) {
       BRAID_ASSIGN(out.emplace_back(), find(item, type));
+    } else if (item.is_number() && context_.takes_integer_ids) {
+      BRAID_ASSIGN(out.emplace_back(), graph.integer_ids().resolve(type, item));
     } else if (!item.is_null()) {
       return wrong_type("the procedure", fmt::format("a {} or an element id", name_of(type)), item);
     }

@@ -59,6 +59,7 @@ class Routine final : public runtime::ProcedureCursor {
   const Datum& operator[](std::size_t i) const { return (*arguments_)[i]; }
   /// Requires: the procedure is declared to write.
   runtime::GraphWriter& writer() { return *context_.writer; }
+  const runtime::Source& source() const { return context_.source; }
   Status emit(Datum::List row);
 
   /// The nodes or edges among items_of(), which may also be element ids. Skips nulls.

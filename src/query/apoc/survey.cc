@@ -61,6 +61,7 @@ class Surveyor {
   }
 
   Status add_all(const Population& from, Population& to) {
+    if (to.count == 0 || from.first_id < to.first_id) to.first_id = from.first_id;
     to.count += from.count;
     for (const auto& [name, types] : from.properties) {
       BRAID_TRY(hold({&name, 1}));
@@ -87,6 +88,8 @@ class Surveyor {
   }
 
   Status add_member(Element element, Population& group) {
+    const Datum id = call_.graph.id(element);
+    if (group.count == 0 || id.text() < group.first_id) group.first_id = id.text();
     ++group.count;
     if (!reads_properties_) return Unit{};
     BRAID_ASSIGN(const Datum::Map properties, call_.graph.properties(element));

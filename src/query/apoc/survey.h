@@ -17,6 +17,8 @@ struct Population {
   using Types = std::map<std::pair<Type, Type>, std::int64_t>;
 
   std::int64_t count = 0;
+  /// The smallest id. Generated ids ascend with the time of creation.
+  std::string first_id;
   std::map<std::string, Types> properties;
 };
 

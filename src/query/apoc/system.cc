@@ -7,13 +7,11 @@
 namespace braid::apoc {
 namespace {
 
-/// Clients choose their statements by the version in the first row of dbms.components().
-constexpr const char* kCompatibleVersion = "5.26.0";
-
+/// Clients choose their statements by the first row, which many of them find by its name.
 Status list_components(Routine& call) {
   const Datum edition = Datum::view("community");
   BRAID_TRY(call.emit(
-      {Datum::view("Braid (Neo4j compatibility)"), text_list(Names{kCompatibleVersion}), edition}));
+      {Datum::view("Neo4j Kernel"), text_list(Names{functions::kCompatibleVersion}), edition}));
   return call.emit({Datum::view("Braid"), text_list(Names{BRAID_VERSION}), edition});
 }
 

@@ -13,6 +13,7 @@
 namespace braid {
 struct DomainRequest;
 struct QueryResult;
+struct StatementOrigin;
 }  // namespace braid
 namespace braid::search {
 class SegmentCache;
@@ -39,6 +40,8 @@ struct Source {
       {};
   /// Snapshot::read() at the image's position. Empty for a statement that cannot read domains.
   std::function<Result<QueryResult>(const DomainRequest&)> read_domain = {};
+  /// For the engine's procedures (engine/statements/procedures/origin.h). May be empty.
+  std::function<Result<StatementOrigin>()> origin = {};
 };
 
 }  // namespace braid::runtime

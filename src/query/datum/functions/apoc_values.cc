@@ -89,6 +89,8 @@ void add_apoc_values(Registry& registry) {
     return Datum::boolean(temporal::same_name(full_type_name(call[0]).text(), call.text(1)));
   };
   const auto json = [](const Call& call) { return to_json(call[0], call.budget()); };
+  registry.scalar("apoc.version", {}, kString,
+                  [](const Call&) { return Datum::view(kCompatibleVersion); });
   registry.scalar("apoc.meta.cypher.type", {kAnyType}, kString, type, kDeepOrNull);
   registry.scalar("apoc.meta.cypher.isType", {kAnyType, kString}, kBoolean, is_type, kDeepOrNull);
   registry.scalar("apoc.meta.cypher.types", {kMap}, kMap, entry_type_names, kDeepOrNull);

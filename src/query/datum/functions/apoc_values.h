@@ -10,6 +10,9 @@
 
 namespace braid::functions {
 
+/// The release of Neo4j and APOC whose statements Braid accepts.
+inline constexpr const char* kCompatibleVersion = "5.26.0";
+
 /// "INTEGER", "LOCAL_DATE_TIME", ...
 std::string_view apoc_type_name(datum::Type type);
 /// The type of all elements of a list; Type::null if they differ or there are none.

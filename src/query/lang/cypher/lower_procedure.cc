@@ -6,6 +6,8 @@
 #include "base/util/similar_name.h"
 #include "query/lang/cypher/lowerer.h"
 #include "query/lang/cypher/missing_routines.h"
+#include "query/plan/analysis.h"
+#include "query/plan/external_calls.h"
 
 namespace braid::cypher {
 namespace {
@@ -25,6 +27,8 @@ constexpr BuiltInProcedure kBuiltInProcedures[] = {
 constexpr std::string_view kMergeProcedures[] = {"apoc.merge.node", "apoc.merge.node.eager",
                                                  "apoc.merge.relationship",
                                                  "apoc.merge.relationship.eager"};
+
+constexpr std::string_view kListingProcedures[] = {"dbms.functions", "dbms.procedures"};
 
 TypeSet accepted_types(Procedure::Type type) {
   switch (type) {
@@ -50,8 +54,46 @@ std::vector<std::string_view> Lowerer::intrinsic_procedure_names() {
   std::vector<std::string_view> names(std::begin(kSearchProcedures), std::end(kSearchProcedures));
   names.insert(names.end(), std::begin(kSetVectorProcedures), std::end(kSetVectorProcedures));
   names.insert(names.end(), std::begin(kMergeProcedures), std::end(kMergeProcedures));
+  names.insert(names.end(), std::begin(kListingProcedures), std::end(kListingProcedures));
   for (const BuiltInProcedure& procedure : kBuiltInProcedures) names.push_back(procedure.name);
   return names;
+}
+
+void Lowerer::lower_use(const Term& name) {
+  Clause call;
+  call.name = "USE";
+  call.span = name.span;
+  call.terms = {&name};
+  call.has_parentheses = true;
+  call_built_in(call, Scope{}, statement_.relation);
+}
+
+void Lowerer::check_commands(const SyntaxTree& tree) {
+  const auto check_call = [&](const Clause& call) {
+    const auto refuse = [&](const char* place, std::string_view remedy) {
+      check(unsupported(cited(call.name) + place, remedy, call.span));
+    };
+    if (tree.root == nullptr || tree.root->branches.size() > 1 ||
+        &call != &tree.root->branches.front().front() || call.is_optional) {
+      refuse(" inside a query", "begin the statement with this CALL, so that it runs exactly once");
+    } else if (algebra::writes(statement_.relation) ||
+               algebra::find_external(statement_.relation, algebra::External::batches_begin) !=
+                   nullptr) {
+      refuse(" together with another write", "run each as a statement of its own");
+    } else if (tree.mode == algebra::Statement::Mode::profile) {
+      refuse(" under PROFILE", "remove PROFILE");
+    }
+  };
+  for (const Query& query : tree.queries) {
+    for (const Clauses& clauses : query.branches) {
+      for (const Clause& clause : clauses) {
+        if (!error_ && clause.kind == Clause::Kind::procedure &&
+            is_command_procedure(clause.name) &&
+            std::ranges::count(procedures_, clause.name, &Procedure::name) == 0)
+          check_call(clause);
+      }
+    }
+  }
 }
 
 ResultColumns Lowerer::lower_procedure(const Clause& clause, bool is_standalone, Scope& scope,
@@ -158,6 +200,10 @@ ResultColumns Lowerer::call_built_in(const Clause& clause, const Scope& scope, R
     return call_apoc_merge(clause, scope, out);
   if (std::ranges::count(kSearchProcedures, clause.name) > 0)
     return call_search(clause, scope, out);
+  if (std::ranges::count(kListingProcedures, clause.name) > 0) {
+    check_arity(clause.name, clause.terms.size(), 0, 0, clause.span);
+    return list_routines(clause, out);
+  }
   const auto* found = std::ranges::find(kBuiltInProcedures, clause.name, &BuiltInProcedure::name);
   if (found == std::end(kBuiltInProcedures)) {
     if (const auto missing = missing_routine(clause.name, true, clause.span)) check(*missing);

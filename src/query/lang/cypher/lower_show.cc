@@ -13,10 +13,33 @@ namespace {
 using datum::Datum;
 
 /// The columns that SHOW returns only with YIELD.
-constexpr auto kDetailColumns = std::to_array<std::string_view>(
-    {"signature", "isBuiltIn", "aggregating", "argumentDescription", "returnDescription", "admin",
-     "rolesExecution", "rolesBoostedExecution", "isDeprecated", "deprecatedBy", "option", "options",
-     "trackedSince", "failureMessage", "createStatement"});
+constexpr auto kDetailColumns = std::to_array<std::string_view>({"signature",
+                                                                 "isBuiltIn",
+                                                                 "aggregating",
+                                                                 "argumentDescription",
+                                                                 "returnDescription",
+                                                                 "admin",
+                                                                 "rolesExecution",
+                                                                 "rolesBoostedExecution",
+                                                                 "isDeprecated",
+                                                                 "deprecatedBy",
+                                                                 "option",
+                                                                 "options",
+                                                                 "trackedSince",
+                                                                 "failureMessage",
+                                                                 "createStatement",
+                                                                 "databaseID",
+                                                                 "serverID",
+                                                                 "currentPrimariesCount",
+                                                                 "currentSecondariesCount",
+                                                                 "requestedPrimariesCount",
+                                                                 "requestedSecondariesCount",
+                                                                 "creationTime",
+                                                                 "lastStartTime",
+                                                                 "lastStopTime",
+                                                                 "store",
+                                                                 "lastCommittedTxn",
+                                                                 "replicationLag"});
 
 /// Those that the parser turns into other terms.
 constexpr auto kSyntaxFunctions = std::to_array<std::string_view>(
@@ -117,8 +140,10 @@ Datum::Map routine_row(const std::string& name, const ShownRoutine& routine, boo
   add("name", Datum::string(name));
   add("category", Datum::view(routine.is_aggregate ? "Aggregating" : "Scalar"), is_function);
   add("description", routine.has_signature ? signature : Datum::view(""));
-  add("mode", Datum::view(is_writing_procedure(name) ? "WRITE" : "READ"), !is_function);
-  add("worksOnSystem", no, !is_function);
+  add("mode",
+      Datum::view(is_writing_procedure(name) || is_command_procedure(name) ? "WRITE" : "READ"),
+      !is_function);
+  add("worksOnSystem", Datum::boolean(name.starts_with("dbms.")), !is_function);
   add("signature", signature);
   add("isBuiltIn", Datum::boolean(true), is_function);
   add("argumentDescription", arguments);
@@ -136,13 +161,16 @@ Datum::Map routine_row(const std::string& name, const ShownRoutine& routine, boo
 }  // namespace
 
 ResultColumns Lowerer::list_routines(const Clause& clause, Relation& out) {
-  const bool lists_functions = clause.name == "functions";
+  const bool lists_functions = clause.name.ends_with("functions");
   ShownRoutines routines;
   if (lists_functions) {
     routines = shown_functions();
   } else {
     for (const std::string_view name : intrinsic_procedure_names()) routines[name] = {};
     add_shown_procedures(built_ins_, routines);
+    std::erase_if(routines, [](const auto& each) {
+      return each.first == "USE" || each.first.starts_with("SHOW ");
+    });
     add_shown_procedures(procedures_, routines);
   }
   ResultColumns columns;
@@ -163,8 +191,9 @@ ResultColumns Lowerer::lower_show(const Clause& clause, Scope& scope, Relation& 
   Clause call;
   call.name = clause.name;
   call.span = clause.span;
-  ResultColumns columns =
-      clause.name.starts_with("db.") ? call_built_in(call, scope, out) : list_routines(clause, out);
+  ResultColumns columns = clause.name == "functions" || clause.name == "procedures"
+                              ? list_routines(clause, out)
+                              : call_built_in(call, scope, out);
   Scope listed{&scope};
   for (const ResultColumn& column : columns) listed.variables[column.name] = column.variable;
   for (const Term* test : clause.terms) lower_where(test, listed, out);

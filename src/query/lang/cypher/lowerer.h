@@ -129,6 +129,8 @@ class Lowerer {
   void finish_imports();
 
   // lower_procedure.cc
+  void lower_use(const Term& name);
+  void check_commands(const SyntaxTree& tree);
   ResultColumns lower_procedure(const Clause& clause, bool is_standalone, Scope& scope,
                                 Relation& out);
   ResultColumns call_registered(const Clause& clause,

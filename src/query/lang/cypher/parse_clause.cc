@@ -8,7 +8,9 @@ namespace braid::cypher {
 Status Parser::parse_statement() {
   parse_statement_options();
   tree_.span = peek().span;
-  if (!parse_schema_command()) tree_.root = parse_query();
+  parse_use();
+  reject_administration();
+  if (tree_.used_database != nullptr || !parse_schema_command()) tree_.root = parse_query();
   if (take_if(";") && !at_end()) {
     fail(unsupported("more than one statement in a request", "run each statement separately",
                      peek().span));
@@ -28,12 +30,9 @@ void Parser::reject_unsupported_clause() {
       "send it as a statement of its own, without other clauses";
   static constexpr std::string_view kTransactions =
       "each statement is one transaction; to group statements, run them on a branch and merge it";
-  static constexpr std::string_view kDatabases =
-      "each graph is a directory that `braid init` creates; name the graph and branch in the "
-      "request";
-  static constexpr std::string_view kAccess = "use the tokens and the policy of the server";
   static constexpr Entry kEntries[] = {{"CREATE", "CONSTRAINT", kOwnStatement},
                                        {"DROP", "CONSTRAINT", kOwnStatement},
+                                       {"CREATE", "RANGE", kOwnStatement},
                                        {"CREATE", "TEXT", kOwnStatement},
                                        {"CREATE", "FULLTEXT", kOwnStatement},
                                        {"CREATE", "VECTOR", kOwnStatement},
@@ -43,16 +42,7 @@ void Parser::reject_unsupported_clause() {
                                        {"DROP", "INDEX", kOwnStatement},
                                        {"CREATE", "UNIQUE", "use MERGE"},
                                        {"START", "", "use MATCH"},
-                                       {"CREATE", "DATABASE", kDatabases},
-                                       {"DROP", "DATABASE", kDatabases},
-                                       {"USE", "", kDatabases},
-                                       {"CREATE", "ALIAS", kDatabases},
-                                       {"CREATE", "COMPOSITE", kDatabases},
-                                       {"CREATE", "USER", kAccess},
-                                       {"CREATE", "ROLE", kAccess},
-                                       {"GRANT", "", kAccess},
-                                       {"DENY", "", kAccess},
-                                       {"REVOKE", "", kAccess},
+                                       {"USE", "", "write it once, at the start of the statement"},
                                        {"BEGIN", "", kTransactions},
                                        {"COMMIT", "", kTransactions},
                                        {"ROLLBACK", "", kTransactions}};
@@ -64,7 +54,7 @@ void Parser::reject_unsupported_clause() {
       construct.append(" ").append(entry.second);
       if (at("INDEX", 2)) construct.append(" INDEX");
     }
-    if (entry.remedy == kOwnStatement) construct.append(" inside a query");
+    if (entry.remedy == kOwnStatement || at("USE")) construct.append(" inside a query");
     return fail(unsupported(construct, entry.remedy, peek().span));
   }
 }

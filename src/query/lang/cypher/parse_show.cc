@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// SHOW INDEXES, CONSTRAINTS, FUNCTIONS and PROCEDURES.
+// The SHOW clause.
 #include <utility>
 
 #include "query/lang/cypher/parser.h"
@@ -23,11 +23,13 @@ void Parser::parse_show(Clause& clause) {
           "type", {expect_one_of({"RANGE", "TEXT", "POINT", "FULLTEXT", "VECTOR", "LOOKUP"})}));
     take();
     clause.name = "db.indexes";
-  } else {
+  } else if (take_words("CURRENT USER")) {
+    clause.name = "SHOW CURRENT USER";
+  } else if (!parse_shown_databases(clause)) {
     parse_shown_constraints(clause);
   }
-  if (!clause.name.starts_with("db.") && take_if("EXECUTABLE") && take_if("BY") &&
-      !take_words("CURRENT USER")) {
+  if ((clause.name == "functions" || clause.name == "procedures") && take_if("EXECUTABLE") &&
+      take_if("BY") && !take_words("CURRENT USER")) {
     fail(unsupported("EXECUTABLE BY another user", "run the statement as that user", peek().span));
   }
   if (accept("YIELD")) {
@@ -58,8 +60,10 @@ void Parser::parse_shown_constraints(Clause& clause) {
   }
   if (accept("CONSTRAINTS") || take_if("CONSTRAINT")) return;
   if (clause.terms.empty() && peek().is_name()) {
-    fail(unsupported("this SHOW command", "use SHOW INDEXES, CONSTRAINTS, FUNCTIONS or PROCEDURES",
-                     clause.span));
+    fail(unsupported(
+        "this SHOW command",
+        "use SHOW INDEXES, CONSTRAINTS, FUNCTIONS, PROCEDURES, DATABASES or CURRENT USER",
+        clause.span));
   }
   fail_expecting();
 }

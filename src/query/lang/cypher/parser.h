@@ -45,6 +45,12 @@ class Parser : private TokenCursor {
   const Query* parse_union();
   Clauses parse_single_query();
 
+  // parse_administration.cc
+  void reject_administration();
+  const Term* parse_database_name();
+  void parse_use();
+  bool parse_shown_databases(Clause& clause);
+
   // parse_show.cc
   void parse_show(Clause& clause);
   void parse_shown_constraints(Clause& clause);

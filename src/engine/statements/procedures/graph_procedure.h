@@ -1,0 +1,40 @@
+// SPDX-License-Identifier: Apache-2.0
+// Defines procedures that use the Graph handle of their statement: readers, and commands, which
+// make a commit of their own. List each family in built_in_procedures.cc.
+// Threads: any.
+#pragma once
+
+#include <functional>
+#include <vector>
+
+#include "engine/statements/procedures/origin.h"
+#include "query/apoc/routine.h"
+#include "query/runtime/execution.h"
+
+namespace braid::engine {
+
+runtime::BuiltInProcedure define_reader(algebra::ProcedureSignature signature,
+                                        Status (*body)(apoc::Routine&, const StatementOrigin&));
+Status emit_values(apoc::Routine& call, const runtime::Rows& rows);
+
+/// A command with its arguments. Both functions authorise the handle's caller.
+struct BoundCommand {
+  /// The rows that a commit would give now, or its error.
+  std::function<Result<runtime::Rows>(const Graph&, const MutateOptions&)> preview;
+  std::function<Result<StatementResult>(Graph&, const MutateOptions&)> commit;
+};
+
+/// Its name satisfies cypher::is_command_procedure(). Only command_statement.h runs it.
+struct CommandProcedure : runtime::BuiltInProcedure {
+  using Binder = Result<BoundCommand> (*)(apoc::Routine&, const StatementOrigin&);
+  CommandProcedure(algebra::ProcedureSignature signature, Binder binder);
+
+  Binder bind;
+};
+
+apoc::Procedures branch_readers();
+apoc::Procedures server_readers();
+std::vector<CommandProcedure> branch_commands();
+std::vector<CommandProcedure> schema_commands();
+
+}  // namespace braid::engine

@@ -1,0 +1,20 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "engine/statements/procedures/origin.h"
+
+#include "engine/core/graph_core.h"
+#include "engine/core/handles.h"
+
+namespace braid::engine {
+
+Result<StatementOrigin> origin_of(GraphCore& core, const CallerPointer& caller,
+                                  const table::Image& image, bool is_in_sequencer) {
+  // The statement then runs again on its caller's thread.
+  if (is_in_sequencer) return Error(ErrorCode::busy, "the sequencer cannot use a graph handle");
+  BRAID_ASSIGN(const auto root, core.root());
+  const manifest::Branch* const branch = root->branch(image.lineage().front().branch);
+  if (branch == nullptr) return Error(ErrorCode::not_found, "the statement's branch was deleted");
+  return StatementOrigin{Handles::graph(core.shared_from_this(), caller), core.graph(),
+                         branch->name};
+}
+
+}  // namespace braid::engine

@@ -1,0 +1,28 @@
+// SPDX-License-Identifier: Apache-2.0
+// Gives a procedure the Graph handle of its statement, with the caller's permissions and row rules.
+// What it reads through the handle is current, and is not part of a transaction's read set.
+// Threads: any.
+#pragma once
+
+#include <string>
+
+#include "engine/core/access/permit.h"
+#include "query/runtime/source.h"
+
+namespace braid {
+
+struct StatementOrigin {
+  Graph graph;
+  GraphId graph_id;
+  /// Empty for a past version.
+  std::string branch;
+};
+
+namespace engine {
+
+/// Source::origin for a statement that runs on `image` without a SnapshotCore.
+Result<StatementOrigin> origin_of(GraphCore& core, const CallerPointer& caller,
+                                  const table::Image& image, bool is_in_sequencer);
+
+}  // namespace engine
+}  // namespace braid

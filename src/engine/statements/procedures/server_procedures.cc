@@ -1,0 +1,191 @@
+// SPDX-License-Identifier: Apache-2.0
+// What Neo4j's clients ask about the server, its databases and the user. A name in capitals
+// implements the clause of that name.
+#include <algorithm>
+#include <string>
+#include <utility>
+
+#include "base/value/fields.h"
+#include "base/value/value_text.h"
+#include "engine/statements/procedures/graph_procedure.h"
+#include "query/lang/cypher/errors.h"
+
+namespace braid::engine {
+namespace {
+
+constexpr const char* kDefaultDatabaseAlias = "neo4j";
+constexpr const char* kSystemDatabaseName = "system";
+
+/// Includes `system`. A graph without a server is the default database.
+ServerDescription described_server(const StatementOrigin& origin) {
+  using Database = ServerDescription::Database;
+  const CallerPointer caller = Permit(origin.graph).caller();
+  ServerDescription server{{Database{kDefaultDatabaseAlias, true}}, kDefaultDatabaseAlias};
+  if (caller != nullptr && caller->describe_server) server = caller->describe_server();
+  if (server.database.empty()) server.database = kSystemDatabaseName;
+  if (std::ranges::count(server.databases, kSystemDatabaseName, &Database::name) == 0)
+    server.databases.push_back({kSystemDatabaseName, false, false});
+  std::ranges::sort(server.databases, {}, &Database::name);
+  return server;
+}
+
+/// The other names by which a server finds it.
+Value::List database_aliases(const ServerDescription& server,
+                             const ServerDescription::Database& database) {
+  Value::List aliases;
+  const auto add = [&](const std::string& name) {
+    if (std::ranges::count(server.databases, name, &ServerDescription::Database::name) == 0 &&
+        std::ranges::count(aliases, Value(name)) == 0)
+      aliases.emplace_back(name);
+  };
+  if (database.is_default) add(kDefaultDatabaseAlias);
+  if (database.name.ends_with(".braid")) add(database.name.substr(0, database.name.rfind('.')));
+  return aliases;
+}
+
+DateTime graph_creation_time(const StatementOrigin& origin) {
+  return DateTime{static_cast<std::int64_t>(origin.graph_id.ulid.time_ms())};
+}
+
+Status emit_one_row(apoc::Routine& call, const std::vector<Value>& row) {
+  return emit_values(call, runtime::Rows(1, row));
+}
+
+/// In the order of Neo4j's columns. Null stands for what Braid does not record.
+Value::Object database_row(const ServerDescription& server,
+                           const ServerDescription::Database& database) {
+  const bool is_system = database.name == kSystemDatabaseName;
+  Value::Object row =
+      columnar::make_fields({{"name", database.name},
+                             {"type", is_system ? "system" : "standard"},
+                             {"aliases", database_aliases(server, database)},
+                             {"access", is_system ? "read-only" : "read-write"},
+                             {"databaseID", Value()},
+                             {"serverID", Value()},
+                             {"address", server.address.empty() ? Value() : Value(server.address)},
+                             {"role", "primary"},
+                             {"writer", database.is_writer},
+                             {"requestedStatus", "online"},
+                             {"currentStatus", "online"},
+                             {"statusMessage", ""},
+                             {"default", database.is_default},
+                             {"home", database.is_default},
+                             {"constituents", Value::List()}});
+  for (const char* const name :
+       {"currentPrimariesCount", "currentSecondariesCount", "requestedPrimariesCount",
+        "requestedSecondariesCount", "creationTime", "lastStartTime", "lastStopTime", "store",
+        "lastCommittedTxn", "replicationLag", "options"}) {
+    row.names.emplace_back(name);
+    row.values.emplace_back();
+  }
+  return row;
+}
+
+Status yield_databases(apoc::Routine& call, const StatementOrigin& origin) {
+  const ServerDescription server = described_server(origin);
+  for (const ServerDescription::Database& each : server.databases)
+    BRAID_TRY(emit_one_row(call, database_row(server, each).values));
+  return Unit{};
+}
+
+Status check_used_database(apoc::Routine& call, const StatementOrigin& origin) {
+  const std::string_view name = call[0].is_null() ? "" : call[0].text();
+  const std::size_t slash = name.find('/');
+  const std::string graph(name.substr(0, slash));
+  const std::string_view branch = slash == std::string_view::npos
+                                      ? std::string_view(manifest::kMainBranch)
+                                      : name.substr(slash + 1);
+  const ServerDescription server = described_server(origin);
+  const auto is_own = [&](const ServerDescription::Database& each) {
+    return each.name == server.database &&
+           (each.name == graph ||
+            std::ranges::count(database_aliases(server, each), Value(graph)) > 0);
+  };
+  if (!branch.empty() && branch == origin.branch && std::ranges::any_of(server.databases, is_own))
+    return Unit{};
+  return Error(ErrorCode::unsupported, "USE cannot switch to " + cypher::cited(name))
+      .with("construct", "USE")
+      .with("remedy", "name the graph and the branch in the session or the request");
+}
+
+/// The actor and its groups, followed by `rest`.
+Status emit_user(apoc::Routine& call, const StatementOrigin& origin, std::vector<Value> rest) {
+  const CallerPointer caller = Permit(origin.graph).caller();
+  const std::vector<std::string> groups = described_server(origin).groups;
+  rest.insert(rest.begin(),
+              {caller == nullptr || caller->actor.empty() ? Value() : Value(caller->actor),
+               Value(Value::List(groups.begin(), groups.end()))});
+  return emit_one_row(call, rest);
+}
+
+Status yield_shown_user(apoc::Routine& call, const StatementOrigin& origin) {
+  return emit_user(call, origin, {false, false, Value()});
+}
+
+Status yield_user_with_flags(apoc::Routine& call, const StatementOrigin& origin) {
+  return emit_user(call, origin, std::vector<Value>(1, Value(Value::List())));
+}
+
+Status yield_database_info(apoc::Routine& call, const StatementOrigin& origin) {
+  std::string name = described_server(origin).database;
+  if (!origin.branch.empty() && origin.branch != manifest::kMainBranch) name += '/' + origin.branch;
+  return emit_one_row(
+      call, {origin.graph_id.to_string(), name, columnar::to_text(graph_creation_time(origin))});
+}
+
+Status yield_server_info(apoc::Routine& call, const StatementOrigin& /*origin*/) {
+  return emit_one_row(call, {Value(), kSystemDatabaseName, Value()});
+}
+
+template <bool HasFilter>
+Status yield_client_settings(apoc::Routine& call, const StatementOrigin& origin) {
+  const std::string wanted =
+      HasFilter && !call[0].is_null() ? schema::folded_name(call[0].text()) : "";
+  const auto add = [&](const std::string& name, const char* meaning,
+                       const std::string& value) -> Status {
+    if (name.find(wanted) == std::string::npos) return Unit{};
+    return emit_one_row(call, {name, meaning, value, false});
+  };
+  BRAID_TRY(add("client.allow_telemetry", "Whether tools may send usage data", "false"));
+  const ServerDescription server = described_server(origin);
+  for (const ServerDescription::Database& each : server.databases) {
+    if (each.is_default)
+      BRAID_TRY(
+          add("initial.dbms.default_database", "For a client that names no graph", each.name));
+  }
+  return Unit{};
+}
+
+}  // namespace
+
+apoc::Procedures server_readers() {
+  using datum::Type;
+  using Results = std::vector<algebra::ProcedureSignature::Field>;
+  Results databases;
+  const Value::Object sample = database_row({}, {});
+  for (const std::string& name : sample.names) databases.push_back({name});
+  const Results user = {{"user", Type::string},
+                        {"roles", Type::list},
+                        {"passwordChangeRequired", Type::boolean},
+                        {"suspended", Type::boolean},
+                        {"home", Type::string}};
+  const Results flagged = {
+      {"username", Type::string}, {"roles", Type::list}, {"flags", Type::list}};
+  const Results info = {
+      {"id", Type::string}, {"name", Type::string}, {"creationDate", Type::string}};
+  const Results settings = {{"name", Type::string},
+                            {"description", Type::string},
+                            {"value", Type::string},
+                            {"dynamic", Type::boolean}};
+  return {define_reader({"SHOW DATABASES", {}, 0, databases}, yield_databases),
+          define_reader({"SHOW CURRENT USER", {}, 0, user}, yield_shown_user),
+          define_reader({"USE", {{"name", Type::string}}, 1, {}}, check_used_database),
+          define_reader({"db.info", {}, 0, info}, yield_database_info),
+          define_reader({"dbms.info", {}, 0, info}, yield_server_info),
+          define_reader({"dbms.showCurrentUser", {}, 0, flagged}, yield_user_with_flags),
+          define_reader({"dbms.clientConfig", {}, 0, settings}, yield_client_settings<false>),
+          define_reader({"dbms.listConfig", {{"searchString", Type::string}}, 0, settings},
+                        yield_client_settings<true>)};
+}
+
+}  // namespace braid::engine

@@ -1,0 +1,115 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Branch procedures in Bolt transactions, and the database `system`."""
+
+import unittest
+
+from raw_case import BoltCase
+from raw_client import Failure
+
+POLICY = """version: 1
+rules:
+  - id: main
+    allow: {actors: "*", actions: [read]}
+  - id: own
+    allow: {actors: "*", actions: ["*"], branches: [$actor/*]}
+  - id: lead
+    allow: {actors: {actor: ada}, actions: ["*"]}
+"""
+CREATE = "CALL braid.branch.create('bot/a') YIELD branch"
+MERGE = "CALL braid.branch.merge('b') YIELD outcome, commit"
+SET_AGE = "MATCH (p:Person {name: 'Bob'}) SET p.age = $age"
+AGE = "MATCH (p:Person {name: 'Bob'}) RETURN p.age"
+
+
+class Procedures(BoltCase):
+    def setUp(self):
+        super().setUp()
+        self.create(branches=["b"])
+        self.serve("--identities", self.write_identities(ada={}, bot={}),
+                   "--policy", self.write_file("policy.yaml", POLICY))
+        self.ada = self.connect(token="token-ada")
+        self.other = self.connect(token="token-ada")
+        self.bot = self.connect(token="token-bot")
+
+    def names(self):
+        return {row[0] for row in self.other.run("CALL braid.branch.list()").rows}
+
+    def test_a_branch_exists_only_after_the_commit(self):
+        for end in self.bot.rollback, self.bot.commit:
+            self.bot.begin()
+            self.assertEqual(self.bot.run(CREATE).rows, [["bot/a"]])
+            self.assertEqual(self.names(), {"main", "b"})
+            end()
+        self.assertEqual(self.names(), {"main", "b", "bot/a"})
+        self.bot.begin(db="g1/bot/a")
+        self.bot.run("CALL braid.branch.delete('bot/a')")
+        self.bot.commit()
+        self.assertEqual(self.names(), {"main", "b"})
+
+    def test_a_merge_is_previewed_and_then_committed(self):
+        self.ada.run(SET_AGE, {"age": 41}, db="g1/b")
+        self.bot.begin(mode="r")
+        self.assertEqual(self.bot.run("CALL braid.branch.diff('b') YIELD id").rows, [["Bob"]])
+        self.bot.commit()
+        self.ada.begin(tx_metadata={"purpose": "reviewed"})
+        self.assertEqual(self.ada.run(MERGE).rows, [["fast_forward", None]])
+        self.assertEqual(self.other.run(AGE).rows, [[40]])
+        self.ada.commit()
+        self.assertEqual(self.other.run(AGE).rows, [[41]])
+        self.assertIn("reviewed", self.braid("log --json"))
+
+    def test_a_conflict_after_the_preview_fails_the_commit(self):
+        self.ada.run(SET_AGE, {"age": 41}, db="g1/b")
+        self.ada.begin()
+        self.ada.run(MERGE)
+        self.other.run(SET_AGE, {"age": 42})
+        with self.assertRaisesRegex(Failure, "unresolved conflict") as raised:
+            self.ada.commit()
+        self.assertIn("ClientError", raised.exception.code)
+        self.assertEqual(self.other.run(AGE).rows, [[42]])
+
+    def test_a_call_that_writes_is_alone_in_its_transaction(self):
+        for first, second in ((CREATE, SET_AGE), (SET_AGE, CREATE), (CREATE, MERGE), (AGE, CREATE),
+                              (CREATE, AGE), ("CREATE INDEX FOR (p:Person) ON (p.age)", CREATE)):
+            self.ada.begin()
+            self.ada.run(first, {"age": 1})
+            with self.failure("ClientError.Transaction.ForbiddenDueToTransactionType"):
+                self.ada.run(second, {"age": 1})
+        self.assertEqual((self.names(), self.other.run(AGE).rows), ({"main", "b"}, [[40]]))
+
+    def test_a_call_is_checked_when_it_runs(self):
+        self.bot.begin()
+        with self.failure("ClientError.Security.Forbidden"):
+            self.bot.run(MERGE)
+        for where in {"mode": "r"}, {"db": "g1@main"}, {"db": "system"}:
+            self.assertRaisesRegex(Failure, "ClientError", self.ada.run, CREATE, **where)
+            self.ada.begin(**where)
+            self.assertRaisesRegex(Failure, "ClientError", self.ada.run, CREATE)
+        self.assertEqual(self.names(), {"main", "b"})
+
+    def test_a_key_replays_the_transaction(self):
+        for rows in [["bot/a"]], []:
+            self.bot.begin(tx_metadata={"idempotency_key": "k"})
+            self.assertEqual(self.bot.run(CREATE).rows, rows)
+            self.bot.commit()
+        self.assertIn("bot/a", self.names())
+
+    def test_an_asserted_schema_takes_effect_at_the_commit(self):
+        self.ada.begin()
+        self.ada.run("CALL apoc.schema.assert({Person: ['age']}, {})")
+        self.assertEqual(self.other.run("SHOW INDEXES").rows, [])
+        self.ada.commit()
+        self.assertEqual(self.other.run("SHOW INDEXES YIELD properties").rows, [[["age"]]])
+
+    def test_system_describes_the_server(self):
+        self.bot.begin(db="system")
+        self.assertEqual(self.bot.run("SHOW DATABASE neo4j YIELD name, address").rows,
+                         [["g1", self.server.bolt.partition("//")[2]]])
+        self.assertEqual(self.bot.run("USE system SHOW CURRENT USER YIELD user").rows, [["bot"]])
+        with self.failure("ClientError.Statement.UnsupportedAdministrationCommand"):
+            self.bot.run("CREATE DATABASE more")
+        self.assertEqual(self.bot.run("CALL db.info() YIELD name", db="g1/b").rows, [["g1/b"]])
+
+
+if __name__ == "__main__":
+    unittest.main()
