@@ -2,6 +2,9 @@
 // Prepared statements, cursors, cancellation and the limits of a query.
 #include <thread>
 
+#include "braid/caller.h"
+#include "engine/core/handles.h"
+#include "engine/statements/script.h"
 #include "query/statements/fixture.h"
 
 namespace braid::graph_test {
@@ -70,6 +73,40 @@ TEST(Cursors, AnIdleOneReleasesItsSnapshot) {
     EXPECT_EQ(held.expired(), idle_ms > 1000);
   }
   EXPECT_EQ(code_of(cursor.next()), ErrorCode::deadline_exceeded);
+}
+
+TEST(BoltResults, OnlyTheTimeInsideTheCursorCounts) {
+  SimMachine machine;
+  int work_ms = 0;
+  auto settings = manual_options();
+  settings.open.procedures.push_back({"work", {}, {}, [&](const std::vector<Value>&) {
+                                        machine.clock.advance_ms(std::exchange(work_ms, 0));
+                                        return Procedure::Rows();
+                                      }});
+  const Graph graph = engine::Handles::graph(
+      *engine::GraphCore::init(machine.env, "/g", kAccounts, {}, settings),
+      std::make_shared<Caller>(Caller{.time_ms_max = 1000, .has_bolt_results = true}));
+  QueryCursor cursor = *graph.read()->stream(fmt::format("{} CALL work() RETURN c", kEndless), {},
+                                             in_cypher<QueryOptions>());
+
+  for (const int idle_ms : {5000, 0, 5000}) {
+    machine.clock.advance_ms(idle_ms);
+    work_ms += 300;
+    ASSERT_GOOD(cursor.next());
+  }
+  work_ms += 300;
+  auto rows = cursor.next();
+  if (rows) rows = cursor.next();
+  EXPECT_EQ(code_of(rows), ErrorCode::deadline_exceeded);
+}
+
+TEST(BoltResults, AScriptAddsTheCountsOfItsStatements) {
+  Graph graph = *Graph::in_memory("schemaless");
+  const auto script =
+      engine::Script::of({"CREATE ({a: 1}); CREATE (); RETURN 1", {}, Language::kCypher}, {});
+
+  EXPECT_EQ(script->execute(graph, {}, {}, {})->returned.counts,
+            (StatementCounts{.nodes_created = 2, .properties_set = 1}));
 }
 
 TEST(Cancelling, EndsARunningStatementWithoutACommit) {
