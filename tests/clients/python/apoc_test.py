@@ -135,11 +135,12 @@ class Schemaless(FolderCase):
     def test_schema_discovery(self):
         self.graph.mutate(SAMPLE)
         self.graph.mutate("CREATE CONSTRAINT one FOR (n:P) REQUIRE n.v IS UNIQUE")
+        as_created = [("R", "RELATIONSHIP", ["P"], "n"), ("AT", "RELATIONSHIP", ["C"], "n")]
         self.assertEqual(self.rows(
             "CALL apoc.meta.data({sample: 10}) YIELD label, property, type, other, elementType "
             "WHERE label IN ['P', 'R'] RETURN property, type, other, left(elementType, 1)"),
             [("k", "INTEGER", [], "n"), ("secret", "STRING", [], "n"), ("v", "INTEGER", [], "n"),
-             ("AT", "RELATIONSHIP", ["C"], "n"), ("R", "RELATIONSHIP", ["P"], "n"),
+             *(sorted(as_created) if self.schema else as_created),
              ("w", "INTEGER", [], "r"), ("P", "RELATIONSHIP", ["P"], "r")])
         [(schema,)] = self.rows("CALL apoc.meta.schema()")
         self.assertEqual(schema["P"]["properties"]["v"],
