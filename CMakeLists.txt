@@ -75,8 +75,9 @@ foreach(layer IN ITEMS
     query/datum query/plan query/runtime query/algorithms
     query/lang/gq query/lang/cypher query/lang/sql query/lang/graphql query/lang/sparql query/apoc
     engine engine/operations engine/api engine/local
-    server/config server/http server/identity server/policy server/cluster server/pipeline server/omnigraph
-    server/routes
+    server/config server/http server/packstream
+    server/identity server/policy server/cluster server/pipeline server/omnigraph
+    server/routes server/bolt
     clients/cli clients/capi clients/ros2)
   add_subdirectory(src/${layer} ${layer_exclusion})
 endforeach()

@@ -13,6 +13,7 @@
 
 #include "base/env/env.h"
 #include "base/util/assert.h"
+#include "braid/storage.h"
 #include "clients/cli/file_lists.h"
 #include "clients/cli/misspelling.h"
 #include "engine/operations/common_fields.h"
@@ -162,7 +163,8 @@ Usage usage_error(const CLI::App& program, std::string_view message) {
 /// or suggests the required option that the first one may belong to.
 std::string parser_message(const CLI::App& program, const CLI::Error& error) {
   std::string message = error.what();
-  const WordList extra = program.remaining(true);
+  WordList extra = program.remaining(true);
+  for (std::string& word : extra) word = printable_location(word);
   if (extra.empty()) return message;
   const auto is = [&error](CLI::ExitCodes code) {
     return error.get_exit_code() == static_cast<int>(code);
@@ -235,7 +237,8 @@ std::string assign_positionals(WordList words, WordList trailing, const Surround
     trailing.insert(trailing.begin(), words.begin(), words.end());
     words.clear();
   }
-  if (words.size() > count) return fmt::format("too many arguments: {}", words.back());
+  if (words.size() > count)
+    return fmt::format("too many arguments: {}", printable_location(words.back()));
   if (command.find(ops::kGraphArgument.name) != nullptr) {
     std::string problem = supply_graph(arguments, surroundings, count, words);
     if (!problem.empty()) return problem;
@@ -309,6 +312,16 @@ void rename_bare_graph_option(const Commands& commands, WordList& words) {
   }
 }
 
+void supply_bare_values(const Commands& commands, WordList& words) {
+  const Command* const command = ops::find_operation(commands, words);
+  for (auto word = words.begin(); command != nullptr && word != words.end(); ++word) {
+    const Field* const option = command->find_spelled(*word);
+    if (option == nullptr || option->bare_value.empty()) continue;
+    if (word + 1 == words.end() || !option->check(word[1]).empty())
+      word->append("=").append(option->bare_value);
+  }
+}
+
 }  // namespace
 
 CommandText describe_program(const Commands& commands) {
@@ -345,6 +358,7 @@ std::variant<Arguments, Usage> parse_arguments(const Commands& commands, const W
   WordList leading = words;
   const WordList trailing = take_trailing_words(commands, leading);
   rename_bare_graph_option(commands, leading);
+  supply_bare_values(commands, leading);
   std::vector<ops::FileGroup> file_groups;
   if (const Command* const command = ops::find_operation(commands, leading))
     file_groups = take_file_groups(*command, env::real_env().files, leading);

@@ -65,6 +65,8 @@ struct ClusterOptions {
   /// thread.
   std::function<void(std::string_view level, std::string_view event, std::string_view message)>
       on_event = {};
+  /// HOST:PORT, for the routing tables of the other servers. Empty: this one does not serve Bolt.
+  std::string bolt_address = {};
 
   bool has_shared_graphs() const;
 };

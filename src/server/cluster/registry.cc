@@ -53,7 +53,7 @@ std::string Registry::default_graph(const std::string& tenant, const std::string
   const auto own = entries_.lower_bound({tenant, ""});
   if (own == entries_.end() || own->first.first != tenant) return {};
   const auto next = std::next(own);
-  return next == entries_.end() || next->first.first != tenant ? own->status.name : "";
+  return next == entries_.end() || next->first.first != tenant ? own->first.second : "";
 }
 
 std::vector<std::shared_ptr<const ServedGraph>> Registry::graphs() const {

@@ -27,9 +27,8 @@ constexpr std::int64_t kWriterPollsPerLease = 2;
 std::int64_t monotonic_ms() { return env::real_env().clock.steady_ns() / 1'000'000; }
 
 /// The first server's conditional write decides the key, whether or not it is the writer.
-Result<std::string> shared_cursor_secret(const std::string& url) {
+Result<std::string> shared_cursor_secret(const store::Stores& stores) {
   constexpr std::string_view kKey = "CURSOR_KEY";
-  BRAID_ASSIGN(const auto stores, store::connect(env::real_env(), url, store::Creation::kNone));
   std::string fresh(32, '\0');
   env::real_env().random.fill(fresh.data(), fresh.size());
   BRAID_TRY(stores.objects->put_if_absent(kKey, fresh));
@@ -64,7 +63,12 @@ Result<ServedGraph> SharedGraph::open() {
     graph = open_handle(false);
   }
   if (!graph) return graph.error();
-  BRAID_ASSIGN(std::string secret, shared_cursor_secret(url_));
+  BRAID_ASSIGN(const auto stores, store::connect(env::real_env(), url_, store::Creation::kNone));
+  BRAID_ASSIGN(std::string secret, shared_cursor_secret(stores));
+  if (!options_.bolt_address.empty()) {
+    bolt_servers_.emplace(stores.objects, BoltServer{own_address(), options_.bolt_address});
+    BRAID_TRY(bolt_servers_->announce());
+  }
   fingerprint_ = base::hex(
       base::as_view(base::sha256(fmt::format("{}/{}/{}", status_.tenant, status_.name, secret))));
   BRAID_ASSIGN(const WriterLease lease, read_lease(*graph));
@@ -99,6 +103,7 @@ Placement SharedGraph::placement() const {
 void SharedGraph::close() {
   if (job_ == nullptr) return;
   job_->stop();
+  if (bolt_servers_ && placement().is_reachable) std::ignore = bolt_servers_->withdraw();
   if (!served_->is_writer) return;
   publish(served_->graph, false);
   const Status closed = Graph(served_->graph).close();
@@ -109,6 +114,7 @@ env::NextStep SharedGraph::step() {
   const std::int64_t early_ms = polled_ms_ + kPollGapMsMin - monotonic_ms();
   if (early_ms > 0) return env::NextStep::after_ms(early_ms);
   const Status polled = poll();
+  if (polled && bolt_servers_) std::ignore = bolt_servers_->announce();  // each poll tries again
   polled_ms_ = monotonic_ms();
   for (const std::string& warning : store::take_warnings()) {
     if (options_.on_event) options_.on_event("warning", "storage_warning", warning);

@@ -15,6 +15,7 @@
 #include "base/env/mutex.h"
 #include "base/env/worker.h"
 #include "braid/storage.h"
+#include "server/cluster/bolt_servers.h"
 #include "server/cluster/registry.h"
 
 namespace braid::cluster {
@@ -51,6 +52,8 @@ class SharedGraph {
   /// Equal on the servers that serve this graph under the same name.
   const std::string& fingerprint() const { return fingerprint_; }
   const std::string& own_address() const { return options_.open.storage.advertised_address; }
+  /// Requires: ClusterOptions::bolt_address.
+  const BoltServers& bolt_servers() const { return *bolt_servers_; }
   /// For a request that found the placement outdated.
   void poll_soon() {
     if (job_ != nullptr) job_->wake();
@@ -82,6 +85,7 @@ class SharedGraph {
   const std::string url_;
   SharedGraph* const anchor_;
   std::string fingerprint_;
+  std::optional<BoltServers> bolt_servers_;
   std::atomic<bool> may_promote_ = true;
 
   // Only the job uses these while it runs.

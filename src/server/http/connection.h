@@ -16,23 +16,18 @@
 
 namespace braid::net {
 
-std::int64_t steady_ms();
-
-class Connection final : public Exchange {
+class Connection final : public Exchange, public ServedConnection {
  public:
   /// `origin` has the members of a head that depend only on the connection.
   Connection(Transport transport, RequestHead origin, const HttpOptions& options);
 
-  /// Serves until there is no input. Returns true to be called again when input arrives or at
-  /// deadline_ms(), and false to be closed. `may_wait` allows a short wait after each response.
-  bool serve(bool may_wait);
-  std::int64_t deadline_ms() const { return deadline_ms_; }
-  int descriptor() const { return transport_.descriptor(); }
-  /// Makes the current request the last one, and ends its pause().
-  void retire();
-  bool is_retired() const { return is_retired_; }
-  /// Cancels the current request, and ends its pause().
-  void cancel();
+  bool serve(bool may_wait) override;
+  std::int64_t deadline_ms() const override { return deadline_ms_; }
+  int descriptor() const override { return transport_.descriptor(); }
+  std::string_view socket_path() const override { return head_.socket_path; }
+  void retire() override;
+  bool is_retired() const override { return is_retired_; }
+  void cancel() override;
 
   const RequestHead& head() const override { return head_; }
   Result<std::size_t> read(char* out, std::size_t size) override;

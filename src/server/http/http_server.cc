@@ -28,9 +28,9 @@ class EpollServer final : public HttpServer {
       : options_(std::move(options)), epoll_(std::move(epoll)) {}
   ~EpollServer() override { stop(0); }
 
-  Status listen(Address& address, TlsContext tls) override {
+  Status listen(Address& address, TlsContext tls, Protocol protocol) override {
     BRAID_ASSIGN(Descriptor socket, listen_tcp(address));
-    return add_listener({std::move(socket), std::move(tls), ""});
+    return add_listener({std::move(socket), std::move(tls), "", std::move(protocol)});
   }
 
   Status add_socket(const std::string& path) override {
@@ -77,9 +77,10 @@ class EpollServer final : public HttpServer {
     Descriptor socket;
     TlsContext tls;
     std::string path;
+    Protocol protocol = {};
   };
   struct Client {
-    std::unique_ptr<Connection> connection;
+    std::unique_ptr<ServedConnection> connection;
     /// Otherwise it is queued, or a worker is serving it.
     bool is_parked = true;
   };
@@ -112,10 +113,10 @@ class EpollServer final : public HttpServer {
       return true;
     });
     std::erase_if(clients_, [&](const auto& entry) {
-      Connection& connection = *entry.second.connection;
-      if (path != nullptr && connection.head().socket_path != *path) return false;
+      ServedConnection& connection = *entry.second.connection;
+      if (path != nullptr && connection.socket_path() != *path) return false;
       connection.retire();
-      return entry.second.is_parked;
+      return entry.second.is_parked && connection.is_idle();
     });
   }
 
@@ -130,7 +131,11 @@ class EpollServer final : public HttpServer {
         swept_ms = now_ms;
         for (const auto& [id, listener] : listeners_) accept_all(listener);
         for (auto& [id, client] : clients_) {
-          if (client.is_parked && client.connection->deadline_ms() <= now_ms) enqueue(id, client);
+          if (!client.is_parked) {
+            client.connection->tend();
+          } else if (client.connection->deadline_ms() <= now_ms) {
+            enqueue(id, client);
+          }
         }
       }
       wake_worker();
@@ -161,24 +166,27 @@ class EpollServer final : public HttpServer {
       Descriptor socket(::accept4(listener.socket.get(), peer.data(), &peer.size, SOCK_CLOEXEC));
       if (!socket.is_open()) return;
       if (is_tcp && clients_.size() >= options_.connections_max && !evict()) continue;
+      Transport transport(std::move(socket), listener.tls);
+      RequestHead origin{.method = {},
+                         .target = {},
+                         .is_tls = listener.tls != nullptr,
+                         .socket_path = listener.path,
+                         .peer = is_tcp ? peer.to_string() : "local"};
       auto connection =
-          std::make_unique<Connection>(Transport(std::move(socket), listener.tls),
-                                       RequestHead{.method = {},
-                                                   .target = {},
-                                                   .is_tls = listener.tls != nullptr,
-                                                   .socket_path = listener.path,
-                                                   .peer = is_tcp ? peer.to_string() : "local"},
-                                       options_);
+          listener.protocol
+              ? listener.protocol(std::move(transport), std::move(origin))
+              : std::make_unique<Connection>(std::move(transport), std::move(origin), options_);
       if (watch(EPOLL_CTL_ADD, connection->descriptor(), ++last_id_, kInput)) {
         clients_.emplace(last_id_, Client{std::move(connection)});
       }
     }
   }
 
-  /// Closes the oldest parked TCP connection.
+  /// Closes the oldest idle TCP connection.
   bool evict() {
     const auto found = std::find_if(clients_.begin(), clients_.end(), [](const auto& entry) {
-      return entry.second.is_parked && entry.second.connection->head().socket_path.empty();
+      const ServedConnection& connection = *entry.second.connection;
+      return entry.second.is_parked && connection.is_idle() && connection.socket_path().empty();
     });
     if (found == clients_.end()) return false;
     clients_.erase(found);
@@ -224,7 +232,8 @@ class EpollServer final : public HttpServer {
       lock.lock();
       --busy_;
       if (is_attached) --attached_;
-      client.is_parked = stays_open && !client.connection->is_retired() &&
+      client.is_parked = stays_open &&
+                         !(client.connection->is_retired() && client.connection->is_idle()) &&
                          watch(EPOLL_CTL_MOD, client.connection->descriptor(), id, kInput);
       if (!client.is_parked) clients_.erase(id);
     }

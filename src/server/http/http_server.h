@@ -10,7 +10,7 @@
 #include <string>
 
 #include "server/http/exchange.h"
-#include "server/http/transport.h"
+#include "server/http/served_connection.h"
 
 namespace braid::net {
 
@@ -32,8 +32,8 @@ class HttpServer {
   static Result<std::unique_ptr<HttpServer>> create(HttpOptions options);
   virtual ~HttpServer() = default;
 
-  /// Replaces port 0 in `address`. `tls` may be null.
-  virtual Status listen(Address& address, TlsContext tls) = 0;
+  /// Replaces port 0 in `address`. `tls` may be null. An empty protocol is HTTP.
+  virtual Status listen(Address& address, TlsContext tls, Protocol protocol = {}) = 0;
   virtual Status add_socket(const std::string& path) = 0;
   /// Also deletes the file. The socket's connections get no further requests served.
   virtual void remove_socket(const std::string& path) = 0;

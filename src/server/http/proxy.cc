@@ -2,11 +2,8 @@
 #include "server/http/proxy.h"
 
 #include <algorithm>
-#include <cerrno>
-#include <fcntl.h>
 #include <netinet/in.h>
 #include <netinet/tcp.h>
-#include <poll.h>
 #include <utility>
 
 #include <fmt/format.h>
@@ -42,26 +39,6 @@ std::string relayed_head(const ProxyRequest& request) {
   }
   if (find_header(head.headers, "host") == nullptr) text += "host: localhost\r\n";  // HTTP/1.0
   return text + fmt::format("content-length: {}\r\n\r\n", request.body.size_bytes());
-}
-
-Result<Descriptor> connect_tcp(Address address, const std::function<Status()>& keep_waiting) {
-  Descriptor socket(
-      ::socket(address.storage.ss_family, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0));
-  if (!socket.is_open() ||
-      (::connect(socket.get(), address.data(), address.size) != 0 && errno != EINPROGRESS)) {
-    return errno_error("connect");
-  }
-  pollfd wanted = {socket.get(), POLLOUT, 0};
-  while (::poll(&wanted, 1, kTickMs) <= 0) BRAID_TRY(keep_waiting());
-  int failure = 0;
-  socklen_t size = sizeof failure;
-  ::getsockopt(socket.get(), SOL_SOCKET, SO_ERROR, &failure, &size);
-  errno = failure;
-  if (failure != 0 || ::fcntl(socket.get(), F_SETFL, 0) != 0) return errno_error("connect");
-  const int probe_seconds = 2;
-  ::setsockopt(socket.get(), IPPROTO_TCP, TCP_KEEPIDLE, &probe_seconds, sizeof probe_seconds);
-  ::setsockopt(socket.get(), IPPROTO_TCP, TCP_KEEPINTVL, &probe_seconds, sizeof probe_seconds);
-  return socket;
 }
 
 /// One request and its response. Both flow at once, because a server may answer while it reads.

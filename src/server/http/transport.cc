@@ -48,7 +48,8 @@ Result<TlsContext> load_tls(const std::string& certificate_file, const std::stri
   }
   SSL_CTX_set_min_proto_version(tls, TLS1_2_VERSION);
   SSL_CTX_set_options(tls, SSL_OP_NO_RENEGOTIATION);
-  SSL_CTX_set_mode(tls, SSL_MODE_ENABLE_PARTIAL_WRITE | SSL_MODE_RELEASE_BUFFERS);
+  SSL_CTX_set_mode(tls, SSL_MODE_ENABLE_PARTIAL_WRITE | SSL_MODE_RELEASE_BUFFERS |
+                            SSL_MODE_ACCEPT_MOVING_WRITE_BUFFER);
   return context;
 }
 
@@ -65,6 +66,32 @@ Result<TlsContext> load_client_tls(const std::string& authorities_file) {
   SSL_CTX_set_min_proto_version(tls, TLS1_2_VERSION);
   SSL_CTX_set_mode(tls, SSL_MODE_ENABLE_PARTIAL_WRITE | SSL_MODE_RELEASE_BUFFERS);
   return context;
+}
+
+Result<TlsContext> load_unverified_client_tls() {
+  BRAID_ASSIGN(TlsContext context, load_client_tls(""));
+  SSL_CTX_set_verify(context.get(), SSL_VERIFY_NONE, nullptr);
+  return context;
+}
+
+Result<Descriptor> connect_tcp(Address address, const std::function<Status()>& keep_waiting) {
+  Descriptor socket(
+      ::socket(address.storage.ss_family, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0));
+  if (!socket.is_open() ||
+      (::connect(socket.get(), address.data(), address.size) != 0 && errno != EINPROGRESS)) {
+    return errno_error("connect");
+  }
+  pollfd wanted = {socket.get(), POLLOUT, 0};
+  while (::poll(&wanted, 1, kTickMs) <= 0) BRAID_TRY(keep_waiting());
+  int failure = 0;
+  socklen_t size = sizeof failure;
+  ::getsockopt(socket.get(), SOL_SOCKET, SO_ERROR, &failure, &size);
+  errno = failure;
+  if (failure != 0 || ::fcntl(socket.get(), F_SETFL, 0) != 0) return errno_error("connect");
+  const int probe_seconds = 2;
+  ::setsockopt(socket.get(), IPPROTO_TCP, TCP_KEEPIDLE, &probe_seconds, sizeof probe_seconds);
+  ::setsockopt(socket.get(), IPPROTO_TCP, TCP_KEEPINTVL, &probe_seconds, sizeof probe_seconds);
+  return socket;
 }
 
 Transport::Transport(Descriptor socket, const TlsContext& tls) : socket_(std::move(socket)) {
@@ -137,14 +164,20 @@ Transport::Io Transport::receive(std::string& input, bool may_wait) {
   return Io::kProgress;
 }
 
-Transport::Io Transport::send(std::string_view& bytes) {
+bool Transport::is_writable() const {
+  pollfd wanted = {descriptor(), POLLOUT, 0};
+  return ::poll(&wanted, 1, 0) > 0;
+}
+
+Transport::Io Transport::send(std::string_view& bytes, bool may_wait) {
   std::size_t size = 0;
   if (tls_) {
     ERR_clear_error();
     const int result = SSL_write_ex(tls_.get(), bytes.data(), bytes.size(), &size);
-    if (result != 1) return await_tls(result, true);
+    if (result != 1) return may_wait ? await_tls(result, true) : Io::kWouldBlock;
   } else {
-    const ssize_t result = ::send(descriptor(), bytes.data(), bytes.size(), MSG_NOSIGNAL);
+    const ssize_t result = ::send(descriptor(), bytes.data(), bytes.size(),
+                                  MSG_NOSIGNAL | (may_wait ? 0 : MSG_DONTWAIT));
     if (result <= 0) return socket_failure(result);
     size = static_cast<std::size_t>(result);
   }

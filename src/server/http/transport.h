@@ -23,6 +23,11 @@ using TlsContext = std::shared_ptr<SSL_CTX>;
 Result<TlsContext> load_tls(const std::string& certificate_file, const std::string& key_file);
 /// Trusts the certificate authorities in this PEM file, or those of the system if it is empty.
 Result<TlsContext> load_client_tls(const std::string& authorities_file);
+/// Accepts any certificate.
+Result<TlsContext> load_unverified_client_tls();
+
+/// Calls `keep_waiting` each tick.
+Result<Descriptor> connect_tcp(Address address, const std::function<Status()>& keep_waiting);
 
 class Transport {
  public:
@@ -36,8 +41,10 @@ class Transport {
 
   /// Appends what has arrived. Also advances the TLS handshake.
   Io receive(std::string& input, bool may_wait);
+  /// Whether the socket takes output at once. Otherwise even receive() may wait, with TLS.
+  bool is_writable() const;
   /// Removes what was sent from `bytes`. After kWouldBlock, pass the same bytes again.
-  Io send(std::string_view& bytes);
+  Io send(std::string_view& bytes, bool may_wait = true);
   /// Ends the output. Later input is not decrypted.
   void end_output();
 

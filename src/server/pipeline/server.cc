@@ -4,6 +4,7 @@
 #include <memory>
 #include <utility>
 
+#include "base/util/error_reason.h"
 #include "server/cluster/shared_graph.h"
 #include "server/http/http_server.h"
 #include "server/http/process.h"
@@ -13,9 +14,10 @@
 namespace braid::server {
 namespace {
 
-Status check_exposure(const ServerOptions& options, const net::Address& address) {
+Status check_exposure(const ServerOptions& options, const std::string& given,
+                      const net::Address& address) {
   if (address.is_loopback()) return Unit{};
-  const std::string cause = options.listen + " is not a loopback address, so it needs ";
+  const std::string cause = given + " is not a loopback address, so it needs ";
   if (options.pipeline.authenticator == nullptr) {
     return Error(ErrorCode::bad_request, cause + "authentication")
         .with("remedy", "add --identities FILE and --policy FILE");
@@ -27,14 +29,57 @@ Status check_exposure(const ServerOptions& options, const net::Address& address)
   return Unit{};
 }
 
+Result<net::TlsContext> tls_of(const ServerOptions& options) {
+  if (options.certificate_file.empty()) return net::TlsContext();
+  return net::load_tls(options.certificate_file, options.key_file);
+}
+
 /// Keeps the host as it was given, because a certificate may name it.
-std::string default_advertised_url(const ServerOptions& options, const net::Address& bound) {
+std::string reachable_address(const std::string& given, const net::Address& bound) {
   const std::string numeric = bound.to_string();
   const bool is_wildcard = numeric.starts_with("0.0.0.0:") || numeric.starts_with("[::]:");
-  return (options.certificate_file.empty() ? "http://" : "https://") +
-         (is_wildcard ? net::machine_name() : options.listen.substr(0, options.listen.rfind(':'))) +
+  return (is_wildcard ? net::machine_name() : given.substr(0, given.rfind(':'))) +
          numeric.substr(numeric.rfind(':'));
 }
+
+/// Binds the port before the graphs are opened, because shared storage lists its address.
+class BoltListener {
+ public:
+  Status listen(ServerOptions& options, net::HttpServer& http, const net::TlsContext& tls) {
+    const std::string& given = options.bolt.listen;
+    if (given.empty()) return Unit{};
+    BRAID_ASSIGN(net::Address address, net::Address::resolve(given));
+    BRAID_TRY(check_exposure(options, given, address));
+    const auto accept = [this](net::Transport transport, net::RequestHead origin) {
+      return protocol_(std::move(transport), std::move(origin));
+    };
+    if (const Status bound = http.listen(address, tls, accept); !bound) {
+      return base::without_detail(bound.error(), "remedy")
+          .with("remedy", "choose another address or port with --bolt");
+    }
+    bound_ = address.to_string();
+    advertised_ = reachable_address(given, address);
+    const auto named = net::Origin::parse(options.cluster.open.storage.advertised_address);
+    if (named && !address.is_loopback()) {
+      advertised_ = named->host_and_port.substr(0, named->host_and_port.rfind(':')) +
+                    bound_.substr(bound_.rfind(':'));
+    }
+    options.cluster.bolt_address = advertised_;
+    return Unit{};
+  }
+
+  Status open(const BoltOptions& options, Pipeline& pipeline, EventLog& events) {
+    if (bound_.empty()) return Unit{};
+    BRAID_ASSIGN(protocol_, options.open(pipeline, bound_, advertised_));
+    events.add("info", "listening_bolt", bound_);
+    return Unit{};
+  }
+
+ private:
+  net::Protocol protocol_;
+  std::string bound_;
+  std::string advertised_;
+};
 
 Result<std::unique_ptr<cluster::Cluster>> open_cluster(cluster::ClusterOptions options,
                                                        net::HttpServer& http, EventLog& events) {
@@ -95,11 +140,8 @@ Status serve(ServerOptions options, Routes routes,
   if (options.pipeline.authenticator == nullptr) {
     options.pipeline.authenticator = authenticator.get();
   }
-  BRAID_TRY(check_exposure(options, address));
-  net::TlsContext tls;
-  if (!options.certificate_file.empty()) {
-    BRAID_ASSIGN(tls, net::load_tls(options.certificate_file, options.key_file));
-  }
+  BRAID_TRY(check_exposure(options, options.listen, address));
+  BRAID_ASSIGN(const net::TlsContext tls, tls_of(options));
 
   EventLog events(*options.pipeline.clock, options.logged_requests);
   Pipeline* handler = nullptr;  // set before the first request
@@ -109,11 +151,14 @@ Status serve(ServerOptions options, Routes routes,
       .handle = [&](net::Exchange& exchange) { handler->handle(exchange); },
       .refuse = [&](net::Exchange& exchange, const Error& why) { handler->refuse(exchange, why); }};
   BRAID_ASSIGN(const auto http, net::HttpServer::create(std::move(http_options)));
+  BoltListener bolt;
+  BRAID_TRY(bolt.listen(options, *http, tls));
+  const std::string scheme = tls ? "https://" : "http://";
   const bool is_shared = options.cluster.has_shared_graphs();
   if (is_shared) {
     BRAID_TRY(http->listen(address, tls));  // a lease includes the port
     std::string& advertised = options.cluster.open.storage.advertised_address;
-    if (advertised.empty()) advertised = default_advertised_url(options, address);
+    if (advertised.empty()) advertised = scheme + reachable_address(options.listen, address);
   }
   BRAID_ASSIGN(const auto graphs, open_cluster(std::move(options.cluster), *http, events));
   if (authenticator && !graphs->has_policies()) {
@@ -131,7 +176,8 @@ Status serve(ServerOptions options, Routes routes,
 
   net::catch_stop_signals();
   Status status = is_shared ? Unit{} : http->listen(address, tls);
-  const std::string url = (tls ? "https://" : "http://") + address.to_string();
+  if (status) status = bolt.open(options.bolt, pipeline, events);
+  const std::string url = scheme + address.to_string();
   events.flush();
   if (status) status = on_ready(url);
   if (status) {
@@ -143,6 +189,7 @@ Status serve(ServerOptions options, Routes routes,
   }
   auto handover = is_shared ? start_handover(pipeline) : nullptr;
   http->stop(options.pipeline.shutdown_grace_ms);
+  pipeline.transactions().close();
   policies.stop();
   retention.stop();
   handover.reset();

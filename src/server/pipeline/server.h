@@ -8,16 +8,26 @@
 #include <functional>
 #include <string>
 
+#include "server/http/served_connection.h"
 #include "server/pipeline/pipeline.h"
 
 namespace braid::server {
+
+struct BoltOptions {
+  /// Empty: no port is opened.
+  std::string listen = {};
+  /// Called before `on_ready`, with the bound address and the one that clients are sent to.
+  std::function<Result<net::Protocol>(Pipeline& pipeline, const std::string& bound,
+                                      const std::string& advertised)>
+      open = {};
+};
 
 struct ServerOptions {
   std::string listen;
   std::string identities_file;
   std::string certificate_file;
   std::string key_file;
-  /// Allows plain HTTP on an address other than loopback.
+  /// Allows plain HTTP and Bolt on an address other than loopback.
   bool allows_plain_http = false;
   std::size_t connections_max = 10'000;
   std::uint32_t client_timeout_ms = 10'000;
@@ -28,6 +38,7 @@ struct ServerOptions {
   RetentionPolicy retention = {};
   /// SIGHUP reads the policy and the identities again, instead of ending the process.
   bool reloads_on_hangup = false;
+  BoltOptions bolt = {};
 };
 
 /// Calls `on_ready` once requests are accepted. Returns after the graphs are closed.

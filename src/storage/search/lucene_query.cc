@@ -72,6 +72,7 @@ class LuceneParser {
     stop(Error(ErrorCode::type_error,
                fmt::format("the full-text query is invalid at byte {}: {}", at_, cause))
              .with("offset", at_)
+             .with("reason", "InvalidFullTextQuery")
              .with("remedy", "put a backslash before a special character to search for it"));
   }
 

@@ -76,6 +76,7 @@ class Server:
             self.kill()
             raise AssertionError(f"the server did not start: {self.log_file.read_text()}")
         self.url = json.loads(line)["url"]
+        self.bolt = json.loads(line).get("bolt")
         self.address = self.url.partition("//")[2]
         self.port = int(self.address.rpartition(":")[2])
 

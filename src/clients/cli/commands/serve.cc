@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "base/env/spill_space.h"
+#include "base/util/ascii.h"
 #include "clients/cli/context.h"
 #include "clients/cli/groups.h"
 #include "clients/cli/remote/command_routes.h"
@@ -11,6 +12,7 @@
 #include "engine/operations/embedding_environment.h"
 #include "engine/operations/words.h"
 #include "formats/json/json.h"
+#include "server/bolt/connection.h"
 #include "server/omnigraph/adapter.h"
 #include "server/pipeline/openapi.h"
 #include "server/pipeline/server.h"
@@ -27,6 +29,16 @@ constexpr Field kListen{.name = "listen",
                         .placeholder = "HOST:PORT",
                         .help = "The address; port 0 picks a free port",
                         .default_value = "127.0.0.1:8080"};
+std::string check_bolt_address(std::string_view text) {
+  const bool is_address = text.find_first_of("/=") == std::string_view::npos &&
+                          net::parse_number<std::uint32_t>(text.substr(text.rfind(':') + 1));
+  return is_address ? "" : "expected HOST:PORT or PORT";
+}
+constexpr Field kBolt{.name = "bolt",
+                      .placeholder = "[HOST:PORT]",
+                      .help = "Also serve Bolt, for Neo4j's drivers; by default at 127.0.0.1:7687",
+                      .check = check_bolt_address,
+                      .bare_value = "127.0.0.1:7687"};
 constexpr Field kAdvertise{
     .name = "advertise",
     .placeholder = "URL",
@@ -65,7 +77,7 @@ constexpr Field kPrivateKey{
     .name = "tls_key", .placeholder = "FILE", .help = "The certificate's private key"};
 constexpr Field kNoTls{.name = "no_tls",
                        .type = FieldType::kFlag,
-                       .help = "Allow plain HTTP on an address other than loopback",
+                       .help = "Allow plain HTTP and Bolt on an address other than loopback",
                        .excludes = "tls_cert"};
 constexpr Field kAllowHost{.name = "allow_host",
                            .placeholder = "NAME",
@@ -202,6 +214,9 @@ server::ServerOptions server_options(const Context& context) {
   settings.retention = retention_of(arguments);
   settings.pipeline.adapt = omnigraph::adapt;
   settings.reloads_on_hangup = true;
+  settings.bolt.listen = arguments.text(kBolt);
+  if (arguments.has(kBolt) && settings.bolt.listen.find(':') == std::string::npos)
+    settings.bolt.listen.insert(0, "127.0.0.1:");
   return settings;
 }
 
@@ -218,13 +233,25 @@ Status run_serve(Context& context) {
   BRAID_TRY(ops::embedding_from_environment());
   if (context.arguments().has(kImportDirectory))
     BRAID_TRY(context.files().list(context.arguments().text(kImportDirectory)));
+  server::ServerOptions settings = server_options(context);
+  std::string bolt_url;
+  settings.bolt.open = [&, timeout_ms = settings.client_timeout_ms](server::Pipeline& pipeline,
+                                                                    const std::string& bound,
+                                                                    const std::string& advertised) {
+    bolt_url = (context.arguments().has(kCertificate) ? "bolt+s://" : "bolt://") + bound;
+    return bolt::open_protocol(pipeline, advertised, timeout_ms);
+  };
   const auto announce = [&](const std::string& url) -> Status {
-    BRAID_TRY(context.reply(json::object({{"url", url}}), "listening on " + url + "\n"));
+    Value::Object urls = json::object({{"url", url}});
+    if (!bolt_url.empty()) json::set(urls, "bolt", bolt_url);
+    std::string text;
+    for (const Value& each : urls.values) text += "listening on " + *each.as<std::string>() + "\n";
+    BRAID_TRY(context.reply(urls, text));
     return context.console().flush();
   };
   env::spill_space().bytes_max =
       ops::memory_of(context.arguments().text(kTotalTempSpace)).value_or(0);
-  return server::serve(server_options(context), std::move(routes), announce);
+  return server::serve(std::move(settings), std::move(routes), announce);
 }
 
 }  // namespace
@@ -232,18 +259,18 @@ Status run_serve(Context& context) {
 void declare(Commands& commands) {
   commands.push_back(
       {.name = "serve",
-       .summary = "Serve graphs over HTTP",
+       .summary = "Serve graphs over HTTP and Bolt",
        .examples = {"braid serve people.braid",
                     "braid serve people.braid --identities identities.yaml --policy policy.yaml",
                     "braid serve s3://graphs/people --older-than 30d",
                     "braid serve --print-routes"},
-       .fields = ops::fields(kGraphs, kListen, kAdvertise, kCluster, kPolicy, kIdentities, kQueries,
-                             kImportDirectory, kCertificate, kPrivateKey, kNoTls, kAllowHost,
-                             kRequestSize, kLoadSize, kQueryMemory, kTotalTempSpace, kQueryTimeout,
-                             kClientTimeout, kTransactionIdle, kTransactionAge, kTransactionSize,
-                             kGrace, kReads, kWrites, kStreams, kPerActor, kConnections, kLog,
-                             kKeep, kOlderThan, kKeepWork, kBackupTo, kCleanupInterval,
-                             kPrintRoutes, kPrintOpenApi, ops::kLockFields),
+       .fields = ops::fields(kGraphs, kListen, kBolt, kAdvertise, kCluster, kPolicy, kIdentities,
+                             kQueries, kImportDirectory, kCertificate, kPrivateKey, kNoTls,
+                             kAllowHost, kRequestSize, kLoadSize, kQueryMemory, kTotalTempSpace,
+                             kQueryTimeout, kClientTimeout, kTransactionIdle, kTransactionAge,
+                             kTransactionSize, kGrace, kReads, kWrites, kStreams, kPerActor,
+                             kConnections, kLog, kKeep, kOlderThan, kKeepWork, kBackupTo,
+                             kCleanupInterval, kPrintRoutes, kPrintOpenApi, ops::kLockFields),
        .check = check_serve,
        .run = in_terminal<run_serve>});
 }

@@ -110,7 +110,8 @@ Status recheck_conditional_writes(ObjectStore& objects) {
 }
 
 bool is_transient_key(std::string_view key) {
-  return key.starts_with("lease/") || key.starts_with("readers/") || key.starts_with("probe/");
+  return key.starts_with("lease/") || key.starts_with("readers/") || key.starts_with("probe/") ||
+         key.starts_with("servers/");
 }
 
 Result<bool> remove_old_versions(ObjectStore& objects, std::string_view key_prefix) {
@@ -121,7 +122,7 @@ Result<bool> remove_old_versions(ObjectStore& objects, std::string_view key_pref
     note_warning(
         "the bucket keeps a version of each lease renewal, and refuses to delete them; allow "
         "s3:ListBucketVersions and s3:DeleteObjectVersion, or add a lifecycle rule that expires "
-        "noncurrent versions below the graph's lease/, readers/ and probe/");
+        "noncurrent versions below the graph's lease/, readers/, servers/ and probe/");
   }
   return has_more;
 }

@@ -1,0 +1,70 @@
+// SPDX-License-Identifier: Apache-2.0
+// One statement, from its RUN to its last record.
+// Layer: bolt. Threads: one at a time.
+#pragma once
+
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "engine/statements/session/client_transaction.h"
+#include "server/bolt/channel.h"
+#include "server/bolt/request.h"
+#include "server/packstream/packstream.h"
+
+namespace braid::bolt {
+
+void add_bookmark(Value::Object& summary, const std::optional<CommitId>& commit);
+
+class OpenResult {
+ public:
+  /// The arguments outlive it.
+  OpenResult(Service& service, const net::RequestHead& head, Channel& channel, Settings& settings)
+      : service_(service),
+        channel_(channel),
+        settings_(settings),
+        request_(service, head, channel.cancellation()) {}
+  Request& request() { return request_; }
+
+  /// Checks the syntax, and admits the statement as a read or as a write.
+  Status admit(const std::string& text, std::uint64_t parameter_bytes);
+  /// Without a transaction, a write commits here.
+  Status start(engine::ClientTransaction* transaction, const Parameters& parameters);
+  Value::List columns() const;
+
+  /// Before it waits for its client.
+  Status pause();
+  /// Sends or skips `count` records, or all if that is negative. Returns whether more are left.
+  Result<bool> pull(std::int64_t count, bool skips, packstream::Dialect dialect);
+  /// Requires: no record is left.
+  Value::Object summary(packstream::ProtocolVersion version);
+  /// As Request::end().
+  Status end(const Status& outcome);
+
+ private:
+  Status start_read(const Parameters& parameters);
+  Status start_write(const Parameters& parameters);
+  Status start_in(engine::ClientTransaction& transaction, const Parameters& parameters);
+  Status check_may_continue();
+  Result<bool> has_row();
+
+  Service& service_;
+  Channel& channel_;
+  Settings& settings_;
+  Request request_;
+  std::shared_ptr<const Statement> statement_;
+  std::unique_ptr<engine::StatementRows> rows_;
+  std::vector<std::vector<Value>> batch_;
+  std::size_t next_row_ = 0;
+  bool has_had_rows_ = false;
+  bool has_paused_ = false;
+  bool has_committed_ = false;
+  std::vector<std::string> plan_;
+  std::vector<std::string> warnings_;
+  std::optional<CommitId> bookmark_;
+  std::int64_t started_ms_ = 0;
+};
+
+}  // namespace braid::bolt

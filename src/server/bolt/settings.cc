@@ -1,0 +1,137 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "server/bolt/settings.h"
+
+#include <algorithm>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "engine/operations/words.h"
+#include "formats/json/json.h"
+#include "server/bolt/failure.h"
+#include "server/http/served_connection.h"
+#include "server/pipeline/header_checks.h"
+
+namespace braid::bolt {
+namespace {
+
+struct MetadataName {
+  const char* name;
+  /// The HTTP header with the same meaning.
+  const char* header;
+  const char* expected;
+};
+constexpr MetadataName kMetadataNames[] = {
+    {"idempotency_key", "idempotency-key", "a string that is not empty"},
+    {"purpose", "braid-purpose", "a string"},
+    {"if_commit", "braid-if-commit", "a commit id"},
+    {"if_version", "braid-if-version", "a version number"},
+    {"fence", "braid-fence", "EPOCH:TOKEN, such as '1:17'"}};
+
+/// Other names belong to the application.
+Result<WriteOptions> parse_metadata(const Value::Object& metadata) {
+  net::Headers headers;
+  for (const auto& [name, header, expected] : kMetadataNames) {
+    const Value* const value = json::find(metadata, name);
+    if (value == nullptr || (std::string_view(name) == "purpose" && *value == Value(""))) continue;
+    const bool is_number = value->is<std::int64_t>() || value->is<double>();
+    headers.emplace_back(header, is_number ? json::to_text(*value) : json::text_in(metadata, name));
+    if (server::parse_write_headers({headers.back()})) continue;
+    return Error(ErrorCode::bad_request,
+                 fmt::format("`{}` in the transaction's metadata must be {}", name, expected));
+  }
+  return server::parse_write_headers(headers);
+}
+
+/// A read on any server sees all acknowledged commits, so there is nothing to wait for.
+Status check_bookmarks(const Value::List& bookmarks) {
+  for (const Value& bookmark : bookmarks) {
+    const auto* const text = bookmark.as<std::string>();
+    if (text != nullptr && text->starts_with(kBookmarkPrefix) &&
+        Ulid::parse(std::string_view(*text).substr(kBookmarkPrefix.size())))
+      continue;
+    return because("InvalidBookmark", ErrorCode::bad_request,
+                   "a bookmark does not come from Braid; leave it out");
+  }
+  return Unit{};
+}
+
+/// A field of another type must not pass for an absent one: a write would go to the wrong branch.
+template <class T>
+Status check_type(const Value::Object& extra, std::string_view name) {
+  const Value* const value = json::find(extra, name);
+  if (value == nullptr || value->is<T>()) return Unit{};
+  return invalid_request(fmt::format("the field `{}` has the wrong type", name));
+}
+
+}  // namespace
+
+Result<Database> Database::parse(const std::string& name) {
+  Database database{.name = name, .is_system = name == "system"};
+  const std::size_t at = name.find_first_of("/@");  // a branch's name may contain both
+  database.graph = name.substr(0, at);
+  if (database.graph == "neo4j") database.graph.clear();
+  if (at == std::string::npos) return database;
+  database.is_past = name[at] == '@';
+  if (!database.is_past) database.at.branch = name.substr(at + 1);
+  if (!database.at.branch.empty() &&
+      (!database.is_past || ops::read_at(name.substr(at + 1), database.at))) {
+    // As a revision, a text in the form of a commit id can also name a branch or tag.
+    if (std::exchange(database.at.commit, std::nullopt)) database.at.revision = name.substr(at + 1);
+    return database;
+  }
+  return because("DatabaseNotFound", ErrorCode::not_found, "the database name is malformed")
+      .with("remedy", "use GRAPH, GRAPH/BRANCH, GRAPH@COMMIT or GRAPH@TIME");
+}
+
+Result<Settings> Settings::parse(const Value::Object& extra, bool wants_warnings) {
+  for (const char* const name : {"db", "mode", "imp_user"})
+    BRAID_TRY(check_type<std::string>(extra, name));
+  BRAID_TRY(check_type<Value::List>(extra, "bookmarks"));
+  BRAID_TRY(check_type<Value::Object>(extra, "tx_metadata"));
+  BRAID_TRY(check_type<std::int64_t>(extra, "tx_timeout"));
+  if (!json::member<std::string>(extra, "imp_user").empty()) {
+    return Error(ErrorCode::denied, "impersonation is not supported")
+        .with("remedy", "give the session the credentials of that actor");
+  }
+  BRAID_TRY(check_bookmarks(json::member<Value::List>(extra, "bookmarks")));
+  const auto& mode = json::member<std::string>(extra, "mode");
+  if (!mode.empty() && mode != "r" && mode != "w") return invalid_request("`mode` must be r or w");
+  Settings settings{.is_read_only = mode == "r",
+                    .timeout_ms = json::member<std::int64_t>(extra, "tx_timeout"),
+                    .wants_warnings = allows_warnings(extra, wants_warnings)};
+  if (settings.timeout_ms < 0) return invalid_request("`tx_timeout` cannot be negative");
+  settings.timeout_ms = std::min<std::int64_t>(settings.timeout_ms, UINT32_MAX);
+  if (settings.timeout_ms != 0) settings.began_ms = net::steady_ms();
+  BRAID_ASSIGN(settings.database, Database::parse(json::member<std::string>(extra, "db")));
+  const auto& metadata = json::member<Value::Object>(extra, "tx_metadata");
+  if (!metadata.names.empty() && settings.check_writable()) {
+    BRAID_ASSIGN(WriteOptions write, parse_metadata(metadata));
+    settings.write = {std::move(write)};
+  }
+  settings.write.branch = settings.database.at.branch;
+  settings.write.language = Language::kCypher;
+  return settings;
+}
+
+Status Settings::check_writable() const {
+  const char* problem = nullptr;
+  if (is_read_only) problem = "writing in read access mode is not allowed; use a write transaction";
+  if (database.is_past) problem = "a past commit is read-only; create a branch from it";
+  if (database.is_system) problem = "the database system is read-only; choose a graph";
+  return problem == nullptr ? Status(Unit{})
+                            : because("AccessMode", ErrorCode::bad_request, problem);
+}
+
+bool allows_warnings(const Value::Object& extra, bool by_default) {
+  for (const char* const name :
+       {"notifications_disabled_categories", "notifications_disabled_classifications"}) {
+    for (const Value& category : json::member<Value::List>(extra, name)) {
+      if (category == Value("GENERIC")) return false;
+    }
+  }
+  const auto& severity = json::member<std::string>(extra, "notifications_minimum_severity");
+  return severity.empty() ? by_default : severity != "OFF";
+}
+
+}  // namespace braid::bolt

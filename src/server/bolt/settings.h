@@ -1,0 +1,49 @@
+// SPDX-License-Identifier: Apache-2.0
+// What BEGIN, or the RUN of an auto-commit transaction, says about its transaction.
+// Layer: bolt. Threads: pure functions.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "braid/graph_types.h"
+
+namespace braid::bolt {
+
+inline constexpr std::string_view kBookmarkPrefix = "braid:";
+
+/// GRAPH, GRAPH/BRANCH, GRAPH@REVISION, GRAPH@TIME or `system`.
+struct Database {
+  static Result<Database> parse(const std::string& name);
+
+  /// As the client wrote it; empty for its home database.
+  std::string name = {};
+  /// Empty for the default graph.
+  std::string graph = {};
+  ReadAt at = {};
+  bool is_past = false;
+  bool is_system = false;
+};
+
+struct Settings {
+  /// `wants_warnings` is the setting of the connection.
+  static Result<Settings> parse(const Value::Object& extra, bool wants_warnings);
+  /// Fails unless a statement may write.
+  Status check_writable() const;
+
+  Database database = {};
+  bool is_read_only = false;
+  /// Without the actor.
+  MutateOptions write = {};
+  /// 0: none.
+  std::int64_t timeout_ms = 0;
+  std::int64_t began_ms = 0;
+  bool wants_warnings = true;
+};
+
+/// Applies the notification filters in the fields of HELLO, BEGIN or RUN.
+bool allows_warnings(const Value::Object& extra, bool by_default);
+
+}  // namespace braid::bolt

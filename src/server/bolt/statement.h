@@ -1,0 +1,46 @@
+// SPDX-License-Identifier: Apache-2.0
+// What the adapter must know of a statement before it runs. It follows from the syntax alone.
+// Layer: bolt. Threads: a Statement is immutable; any thread may use the cache.
+#pragma once
+
+#include <cstdint>
+#include <memory>
+#include <string>
+#include <string_view>
+#include <unordered_map>
+
+#include "base/env/mutex.h"
+#include "braid/result.h"
+
+namespace braid::bolt {
+
+struct Statement {
+  static Result<Statement> inspect(std::string_view sent);
+  std::string_view sent() const { return std::string_view(text).substr(prefix_bytes); }
+  /// With its position in sent(), and the offset in characters.
+  Error placed(const Error& error) const;
+
+  /// What the engine runs. If it calls id(), a line before it selects integer ids.
+  std::string text;
+  std::size_t prefix_bytes = 0;
+  /// "r", "w", "rw" or "s"; with EXPLAIN, that of the explained statement.
+  const char* type = "r";
+  bool writes = false;
+  bool is_explained = false;
+  bool is_profiled = false;
+  /// It has IN TRANSACTIONS.
+  bool has_batches = false;
+};
+
+class StatementCache {
+ public:
+  Result<std::shared_ptr<const Statement>> find(std::string_view sent) BRAID_EXCLUDES(mutex_);
+
+ private:
+  env::Mutex mutex_;
+  /// By Statement::sent().
+  std::unordered_map<std::string_view, std::shared_ptr<const Statement>> known_
+      BRAID_GUARDED_BY(mutex_);
+};
+
+}  // namespace braid::bolt
