@@ -59,6 +59,7 @@ Result<Declarations> selected_declarations(Routine& call, bool is_edge) {
     return each.is_edge != is_edge || shares_name(each.labels, excluded) ||
            (!included.empty() && !shares_name(each.labels, included));
   });
+  if (!is_edge) std::ranges::stable_sort(out, {}, &NamedDeclaration::labels);
   return out;
 }
 
