@@ -119,6 +119,9 @@ class Directory:
             self._check_open()
             if self._place is old:
                 self._place = find(self._path, None, self._options, self._wait, settled)
+                if isinstance(old, Remote) and isinstance(self._place, Remote):
+                    self._place.close()
+                    self._place = old  # it has the same socket, and may have open transactions
             if self._is_closed:
                 self._place.close()
             return self._place

@@ -17,6 +17,7 @@ from ._directory import Directory
 from ._language import Language, show_line
 from ._local import Local
 from ._records import Branch, Commit, Conflict, Diff, MergeResult, Receipt, Side
+from ._remote import Remote
 from ._rows import Rows
 from ._transaction import Transaction
 from ._work import Worker, WorkItem, WorkReport
@@ -199,8 +200,8 @@ class Graph:
         backend = self._backend
         if isinstance(backend, Directory):
             backend = backend.own("a transaction of several statements")
-        if not isinstance(backend, Local):
-            raise errors.UnsupportedError("a server has no transactions of several statements",
+        if not isinstance(backend, Local | Remote):
+            raise errors.UnsupportedError("this handle has no transactions of several statements",
                                           remedy="use commit(), or write to a branch and merge it")
         return Transaction(backend, {"lang": lang, "branch": self.branch, "all": all,
                                      **_limits(timeout, max_memory), **self._write(write)})

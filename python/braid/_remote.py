@@ -24,8 +24,8 @@ from ._braid import Cancellation, Table, from_json, parse_rows, to_json
 
 _CONNECT_SECONDS = 30
 _BLOCK_BYTES = 1 << 20
-_WRITE_HEADERS = {"key": "Idempotency-Key", "purpose": "Braid-Purpose", "fence": "Braid-Fence",
-                  "if_commit": "Braid-If-Commit", "if_version": "Braid-If-Version"}
+WRITE_HEADERS = {"key": "Idempotency-Key", "purpose": "Braid-Purpose", "fence": "Braid-Fence",
+                 "if_commit": "Braid-If-Commit", "if_version": "Braid-If-Version"}
 _ROW_ROUTES = ("query", "mutate", "search")
 """With `typed_values` these have typed rows. The whole response of the others is extended JSON."""
 _Connection = http.client.HTTPConnection
@@ -55,7 +55,7 @@ def _header_value(name: str, value: Any) -> bytes:
     text = str(value)
     if any(unicodedata.category(each) in ("Cc", "Cs") for each in text):
         raise errors.InvalidError(f"the header {name} cannot hold control characters")
-    if name == _WRITE_HEADERS["key"] and text != text.strip(" "):
+    if name == WRITE_HEADERS["key"] and text != text.strip(" "):
         raise errors.InvalidError("HTTP would drop the spaces around the key, and so change it",
                                   remedy="remove them")
     return text.encode()
@@ -92,6 +92,13 @@ def lost(cause: object, write: Options | None, who: str = "the server") -> error
                                       remedy="repeat the write with this key")
 
 
+def statement_fields(text: str, params: Params | None, options: Options) -> Options:
+    if params is not None and not hasattr(params, "keys"):
+        raise errors.TypeCheckError("the parameters must be a mapping from names to values")
+    return given(query=text, params=None if params is None else dict(params), typed_values=True,
+                 **options)
+
+
 class RoutedStatements(abc.ABC):
     """Runs statements through the routes of another process."""
 
@@ -108,11 +115,8 @@ class RoutedStatements(abc.ABC):
 
     def _run(self, route: str, text: str, params: Params | None, options: Options,
              cancel: Cancellation | None) -> bytes:
-        if params is not None and not hasattr(params, "keys"):
-            raise errors.TypeCheckError("the parameters must be a mapping from names to values")
-        fields = given(query=text, params=None if params is None else dict(params),
-                       typed_values=True, **options)
-        write = {name: fields.pop(name, None) for name in _WRITE_HEADERS}
+        fields = statement_fields(text, params, options)
+        write = {name: fields.pop(name, None) for name in WRITE_HEADERS}
         return self._post(route, fields, write if route == "mutate" else None, cancel).body
 
     def query(self, text: str, params: Params | None, options: Options,
@@ -129,6 +133,7 @@ class Remote(RoutedStatements):
     def __init__(self, connect: Callable[[], _Connection], path: str, headers: Options,
                  wait: float) -> None:
         self.path = path
+        self.on_close: set[Callable[[], None]] = set()
         self._connect, self._headers, self._wait = connect, headers, wait
         self._idle: list[_Connection] = []
         self._busy: set[_Connection] = set()
@@ -223,7 +228,7 @@ class Remote(RoutedStatements):
         headers: Options = {**self._headers, "Content-Type": media_type}
         if write is not None:
             write = {**write, "key": write.get("key") or uuid.uuid4().hex}
-            headers |= {header: write.get(name) for name, header in _WRITE_HEADERS.items()}
+            headers |= {header: write.get(name) for name, header in WRITE_HEADERS.items()}
         headers = {name: _header_value(name, value) for name, value in given(**headers).items()}
         can_repeat = not isinstance(body, pathlib.Path) or body.is_file()
         deadline = time.monotonic() + self._wait
@@ -249,6 +254,8 @@ class Remote(RoutedStatements):
         return self.request(f"{path}?{query}", body, write, "application/octet-stream")
 
     def close(self) -> None:
+        for release in self.on_close.copy():
+            release()
         self._is_closed = True
         self._own_connections()
         _close_all(self._idle)

@@ -1,16 +1,106 @@
 # SPDX-License-Identifier: Apache-2.0
 """Transactions of several statements."""
 
+import contextlib
+import json
+import os
+import threading
 import weakref
 from typing import Any
 
 from . import _records
-from ._backend import Options, Params, domain_operation
-from ._braid import Cancellation, to_json
+from ._backend import Options, Params, domain_operation, given
+from ._braid import Cancellation, Table, parse_rows, to_json
 from ._language import show_line
 from ._local import Local
+from ._remote import WRITE_HEADERS, Remote, lost, statement_fields
 from ._rows import Rows
-from .errors import Error, InvalidError
+from .errors import Error, InvalidError, OutcomeUnknownError, UnavailableError, UnsupportedError
+
+
+class _InProcess:
+    def __init__(self, backend: Local, options: Options) -> None:
+        self._statements, self._cancel = backend.statements, Cancellation()
+        self._id, self.is_replay = self._statements.begin(options, self._cancel)
+
+    def execute(self, text: str, params: Params | None) -> Table:
+        return self._statements.execute(self._id, text, params, self._cancel)
+
+    def stage(self, operation: Any) -> None:
+        self._statements.stage(self._id, to_json(operation, False))
+
+    def commit(self) -> Any:
+        return self._statements.commit(self._id)
+
+    def rollback(self) -> None:
+        self._statements.rollback(self._id)
+
+
+class _OnServer:
+    def __init__(self, remote: Remote, options: Options) -> None:
+        fields = given(**options)
+        self._lang = fields.pop("lang")
+        if self._lang not in ("cypher", "gq"):
+            raise UnsupportedError("the statements of a transaction must be Cypher or .gq")
+        write = {name: fields.pop(name, None) for name in WRITE_HEADERS}
+        try:
+            begun = remote.call("transactions", fields, write).decoded()
+        except OutcomeUnknownError as error:
+            raise lost("the transaction has not begun", None) from error
+        self._remote, self._path = remote, f"{remote.path}/transactions/{begun['id']}"
+        self._key, self.is_replay = begun["key"], bool(begun["is_replay"])
+        self._process, self._turn = os.getpid(), threading.Lock()
+        self._is_open = True
+        self._doubt: Error | None = None
+        remote.on_close.add(self.rollback)
+
+    def _send(self, step: str, body: bytes) -> bytes:
+        with self._turn:
+            if not self._is_open:
+                raise InvalidError("the transaction has ended; begin a new one")
+            return self._remote.request(f"{self._path}/{step}", body).body
+
+    def _stage(self, step: str, body: bytes) -> bytes:
+        """Rolls back unless the server says what became of the request."""
+        try:
+            return self._send(step, body)
+        except OutcomeUnknownError as error:
+            if self._doubt is not None:
+                raise
+            self.rollback()
+            raise lost("the transaction was rolled back", None) from error
+        except BaseException as error:
+            if not isinstance(error, Error) or not error.response:
+                self.rollback()
+            raise
+
+    def execute(self, text: str, params: Params | None) -> Table:
+        fields = statement_fields(text, params, {"lang": self._lang})
+        return parse_rows(self._stage("run", to_json(fields, True)))
+
+    def stage(self, operation: Any) -> None:
+        self._stage("stage", to_json({"operation": operation}, False))
+
+    def commit(self) -> Any:
+        try:
+            body = self._send("commit", b"{}")
+        except OutcomeUnknownError as error:
+            error.details["key"] = self._key
+            self._doubt = error
+            raise
+        except UnavailableError as error:
+            if not error.response:
+                self._doubt = lost(error.__cause__ or error, {"key": self._key})
+            raise self._doubt or error from None
+        self._is_open = False
+        return json.loads(body)
+
+    def rollback(self) -> None:
+        self._remote.on_close.discard(self.rollback)
+        was_open, self._is_open = self._is_open, False
+        if was_open and self._process == os.getpid():
+            with contextlib.suppress(Error):  # the server's idle limit then ends it
+                self._remote.request(f"{self._path}/rollback", b"{}")
 
 
 class Transaction:
@@ -19,18 +109,20 @@ class Transaction:
     `is_replay` is true if its key has already committed. Its writes are then not executed.
     """
 
-    def __init__(self, backend: Local, options: Options) -> None:
-        self._backend = backend
-        self._cancel = Cancellation()
+    def __init__(self, backend: Local | Remote, options: Options) -> None:
+        self._backend = backend  # keeps the graph open
+        self._steps: _InProcess | _OnServer = (
+            _InProcess(backend, options) if isinstance(backend, Local)
+            else _OnServer(backend, options))
         self._receipt: _records.Receipt | None = None
-        self._id, self.is_replay = backend.statements.begin(options, self._cancel)
-        self._release = weakref.finalize(self, backend.statements.rollback, self._id)
+        self.is_replay = self._steps.is_replay
+        self._release = weakref.finalize(self, self._steps.rollback)
         self._release.atexit = False  # closing the graph must still find and cancel it
 
     def execute(self, text: str, params: Params | None = None) -> Rows:
         """Runs a read or a write. A statement that fails stages nothing."""
         try:
-            table = self._backend.statements.execute(self._id, text, params, self._cancel)
+            table = self._steps.execute(text, params)
         except Error as error:
             show_line(error, text)
             raise
@@ -40,12 +132,11 @@ class Transaction:
 
     def stage(self, op: str, **arguments: Any) -> None:
         """Adds a domain operation, such as `stage("kv.put", key="a", value="b")`."""
-        operation = to_json(domain_operation({"op": op, **arguments}), False)
-        self._backend.statements.stage(self._id, operation)
+        self._steps.stage(domain_operation({"op": op, **arguments}))
 
     def commit(self) -> _records.Receipt:
         """May be called again after an UnavailableError."""
-        self._receipt = _records.receipt(self._backend.statements.commit(self._id))
+        self._receipt = _records.receipt(self._steps.commit())
         self._release()
         return self._receipt
 

@@ -2,7 +2,7 @@
 // A client for Braid's HTTP API. schema.ts is generated from the server's /openapi.json.
 import createClient, { type Client } from "openapi-fetch";
 
-import type { paths } from "./schema.js";
+import type { operations, paths } from "./schema.js";
 
 export type { operations, paths } from "./schema.js";
 
@@ -30,6 +30,7 @@ export class BraidError extends Error {
 }
 
 const RETRIED_STATUSES = [429, 502, 503];
+const TRANSACTION_STEP = /\/graphs\/[^/]+\/transactions\/[^/]+\/(run|stage|commit|rollback)$/;
 
 function sleep(milliseconds: number, signal: AbortSignal): Promise<void> {
   return new Promise((resolve) => {
@@ -45,8 +46,11 @@ function sleep(milliseconds: number, signal: AbortSignal): Promise<void> {
 
 async function send(request: Request, options: Options): Promise<Response> {
   const { attempts = 4, fetch = globalThis.fetch } = options;
+  const step = TRANSACTION_STEP.exec(new URL(request.url).pathname)?.[1];
+  if (step === "run" || step === "stage") return fetch(request); // a repetition would stage it twice
   // All attempts have the same key, so the server applies a write once.
-  if (!["GET", "HEAD"].includes(request.method) && !request.headers.has("Idempotency-Key")) {
+  const needsKey = step === undefined && !["GET", "HEAD"].includes(request.method);
+  if (needsKey && !request.headers.has("Idempotency-Key")) {
     request.headers.set("Idempotency-Key", crypto.randomUUID());
   }
   for (let attempt = 1; attempt < attempts; attempt++) {
@@ -80,6 +84,77 @@ export async function unwrap<T>(
   const { data, error, response } = await call;
   if (!response.ok) throw new BraidError(response.status, error);
   return data as Exclude<T, string>;
+}
+
+type Json<T> = NonNullable<T> extends { content: { "application/json": infer Body } } ? Body : never;
+type Reply<Name extends "transactions_run" | "transactions_commit"> = Json<
+  operations[Name]["responses"][200]
+>;
+
+export type TransactionOptions = Json<operations["transactions_begin"]["requestBody"]> & {
+  /** The idempotency key. */
+  key?: string;
+};
+
+export interface Transaction {
+  /** Whether the key has already committed. Writes are then not executed. */
+  readonly isReplay: boolean;
+  run(query: string, params?: Record<string, unknown>): Promise<Reply<"transactions_run">>;
+  /** Adds a domain operation, such as `{ op: "kv.put", key: "a", value: "b" }`. */
+  stage(operation: Record<string, unknown>): Promise<void>;
+}
+
+/** Whether the server has said that the request had no effect. */
+function isRefusal(error: unknown): error is BraidError {
+  return error instanceof BraidError && ![undefined, "outcome_unknown"].includes(error.code);
+}
+
+/** Runs `work` in a transaction. Commits if it returns, and rolls back if it throws. */
+export async function transaction(
+  client: Client<paths>,
+  graph: string,
+  work: (transaction: Transaction) => Promise<unknown>,
+  options: TransactionOptions = {},
+): Promise<Reply<"transactions_commit">> {
+  const { key = crypto.randomUUID(), ...body } = options;
+  const headers = { "Idempotency-Key": key };
+  const begun = await unwrap(
+    client.POST("/graphs/{graph}/transactions", { params: { path: { graph } }, body, headers }),
+  );
+  const params = { path: { graph, id: begun.id } };
+  // Steps run in order. After a lost reply this stays rejected, even if `work` catches the error.
+  let previous: Promise<unknown> = Promise.resolve();
+  function inTurn<T>(step: () => Promise<T>): Promise<T> {
+    const result = previous.then(step);
+    previous = result.catch((error: unknown) => {
+      if (!isRefusal(error)) throw error;
+    });
+    previous.catch(() => undefined);
+    return result;
+  }
+  const path = "/graphs/{graph}/transactions/{id}";
+  let isCommitting = false;
+  try {
+    await work({
+      isReplay: begun.is_replay,
+      run: (query, values = {}) =>
+        inTurn(() =>
+          unwrap(client.POST(`${path}/run`, { params, body: { query, params: values } })),
+        ),
+      stage: async (operation) => {
+        await inTurn(() => unwrap(client.POST(`${path}/stage`, { params, body: { operation } })));
+      },
+    });
+    await previous;
+    isCommitting = true;
+    return await unwrap(client.POST(`${path}/commit`, { params }));
+  } catch (error) {
+    // A rollback succeeds only if the transaction has not committed.
+    const ended = await client.POST(`${path}/rollback`, { params }).catch(() => undefined);
+    if (!isCommitting || ended?.response.ok) throw error;
+    const message = "the transaction may have committed; run it again with the same key";
+    throw new BraidError(503, { code: "outcome_unknown", error: message, key });
+  }
 }
 
 /** Yields the objects of an NDJSON response. Throws if the response is incomplete. */

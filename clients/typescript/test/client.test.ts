@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import { connect, records, unwrap } from "../src/index.js";
+import { connect, records, transaction, unwrap } from "../src/index.js";
 
 const { BRAID_URL: url = "", BRAID_GRAPH_NAME: graph = "" } = process.env;
 const client = connect(url);
@@ -42,6 +42,40 @@ test("a write whose response is lost is applied once", async () => {
   const body = { query: add, params: { name: "Once" } };
   const written = await unwrap(unreliable.POST("/graphs/{graph}/mutate", { params, body }));
   assert.deepEqual([sent, written.receipt?.replayed, written.affected_nodes], [2, true, 1]);
+});
+
+/** A client that loses the first reply to this step of a transaction. */
+function losingReplyTo(step: string) {
+  let sent = 0;
+  return connect(url, {
+    fetch: async (request) => {
+      const response = await fetch(request);
+      if (request.url.endsWith(step) && ++sent === 1) throw new Error(await response.text());
+      return response;
+    },
+  });
+}
+
+const count = "MATCH (p:Person {name: $name}) RETURN count(*) AS n";
+
+test("a transaction reads its writes, and survives a lost reply to its commit", async () => {
+  const name = { name: "Staged" };
+  const done = await transaction(losingReplyTo("commit"), graph, async (tx) => {
+    const [, found] = await Promise.all([tx.run(add, name), tx.run(count, name)]);
+    assert.deepEqual(found.rows, [{ n: 1 }]);
+    await tx.stage({ op: "kv.put", key: "k", value: "v" });
+  });
+  assert.deepEqual([done.receipt?.nodes_inserted, done.results[0]?.op], [1, "kv.put"]);
+});
+
+test("a transaction is rolled back after a lost reply to a statement", async () => {
+  const name = { name: "Lost" };
+  await assert.rejects(
+    transaction(losingReplyTo("run"), graph, (tx) => tx.run(add, name).catch(() => undefined)),
+  );
+  await transaction(client, graph, async (tx) => {
+    assert.deepEqual((await tx.run(count, name)).rows, [{ n: 0 }]);
+  });
 });
 
 async function streamedSum(query: string): Promise<number> {

@@ -26,6 +26,8 @@ ENDPOINTS_WITHOUT_ROW = {
     "stored queries belong to a server's configuration": [
         "queries", "queries_invoke", "queries_invoke_if_graph_commit"],
     "it commits several operations at once": ["transaction"],
+    "they keep state between requests; the libraries have transaction objects": [
+        f"transactions_{step}" for step in ("begin", "run", "stage", "commit", "rollback")],
     "they concern several graphs, or the server's list of them": [
         "multi_graph", "multi_graph_recover", "graphs_delete"],
     "it carries the messages of `braid mcp`": ["mcp_session"],

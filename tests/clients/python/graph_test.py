@@ -9,6 +9,7 @@ import pickle
 import unittest
 import uuid
 import zoneinfo
+from unittest import mock
 
 import braid
 from python_case import ENDLESS, SCHEMA, LocalCase, Served, names
@@ -280,6 +281,32 @@ class TransactionTest(LocalCase):
                 tx.execute("insert Person { name: $n }", {"n": "Cy"})
             self.assertEqual((tx.is_replay, tx.receipt.replayed), (is_replay, is_replay))
         self.fails(braid.UnsupportedError, self.graph.transaction, "sql")
+
+
+class ServedTransactionTest(Served, TransactionTest):
+    @staticmethod
+    def losing_replies():
+        exchange = braid._remote._exchange
+
+        def lose(*request):
+            exchange(*request)
+            raise ConnectionResetError
+
+        return mock.patch("braid._remote._exchange", lose)
+
+    def test_a_lost_reply_to_a_statement_rolls_back(self):
+        tx = self.graph.transaction()
+        with self.losing_replies():
+            self.fails(braid.UnavailableError, tx.execute, "CREATE (:Person {name: 'Cy'})")
+        self.fails(braid.InvalidError, tx.commit)
+        self.assertEqual(names(self.graph), ["Ada", "Bob"])
+
+    def test_a_commit_can_be_repeated_after_a_lost_reply(self):
+        tx = self.graph.transaction()
+        tx.execute("CREATE (:Person {name: 'Cy'})")
+        with self.losing_replies():
+            self.fails(braid.OutcomeUnknownError, tx.commit)
+        self.assertEqual((tx.commit().version, names(self.graph)), (3, ["Ada", "Bob", "Cy"]))
 
 
 if __name__ == "__main__":

@@ -58,7 +58,6 @@ class OpenTest(FolderCase):
         self.serve(self.path)
         with braid.init(self.path, exist_ok=True, wait=0) as graph:
             self.assertTrue(graph.mutate("CREATE ()", key="k").replayed)
-            self.fails(braid.UnsupportedError, graph.transaction)
             self.fails(braid.UnsupportedError, graph.query, "RETURN 1", cancel=braid.Cancellation())
 
     def test_https_with_a_token_and_a_policy(self):

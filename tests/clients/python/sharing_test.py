@@ -232,7 +232,8 @@ class SharingTest(FolderCase):
         graph = braid.open(self.path)
         create = graph.prepare(CREATE)
         create.mutate({"name": "Cy"})
-        self.fails(braid.UnsupportedError, graph.transaction)
+        with graph.transaction() as transaction:
+            self.assertEqual(transaction.query(COUNT).scalar(), 3)
         self.fails(braid.UnsupportedError, lambda: graph.command("backups list", location="b"))
         server.stop()
         notebook = Notebook(self)

@@ -9,7 +9,7 @@ if(TARGET braid)
       ENVIRONMENT "BRAID_BINARY=$<TARGET_FILE:braid>;BRAID_SOURCE_DIR=${PROJECT_SOURCE_DIR};PYTHONDONTWRITEBYTECODE=1")
   endforeach()
   braid_label_tests(server sanitize api_data api_history api_omnigraph cluster graphql jwt mcp protocol
-    mcp_stateless mcp_tasks signature sparql_protocol sql)
+    mcp_stateless mcp_tasks signature sparql_protocol sql transactions)
   braid_label_tests(server threads admission api_data api_history cluster feed_cursor graphql jwt mcp protocol
-    policy_binding requests restart retention signature sparql_protocol sql token)
+    policy_binding requests restart retention signature sparql_protocol sql token transactions)
 endif()

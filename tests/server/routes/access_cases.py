@@ -267,4 +267,16 @@ MCP = [rows("mcp", **tool("query", query=CYPHER, lang="cypher")),
        case("local", "mcp_session", actor="reader",
             message=json.dumps(tool("query", query=CYPHER, lang="cypher")))]
 
-CASES = READS + WRITES + BRANCHES + STORES + QUEUES + JOBS + MAINTENANCE + CLUSTER + MCP
+
+def step(name, **fields):
+    """Of a transaction. A read-only actor may take it, but not in another actor's transaction."""
+    if name != "begin":
+        fields["id"] = lambda seen: seen["transactions_begin"]["id"]
+    return case("step", f"transactions_{name}", **fields)
+
+
+STEPS = [step("begin"), step("rollback"), step("begin"), step("run", query=CYPHER),
+         step("run", query=update("h")),
+         step("stage", operation={"op": "kv.put", "key": "staged", "value": "v"}), step("commit")]
+
+CASES = READS + WRITES + BRANCHES + STORES + QUEUES + JOBS + MAINTENANCE + CLUSTER + MCP + STEPS

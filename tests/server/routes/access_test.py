@@ -126,7 +126,8 @@ class Access(IdentityCase):
     def test_every_route_has_a_case(self):
         self.assertEqual(set(self.routes), {case.route for case in CASES})
         self.assertEqual({name for name, route in self.routes.items() if route["commit_owners"]}
-                         - {case.route for case in CASES if case.kind == "write"}, set())
+                         - {case.route for case in CASES if case.kind in ("write", "step")},
+                         set())
 
     def test_manual_lists_every_route(self):
         introduction, rule, listed = PAGE.read_text().partition("|---|---|---|---|\n")
@@ -160,7 +161,7 @@ class Access(IdentityCase):
         text = self.succeed(case, valid)
         if case.kind == "rows":
             self.assertIn(CANARY, text)
-        if case.kind == "write":
+        if case.kind in ("write", "step"):
             before = self.log_ends()
         self.send(valid, 401)
         self.assertEqual(self.log_ends(), before)
@@ -199,6 +200,9 @@ class Access(IdentityCase):
                 self.assertNotIn("Y2FuYXJ5", text)  # in base64
                 if case.kind not in ("local", "absent") and (status >= 300 or case.kind != "write"):
                     self.succeed(case, request.signed("admin"))  # later cases depend on it
+                if case.route == "transactions_commit":  # of a transaction that it cannot see
+                    self.assertIn("outcome_unknown", text)
+                    continue
                 self.assertIn(status, [200, 201, 202, 204, 403, 404], text[:400])
 
     def test_counts_and_scores_do_not_depend_on_hidden_rows(self):

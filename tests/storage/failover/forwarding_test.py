@@ -100,7 +100,7 @@ class Forwarding(IdentityCase):
                     self.send(request.signed("guest"), 403, 404)
                 before = self.forwarded()
                 self.succeed(case, request.signed("admin"))
-                self.assertEqual(self.forwarded() - before, int(case.kind == "write"))
+                self.assertEqual(self.forwarded() - before, int(case.kind in ("write", "step")))
         self.assertEqual(self.metric("writer"), 0)
 
     def test_a_nonce_is_spent_on_every_server_and_after_a_handover(self):
@@ -131,6 +131,18 @@ class Forwarding(IdentityCase):
         self.assertEqual([one["result"]["structuredContent"]["rows"] for one in answers[::2]],
                          [[{"n": 1}], [{"n": 2}]])
         self.assertEqual(len(self.get(f"changes?cursor={cursor}")["blocks"]), 1)
+
+    def test_a_transaction_spans_servers_and_ends_with_its_writer(self):
+        writer, reader = self.pair()
+        first, second = (f"transactions/{self.post('transactions')['id']}" for _ in range(2))
+        for self.server, path, name in ((writer, first, "a"), (reader, first, "b"),
+                                        (reader, second, "c")):
+            self.post(f"{path}/run", insert(name))
+        self.assertEqual(self.post(f"{first}/commit")["receipt"]["nodes_inserted"], 2)
+        writer.stop()
+        self.wait_until(lambda: self.request("POST", f"{second}/run", insert("d")).status == 404)
+        self.assertEqual(self.post(f"{first}/commit", status=503)["code"], "outcome_unknown")
+        self.assertEqual(sorted(self.people()), ["a", "b"])
 
     def test_a_streamed_command_is_forwarded_over_tls(self):
         self.run_program([
