@@ -51,6 +51,13 @@ class ResultsTest(DriverCase):
                         (summary.query_type, summary.database, summary.counters.contains_updates),
                         (kind, "shop", bool(counters)))
 
+    def test_apoc_lists_indexes_by_label(self):
+        self.serve_shop()
+        for name, label in (("a", "Z"), ("b", "X"), ("c", "Y")):
+            rows(self.session, f"CREATE INDEX {name} FOR (n:{label}) ON (n.k)")
+        self.assertEqual(rows(self.session, "CALL apoc.schema.nodes() YIELD label"),
+                         [["X"], ["Y"], ["Z"]])
+
     def test_plans(self):
         self.serve_shop()
         records, summary, _ = self.driver.execute_query("EXPLAIN CREATE (n) RETURN n")
