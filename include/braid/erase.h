@@ -52,6 +52,9 @@ struct EraseReport {
   /// Whether the graph is in a bucket that keeps the earlier versions of deleted objects, which
   /// still hold the data. Absent if the bucket does not tell.
   std::optional<bool> bucket_keeps_versions = false;
+  /// Schemaless rows that have the id of a given row and were not erased, because their labels fit
+  /// another type. The expired history does not show whether they were relabelled and converted.
+  std::vector<RowName> namesakes = {};
 };
 
 /// A logged erasure. The log does not identify an erased row.

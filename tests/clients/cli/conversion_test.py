@@ -187,13 +187,15 @@ class Conversion(TruncationCase):
     def test_erasure_tells_a_deleted_row_from_its_namesake_by_its_labels(self):
         self.create("schemaless", PEOPLE, ["old"])
         self.replace_bob_and_expire()
-        self.braid("erase --node Node bob --edge ACTED_IN f --yes")
+        report = self.json("erase --node Node bob --edge ACTED_IN f --yes")
+        self.assertEqual([(row.get("type"), row["id"]) for row in report["namesakes"]],
+                         [("Person", "bob"), (None, "f")])
         self.assertEqual(self.holders(secret(4)), {})
         self.assertEqual(len(self.query(NODES)), 2)
         self.assertEqual(len(self.query(NODES, "--branch old")), 3)
         self.assertEqual(len(self.query(EDGES, "--branch old")), 2)
         self.load([{"type": "Node", "id": "bob", "data": {"Size": 6}}])
-        self.braid("erase --node Person bob --yes")
+        self.assertNotIn("namesakes", self.json("erase --node Person bob --yes"))
         self.assertEqual(self.holders(secret(2)), {})
         self.assertEqual(len(self.query(NODES)), 3)
         self.verify()

@@ -157,6 +157,9 @@ class ConvertedRow {
       return Unit{};
     }
     name_.candidates.erase(former_);
+    if (has_compared_labels_)
+      name_.namesakes.emplace_back(former_,
+                                   RowName{other_type_, former_.second, name_.written.is_edge});
     if (names_a_type_) return Unit{};
     return refusal("the row with this id was converted to the type " + other_type_,
                    "name it by its present type");
@@ -214,6 +217,7 @@ class ConvertedRow {
 
   /// The converted row may have been deleted, so a row that has its id now need not be that row.
   Status compare_labels(const schema::Schema& schema, const LabelVersions& versions) {
+    has_compared_labels_ = true;
     bool has_named = false;
     std::string rival;
     for (const schema::TypeRef type :
@@ -240,6 +244,7 @@ class ConvertedRow {
   NamedRow& name_;
   std::vector<TableRow> copies_;
   bool is_meant_ = false;
+  bool has_compared_labels_ = false;
   std::string other_type_;
 };
 

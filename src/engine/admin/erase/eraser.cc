@@ -132,6 +132,9 @@ Status Eraser::erase_rows(const write::Gateway& gateway, const std::vector<RowNa
              jobs.mention(row);
     };
     if (std::ranges::none_of(name.candidates, is_found)) report_.unmatched.push_back(name.written);
+    for (const auto& [row, namesake] : name.namesakes) {
+      if (!entity.has(row.first, row.second)) report_.namesakes.push_back(namesake);
+    }
   }
   report_.jobs.assign(jobs.ids().begin(), jobs.ids().end());
   report_.erased.nodes = erasure_.nodes = entity.nodes;

@@ -48,6 +48,8 @@ class NamedType {
 struct NamedRow {
   RowName written;
   std::set<TableRow> candidates;
+  /// As in EraseReport, each with its schemaless row.
+  std::vector<std::pair<TableRow, RowName>> namesakes = {};
 };
 /// Omits repetitions. Errors: those of NamedType.
 Result<std::vector<NamedRow>> resolve_row_names(const manifest::Root& root,

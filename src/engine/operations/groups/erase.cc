@@ -84,27 +84,36 @@ Result<EraseOptions> erase_options_of(Call& call) {
   return what;
 }
 
+Value::List row_name_list(const std::vector<RowName>& rows) {
+  Value::List list;
+  for (const RowName& row : rows) {
+    list.emplace_back(
+        columnar::make_fields({{row.is_edge ? "edge" : "type", row.type}, {"id", row.id}}));
+  }
+  return list;
+}
+
 Value::Object erase_object(const EraseReport& report) {
   Value::List jobs;
   for (const job::JobId id : report.jobs) jobs.emplace_back(id.value);
-  Value::List unmatched;
-  for (const RowName& row : report.unmatched) {
-    unmatched.emplace_back(
-        columnar::make_fields({{row.is_edge ? "edge" : "type", row.type}, {"id", row.id}}));
-  }
   const std::optional<bool> keeps = report.bucket_keeps_versions;
-  return columnar::make_fields(
+  Value::Object object = columnar::make_fields(
       {{"position", report.position ? Value(report.position->value) : Value()},
        {"nodes", report.erased.nodes},
        {"edges", report.erased.edges},
        {"names", report.erased.names},
        {"jobs", std::move(jobs)},
-       {"unmatched", std::move(unmatched)},
+       {"unmatched", row_name_list(report.unmatched)},
        {"records_rewritten", report.records_rewritten},
        {"data_files_rewritten", report.data_files_rewritten},
        {"bucket_keeps_versions", keeps ? Value(*keeps) : Value()},
        {"not_reached",
         std::string(keeps == true ? "the bucket's earlier object versions; " : "") + kNotReached}});
+  if (!report.namesakes.empty()) {
+    object.names.emplace_back("namesakes");
+    object.values.emplace_back(row_name_list(report.namesakes));
+  }
+  return object;
 }
 
 void reply_notes(const Call& call, const EraseReport& report) {
@@ -114,6 +123,11 @@ void reply_notes(const Call& call, const EraseReport& report) {
   } else if (!report.unmatched.empty()) {
     call.note(fmt::format("{} of the given rows matched nothing; see \"unmatched\"",
                           report.unmatched.size()));
+  }
+  if (!report.namesakes.empty()) {
+    call.note(
+        "schemaless rows with the same ids and other labels remain; see \"namesakes\", and erase "
+        "them too if they were relabelled before the conversion");
   }
   if (report.bucket_keeps_versions == false) return;
   call.note(fmt::format(
