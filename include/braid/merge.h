@@ -75,6 +75,9 @@ struct MergeOptions : WriteOptions {
   MergeStrategy strategy = MergeStrategy::kFail;
   /// Delete the source branch in the same commit. Only for Graph::merge().
   bool delete_source = false;
+  /// Graph::merge() fails with `precondition_failed` {source, expected, actual} unless the source
+  /// is at this commit. The zero id stands for a branch without commits.
+  std::optional<CommitId> if_source = {};
 };
 
 struct MergeResult {

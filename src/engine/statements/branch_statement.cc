@@ -124,6 +124,12 @@ QueryResult diff_rows(Diff diff) {
     const char* kind = "updated";
     if (row.kind == RowChange::Kind::kInserted) kind = "inserted";
     if (row.kind == RowChange::Kind::kDeleted) kind = "deleted";
+    if (row.before && row.after && row.before->labels != row.after->labels) {
+      for (RowState* const side : {&*row.before, &*row.after}) {
+        side->properties.names.emplace_back("@labels");
+        side->properties.values.emplace_back(Value::List(side->labels.begin(), side->labels.end()));
+      }
+    }
     out.rows.push_back({kind, row.type, row.id, row_cell(row.before, row.is_edge),
                         row_cell(row.after, row.is_edge)});
   }

@@ -132,6 +132,16 @@ Result<MergeSession> session_for(const std::optional<MergeSession>& pending,
       .with("remedy", "finish that merge, or abort it");
 }
 
+Status check_source_commit(std::string_view source, const MergeResult& plan,
+                           const MergeOptions& options) {
+  const CommitId actual = plan.source.value_or(CommitId{});
+  if (!options.if_source || *options.if_source == actual) return Unit{};
+  return Error(ErrorCode::precondition_failed, "the source of the merge is at another commit")
+      .with("source", std::string(source))
+      .with("expected", options.if_source->to_string())
+      .with("actual", actual.to_string());
+}
+
 Result<MergeSession> required_session(const CommitView& target) {
   BRAID_ASSIGN(std::optional<MergeSession> session, find_session(target));
   if (session) return *std::move(session);
@@ -245,6 +255,7 @@ Result<MergeResult> merge_branch(const write::Writer& writer, RevisionLock& lock
     if (pending || options.strategy == MergeStrategy::kManual) lock.keep();
     BRAID_ASSIGN(MergePlan plan, plan_branch_merge(store, target, session, options.strategy,
                                                    {writer.options().inline_budget, &lock}));
+    BRAID_TRY(check_source_commit(source, plan.result, options));
     result = std::move(plan.result);
     if (plan.commit) plan.commit->totals = &result.changes;
     merged_before.reset();

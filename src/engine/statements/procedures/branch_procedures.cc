@@ -105,18 +105,31 @@ Result<BoundCommand> bind_branch_merge(apoc::Routine& call, const StatementOrigi
   static constexpr const char* kConflictRemedy =
       "list them with braid.branch.previewMerge(); resolve them with the option `strategy`";
   BRAID_ASSIGN(const MergeCall asked, MergeCall::of(call, origin));
+  const auto previewed = std::make_shared<std::optional<CommitId>>();
   BoundCommand out;
-  out.preview = [asked](const Graph& graph, const MutateOptions& how) -> Result<runtime::Rows> {
+  out.preview = [asked, previewed](const Graph& graph,
+                                   const MutateOptions& how) -> Result<runtime::Rows> {
     BRAID_TRY(Permit(graph).core(
         {need::on_target(Action::kBranchMerge, asked.source, asked.target, "merge"),
          need::on_target(Action::kBranchDelete, {}, asked.source, "merge")
              .only_if(asked.deletes_source)}));
     BRAID_ASSIGN(const MergeResult plan, graph.plan_merge(asked.source, asked.options(how)));
     BRAID_TRY(check_no_conflicts(plan, kConflictRemedy));
+    *previewed = plan.source.value_or(CommitId{});
     return asked.rows(plan);
   };
-  out.commit = [asked](Graph& graph, const MutateOptions& how) -> Result<StatementResult> {
-    BRAID_ASSIGN(const MergeResult merged, graph.merge(asked.source, asked.options(how)));
+  out.commit = [asked, previewed](Graph& graph,
+                                  const MutateOptions& how) -> Result<StatementResult> {
+    MergeOptions options = asked.options(how);
+    options.if_source = *previewed;
+    Result<MergeResult> done = graph.merge(asked.source, options);
+    if (!done && done.error().code() == ErrorCode::precondition_failed &&
+        done.error().detail("source") != nullptr) {
+      return Error(ErrorCode::read_set_changed,
+                   "a concurrent commit changed the source of the merge; run it again",
+                   done.error().details());
+    }
+    BRAID_ASSIGN(const MergeResult merged, std::move(done));
     BRAID_TRY(check_no_conflicts(merged, kConflictRemedy));
     return StatementResult{merged.receipt.value_or(Receipt()), {{}, asked.rows(merged)}};
   };
