@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "server/bolt/open_result.h"
 
+#include <algorithm>
 #include <tuple>
 #include <utility>
 
@@ -10,6 +11,7 @@
 #include "engine/statements/script.h"
 #include "formats/json/json.h"
 #include "server/bolt/failure.h"
+#include "server/bolt/schema_graph.h"
 #include "server/bolt/summary.h"
 #include "server/http/served_connection.h"
 
@@ -144,9 +146,11 @@ Result<bool> OpenResult::pull(std::int64_t count, bool skips, packstream::Dialec
   for (std::int64_t sent = 0;; ++sent) {
     BRAID_ASSIGN(const bool has_more, has_row());
     if (!has_more || sent == count) return has_more;
-    const std::vector<Value>& row = batch_[next_row_++];
+    std::vector<Value>& row = batch_[next_row_++];
     if (drops_rest) return false;
     if (skips || row.empty()) continue;
+    if (statement_->has_schema_graph)
+      std::ranges::transform(row, row.begin(), with_schema_elements);
     BRAID_TRY(packstream::write_record(channel_.output(), row, dialect));
     if (channel_.output().size() < Channel::kFlushBytes) continue;
     BRAID_TRY(channel_.flush([this] { return pause(); }));
@@ -168,6 +172,8 @@ Value::Object OpenResult::summary(packstream::ProtocolVersion version) {
   if (statement_->is_explained) json::set(out, "plan", plan_tree(plan_, false));
   if (!result.profile.empty()) json::set(out, "profile", plan_tree(result.profile, true));
   warnings_.insert(warnings_.end(), result.warnings.begin(), result.warnings.end());
+  if (statement_->writes)
+    warnings_.insert(warnings_.end(), settings_.warnings.begin(), settings_.warnings.end());
   if (!settings_.wants_warnings) warnings_.clear();
   Completion completion = has_had_rows_ ? Completion::kWithRows : Completion::kWithoutRows;
   if (statement_->is_explained || result.columns.empty()) completion = Completion::kWithoutColumns;

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/util/error_reason.h"
 #include "base/util/http_status.h"
 #include "engine/operations/table.h"
 #include "server/bolt/failure.h"
@@ -49,7 +50,11 @@ Status check_has_rights(const Service& service, const identity::Identity& who) {
 
 Error as_missing_database(const Error& error) {
   const bool is_missing = error.kind() == ErrorKind::kNotFound || error.kind() == ErrorKind::kGone;
-  return is_missing ? because("DatabaseNotFound", error) : error;
+  if (!is_missing) return error;
+  const std::string* const remedy = error.detail("remedy");
+  if (remedy == nullptr) return because("DatabaseNotFound", error);
+  return because("DatabaseNotFound", base::without_detail(error, "remedy"))
+      .with("remedy", net::replace_all(*remedy, "--at", "the database name GRAPH@REVISION"));
 }
 
 Request::Request(Service& service, const net::RequestHead& head, Cancellation cancellation)

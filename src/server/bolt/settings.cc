@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include "base/util/ascii.h"
 #include "engine/operations/words.h"
 #include "formats/json/json.h"
 #include "server/bolt/failure.h"
@@ -41,6 +42,25 @@ Result<WriteOptions> parse_metadata(const Value::Object& metadata) {
                  fmt::format("`{}` in the transaction's metadata must be {}", name, expected));
   }
   return server::parse_write_headers(headers);
+}
+
+std::vector<std::string> misspelt_names(const Value::Object& metadata) {
+  const auto letters = [](std::string_view name) {
+    std::string text = net::lower_case(name);
+    std::erase_if(text, [](char letter) { return letter == '_' || letter == '-'; });
+    return text;
+  };
+  std::vector<std::string> warnings;
+  for (const MetadataName& known : kMetadataNames) {
+    const auto found = std::ranges::find(metadata.names, letters(known.name), letters);
+    if (found == metadata.names.end() || json::find(metadata, known.name) != nullptr ||
+        *found == known.name)
+      continue;
+    warnings.push_back(
+        fmt::format("`{}` in the transaction's metadata has no effect; did you mean `{}`?", *found,
+                    known.name));
+  }
+  return warnings;
 }
 
 /// A read on any server sees all acknowledged commits, so there is nothing to wait for.
@@ -108,6 +128,7 @@ Result<Settings> Settings::parse(const Value::Object& extra, bool wants_warnings
   if (!metadata.names.empty() && settings.check_writable()) {
     BRAID_ASSIGN(WriteOptions write, parse_metadata(metadata));
     settings.write = {std::move(write)};
+    settings.warnings = misspelt_names(metadata);
   }
   settings.write.branch = settings.database.at.branch;
   settings.write.language = Language::kCypher;
@@ -117,7 +138,8 @@ Result<Settings> Settings::parse(const Value::Object& extra, bool wants_warnings
 Status Settings::check_writable() const {
   const char* problem = nullptr;
   if (is_read_only) problem = "writing in read access mode is not allowed; use a write transaction";
-  if (database.is_past) problem = "a past commit is read-only; create a branch from it";
+  if (database.is_past)
+    problem = "a past commit is read-only; write to the database GRAPH or GRAPH/BRANCH";
   if (database.is_system) problem = "the database system is read-only; choose a graph";
   return problem == nullptr ? Status(Unit{})
                             : because("AccessMode", ErrorCode::bad_request, problem);

@@ -7,6 +7,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "braid/graph_types.h"
 
@@ -41,6 +42,8 @@ struct Settings {
   std::int64_t timeout_ms = 0;
   std::int64_t began_ms = 0;
   bool wants_warnings = true;
+  /// For each statement that writes.
+  std::vector<std::string> warnings = {};
 };
 
 /// Applies the notification filters in the fields of HELLO, BEGIN or RUN.

@@ -22,6 +22,18 @@ bool calls_id(std::span<const cypher::Token> tokens) {
   return std::ranges::adjacent_find(tokens, is_call) != tokens.end();
 }
 
+bool calls_schema_graph(std::span<const cypher::Token> tokens) {
+  for (std::size_t i = 0; i + 5 < tokens.size(); ++i) {
+    if (!tokens[i].is("CALL") || !tokens[i + 4].is(".")) continue;
+    const cypher::Token& name = tokens[i + 5];
+    if (name.is("VISUALIZATION") ||
+        (tokens[i + 3].is("META") &&
+         (name.is("GRAPH") || name.is("GRAPHSAMPLE") || name.is("SUBGRAPH"))))
+      return true;
+  }
+  return false;
+}
+
 /// Null unless the keyword is among the prefixes, such as `CYPHER 5 runtime=slotted`.
 const cypher::Token* find_prefix(std::span<const cypher::Token> tokens, std::string_view keyword) {
   for (std::size_t i = 0; i + 1 < tokens.size(); ++i) {
@@ -50,7 +62,8 @@ Result<Statement> Statement::inspect(std::string_view sent) {
                       .writes = shape.writes && explain == nullptr,
                       .is_explained = explain != nullptr,
                       .is_profiled = find_prefix(tokens, "PROFILE") != nullptr,
-                      .has_batches = shape.has_batches && explain == nullptr};
+                      .has_batches = shape.has_batches && explain == nullptr,
+                      .has_schema_graph = calls_schema_graph(tokens)};
   if (!shape.writes) return statement;
   statement.type = shape.ends_in_return ? "rw" : "w";
   const auto may_declare = [](const auto& one) { return one.is("INDEX") || one.is("CONSTRAINT"); };

@@ -30,6 +30,8 @@ struct Statement {
   bool is_profiled = false;
   /// It has IN TRANSACTIONS.
   bool has_batches = false;
+  /// It calls one of the procedures of schema_graph.h.
+  bool has_schema_graph = false;
 };
 
 class StatementCache {

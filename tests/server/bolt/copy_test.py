@@ -128,7 +128,9 @@ class FromBraidTest(CopyCase):
         ]).check_returncode()
         self.create()
         self.serve("--tls-cert", "cert.pem", "--tls-key", "key.pem",
-                   "--identities", self.write_identities(ada={}))
+                   "--identities", self.write_identities(ada={}),
+                   "--policy", self.write_file("policy.yaml", {"version": 1, "rules": [
+                       {"id": "ada", "allow": {"actors": {"actor": "ada"}, "actions": ["read"]}}]}))
         address = self.server.bolt.partition("//")[2]
         self.assertIn("bolt+s://", self.fails("unavailable", f"bolt://{address}"))
         self.assertIn("not trusted", self.fails("unavailable", f"bolt+s://{address}"))

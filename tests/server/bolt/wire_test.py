@@ -252,6 +252,35 @@ class Statements(WireCase):
         client.run("MERGE (:Person {name: 'Bob'})")
         self.assertEqual(client.commit(), {"bookmark": f"braid:{self.first}"})
 
+    def test_a_transaction_merges_only_the_commit_that_it_has_shown(self):
+        client, other = self.connect(), self.connect()
+        client.begin()
+        client.run("CALL braid.branch.merge('fix/a@b', {deleteSource: true})")
+        other.run("CREATE (:Person {name: 'Unseen'})", db="g1/fix/a@b")
+        with self.failure("TransientError.Transaction.Outdated"):
+            client.commit()
+        self.assertEqual([other.run(COUNT, db=name).rows for name in ("g1", "g1/fix/a@b")],
+                         [[[3]], [[4]]])
+
+    def test_a_diff_shows_changed_labels(self):
+        self.create("schemaless", [{"labels": ["P"], "id": "p", "data": {}}], ["draft"])
+        self.mutate("draft", "MATCH (p) SET p:Admin")
+        self.assertEqual(self.query("CALL braid.branch.diff('draft') YIELD before, after"),
+                         [({"@labels": ["P"]}, {"@labels": ["Admin", "P"]})])
+
+    def test_a_misspelt_key_gives_a_warning(self):
+        result = self.connect().run("CREATE (:Person {name: 'Dan'})",
+                                    tx_metadata={"idempotencyKey": "k", "app": "shop"})
+        self.assertIn("`idempotency_key`", result.summary["statuses"][0]["description"])
+
+    def test_the_schema_can_be_drawn(self):
+        for name in ("db.schema.visualization", "apoc.meta.graph"):
+            [[[node], [edge]]] = self.connect().run(f"CALL {name}()").rows
+            number, labels, properties, element_id = node.fields
+            self.assertEqual((node.tag, labels, properties["name"]), ("N", ["Person"], "Person"))
+            self.assertEqual((edge.tag, edge.fields[1:4], edge.fields[6:]),
+                             ("R", [number, number, "Knows"], [element_id, element_id]))
+
     def test_positions_refer_to_the_text_that_was_sent(self):
         client = self.connect()
         with self.failure("ClientError.Statement.SyntaxError", "line 2, column 15 (offset: 24)"):
