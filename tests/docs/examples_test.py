@@ -122,7 +122,8 @@ class Python(ExampleCase):
     def test_examples_of_each_page(self):
         for page in MANUAL:
             # tests/clients/cli/job_stream_test.py runs the worker of jobs.md, which needs a job.
-            if (found := examples(page, "python")) and page.name != "jobs.md":
+            # tests/server/bolt/manual_test.py runs neo4j.md, which needs a server.
+            if (found := examples(page, "python")) and page.name not in ("jobs.md", "neo4j.md"):
                 with self.subTest(page=page.name):
                     self.prepare(page)
                     script = f"print('{SEPARATOR}')\n".join(code for code, _ in found)
