@@ -20,14 +20,13 @@
 namespace braid::engine {
 namespace {
 
-using Kind = ir::Statement::Kind;
-
 Status check_confirmed(const ir::Mutation& mutation, bool all) {
   for (const ir::Statement& statement : mutation.statements) {
-    if (all || statement.where || statement.kind == Kind::insert) continue;
+    if (all || statement.where || statement.kind == ir::Statement::Kind::insert) continue;
     return Error(ErrorCode::confirmation_required,
-                 statement.kind == Kind::update ? "an update without `where` changes every row"
-                                                : "a delete without `where` removes every row")
+                 statement.kind == ir::Statement::Kind::update
+                     ? "an update without `where` changes every row"
+                     : "a delete without `where` removes every row")
         .with("query", mutation.name);
   }
   return Unit{};
