@@ -105,8 +105,7 @@ Status Channel::flush(const std::function<Status()>& on_stall) {
     if (rest.empty()) break;
     if (io == Io::kProgress || !waits) progress_ms = net::steady_ms();
     has_output_failed_ = io == Io::kClosed || is_cancelled_ ||
-                         net::steady_ms() - progress_ms > patience_ms_ ||
-                         (waits && io == Io::kWouldBlock && on_stall && !on_stall());
+                         net::steady_ms() - progress_ms > patience_ms_ || (on_stall && !on_stall());
   }
   unsent_.clear();
   if (has_output_failed_) {

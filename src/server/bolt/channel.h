@@ -52,7 +52,7 @@ class Channel {
   void tend() BRAID_EXCLUDES(mutex_);
 
   std::string& output() { return output_; }
-  /// `on_stall` is called whenever it has had to wait, and its error closes the connection.
+  /// `on_stall` is called whenever it has to wait, and its error closes the connection.
   Status flush(const std::function<Status()>& on_stall = {}) BRAID_EXCLUDES(mutex_);
 
   /// For a new request.

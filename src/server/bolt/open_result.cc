@@ -27,6 +27,11 @@ void add_bookmark(Value::Object& summary, const std::optional<CommitId>& commit)
   if (commit) json::set(summary, "bookmark", std::string(kBookmarkPrefix) + commit->to_string());
 }
 
+Error open_for_too_long() {
+  return Error(ErrorCode::deadline_exceeded, "the transaction was open for too long")
+      .with("remedy", "see --transaction-timeout of braid serve");
+}
+
 Status OpenResult::admit(const std::string& text, std::uint64_t parameter_bytes) {
   const std::uint64_t bytes_max = service_.pipeline.options().limits.request_bytes_max;
   auto found =
@@ -125,6 +130,8 @@ Status OpenResult::pause() {
 Status OpenResult::check_may_continue() {
   if (request_.cancellation().is_cancelled())
     return Error(ErrorCode::cancelled, "the statement was cancelled");
+  if (net::steady_ms() - started_ms_ > service_.pipeline.options().limits.transaction_age_ms_max)
+    return open_for_too_long();
   return request_.check_still_allowed();
 }
 

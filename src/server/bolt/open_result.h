@@ -17,6 +17,7 @@
 namespace braid::bolt {
 
 void add_bookmark(Value::Object& summary, const std::optional<CommitId>& commit);
+Error open_for_too_long();
 
 class OpenResult {
  public:

@@ -153,8 +153,7 @@ Error Transaction::expire() {
     error = Error(ErrorCode::deadline_exceeded, "the transaction was idle for too long")
                 .with("remedy", "see --transaction-idle-timeout of braid serve");
   } else if (deadline_ms() == began_ms_ + limits().transaction_age_ms_max) {
-    error = Error(ErrorCode::deadline_exceeded, "the transaction was open for too long")
-                .with("remedy", "see --transaction-timeout of braid serve");
+    error = open_for_too_long();
   }
   return results_.empty() ? error : results_.begin()->second.end(error).error();
 }

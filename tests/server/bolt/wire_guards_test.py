@@ -148,6 +148,13 @@ class Guards(BoltCase):
             reader.call("PULL", {"n": 1})
         self.assertNotIn("New", self.people())
 
+    def test_a_slow_reader_cannot_keep_a_result_open_for_ever(self):
+        self.serve("--transaction-timeout", 1)
+        client = self.connect()
+        client.call("RUN", MANY + ", $x", {"x": "x" * 1000}, {})
+        with self.failure(TIMED_OUT, "--transaction-timeout"):
+            client.call("PULL", {"n": -1})
+
     def test_a_connection_with_a_transaction_is_not_replaced_and_may_finish_at_shutdown(self):
         self.serve("--max-connections", 3, "--shutdown-grace", 3)
         busy, abandoned = self.connect(), self.connect()
