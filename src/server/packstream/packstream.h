@@ -49,7 +49,7 @@ enum class Signature : std::uint8_t {
 
 struct Message {
   /// Any byte.
-  Signature signature = {};
+  Signature signature = Signature::kIgnored;
   Value::List fields = {};
 };
 
