@@ -33,7 +33,7 @@ function(braid_report_missing)
     list(JOIN braid_missing_packages " " names)
     message(FATAL_ERROR "Build dependencies of Braid are missing or too old. On Debian, run:\n"
       "  sudo apt-get install --no-install-recommends ${names}\n"
-      "For other systems, see docs/user/install.md.")
+      "For other systems, see docs/user/start/install.md.")
   endif()
 endfunction()
 

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Runs the same Cypher on Braid, Kùzu and Ladybug, checks the answers and prints the times.
 
-docs/user/speed.md describes the states and the method. The data and databases in DIRECTORY are made
+docs/user/start/speed.md describes the states and the method. The data and databases in DIRECTORY are made
 on first use. Needs the targets braid and cypher_bench, and the packages of bench/peers.
 """
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The blob store of a graph: large files, named by their SHA-256 (docs/user/blob.md).
+// The blob store of a graph: large files, named by their SHA-256 (docs/user/data/blob.md).
 //
 //   auto stored = braid::blob::put(graph, braid::LoadSource::from_file("scan.tiff"));
 //   auto header = braid::blob::get(*graph.read(), stored->digest, {.length = 512});

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The C API, for C99 and later. Link with -lbraid_c. See docs/user/c-api.md.
+// The C API, for C99 and later. Link with -lbraid_c. See docs/user/interfaces/c-api.md.
 //
 // A function that can fail returns NULL on success, and otherwise an error that the caller frees.
 // Strings are UTF-8, and arguments are copied. A returned string lives as long as its handle.
@@ -75,7 +75,7 @@ const char* braid_version(void);
 
 // Errors
 
-/// What the caller should do about an error (docs/user/errors.md).
+/// What the caller should do about an error (docs/user/interfaces/errors.md).
 typedef enum braid_kind {
   BRAID_OK = 0,  ///< the kind of NULL
   BRAID_INVALID = 1,

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Durable queues and topics, stored with a graph (docs/user/broker.md).
+// Durable queues and topics, stored with a graph (docs/user/data/broker.md).
 //
 //   const braid::broker::Queue orders{"orders"};
 //   auto sent = graph.commit({{braid::broker::publish(orders, "o-17")}});

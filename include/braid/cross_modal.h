@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // A transaction that stages graph rows, vectors, blobs, measurements and other domain operations,
-// reads its own writes, and commits once (docs/user/cross-modal.md, examples/cross_modal.cc).
+// reads its own writes, and commits once (docs/user/interfaces/cpp.md, examples/cross_modal.cc).
 //
 // Layer: engine.
 // Threads: one at a time for each transaction.

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Reads the nodes, relationships and paths that a Cypher statement returns (docs/user/values.md).
-// The results are copies, and do not refer to the value or to the graph.
-// Layer: datum. Threads: any.
+// Reads the nodes, relationships and paths that a Cypher statement returns
+// (docs/user/interfaces/cpp.md). The results are copies, and do not refer to the value or to the
+// graph. Layer: datum. Threads: any.
 #pragma once
 
 #include <functional>

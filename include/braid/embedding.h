@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Computes the vectors of `@embed` properties with an endpoint that implements the OpenAI
-// embeddings API (docs/user/embeddings.md).
+// embeddings API (docs/user/queries/embeddings.md).
 //
 // Layer: value.
 #pragma once

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Removes nodes, edges or an actor's name from all retained history (docs/user/erasure.md).
-// Layer: engine.
-// Threads: any. Writes wait while rows are erased.
+// Removes nodes, edges or an actor's name from all retained history
+// (docs/user/administration/erasure.md). Layer: engine. Threads: any. Writes wait while rows are
+// erased.
 #pragma once
 
 #include <cstdint>

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Writes a snapshot in the file formats of other tools (docs/user/exporting.md).
+// Writes a snapshot in the file formats of other tools (docs/user/data/exporting.md).
 //
 //   braid::export_file(snapshot, braid::ExportFormat::kCsv, {{"Person"}}, "people.csv");
 //

@@ -12,7 +12,7 @@
 // Threads: a Graph may be used from any thread; a Snapshot is immutable and may outlive later
 // commits, but not its Graph.
 // Files of the graph are mapped: if somebody cuts one short while it is open, or the disk cannot
-// deliver a part of it, the system ends the process by SIGBUS (docs/user/files.md).
+// deliver a part of it, the system ends the process by SIGBUS (docs/user/administration/files.md).
 #pragma once
 
 #include <cstdint>
@@ -283,7 +283,7 @@ class Graph {
   /// Writes what is pending and marks the log as cleanly closed; other calls are `unavailable` from
   /// then on. Repeating it gives the first call's answer. An error here loses no commit: the next
   /// open recovers. The exception has the detail `not_restored`: somebody replaced the log's last
-  /// file, and it could not be put back (docs/user/files.md).
+  /// file, and it could not be put back (docs/user/administration/files.md).
   /// Let snapshots go first: while one is alive or a call is under way, whoever opens the graph for
   /// writing waits (OpenOptions::lock_wait_ms).
   Status close();

@@ -100,7 +100,7 @@ struct OpenOptions {
   Position up_to = {};
   /// Asked for each change through this handle, a retry too, before anything is looked up; false
   /// makes it `denied` {actor, method, branch}. On the caller's thread, so on many at once; it may
-  /// read the graph. Empty: all is allowed. See docs/user/authorisation.md.
+  /// read the graph. Empty: all is allowed. See docs/user/interfaces/cpp.md.
   std::function<bool(const Access&)> authorise = {};
   /// What Cypher statements can run with CALL.
   std::vector<Procedure> procedures = {};
@@ -145,9 +145,10 @@ enum class LoadMode : std::uint8_t {
   kReplace,
 };
 
-/// Shuts out a writer that was superseded and does not know it (docs/user/fences.md). A branch
-/// keeps the highest fence of its changes, by epoch and then by token, and refuses each change with
-/// a lower one or none: `stale_fence` {branch, expected, actual}. Its forks begin without one.
+/// Shuts out a writer that was superseded and does not know it (docs/user/versions/fences.md). A
+/// branch keeps the highest fence of its changes, by epoch and then by token, and refuses each
+/// change with a lower one or none: `stale_fence` {branch, expected, actual}. Its forks begin
+/// without one.
 struct Fence {
   /// Of the placement: who hands out tokens. From 1.
   std::uint64_t epoch = 1;
@@ -225,8 +226,8 @@ struct LoadOptions : WriteOptions {
   std::uint32_t threads = 0;
   /// How much memory it may take, roughly; at least kLoadMemoryBytesMin. Rows that do not fit wait
   /// in private files of the graph's. The values of unique constraints stay in memory in addition;
-  /// docs/user/loading.md lists the limits. A record may take a quarter of it as text, and no more
-  /// than 256 MiB.
+  /// docs/user/data/loading.md lists the limits. A record may take a quarter of it as text, and no
+  /// more than 256 MiB.
   std::uint64_t memory_bytes = std::uint64_t{1} << 30;
   /// Told now and then, once for each MiB of text or so; each number only grows. By one thread at a
   /// time, perhaps not the caller's, and never after load() has returned. May not use the graph.

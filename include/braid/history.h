@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Options and results for revisions, diffs, tags, the change feed and the history of one row
-// (docs/user/history.md).
+// (docs/user/versions/history.md).
 //
 // A *revision* is a text that names a commit: a branch, a tag, a commit id, a unique prefix of one,
 // or `HEAD`; optionally followed by `~N` (N first parents back) and `^N` (the Nth parent).

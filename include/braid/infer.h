@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Proposes a schema for data files (docs/user/inference.md).
+// Proposes a schema for data files (docs/user/data/loading.md).
 //
 //   auto proposal = braid::infer_schema({braid::LoadSource::from_file("people.csv")});
 //   auto graph = braid::Graph::init("people.braid", proposal->schema);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// How a load reads its files (docs/user/loading.md).
+// How a load reads its files (docs/user/data/loading.md).
 //
 //   graph.load({braid::LoadSource::from_file("people.csv").with({.type = "Person"})});
 //
@@ -31,7 +31,7 @@ enum class TimeUnit : std::uint8_t {
   kDigits,  ///< YYYYMMDD, optionally followed by hhmmss and milliseconds
 };
 
-/// How JSON Lines records write the ids of keyed rows (docs/user/omnigraph.md).
+/// How JSON Lines records write the ids of keyed rows (docs/user/start/omnigraph.md).
 enum class IdStyle : std::uint8_t {
   kDefault,  ///< kBraid, with a warning if an endpoint could name another node in OmniGraph
   kBraid,

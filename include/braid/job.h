@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Analytics jobs read a pinned commit and publish their result once (docs/user/jobs.md).
+// Analytics jobs read a pinned commit and publish their result once (docs/user/queries/jobs.md).
 //
 //   auto submitted = braid::job::submit(graph, {.algorithm = "pagerank", .write = {"rank"}});
 //   auto finished = braid::job::run(graph, submitted->id);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The key-value store of a graph (docs/user/kv.md).
+// The key-value store of a graph (docs/user/data/kv.md).
 //
 //   braid::kv::Store settings(graph, "settings");
 //   auto receipt = settings.put("theme", "dark");

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Options and results for merges, reverts, cherry-picks and schema changes (docs/user/merging.md,
-// docs/user/schema-changes.md).
+// Options and results for merges, reverts, cherry-picks and schema changes
+// (docs/user/versions/merging.md, docs/user/data/schema-changes.md).
 //
 // Layer: value.
 // Threads: values.

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Transactions over several graphs, on any mix of back ends (docs/user/multi-graph.md).
+// Transactions over several graphs, on any mix of back ends (docs/user/versions/multi-graph.md).
 //
 // Layer: engine.
 // Threads: any. Transactions that share a graph run one after another.

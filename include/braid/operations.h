@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Changes to nodes and edges without a query language: the arguments of Graph::apply() and
-// Graph::replace(). See docs/user/operations.md.
+// Graph::replace(). See docs/user/interfaces/cpp.md.
 // Layer: value.
 // Threads: values.
 #pragma once

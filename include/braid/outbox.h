@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Consumes the events that commits write to the outbox (docs/user/outbox.md).
+// Consumes the events that commits write to the outbox (docs/user/versions/outbox.md).
 //
 //   auto batch = braid::outbox::claim(graph, "mailer");
 //   if (batch && !batch->events.empty()) {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Reads and creates the spatial values of Cypher (docs/user/values.md).
+// Reads and creates the spatial values of Cypher (docs/user/interfaces/cpp.md).
 // Layer: value. Threads: any.
 #pragma once
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// A graph as an RDF dataset (docs/user/rdf.md). For SPARQL results as plain rows, pass
+// A graph as an RDF dataset (docs/user/data/rdf.md). For SPARQL results as plain rows, pass
 // Language::kSparql to the functions of graph.h.
 // Layer: engine.
 // Threads: any.

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Validation of row-level security policies (docs/user/row-security.md).
+// Validation of row-level security policies (docs/user/administration/row-security.md).
 //
 // Layer: engine.
 // Threads: pure functions.

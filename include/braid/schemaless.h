@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Graphs without a schema (docs/user/schemaless.md).
+// Graphs without a schema (docs/user/data/schemaless.md).
 // Layer: value.
 #pragma once
 

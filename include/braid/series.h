@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Time series: numbers by time, stored with a graph (docs/user/series.md).
+// Time series: numbers by time, stored with a graph (docs/user/data/series.md).
 //
 //   const braid::series::Id id{"temperature", "Sensor:s1"};
 //   auto receipt = graph.commit({{braid::series::append(id, {{time, 21.5}})}});

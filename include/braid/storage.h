@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Graphs in S3 and PostgreSQL (docs/user/storage.md). Graph::init() and Graph::open() take their
-// URLs in place of a path.
-// Layer: value. The functions are defined in the engine.
+// Graphs in S3 and PostgreSQL (docs/user/administration/storage.md). Graph::init() and
+// Graph::open() take their URLs in place of a path. Layer: value. The functions are defined in the
+// engine.
 #pragma once
 
 #include <cstdint>

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Reads and creates the temporal values of Cypher (docs/user/values.md).
+// Reads and creates the temporal values of Cypher (docs/user/interfaces/cpp.md).
 // Layer: datum. Threads: any.
 #pragma once
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Durable work queues (docs/user/work.md).
+// Durable work queues (docs/user/data/work.md).
 //
 //   braid::work::Queues queues(graph);
 //   auto id = queues.submit({.queue = "mail", .payload = "order/17"});

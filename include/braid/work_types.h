@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Work items, and the operations on them for Graph::commit() (docs/user/work.md). Times are
+// Work items, and the operations on them for Graph::commit() (docs/user/data/work.md). Times are
 // milliseconds since 1970.
 //
 // Layer: domain.

@@ -24,7 +24,7 @@ SOURCE = pathlib.Path(os.environ["BRAID_SOURCE_DIR"])
 PAGES = SOURCE / "docs/languages"
 BRAID = os.environ["BRAID_BINARY"]
 README = SOURCE / "README.md"
-MANUAL = [README, *sorted((SOURCE / "docs/user").glob("*.md")), *sorted(PAGES.glob("*.md"))]
+MANUAL = [README, *sorted((SOURCE / "docs/user").rglob("*.md")), *sorted(PAGES.glob("*.md"))]
 NEED_DUCKDB = ("exporting.md", "kuzu.md", "sql.md")
 SEPARATOR = "=next-block="
 # The variables that the C++ examples use without declaring them.
@@ -149,7 +149,7 @@ class Cpp(ExampleCase):
 class Tutorial(ExampleCase):
     def test_transcript_is_current(self):
         self.new_folder()
-        [(shown, _)] = examples(SOURCE / "docs/user/tutorial.md", "console")
+        [(shown, _)] = examples(SOURCE / "docs/user/start/tutorial.md", "console")
         printed = self.run_program([SOURCE / "tools/tour", "--installed"])
         varying = re.compile(r"[0-9A-Z]{26}|[0-9a-f]{32,}|\d{4}-\d\d-\d\d[T ]\d[\d:.]+")
         self.assertEqual(varying.sub("*", shown).strip(), varying.sub("*", printed).strip(),
@@ -157,7 +157,7 @@ class Tutorial(ExampleCase):
 
     def test_question_about_the_packages_of_this_machine(self):
         self.new_folder()
-        answer = self.run_shell(examples(SOURCE / "docs/user/tutorial.md", "sh")[:1])
+        answer = self.run_shell(examples(SOURCE / "docs/user/start/tutorial.md", "sh")[:1])
         rows = [json.loads(line) for line in
                 (self.folder / "packages/data.jsonl").read_text().splitlines()]
         names = {line.split("|")[0].strip() for line in answer.splitlines() if " | " in line}

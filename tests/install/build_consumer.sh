@@ -7,7 +7,7 @@ build=$1 scratch=$2 compiler=$3 has_duckdb=$4
 
 rm -rf "$scratch"
 # What the manual says to build is enough for an installation.
-manual=$here/../../docs/user/install.md
+manual=$here/../../docs/user/start/install.md
 target=$(sed -n 's/^    cmake .* --target \([a-z]*\)$/\1/p' "$manual")
 rm -f "$build/reference/braid.1"
 cmake --build "$build" --target "${target:?install.md no longer says what to build}" >/dev/null

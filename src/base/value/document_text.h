@@ -2,7 +2,8 @@
 // Documents as JSON text.
 //
 // *Extended JSON* writes a value that JSON lacks as an object with one reserved key, such as
-// {"$date": "2024-03-05"} (docs/user/schemaless.md). An ordinary object of that form is wrapped in
+// {"$date": "2024-03-05"} (docs/user/data/schemaless.md). An ordinary object of that form is
+// wrapped in
 // {"$object": ...}.
 // Layer: value.
 // Threads: pure functions.

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The routes `commands/NAME`, which are derived from the table of operations (docs/user/remote.md).
-// Layer: api. Threads: that of the call.
+// The routes `commands/NAME`, which are derived from the table of operations
+// (docs/user/interfaces/remote.md). Layer: api. Threads: that of the call.
 #pragma once
 
 #include "base/env/memory_file_system.h"

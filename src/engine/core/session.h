@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Keeps a graph open between statements without keeping it locked (docs/user/shell.md).
+// Keeps a graph open between statements without keeping it locked (docs/user/start/shell.md).
 //
 // The read-only handle owns the caches. It holds no lease between statements, and is
 // reused only if the path still leads to the same directory, log history and set of data files.

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The options of a call, set by name (docs/user/c-api.md).
+// The options of a call, set by name (docs/user/interfaces/c-api.md).
 // Layer: local. Threads: values.
 #pragma once
 

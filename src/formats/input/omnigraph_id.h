@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// The ids of keyed rows in OmniGraph's files (docs/user/omnigraph.md). OmniGraph sorts the members
-// of a key by name, and some of its versions spell dates and numbers differently.
-// Layer: input.
-// Threads: pure functions.
+// The ids of keyed rows in OmniGraph's files (docs/user/start/omnigraph.md). OmniGraph sorts the
+// members of a key by name, and some of its versions spell dates and numbers differently. Layer:
+// input. Threads: pure functions.
 #pragma once
 
 #include <optional>

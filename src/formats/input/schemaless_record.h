@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// One JSON record of a schemaless graph as a row (docs/user/schemaless.md).
+// One JSON record of a schemaless graph as a row (docs/user/data/schemaless.md).
 // Layer: input.
 // Threads: pure functions.
 #pragma once

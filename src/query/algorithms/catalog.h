@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The names, options and results of the graph algorithms (docs/user/algorithms.md).
+// The names, options and results of the graph algorithms (docs/user/queries/algorithms.md).
 // Layer: algorithms. Threads: constants and pure functions.
 #pragma once
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The options of one call of an algorithm (docs/user/algorithms.md).
+// The options of one call of an algorithm (docs/user/queries/algorithms.md).
 // Layer: algorithms. Threads: values.
 #pragma once
 

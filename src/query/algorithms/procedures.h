@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The procedures `algo.*` (docs/user/algorithms.md).
+// The procedures `algo.*` (docs/user/queries/algorithms.md).
 // Layer: algorithms. Threads: any.
 #pragma once
 

@@ -24,7 +24,7 @@ struct Administrator {
   std::optional<RequestNonce> nonce = {};
 };
 
-/// The results are the bodies of the HTTP responses (docs/user/clusters.md).
+/// The results are the bodies of the HTTP responses (docs/user/administration/clusters.md).
 class Administration {
  public:
   /// Without a directory, every change is `unsupported`.

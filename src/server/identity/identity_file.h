@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The identity file: bearer tokens, signing keys and JWT issuers (docs/user/identity.md).
-// Layer: identity. Threads: immutable once parsed.
+// The identity file: bearer tokens, signing keys and JWT issuers
+// (docs/user/administration/identity.md). Layer: identity. Threads: immutable once parsed.
 #pragma once
 
 #include <cstdint>

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Serves the requests that have OmniGraph's version header (docs/user/omnigraph.md).
+// Serves the requests that have OmniGraph's version header (docs/user/start/omnigraph.md).
 // Layer: omnigraph. Threads: any.
 #pragma once
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Converts values, ids, parameters and columns for requests with OmniGraph's version header
-// (docs/user/omnigraph.md).
+// (docs/user/start/omnigraph.md).
 // Layer: omnigraph. Threads: pure functions.
 #pragma once
 

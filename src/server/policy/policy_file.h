@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The validated content of a policy file (docs/user/policy.md).
+// The validated content of a policy file (docs/user/administration/policy.md).
 // Layer: policy. Threads: immutable once read.
 #pragma once
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Splits text into words with ICU, and stems them with Snowball (docs/user/search.md).
+// Splits text into words with ICU, and stems them with Snowball (docs/user/queries/search.md).
 // Layer: search. Threads: one.
 #pragma once
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Merges the definitions of three schemas, attribute by attribute (docs/user/merging.md).
+// Merges the definitions of three schemas, attribute by attribute (docs/user/versions/merging.md).
 // Threads: one.
 #pragma once
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // What a request does between a conflict and its next attempt: first a short random pause, then a
-// barrier around what it read, then one around its branch (docs/user/transactions.md#conflicts).
-// Threads: one.
+// barrier around what it read, then one around its branch
+// (docs/user/versions/transactions.md#conflicts). Threads: one.
 #pragma once
 
 #include <cstdint>

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""`braid blob` and large Blob properties as users run them (docs/user/blob.md)."""
+"""`braid blob` and large Blob properties as users run them (docs/user/data/blob.md)."""
 
 import base64
 import hashlib

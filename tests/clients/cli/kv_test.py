@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""`braid kv` as users run it (docs/user/kv.md)."""
+"""`braid kv` as users run it (docs/user/data/kv.md)."""
 
 import base64
 import contextlib

@@ -130,7 +130,7 @@ class DebianPackages(unittest.TestCase):
                 self.ask_relations(f"$other $e: {kind} $p", kind, found)
 
     def test_the_search_of_the_tutorial(self):
-        page = pathlib.Path(__file__).resolve().parents[3] / "docs/user/tutorial.md"
+        page = pathlib.Path(__file__).resolve().parents[3] / "docs/user/start/tutorial.md"
         tutorial = page.read_text("utf-8")
         rows = query(self.path, re.search(r"-e '([^']*libssl3[^']*)'", tutorial).group(1))
         words = re.compile(r"(?<![a-z0-9])(clients?|secur(e|e[sd]|ely|ing|ity))(?![a-z0-9])")

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The example that opens docs/user/neo4j.md, on free ports."""
+"""The example that opens docs/user/start/neo4j.md, on free ports."""
 
 import pathlib
 import re
@@ -10,7 +10,7 @@ import unittest
 from driver_case import DriverCase
 from graph_case import BRAID
 
-PAGE = pathlib.Path(__file__).resolve().parents[3] / "docs/user/neo4j.md"
+PAGE = pathlib.Path(__file__).resolve().parents[3] / "docs/user/start/neo4j.md"
 
 
 class Manual(DriverCase):

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """No route bypasses authentication, tenants, the policy or row rules (access_cases.py).
 
-With BRAID_UPDATE=1, it rewrites the table of docs/user/routes.md.
+With BRAID_UPDATE=1, it rewrites the table of docs/user/interfaces/http.md.
 """
 
 import contextlib
@@ -18,7 +18,7 @@ from identity_case import ADMIN, POLICY, IdentityCase
 from server_case import BRAID, LocalConnection, exchange
 from signing import Request, identities
 
-PAGE = pathlib.Path(__file__).resolve().parents[3] / "docs/user/routes.md"
+PAGE = pathlib.Path(__file__).resolve().parents[3] / "docs/user/interfaces/http.md"
 READING = ["read", "export", "domain_read", "invoke_query", "graph_list"]
 ACCESS_POLICY = POLICY | {
     "rules": [*POLICY["rules"],

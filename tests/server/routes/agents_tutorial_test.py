@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""docs/user/agents.md, with the official MCP SDK in the place of each agent."""
+"""docs/user/start/agents.md, with the official MCP SDK in the place of each agent."""
 
 import contextlib
 import json
@@ -13,7 +13,7 @@ import unittest
 from mcp_test import Agent
 from server_case import BRAID, TIMEOUT, ServerCase
 
-PAGE = (pathlib.Path(__file__).resolve().parents[3] / "docs/user/agents.md").read_text()
+PAGE = (pathlib.Path(__file__).resolve().parents[3] / "docs/user/start/agents.md").read_text()
 
 
 def blocks(language, text=PAGE):

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Requests with OmniGraph's version header (docs/user/omnigraph.md)."""
+"""Requests with OmniGraph's version header (docs/user/start/omnigraph.md)."""
 
 import unittest
 

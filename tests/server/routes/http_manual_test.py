@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Runs the curl examples of docs/user/http.md. A comment shows a part of the output above it."""
+"""Runs the curl examples of docs/user/interfaces/http.md. A comment shows a part of the output above it."""
 
 import pathlib
 import re
@@ -7,7 +7,7 @@ import unittest
 
 from server_case import ServerCase
 
-PAGE = pathlib.Path(__file__).resolve().parents[3] / "docs/user/http.md"
+PAGE = pathlib.Path(__file__).resolve().parents[3] / "docs/user/interfaces/http.md"
 
 
 class Manual(ServerCase):

@@ -11,7 +11,7 @@ from server_case import ServerCase
 
 HERE = pathlib.Path(__file__).resolve().parent
 ARCHIVE = HERE / "../../../../shared/conformance/w3c-rdf-tests.tar.xz"
-# The number of tests, and those that fail. docs/user/rdf.md gives the causes.
+# The number of tests, and those that fail. docs/user/data/rdf.md gives the causes.
 SUITES = {
     "rdf-turtle/manifest.ttl": (313, []),
     "rdf-trig/manifest.ttl": (356, []),

@@ -75,7 +75,7 @@ struct Tenant {
   std::size_t changed = 0;
 };
 
-/// The rules of docs/user/work.md on a plain list, without backoff. An item's id is its index.
+/// The rules of docs/user/data/work.md on a plain list, without backoff. An item's id is its index.
 struct QueueModel {
   bool is_live(const work::Item& one) const { return now < one.lease_until_ms; }
   void wait(work::Item& one, State in) const {

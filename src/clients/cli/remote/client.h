@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Runs a command in the server or the holder of its graph (docs/user/remote.md).
+// Runs a command in the server or the holder of its graph (docs/user/interfaces/remote.md).
 // Layer: cli.
 // Threads: one thread.
 #pragma once

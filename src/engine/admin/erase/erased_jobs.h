@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Finds the keys and values of erased rows in jobs, and replaces the texts that hold them
-// (docs/user/erasure.md#jobs).
+// (docs/user/administration/erasure.md#jobs).
 // Threads: one, while nothing is committed.
 #pragma once
 

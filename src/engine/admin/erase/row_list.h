@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Reads the rows to erase from a table (docs/user/erasure.md#many-rows).
+// Reads the rows to erase from a table (docs/user/administration/erasure.md#many-rows).
 // Threads: any.
 #pragma once
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Rows of a result in the formats of --format; docs/user/cli.md describes each.
+// Rows of a result in the formats of --format; docs/user/interfaces/cli.md describes each.
 // Layer: operations.
 // Threads: one thread.
 #pragma once

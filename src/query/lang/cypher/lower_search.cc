@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The functions and procedures `search.*` (docs/user/search.md).
+// The functions and procedures `search.*` (docs/user/queries/search.md).
 #include <algorithm>
 #include <utility>
 

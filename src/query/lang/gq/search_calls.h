@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Checks the search functions and where they stand (docs/user/search.md). Internal to the layer.
-// Layer: gq. Threads: pure functions.
+// Checks the search functions and where they stand (docs/user/queries/search.md). Internal to the
+// layer. Layer: gq. Threads: pure functions.
 #pragma once
 
 #include <string_view>

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The Model Context Protocol over stateless streamable HTTP (docs/user/mcp.md).
+// The Model Context Protocol over stateless streamable HTTP (docs/user/interfaces/mcp.md).
 // Layer: routes. Threads: any.
 #pragma once
 

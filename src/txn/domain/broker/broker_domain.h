@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The broker domain (docs/user/broker.md). include/braid/broker_requests.h builds its requests.
-// Threads: any.
+// The broker domain (docs/user/data/broker.md). include/braid/broker_requests.h builds its
+// requests. Threads: any.
 #pragma once
 
 #include "txn/commit/domain.h"

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Cursors, leases and dead letters of outbox consumers (docs/user/outbox.md).
+// Cursors, leases and dead letters of outbox consumers (docs/user/versions/outbox.md).
 //
 // The handler reads no events. A claim or rewind reads the events on the caller's thread and
 // attaches a proposal to its request (write::commit_resolved). The handler only checks that the

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The state machine of work items (docs/user/work.md). The scope is the tenant.
+// The state machine of work items (docs/user/data/work.md). The scope is the tenant.
 //
 // Nothing runs in the background. Expired leases, timers and unnotified dependants wait in indexes,
 // and each claim processes a bounded number of them.

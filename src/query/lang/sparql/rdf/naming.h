@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The IRIs of node ids, labels, property names and edge types (docs/user/rdf.md).
+// The IRIs of node ids, labels, property names and edge types (docs/user/data/rdf.md).
 // Layer: sparql. Threads: pure functions.
 #pragma once
 
