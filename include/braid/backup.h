@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "braid/graph.h"
+#include "braid/progress.h"
 
 namespace braid {
 
@@ -75,6 +76,7 @@ struct BackupOptions {
   bool full = false;
   /// Makes a partial backup instead of failing, if the graph is damaged or cannot be recovered.
   bool skip_damaged = false;
+  ProgressFunction progress = {};
 };
 
 struct BackupReport {

@@ -15,7 +15,19 @@
 
 namespace braid {
 
-enum class InputFormat : std::uint8_t { kDetect, kJson, kCsv, kParquet, kArrow };
+enum class InputFormat : std::uint8_t {
+  kDetect,
+  kJson,
+  kCsv,
+  kParquet,
+  kArrow,
+  kGraphMl,
+  kGexf,
+  kGml,
+  kMatrixMarket,
+  kSqlite,
+  kXlsx,
+};
 
 /// How to read a date such as 01/02/2026.
 enum class DateOrder : std::uint8_t { kDetect, kDayFirst, kMonthFirst };
@@ -71,6 +83,8 @@ struct CsvOptions {
   std::optional<std::uint32_t> skip_lines = {};
   /// The names of the columns, for a file without a header or in place of its header.
   std::vector<std::string> columns = {};
+  /// False: a double quote is an ordinary character.
+  std::optional<bool> has_quotes = {};
 };
 
 struct InputOptions {
@@ -98,6 +112,11 @@ struct InputOptions {
   /// Reads only `from_column`, `to_column` and renamed columns, and skips rows with a null
   /// endpoint.
   bool foreign_key = false;
+  /// With `foreign_key`: a row whose endpoint does not exist gives no edge. A warning counts them.
+  bool skip_dangling = false;
+  /// The table of a database, the sheet of a workbook, or "nodes" or "edges" of a graph file.
+  /// Empty: all of them.
+  std::string table = {};
 };
 
 }  // namespace braid

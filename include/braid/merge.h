@@ -13,6 +13,7 @@
 
 #include "braid/graph_types.h"
 #include "braid/history.h"
+#include "braid/progress.h"
 
 namespace braid {
 
@@ -78,6 +79,7 @@ struct MergeOptions : WriteOptions {
   /// Graph::merge() fails with `precondition_failed` {source, expected, actual} unless the source
   /// is at this commit. The zero id stands for a branch without commits.
   std::optional<CommitId> if_source = {};
+  ProgressFunction progress = {};
 };
 
 struct MergeResult {

@@ -36,10 +36,18 @@ std::string encode_input_options(const InputOptions& input) {
         input.values.decimal_mark, input.values.date_order, input.values.time_unit,
         input.values.truncate_times, input.values.list_delimiter, input.values.ids);
   out.u32(input.csv.skip_lines.value_or(0));
-  if (input.create_nodes || input.foreign_key || !input.json_rows.empty() ||
+  // Later options are left out unless they are set, so that stored digests still match.
+  const bool has_third_part =
+      input.skip_dangling || !input.table.empty() || input.csv.has_quotes.has_value();
+  if (has_third_part || input.create_nodes || input.foreign_key || !input.json_rows.empty() ||
       input.values.spaces != OuterSpaces::kDefault) {
     bytes(input.create_nodes, input.foreign_key, input.values.spaces);
     out.bytes(input.json_rows);
+  }
+  if (has_third_part) {
+    bytes(input.skip_dangling, input.csv.has_quotes.has_value(),
+          input.csv.has_quotes.value_or(false));
+    out.bytes(input.table);
   }
   return std::move(out).take();
 }

@@ -15,6 +15,7 @@
 #include "base/env/env.h"
 #include "formats/input/jsonl_reader.h"
 #include "formats/input/tabular/csv/series.h"
+#include "formats/input/tabular/table_set.h"
 #include "formats/input/tabular/table_source.h"
 #include "formats/input/warnings.h"
 
@@ -44,11 +45,12 @@ Result<Input> input_of(LoadSource source);
 /// Converts an input that must be text to UTF-8. `warnings` outlives it. Errors: `parse_error`.
 Status decode_text(Input& input, load::Warnings& warnings);
 
-/// One of the two is set.
+/// One of the three is set.
 struct OpenedInput {
   std::unique_ptr<TableSource> table = {};
   /// Records for load::JsonlReader, in UTF-8.
   load::ByteSource records = {};
+  std::unique_ptr<TableSet> tables = {};
 };
 
 /// Opens the inputs of one load in order. A CSV file without a header can continue the one before.
