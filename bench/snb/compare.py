@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
 """Runs the same Cypher on Braid, Kùzu and Ladybug, checks the answers and prints the times.
 
-docs/user/start/speed.md describes the states and the method. The data and databases in DIRECTORY are made
-on first use. Needs the targets braid and cypher_bench, and the packages of bench/peers.
+docs/user/start/speed.md describes the states and the method. The data and databases in DIRECTORY
+are made on first use. Needs the targets braid and cypher_bench, and the packages of bench/peers.
 """
 
 import argparse

@@ -385,6 +385,10 @@ class Docs(CheckTest):
         self.replace("docs/README.md", "manual", "guide")
         self.red("README.md:2", "no such heading")
 
+    def test_a_link_to_a_repeated_heading_is_red(self):
+        self.append("README.md", "See [this](#limits).\n## Limits\n### Limits\n")
+        self.red("README.md:2", "several headings")
+
     def test_a_page_outside_the_index_is_red(self):
         self.write("docs/user/new.md", "")
         self.red("docs/user/new.md", "does not link")

@@ -53,7 +53,8 @@ class LibraryTest(unittest.TestCase):
         self.assertEqual(re.findall(r"\d+", printed), ["0", "77"])
 
     def test_the_program_in_the_manual_runs(self):
-        [source] = re.findall(r"```c\n(.*?)```", (ROOT / "docs/user/interfaces/c-api.md").read_text(), re.S)
+        page = (ROOT / "docs/user/interfaces/c-api.md").read_text()
+        [source] = re.findall(r"```c\n(.*?)```", page, re.S)
         self.assertEqual(self.compile_and_run(source), "Ada\n")
 
     def test_exactly_the_declared_functions_are_exported(self):

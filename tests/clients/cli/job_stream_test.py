@@ -129,7 +129,8 @@ class Streams(GraphCase):
         self.assertEqual(self.query("MATCH (p:P) RETURN p.n, p.score"), [(1, 0.5)])
 
     def test_the_worker_of_the_manual(self):
-        page = (pathlib.Path(__file__).resolve().parents[3] / "docs/user/queries/jobs.md").read_text()
+        root = pathlib.Path(__file__).resolve().parents[3]
+        page = (root / "docs/user/queries/jobs.md").read_text()
         self.graph = self.graph.rename(self.folder / "graph")
         self.submit()
         self.environment["PATH"] = f"{pathlib.Path(BRAID).parent}:{os.environ['PATH']}"

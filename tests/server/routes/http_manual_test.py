@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Runs the curl examples of docs/user/interfaces/http.md. A comment shows a part of the output above it."""
+"""Runs the curl examples of docs/user/interfaces/http.md. A comment shows part of the output."""
 
 import pathlib
 import re
