@@ -10,6 +10,7 @@
 
 #include <curl/curl.h>
 
+#include "base/env/library_path.h"
 #include "base/env/real.h"
 
 namespace braid::env {
@@ -24,7 +25,7 @@ using CurlLong = long;  // NOLINT(google-runtime-int): the type that libcurl's v
 #define BRAID_CURL_FUNCTIONS(X)                                                               \
   X(global_init) X(easy_init) X(easy_cleanup) X(easy_setopt) X(easy_getinfo) X(easy_strerror) \
   X(multi_init) X(multi_cleanup) X(multi_add_handle) X(multi_remove_handle) X(multi_perform)  \
-  X(multi_poll) X(multi_info_read) X(slist_append) X(slist_free_all)
+  X(multi_poll) X(multi_info_read) X(slist_append) X(slist_free_all) X(version_info)
 // clang-format on
 
 struct Curl {
@@ -32,6 +33,7 @@ struct Curl {
 #define BRAID_CURL_MEMBER(name) decltype(&curl_##name) name = nullptr;
   BRAID_CURL_FUNCTIONS(BRAID_CURL_MEMBER)
 #undef BRAID_CURL_MEMBER
+  const char* ca_file = nullptr;  // null: the default of libcurl
 };
 
 Error curl_setup_failed() {
@@ -39,7 +41,7 @@ Error curl_setup_failed() {
 }
 
 Result<Curl> load_curl() {
-  void* const library = ::dlopen("libcurl.so.4", RTLD_LAZY | RTLD_LOCAL);  // never unloaded
+  void* const library = open_system_library("libcurl.so.4");  // never unloaded
   // NOLINTNEXTLINE(concurrency-mt-unsafe): the message is thread-local
   if (library == nullptr) return Error(ErrorCode::unsupported, ::dlerror());
   bool is_complete = true;
@@ -55,6 +57,8 @@ Result<Curl> load_curl() {
 #undef BRAID_CURL_FIND
   if (!is_complete) return Error(ErrorCode::unsupported, "the installed version is too old");
   if (curl.global_init(CURL_GLOBAL_DEFAULT) != CURLE_OK) return curl_setup_failed();
+  const curl_version_info_data& build = *curl.version_info(CURLVERSION_NOW);
+  if (build.age >= CURLVERSION_SEVENTH) curl.ca_file = relocated_authorities(build.cainfo);
   return curl;
 }
 
@@ -166,7 +170,8 @@ class HttpTransfer final : public HttpStream {
         !(set(CURLOPT_UNIX_SOCKET_PATH, request_.socket_path.c_str()) && set(CURLOPT_PROXY, "")))
       return false;
     if (request_.is_direct && !set(CURLOPT_PROXY, "")) return false;
-    if (!request_.ca_file.empty() && !set(CURLOPT_CAINFO, request_.ca_file.c_str())) return false;
+    const char* const ca_file = request_.ca_file.empty() ? curl_.ca_file : request_.ca_file.c_str();
+    if (ca_file != nullptr && !set(CURLOPT_CAINFO, ca_file)) return false;
     return set(CURLOPT_URL, request_.url.c_str()) && set(CURLOPT_PROTOCOLS_STR, "http,https") &&
            set(CURLOPT_FOLLOWLOCATION, 0L) && set(CURLOPT_NOSIGNAL, 1L) &&
            set(CURLOPT_TIMEOUT_MS, CurlLong{request_.timeout_ms}) &&

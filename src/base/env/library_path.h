@@ -4,6 +4,7 @@
 #pragma once
 
 #include <cstdlib>
+#include <dlfcn.h>
 #include <filesystem>
 #include <initializer_list>
 #include <string>
@@ -24,6 +25,26 @@ inline std::string find_library(const char* variable,
     if (path.is_absolute() && std::filesystem::exists(path, ignored)) break;
   }
   return path;
+}
+
+/// Loads the wheel's copy of a system library (tools/repair_wheel), or else the system's. The copy
+/// has its own name, so that other modules of a Python process do not get it.
+inline void* open_system_library(const std::string& name) {
+  void* const copy = ::dlopen(("braid-" + name).c_str(), RTLD_LAZY | RTLD_LOCAL);
+  return copy != nullptr ? copy : ::dlopen(name.c_str(), RTLD_LAZY | RTLD_LOCAL);
+}
+
+/// A bundled TLS library expects the certificate authorities at `built_in`, a path of the system
+/// that built it. Returns this system's file if that path is missing, and otherwise null.
+inline const char* relocated_authorities(const char* built_in) {
+  std::error_code ignored;
+  if (built_in == nullptr || std::filesystem::exists(built_in, ignored)) return nullptr;
+  for (const char* path :
+       {"/etc/ssl/certs/ca-certificates.crt", "/etc/pki/ca-trust/extracted/pem/tls-ca-bundle.pem",
+        "/etc/ssl/ca-bundle.pem", "/etc/ssl/cert.pem"}) {
+    if (std::filesystem::exists(path, ignored)) return path;
+  }
+  return nullptr;
 }
 
 }  // namespace braid::env

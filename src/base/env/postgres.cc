@@ -17,6 +17,7 @@
 #include <fmt/core.h>
 #include <libpq-fe.h>
 
+#include "base/env/library_path.h"
 #include "base/env/real.h"
 #include "base/util/coding.h"
 #include "base/util/hash.h"
@@ -50,7 +51,7 @@ Result<Libpq> load_libpq() {
   const Error missing =
       Error(ErrorCode::unsupported, "PostgreSQL storage needs libpq, which could not be loaded")
           .with("remedy", "install libpq (Debian: libpq5)");
-  void* const library = ::dlopen("libpq.so.5", RTLD_LAZY | RTLD_LOCAL);  // never unloaded
+  void* const library = open_system_library("libpq.so.5");  // never unloaded
   // NOLINTNEXTLINE(concurrency-mt-unsafe): the message is thread-local
   if (library == nullptr) return missing.with("cause", ::dlerror());
   bool is_complete = true;

@@ -13,6 +13,9 @@
 #include <openssl/err.h>
 #include <openssl/ssl.h>
 
+#include "base/env/library_path.h"
+#include "base/env/terminal.h"
+
 namespace braid::net {
 namespace {
 
@@ -56,9 +59,12 @@ Result<TlsContext> load_tls(const std::string& certificate_file, const std::stri
 Result<TlsContext> load_client_tls(const std::string& authorities_file) {
   TlsContext context(SSL_CTX_new(TLS_client_method()), SSL_CTX_free);
   SSL_CTX* const tls = context.get();
-  if (tls == nullptr ||
-      (authorities_file.empty() ? SSL_CTX_set_default_verify_paths(tls)
-                                : SSL_CTX_load_verify_file(tls, authorities_file.c_str())) != 1) {
+  const char* file = authorities_file.empty() ? nullptr : authorities_file.c_str();
+  if (file == nullptr && !env::environment_variable(X509_get_default_cert_file_env()) &&
+      !env::environment_variable(X509_get_default_cert_dir_env()))
+    file = env::relocated_authorities(X509_get_default_cert_area());
+  if (tls == nullptr || (file == nullptr ? SSL_CTX_set_default_verify_paths(tls)
+                                         : SSL_CTX_load_verify_file(tls, file)) != 1) {
     return Error(ErrorCode::unavailable,
                  "cannot load the certificate authorities; check BRAID_CA_FILE");
   }
