@@ -9,6 +9,8 @@ braid_require_package(PkgConfig pkg-config)
 braid_require_module(curl libcurl>=7.85 libcurl4-openssl-dev)  # headers only: it is loaded at run time
 braid_require_module(libpq libpq libpq-dev)  # headers only: it is loaded at run time
 braid_require_module(expat expat libexpat1-dev)
+braid_require_module(sqlite sqlite3>=3.37 libsqlite3-dev)
+braid_require_module(zip libzip libzip-dev)
 braid_require_module(xxhash libxxhash libxxhash-dev)
 braid_require_module(re2 re2 libre2-dev)
 braid_require_module(simdjson simdjson libsimdjson-dev)

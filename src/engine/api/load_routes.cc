@@ -15,9 +15,11 @@ namespace braid::api {
 namespace {
 
 shape::Fields file_option_fields() {
-  using shape::choice, shape::flag, shape::list, shape::text;
+  using shape::choice, shape::flag, shape::integer, shape::list, shape::text;
   return {text("type", "The node or edge type of all rows"),
-          choice("format", {"detect", "json", "csv", "parquet", "arrow"},
+          choice("format",
+                 {"detect", "json", "csv", "parquet", "arrow", "graphml", "gexf", "gml", "mtx",
+                  "sqlite", "xlsx"},
                  "Detected from the content by default"),
           text("from_column", "The column with an edge's source"),
           text("to_column", "The column with an edge's target"),
@@ -37,7 +39,13 @@ shape::Fields file_option_fields() {
           choice("decimal_mark", {".", ","}),
           choice("date_order", {"detect", "dmy", "mdy"}),
           flag("truncate_times", "Drop the part of a time that its property cannot hold"),
-          choice("time_unit", {"default", "days", "s", "ms", "us", "ns", "digits"})};
+          choice("time_unit", {"default", "days", "s", "ms", "us", "ns", "digits"}),
+          text("table", "The table of a database, the sheet of a workbook, or nodes or edges"),
+          flag("foreign_key", "Read only the endpoints, and skip rows with a null endpoint"),
+          flag("skip_dangling", "With foreign_key, skip rows whose endpoint does not exist"),
+          flag("quotes", "Whether double quotes enclose CSV fields"),
+          integer("skip_lines", "The number of lines or rows above the header"),
+          choice("spaces", {"trim", "keep"}, "For spaces around an unquoted CSV field")};
 }
 
 Result<InputOptions> file_options(const Call& call) {
@@ -45,7 +53,8 @@ Result<InputOptions> file_options(const Call& call) {
   for (const shape::Field& field : file_option_fields()) {
     std::string_view name = field.name;
     std::vector<std::string> values = call.texts(name);
-    if (call.flag(name)) values = {""};
+    if (call.flag(name) && name != "quotes") values = {""};
+    if (const auto number = call.integer(name)) values = {std::to_string(*number)};
     if (name == "format") name = "input_format";
     if (name == "skip") name = "skip_column";
     for (const std::string& value : values) {
@@ -58,6 +67,7 @@ Result<InputOptions> file_options(const Call& call) {
     }
   }
   if (call.field("header") != nullptr) input.csv.has_header = call.flag("header");
+  if (call.field("quotes") != nullptr) input.csv.has_quotes = call.flag("quotes");
   input.csv.columns = call.texts("columns");  // a name may contain a comma
   return input;
 }
@@ -73,14 +83,19 @@ Result<LoadOptions> load_options(Call& call, LoadNotes& notes) {
   BRAID_ASSIGN(WriteOptions common, call.write_options());
   LoadOptions options{std::move(common)};
   options.mode = ops::enum_named<LoadMode>(ops::kLoadModeNames, call.text("mode", "merge"));
+  if (call.staging()) options.branch = call.text("branch", call.staging()->branch);
   options.from = call.text("from");
   options.dry_run = call.flag("dry_run");
   options.skip_bad_rows = call.flag("skip_bad_rows");
   options.warn = [&notes](const LoadWarning& warning) {
-    notes.warnings.emplace_back(json::object({{"kind", warning.kind},
-                                              {"message", warning.message},
-                                              {"line", warning.line},
-                                              {"column", warning.column}}));
+    Value::Object entry = json::object({{"kind", warning.kind},
+                                        {"message", warning.message},
+                                        {"line", warning.line},
+                                        {"column", warning.column}});
+    // The table of a file that has several, or the name that the request gave.
+    if (warning.file != "<body>" && warning.file != "<data>" && !warning.file.empty())
+      json::set(entry, "file", warning.file);
+    notes.warnings.emplace_back(std::move(entry));
   };
   options.bad_row = [&notes](const BadRow& row) -> Status {
     if (++notes.bad_row_count > kBadRowsReported) return Unit{};
@@ -116,7 +131,7 @@ Status run_load(Call& call, const LoadSource& source, InputOptions input) {
   const bool is_new_branch = !options.from.empty() && !options.dry_run &&
                              call.is_allowed({Action::kRead, options.branch}) &&
                              !call.graph().read(options.branch);
-  const Result<Receipt> receipt = call.graph().load({source.with(std::move(input))}, options);
+  const Result<Receipt> receipt = call.load(call.graph(), {source.with(std::move(input))}, options);
   if (!receipt) {
     if (notes.bad_rows.empty()) return receipt.error();
     return call.reply_error(receipt.error(), json::object({{"bad_rows", notes.bad_rows}}));
@@ -149,7 +164,9 @@ Status handle_load_file(Call& call) {
   if (input.format == InputFormat::kDetect && media != nullptr &&
       bare_media_type(*media) == kCsvMedia)
     input.format = InputFormat::kCsv;
-  return run_load(call, call.body(), std::move(input));
+  LoadSource body = call.body();
+  body.name = call.text("name", body.name);
+  return run_load(call, body, std::move(input));
 }
 
 }  // namespace
@@ -199,11 +216,17 @@ void add_load_routes(Routes& routes) {
 
   route.name = "load_file";
   route.path = "/graphs/{graph}/load/file";
-  route.summary = "Load a CSV, JSON, Parquet or Arrow file as one commit";
+  route.summary = "Load a table, a graph file, a database or a workbook as one commit";
   route.request = join(common, file_option_fields());
+  route.request.push_back(
+      text("name", "The name of the file, which can give the type of its rows"));
   for (const std::string_view media :
        {kBytesMedia, kCsvMedia, kJsonMedia, kParquetMedia, kArrowMedia, kArrowStreamMedia})
     route.request_types.emplace_back(media);
+  route.request_types.insert(route.request_types.end(),
+                             {"application/xml", "application/graphml+xml", "application/gexf+xml",
+                              "application/vnd.sqlite3",
+                              "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet"});
   route.handle = handle_load_file;
   routes.push_back(std::move(route));
 }

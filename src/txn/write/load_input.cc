@@ -144,9 +144,6 @@ class SourceReader {
 
   /// Returns the digest of the source's bytes.
   Result<base::Digest> read(std::size_t index, LoadSource source) {
-    index_ = index;
-    name_ = source.name;
-    target_.rows.begin_file(name_);
     // The next process to open the graph waits for this load, and its input may be long.
     source.read = [this, next = std::move(source.read)](char* out,
                                                         std::size_t size) -> Result<std::size_t> {
@@ -154,12 +151,9 @@ class SourceReader {
       return next(out, size);
     };
     BRAID_ASSIGN(tabular::Input input, guarded_input(std::move(source)));
-    const InputOptions options = input.options;
-    if (options.create_nodes) {
-      if (target_.options.mode != LoadMode::kAppend && target_.options.mode != LoadMode::kMerge)
-        return Error(ErrorCode::bad_request, "--create-nodes requires --mode append or merge");
-      creating_nodes_[index] = options;
-    }
+    const LoadMode mode = target_.options.mode;
+    if (input.options.create_nodes && mode != LoadMode::kAppend && mode != LoadMode::kMerge)
+      return Error(ErrorCode::bad_request, "--create-nodes requires --mode append or merge");
     const env::Clock& clock = target_.env.clock;
     base::Budget decoder(clock, base::request_limits(clock, target_.options.caller.get()));
     load::count_decoder_memory(input.bytes, [&](std::uint64_t size) { return decoder.hold(size); });
@@ -168,19 +162,27 @@ class SourceReader {
     input.record_bytes_max = record_bytes_max();
     input.elements_max = elements_max();
     input.memory_bytes = target_.options.memory_bytes / kReaderParts;
+    input.poll = [this]() -> Status {
+      BRAID_TRY(target_.check_open());
+      return target_.progress.poll();
+    };
+    input.count_chunk_bytes = [this](std::uint64_t size) { chunk_bytes_ += size; };
     BRAID_TRY(mapper_.begin(input));
     load::Warnings warnings;
-    BRAID_ASSIGN(tabular::OpenedInput opened, opener_.open(std::move(input), warnings));
-    BRAID_TRY(warn(warnings));
-    if (opened.table != nullptr) {
-      depends_on_paths_ =
-          depends_on_paths_ || options.type.empty() || !tabular::partitions_of(name_).empty();
-      BRAID_TRY(read_table(*opened.table, bytes));
-      if (mapper_.has_implied_label()) with_implied_label_.insert(index);
-    } else {
-      BRAID_TRY(read_records(std::move(opened.records), options));
-    }
-    BRAID_TRY(warn(warnings));
+    const auto visit = [&](tabular::InputTable& each) -> Status {
+      BRAID_TRY(begin_table(index, each, input));
+      BRAID_TRY(warn(warnings));
+      if (each.table != nullptr) {
+        depends_on_paths_ = depends_on_paths_ || input.options.type.empty() ||
+                            !tabular::partitions_of(input.name).empty();
+        BRAID_TRY(read_table(*each.table, bytes, input.options));
+        if (mapper_.has_implied_label()) with_implied_label_.insert(index_);
+      } else {
+        BRAID_TRY(read_records(std::move(each.records), input.options));
+      }
+      return warn(warnings);
+    };
+    BRAID_TRY(opener_.for_each_table(input, warnings, visit));
     return bytes.finish();
   }
 
@@ -197,6 +199,20 @@ class SourceReader {
   bool depends_on_paths() const { return depends_on_paths_; }
 
  private:
+  Status begin_table(std::size_t source, const tabular::InputTable& table,
+                     const tabular::Input& input) {
+    name_ = table.name;
+    warning_scope_ = table.info != nullptr ? name_ : "";
+    target_.rows.begin_file(name_);
+    target_.bad_rows.begin_file(source);
+    index_ = target_.rows.current_file();
+    if (input.options.create_nodes) creating_nodes_[index_] = input.options;
+    if (table.info == nullptr) return Unit{};
+    tabular::Input renamed = input;
+    renamed.name = name_;
+    return mapper_.begin(renamed);
+  }
+
   std::uint64_t elements_max() const {
     return target_.options.memory_bytes / load::kElementPeakBytes;
   }
@@ -236,15 +252,21 @@ class SourceReader {
     }
   }
 
-  Status read_table(tabular::TableSource& table, const HashedBytes& bytes) {
+  Status read_table(tabular::TableSource& table, const HashedBytes& bytes,
+                    const InputOptions& options) {
+    ForeignKeys& foreign_keys = target_.bad_rows.foreign_keys();
+    const std::size_t file = target_.rows.current_file();
+    foreign_keys.add_table(file, name_, options);
     const auto take = [&](DecodedRows decoded) -> Status {
       BRAID_TRY(target_.check_open());
       target_.bad_rows.set_header(index_, table.header());
       for (const tabular::BadNode& node : decoded.bad_nodes)
         BRAID_TRY(target_.bad_rows.add_node(node));
-      for (BadRow& row : decoded.bad) {
+      for (DanglingKey& key : decoded.invalid_keys)
+        BRAID_TRY(foreign_keys.add_invalid_key(file, std::move(key)));
+      for (auto& [row, place] : decoded.bad) {
         row.source = index_;
-        BRAID_TRY(target_.bad_rows.add(std::move(row)));
+        BRAID_TRY(target_.bad_rows.add_once(std::move(row), file, place));
       }
       BRAID_TRY(warn(decoded.warnings));
       return add(std::move(decoded.blocks));
@@ -252,7 +274,7 @@ class SourceReader {
     return decode_table(
         table, mapper_,
         {target_.crew, target_.options.skip_bad_rows, target_.options.memory_bytes / kWindowParts,
-         [&bytes] { return bytes.size_bytes(); }, take});
+         [&] { return bytes.size_bytes() + chunk_bytes_; }, take, options.skip_dangling});
   }
 
   Status add(std::vector<load::RowBlock> blocks) {
@@ -277,7 +299,7 @@ class SourceReader {
   }
 
   Status warn(LoadWarning warning) {
-    if (!target_.options.warn || !reported_.add(warning)) return Unit{};
+    if (!target_.options.warn || !reported_[warning_scope_].add(warning)) return Unit{};
     if (warning.file.empty()) warning.file = name_;
     return call_out("warn", [&]() -> Status {
       target_.options.warn(warning);
@@ -288,12 +310,16 @@ class SourceReader {
   const LoadTarget& target_;
   tabular::InputOpener opener_;
   tabular::RowMapper mapper_;
-  load::Warnings reported_;
+  /// Plain files share a scope, as they often hold parts of one table. A table of a set has its
+  /// own.
+  std::map<std::string, load::Warnings> reported_;
+  std::string warning_scope_;
+  std::uint64_t chunk_bytes_ = 0;
   bool depends_on_paths_ = false;
-  /// By the index of the source.
+  /// By LoadRows::file_of(). Each table of a source counts as a file.
   std::map<std::size_t, InputOptions> creating_nodes_;
   std::set<std::size_t> with_implied_label_;
-  /// The current source.
+  /// The current table.
   std::size_t index_ = 0;
   std::string name_;
 };
@@ -338,7 +364,7 @@ Result<base::Digest> read_sources(std::vector<LoadSource> sources, const LoadTar
     request.add_content(content);
   }
   BRAID_TRY(reader.finish());
-  return request.digest(reader.depends_on_paths());
+  return request.digest(target.counts_file_names || reader.depends_on_paths());
 }
 
 }  // namespace braid::write

@@ -29,6 +29,7 @@ class ProgressTeller {
       : told_(std::move(told)), budget_(budget) {}
   Status read_bytes(std::uint64_t size) BRAID_EXCLUDES(mutex_);
   Status parsed_rows(std::uint64_t count) BRAID_EXCLUDES(mutex_);
+  Status poll() const { return budget_.poll(); }
 
  private:
   Status tell() const BRAID_REQUIRES(mutex_);
@@ -61,6 +62,8 @@ struct LoadTarget {
   std::function<Status()> check_open;
   /// The branch before the load.
   std::function<table::Image()> image;
+  /// The digest includes the names of the files even if the rows do not depend on them.
+  bool counts_file_names = false;
 };
 
 /// Reads the sources to their ends, with only a few MiB of their text in memory, and adds their

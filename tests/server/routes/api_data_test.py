@@ -4,6 +4,7 @@
 import gzip
 import hashlib
 import http.client
+import sqlite3
 import unittest
 
 from api_case import NDJSON, ApiCase, cypher, gq, jsonl, records, url
@@ -111,6 +112,20 @@ pq.write_table(pa.table({"name": ["Zed"]}), "new")""", self.folder)
         self.assertEqual(sums.split(), ["4501500"] * 3)
         self.post("load/file?type=Person", (self.folder / "new").read_bytes(), headers=BYTES)
         self.assertEqual(self.rows(NAMES)[-1], ("Zed",))
+
+    def test_a_database_is_loaded_by_table(self):
+        database = sqlite3.connect(":memory:")
+        self.addCleanup(database.close)
+        database.executescript("CREATE TABLE people AS SELECT 'Zed' name; CREATE TABLE other(a)")
+        self.post("load/file?type=Person", database.serialize(), headers=BYTES, status=400)
+        self.post("load/file?table=people&format=sqlite", database.serialize(),
+                  headers={"Content-Type": "application/vnd.sqlite3"})
+        self.assertEqual(self.rows(NAMES)[-1], ("Zed",))
+
+    def test_a_file_load_takes_a_name_and_a_layout(self):
+        path = url("load/file", name="people.csv", skip_lines=1, quotes="false", spaces="keep")
+        self.post(path, b'name,city\nname,age\n"Al ,7\n', headers=BYTES)
+        self.assertEqual(self.rows(NAMES)[0], ('"Al ',))
 
     def test_a_file_load_reports_or_skips_bad_rows(self):
         body = gzip.compress("\ufeffwho;age\r\nZoë;7\r\nYan;old\r\n".encode())

@@ -6,15 +6,24 @@
 #include <string_view>
 #include <utility>
 
+#include "base/env/real.h"
 #include "formats/input/ascii.h"
 #include "formats/input/decompress.h"
 #include "formats/input/tabular/arrow/arrow_source.h"
 #include "formats/input/tabular/csv/csv_source.h"
+#include "formats/input/tabular/csv/edge_list.h"
 #include "formats/input/tabular/encoding.h"
+#include "formats/input/tabular/graph/graph_file.h"
 #include "formats/input/tabular/json/json_source.h"
 #include "formats/input/tabular/lookahead.h"
+#include "formats/input/tabular/mapping/cells.h"
 #include "formats/input/tabular/parquet/parquet_source.h"
 #include "formats/input/tabular/partitions.h"
+#include "formats/input/tabular/row_ids.h"
+#include "formats/input/tabular/sqlite/journals.h"
+#include "formats/input/tabular/sqlite/sqlite_source.h"
+#include "formats/input/tabular/table_choice.h"
+#include "formats/input/tabular/xlsx/xlsx_source.h"
 
 namespace braid::tabular {
 namespace {
@@ -29,7 +38,28 @@ InputFormat format_by_suffix(std::string_view name) {
   if (is_one_of(suffix(), {".csv", ".tsv", ".tab", ".psv"})) return InputFormat::kCsv;
   if (is_one_of(suffix(), {".parquet", ".pq"})) return InputFormat::kParquet;
   if (is_one_of(suffix(), {".arrow", ".arrows", ".feather", ".ipc"})) return InputFormat::kArrow;
+  if (is_one_of(suffix(), {".graphml", ".graphmlz"})) return InputFormat::kGraphMl;
+  if (is_one_of(suffix(), {".gexf"})) return InputFormat::kGexf;
+  if (is_one_of(suffix(), {".gml"})) return InputFormat::kGml;
+  if (is_one_of(suffix(), {".mtx"})) return InputFormat::kMatrixMarket;
+  if (is_one_of(suffix(), {".db", ".sqlite", ".sqlite3"})) return InputFormat::kSqlite;
+  if (is_one_of(suffix(), {".xlsx", ".xlsm"})) return InputFormat::kXlsx;
   return InputFormat::kDetect;
+}
+
+bool is_graph_format(InputFormat format) {
+  return format == InputFormat::kGraphMl || format == InputFormat::kGexf ||
+         format == InputFormat::kGml || format == InputFormat::kMatrixMarket;
+}
+
+bool is_binary_format(InputFormat format) {
+  return format == InputFormat::kParquet || format == InputFormat::kArrow ||
+         format == InputFormat::kSqlite || format == InputFormat::kXlsx;
+}
+
+Result<bool> is_sqlite_file(Lookahead& head) {
+  if (head.text().starts_with("SQLite")) BRAID_TRY(head.fill(sqlite::kMagic.size()));
+  return head.text().starts_with(sqlite::kMagic);
 }
 
 bool has_binary_byte(std::string_view text) {
@@ -41,6 +71,7 @@ bool has_binary_byte(std::string_view text) {
 
 InputFormat format_by_magic(std::string_view head) {
   if (head.starts_with("\xFF\xFF\xFF\xFF")) return InputFormat::kArrow;
+  if (head.starts_with("PK\x03\x04")) return InputFormat::kXlsx;
   if (!has_binary_byte(head.substr(0, kMagicBytes))) return InputFormat::kDetect;
   if (head.starts_with("PAR1")) return InputFormat::kParquet;
   return head.starts_with("ARROW1") ? InputFormat::kArrow : InputFormat::kDetect;
@@ -53,16 +84,14 @@ Status refuse_foreign_format(std::string_view head, const std::string& file) {
     const char* remedy;
   };
   constexpr Foreign kForeign[] = {
-      {"PK\x03\x04", "a zip archive or a spreadsheet (xlsx, ods)",
-       "unzip the archive, or save each sheet as CSV"},
-      {"\xD0\xCF\x11\xE0", "an Excel workbook", "save each sheet as CSV"},
+      {"\xD0\xCF\x11\xE0", "an Excel workbook in the xls format, or with a password",
+       "save it as xlsx, without a password"},
       {"7z\xBC\xAF", "a 7z archive", "extract its files"},
       {"Rar!\x1A", "a RAR archive", "extract its files"},
       {"\x04\x22\x4D\x18", "compressed with LZ4", "decompress it with lz4 -d"},
-      {"SQLite for", "an SQLite database", "export each table with sqlite3 -csv -header"},
       {"Obj\x01", "an Avro file", "convert it to Parquet"},
       {"%PDF-", "a PDF document", "export the data as CSV"},
-      {"<?xml", "XML", "convert it to CSV or JSON"},
+      {"<?xml", "XML, but neither GraphML nor GEXF", "convert it to CSV or JSON"},
       {"<!DOCTYPE", "a web page", "download the raw data file"},
       {"<!doctype", "a web page", "download the raw data file"},
   };
@@ -90,47 +119,40 @@ Result<std::string> first_marks(Lookahead& head) {
   }
 }
 
-/// Whether the first row is an edge with a space between its endpoints, as NetworkX writes it.
-bool is_spaced_edge_list(std::string_view text, const Input& input) {
-  while (text.starts_with('#') && text.find('\n') != std::string_view::npos)
-    text.remove_prefix(text.find('\n') + 1);
-  const std::string_view line = text.substr(0, text.find_first_of("\r\n"));
-  const std::size_t space = line.find(' ');
-  if (space == std::string_view::npos || text.find_first_of(",;\t|") != std::string_view::npos)
-    return false;
-  if (input.name.find(".edgelist") != std::string::npos || input.options.create_nodes ||
-      std::ranges::count(input.known_columns(), "dst") > 0)
-    return true;
-  const std::string_view rest = line.substr(space + 1);
-  return input.known_columns().empty() && load::ascii::is_digits(line.substr(0, space)) &&
-         load::ascii::is_digits(rest.substr(0, rest.find(' ')));
-}
-
-/// Also sets the delimiter if it is a space.
-Result<InputFormat> format_of_text(Lookahead& head, Input& input) {
+Result<InputFormat> format_of_text(Lookahead& head, const Input& input) {
   constexpr std::size_t kExaminedBytes = 4'096;
+  constexpr std::size_t kGraphHeadBytes = 65'536;
   // JSON is recognised under any name.
   BRAID_ASSIGN(const std::string marks, first_marks(head));
+  const InputFormat named = format_by_suffix(input.name);
+  const bool is_named_database = named == InputFormat::kSqlite || named == InputFormat::kXlsx;
+  if (marks.empty() && (is_named_database || is_graph_format(named))) return named;
   if (load::ascii::is_one_of(marks, {"", "{", "[", "{\"", "{}", "[{", "[]"}))
     return InputFormat::kJson;
   const CsvOptions& layout = input.options.csv;
-  if (layout.delimiter != 0 || layout.skip_lines.has_value()) return InputFormat::kCsv;
-  const InputFormat named = format_by_suffix(input.name);
-  if (named != InputFormat::kDetect && named != InputFormat::kCsv) return named;
-  BRAID_TRY(head.fill(kExaminedBytes));
+  const bool has_layout = layout.delimiter != 0 || layout.skip_lines.has_value();
+  if (!has_layout || marks[0] == '<') {
+    BRAID_TRY(head.fill(kGraphHeadBytes));
+    const InputFormat graph = graph_format_of(head.text().substr(0, kGraphHeadBytes));
+    if (graph != InputFormat::kDetect) return graph;
+    if (is_graph_format(named)) return named;
+    BRAID_TRY(refuse_foreign_format(head.text(), input.name));
+  }
+  if (has_layout) return InputFormat::kCsv;
+  if (named != InputFormat::kDetect && named != InputFormat::kCsv && !is_named_database)
+    return named;
   const std::string_view text = head.text().substr(0, kExaminedBytes);
   if (has_binary_byte(text.substr(0, text.find_first_of("\r\n", 1))) ||
       text.starts_with("\x89PNG")) {
+    if (is_named_database) return named;
     return Error(ErrorCode::parse_error,
-                 "cannot load this file: it is binary, but neither Parquet nor Arrow")
+                 "cannot load this file: it is binary, but not Parquet, Arrow, SQLite or xlsx")
         .with("file", input.name)
         .with("remedy",
               "extract an archive such as tar first; for text, pass --encoding or --delimiter");
   }
-  if (marks[0] != '{' && marks[0] != '[' && is_spaced_edge_list(text, input)) {
-    input.options.csv.delimiter = ' ';
+  if (marks[0] != '{' && marks[0] != '[' && csv::find_edge_list(text, input))
     return InputFormat::kCsv;
-  }
   if (named == InputFormat::kCsv || layout.has_header.has_value() || !layout.columns.empty())
     return InputFormat::kCsv;
   if (marks[0] == '{' || marks[0] == '[' || text.find("\n{\"") != std::string_view::npos)
@@ -151,14 +173,16 @@ Result<InputFormat> format_of_text(Lookahead& head, Input& input) {
 Result<InputFormat> detect_and_decode(Input& input, load::Warnings& warnings) {
   Lookahead head(std::move(input.bytes));
   BRAID_TRY(head.fill(kMagicBytes));
+  BRAID_ASSIGN(const bool is_sqlite, is_sqlite_file(head));
   InputFormat format = input.options.format;
-  if (format == InputFormat::kDetect) format = format_by_magic(head.text());
-  if (format == InputFormat::kDetect) BRAID_TRY(refuse_foreign_format(head.text(), input.name));
+  if (format == InputFormat::kDetect)
+    format = is_sqlite ? InputFormat::kSqlite : format_by_magic(head.text());
+  if (format == InputFormat::kDetect && !head.text().starts_with('<'))
+    BRAID_TRY(refuse_foreign_format(head.text(), input.name));
   std::string encoding(wide_encoding_of(head.text()));
   if (encoding.empty())
     encoding = head.text().starts_with(kUtf8Bom) ? "UTF-8" : input.options.csv.encoding;
-  const bool is_text = format != InputFormat::kParquet && format != InputFormat::kArrow;
-  if (is_text && !load::ascii::is_one_of(encoding, {"", "utf-8", "utf8"})) {
+  if (!is_binary_format(format) && !load::ascii::is_one_of(encoding, {"", "utf-8", "utf8"})) {
     BRAID_ASSIGN(load::ByteSource text,
                  transcoded(std::move(head).into_source(), encoding, input.name));
     head = Lookahead(std::move(text));
@@ -168,9 +192,18 @@ Result<InputFormat> detect_and_decode(Input& input, load::Warnings& warnings) {
     BRAID_ASSIGN(format, format_of_text(head, input));
   }
   input.bytes = std::move(head).into_source();
+  if (is_graph_format(format) && !encoding.empty()) input.options.csv.encoding = "UTF-8";
   if (format == InputFormat::kCsv && encoding.empty())
     input.bytes = utf8_or_windows_1252(std::move(input.bytes), input.name, warnings);
   return format;
+}
+
+/// Names the file in an error about its content. Other errors, such as the caller's, pass.
+Error in_input(const Error& error, const std::string& file) {
+  const ErrorCode code = error.code();
+  const bool is_about_content = code == ErrorCode::parse_error || code == ErrorCode::bad_request ||
+                                code == ErrorCode::unsupported || code == ErrorCode::resource_limit;
+  return is_about_content ? naming_file(error, file) : error;
 }
 
 }  // namespace
@@ -178,6 +211,10 @@ Result<InputFormat> detect_and_decode(Input& input, load::Warnings& warnings) {
 Result<Input> input_of(LoadSource source) {
   Lookahead head(std::move(source.read));
   BRAID_TRY(head.fill(kMagicBytes));
+  // Here, so that a retry is not answered from the digest of an incomplete file.
+  BRAID_ASSIGN(const bool is_sqlite, is_sqlite_file(head));
+  if (is_sqlite && !source.path.empty())
+    BRAID_TRY(sqlite::check_journals(env::real_env().files, source.path));
   std::optional<load::Compression> compression = load::compression_by_magic(head.text());
   if (!compression) compression = load::compression_of(source.name);
   Input input{.name = std::move(source.name), .bytes = std::move(head).into_source()};
@@ -193,10 +230,11 @@ Result<Input> input_of(LoadSource source) {
 Status decode_text(Input& input, load::Warnings& warnings) {
   input.options.csv.skip_lines = 0;  // so that neither the name nor the delimiter is examined
   BRAID_ASSIGN(const InputFormat format, detect_and_decode(input, warnings));
-  if (format != InputFormat::kParquet && format != InputFormat::kArrow) return Unit{};
-  return Error(ErrorCode::parse_error, "the file is Parquet or Arrow, not text")
+  if (!is_binary_format(format) && !is_graph_format(format)) return Unit{};
+  return Error(ErrorCode::parse_error,
+               "the file is Parquet, Arrow, SQLite, XML or a zip archive, not plain text")
       .with("file", input.name)
-      .with("remedy", "read it with braid load");
+      .with("remedy", "read it with braid load, or unzip an archive");
 }
 
 void InputOpener::announce(std::span<const LoadSource> sources) {
@@ -230,10 +268,11 @@ Status InputOpener::read_later_header(const Input& input) {
   return Unit{};
 }
 
-Result<OpenedInput> InputOpener::open(Input input, load::Warnings& warnings) {
+Result<OpenedInput> InputOpener::open_reader(Input input, load::Warnings& warnings) {
   BRAID_ASSIGN(const InputFormat format, detect_and_decode(input, warnings));
   const std::vector<Partition> partitions = partitions_of(input.name);
   const ValueOptions values = input.options.values;
+  const bool names_table = !input.options.table.empty();
   OpenedInput opened;
   if (format == InputFormat::kJson) {
     BRAID_ASSIGN(opened, open_json(std::move(input), &warnings));
@@ -242,12 +281,63 @@ Result<OpenedInput> InputOpener::open(Input input, load::Warnings& warnings) {
     BRAID_ASSIGN(opened.table, csv::open_csv(std::move(input), series_, warnings));
   } else if (format == InputFormat::kParquet) {
     BRAID_ASSIGN(opened.table, open_parquet(env_, input));
-  } else {
+  } else if (format == InputFormat::kArrow) {
     BRAID_ASSIGN(opened.table, open_arrow(env_, input));
+  } else if (format == InputFormat::kSqlite) {
+    BRAID_ASSIGN(opened.tables, open_sqlite(env_, std::move(input), warnings));
+  } else if (format == InputFormat::kXlsx) {
+    BRAID_ASSIGN(opened.tables, open_xlsx(env_, std::move(input), warnings));
+  } else {
+    BRAID_ASSIGN(opened.tables, open_graph_file(env_, std::move(input), format, warnings));
+  }
+  if (names_table && opened.tables == nullptr) {
+    return Error(ErrorCode::bad_request,
+                 "--table applies to a database, a workbook or a graph file")
+        .with("remedy", "remove --table; --type names the type of the rows");
   }
   if (opened.table != nullptr && !partitions.empty())
     opened.table = with_partitions(std::move(opened.table), partitions, values);
   return opened;
+}
+
+Result<OpenedInput> InputOpener::open(Input input, load::Warnings& warnings) {
+  const std::string file = input.name;
+  const InputOptions options = input.options;
+  auto opened = open_reader(std::move(input), warnings);
+  if (!opened) return in_input(opened.error(), file);
+  if (opened->tables == nullptr) return opened;
+  auto table = open_only_table(std::move(opened->tables), options);
+  if (!table) return in_input(table.error(), file);
+  return OpenedInput{.table = *std::move(table)};
+}
+
+Status InputOpener::for_each_table(Input input, load::Warnings& warnings,
+                                   const std::function<Status(InputTable&)>& visit) {
+  const std::string file = input.name;
+  const InputOptions options = input.options;
+  const auto deliver = [&](InputTable each) {
+    if (each.table != nullptr) each.table = with_row_ids(std::move(each.table), each.name, options);
+    return visit(each);
+  };
+  auto opened = open_reader(std::move(input), warnings);
+  if (!opened) return in_input(opened.error(), file);
+  if (opened->tables == nullptr)
+    return deliver({file, nullptr, {}, std::move(opened->table), std::move(opened->records)});
+  TableSet& set = *opened->tables;
+  const auto chosen = choose_tables(set, options);
+  if (!chosen) return in_input(chosen.error(), file);
+  const std::vector<Partition> partitions = partitions_of(file);
+  for (const std::size_t index : *chosen) {
+    if (index != chosen->front()) warnings = {};
+    const TableInfo& info = set.tables()[index];
+    auto table = set.open(index);
+    if (!table) return in_input(table.error(), info.source_name);
+    InputTable each{info.source_name, &info, set.tables(), *std::move(table)};
+    if (!partitions.empty())
+      each.table = with_partitions(std::move(each.table), partitions, options.values);
+    BRAID_TRY(deliver(std::move(each)));
+  }
+  return Unit{};
 }
 
 }  // namespace braid::tabular

@@ -8,6 +8,7 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <span>
 #include <string>
 #include <vector>
@@ -38,6 +39,12 @@ struct Input {
   std::uint64_t memory_bytes = std::uint64_t{256} << 20U;
   /// Of the lists and objects of one row.
   std::uint64_t elements_max = UINT64_MAX;
+  /// Called during long work that does not read `bytes`. Its error ends the work.
+  std::function<Status()> poll = []() -> Status { return Unit{}; };
+  /// Told the size of each chunk that does not come from `bytes`, to limit reading ahead.
+  std::function<void(std::uint64_t)> count_chunk_bytes = [](std::uint64_t) {};
+  /// Of the graph that is being loaded. Not set during inference.
+  std::optional<bool> is_schemaless = {};
 };
 
 /// Reads the first bytes, to recognise compression whatever the name.
@@ -53,6 +60,18 @@ struct OpenedInput {
   std::unique_ptr<TableSet> tables = {};
 };
 
+/// One table of an input. Either `table` or `records` is set, as in OpenedInput.
+struct InputTable {
+  /// TableInfo::source_name, or the name of the input.
+  std::string name;
+  /// Null unless the file is a TableSet.
+  const TableInfo* info = nullptr;
+  /// The tables of that set, selected or not.
+  std::span<const TableInfo> all = {};
+  std::unique_ptr<TableSource> table = {};
+  load::ByteSource records = {};
+};
+
 /// Opens the inputs of one load in order. A CSV file without a header can continue the one before.
 class InputOpener {
  public:
@@ -60,10 +79,16 @@ class InputOpener {
   /// Optional. With all sources announced, a CSV file can also take the header of a later file: a
   /// shell may sort `a_1.csv` before `a.csv` or `a_header.csv`.
   void announce(std::span<const LoadSource> sources);
-  /// `warnings` outlives the result, and may grow while it is read.
+  /// Visits each table that InputOptions::table selects; there is at least one. `warnings` may
+  /// grow while a table is read, and is cleared before the next one is opened.
+  Status for_each_table(Input input, load::Warnings& warnings,
+                        const std::function<Status(InputTable&)>& visit);
+  /// Opens an input that must have one table, so OpenedInput::tables is null. `warnings` outlives
+  /// the result, and may grow while it is read.
   Result<OpenedInput> open(Input input, load::Warnings& warnings);
 
  private:
+  Result<OpenedInput> open_reader(Input input, load::Warnings& warnings);
   Status read_later_header(const Input& input);
 
   env::Env& env_;

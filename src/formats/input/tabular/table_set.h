@@ -37,7 +37,7 @@ class TableSet {
   TableSet& operator=(const TableSet&) = delete;
   virtual ~TableSet() = default;
 
-  /// The tables that InputOptions::table selects, in the order in which to load them.
+  /// In the order in which to load them. The caller selects by InputOptions::table.
   virtual const std::vector<TableInfo>& tables() const = 0;
   /// Each table is opened at most once, in order, and is destroyed before the next is opened.
   virtual Result<std::unique_ptr<TableSource>> open(std::size_t index) = 0;

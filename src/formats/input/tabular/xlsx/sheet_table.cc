@@ -1,0 +1,211 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "formats/input/tabular/xlsx/sheet_table.h"
+
+#include <algorithm>
+#include <map>
+#include <utility>
+
+#include <fmt/core.h>
+
+#include "formats/input/tabular/mapping/cells.h"
+#include "formats/input/tabular/value_rows.h"
+#include "formats/input/tabular/xlsx/sheet_header.h"
+
+namespace braid::tabular::xlsx {
+namespace {
+
+constexpr std::size_t kSampleRows = 100;
+
+struct SheetShape {
+  SheetHeader header;
+  std::vector<CellRange> merged;
+  /// By the column of the sheet, for those with a name or a value.
+  std::map<std::uint32_t, ValueTally> tallies;
+};
+
+Result<SheetShape> survey_sheet(const SheetInput& in) {
+  const InputOptions& options = in.input.options;
+  BRAID_ASSIGN(auto xml, in.package.read(in.sheet.part));
+  SheetReader reader(std::move(xml), in.book, in.input);
+  SheetShape shape;
+  const auto tally = [&](const SheetRow& row) {
+    for (const SheetCell& cell : row.cells) {
+      ValueTally& column = shape.tallies[cell.column];
+      if (cell.has_value()) column.add(cell.value, row.number, options.values);
+    }
+  };
+  std::vector<SheetRow> sample;
+  std::uint64_t sample_bytes = 0;
+  for (SheetRow row;;) {
+    BRAID_ASSIGN(const bool has_row, reader.next(row));
+    if (!has_row) break;
+    if (row.number <= options.csv.skip_lines.value_or(0)) continue;
+    if (sample.size() < kSampleRows && sample_bytes <= in.input.memory_bytes / 4) {
+      sample_bytes += row.size_bytes;
+      sample.push_back(row);
+    } else {
+      tally(row);
+    }
+  }
+  if (sample.empty()) {
+    return Error(ErrorCode::bad_request, "--skip-lines skips all rows of the sheet")
+        .with("remedy", "skip fewer rows, or choose another sheet with --table");
+  }
+  shape.merged = reader.merged();
+  BRAID_ASSIGN(shape.header, find_sheet_header(sample, shape.merged, options.csv, in.warnings));
+  for (const SheetRow& row : sample) {
+    if (row.number > shape.header.last_row) tally(row);
+  }
+  for (const auto& [column, name] : shape.header.names) shape.tallies.try_emplace(column);
+  return shape;
+}
+
+/// The second pass, over the rows below the header.
+class DataRows {
+ public:
+  DataRows(const SheetInput& in, std::unique_ptr<XmlReader> xml, const SheetShape& shape,
+           const Columns& columns)
+      : in_(in), reader_(std::move(xml), in.book, in.input), header_row_(shape.header.last_row) {
+    for (const auto& [column, tally] : shape.tallies) {
+      const std::string& name = columns[slots_.size()].name;
+      slots_.push_back({column, name, is_unused_column(name, in.input.options)});
+    }
+    for (const CellRange& range : shape.merged) merged_[{range.top, range.left}] = range.bottom;
+  }
+
+  Result<bool> next(ValueRow& out) {
+    SheetRow row;
+    while (row.number <= header_row_) {
+      BRAID_ASSIGN(const bool has_row, reader_.next(row));
+      if (!has_row) return false;
+    }
+    check_row(row);
+    out.line = row.number;
+    out.values.resize(slots_.size());
+    auto cell = row.cells.begin();
+    for (std::size_t i = 0; i < slots_.size(); ++i) {
+      Slot& slot = slots_[i];
+      if (cell != row.cells.end() && cell->column == slot.column) {
+        hold(std::move(*cell++), row.number, slot);
+      } else if (row.number > slot.last_row) {
+        slot.cell = {};
+      } else if (const auto* const text = slot.cell.value.as<std::string>()) {
+        row.size_bytes += text->size();
+        BRAID_TRY(check_held_bytes(row.size_bytes, in_.input, "merged cells"));
+      }
+      if (slot.is_unused) continue;
+      if (slot.cell.flaw != SheetCell::Flaw::kNone) report_flaw(slot, row.number, out);
+      if (slot.cell.has_value() || out.fault) out.values[i] = slot.cell.value;
+    }
+    return true;
+  }
+
+ private:
+  struct Slot {
+    std::uint32_t column = 0;
+    std::string name;
+    bool is_unused = false;
+    /// The latest cell, and the last row that it covers.
+    SheetCell cell = {};
+    std::uint32_t last_row = 0;
+  };
+
+  void warn(const char* kind, std::uint32_t row, const std::string& column, std::string message) {
+    in_.warnings.add({kind, std::move(message), in_.source_name, row, column});
+  }
+
+  void check_row(const SheetRow& row) {
+    if (row.is_hidden)
+      warn("hidden_rows", row.number, "", "hidden and filtered rows were loaded like the others");
+    if (previous_row_ != 0 && row.sums > 0 && row.formulas > previous_formulas_) {
+      warn("total_row", row.number, "",
+           "a row with a sum was loaded as data; if it holds totals, delete it from the sheet");
+    } else if (previous_row_ != 0 && row.number > previous_row_ + 1) {
+      warn("rows_after_gap", row.number, "",
+           "rows below an empty row were loaded as data; move notes and other tables to sheets of "
+           "their own");
+    }
+    previous_row_ = row.number;
+    previous_formulas_ = row.formulas;
+  }
+
+  void hold(SheetCell cell, std::uint32_t row, Slot& slot) {
+    const auto range = merged_.find({row, slot.column});
+    slot.cell = std::move(cell);
+    slot.last_row = range == merged_.end() ? row : range->second;
+    if (range == merged_.end() || slot.is_unused) return;
+    warn("merged_cells", row, slot.name,
+         "the value of the merged cell " + cell_address(row, slot.column) +
+             " was loaded in each of its rows, and only in its first column");
+  }
+
+  void report_flaw(const Slot& slot, std::uint32_t row, ValueRow& out) {
+    using Flaw = SheetCell::Flaw;
+    const std::string cell = "cell " + cell_address(row, slot.column);
+    const std::string text = excerpt_of(shown_text(slot.cell));
+    const std::string recalculate = "recalculate the workbook in a spreadsheet program and save it";
+    const Flaw flaw = slot.cell.flaw;
+    if (flaw == Flaw::kError) {
+      if (std::ranges::count(in_.input.options.values.null_values, text) > 0) return;
+      warn(
+          "error_cells", row, slot.name,
+          fmt::format("{0} in {1} was read as null; pass --null '{0}' to accept this", text, cell));
+    } else if (flaw == Flaw::kRounded) {
+      warn("float_precision", row, slot.name,
+           fmt::format("a spreadsheet keeps 15 digits, so {} in {} may have been rounded; enter "
+                       "long codes as text",
+                       text, cell));
+    } else if (flaw == Flaw::kPlaceholder) {
+      warn("formula_results", row, slot.name,
+           "the formula in " + cell + " has the saved result 0, which some libraries write for " +
+               "every formula; " + recalculate);
+    } else if (!out.fault) {
+      const bool is_formula = flaw == Flaw::kUncomputed;
+      out.fault =
+          Error(ErrorCode::parse_error,
+                is_formula ? "the formula in " + cell + " has no saved result"
+                           : cell + " is not a valid value of its type or date format")
+              .with("file", in_.source_name)
+              .with("line", row)
+              .with("field", slot.name)
+              .with("value", text)
+              .with("remedy", (is_formula ? recalculate : "correct the cell or its format") +
+                                  ", or leave the column out with --skip-column");
+    }
+  }
+
+  SheetInput in_;
+  SheetReader reader_;
+  std::uint32_t header_row_;
+  std::vector<Slot> slots_;
+  /// The last row of each merged cell, by its first row and column.
+  std::map<std::pair<std::uint32_t, std::uint32_t>, std::uint32_t> merged_;
+  std::uint32_t previous_row_ = 0;
+  std::uint32_t previous_formulas_ = 0;
+};
+
+}  // namespace
+
+Result<std::unique_ptr<TableSource>> open_sheet(const SheetInput& in) {
+  const InputOptions& options = in.input.options;
+  BRAID_ASSIGN(SheetShape shape, survey_sheet(in));
+  const std::vector<std::string>& given = options.csv.columns;
+  if (!given.empty() && given.size() != shape.tallies.size()) {
+    return Error(ErrorCode::bad_request,
+                 fmt::format("--columns has {} names, but the sheet has {} columns", given.size(),
+                             shape.tallies.size()))
+        .with("remedy", "give one name for each column that is not empty");
+  }
+  Columns columns;
+  for (auto& [column, tally] : shape.tallies) {
+    const std::string& name = given.empty() ? shape.header.names[column] : given[columns.size()];
+    if (is_unused_column(name, options)) tally = {};
+    columns.push_back(tally.column(name, options.values, in.warnings));
+  }
+  BRAID_ASSIGN(auto xml, in.package.read(in.sheet.part));
+  const auto rows = std::make_shared<DataRows>(in, std::move(xml), shape, columns);
+  return source_of_rows(in.input, std::move(columns),
+                        [rows](ValueRow& row) { return rows->next(row); });
+}
+
+}  // namespace braid::tabular::xlsx
