@@ -35,6 +35,7 @@ braid::Result<std::string> rows_of(std::string_view bytes, std::size_t chunk_byt
   }
   if (bytes.size() % 2 == 0)
     input.known_columns = [] { return std::vector<std::string>{"a", "b"}; };
+  if (bytes.size() % 5 == 0) input.name = "a.edges";
   std::vector<tabular::csv::Series> series;
   if (bytes.size() % 3 == 0) series.push_back({"a.csv", "", ',', {"a", "b"}, "a,b"});
   BRAID_ASSIGN(const auto table,

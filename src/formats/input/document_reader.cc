@@ -21,8 +21,8 @@ class DocumentReader {
  public:
   using Problem = std::optional<ValueProblem>;
 
-  DocumentReader(JsonCursor& cursor, bool is_extended)
-      : cursor_(cursor), is_extended_(is_extended) {}
+  DocumentReader(JsonCursor& cursor, bool is_extended, const ValueContext* context)
+      : cursor_(cursor), is_extended_(is_extended), context_(context) {}
 
   Problem run(const JsonToken& token, Value& out) {
     if (Problem found = read(token, 0, out)) return found;
@@ -89,7 +89,8 @@ class DocumentReader {
         (parse_as<std::int64_t>(text, out) || parse_as<std::uint64_t>(text, out)))
       return std::nullopt;
     cursor_.seek(token.begin);
-    return read_value(cursor_, {.kind = columnar::ScalarKind::f64, .enum_values = {}}, out);
+    return read_value(cursor_, {.kind = columnar::ScalarKind::f64, .enum_values = {}}, out,
+                      context_);
   }
 
   Problem read_array(std::size_t depth, Value& out) {
@@ -144,6 +145,7 @@ class DocumentReader {
 
   JsonCursor& cursor_;
   bool is_extended_;
+  const ValueContext* context_;
   bool may_have_wrapper_ = false;
   bool is_deep_ = false;
   std::size_t values_ = 0;
@@ -153,13 +155,14 @@ class DocumentReader {
 
 }  // namespace
 
-std::optional<ValueProblem> read_document(JsonCursor& cursor, const JsonToken& token, Value& out) {
-  return DocumentReader(cursor, false).run(token, out);
+std::optional<ValueProblem> read_document(JsonCursor& cursor, const JsonToken& token, Value& out,
+                                          const ValueContext* context) {
+  return DocumentReader(cursor, false, context).run(token, out);
 }
 
-std::optional<ValueProblem> read_properties(JsonCursor& cursor, const JsonToken& token,
-                                            Value& out) {
-  return DocumentReader(cursor, true).run(token, out);
+std::optional<ValueProblem> read_properties(JsonCursor& cursor, const JsonToken& token, Value& out,
+                                            const ValueContext* context) {
+  return DocumentReader(cursor, true, context).run(token, out);
 }
 
 }  // namespace braid::load

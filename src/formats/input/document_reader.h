@@ -15,10 +15,13 @@
 namespace braid::load {
 
 /// Reads the rest of the value that begins with `token`, which the cursor has just read.
-std::optional<ValueProblem> read_document(JsonCursor& cursor, const JsonToken& token, Value& out);
+/// `context` gets a warning if a number loses digits.
+std::optional<ValueProblem> read_document(JsonCursor& cursor, const JsonToken& token, Value& out,
+                                          const ValueContext* context = nullptr);
 
 /// The same for the properties of a schemaless row: an object whose values are extended JSON
 /// (base/value/document_text.h). Requires: `token` begins an object.
-std::optional<ValueProblem> read_properties(JsonCursor& cursor, const JsonToken& token, Value& out);
+std::optional<ValueProblem> read_properties(JsonCursor& cursor, const JsonToken& token, Value& out,
+                                            const ValueContext* context = nullptr);
 
 }  // namespace braid::load

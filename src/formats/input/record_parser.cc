@@ -64,7 +64,7 @@ const columnar::PropertyType& endpoint_type() {
 std::optional<RecordFault> RecordParser::parse(std::string_view text, LoadRow& row) {
   begin(text, row);
   if (schema_.is_schemaless()) {
-    std::optional<RecordFault> fault = read_schemaless_record(schema_, cursor_, row);
+    auto fault = read_schemaless_record(schema_, cursor_, {values_, warnings_, {}, row.line}, row);
     end_ = cursor_.position();
     return fault;
   }

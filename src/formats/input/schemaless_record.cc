@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <array>
+#include <cmath>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -21,7 +22,8 @@ class SchemalessRecord {
  public:
   using Fault = std::optional<RecordFault>;
 
-  SchemalessRecord(JsonCursor& cursor, LoadRow& row) : cursor_(cursor), row_(row) {}
+  SchemalessRecord(JsonCursor& cursor, const ValueContext& context, LoadRow& row)
+      : cursor_(cursor), context_(context), row_(row) {}
 
   Fault read(const schema::Schema& schema) {
     JsonToken record;
@@ -138,7 +140,7 @@ class SchemalessRecord {
 
   Fault read_data(const JsonToken& token) {
     if (token.kind != JsonToken::Kind::object) return expected(token, "an object");
-    const std::optional<ValueProblem> found = read_properties(cursor_, token, data_);
+    const std::optional<ValueProblem> found = read_properties(cursor_, token, data_, &context_);
     if (!found) return std::nullopt;
     return RecordFault{
         found->code, found->message,  found->token.begin, found->token.end - found->token.begin,
@@ -170,6 +172,10 @@ class SchemalessRecord {
       row_.id = *text;
     if (id->is<std::int64_t>() || id->is<std::uint64_t>())
       columnar::append_json(row_.id.emplace(), *id);
+    // pandas writes 1.0 for the integers of a column that has had a missing value.
+    if (const auto* real = id->as<double>();
+        real != nullptr && std::abs(*real) < 0x1p53 && *real == std::trunc(*real))
+      row_.id = std::to_string(static_cast<std::int64_t>(*real));
     if (marked == nullptr || !row_.id) return;
     Value::Object rest = data;
     rest.values[static_cast<std::size_t>(marked - data.values.data())] = Value();
@@ -177,6 +183,7 @@ class SchemalessRecord {
   }
 
   JsonCursor& cursor_;
+  const ValueContext& context_;
   LoadRow& row_;
   std::string field_;
   /// The name token of each field that the record has.
@@ -190,8 +197,8 @@ class SchemalessRecord {
 }  // namespace
 
 std::optional<RecordFault> read_schemaless_record(const schema::Schema& schema, JsonCursor& cursor,
-                                                  LoadRow& row) {
-  return SchemalessRecord(cursor, row).read(schema);
+                                                  const ValueContext& context, LoadRow& row) {
+  return SchemalessRecord(cursor, context, row).read(schema);
 }
 
 }  // namespace braid::load

@@ -7,12 +7,13 @@
 #include <optional>
 
 #include "formats/input/record_parser.h"
+#include "formats/input/value_context.h"
 
 namespace braid::load {
 
 /// Reads the record at the cursor into an empty `row`. Null properties are kept, because they
 /// remove a stored property in merge mode.
 std::optional<RecordFault> read_schemaless_record(const schema::Schema& schema, JsonCursor& cursor,
-                                                  LoadRow& row);
+                                                  const ValueContext& context, LoadRow& row);
 
 }  // namespace braid::load

@@ -10,7 +10,9 @@
 #include "base/value/base64.h"
 #include "base/value/value_codec.h"
 #include "base/value/value_text.h"
+#include "formats/input/ascii.h"
 #include "formats/input/document_reader.h"
+#include "formats/input/tabular/written_number.h"
 #include "formats/input/time_reader.h"
 
 namespace braid::load {
@@ -282,8 +284,31 @@ Refused read_scalar(const JsonCursor& cursor, const JsonToken& token, ScalarKind
   return Refusal{ErrorCode::internal, "a type of no kind"};
 }
 
+/// A fraction of up to 17 digits is how programs print a double, so it is not examined.
+void warn_if_rounded(std::string_view text, bool is_fractional, double number,
+                     const ValueContext& context) {
+  constexpr int kPrintedDigitsMax = std::numeric_limits<double>::max_digits10;
+  int digits = 0;
+  for (const char c : text) {
+    if (c == 'e' || c == 'E') break;
+    if (ascii::is_digit(c) && (digits > 0 || c != '0')) ++digits;
+  }
+  if ((is_fractional && digits <= kPrintedDigitsMax) || !tabular::loses_digits(text, number))
+    return;
+  context.warn("float_precision", [&] {
+    std::string message = std::string(text.substr(0, 80)) + " was rounded to ";
+    columnar::append_json(message, Value(number));
+    return message + "; to keep all digits, store it as an integer or a String";
+  });
+}
+
 Refused read_scalar_in(const ValueContext* context, const JsonCursor& cursor,
                        const JsonToken& token, ScalarKind kind, Value& out) {
+  if (context != nullptr && kind == ScalarKind::f64 && token.kind == Kind::number) {
+    Refused refused = read_scalar(cursor, token, kind, out);
+    if (!refused) warn_if_rounded(cursor.raw(token), token.fractional, *out.as<double>(), *context);
+    return refused;
+  }
   if (context == nullptr || (kind != ScalarKind::date && kind != ScalarKind::date_time))
     return read_scalar(cursor, token, kind, out);
   if (token.kind == Kind::string) {
@@ -377,7 +402,7 @@ std::optional<ValueProblem> read_vector(JsonCursor& cursor, const PropertyType& 
 std::optional<ValueProblem> read_present(JsonCursor& cursor, const PropertyType& type,
                                          const JsonToken& token, const ValueContext* context,
                                          Value& out) {
-  if (type.kind == ScalarKind::json) return read_document(cursor, token, out);
+  if (type.kind == ScalarKind::json) return read_document(cursor, token, out, context);
   if (type.shape == Shape::list || type.shape == Shape::vector) {
     if (token.kind != Kind::array) {
       return problem(wrong_kind(token), columnar::to_string(type), token);

@@ -136,6 +136,41 @@ class BothFormats:
         self.define("v: String")
         self.assertIn("reset_index", self.refused("parse_error", self.command)["message"])
 
+    def in_both_kinds_of_graph(self):
+        """Loads the file by inference and without a schema, and yields the messages."""
+        self.create("schemaless", None)
+        yield self.start(self.command).stderr.decode()
+        self.graph = self.folder / f"inferred{self.graph_count}"
+        yield self.start(f"init --infer {self.path}").stderr.decode()
+
+    def test_decimals_are_numbers(self):
+        wide, price = pa.decimal128(38, 2), Decimal("9.50")
+        self.write(pa.table({"k": pa.array([Decimal(2**60 + 1)], pa.decimal128(38, 0)),
+                             "p": pa.array([price], wide), "s": [{"p": price}],
+                             "all": pa.array([[price]], pa.list_(wide))}), self.path)
+        for printed in self.in_both_kinds_of_graph():
+            self.assertNotIn("rounded", printed)
+            row = self.rows()[0]
+            self.assertEqual([row[name] for name in ("k", "p", "s", "all")],
+                             [2**60 + 1, 9.5, {"p": 9.5}, [9.5]])
+        row = self.loaded("p: String", "s: Json", "all: [String]")[0]
+        self.assertEqual((row["p"], row["all"]), ("9.50", ["9.50"]))
+
+    def test_lost_digits_of_a_decimal_give_a_warning(self):
+        exact = Decimal("900719925474099.01")
+        for value in (exact, [exact]):
+            self.write(pa.table({"k": [1], "v": [value]}), self.path)
+            for printed in self.in_both_kinds_of_graph():
+                self.assertIn(f"{exact} was rounded", printed)
+
+    def test_an_unnamed_index_with_data_is_kept(self):
+        for index in (["x", "y"], [7, 2], pd.RangeIndex(10, 30, 10)):
+            self.write(pa.table(pd.DataFrame({"k": [1, 2]}, index)), self.path)
+            for _ in self.in_both_kinds_of_graph():
+                self.assertEqual([row["index"] for row in self.rows()], list(index))
+            self.define()
+            self.assertIn(b"frame's index", self.start(self.command).stderr)
+
     def test_a_lost_nanosecond_gives_a_warning(self):
         self.write(pa.table({"k": [1], "v": pa.array([1], pa.timestamp("ns", "UTC"))}), self.path)
         self.define("v: DateTime")

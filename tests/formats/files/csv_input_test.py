@@ -137,7 +137,7 @@ class Layout(CsvCase):
             (CLEAN + "Cy,1\n", "2 fields instead of 3"),
             (CLEAN + "Cy,1,000,\n", "4 fields instead of 3"),
             (CLEAN + 'Cy,1,"Rome\nDi,2,"Bonn"\n', "quote"),
-            (CLEAN + 'Cy,1,"a \\"b\\" c"\n', "quote"),
+            (CLEAN + 'Cy,1,"a "b" c"\n', "quote"),
             (CLEAN.encode() + b"Cy,1,K\xf6ln\n", "not UTF-8"),
             (CLEAN.encode("utf-16")[:-1], "UTF-16"),
             *((tool.compress(CLEAN.encode())[:-3], "cut short") for tool in (bz2, lzma)),

@@ -40,6 +40,12 @@ class CellConverter {
   Refused read(const Cell& cell, const PropertyType& type, Value& out) {
     if (Refused refused = from_cell(cell, type, out)) return refused;
     if (is_float(type.kind) && cell.kind != Cell::Kind::kValue) check_digits(cell.text, out);
+    if (holds_decimals(cell, column_)) check_element_digits(cell.text, out);
+    if (cell.kind == Cell::Kind::kText && cell.text == "\\N" && out.is<std::string>()) {
+      context_.warn("null_word", [] {
+        return R"(\N was stored as text; if it means a missing value, pass --null '\N')";
+      });
+    }
     if (cell.is_trimmed && type.kind == ScalarKind::string && type.shape == Shape::scalar &&
         column_.values.spaces == OuterSpaces::kDefault) {
       // Without a column, so that a padded file gets one warning.
@@ -103,6 +109,16 @@ class CellConverter {
     });
   }
 
+  void check_element_digits(std::string_view text, const Value& value) const {
+    const auto* const list = value.as<Value::List>();
+    if (list == nullptr || !is_bracketed_list(text)) return;
+    std::size_t index = 0;
+    split_bracketed_list(text, true, [&](std::string_view part, bool /*is_quoted*/) {
+      if (index < list->size()) check_digits(part, (*list)[index++]);
+      return true;
+    });
+  }
+
   Refused from_cell(const Cell& cell, const PropertyType& type, Value& out) {
     if (cell.kind == Cell::Kind::kNull) return store({}, out);
     if (type.kind == ScalarKind::json && (cell.kind == Cell::Kind::kValue || column_.restore) &&
@@ -113,6 +129,8 @@ class CellConverter {
                      .remedy = "replace it with null or a string"};
     }
     if (cell.kind == Cell::Kind::kValue) return from_value(cell.value, type, out);
+    if (is_sequence(type) && holds_decimals(cell, column_) && is_bracketed_list(cell.text))
+      return from_bracketed(cell.text, type, out);
     if (cell.kind == Cell::Kind::kJson) return from_json_cell(cell.text, type, out);
     if (cell.kind == Cell::Kind::kString && type.kind == ScalarKind::json)
       return from_string(cell.text, out);
@@ -286,6 +304,19 @@ class CellConverter {
     return store_checked(std::move(vector), type, out);
   }
 
+  /// Under Neptune's header `name:String[]`, a backslash makes the delimiter part of the element.
+  std::string take_element(std::string_view& text) const {
+    const char delimiter = column_.values.list_delimiter;
+    for (std::string element;; element.back() = delimiter) {
+      const std::size_t end = text.find(delimiter);
+      element += text.substr(0, end);
+      text.remove_prefix(end == std::string_view::npos ? text.size() : end + 1);
+      if (end == std::string_view::npos || !element.ends_with('\\') ||
+          column_.name.find(":String") == std::string::npos)
+        return element;
+    }
+  }
+
   Refused to_sequence(std::string_view text, const PropertyType& type, Value& out) {
     if (is_bracketed_list(text)) return from_bracketed(text, type, out);
     if (text.starts_with("[\"") || text.starts_with("['"))
@@ -305,8 +336,7 @@ class CellConverter {
     }
     Value::List list;
     while (!text.empty()) {
-      const std::string_view part = text.substr(0, text.find(delimiter));
-      text.remove_prefix(std::min(part.size() + 1, text.size()));
+      const std::string part = take_element(text);
       if (Refused refused = check_element(
               from_text(load::ascii::trim(part), scalar(type.kind), list.emplace_back()), list)) {
         if (part.find_first_of(",| ") != std::string_view::npos)

@@ -36,6 +36,8 @@ bool take_list_escape(std::string_view& text, std::string& out) {
   return true;
 }
 
+}  // namespace
+
 bool take_quoted_element(std::string_view& text, std::string& out) {
   const char quote = text.front();
   text.remove_prefix(1);
@@ -51,8 +53,6 @@ bool take_quoted_element(std::string_view& text, std::string& out) {
   }
   return false;
 }
-
-}  // namespace
 
 bool is_bracketed_list(std::string_view text) {
   return (text.starts_with('[') && text.ends_with(']')) ||

@@ -5,9 +5,14 @@
 #pragma once
 
 #include <functional>
+#include <string>
 #include <string_view>
 
 namespace braid::tabular {
+
+/// Moves a Python string literal from the front of `text` to `out`. Returns false if it is
+/// malformed. Requires: `text` begins with its quote.
+bool take_quoted_element(std::string_view& text, std::string& out);
 
 /// Whether the text is enclosed in [] or {}.
 bool is_bracketed_list(std::string_view text);

@@ -74,6 +74,11 @@ Value temporal_value(const Field& field, std::string_view bytes) {
   }
 }
 
+bool is_decimal_field(const Field& field) {
+  const bool is_encoded = field.kind == Kind::kDictionary || field.kind == Kind::kRunEnds;
+  return is_encoded ? is_decimal_field(field.children[1]) : field.kind == Kind::kDecimal;
+}
+
 std::string member_name(const Value& key) {
   if (const auto* text = key.as<std::string>()) return *text;
   std::string json;
@@ -98,6 +103,9 @@ Fault CellDecoder::decode(const Field& field, const ArrayView& array, std::uint6
     cell.kind = kind == Kind::kDecimal ? Cell::Kind::kJson : Cell::Kind::kString;
     const Value value = fixed_width(slot);
     if (const auto* text = value.as<std::string>()) cell.text = scratch = *text;
+  } else if (kind == Kind::kList && is_decimal_field(slot.field->children[0])) {
+    cell.kind = Cell::Kind::kJson;
+    cell.text = scratch = decimals_of(slot);
   } else {
     cell.kind = Cell::Kind::kValue;
     cell.value = value_of(slot);
@@ -219,7 +227,26 @@ std::string_view CellDecoder::text_of(const Slot& slot) {
   return "";
 }
 
-Value CellDecoder::nested(Slot slot) { return resolve(slot) ? value_of(slot) : Value(); }
+Value CellDecoder::exact(Slot slot) { return resolve(slot) ? value_of(slot) : Value(); }
+
+Value CellDecoder::nested(Slot slot) {
+  Value value = exact(slot);
+  if (value.is_null() || !is_decimal_field(*slot.field)) return value;
+  return decimal_value(*value.as<std::string>());
+}
+
+std::string CellDecoder::decimals_of(const Slot& slot) {
+  const Range range = range_of(slot);
+  if (range.size > slot.array->children[0].length) fail(Fault::kDamaged);
+  if (fault_ != Fault::kNone || !spend(range.size * kElementBytes)) return {};
+  std::string json = "[";
+  for (std::uint64_t i = 0; i < range.size && fault_ == Fault::kNone; ++i) {
+    const Value element = exact(child(slot, 0, range.begin + i));
+    if (i > 0) json += ',';
+    json += element.is_null() ? "null" : *element.as<std::string>();
+  }
+  return json + ']';
+}
 
 Value CellDecoder::value_of(const Slot& slot) {
   switch (slot.field->kind) {
@@ -284,7 +311,7 @@ Value CellDecoder::map_of(const Slot& slot) {
   const Slot entries = child(slot, 0, 0);
   Value::Object object;
   for (std::uint64_t i = 0; i < range.size && fault_ == Fault::kNone; ++i) {
-    object.names.push_back(member_name(nested(child(entries, 0, range.begin + i))));
+    object.names.push_back(member_name(exact(child(entries, 0, range.begin + i))));
     spend(object.names.back().size());
     object.values.push_back(nested(child(entries, 1, range.begin + i)));
   }

@@ -57,6 +57,10 @@ class CellDecoder {
   std::string_view bytes_of(const Slot& slot);
   std::string_view text_of(const Slot& slot);
   Value nested(Slot slot);
+  /// The same, but a decimal is its exact text.
+  Value exact(Slot slot);
+  /// A list of decimals as a JSON array with all their digits.
+  std::string decimals_of(const Slot& slot);
   Value value_of(const Slot& slot);
   Value fixed_width(const Slot& slot);
   Value list_of(const Slot& slot);

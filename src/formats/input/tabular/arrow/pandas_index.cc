@@ -19,9 +19,13 @@ std::optional<RangeIndex> named_range_index(const std::string& metadata) {
   RangeIndex index;
   std::string_view name;
   std::int64_t stop = 0;
-  if (!read("name", name) || !read("start", index.start) || !read("stop", stop) ||
-      !read("step", index.step) || index.step == 0)
+  if (!read("start", index.start) || !read("stop", stop) || !read("step", index.step) ||
+      index.step == 0)
     return std::nullopt;
+  if (!read("name", name)) {
+    if (index.step == 1 && (index.start == 0 || index.start == 1)) return std::nullopt;
+    name = "__index_level_0__";
+  }
   index.name = name;
   const temporal::Wide count =
       (temporal::Wide{stop} - index.start + index.step - (index.step > 0 ? 1 : -1)) / index.step;

@@ -22,7 +22,8 @@ struct RangeIndex {
   }
 };
 
-/// `metadata` is the value of the key `pandas`. Returns nothing unless the index has a name.
+/// `metadata` is the value of the key `pandas`. An index without a name is `__index_level_0__`, as
+/// when pandas stores it; nothing is returned if it only numbers the rows from 0 or 1.
 std::optional<RangeIndex> named_range_index(const std::string& metadata);
 
 }  // namespace braid::tabular::arrow

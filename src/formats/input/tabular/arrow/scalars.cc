@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <array>
+#include <charconv>
 #include <cmath>
 #include <cstring>
 #include <limits>
@@ -15,6 +16,7 @@
 #include "base/value/document_text.h"
 #include "base/value/value_text.h"
 #include "formats/input/tabular/arrow/array_view.h"
+#include "formats/input/tabular/written_number.h"
 
 namespace braid::tabular::arrow {
 namespace {
@@ -77,6 +79,16 @@ std::string decimal_text(std::string_view bytes, int scale) {
   if (fraction_digits > 0) text.insert(fraction_digits, 1, '.');
   if (is_negative) text += '-';
   return {text.rbegin(), text.rend()};
+}
+
+Value decimal_value(const std::string& text) {
+  const auto parse = [&text](auto& number) {
+    const auto parsed = std::from_chars(text.data(), text.data() + text.size(), number);
+    return parsed.ec == std::errc() && parsed.ptr == text.data() + text.size();
+  };
+  if (std::int64_t whole = 0; parse(whole)) return whole;
+  if (double real = 0; parse(real) && !loses_digits(text, real)) return real;
+  return text;
 }
 
 std::string uuid_text(std::string_view bytes) {

@@ -15,6 +15,8 @@ namespace braid::tabular::arrow {
 float from_half_float(std::uint16_t bits);
 /// Requires: `bytes` is a little-endian two's complement integer of 1 to 32 bytes.
 std::string decimal_text(std::string_view bytes, int scale);
+/// A result of decimal_text() as a number, or as that text if a number would lose digits.
+Value decimal_value(const std::string& text);
 /// Requires: 16 bytes.
 std::string uuid_text(std::string_view bytes);
 

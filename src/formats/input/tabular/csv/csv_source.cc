@@ -12,7 +12,10 @@
 #include "base/util/line_ends.h"
 #include "formats/input/ascii.h"
 #include "formats/input/row_elements.h"
+#include "formats/input/tabular/csv/edge_attributes.h"
+#include "formats/input/tabular/csv/edge_list.h"
 #include "formats/input/tabular/csv/layout.h"
+#include "formats/input/tabular/csv/quoting.h"
 #include "formats/input/tabular/csv/spelling.h"
 #include "formats/input/tabular/csv/splitter.h"
 #include "formats/input/tabular/encoding.h"
@@ -22,6 +25,14 @@
 namespace braid::tabular::csv {
 namespace {
 
+constexpr const char* kQuotesRemedy =
+    "pass --quotes no if quotes are ordinary characters in this file, and otherwise --quotes yes";
+
+std::string hidden_rows_message(const SplitRow& row) {
+  return "a pair of quotes joins " + std::to_string(base::count_line_ends(row.text) + 1) +
+         " lines that look like rows into one row";
+}
+
 /// What the chunks of a file share.
 struct CsvFile {
   std::string name;
@@ -30,13 +41,25 @@ struct CsvFile {
   std::vector<std::string> null_values;
   bool skips_repeated_headers = false;
   bool keeps_spaces = false;
+  std::optional<EdgeList> edge_list;
+  /// TSV whose first rows have no quoted field. A misplaced quote is text, and quotes that may hide
+  /// rows are a fault.
+  bool doubts_quotes = false;
 
+  bool has_attributes() const { return edge_list && edge_list->has_attributes; }
+  bool hides_rows(const SplitRow& row, const std::vector<Cell>& cells) const {
+    return row.spans_lines && may_hide_rows(row, cells, layout.dialect.delimiter, columns.size());
+  }
   bool is_repeated_header(const SplitRow& row) const {
     return skips_repeated_headers &&
            row.text.substr(row.text.starts_with(kUtf8Bom) ? kUtf8Bom.size() : 0) == layout.header;
   }
-  /// A row that has the fields of the table is data, whatever it begins with.
+  /// A row that has the fields of the table is data, whatever it begins with, unless spaces
+  /// separate them.
   bool is_comment(const SplitRow& row) const {
+    if (edge_list && is_edge_list_comment(row.text) &&
+        (layout.dialect.splits_at_blanks || !fits(row)))
+      return true;
     return !fits(row) && row.text.starts_with(row.fields == 1 ? "#" : "# ");
   }
   bool fits(const SplitRow& row) const {
@@ -51,14 +74,14 @@ class CsvChunk final : public Chunk {
   CsvChunk(const CsvFile& file, std::string text, std::uint64_t line, std::uint64_t byte)
       : file_(file),
         text_(std::move(text)),
-        splitter_(text_, file.layout.delimiter, file.keeps_spaces),
+        splitter_(text_, file.layout.dialect, file.keeps_spaces),
         line_(line),
         byte_(byte) {}
 
   const Columns& columns() override { return file_.columns; }
   std::string text_of(const Row& /*row*/) override { return valid_text(split_.text); }
   bool rewind() override {
-    splitter_ = Splitter(text_, file_.layout.delimiter, file_.keeps_spaces);
+    splitter_ = Splitter(text_, file_.layout.dialect, file_.keeps_spaces);
     return true;
   }
 
@@ -70,7 +93,9 @@ class CsvChunk final : public Chunk {
     row.line = line_ + split_.lines;
     row.byte = byte_ + split_.offset;
     row.fault.reset();
-    if (!is_utf8_ || split_.misquoted != 0 || !file_.fits(split_)) row.fault = find_fault();
+    if (!is_utf8_ || split_.misquoted != 0 || split_.spans_lines || !file_.fits(split_))
+      row.fault = find_fault(row.cells);
+    if (file_.has_attributes() && !row.fault) row.fault = spread_attributes(row.cells);
     row.cells.resize(row.fault ? 0 : file_.columns.size());
     for (const std::string& null : file_.null_values) {
       for (Cell& cell : row.cells) {
@@ -89,24 +114,54 @@ class CsvChunk final : public Chunk {
         .with("remedy", std::move(remedy));
   }
 
-  std::optional<Error> find_fault() const {
+  /// Replaces the fields after the endpoints with the values of the dictionary.
+  std::optional<Error> spread_attributes(std::vector<Cell>& cells) {
+    attributes_.clear();
+    if (split_.fields != 2 &&
+        !read_edge_attributes(split_.text, file_.layout.dialect.delimiter, attributes_)) {
+      return fault("the row is not two nodes and a dictionary of Python literals",
+                   "write the graph as GraphML, or with a delimiter that no node's name contains");
+    }
+    const std::vector<std::string>& names = file_.layout.names;
+    cells.resize(2);
+    cells.resize(names.size(), {.kind = Cell::Kind::kNull});
+    for (const EdgeAttribute& attribute : attributes_) {
+      std::size_t column = 2;
+      while (column < names.size() && names[column] != attribute.name) ++column;
+      if (column >= names.size()) {
+        return fault("the attribute '" + row_excerpt(attribute.name) + "' is not among the columns",
+                     "name all attributes, as in --columns '" + join_words(names, ",") + ',' +
+                         row_excerpt(attribute.name) + "'");
+      }
+      cells[column] = {.kind = attribute.kind, .text = attribute.text};
+    }
+    return std::nullopt;
+  }
+
+  std::optional<Error> find_fault(const std::vector<Cell>& cells) const {
     if (!simdjson::validate_utf8(split_.text.data(), split_.text.size()))
       return fault("the row is not UTF-8",
                    "save the whole file as UTF-8, or give its encoding with --encoding");
-    if (split_.misquoted != 0) {
+    if ((file_.doubts_quotes || split_.misquoted != 0 || !file_.fits(split_)) &&
+        file_.hides_rows(split_, cells))
+      return fault(hidden_rows_message(split_), kQuotesRemedy);
+    if (split_.misquoted != 0 && !file_.doubts_quotes) {
       return fault("field " + std::to_string(split_.misquoted) +
                        " has a quote that is misplaced or not closed",
-                   R"(enclose the field in quotes, and write each quote in it as "", not as \")");
+                   R"(enclose the field in quotes, and write each quote in it as ""; if the )"
+                   "file does not quote its fields, pass --quotes no");
     }
-    if (file_.fits(split_)) return std::nullopt;
-    const std::string delimiter = delimiter_name(file_.layout.delimiter);
-    return fault(
-        "the row has " + std::to_string(split_.fields) +
-            (split_.fields == 1 ? " field" : " fields") + " instead of " +
-            std::to_string(file_.columns.size()),
-        split_.fields > file_.columns.size()
-            ? "quote the values that contain " + delimiter + ", or check --delimiter"
-            : "write one field for each column, separated by " + delimiter + ", or remove the row");
+    if (file_.fits(split_) || file_.has_attributes()) return std::nullopt;
+    const std::string delimiter = delimiter_name(file_.layout.dialect.delimiter);
+    const bool has_quotes = std::ranges::count(cells, Cell::Kind::kQuoted, &Cell::kind) > 0;
+    return fault("the row has " + std::to_string(split_.fields) +
+                     (split_.fields == 1 ? " field" : " fields") + " instead of " +
+                     std::to_string(file_.columns.size()),
+                 split_.fields > file_.columns.size()
+                     ? "quote the values that contain " + delimiter + ", or check --delimiter"
+                     : "write one field for each column, separated by " + delimiter +
+                           ", or remove the row" +
+                           (has_quotes ? "; if its quotes are text, pass --quotes no" : ""));
   }
 
   const CsvFile& file_;
@@ -115,6 +170,7 @@ class CsvChunk final : public Chunk {
   std::uint64_t line_;
   std::uint64_t byte_;
   SplitRow split_;
+  std::vector<EdgeAttribute> attributes_;
   bool is_utf8_ = false;
 };
 
@@ -134,8 +190,9 @@ std::uint64_t count_chunk_lines(std::string_view text) {
   return lines + base::count_line_ends(text);
 }
 
-bool has_line_with_hash(std::string_view text) {
-  for (std::size_t at = text.find('#'); at != std::string_view::npos; at = text.find('#', at + 1)) {
+bool has_line_with(std::string_view text, char mark) {
+  for (std::size_t at = text.find(mark); at != std::string_view::npos;
+       at = text.find(mark, at + 1)) {
     if (at == 0 || base::is_line_end(text[at - 1])) return true;
   }
   return false;
@@ -167,10 +224,10 @@ class CsvSource final : public TableSource {
 
   Status read_layout(std::vector<Series>& all_series) {
     BRAID_TRY(skip_preamble());
-    BRAID_ASSIGN(const Sample sample, read_sample());
+    BRAID_ASSIGN(const Sample sample, read_table_sample());
     const InputOptions& options = input_.options;
     Series* const series = find_series(all_series, input_.name, options.type);
-    BRAID_ASSIGN(file_.layout, detect_layout(sample, input_, series, warnings_));
+    BRAID_TRY(detect_layout_and_quotes(sample, series));
     const Layout& layout = file_.layout;
     file_.name = input_.name;
     file_.null_values = options.values.null_values;
@@ -187,12 +244,12 @@ class CsvSource final : public TableSource {
           .with("value", row_excerpt(spelling_line_))
           .with("remedy", "remove the line, and pass --decimal-mark and --date-order");
     }
-    detect_spelling(rows, layout.delimiter, file_.columns);
+    if (!file_.has_attributes()) detect_spelling(rows, layout.dialect, file_.columns);
     if (layout.is_continuation) {
       series->file = input_.name;
     } else if (!layout.header.empty()) {
-      all_series.push_back(
-          {input_.name, options.type, layout.delimiter, layout.names, layout.header, rows.empty()});
+      all_series.push_back({input_.name, options.type, layout.dialect.delimiter, layout.names,
+                            layout.header, rows.empty()});
     }
     skip(layout.data_offset);
     if (!layout.names.empty() || sample.is_whole) return Unit{};
@@ -203,10 +260,12 @@ class CsvSource final : public TableSource {
 
   std::string header() const override {
     std::string text = spelling_line(file_.columns);
-    if (!text.empty() && !file_.layout.header.empty()) text += '\n';
-    return text + file_.layout.header;
+    const bool has_format_line = file_.edge_list && file_.layout.header.empty();
+    const std::string& names = has_format_line ? file_.edge_list->format_line : file_.layout.header;
+    if (!text.empty() && !names.empty()) text += '\n';
+    return text + names;
   }
-  char delimiter() const override { return file_.layout.delimiter; }
+  char delimiter() const override { return file_.layout.dialect.delimiter; }
 
   Result<std::unique_ptr<Chunk>> next() override {
     BRAID_ASSIGN(const std::size_t size, find_cut());
@@ -215,6 +274,7 @@ class CsvSource final : public TableSource {
     BRAID_TRY(check_elements(in_.text().substr(0, size)));
     std::string text = in_.take(size);
     warn_of_skipped_rows(text);
+    if (std::exchange(has_odd_quotes_, false)) warn_of_quotes(text);
     if (in_.ended() && in_.text().empty()) warn_of_totals(text);
     const std::uint64_t line = std::exchange(line_, line_ + count_chunk_lines(text));
     return std::unique_ptr<Chunk>(std::make_unique<CsvChunk>(file_, std::move(text), line,
@@ -235,7 +295,7 @@ class CsvSource final : public TableSource {
     };
     for (std::string_view rest = chunk; rest.size() > input_.elements_max;) {
       const std::string_view row =
-          rest.substr(0, find_row_end(rest, 0, file_.layout.delimiter, true).value_or(rest.size()));
+          rest.substr(0, find_row_end(rest, 0, file_.layout.dialect, true).value_or(rest.size()));
       if (std::cmp_greater(std::ranges::count_if(row, separates), input_.elements_max)) {
         return load::too_many_elements(input_.elements_max)
             .with("file", input_.name)
@@ -316,15 +376,77 @@ class CsvSource final : public TableSource {
     return Sample{text.substr(0, end + (base::ends_line(text, end) ? 1 : 2)), line_, false};
   }
 
+  /// Skips the comments above an edge list.
+  Result<Sample> read_table_sample() {
+    CsvOptions& options = input_.options.csv;
+    BRAID_ASSIGN(Sample sample, read_sample());
+    sample.dialect.delimiter = options.delimiter;
+    file_.edge_list = find_edge_list(sample.text, input_);
+    if (const std::optional<EdgeList>& list = file_.edge_list) {
+      if (list->comment_bytes > 0 && list->format_line.empty()) {
+        const std::uint64_t lines =
+            base::count_line_ends(sample.text.substr(0, list->comment_bytes));
+        warnings_.add({"title_rows",
+                       "skipped the comments above the table, beginning with '" +
+                           row_excerpt(sample.text.substr(0, base::find_line_end(sample.text))) +
+                           "'; pass --skip-lines " + std::to_string(line_ + lines - 1) +
+                           " to accept this",
+                       input_.name, line_});
+      }
+      skip(list->header_offset.value_or(list->comment_bytes));
+      BRAID_ASSIGN(sample, read_sample());
+      sample.dialect = list->dialect;
+      sample.begins_with_header = list->header_offset.has_value();
+      if (!list->names.empty()) options.has_header = false;
+      if (options.columns.empty()) options.columns = list->names;
+    }
+    if (options.has_quotes == false) sample.dialect.quoting = Quoting::kNone;
+    return sample;
+  }
+
+  /// Each depends on the other, so the layout is detected again if the quoting is unusual.
+  Status detect_layout_and_quotes(Sample sample, const Series* series) {
+    load::Warnings found = warnings_;
+    Layout& layout = file_.layout;
+    BRAID_ASSIGN(layout, detect_layout(sample, input_, series, found));
+    const QuoteUse use = detect_quote_use(sample.text.substr(layout.data_offset), sample.is_whole,
+                                          layout.dialect, layout.names.size());
+    const bool may_lack_quotes =
+        !input_.options.csv.has_quotes.has_value() && layout.header.find('"') == std::string::npos;
+    has_long_texts_ = use.has_long_texts;
+    file_.doubts_quotes = may_lack_quotes && layout.dialect.delimiter == '\t' &&
+                          use.quoting == Quoting::kDoubled && !use.has_quoted_fields;
+    if (use.quoting == layout.dialect.quoting ||
+        (use.quoting == Quoting::kNone && !may_lack_quotes)) {
+      warnings_ = std::move(found);
+      return Unit{};
+    }
+    if (use.quoting == Quoting::kNone) {
+      warnings_.add(
+          {"quotes",
+           std::string(
+               "a quote in this row does not enclose a field, so all quotes were read as text; ") +
+               kQuotesRemedy,
+           input_.name,
+           line_ + base::count_line_ends(sample.text.substr(0, layout.data_offset)) + use.lines});
+    }
+    sample.dialect = layout.dialect;
+    sample.dialect.quoting = use.quoting;
+    BRAID_ASSIGN(layout, detect_layout(sample, input_, series, warnings_));
+    return Unit{};
+  }
+
   Result<std::size_t> find_cut() {
     BRAID_TRY(in_.fill(chunk_bytes_ + chunk_bytes_ / 32));
-    const char delimiter = file_.layout.delimiter;
+    const Dialect dialect = file_.layout.dialect;
     for (;;) {
       const std::string_view text = in_.text();
-      if (const auto end = find_row_end(text, chunk_bytes_, delimiter, in_.ended())) return *end;
+      if (const auto end = find_row_end(text, chunk_bytes_, dialect, in_.ended(), &has_odd_quotes_))
+        return *end;
       // A long row follows. It begins the next chunk, so that an error has its line.
       std::size_t size = 0;
-      while (const auto end = find_row_end(text.substr(size), 0, delimiter, false)) size += *end;
+      while (const auto end = find_row_end(text.substr(size), 0, dialect, false, &has_odd_quotes_))
+        size += *end;
       if (size > 0) return size;
       BRAID_TRY(read_more());
     }
@@ -333,7 +455,7 @@ class CsvSource final : public TableSource {
   /// The last row of a spreadsheet is often a sum. It is loaded, because it may be data.
   void warn_of_totals(std::string_view text) {
     const std::size_t begin = text.find_last_of("\r\n", text.find_last_not_of("\r\n \t,;|")) + 1;
-    Splitter splitter(text.substr(begin), file_.layout.delimiter);
+    Splitter splitter(text.substr(begin), file_.layout.dialect);
     SplitRow row;
     std::vector<Cell> cells;
     if (!splitter.next(row, cells) || row.filled < 2) return;
@@ -351,8 +473,11 @@ class CsvSource final : public TableSource {
     const std::string& names = file_.layout.header;
     const bool may_repeat = file_.skips_repeated_headers && !warnings_.has("repeated_header", "") &&
                             memmem(text.data(), text.size(), names.data(), names.size()) != nullptr;
-    if (!may_repeat && (warnings_.has("comment_rows", "") || !has_line_with_hash(text))) return;
-    Splitter splitter(text, file_.layout.delimiter);
+    if (!may_repeat &&
+        (warnings_.has("comment_rows", "") ||
+         !(has_line_with(text, '#') || (file_.edge_list && has_line_with(text, '%')))))
+      return;
+    Splitter splitter(text, file_.layout.dialect);
     std::vector<Cell> cells;
     for (SplitRow row; splitter.next(row, cells);) {
       if (file_.is_repeated_header(row)) {
@@ -368,6 +493,28 @@ class CsvSource final : public TableSource {
     }
   }
 
+  void warn_of_quotes(std::string_view text) {
+    if (input_.options.csv.has_quotes.has_value()) return;
+    const bool seeks_hidden_rows = !has_long_texts_ && !warnings_.has("quoted_rows", "");
+    if (!seeks_hidden_rows &&
+        (warnings_.has("backslash_quotes", "") || text.find("\\\"") == std::string_view::npos))
+      return;
+    Splitter splitter(text, file_.layout.dialect);
+    std::vector<Cell> cells;
+    for (SplitRow row; splitter.next(row, cells);) {
+      const auto warn = [&](const char* kind, const std::string& message) {
+        warnings_.add({kind, message + "; " + kQuotesRemedy, file_.name, line_ + row.lines});
+      };
+      if (row.has_backslash_escapes)
+        warn("backslash_quotes", R"(inside quotes, \" was read as a quote and \\ as a backslash)");
+      if (file_.doubts_quotes) {
+        if (row.misquoted != 0) warn("quotes", "a quote that encloses no field was read as text");
+      } else if (seeks_hidden_rows && file_.hides_rows(row, cells)) {
+        warn("quoted_rows", hidden_rows_message(row));
+      }
+    }
+  }
+
   Input input_;
   Lookahead in_;
   load::Warnings& warnings_;
@@ -377,6 +524,9 @@ class CsvSource final : public TableSource {
   std::uint64_t line_ = 1;
   std::uint64_t byte_ = 0;
   bool is_first_ = true;
+  /// Of the next chunk.
+  bool has_odd_quotes_ = false;
+  bool has_long_texts_ = false;
 };
 
 }  // namespace

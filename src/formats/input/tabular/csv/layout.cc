@@ -9,9 +9,10 @@
 
 #include "base/util/utf8.h"
 #include "formats/input/ascii.h"
+#include "formats/input/tabular/csv/edge_list.h"
+#include "formats/input/tabular/csv/first_row.h"
 #include "formats/input/tabular/csv/splitter.h"
-#include "formats/input/tabular/written_number.h"
-#include "formats/input/written_time.h"
+#include "formats/input/tabular/row_ids.h"
 
 namespace braid::tabular::csv {
 namespace {
@@ -24,7 +25,7 @@ std::string comparable_name(std::string_view name) {
     name = name.substr(0, name.find(':'));
   std::string out;
   for (const char c : name.substr(0, 256)) {
-    if (std::string_view(" _-.@#").find(c) == std::string_view::npos) out += load::ascii::lower(c);
+    if (std::string_view(" _-.@#~").find(c) == std::string_view::npos) out += load::ascii::lower(c);
   }
   return out;
 }
@@ -37,17 +38,14 @@ bool is_neo4j_name(std::string_view name) {
                                 {"id", "start_id", "end_id", "label", "type"});
 }
 
-bool is_usual_column_name(std::string_view name) {
-  return load::ascii::is_one_of(name, {"name", "key", "source", "start", "type", "label", "value",
-                                       "title", "code", "text", "word", "user", "email"});
-}
-
 std::set<std::string> expected_names(const Input& input, const Series* series) {
   const InputOptions& options = input.options;
   std::set<std::string> names = {"id", "from", "to", "src", "dst"};
   const auto add = [&names](const std::vector<std::string>& more) {
     for (const std::string& name : more) {
-      if (!load::ascii::is_digits(name)) names.insert(comparable_name(name));
+      std::string comparable = comparable_name(name);
+      if (!load::ascii::is_digits(comparable) && name != kRowIdColumn)
+        names.insert(std::move(comparable));
     }
   };
   add(input.known_columns());
@@ -66,6 +64,7 @@ struct SampledRow : SplitRow {
   std::size_t matches = 0;
   /// The number of fields that are numbers or dates.
   std::size_t values = 0;
+  std::size_t empty_fields = 0;
 
   bool is_comment() const {
     return text.starts_with("# ") || text.starts_with("// ") ||
@@ -103,7 +102,8 @@ void find_usual_width(Trial& trial) {
 
 Trial try_delimiter(const Sample& sample, char delimiter, const std::set<std::string>& expected) {
   Trial trial{.delimiter = delimiter};
-  Splitter splitter(sample.text, delimiter);
+  Splitter splitter(sample.text,
+                    {delimiter, sample.dialect.quoting, sample.dialect.splits_at_blanks});
   std::vector<Cell> cells;
   for (std::size_t counted = 0; counted < kSampledRows && trial.rows.size() < 100 * kSampledRows;) {
     SampledRow row;
@@ -112,13 +112,13 @@ Trial try_delimiter(const Sample& sample, char delimiter, const std::set<std::st
     row.end = splitter.offset();
     std::set<std::string> found;
     for (const Cell& cell : cells) {
+      if (cell.text.empty()) ++row.empty_fields;
       if (is_neo4j_name(cell.text)) {
         ++row.matches;
       } else if (const auto name = expected.find(comparable_name(cell.text));
                  name != expected.end()) {
         found.insert(*name);
-      } else if (plain_number(cell.text, '.') || plain_number(cell.text, ',') ||
-                 load::split_time(cell.text)) {
+      } else if (is_number_or_date(cell.text)) {
         ++row.values;
       }
     }
@@ -148,7 +148,8 @@ class LayoutDetector {
   Result<Layout> detect() {
     layout_.is_continuation = try_continuation();
     if (!layout_.is_continuation) choose_delimiter();
-    layout_.delimiter = trial_.delimiter;
+    layout_.dialect = sample_.dialect;
+    layout_.dialect.delimiter = trial_.delimiter;
     if (trial_.rows.empty()) return layout_;
     const std::optional<std::size_t> header =
         layout_.is_continuation ? std::nullopt : find_header();
@@ -162,11 +163,17 @@ class LayoutDetector {
     layout_.data_offset = header ? row.end : row.offset;
     if (header) {
       BRAID_TRY(read_header(row));
+      if (has_row_names(first)) layout_.names.emplace(layout_.names.begin());
     } else if (layout_.is_continuation) {
       layout_.names = series_->names;
       layout_.header = series_->header;
     } else {
       layout_.names.resize(trial_.fields);
+    }
+    if (header && options_.columns.empty() && layout_.names.size() > row.fields) {
+      warn("row_names", row,
+           "the header has one field fewer than the rows, so their first field was read as a row "
+           "name, as R writes it; if it is not, name all columns with --columns");
     }
     if (!options_.columns.empty()) layout_.names = options_.columns;
     find_trailing_delimiters(header ? first + 1 : first);
@@ -196,10 +203,12 @@ class LayoutDetector {
   }
 
   bool try_continuation() {
-    if (series_ == nullptr || options_.has_header == true || !options_.columns.empty())
+    if (series_ == nullptr || options_.has_header == true || sample_.begins_with_header ||
+        !options_.columns.empty())
       return false;
     trial_ = try_delimiter(
-        sample_, options_.delimiter != 0 ? options_.delimiter : series_->delimiter, expected_);
+        sample_, sample_.dialect.delimiter != 0 ? sample_.dialect.delimiter : series_->delimiter,
+        expected_);
     if (trial_.rows.empty()) return false;
     const SampledRow& row = trial_.rows[count_comments()];
     if (trial_.fields < series_->names.size() || row.filled > series_->names.size()) return false;
@@ -212,8 +221,8 @@ class LayoutDetector {
   }
 
   void choose_delimiter() {
-    if (options_.delimiter != 0) {
-      trial_ = try_delimiter(sample_, options_.delimiter, expected_);
+    if (sample_.dialect.delimiter != 0) {
+      trial_ = try_delimiter(sample_, sample_.dialect.delimiter, expected_);
       return;
     }
     const bool is_tsv = input_.name.find(".tsv") != std::string::npos;
@@ -272,32 +281,41 @@ class LayoutDetector {
                 std::string_view::npos);
   }
 
-  /// Whether at least half of the fields of a row are also values of the rows below it.
-  bool recurs_as_data(std::size_t index) const {
-    const SampledRow& first = trial_.rows[index];
-    if (trial_.rows.back().values > 0) return false;
-    Splitter splitter(sample_.text.substr(first.offset), trial_.delimiter);
-    SplitRow row;
-    std::vector<Cell> cells;
-    splitter.next(row, cells);
-    std::set<std::string, std::less<>> unseen;
-    for (const Cell& cell : cells) {
-      if (is_usual_column_name(cell.text)) return false;
-      if (!cell.text.empty()) unseen.emplace(cell.text);
+  std::string_view text_from(std::size_t index) const {
+    return sample_.text.substr(trial_.rows[index].offset);
+  }
+
+  /// R's write.table() quotes the name of each row, and has no field for it in the header.
+  bool has_row_names(std::size_t header) const {
+    const std::vector<SampledRow>& rows = trial_.rows;
+    bool has_last_values = false;
+    for (std::size_t i = header + 1; i < rows.size(); ++i) {
+      if (rows[i].fields != rows[header].fields + 1 || !rows[i].text.starts_with('"')) return false;
+      has_last_values = has_last_values || rows[i].filled == rows[i].fields;
     }
-    const std::size_t count = unseen.size();
-    while (splitter.next(row, cells)) {
-      if (row.text.ends_with(first.text)) continue;  // a repeated header
-      for (const Cell& cell : cells) {
-        if (const auto found = unseen.find(cell.text); found != unseen.end()) unseen.erase(found);
-      }
-    }
-    return count > 1 && unseen.size() * 2 <= count;
+    return has_last_values && rows[header].text.starts_with('"') &&
+           rows[header].text.ends_with('"');
+  }
+
+  /// Whether a row of merged cells names groups of the columns that the next row names.
+  bool names_groups(std::size_t index) const {
+    const SampledRow& row = trial_.rows[index];
+    const SampledRow& next = trial_.rows[index + 1];
+    return row.empty_fields * 2 >= row.fields && row.values == 0 && next.empty_fields == 0 &&
+           next.values == 0 && trial_.rows[index + 2].values > 1;
+  }
+
+  /// Whether the row is a comment such as `# source, target`.
+  bool is_commented_header(const SampledRow& row) const {
+    return row.is_comment() && row.fields == trial_.fields && row.fields > 1 && row.values == 0 &&
+           is_source_name(row.text.substr(0, row.text.find(trial_.delimiter)));
   }
 
   /// The index of the first row that is neither a title nor a comment.
   std::size_t find_table() const {
-    if (options_.skip_lines) return 0;
+    if (options_.skip_lines || (trial_.rows[0].fields > 1 && trial_.best == 0 && has_row_names(0) &&
+                                trial_.rows[1].values >= trial_.rows.back().values))
+      return 0;
     const std::vector<SampledRow>& rows = trial_.rows;
     std::size_t filled = 0;
     for (const SampledRow& row : rows) {
@@ -321,8 +339,14 @@ class LayoutDetector {
         rows[first + 2].values > 0 && rows[first + 2].offset == rows[first + 1].end) {
       return first + 1;
     }
+    if (first + 2 < rows.size() && names_groups(first)) return first + 1;
     if (first > 0 && is_partial_header(rows[first - 1], rows[first])) return first - 1;
-    if (first == 0 || rows[first].values == 0) return first;
+    if (first > 0 && is_commented_header(rows[first - 1]) &&
+        !is_source_name(rows[first].text.substr(0, rows[first].text.find(trial_.delimiter))))
+      return first - 1;
+    if (first == 0 || rows[first].values == 0 ||
+        has_numbered_header(text_from(first), layout_.dialect))
+      return first;
     // Data follows directly, so the row above it may be a header that is short or a comment.
     const SampledRow& above = rows[first - 1];
     const bool may_be_header =
@@ -332,19 +356,27 @@ class LayoutDetector {
 
   /// Unknown column names are usually an error, but the endpoints of edges may have any names.
   bool may_be_first_edge(const SampledRow& row) const {
-    if (row.fields != 2 || trial_.rows.back().values > 0) return false;
+    const bool may_be_triple = row.fields == 3 && load::ascii::is_blank(trial_.delimiter);
+    if ((row.fields != 2 && !may_be_triple) || trial_.rows.back().values > 0) return false;
     const std::string first = comparable_name(row.text.substr(0, row.text.find(trial_.delimiter)));
-    return !load::ascii::is_one_of(first, {"name", "key", "source", "start"});
+    return !load::ascii::is_one_of(first, {"name", "key", "source", "start"}) &&
+           !is_source_name(first);
   }
 
   std::optional<std::size_t> find_header() {
     if (options_.has_header == false) return std::nullopt;
+    if (sample_.begins_with_header) return 0;
     const std::size_t index = find_table();
     const SampledRow& row = trial_.rows[index];
     if (options_.has_header == true) return index;
     if (options_.columns.empty()) {
       if (row.matches > 0) return index;
-      if (row.values > 0 || recurs_as_data(index)) {
+      if (row.values > 0 && has_numbered_header(text_from(index), layout_.dialect)) {
+        warn_of_first_row(row, "a header");
+        return index;
+      }
+      if (row.values > 0 || first_row_recurs(text_from(index), layout_.dialect) ||
+          (has_edge_list_name(input_.name) && may_be_first_edge(row))) {
         warn_of_first_row(row, "data");
         return std::nullopt;
       }
@@ -367,10 +399,11 @@ class LayoutDetector {
       return error_at(row, ErrorCode::parse_error,
                       "the header has a quote that is misplaced or not closed")
           .with("value", row_excerpt(row.text))
-          .with("remedy", "correct the quotes, or give the delimiter with --delimiter");
+          .with("remedy",
+                "correct the quotes, pass --quotes no, or give the delimiter with --delimiter");
     }
     layout_.header = row.text;
-    Splitter splitter(row.text, trial_.delimiter);
+    Splitter splitter(row.text, layout_.dialect);
     SplitRow split;
     std::vector<Cell> cells;
     splitter.next(split, cells);

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "formats/input/tabular/csv/series.h"
+#include "formats/input/tabular/csv/splitter.h"
 #include "formats/input/tabular/open_input.h"
 
 namespace braid::tabular::csv {
@@ -20,10 +21,14 @@ struct Sample {
   std::string_view text;
   std::uint64_t first_line = 1;
   bool is_whole = false;
+  /// Its delimiter is 0 unless it is known.
+  Dialect dialect = {.delimiter = 0};
+  /// The first row is known to be the header.
+  bool begins_with_header = false;
 };
 
 struct Layout {
-  char delimiter = ',';
+  Dialect dialect;
   /// One for each column; they are empty strings if nothing names the columns.
   std::vector<std::string> names;
   /// The header row of this file or of its series.

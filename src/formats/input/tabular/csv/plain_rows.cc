@@ -7,6 +7,7 @@
 #include "base/util/line_ends.h"
 #include "base/util/utf8.h"
 #include "formats/input/tabular/csv/layout.h"
+#include "formats/input/tabular/csv/quoting.h"
 #include "formats/input/tabular/encoding.h"
 
 namespace braid::tabular::csv {
@@ -45,9 +46,9 @@ Status PlainRows::read_chunk() {
     BRAID_TRY(charge_(4 * std::max(size, in_.text().size())));
     BRAID_TRY(in_.fill(size));
     const std::size_t from = std::max(kWantedBytes, in_.text().size() / 2);
-    if (const auto end = find_row_end(in_.text(), from, *delimiter_, in_.ended())) {
+    if (const auto end = find_row_end(in_.text(), from, {*delimiter_}, in_.ended())) {
       chunk_ = in_.take(*end);
-      splitter_.emplace(chunk_, *delimiter_, /*keeps_spaces=*/true);
+      splitter_.emplace(chunk_, Dialect{*delimiter_}, /*keeps_spaces=*/true);
       return Unit{};
     }
   }
@@ -62,12 +63,23 @@ void PlainRows::accept_backslash_quotes() {
   for (std::size_t at = 0; (at = requoted_.find("\\\"", at)) != std::string::npos; at += 2)
     requoted_[at] = '"';
   SplitRow again;
-  if (!requoted_splitter_.emplace(requoted_, *delimiter_, /*keeps_spaces=*/true)
-           .next(again, cells_) ||
+  std::vector<Cell> cells;
+  if (!requoted_splitter_.emplace(requoted_, Dialect{*delimiter_}, /*keeps_spaces=*/true)
+           .next(again, cells) ||
       again.misquoted != 0 || again.text.size() != requoted_.size())
     return;
   again.lines = row_.lines;
   row_ = again;
+  cells_ = std::move(cells);
+}
+
+bool PlainRows::may_hide_rows(std::size_t width) const {
+  if (!row_.spans_lines) return false;
+  if (width == 0) {
+    const std::string_view first = row_.text.substr(0, base::find_line_end(row_.text));
+    width = static_cast<std::size_t>(std::ranges::count(first, *delimiter_)) + 1;
+  }
+  return csv::may_hide_rows(row_, cells_, *delimiter_, width);
 }
 
 Result<bool> PlainRows::next() {
@@ -78,7 +90,7 @@ Result<bool> PlainRows::next() {
   }
   if (base::utf8_end(row_.text) != row_.text.size())
     return fault("the row is not UTF-8", "save the whole file as UTF-8");
-  if (row_.misquoted != 0) accept_backslash_quotes();
+  if (row_.misquoted != 0 || row_.has_backslash_escapes) accept_backslash_quotes();
   if (row_.misquoted != 0) {
     return fault(
         "field " + std::to_string(row_.misquoted) + " has a quote that is misplaced or not closed",

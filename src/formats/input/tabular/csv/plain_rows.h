@@ -32,6 +32,8 @@ class PlainRows {
   const std::vector<Cell>& cells() const { return cells_; }
   const SplitRow& row() const { return row_; }
   std::uint64_t line() const { return chunk_line_ + row_.lines; }
+  /// Whether two stray quotes may have joined rows of `width` fields; 0 if that is not known.
+  bool may_hide_rows(std::size_t width) const;
 
  private:
   Status skip_preamble();

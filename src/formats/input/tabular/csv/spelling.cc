@@ -89,9 +89,9 @@ constexpr SpellingName kSpellingNames[] = {{" decimal-comma=", ','},
 
 }  // namespace
 
-void detect_spelling(std::string_view rows, char delimiter, Columns& columns) {
+void detect_spelling(std::string_view rows, Dialect dialect, Columns& columns) {
   std::vector<SpellingVotes> votes(columns.size());
-  Splitter splitter(rows, delimiter);
+  Splitter splitter(rows, dialect);
   std::vector<Cell> cells;
   for (SplitRow row; splitter.next(row, cells);) {
     if (cells.size() < columns.size() || row.filled > columns.size()) continue;
@@ -111,7 +111,7 @@ void detect_spelling(std::string_view rows, char delimiter, Columns& columns) {
   for (std::size_t i = 0; i < columns.size(); ++i) {
     file.day_first = dates[votes[i].date_separator].day_first;
     file.month_first = dates[votes[i].date_separator].month_first;
-    apply_votes(votes[i], file, delimiter, columns[i]);
+    apply_votes(votes[i], file, dialect.delimiter, columns[i]);
   }
 }
 

@@ -7,12 +7,13 @@
 #include <string>
 #include <string_view>
 
+#include "formats/input/tabular/csv/splitter.h"
 #include "formats/input/tabular/table_source.h"
 
 namespace braid::tabular::csv {
 
 /// Sets what Column::values leaves open and `rows` settle.
-void detect_spelling(std::string_view rows, char delimiter, Columns& columns);
+void detect_spelling(std::string_view rows, Dialect dialect, Columns& columns);
 
 /// Begins the line that gives saved bad rows the spelling of the file that they came from.
 inline constexpr std::string_view kSpellingLinePrefix = "# braid:";

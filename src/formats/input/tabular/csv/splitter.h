@@ -2,7 +2,8 @@
 // The syntax of CSV: where rows and fields end (docs/languages/csv.md).
 //
 // A quote opens a quoted field only at the start of a field, and only if its closing quote is at
-// the end of a field. A stray quote therefore does not affect the following rows.
+// the end of a field. One stray quote therefore does not affect the following rows; quoting.h
+// deals with a pair of them.
 // Layer: input.
 // Threads: one at a time for a splitter.
 #pragma once
@@ -20,10 +21,24 @@ namespace braid::tabular::csv {
 
 inline constexpr std::size_t kColumnsMax = 16'384;
 
+enum class Quoting : std::uint8_t {
+  kDoubled,    ///< RFC 4180; a field that it cannot read may have backslash escapes
+  kBackslash,  ///< in quotes, a backslash escapes a quote or a backslash
+  kNone,
+};
+
+struct Dialect {
+  char delimiter = ',';
+  Quoting quoting = Quoting::kDoubled;
+  /// Any run of spaces and tabs is one delimiter. `delimiter` is then a space.
+  bool splits_at_blanks = false;
+};
+
 /// The offset after the first row that ends at or after `from`; nothing if more text is needed.
 /// It examines only quotes. `text` begins with a row, and `is_whole` says that nothing follows it.
-std::optional<std::size_t> find_row_end(std::string_view text, std::size_t from, char delimiter,
-                                        bool is_whole);
+/// It sets `has_odd_quotes` if a row may be misquoted, span lines or have backslash escapes.
+std::optional<std::size_t> find_row_end(std::string_view text, std::size_t from, Dialect dialect,
+                                        bool is_whole, bool* has_odd_quotes = nullptr);
 
 struct SplitRow {
   /// Without the line end.
@@ -38,12 +53,14 @@ struct SplitRow {
   std::size_t misquoted = 0;
   /// No quote up to the end of the text closes that field.
   bool is_unclosed = false;
+  bool spans_lines = false;
+  bool has_backslash_escapes = false;
 };
 
 class Splitter {
  public:
-  Splitter(std::string_view text, char delimiter, bool keeps_spaces = false)
-      : text_(text), delimiter_(delimiter), keeps_spaces_(keeps_spaces) {}
+  Splitter(std::string_view text, Dialect dialect, bool keeps_spaces = false)
+      : text_(text), dialect_(dialect), keeps_spaces_(keeps_spaces) {}
 
   /// Reads the next row that is not empty. `cells` gets up to kColumnsMax cells, which are valid
   /// until the next call.
@@ -54,10 +71,12 @@ class Splitter {
   void read_row(SplitRow& row, std::vector<Cell>& cells);
   bool read_quoted(SplitRow& row, std::string_view& field);
   std::string_view read_unquoted();
-  std::string_view unescape(std::string_view field);
+  /// Passes the delimiter after a field, or returns false at the end of the row.
+  bool skip_delimiter();
+  std::string_view unescape(std::string_view field, bool has_backslashes);
 
   std::string_view text_;
-  char delimiter_;
+  Dialect dialect_;
   bool keeps_spaces_;
   std::size_t at_ = 0;
   std::uint64_t lines_ = 0;

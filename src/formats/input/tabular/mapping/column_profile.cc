@@ -13,6 +13,7 @@
 #include "formats/input/tabular/mapping/cells.h"
 #include "formats/input/tabular/mapping/names.h"
 #include "formats/input/tabular/written_number.h"
+#include "formats/input/written_time.h"
 
 namespace braid::tabular {
 namespace candidate {
@@ -191,13 +192,52 @@ std::string outlier_cause(const Cell& cell, const HeaderField& field, const Colu
          declaring_option(field, "string");
 }
 
+/// Whether the text is a number with a currency, a percent sign or a unit, or is negative as
+/// accountants write it.
+bool is_amount(std::string_view text) {
+  constexpr std::string_view kSigns[] = {"US$", "R$",  "$",      "€",     "£",   "¥",
+                                         "₹",   "₩",   "₽",      "%",     "USD", "EUR",
+                                         "GBP", "CHF", "\u00A0", "\u202F"};
+  if (text.starts_with('-') || text.starts_with('+')) text.remove_prefix(1);
+  const std::size_t size = text.size();
+  if (text.starts_with('(') && text.ends_with(')')) text = text.substr(1, size - 2);
+  if (text.ends_with('-')) text.remove_suffix(1);
+  if (const std::size_t space = text.rfind(' ');
+      space != std::string_view::npos && text.size() - space <= 4 &&
+      std::ranges::none_of(text.substr(space), load::ascii::is_digit))
+    text = text.substr(0, space);
+  for (const std::string_view sign : kSigns) {
+    if (text.starts_with(sign)) text.remove_prefix(sign.size());
+    if (text.ends_with(sign)) text.remove_suffix(sign.size());
+  }
+  text = without_blanks(text);
+  return text.size() < size && (plain_number(text, '.') || plain_number(text, ','));
+}
+
+/// The type as which a load would accept a text that may also be a code; empty if there is none.
+std::string_view possible_type(std::string_view text) {
+  if (text.size() >= 6 && load::ascii::is_digit(text.front()) &&
+      (text.find_first_of("/-") != std::string_view::npos || (text[2] == '.' && text[5] == '.')) &&
+      load::split_time(text))
+    return text.find(':') == std::string_view::npos ? "date" : "datetime";
+  const bool is_code = text.starts_with('+') || text.starts_with('0');
+  if (is_code || std::ranges::count(text, '.') == 3) return {};
+  return plain_number(text, '.') || plain_number(text, ',') ? "double" : "";
+}
+
 }  // namespace
 }  // namespace candidate
 
 bool looks_like_number(std::string_view text) {
   constexpr std::ptrdiff_t kFloatDigitsMax = 19;  // NumPy writes this many
   if (is_plain_integer(text)) return true;
-  if (text.starts_with('-')) text.remove_prefix(1);
+  constexpr std::string_view kMinusSign = "\u2212";
+  if (text.starts_with(kMinusSign)) {
+    text.remove_prefix(kMinusSign.size());
+    if (text.size() < 16 && load::ascii::is_digits(text)) return is_plain_integer(text);
+  } else if (text.starts_with('-')) {
+    text.remove_prefix(1);
+  }
   if (is_one_of(text, {"0", "inf", "Inf", "Infinity"})) return true;
   // Without a decimal comma, groups that spaces separate are more likely a telephone number.
   const std::string_view allowed = text.find(',') == std::string_view::npos
@@ -226,6 +266,7 @@ void ColumnProfile::declare(const HeaderField& field, const Column& column) {
   }
   declared_ = !is_declared_ || declared_ == stated ? stated : std::nullopt;
   is_declared_ = true;
+  is_stated_ = is_stated_ || stated || !field.declared.empty();
 }
 
 void ColumnProfile::add(const Cell& cell, const HeaderField& field, const Column& column,
@@ -237,9 +278,16 @@ void ColumnProfile::add(const Cell& cell, const HeaderField& field, const Column
       ((is_text && (without_blanks(cell.text).empty() || is_missing_word(cell.text))) ||
        (cell.kind == Cell::Kind::kJson && cell.text == "NaN"))) {
     if (is_text) ++blanks_;
+    if (cell.kind == Cell::Kind::kText && !missing_words_.contains(cell.text) &&
+        is_missing_word(cell.text))
+      missing_words_.emplace(cell.text);
     return;
   }
   ++values_;
+  if (field.declared.empty() && holds_decimals(cell, column)) {
+    add_decimal(cell, field, column, line);
+    return;
+  }
   if (is_integer && candidate::is_date_number(cell.text)) add_date_number(cell, column);
   if (candidates_ == candidate::kString && !field.declared.empty()) return;
   const Candidates before = candidates_;
@@ -248,7 +296,12 @@ void ColumnProfile::add(const Cell& cell, const HeaderField& field, const Column
   if ((shown & candidate::kFloat) != 0 && cell.text.ends_with(".0") &&
       (field.key == "id" || field.name.ends_with("_id") || field.role == ColumnRole::kId))
     shown |= candidate::kSigned;
+  // With a decimal comma, 12.000 is an integer.
+  if (is_text && shown == (candidate::kFloat | candidate::kString) && field.declared.empty() &&
+      column.values.decimal_mark == ',')
+    shown |= candidate::kSigned;
   if ((shown & candidate::kScalars) != 0) ++typed_values_;
+  if (is_text && shown == candidate::kString) add_text(without_blanks(cell.text), field, line);
   if (is_text && !is_integer && field.declared.empty() && (shown & candidate::kFloat) != 0) {
     check_spelling(cell.text, field, column, line);
     if (column.comma == Column::Comma::kUnlikely) shown = candidate::kString;
@@ -258,13 +311,7 @@ void ColumnProfile::add(const Cell& cell, const HeaderField& field, const Column
   if (is_integer) unproven &= ~(candidate::kSigned | candidate::kUnsigned | candidate::kFloat);
   if (cell.kind == Cell::Kind::kString || (shown & candidate::kSigned) != 0)
     unproven &= ~candidate::kJson;
-  for (; unproven != 0; unproven &= unproven - 1) {
-    const unsigned index = candidate::first_of(unproven);
-    warnings_.resize(candidate::kCount);
-    Value value;
-    if (read_cell(cell, column, candidate::type_at(index), line, warnings_[index], value))
-      candidates_ &= ~(1U << index);
-  }
+  try_candidates(unproven, cell, column, line);
   // 1,234 may be an integer, but 12,00 is not.
   if (is_text && !is_integer && column.values.decimal_mark == ',' &&
       cell.text.find(',') != std::string_view::npos)
@@ -284,6 +331,60 @@ void ColumnProfile::add(const Cell& cell, const HeaderField& field, const Column
                                        candidate::outlier_cause(cell, field, column, before)),
                 .line = line};
   }
+}
+
+void ColumnProfile::try_candidates(Candidates unproven, const Cell& cell, const Column& column,
+                                   std::uint64_t line) {
+  for (; unproven != 0; unproven &= unproven - 1) {
+    const unsigned index = candidate::first_of(unproven);
+    warnings_.resize(candidate::kCount);
+    Value value;
+    if (read_cell(cell, column, candidate::type_at(index), line, warnings_[index], value))
+      candidates_ &= ~(1U << index);
+  }
+}
+
+// An integer beyond 64 bits is usually an id, so it is not rounded.
+void ColumnProfile::add_decimal(const Cell& cell, const HeaderField& field, const Column& column,
+                                std::uint64_t line) {
+  declared_.reset();
+  ++typed_values_;
+  const bool is_list = cell.text.starts_with('[');
+  const Candidates numbers = candidate::kSigned | candidate::kUnsigned | candidate::kFloat;
+  const Candidates wanted = is_list ? candidate::lists_of(numbers) : numbers;
+  candidates_ &= (candidate::of_json(cell.text) & wanted) |
+                 (is_list ? candidate::kStringList | candidate::kJson : candidate::kString);
+  try_candidates(candidates_ & ~candidate::kString, cell, column, line);
+  if ((candidates_ & wanted) != 0 || !outlier_.kind.empty()) return;
+  outlier_ = {.kind = "mixed_values",
+              .message = fmt::format(
+                  "{} fits no type of numbers exactly; to round it, pass {}", excerpt_of(cell.text),
+                  candidate::declaring_option(field, is_list ? "double[]" : "double")),
+              .line = line};
+}
+
+void ColumnProfile::add_text(std::string_view text, const HeaderField& field, std::uint64_t line) {
+  constexpr std::size_t kFormattedBytesMax = 48;
+  if (text.size() > kFormattedBytesMax) return;
+  if (std::ranges::none_of(text, load::ascii::is_digit)) {
+    if (load::ascii::is_one_of(text,
+                               {"-", "--", "?", ".", "..", "...", "–", "—", "n.a.", "unknown"}))
+      ++placeholders_;
+    return;
+  }
+  const std::string_view type = candidate::possible_type(text);
+  if (type.empty() && !candidate::is_amount(text)) return;
+  if (formatted_values_++ > 0) return;
+  formatted_ = {
+      .kind = "mixed_values",
+      .message = type.empty()
+                     ? fmt::format("\"{}\" is not a plain number, so it compares as text; write it "
+                                   "like -1234.5, or confirm with {}",
+                                   text, candidate::declaring_option(field, "string"))
+                     : fmt::format("\"{}\" may be a code; to convert it, pass {}, and otherwise "
+                                   "the same with :string",
+                                   text, candidate::declaring_option(field, type)),
+      .line = line};
 }
 
 void ColumnProfile::check_spelling(std::string_view text, const HeaderField& field,
@@ -333,15 +434,55 @@ std::uint64_t ColumnProfile::value_count() const {
   return values_ + (type() == columnar::PropertyType() ? blanks_ : 0);
 }
 
+bool ColumnProfile::means_null(std::string_view word) const {
+  if (word == "\\N" || (is_blank() && word == "NULL")) return true;
+  const columnar::ScalarKind kind = type().kind;
+  if (kind == columnar::ScalarKind::f64) return !load::ascii::is_same_word(word, "nan");
+  return type() != columnar::PropertyType();
+}
+
+std::vector<std::string> ColumnProfile::null_words() const {
+  std::vector<std::string> words(missing_words_.begin(), missing_words_.end());
+  std::erase_if(words, [this](const std::string& word) { return !means_null(word); });
+  return words;
+}
+
+std::string ColumnProfile::declaration() const {
+  using columnar::ScalarKind;
+  if (is_blank() || is_stated_ || candidates_ == 0) return {};
+  const columnar::PropertyType found = type();
+  const std::string brackets = found.shape == columnar::Shape::list ? "[]" : "";
+  switch (found.kind) {
+    case ScalarKind::boolean: return "boolean" + brackets;
+    case ScalarKind::i64: return "long" + brackets;
+    case ScalarKind::f64: return "double" + brackets;
+    case ScalarKind::date: return "date" + brackets;
+    case ScalarKind::string: return "string" + brackets;
+    // The elements of a list would lose their zones.
+    case ScalarKind::date_time: return brackets.empty() ? "datetime" : "";
+    default: return {};
+  }
+}
+
 std::vector<LoadWarning> ColumnProfile::warnings() const {
   std::vector<LoadWarning> out;
   if (declared_) return out;
   if (!warnings_.empty() && candidates_ != 0)
     out = warnings_[candidate::first_of(candidates_)].all();
-  if (!outlier_.kind.empty() && typed_values_ * 2 >= values_) {
-    out.push_back(outlier_);
+  const LoadWarning& cause = formatted_values_ > typed_values_ ? formatted_ : outlier_;
+  const std::uint64_t convertible = typed_values_ + formatted_values_;
+  if (!cause.kind.empty() && convertible > 0 && convertible * 2 >= values_ - placeholders_) {
+    out.push_back(cause);
     out.back().message =
-        "the column is " + columnar::to_string(type()) + " because " + outlier_.message;
+        "the column is " + columnar::to_string(type()) + " because " + cause.message;
+  }
+  for (const std::string_view word : {"NULL", "NA"}) {
+    if (is_stated_ || !missing_words_.contains(word) || means_null(word)) continue;
+    out.push_back(
+        {.kind = "mixed_values",
+         .message = fmt::format(
+             "{0} was read as text; if it means a missing value, pass --null {0}", word)});
+    break;
   }
   if (type().kind != columnar::ScalarKind::f64) return out;
   if (!doubt_.kind.empty()) out.push_back(doubt_);

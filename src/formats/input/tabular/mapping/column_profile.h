@@ -8,6 +8,8 @@
 
 #include <cstdint>
 #include <optional>
+#include <set>
+#include <string>
 #include <string_view>
 #include <vector>
 
@@ -34,6 +36,12 @@ class ColumnProfile {
   std::uint64_t value_count() const;
   /// What is ambiguous about type().
   std::vector<LoadWarning> warnings() const;
+  /// The unquoted words that mean a missing value: `\N`, and NULL, NA and the like unless the
+  /// column is text. Sorted.
+  std::vector<std::string> null_words() const;
+  /// The Neo4j suffix, such as "long[]", with which a schemaless load gives every row type(). Empty
+  /// if the file declares the type, or if no suffix keeps all values.
+  std::string declaration() const;
   /// Whether the values are all integers that could be dates written as YYYYMMDD[hhmmss[mmm]].
   bool may_be_dates() const { return values_ > 0 && date_numbers_ == values_; }
 
@@ -41,6 +49,13 @@ class ColumnProfile {
   /// A set of indexes into the candidate types.
   using Candidates = std::uint32_t;
 
+  bool means_null(std::string_view word) const;
+  /// Removes the candidates of `unproven` that do not accept the cell.
+  void try_candidates(Candidates unproven, const Cell& cell, const Column& column,
+                      std::uint64_t line);
+  void add_decimal(const Cell& cell, const HeaderField& field, const Column& column,
+                   std::uint64_t line);
+  void add_text(std::string_view text, const HeaderField& field, std::uint64_t line);
   void add_date_number(const Cell& cell, const Column& column);
   void check_spelling(std::string_view text, const HeaderField& field, const Column& column,
                       std::uint64_t line);
@@ -48,9 +63,17 @@ class ColumnProfile {
   Candidates candidates_ = ~Candidates{0};
   std::optional<columnar::PropertyType> declared_;
   bool is_declared_ = false;
+  /// A header or a file's schema states a type.
+  bool is_stated_ = false;
   std::uint64_t values_ = 0;
   /// Cells such as "" and NA, which are values only in a text column.
   std::uint64_t blanks_ = 0;
+  std::set<std::string, std::less<>> missing_words_;
+  /// Values such as "-" and "?".
+  std::uint64_t placeholders_ = 0;
+  /// Values such as $9.50 and 1/31/26, which are not inferred as numbers or dates, and the first.
+  std::uint64_t formatted_values_ = 0;
+  LoadWarning formatted_;
   std::uint64_t date_numbers_ = 0;
   /// With TimeUnit::kDigits: how many of those are valid, and whether any has a time.
   std::uint64_t digit_dates_ = 0;

@@ -8,6 +8,7 @@
 #include "formats/input/json_text.h"
 #include "formats/input/tabular/mapping/cells.h"
 #include "formats/input/tabular/mapping/names.h"
+#include "formats/input/tabular/row_ids.h"
 #include "storage/schema/schema.h"
 
 namespace braid::tabular {
@@ -24,6 +25,10 @@ constexpr NamedRole kExportRoles[] = {{"@id", ColumnRole::kIdentity},
                                       {"@dst", ColumnRole::kTo},
                                       {"@from_type", ColumnRole::kFromType},
                                       {"@to_type", ColumnRole::kToType}};
+constexpr NamedRole kGremlinRoles[] = {{"~id", ColumnRole::kId},
+                                       {"~label", ColumnRole::kLabel},
+                                       {"~from", ColumnRole::kFrom},
+                                       {"~to", ColumnRole::kTo}};
 constexpr NamedRole kApocRoles[] = {{"_id", ColumnRole::kId},
                                     {"_labels", ColumnRole::kLabel},
                                     {"_start", ColumnRole::kFrom},
@@ -44,19 +49,51 @@ constexpr std::pair<std::string_view, std::string_view> kEndpointNames[] = {
     {"fromnodeid", "tonodeid"},
     {"startnode", "endnode"}};
 
-/// The column that an option names: exactly, by its match key, or by its number.
+/// The column that an option names: exactly, by its number, or by its match key. "#2" is the
+/// second column even if another is named "2".
 std::size_t column_for_option(const std::vector<HeaderField>& fields, const std::string& name) {
   if (name.empty()) return kNoColumn;
   for (std::size_t i = 0; i < fields.size(); ++i) {
     if (fields[i].column == name || fields[i].name == name) return i;
   }
-  const std::string key = match_key(name);
+  const std::string_view number = std::string_view(name).substr(name.starts_with('#') ? 1 : 0);
   for (std::size_t i = 0; i < fields.size(); ++i) {
-    if (match_key(fields[i].name) == key || match_key(fields[i].column) == key ||
-        std::to_string(i + 1) == name)
-      return i;
+    if (std::to_string(i + 1) == number) return i;
+  }
+  const std::string key = match_key(name);
+  for (std::size_t i = 0; i < fields.size() && !key.empty(); ++i) {
+    if (match_key(fields[i].name) == key || match_key(fields[i].column) == key) return i;
   }
   return kNoColumn;
+}
+
+bool names_both_endpoints(const InputOptions& options) {
+  const auto is_renamed_to = [&](ColumnRole role) {
+    return std::ranges::any_of(options.rename, [role](const auto& pair) {
+      return parse_header_field(pair.second).role == role;
+    });
+  };
+  return (!options.from_column.empty() || is_renamed_to(ColumnRole::kFrom)) &&
+         (!options.to_column.empty() || is_renamed_to(ColumnRole::kTo));
+}
+
+/// The format of Amazon Neptune's bulk loader for Gremlin.
+void recognise_gremlin_columns(TableHeader& header) {
+  const auto has = [&](std::string_view name) {
+    return std::ranges::count(header.fields, name, &HeaderField::column) > 0;
+  };
+  const bool is_edge = has("~from") && has("~to");
+  if (!is_edge && !has("~id")) return;
+  for (HeaderField& field : header.fields) {
+    for (const auto& [name, role] : kGremlinRoles) {
+      if (field.column == name) field = {.role = role, .column = field.column};
+    }
+    if (is_edge && field.column == "~label") field.role = ColumnRole::kEdgeType;
+    // Its Date may have a time, so the values decide.
+    if (field.declared == "date") field.declared = field.is_list ? "datetime" : "";
+    for (std::size_t at = 0; (at = field.name.find("\\:", at)) != std::string::npos;)
+      field.name.erase(at, 1);
+  }
 }
 
 void recognise_apoc_columns(TableHeader& header) {
@@ -85,6 +122,42 @@ void recognise_apoc_columns(TableHeader& header) {
   }
 }
 
+/// Renames of one column add up, so that an id can have both a type and an ID space.
+void rename_field(HeaderField& field, const std::string& target, bool was_renamed) {
+  HeaderField renamed = parse_header_field(target);
+  renamed.column = field.column;
+  const bool keeps_suffix = field.role == ColumnRole::kProperty || field.role == ColumnRole::kId;
+  if (renamed.name == target && keeps_suffix) {
+    field.name = target;
+    field.is_unnamed = field.is_index = false;
+    return;
+  }
+  if (renamed.role == ColumnRole::kProperty && field.role == ColumnRole::kId) {
+    renamed.space = field.space;
+    if (was_renamed) renamed.role = ColumnRole::kId;
+  } else if (renamed.role == ColumnRole::kId && !field.is_list) {
+    renamed.declared = field.declared;
+  }
+  renamed.scope = field.scope;
+  field = std::move(renamed);
+}
+
+/// The column and ID space that the options give to one endpoint.
+struct ChosenEndpoint {
+  std::size_t column = kNoColumn;
+  std::optional<std::string> space;
+};
+
+void share_endpoint_column(TableHeader& header, const ChosenEndpoint& from,
+                           const ChosenEndpoint& to, const std::string& own_space) {
+  HeaderField& field = header.fields[from.column];
+  const std::string space = from.space || to.space ? own_space : field.space;
+  field.role = ColumnRole::kFrom;
+  field.space = from.space.value_or(space);
+  header.shared_to_space = to.space.value_or(space);
+  header.to = to.column;
+}
+
 void apply_column_options(TableHeader& header, const InputOptions& options,
                           load::Warnings& warnings) {
   const std::vector<HeaderField> original = header.fields;
@@ -100,44 +173,102 @@ void apply_column_options(TableHeader& header, const InputOptions& options,
   for (HeaderField& field : header.fields) {
     if (options.foreign_key) field.role = ColumnRole::kIgnored;
   }
+  ChosenEndpoint from;
+  ChosenEndpoint to;
+  std::vector<bool> is_renamed(original.size());
   for (const auto& [name, target] : options.rename) {
     const std::size_t at = locate(name, "--rename");
     if (at == kNoColumn) continue;
     HeaderField& field = header.fields[at];
-    HeaderField renamed = parse_header_field(target);
-    renamed.column = field.column;
-    field.name = target;
-    field.is_unnamed = false;
-    const bool keeps_suffix = field.role == ColumnRole::kProperty || field.role == ColumnRole::kId;
-    if (renamed.name != target || !keeps_suffix) field = std::move(renamed);
+    rename_field(field, target, is_renamed[at]);
+    is_renamed[at] = true;
+    if (field.role == ColumnRole::kFrom) from = {at, field.space};
+    if (field.role == ColumnRole::kTo) to = {at, field.space};
   }
   for (const std::string& name : options.skip) {
     const std::size_t at = locate(name, "--skip-column");
     if (at != kNoColumn) header.fields[at].role = ColumnRole::kIgnored;
   }
   const auto choose = [&](const std::string& name, ColumnRole role) {
-    const std::size_t at = column_for_option(header.fields, name);
-    if (at == kNoColumn) return;
-    if (header.fields[at].role == ColumnRole::kIgnored) header.fields[at].name.clear();
-    header.fields[at].role = role;
+    std::size_t at = column_for_option(header.fields, name);
+    if (at == kNoColumn) at = column_for_option(original, name);
+    if (at == kNoColumn) return at;
+    HeaderField& field = header.fields[at];
+    if (field.role == ColumnRole::kIgnored && role == ColumnRole::kId) field.name.clear();
+    field.role = role;
+    return at;
   };
   choose(options.id_column, ColumnRole::kId);
-  choose(options.from_column, ColumnRole::kFrom);
-  choose(options.to_column, ColumnRole::kTo);
+  if (!options.from_column.empty()) from.column = choose(options.from_column, ColumnRole::kFrom);
+  if (!options.to_column.empty()) to.column = choose(options.to_column, ColumnRole::kTo);
+  if (from.column != kNoColumn && from.column == to.column)
+    share_endpoint_column(header, from, to, original[from.column].space);
 }
 
-void skip_index_columns(TableHeader& header, load::Warnings& warnings) {
-  for (HeaderField& field : header.fields) {
-    const bool is_first = &field == header.fields.data() && !header.is_json;
-    const bool is_index = (is_first && (field.is_unnamed || field.name == "Unnamed: 0")) ||
-                          field.name == "__index_level_0__";
-    if (!is_index || field.role != ColumnRole::kProperty) continue;
-    field.role = ColumnRole::kIgnored;
-    warnings.add({.kind = "index_column",
-                  .message = "skipped an unnamed column that looks like a data frame's index; load "
-                             "it with --rename, or confirm with --skip-column",
-                  .column = field.column});
+/// Whether the column counts the rows of the chunk from 0 or 1, or is empty.
+bool only_counts_rows(Chunk& chunk, std::size_t column) {
+  if (chunk.is_json() || !chunk.rewind()) return false;
+  bool from_zero = true;
+  bool from_one = true;
+  bool is_empty = true;
+  std::string buffer;
+  Row row;
+  for (std::uint64_t count = 0; from_zero || from_one || is_empty; ++count) {
+    // An error recurs when the rows are loaded.
+    if (const Result<bool> has_row = chunk.next(row); !has_row || !*has_row) break;
+    if (row.fault) continue;
+    const std::string_view text = cell_text(row.cells[column], buffer);
+    from_zero = from_zero && text == std::to_string(count);
+    from_one = from_one && text == std::to_string(count + 1);
+    is_empty = is_empty && text.empty();
   }
+  chunk.rewind();
+  return from_zero || from_one || is_empty;
+}
+
+/// Names the unnamed index of a data frame. Returns its column if it only numbers the rows.
+std::size_t recognise_index_columns(TableHeader& header, Chunk& chunk,
+                                    const InputOptions& options) {
+  std::vector<HeaderField>& fields = header.fields;
+  std::size_t counter = kNoColumn;
+  for (std::size_t i = 0; i < fields.size() && !header.is_headerless; ++i) {
+    HeaderField& field = fields[i];
+    const bool is_first = i == 0 && !header.is_json;
+    field.is_index = (is_first && (field.is_unnamed || field.name == "Unnamed: 0")) ||
+                     field.name == "__index_level_0__";
+    if (!field.is_index || column_for_option(fields, options.id_column) == i) continue;
+    if (counter == kNoColumn && only_counts_rows(chunk, i)) {
+      counter = i;
+      continue;
+    }
+    field.is_unnamed = false;
+    if (column_for_option(fields, "index") == kNoColumn) field.name = "index";
+  }
+  return counter;
+}
+
+void skip_row_counter(HeaderField& field, load::Warnings& warnings) {
+  if (!field.is_index || field.role != ColumnRole::kProperty) return;
+  field.role = ColumnRole::kIgnored;
+  warnings.add({.kind = "index_column",
+                .message = "skipped an unnamed column that looks like a data frame's index; load "
+                           "it with --rename, or confirm with --skip-column",
+                .column = field.column});
+}
+
+/// An edge has no labels, and a node has no edge type.
+void warn_of_misplaced_role(const TableHeader& header, load::Warnings& warnings) {
+  std::size_t column = header.edge_type;
+  if (header.has_endpoints()) {
+    column = header.labels.empty() ? kNoColumn : header.labels.front();
+  } else if (header.id == kNoColumn) {
+    return;
+  }
+  if (column == kNoColumn || header.is_mixed || header.is_json) return;
+  warnings.add({.kind = "unused_column",
+                .message = "a :LABEL column applies only to nodes, and a :TYPE column only to "
+                           "edges; load it with --rename, or confirm with --skip-column",
+                .column = header.fields[column].column});
 }
 
 std::size_t* slot_of_role(TableHeader& header, ColumnRole role) {
@@ -190,13 +321,15 @@ HeaderField parse_header_field(std::string_view text) {
   };
   text = without_blanks(text);
   std::string settings(take_suffix('{', '}'));
-  const std::string_view space = take_suffix('(', ')');
+  std::string_view space = take_suffix('(', ')');
   settings += take_suffix('{', '}');
   field.is_list = take_suffix('[', ']') == "[]";
+  if (field.is_list && space.empty()) space = take_suffix('(', ')');
   const std::size_t colon = text.rfind(':');
-  if (colon == std::string_view::npos) return plain;
+  if (colon == std::string_view::npos || text.substr(0, colon).ends_with('\\')) return plain;
   field.name = without_blanks(text.substr(0, colon));
-  const std::string suffix = schema::folded_name(text.substr(colon + 1));
+  std::string suffix = schema::folded_name(text.substr(colon + 1));
+  if (suffix == "bool") suffix = "boolean";
   for (const auto& [name, role] : kNeo4jRoles) {
     // `rdf:type` and `dc:id` are ordinary names.
     if (suffix != name || (!field.name.empty() && text.ends_with(name))) continue;
@@ -204,7 +337,8 @@ HeaderField parse_header_field(std::string_view text) {
     if (!space.empty()) field.space = space.substr(1, space.size() - 2);
     return field;
   }
-  if (field.name.empty() || !space.empty() ||
+  // Neptune writes a cardinality in place of the ID space.
+  if (field.name.empty() || !is_one_of(schema::folded_name(space), {"", "(single)", "(set)"}) ||
       !is_one_of(suffix,
                  {"int", "long", "short", "byte", "float", "double", "boolean", "char", "string",
                   "point", "date", "time", "localtime", "datetime", "localdatetime", "duration"}))
@@ -217,22 +351,32 @@ HeaderField parse_header_field(std::string_view text) {
 Result<TableHeader> TableHeader::of(Chunk& chunk, const InputOptions& options,
                                     load::Warnings& warnings) {
   TableHeader header;
-  if (options.foreign_key && (options.from_column.empty() || options.to_column.empty()))
-    return missing_endpoints_error();
+  if (options.foreign_key && !names_both_endpoints(options)) return missing_endpoints_error();
   header.is_foreign_key = options.foreign_key;
   header.is_json = chunk.is_json();
   header.is_headerless = !header.is_json;
   header.list_delimiter = options.values.list_delimiter;
-  for (const Column& column : chunk.columns()) {
+  const Columns& columns = chunk.columns();
+  const bool has_row_ids =
+      !columns.empty() && columns.back().name == kRowIdColumn && names_row_ids(options);
+  for (const Column& column : columns) {
     HeaderField& field = header.fields.emplace_back(parse_header_field(column.name));
+    if (has_row_ids && &column == &columns.back()) break;
     field.is_unnamed = column.name.empty();
     header.is_headerless = header.is_headerless && field.is_unnamed;
     if (field.is_unnamed)
       field.column = field.name = "column_" + std::to_string(header.fields.size());
   }
   recognise_apoc_columns(header);
+  recognise_gremlin_columns(header);
+  const std::size_t counter = recognise_index_columns(header, chunk, options);
   apply_column_options(header, options, warnings);
-  if (!header.is_headerless) skip_index_columns(header, warnings);
+  if (counter != kNoColumn) skip_row_counter(header.fields[counter], warnings);
+  if (has_row_ids) {
+    HeaderField& field = header.fields.back();
+    field.name.clear();
+    if (field.role == ColumnRole::kProperty) field.role = ColumnRole::kIgnored;
+  }
   for (std::size_t i = 0; i < header.fields.size(); ++i) {
     const HeaderField& field = header.fields[i];
     if (field.has_time_zone && field.role == ColumnRole::kProperty) {
@@ -248,6 +392,7 @@ Result<TableHeader> TableHeader::of(Chunk& chunk, const InputOptions& options,
     }
     header.assign(i, field.role);
   }
+  warn_of_misplaced_role(header, warnings);
   return header;
 }
 
@@ -270,6 +415,7 @@ void TableHeader::assign(std::size_t column, ColumnRole role) {
 }
 
 bool TableHeader::find_endpoints() {
+  if (has_endpoints()) return true;
   for (const auto& [source, target] : kEndpointNames) {
     const std::size_t first = from == kNoColumn ? find(source) : from;
     const std::size_t second = to == kNoColumn ? find(target) : to;

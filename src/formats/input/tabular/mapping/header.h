@@ -7,6 +7,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <limits>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -48,6 +49,8 @@ struct HeaderField {
   bool is_list = false;
   bool has_time_zone = false;
   bool is_unnamed = false;
+  /// A data frame's unnamed index that holds data. A type need not have a property for it.
+  bool is_index = false;
   /// APOC writes a name twice if both nodes and edges have it.
   Scope scope = Scope::kAll;
 
@@ -63,7 +66,7 @@ HeaderField parse_header_field(std::string_view text);
 bool is_endpoint_name(std::string_view key);
 
 struct TableHeader {
-  /// Errors: bad_request if two columns have the same role.
+  /// May read and rewind the chunk. Errors: bad_request if two columns have the same role.
   static Result<TableHeader> of(Chunk& chunk, const InputOptions& options,
                                 load::Warnings& warnings);
 
@@ -83,6 +86,10 @@ struct TableHeader {
   bool is_schemaless_export() const;
   /// Empty for kNoColumn.
   std::string_view space_of(std::size_t column) const;
+  /// The ID space of the sources or of the targets, which may differ although `from == to`.
+  std::string_view endpoint_space(bool is_from) const {
+    return !is_from && shared_to_space ? *shared_to_space : space_of(is_from ? from : to);
+  }
   bool is_edge_row(const Row& row) const;
   /// Whether the cell has no value. APOC writes "" for a property that a node lacks.
   bool lacks(const Cell& cell) const {
@@ -109,6 +116,8 @@ struct TableHeader {
   std::size_t from_type = kNoColumn;
   std::size_t to_type = kNoColumn;
   std::vector<std::size_t> labels;
+  /// Set if one column holds both endpoints. Its field then has the role and space of the source.
+  std::optional<std::string> shared_to_space;
   char list_delimiter = ';';
   bool is_apoc = false;
   /// The table has both nodes and edges.

@@ -8,6 +8,7 @@
 
 #include "base/util/utf8.h"
 #include "formats/input/tabular/arrow/batch_source.h"
+#include "formats/input/tabular/input_file.h"
 #include "formats/input/tabular/parquet/duckdb_vectors.h"
 #include "formats/input/tabular/parquet/parquet_schema.h"
 
@@ -109,7 +110,7 @@ class ScanReader final : public arrow::BatchReader {
 Result<std::unique_ptr<TableSource>> open_parquet(env::Env& env, const Input& input) {
   if (const Status loaded = env::duckdb::load(); !loaded)
     return arrow::in_file(loaded.error().prefixed("Parquet is unavailable"), input.name);
-  BRAID_ASSIGN(env::FileHandle file, arrow::seekable_file(env, input));
+  BRAID_ASSIGN(env::FileHandle file, seekable_file(env, input));
   auto reader = parquet::ScanReader::open_exact(std::move(file), input.memory_bytes);
   if (!reader) return arrow::in_file(reader.error(), input.name);
   return arrow::source_of(*std::move(reader), input);
