@@ -4,49 +4,197 @@
 #include <algorithm>
 #include <utility>
 
+#include "engine/operations/changes.h"
 #include "engine/operations/common_fields.h"
+#include "engine/operations/load_report.h"
+#include "engine/operations/progress_meter.h"
+#include "engine/operations/text/text.h"
 #include "engine/operations/words.h"
-#include "formats/input/jsonl_reader.h"
+#include "formats/input/tabular/mapping/type_lookup.h"
+#include "formats/json/json.h"
+#include "storage/schema/catalog.h"
 
 namespace braid::ops {
+namespace {
 
-std::vector<LoadSource> replayed_sources(Call& call, const std::vector<InputFile>& files,
-                                         const PipedInputs& piped) {
-  std::vector<LoadSource> sources = sources_of(call, files);
-  for (const auto& [index, bytes] : piped) {
-    sources[index].read = load::source_of(bytes);
-    sources[index].path.clear();
+using tabular::infer::StoredTypes;
+
+/// The branch as the load finds it. A retry needs the plan of its first attempt, so it gets the
+/// branch as that attempt found it. Absent: the branch had no commit.
+Result<std::optional<Snapshot>> snapshot_before(const Graph& graph, Snapshot head,
+                                                const LoadOptions& load) {
+  if (load.key.empty()) return std::optional(std::move(head));
+  BRAID_ASSIGN(const std::optional<KeyUse> use, graph.find_key(load.key, load.actor));
+  if (!use) return std::optional(std::move(head));
+  for (std::uint64_t limit = 16;; limit *= 8) {
+    BRAID_ASSIGN(const std::vector<CommitInfo> commits, graph.log(load.branch, limit));
+    for (const CommitInfo& commit : commits) {
+      if (commit.position >= use->position) continue;
+      ReadAt at;
+      at.commit = commit.id;
+      BRAID_ASSIGN(Snapshot earlier, graph.read(at));
+      return std::optional(std::move(earlier));
+    }
+    if (commits.size() < limit) return std::optional<Snapshot>();
   }
-  return sources;
 }
+
+Result<StoredTypes> stored_types(const Call& call, Graph& graph, const Snapshot& head,
+                                 const LoadOptions& load, bool is_schemaless) {
+  constexpr std::string_view kQuery = "MATCH (n) RETURN coalesce(labels(n)[0], 'Node'), id(n)";
+  StoredTypes stored;
+  const auto add = [&](const std::vector<std::vector<Value>>& rows) {
+    for (const std::vector<Value>& row : rows)
+      stored.add(*row[0].as<std::string>(), *row[1].as<std::string>(), is_schemaless);
+    stored.limit(load.memory_bytes / 8);
+  };
+  if (const auto& staging = call.host().staging()) {
+    BRAID_ASSIGN(const QueryResult nodes, staging->peek(graph, kQuery));
+    add(nodes.rows);
+    return stored;
+  }
+  BRAID_ASSIGN(const std::optional<Snapshot> snapshot, snapshot_before(graph, head, load));
+  if (!snapshot) return stored;
+  const QueryOptions options{
+      .name = {}, .language = Language::kCypher, .cancellation = call.arguments().cancellation};
+  BRAID_ASSIGN(QueryCursor cursor, snapshot->stream(kQuery, {}, options));
+  for (;;) {
+    BRAID_ASSIGN(const auto rows, cursor.next());
+    if (rows.empty()) return stored;
+    add(rows);
+  }
+}
+
+void drop_undeclared_foreign_keys(const schema::Schema& schema, const std::vector<InputFile>& files,
+                                  SchemaProposal& proposal) {
+  std::erase_if(proposal.plan, [&](const LoadStep& step) {
+    const InputOptions& options = step.options;
+    if (!options.foreign_key || files[step.source].options.foreign_key) return false;
+    if (const schema::EdgeType* const edge = tabular::find_edge_type(schema, options.type)) {
+      for (const schema::EdgeType& pair : schema.tables_of(*edge)) {
+        if (&schema.from_type(pair) == tabular::find_node_type(schema, options.from_type) &&
+            &schema.to_type(pair) == tabular::find_node_type(schema, options.to_type))
+          return false;
+      }
+    }
+    proposal.warnings.push_back({"not_a_foreign_key",
+                                 "the column gives no edges, because the schema lacks \"edge " +
+                                     options.type + ": " + options.from_type + " -> " +
+                                     options.to_type + '"',
+                                 step.name, 0, options.to_column});
+    return true;
+  });
+}
+
+}  // namespace
 
 std::string check_infer_memory(std::string_view value) {
   return check_memory_size_from(kLoadMemoryBytesMin, value);
 }
 
-InferOptions infer_options_of(const Arguments& arguments) {
-  return {memory_of(arguments.text(kInferMemory)).value_or(InferOptions().memory_bytes)};
+std::vector<std::string> paths_of(const std::vector<InputFile>& files) {
+  std::vector<std::string> paths(files.size());
+  std::ranges::transform(files, paths.begin(), &InputFile::path);
+  return paths;
 }
 
-Result<SchemaProposal> infer_from_files(Call& call, std::vector<InputFile>& files,
-                                        const PipedInputs& piped) {
-  std::vector<LoadWarning> corrections;
-  for (;;) {  // each further pass has settled the header of at least one more file
-    std::vector<LoadSource> sources = replayed_sources(call, files, piped);
-    const auto streams =
-        std::count_if(sources.begin(), sources.end(),
-                      [](const LoadSource& source) { return source.path.empty(); });
-    BRAID_ASSIGN(SchemaProposal proposal,
-                 infer_schema(std::move(sources), infer_options_of(call.arguments())));
-    for (std::size_t i = 0; i < files.size(); ++i) files[i].options = proposal.options[i];
-    if (!proposal.is_provisional || streams > std::ssize(piped)) {
-      proposal.warnings.insert(proposal.warnings.begin(), corrections.begin(), corrections.end());
-      return proposal;
-    }
-    for (const LoadWarning& warning : proposal.warnings) {
-      if (warning.kind == "no_header") corrections.push_back(warning);
-    }
+Result<std::unique_ptr<Rejects>> open_rejects(Call& call, const std::vector<std::string>& paths,
+                                              LoadOptions& load) {
+  if (!call.arguments().has(kRejects)) return std::unique_ptr<Rejects>();
+  BRAID_ASSIGN(std::unique_ptr<Rejects> rejects,
+               call.open_rejects(call.arguments().text(kRejects), paths));
+  load.skip_bad_rows = true;
+  load.bad_row = [saved = rejects.get()](const BadRow& row) { return saved->add(row); };
+  // The load reports progress once more between the last bad row and the commit.
+  load.progress = [saved = rejects.get()](const LoadProgress&) { saved->sync(); };
+  return rejects;
+}
+
+Result<Inference> Inference::of_files(Call& call, const std::vector<InputFile>& files,
+                                      bool is_schemaless, tabular::infer::Context context) {
+  const Arguments& arguments = call.arguments();
+  Inference inference;
+  inference.paths_ = paths_of(files);
+  BRAID_ASSIGN(inference.open_, tabular::infer::rereadable(sources_of(call, files)));
+  InferOptions options{.skip_bad_rows = arguments.has(kRejects), .is_schemaless = is_schemaless};
+  options.memory_bytes = memory_of(arguments.text(kInferMemory)).value_or(options.memory_bytes);
+  ProgressMeter meter(call);
+  options.progress = [&](const LoadProgress& progress) -> Status {
+    if (arguments.cancellation && arguments.cancellation->is_cancelled())
+      return Error(ErrorCode::cancelled, "the inference was cancelled");
+    meter.show({"examining", Progress::Measure::kRows, progress.rows_parsed});
+    return call.host().hold(0);
+  };
+  context.hold = call.host().holder();
+  Result<SchemaProposal> proposal =
+      infer_plan(files.size(), inference.open_, options, std::move(context));
+  meter.clear();
+  BRAID_ASSIGN(inference.proposal_, std::move(proposal));
+  return inference;
+}
+
+Result<Inference> Inference::for_graph(Call& call, const std::vector<InputFile>& files,
+                                       Graph& graph, const LoadOptions& load) {
+  Result<Snapshot> head = graph.read(load.branch);
+  if (!head && head.error().code() == ErrorCode::not_found && !load.from.empty()) {
+    ReadAt start;
+    start.revision = load.from;
+    head = graph.read(start);
   }
+  if (!head) return head.error();
+  BRAID_ASSIGN(const auto catalog, schema::make_catalog(head->schema()));
+  const bool is_schemaless = catalog.schema().is_schemaless();
+  tabular::infer::Context context;
+  if (!is_schemaless || load.mode != LoadMode::kOverwrite) {
+    BRAID_ASSIGN(context.stored, stored_types(call, graph, *head, load, is_schemaless));
+  }
+  BRAID_ASSIGN(Inference inference, of_files(call, files, is_schemaless, std::move(context)));
+  std::erase_if(inference.proposal_.warnings,
+                [](const LoadWarning& each) { return each.kind == "schemaless"; });
+  if (!is_schemaless) drop_undeclared_foreign_keys(catalog.schema(), files, inference.proposal_);
+  return inference;
+}
+
+void Inference::report(const Call& call) const {
+  if (!wants_json(call.arguments())) {
+    for (const LoadStep& step : proposal_.plan)
+      call.notify({.text = printable(step.summary) + '\n'});
+  }
+  for (const LoadWarning& warning : proposal_.warnings) warn_of_input(call, warning);
+}
+
+void Inference::add_plan(const Call& call, Value::Object& result) const {
+  constexpr const char* kRoles[] = {"nodes", "edges", "nodes_and_edges", "foreign_key"};
+  if (!wants_json(call.arguments())) return;
+  Value::List steps;
+  for (const LoadStep& step : proposal_.plan) {
+    Value::List types;
+    for (const std::string& type : step.types) types.emplace_back(well_formed(type));
+    steps.emplace_back(json::object({{"file", well_formed(step.name)},
+                                     {"role", kRoles[static_cast<std::size_t>(step.role)]},
+                                     {"types", std::move(types)},
+                                     {"rows", step.rows},
+                                     {"summary", well_formed(step.summary)}}));
+  }
+  append_field(result, "plan", std::move(steps));
+}
+
+Result<Receipt> Inference::load(Call& call, Graph& graph, LoadOptions options) const {
+  // With --json, the standard error of a failed command is one object.
+  const bool reports_first = !wants_json(call.arguments());
+  if (reports_first) report(call);
+  std::vector<std::string> paths;
+  for (const LoadStep& step : proposal_.plan) paths.push_back(paths_[step.source]);
+  BRAID_ASSIGN(const std::unique_ptr<Rejects> rejects, open_rejects(call, paths, options));
+  std::vector<LoadSource> requested;
+  for (std::size_t i = 0; call.host().staging() && i < paths_.size(); ++i)
+    requested.push_back(open_(i));
+  BRAID_ASSIGN(Receipt receipt,
+               load_and_report(call, graph, planned_sources(proposal_, open_), std::move(options),
+                               proposal_.warnings, std::move(requested)));
+  if (!reports_first) report(call);
+  if (rejects != nullptr && !receipt.replayed) rejects->finish(call);
+  return receipt;
 }
 
 }  // namespace braid::ops

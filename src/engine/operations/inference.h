@@ -1,16 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
-// Infers a schema from the input files of a call.
+// Infers a schema and a load's plan from the input files of a call, and reports them.
 // Layer: operations.
 // Threads: one thread.
 #pragma once
 
-#include <map>
+#include <memory>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "braid/infer.h"
 #include "engine/operations/input_options.h"
+#include "formats/input/tabular/infer/inference.h"
 
 namespace braid::ops {
 
@@ -21,19 +22,37 @@ inline constexpr Field kInferMemory{.name = "memory",
                                     .help = "Approximate memory limit for reading the files",
                                     .default_value = "1G",
                                     .check = check_infer_memory};
+inline constexpr Field kRejects{
+    .name = "rejects",
+    .placeholder = "FILE",
+    .help = "Load the good rows; save the others in FILE and the reasons in FILE.errors"};
 
-InferOptions infer_options_of(const Arguments& arguments);
+/// Null without --rejects. Otherwise it receives the bad rows of a load of `paths` with `load`.
+Result<std::unique_ptr<Rejects>> open_rejects(Call& call, const std::vector<std::string>& paths,
+                                              LoadOptions& load);
+std::vector<std::string> paths_of(const std::vector<InputFile>& files);
 
-/// The bytes of the inputs that can be read only once, by their index.
-using PipedInputs = std::map<std::size_t, std::string>;
+class Inference {
+ public:
+  /// For a new graph. Reads the fields `memory` and `rejects`.
+  static Result<Inference> of_files(Call& call, const std::vector<InputFile>& files,
+                                    bool is_schemaless, tabular::infer::Context context = {});
+  /// For a load into `graph`, whose nodes the files may refer to.
+  static Result<Inference> for_graph(Call& call, const std::vector<InputFile>& files, Graph& graph,
+                                     const LoadOptions& load);
 
-/// Updates the fields of `files` for their load. Repeats a provisional inference if all files can
-/// be read again.
-Result<SchemaProposal> infer_from_files(Call& call, std::vector<InputFile>& files,
-                                        const PipedInputs& piped = {});
+  const SchemaProposal& proposal() const { return proposal_; }
+  /// Shows the plan and the guesses; with --json, only the guesses.
+  void report(const Call& call) const;
+  /// Adds the member `plan` to a result in JSON.
+  void add_plan(const Call& call, Value::Object& result) const;
+  /// Loads the plan, and reports it.
+  Result<Receipt> load(Call& call, Graph& graph, LoadOptions options) const;
 
-/// sources_of(), with the bytes of `piped` in place of their streams.
-std::vector<LoadSource> replayed_sources(Call& call, const std::vector<InputFile>& files,
-                                         const PipedInputs& piped);
+ private:
+  SchemaProposal proposal_;
+  SourceOpener open_;
+  std::vector<std::string> paths_;
+};
 
 }  // namespace braid::ops

@@ -13,17 +13,21 @@
 #include "engine/operations/text/text.h"
 #include "engine/operations/words.h"
 #include "formats/input/ascii.h"
+#include "formats/json/json.h"
 #include "query/lang/sparql/rdf/formats.h"
 
 namespace braid::ops {
 namespace {
 
 constexpr std::string_view kInputFormatNames[] = {
-    "csv", "tsv", "json", "jsonl", "parquet", "arrow", "turtle", "ntriples", "nquads", "trig"};
+    "csv", "tsv", "json",   "jsonl", "parquet", "arrow",    "graphml", "gexf",
+    "gml", "mtx", "sqlite", "xlsx",  "turtle",  "ntriples", "nquads",  "trig"};
 constexpr InputFormat kInputFormats[] = {
-    InputFormat::kCsv,     InputFormat::kCsv,   InputFormat::kJson,   InputFormat::kJson,
-    InputFormat::kParquet, InputFormat::kArrow, InputFormat::kDetect, InputFormat::kDetect,
-    InputFormat::kDetect,  InputFormat::kDetect};
+    InputFormat::kCsv,     InputFormat::kCsv,          InputFormat::kJson,    InputFormat::kJson,
+    InputFormat::kParquet, InputFormat::kArrow,        InputFormat::kGraphMl, InputFormat::kGexf,
+    InputFormat::kGml,     InputFormat::kMatrixMarket, InputFormat::kSqlite,  InputFormat::kXlsx,
+    InputFormat::kDetect,  InputFormat::kDetect,       InputFormat::kDetect,  InputFormat::kDetect};
+constexpr std::string_view kQuotesNames[] = {"yes", "no"};
 constexpr std::string_view kIdStyleNames[] = {"braid", "omnigraph"};
 constexpr std::string_view kOuterSpacesNames[] = {"trim", "keep"};
 constexpr std::string_view kDateOrderNames[] = {"dmy", "mdy"};
@@ -54,6 +58,10 @@ std::string check_delimiter(std::string_view text) {
              : "specify \"tab\" or one ASCII character other than a quote or a line end";
 }
 
+std::string check_list_delimiter(std::string_view text) {
+  return text == "\n" || text == "\r" || text == "\"" ? "" : check_delimiter(text);
+}
+
 std::string check_decimal_mark(std::string_view text) {
   return text == "." || text == "," ? "" : R"(specify "." or ",")";
 }
@@ -71,6 +79,12 @@ std::string check_line_count(std::string_view text) {
 
 std::vector<std::string> column_names_of(std::string_view text) {
   std::vector<std::string> names;
+  // In a JSON array, a name can have commas and outer spaces.
+  if (const Result<Value> array = json::parse(text); array && array->is<Value::List>()) {
+    for (const Value& name : *array->as<Value::List>())
+      names.push_back(name.is<std::string>() ? *name.as<std::string>() : json::to_text(name));
+    return names;
+  }
   for (std::size_t begin = 0; begin <= text.size();) {
     const std::size_t end = std::min(text.find(',', begin), text.size());
     names.emplace_back(load::ascii::trim(text.substr(begin, end - begin)));
@@ -110,6 +124,10 @@ constexpr InputSetting kInputSettings[] = {
       .type = FieldType::kFlag,
       .help = "Load only --from-column and --to-column, and skip the rows where one is null"},
      [](InputOptions& in, const std::string&) { in.foreign_key = true; }},
+    {{.name = "skip_dangling",
+      .type = FieldType::kFlag,
+      .help = "With --foreign-key: also skip the rows whose endpoint does not exist"},
+     [](InputOptions& in, const std::string&) { in.skip_dangling = true; }},
     {{.name = "id_column", .placeholder = "COLUMN", .help = "The column that identifies a row"},
      [](InputOptions& in, const std::string& text) { in.id_column = text; }},
     {{.name = "ids",
@@ -142,6 +160,10 @@ constexpr InputSetting kInputSettings[] = {
        in.format = chosen(kInputFormatNames, kInputFormats, text);
        if (text == "tsv" && in.csv.delimiter == 0) in.csv.delimiter = '\t';
      }},
+    {{.name = "table",
+      .placeholder = "NAME",
+      .help = "One table of a database, one sheet, or the nodes or edges of a graph file"},
+     [](InputOptions& in, const std::string& text) { in.table = text; }},
     {{.name = "json_rows",
       .placeholder = "MEMBER",
       .help = "The array of rows in a JSON object, such as data or result.items"},
@@ -151,6 +173,11 @@ constexpr InputSetting kInputSettings[] = {
       .help = "The CSV field delimiter, or \"tab\" (default: detected)",
       .check = check_delimiter},
      [](InputOptions& in, const std::string& text) { in.csv.delimiter = delimiter_of(text); }},
+    {{.name = "quotes",
+      .placeholder = "ANSWER",
+      .help = "Whether double quotes enclose CSV fields (default: detected)",
+      .choices = kQuotesNames},
+     [](InputOptions& in, const std::string& text) { in.csv.has_quotes = text == "yes"; }},
     {{.name = "encoding",
       .placeholder = "NAME",
       .help = "The text encoding, such as windows-1252 (default: detected)"},
@@ -210,9 +237,9 @@ constexpr InputSetting kInputSettings[] = {
     {{.name = "list_delimiter",
       .placeholder = "CHAR",
       .help = "The delimiter between the elements of a list (default: a semicolon)",
-      .check = check_delimiter},
+      .check = check_list_delimiter},
      [](InputOptions& in, const std::string& text) {
-       in.values.list_delimiter = delimiter_of(text);
+       in.values.list_delimiter = text.size() == 1 ? text.front() : delimiter_of(text);
      }},
 };
 

@@ -1,10 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // braid init
 #include <algorithm>
-#include <array>
 #include <cstddef>
 #include <cstdint>
-#include <map>
 #include <utility>
 #include <variant>
 #include <vector>
@@ -20,8 +18,8 @@
 #include "engine/operations/common_fields.h"
 #include "engine/operations/inference.h"
 #include "engine/operations/input_options.h"
-#include "engine/operations/load_report.h"
 #include "engine/operations/reports.h"
+#include "engine/operations/words.h"
 #include "formats/json/json.h"
 #include "storage/schema/parser.h"
 
@@ -51,11 +49,11 @@ constexpr Field kIfNotExists =
 
 std::string check_init(const Arguments& arguments) {
   const bool infers = arguments.has(kInfer);
-  const std::array given = {arguments.has(kSchema), arguments.has(kWithoutSchema), infers};
-  if (std::ranges::count(given, true) != 1)
+  if (arguments.has(kSchema) == (arguments.has(kWithoutSchema) || infers))
     return "specify one of --schema FILE, --schemaless and --infer FILE";
   if (infers && arguments.has(kIfNotExists)) return "--infer cannot be used with --if-not-exists";
   if (!infers && arguments.has(ops::kInferMemory)) return "--memory requires --infer";
+  if (!infers && arguments.has(ops::kRejects)) return "--rejects requires --infer";
   if (arguments.has(kInitObjects) && !ops::graph_of(arguments).starts_with("postgres"))
     return "--objects requires a postgresql:// graph";
   return ops::check_input_fields(arguments, kInfer);
@@ -88,31 +86,6 @@ Status create_in_directory(Context& context, const std::string& schema) {
   return context.close(graph);
 }
 
-Result<ops::PipedInputs> read_piped_inputs(Context& context,
-                                           const std::vector<ops::InputFile>& files,
-                                           std::uint64_t bytes_max) {
-  ops::PipedInputs piped;
-  std::string buffer(std::size_t{64} << 10U, '\0');
-  std::uint64_t total = 0;
-  for (std::size_t i = 0; i < files.size(); ++i) {
-    const auto info = context.console().files().stat(files[i].path);
-    if (files[i].path != ops::kStandardInput && (!info || !info->is_special)) continue;
-    const LoadSource source = context.stream_input(files[i].path);
-    for (std::size_t count = 1; count > 0;) {
-      BRAID_ASSIGN(count, source.read(buffer.data(), buffer.size()));
-      piped[i].append(buffer, 0, count);
-      total += count;
-      if (total <= bytes_max) continue;
-      return Error(ErrorCode::resource_limit,
-                   "--infer reads its input twice, and this stream is too large to keep in memory")
-          .with("file", source.name)
-          .with("limit", bytes_max)
-          .with("remedy", "save it to a file first, or raise --memory");
-    }
-  }
-  return piped;
-}
-
 /// Removes the entries of a directory other than `kept`. Does not follow links.
 Status remove_new_entries(env::FileSystem& files, const std::string& directory,
                           const std::vector<std::string>& kept) {
@@ -129,12 +102,15 @@ Status remove_new_entries(env::FileSystem& files, const std::string& directory,
   return Unit{};
 }
 
-Result<Value::Object> create_and_load(Context& context, const std::string& schema,
-                                      std::vector<LoadSource> sources) {
+Result<Value::Object> create_and_load(Context& context, const ops::Inference& inference) {
   const Arguments& arguments = context.arguments();
   const std::string path = ops::graph_of(arguments);
-  if (ops::is_server_url(path))
-    return remote::create_loaded_graph(context, schema, std::move(sources));
+  const std::string& schema = inference.proposal().schema;
+  if (ops::is_server_url(path)) {
+    BRAID_ASSIGN(Graph staging, Graph::in_memory(schema));
+    BRAID_TRY(inference.load(context, staging, {}));
+    return remote::create_loaded_graph(context, schema, staging);
+  }
   env::FileSystem& files = context.console().files();
   const bool is_new = env::leads_nowhere(files, path);
   const Result<std::vector<std::string>> before = files.list(path);
@@ -142,14 +118,15 @@ Result<Value::Object> create_and_load(Context& context, const std::string& schem
   LoadOptions load;
   init.actor = load.actor = arguments.text(ops::kActor);
   init.objects = arguments.text(kInitObjects);
-  load.memory_bytes = ops::infer_options_of(arguments).memory_bytes;
+  load.memory_bytes = ops::memory_of(arguments.text(ops::kInferMemory)).value_or(load.memory_bytes);
   BRAID_ASSIGN(Graph graph, Graph::init(path, schema, init, context.open_options()));
-  Result<Receipt> receipt = ops::load_and_report(context, graph, std::move(sources), load);
+  Result<Receipt> receipt = inference.load(context, graph, load);
   const Status closed = context.close(graph);
   if (receipt && closed) return ops::receipt_object(*receipt);
   const Error error = receipt ? closed.error() : receipt.error();
   if (is_storage_url(path))
-    return error.with("note", "the graph was created without rows; fill it with \"braid load\"");
+    return error.with("note",
+                      "the graph was created without rows; fill it with \"braid load --infer\"");
   if (!is_new && !before) return error;
   Status removed = remove_new_entries(files, path, is_new ? std::vector<std::string>() : *before);
   if (removed && is_new) removed = files.remove_directory(path);
@@ -159,25 +136,14 @@ Result<Value::Object> create_and_load(Context& context, const std::string& schem
 /// If the load fails, the graph is removed.
 Status create_inferred_graph(Context& context) {
   const Arguments& arguments = context.arguments();
-  const InferOptions infer = ops::infer_options_of(arguments);
-  BRAID_ASSIGN(std::vector<ops::InputFile> inputs, ops::input_files(context, kInfer));
-  BRAID_ASSIGN(const ops::PipedInputs piped,
-               read_piped_inputs(context, inputs, infer.memory_bytes / 4));
-  BRAID_ASSIGN(const SchemaProposal proposal, ops::infer_from_files(context, inputs, piped));
-  const auto print_warnings = [&] {
-    for (const LoadWarning& warning : proposal.warnings) ops::warn_of_input(context, warning);
-  };
-  // With --json, the standard error of a failed command is one object.
-  if (!ops::wants_json(arguments)) print_warnings();
-  BRAID_ASSIGN(
-      Value::Object object,
-      create_and_load(context, proposal.schema, ops::replayed_sources(context, inputs, piped)));
+  BRAID_ASSIGN(const std::vector<ops::InputFile> inputs, ops::input_files(context, kInfer));
+  BRAID_ASSIGN(const ops::Inference inference,
+               ops::Inference::of_files(context, inputs, arguments.has(kWithoutSchema)));
+  BRAID_ASSIGN(Value::Object object, create_and_load(context, inference));
   object.names.emplace(object.names.begin(), "graph");
   object.values.emplace(object.values.begin(), ops::printable_graph_of(arguments));
-  if (ops::wants_json(arguments)) {
-    print_warnings();
-    ops::append_field(object, "schema", proposal.schema);
-  }
+  if (ops::wants_json(arguments)) ops::append_field(object, "schema", inference.proposal().schema);
+  inference.add_plan(context, object);
   return json::find(object, "commit") != nullptr ? context.reply_committed(object)
                                                  : context.reply(object);
 }
@@ -218,8 +184,8 @@ void declare(Commands& commands) {
        .examples = {"braid init shop.braid --schema shop.pg", "braid init notes.braid --schemaless",
                     "braid init social.braid --infer people.csv knows.csv"},
        .fields = ops::fields(ops::kGraph, kSchema, kWithoutSchema, kInfer, ops::input_fields(),
-                             ops::kInferMemory, kIfNotExists, kInitObjects, ops::kActor,
-                             ops::kLockFields),
+                             ops::kRejects, ops::kInferMemory, kIfNotExists, kInitObjects,
+                             ops::kActor, ops::kLockFields),
        .check = check_init,
        .run = in_terminal<run_init>});
 }

@@ -88,9 +88,7 @@ Result<Value::Object> create_graph(const Context& context, const std::string& sc
 }
 
 Result<Value::Object> create_loaded_graph(Context& context, const std::string& schema,
-                                          std::vector<LoadSource> sources) {
-  BRAID_ASSIGN(Graph staging, Graph::in_memory(schema));
-  BRAID_TRY(ops::load_and_report(context, staging, std::move(sources), {}));
+                                          const Graph& staging) {
   BRAID_ASSIGN(const Snapshot snapshot, staging.read());
   BRAID_ASSIGN(const env::FileHandle rows, env::FileHandle::temporary());
   std::uint64_t offset = 0;

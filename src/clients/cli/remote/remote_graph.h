@@ -19,8 +19,8 @@ Result<QueryResult> run_cypher(const Context& context, const std::string& branch
 /// Returns what `init` prints.
 Result<Value::Object> create_graph(const Context& context, const std::string& schema,
                                    bool if_not_exists);
-/// Converts the sources here, so that bad rows leave no graph behind. Returns the receipt.
+/// Creates the graph with the rows of `staging`. Returns the receipt.
 Result<Value::Object> create_loaded_graph(Context& context, const std::string& schema,
-                                          std::vector<LoadSource> sources);
+                                          const Graph& staging);
 
 }  // namespace braid::cli::remote

@@ -9,6 +9,7 @@
 #include "engine/operations/call.h"
 #include "engine/operations/changes.h"
 #include "engine/operations/common_fields.h"
+#include "engine/operations/inference.h"
 #include "engine/operations/input_options.h"
 #include "engine/operations/load_report.h"
 #include "engine/operations/reports.h"
@@ -28,7 +29,8 @@ constexpr Field kData{
     .type = FieldType::kFile,
     .placeholder = "FILE",
     .help =
-        "CSV, JSON, Parquet, Arrow or RDF files, a directory, a pattern, or - for standard input; "
+        "Data files (CSV, JSON, Parquet, Arrow, xlsx, SQLite, graph formats or RDF), a directory, "
+        "a pattern, or - for standard input; "
         "repeatable. The options from --type to --list-delimiter apply to the --data before them, "
         "or to all files if they come first",
     .is_required = true,
@@ -53,10 +55,8 @@ constexpr Field kMemory{.name = "memory",
                         .default_value = "1G",
                         .check = check_load_memory};
 constexpr Field kDryRun = flag_field("dry_run", "Check the rows and commit nothing");
-constexpr Field kRejects{
-    .name = "rejects",
-    .placeholder = "FILE",
-    .help = "Load the good rows; save the others in FILE and the reasons in FILE.errors"};
+constexpr Field kInfer =
+    flag_field("infer", "Find the types, keys, edges and foreign keys from the content");
 constexpr Field kBase{
     .name = "base", .placeholder = "IRI", .help = "Resolves the relative IRIs of RDF files"};
 constexpr Field kRdfGraph{
@@ -122,6 +122,7 @@ Status load_rdf_files(Call& call, const std::vector<InputFile>& files, const Loa
   for (const Field& field : fields(input_fields(), kRejects, kFrom)) {
     if (arguments.has(field) && field.name != "input_format") unusable = field.spelled();
   }
+  if (call.host().staging()) unusable = "a transaction";
   if (!unusable.empty())
     return Error(ErrorCode::unsupported, unusable + " cannot be used with RDF files");
   RdfLoadOptions settings{{write_options_of(arguments)},
@@ -146,6 +147,17 @@ Status load_rdf_files(Call& call, const std::vector<InputFile>& files, const Loa
   });
 }
 
+Status load_inferred(Call& call, Graph& graph, const std::vector<InputFile>& files,
+                     const LoadOptions& load) {
+  BRAID_ASSIGN(const Inference inference, Inference::for_graph(call, files, graph, load));
+  BRAID_ASSIGN(const Receipt receipt, inference.load(call, graph, load));
+  if (!wants_json(call.arguments())) return reply_outcome(call, receipt, nullptr);
+  Value::Object object = receipt_object(receipt);
+  if (load.dry_run) append_field(object, "dry_run", true);
+  inference.add_plan(call, object);
+  return receipt.commit ? call.reply_committed(object) : call.reply(object);
+}
+
 Status run_load(Call& call) {
   LoadOptions load = load_options_of(call.arguments());
   BRAID_ASSIGN(const std::vector<InputFile> files, input_files(call, kData));
@@ -158,15 +170,9 @@ Status run_load(Call& call) {
                : "rows of the loaded types that are not in the files will be deleted"));
   }
   if (is_rdf) return load_rdf_files(call, files, load);
-  std::unique_ptr<Rejects> rejects;
-  if (load.skip_bad_rows) {
-    std::vector<std::string> inputs(files.size());
-    std::ranges::transform(files, inputs.begin(), &InputFile::path);
-    BRAID_ASSIGN(rejects, call.open_rejects(call.arguments().text(kRejects), inputs));
-    load.bad_row = [&](const BadRow& row) { return rejects->add(row); };
-    // The load reports progress once more between the last bad row and the commit.
-    load.progress = [&](const LoadProgress&) { rejects->sync(); };
-  }
+  if (call.arguments().has(kInfer))
+    return call.write_graph([&](Graph& graph) { return load_inferred(call, graph, files, load); });
+  BRAID_ASSIGN(const std::unique_ptr<Rejects> rejects, open_rejects(call, paths_of(files), load));
   return call.write_graph([&](Graph& graph) -> Status {
     BRAID_ASSIGN(const Receipt receipt, load_files(call, graph, files, load));
     return reply_outcome(call, receipt, rejects.get());
@@ -184,9 +190,10 @@ void declare(Operations& table) {
            {"braid load shop.braid --data people.jsonl --data orders.jsonl --key import-7",
             "braid load shop.braid --data people.csv --type Person --rejects bad.csv",
             "braid load shop.braid --data knows.csv --type Knows --from-column a --to-column b"},
-       .fields = fields(kGraph, kData, input_fields(), kBase, kRdfGraph, kMode, kDryRun, kRejects,
-                        kFrom, kMemory, kYes.with_help("Allow --mode overwrite to delete rows"),
-                        kBranchWriteFields, kWriteFields),
+       .fields =
+           fields(kGraph, kData, kInfer, input_fields(), kBase, kRdfGraph, kMode, kDryRun, kRejects,
+                  kFrom, kMemory, kYes.with_help("Allow --mode overwrite to delete rows"),
+                  kBranchWriteFields, kWriteFields),
        .access = {{kChange, kRead, kBranchCreate}, {"load", "create_branch"}},
        .check = check_load,
        .run = run_load});

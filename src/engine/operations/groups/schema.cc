@@ -50,11 +50,18 @@ std::string check_infer(const Arguments& arguments) {
 }
 
 Status run_infer(Call& call) {
-  BRAID_ASSIGN(std::vector<InputFile> files, input_files(call, kDataFiles));
-  BRAID_ASSIGN(const SchemaProposal proposal, infer_from_files(call, files));
+  BRAID_ASSIGN(const std::vector<InputFile> files, input_files(call, kDataFiles));
+  LoadOptions load;
+  BRAID_ASSIGN(const std::unique_ptr<Rejects> rejects, open_rejects(call, paths_of(files), load));
+  BRAID_ASSIGN(const Inference inference,
+               Inference::of_files(call, files, false, {.bad_row = load.bad_row}));
+  const SchemaProposal& proposal = inference.proposal();
+  inference.report(call);
   for (const LoadWarning& warning : proposal.input_warnings) warn_of_input(call, warning);
-  for (const LoadWarning& warning : proposal.warnings) warn_of_input(call, warning);
-  return call.reply({{"schema"}, {proposal.schema}}, proposal.schema);
+  if (rejects != nullptr) rejects->finish(call);
+  Value::Object result{{"schema"}, {proposal.schema}};
+  inference.add_plan(call, result);
+  return call.reply(std::move(result), proposal.schema);
 }
 
 Status run_show(Call& call) {
@@ -194,13 +201,16 @@ void declare(Operations& table) {
                    .fields = fields(kGraph, kReadFields, kGraphqlSchema),
                    .access = reads_graph(),
                    .run = run_show});
-  table.push_back({.name = "schema infer",
-                   .summary = "Propose a schema for data files",
-                   .examples = {"braid schema infer people.csv knows.csv > social.pg"},
-                   .fields = fields(kDataFiles, input_fields(), kInferMemory),
-                   .check = check_infer,
-                   .run = run_infer,
-                   .not_in = {.http = kNoGraph, .mcp = kNoGraph}});
+  table.push_back(
+      {.name = "schema infer",
+       .summary = "Propose a schema for data files",
+       .examples = {"braid schema infer people.csv knows.csv > social.pg"},
+       .fields = fields(kDataFiles, input_fields(),
+                        kRejects.with_help("Pass over malformed rows, and save them in FILE"),
+                        kInferMemory),
+       .check = check_infer,
+       .run = run_infer,
+       .not_in = {.http = kNoGraph, .mcp = kNoGraph}});
   table.push_back({.name = "schema propose",
                    .summary = "Propose a typed schema for a schemaless graph",
                    .examples = {"braid schema propose notes.braid > notes.pg"},

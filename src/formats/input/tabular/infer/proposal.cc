@@ -1,49 +1,72 @@
 // SPDX-License-Identifier: Apache-2.0
 // Names the types and properties of a survey, and writes them as `.pg` text.
 #include <algorithm>
-#include <new>
 
 #include <fmt/format.h>
 
 #include "base/value/value_text.h"
+#include "formats/input/tabular/infer/hints.h"
 #include "formats/input/tabular/infer/survey.h"
 #include "formats/input/tabular/mapping/cells.h"
 #include "formats/input/tabular/mapping/names.h"
 #include "storage/schema/catalog.h"
 
-namespace braid::tabular {
+namespace braid::tabular::infer {
 namespace {
+
+std::string unused_name(const std::string& wanted, std::set<std::string>& taken) {
+  std::string name = wanted;
+  for (int number = 2; !taken.insert(name).second; ++number)
+    name = wanted + '_' + std::to_string(number);
+  return name;
+}
+
+/// Records cannot be renamed as they are loaded.
+void refuse_record_name(Survey& survey, const std::string& name, const std::string& file) {
+  survey.require_schemaless(
+      "the records use \"" + excerpt_of(name) + "\", which is not a valid name in a schema", file);
+}
+
+/// The foreign keys of different tables share an edge type if they have the same name.
+void name_references(Survey& survey) {
+  std::set<std::string> of_tables;
+  for (const TypeSurvey& type : survey.types) {
+    if (type.is_edge) of_tables.insert(match_key(type.name));
+  }
+  std::map<std::string, std::string> spellings;
+  for (TypeSurvey& type : survey.types) {
+    std::set<std::string> taken = of_tables;
+    for (Reference& reference : type.references) {
+      const HeaderField& field = reference.column->field;
+      const std::string wanted =
+          edge_name_of(field.is_unnamed ? "" : field.name, survey.types[reference.type].name);
+      std::string name = wanted;
+      for (int number = 2; !taken.insert(match_key(name)).second; ++number)
+        name = wanted + std::to_string(number);
+      reference.name = spellings.try_emplace(match_key(name), name).first->second;
+    }
+  }
+}
 
 class ProposalWriter {
  public:
   explicit ProposalWriter(Survey& survey) : survey_(survey), out_(survey.proposal.schema) {}
 
   void run() {
-    std::array<std::set<std::string>, 2> taken;
-    for (const TypeSurvey& type : survey_.types) {
-      std::string name = type.valid_name();
-      if (name.empty()) name = "Type" + std::to_string(names_.size() + 1);
-      names_.push_back(unused_name(name, taken[type.is_edge ? 1 : 0]));
-      const bool is_same = type.is_edge
-                               ? schema::folded_name(name) == schema::folded_name(type.source_name)
-                               : name == type.source_name;
-      if (type.has_records && !is_same) require_schemaless(type.source_name, type.file);
-    }
+    std::map<std::string, std::vector<std::string>> references;
     for (const bool is_edge : {false, true}) {
-      for (std::size_t i = 0; i < names_.size(); ++i) {
-        if (survey_.types[i].is_edge == is_edge) write_type(survey_.types[i], names_[i]);
+      for (const TypeSurvey& type : survey_.types) {
+        if (type.is_edge != is_edge) continue;
+        write_type(type, type.name);
+        for (const Reference& each : type.references)
+          references[each.name].push_back(type.name + " -> " + survey_.types[each.type].name);
       }
     }
+    for (const auto& [name, pairs] : references)
+      out_ += fmt::format("\nedge {}: {}\n", name, join_words(pairs, ", "));
   }
 
  private:
-  static std::string unused_name(const std::string& wanted, std::set<std::string>& taken) {
-    std::string name = wanted;
-    for (int number = 2; !taken.insert(name).second; ++number)
-      name = wanted + '_' + std::to_string(number);
-    return name;
-  }
-
   /// A load finds a type or property by its description if it cannot by its name.
   static std::string description(std::string_view text) {
     std::string out = " @description(";
@@ -51,21 +74,12 @@ class ProposalWriter {
     return out + ')';
   }
 
-  /// Records cannot be renamed as they are loaded.
-  void require_schemaless(const std::string& name, const std::string& file) {
-    if (std::exchange(survey_.is_schemaless, true)) return;
-    survey_.proposal.warnings.push_back({"schemaless",
-                                         "the graph is schemaless, because the records use \"" +
-                                             excerpt_of(name) +
-                                             "\", which is not a valid name in a schema",
-                                         file});
-  }
-
   void write_type(const TypeSurvey& type, const std::string& name) {
     out_ += fmt::format("{}{} {}", out_.empty() ? "" : "\n", type.is_edge ? "edge" : "node", name);
     std::string_view separator = ": ";
     for (const auto& [from, to] : type.pairs)
-      out_ += fmt::format("{}{} -> {}", std::exchange(separator, ", "), names_[from], names_[to]);
+      out_ += fmt::format("{}{} -> {}", std::exchange(separator, ", "), survey_.types[from].name,
+                          survey_.types[to].name);
     if (name != type.valid_name()) out_ += description(type.source_name);
     const std::string body = properties_of(type);
     out_ += body.empty() && type.is_edge ? "\n" : " {\n" + body + "}\n";
@@ -95,26 +109,30 @@ class ProposalWriter {
       std::string name = property_name_of(column.field.name);
       std::string annotations = &column == type.key ? " @key" : "";
       if (!unchanged.contains(column.field.name)) {
-        if (type.has_records) require_schemaless(column.field.name, column.file);
+        if (type.has_records) refuse_record_name(survey_, column.field.name, column.file);
         name = unused_name(name.empty() ? "column_" + std::to_string(i + 1) : name, taken);
         if (match_key(name) != column.field.key || keys.count(column.field.key) > 1)
           annotations += description(column.field.name);
       }
       columnar::PropertyType held = column.profile.type();
-      held.nullable = &column != type.key && (type.rows == 0 || type.has_created_nodes ||
-                                              column.profile.value_count() < type.rows);
+      held.nullable = &column != type.key;
       body += fmt::format("  {}: {}{}\n", name, columnar::to_string(held), annotations);
       report(column);
     }
     if (type.labelled_rows == 0) return body;
     const bool is_single = type.labels_max == 1 && type.labelled_rows == type.rows;
     const bool is_taken = keys.contains("label") || keys.contains("labels");
-    return body +
-           fmt::format(
-               "  {}: {}{}\n",
-               unused_name(std::string(is_taken ? "node_" : "") + (is_single ? "label" : "labels"),
-                           taken),
-               is_single ? "String" : "[String]?", is_taken ? description(":LABEL") : "");
+    const std::string name =
+        unused_name(std::string(is_taken ? "node_" : "") + (is_single ? "label" : "labels"), taken);
+    if (!survey_.is_schemaless) {
+      survey_.warn("extra_labels",
+                   fmt::format("the labels other than {} are stored in the property {}; "
+                               "--schemaless keeps them as labels",
+                               type.name, name),
+                   type.file);
+    }
+    return body + fmt::format("  {}: {}{}\n", name, is_single ? "String?" : "[String]?",
+                              is_taken ? description(":LABEL") : "");
   }
 
   void report(const ColumnSurvey& column) {
@@ -139,44 +157,37 @@ class ProposalWriter {
 
   Survey& survey_;
   std::string& out_;
-  std::vector<std::string> names_;
   bool has_reported_dates_ = false;
 };
 
-Result<SchemaProposal> propose_schema(std::vector<LoadSource> sources,
-                                      const InferOptions& options) {
-  Survey survey;
-  BRAID_TRY(survey_sources(std::move(sources), options, survey));
-  if (!survey.is_schemaless) {
-    BRAID_TRY(connect_types(survey));
-    BRAID_TRY(write_proposal(survey));
-  }
-  if (survey.is_schemaless) survey.proposal.schema = "schemaless\n";
-  return std::move(survey.proposal);
-}
-
 }  // namespace
 
-Status write_proposal(Survey& survey) {
-  if (survey.types.empty())
+void name_types(Survey& survey) {
+  std::array<std::set<std::string>, 2> taken;
+  std::size_t number = 0;
+  for (TypeSurvey& type : survey.types) {
+    ++number;
+    std::string name = type.valid_name();
+    if (survey.is_schemaless && (name.empty() || !type.is_named_by_file)) name = type.source_name;
+    if (name.empty()) name = "Type" + std::to_string(number);
+    type.name = unused_name(name, taken[type.is_edge ? 1 : 0]);
+    const bool is_same = type.is_edge
+                             ? schema::folded_name(name) == schema::folded_name(type.source_name)
+                             : name == type.source_name;
+    if (type.has_records && !is_same) refuse_record_name(survey, type.source_name, type.file);
+  }
+  name_references(survey);
+}
+
+Status write_schema(Survey& survey) {
+  if (survey.types.empty() && !survey.is_schemaless)
     return Error(ErrorCode::bad_request, "cannot infer a schema: the files have no rows");
   ProposalWriter(survey).run();
+  if (survey.is_schemaless) survey.proposal.schema = "schemaless\n";
   const auto checked = schema::make_catalog(survey.proposal.schema);
-  if (checked || survey.is_schemaless) return Unit{};
+  if (checked) return Unit{};
   return Error(checked.error().code(), "cannot infer a valid schema: " + checked.error().message())
       .with("remedy", "use --type, --rename or --skip-column, or a schemaless graph");
 }
 
-}  // namespace braid::tabular
-
-namespace braid {
-
-Result<SchemaProposal> infer_schema(std::vector<LoadSource> sources, const InferOptions& options) {
-  try {
-    return tabular::propose_schema(std::move(sources), options);
-  } catch (const std::bad_alloc&) {
-    return Error(ErrorCode::resource_limit, "there is no more memory").with("resource", "memory");
-  }
-}
-
-}  // namespace braid
+}  // namespace braid::tabular::infer

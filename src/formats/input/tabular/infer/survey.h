@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The three steps of schema inference, and what they know about the types in the files.
+// The steps of inference, and what they know about the tables in the files.
 // Layer: input.
 // Threads: one at a time.
 #pragma once
@@ -15,33 +15,84 @@
 #include <vector>
 
 #include "braid/infer.h"
-#include "formats/input/tabular/infer/value_set.h"
+#include "formats/input/tabular/infer/inference.h"
 #include "formats/input/tabular/mapping/column_profile.h"
+#include "formats/input/tabular/mapping/names.h"
+#include "formats/input/tabular/table_set.h"
 
-namespace braid::tabular {
+namespace braid::tabular::infer {
+
+/// Ignores case, punctuation and a plural.
+bool is_same_type_name(std::string_view left, std::string_view right);
+
+/// A file, or one table of a file.
+struct TableSurvey {
+  std::size_t source = 0;
+  std::string name;
+  /// Its name is empty unless the file has several tables.
+  TableInfo info;
+  InputOptions options;
+  FileRole role = FileRole::kNone;
+  /// The name without the word for its role: X-nodes.csv and X-edges.csv have the same.
+  std::string family;
+  std::uint64_t rows = 0;
+  /// The names in a CSV header; empty for other formats.
+  std::vector<std::string> header;
+  /// The columns to which the header or an option gives a role, as an option names them.
+  std::string id_column, index_column;
+  std::array<std::string, 2> endpoint_columns;
+  bool has_records = false;
+  bool has_row_types = false;
+  bool is_headerless = false;
+  /// The header has `@id`, `:ID` or the like.
+  bool states_ids = false;
+  /// It comes from a schemaless graph, and its rows were only counted.
+  bool is_opaque = false;
+};
 
 struct ColumnSurvey {
   /// From the first file that has the column.
   HeaderField field;
   std::string file;
+  /// How an option names the column, by the index of each table that has it.
+  std::map<std::size_t, std::string> spellings;
   ColumnProfile profile;
-  /// Only of a column that may be a key or an endpoint.
+  /// Only of a column that may be a key, or refer to one.
   ValueSet values;
   bool is_tracked = false;
+  /// The rows in which it repeats the value of the first column.
+  std::uint64_t copies = 0;
   /// False for an endpoint or a row's id.
   bool is_property = true;
+
+  bool is_text() const { return profile.type() == columnar::PropertyType(); }
 };
 
 struct EndpointSurvey {
   /// The node type that an option, a column or the file name states.
-  std::string type;
-  std::string space;
-  std::string column;
-  std::string file;
-  ValueSet values;
+  std::string type = {};
+  std::string space = {};
+  std::string column = {};
+  std::string file = {};
+  ValueSet values = {};
+  /// Set by connect_types(): indexes into Survey::types.
+  std::set<std::size_t> found = {};
 };
 using LinkSurvey = std::array<EndpointSurvey, 2>;
 
+/// A column that holds the keys of a node type.
+struct Reference {
+  ColumnSurvey* column = nullptr;
+  std::size_t type = 0;
+  /// nullptr: the type's ids.
+  const ColumnSurvey* key = nullptr;
+  enum class Evidence : std::uint8_t { kChance, kValues, kName, kDeclared };
+  Evidence evidence = Evidence::kChance;
+  /// The name of its edge type.
+  std::string name = {};
+};
+
+/// The rows of one or more tables that have the same name and similar columns.
 struct TypeSurvey {
   /// As the option, label or file name spells it.
   std::string source_name;
@@ -53,8 +104,8 @@ struct TypeSurvey {
   /// Some rows are Braid's records, whose names must match exactly.
   bool has_records = false;
   std::uint64_t rows = 0;
-  /// The indexes of the sources that have its rows.
-  std::set<std::size_t> inputs;
+  /// Indexes into Survey::tables. Empty for nodes that are only stored or created.
+  std::set<std::size_t> tables;
   std::deque<ColumnSurvey> columns;
   /// The values of `:ID`, `_id` or `@id`, and their ID spaces.
   ValueSet ids;
@@ -62,39 +113,77 @@ struct TypeSurvey {
   /// The rows that have labels other than the type's name, and the most in one row.
   std::uint64_t labelled_rows = 0;
   std::size_t labels_max = 0;
-  /// One for each input and stated pair of endpoint types.
+  /// By table, or kAllTables, and stated pair of endpoint types.
   std::map<std::pair<std::size_t, std::string>, LinkSurvey> links;
+  static constexpr std::size_t kAllTables = SIZE_MAX;
 
-  // Set by connect_types().
   const ColumnSurvey* key = nullptr;
   /// The header or an edge type depends on `key`.
   bool is_key_fixed = false;
-  /// The load creates nodes of this type that have only a key.
-  bool has_created_nodes = false;
+  /// The graph has nodes of this type. Their ids are among id_values().
+  bool is_stored = false;
+  /// In a schemaless graph, its ids begin with its name and a colon.
+  bool has_id_prefix = false;
+  /// Of edges: they need no table of their nodes.
+  bool may_create_nodes = false;
   /// Indexes into Survey::types.
   std::set<std::pair<std::size_t, std::size_t>> pairs;
+  /// Of nodes: the foreign keys that become edges.
+  std::vector<Reference> references;
+  /// Set by name_types().
+  std::string name;
 
   /// Empty if no valid name can be made of `source_name`.
   std::string valid_name() const;
-  /// Whether `name` refers to this type, ignoring case, punctuation and a plural.
-  bool is_called(std::string_view name) const;
+  /// Whether the text refers to this type, ignoring case, punctuation and a plural.
+  bool is_called(std::string_view text) const;
+  const ValueSet& id_values() const { return key != nullptr ? key->values : ids; }
+};
+
+/// What earlier passes over the sources have found out.
+struct Revisions {
+  /// By source and TableInfo::name. Only those of a whole file reach its reader.
+  std::map<std::pair<std::size_t, std::string>, InputOptions> options;
+  std::vector<LoadWarning> warnings;
+  /// The sources must be read again.
+  bool is_pending = false;
 };
 
 struct Survey {
+  Survey(Revisions& earlier, const Context& given) : revisions(earlier), context(given) {}
+
+  Revisions& revisions;
+  const Context& context;
+  std::deque<TableSurvey> tables;
   std::deque<TypeSurvey> types;
-  /// The files are records or exports of a schemaless graph.
   bool is_schemaless = false;
   SchemaProposal proposal;
+
+  /// Requires: the type has a table.
+  const TableSurvey& table_of(const TypeSurvey& type) const { return tables[*type.tables.begin()]; }
+  void warn(std::string kind, std::string message, const std::string& file,
+            const std::string& column = {});
+  /// Returns the options for the table's next reading. The change must not be called for again.
+  InputOptions& revise(std::size_t table);
+  /// `reason` completes "the graph is schemaless, because".
+  void require_schemaless(const std::string& reason, const std::string& file);
 };
 
 /// Reads all rows.
 Status survey_sources(std::vector<LoadSource> sources, const InferOptions& options, Survey& survey);
-/// Chooses the keys, decides which tables are edges, and finds their endpoint types.
+/// Reads those of the last of Survey::tables. `names`: those of all inputs, which may be node
+/// types.
+Status survey_table(TableSource& table, const InferOptions& options, std::vector<std::string> names,
+                    load::Warnings& warnings, const std::function<Status()>& after_chunk,
+                    Survey& survey);
+/// Decides which tables are edges. Requires: choose_key() has seen the others.
+void classify_types(Survey& survey);
+/// Finds the endpoint types of the edges, and the foreign keys of the nodes.
 Status connect_types(Survey& survey);
+void name_types(Survey& survey);
 /// Sets the text of the proposal.
-Status write_proposal(Survey& survey);
+Status write_schema(Survey& survey);
+/// Sets its steps.
+void write_plan(Survey& survey);
 
-/// How strongly a column's name suggests that it is the key of the type; 0 if it does not.
-int key_name_rank(const TypeSurvey& type, const HeaderField& field);
-
-}  // namespace braid::tabular
+}  // namespace braid::tabular::infer

@@ -2,16 +2,23 @@
 #include "formats/input/tabular/infer/value_set.h"
 
 #include <algorithm>
+#include <charconv>
 #include <iterator>
 
 #include "base/util/hash.h"
 #include "formats/input/tabular/mapping/cells.h"
 
-namespace braid::tabular {
+namespace braid::tabular::infer {
 
 void ValueSet::add(std::string_view text) {
-  has_only_integers_ = has_only_integers_ && is_plain_integer(text) &&
-                       (text.size() < 19 || (text.size() == 19 && text <= "9223372036854775807"));
+  std::int64_t number = 0;
+  if (is_plain_integer(text) &&
+      std::from_chars(text.data(), text.data() + text.size(), number).ec == std::errc()) {
+    least_ = std::min(least_, static_cast<double>(number));
+    greatest_ = std::max(greatest_, static_cast<double>(number));
+  } else {
+    has_only_integers_ = false;
+  }
   constexpr std::size_t kUnsortedMin = 4'096;
   constexpr std::uint64_t kOddFactor = 0x9E3779B97F4A7C15;
   const std::uint64_t hash = base::xxh3_128(text).low;
@@ -42,6 +49,7 @@ void ValueSet::halve() {
 
 ValueSet ValueSet::without(const ValueSet& other) const {
   ValueSet rest;
+  rest.has_only_integers_ = has_only_integers_;
   rest.limit_ = std::min(limit_, other.limit_);
   std::set_difference(hashes_.begin(),
                       std::upper_bound(hashes_.begin(), hashes_.end(), rest.limit_),
@@ -51,8 +59,66 @@ ValueSet ValueSet::without(const ValueSet& other) const {
 }
 
 std::size_t ValueSet::count_shared(const ValueSet& other) const {
-  const auto end = std::upper_bound(hashes_.begin(), hashes_.end(), other.limit_);
-  return static_cast<std::size_t>(end - hashes_.begin()) - without(other).size();
+  if (other.size() < size()) return other.count_shared(*this);
+  const bool is_much_smaller = size() < other.size() / 16;
+  std::size_t count = 0;
+  auto at = other.hashes_.begin();
+  for (const std::uint64_t hash : hashes_) {
+    if (is_much_smaller) at = std::lower_bound(at, other.hashes_.end(), hash);
+    while (at != other.hashes_.end() && *at < hash) ++at;
+    if (at != other.hashes_.end() && *at == hash) ++count;
+  }
+  return count;
 }
 
-}  // namespace braid::tabular
+std::uint64_t ValueSet::distinct() const {
+  return size() * (UINT64_MAX / std::max<std::uint64_t>(limit_, 1));
+}
+
+void ValueSet::remove(std::string_view text) {
+  sorted_ -= std::erase(hashes_, base::xxh3_128(text).low);
+}
+
+void ValueSet::unite(const ValueSet& other) {
+  std::vector<std::uint64_t> all;
+  std::ranges::set_union(hashes_, other.hashes_, std::back_inserter(all));
+  limit_ = std::min(limit_, other.limit_);
+  hashes_.assign(all.begin(), std::ranges::upper_bound(all, limit_));
+  sorted_ = hashes_.size();
+  count_ += other.count_;
+  least_ = std::min(least_, other.least_);
+  greatest_ = std::max(greatest_, other.greatest_);
+  has_only_integers_ = has_only_integers_ && other.has_only_integers_;
+}
+
+double ValueSet::share_in(const ValueSet& other) const {
+  const auto comparable = std::ranges::upper_bound(hashes_, other.limit_) - hashes_.begin();
+  if (comparable == 0) return 1;
+  return static_cast<double>(count_shared(other)) / static_cast<double>(comparable);
+}
+
+bool ValueSet::spans_half_of(const ValueSet& other) const {
+  return (greatest_ - least_) * 2 >= other.greatest_ - other.least_;
+}
+
+bool ValueSet::is_sparse() const {
+  constexpr double kLargeNumber = 10'000;
+  return least_ >= kLargeNumber && greatest_ - least_ > 100 * static_cast<double>(distinct());
+}
+
+std::uint64_t limit_value_sets(const std::vector<ValueSet*>& sets, std::uint64_t bytes_max) {
+  constexpr std::size_t kSampleBytesMin = 4'096;
+  while (!sets.empty()) {
+    std::uint64_t bytes = 0;
+    ValueSet* largest = sets.front();
+    for (ValueSet* set : sets) {
+      bytes += set->memory_bytes();
+      if (set->memory_bytes() > largest->memory_bytes()) largest = set;
+    }
+    if (bytes <= bytes_max || largest->memory_bytes() <= kSampleBytesMin) return bytes;
+    largest->halve();
+  }
+  return 0;
+}
+
+}  // namespace braid::tabular::infer

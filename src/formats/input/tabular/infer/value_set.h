@@ -9,10 +9,11 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <limits>
 #include <string_view>
 #include <vector>
 
-namespace braid::tabular {
+namespace braid::tabular::infer {
 
 class ValueSet {
  public:
@@ -34,6 +35,17 @@ class ValueSet {
   void compact();
   bool has_duplicates() const { return has_duplicates_; }
   std::size_t size() const { return hashes_.size(); }
+  /// The number of distinct values; an estimate if this is a sample.
+  std::uint64_t distinct() const;
+  void remove(std::string_view text);
+  /// Adds the values of `other`, which do not count as repetitions.
+  void unite(const ValueSet& other);
+  /// The part of the values that `other` has; 1 if there are none to compare.
+  double share_in(const ValueSet& other) const;
+  /// Of integers: whether they extend over half of the range of those of `other`.
+  bool spans_half_of(const ValueSet& other) const;
+  /// Of integers: whether a number up to the largest is unlikely to be among them by chance.
+  bool is_sparse() const;
   /// The values that `other` is known to lack.
   ValueSet without(const ValueSet& other) const;
   /// How many values `other` is known to have.
@@ -45,8 +57,13 @@ class ValueSet {
   std::uint64_t limit_ = UINT64_MAX;
   std::uint64_t count_ = 0;
   std::uint64_t sequence_ = 0;
+  double least_ = std::numeric_limits<double>::max();
+  double greatest_ = 0;
   bool has_duplicates_ = false;
   bool has_only_integers_ = true;
 };
 
-}  // namespace braid::tabular
+/// Halves the largest sets until all fit. Returns their memory.
+std::uint64_t limit_value_sets(const std::vector<ValueSet*>& sets, std::uint64_t bytes_max);
+
+}  // namespace braid::tabular::infer

@@ -89,7 +89,7 @@ ColumnBinding ColumnBinding::of(const TableHeader& header, const schema::RecordT
       binding.assignments.push_back({i, *property});
     } else if (!property && may_be_identity) {
       binding.identity = i;
-    } else if (i != header.id) {
+    } else if (i != header.id && !field.is_index) {
       binding.unknown.push_back(i);
     }
   }

@@ -34,7 +34,7 @@ EndpointReader::Side EndpointReader::make_side(bool is_from) const {
   side.has_other_spellings =
       schema::endpoint_keys(schema_, schema_.tables_of(edge_), is_from).has_other_spellings;
   std::set<const schema::NodeType*> stated;
-  const std::string_view space = header.space_of(side.column);
+  const std::string_view space = header.endpoint_space(is_from);
   if (const auto known = ids_.spaces.find(space); known != ids_.spaces.end())
     stated = known->second;
   if (const auto* type = find_type_of_ids(schema_, space)) stated.insert(type);
@@ -70,8 +70,10 @@ std::optional<Error> EndpointReader::read(const Row& row, load::LoadRow& out) {
       if (side.type == nullptr) return wrong_pair(row);
     }
     if (const Problem problem = read_side(side, row, &side == sides_.data() ? out.from : out.to)) {
-      return cell_error(table_.file, row, table_.header.fields[side.column].column,
-                        row.cells[side.column], *problem);
+      Error error = cell_error(table_.file, row, table_.header.fields[side.column].column,
+                               row.cells[side.column], *problem);
+      if (std::exchange(side.is_ambiguous, false) || !table_.header.is_foreign_key) return error;
+      return error.with("constraint", "endpoint");  // no node has this key
     }
   }
   out.edge_type = find_table();
@@ -118,6 +120,7 @@ EndpointReader::Problem EndpointReader::read_side(Side& side, const Row& row, st
       (readings.size() == 1 || readings.size() == side.types.size() ||
        is_plain_integer(cell_id(cell, buffer_)));
   if (is_unambiguous) return std::nullopt;
+  side.is_ambiguous = true;
   return cell_problem("the value is a key of several node types", "the key of one type",
                       "name the type with --from-type or --to-type");
 }
@@ -133,11 +136,12 @@ EndpointReader::Problem EndpointReader::translate(Side& side, const Row& row, st
       if (!table_.header.is_apoc || !type->is_keyed()) untranslated = type;
       continue;
     }
-    const std::string_view wanted = table_.header.space_of(side.column);
+    const std::string_view wanted = table_.header.endpoint_space(&side == sides_.data());
     for (const auto& [space, translation] : spaces->second) {
       const auto entry = translation.find(given);
       if (entry == translation.end() || (!wanted.empty() && space != wanted)) continue;
       if (std::exchange(found, type) != nullptr) {
+        side.is_ambiguous = true;
         return cell_problem("several nodes have this id", "the id of one node",
                             "use --from-type and --to-type, or ID spaces");
       }

@@ -38,6 +38,8 @@ class EndpointReader {
     bool is_translated = false;
     /// In the current row; nullptr if the load must look the id up.
     const schema::NodeType* type = nullptr;
+    /// In the current row: the value fits several nodes.
+    bool is_ambiguous = false;
   };
 
   Side make_side(bool is_from) const;

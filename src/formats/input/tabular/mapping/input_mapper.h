@@ -6,6 +6,7 @@
 
 #include <memory>
 
+#include "formats/input/tabular/mapping/header.h"
 #include "formats/input/tabular/row_mapper.h"
 
 namespace braid::tabular {
@@ -25,5 +26,10 @@ class InputMapper {
 
 std::unique_ptr<InputMapper> make_typed_mapper(const schema::Schema& schema);
 std::unique_ptr<InputMapper> make_schemaless_mapper(const schema::Schema& schema);
+
+/// Whether no JSON object of a chunk has the member of an optional foreign key.
+inline bool is_without_foreign_key(const TableHeader& header, const InputOptions& options) {
+  return header.is_json && options.foreign_key && options.skip_dangling && !header.has_endpoints();
+}
 
 }  // namespace braid::tabular

@@ -87,6 +87,17 @@ std::vector<std::string> name_words(std::string_view name) {
   return words;
 }
 
+std::vector<std::string> lower_words(std::string_view name) {
+  std::string spaced = " ";
+  for (const char c : name) {
+    if ((naming::is_upper(c) && naming::is_lower(spaced.back())) ||
+        naming::is_digit(c) != naming::is_digit(spaced.back()))
+      spaced += ' ';
+    spaced += c;
+  }
+  return name_words(naming::lower_case(spaced));
+}
+
 std::string join_words(std::span<const std::string> words, std::string_view separator) {
   std::string out;
   for (const std::string& word : words) {
@@ -135,9 +146,11 @@ std::string file_stem(std::string_view path) {
   for (std::size_t dot = path.rfind('.'); dot != std::string_view::npos; dot = path.rfind('.')) {
     if (!is_one_of(
             naming::lower_case(path.substr(dot + 1)),
-            {"csv",    "tsv",     "tab", "psv",   "txt",    "dat",     "tbl",     "json", "jsonl",
-             "ndjson", "parquet", "pq",  "arrow", "arrows", "feather", "ipc",     "gz",   "zst",
-             "zstd",   "bz2",     "xz",  "lz4",   "zip",    "snappy",  "edgelist"}))
+            {"csv",      "tsv",    "tab",     "psv", "txt",    "dat",     "tbl",     "json",
+             "jsonl",    "ndjson", "parquet", "pq",  "arrow",  "arrows",  "feather", "ipc",
+             "gz",       "zst",    "zstd",    "bz2", "xz",     "lz4",     "zip",     "snappy",
+             "edgelist", "xlsx",   "xlsm",    "db",  "sqlite", "sqlite3", "graphml", "gexf",
+             "gml",      "mtx",    "el",      "ncol"}))
       break;
     path = path.substr(0, dot);
   }
@@ -161,19 +174,44 @@ std::vector<std::string> file_words(std::string_view path) {
   return words;
 }
 
+bool is_placeholder_name(std::string_view path) {
+  return path.starts_with('<') && path.ends_with('>');
+}
+
+bool is_graph_table(std::string_view path) {
+  if (!path.ends_with("/nodes") && !path.ends_with("/edges")) return false;
+  const std::string_view file = path.substr(0, path.rfind('/'));
+  const std::string_view name = file.substr(file.rfind('/') + 1);
+  return file_stem(file) != name || name.ends_with(".xml") || name.ends_with(".cyjs") ||
+         is_placeholder_name(name);
+}
+
+std::pair<FileRole, std::string> role_of_file(std::string_view path) {
+  std::vector<std::string> words = lower_words(file_stem(path));
+  const auto take = [&](std::initializer_list<std::string_view> names) {
+    return std::erase_if(words, [&](const std::string& word) { return is_one_of(word, names); }) >
+           0;
+  };
+  FileRole role = FileRole::kNone;
+  if (take({"edges", "edge", "edgelist", "links", "rels", "relationships", "arcs"}) ||
+      path.find(".edgelist") != std::string_view::npos) {
+    role = FileRole::kEdges;
+  } else if (take({"nodes", "nodelist", "vertices"})) {
+    role = FileRole::kNodes;
+  }
+  if (const std::size_t slash = path.rfind('/'); words.empty() && slash != std::string_view::npos)
+    words = lower_words(file_stem(path.substr(0, slash)));
+  return {role, join_words(words)};
+}
+
 bool is_generic_file_name(std::string_view path) {
-  return is_one_of(match_key(join_words(file_words(path))),
-                   {"", "nodes", "edges", "rels", "relationships"});
+  return !is_graph_table(path) && is_one_of(match_key(join_words(file_words(path))),
+                                            {"", "nodes", "edges", "rels", "relationships"});
 }
 
 int direction_of(std::string_view first, std::string_view second) {
   const auto has = [](std::string_view name, std::initializer_list<std::string_view> wanted) {
-    std::string spaced;
-    for (const char c : name) {
-      if (naming::is_upper(c) && !spaced.empty() && naming::is_lower(spaced.back())) spaced += ' ';
-      spaced += c;
-    }
-    const std::vector<std::string> words = name_words(naming::lower_case(spaced));
+    const std::vector<std::string> words = lower_words(name);
     return std::any_of(words.begin(), words.end(),
                        [&](const std::string& word) { return is_one_of(word, wanted); });
   };

@@ -4,16 +4,20 @@
 // Threads: pure functions.
 #pragma once
 
+#include <cstdint>
 #include <initializer_list>
 #include <span>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 namespace braid::tabular {
 
 /// The runs of letters and digits. Latin letters lose their accents.
 std::vector<std::string> name_words(std::string_view name);
+/// The same in lower case, and also split at capitals and digits: "userID2" gives user, id and 2.
+std::vector<std::string> lower_words(std::string_view name);
 std::string join_words(std::span<const std::string> words, std::string_view separator = "_");
 /// The letters and digits in lower case: "First name" and "first_name" give "firstname".
 std::string match_key(std::string_view name);
@@ -32,6 +36,16 @@ std::string file_stem(std::string_view path);
 std::vector<std::string> file_words(std::string_view path);
 /// Whether the name says nothing about a type, like "nodes.csv" or standard input.
 bool is_generic_file_name(std::string_view path);
+
+/// Whether the name stands for data that has none, like "<DataFrame>".
+bool is_placeholder_name(std::string_view path);
+/// Whether it is that of a graph file's table, like "club.graphml/nodes".
+bool is_graph_table(std::string_view path);
+
+enum class FileRole : std::uint8_t { kNone, kNodes, kEdges };
+/// What a word of the name says that the file holds, and the other words: "club-edges.csv" and
+/// "club.gml/edges" give kEdges and "club".
+std::pair<FileRole, std::string> role_of_file(std::string_view path);
 
 /// 1 if the names of two columns say that edges go from the first to the second, as "from_user" and
 /// "to_user" do; -1 for the opposite; 0 if they do not tell.

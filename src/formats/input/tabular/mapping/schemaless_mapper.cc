@@ -11,6 +11,7 @@
 
 #include "base/value/document.h"
 #include "base/value/document_text.h"
+#include "base/value/value_codec.h"
 #include "formats/input/document_reader.h"
 #include "formats/input/tabular/cell_value.h"
 #include "formats/input/tabular/mapping/cells.h"
@@ -21,6 +22,9 @@
 
 namespace braid::tabular {
 namespace {
+
+/// The Python package uses this name to find out whether the rows name their own types.
+constexpr std::string_view kUnnamedInput = "<unnamed>";
 
 struct SchemalessTable {
   std::string file;
@@ -74,13 +78,12 @@ class SchemalessRows {
   }
 
   /// All nodes share one table, so an ID space becomes a prefix.
-  std::string id_at(std::size_t column) {
+  std::string id_at(std::size_t column, std::string_view space) {
     if (column == kNoColumn) return {};
     const Cell& cell = row_.cells[column];
     const std::string id(table_.document == kNoColumn ? cell_id(cell, buffer_)
                                                       : cell_text(cell, buffer_));
-    const std::string& space = header_.fields[column].space;
-    return id.empty() || space.empty() ? id : space + ':' + id;
+    return id.empty() || space.empty() ? id : std::string(space) + ':' + id;
   }
 
   std::optional<Error> convert() {
@@ -89,9 +92,9 @@ class SchemalessRows {
     out_.edge_type = out_.is_edge ? &schema_.edge_types().front() : nullptr;
     out_.line = row_.line;
     out_.byte = row_.byte;
-    out_.from = id_at(header_.from);
-    out_.to = id_at(header_.to);
-    if (out_.id.emplace(id_at(table_.id)).empty()) out_.id.reset();
+    out_.from = id_at(header_.from, header_.endpoint_space(true));
+    out_.to = id_at(header_.to, header_.endpoint_space(false));
+    if (out_.id.emplace(id_at(table_.id, header_.space_of(table_.id))).empty()) out_.id.reset();
     out_.assigned.clear();
     header_.names_of(row_, out_.is_edge, names_);
     if (!table_.given_name.empty()) names_.push_back(table_.given_name);
@@ -125,10 +128,35 @@ class SchemalessRows {
     return fault_at(table_.document, cell_problem("expected a JSON object", "an object"));
   }
 
+  /// The fast path of read_property(), for values that are valid in a document as they are.
+  bool add_plain(std::size_t column, Value::List& values) const {
+    const Cell& cell = row_.cells[column];
+    if (!header_.fields[column].declared.empty() || columns_[column].restore) return false;
+    if (cell.kind == Cell::Kind::kString && columns_[column].type && is_short(cell.text)) {
+      values.emplace_back(std::string(cell.text));
+    } else if (cell.kind == Cell::Kind::kValue &&
+               (cell.value.is<std::int64_t>() || cell.value.is<double>())) {
+      values.push_back(cell.value);
+    } else {
+      return false;
+    }
+    return true;
+  }
+
+  /// A row of such names and values is within the size limit of a document.
+  bool is_short(std::string_view text) const {
+    return (text.size() + sizeof(std::uint64_t)) * columns_.size() < columnar::kValueBytesMax / 2;
+  }
+  bool has_short_names() const {
+    return std::ranges::all_of(header_.fields,
+                               [&](const HeaderField& field) { return is_short(field.name); });
+  }
+
   std::optional<Error> read_columns(Value& data) {
     Value::Object object;
     object.names.reserve(table_.properties.size());
     object.values.reserve(table_.properties.size());
+    std::size_t plain_count = 0;
     for (const std::size_t column : table_.properties) {
       const Cell& cell = row_.cells[column];
       const HeaderField& field = header_.fields[column];
@@ -136,11 +164,18 @@ class SchemalessRows {
           (header_.is_apoc && header_.lacks(cell)))
         continue;
       object.names.push_back(field.name);
+      if (add_plain(column, object.values)) {
+        ++plain_count;
+        continue;
+      }
       if (const Problem problem = read_property(column, object.values.emplace_back()))
         return fault_at(column, *problem);
     }
     data = std::move(object);
+    const bool is_plain = plain_count == table_.properties.size();
+    if (is_plain && has_valid_names_) return std::nullopt;
     const Status valid = columnar::check_document(data);
+    if (is_plain && valid) has_valid_names_ = has_short_names();
     if (valid) return std::nullopt;
     return valid.error().with("file", table_.file).with("line", row_.line);
   }
@@ -233,6 +268,7 @@ class SchemalessRows {
   load::LoadRow out_;
   std::vector<std::string> names_;
   std::string buffer_;
+  bool has_valid_names_ = false;
 };
 
 class SchemalessMapper final : public InputMapper {
@@ -256,7 +292,7 @@ class SchemalessMapper final : public InputMapper {
     if (!chunk.is_json())
       return SchemalessRows(schema_, table_, chunk.columns(), warnings).run(chunk, out);
     BRAID_ASSIGN(const SchemalessTable table, describe(chunk, warnings));
-    if (!table_.header.fields.empty() &&
+    if (!table_.header.fields.empty() && !options_.foreign_key &&
         table.header.has_endpoints() != table_.header.has_endpoints())
       return missing_endpoints_error();
     return SchemalessRows(schema_, table, chunk.columns(), warnings).run(chunk, out);
@@ -289,6 +325,7 @@ class SchemalessMapper final : public InputMapper {
     table.id = header.identity != kNoColumn ? header.identity : header.id;
     if (table.id == kNoColumn) table.id = header.find("id");
     if (!options_.type.empty() || header.has_row_types() || header.fields.empty()) return Unit{};
+    if (file_ == kUnnamedInput) return missing_type_error();
     if (is_generic_file_name(file_) && header.find("type") != kNoColumn &&
         header.find_type_columns())
       return Unit{};
@@ -298,6 +335,7 @@ class SchemalessMapper final : public InputMapper {
   }
 
   std::string default_name(const TableHeader& header) const {
+    if (is_graph_table(file_)) return header.has_endpoints() ? "Edge" : "Node";
     const std::vector<std::string> words = file_words(file_);
     if (header.has_endpoints()) {
       const bool names_endpoints =
@@ -314,6 +352,7 @@ class SchemalessMapper final : public InputMapper {
     SchemalessTable table;
     table.file = file_;
     BRAID_ASSIGN(table.header, TableHeader::of(chunk, options_, warnings));
+    if (is_without_foreign_key(table.header, options_)) return table;
     BRAID_TRY(find_roles(table));
     const std::vector<HeaderField>& fields = table.header.fields;
     table.types.resize(fields.size());

@@ -7,6 +7,7 @@
 #include "formats/input/tabular/mapping/binding.h"
 #include "formats/input/tabular/mapping/cells.h"
 #include "formats/input/tabular/mapping/input_mapper.h"
+#include "formats/input/tabular/mapping/names.h"
 #include "formats/input/tabular/mapping/typed_rows.h"
 
 namespace braid::tabular {
@@ -103,6 +104,23 @@ class TypedMapper final : public InputMapper {
     return names;
   }
 
+  /// Inference calls the types of X-nodes.csv and X-edges.csv Node and Edge.
+  NamedTypes types_of_role(const TableHeader& header) const {
+    const FileRole role = role_of_file(file_).first;
+    NamedTypes types = named_;
+    if (role == FileRole::kNodes) types.node = schema_.node_type("Node");
+    if (role == FileRole::kEdges) types.edge = schema_.edge_type("Edge");
+    const schema::RecordType* type = types.node;
+    if (type == nullptr) type = types.edge;
+    for (const std::string_view name : {"type", "label", "labels", "edge"}) {
+      if (type != nullptr && header.find(name) != kNoColumn &&
+          (!type->property_index(name) || schema_.node_types().size() > 1 ||
+           schema_.edge_types().size() > 1))
+        return named_;  // the rows may name their types
+    }
+    return types;
+  }
+
   /// Leaves only the node type or only the edge type, unless the table has both kinds of rows.
   Status choose_type(TypedTable& table) const {
     TableHeader& header = table.header;
@@ -116,8 +134,10 @@ class TypedMapper final : public InputMapper {
     } else {
       table.is_forced = !header.is_mixed;
     }
-    if (types.empty() && !header.has_row_types() && !header.find_type_columns())
-      return missing_type_error();
+    if (types.empty() && !header.has_row_types()) {
+      types = types_of_role(header);
+      if (types.empty() && !header.find_type_columns()) return missing_type_error();
+    }
     if (header.is_mixed) return Unit{};
     if (types.node != nullptr && types.edge != nullptr && !header.find_endpoints() &&
         ColumnBinding::of(header, *types.node, false).unknown.empty())
@@ -137,6 +157,7 @@ class TypedMapper final : public InputMapper {
   Result<TypedTable> describe(Chunk& chunk, load::Warnings& warnings) const {
     BRAID_ASSIGN(TableHeader parsed, TableHeader::of(chunk, options_, warnings));
     TypedTable table{.file = file_, .header = std::move(parsed), .types = named_};
+    if (is_without_foreign_key(table.header, options_)) return table;
     BRAID_TRY(choose_type(table));
     TableHeader& header = table.header;
     const schema::EdgeType* const edge = header.is_mixed ? nullptr : table.types.edge;

@@ -149,6 +149,7 @@ class TypedRows {
     const schema::RecordType& type = out_.type();
     target_->binding = ColumnBinding::of(header_, type, out_.is_edge);
     const ColumnBinding& binding = target_->binding;
+    warn_of_skipped_index();
     if (out_.is_edge)
       target_->endpoints.emplace(schema_, *out_.edge_type, table_, columns_, ids_, warnings_);
     const std::string_view space = header_.space_of(header_.id);
@@ -165,6 +166,21 @@ class TypedRows {
     }
   }
 
+  void warn_of_skipped_index() {
+    for (std::size_t i = 0; i < header_.fields.size(); ++i) {
+      const HeaderField& field = header_.fields[i];
+      if (!field.is_index || field.role != ColumnRole::kProperty ||
+          std::ranges::count(target_->binding.assignments, i, &ColumnBinding::Assignment::column) >
+              0)
+        continue;
+      warnings_.add(
+          {.kind = "index_column",
+           .message = "skipped a data frame's index, for which " + out_.type().name +
+                      " has no property; load it with --rename, or confirm with --skip-column",
+           .column = field.column});
+    }
+  }
+
   const Value* assigned(std::size_t property) const {
     for (const auto& [index, value] : out_.assigned) {
       if (index == property) return &value;
@@ -172,10 +188,25 @@ class TypedRows {
     return nullptr;
   }
 
+  /// The fast path of read_cell(), for a number that has the type of its property.
+  bool assign_number(const Value& value, columnar::ScalarKind kind, std::size_t index) {
+    if (kind == columnar::ScalarKind::i64 && value.is<std::int64_t>()) {
+      out_.assigned.emplace_back(index, *value.as<std::int64_t>());
+    } else if (kind == columnar::ScalarKind::f64 && value.is<double>()) {
+      out_.assigned.emplace_back(index, *value.as<double>());
+    } else {
+      return false;
+    }
+    return true;
+  }
+
   /// The fast path of read_cell(), for strings and for integers that are only digits.
   bool assign_plain(const Cell& cell, const columnar::PropertyType& type, std::size_t index) {
+    if (cell.kind == Cell::Kind::kValue)
+      return type.shape == columnar::Shape::scalar && assign_number(cell.value, type.kind, index);
     if (cell.kind < Cell::Kind::kText || cell.kind > Cell::Kind::kString || cell.is_trimmed ||
-        type.shape != columnar::Shape::scalar || cell.text.size() > columnar::kValueBytesMax)
+        cell.text == "\\N" || type.shape != columnar::Shape::scalar ||
+        cell.text.size() > columnar::kValueBytesMax)
       return false;
     if (type.kind == columnar::ScalarKind::string) {
       out_.assigned.emplace_back(index, std::string(cell.text));

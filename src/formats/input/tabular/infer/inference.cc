@@ -1,0 +1,253 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "formats/input/tabular/infer/inference.h"
+
+#include <algorithm>
+#include <memory>
+#include <new>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "base/env/real.h"
+#include "base/env/upload_space.h"
+#include "formats/input/tabular/infer/keys.h"
+#include "formats/input/tabular/input_file.h"
+
+namespace braid::tabular::infer {
+namespace {
+
+/// Database dumps write \N or NULL in text columns too. The other columns show which it is.
+void revise_null_words(Survey& survey) {
+  for (const std::string word : {"\\N", "NULL"}) {
+    std::set<std::size_t> tables;
+    const ColumnSurvey* witness = nullptr;
+    for (const TypeSurvey& type : survey.types) {
+      for (const ColumnSurvey& column : type.columns) {
+        if (std::ranges::count(column.profile.null_words(), word) > 0) witness = &column;
+      }
+    }
+    for (std::size_t i = 0; i < survey.tables.size() && witness != nullptr; ++i) {
+      const TableSurvey& table = survey.tables[i];
+      if (table.header.empty() || !table.options.values.null_values.empty()) continue;
+      survey.revise(i).values.null_values.push_back(word);
+      tables.insert(i);
+    }
+    if (tables.empty()) continue;
+    survey.revisions.warnings.push_back(
+        {"null_word",
+         fmt::format("an unquoted {} was read as a missing value, here and in all other columns; "
+                     "--null names the words that are",
+                     word),
+         witness->file, 0, witness->field.column});
+  }
+}
+
+/// X-nodes.csv and X-edges.csv name a graph, not its types. Other tables that have one name and
+/// different columns take the whole names of their files.
+void separate_names(Survey& survey) {
+  std::vector<std::pair<TypeSurvey*, std::string>> changes;
+  std::set<std::string> graphs;
+  for (const TableSurvey& table : survey.tables) {
+    if (table.role == FileRole::kNodes) graphs.insert(table.family);
+  }
+  for (TypeSurvey& type : survey.types) {
+    if (!type.is_named_by_file) continue;
+    const TableSurvey& table = survey.table_of(type);
+    const bool is_part = is_graph_table(table.name);
+    const bool clashes = std::ranges::any_of(survey.types, [&](const TypeSurvey& other) {
+      return &other != &type && other.is_named_by_file && other.is_edge == type.is_edge &&
+             other.is_called(type.source_name);
+    });
+    if (!clashes && !is_part) continue;
+    std::string name =
+        table.options.json_rows.empty() ? file_stem(table.name) : table.options.json_rows;
+    if (table.role == FileRole::kNodes) name = graphs.size() == 1 ? "Node" : table.family;
+    if (table.role == FileRole::kEdges && (is_part || graphs.contains(table.family)))
+      name = graphs.size() <= 1 ? "Edge" : table.family + "_edge";
+    if (!name.empty()) changes.emplace_back(&type, std::move(name));
+  }
+  for (auto& [type, name] : changes) type->source_name = std::move(name);
+}
+
+void add_stored_types(Survey& survey, const StoredTypes& stored) {
+  for (const auto& entry : stored.by_label) {
+    const StoredType& nodes = entry.second;
+    const auto found = std::ranges::find_if(survey.types, [&](const TypeSurvey& type) {
+      return !type.is_edge && !type.is_stored &&
+             (type.is_named_by_file ? type.is_called(entry.first)
+                                    : type.source_name == entry.first);
+    });
+    TypeSurvey& type = found == survey.types.end() ? survey.types.emplace_back() : *found;
+    for (const ColumnSurvey& column : type.columns) {
+      if (!type.is_key_fixed && can_be_key(type, column) &&
+          (column.is_text() || type.key == nullptr) &&
+          column.values.count_shared(nodes.ids) > type.id_values().count_shared(nodes.ids) &&
+          (type.key == nullptr || !type.key->is_text()) &&
+          (column.is_text() || &column == &type.columns.front()))
+        type.key = &column;
+    }
+    for (ColumnSurvey& column : type.columns) {
+      if (&column == type.key) column.values.unite(nodes.ids);
+    }
+    if (type.key == nullptr) type.ids.unite(nodes.ids);
+    type.source_name = entry.first;
+    type.is_stored = type.is_key_fixed = true;
+    type.is_undecided = type.is_named_by_file = false;
+    type.has_id_prefix = nodes.has_id_prefix;
+  }
+}
+
+/// Returns early if the sources must be read again.
+Status decide(Survey& survey, const StoredTypes& stored) {
+  revise_null_words(survey);
+  if (survey.revisions.is_pending) return Unit{};
+  separate_names(survey);
+  for (TypeSurvey& type : survey.types) {
+    if (!type.is_edge) choose_key(survey, type);
+  }
+  add_stored_types(survey, stored);
+  classify_types(survey);
+  if (survey.revisions.is_pending) return Unit{};
+  for (TypeSurvey& type : survey.types) {
+    if (type.is_named_by_file && is_placeholder_name(type.file))
+      type.source_name = type.is_edge ? "Edge" : "Node";
+  }
+  // Edges may refer to the nodes that were only counted.
+  if (std::ranges::none_of(survey.tables, &TableSurvey::is_opaque))
+    BRAID_TRY(connect_types(survey));
+  if (survey.revisions.is_pending) return Unit{};
+  name_types(survey);
+  BRAID_TRY(write_schema(survey));
+  write_plan(survey);
+  return Unit{};
+}
+
+/// The load of a plan is told what these warnings doubt, so it does not repeat them.
+void keep_settled_warnings(SchemaProposal& proposal) {
+  std::erase_if(proposal.input_warnings, [&](const LoadWarning& warning) {
+    const bool is_settled = is_one_of(warning.kind, {"header", "no_header", "skipped_table"});
+    if (is_settled) proposal.warnings.push_back(warning);
+    return is_settled;
+  });
+}
+
+Result<SchemaProposal> run_passes(std::size_t count, const SourceOpener& open,
+                                  const InferOptions& options, Context& context) {
+  for (auto& [label, nodes] : context.stored.by_label) nodes.ids.compact();
+  // Each kind of revision applies to a table once, and to all tables in the same pass.
+  constexpr int kPassesMax = 8;
+  Revisions revisions;
+  for (int pass = 0; pass < kPassesMax; ++pass) {
+    std::vector<LoadSource> sources;
+    for (std::size_t i = 0; i < count; ++i) {
+      const auto revised = revisions.options.find({i, ""});
+      sources.push_back(revised == revisions.options.end() ? open(i)
+                                                           : open(i).with(revised->second));
+    }
+    Survey survey(revisions, context);
+    survey.is_schemaless = options.is_schemaless;
+    survey.proposal.warnings = revisions.warnings;
+    BRAID_TRY(survey_sources(std::move(sources), options, survey));
+    context.bad_row = nullptr;
+    context.hold = Context().hold;  // a further pass needs the same memory
+    BRAID_TRY(decide(survey, context.stored));
+    if (std::exchange(revisions.is_pending, false)) continue;
+    keep_settled_warnings(survey.proposal);
+    return std::move(survey.proposal);
+  }
+  return Error(ErrorCode::bad_request, "cannot decide how to read the files")
+      .with("remedy", "describe them with --type, --header, --from-column and --to-column");
+}
+
+struct OpenFile {
+  std::optional<env::FileHandle> handle;
+  env::UploadSpace space;
+};
+
+/// Opens the file when it is first read, because a load may have more files than descriptors.
+load::ByteSource bytes_at(std::string path, std::shared_ptr<OpenFile> copy) {
+  auto file = copy != nullptr ? std::move(copy) : std::make_shared<OpenFile>();
+  return [path = std::move(path), file = std::move(file), offset = std::uint64_t{0}](
+             char* out, std::size_t size) mutable -> Result<std::size_t> {
+    if (!file->handle) {
+      BRAID_ASSIGN(file->handle, env::FileHandle::open(path));
+    }
+    BRAID_ASSIGN(const std::string bytes, file->handle->read_at(offset, size));
+    offset += bytes.size();
+    return bytes.copy(out, size);
+  };
+}
+
+}  // namespace
+
+void StoredTypes::add(const std::string& label, std::string_view id, bool is_schemaless) {
+  StoredType& nodes = by_label[label];
+  const bool has_prefix =
+      is_schemaless && id.starts_with(label) && id.substr(label.size()).starts_with(':');
+  if (has_prefix && !nodes.has_id_prefix) nodes = {.ids = {}, .has_id_prefix = true};
+  if (has_prefix == nodes.has_id_prefix)
+    nodes.ids.add(id.substr(has_prefix ? label.size() + 1 : 0));
+}
+
+void StoredTypes::limit(std::uint64_t bytes_max) {
+  std::vector<ValueSet*> sets;
+  for (auto& [label, nodes] : by_label) sets.push_back(&nodes.ids);
+  limit_value_sets(sets, bytes_max);
+}
+
+Result<SchemaProposal> infer_plan(std::size_t count, const SourceOpener& open,
+                                  const InferOptions& options, Context context) {
+  try {
+    return run_passes(count, open, options, context);
+  } catch (const std::bad_alloc&) {
+    return Error(ErrorCode::resource_limit, "there is no more memory").with("resource", "memory");
+  }
+}
+
+Result<SourceOpener> rereadable(std::vector<LoadSource> sources) {
+  std::vector<std::shared_ptr<OpenFile>> copies(sources.size());
+  for (std::size_t i = 0; i < sources.size(); ++i) {
+    LoadSource& source = sources[i];
+    if (!source.read)
+      return Error(ErrorCode::bad_request, "the source has no read function")
+          .with("file", source.name);
+    if (!source.path.empty()) continue;
+    OpenFile& copy = *(copies[i] = std::make_shared<OpenFile>());
+    BRAID_ASSIGN(copy.handle,
+                 seekable_file(env::real_env(), {source.name, std::move(source.read)}));
+    BRAID_ASSIGN(const std::uint64_t size, copy.handle->size());
+    BRAID_TRY(copy.space.grow(size));
+    source.path = copy.handle->path();
+  }
+  return SourceOpener(
+      [sources = std::move(sources), copies = std::move(copies)](std::size_t index) {
+        const LoadSource& source = sources[index];
+        return LoadSource{source.name, bytes_at(source.path, copies[index]), source.options,
+                          source.path};
+      });
+}
+
+}  // namespace braid::tabular::infer
+
+namespace braid {
+
+Result<SchemaProposal> infer_schema(std::vector<LoadSource> sources, const InferOptions& options) {
+  const std::size_t count = sources.size();
+  BRAID_ASSIGN(const SourceOpener open, tabular::infer::rereadable(std::move(sources)));
+  return infer_schema(count, open, options);
+}
+
+Result<SchemaProposal> infer_schema(std::size_t count, const SourceOpener& open,
+                                    const InferOptions& options) {
+  return tabular::infer::infer_plan(count, open, options, {});
+}
+
+std::vector<LoadSource> planned_sources(const SchemaProposal& proposal, const SourceOpener& open) {
+  std::vector<LoadSource> sources;
+  sources.reserve(proposal.plan.size());
+  for (const LoadStep& step : proposal.plan)
+    sources.push_back(open(step.source).with(step.options));
+  return sources;
+}
+
+}  // namespace braid

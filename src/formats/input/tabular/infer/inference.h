@@ -1,0 +1,50 @@
+// SPDX-License-Identifier: Apache-2.0
+// Inference for a load into a graph that has nodes, and from sources that can be read only once.
+// Layer: input.
+// Threads: one at a time.
+#pragma once
+
+#include <cstddef>
+#include <map>
+#include <string>
+#include <vector>
+
+#include "braid/infer.h"
+#include "formats/input/tabular/infer/value_set.h"
+
+namespace braid::tabular::infer {
+
+/// The nodes of one label or type.
+struct StoredType {
+  /// Without the prefix.
+  ValueSet ids;
+  /// The ids begin with the label and a colon.
+  bool has_id_prefix = false;
+};
+
+struct StoredTypes {
+  void add(const std::string& label, std::string_view id, bool is_schemaless);
+  /// Keeps only samples if the ids take more memory.
+  void limit(std::uint64_t bytes_max);
+
+  std::map<std::string, StoredType> by_label;
+};
+
+struct Context {
+  /// The nodes that the files may refer to. With any, only the plan is of use, not the schema.
+  StoredTypes stored = {};
+  /// Counts further memory.
+  std::function<Status(std::uint64_t)> hold = [](std::uint64_t) -> Status { return Unit{}; };
+  /// Optional. Receives each row that InferOptions::skip_bad_rows passes over, once.
+  std::function<Status(const BadRow&)> bad_row = {};
+};
+
+/// As infer_schema().
+Result<SchemaProposal> infer_plan(std::size_t count, const SourceOpener& open,
+                                  const InferOptions& options, Context context);
+
+/// Copies the sources that have no file to temporary files, which live as long as the result and
+/// its sources.
+Result<SourceOpener> rereadable(std::vector<LoadSource> sources);
+
+}  // namespace braid::tabular::infer

@@ -1,0 +1,140 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "formats/input/tabular/infer/keys.h"
+
+#include <algorithm>
+#include <tuple>
+
+#include "formats/input/tabular/infer/hints.h"
+
+namespace braid::tabular::infer {
+namespace {
+
+/// In records, a string `id` in "data" can be the row's id and no property.
+void take_record_ids(TypeSurvey& type) {
+  for (ColumnSurvey& column : type.columns) {
+    if (column.field.name != "id" || !column.is_text() || column.values.has_duplicates()) continue;
+    const auto copies = std::count_if(
+        type.columns.begin(), type.columns.end(),
+        [&](const ColumnSurvey& other) { return other.values.is_same_sequence(column.values); });
+    if (column.profile.is_blank() || (can_be_key(type, column) && copies == 1)) continue;
+    column.is_property = false;
+    type.ids = std::move(column.values);
+  }
+}
+
+int hint_for(const Survey& survey, const TypeSurvey& edge, const TypeSurvey& type,
+             const EndpointSurvey& end, bool is_from) {
+  const auto is_partner = [&](std::size_t table) {
+    return survey.tables[table].role == FileRole::kNodes && !survey.tables[table].has_row_types &&
+           !survey.tables[table].family.empty() &&
+           survey.tables[table].family == survey.table_of(edge).family;
+  };
+  if (std::ranges::any_of(type.tables, is_partner)) return 3;
+  const std::string name = singular_of(match_key(type.source_name));
+  if (match_key(end.column).find(name) != std::string::npos) return 2;
+  const std::vector<std::string> words = file_words(end.file);
+  return !words.empty() && type.is_called(is_from ? words.front() : words.back()) ? 1 : 0;
+}
+
+bool is_stated(const TypeSurvey& type, const EndpointSurvey& end) {
+  if (!end.type.empty()) return type.is_called(end.type);
+  return !end.space.empty() && (type.spaces.contains(end.space) || type.is_called(end.space));
+}
+
+/// A key in which some rows are at fault. The load reports them.
+bool is_flawed_key(const TypeSurvey& type, const ColumnSurvey& column) {
+  if (!may_hold_ids(column)) return false;
+  if (key_name_rank(type, column.field) >= kCertainKeyRank)
+    return column.values.distinct() * 2 > type.rows;
+  return &column == &type.columns.front() && column.values.distinct() * 10 >= type.rows * 9;
+}
+
+}  // namespace
+
+int key_name_rank(const TypeSurvey& type, const HeaderField& field) {
+  const std::string& key = field.key;
+  if (field.role == ColumnRole::kId) return kCertainKeyRank + 3;
+  if (key == "id") return kCertainKeyRank + 2;
+  for (const std::string_view suffix : {"id", "key", "code", "number", "no"}) {
+    if (key.ends_with(suffix) && type.is_called(key.substr(0, key.size() - suffix.size())))
+      return kCertainKeyRank + 1;
+  }
+  if (key == "nodeid" || (key.starts_with("id") && type.is_called(key.substr(2))))
+    return kCertainKeyRank;
+  if (is_one_of(key, {"key", "uuid", "guid", "uid", "slug"})) return kCertainKeyRank;
+  if (is_one_of(key, {"code", "sku", "isbn", "username", "login"})) return 2;
+  return is_one_of(key, {"name", "email", "title", "url"}) ? 1 : 0;
+}
+
+bool may_hold_ids(const ColumnSurvey& column) {
+  const columnar::PropertyType held = column.profile.type();
+  return column.is_tracked && column.is_property && held.shape == columnar::Shape::scalar &&
+         (held.kind == columnar::ScalarKind::string || columnar::is_integer(held.kind));
+}
+
+bool can_be_key(const TypeSurvey& type, const ColumnSurvey& column) {
+  if (!column.is_tracked || !column.is_property || column.values.has_duplicates() ||
+      column.profile.value_count() != type.rows)
+    return false;
+  const columnar::PropertyType held = column.profile.type();
+  return may_hold_ids(column) || (held.shape == columnar::Shape::scalar &&
+                                  held.kind == columnar::ScalarKind::date && !type.has_records);
+}
+
+void choose_key(const Survey& survey, TypeSurvey& type) {
+  if (type.has_records && type.ids.count() == 0) take_record_ids(type);
+  type.is_key_fixed = type.ids.count() > 0;
+  const std::vector<std::string>& declared = survey.table_of(type).info.primary_key;
+  int best = 0;
+  for (const ColumnSurvey& column : type.columns) {
+    if (!can_be_key(type, column)) continue;
+    int rank = key_name_rank(type, column.field);
+    if (type.is_key_fixed) {
+      rank = column.values.is_same_sequence(type.ids) ? rank + 1 : 0;
+    } else if (!declared.empty()) {
+      rank = declared.size() == 1 && declared.front() == column.field.column ? 1 : 0;
+    } else if (&column == &type.columns.front()) {
+      if (column.is_text() || column.field.key.ends_with("id") || is_id_name(column.field.name))
+        rank = std::max(rank, 1);
+    } else if (rank == 1) {
+      rank = 0;
+    }
+    if (rank <= best) continue;
+    best = rank;
+    type.key = &column;
+  }
+}
+
+std::vector<Match> matching_keys(const Survey& survey, const TypeSurvey& edge,
+                                 const EndpointSurvey& end, const ValueSet& values, bool is_from) {
+  std::vector<Match> found;
+  for (std::size_t i = 0; i < survey.types.size(); ++i) {
+    const TypeSurvey& type = survey.types[i];
+    if (type.is_edge || &type == &edge || (type.tables.empty() && !type.is_stored)) continue;
+    const bool stated = is_stated(type, end);
+    if (!stated && !(end.type.empty() && end.space.empty())) continue;
+    const auto consider = [&](const ColumnSurvey* key, const ValueSet& ids) {
+      const double share = values.share_in(ids);
+      if (stated || share > 0)
+        found.push_back({i, key, &ids, share, hint_for(survey, edge, type, end, is_from)});
+    };
+    consider(type.key, type.id_values());
+    for (const ColumnSurvey& column : type.columns) {
+      if (type.is_key_fixed || &column == type.key) continue;
+      const bool is_named = key_name_rank(type, column.field) > 0 || is_id_name(column.field.name);
+      if (can_be_key(type, column) ? column.is_text() || type.key == nullptr || is_named
+                                   : is_flawed_key(type, column))
+        consider(&column, column.values);
+    }
+  }
+  // A column that is named after a type refers to it even if some of its values dangle.
+  const auto order = [&](const Match& match) {
+    return std::tuple(match.hint < 2, -match.share, -match.hint, match.values->has_duplicates(),
+                      match.key != survey.types[match.type].key,
+                      survey.types[match.type].tables.empty(), match.values->count(), match.type);
+  };
+  std::ranges::stable_sort(found, {}, order);
+  return found;
+}
+
+}  // namespace braid::tabular::infer

@@ -1,0 +1,43 @@
+// SPDX-License-Identifier: Apache-2.0
+// Finds the keys of tables, and the keys that a column's values refer to.
+// Layer: input.
+// Threads: one at a time.
+#pragma once
+
+#include <cstddef>
+#include <vector>
+
+#include "formats/input/tabular/infer/survey.h"
+
+namespace braid::tabular::infer {
+
+/// The least key_name_rank() of a name that means nothing but a key.
+inline constexpr int kCertainKeyRank = 3;
+
+/// How strongly a column's name suggests that it is the key of the type; 0 if it does not.
+int key_name_rank(const TypeSurvey& type, const HeaderField& field);
+/// Whether the values are text or integers.
+bool may_hold_ids(const ColumnSurvey& column);
+bool can_be_key(const TypeSurvey& type, const ColumnSurvey& column);
+void choose_key(const Survey& survey, TypeSurvey& type);
+
+/// A way to read the values of an endpoint.
+struct Match {
+  std::size_t type = 0;
+  /// nullptr: the type's ids.
+  const ColumnSurvey* key = nullptr;
+  const ValueSet* values = nullptr;
+  /// The part of the endpoint's distinct values that the key has.
+  double share = 0;
+  /// 3 if the files are a pair, 2 if the column's name has the type's name, 1 if the file's has.
+  int hint = 0;
+};
+
+/// The keys that have some of `values`, best first.
+std::vector<Match> matching_keys(const Survey& survey, const TypeSurvey& edge,
+                                 const EndpointSurvey& end, const ValueSet& values, bool is_from);
+
+/// The best reading of each column that may be a foreign key, in the order of the columns.
+std::vector<Reference> find_references(const Survey& survey, TypeSurvey& type);
+
+}  // namespace braid::tabular::infer

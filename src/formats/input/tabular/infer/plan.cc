@@ -1,0 +1,238 @@
+// SPDX-License-Identifier: Apache-2.0
+// States each decision of a survey as an input option, so that the load has nothing left to guess.
+#include <algorithm>
+#include <iterator>
+
+#include <fmt/format.h>
+
+#include "formats/input/tabular/infer/survey.h"
+#include "formats/input/tabular/mapping/cells.h"
+#include "formats/input/tabular/row_ids.h"
+
+namespace braid::tabular::infer {
+namespace {
+
+std::string counted(std::uint64_t count, std::string_view noun) {
+  return fmt::format("{} {}{}", count, noun, count == 1 ? "" : "s");
+}
+
+std::string listed(const std::vector<std::string>& names) {
+  constexpr std::size_t kShown = 4;
+  if (names.size() <= kShown + 1) return join_words(names, ", ");
+  return fmt::format("{} and {} more types", join_words(std::span(names).first(kShown), ", "),
+                     names.size() - kShown);
+}
+
+/// All nodes of a schemaless graph share one set of ids, so types whose ids clash get a prefix.
+void choose_id_prefixes(Survey& survey) {
+  std::set<std::size_t> mixed;  // one column refers to several of these
+  for (const TypeSurvey& type : survey.types) {
+    for (const auto& [name, link] : type.links) {
+      for (const EndpointSurvey& end : link) {
+        if (end.found.size() > 1 || survey.table_of(type).has_row_types)
+          mixed.insert(end.found.begin(), end.found.end());
+      }
+    }
+  }
+  if (mixed.size() == 1) mixed.clear();
+  for (std::size_t i = 0; i < survey.types.size(); ++i) {
+    TypeSurvey& type = survey.types[i];
+    const bool has_space = !type.spaces.empty() && !type.spaces.rbegin()->empty();
+    if (type.is_edge || type.is_stored || mixed.contains(i) || has_space ||
+        (!type.tables.empty() && (type.key == nullptr || survey.table_of(type).has_row_types)))
+      continue;
+    type.has_id_prefix = std::ranges::any_of(survey.types, [&](const TypeSurvey& other) {
+      return &other != &type && !other.is_edge &&
+             (type.id_values().count_shared(other.id_values()) > 0 ||
+              other.id_values().is_sampled() || type.id_values().is_sampled());
+    });
+  }
+}
+
+class TablePlanner {
+ public:
+  TablePlanner(const Survey& survey, std::size_t index)
+      : survey_(survey), index_(index), table_(survey.tables[index]) {
+    for (const TypeSurvey& type : survey.types) {
+      if (type.tables.contains(index)) (type.is_edge ? edges_ : nodes_).push_back(&type);
+    }
+  }
+
+  void add_steps(std::vector<LoadStep>& plan) const {
+    LoadStep step = new_step();
+    step.rows = table_.rows;
+    for (const auto* types : {&nodes_, &edges_}) {
+      for (const TypeSurvey* type : *types) step.types.push_back(type->name);
+    }
+    if (table_.is_opaque || table_.has_records || nodes_.empty() == edges_.empty()) {
+      step.role = LoadStep::Role::kNodesAndEdges;
+      step.summary +=
+          counted(step.rows, "row") + (step.types.empty() ? "" : " of " + listed(step.types));
+      plan.push_back(std::move(step));
+      return;
+    }
+    const TypeSurvey& type = *(edges_.empty() ? nodes_ : edges_).front();
+    if (!table_.has_row_types && step.options.type.empty()) step.options.type = type.name;
+    if (survey_.is_schemaless) declare_columns(type, step.options);
+    edges_.empty() ? plan_nodes(step) : plan_edges(step);
+    plan.push_back(std::move(step));
+    for (const Reference& reference : type.references) {
+      if (reference.column->spellings.contains(index_)) plan.push_back(step_of(type, reference));
+    }
+  }
+
+ private:
+  LoadStep new_step() const {
+    LoadStep step{table_.source, table_.options, table_.name};
+    if (!table_.info.name.empty()) step.options.table = table_.info.name;
+    step.summary = table_.name + ": ";
+    return step;
+  }
+
+  std::string spelling_of(const ColumnSurvey& column) const {
+    const auto found = column.spellings.find(index_);
+    return found == column.spellings.end() ? std::string() : found->second;
+  }
+
+  /// A load would take a first row that has the name of a property or an option for the header.
+  void keep_header(InputOptions& options) const {
+    if (!table_.header.empty() && table_.is_headerless) options.csv.has_header = false;
+  }
+
+  /// A schemaless load would take the types of CSV columns from the first rows.
+  void declare_columns(const TypeSurvey& type, InputOptions& options) const {
+    for (const ColumnSurvey& column : type.columns) {
+      const std::string spelling = spelling_of(column);
+      if (!column.is_property || spelling.empty() || column.field.role != ColumnRole::kProperty ||
+          !column.field.declared.empty())
+        continue;
+      const std::string declared =
+          table_.header.empty() || table_.has_row_types ? "" : column.profile.declaration();
+      if (!declared.empty() || column.field.is_unnamed)
+        options.rename.emplace_back(spelling,
+                                    column.field.name + (declared.empty() ? "" : ':' + declared));
+    }
+  }
+
+  /// The column by which edges refer to the rows.
+  std::string id_column_of(const TypeSurvey& type) const {
+    if (!table_.id_column.empty()) return table_.id_column;
+    return type.key != nullptr ? spelling_of(*type.key) : std::string(kRowIdColumn);
+  }
+
+  void plan_nodes(LoadStep& step) const {
+    const auto referred = std::ranges::find_if(nodes_, &TypeSurvey::is_key_fixed);
+    const TypeSurvey& type = **(referred == nodes_.end() ? nodes_.begin() : referred);
+    const std::string id = id_column_of(type);
+    // A schemaless load would take these columns for ids or endpoints.
+    const bool may_mislead = std::ranges::any_of(type.columns, [](const ColumnSurvey& column) {
+      return column.field.key == "id" || is_endpoint_name(column.field.key);
+    });
+    const bool needs_id = type.key != nullptr
+                              ? survey_.is_schemaless
+                              : !type.references.empty() || (survey_.is_schemaless && may_mislead);
+    if (needs_id && table_.id_column.empty()) step.options.id_column = id;
+    if (type.has_id_prefix && type.key != nullptr)
+      step.options.rename.emplace_back(id,
+                                       fmt::format("{}:ID({})", type.key->field.name, type.name));
+    step.summary += fmt::format("{} {}, {}", counted(step.rows, "node"), listed(step.types),
+                                id == kRowIdColumn ? "no key" : "key " + id);
+  }
+
+  /// States the type of one side, and returns it for the summary.
+  std::string plan_endpoint(std::size_t side, const std::string& column,
+                            const std::set<std::size_t>& found, InputOptions& options) const {
+    std::vector<std::string> names;
+    for (const std::size_t type : found) names.push_back(survey_.types[type].name);
+    if (names.size() == 1) {
+      (side == 0 ? options.from_type : options.to_type) = names.front();
+      const TypeSurvey& type = survey_.types[*found.begin()];
+      if (type.has_id_prefix && column != kRowIdColumn)
+        options.rename.emplace_back(
+            column, fmt::format(":{}_ID({})", side == 0 ? "START" : "END", type.name));
+    }
+    (side == 0 ? options.from_column : options.to_column) = column;
+    return fmt::format("{} {}{}({})", side == 0 ? ", from" : " to", listed(names),
+                       names.empty() ? "" : " ", column);
+  }
+
+  void plan_edges(LoadStep& step) const {
+    step.role = table_.options.foreign_key ? LoadStep::Role::kForeignKey : LoadStep::Role::kEdges;
+    step.summary += fmt::format("{} {}", counted(step.rows, "edge"), listed(step.types));
+    keep_header(step.options);
+    for (std::size_t side = 0; side < 2; ++side) {
+      std::set<std::size_t> found;
+      for (const TypeSurvey* type : edges_) {
+        for (const auto& [name, link] : type->links) {
+          if (name.first == index_ || name.first == TypeSurvey::kAllTables)
+            found.insert(link[side].found.begin(), link[side].found.end());
+        }
+      }
+      step.summary += plan_endpoint(side, table_.endpoint_columns[side], found, step.options);
+    }
+    for (const ColumnSurvey& column : edges_.front()->columns) {
+      const std::string spelling = spelling_of(column);
+      if (column.field.key != "id" || spelling.empty() || !table_.id_column.empty() ||
+          std::ranges::count(table_.endpoint_columns, spelling) > 0)
+        continue;
+      // The edges of all types share one set of ids there, and the column remains a property.
+      if (survey_.is_schemaless) step.options.id_column = kRowIdColumn;
+      if (!survey_.is_schemaless && !column.is_property) step.summary += ", ids from " + spelling;
+    }
+  }
+
+  LoadStep step_of(const TypeSurvey& type, const Reference& reference) const {
+    LoadStep step = new_step();
+    step.role = LoadStep::Role::kForeignKey;
+    step.types = {reference.name};
+    step.rows = type.tables.size() == 1 ? reference.column->profile.value_count() : table_.rows;
+    InputOptions& options = step.options;
+    options.type = reference.name;
+    options.foreign_key = options.skip_dangling = true;
+    options.create_nodes = false;
+    options.id_column.clear();
+    options.rename.clear();
+    options.skip.clear();
+    keep_header(options);
+    const bool is_exact =
+        type.tables.size() == 1 &&
+        reference.column->values.share_in(survey_.types[reference.type].id_values()) >= 1;
+    step.summary += fmt::format("{}{} {}", is_exact ? "" : "up to ", counted(step.rows, "edge"),
+                                reference.name);
+    std::size_t own = 0;
+    while (&survey_.types[own] != &type) ++own;
+    step.summary += plan_endpoint(0, id_column_of(type), {own}, options);
+    step.summary += plan_endpoint(1, spelling_of(*reference.column), {reference.type}, options);
+    step.summary += reference.evidence == Reference::Evidence::kDeclared
+                        ? ", a declared foreign key"
+                    : reference.evidence == Reference::Evidence::kName
+                        ? ", a foreign key by its name and values"
+                        : ", a foreign key guessed from its values";
+    return step;
+  }
+
+  const Survey& survey_;
+  std::size_t index_;
+  const TableSurvey& table_;
+  std::vector<const TypeSurvey*> nodes_;
+  std::vector<const TypeSurvey*> edges_;
+};
+
+}  // namespace
+
+void write_plan(Survey& survey) {
+  if (survey.is_schemaless) choose_id_prefixes(survey);
+  std::vector<LoadStep>& plan = survey.proposal.plan;
+  for (std::size_t i = 0; i < survey.tables.size(); ++i) {
+    const std::size_t first = plan.size();
+    TablePlanner(survey, i).add_steps(plan);
+    if (survey.tables[i].info.name.empty())
+      survey.proposal.options[plan[first].source] = plan[first].options;
+  }
+  // An id that is not a key is known only after its node.
+  std::ranges::stable_sort(plan, {}, [](const LoadStep& step) {
+    return step.role == LoadStep::Role::kForeignKey ? 2 : int{step.role == LoadStep::Role::kEdges};
+  });
+}
+
+}  // namespace braid::tabular::infer

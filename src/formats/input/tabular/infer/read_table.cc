@@ -1,0 +1,420 @@
+// SPDX-License-Identifier: Apache-2.0
+// Adds the rows of one table to a survey.
+#include <algorithm>
+#include <span>
+
+#include "formats/input/tabular/infer/hints.h"
+#include "formats/input/tabular/infer/keys.h"
+#include "formats/input/tabular/json/json_chunk.h"
+#include "formats/input/tabular/mapping/cells.h"
+
+namespace braid::tabular::infer {
+namespace {
+
+/// Reads the rows of the last table into the survey.
+class InputSurveyor {
+ public:
+  /// `known_names`: the names of the other inputs, which may be node types.
+  InputSurveyor(Survey& survey, const InferOptions& infer, bool is_csv,
+                std::vector<std::string> known_names, load::Warnings& warnings)
+      : survey_(survey),
+        index_(survey.tables.size() - 1),
+        table_(survey.tables.back()),
+        file_(table_.name),
+        options_(table_.has_records ? InputOptions{.values = table_.options.values}
+                                    : table_.options),
+        has_records_(table_.has_records),
+        is_csv_(is_csv),
+        skips_bad_rows_(infer.skip_bad_rows),
+        known_names_(std::move(known_names)),
+        warnings_(warnings) {}
+
+  Status read(Chunk& chunk, const TableSource& source) {
+    columns_ = &chunk.columns();
+    if (!table_.is_opaque && (header_.fields.empty() || chunk.is_json()))
+      BRAID_TRY(read_header(chunk));
+    for (;;) {
+      BRAID_ASSIGN(const bool has_row, chunk.next(row_));
+      if (!has_row) break;
+      if (row_.fault && !skips_bad_rows_ && !table_.is_opaque)
+        return row_.fault->with("note", "--rejects loads the other rows");
+      if (row_.fault && survey_.context.bad_row)
+        BRAID_TRY(survey_.context.bad_row(
+            {*row_.fault, table_.source, chunk.text_of(row_), source.header()}));
+      if (row_.fault || header_.skips(row_)) continue;
+      ++table_.rows;
+      if (table_.is_opaque) continue;
+      if (const Status added = add_row(); !added) return added.error().with("line", row_.line);
+    }
+    for (const auto& [name, target] : targets_) {
+      for (ColumnSurvey* column : target.columns) {
+        if (column == nullptr || column->profile.type().kind != columnar::ScalarKind::f64) continue;
+        column->is_tracked = false;
+        column->values = {};
+      }
+    }
+    return Unit{};
+  }
+
+ private:
+  static constexpr std::size_t kTypesMax = 1'024;
+  /// Later columns are compared with others only if their names suggest it.
+  static constexpr std::size_t kLeadingColumns = 32;
+
+  struct Target {
+    TypeSurvey* type = nullptr;
+    /// For each column of the chunk; nullptr until it is needed.
+    std::vector<ColumnSurvey*> columns;
+  };
+
+  bool is_node_name(std::span<const std::string> words) const {
+    const std::string name = join_words(words);
+    return std::any_of(known_names_.begin(), known_names_.end(),
+                       [&](const std::string& known) { return is_same_type_name(name, known); });
+  }
+
+  /// Returns true for a name such as Person_knows_Person.
+  bool read_file_name() {
+    const std::vector<std::string> all = file_words(file_);
+    const std::span<const std::string> words = all;
+    const std::string stem = file_stem(file_);
+    name_ = name_words(stem) == all ? stem : join_words(words);
+    if (!table_.info.name.empty() && !stem.empty()) name_ = stem;
+    if (!table_.info.name.empty()) return false;
+    for (std::size_t begin = 1; begin + 1 < words.size(); ++begin) {
+      if (!is_node_name(words.first(begin))) continue;
+      for (std::size_t end = begin + 1; end < words.size(); ++end) {
+        if (!is_node_name(words.subspan(end))) continue;
+        name_ = join_words(words.subspan(begin, end - begin));
+        stated_ = {join_words(words.first(begin)), join_words(words.subspan(end))};
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /// Takes the first two columns whose names end in "id", or else the first two.
+  void guess_endpoints() {
+    std::vector<std::size_t> all;
+    std::vector<std::size_t> ids;
+    for (std::size_t i = 0; i < header_.fields.size(); ++i) {
+      const HeaderField& field = header_.fields[i];
+      if (field.role != ColumnRole::kProperty || field.key == "id") continue;
+      all.push_back(i);
+      if (field.key.ends_with("id")) ids.push_back(i);
+    }
+    if (all.size() == 1 && header_.find("id") == 0) all.insert(all.begin(), 0);
+    if (ids.size() < 2) ids = all;
+    if (ids.size() < 2) return;
+    const auto names = [&](std::size_t at, std::size_t side) {
+      return header_.fields[ids[at]].key.starts_with(singular_of(match_key(stated_[side])));
+    };
+    if (direction_of(header_.fields[ids[0]].name, header_.fields[ids[1]].name) < 0)
+      std::swap(ids[0], ids[1]);
+    if (!names(0, 0) && names(0, 1) && names(1, 0)) std::swap(ids[0], ids[1]);
+    header_.assign(ids[0], ColumnRole::kFrom);
+    header_.assign(ids[1], ColumnRole::kTo);
+  }
+
+  /// How an option names the column.
+  std::string spelling_of(std::size_t index) const {
+    if (index == kNoColumn) return {};
+    const std::string& name = header_.fields[index].column;
+    const auto first = std::ranges::find_if(header_.fields, [&](const HeaderField& field) {
+      return field.column == name || field.name == name;
+    });
+    return &*first == &header_.fields[index] ? name : '#' + std::to_string(index + 1);
+  }
+
+  void describe_table() {
+    if (header_.fields.empty()) return;
+    for (std::size_t i = 0; is_csv_ && i < columns_->size(); ++i)
+      table_.header.push_back((*columns_)[i].name);
+    table_.id_column = spelling_of(header_.id != kNoColumn ? header_.id : header_.identity);
+    table_.states_ids = !table_.id_column.empty() && options_.id_column.empty();
+    table_.endpoint_columns = {spelling_of(header_.from), spelling_of(header_.to)};
+    table_.has_row_types = header_.has_row_types();
+    table_.is_headerless = header_.is_headerless;
+    for (const LoadWarning& warning : warnings_.all()) {
+      if (warning.kind == "index_column" && header_.fields.front().role == ColumnRole::kIgnored)
+        table_.index_column = spelling_of(0);
+    }
+  }
+
+  /// Whether this table can hold more rows of a type that another file's name gave.
+  bool continues(const TypeSurvey& type) const {
+    if (type.tables.contains(index_)) return true;
+    const TableSurvey& first = survey_.table_of(type);
+    const bool are_opposite = first.role != table_.role && first.role != FileRole::kNone &&
+                              table_.role != FileRole::kNone;
+    if (first.source == table_.source || are_opposite || is_graph_table(file_) ||
+        (first.name == file_ && first.options.json_rows != options_.json_rows))
+      return false;
+    if (type.is_edge || header_.is_headerless || first.is_headerless)
+      return first.role == table_.role || type.is_edge;
+    const auto shared = std::ranges::count_if(type.columns, [&](const ColumnSurvey& column) {
+      return std::ranges::count(header_.fields, column.field.key, &HeaderField::key) > 0;
+    });
+    return first.role == table_.role
+               ? shared * 2 >= std::min(std::ssize(type.columns), std::ssize(header_.fields))
+               : shared == std::ssize(type.columns);
+  }
+
+  Status read_header(Chunk& chunk) {
+    BRAID_ASSIGN(header_, TableHeader::of(chunk, options_, warnings_));
+    targets_.clear();
+    target_ = nullptr;
+    if (header_.is_schemaless_export()) {
+      survey_.is_schemaless = table_.is_opaque = true;
+      return Unit{};
+    }
+    const bool names_endpoints = read_file_name() && !header_.is_mixed && header_.id == kNoColumn;
+    if (!options_.from_type.empty()) stated_[0] = options_.from_type;
+    if (!options_.to_type.empty()) stated_[1] = options_.to_type;
+    const bool is_generic = options_.type.empty() && is_generic_file_name(file_);
+    // A type named after the file would capture the rows whose `type` column names another.
+    if (is_generic && !header_.has_row_types() && header_.find("type") != kNoColumn &&
+        header_.find_type_columns())
+      name_.clear();
+    const std::string_view space = header_.space_of(header_.id);
+    is_forced_ = !header_.is_mixed && (!options_.type.empty() || is_same_type_name(name_, space));
+    if (is_generic && !space.empty()) name_ = space;
+    if (!options_.type.empty()) name_ = options_.type;
+    const bool is_edge =
+        names_endpoints || !options_.from_column.empty() || !options_.to_column.empty() ||
+        !options_.from_type.empty() || !options_.to_type.empty() ||
+        std::min({header_.from, header_.to, header_.from_type, header_.edge_type}) != kNoColumn;
+    BRAID_TRY(header_.check_options(options_, is_edge));
+    if (is_edge && !header_.find_endpoints() && header_.from == header_.to) guess_endpoints();
+    if (is_edge && !header_.has_endpoints()) return missing_endpoints_error();
+    describe_table();
+    if (header_.has_row_types() || header_.fields.empty()) return Unit{};
+    BRAID_TRY(select(name_, is_edge, options_.type.empty()));
+    for (std::size_t i = 0; i < header_.fields.size(); ++i) {
+      const HeaderField& field = header_.fields[i];
+      if (field.holds_property(is_edge) && (!field.is_unnamed || header_.is_headerless))
+        BRAID_TRY(bind(i));
+    }
+    if (is_edge && header_.from_type == kNoColumn) link_for(stated_);
+    return Unit{};
+  }
+
+  Status select(const std::string& name, bool is_edge, bool is_named_by_file) {
+    if (name.empty()) return missing_type_error();
+    target_ = &targets_[{is_edge, name}];
+    if (target_->type != nullptr) return Unit{};
+    target_->columns.resize(header_.fields.size());
+    auto& types = survey_.types;
+    const auto found = std::find_if(types.begin(), types.end(), [&](const TypeSurvey& type) {
+      if (type.is_edge != is_edge) return false;
+      if (has_records_ && type.has_records && !is_edge) return type.source_name == name;
+      const bool has_name = !is_edge && (is_named_by_file || type.is_named_by_file)
+                                ? type.is_called(name)
+                                : match_key(type.source_name) == match_key(name);
+      return has_name && (!is_named_by_file || !type.is_named_by_file || continues(type));
+    });
+    const bool is_new = found == types.end();
+    if (is_new && types.size() == kTypesMax) {
+      if (survey_.is_schemaless && header_.has_row_types()) {  // the rows keep their own names
+        const auto any = std::ranges::find_if(
+            types, [&](const TypeSurvey& type) { return type.is_edge == is_edge; });
+        if (any != types.end()) {
+          any->tables.insert(index_);
+          target_->type = &*any;
+          return Unit{};
+        }
+      }
+      return Error(ErrorCode::resource_limit, "the files have too many different types")
+          .with("limit", kTypesMax)
+          .with("remedy", "give the rows one type with --type, or use a schemaless graph");
+    }
+    TypeSurvey& type = is_new ? types.emplace_back() : *found;
+    if (!is_new && !is_named_by_file && !type.is_named_by_file && type.source_name != name &&
+        header_.has_row_types() && !has_records_) {
+      survey_.require_schemaless("the types " + excerpt_of(type.source_name) + " and " +
+                                     excerpt_of(name) + " would have one name in a schema",
+                                 file_);
+    }
+    if (is_new || (type.is_named_by_file && !is_named_by_file)) {
+      type.source_name = name;
+      type.file = file_;
+      type.is_named_by_file = is_named_by_file;
+      type.is_edge = is_edge;
+    }
+    if (is_edge || header_.has_row_types() || header_.id != kNoColumn) type.is_undecided = false;
+    type.has_records = type.has_records || has_records_;
+    if (header_.id != kNoColumn) type.spaces.emplace(header_.space_of(header_.id));
+    type.tables.insert(index_);
+    target_->type = &type;
+    return Unit{};
+  }
+
+  ColumnSurvey* existing_column(std::size_t index) const {
+    const HeaderField& field = header_.fields[index];
+    const auto& bound = target_->columns;
+    ColumnSurvey* similar = nullptr;
+    for (ColumnSurvey& column : target_->type->columns) {
+      const bool is_positional = header_.is_headerless && field.is_unnamed;
+      if (column.field.name == field.name && !is_positional) return &column;
+      if (similar != nullptr || has_records_ || column.file == file_ ||
+          (column.field.key != field.key && !is_positional))
+        continue;
+      if (std::find(bound.begin(), bound.end(), &column) == bound.end() &&
+          (is_positional || header_.find(column.field.name) == kNoColumn ||
+           header_.find(column.field.name) == index))
+        similar = &column;
+    }
+    return similar;
+  }
+
+  Status bind(std::size_t index) {
+    const HeaderField& field = header_.fields[index];
+    TypeSurvey& type = *target_->type;
+    ColumnSurvey* column = existing_column(index);
+    if (column == nullptr) {
+      if (type.columns.size() == kJsonColumnsMax) {
+        return Error(ErrorCode::resource_limit, "a type has too many different columns")
+            .with("limit", kJsonColumnsMax);
+      }
+      column = &type.columns.emplace_back();
+      column->field = field;
+      column->file = file_;
+      const bool may_identify = type.columns.size() <= kLeadingColumns ||
+                                key_name_rank(type, field) > 0 || is_id_name(field.name) ||
+                                !table_.info.primary_key.empty() || is_endpoint_name(field.key);
+      const bool has_ids =
+          type.is_edge || (table_.states_ids && header_.id != kNoColumn && !has_records_);
+      column->is_tracked = has_ids ? field.key == "id" || index == header_.id : may_identify;
+    } else if (std::count(target_->columns.begin(), target_->columns.end(), column) > 0) {
+      return column_error(ErrorCode::type_error, "two columns have the same name", field.column,
+                          "use --skip-column or --rename with the number of one of them");
+    }
+    column->profile.declare(field, (*columns_)[index]);
+    column->spellings[index_] = spelling_of(index);
+    target_->columns[index] = column;
+    return Unit{};
+  }
+
+  LinkSurvey& link_for(const std::array<std::string, 2>& types) {
+    const auto [entry, is_new] =
+        target_->type->links.try_emplace({index_, types[0] + '>' + types[1]});
+    for (std::size_t side = 0; is_new && side < 2; ++side) {
+      const HeaderField& field = header_.fields[side == 0 ? header_.from : header_.to];
+      entry->second[side] = {
+          types[side], std::string(header_.endpoint_space(side == 0)), field.column, file_, {}};
+    }
+    return entry->second;
+  }
+
+  void add_id(std::size_t column, ValueSet& set) {
+    if (column != kNoColumn && !header_.lacks(row_.cells[column]))
+      set.add(cell_id(row_.cells[column], buffer_));
+  }
+
+  Status select_by_row() {
+    const bool is_edge = header_.is_edge_row(row_);
+    header_.names_of(row_, is_edge, names_);
+    if (has_records_ &&
+        (row_.cells[header_.id].kind == Cell::Kind::kJson ||
+         (!is_edge && row_.cells[header_.labels.front()].kind != Cell::Kind::kString))) {
+      survey_.is_schemaless = table_.is_opaque = true;
+      return Unit{};
+    }
+    if (names_.empty() || is_forced_) {
+      BRAID_TRY(select(name_, is_edge, options_.type.empty()));
+      std::erase_if(names_,
+                    [&](const std::string& name) { return target_->type->is_called(name); });
+    } else {
+      BRAID_TRY(select(names_.front(), is_edge, false));
+      std::erase(names_, std::string(names_.front()));
+      if (!is_edge && !names_.empty() && !survey_.is_schemaless) {
+        survey_.require_schemaless(
+            "some nodes have several labels; --type gives them one type, and "
+            "stores the other labels in a property",
+            file_);
+      }
+    }
+    if (is_edge || names_.empty()) return Unit{};
+    ++target_->type->labelled_rows;
+    target_->type->labels_max = std::max(target_->type->labels_max, names_.size());
+    return Unit{};
+  }
+
+  Status add_row() {
+    if (header_.has_row_types()) BRAID_TRY(select_by_row());
+    if (table_.is_opaque) return Unit{};
+    if (target_ == nullptr) BRAID_TRY(select(name_, false, options_.type.empty()));
+    TypeSurvey& type = *target_->type;
+    ++type.rows;
+    const bool has_id = header_.id != kNoColumn && !header_.lacks(row_.cells[header_.id]);
+    if (!type.is_edge || type.ids.count() == 0)
+      add_id(has_id ? header_.id : header_.identity, type.ids);
+    if (type.is_edge) {
+      std::array<std::string, 2> types = stated_;
+      if (header_.from_type != kNoColumn)
+        types[0] = cell_text(row_.cells[header_.from_type], buffer_);
+      if (header_.to_type != kNoColumn) types[1] = cell_text(row_.cells[header_.to_type], buffer_);
+      LinkSurvey& link = link_for(types);
+      add_id(header_.from, link[0].values);
+      add_id(header_.to, link[1].values);
+    }
+    for (std::size_t i = 0; i < header_.fields.size(); ++i) {
+      const Cell& cell = row_.cells[i];
+      if (cell.kind == Cell::Kind::kAbsent || !header_.fields[i].holds_property(type.is_edge))
+        continue;
+      const bool is_null = header_.lacks(cell);
+      if (target_->columns[i] == nullptr && (!is_null || header_.is_json)) BRAID_TRY(bind(i));
+      if (is_null) continue;
+      ColumnSurvey& column = *target_->columns[i];
+      column.profile.add(cell, header_.fields[i], (*columns_)[i], row_.line);
+      if (!column.is_tracked) continue;
+      const std::string_view id = cell_id(cell, buffer_);
+      column.values.add(id);
+      if (&column == &type.columns.front()) {
+        first_value_ = id;
+      } else if (id == first_value_) {
+        ++column.copies;
+      }
+    }
+    return Unit{};
+  }
+
+  Survey& survey_;
+  std::size_t index_;
+  TableSurvey& table_;
+  std::string file_;
+  InputOptions options_;
+  bool has_records_;
+  bool is_csv_;
+  bool skips_bad_rows_;
+  std::vector<std::string> known_names_;
+  load::Warnings& warnings_;
+  TableHeader header_;
+  const Columns* columns_ = nullptr;
+  /// The type of rows that name none, or of all rows if `is_forced_`.
+  std::string name_;
+  bool is_forced_ = false;
+  std::array<std::string, 2> stated_;
+  std::map<std::pair<bool, std::string>, Target> targets_;
+  Target* target_ = nullptr;
+  Row row_;
+  std::vector<std::string> names_;
+  std::string buffer_;
+  std::string first_value_;
+};
+
+}  // namespace
+
+Status survey_table(TableSource& table, const InferOptions& options, std::vector<std::string> names,
+                    load::Warnings& warnings, const std::function<Status()>& after_chunk,
+                    Survey& survey) {
+  InputSurveyor surveyor(survey, options, table.delimiter() != 0, std::move(names), warnings);
+  for (;;) {
+    BRAID_ASSIGN(const std::unique_ptr<Chunk> chunk, table.next());
+    if (chunk == nullptr) return Unit{};
+    BRAID_TRY(surveyor.read(*chunk, table));
+    BRAID_TRY(after_chunk());
+  }
+}
+
+}  // namespace braid::tabular::infer

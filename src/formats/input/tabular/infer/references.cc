@@ -1,0 +1,187 @@
+// SPDX-License-Identifier: Apache-2.0
+// Finds foreign keys. Small integers occur among integer keys by chance, so they need a name too.
+#include <algorithm>
+#include <optional>
+#include <tuple>
+
+#include "formats/input/tabular/infer/hints.h"
+#include "formats/input/tabular/infer/keys.h"
+
+namespace braid::tabular::infer {
+namespace {
+
+using Evidence = Reference::Evidence;
+
+/// The least part of a column's distinct values that a key must have, with and without a name.
+constexpr double kNamedShare = 0.5;
+constexpr double kUnnamedShare = 0.9;
+/// Fewer integers than this say nothing.
+constexpr std::uint64_t kTellingIntegers = 20;
+
+/// The match key without a prefix such as the "o_" of "o_custkey".
+std::string unprefixed_key(const HeaderField& field) {
+  const std::size_t end = field.name.find('_');
+  return end > 0 && end <= 2 ? match_key(field.name.substr(end + 1)) : field.key;
+}
+
+/// Whether the last words of the name are the singular of the type: "ship_country" and "countries".
+bool ends_with_type(const std::string& name, const TypeSurvey& type, bool allows_plural) {
+  const std::vector<std::string> words = lower_words(name);
+  for (std::size_t begin = 0; begin < words.size(); ++begin) {
+    const std::string end = join_words(std::span(words).subspan(begin), "");
+    if (type.is_called(end) && (allows_plural || singular_of(end) == end)) return true;
+  }
+  return false;
+}
+
+class ReferenceFinder {
+ public:
+  ReferenceFinder(const Survey& survey, const TypeSurvey& type, ColumnSurvey& column)
+      : survey_(survey), type_(type), column_(column), name_(column.field.name) {}
+
+  std::optional<Reference> declared() const {
+    const TableSurvey& table = survey_.table_of(type_);
+    for (const ForeignKey& key : table.info.foreign_keys) {
+      if (key.columns != std::vector{column_.field.column}) continue;
+      for (std::size_t i = 0; i < survey_.types.size(); ++i) {
+        const TypeSurvey& other = survey_.types[i];
+        if (other.is_edge || other.tables.empty() || survey_.table_of(other).info.name != key.table)
+          continue;
+        if (survey_.table_of(other).source != table.source && table.options.table.empty()) continue;
+        for (const ColumnSurvey& target : other.columns) {
+          if (key.referenced == std::vector{target.field.column} && can_be_key(other, target))
+            return Reference{&column_, i, &target, Evidence::kDeclared};
+        }
+      }
+    }
+    return std::nullopt;
+  }
+
+  std::optional<Reference> guessed() {
+    if (!may_hold_ids(column_) || column_.values.size() == 0) return std::nullopt;
+    if (&column_ == type_.key && key_name_rank(type_, column_.field) >= kCertainKeyRank)
+      return std::nullopt;
+    for (std::size_t i = 0; i < survey_.types.size(); ++i) {
+      const TypeSurvey& other = survey_.types[i];
+      if (other.is_edge) continue;
+      if (other.key == nullptr && other.ids.count() > 0) consider(i, nullptr);
+      for (const ColumnSurvey& key : other.columns) {
+        if (&key != &column_ && (&key == other.key || can_be_key(other, key))) consider(i, &key);
+      }
+    }
+    return best_;
+  }
+
+ private:
+  bool is_named(const TypeSurvey& other, const ColumnSurvey* key, bool is_main) const {
+    const bool is_self = &other == &type_;
+    if (is_self && names_own_table(name_)) return is_main || column_.is_text();
+    if (ends_with_type(stem_of(name_), other, is_id_name(name_)))
+      return is_self ? is_main && is_id_name(name_) && !other.is_called(stem_of(name_))
+                     : is_main || column_.is_text() || key_name_rank(other, key->field) > 0;
+    if (key == nullptr || key->field.is_unnamed) return false;
+    const std::string& own = column_.field.key;
+    const std::string& wanted = key->field.key;
+    if (own.ends_with(wanted) && other.is_called(own.substr(0, own.size() - wanted.size())))
+      return !is_self;
+    const bool is_generic =
+        stem_of(key->field.name).empty() || is_one_of(wanted, {"name", "title", "label", "index"});
+    return is_main && !is_generic &&
+           (is_id_name(key->field.name) || key->is_text() || wanted.ends_with("no")) &&
+           (own.ends_with(wanted) || unprefixed_key(column_.field) == unprefixed_key(key->field));
+  }
+
+  /// Of two tables that share a key, only one refers to the other.
+  bool is_owned_by(const TypeSurvey& other, const ColumnSurvey* key) const {
+    if (key == nullptr || (&column_ != type_.key &&
+                           (&column_ != &type_.columns.front() || column_.values.has_duplicates())))
+      return true;
+    const auto weight = [](const TypeSurvey& type, const ColumnSurvey& column) {
+      return std::tuple(key_name_rank(type, column.field), type.rows, type.columns.size(),
+                        type.file);
+    };
+    return &other != &type_ && weight(other, *key) > weight(type_, column_);
+  }
+
+  bool are_integers_telling(const TypeSurvey& other, const ValueSet& ids, double share) const {
+    const ValueSet& values = column_.values;
+    if (column_.field.is_unnamed)
+      return values.distinct() >= kTellingIntegers && values.spans_half_of(ids);
+    if (names_an_attribute(name_)) return false;
+    if (names_a_person_of(name_, other.source_name) || ids.is_sparse()) return true;
+    // "shipVia" and "shippers", or "dept_id" and "departments".
+    const std::string start = column_.field.key.substr(0, is_id_name(name_) ? 3 : 4);
+    return start.size() > 2 && match_key(other.source_name).starts_with(start) && share >= 1 &&
+           !other.is_called(name_) && ids.share_in(values) >= (is_id_name(name_) ? kNamedShare : 1);
+  }
+
+  std::optional<Evidence> evidence_for(const TypeSurvey& other, const ColumnSurvey* key,
+                                       const ValueSet& ids, double share) const {
+    const bool is_main =
+        key == other.key || (other.key == nullptr && key == &other.columns.front());
+    const bool is_self = &other == &type_;
+    if (!is_owned_by(other, key) || (is_self && column_.copies * 2 > column_.values.count()) ||
+        (is_self && column_.values.is_same_sequence(ids)))
+      return std::nullopt;
+    if (is_named(other, key, is_main)) return Evidence::kName;
+    if (share < kUnnamedShare || column_.values.count_shared(ids) == 0) return std::nullopt;
+    if (!column_.values.has_only_integers() && column_.is_text()) {
+      if (is_main || (!is_self && is_id_name(key->field.name))) return Evidence::kValues;
+      if (is_self) return std::nullopt;
+      return Evidence::kChance;
+    }
+    if (!is_main || is_self) return std::nullopt;
+    if (are_integers_telling(other, ids, share)) return Evidence::kValues;
+    if (share >= 1 && is_id_name(name_) && &column_ != type_.key) return Evidence::kChance;
+    return std::nullopt;
+  }
+
+  void consider(std::size_t index, const ColumnSurvey* key) {
+    const TypeSurvey& other = survey_.types[index];
+    const ValueSet& ids = key != nullptr ? key->values : other.ids;
+    const double share = column_.values.share_in(ids);
+    if (share < kNamedShare) return;
+    const std::optional<Evidence> evidence = evidence_for(other, key, ids, share);
+    if (!evidence) return;
+    const bool names_type = ends_with_type(stem_of(name_), other, true);
+    const Rank rank(*evidence, names_type ? other.source_name.size() : 0, share, key == other.key,
+                    ids.share_in(column_.values), other.columns.size());
+    if (best_ && rank <= best_rank_) return;
+    best_ = Reference{&column_, index, key, *evidence};
+    best_rank_ = rank;
+  }
+
+  using Rank = std::tuple<Evidence, std::size_t, double, bool, double, std::size_t>;
+
+  const Survey& survey_;
+  const TypeSurvey& type_;
+  ColumnSurvey& column_;
+  const std::string& name_;
+  std::optional<Reference> best_;
+  Rank best_rank_;
+};
+
+}  // namespace
+
+std::vector<Reference> find_references(const Survey& survey, TypeSurvey& type) {
+  std::vector<Reference> found;
+  const auto is_plain = [&](std::size_t index) {
+    const TableSurvey& table = survey.tables[index];
+    return !table.has_records && !table.has_row_types && !table.states_ids &&
+           table.role != FileRole::kNodes;
+  };
+  if (type.tables.empty() || !std::ranges::all_of(type.tables, is_plain)) return found;
+  // A database that declares foreign keys is taken at its word.
+  const bool is_declared = std::ranges::any_of(survey.tables, [&](const TableSurvey& table) {
+    return table.source == survey.table_of(type).source && !table.info.foreign_keys.empty();
+  });
+  for (ColumnSurvey& column : type.columns) {
+    if (!column.is_property) continue;
+    ReferenceFinder finder(survey, type, column);
+    if (auto reference = is_declared ? finder.declared() : finder.guessed())
+      found.push_back(*std::move(reference));
+  }
+  return found;
+}
+
+}  // namespace braid::tabular::infer
