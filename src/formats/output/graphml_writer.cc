@@ -8,6 +8,8 @@
 
 #include <fmt/format.h>
 
+#include "base/value/document.h"
+#include "base/value/document_text.h"
 #include "formats/output/buffered_sink.h"
 #include "formats/output/field_text.h"
 #include "formats/output/writers.h"
@@ -48,26 +50,88 @@ std::string_view graphml_type(const Value& value) {
   return is_integer ? "long" : "string";
 }
 
-void for_each_attribute(const ExportTable& rows, const table::RowImage& row,
-                        const std::function<void(const std::string&, const Value&)>& visit) {
+bool is_xml_text(std::string_view text) {
+  while (!text.empty() && non_xml_bytes(text) == 0) text.remove_prefix(1);
+  return text.empty();
+}
+
+struct GraphmlAttribute {
+  std::string name;
+  std::string text;
+  std::string_view type = "string";
+  /// What a load needs besides `type`, such as "Date". It is the description of the key.
+  std::string note = {};
+  /// Of a property.
+  const Value* value = nullptr;
+};
+
+GraphmlAttribute typed_attribute(const ExportTable& rows, const schema::Property& property,
+                                 const Value& value) {
+  columnar::PropertyType type = property.type;
+  if (type.kind == columnar::ScalarKind::json)
+    return {property.name, rows.json_text(value), "string", "Json", &value};
+  type.nullable = false;
+  std::string note = type.shape == columnar::Shape::enumeration ? "" : columnar::to_string(type);
+  if (note == "String" || note == "Bool" || note == "I64" || note == "F64") note.clear();
+  return {property.name, field_text(value, {.blob_prefix = true}), graphml_type(value),
+          std::move(note), &value};
+}
+
+GraphmlAttribute schemaless_attribute(const std::string& name, const Value& value) {
+  const char* note = "";
+  if (value.is<Date>()) note = "Date";
+  if (value.is<DateTime>()) note = "DateTime";
+  if (value.is<Blob>()) note = "Blob";
+  if (value.is<std::uint64_t>()) note = "U64";
+  if (value.is<Value::List>() || value.is<Value::Object>()) note = "Json";
+  return {name.starts_with('@') ? "@" + name : name, field_text(value, {.blob_prefix = true}),
+          graphml_type(value), note, &value};
+}
+
+/// The labels and the properties as extended JSON.
+std::string exact_text(const std::vector<std::string>& labels,
+                       const std::vector<GraphmlAttribute>& attributes) {
+  std::string json = R"({"@type":)";
+  columnar::append_json_array(json, labels, columnar::append_json_string);
+  for (const GraphmlAttribute& attribute : attributes) {
+    if (attribute.value == nullptr) continue;
+    json += ',';
+    columnar::append_json_string(json, attribute.name);
+    json += ':';
+    const Result<Value> document = columnar::canonical_document(*attribute.value);
+    columnar::append_extended_json(json, document ? *document : *attribute.value);
+  }
+  return percent_encoded(json + '}');
+}
+
+/// Ends with `@exact` if a load could not restore the row from the other attributes.
+std::vector<GraphmlAttribute> graphml_attributes(const ExportTable& rows,
+                                                 const table::RowImage& row) {
   const schema::RecordType& type = rows.type();
-  visit("@type", table::shown_type_name(type, row));
+  std::vector<GraphmlAttribute> attributes = {{"@type", table::shown_type_name(type, row), "string",
+                                               type.is_schemaless ? "schemaless" : "typed"}};
+  std::vector<std::string> labels = {type.name};
+  bool is_exact = true;
   if (type.is_schemaless) {
-    const Value::Object& properties = table::schemaless_properties(row);
-    for (std::size_t i = 0; i < properties.names.size(); ++i) {
-      const std::string& name = properties.names[i];
-      visit(name.starts_with('@') ? "@" + name : name, properties.values[i]);
+    labels = table::labels_or_type(row);
+    for (const std::string& label : labels)
+      is_exact = is_exact && (rows.is_edge() || label.find(':') == std::string::npos);
+    const auto& [names, values] = table::schemaless_properties(row);
+    for (std::size_t i = 0; i < names.size(); ++i) {
+      const auto& added = attributes.emplace_back(schemaless_attribute(names[i], values[i]));
+      is_exact = is_exact && values[i].tag() == Value::Tag::kNone &&
+                 (added.note != "Json" || added.text == rows.json_text(values[i]));
     }
-    return;
-  }
-  for (std::size_t i = 0; i < row.values.size(); ++i) {
-    if (row.values[i].is_null()) continue;
-    if (type.properties[i].type.kind == columnar::ScalarKind::json) {
-      visit(type.properties[i].name, rows.json_text(row.values[i]));
-    } else {
-      visit(type.properties[i].name, row.values[i]);
+  } else {
+    for (std::size_t i = 0; i < row.values.size(); ++i) {
+      if (!row.values[i].is_null())
+        attributes.push_back(typed_attribute(rows, type.properties[i], row.values[i]));
     }
   }
+  for (const GraphmlAttribute& attribute : attributes)
+    is_exact = is_exact && is_xml_text(attribute.name) && is_xml_text(attribute.text);
+  if (!is_exact) attributes.push_back({"@exact", exact_text(labels, attributes)});
+  return attributes;
 }
 
 class GraphmlWriter {
@@ -140,14 +204,14 @@ class GraphmlWriter {
 
   void append_new_keys(const Element& element) {
     const bool is_edge = element.edge != nullptr;
-    for_each_attribute(element.rows, element.row, [&](const std::string& name, const Value& value) {
+    for (const GraphmlAttribute& each : graphml_attributes(element.rows, element.row)) {
       const std::size_t number = keys_.size();
-      if (!keys_.try_emplace({is_edge, name, graphml_type(value)}, number).second) return;
+      if (!keys_.try_emplace({is_edge, each.name, each.type, each.note}, number).second) continue;
       text_ += fmt::format(R"(<key id="d{}" for="{}")", number, is_edge ? "edge" : "node");
-      append_xml_attribute("attr.name", name);
-      append_xml_attribute("attr.type", graphml_type(value));
-      text_ += "/>\n";
-    });
+      append_xml_attribute("attr.name", each.name);
+      append_xml_attribute("attr.type", each.type);
+      text_ += each.note.empty() ? "/>\n" : "><desc>braid:" + each.note + "</desc></key>\n";
+    }
   }
 
   void append_element(const Element& element) {
@@ -158,19 +222,23 @@ class GraphmlWriter {
     } else {
       const schema::NodeType& from = image_.schema().from_type(*edge);
       const schema::NodeType& to = image_.schema().to_type(*edge);
-      const std::string pair = edge->table_count > 1 ? from.name + ":" + to.name + ":" : "";
+      const std::string pair = from.name + ":" + to.name + ":";
+      std::string id = percent_encoded(element.row.id);
+      // A load removes this prefix from every id that has it.
+      if (edge->table_count > 1 || (!edge->is_schemaless && id.starts_with(pair)))
+        id.insert(0, pair);
       text_ += "<edge";
-      append_xml_attribute("id", edge->name + ":" + pair + percent_encoded(element.row.id));
+      append_xml_attribute("id", edge->name + ":" + id);
       append_xml_attribute("source", node_id(from, element.row.src));
       append_xml_attribute("target", node_id(to, element.row.dst));
     }
     text_ += '>';
-    for_each_attribute(element.rows, element.row, [&](const std::string& name, const Value& value) {
+    for (const GraphmlAttribute& each : graphml_attributes(element.rows, element.row)) {
       text_ += fmt::format(R"(<data key="d{}">)",
-                           keys_.at({edge != nullptr, name, graphml_type(value)}));
-      append_escaped(field_text(value, {.blob_prefix = true}));
+                           keys_.at({edge != nullptr, each.name, each.type, each.note}));
+      append_escaped(each.text);
       text_ += "</data>";
-    });
+    }
     text_ += edge == nullptr ? "</node>\n" : "</edge>\n";
   }
 
@@ -207,8 +275,8 @@ class GraphmlWriter {
   BufferedSink out_;
   std::vector<ExportTable> tables_;
   std::unordered_set<std::string> endpoints_;
-  /// The number of each key, by whether it is for edges, its name and its type.
-  std::map<std::tuple<bool, std::string, std::string_view>, std::size_t> keys_;
+  /// The number of each key, by whether it is for edges, its name, its type and its note.
+  std::map<std::tuple<bool, std::string, std::string_view, std::string>, std::size_t> keys_;
   std::string text_;
   std::uint64_t replaced_ = 0;
 };

@@ -11,9 +11,11 @@ namespace braid::tabular {
 struct RowMapper::State {
   std::unique_ptr<InputMapper> mapper;
   std::string file;
+  bool is_schemaless = false;
 };
 
 RowMapper::RowMapper(const schema::Schema& schema) : state_(std::make_unique<State>()) {
+  state_->is_schemaless = schema.is_schemaless();
   state_->mapper =
       schema.is_schemaless() ? make_schemaless_mapper(schema) : make_typed_mapper(schema);
 }
@@ -22,6 +24,7 @@ RowMapper::~RowMapper() = default;
 
 Status RowMapper::begin(Input& input) {
   state_->file = input.name;
+  input.is_schemaless = state_->is_schemaless;
   const Status begun = state_->mapper->begin(input);
   return begun ? begun : naming_file(begun.error(), state_->file);
 }

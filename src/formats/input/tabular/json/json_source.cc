@@ -14,6 +14,7 @@
 #include "formats/input/json_text.h"
 #include "formats/input/row_elements.h"
 #include "formats/input/tabular/encoding.h"
+#include "formats/input/tabular/graph/node_link.h"
 #include "formats/input/tabular/json/json_chunk.h"
 #include "formats/input/tabular/lookahead.h"
 #include "formats/input/tabular/mapping/cells.h"
@@ -310,6 +311,19 @@ class FirstObject {
            (value_of("properties").starts_with('{') || (has("id") && has("labels")));
   }
 
+  /// Only the whole text can tell. The object is one row if the options or its type say so.
+  bool may_be_node_link(const Input& input) const {
+    if (!input.options.table.empty()) return true;
+    if (!input.options.type.empty() || !input.options.from_column.empty() || has("rels") ||
+        FirstObject(value_of("nodes")).is_apoc())
+      return false;
+    return std::ranges::any_of(members_, [&](const auto& member) {
+      return is_one_of(member.first, {"nodes", "links", "edges", "elements", "graph"}) &&
+             member.second.find_first_of("[{") == 0 &&
+             std::ranges::count(input.known_columns(), member.first) == 0;
+    });
+  }
+
   /// The paths of the members that are arrays of objects, at most `depth` objects further down.
   std::vector<std::string> row_arrays(int depth) const {
     std::vector<std::string> paths;
@@ -411,14 +425,22 @@ Result<OpenedInput> open_json(Input input, load::Warnings* warnings) {
   const bool is_apoc = is_wrapped || first.is_apoc();
   const bool is_record = !is_apoc && first.is_record(input);
   const std::string remedy = is_record || is_apoc ? "" : first.unwrapping_remedy();
-  if (warnings != nullptr && !remedy.empty()) {
+  const bool may_be_graph = !is_record && first.may_be_node_link(input);
+  bool is_single = false;
+  if (warnings != nullptr && (may_be_graph || !remedy.empty())) {
     BRAID_TRY(head.fill(size * 2));
-    if (is_single_object(head.text()))
-      warnings->add({"wrapped_json",
-                     "the file is one JSON object, which was read as one row; " + remedy,
-                     input.name});
+    is_single = is_single_object(head.text());
   }
   input.bytes = std::move(head).into_source();
+  if (is_single && may_be_graph) {
+    BRAID_ASSIGN(std::unique_ptr<TableSet> tables, open_node_link(input, *warnings));
+    if (tables != nullptr) return OpenedInput{.tables = std::move(tables)};
+  }
+  if (is_single && !remedy.empty()) {
+    warnings->add({"wrapped_json",
+                   "the file is one JSON object, which was read as one row; " + remedy,
+                   input.name});
+  }
   if (is_record) return OpenedInput{.records = std::move(input.bytes)};
   const JsonShape shape = is_apoc ? JsonShape::kApoc : JsonShape::kFlat;
   return OpenedInput{.table = std::make_unique<JsonSource>(std::move(input), shape, is_wrapped)};

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Opens a JSON input as Braid's own records, or as a table of flat objects or of APOC's export.
+// Opens a JSON input as Braid's own records, as a table of flat objects or of APOC's export, or as
+// the nodes and edges of a node-link file.
 // Layer: input.
 // Threads: as TableSource.
 #pragma once
@@ -11,7 +12,7 @@
 namespace braid::tabular {
 
 /// The first object decides. Braid's own records are returned unchanged. Requires: the bytes are
-/// not UTF-16 or UTF-32.
+/// not UTF-16 or UTF-32. Node-link files are recognised only with `warnings`.
 Result<OpenedInput> open_json(Input input, load::Warnings* warnings = nullptr);
 
 /// Braid's own records as a table with APOC's columns, for schema inference.

@@ -1,0 +1,17 @@
+// SPDX-License-Identifier: Apache-2.0
+// Node-link JSON, as NetworkX, D3, Cytoscape, graphology and vis.js write it.
+// Layer: input.
+// Threads: as TableSet.
+#pragma once
+
+#include <memory>
+
+#include "formats/input/tabular/open_input.h"
+
+namespace braid::tabular {
+
+/// Returns null if the text is something else; `input.bytes` then gives all of it again.
+/// Requires: the text begins with an object.
+Result<std::unique_ptr<TableSet>> open_node_link(Input& input, load::Warnings& warnings);
+
+}  // namespace braid::tabular
