@@ -1,10 +1,12 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Braid, a graph database with branches. Start with `braid.init` or `braid.open`."""
+"""Braid, a graph database with branches. Start with `braid.connect`."""
 
 from . import _braid
 from ._braid import Cancellation
 from ._graph import Graph, Statement
-from ._open import init, open
+from ._inference import infer_schema
+from ._inputs import Input
+from ._open import connect, init, open
 from ._records import OURS, THEIRS, Branch, Change, Commit, Conflict, Diff, MergeResult, Receipt
 from ._rows import Row, Rows
 from ._transaction import Transaction
@@ -21,6 +23,7 @@ from .errors import (
     DeniedError,
     Error,
     ExhaustedError,
+    ExportWarning,
     FencedError,
     GoneError,
     IdempotencyConflictError,
@@ -49,11 +52,12 @@ __all__ = [
     "AlreadyExistsError", "Branch", "Cancellation", "CancelledError", "Change", "ClosedError",
     "Commit", "Conflict", "ConflictError", "ConstraintViolationError", "CorruptError",
     "DeadlineExceededError", "DeniedError", "Diff", "Edge", "Error", "ExhaustedError",
-    "FencedError", "GoneError", "Graph", "IdempotencyConflictError", "InvalidError",
+    "ExportWarning", "FencedError", "GoneError", "Graph", "IdempotencyConflictError", "Input", "InvalidError",
     "KeyConflictError", "LoadWarning", "LockedError", "MergeConflictsError", "MergeResult",
     "MissingDependencyError", "Node", "NotFoundError", "OURS", "OutcomeUnknownError", "ParseError",
     "Path", "PermanentFailure", "Point", "PreconditionFailedError", "QueryWarning", "ReadOnlyError",
     "ReadSetChangedError", "Receipt", "Row", "Rows", "StaleFenceError", "Statement", "THEIRS",
     "Temporal", "Transaction", "TypeCheckError", "UnauthenticatedError", "UnavailableError",
-    "UnsupportedError", "WorkItem", "WorkReport", "init", "open",
+    "UnsupportedError", "WorkItem", "WorkReport", "connect", "infer_schema",
+    "init", "open",
 ]

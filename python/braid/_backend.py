@@ -4,17 +4,17 @@
 import base64
 import json
 import math
-import pathlib
 from collections.abc import Mapping
 from typing import Any, NamedTuple, Protocol
 
-from ._braid import Cancellation, Table, to_json
+from ._braid import Cancellation, Export, Table, to_json
+from ._command import Command
 from .errors import Error, InvalidError, MergeConflictsError, from_response
 
+Exported = tuple[list[bytes], list[str]]
 Params = Mapping[str, Any]
 Options = dict[str, Any]
 """By the names of the C API. None stands for the default."""
-Body = bytes | pathlib.Path
 
 
 class Response(NamedTuple):
@@ -53,11 +53,12 @@ class Backend(Protocol):
     @property
     def statements(self) -> Statements: ...
     def call(self, route: str, fields: Options, write: Options | None = None,
-             body: Body | None = None, *, as_json: bool = False) -> Response:
+             body: Command | None = None, *, as_json: bool = False) -> Response:
         """Runs a POST route, and raises its error. `write` is None for a read.
 
-        With `as_json`, the response has only a body.
+        With `as_json`, the response has only a body. A command replaces the fields.
         """
+    def export(self, wanted: Export) -> Exported: ...
     def close(self) -> None: ...
 
 

@@ -5,7 +5,6 @@ import contextlib
 import functools
 import math
 import os
-import pathlib
 import threading
 import time
 import uuid
@@ -13,8 +12,9 @@ from collections.abc import Callable
 from typing import Any, TypeVar
 
 from . import errors
-from ._backend import Body, Options, Params, Response, given, milliseconds
-from ._braid import Cancellation, Table, find_holder, to_json
+from ._backend import Exported, Options, Params, Response, given, milliseconds
+from ._braid import Cancellation, Export, Table, find_holder, to_json
+from ._command import Command, Readers, unframed
 from ._local import Local, _interruptibly, is_open_here
 from ._remote import Remote, RoutedStatements, has_extended_json, lost, with_rows, with_value
 
@@ -36,29 +36,38 @@ class Held(RoutedStatements):
         self._path, self._actor, self._closed = os.fsencode(path), actor, Cancellation()
 
     def call(self, route: str, fields: Options, write: Options | None = None,
-             body: Body | None = None, *, as_json: bool = False,
+             body: Command | None = None, *, as_json: bool = False,
              cancel: Cancellation | None = None) -> Response:
         interrupted, text = Cancellation(), to_json(fields, bool(fields.get("typed_values")))
         tokens = (interrupted, self._closed, cancel or interrupted)
-        data, file = (b"", bytes(body)) if isinstance(body, pathlib.Path) else (body or b"", b"")
         options = given(**(write or {}), actor=self._actor)
         if cancel is not None and cancel.cancelled:
             raise errors.CancelledError("the call was cancelled")
         guest = find_holder(self._path)
         if guest is None:
             raise errors.UnavailableError("the process that has the graph does not answer")
-        exchange = functools.partial(guest.exchange, route, text, options, data, file, tokens)
-        answer = _interruptibly(exchange, interrupted)
+        with Readers() as readers:
+            frames = None if body is None else readers.of(body.carried())
+            exchange = functools.partial(guest.exchange, route, text, options, frames, tokens)
+            answer = _interruptibly(exchange, interrupted)
         if answer is None and write is None and any(token.cancelled for token in tokens):
             raise errors.CancelledError("the call was cancelled")
         if answer is None:
             raise lost("the connection has ended", write, "the process that has the graph")
-        response = Response(*answer)
+        response = Response(*unframed(answer))
         if has_extended_json(route, fields, as_json):
             response = with_value(response)
         if response.status >= 400:
             raise response.error()
         return with_rows(route, fields, response)
+
+    def export(self, wanted: Export) -> Exported:
+        guest, interrupted = find_holder(self._path), Cancellation()
+        answer = None if guest is None else _interruptibly(
+            functools.partial(wanted.ask, guest, interrupted, self._closed), interrupted)
+        if answer is None:
+            raise lost("the connection has ended", None, "the process that has the graph")
+        return answer
 
     def _post(self, route: str, fields: Options, write: Options | None,
               cancel: Cancellation | None) -> Response:
@@ -107,7 +116,7 @@ class Directory:
     def __init__(self, path: str, place: Place, actor: str, wait: float) -> None:
         self._path, self._place, self._options = os.path.abspath(path), place, {"actor": actor}
         self._wait = max(wait, WAIT_SECONDS)  # a server that stops releases the lock last
-        self._moving = threading.Lock()
+        self._moving: dict[int, threading.Lock] = {}  # by process: a fork may find it held
         self._is_closed = False
 
     def _check_open(self) -> None:
@@ -115,7 +124,7 @@ class Directory:
             raise errors.ClosedError("the graph is closed")
 
     def _move(self, old: Place, settled: float | None) -> Place:
-        with self._moving:
+        with self._moving.setdefault(os.getpid(), threading.Lock()):
             self._check_open()
             if self._place is old:
                 self._place = find(self._path, None, self._options, self._wait, settled)
@@ -180,11 +189,14 @@ class Directory:
                 raise unknown from error
 
     def call(self, route: str, fields: Options, write: Options | None = None,
-             body: Body | None = None, *, as_json: bool = False) -> Response:
-        is_pipe = isinstance(body, pathlib.Path) and not body.is_file()
+             body: Command | None = None, *, as_json: bool = False) -> Response:
+        is_pipe = body is not None and not body.can_repeat
         return self._run(
             lambda place, keyed: place.call(route, fields, keyed, body, as_json=as_json),
             write, can_repeat=not is_pipe and route not in _NOT_REPEATABLE)
+
+    def export(self, wanted: Export) -> Exported:
+        return self._run(lambda place, _: place.export(wanted), None)
 
     def close(self) -> None:
         self._is_closed = True

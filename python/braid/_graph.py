@@ -5,16 +5,17 @@ import contextlib
 import datetime as dt
 import functools
 import os
+import pathlib
 import threading
 import weakref
-from collections.abc import Callable, Iterable, Mapping
+from collections.abc import Callable, Iterable
 from typing import Any, Literal
 
-from . import _loading, _records, errors
+from . import _loading, _records, _wording, errors
 from ._backend import Backend, Options, Params, domain_operation, given, milliseconds
-from ._braid import Cancellation, language_of, parse_rows
+from ._braid import Cancellation, Export, language_of, parse_rows
 from ._directory import Directory
-from ._language import Language, show_line
+from ._language import Arguments, Language, named, show_line, writes
 from ._local import Local
 from ._records import Branch, Commit, Conflict, Diff, MergeResult, Receipt, Side
 from ._remote import Remote
@@ -68,6 +69,25 @@ class Statement:
             raise
         return self
 
+    def execute(self, params: Arguments | None = None, *, parameters: Arguments | None = None,
+                all: bool = False, timeout: float | None = None, max_memory: int | None = None,
+                cancel: Cancellation | None = None, **write: str | int | None) -> Rows:
+        """As `Graph.execute`."""
+        values = named(params, parameters)
+        if write:
+            self._graph._checked(write)
+        if not writes(self._text, self._options["lang"], self._options.get("name", "")):
+            try:
+                return self.query(values, timeout=timeout, max_memory=max_memory, cancel=cancel)
+            except errors.InvalidError as error:
+                # The graph has the last word: a server may know procedures that this parser lacks.
+                if error.details.get("method") != "mutate":
+                    raise
+        receipt = self._mutate(values, all, timeout, max_memory, cancel, write)
+        rows = Rows(receipt.rows._table, self._graph._schema)
+        rows._receipt = receipt
+        return rows
+
     def query(self, params: Params | None = None, *, timeout: float | None = None,
               max_memory: int | None = None, cancel: Cancellation | None = None) -> Rows:
         """As `Graph.query`."""
@@ -103,12 +123,14 @@ class Statement:
 
 
 class Graph:
-    """A graph on one branch, from `braid.open` or `braid.init`. Threads may share it.
+    """A graph on one branch, from `braid.connect`, `open` or `init`. Threads may share it.
 
     `**write` stands for the options `key` (the idempotency key), `purpose`, `if_commit`,
     `if_version` and `fence` ("EPOCH:TOKEN").
     """
 
+    receipt: Receipt | None = None
+    """That of the load of `braid.init(location, infer=data)`, with its plan."""
     _WRITE_OPTIONS = frozenset({"key", "purpose", "if_commit", "if_version", "fence"})
 
     def __init__(self, backend: Backend, branch: str | None = None, at: str | None = None) -> None:
@@ -169,9 +191,25 @@ class Graph:
                                               remedy=f'use "braid {name}" on the command line')
         if route == "commands/branch/resolve":  # its value is stored
             fields.setdefault("typed_values", True)
-        return self._backend.call(route, fields, write, as_json=True).decoded()
+        try:
+            return self._backend.call(route, fields, write, as_json=True).decoded()
+        except errors.Error as error:
+            _wording.reword(error, " ".join(name.split()))
+            raise
 
     # Statements
+
+    def execute(self, text: str, params: Arguments | None = None, lang: Language | None = None, *,
+                parameters: Arguments | None = None, name: str | None = None, all: bool = False,
+                timeout: float | None = None, max_memory: int | None = None,
+                cancel: Cancellation | None = None, **write: str | int | None) -> Rows:
+        """Runs a read, a write or a script, and returns the rows of its last statement.
+
+        Each write is one commit. The result then has a `receipt`.
+        """
+        return Statement(self, text, lang, name).execute(
+            params, parameters=parameters, all=all, timeout=timeout, max_memory=max_memory,
+            cancel=cancel, **write)
 
     def query(self, text: str, params: Params | None = None, lang: Language | None = None, *,
               name: str | None = None, timeout: float | None = None,
@@ -203,8 +241,9 @@ class Graph:
         if not isinstance(backend, Local | Remote):
             raise errors.UnsupportedError("this handle has no transactions of several statements",
                                           remedy="use commit(), or write to a branch and merge it")
-        return Transaction(backend, {"lang": lang, "branch": self.branch, "all": all,
-                                     **_limits(timeout, max_memory), **self._write(write)})
+        return Transaction(backend, self._schema,
+                           {"lang": lang, "branch": self.branch, "all": all,
+                            **_limits(timeout, max_memory), **self._write(write)})
 
     def commit(self, operations: Iterable[Params], text: str | None = None,
                params: Params | None = None, lang: Language | None = None,
@@ -214,22 +253,44 @@ class Graph:
         if text is not None:
             fields.update(query=text, lang=lang or language_of(text), branch=self.branch,
                           typed_values=True)
-        response = self._backend.call("transaction", fields, self._write(write), as_json=True)
+        try:
+            response = self._backend.call("transaction", fields, self._write(write), as_json=True)
+        except errors.Error as error:
+            _wording.reword(error, _wording.STATEMENT)
+            raise
         Rows(parse_rows(response.body))._warned()
         return _records.receipt(response.decoded())
 
     def load(self, data: Any, type: str | None = None, *,
              mode: Literal["append", "merge", "replace", "overwrite"] = "append",
-             **options: Any) -> Receipt:
-        """Commits a file, a data frame, dictionaries, or a mapping from types to any of these.
+             infer: bool | None = None, **options: Any) -> Receipt:
+        """Commits files, frames, dictionaries or NetworkX graphs, or a list or mapping of these.
 
-        The options are those of `**write` and of the route /load/file, such as `from_column`.
+        With `infer`, the engine finds the types, keys and edges, and the receipt has its `plan`.
+        That is the default for data without a type in a schemaless graph. The options are those of
+        `**write` and of `braid load`, such as `from_column`; `Input` gives one input its own.
         """
         write = self._write({name: options.pop(name, None) for name in self._WRITE_OPTIONS})
-        fields = dict(type=type, mode=mode, branch=self.branch, **options)
-        if isinstance(data, Mapping):
-            return _loading.load_many(self._backend, data, fields, write)
-        return _loading.load_one(self._backend, data, fields, write)
+        return _loading.load(lambda command: self._backend.call(command.route, {}, write, command),
+                             self._schema, data, infer,
+                             dict(type=type, mode=mode, branch=self.branch, **options),
+                             saves_memory=isinstance(self._backend, Local))
+
+    def export(self, path: str | os.PathLike[str], *, format: str | None = None,
+               type: str | Iterable[str] | None = None,
+               rdf_graph: str | None = None) -> list[pathlib.Path]:
+        """Writes a file, or a directory with one file for each type, and returns the files.
+
+        The format is that of the path's extension by default, or else "jsonl".
+        """
+        types = type if type is None or isinstance(type, str) else list(type)
+        if types == []:
+            raise errors.InvalidError("type is empty", remedy="omit it to export all types")
+        paths, notes = self._backend.export(Export(os.fsencode(os.path.expanduser(path)), given(
+            format=format, type=types, rdf_graph=rdf_graph, branch=self.branch, at=self._at)))
+        for note in notes:
+            _wording.warn(note, errors.ExportWarning)
+        return [pathlib.Path(os.fsdecode(written)) for written in paths]
 
     def search(self, type: str, text: str | None = None, *, text_property: str | None = None,
                vector: Iterable[float] | None = None, vector_property: str | None = None,

@@ -13,16 +13,17 @@ from collections.abc import Callable
 from typing import Any, TypeVar, cast
 
 from . import _braid
-from ._backend import Backend, Body, Options, Response
+from ._backend import Backend, Exported, Options, Response
+from ._command import Command, Readers, unframed
 from .errors import AlreadyExistsError, ClosedError, ConstraintViolationError, UnsupportedError
 
 T = TypeVar("T")
 _CANCEL_GRACE_SECONDS = 1
 _SIGNAL_POLL_SECONDS = 0.1
-_LOCKED_PATHS = ("", "/LOCK", "/FORMAT", "/log")
 _BUNDLED = {"BRAID_SQL_WORKER": "bin/braid-sql", "BRAID_DUCKDB_LIBRARY": "lib/braid/libduckdb.so"}
 
 _open_graphs: "weakref.WeakValueDictionary[int, Local]" = weakref.WeakValueDictionary()
+_directories_of_parent: set[tuple[int, int]] = set()
 
 
 def _interruptibly(work: Callable[[], T], cancel: _braid.Cancellation | None = None) -> T:
@@ -58,7 +59,7 @@ def _interruptibly(work: Callable[[], T], cancel: _braid.Cancellation | None = N
     return cast(T, outcome)
 
 
-def _identity(path: str | int) -> tuple[int, int] | None:
+def _identity(path: str) -> tuple[int, int] | None:
     try:
         status = os.stat(path)
     except (OSError, ValueError):
@@ -73,6 +74,10 @@ def _opened() -> "list[Local]":
 def is_open_here(location: str) -> bool:
     directory = _identity(location)
     return directory is not None and any(own.written_directory == directory for own in _opened())
+
+
+def was_open_in_parent(location: str) -> bool:
+    return _identity(location) in _directories_of_parent
 
 
 def _connect(location: str, schema: str | None, options: Options) -> _braid.Connection:
@@ -93,16 +98,30 @@ class Local:
     def __init__(self, location: str, schema: str | None, options: Options) -> None:
         self.statements = _connect(location, schema, options)
         self.written_directory = None if options.get("read_only") else _identity(location)
-        self.locked_files = {_identity(location + name) for name in _LOCKED_PATHS} - {None}
         weakref.finalize(self, self.statements.close)  # also runs at exit
         _open_graphs[id(self)] = self
 
     def call(self, route: str, fields: Options, write: Options | None = None,
-             body: Body | None = None, *, as_json: bool = False) -> Response:
+             body: Command | None = None, *, as_json: bool = False) -> Response:
         cancel = _braid.Cancellation()
-        data, file = (b"", bytes(body)) if isinstance(body, pathlib.Path) else (body or b"", b"")
+        if body is not None:
+            return self.run_command(body, write or {}, cancel)
         response = Response(*_interruptibly(lambda: self.statements.call(
-            route, fields, write or {}, data, file, cancel, not as_json), cancel))
+            route, fields, write or {}, cancel, not as_json), cancel))
+        if response.status >= 400:
+            raise response.error()
+        return response
+
+    def export(self, wanted: _braid.Export) -> Exported:
+        cancel = _braid.Cancellation()
+        return _interruptibly(lambda: wanted.run(self.statements, cancel), cancel)
+
+    def run_command(self, command: Command, write: Options, cancel: _braid.Cancellation,
+                    transaction: int = 0) -> Response:
+        with Readers() as readers:
+            frames, inputs = command.lent(readers)
+            response = Response(*unframed(_interruptibly(lambda: self.statements.run_command(
+                command.route, frames, inputs, write, cancel, transaction), cancel)))
         if response.status >= 400:
             raise response.error()
         return response
@@ -127,14 +146,8 @@ def check_existing(backend: Backend, schema: str, exist_ok: bool) -> None:
 
 
 def _after_fork() -> None:
-    """Inherited descriptors would hold the parent's locks for as long as the child lives."""
-    locked = {file for graph in _opened() for file in graph.locked_files}
+    _directories_of_parent.update(filter(None, (own.written_directory for own in _opened())))
     _open_graphs.clear()
-    if locked:
-        with open(os.devnull, "rb") as null:
-            for descriptor in map(int, os.listdir("/proc/self/fd")):
-                if _identity(descriptor) in locked:
-                    os.dup2(null.fileno(), descriptor, inheritable=False)
 
 
 atexit.register(_braid.guard_exit)

@@ -1,22 +1,30 @@
 # SPDX-License-Identifier: Apache-2.0
 """Opens and creates graphs."""
 
+import contextlib
+import functools
 import os
 import pwd
+from typing import Any
 
 from ._backend import Options, milliseconds
 from ._braid import to_json
 from ._directory import SETTLED_SECONDS, WAIT_SECONDS, Directory, find
 from ._graph import Graph
+from ._inference import create_loaded
 from ._loading import schema_text
-from ._local import Local, check_existing
+from ._local import Local, check_existing, was_open_in_parent
 from ._remote import Remote
-from .errors import AlreadyExistsError, DeniedError, InvalidError, UnsupportedError
+from .errors import AlreadyExistsError, DeniedError, InvalidError, NotFoundError, OutcomeUnknownError, UnsupportedError
+
+
+def _is_server(location: str) -> bool:
+    return location.lower().startswith(("http://", "https://"))
 
 
 def _server(location: str, token: str | None, ca_file: str | os.PathLike[str] | None,
             actor: str | None, wait: float | None) -> Remote | None:
-    if not location.lower().startswith(("http://", "https://")):
+    if not _is_server(location):
         if token or ca_file:
             raise InvalidError("token and ca_file apply only to the URL of a server")
         return None
@@ -39,7 +47,8 @@ def _storage(path: str, schema: str | None, options: Options, wait: float | None
     if options.get("read_only"):
         return Graph(Local(path, None, options))
     actor = options["actor"] = options["actor"] or _user()
-    place = find(path, schema, options, seconds, SETTLED_SECONDS if wait is None else None)
+    settled = 0 if was_open_in_parent(path) else SETTLED_SECONDS
+    place = find(path, schema, options, seconds, settled if wait is None else None)
     if isinstance(place, Local):
         return Graph(place)
     directory = Directory(path, place, actor, seconds)
@@ -75,9 +84,21 @@ def open(location: str | os.PathLike[str], *, read_only: bool = False, wait: flo
 
 def init(location: str | os.PathLike[str], schema: str | os.PathLike[str] | None = None, *,
          exist_ok: bool = False, wait: float | None = None, actor: str | None = None,
-         token: str | None = None, ca_file: str | os.PathLike[str] | None = None) -> Graph:
-    """Creates a graph from .pg text or a .pg file. Without a schema, the graph is schemaless."""
+         token: str | None = None, ca_file: str | os.PathLike[str] | None = None,
+         infer: Any = None, **options: Any) -> Graph:
+    """Creates a graph from .pg text or a .pg file. Without a schema, the graph is schemaless.
+
+    `infer` is anything that `Graph.load` takes, with the options of `infer_schema`. The graph gets
+    its schema and its rows, and `Graph.receipt` has the plan.
+    """
     path = os.fsdecode(location)
+    if infer is not None:
+        if schema is not None or exist_ok:
+            raise InvalidError("infer cannot be used with a schema or with exist_ok")
+        create = functools.partial(init, path, wait=wait, actor=actor, token=token, ca_file=ca_file)
+        return create_loaded(path, create, infer, options)
+    if options:
+        raise TypeError(f"unexpected keyword argument {min(options)!r} without infer")
     text = "schemaless" if schema is None else schema_text(schema)
     if server := _server(path, token, ca_file, actor, wait):
         prefix, found, name = server.path.rpartition("/graphs/")
@@ -89,3 +110,29 @@ def init(location: str | os.PathLike[str], schema: str | os.PathLike[str] | None
             check_existing(server, text, exist_ok)
         return Graph(server)
     return _storage(path, text, {"if_not_exists": bool(exist_ok), "actor": actor}, wait)
+
+
+def connect(location: str | os.PathLike[str] = ":memory:", *, read_only: bool = False,
+            wait: float | None = None, actor: str | None = None, token: str | None = None,
+            ca_file: str | os.PathLike[str] | None = None) -> Graph:
+    """Opens a graph, or creates a schemaless one. With `read_only` or a server, it only opens."""
+    path = os.path.expanduser(os.fsdecode(location))
+    if not path:
+        raise InvalidError("the location is empty", remedy='pass a path, a URL or ":memory:"')
+    options: Options = {"wait": wait, "actor": actor, "token": token, "ca_file": ca_file}
+    if path == ":memory:":
+        if read_only:
+            raise InvalidError("a graph in memory begins empty, so it cannot be read_only")
+        return init(path, **options)
+    existing = functools.partial(open, path, read_only=read_only, **options)
+    if read_only or _is_server(path):
+        return existing()
+    with contextlib.suppress(NotFoundError):
+        return existing()
+    try:
+        return init(path, **options)
+    except (AlreadyExistsError, OutcomeUnknownError):
+        # Another process has created the graph or has opened it first, or the path holds no graph.
+        with contextlib.suppress(NotFoundError):
+            return existing()
+        raise

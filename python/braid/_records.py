@@ -5,8 +5,9 @@ import dataclasses
 import datetime as dt
 import enum
 from dataclasses import dataclass, field
-from typing import Any
+from typing import Any, ClassVar
 
+from . import _html
 from ._braid import parse_rows
 from ._rows import Rows
 
@@ -22,6 +23,24 @@ class Side(enum.Enum):
 
 
 OURS, THEIRS = Side.OURS, Side.THEIRS
+
+
+@dataclass(frozen=True)
+class Step:
+    """One reading of an input in an inferred load."""
+
+    file: str
+    role: str
+    types: tuple[str, ...]
+    rows: int
+    summary: str
+
+
+class Plan(tuple[Step, ...]):
+    """Prints as one line for each step."""
+
+    def __repr__(self) -> str:
+        return "\n".join(f"{step.file}: {step.summary}" for step in self) or "Plan()"
 
 
 @dataclass(frozen=True)
@@ -41,6 +60,18 @@ class Receipt:
     rows: Rows = field(default=_NO_ROWS, repr=False, compare=False)
     results: list[Json] = field(default_factory=list, repr=False)
     """One for each domain operation."""
+    # The receipt of a load overrides these.
+    plan: ClassVar[Plan] = Plan()
+    bad_rows: ClassVar[tuple[Json, ...]] = ()
+    """The skipped rows. Each has its `text`, its `error`, and details such as `file` and `line`."""
+
+    def _summary(self) -> str:
+        counts = [f"{count:,} {noun}{'s' * (count != 1)} {verb}" for noun in ("node", "edge")
+                  for verb in ("inserted", "updated", "deleted")
+                  if (count := getattr(self, f"{noun}s_{verb}"))]
+        commit = f"; commit {self.commit}" if self.commit else ""
+        return (", ".join(counts) or "no node or edge changed") + commit + (
+            " (replayed)" * self.replayed)
 
 
 @dataclass(frozen=True)
@@ -80,6 +111,9 @@ class Diff(list[Change]):
     """The changed rows. `schema` lists the changes to the schema."""
 
     schema: list[Json]
+
+    def _repr_html_(self) -> str:
+        return _html.of_diff(self)
 
 
 @dataclass(frozen=True)

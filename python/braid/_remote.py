@@ -6,7 +6,6 @@ import contextlib
 import http.client
 import json
 import os
-import pathlib
 import select
 import socket
 import ssl
@@ -19,9 +18,11 @@ from collections.abc import Callable
 from typing import Any
 
 from . import errors
-from ._backend import Body, Options, Params, Response, given
-from ._braid import Cancellation, Table, from_json, parse_rows, to_json
+from ._backend import Exported, Options, Params, Response, given
+from ._braid import Cancellation, Export, Table, from_json, parse_rows, to_json
+from ._command import FRAMES_TYPE, Command, unframed
 
+Body = bytes | Command
 _CONNECT_SECONDS = 30
 _BLOCK_BYTES = 1 << 20
 WRITE_HEADERS = {"key": "Idempotency-Key", "purpose": "Braid-Purpose", "fence": "Braid-Fence",
@@ -61,14 +62,28 @@ def _header_value(name: str, value: Any) -> bytes:
     return text.encode()
 
 
-def _exchange(connection: _Connection, path: str, headers: Options, body: Body | None) -> Response:
-    with contextlib.ExitStack() as stack:
-        data = stack.enter_context(body.open("rb")) if isinstance(body, pathlib.Path) else body
-        with contextlib.suppress(ConnectionError, ssl.SSLError):  # a server may refuse a body early
-            connection.request("GET" if body is None else "POST", path, data, headers)
+def _received(response: http.client.HTTPResponse, export: Export) -> Response:
+    def read(size: int) -> bytes:
+        if piece := response.read(size):
+            return piece
+        raise ConnectionError("the response is incomplete")
+
+    files = export.receive(read)
+    with contextlib.suppress(http.client.IncompleteRead):  # the files are complete
+        response.read()
+    return Response(200, FRAMES_TYPE, b"", [], files)
+
+
+def _exchange(connection: _Connection, path: str, headers: Options, body: Body | None,
+              export: Export | None) -> Response:
+    data = body.carried() if isinstance(body, Command) else body
+    with contextlib.suppress(ConnectionError, ssl.SSLError):  # a server may refuse a body early
+        connection.request("GET" if body is None else "POST", path, data, headers)
     response = connection.getresponse()
-    return Response(response.status, response.headers.get_content_type(), response.read(),
-                    response.headers.get_all("Braid-Notice") or [])
+    if export is not None and response.headers.get_content_type() == FRAMES_TYPE:
+        return _received(response, export)
+    return Response(*unframed((response.status, response.headers.get_content_type(),
+                               response.read(), response.headers.get_all("Braid-Notice") or [])))
 
 
 def with_value(response: Response) -> Response:
@@ -205,11 +220,11 @@ class Remote(RoutedStatements):
         return connection
 
     def _send(self, path: str, headers: Options, body: Body | None,
-              write: Options | None) -> Response:
+              write: Options | None, export: Export | None = None) -> Response:
         connection, is_reusable = self._take(), False
         self._busy.add(connection)
         try:
-            response = _exchange(connection, path, headers, body)
+            response = _exchange(connection, path, headers, body, export)
             is_reusable = response.status < 300 and connection.sock is not None
             return response
         except (OSError, http.client.HTTPException) as error:
@@ -224,15 +239,16 @@ class Remote(RoutedStatements):
                 connection.close()  # the server then cancels the statement
 
     def request(self, path: str, body: Body | None = None, write: Options | None = None,
-                media_type: str = "application/json", *, is_extended: bool = False) -> Response:
+                media_type: str = "application/json", *, is_extended: bool = False,
+                export: Export | None = None) -> Response:
         headers: Options = {**self._headers, "Content-Type": media_type}
         if write is not None:
             write = {**write, "key": write.get("key") or uuid.uuid4().hex}
             headers |= {header: write.get(name) for name, header in WRITE_HEADERS.items()}
         headers = {name: _header_value(name, value) for name, value in given(**headers).items()}
-        can_repeat = not isinstance(body, pathlib.Path) or body.is_file()
+        can_repeat = not isinstance(body, Command) or body.can_repeat
         deadline = time.monotonic() + self._wait
-        while (response := self._send(path, headers, body, write)).status >= 300:
+        while (response := self._send(path, headers, body, write, export)).status >= 300:
             try:
                 error = (with_value(response) if is_extended else response).error()
             except (ValueError, LookupError, AttributeError, TypeError, errors.InvalidError):
@@ -243,15 +259,21 @@ class Remote(RoutedStatements):
         return with_value(response) if is_extended else response
 
     def call(self, route: str, fields: Options, write: Options | None = None,
-             body: Body | None = None, *, as_json: bool = False) -> Response:
+             body: Command | None = None, *, as_json: bool = False) -> Response:
         path = f"{self.path}/{urllib.parse.quote(route)}"
         if body is None:
             return with_rows(route, fields, self.request(
                 path, to_json(fields, bool(fields.get("typed_values"))), write,
                 is_extended=has_extended_json(route, fields, as_json)))
-        query = urllib.parse.urlencode({name: int(value) if isinstance(value, bool) else value
-                                        for name, value in fields.items()}, doseq=True)
-        return self.request(f"{path}?{query}", body, write, "application/octet-stream")
+        return self.request(path, body, write, FRAMES_TYPE)
+
+    def export(self, wanted: Export) -> Exported:
+        files: Exported | None = self.request(
+            f"{self.path}/commands/export", wanted.request(), None, FRAMES_TYPE,
+            export=wanted).value
+        if files is None:
+            raise lost("another program has answered", None)
+        return files
 
     def close(self) -> None:
         for release in self.on_close.copy():

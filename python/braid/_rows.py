@@ -1,16 +1,21 @@
 # SPDX-License-Identifier: Apache-2.0
 """The result of a query."""
 
+import contextlib
+import copyreg
 import functools
 import operator
 import sys
-import warnings
 from collections.abc import Callable, Iterator, Sequence
-from typing import Any, ClassVar, overload
+from typing import TYPE_CHECKING, Any, ClassVar, overload
 
-from . import _frames, _network
-from ._braid import Table
-from .errors import InvalidError, QueryWarning, UnsupportedError
+from . import _frames, _html, _network
+from ._braid import Table, table_of_pieces
+from ._wording import warn_verbatim
+from .errors import ClosedError, Error, InvalidError, QueryWarning, UnsupportedError
+
+if TYPE_CHECKING:
+    from ._records import Receipt
 
 _BATCH_ROWS = 1024
 _SHOWN_ROWS = 10
@@ -75,22 +80,51 @@ def _make_row(columns: tuple[str, ...], values: tuple[Any, ...]) -> Row:
     return _row_class(columns)(values)
 
 
-class Rows(Sequence[Row]):
-    """An immutable sequence of rows. They become Python objects as they are read."""
+def _make_table(pieces: list[bytes]) -> Table:
+    return table_of_pieces(pieces)
 
-    __slots__ = ("_schema", "_table")
+
+copyreg.pickle(Table, lambda table: (_make_table, (table.pieces(),)))
+
+
+def _pickled_schema(text: str | None) -> str:
+    if text is None:
+        raise ClosedError("the schema could not be read when the result was pickled",
+                          remedy="pickle it while its graph is open")
+    return text
+
+
+class Rows(Sequence[Row]):
+    """An immutable sequence of rows. They become Python objects as they are read.
+
+    Only the `fetch` methods have a position. All others see every row.
+    """
+
+    __slots__ = ("_fetched", "_receipt", "_schema", "_table")
 
     def __init__(self, table: Table, schema: Callable[[], str] = str) -> None:
         self._table = table
         self._schema = schema
+        self._receipt: Receipt | None = None
+        self._fetched = 0
 
     def _warned(self) -> "Rows":
         for text in self._table.warnings():
-            frame, level = sys._getframe(), 1
-            while frame.f_back and frame.f_globals.get("__package__") == __package__:
-                frame, level = frame.f_back, level + 1
-            warnings.warn(text, QueryWarning, stacklevel=level)
+            warn_verbatim(text, QueryWarning)
         return self
+
+    def __reduce__(self) -> tuple[Any, ...]:
+        schema = None
+        if {"Json", "Time"} & set(self._table.types()):  # to_networkx() may need it for edges
+            with contextlib.suppress(Error):
+                schema = self._schema()
+        return (Rows, (self._table, functools.partial(_pickled_schema, schema)),
+                (None, {"_receipt": self._receipt, "_fetched": self._fetched}))
+
+    @property
+    def receipt(self) -> "Receipt | None":
+        """Of a write by `Graph.execute`. None after a read, and inside a transaction."""
+        return self._receipt
 
     @property
     def columns(self) -> tuple[str, ...]:
@@ -119,6 +153,20 @@ class Rows(Sequence[Row]):
         if not -size <= operator.index(index) < size:
             raise IndexError(f"the result has {size} rows")
         return table.rows(index % size, index % size + 1, _row_class(table.names()))[0]
+
+    def fetchone(self) -> tuple[Any, ...] | None:
+        """The next row as a plain tuple, or None after the last."""
+        return next(iter(self.fetchmany()), None)
+
+    def fetchmany(self, size: int = 1) -> list[tuple[Any, ...]]:
+        if operator.index(size) < 0:
+            raise InvalidError("size must not be negative")
+        begin, self._fetched = self._fetched, min(self._fetched + size, len(self))
+        return self._table.rows(begin, self._fetched, tuple)
+
+    def fetchall(self) -> list[tuple[Any, ...]]:
+        """The rows that have not been fetched."""
+        return self.fetchmany(len(self))
 
     def first(self) -> Row | None:
         return self[0] if self else None
@@ -152,6 +200,21 @@ class Rows(Sequence[Row]):
         """A pandas.DataFrame. Values other than scalars are Python objects."""
         return _frames.to_pandas(self._table)
 
+    def _expanded(self, expand: bool) -> "Rows":
+        return Rows(self._table.expanded()) if expand else self
+
+    def df(self, *, expand: bool = True) -> Any:
+        """As `to_pandas`, but a column `n` of elements becomes `n.@id`, `n.name` and so on."""
+        return self._expanded(expand).to_pandas()
+
+    def pl(self, *, expand: bool = True) -> Any:
+        """As `to_polars`, with the columns of `df`."""
+        return self._expanded(expand).to_polars()
+
+    def arrow(self, *, expand: bool = True) -> Any:
+        """As `to_arrow`, with the columns of `df`."""
+        return self._expanded(expand).to_arrow()
+
     def to_networkx(self, source: str | None = None, target: str | None = None) -> Any:
         """A MultiDiGraph of the returned elements, or with an edge per row between two columns."""
         if source is None and target is None:
@@ -160,7 +223,17 @@ class Rows(Sequence[Row]):
             raise InvalidError(f"source and target must be two of {', '.join(self.columns)}")
         return _network.from_columns(self.to_dicts(), source, target)
 
+    def show(self) -> None:
+        """Prints the first rows."""
+        print(self)
+
+    def _repr_html_(self) -> str:
+        return _html.of_rows(self)
+
     def __repr__(self) -> str:
+        if self._receipt is not None and not self.columns:
+            return self._receipt._summary()
+
         def shown(value: Any) -> str:
             text = str(value) if str(value).isprintable() else repr(value)
             width = max(_LINE_WIDTH // len(self.columns), _CELL_WIDTH_MIN)

@@ -6,14 +6,16 @@ import json
 import os
 import threading
 import weakref
+from collections.abc import Callable
 from typing import Any
 
-from . import _records
-from ._backend import Options, Params, domain_operation, given
-from ._braid import Cancellation, Table, parse_rows, to_json
-from ._language import show_line
+from . import _loading, _records
+from ._backend import Options, Params, Response, domain_operation, given
+from ._braid import Cancellation, Table, parse_rows, split_cypher, to_json
+from ._command import FRAMES_TYPE, Command
+from ._language import Arguments, named, place_in_script, show_line
 from ._local import Local
-from ._remote import WRITE_HEADERS, Remote, lost, statement_fields
+from ._remote import WRITE_HEADERS, Body, Remote, lost, statement_fields
 from ._rows import Rows
 from .errors import Error, InvalidError, OutcomeUnknownError, UnavailableError, UnsupportedError
 
@@ -21,10 +23,14 @@ from .errors import Error, InvalidError, OutcomeUnknownError, UnavailableError, 
 class _InProcess:
     def __init__(self, backend: Local, options: Options) -> None:
         self._statements, self._cancel = backend.statements, Cancellation()
+        self._backend = backend
         self._id, self.is_replay = self._statements.begin(options, self._cancel)
 
     def execute(self, text: str, params: Params | None) -> Table:
         return self._statements.execute(self._id, text, params, self._cancel)
+
+    def run_command(self, command: Command) -> Response:
+        return self._backend.run_command(command, {}, self._cancel, self._id)
 
     def stage(self, operation: Any) -> None:
         self._statements.stage(self._id, to_json(operation, False))
@@ -54,13 +60,14 @@ class _OnServer:
         self._doubt: Error | None = None
         remote.on_close.add(self.rollback)
 
-    def _send(self, step: str, body: bytes) -> bytes:
+    def _send(self, step: str, body: Body) -> bytes:
         with self._turn:
             if not self._is_open:
                 raise InvalidError("the transaction has ended; begin a new one")
-            return self._remote.request(f"{self._path}/{step}", body).body
+            media_type = FRAMES_TYPE if isinstance(body, Command) else "application/json"
+            return self._remote.request(f"{self._path}/{step}", body, None, media_type).body
 
-    def _stage(self, step: str, body: bytes) -> bytes:
+    def _stage(self, step: str, body: Body) -> bytes:
         """Rolls back unless the server says what became of the request."""
         try:
             return self._send(step, body)
@@ -77,6 +84,9 @@ class _OnServer:
     def execute(self, text: str, params: Params | None) -> Table:
         fields = statement_fields(text, params, {"lang": self._lang})
         return parse_rows(self._stage("run", to_json(fields, True)))
+
+    def run_command(self, command: Command) -> Response:
+        return Response(200, "application/json", self._stage(command.route, command), [])
 
     def stage(self, operation: Any) -> None:
         self._stage("stage", to_json({"operation": operation}, False))
@@ -109,26 +119,49 @@ class Transaction:
     `is_replay` is true if its key has already committed. Its writes are then not executed.
     """
 
-    def __init__(self, backend: Local | Remote, options: Options) -> None:
+    def __init__(self, backend: Local | Remote, schema: Callable[[], str],
+                 options: Options) -> None:
+        self._schema = schema
         self._backend = backend  # keeps the graph open
         self._steps: _InProcess | _OnServer = (
             _InProcess(backend, options) if isinstance(backend, Local)
             else _OnServer(backend, options))
         self._receipt: _records.Receipt | None = None
+        self._has_scripts = options["lang"] == "cypher"
         self.is_replay = self._steps.is_replay
         self._release = weakref.finalize(self, self._steps.rollback)
         self._release.atexit = False  # closing the graph must still find and cancel it
 
-    def execute(self, text: str, params: Params | None = None) -> Rows:
-        """Runs a read or a write. A statement that fails stages nothing."""
+    def execute(self, text: str, params: Arguments | None = None, *,
+                parameters: Arguments | None = None) -> Rows:
+        """Runs a read, a write or a script. A statement that fails stages nothing."""
+        values = named(params, parameters)
         try:
-            table = self._steps.execute(text, params)
+            may_be_script = self._has_scripts and isinstance(text, str) and ";" in text
+            if may_be_script and len(statements := split_cypher(text)) > 1:
+                return self._run_script(text, statements, values)
+            return Rows(self._steps.execute(text, values))._warned()
         except Error as error:
             show_line(error, text)
             raise
-        return Rows(table)._warned()
+
+    def _run_script(self, text: str, statements: list[tuple[int, str]],
+                    params: Params | None) -> Rows:
+        for number, (offset, statement) in enumerate(statements, 1):
+            try:
+                rows = Rows(self._steps.execute(statement, params))._warned()
+            except Error as error:
+                place_in_script(error, text, offset, number)
+                raise
+        return rows
 
     query = mutate = execute
+
+    def load(self, data: Any, type: str | None = None, *, infer: bool | None = None,
+             **options: Any) -> _records.Receipt:
+        """Stages what `Graph.load` would commit. The receipt has the counts, but no commit."""
+        return _loading.load(self._steps.run_command, self._schema, data, infer,
+                             dict(type=type, **options))
 
     def stage(self, op: str, **arguments: Any) -> None:
         """Adds a domain operation, such as `stage("kv.put", key="a", value="b")`."""

@@ -5,6 +5,7 @@ import contextlib
 import datetime as dt
 import decimal
 import enum
+import functools
 import math
 import re
 import sys
@@ -20,6 +21,8 @@ from .errors import TypeCheckError
 _TAGS = ("", "date", "localtime", "time", "localdatetime", "datetime", "duration",
          "node", "edge", "path", "point")
 _DURATION = re.compile(r"P(?:(-?\d+)D)?T?(?:(-?\d+)H)?(?:(?<=[TH])(-?\d+)M)?(?:(-?[\d.]+)S)?")
+_FRAMES = {"pandas": ("DataFrame",), "polars": ("DataFrame", "LazyFrame"),
+           "pyarrow": ("Table", "RecordBatch"), "braid": ("Rows",)}
 _NANOSECONDS = re.compile(r"\.\d{7}")
 _UNIT_NANOSECONDS = {"h": 3600 * 10**9, "m": 60 * 10**9, "s": 10**9, "ms": 10**6, "us": 1000,
                      "ns": 1}
@@ -209,6 +212,45 @@ def items_of(series: Any) -> list[Any]:
     return list(series.to_arrow().to_pylist() if has_nanoseconds else series.to_list())
 
 
+def _pandas_columns(frame: Any) -> list[tuple[str, list[Any]]]:
+    """An index is a column too, unless it only numbers the rows or repeats a column."""
+    columns = list(frame.items())
+    for level, name in enumerate(frame.index.names):
+        index = frame.index.get_level_values(level)
+        if name is None and (frame.index.nlevels > 1 or index.dtype.kind not in "iu"):
+            columns.append(("index" if frame.index.nlevels == 1 else f"level_{level}", index))
+        elif name is not None and not any(
+                name == own and index.equals(sys.modules["pandas"].Index(values))
+                for own, values in columns):
+            columns.append((name, index))
+    return [(str(name), [None if is_missing else item for item, is_missing
+                         in zip(values.tolist(), values.isna().tolist(), strict=True)])
+            for name, values in columns]
+
+
+@functools.lru_cache
+def _frame_library(kind: type) -> str | None:
+    return next((package for each in kind.__mro__
+                 if each.__name__ in _FRAMES.get(package := each.__module__.split(".")[0], ())),
+                None)
+
+
+def _frame_rows(frame: Any, library: str) -> list[dict[str, Any]]:
+    if library == "pandas":
+        columns = _pandas_columns(frame)
+    elif library == "polars":
+        frame = frame.lazy().collect()
+        columns = [(series.name, items_of(series)) for series in frame.get_columns()]
+    elif library == "pyarrow":
+        columns = [(name, frame.column(i).to_pylist()) for i, name in enumerate(frame.schema.names)]
+    else:
+        columns = [(name, frame.column(i)) for i, name in enumerate(frame.columns)]
+    if len(dict(columns)) < len(columns):
+        raise TypeCheckError("the frame has several columns or index levels with the same name",
+                             remedy="rename or drop one of them")
+    return [{name: values[row] for name, values in columns} for row in range(len(frame))]
+
+
 def simplify(value: Any) -> tuple[int, Any]:
     """The tag and text of a point or temporal value, or 0 with a simpler value."""
     if type(value).__name__ in ("NAType", "NaTType"):
@@ -233,11 +275,16 @@ def simplify(value: Any) -> tuple[int, Any]:
         return 0, value.value
     if isinstance(value, decimal.Decimal):
         return 0, _from_decimal(value)
+    if library := _frame_library(value.__class__):
+        return 0, _frame_rows(value, library)
     if hasattr(value, "as_py"):
         return 0, value.as_py()
     if hasattr(value, "tolist"):
         return 0, _from_array(value)
     if hasattr(value, "to_list"):
         return 0, items_of(value)
+    if hasattr(value, "__arrow_c_stream__"):  # a repeated call would find it empty
+        raise TypeCheckError("a parameter cannot be an Arrow stream",
+                             remedy="pass pyarrow.table(stream), or load() it")
     raise TypeCheckError(f"Braid has no type for a {type(value).__name__}",
                          remedy="convert it to a number, str, bytes, date, list or dict")

@@ -4,6 +4,8 @@
 import json
 from typing import TYPE_CHECKING, Any
 
+from ._wording import option_name, reword
+
 if TYPE_CHECKING:
     from ._records import Conflict
 
@@ -23,7 +25,8 @@ class Error(Exception):
 
     def __str__(self) -> str:
         place = "" if self.line is None else f" (line {self.line}, column {self.column})"
-        details = "".join(f"\n  {name}: {value}" for name, value in self.details.items())
+        details = "".join(f"\n  {name}: {option_name(str(value)) if name == 'option' else value}"
+                          for name, value in self.details.items())
         return self.message + place + details
 
 
@@ -198,6 +201,10 @@ class LoadWarning(UserWarning):
     """A loaded value was ambiguous or lost precision, or rows were skipped."""
 
 
+class ExportWarning(UserWarning):
+    """The format cannot hold everything that the graph has."""
+
+
 _KINDS: dict[str, type[Error]] = {
     "invalid": InvalidError, "denied": DeniedError, "not_found": NotFoundError,
     "conflict": ConflictError, "fenced": FencedError, "unavailable": UnavailableError,
@@ -215,7 +222,8 @@ def from_response(body: bytes) -> Error:
     if details == {"reason": "closed"}:
         return ClosedError(response["error"])
     error = _CODES.get(response["code"], _KINDS.get(response["kind"], Error))(response["error"])
-    error.code, error.details, error.response = response["code"], details, response
+    error.code, error.details, error.response = response["code"], dict(details), response
+    reword(error)
     if span := response.get("span"):
         error.line, error.column = span["line"], span["column"]
     return error

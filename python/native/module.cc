@@ -5,12 +5,16 @@
 #include <cstdlib>
 
 #include "blocking.h"
+#include "clients/capi/element_columns.h"
 #include "engine/api/domain_operations.h"
 #include "engine/api/typed_json.h"
 #include "engine/local/holder.h"
 #include "engine/statements/language.h"
+#include "exports.h"
 #include "formats/json/json.h"
+#include "inputs.h"
 #include "results.h"
+#include "syntax.h"
 #include "values.h"
 
 namespace braid::python {
@@ -102,12 +106,18 @@ void bind_table(py::module_& scope) {
       .def("rows", table_rows)
       .def("column", table_column)
       .def("stream", table_stream)
+      .def("pieces", table_pieces)
+      .def("expanded",
+           [](const Table& table) {
+             return share(without_gil([&] { return capi::with_element_columns(table); }));
+           })
       .def("types", [](const Table& table) {
         const py::tuple names(table.columns.size());
         for (std::size_t column = 0; column < table.columns.size(); ++column)
           names[column] = capi::plain_type_name(table, column);
         return names;
       });
+  scope.def("table_of_pieces", table_of_pieces);
   scope.def("parse_rows", [](const py::bytes& json) {
     const std::string_view text = json;
     return share(Table::of(unwrap(without_gil([&] { return api::parse_typed_rows(text); }))));
@@ -165,21 +175,17 @@ Value::Object fields_of(const py::dict& given, bool passes_values) {
   return *plain.as<Value::Object>();
 }
 
-/// The file, if there is one. Otherwise the result must not outlive `bytes`.
-LoadSource body_of(std::string_view bytes, const std::string& file) {
-  if (!file.empty()) return LoadSource::from_file(file);
-  return {"", [bytes](char* out, std::size_t size) mutable -> Result<std::size_t> {
-            const std::size_t count = bytes.copy(out, size);
-            bytes.remove_prefix(count);
-            return count;
-          }};
+py::tuple answer_of(const local::RouteResponse& response) {
+  return py::make_tuple(response.status, response.media_type, py::bytes(response.body),
+                        ToPython()(response.notices));
 }
 
 /// None if the answer was lost or abandoned.
 py::object ask_holder(local::Guest& guest, const std::string& path, const std::string& fields,
-                      const py::dict& given, const py::bytes& body, const std::string& file,
-                      const py::tuple& tokens) {
-  local::GuestRequest request{.path = path, .fields = fields, .body = body_of(body, file)};
+                      const py::dict& given, py::handle read_frames, const py::tuple& tokens) {
+  local::GuestRequest request{
+      .path = path, .fields = fields, .body = {"", bytes_from(read_frames)}};
+  if (request.body.read) request.headers.emplace_back("content-type", local::kFramesType);
   for (const auto& [name, value] : given) {
     request.options.emplace_back(view_of(name));
     request.options.emplace_back(view_of(py::str(value)));
@@ -192,16 +198,24 @@ py::object ask_holder(local::Guest& guest, const std::string& path, const std::s
   };
   auto answer = without_gil([&] { return guest.exchange(std::move(request)); });
   if (!answer && answer.error().code() == ErrorCode::unavailable) return py::none();
-  const local::RouteResponse response = unwrap(std::move(answer));
-  return py::make_tuple(response.status, response.media_type, py::bytes(response.body),
-                        ToPython()(response.notices));
+  return answer_of(unwrap(std::move(answer)));
+}
+
+/// `transaction` is 0 outside of one.
+py::tuple run_command(Connection& connection, const std::string& path, const py::bytes& frames,
+                      const py::dict& inputs, const py::dict& given, const Cancellation& token,
+                      std::uint64_t transaction) {
+  local::RouteRequest request = framed_request(path, frames, inputs);
+  const Options options = with_token(to_options(given), token);
+  return answer_of(unwrap(without_gil([&] {
+    if (transaction == 0) return connection.call(std::move(request), options);
+    return connection.call(TransactionId{transaction}, std::move(request), options);
+  })));
 }
 
 py::tuple run_route(Connection& connection, const std::string& path, const py::dict& fields,
-                    const py::dict& given, const py::bytes& body, const std::string& file,
-                    const Cancellation& token, bool passes_values) {
-  local::RouteRequest request{path, fields_of(fields, passes_values), body_of(body, file),
-                              passes_values};
+                    const py::dict& given, const Cancellation& token, bool passes_values) {
+  local::RouteRequest request{path, fields_of(fields, passes_values), {}, passes_values};
   const Options options = with_token(to_options(given), token);
   local::RouteResponse response =
       unwrap(without_gil([&] { return connection.call(std::move(request), options); }));
@@ -253,6 +267,7 @@ void bind_connection(py::module_& scope) {
     const Options options = to_options(given);
     return unwrap(without_gil([&] { return self.prepare(text, options); }));
   });
+  type.def("run_command", run_command);
   bind_transactions(type);
   scope.def("connect", [](const std::string& location, py::handle text, const py::dict& given) {
     std::optional<std::string> schema;
@@ -303,6 +318,7 @@ PYBIND11_MODULE(_braid, scope) {
       .def("cancel", &Cancellation::cancel)
       .def_property_readonly("cancelled", &Cancellation::is_cancelled);
   bind_table(scope);
+  bind_inputs(scope);
   bind_connection(scope);
   py::class_<local::Guest>(scope, "Guest").def("exchange", ask_holder);
   scope.def("find_holder", [](const std::string& directory) {
@@ -313,6 +329,9 @@ PYBIND11_MODULE(_braid, scope) {
     return to_python(unwrap(columnar::from_extended_json(object_of(text))));
   });
   scope.def("language_of", language_of);
+  scope.def("writes", script_writes).def("split_cypher", split_cypher);
+  scope.def("operation_fields", operation_fields);
+  bind_export(scope);
   scope.def("guard_exit", guard_exit);
 }
 

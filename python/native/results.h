@@ -6,6 +6,10 @@
 #include <algorithm>
 #include <vector>
 
+#include "blocking.h"
+#include "engine/api/response.h"
+#include "engine/api/typed_json.h"
+#include "formats/json/json.h"
 #include "values.h"
 
 namespace braid::python {
@@ -95,6 +99,42 @@ inline py::list table_rows(const capi::Table& table, std::size_t begin, std::siz
                 std::min(end - chunk->first_row, chunk->rows), type, rows);
   }
   return rows;
+}
+
+/// The state for pickle: each chunk as a server would send it. An empty table has one piece too.
+inline py::list table_pieces(const capi::Table& table) {
+  py::list pieces;
+  for (std::size_t i = 0; i < std::max<std::size_t>(table.chunks.size(), 1); ++i) {
+    check_signals();
+    pieces.append(py::bytes(without_gil([&] {
+      engine::TypedResult rows{{}, table.declared};
+      rows.result.columns = table.columns;
+      for (std::size_t row = 0; i < table.chunks.size() && row < table.chunks[i].rows; ++row) {
+        Value::List& cells = rows.result.rows.emplace_back();
+        for (const capi::Table::Part& part : table.chunks[i].parts) cells.push_back(part[row]);
+      }
+      return api::with_typed_rows(json::object({{"warnings", api::text_list(table.warnings)}}),
+                                  rows);
+    })));
+  }
+  return pieces;
+}
+
+inline std::shared_ptr<capi::Table> table_of_pieces(const py::list& pieces) {
+  std::shared_ptr<capi::Table> whole;
+  for (const py::handle piece : pieces) {
+    const auto text = piece.cast<std::string>();
+    capi::Table next =
+        capi::Table::of(unwrap(without_gil([&] { return api::parse_typed_rows(text); })));
+    std::vector<capi::Table::Chunk> chunks = std::exchange(next.chunks, {});
+    if (!whole) whole = std::make_shared<capi::Table>(next);
+    if (next.columns != whole->columns) throw py::value_error("the pieces have different columns");
+    for (capi::Table::Chunk& chunk : chunks) {
+      chunk.first_row = whole->size();
+      whole->chunks.push_back(std::move(chunk));
+    }
+  }
+  return whole;
 }
 
 }  // namespace braid::python

@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #include "base/env/file_handle.h"
+#include "base/env/fork.h"
 #include "base/env/real.h"
 
 namespace braid::env {
@@ -28,8 +29,7 @@ std::shared_ptr<char> map_temporary_file(std::size_t size_bytes) {
 }  // namespace
 
 CacheMemory& CacheMemory::of_process() {
-  static auto& memory = *std::make_unique<CacheMemory>().release();
-  return memory;
+  return per_process<CacheMemory>();  // a forked child must not fill its parent's shared mapping
 }
 
 bool CacheMemory::fits_heap(std::size_t size_bytes) {

@@ -8,6 +8,8 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include "base/env/fork.h"
+
 namespace braid::env {
 namespace {
 
@@ -26,16 +28,17 @@ bool transfer_all(Transfer transfer, int socket, void* bytes, std::size_t size) 
 }  // namespace
 
 std::unique_ptr<Channel> Channel::open(int socket, int memory, std::size_t index) {
+  open_uninherited([socket] { return socket; });
   void* const shared = ::mmap(nullptr, kSharedBytes, PROT_READ | PROT_WRITE, MAP_SHARED, memory,
                               static_cast<off_t>(index * kSharedBytes));
   if (shared != MAP_FAILED) return std::make_unique<Channel>(socket, static_cast<char*>(shared));
-  ::close(socket);
+  close_uninherited(socket);
   return nullptr;
 }
 
 Channel::~Channel() {
   ::munmap(shared_, kSharedBytes);
-  ::close(socket_);
+  close_uninherited(socket_);
 }
 
 void Channel::write(std::string_view bytes) {

@@ -61,6 +61,13 @@ Result<std::uint64_t> FileHandle::size() const {
   return static_cast<std::uint64_t>(status.st_size);
 }
 
+Result<std::uint64_t> FileHandle::modified_ns() const {
+  struct stat status = {};
+  if (::fstat(descriptor_, &status) != 0) return system_error(errno, "stat", name_);
+  return (static_cast<std::uint64_t>(status.st_mtim.tv_sec) * 1'000'000'000) +
+         static_cast<std::uint64_t>(status.st_mtim.tv_nsec);
+}
+
 Result<std::string> FileHandle::read_at(std::uint64_t offset, std::size_t size_bytes) const {
   std::string bytes(size_bytes, '\0');
   std::size_t done = 0;

@@ -31,6 +31,8 @@ class FileHandle {
   /// A path in /proc, which has no character that a library could interpret.
   std::string path() const;
   Result<std::uint64_t> size() const;
+  /// Changes when the file is written.
+  Result<std::uint64_t> modified_ns() const;
   /// Returns fewer bytes only at the end of the file.
   Result<std::string> read_at(std::uint64_t offset, std::size_t size_bytes) const;
   /// Reads the next bytes, also of a pipe. Returns 0 at the end.

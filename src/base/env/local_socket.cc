@@ -5,8 +5,6 @@
 #include <exception>
 #include <fcntl.h>
 #include <poll.h>
-#include <pthread.h>
-#include <set>
 #include <sys/eventfd.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
@@ -18,7 +16,7 @@
 
 #include <fmt/format.h>
 
-#include "base/env/mutex.h"
+#include "base/env/fork.h"
 #include "base/env/real.h"
 
 namespace braid::env {
@@ -27,28 +25,7 @@ namespace {
 constexpr int kSocketPollMs = 20;
 constexpr std::int64_t kGreetingWaitNs = 2'000'000'000;
 
-struct OwnSockets {
-  Mutex mutex;
-  std::set<int> descriptors BRAID_GUARDED_BY(mutex);
-};
-
 int open_unix_socket() { return ::socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0); }
-
-OwnSockets& own_sockets() BRAID_NO_THREAD_ANALYSIS {
-  static auto& sockets = *std::make_unique<OwnSockets>().release();
-  [[maybe_unused]] static const int kHandlers =
-      ::pthread_atfork([]() BRAID_NO_THREAD_ANALYSIS { sockets.mutex.lock(); },
-                       []() BRAID_NO_THREAD_ANALYSIS { sockets.mutex.unlock(); },
-                       []() BRAID_NO_THREAD_ANALYSIS {
-                         // The numbers stay in use, because their owners may still close them.
-                         const int unconnected = open_unix_socket();
-                         for (const int own : sockets.descriptors)
-                           ::dup3(unconnected, own, O_CLOEXEC);
-                         ::close(unconnected);
-                         sockets.mutex.unlock();
-                       });
-  return sockets;
-}
 
 std::function<int()> directory_opener(const std::string& path) {
   return [path] { return ::open(path.c_str(), O_PATH | O_DIRECTORY | O_CLOEXEC); };
@@ -116,18 +93,9 @@ bool listen_at(int socket, const std::string& path) {
          copy_write_access(parent, path) && ::listen(socket, SOMAXCONN) == 0;
 }
 
-LocalSocket::LocalSocket(const std::function<int()>& open) {
-  OwnSockets& own = own_sockets();
-  const Lock lock(own.mutex);
-  descriptor_ = open();
-  if (descriptor_ >= 0) own.descriptors.insert(descriptor_);
-}
+LocalSocket::LocalSocket(const std::function<int()>& open) : descriptor_(open_uninherited(open)) {}
 
-LocalSocket::~LocalSocket() {
-  OwnSockets& own = own_sockets();
-  const Lock lock(own.mutex);
-  if (own.descriptors.erase(descriptor_) > 0) ::close(descriptor_);
-}
+LocalSocket::~LocalSocket() { close_uninherited(descriptor_); }
 
 std::unique_ptr<LocalSocket> LocalSocket::connect(const std::string& directory,
                                                   std::string_view name,
@@ -222,8 +190,9 @@ NextStep LocalListener::step() {
     watched.push_back({peer.has_gone ? -1 : peer.socket.descriptor(), 0, 0});  // for POLLHUP
     if (peer.has_gone) timeout_ms = kSocketPollMs;
   }
-  if (::poll(watched.data(), watched.size(), timeout_ms) < 0)
-    return NextStep::after_ms(kSocketPollMs);
+  int ready = 0;
+  Activity::await_request([&] { ready = ::poll(watched.data(), watched.size(), timeout_ms); });
+  if (ready < 0) return NextStep::after_ms(kSocketPollMs);
   if (watched[0].revents != 0) return NextStep::when_woken();
   std::size_t next = 2;
   for (Peer& peer : peers_) {

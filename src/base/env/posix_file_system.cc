@@ -19,6 +19,7 @@
 #include <fmt/format.h>
 
 #include "base/env/as_owner.h"
+#include "base/env/fork.h"
 #include "base/env/mutex.h"
 #include "base/env/range_locks.h"
 #include "base/env/real.h"
@@ -190,16 +191,14 @@ class LockedFiles {
  public:
   using Key = std::pair<std::uint64_t, std::uint64_t>;  // device, inode
 
-  static LockedFiles& instance() {
-    static auto& files = *std::make_unique<LockedFiles>().release();
-    return files;
-  }
+  static LockedFiles& instance() { return per_process<LockedFiles>(); }
 
   /// Zero, or the error number; EWOULDBLOCK if anybody has it.
   int try_add(Key key, const Descriptor& file) {
     const Lock lock(mutex_);
     if (keys_.contains(key)) return EWOULDBLOCK;
     if (retried([&] { return ::flock(file.number(), LOCK_EX | LOCK_NB); }) != 0) return errno;
+    open_uninherited([&] { return file.number(); });
     keys_.insert(key);
     return 0;
   }
@@ -207,7 +206,7 @@ class LockedFiles {
   // Closed inside: whoever finds the key gone must find the flock gone too.
   void remove(Key key, Descriptor& file) {
     const Lock lock(mutex_);
-    file.close();
+    close_uninherited(file.release());
     keys_.erase(key);
   }
 
@@ -246,10 +245,7 @@ std::string read_holder(const Descriptor& file, std::string_view path) {
 /// through it (system_path) is one and the same, by which RocksDB tells what it has open.
 class HeldDirectories {
  public:
-  static HeldDirectories& instance() {
-    static auto& directories = *std::make_unique<HeldDirectories>().release();
-    return directories;
-  }
+  static HeldDirectories& instance() { return per_process<HeldDirectories>(); }
 
   std::shared_ptr<const Descriptor> share(Descriptor opened, const FileInfo& info) {
     const Lock lock(mutex_);
@@ -409,7 +405,8 @@ class PosixFileSystem final : public FileSystem {
 
   Result<std::unique_ptr<RangeLocks>> open_locks(std::string_view path, int flags) const {
     BRAID_ASSIGN(Descriptor file, open_descriptor(path, flags));
-    return std::make_unique<RangeLocks>(file.release(), std::string(path));
+    return std::make_unique<RangeLocks>(open_uninherited([&] { return file.release(); }),
+                                        std::string(path));
   }
 
   Result<std::string> canonical(std::string_view path) override {

@@ -7,6 +7,7 @@
 #include <sys/file.h>
 #include <unistd.h>
 
+#include "base/env/fork.h"
 #include "base/env/system_error.h"
 
 namespace braid::env {
@@ -29,7 +30,7 @@ int control_range(int descriptor, int command, struct flock& range) {
 
 }  // namespace
 
-RangeLocks::~RangeLocks() { ::close(descriptor_); }
+RangeLocks::~RangeLocks() { close_uninherited(descriptor_); }
 
 Status RangeLocks::checked(int status) const {
   if (status == 0) return Unit{};

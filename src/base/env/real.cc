@@ -3,11 +3,9 @@
 
 #include <algorithm>
 #include <array>
-#include <atomic>
 #include <cstring>
 #include <ctime>
 #include <limits>
-#include <pthread.h>
 #include <string>
 #include <string_view>
 #include <unistd.h>
@@ -15,6 +13,7 @@
 #include <openssl/rand.h>
 
 #include "base/env/env.h"
+#include "base/env/fork.h"
 #include "base/util/assert.h"
 
 namespace braid::env {
@@ -41,9 +40,6 @@ class SystemClock final : public Clock {
   }
 };
 
-// Counts the forks between this process and the first one: buffers from before a fork are void.
-std::atomic<std::uint64_t> forks{0};
-
 void draw(char* out, std::size_t size) {
   while (size > 0) {
     const std::size_t part = std::min<std::size_t>(size, std::numeric_limits<int>::max());
@@ -64,17 +60,11 @@ struct RandomBuffer {
 
 class SystemRandom final : public Random {
  public:
-  SystemRandom() {
-    const int status =
-        pthread_atfork(nullptr, nullptr, [] { forks.fetch_add(1, std::memory_order_relaxed); });
-    BRAID_ASSERT(status == 0);
-  }
-
   void fill(void* out, std::size_t size) override {
     thread_local RandomBuffer buffer;
     auto* const to = static_cast<char*>(out);
     if (size > RandomBuffer::kSize / 4) return draw(to, size);
-    const std::uint64_t forks_now = forks.load(std::memory_order_relaxed);
+    const std::uint64_t forks_now = fork_depth();
     if (buffer.forks_at_fill != forks_now || RandomBuffer::kSize - buffer.used < size) {  // E6
       draw(buffer.bytes.data(), RandomBuffer::kSize);
       buffer.forks_at_fill = forks_now;

@@ -7,6 +7,7 @@
 #include <thread>
 #include <utility>
 
+#include "base/env/fork.h"
 #include "base/env/mutex.h"
 #include "base/env/real.h"
 #include "base/util/assert.h"
@@ -46,11 +47,16 @@ class ThreadJob final : public Job {
   }
 
  private:
+  NextStep take_step() {
+    const Activity activity(Activity::Kind::kStep);
+    return step_();
+  }
+
   // One thread calls the step, so it never runs twice at once (E3).
   void run() {
     std::int64_t due_ns = kNever;
     while (wait_until(due_ns)) {
-      const NextStep next = step_();
+      const NextStep next = take_step();
       // Between two steps, clients that were woken meanwhile come first.
       std::this_thread::yield();
       if (next.delay_ns < 0) {

@@ -2,7 +2,6 @@
 #include "clients/capi/connection.h"
 
 #include <atomic>
-#include <pthread.h>
 #include <utility>
 
 #include "base/env/terminal.h"
@@ -16,6 +15,7 @@
 #include "engine/core/guarded.h"
 #include "engine/local/holder.h"
 #include "engine/operations/embedding_environment.h"
+#include "engine/statements/cross_modal/planned_load.h"
 #include "engine/statements/front_end.h"
 #include "formats/json/json.h"
 
@@ -83,12 +83,12 @@ class Connection::RunningCall {
 
 namespace {
 
-std::atomic<bool> was_forked{false};
+/// The fork depth of the first process that opened a graph.
+std::atomic<std::uint64_t> first_opener{UINT64_MAX};
 
 Error forked_error() {
-  return Error(ErrorCode::unsupported,
-               "a graph cannot be used in a process that was forked after a graph had been opened")
-      .with("remedy", "start the process with spawn or exec, or connect to a server");
+  return Error(ErrorCode::unsupported, "the graph was opened before this process was forked")
+      .with("remedy", "open the graph again in this process");
 }
 
 Error cancelled_error() { return {ErrorCode::cancelled, "the call was cancelled"}; }
@@ -101,7 +101,7 @@ std::shared_ptr<Connection> connect(std::shared_ptr<Connection::Shared> shared,
                                     const local::Options& options) {
   return {std::make_unique<Connection>(std::move(shared), actor_of(options)).release(),
           [](Connection* connection) {
-            if (is_forked_child()) return;
+            if (connection->is_inherited()) return;
             const std::unique_ptr<Connection> owned(connection);
             static_cast<void>(owned->close().ok());  // the next open recovers
           }};
@@ -147,7 +147,7 @@ Result<engine::Script> script_of(const Statement& statement, const Parameters& p
 
 }  // namespace
 
-bool is_forked_child() { return was_forked.load(std::memory_order_relaxed); }
+bool is_forked_child() { return first_opener < env::fork_depth(); }
 
 bool has_open_graphs() { return open_graphs > 0; }
 
@@ -171,7 +171,8 @@ Connection::Connection(std::shared_ptr<Shared> shared, std::string actor)
 template <class Work>
 auto Connection::run(local::Options& options, const Work& work)
     -> std::invoke_result_t<Work, Shared&> {
-  if (is_forked_child()) return forked_error();
+  if (is_inherited()) return forked_error();
+  const env::Activity activity(env::Activity::Kind::kRequest);
   MutateOptions& statement = options.statement;
   if (statement.actor.empty()) statement.actor = actor_;
   const Cancellation& token =
@@ -203,9 +204,9 @@ Result<T> Connection::run_in(TransactionId id, const Work& work) {
 Result<std::shared_ptr<Connection>> Connection::open(const std::string& location,
                                                      const std::optional<std::string>& schema,
                                                      const local::Options& options) {
-  [[maybe_unused]] static const int kForkHandler =
-      ::pthread_atfork(nullptr, nullptr, [] { was_forked = true; });
-  if (is_forked_child()) return forked_error();
+  if (!is_forked_child()) first_opener = env::fork_depth();
+  env::pause_activities_at_fork();
+  const env::Activity activity(env::Activity::Kind::kRequest);
   const CountedGraph opening;
   BRAID_ASSIGN(Graph graph, open_graph(location, schema, options));
   if (options.read_only) BRAID_TRY(graph.awaits_recovery());  // waits for acknowledged commits
@@ -223,7 +224,8 @@ Result<std::shared_ptr<Connection>> Connection::share(const local::Options& opti
 }
 
 Status Connection::close() {
-  if (is_forked_child()) return Unit{};
+  if (is_inherited()) return Unit{};
+  const env::Activity activity(env::Activity::Kind::kRequest);
   const env::Lock lock(mutex_);
   is_closed_ = true;
   for (const Cancellation* token : running_) token->cancel();
@@ -289,6 +291,13 @@ Result<local::RouteResponse> Connection::call(local::RouteRequest request, local
   });
 }
 
+Result<local::ExportedFiles> Connection::export_files(const local::FileExport& wanted,
+                                                      const Cancellation& token) {
+  local::Options options;
+  options.statement.cancellation = token;
+  return run(options, [&](Shared& shared) { return wanted.run(shared.graph, token); });
+}
+
 Result<TransactionId> Connection::begin(local::Options options) {
   BRAID_TRY(options.check_writable());
   if (engine::uses_front_end(options.statement.language))
@@ -324,6 +333,22 @@ Result<Table> Connection::execute(TransactionId id, std::string_view text,
       });
 }
 
+Result<local::RouteResponse> Connection::call(TransactionId id, local::RouteRequest request,
+                                              local::Options options) {
+  return run_in<local::RouteResponse>(
+      id, [&](const OpenTransaction& open, CrossModalTransaction& staged, Graph&) {
+        const auto stage_rows = [&](Graph&, std::vector<LoadSource> sources, const LoadOptions& how,
+                                    std::vector<LoadSource> requested) {
+          return engine::PlannedLoad::load(staged, std::move(sources), how, std::move(requested));
+        };
+        const auto peek = [&](Graph&, std::string_view cypher) {
+          return engine::PlannedLoad::peek(staged, cypher);
+        };
+        request.staging = {open.branch, stage_rows, peek};
+        return call(std::move(request), std::move(options));
+      });
+}
+
 Status Connection::stage(TransactionId id, const Value::Object& operation) {
   return run_in<Unit>(
       id, [&](const OpenTransaction&, CrossModalTransaction& staged, Graph& graph) -> Status {
@@ -340,7 +365,8 @@ Result<Receipt> Connection::commit(TransactionId id) {
 }
 
 void Connection::rollback(TransactionId id) {
-  if (is_forked_child()) return;
+  if (is_inherited()) return;
+  const env::Activity activity(env::Activity::Kind::kRequest);
   const env::Lock lock(mutex_);
   transactions_.erase(id);
 }

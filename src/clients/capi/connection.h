@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // An open graph for a binding, whose handles can be used and released in any order.
-// Layer: capi. Threads: any. In a forked child, every call fails.
+// Layer: capi. Threads: any. In a forked child, every call on an inherited one fails.
 #pragma once
 
 #include <cstdint>
@@ -10,8 +10,10 @@
 #include <string>
 #include <vector>
 
+#include "base/env/fork.h"
 #include "base/env/mutex.h"
 #include "clients/capi/table.h"
+#include "engine/local/file_export.h"
 #include "engine/local/local_routes.h"
 #include "engine/statements/script.h"
 
@@ -33,8 +35,7 @@ struct Written {
 /// The members `commit`, `receipt` and `results`, as in a response of the HTTP API.
 Value::Object receipt_fields(const Receipt& receipt);
 
-/// Whether this process was forked from one that had opened a graph. It then lacks the engine's
-/// threads, and must not touch the files and locks that it shares with its parent.
+/// Whether this process was forked from one that had opened a graph.
 bool is_forked_child();
 /// Includes those that are being opened or closed.
 bool has_open_graphs();
@@ -52,6 +53,8 @@ class Connection {
   Result<std::shared_ptr<Connection>> share(const local::Options& options);
   /// Cancels the running calls, waits for them, and rolls the open transactions back.
   Status close();
+  /// Whether a parent process opened it. This one lacks its threads, and must not touch its files.
+  bool is_inherited() const { return fork_depth_ != env::fork_depth(); }
 
   Result<Statement> prepare(std::string_view text, local::Options options);
   Result<Table> query(const Statement& statement, const Parameters& parameters,
@@ -60,9 +63,15 @@ class Connection {
                           local::Options options);
   Result<local::RouteResponse> call(local::RouteRequest request, local::Options options);
 
+  Result<local::ExportedFiles> export_files(const local::FileExport& wanted,
+                                            const Cancellation& token);
+
   Result<TransactionId> begin(local::Options options);
   Result<bool> is_replay(TransactionId id);
   Result<Table> execute(TransactionId id, std::string_view text, const Parameters& parameters);
+  /// Calls a route that loads, and stages its rows.
+  Result<local::RouteResponse> call(TransactionId id, local::RouteRequest request,
+                                    local::Options options);
   /// Takes an operation of the route /transaction.
   Status stage(TransactionId id, const Value::Object& operation);
   /// rollback() must follow, to release the id.
@@ -77,6 +86,7 @@ class Connection {
   template <class T, class Work>
   Result<T> run_in(TransactionId id, const Work& work);
 
+  const std::uint64_t fork_depth_ = env::fork_depth();
   const std::string actor_;
   env::Mutex mutex_;
   env::CondVar idle_;

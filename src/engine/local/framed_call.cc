@@ -66,6 +66,10 @@ class FramedCall final : public api::ServedCall {
           {FrameKind::kBadRow,
            with_error({std::to_string(row.source), row.text, row.header}, row.error)});
     }
+    void sync() override {
+      const env::Lock lock(owner->mutex_);
+      static_cast<void>(owner->push());
+    }
     void finish(const ops::Call& /*call*/) override {
       static_cast<void>(owner->emit({FrameKind::kBadRowsEnd}));
     }
@@ -112,7 +116,6 @@ class FramedCall final : public api::ServedCall {
     const env::Lock lock(mutex_);
     append_frame(bytes_, frame.kind, frame.parts);
     holds_output_ = holds_output_ || frame.kind == FrameKind::kOutput;
-    // A load reports progress before its commit, which also sends the last bad rows.
     const bool is_urgent = frame.kind == FrameKind::kProgress && !frame.part(0).empty();
     return is_urgent || bytes_.size() >= kPieceBytes ? push() : sent_;
   }
@@ -164,15 +167,20 @@ bool has_frames(const api::Call& call) {
   return type != nullptr && *type == kFramesType;
 }
 
+Status run_framed(const ops::Operation& command, api::Call& call,
+                  const std::vector<LoadSource>& lent, bool (*is_private)(const Error&)) {
+  const auto read = [&](char* out, std::size_t size) { return call.read(out, size); };
+  BRAID_ASSIGN(CommandRequest request, read_request(command, read, call.holder()));
+  for (const LoadSource& input : lent) request.inputs.lend(input);
+  BRAID_TRY(api::apply_caller(call, request.arguments));
+  return FramedCall(call, request).run(is_private);
+}
+
 api::Route framed_route(const ops::Operation& command, bool (*is_private)(const Error&)) {
   api::Route route = api::command_route(command);
   route.request_types = {std::string(kFramesType)};
   route.handle = [&command, is_private, with_json = route.handle](api::Call& call) -> Status {
-    if (!has_frames(call)) return with_json(call);
-    const auto read = [&](char* out, std::size_t size) { return call.read(out, size); };
-    BRAID_ASSIGN(CommandRequest request, read_request(command, read, call.holder()));
-    BRAID_TRY(api::apply_caller(call, request.arguments));
-    return FramedCall(call, request).run(is_private);
+    return has_frames(call) ? run_framed(command, call, {}, is_private) : with_json(call);
   };
   return route;
 }

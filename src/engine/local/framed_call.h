@@ -6,6 +6,7 @@
 
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "engine/api/call.h"
 #include "engine/operations/call.h"
@@ -16,6 +17,9 @@ namespace braid::local {
 /// through api::Call::report() unless the caller is trusted. It may be null.
 api::Route framed_route(const ops::Operation& command, bool (*is_private)(const Error&));
 bool has_frames(const api::Call& call);
+/// Runs the frames in the call's body. `lent` are inputs that they name but do not carry.
+Status run_framed(const ops::Operation& command, api::Call& call,
+                  const std::vector<LoadSource>& lent, bool (*is_private)(const Error&) = nullptr);
 
 /// What the command line prints for an error. It may be empty.
 std::string error_message(const Error& error, const std::optional<ops::Source>& source, bool json,

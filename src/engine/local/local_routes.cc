@@ -115,6 +115,7 @@ class LibraryCall final : public api::Call {
         request_(std::move(request)),
         options_(options),
         cancellation_(options.cancellation.value_or(Cancellation())) {
+    set_staging(request_.staging);
     if (!options.key.empty()) stated_["idempotency_key"] = options.key;
     if (!options.purpose.empty()) stated_["purpose"] = options.purpose;
     if (options.if_commit) stated_["if_commit"] = options.if_commit->to_string();
@@ -145,7 +146,8 @@ class LibraryCall final : public api::Call {
     return request_.body.read ? request_.body.read(out, size) : std::size_t{0};
   }
   api::Presets presets() const override {
-    return {.passes_values = request_.passes_values, .trusts_caller = has_frames(*this)};
+    return {.passes_values = request_.passes_values,
+            .trusts_caller = has_frames(*this) || !request_.inputs.empty()};
   }
   Result<WriteOptions> write_options() const override {
     WriteOptions write = static_cast<const WriteOptions&>(options_);
@@ -242,7 +244,15 @@ class LibraryCall final : public api::Call {
     });
   }
 
+  Status handle_with_inputs() {
+    for (const ops::Operation& row : ops::all_operations()) {
+      if (row.name == route_.operation) return run_framed(row, *this, request_.inputs);
+    }
+    return malformed_frames("the route is not that of a command");
+  }
+
   Status handle() {
+    if (!request_.inputs.empty()) return handle_with_inputs();
     if (!has_frames(*this)) {
       BRAID_TRY(api::check_fields(route_, fields()));
     } else if (std::ranges::count(route_.request_types, kFramesType) == 0) {
@@ -292,6 +302,9 @@ Result<RouteResponse> call_route(const Graph& graph, const std::string& location
         .with("route", request.path)
         .with("reason", "held");
   }
+  if (request.staging && route->operation != "load")
+    return Error(ErrorCode::unsupported, "this call cannot be part of a transaction")
+        .with("route", request.path);
   const auto set_default = [&](const char* name, const std::string& value) {
     if (api::find_field(route->request, name) == nullptr) return false;
     if (json::find(request.fields, name) == nullptr) json::set(request.fields, name, value);

@@ -29,6 +29,10 @@ struct RouteRequest {
   std::optional<api::Headers> guest_headers = {};
   /// Takes the body so far, of a response in frames.
   std::function<Status(RouteResponse&)> flush = {};
+  /// If there are any, the body and the response are frames, and the command reads these in place.
+  std::vector<LoadSource> inputs = {};
+  /// Makes a load a step of this transaction. Other routes are then refused.
+  std::optional<ops::LoadStaging> staging = {};
 };
 
 struct RouteResponse {

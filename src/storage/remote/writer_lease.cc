@@ -8,6 +8,7 @@
 
 #include <fmt/format.h>
 
+#include "base/env/fork.h"
 #include "base/env/mutex.h"
 #include "base/util/coding.h"
 
@@ -28,8 +29,11 @@ struct Observation {
 /// and open it for writing at once.
 Result<Observation> observe(const env::Clock& clock, store::ObjectStore& objects,
                             const EntryHeader& head) {
-  static env::Mutex mutex;
-  static std::map<Ulid, Observation> observations;
+  struct Observations {
+    env::Mutex mutex;
+    std::map<Ulid, Observation> by_storage;
+  };
+  auto& [mutex, observations] = env::per_process<Observations>();
   const std::int64_t asked_ns = clock.steady_ns();
   BRAID_ASSIGN(const auto stored, objects.get(renewal_key(head.lease.epoch)));
   const std::string renewal = stored.value_or("");

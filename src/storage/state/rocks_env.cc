@@ -12,6 +12,7 @@
 
 #include "base/env/as_owner.h"
 #include "base/env/real.h"
+#include "storage/state/rocks_fork.h"
 
 namespace braid::state {
 namespace {
@@ -51,16 +52,16 @@ class OwnedFiles final : public rocksdb::FileSystemWrapper {
   }
 };
 
-class RocksEnv final : public rocksdb::EnvWrapper {
+class RocksEnv final : public ForkableEnv {
  public:
-  RocksEnv() : EnvWrapper(Env::Default()) {
+  RocksEnv() {
     file_system_ = std::make_shared<OwnedFiles>(Env::Default()->GetFileSystem());
     system_clock_ = std::make_shared<ClockFrom1970>(Env::Default()->GetSystemClock());
   }
   /// RocksDB asks the environment for this file, not its file system.
   rocksdb::Status LockFile(const std::string& name, rocksdb::FileLock** lock) override {
     create_with_umask(name);
-    return env::as_owner(name, [&] { return EnvWrapper::LockFile(name, lock); }, kIsRefused);
+    return env::as_owner(name, [&] { return ForkableEnv::LockFile(name, lock); }, kIsRefused);
   }
 };
 

@@ -153,7 +153,7 @@ class ProcessTest(FolderCase):
             if os.fork() == 0:
                 os.close(done[1])
                 os.write(ready[1], b"x")
-                for call in (g.log, tx.commit, lambda: g.query(COUNT), lambda: braid.init("h")):
+                for call in (g.log, tx.commit, lambda: g.query(COUNT)):
                     raises(braid.UnsupportedError, call)
                 assert rows.scalar() == 1
                 os.read(done[0], 1)

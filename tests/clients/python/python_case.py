@@ -82,3 +82,16 @@ class Served:
         super().create().close()
         self.server = self.serve(self.path)
         return braid.open(self.server.url)
+
+
+class Held:
+    """Mix this in first to run the tests of a LocalCase through another Python program."""
+
+    def create(self):
+        super().create().close()
+        code = "import braid, sys; g = braid.open(sys.argv[1]); print(flush=True); sys.stdin.read()"
+        self.holder = self.enterContext(subprocess.Popen(
+            [sys.executable, "-c", code, self.path], stdin=subprocess.PIPE, stdout=subprocess.PIPE))
+        self.holder.stdout.readline()
+        os.utime(self.path / "holder.sock", (0, 0))  # as if it had been open for long
+        return braid.open(self.path)

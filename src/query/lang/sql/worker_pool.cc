@@ -4,6 +4,7 @@
 #include <list>
 #include <utility>
 
+#include "base/env/fork.h"
 #include "base/env/library_path.h"
 #include "base/env/mutex.h"
 #include "query/lang/sql/protocol.h"
@@ -21,8 +22,15 @@ struct IdleWorkers {
 };
 
 IdleWorkers& idle_workers() {
-  static IdleWorkers idle;
-  return idle;
+  struct EndAtExit {
+    ~EndAtExit() {
+      IdleWorkers& idle = env::per_process<IdleWorkers>();
+      const env::Lock lock(idle.mutex);
+      idle.workers.clear();
+    }
+  };
+  static const EndAtExit kEnd;
+  return env::per_process<IdleWorkers>();
 }
 
 }  // namespace

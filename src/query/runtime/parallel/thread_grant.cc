@@ -4,14 +4,18 @@
 #include <algorithm>
 #include <atomic>
 
+#include "base/env/fork.h"
+
 namespace braid::runtime {
 namespace {
 
 constexpr std::size_t kThreadsMax = 256;
 
 std::atomic<std::size_t>& granted_threads() {
-  static std::atomic<std::size_t> count{0};
-  return count;
+  struct Granted {
+    std::atomic<std::size_t> count{0};
+  };
+  return env::per_process<Granted>().count;
 }
 
 }  // namespace

@@ -9,6 +9,7 @@
 
 #include <fmt/core.h>
 
+#include "base/env/fork.h"
 #include "base/env/mutex.h"
 #include "base/env/real.h"
 #include "base/env/terminal.h"
@@ -26,15 +27,11 @@ thread_local RequestScope* innermost_scope = nullptr;
 struct ProcessState {
   env::Mutex mutex;
   std::map<std::string, std::uint64_t, std::less<>> counts BRAID_GUARDED_BY(mutex);
-  std::map<std::pair<std::uint64_t, std::string>, std::weak_ptr<void>> shared
-      BRAID_GUARDED_BY(mutex);
+  std::map<std::string, std::weak_ptr<void>> shared BRAID_GUARDED_BY(mutex);
 };
 
 /// Never destroyed: a graph may still send requests while the process exits.
-ProcessState& process_state() {
-  static ProcessState& state = *std::make_unique<ProcessState>().release();
-  return state;
-}
+ProcessState& process_state() { return env::per_process<ProcessState>(); }
 
 void back_off(std::uint64_t delay_ms) {
   env::Mutex mutex;
@@ -180,8 +177,7 @@ std::shared_ptr<void> share_in_process(const std::string& key, std::shared_ptr<v
   ProcessState& state = process_state();
   const env::Lock lock(state.mutex);
   std::erase_if(state.shared, [](const auto& entry) { return entry.second.expired(); });
-  // A forked child must not use its parent's connections.
-  std::weak_ptr<void>& registered = state.shared[{env::process_number(), key}];
+  std::weak_ptr<void>& registered = state.shared[key];
   if (auto live = registered.lock()) return live;
   registered = fresh;
   return fresh;

@@ -8,6 +8,7 @@
 
 #include <fmt/core.h>
 
+#include "base/env/fork.h"
 #include "base/env/mutex.h"
 #include "base/util/assert.h"
 #include "storage/remote/store/back_ends.h"
@@ -25,10 +26,7 @@ struct Warnings {
 };
 
 /// Never destroyed: a graph may still send requests while the process exits.
-Warnings& process_warnings() {
-  static Warnings& warnings = *std::make_unique<Warnings>().release();
-  return warnings;
-}
+Warnings& process_warnings() { return env::per_process<Warnings>(); }
 
 Result<Stores> open_stores(const env::Env& env, std::string_view location, Creation creation) {
   const LocationKind kind = kind_of(location);

@@ -1,0 +1,165 @@
+# SPDX-License-Identifier: Apache-2.0
+"""An operation with its inputs, as command frames (docs/formats/command-frames.md)."""
+
+import functools
+import json
+import pathlib
+from collections.abc import Callable, Iterable, Iterator
+from typing import Any, NamedTuple
+
+from . import _braid, errors
+
+Pieces = Callable[[], Iterable[bytes]]
+"""Gives the same bytes each time that it is called."""
+Answer = tuple[int, str, bytes, list[str]]
+PIECE_BYTES = 1 << 18
+FRAMES_TYPE = _braid.frames_type
+
+
+class Field(NamedTuple):
+    spelling: str
+    is_flag: bool
+    is_per_input: bool
+
+
+class Source(NamedTuple):
+    name: str
+    content: pathlib.Path | Pieces
+    settings: dict[str, Any]
+
+
+@functools.cache
+def fields_of(operation: str) -> dict[str, Field]:
+    return {name: Field(*row) for name, row in _braid.command_fields(operation).items()}
+
+
+def file_pieces(path: pathlib.Path) -> Iterator[bytes]:
+    try:
+        with path.open("rb", buffering=0) as file:
+            yield from iter(lambda: file.read(PIECE_BYTES), b"")
+    except OSError as error:  # it must not be taken for a lost connection
+        raise errors.InvalidError(f"cannot read the file: {error.strerror}",
+                                  file=str(path)) from error
+
+
+def _frame(kind: str, *parts: str) -> bytes:
+    try:
+        return _braid.make_frame(kind, [part.encode() for part in parts])
+    except UnicodeError as error:
+        raise errors.InvalidError(f"{parts!r} is not valid Unicode") from error
+
+
+def _words(name: str, field: Field, value: Any) -> list[str]:
+    """A flag that is set has one empty word."""
+    if value is None:
+        return []
+    if field.is_flag:
+        if value not in (False, True):
+            raise errors.InvalidError(f"{name} must be True or False", field=name)
+        return [""] if value else []
+    if isinstance(value, bool):
+        return ["yes" if value else "no"]
+    is_list = isinstance(value, Iterable) and not isinstance(value, str)
+    return list(map(str, value)) if is_list else [str(value)]
+
+
+class Readers:
+    """Lets the engine's threads read pieces. A `with` block raises what a reader has raised."""
+
+    def __init__(self) -> None:
+        self._failure: BaseException | None = None
+
+    def of(self, pieces: Iterable[bytes]) -> Callable[[int], memoryview]:
+        coming, rest = filter(None, pieces), memoryview(b"")
+
+        def read(size: int) -> memoryview:
+            nonlocal rest
+            if self._failure is not None:  # a generator that has failed would seem to have ended
+                raise self._failure
+            try:
+                rest = rest or memoryview(next(coming, b""))
+            except BaseException as error:
+                self._failure = error
+                raise
+            piece, rest = rest[:size], rest[size:]
+            return piece
+
+        return read
+
+    def __enter__(self) -> "Readers":
+        return self
+
+    def __exit__(self, kind: type[BaseException] | None, *_: object) -> None:
+        if self._failure is not None and kind is not KeyboardInterrupt:
+            raise self._failure from None
+
+
+class Command:
+    """`files` is the field that lists the inputs. Sources with one name have one content."""
+
+    def __init__(self, operation: str, files: str, options: dict[str, Any],
+                 sources: list[Source]) -> None:
+        fields = fields_of(operation)
+        self.route = "/".join(["commands", *operation.split()])
+        self._contents = {source.name: source.content for source in sources}
+        words = {name: _words(name, fields[name], value) for name, value in options.items()}
+        words[files] = [source.name for source in sources]
+        frames = [_frame("O", "--json"), _frame("G")]
+        for source in sources:
+            frames.append(_frame("G", source.name))
+            for name, value in source.settings.items():
+                for word in _words(name, fields[name], value):
+                    frames.append(_frame("S", fields[name].spelling, word))
+                    words[name] = [word]
+        frames += (_frame("O", fields[name].spelling, *(() if fields[name].is_flag else values))
+                   for name, values in words.items() if values)
+        self._arguments = b"".join(frames)
+
+    @property
+    def can_repeat(self) -> bool:
+        return all(callable(content) or content.is_file() for content in self._contents.values())
+
+    def lent(self, readers: Readers) -> tuple[bytes, dict[str, Any]]:
+        """For the engine in this process: the frames without the inputs, and the inputs."""
+        return self._arguments + _frame("Z"), {
+            name: readers.of(content()) if callable(content) else bytes(content)
+            for name, content in self._contents.items()}
+
+    def carried(self) -> Iterator[bytes]:
+        """For another process, which starts the operation only after the last frame."""
+        pending = self._arguments
+        for name, content in self._contents.items():
+            if not callable(content) and content.is_file():
+                _braid.check_upload(bytes(content))
+            pending += _frame("I", name, "0")
+            for piece in content() if callable(content) else file_pieces(content):
+                for begin in range(0, len(piece), PIECE_BYTES):
+                    pending += _braid.make_frame("D", [piece[begin:begin + PIECE_BYTES]])
+                    if len(pending) >= PIECE_BYTES:
+                        yield pending
+                        pending = b""
+        yield pending + _frame("Z")
+
+
+def unframed(answer: Answer) -> Answer:
+    """Turns frames into JSON: an error, or the result with `warnings` and `bad_rows`."""
+    if answer[1] != FRAMES_TYPE:
+        return answer
+    *frames, (_, (_, *failure)) = _braid.response_frames(answer[2])
+    notices = [json.loads(parts[0]) for kind, parts in frames
+               if kind == "m" and parts[0].startswith(b"{")]
+    if failure:
+        body = json.loads(failure[0])
+        if notices and "bad_rows" in notices[-1]:
+            body["bad_rows"] = [{"error": row["message"], **row["details"], **row}
+                                for row in notices[-1]["bad_rows"]]
+    else:
+        body = json.loads(b"".join(parts[0] for kind, parts in frames if kind == "o"))
+        body["warnings"] = [notice for notice in notices if "warning" in notice]
+        skipped = ((parts[1], errors.from_response(parts[3]))
+                   for kind, parts in frames if kind == "b")
+        body["bad_rows"] = [
+            {"error": error.message, **error.details, "text": text.decode(errors="replace")}
+            for text, error in skipped]
+    status = max(answer[0], 400) if failure else 200
+    return status, "application/json", json.dumps(body).encode(), []

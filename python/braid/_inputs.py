@@ -1,0 +1,225 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Turns what a caller gives to a load into a flat list of inputs, each with its own options."""
+
+import contextlib
+import enum
+import io
+import itertools
+import json
+import os
+import pathlib
+import re
+import tempfile
+from collections.abc import Iterable, Iterator, Mapping
+from dataclasses import dataclass
+from typing import Any
+
+from . import _arrow_input, errors
+from ._backend import Options, given
+from ._braid import expand_paths
+from ._command import PIECE_BYTES, fields_of, file_pieces
+from ._network_input import Network
+from ._rows import Rows
+from ._wording import warn
+
+_ALIASES = {"skip": "skip_column", "format": "input_format", "from_": "from"}
+_DETECTED = {"input_format": "detect", "date_order": "detect", "time_unit": "default"}
+_SAMPLE_ROWS = 1024
+
+
+class Input:
+    """Data with options of its own, which override those of the load."""
+
+    def __init__(self, data: Any, type: str | None = None, **options: Any) -> None:
+        self.data, self.options = data, given(type=type, **options)
+
+
+Kind = enum.Enum("Kind", "FILE BYTES DICTIONARIES PANDAS POLARS TABLE NETWORK")
+_KINDS = {("pandas", "DataFrame"): Kind.PANDAS, ("polars", "DataFrame"): Kind.POLARS,
+          ("polars", "LazyFrame"): Kind.POLARS, ("pyarrow", "Table"): Kind.TABLE,
+          ("pyarrow", "RecordBatch"): Kind.TABLE, ("networkx", "Graph"): Kind.NETWORK,
+          ("builtins", "bytes"): Kind.BYTES}
+
+
+@dataclass
+class Part:
+    """One input. It can be read again, unless it is a named pipe."""
+
+    kind: Kind
+    data: Any
+    name: str
+    settings: Options
+    body_name: str | None = None
+    """Its name in /load/file or in the JSON of /commands/load, if it could have been sent there."""
+
+    def frame_size(self) -> tuple[int, float] | None:
+        """The rows and the approximate bytes of a frame."""
+        if self.kind is Kind.PANDAS:
+            sample = self.data.iloc[::len(self.data) // _SAMPLE_ROWS + 1]
+            sizes = sample.memory_usage(index=False, deep=True)[sample.dtypes != "category"]
+            return len(self.data), sizes.sum() * len(self.data) / max(len(sample), 1)
+        if self.kind is Kind.POLARS:
+            return len(self.data), self.data.estimated_size()
+        return (len(self.data), self.data.nbytes) if self.kind is Kind.TABLE else None
+
+
+def readable(name: str | os.PathLike[str]) -> pathlib.Path:
+    path = pathlib.Path(name)
+    if not os.path.exists(path):
+        raise errors.NotFoundError("the file does not exist", file=str(path)[:1000])
+    if path.is_dir() or not os.access(path, os.R_OK):
+        raise errors.InvalidError("the path is not a readable file", file=str(path))
+    return path
+
+
+def split_options(options: Options, others: Iterable[str] = ()) -> tuple[Options, Options]:
+    """The options of the inputs as the operations spell them, and those that `others` names."""
+    known = {name for name, field in fields_of("load").items() if field.is_per_input}
+    known.add("edge_type")
+    settings = {_ALIASES.get(name, name): value for name, value in given(**options).items()}
+    allowed = sorted(known.union(others))
+    if unknown := settings.keys() - allowed:
+        raise errors.InvalidError(f"there is no option {min(unknown)!r}", field=min(unknown),
+                                  remedy="the options are: " + ", ".join(allowed))
+    rest = {name: settings.pop(name) for name in settings.keys() - known}
+    for name, value in list(settings.items()):
+        if name == "header":
+            settings["no_header"] = not value
+        elif name == "rename" and isinstance(value, Mapping):
+            settings[name] = [f"{column}={new}" for column, new in value.items()]
+        elif name in ("rename", "null", "skip_column"):
+            is_one = isinstance(value, (str, int, float))
+            settings[name] = list(map(str, [value] if is_one else value))
+        elif name == "columns" and not isinstance(value, str):
+            settings[name] = json.dumps(list(map(str, value)))
+        elif isinstance(value, str) and value in ("", _DETECTED.get(name)):
+            settings[name] = None
+    return settings, rest
+
+
+def _kind_of(data: Any) -> Kind | None:
+    names = ((each.__module__.partition(".")[0], each.__name__) for each in type(data).__mro__)
+    return next((_KINDS[name] for name in names if name in _KINDS), None)
+
+
+def _is_path(data: Any) -> bool:
+    return isinstance(data, (str, os.PathLike))
+
+
+def _is_input(item: Any) -> bool:
+    """As opposed to a row."""
+    return (_is_path(item) or isinstance(item, (Input, io.IOBase)) or _kind_of(item) is not None
+            or hasattr(item, "__arrow_c_stream__") and not hasattr(item, "keys"))
+
+
+def _label(path: bytes) -> str:
+    return "./-" if path == b"-" else path.decode(errors="backslashreplace")
+
+
+def _content_of(file: Any) -> Iterator[bytes]:
+    while piece := file.read(PIECE_BYTES):
+        yield piece.encode() if isinstance(piece, str) else piece
+
+
+class Inputs(contextlib.ExitStack):
+    """The parts of one call. A `with` block owns their temporary files."""
+
+    def __init__(self, infers: bool) -> None:
+        super().__init__()
+        self.parts: list[Part] = []
+        self._infers = infers
+
+    def add(self, data: Any, settings: Options, body_name: str | None = "<body>") -> None:
+        if isinstance(data, Input):
+            self.add(data.data, settings | split_options(data.options)[0], None)
+        elif isinstance(data, Mapping):
+            self._add_mapping(data, settings)
+        elif _is_path(data):
+            self._add_paths([data], settings, body_name)
+        elif _is_input(data) and not isinstance(data, Rows):
+            self._add_object(data, settings, body_name)
+        elif isinstance(data, Iterable):
+            self._add_items(data, settings, body_name)
+        else:
+            raise errors.TypeCheckError(
+                f"cannot load a value of type {type(data).__name__}",
+                remedy="pass a path, a data frame, a list of dictionaries or a NetworkX graph")
+
+    def copy_pipes(self) -> None:
+        """Lets every part be read again."""
+        for part in self.parts:
+            if part.kind is Kind.FILE and not part.data.is_file():
+                part.data = self._spooled(file_pieces(part.data))
+
+    def _spooled(self, pieces: Iterable[bytes]) -> pathlib.Path:
+        """A stream is read on the caller's thread, and a retry needs its bytes again."""
+        file = self.enter_context(tempfile.TemporaryFile())  # noqa: SIM115 (this is an ExitStack)
+        file.writelines(pieces)
+        file.flush()
+        return pathlib.Path(f"/proc/self/fd/{file.fileno()}")
+
+    def _add_mapping(self, inputs: Mapping[Any, Any], settings: Options) -> None:
+        if settings.get("type") is not None:
+            raise errors.InvalidError("a dictionary maps types to their data, so it takes no type",
+                                      remedy="put a single row in a list")
+        for key, data in inputs.items():
+            if not isinstance(key, str) or not key:
+                raise errors.InvalidError(f"{key!r} is not the name of a type")
+            first = len(self.parts)
+            is_table_name = self._infers and key.islower()
+            self.add(data, settings if is_table_name else {**settings, "type": key}, key)
+            for number, part in enumerate(self.parts[first:], 1):
+                if is_table_name or part.name.startswith("<"):
+                    suffix = pathlib.Path(part.name).suffix
+                    part.name = (key if number == 1 else f"{key}_{number}") + suffix
+
+    def _add_paths(self, paths: list[Any], settings: Options, body_name: str | None) -> None:
+        names = [os.fsencode(path if os.path.exists(path) else os.path.expanduser(path))
+                 for path in paths]
+        if any(b"\0" in name for name in names):
+            raise errors.NotFoundError("the file does not exist: its name has a null character")
+        files, notes = expand_paths(names)
+        for note in notes:
+            warn(_label(note), errors.LoadWarning)
+        self.parts += (Part(Kind.FILE, readable(os.fsdecode(file)), _label(file), settings,
+                            body_name if files == names else None) for file in files)
+
+    def _add_items(self, data: Iterable[Any], settings: Options, body_name: str | None) -> None:
+        items = iter(data)
+        first = list(itertools.islice(items, 1))
+        if first and _is_input(first[0]):
+            for are_paths, group in itertools.groupby(itertools.chain(first, items), _is_path):
+                if are_paths:
+                    self._add_paths(list(group), settings, None)
+                else:
+                    for item in group:
+                        self.add(item, settings, None)
+            return
+        rows = []
+        for number, row in enumerate(itertools.chain(first, items), 1):
+            if not hasattr(row, "keys"):
+                raise errors.TypeCheckError(f"row {number} is not a mapping")
+            rows.append(dict(row))
+        self.parts.append(
+            Part(Kind.DICTIONARIES, rows, self._name_of(data, body_name), settings, body_name))
+
+    def _name_of(self, data: Any, body_name: str | None) -> str:
+        return f"<{type(data).__name__}>" if body_name else f"<input {len(self.parts) + 1}>"
+
+    def _add_object(self, data: Any, settings: Options, body_name: str | None) -> None:
+        kind, name = _kind_of(data), self._name_of(data, body_name)
+        if kind is Kind.NETWORK:
+            settings, body_name = dict(settings), None
+            data = Network(data, settings.pop("type", None), settings.pop("edge_type", None))
+        elif kind is Kind.PANDAS:
+            data = _arrow_input.with_index(data, self._infers)
+        elif kind is Kind.POLARS:
+            data = data.lazy().collect()
+        elif isinstance(data, io.IOBase):
+            if _is_path(own := getattr(data, "name", "")) and own:
+                # gzip.open() has the name of the compressed file.
+                name = re.sub(r"\.(gz|zst|bz2|xz)$", "", _label(os.fsencode(own)))
+            data = self._spooled(_content_of(data))
+        elif kind is None:
+            data = self._spooled(_arrow_input.reader_stream(data))
+        self.parts.append(Part(kind or Kind.FILE, data, name, settings, body_name))

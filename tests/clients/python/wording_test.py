@@ -1,0 +1,120 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Errors and warnings name Python's arguments, and keep the user's text."""
+
+import re
+import unittest
+
+import braid
+from braid._wording import in_python
+from python_case import SCHEMA, TESTS, FolderCase, Held, LocalCase, Served
+
+LITERAL = r'R"\((.*?)\)"|"((?:[^"\\\n]|\\.)*)"'
+SOURCE_TOKEN = re.compile(rf"//[^\n]*|'(?:[^'\\]|\\.)'|(?P<help>\.(?:help|summary|spelling) =\s*)?"
+                          rf"(?P<text>(?:(?:{LITERAL})\s*)+)", re.S)
+COMMAND_LINE = re.compile(r'(?<![\w-])--[a-z]|(?:["`]|(?:run|use|with|then) )braid [a-z]')
+# These belong to a server, to another program, or to a command that needs the graph to be closed.
+ELSEWHERE = re.compile(r"braid (serve|repair|work run|transaction (run|recover))|--import-dir|"
+                       r"--accept-clock|--up-to|--rows-of|tools/setup|iconv|export-credentials")
+
+
+def engine_messages():
+    for group in ("base", "storage", "formats", "txn", "query", "engine"):
+        for path in sorted((TESTS.parent / "src" / group).rglob("*")):
+            if path.suffix not in (".cc", ".h") or path.stem.endswith("_test"):
+                continue
+            for token in SOURCE_TOKEN.finditer(path.read_text()):
+                text = "".join(raw or plain.replace('\\"', '"') for raw, plain
+                               in re.findall(LITERAL, token["text"] or "", re.S))
+                is_help = token["help"] or text.startswith("braid ")
+                if COMMAND_LINE.search(text) and not is_help:
+                    yield path.name, re.sub(r"\{\d?\}", "x", text)
+
+
+class TextTest(unittest.TestCase):
+    def test_no_message_of_the_engine_keeps_a_flag_or_command(self):
+        messages = [(name, text) for name, text in engine_messages()
+                    if not ELSEWHERE.search(text) and not re.search(r"braid (backups )?x", text)]
+        self.assertGreater(len(messages), 150)
+        self.assertEqual([], [(name, text) for name, text in messages
+                              if COMMAND_LINE.search(in_python(text, is_remedy=True))])
+
+    def test_values_become_literals(self):
+        for text, expected in {
+            "pass --header or --no-header": "pass header=True or header=False",
+            "use --decimal-mark . or --decimal-mark ,": 'use decimal_mark="." or decimal_mark=","',
+            "pass --skip-lines 2, or --quotes no": "pass skip_lines=2, or quotes=False",
+            "use --mode append or merge": 'use mode="append" or "merge"',
+            "--id-column @row makes nodes": 'id_column="@row" makes nodes',
+            "run tools/setup --run": "run tools/setup --run",
+            "use --rename 'a --b=c'": 'use rename={"a --b": "c"}',
+            "name it with --null if it is missing": "name it with null= if it is missing",
+            'use "braid load --rejects FILE"': "use load(skip_bad_rows=True)",
+            "run `braid optimize` first": 'run command("optimize") first',
+        }.items():
+            self.assertEqual(in_python(text), expected)
+
+    def test_text_of_the_user_stays(self):
+        for text in (r'the value "a \" --type" is bad', "'it's --type x' fails", "a/--type b--type",
+                     'the value "braid verify" is bad', "braid log: --type.csv", "(a)--(b) --nope"):
+            self.assertEqual(in_python(text), text)
+        self.assertEqual(in_python("a --type: use --type", ["a --type"]), "a --type: use type=")
+
+
+class CallTest(LocalCase):
+    def test_the_advice_of_a_load_can_be_followed(self):
+        path = self.folder / "my --type file.csv"
+        path.write_text("name,--header\nCy,1\n")
+        error = self.fails(braid.InvalidError, self.graph.load, path, "Person")
+        self.assertIn('skip_column="--header"', error.details["remedy"])
+        self.assertNotRegex(str(error), "header=True|type=")
+        self.assertIn("--skip-column", error.response["details"]["remedy"])
+        self.assertEqual(self.graph.load(path, "Person", skip_column="--header").nodes_inserted, 1)
+
+    def test_a_warning_names_the_argument_and_the_caller(self):
+        path = self.folder / "my --type file.csv"
+        path.write_text("n,day\n1,01.02.2020\n")
+        with self.assertWarnsRegex(braid.LoadWarning, 'date_order="dmy"') as caught:
+            self.graph.load(path, "Item")
+        self.assertEqual(caught.filename, __file__)
+        self.assertNotIn("type=", str(caught.warning))
+
+    def test_a_skipped_row_names_the_argument(self):
+        path = self.folder / "items.csv"
+        path.write_text("n,big\n1,1\n2,missing\n3,N/A\n")
+        with self.assertWarns(braid.LoadWarning):
+            rows = self.graph.load(path, "Item", skip_bad_rows=True, null="-").bad_rows
+        self.assertIn("null=", rows[-1]["remedy"])
+
+    def test_methods_and_commands_have_their_own_names(self):
+        error = self.fails(braid.Error, self.graph.apply_schema, SCHEMA.replace("age: I32?,", ""))
+        self.assertIn("allow_drop=True", str(error))
+        error = self.fails(braid.InvalidError, self.graph.command, "kv cas", key="a", new="b")
+        self.assertIn("expect_absent=True", str(error))
+
+    def test_a_statement_fails_with_its_own_text(self):
+        text = 'use --type, or run "braid verify"'
+        for statement in ("SELECT error($1)", "CALL apoc.util.validate(true, $1, []) RETURN 1"):
+            self.assertIn(text, str(self.fails(braid.Error, self.graph.execute, statement, [text])))
+
+
+class InferenceTest(FolderCase):
+    def test_a_guess_names_the_arguments_that_change_it(self):
+        path = self.folder / "facts.csv"
+        path.write_text("subject,predicate,object\na,likes,b\nb,knows,c\nc,likes,a\n")
+        with self.assertWarns(braid.LoadWarning) as caught, braid.connect() as graph:
+            graph.load(path)
+        text = " ".join(str(each.message) for each in caught.warnings)
+        self.assertIn("type=", text)
+        self.assertNotIn("--", text)
+
+
+class ServedCallTest(Served, CallTest):
+    pass
+
+
+class HeldCallTest(Held, CallTest):
+    pass
+
+
+if __name__ == "__main__":
+    unittest.main()
