@@ -18,6 +18,9 @@
 #include "braid/series_requests.h"
 
 namespace braid {
+namespace engine {
+struct PlannedLoad;
+}  // namespace engine
 
 /// It holds a snapshot and no lock. Destroying it discards what was staged. A call that fails
 /// stages nothing and leaves the transaction usable. After the transaction has ended, calls return
@@ -38,6 +41,10 @@ class CrossModalTransaction {
 
   /// As Graph::apply(). Constraints are checked at the end of each call.
   Status apply(const std::vector<GraphOperation>& operations);
+  /// As Graph::load(), on the staged graph. The rows must fit in `options.memory_bytes`. The
+  /// transaction's branch and actor apply, and `from`, a key, a purpose or a condition is
+  /// `bad_request`. The receipt has only the counts, which are 0 in a replay.
+  Result<Receipt> load(std::vector<LoadSource> sources, const LoadOptions& options = {});
   /// Runs a read or a write on the staged graph, and returns its rows.
   Result<QueryResult> execute(std::string_view text, const Parameters& parameters = {});
   /// `not_found` for the node; `type_error` for the property or the dimension.
@@ -70,6 +77,7 @@ class CrossModalTransaction {
   void rollback();
 
  private:
+  friend struct engine::PlannedLoad;
   class Open;
   explicit CrossModalTransaction(std::unique_ptr<Open> open);
   template <class Work>

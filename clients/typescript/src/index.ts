@@ -30,7 +30,7 @@ export class BraidError extends Error {
 }
 
 const RETRIED_STATUSES = [429, 502, 503];
-const TRANSACTION_STEP = /\/graphs\/[^/]+\/transactions\/[^/]+\/(run|stage|commit|rollback)$/;
+const TRANSACTION_STEP = /\/graphs\/[^/]+\/transactions\/[^/]+\/(.+)$/;
 
 function sleep(milliseconds: number, signal: AbortSignal): Promise<void> {
   return new Promise((resolve) => {
@@ -47,7 +47,8 @@ function sleep(milliseconds: number, signal: AbortSignal): Promise<void> {
 async function send(request: Request, options: Options): Promise<Response> {
   const { attempts = 4, fetch = globalThis.fetch } = options;
   const step = TRANSACTION_STEP.exec(new URL(request.url).pathname)?.[1];
-  if (step === "run" || step === "stage") return fetch(request); // a repetition would stage it twice
+  // A repetition of any other step would stage it twice.
+  if (step !== undefined && step !== "commit" && step !== "rollback") return fetch(request);
   // All attempts have the same key, so the server applies a write once.
   const needsKey = step === undefined && !["GET", "HEAD"].includes(request.method);
   if (needsKey && !request.headers.has("Idempotency-Key")) {

@@ -15,6 +15,8 @@
 #include "base/util/assert.h"
 #include "braid/storage.h"
 #include "clients/cli/file_lists.h"
+#include "clients/cli/groups.h"
+#include "clients/cli/help_text.h"
 #include "clients/cli/misspelling.h"
 #include "engine/operations/common_fields.h"
 #include "engine/operations/text/text.h"
@@ -26,9 +28,9 @@ using WordList = std::vector<std::string>;
 
 constexpr std::string_view kProgramSummary =
     "Braid: a graph database in which every change is one commit.";
-constexpr std::string_view kProgramExamples[] = {"braid init shop.braid --schema shop.pg",
-                                                 "braid load shop.braid --data people.jsonl",
-                                                 "braid log shop.braid", "braid help load"};
+constexpr std::string_view kProgramExamples[] = {
+    "braid init social.braid --infer people.csv knows.csv",
+    "braid query social.braid -e 'MATCH (p:Person) RETURN p LIMIT 5'", "braid help load"};
 constexpr Field kHelpFlag{
     .name = "help", .type = FieldType::kFlag, .help = "Print this help and exit"};
 constexpr Field kVersionFlag{
@@ -138,6 +140,7 @@ void bind_command(CLI::App& app, const Command& command, ParsedCommand& slot) {
   for (ParsedOption& option : slot.options) bind_option(*slot.app, option);
   for (const ParsedOption& option : slot.options) {
     const Field& declared = option.declared;
+    option.parsed->group(std::string(option_heading(command, declared)));
     if (!declared.needs.empty()) option.parsed->needs(command.spelled(declared.needs));
     if (!declared.excludes.empty()) option.parsed->excludes(command.spelled(declared.excludes));
   }
@@ -149,6 +152,14 @@ std::string reached_command(const CLI::App& app) {
   if (next.empty()) return {};
   const std::string rest = reached_command(*next.front());
   return rest.empty() ? next.front()->get_name() : next.front()->get_name() + " " + rest;
+}
+
+/// Of the command that the parser reached.
+std::string help_of(const CLI::App& program, const Commands& commands) {
+  if (!program.get_subcommands().empty()) return program.help();
+  return fmt::format(
+      "{}\nUsage: braid COMMAND [GRAPH] [OPTIONS]\n       braid --help | --version\n\n{}\n{}\n",
+      kProgramSummary, command_overview(commands), example_text(kProgramExamples));
 }
 
 Usage usage_error(const CLI::App& program, std::string_view message) {
@@ -338,7 +349,6 @@ std::variant<Arguments, Usage> parse_arguments(const Commands& commands, const W
   CLI::App program(std::string(kProgramSummary), "braid");
   program.set_help_flag("-h,--help", std::string(kHelpFlag.help));
   program.require_subcommand(0, 1);
-  program.footer(example_text(kProgramExamples));
   ParsedOption version;
   version.declared = kVersionFlag;
   bind_option(program, version);
@@ -367,7 +377,7 @@ std::variant<Arguments, Usage> parse_arguments(const Commands& commands, const W
     std::ranges::transform(leading, reversed.rbegin(), escaped);
     program.parse(std::move(reversed));
   } catch (const CLI::CallForHelp&) {
-    return Usage{0, program.help(), {}};
+    return Usage{0, help_of(program, commands), {}};
   } catch (const CLI::Error& error) {
     const auto unknown = unknown_word(describe_program(commands), leading);
     return usage_error(program, unknown.value_or(parser_message(program, error)));
@@ -375,9 +385,10 @@ std::variant<Arguments, Usage> parse_arguments(const Commands& commands, const W
   std::string name = reached_command(program);
   if (name.empty() && version.flag) name = "version";
   const auto found = bound.find(name);
-  if (found == bound.end()) return Usage{kUsageExitStatus, program.help(), "a command is missing"};
+  if (found == bound.end())
+    return Usage{kUsageExitStatus, help_of(program, commands), "a command is missing"};
 
-  Arguments arguments(*found->second.declared);
+  Arguments arguments(without_alias(commands, *found->second.declared));
   WordList positionals = collect_values(found->second, arguments);
   arguments.is_actor_stated = arguments.has(ops::kActor);
   if (!arguments.is_actor_stated) arguments.set(ops::kActor, {surroundings.user});

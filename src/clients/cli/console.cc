@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "clients/cli/console.h"
 
+#include <atomic>
 #include <utility>
 
 #include <fmt/format.h>
@@ -13,11 +14,12 @@ namespace {
 
 constexpr std::size_t kBufferBytes = std::size_t{64} << 10U;
 
+bool is_dumb_terminal() { return env::environment_variable("TERM") == "dumb"; }
+
 bool may_colour() {
   const auto refused = env::environment_variable("NO_COLOR");
-  const auto terminal = env::environment_variable("TERM");
   return env::is_terminal(env::StandardStream::error) && (!refused || refused->empty()) &&
-         (!terminal || *terminal != "dumb");
+         !is_dumb_terminal();
 }
 
 class StandardConsole final : public Console {
@@ -35,12 +37,17 @@ class StandardConsole final : public Console {
   }
 
   void message(std::string_view text) override {
+    // A lost connection leaves a server's last line of progress behind.
+    if (shows_progress_) show_progress("");
     static_cast<void>(env::write_standard(env::StandardStream::error, text));
   }
 
   void show_progress(std::string_view text) override {
     if (!env::is_terminal(env::StandardStream::error)) return;
-    message(fmt::format("\r{}\x1b[K", text));
+    if (is_dumb_terminal()) return;
+    shows_progress_ = !text.empty();
+    static_cast<void>(
+        env::write_standard(env::StandardStream::error, fmt::format("\r{}\x1b[K", text)));
   }
 
   bool pause(std::uint32_t milliseconds) override {
@@ -63,6 +70,7 @@ class StandardConsole final : public Console {
 
  private:
   std::string buffer_;
+  std::atomic<bool> shows_progress_ = false;
   bool colours_messages_ = may_colour();
 };
 

@@ -2,10 +2,31 @@
 #include "clients/cli/groups.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "engine/operations/table.h"
 
 namespace braid::cli {
+namespace {
+
+constexpr std::string_view kMergeAlias = "merge";
+constexpr std::string_view kMergeCommand = "branch merge";
+
+void add_merge_alias(Commands& commands) {
+  Command alias = *position_of(commands, kMergeCommand);
+  alias.name = kMergeAlias;
+  alias.examples = {"braid merge shop.braid trial --dry-run",
+                    "braid merge shop.braid trial --into main --delete-branch"};
+  alias.access = {};  // it has no route of its own
+  commands.insert(position_of(commands, "revert"), std::move(alias));
+}
+
+}  // namespace
+
+const Command& without_alias(const Commands& commands, const Command& command) {
+  if (command.name != kMergeAlias) return command;
+  return *std::ranges::find(commands, kMergeCommand, &Command::name);
+}
 
 Commands::iterator position_of(Commands& commands, std::string_view name) {
   return std::ranges::find(commands, name, &Command::name);
@@ -26,6 +47,7 @@ const Commands& all_commands() {
 #define BRAID_EXTEND(name, next) name##_group::declare(commands);
     BRAID_COMMAND_EXTENSIONS(BRAID_EXTEND)
 #undef BRAID_EXTEND
+    add_merge_alias(commands);
     return commands;
   }();
   return kAll;

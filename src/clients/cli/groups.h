@@ -32,6 +32,9 @@ BRAID_COMMAND_EXTENSIONS(BRAID_DECLARE_GROUP)
 
 const Commands& all_commands();
 
+/// The row that runs for a command: `merge` is short for `branch merge`.
+const Command& without_alias(const Commands& commands, const Command& command);
+
 /// The end if there is no such command.
 Commands::iterator position_of(Commands& commands, std::string_view name);
 

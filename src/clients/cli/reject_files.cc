@@ -116,7 +116,8 @@ Status RejectFiles::add(const BadRow& row) {
   if (row_count_++ < kBadRowsReported) first_reasons_ += fmt::format("  {}\n", reason);
   if (discards_rows()) return Unit{};
   if (outputs_.empty()) BRAID_TRY(remove_earlier_files());
-  Output& output = outputs_[row.source];
+  const std::string* const name = row.error.detail("file");
+  Output& output = outputs_[{row.source, name == nullptr ? "" : *name}];
   if (current_ != nullptr && current_ != &output) {
     sync();
     current_->file.reset();

@@ -56,8 +56,8 @@ class RejectFiles final : public ops::Rejects {
   const std::string path_;
   /// The device and inode of each input.
   std::vector<std::pair<std::uint64_t, std::uint64_t>> inputs_;
-  /// By the index of the input. Only `current_` is open.
-  std::map<std::size_t, Output> outputs_;
+  /// By the index of the input and the name of its table. Only `current_` is open.
+  std::map<std::pair<std::size_t, std::string>, Output> outputs_;
   Output* current_ = nullptr;
   Output reasons_;
   std::string first_reasons_;

@@ -251,6 +251,8 @@ Status apply_caller(const Call& call, ops::Arguments& arguments) {
   arguments.cancellation = call.cancellation();
   if (!arguments.has(ops::kActor)) arguments.set(ops::kActor, {call.actor()});
   if (!arguments.has(ops::kGraphArgument)) arguments.set(ops::kGraphArgument, {call.graph_name()});
+  if (call.staging() && !arguments.has(ops::kBranch))
+    arguments.set(ops::kBranch, {call.staging()->branch});
   if (call.presets().trusts_caller) return Unit{};
   if (arguments.text(ops::kActor) != call.actor()) {
     return Error(ErrorCode::precondition_failed, "the caller is not the expected actor")

@@ -12,6 +12,7 @@
 #include "engine/core/graph_calls.h"
 #include "engine/core/guarded.h"
 #include "engine/core/handles.h"
+#include "engine/core/load.h"
 #include "engine/core/snapshot_core.h"
 #include "engine/statements/branch_statement.h"
 #include "engine/statements/procedures/command_statement.h"
@@ -233,16 +234,21 @@ Result<Receipt> Graph::commit(const Transaction& transaction, const MutateOption
 }
 
 Result<Receipt> Graph::load(std::vector<LoadSource> sources, const LoadOptions& options) {
-  for (LoadSource& source : sources) source = Permit(*this).interruptible(std::move(source));
+  return engine::load_in_stages(*this, std::move(sources), options, {});
+}
+
+Result<Receipt> engine::load_in_stages(Graph& graph, std::vector<LoadSource> sources,
+                                       const LoadOptions& options, const ProgressFunction& stages) {
+  for (LoadSource& source : sources) source = Permit(graph).interruptible(std::move(source));
   const bool forks = !options.from.empty();
-  Graph bulk = engine::Handles::for_bulk_work(*this);
+  Graph bulk = engine::Handles::for_bulk_work(graph);
   return engine::run_write(
       bulk,
       {need::change(options.branch, "load"),
        need::on_target(Action::kBranchCreate, options.from, options.branch, "load").only_if(forks),
        need::revision(options.from).only_if(forks)},
       options, [&](const auto& writer, const auto& own) {
-        return write::commit_load(writer, std::move(sources), own);
+        return write::commit_load(writer, std::move(sources), own, stages);
       });
 }
 

@@ -6,10 +6,14 @@
 
 #include <cstdint>
 #include <functional>
+#include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
+#include "braid/graph.h"
+#include "braid/progress.h"
 #include "braid/result.h"
 
 namespace braid::ops {
@@ -28,6 +32,17 @@ struct RunningRequest {
   bool may_change_domains = false;
 };
 
+/// An open transaction that takes the loads of a request.
+struct LoadStaging {
+  /// The default of the field `branch`.
+  std::string branch;
+  std::function<Result<Receipt>(Graph&, std::vector<LoadSource>, const LoadOptions&,
+                                std::vector<LoadSource> requested)>
+      load;
+  /// Runs a Cypher query on the staged rows. It does not join the read set.
+  std::function<Result<QueryResult>(Graph&, std::string_view)> peek;
+};
+
 class Host {
  public:
   virtual ~Host() = default;
@@ -44,6 +59,17 @@ class Host {
   virtual std::vector<RunningRequest> running_requests() { return {}; }
   /// False if none of them has this id.
   virtual bool cancel_request(std::string_view /*id*/) { return false; }
+
+  /// Commits the rows, or stages them if the request is a step of a transaction.
+  /// `requested`: see engine::PlannedLoad::load().
+  Result<Receipt> load(Graph& graph, std::vector<LoadSource> sources, const LoadOptions& options,
+                       const ProgressFunction& stages = {},
+                       std::vector<LoadSource> requested = {}) const;
+  const std::optional<LoadStaging>& staging() const { return staging_; }
+  void set_staging(std::optional<LoadStaging> transaction) { staging_ = std::move(transaction); }
+
+ private:
+  std::optional<LoadStaging> staging_;
 };
 
 }  // namespace braid::ops

@@ -8,10 +8,9 @@
 
 #include <fmt/format.h>
 
-#include "base/env/real.h"
 #include "engine/operations/common_fields.h"
 #include "engine/operations/input_options.h"
-#include "engine/operations/text/load_meter.h"
+#include "engine/operations/progress_meter.h"
 #include "engine/operations/text/text.h"
 
 namespace braid::ops {
@@ -24,7 +23,8 @@ std::optional<std::uint64_t> total_input_bytes(const std::vector<LoadSource>& so
   for (const LoadSource& source : sources) {
     const std::string& path = source.path;
     if (path.empty()) return {};
-    for (const std::string_view suffix : {".gz", ".zst", ".bz2", ".xz", ".parquet"}) {
+    for (const std::string_view suffix :
+         {".gz", ".zst", ".bz2", ".xz", ".parquet", ".xlsx", ".db", ".sqlite", ".sqlite3"}) {
       if (path.ends_with(suffix)) return {};
     }
     const auto info = files.stat(path);
@@ -37,21 +37,39 @@ std::optional<std::uint64_t> total_input_bytes(const std::vector<LoadSource>& so
 }  // namespace
 
 Result<Receipt> load_and_report(Call& call, Graph& graph, std::vector<LoadSource> sources,
-                                LoadOptions load) {
-  const env::Clock& clock = env::real_env().clock;
-  const LoadMeter meter(total_input_bytes(sources, call.files()), clock.steady_ns());
+                                LoadOptions load, std::span<const LoadWarning> reported,
+                                std::vector<LoadSource> requested) {
+  using enum Progress::Measure;
+  const std::uint64_t total_bytes = total_input_bytes(sources, call.files()).value_or(0);
+  ProgressMeter meter(call);
+  bool is_reading = true;
+  const ProgressFunction stages = [&](const Progress& progress) {
+    is_reading = false;
+    meter.show(progress);
+  };
   load.progress = [&, also = std::move(load.progress)](const LoadProgress& progress) {
-    call.show_progress(meter.line(progress, clock.steady_ns()));
+    // Some formats are read in full before their first row, and others not as a stream at all.
+    const bool counts_bytes =
+        progress.bytes_read > 0 && (progress.rows_parsed == 0 || progress.bytes_read < total_bytes);
+    if (is_reading) {
+      meter.show(counts_bytes ? Progress{"reading", kBytes, progress.bytes_read, total_bytes}
+                              : Progress{"reading", kRows, progress.rows_parsed});
+    }
     if (also) also(progress);
   };
   // With --json, the standard error of a failed operation is one object, so warnings wait for
   // success.
   std::vector<LoadWarning> deferred;
   load.warn = [&](const LoadWarning& warning) {
+    for (const LoadWarning& known : reported) {
+      if (known.kind == warning.kind && known.file == warning.file &&
+          known.column == warning.column)
+        return;
+    }
     if (wants_json(call.arguments())) {
       deferred.push_back(warning);
     } else {
-      call.show_progress("");
+      meter.clear();
       warn_of_input(call, warning);
     }
   };
@@ -62,8 +80,9 @@ Result<Receipt> load_and_report(Call& call, Graph& graph, std::vector<LoadSource
       return Unit{};
     };
   }
-  Result<Receipt> receipt = graph.load(std::move(sources), load);
-  call.show_progress("");
+  Result<Receipt> receipt =
+      call.host().load(graph, std::move(sources), load, stages, std::move(requested));
+  meter.clear();
   call.set_bad_rows(std::move(bad_rows));
   if (!receipt) return receipt;
   for (const LoadWarning& warning : deferred) warn_of_input(call, warning);
@@ -97,11 +116,16 @@ std::string failed_load_text(const Error& error, std::span<const Error> bad_rows
     return json_line(std::move(object));
   }
   std::string text = error_text(error, nullptr, style);
-  if (bad_rows.size() < 2) return text;
+  const std::string* const constraint = error.detail("constraint");
+  const char* const of_endpoints = error.code() == ErrorCode::constraint_violation &&
+                                           constraint != nullptr && *constraint == "endpoint"
+                                       ? "hint: --create-nodes creates the missing nodes\n"
+                                       : "";
+  if (bad_rows.size() < 2) return text + of_endpoints;
   text += fmt::format("nothing was loaded; {}{} rows are bad:\n",
                       bad_rows.size() == kBadRowsReported ? "at least " : "", bad_rows.size());
   for (const Error& row : bad_rows) text += fmt::format("  {}\n", bad_row_text(row));
-  return text + "hint: \"braid load --rejects FILE\" loads the good rows and saves the others\n";
+  return text + of_endpoints + "hint: --rejects FILE loads the good rows and saves the others\n";
 }
 
 }  // namespace braid::ops

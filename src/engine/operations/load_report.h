@@ -14,9 +14,10 @@
 namespace braid::ops {
 
 /// Graph::load() with progress and warnings. If it fails, the bad rows are reported with the
-/// operation's error.
+/// operation's error. The warnings in `reported` are not repeated.
 Result<Receipt> load_and_report(Call& call, Graph& graph, std::vector<LoadSource> sources,
-                                LoadOptions load);
+                                LoadOptions load, std::span<const LoadWarning> reported = {},
+                                std::vector<LoadSource> requested = {});
 
 /// "file:line: column C, value V: reason", printable and without a line end.
 std::string bad_row_text(const Error& error);

@@ -207,6 +207,9 @@ Result<bool> Script::writes(std::size_t i) const {
   }
   BRAID_ASSIGN(const gq::syntax::Document parsed, gq::syntax::parse(query.text));
   if (parsed.branch) return parsed.branch->writes();
+  for (const gq::syntax::Query& each : parsed.queries) {
+    if (each.name.text == name_) return !std::holds_alternative<gq::syntax::Read>(each.body);
+  }
   return !parsed.queries.empty() &&
          !std::holds_alternative<gq::syntax::Read>(parsed.queries.front().body);
 }

@@ -3,6 +3,7 @@
 // writes, so that a reader of shared storage forwards them to the one server that has it.
 #include <algorithm>
 #include <iterator>
+#include <optional>
 #include <utility>
 
 #include <fmt/format.h>
@@ -126,6 +127,39 @@ Status stage_in_transaction(server::Call& call) {
                                [&] { return call.reply(json::object({{"has_writes", true}})); });
 }
 
+/// Runs the handler of a route that loads. The transaction is released before the reply, and is
+/// rolled back if rows were staged but the client cannot learn that.
+Status load_in_transaction(server::Call& call, const Handler& handle) {
+  const std::string id = call.text("id");
+  BRAID_TRY(call.authorise_any());
+  BRAID_TRY(refuse_write_headers(call));
+  std::optional<TransactionUse> in_use;  // it is not idle during the upload
+  BRAID_ASSIGN(in_use, call.transactions().use(call, id));
+  bool is_staged = false;
+  const auto stage = [&](Graph& graph, std::vector<LoadSource> sources, const LoadOptions& options,
+                         std::vector<LoadSource> requested) -> Result<Receipt> {
+    in_use.reset();
+    BRAID_ASSIGN(const TransactionUse transaction, call.transactions().use(call, id));
+    Result<Receipt> staged =
+        transaction->load(graph, std::move(sources), options, std::move(requested));
+    is_staged = staged.ok();
+    if (!call.cancellation().is_cancelled()) return staged;
+    BRAID_TRY(call.transactions().roll_back(call, id));
+    return Error(ErrorCode::cancelled, "the request was cancelled");
+  };
+  const auto peek = [&](Graph& graph, std::string_view cypher) -> Result<QueryResult> {
+    if (!in_use) {
+      BRAID_ASSIGN(in_use, call.transactions().use(call, id));
+    }
+    return (*in_use)->peek(graph, cypher);
+  };
+  call.set_staging(ops::LoadStaging{(*in_use)->branch(), stage, peek});
+  Status sent = handle(call);
+  call.set_staging(std::nullopt);
+  if (!sent && is_staged) BRAID_TRY(call.transactions().roll_back(call, id));
+  return sent;
+}
+
 Status commit_transaction(server::Call& call) {
   BRAID_TRY(call.authorise_any());
   BRAID_TRY(refuse_write_headers(call));
@@ -143,6 +177,25 @@ Status roll_back_transaction(server::Call& call) {
 }
 
 }  // namespace
+
+Route as_transaction_step(Route route, const char* summary) {
+  constexpr std::string_view kGraphPath = "/graphs/{graph}";
+  constexpr std::string_view kOfCommit[] = {"from",      "idempotency_key", "purpose",
+                                            "if_commit", "if_version",      "fence",
+                                            "base",      "rdf_graph"};
+  route.name.insert(0, "transactions_");
+  route.path.insert(kGraphPath.size(), "/transactions/{id}");
+  route.summary = summary;
+  route.actions = {Action::kChange, Action::kRead};
+  route.commit_owners = {"apply"};
+  route.operation = {};
+  std::erase_if(route.request,
+                [&](const Field& field) { return std::ranges::count(kOfCommit, field.name) > 0; });
+  route.handle = [handle = route.handle](server::Call& call) {
+    return load_in_transaction(call, handle);
+  };
+  return route;
+}
 
 void add_open_transaction_routes(server::Routes& routes) {
   using shape::Fields, shape::flag, shape::integer, shape::join, shape::list, shape::object,
@@ -187,6 +240,8 @@ void add_open_transaction_routes(server::Routes& routes) {
   add("stage", "Add a domain operation to a transaction",
       {required(object("operation", {}, help.c_str()))}, {has_writes}, stage_in_transaction)
       .actions = {kDomainChange, kChange, kRead, kDomainRead};
+  routes.push_back(as_transaction_step(*std::ranges::find(routes, "load_file", &Route::name),
+                                       "Load a file in a transaction"));
   allow_statements(add("commit", "Commit a transaction; it may be sent again", {},
                        join({domain_results_field()}, receipt_shape()), commit_transaction));
   add("rollback", "Roll back a transaction", {}, {required(flag("rolled_back"))},

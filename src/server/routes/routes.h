@@ -13,6 +13,8 @@ server::Routes all_routes();
 /// Inserts the stored queries and the if-graph-commit variants after the route `mutate`.
 void add_stored_query_routes(server::Routes& routes);
 void add_open_transaction_routes(server::Routes& routes);
+/// A route that loads, as a step below /transactions/{id}.
+Route as_transaction_step(Route route, const char* summary);
 void add_cluster_routes(server::Routes& routes);
 
 // For listings, which have no graph of their own.

@@ -36,7 +36,7 @@ bool has_one_base(const MergeInputs& inputs) {
 }  // namespace
 
 BulkMerge::BulkMerge(Token, history::Store store, const MergeInputs& inputs, MergedSchema merged,
-                     const Conflicts& conflicts)
+                     const Conflicts& conflicts, ProgressFunction report)
     : store_(std::move(store)),
       memory_(store_),
       commits_{CommitInput(*inputs.of(kBase).commits().front()),
@@ -51,14 +51,18 @@ BulkMerge::BulkMerge(Token, history::Store store, const MergeInputs& inputs, Mer
       holder_memory_(store_),
       rows_(store_, {&view(kBase).image, &view(kOurs).image, &view(kTheirs).image},
             merged_.catalog->schema(), tables_, alignments_, new_holders_, conflicts),
-      draft_(store_, rows_) {}
+      draft_(store_, rows_),
+      progress_(std::move(report)) {}
 
 Result<std::shared_ptr<BulkMerge>> BulkMerge::open(const history::Store& store,
                                                    const MergeInputs& inputs,
                                                    const MergedSchema& merged,
-                                                   const Conflicts& conflicts) {
+                                                   const Conflicts& conflicts,
+                                                   ProgressFunction report) {
   if (store.rows != nullptr) return std::shared_ptr<BulkMerge>();
-  auto bulk = std::make_shared<BulkMerge>(Token{}, store, inputs, merged, conflicts);
+  auto bulk =
+      std::make_shared<BulkMerge>(Token{}, store, inputs, merged, conflicts, std::move(report));
+  BRAID_TRY(bulk->progress_.begin("comparing"));
   BRAID_TRY(bulk->memory_.grow(kCursorBytes));
   for (const Side side : {kOurs, kTheirs}) {
     BRAID_ASSIGN(bulk->written_[side], history::WrittenRows::between(
@@ -105,6 +109,7 @@ Status BulkMerge::merge_shared_rows(const MergedTable& table, Conflicts& conflic
   for (;;) {
     BRAID_ASSIGN(const auto id, ids.next_shared(store_, groups, tags));
     if (!id) return Unit{};
+    BRAID_TRY(progress_.step(compared_rows_));
     for (const std::size_t tag : tags) {
       if (tag >= kFirstFileTag) files_[type->id][tag - kFirstFileTag].is_adopted = false;
     }
@@ -136,6 +141,7 @@ Status BulkMerge::check_changes(const MergedTable& table, ChangeCheck& check,
   for (;;) {
     BRAID_ASSIGN(const auto entry, ids.next());
     if (!entry) return Unit{};
+    BRAID_TRY(progress_.step(compared_rows_));
     // merge_shared_rows() reports the conflicts of an aligned table.
     BRAID_ASSIGN(const MergedChange change,
                  alignment.is_aligned
@@ -191,6 +197,7 @@ Result<std::optional<Deadlock>> BulkMerge::plan(Conflicts& conflicts) {
     if (rows_.alignment(table).rechecks_sources)
       BRAID_TRY(check_all_sources(*rows_.schema().edge_type(table), check));
   }
+  BRAID_TRY(progress_.begin("checking constraints"));
   BRAID_TRY(cross_check(rows_, writes_of(kOurs), writes_of(kTheirs), draft_));
   BRAID_ASSIGN(std::optional<Deadlock> deadlock, resolve_violations(draft_, tables_, conflicts));
   BRAID_TRY(choose_adopted_files());

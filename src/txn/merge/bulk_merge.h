@@ -16,6 +16,7 @@
 
 #include "txn/merge/change_checks.h"
 #include "txn/merge/cross_checks.h"
+#include "txn/write/progress_counter.h"
 
 namespace braid::merge {
 
@@ -30,9 +31,10 @@ class BulkMerge {
   static Result<std::shared_ptr<BulkMerge>> open(const history::Store& store,
                                                  const MergeInputs& inputs,
                                                  const MergedSchema& merged,
-                                                 const Conflicts& conflicts);
+                                                 const Conflicts& conflicts,
+                                                 ProgressFunction report);
   BulkMerge(Token, history::Store store, const MergeInputs& inputs, MergedSchema merged,
-            const Conflicts& conflicts);
+            const Conflicts& conflicts, ProgressFunction report);
 
   /// Reports all conflicts, and resolves them as resolve_violations() does. Call it once, first.
   Result<std::optional<Deadlock>> plan(Conflicts& conflicts);
@@ -52,6 +54,7 @@ class BulkMerge {
   const MergedRows& rows() const { return rows_; }
   const MergedTables& tables() const { return tables_; }
   const history::WrittenRows& their_writes() const { return *written_[kTheirs]; }
+  write::ProgressCounter& progress() { return progress_; }
   const history::Store& store() const { return store_; }
   const std::shared_ptr<const schema::Catalog>& catalog() const { return merged_.catalog; }
 
@@ -98,6 +101,8 @@ class BulkMerge {
   history::Charge holder_memory_;
   MergedRows rows_;
   Draft draft_;
+  write::ProgressCounter progress_;
+  std::uint64_t compared_rows_ = 0;
   /// Of ours and theirs, since the base.
   Sides<std::optional<history::WrittenRows>> written_;
   std::map<TableId, std::vector<SourceFile>> files_;

@@ -89,7 +89,8 @@ class MergedTableWriter {
   Status write_range(history::IdMerge ids, std::string_view first, const std::string* end) {
     BRAID_TRY(ids.skip_to(first));
     RowVersions versions = merge_.rows().versions(type_->id);
-    for (;;) {
+    for (std::uint64_t rows = 0;;) {
+      BRAID_TRY(merge_.progress().step(rows));
       BRAID_TRY(store_.step_row());
       BRAID_ASSIGN(const auto entry, ids.next());
       if (!entry || (end != nullptr && entry->first >= *end)) break;
@@ -145,6 +146,7 @@ class MergedTableWriter {
     const auto adopt = [&](std::size_t i) -> Result<table::Pin> {
       BRAID_TRY(store_.poll());
       BRAID_TRY(out_.writer->check_open());
+      BRAID_TRY(merge_.progress().add(adopted_[i]->pin->summary.rows));
       return store_.fragments.adopt(out_.operation, out_.next_ordinal + i, *adopted_[i]->pin,
                                     shared_type_, type_.is_edge);
     };
@@ -376,9 +378,21 @@ Status hash_dropped_values(const BulkMerge& merge, MergeOutput& out) {
   return Unit{};
 }
 
+/// An upper bound of the rows to write; 0 if none is known.
+std::uint64_t expected_rows(const BulkMerge& merge) {
+  std::uint64_t rows = 0;
+  for (const auto& [id, table] : merge.tables()) {
+    if (!merge.rows().is_aligned(id)) return 0;
+    rows += merge.their_writes().extent(id).rows;
+  }
+  return rows;
+}
+
 Result<WrittenMerge> produce_merge(BulkMerge& merge, const write::Writer* writer,
                                    const Ulid& operation) {
   MergeOutput out{writer, operation, history::Charge(merge.store())};
+  BRAID_TRY(
+      merge.progress().begin(writer == nullptr ? "counting" : "writing", expected_rows(merge)));
   for (const auto& [id, table] : merge.tables()) BRAID_TRY(produce_table(merge, table.type(), out));
   if (writer != nullptr) BRAID_TRY(hash_dropped_values(merge, out));
   WrittenMerge written{std::move(out.summary).finish(), std::move(out.pins), std::move(out.tables)};
@@ -394,6 +408,7 @@ Result<WrittenMerge> produce_merge(BulkMerge& merge, const write::Writer* writer
 Result<WrittenMerge> write_merge(BulkMerge& merge, const write::Writer& writer,
                                  const Ulid& operation) {
   BRAID_ASSIGN(WrittenMerge written, produce_merge(merge, &writer, operation));
+  BRAID_TRY(merge.progress().begin("committing"));
   BRAID_ASSIGN(written.unique_entries,
                write::sort_unique_entries(
                    merge.store(), written.pins, {merge.catalog(), &merge.rows().schema()},

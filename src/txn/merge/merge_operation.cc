@@ -233,7 +233,8 @@ Result<MergeResult> plan_merge(const history::Store& store, const CommitView& ta
   BRAID_ASSIGN(
       const MergeSession session,
       session_for(pending && pending->source == source ? pending : std::nullopt, source, options));
-  BRAID_ASSIGN(MergePlan plan, plan_branch_merge(store, target, session, options.strategy));
+  BRAID_ASSIGN(MergePlan plan, plan_branch_merge(store, target, session, options.strategy,
+                                                 {.progress = options.progress}));
   return std::move(plan.result);
 }
 
@@ -253,8 +254,9 @@ Result<MergeResult> merge_branch(const write::Writer& writer, RevisionLock& lock
     if (session.delete_source) BRAID_TRY(writer.authorise(write::Method::delete_branch, on_source));
     // Only the lock protects the session.
     if (pending || options.strategy == MergeStrategy::kManual) lock.keep();
-    BRAID_ASSIGN(MergePlan plan, plan_branch_merge(store, target, session, options.strategy,
-                                                   {writer.options().inline_budget, &lock}));
+    BRAID_ASSIGN(MergePlan plan,
+                 plan_branch_merge(store, target, session, options.strategy,
+                                   {writer.options().inline_budget, &lock, options.progress}));
     BRAID_TRY(check_source_commit(source, plan.result, options));
     result = std::move(plan.result);
     if (plan.commit) plan.commit->totals = &result.changes;
@@ -301,9 +303,10 @@ Result<MergeResult> replay_commit(const write::Writer& writer, RevisionLock& loc
     const bool is_revert = method == write::Method::revert;
     const CommitView& base = is_revert ? after : before;
     const CommitInput input(base);
-    BRAID_ASSIGN(MergePlan plan, plan_three_way(store, base.branch.head, {&input}, target,
-                                                is_revert ? before : after, options.strategy, {},
-                                                {writer.options().inline_budget, &lock}));
+    BRAID_ASSIGN(MergePlan plan,
+                 plan_three_way(store, base.branch.head, {&input}, target,
+                                is_revert ? before : after, options.strategy, {},
+                                {writer.options().inline_budget, &lock, options.progress}));
     result = std::move(plan.result);
     if (plan.commit) plan.commit->totals = &result.changes;
     return std::move(plan.commit);

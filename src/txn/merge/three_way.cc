@@ -17,7 +17,7 @@ namespace {
 class ThreeWay {
  public:
   ThreeWay(const history::Store& store, const BaseVersions& bases, const history::CommitView& ours,
-           const history::CommitView& theirs, bool is_large, std::uint64_t rows_max)
+           const history::CommitView& theirs, bool is_large, const PlanContext& context)
       : store_(store),
         ours_(ours),
         theirs_(theirs),
@@ -26,7 +26,7 @@ class ThreeWay {
         inputs_{bases, &our_input_, &their_input_},
         changes_(store, *ours.root),
         is_large_(is_large),
-        rows_max_(rows_max) {}
+        context_(context) {}
 
   /// Nullopt if constraints had to be relaxed; then it must run again.
   Result<std::optional<ThreeWayResult>> run(Conflicts conflicts) {
@@ -36,8 +36,8 @@ class ThreeWay {
     const std::shared_ptr<const schema::Catalog>& catalog = merged.catalog;
     std::shared_ptr<BulkMerge> bulk;
     BRAID_ASSIGN(const std::uint64_t affected, rows_affected_by_schema(inputs_, merged));
-    if (is_large_ || affected > rows_max_) {
-      BRAID_ASSIGN(bulk, BulkMerge::open(store_, inputs_, merged, conflicts));
+    if (is_large_ || affected > context_.small.rows_max) {
+      BRAID_ASSIGN(bulk, BulkMerge::open(store_, inputs_, merged, conflicts, context_.progress));
     }
     Draft draft(store_, ours_.image, catalog->schema());
     MergedTables tables;
@@ -129,7 +129,7 @@ class ThreeWay {
   MergeInputs inputs_;
   SideChanges changes_;
   bool is_large_;
-  std::uint64_t rows_max_;
+  const PlanContext& context_;
   std::map<std::size_t, Side> relaxed_;
   RelaxedNames relaxed_names_;
 };
@@ -150,7 +150,7 @@ Result<ThreeWayResult> three_way(const history::Store& store, const BaseVersions
     }
   }
   if (is_large && context.lock != nullptr) context.lock->release();
-  ThreeWay merge(store, bases, ours, theirs, is_large, context.small.rows_max);
+  ThreeWay merge(store, bases, ours, theirs, is_large, context);
   for (;;) {  // each further round relaxes one more type or named constraint
     BRAID_ASSIGN(std::optional<ThreeWayResult> result, merge.run(Conflicts(strategy, resolutions)));
     BRAID_TRY(store.poll());

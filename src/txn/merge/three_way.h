@@ -26,6 +26,8 @@ struct PlanContext {
   commit::InlineBudget small = {};
   /// Released for a merge that is not small. Null for a plan that will not be committed.
   RevisionLock* lock = nullptr;
+  /// Only a bulk merge reports to it.
+  ProgressFunction progress = {};
 };
 
 /// `ours` is the head of the target branch at its root.

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "txn/write/load_bad_rows.h"
 
+#include <algorithm>
 #include <set>
 
 #include "storage/table/row_screen.h"
@@ -28,11 +29,16 @@ std::set<TableId> overwritten_tables(const LoadRows& rows, const schema::Schema&
 Status BadRows::add(BadRow row) {
   if (options_.skip_bad_rows) {
     row.header = headers_[row.source];
-    return deliver(row);
+    return deliver(std::move(row));
   }
   report_.push_back({std::move(row.error), row.source});
   if (are_wanted() && report_.size() < kBadRowsReported) return Unit{};
   return report_.front().error;
+}
+
+Status BadRows::add_once(BadRow row, std::size_t file, load::RowPlace place) {
+  BRAID_ASSIGN(const bool is_new, foreign_keys_.add_bad_row(file, place));
+  return is_new ? add(std::move(row)) : Unit{};
 }
 
 Status BadRows::add_node(const tabular::BadNode& node) {
@@ -45,31 +51,30 @@ Status BadRows::reject(LoadRows& rows, std::size_t ordinal, const Error& error) 
   is_rejected_.resize(rows.size());
   is_rejected_[ordinal] = true;
   BRAID_ASSIGN(BadRow row, rows.bad_row(ordinal, error));
-  return add(std::move(row));
+  BRAID_ASSIGN(const load::RowPlace place, rows.place_of(ordinal));
+  return add_once(std::move(row), rows.file_of(ordinal), place);
 }
 
 Status BadRows::remove_rejected(LoadRows& rows) {
-  if (is_rejected_.empty()) return Unit{};
+  for (const LoadWarning& warning : foreign_keys_.warnings()) BRAID_TRY(warn(warning));
+  if (std::ranges::find(is_rejected_, true) == is_rejected_.end()) return Unit{};
   return rows.remove(std::exchange(is_rejected_, {}));
 }
 
 Status BadRows::screen(LoadRows& rows, const table::Image& image, table::WriteMode mode,
                        LoadVectors* vectors) {
-  if (std::exchange(has_unidentified_node_, false) && rows.has_unknown_endpoints() &&
-      options_.warn) {
-    BRAID_TRY(call_out("warn", [&]() -> Status {
-      options_.warn({"unidentified_node",
-                     "a bad row has no readable id, so its edges may attach to a node of another "
-                     "type with that id; " +
-                         std::string(kAmbiguousEndpointRemedy)});
-      return Unit{};
-    }));
+  if (std::exchange(has_unidentified_node_, false) && rows.has_unknown_endpoints()) {
+    BRAID_TRY(warn({"unidentified_node",
+                    "a bad row has no readable id, so its edges may attach to a node of another "
+                    "type with that id; " +
+                        std::string(kAmbiguousEndpointRemedy)}));
   }
   table::ScreenOptions options{.mode = mode,
                                .memory_bytes = limits_.memory_bytes,
                                .map_bytes = limits_.map_bytes,
                                .seed = limits_.seed,
                                .ambiguity_remedy = kAmbiguousEndpointRemedy};
+  if (foreign_keys_.skips_dangling()) options.map_bytes /= 2;  // they have a map of their own
   table::SpillMap rejected_nodes = std::exchange(nodes_, {limits_.seed, limits_.map_bytes / 8});
   if (mode == table::WriteMode::overwrite)
     options.overwritten = overwritten_tables(rows, image.schema());
@@ -85,6 +90,9 @@ Status BadRows::screen(LoadRows& rows, const table::Image& image, table::WriteMo
     return checks.add(row, unknown);
   };
   for (const bool of_edges : {false, true}) {
+    if (of_edges) BRAID_TRY(match_foreign_keys(rows, image, mode));
+    BRAID_TRY(limits_.progress.begin(of_edges ? "checking edges" : "checking nodes",
+                                     rows.size(of_edges)));
     BRAID_TRY(rows.for_each(of_edges, check));
     BRAID_TRY(checks.settle());
   }
@@ -102,8 +110,17 @@ void BadRows::report() const {
   }
 }
 
-Status BadRows::deliver(const BadRow& row) const {
+Status BadRows::warn(const LoadWarning& warning) const {
+  if (!options_.warn) return Unit{};
+  return call_out("warn", [&]() -> Status {
+    options_.warn(warning);
+    return Unit{};
+  });
+}
+
+Status BadRows::deliver(BadRow row) const {
   if (!options_.bad_row) return Unit{};
+  if (row.source < sources_.size()) row.source = sources_[row.source];
   return call_out("bad_row", [&] { return options_.bad_row(row); });
 }
 

@@ -39,6 +39,7 @@ Status collect_loaded_nodes(const LoadRows& rows, const std::set<const schema::R
 Status resolve_endpoint_types(LoadRows& rows, const table::Image& image,
                               const table::BuildOptions& options, const StepLimits& limits) {
   const std::set<const schema::RecordType*> types = candidate_node_types(rows, image.schema());
+  BRAID_TRY(limits.progress.begin("finding endpoints", rows.size()));
   table::SpillMap loaded(limits.seed, limits.map_bytes);
   BRAID_TRY(collect_loaded_nodes(rows, types, limits, loaded));
   std::set<TableId> with_stored_rows;

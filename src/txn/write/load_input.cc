@@ -202,7 +202,7 @@ class SourceReader {
   Status begin_table(std::size_t source, const tabular::InputTable& table,
                      const tabular::Input& input) {
     name_ = table.name;
-    warning_scope_ = table.info != nullptr ? name_ : "";
+    is_in_set_ = table.info != nullptr;
     target_.rows.begin_file(name_);
     target_.bad_rows.begin_file(source);
     index_ = target_.rows.current_file();
@@ -299,8 +299,9 @@ class SourceReader {
   }
 
   Status warn(LoadWarning warning) {
-    if (!target_.options.warn || !reported_[warning_scope_].add(warning)) return Unit{};
     if (warning.file.empty()) warning.file = name_;
+    if (!target_.options.warn || !reported_[is_in_set_ ? warning.file : ""].add(warning))
+      return Unit{};
     return call_out("warn", [&]() -> Status {
       target_.options.warn(warning);
       return Unit{};
@@ -313,7 +314,7 @@ class SourceReader {
   /// Plain files share a scope, as they often hold parts of one table. A table of a set has its
   /// own.
   std::map<std::string, load::Warnings> reported_;
-  std::string warning_scope_;
+  bool is_in_set_ = false;
   std::uint64_t chunk_bytes_ = 0;
   bool depends_on_paths_ = false;
   /// By LoadRows::file_of(). Each table of a source counts as a file.

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "txn/write/load_nodes.h"
 
+#include <algorithm>
 #include <optional>
 #include <string>
 #include <utility>
@@ -27,6 +28,13 @@ std::optional<Value> value_of_id(const std::string& id, const columnar::Property
   return value;
 }
 
+/// Whether a column is renamed to an endpoint in this ID space, as in :START_ID(User).
+bool names_space(const InputOptions& options, const std::string& space) {
+  const std::string suffix = "_ID(" + space + ')';
+  return std::ranges::any_of(options.rename,
+                             [&](const auto& names) { return names.second.ends_with(suffix); });
+}
+
 class NodeCreator {
  public:
   NodeCreator(const LoadTarget& target, const table::Image& image)
@@ -34,17 +42,21 @@ class NodeCreator {
 
   Status run(const std::map<std::size_t, InputOptions>& sources) {
     LoadRows& rows = target_.rows;
+    BRAID_TRY(target_.limits.progress.begin("creating nodes", rows.size()));
     BRAID_TRY(collect_loaded_nodes(rows, rows.types(), target_.limits, loaded_));
     BRAID_TRY(
         rows.for_each(true, [&](table::RowWrite& edge, table::UnknownEndpoints unknown) -> Status {
           const auto source = sources.find(rows.file_of(edge.ordinal));
           if (source == sources.end()) return Unit{};
           BRAID_TRY(target_.limits.poll(edge.ordinal));
+          BRAID_ASSIGN(const bool is_bad,
+                       target_.bad_rows.foreign_keys().is_of_bad_row(rows, edge.ordinal));
+          if (is_bad) return Unit{};
           if (source->first != file_ || created_.size_bytes() >= kCreatedBytesMax)
             BRAID_TRY(flush());
           file_ = source->first;
-          Status added = add_endpoint(edge, true, unknown.source, source->second.from_type);
-          if (added) added = add_endpoint(edge, false, unknown.target, source->second.to_type);
+          Status added = add_endpoint(edge, true, unknown.source, source->second);
+          if (added) added = add_endpoint(edge, false, unknown.target, source->second);
           return added ? added : rows.locate(added.error().with("row", edge.ordinal));
         }));
     return flush();
@@ -74,7 +86,7 @@ class NodeCreator {
   }
 
   Status add_endpoint(const table::RowWrite& edge, bool is_source, bool is_unknown,
-                      const std::string& label) {
+                      const InputOptions& options) {
     const schema::Schema& schema = target_.schema;
     const schema::EdgeType& given = *schema.edge_type(edge.type->id);
     const schema::NodeType& type = is_source ? schema.from_type(given) : schema.to_type(given);
@@ -93,7 +105,7 @@ class NodeCreator {
     load::LoadRow node;
     node.node_type = &type;
     node.id = id;
-    BRAID_TRY(assign_values(id, label, node));
+    BRAID_TRY(assign_values(id, is_source ? options.from_type : options.to_type, options, node));
     BRAID_TRY(loaded_.set({type.id, id}));
     created_.add(
         node, target_.options.skip_bad_rows ? std::optional<std::string_view>("") : std::nullopt);
@@ -101,16 +113,20 @@ class NodeCreator {
   }
 
   static Status assign_values(const std::string& id, const std::string& label,
-                              load::LoadRow& node) {
+                              const InputOptions& options, load::LoadRow& node) {
     const schema::RecordType& type = node.type();
     if (type.is_schemaless) {
+      // An ID space is a prefix of the id, but not of the property.
+      const bool has_space =
+          !label.empty() && id.starts_with(label + ':') && names_space(options, label);
+      const std::string given = id.substr(has_space ? label.size() + 1 : 0);
       columnar::PropertyType held;
-      if (tabular::is_plain_integer(id)) held.kind = columnar::ScalarKind::i64;
+      if (tabular::is_plain_integer(given)) held.kind = columnar::ScalarKind::i64;
       node.assigned.emplace_back(schema::kLabelsProperty,
                                  Value::List(1, Value(label.empty() ? "Node" : label)));
       node.assigned.emplace_back(
           schema::kPropertiesProperty,
-          Value::Object{{"id"}, Value::List(1, value_of_id(id, held).value_or(Value(id)))});
+          Value::Object{{"id"}, Value::List(1, value_of_id(given, held).value_or(Value(given)))});
       return Unit{};
     }
     if (type.key.size() > 1)

@@ -22,6 +22,7 @@
 #include "txn/write/load_pieces.h"
 #include "txn/write/load_request.h"
 #include "txn/write/load_vectors.h"
+#include "txn/write/operation_rows.h"
 #include "txn/write/staged_write.h"
 #include "txn/write/write_operation.h"
 #include "txn/write/writer.h"
@@ -64,15 +65,16 @@ constexpr std::size_t kPieceRowsMin = 16'384;
 // More rows are built faster in pieces, however much memory there is.
 constexpr std::size_t kOnePieceRowsMax = 262'144;
 
-StepLimits step_limits(const Writer& writer, const LoadOptions& options,
-                       const base::Budget& budget) {
+StepLimits step_limits(const Writer& writer, const LoadOptions& options, const base::Budget& budget,
+                       ProgressCounter& stages) {
   const std::uint64_t bytes = share_of(options, kStepShare);
   const std::uint64_t forced_bytes = writer.options().load.rows_bytes;
   return {bytes, forced_bytes != 0 ? forced_bytes : bytes / 8 * 7, writer.env().random.u64(),
           [&writer, &budget]() -> Status {
             BRAID_TRY(budget.poll());
             return writer.check_open();
-          }};
+          },
+          stages};
 }
 
 /// Sorted, so that the record does not depend on the number of threads.
@@ -127,8 +129,7 @@ class LoadAttempts {
     commit::Outcome outcome;
     outcome.receipt.version = branch.version;
     if (is_one_piece(image)) {
-      BRAID_ASSIGN(const table::PackedRows all, rows_.all());
-      BRAID_ASSIGN(const table::BuiltChanges built, table::build_changes(all, build_, image));
+      BRAID_ASSIGN(const table::BuiltChanges built, build_in_memory(image));
       outcome.receipt.counts = built.counts;
     } else {
       BRAID_ASSIGN(const StagedPieces staged, stage(image, {}));
@@ -137,8 +138,21 @@ class LoadAttempts {
     return outcome;
   }
 
-  /// Removes the bad rows if the load skips them, and adds the `@embed` vectors.
+  /// Builds all rows at once, in memory.
+  Result<table::BuiltChanges> build_in_memory(const table::Image& image) {
+    BRAID_TRY(resolve_endpoints(image));
+    BRAID_ASSIGN(const table::PackedRows all, rows_.all());
+    return table::build_changes(all, build_, image);
+  }
+
+  /// Removes the rows that the load skips, and adds the `@embed` vectors.
   Status prepare_rows(const table::Image& image, BadRows& bad_rows) {
+    if (bad_rows.failure() != nullptr) return fail(*bad_rows.failure(), image, bad_rows);
+    if (!options_.skip_bad_rows && !needs_vectors()) {
+      if (!bad_rows.foreign_keys().skips_dangling()) return Unit{};
+      BRAID_TRY(bad_rows.match_foreign_keys(rows_, image, build_.mode));
+      return bad_rows.remove_rejected(rows_);
+    }
     Status prepared = screen_and_embed(image, bad_rows);
     if (const Error* const failure = bad_rows.failure()) {
       bad_rows.report();
@@ -174,6 +188,7 @@ class LoadAttempts {
     std::optional<LoadVectors> vectors = make_vectors(image);
     BRAID_TRY(screen(image, bad_rows, vectors));
     if (!vectors || bad_rows.failure() != nullptr) return Unit{};
+    BRAID_TRY(limits_.progress.begin("computing vectors"));
     BRAID_TRY(vectors->fill(rows_, bad_rows));
     if (!vectors->has_refusals() || !options_.skip_bad_rows) return Unit{};
     // Other rows may depend on the refused ones, as their edges do.
@@ -203,7 +218,8 @@ class LoadAttempts {
         .id_bytes = share_of(options_, kIdsShare),
         .moved_bytes = share_of(options_, kStepShare),
         .keys_max = share_of(options_, kKeysShare) / kKeyBytes,
-        .is_dry_run = options_.dry_run};
+        .is_dry_run = options_.dry_run,
+        .progress = limits_.progress};
     pieces.build.crew = env::Crew(writer_.env().workers, threads);
     pieces.go_on = limits_.go_on;
     // Its files tell as much as its keys would (docs/decisions/0027).
@@ -267,6 +283,7 @@ class LoadAttempts {
   }
 
   Result<commit::Outcome> commit_whole(commit::PreparedChange& change, const table::Image& image) {
+    BRAID_TRY(limits_.progress.begin("writing"));
     if (all_ == nullptr) {
       BRAID_ASSIGN(table::PackedRows all, rows_.all());
       all_ = std::make_shared<const table::PackedRows>(std::move(all));
@@ -294,6 +311,7 @@ class LoadAttempts {
     if (answered) return *std::move(answered);
     BRAID_ASSIGN(StagedPieces staged, stage(image, write.id()));
     BRAID_TRY(budget_.poll());
+    BRAID_TRY(limits_.progress.begin("committing"));
     change.built = std::move(staged.built);
     change.unique_entries = std::move(staged.unique_entries);
     if (change.unique_entries != nullptr) change.reliance = commit::Reliance::kAnyRow;
@@ -372,14 +390,45 @@ Status check_load_options(const LoadOptions& options) {
 
 // The limit on the edges keeps the work proportional to the load, so that many small loads into a
 // large graph do not rebuild its topology each time.
-void store_load_topologies(const Writer& writer, const LoadOptions& options, std::uint64_t rows) {
+void store_load_topologies(const Writer& writer, const LoadOptions& options, std::uint64_t rows,
+                           ProgressCounter& stages) {
   constexpr std::uint64_t kRowsMin = 1024;
   constexpr std::uint64_t kEdgesPerRow = 8;
-  if (options.dry_run || rows < kRowsMin) return;
+  if (options.dry_run || rows < kRowsMin || !stages.begin("committed; indexing edges")) return;
   history::store_topologies(
       writer.store(), options.branch,
       {[&writer] { return writer.check_open(); }, share_of(options, kStepShare),
        rows * kEdgesPerRow, env::Crew(writer.env().workers, options.threads)});
+}
+
+/// read_sources(), which reports the bad rows if it fails.
+Result<base::Digest> read_or_report(std::vector<LoadSource> sources, const LoadTarget& target) {
+  Result<base::Digest> request = read_sources(std::move(sources), target);
+  if (request) return request;
+  target.bad_rows.report();
+  return target.bad_rows.failure() != nullptr ? *target.bad_rows.failure() : request.error();
+}
+
+/// Reads the sources without parsing them.
+Result<LoadRequest> unparsed_request(std::vector<LoadSource>& sources, const LoadOptions& options,
+                                     ProgressTeller& progress) {
+  LoadRequest request(sources, options);
+  for (LoadSource& source : sources) {
+    BRAID_ASSIGN(const base::Digest content, digest_of(std::move(source), progress));
+    request.add_content(content);
+  }
+  return request;
+}
+
+Status check_fits_transaction(const LoadRows& rows, const LoadOptions& options,
+                              std::uint64_t bytes_max) {
+  const bool exceeds_memory = rows.built_bytes() > options.memory_bytes;
+  if (!exceeds_memory && rows.bytes() <= bytes_max) return Unit{};
+  return Error(ErrorCode::resource_limit,
+               "the load is too large for a transaction, which keeps its rows in memory")
+      .with("resource", exceeds_memory ? "memory_bytes" : "transaction_bytes")
+      .with("limit", exceeds_memory ? options.memory_bytes : bytes_max)
+      .with("remedy", "load outside the transaction, or on a branch that you then merge");
 }
 
 // A retry is answered before anything is parsed; nothing: the key is unused.
@@ -389,11 +438,7 @@ Result<std::optional<Receipt>> answered(const Gateway& gateway, const commit::Mu
   BRAID_ASSIGN(const auto root, gateway.root_for_key(batch));
   BRAID_ASSIGN(const auto used, root->view().get(commit::idempotency_state_key(batch.batch_id)));
   if (!used) return std::optional<Receipt>();
-  LoadRequest request(sources, options);
-  for (LoadSource& source : sources) {
-    BRAID_ASSIGN(const base::Digest content, digest_of(std::move(source), progress));
-    request.add_content(content);
-  }
+  BRAID_ASSIGN(const LoadRequest request, unparsed_request(sources, options, progress));
   const auto find = [&](bool with_file_names) {
     commit::MutationBatch retry = batch;
     retry.request_digest = request.digest(with_file_names);
@@ -412,12 +457,12 @@ Result<std::optional<Receipt>> answered(const Gateway& gateway, const commit::Mu
 }  // namespace
 
 Result<Receipt> commit_load(const Writer& writer, std::vector<LoadSource> sources,
-                            const LoadOptions& options) {
+                            const LoadOptions& options, const ProgressFunction& stages) {
   const std::uint64_t allowed = allowed_memory_bytes(options);
   if (allowed < options.memory_bytes) {
     LoadOptions limited = options;
     limited.memory_bytes = allowed;
-    return commit_load(writer, std::move(sources), limited);
+    return commit_load(writer, std::move(sources), limited, stages);
   }
   BRAID_ASSIGN(const Gateway gateway, writer.enter(Method::load, options));
   std::optional<Gateway> forking;
@@ -451,32 +496,76 @@ Result<Receipt> commit_load(const Writer& writer, std::vector<LoadSource> source
                                        ? writer.options().load.rows_bytes
                                        : share_of(options, kRowsShare);
   LoadRows rows(writer.env(), writer.fragments(), rows_bytes);
-  const StepLimits limits = step_limits(writer, options, budget);
+  ProgressCounter counter(stages);
+  const StepLimits limits = step_limits(writer, options, budget, counter);
   BadRows bad_rows(options, limits);
   const auto image = [&] {
     return history::image_seen_by(writer.store(), options.caller.get(), root, branch);
   };
-  const Result<base::Digest> request = read_sources(
-      std::move(sources), {writer.env(), catalog->schema(), options, crew, progress, rows, bad_rows,
-                           limits, memory, [&writer] { return writer.check_open(); }, image});
-  if (!request) {
-    bad_rows.report();
-    return bad_rows.failure() != nullptr ? *bad_rows.failure() : request.error();
-  }
-  batch.request_digest = *request;
+  BRAID_ASSIGN(
+      batch.request_digest,
+      read_or_report(std::move(sources),
+                     {writer.env(), catalog->schema(), options, crew, progress, rows, bad_rows,
+                      limits, memory, [&writer] { return writer.check_open(); }, image}));
   LoadAttempts load(gateway, options, rows, catalog,
                     {write_mode_of(options.mode), writer.hash_salt(), crew}, budget, limits);
-  if (bad_rows.failure() != nullptr) return load.fail(*bad_rows.failure(), image(), bad_rows);
-  if (options.skip_bad_rows || load.needs_vectors())
-    BRAID_TRY(load.prepare_rows(image(), bad_rows));
+  BRAID_TRY(load.prepare_rows(image(), bad_rows));
   // Lets the caller sync the skipped rows before the commit.
   if (options.skip_bad_rows) BRAID_TRY(progress.parsed_rows(0));
   const auto outcome = options.dry_run ? load.dry_run(image(), branch)
                                        : commit_rows(load, forking, batch, options, root);
-  if (outcome) store_load_topologies(writer, options, rows.size());
+  if (outcome) store_load_topologies(writer, options, rows.size(), counter);
   if (outcome) return to_receipt(*outcome, options.dry_run ? options.key : batch.idempotency_key);
   if (outcome.error().detail("row") == nullptr) return outcome.error();
   return load.fail(rows.locate(outcome.error()), image(), bad_rows);
+}
+
+Result<table::BuiltChanges> build_load(const Writer& writer, std::vector<LoadSource> sources,
+                                       LoadOptions options, const EnclosingTransaction& transaction,
+                                       base::Digest& request) {
+  BRAID_ASSIGN(const Gateway gateway, writer.enter(Method::apply, options));
+  BRAID_TRY(check_load_options(options));
+  options.memory_bytes = allowed_memory_bytes(options);
+  const env::Clock& clock = writer.env().clock;
+  base::Budget budget(clock, base::request_limits(clock, options.caller.get()));
+  base::Reservation memory(budget);
+  ProgressTeller progress(options.progress, budget);
+  ProgressCounter stages(nullptr);
+  const StepLimits limits = step_limits(writer, options, budget, stages);
+  const env::Crew crew(writer.env().workers, options.threads);
+  const table::Image& image = transaction.image;
+  LoadRows rows(writer.env(), writer.fragments(), UINT64_MAX);
+  rows.limit([&] { return check_fits_transaction(rows, options, transaction.bytes_max); });
+  BadRows bad_rows(options, limits);
+  BRAID_ASSIGN(request, read_or_report(std::move(sources),
+                                       {writer.env(), image.schema(), options, crew, progress, rows,
+                                        bad_rows, limits, memory, transaction.go_on,
+                                        [&image] { return image; }, /*counts_file_names=*/true}));
+  LoadAttempts load(gateway, options, rows, transaction.catalog,
+                    {write_mode_of(options.mode), writer.hash_salt(), crew}, budget, limits);
+  const std::size_t parsed_rows = rows.size();
+  BRAID_TRY(load.prepare_rows(image, bad_rows));
+  // The footprint explains neither why a row was left out, nor the types of endpoints.
+  const bool has_other_reads = rows.size() < parsed_rows || rows.has_unknown_endpoints();
+  Result<table::BuiltChanges> built = load.build_in_memory(image);
+  if (!built && built.error().detail("row") == nullptr) return built;
+  if (!built) return load.fail(rows.locate(built.error()), image, bad_rows);
+  BRAID_TRY(budget.poll());
+  BRAID_TRY(transaction.go_on());
+  if (has_other_reads) {
+    for (const schema::RecordType* type : all_tables(image.schema()))
+      built->footprint.tables.push_back(type->id);
+  }
+  return built;
+}
+
+Result<base::Digest> digest_of_load(const Writer& writer, std::vector<LoadSource> sources,
+                                    const LoadOptions& options) {
+  const env::Clock& clock = writer.env().clock;
+  const base::Budget budget(clock, base::request_limits(clock, options.caller.get()));
+  ProgressTeller progress(options.progress, budget);
+  BRAID_ASSIGN(const LoadRequest request, unparsed_request(sources, options, progress));
+  return request.digest(/*with_file_names=*/true);
 }
 
 }  // namespace braid::write

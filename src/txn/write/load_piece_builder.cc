@@ -52,6 +52,7 @@ Status PieceBuilder::begin(std::string_view first_id) { return stored_.seek(firs
 
 Status PieceBuilder::next_row() {
   if (++origin_.sequence % kRowsPerPoll != 0) return Unit{};
+  BRAID_TRY(plan_.options.progress.add(kRowsPerPoll));
   return plan_.options.go_on();
 }
 

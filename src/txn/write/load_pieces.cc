@@ -73,6 +73,7 @@ class Stager {
     }
     BRAID_TRY(checks_.end_nodes(std::move(with_removed)));
     BRAID_TRY(pass(true));
+    BRAID_TRY(options_.progress.begin("checking constraints"));
     const Status valid = check_constraints();
     if (!valid) return table::without_hidden_rows(plan_.image, valid.error());
     summarize();
@@ -85,7 +86,11 @@ class Stager {
   Status pass(bool of_edges) {
     RecordSorter sorted(context_.store, new_id(),
                         sort_limits(plan_, options_.sorted_bytes / 4 * 3));
+    const std::size_t rows = plan_.rows.size(of_edges);
+    BRAID_TRY(options_.progress.begin(of_edges ? "sorting edges" : "sorting nodes", rows));
     BRAID_TRY(sort_rows(of_edges, sorted));
+    const char* const stage = of_edges ? "writing edges" : "writing nodes";
+    BRAID_TRY(options_.progress.begin(options_.is_dry_run ? "checking" : stage, rows));
     std::vector<Piece> pieces;
     for (const TablePlan* table : plan_.by_number) {
       if ((table->edge != nullptr) == of_edges) divide(*table, sorted, pieces);
@@ -133,6 +138,7 @@ class Stager {
                     RecordSorter::Writer& departures) {
     BRAID_TRY(options_.go_on());
     BRAID_ASSIGN(const LoadRows::BlockRows rows, plan_.rows.block(block));
+    BRAID_TRY(options_.progress.add(rows.packed->size()));
     std::vector<std::pair<const TablePlan*, table::RowViewReader>> readers;
     for (const schema::RecordType* type : rows.packed->types())
       readers.emplace_back(table_to_sort(*type, of_edges), *type);

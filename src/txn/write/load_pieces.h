@@ -25,6 +25,7 @@
 #include "storage/table/image.h"
 #include "txn/commit/recent_writes.h"
 #include "txn/write/load_rows.h"
+#include "txn/write/progress_counter.h"
 
 namespace braid::write {
 
@@ -46,6 +47,7 @@ struct PieceOptions {
   std::function<Status()> go_on = nullptr;
   /// Builds and checks the rows, but writes no fragments.
   bool is_dry_run = false;
+  ProgressCounter& progress;
 };
 
 /// What the pieces come to.

@@ -94,7 +94,19 @@ Status LoadRows::add(std::vector<load::RowBlock> blocks, const env::Crew& crew) 
     }
     blocks_.push_back(std::move(block));
   }
-  return Unit{};
+  return check_limit_ ? check_limit_() : Unit{};
+}
+
+std::size_t LoadRows::size(bool of_edges) const {
+  std::size_t edges = 0;
+  for (const Block& block : blocks_) edges += block.edges;
+  return of_edges ? edges : size_ - edges;
+}
+
+Result<load::RowPlace> LoadRows::place_of(std::size_t row) const {
+  const Block& block = block_of(row);
+  BRAID_ASSIGN(const load::RowBlock::Offset offset, place(block, row - block.first_row));
+  return load::RowPlace{block.first.line + offset.line, block.first.byte + offset.byte};
 }
 
 bool LoadRows::has_unknown_endpoints() const {

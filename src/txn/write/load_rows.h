@@ -44,6 +44,10 @@ class LoadRows {
   void resume_file(std::size_t file) { file_ = file; }
   /// The index of the file that has the row with this ordinal.
   std::size_t file_of(std::size_t row) const { return block_of(row).file; }
+  std::size_t current_file() const { return file_; }
+  Result<load::RowPlace> place_of(std::size_t row) const;
+  /// add() fails with the error of `check`, which sees the added rows.
+  void limit(std::function<Status()> check) { check_limit_ = std::move(check); }
   /// Draws the ids that rows need. Errors: those of the private file.
   Status add(std::vector<load::RowBlock> blocks, const env::Crew& crew);
 
@@ -55,6 +59,8 @@ class LoadRows {
   Status assign_edge_tables(const ChooseTable& choose, const env::Crew& crew);
 
   std::size_t size() const { return size_; }
+  /// The number of nodes, or of edges.
+  std::size_t size(bool of_edges) const;
   bool is_in_memory() const { return run_ == nullptr; }
   /// What the rows take, wherever they are.
   std::uint64_t bytes() const { return bytes_; }
@@ -138,6 +144,7 @@ class LoadRows {
   fragments::FragmentStore& store_;
   const std::uint64_t memory_bytes_max_;
   RowTexts texts_;
+  std::function<Status()> check_limit_;
   std::vector<std::string> files_;
   /// The file whose rows are being added.
   std::size_t file_ = 0;

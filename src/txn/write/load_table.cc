@@ -33,8 +33,9 @@ void fill_window(tabular::TableSource& table, const TableDecoding& decoding, std
   }
 }
 
-Status decode_chunk(tabular::Chunk& chunk, tabular::RowMapper& mapper, bool skips_bad_rows,
-                    DecodedRows& out) {
+Status decode_chunk(tabular::Chunk& chunk, tabular::RowMapper& mapper,
+                    const TableDecoding& decoding, DecodedRows& out) {
+  const bool skips_bad_rows = decoding.skips_bad_rows;
   load::BlockBuilder blocks;
   tabular::MappedRows mapped;
   mapped.good = [&](const tabular::Row& source, load::LoadRow& row) {
@@ -48,8 +49,15 @@ Status decode_chunk(tabular::Chunk& chunk, tabular::RowMapper& mapper, bool skip
     return true;
   };
   mapped.bad = [&](const tabular::Row& source, Error error) {
-    out.bad.push_back(
-        {.error = std::move(error), .text = skips_bad_rows ? chunk.text_of(source) : ""});
+    const load::RowPlace place{source.line, source.byte};
+    const std::string* const constraint = error.detail("constraint");
+    if (decoding.skips_dangling && constraint != nullptr && *constraint == "endpoint") {
+      out.invalid_keys.push_back({place, *error.detail("field"), *error.detail("value")});
+      return true;
+    }
+    out.bad.emplace_back(
+        BadRow{.error = std::move(error), .text = skips_bad_rows ? chunk.text_of(source) : ""},
+        place);
     return skips_bad_rows || out.bad.size() < kBadRowsReported;
   };
   if (skips_bad_rows)
@@ -62,6 +70,7 @@ Status decode_chunk(tabular::Chunk& chunk, tabular::RowMapper& mapper, bool skip
 void append_decoded(DecodedRows more, DecodedRows& all) {
   std::move(more.blocks.begin(), more.blocks.end(), std::back_inserter(all.blocks));
   std::move(more.bad.begin(), more.bad.end(), std::back_inserter(all.bad));
+  std::ranges::move(more.invalid_keys, std::back_inserter(all.invalid_keys));
   std::move(more.bad_nodes.begin(), more.bad_nodes.end(), std::back_inserter(all.bad_nodes));
   for (const LoadWarning& warning : more.warnings.all()) all.warnings.add(warning);
 }
@@ -92,7 +101,7 @@ Status decode_table(tabular::TableSource& table, tabular::RowMapper& mapper,
         return;
       }
       const std::size_t i = task - readers;
-      statuses[i] = decode_chunk(*window.chunks[i], mapper, decoding.skips_bad_rows, decoded[i]);
+      statuses[i] = decode_chunk(*window.chunks[i], mapper, decoding, decoded[i]);
     });
     Status status = Unit{};
     for (std::size_t i = 0; i < count && status; ++i) {

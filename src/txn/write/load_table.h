@@ -12,6 +12,7 @@
 #include "braid/graph_types.h"
 #include "formats/input/tabular/row_mapper.h"
 #include "formats/input/text_rows.h"
+#include "txn/write/load_foreign_keys.h"
 
 namespace braid::write {
 
@@ -19,7 +20,8 @@ namespace braid::write {
 struct DecodedRows {
   std::vector<load::RowBlock> blocks;
   /// Without their source and header.
-  std::vector<BadRow> bad;
+  std::vector<std::pair<BadRow, load::RowPlace>> bad;
+  std::vector<DanglingKey> invalid_keys;
   std::vector<tabular::BadNode> bad_nodes;
   load::Warnings warnings;
 };
@@ -35,6 +37,8 @@ struct TableDecoding {
   std::function<std::uint64_t()> bytes_read;
   /// Runs on the caller's thread, while the table is not being read.
   std::function<Status(DecodedRows)> take;
+  /// An endpoint that cannot be a key goes to `invalid_keys` instead of `bad`.
+  bool skips_dangling = false;
 };
 
 /// The rows before an error are delivered first, whatever the number of threads.

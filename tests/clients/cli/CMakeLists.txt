@@ -15,7 +15,7 @@ if(TARGET braid)
       truncation truncation_model truncation_kill retention retention_model
       damage erase erase_kill erase_model algorithms packed_storage
       erase_keys job_removal conversion defaults import_kill load_csv
-      work work_kill fleet languages rdf
+      work work_kill fleet languages rdf foreign_keys help
       branch_statement cypher_commands cypher_functions merge schema_change history
       series broker schemaless json_property projection blob edge_pairs spill)
     add_test(NAME cli.${name}

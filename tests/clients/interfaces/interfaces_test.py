@@ -15,6 +15,7 @@ from server_case import BRAID, ServerCase
 COMMANDS_WITHOUT_ROW = {
     "they run until they are stopped": ["serve", "studio", "mcp", "shell", "work run"],
     "they edit or check configuration files": ["policy", "identity", "cluster", "queries"],
+    "it is short for `branch merge`": ["merge"],
     "they describe the program": ["version", "completion", "manual", "help"],
     "there is no graph yet; each interface has its own way to create one": ["init"],
     "they open several graphs; a server has the endpoints multi_graph and multi_graph_recover": [
@@ -27,7 +28,8 @@ ENDPOINTS_WITHOUT_ROW = {
         "queries", "queries_invoke", "queries_invoke_if_graph_commit"],
     "it commits several operations at once": ["transaction"],
     "they keep state between requests; the libraries have transaction objects": [
-        f"transactions_{step}" for step in ("begin", "run", "stage", "commit", "rollback")],
+        f"transactions_{step}"
+        for step in ("begin", "run", "stage", "load_file", "command_load", "commit", "rollback")],
     "they concern several graphs, or the server's list of them": [
         "multi_graph", "multi_graph_recover", "graphs_delete"],
     "it carries the messages of `braid mcp`": ["mcp_session"],
@@ -47,6 +49,9 @@ def expected_in(interface):
 
 
 def commands(*words):
+    if not words:
+        script = subprocess.check_output([BRAID, "completion", "fish"], text=True)
+        return set().union(*map(commands, re.findall(r"__fish_use_subcommand -a (\S+)", script)))
     text = subprocess.check_output([BRAID, *words, "--help"], text=True)
     section = re.search(r"Subcommands:\n((?:  .*\n)+)", text)
     if not section or " ".join(words) in listed(COMMANDS_WITHOUT_ROW):

@@ -78,6 +78,10 @@ class Listings(RecordedCase):
     def help_texts(self, words: list[str]) -> Iterator[tuple[str, str]]:
         text = shown(self.place.run([*words, "--help"]))
         yield " ".join(words), text
+        if not words:
+            script = shown(self.place.run(["completion", "fish"]))
+            for name in re.findall(r"__fish_use_subcommand -a (\S+)", script):
+                yield from self.help_texts([name])
         if listed := re.search(r"Subcommands:\n((?:  .*\n)+)", text):
             for name in re.findall(r"(?m)^  (\S+)", listed[1]):
                 yield from self.help_texts([*words, name])
@@ -105,7 +109,7 @@ class Listings(RecordedCase):
                      if "(exit status" not in first_output(step)
                      and "text" in (step.option("only") or "text")]
         self.assertEqual(set(COMMANDS_WITHOUT_SUCCESS), {
-            name for name, text in texts.items() if "Subcommands:" not in text
+            name for name, text in texts.items() if name and "Subcommands:" not in text
             and not any(line.startswith(f"$ braid {name} ") for line in succeeded)})
 
     def missing_arguments(self, texts: dict[str, str]) -> Iterator[str]:

@@ -60,7 +60,8 @@ TEST(Rows, HaveExamplesThatParse) {
       if (const auto* const usage = std::get_if<cli::Usage>(&parsed)) {
         EXPECT_EQ(usage->exit_status, 0) << example << "\n" << usage->message;
       } else {
-        EXPECT_TRUE(std::get<Arguments>(parsed).operation().name.starts_with(row.name)) << example;
+        const std::string_view name = cli::without_alias(cli::all_commands(), row).name;
+        EXPECT_TRUE(std::get<Arguments>(parsed).operation().name.starts_with(name)) << example;
       }
     }
   }

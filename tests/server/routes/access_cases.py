@@ -277,6 +277,8 @@ def step(name, **fields):
 
 STEPS = [step("begin"), step("rollback"), step("begin"), step("run", query=CYPHER),
          step("run", query=update("h")),
+         step("load_file", type="Doc", _body=b"name,owner\nstaged,restricted\n"),
+         step("command_load", data=[json.dumps(doc("staged too"))]),
          step("stage", operation={"op": "kv.put", "key": "staged", "value": "v"}), step("commit")]
 
 CASES = READS + WRITES + BRANCHES + STORES + QUEUES + JOBS + MAINTENANCE + CLUSTER + MCP + STEPS

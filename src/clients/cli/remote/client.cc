@@ -12,6 +12,7 @@
 #include "clients/cli/remote/upload.h"
 #include "engine/api/command_request.h"
 #include "engine/core/session.h"
+#include "engine/local/file_export.h"
 #include "engine/operations/common_fields.h"
 #include "engine/operations/words.h"
 
@@ -209,11 +210,13 @@ class RemoteCommand {
       case local::FrameKind::kBadRow:
       case local::FrameKind::kBadRowsEnd: return take_rejected(frame);
       case local::FrameKind::kDirectory:
-        BRAID_TRY(check_output_path(text));
+        BRAID_TRY(local::check_output_path(arguments_.text(api::kOutputOption), text));
         return files_.create_directory(text);
       case local::FrameKind::kFile:
-        BRAID_TRY(check_output_path(text));
-        return files_.write(text, [this](const ExportSink& sink) { return receive_file(sink); });
+        BRAID_TRY(local::check_output_path(arguments_.text(api::kOutputOption), text));
+        return files_.write(text, [this](const ExportSink& sink) {
+          return local::receive_file([this] { return next_frame(); }, sink);
+        });
       case local::FrameKind::kPublish: return files_.publish();
       default: return local::malformed_frames("a frame has an unknown kind");
     }
@@ -227,27 +230,6 @@ class RemoteCommand {
     }
     rejects_->finish(context_);
     return Unit{};
-  }
-
-  /// A server may write only --output, or a visible file directly inside it.
-  Status check_output_path(const std::string& path) const {
-    std::string allowed = arguments_.text(api::kOutputOption);
-    while (allowed.size() > 1 && allowed.ends_with('/')) allowed.pop_back();
-    const std::string name = path.substr(path.rfind('/') + 1);
-    const bool is_inside = path == env::join(allowed, name) && !name.starts_with('.') &&
-                           name.find('\0') == std::string::npos;
-    if (!allowed.empty() && (path == allowed || is_inside)) return Unit{};
-    return local::malformed_frames("the server sent a file that was not requested");
-  }
-
-  Status receive_file(const ExportSink& sink) {
-    for (;;) {
-      BRAID_ASSIGN(const local::Frame frame, next_frame());
-      if (frame.kind == local::FrameKind::kFileEnd) return Unit{};
-      if (frame.kind != local::FrameKind::kData)
-        return local::malformed_frames("a file is incomplete");
-      BRAID_TRY(sink(frame.part(0)));
-    }
   }
 
   Context& context_;

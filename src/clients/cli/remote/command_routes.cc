@@ -16,6 +16,9 @@ server::Routes served_routes() {
   };
   for (const ops::Operation& command : ops::all_operations()) {
     if (command.is_served()) routes.push_back(local::framed_route(command, is_private));
+    if (command.name == "load")
+      routes.push_back(
+          api::as_transaction_step(routes.back(), "Load several files in a transaction"));
   }
   return routes;
 }

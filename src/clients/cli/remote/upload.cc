@@ -8,6 +8,7 @@
 #include "engine/api/command_request.h"
 #include "engine/operations/changes.h"
 #include "engine/operations/common_fields.h"
+#include "formats/input/tabular/sqlite/journals.h"
 #include "formats/json/json.h"
 
 namespace braid::cli::remote {
@@ -68,6 +69,8 @@ Result<Upload> Upload::prepare(Context& context, Arguments& arguments) {
   local::Parts names;
   for (ops::FileGroup& group : arguments.file_groups) {
     BRAID_ASSIGN(group.files, context.expand_inputs(group.files));
+    for (const std::string& file : group.files)
+      BRAID_TRY(tabular::sqlite::check_journals(context.files(), file));
     names.insert(names.end(), group.files.begin(), group.files.end());
   }
   for (const Field& option : arguments.operation().fields) {

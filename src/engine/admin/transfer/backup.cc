@@ -12,6 +12,7 @@
 #include "engine/admin/transfer/graph_source.h"
 #include "engine/core/graph_core.h"
 #include "txn/commit/record.h"
+#include "txn/write/progress_counter.h"
 
 namespace braid {
 namespace engine::transfer {
@@ -77,7 +78,10 @@ Status check_continues(const BackupManifest& previous, const Capture& capture) {
 class BackupWriter {
  public:
   BackupWriter(BackupStore& backups, Capture& capture, const BackupOptions& options)
-      : backups_(backups), capture_(capture), options_(options) {
+      : backups_(backups),
+        capture_(capture),
+        options_(options),
+        progress_(options.progress, Progress::Measure::kBytes) {
     next_.number = backups.newest() + 1;
     next_.taken_ms = capture.taken_ms;
     next_.origin = capture.source.origin();
@@ -87,7 +91,9 @@ class BackupWriter {
   Result<BackupReport> run() {
     BRAID_TRY(read_previous());
     FileSet published;
+    BRAID_TRY(progress_.begin("backing up the log"));
     BRAID_TRY(add_records(published));
+    BRAID_TRY(progress_.begin("backing up data files"));
     for (const DataFile& file : capture_.files) BRAID_TRY(add_with_chunks(file, Use::kCurrent));
     for (const DataFile& file : published) BRAID_TRY(add_with_chunks(file, Use::kEarlier));
     for (const auto& [path, bytes] : capture_.loose)
@@ -133,6 +139,7 @@ class BackupWriter {
     if (!bytes && !is_damage(bytes.error())) return bytes.error();
     if (!bytes && object.backup != next_.number) report_.findings.push_back(bytes.error());
     intact_.emplace(object.key(), bytes.ok());
+    BRAID_TRY(progress_.add(object.size_bytes));
     return bytes.ok();
   }
 
@@ -145,6 +152,7 @@ class BackupWriter {
     BRAID_TRY(stored_);
     is_stored = true;
     report_.copied.bytes += object.size_bytes;
+    BRAID_TRY(progress_.add(object.size_bytes));
     return object;
   }
 
@@ -285,6 +293,7 @@ class BackupWriter {
   BackupStore& backups_;
   Capture& capture_;
   const BackupOptions& options_;
+  write::ProgressCounter progress_;
   /// The last whole backup, if its objects may be shared.
   BackupManifest previous_;
   BackupManifest next_;

@@ -12,6 +12,7 @@
 #include "engine/operations/changes.h"
 #include "engine/operations/common_fields.h"
 #include "engine/operations/groups/backup.h"
+#include "engine/operations/progress_meter.h"
 #include "engine/operations/reports.h"
 #include "engine/operations/table.h"
 #include "engine/operations/text/text.h"
@@ -126,9 +127,11 @@ Status run_backup(Call& call) {
     if (word != "list" && word != "check" && word != "prune") return graph.error();
     return graph.error().with("remedy", fmt::format("did you mean \"braid backups {}\"?", word));
   }
-  BRAID_ASSIGN(const BackupReport report,
-               backup_graph(*graph, arguments.text(kLocation),
-                            {arguments.has(kFull), arguments.has(kSkipDamaged)}));
+  const auto work = [&](const BackupOptions& own) {
+    return backup_graph(*graph, arguments.text(kLocation), own);
+  };
+  const BackupOptions how{arguments.has(kFull), arguments.has(kSkipDamaged)};
+  BRAID_ASSIGN(const BackupReport report, ProgressMeter(call).run(how, work));
   Value::Object object;
   append_field(object, "backup", report.backup.number);
   append_fields(object, copy_object({report.backup.graph, report.backup.point, report.copied}));

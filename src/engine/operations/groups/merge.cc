@@ -9,6 +9,7 @@
 #include "engine/operations/changes.h"
 #include "engine/operations/common_fields.h"
 #include "engine/operations/groups/branch.h"
+#include "engine/operations/progress_meter.h"
 #include "engine/operations/reports.h"
 #include "engine/operations/table.h"
 #include "engine/operations/text/text.h"
@@ -114,11 +115,13 @@ Status run_merge(Call& call) {
   const MergeOptions how = merge_options(arguments);
   if (arguments.has(kDryRun)) {
     BRAID_ASSIGN(const Graph graph, call.open_for_reading());
-    BRAID_ASSIGN(const MergeResult plan, graph.plan_merge(source, how));
+    const auto work = [&](const MergeOptions& own) { return graph.plan_merge(source, own); };
+    BRAID_ASSIGN(const MergeResult plan, ProgressMeter(call).run(how, work));
     return reply_outcome(call, plan, kChoose);
   }
   return call.write_graph([&](Graph& graph) -> Status {
-    BRAID_ASSIGN(const MergeResult result, graph.merge(source, how));
+    const auto work = [&](const MergeOptions& own) { return graph.merge(source, own); };
+    BRAID_ASSIGN(const MergeResult result, ProgressMeter(call).run(how, work));
     const bool is_pending =
         result.outcome == Outcome::kConflicts &&
         (how.strategy == MergeStrategy::kManual || graph.pending_merge(how.branch).ok());
@@ -198,8 +201,10 @@ using CommitMethod = Result<MergeResult> (Graph::*)(std::string_view, const Merg
 Status apply_commit(Call& call, CommitMethod method) {
   const Arguments& arguments = call.arguments();
   return call.write_graph([&](Graph& graph) -> Status {
-    BRAID_ASSIGN(const MergeResult result,
-                 (graph.*method)(arguments.text(kRevision), merge_options(arguments)));
+    const auto work = [&](const MergeOptions& own) {
+      return (graph.*method)(arguments.text(kRevision), own);
+    };
+    BRAID_ASSIGN(const MergeResult result, ProgressMeter(call).run(merge_options(arguments), work));
     return reply_outcome(call, result, "repeat the command with --strategy ours or theirs");
   });
 }

@@ -7,6 +7,7 @@
 #include "engine/core/graph_core.h"
 #include "engine/core/guarded.h"
 #include "engine/statements/cross_modal/open_transaction.h"
+#include "engine/statements/cross_modal/planned_load.h"
 
 namespace braid {
 
@@ -55,6 +56,25 @@ bool CrossModalTransaction::is_replay() const { return open_ != nullptr && open_
 
 Status CrossModalTransaction::apply(const std::vector<GraphOperation>& operations) {
   return while_open([&] { return open_->apply(operations); });
+}
+
+Result<Receipt> CrossModalTransaction::load(std::vector<LoadSource> sources,
+                                            const LoadOptions& options) {
+  return engine::PlannedLoad::load(*this, std::move(sources), options, {});
+}
+
+Result<Receipt> engine::PlannedLoad::load(CrossModalTransaction& transaction,
+                                          std::vector<LoadSource> sources,
+                                          const LoadOptions& options,
+                                          std::vector<LoadSource> requested) {
+  return transaction.while_open([&] {
+    return transaction.open_->load(std::move(sources), options, std::move(requested), UINT64_MAX);
+  });
+}
+
+Result<QueryResult> engine::PlannedLoad::peek(CrossModalTransaction& transaction,
+                                              std::string_view cypher) {
+  return transaction.while_open([&] { return transaction.open_->peek(cypher); });
 }
 
 Result<QueryResult> CrossModalTransaction::execute(std::string_view text,

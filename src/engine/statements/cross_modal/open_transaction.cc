@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "engine/statements/cross_modal/open_transaction.h"
 
+#include <algorithm>
 #include <functional>
 #include <utility>
 
@@ -20,9 +21,33 @@
 #include "txn/history/series_owner.h"
 #include "txn/merge/named_operation.h"
 #include "txn/write/embedded_write.h"
+#include "txn/write/load_operation.h"
 #include "txn/write/operation_rows.h"
 
 namespace braid::engine {
+namespace {
+
+/// These options must not seem to apply where they do not.
+Status check_staged_load(const LoadOptions& given, const std::string& branch) {
+  const std::pair<const char*, bool> options[] = {
+      {"branch", given.branch != branch && given.branch != WriteOptions().branch},
+      {"from", !given.from.empty()},
+      {"key", !given.key.empty()},
+      {"purpose", !given.purpose.empty()},
+      {"if_commit", given.if_commit.has_value()},
+      {"if_version", given.if_version.has_value()},
+      {"fence", given.fence.has_value()}};
+  for (const auto& [name, is_set] : options) {
+    if (!is_set) continue;
+    return Error(ErrorCode::bad_request,
+                 std::string("a load in a transaction cannot set \"") + name + '"')
+        .with("field", name)
+        .with("remedy", "give the branch, key, purpose and conditions when the transaction begins");
+  }
+  return Unit{};
+}
+
+}  // namespace
 
 OpenTransaction::OpenTransaction(std::shared_ptr<const SnapshotCore> snapshot,
                                  MutateOptions options, bool is_known)
@@ -62,6 +87,64 @@ Status OpenTransaction::apply(const std::vector<GraphOperation>& operations) {
   BRAID_TRY(stage_write(apply_request(core_, *writer_, operations)));
   counts_.graph_operations += operations.size();
   return Unit{};
+}
+
+Status OpenTransaction::check_not_cancelled() const {
+  if (options_.cancellation && options_.cancellation->is_cancelled())
+    return Error(ErrorCode::cancelled, "the transaction was cancelled");
+  return core_.check_open();
+}
+
+Result<QueryResult> OpenTransaction::peek(std::string_view cypher) {
+  BRAID_TRY(use_data());
+  BRAID_ASSIGN(const auto compiled, compile({cypher, {}, Language::kCypher}));
+  const auto returned = std::make_shared<QueryResult>();
+  BRAID_ASSIGN(const auto plan, plan_statement(core_, compiled, {}, options_, returned, nullptr));
+  BRAID_TRY(area_.peek(plan.build));
+  return std::move(*returned);
+}
+
+Result<Receipt> OpenTransaction::load(std::vector<LoadSource> sources, LoadOptions given,
+                                      std::vector<LoadSource> requested, std::uint64_t bytes_max) {
+  BRAID_TRY(admit_write());
+  BRAID_TRY(check_staged_load(given, options_.branch));
+  BRAID_TRY(use_data());
+  static_cast<WriteOptions&>(given) = static_cast<const WriteOptions&>(options_);
+  if (options_.memory_bytes_max != 0)
+    given.memory_bytes =
+        std::min(given.memory_bytes, std::max(options_.memory_bytes_max, kLoadMemoryBytesMin));
+  for (LoadSource& source : sources) source = snapshot_->permit().interruptible(std::move(source));
+  commit::Outcome outcome;
+  outcome.receipt.version = snapshot_->branch().version;
+  outcome.replayed = is_replay_;
+  base::Digest request{};
+  const auto build = [&](const table::Image& image) -> Result<table::BuiltChanges> {
+    const write::EnclosingTransaction enclosing{image, snapshot_->catalog(), bytes_max,
+                                                [this] { return check_not_cancelled(); }};
+    BRAID_ASSIGN(table::BuiltChanges built,
+                 write::build_load(*writer_, std::move(sources), given, enclosing, request));
+    if (!built.moved.empty()) {
+      return Error(ErrorCode::unsupported, "a load in a transaction cannot move an edge")
+          .with("id", built.moved.front().id)
+          .with("remedy", "give the new edge another id, or load it outside the transaction");
+    }
+    outcome.receipt.counts = built.counts;
+    if (given.dry_run) built.changes = {};
+    return built;
+  };
+  const bool is_planned = !requested.empty();
+  if (is_replay_ && !is_planned) requested.swap(sources);
+  std::optional<base::Digest> unparsed;
+  if (is_replay_ || is_planned) {
+    BRAID_ASSIGN(unparsed, write::digest_of_load(*writer_, std::move(requested), given));
+  }
+  if (!is_replay_) BRAID_TRY(area_.stage_rows(build));
+  if (!given.dry_run) {
+    if (is_planned) add_to_digest("plan", {});
+    add_rows_to_digest(unparsed.value_or(request));
+    ++counts_.statements;
+  }
+  return write::to_receipt(outcome, options_.key);
 }
 
 OpenTransaction::Compiled OpenTransaction::compile(const QueryText& query) const {

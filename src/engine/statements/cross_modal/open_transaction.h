@@ -33,7 +33,7 @@ class OpenTransaction {
 
   /// The next steps have this caller's permissions and limits. Its row rules must be the same.
   void set_caller(const CallerPointer& caller);
-  /// Checks that the caller may write. Only execute() and stage() call it themselves.
+  /// Checks that the caller may write. Only execute(), load() and stage() call it themselves.
   Status admit_write();
   /// Announces a read or write of data. A transaction that changes the schema can do neither.
   Status use_data();
@@ -51,6 +51,11 @@ class OpenTransaction {
   Result<QueryResult> execute(const QueryText& query, const Compiled& compiled,
                               const Parameters& parameters);
   Status apply(const std::vector<GraphOperation>& operations);
+  // As in planned_load.h.
+  Result<QueryResult> peek(std::string_view cypher);
+  /// `bytes_max` limits the parsed rows.
+  Result<Receipt> load(std::vector<LoadSource> sources, LoadOptions given,
+                       std::vector<LoadSource> requested, std::uint64_t bytes_max);
   Status set_vector(const NodeId& node, const std::string& property, const Value::Vector& vector);
   Result<std::string> put_blob(const LoadSource& source, std::string_view name_space);
   Status check_owner(const series::Id& id);
@@ -67,6 +72,7 @@ class OpenTransaction {
   /// Checks the statement against the snapshot's schema. The commit checks the rows.
   Result<QueryResult> stage_schema_statement(const CompiledQuery& compiled, const QueryText& query,
                                              const Parameters& parameters);
+  Status check_not_cancelled() const;
   void add_rows_to_digest(const base::Digest& step);
   void add_to_digest(std::string_view kind, const Value::Object& fields);
   Status run(write::WriteRequest::Plan plan,

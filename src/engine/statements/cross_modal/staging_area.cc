@@ -170,6 +170,12 @@ Result<table::BuiltChanges> StagingArea::build_on(const table::Image& on,
   return built;
 }
 
+Status StagingArea::peek(const commit::BuildFunction& build) const {
+  const auto& filter = snapshot_.image().filter();
+  BRAID_TRY(filter == nullptr ? build(image()) : write::restricted_build(build, filter)(image()));
+  return Unit{};
+}
+
 Status StagingArea::record_reads(const commit::BuildFunction& build) {
   BRAID_TRY(build_on(snapshot_.image().whole(), build));
   return Unit{};

@@ -45,6 +45,8 @@ class StagingArea final : private table::ChangeSource {
   Status stage_rows(const commit::BuildFunction& build);
   /// Runs `build` on the snapshot, without the staged rows, and records only what it reads.
   Status record_reads(const commit::BuildFunction& build);
+  /// Runs `build` on the staged graph, and neither stages nor records anything.
+  Status peek(const commit::BuildFunction& build) const;
   void record_all_tables();
   /// Decides the operation on the staged entries, and stages its effect.
   Status stage_operation(const DomainRequest& request);

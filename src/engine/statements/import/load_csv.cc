@@ -84,6 +84,11 @@ class CsvCursor final : public runtime::ProcedureCursor {
     const tabular::csv::SplitRow& row = rows_->row();
     BRAID_TRY(context_.budget.step(std::max(row.fields, width_)));
     if (!decoding_.all().empty()) warn("the file is not UTF-8 and was read as Windows-1252");
+    if (rows_->may_hide_rows(width_)) {
+      warn(
+          "a pair of quotes joins lines that look like rows into one row; if the quotes are text, "
+          "use braid load with --quotes no");
+    }
     if (width_ != 0) return true;
     width_ = row.fields;
     if (width_ == 1 && row.text.find_first_of(",;\t|") != std::string_view::npos)

@@ -179,6 +179,18 @@ class SteppedTransaction final : public ClientTransaction {
         graph, [&] { return execute({text, open_.options().name, language}, parameters); });
   }
 
+  Result<QueryResult> peek(Graph& graph, std::string_view cypher) override {
+    return staging_step(graph, [&] { return open_.peek(cypher); });
+  }
+
+  Result<Receipt> load(Graph& graph, std::vector<LoadSource> sources, const LoadOptions& options,
+                       std::vector<LoadSource> requested) override {
+    return staging_step(graph, [&]() -> Result<Receipt> {
+      BRAID_TRY(check_writable());
+      return open_.load(std::move(sources), options, std::move(requested), bytes_max_);
+    });
+  }
+
   Status stage(Graph& graph, const DomainRequest& operation) override {
     return staging_step(graph, [&]() -> Status {
       BRAID_TRY(check_writable());

@@ -55,6 +55,10 @@ class ClientTransaction {
   virtual Result<std::unique_ptr<StatementRows>> run(Graph& graph, std::string_view text,
                                                      Language language,
                                                      const Parameters& parameters) = 0;
+  // These two are as in cross_modal/planned_load.h.
+  virtual Result<QueryResult> peek(Graph& graph, std::string_view cypher) = 0;
+  virtual Result<Receipt> load(Graph& graph, std::vector<LoadSource> sources,
+                               const LoadOptions& options, std::vector<LoadSource> requested) = 0;
   /// As CrossModalTransaction::stage().
   virtual Status stage(Graph& graph, const DomainRequest& operation) = 0;
   virtual const std::string& branch() const = 0;

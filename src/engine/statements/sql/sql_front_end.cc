@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "base/env/fork.h"
 #include "engine/core/graph_core.h"
 #include "engine/core/snapshot_core.h"
 #include "engine/statements/request_vectors.h"
@@ -23,8 +24,11 @@ std::string catalog_scope(const GraphCore& core, std::string_view actor) {
 /// and a write to the graph that reads one does so from its second run. Nobody who has a barrier
 /// waits for it.
 std::shared_ptr<env::Mutex> catalog_mutex(const std::string& scope) {
-  static env::Mutex mutex;
-  static std::map<std::string, std::weak_ptr<env::Mutex>> by_scope;
+  struct Mutexes {
+    env::Mutex mutex;
+    std::map<std::string, std::weak_ptr<env::Mutex>> by_scope;
+  };
+  auto& [mutex, by_scope] = env::per_process<Mutexes>();
   const env::Lock lock(mutex);
   std::erase_if(by_scope, [](const auto& each) { return each.second.expired(); });
   auto found = by_scope[scope].lock();
