@@ -163,13 +163,18 @@ def of_dictionaries(rows: list[dict[str, Any]]) -> Pieces:
     return _of_columns(list(map(column, names)), len(rows))
 
 
+def _has_one_type(categories: Any) -> bool:
+    return bool(categories.dtype != object) or _uniform_type(
+        lambda rows: list(categories[rows]), len(categories)) is not None
+
+
 def _pandas_column(name: str, series: Any, is_skipped: bool) -> _Column:
     pyarrow, found = require_pyarrow(), None
     with contextlib.suppress(*_NOT_CONVERTED):
-        if series.dtype == "category":
+        if series.dtype == "category" and _has_one_type(series.cat.categories):
             whole = pyarrow.array(series)
             return _Column(pyarrow.field(name, whole.type), whole.__getitem__)
-        if series.dtype != object:
+        if series.dtype not in (object, "category"):
             found = pyarrow.array(series.iloc[:1]).type
         elif require("pandas").api.types.infer_dtype(series) == "string":
             found = pyarrow.large_string()
@@ -204,7 +209,7 @@ def with_index(frame: Any, keeps_unnamed: bool) -> Any:
         if name is None and index.equals(pandas.RangeIndex(len(index))):
             continue
         if name is None and keeps_unnamed:
-            name = "__index_level_0__" if index.nlevels == 1 else f"level_{level}"
+            name = "index" if index.nlevels == 1 else f"level_{level}"
         if name is not None and name not in frame.columns:
             frame.insert(0, name, values)
         elif len(index) > 0 and (name is None or not values.equals(pandas.Index(frame[name]))):

@@ -103,18 +103,25 @@ def _updated(before: Any, after: Any) -> str:
     return f"<del>{_escaped(old)}</del> → {_escaped(new)}"
 
 
-def _change_cells(change: "Change") -> list[str]:
+def _properties(values: Mapping[str, Any]) -> str:
+    return _escaped(_joined(f"{name}: {_literal(value)}" for name, value in values.items()
+                            if value is not None))
+
+
+def _change_cells(change: "Change", diff: "Diff") -> list[str]:
     before, after = change.before or {}, change.after or {}
     if change.kind == "updated":
         names = change.changed or [n for n in before | after if before.get(n) != after.get(n)]
-        lines = [f"{_escaped(name)}: {_updated(before.get(name), after.get(name))}"
-                 for name in names[:_PROPERTIES_MAX]]
+        updates = [*getattr(diff, "_other_updates", {}).get((change.type, change.id), ()),
+                   *((name, before.get(name), after.get(name)) for name in names[:_PROPERTIES_MAX])]
+        lines = [f"{_escaped(name)}: {_updated(old, new)}" for name, old, new in updates]
         if len(names) > _PROPERTIES_MAX:
             lines.append(f"and {len(names) - _PROPERTIES_MAX:,} more")
+        # A generated id does not tell the reader which row this is.
+        rest = _properties({name: value for name, value in after.items() if name not in names})
+        lines.append(f'<span style="opacity:.6">{rest}</span>')
     else:
-        lines = [_escaped(_joined(f"{name}: {_literal(value)}"
-                                  for name, value in (before or after).items()
-                                  if value is not None))]
+        lines = [_properties(before or after)]
     row = change.id if change.source is None else f"{change.source} → {change.target}"
     return [_cell(change.kind, f"background:{_COLOURS[change.kind]}"),
             _value_cell(change.type or ""), _value_cell(row), _cell("<br>".join(lines))]
@@ -139,7 +146,7 @@ def of_diff(diff: "Diff") -> str:
                   _table(schema[0], (map(_value_cell, one.values()) for one in schema[:_ROWS_MAX]))]
     rows: list[list[str]] = []
     for kind, changes in by_kind.items():
-        rows += map(_change_cells, changes[:_CHANGES_MAX])
+        rows += (_change_cells(change, diff) for change in changes[:_CHANGES_MAX])
         if (more := len(changes) - _CHANGES_MAX) > 0:
             rows.append([f'<td colspan="4" style="text-align:left;background:{_COLOURS[kind]}">'
                          f"… and {more:,} more {kind}</td>"])

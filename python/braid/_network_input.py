@@ -2,7 +2,7 @@
 """Reads the nodes and edges of a NetworkX graph. It reverses `Rows.to_networkx`."""
 
 import json
-from collections import defaultdict
+from collections import Counter, defaultdict
 from collections.abc import Iterator
 from typing import Any
 
@@ -95,9 +95,12 @@ class Network:
             if adds_id:
                 data["id"] = _key_value(node)
             yield to_json({"id": self._ids[node], "labels": labels, "data": data}, True) + b"\n"
-        for source, target, name, edge_id, data in self._edges():
+        # Without an id, a record takes its property `id`, which several edges may share.
+        uses = Counter(str(own) for *_, own in self._graph.edges(data="id") if own is not None)
+        for number, (source, target, name, edge_id, data) in enumerate(self._edges()):
             ends = {"from": self._ids[source], "to": self._ids[target]}
-            yield to_json(given(edge=name, id=edge_id, data=data, **ends), True) + b"\n"
+            made = _id_of((source, target, number)) if uses[str(data.get("id"))] > 1 else None
+            yield to_json(given(edge=name, id=edge_id or made, data=data, **ends), True) + b"\n"
 
     def tables(self) -> dict[tuple[str, ...], list[Options]]:
         """The rows for a typed graph, under Neo4j's column names. Each key begins with the type."""

@@ -40,7 +40,7 @@ class Plan(tuple[Step, ...]):
     """Prints as one line for each step."""
 
     def __repr__(self) -> str:
-        return "\n".join(f"{step.file}: {step.summary}" for step in self) or "Plan()"
+        return "\n".join(step.summary for step in self) or "Plan()"
 
 
 @dataclass(frozen=True)
@@ -111,6 +111,8 @@ class Diff(list[Change]):
     """The changed rows. `schema` lists the changes to the schema."""
 
     schema: list[Json]
+    _other_updates: dict[tuple[str, str], list[tuple[str, Any, Any]]]
+    """By type and id: the labels and endpoints that have changed, before and after."""
 
     def _repr_html_(self) -> str:
         return _html.of_diff(self)
@@ -174,6 +176,10 @@ def diff(body: Json) -> Diff:
                row["after"], row.get("changed") or [], row.get("from"), row.get("to"))
         for row in body["rows"])
     changes.schema = body["schema"]
+    changes._other_updates = {
+        (change.type, change.id): updates for change, row in zip(changes, body["rows"], strict=True)
+        if (updates := [(f"@{name}", row[f"before_{name}"], row.get(name))
+                        for name in ("labels", "from", "to") if f"before_{name}" in row])}
     return changes
 
 

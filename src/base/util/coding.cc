@@ -70,10 +70,8 @@ std::uint32_t big_endian_u32(std::string_view four_bytes) {
 std::uint64_t big_endian_u64(std::string_view eight_bytes) {
   BRAID_ASSERT(eight_bytes.size() >= 8);
   std::uint64_t value = 0;
-  for (std::size_t i = 0; i < 8; ++i) {
-    value = value << 8 | static_cast<std::uint8_t>(eight_bytes[i]);
-  }
-  return value;
+  std::memcpy(&value, eight_bytes.data(), sizeof(value));
+  return __builtin_bswap64(value);
 }
 
 bool is_zero(std::string_view bytes) {

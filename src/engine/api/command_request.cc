@@ -180,6 +180,11 @@ void CarriedInputs::fail(Error error) {
 }
 
 LoadSource CarriedInputs::source(const std::string& name) const {
+  if (const auto lent = lent_.find(name); lent != lent_.end()) {
+    LoadSource input = lent->second;
+    if (!input.path.empty()) input.read = LoadSource::from_file(input.path).read;
+    return input;
+  }
   const auto found = inputs_.find(name);
   const auto rest = std::make_shared<Input>(found == inputs_.end() ? Input() : found->second);
   if (found == inputs_.end()) {

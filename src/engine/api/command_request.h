@@ -13,6 +13,7 @@
 
 #include "base/env/file_handle.h"
 #include "base/env/upload_space.h"
+#include "braid/graph_types.h"
 #include "engine/api/route.h"
 #include "engine/operations/arguments.h"
 
@@ -26,6 +27,8 @@ class CarriedInputs {
   /// These apply to the input that was begun last. Requires: there is one.
   Status append(std::string_view bytes);
   void fail(Error error);
+  /// Adds an input of this process, which is not copied. Without a path, it is read only once.
+  void lend(const LoadSource& input) { lent_[input.name] = input; }
 
   bool is_empty() const { return inputs_.empty(); }
   bool contains(const std::string& name) const { return inputs_.contains(name); }
@@ -42,6 +45,7 @@ class CarriedInputs {
   };
 
   std::map<std::string, Input> inputs_;
+  std::map<std::string, LoadSource> lent_;
   std::string last_;
   env::UploadSpace space_;
 };

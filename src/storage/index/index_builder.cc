@@ -33,7 +33,15 @@ class KeyGroup {
 
   void write(const std::string& head, IndexFileWriter& writer) const {
     std::string key = head;
-    for (const std::size_t at : sorted()) {
+    const std::vector<std::size_t> order = sorted();
+    for (std::size_t i = 0; i < order.size(); ++i) {
+      constexpr std::size_t kAhead = 8;
+      if (i + (2 * kAhead) < order.size()) {
+        __builtin_prefetch(&offsets_[order[i + (2 * kAhead)]]);
+        __builtin_prefetch(&ordinals_[order[i + kAhead]]);
+        __builtin_prefetch(&tails_[offsets_[order[i + kAhead]]]);
+      }
+      const std::size_t at = order[i];
       key.replace(head.size(), std::string::npos, tail_at(at));
       writer.append(key, ordinals_[at]);
     }
@@ -120,6 +128,8 @@ class SchemalessKeys {
       table::append_text_key(key_, view.bytes.substr(0, table::kIndexKeyBytesMax));
     } else if (view.kind == columnar::DocumentView::Kind::kInteger) {
       table::append_sort_key(key_, view.integer);
+    } else if (view.kind == columnar::DocumentView::Kind::kFloat) {
+      table::append_sort_key(key_, Value(view.real), table::kIndexKeyBytesMax);
     } else {
       BRAID_ASSIGN(const Value value, columnar::decode_document(encoded));
       table::append_sort_key(key_, value, table::kIndexKeyBytesMax);

@@ -75,6 +75,12 @@ class RecordSorter::RunReader {
 
   const Record& record() const { return record_; }
 
+  bool is_after(const RunReader& other) const {
+    if (head_ != other.head_) return head_ > other.head_;
+    const int order = record_.key.compare(other.record_.key);
+    return order != 0 ? order > 0 : record_.order > other.record_.order;
+  }
+
   /// Returns false after the last record of the range.
   Result<bool> next() {
     do {
@@ -84,11 +90,21 @@ class RecordSorter::RunReader {
       }
       record_ = {in_.bytes(), in_.u64(), in_.bytes()};
     } while (is_boundary_page_ && record_.key < range_.begin);
+    head_ = {key_word(0), key_word(sizeof(std::uint64_t))};
     return !is_boundary_page_ || !is_beyond(record_.key);
   }
 
  private:
   bool is_beyond(std::string_view key) const { return !range_.end.empty() && key >= range_.end; }
+
+  /// Eight bytes of the key, filled up with zeros. In the page, the eight of `order` follow the
+  /// key.
+  std::uint64_t key_word(std::size_t at) const {
+    if (at >= record_.key.size()) return 0;
+    const std::uint64_t word = base::big_endian_u64({&record_.key[at], sizeof(word)});
+    const std::size_t size = record_.key.size() - at;
+    return size >= sizeof(word) ? word : word & ~(UINT64_MAX >> (8 * size));
+  }
 
   Status read_page() {
     const Page& page = pages_.front();
@@ -113,6 +129,7 @@ class RecordSorter::RunReader {
   std::string buffer_;
   base::ByteReader in_{std::string_view()};
   Record record_;
+  std::pair<std::uint64_t, std::uint64_t> head_;
 };
 
 Status RecordSorter::Writer::add(const Record& record) {
@@ -134,7 +151,17 @@ Status RecordSorter::Writer::flush() {
   };
   const auto key_at = [&](std::size_t i) { return base::ByteReader(record_at(i)).bytes(); };
   RunBuilder run(sorter_);
-  for (const std::size_t i : base::order_of_texts(count, key_at)) BRAID_TRY(run.add(record_at(i)));
+  const std::vector<std::size_t> order = base::order_of_texts(count, key_at);
+  for (std::size_t i = 0; i < count; ++i) {
+    constexpr std::size_t kAhead = 8;
+    if (i + (2 * kAhead) < count) {
+      __builtin_prefetch(&offsets_[order[i + (2 * kAhead)]]);
+      const std::string_view coming = record_at(order[i + kAhead]);
+      __builtin_prefetch(&coming.front());
+      __builtin_prefetch(&coming.back());
+    }
+    BRAID_TRY(run.add(record_at(order[i])));
+  }
   offsets_.clear();
   bytes.clear();
   records_ = base::ByteWriter(std::move(bytes));
@@ -217,10 +244,7 @@ Status RecordSorter::merge(std::span<const Run> runs, const Range& range,
     BRAID_ASSIGN(const bool has_record, reader->next());
     if (has_record) heap.push_back(std::move(reader));
   }
-  const auto is_later = [](const auto& left, const auto& right) {
-    const int order = left->record().key.compare(right->record().key);
-    return order != 0 ? order > 0 : left->record().order > right->record().order;
-  };
+  const auto is_later = [](const auto& left, const auto& right) { return left->is_after(*right); };
   std::make_heap(heap.begin(), heap.end(), is_later);
   while (!heap.empty()) {
     std::pop_heap(heap.begin(), heap.end(), is_later);

@@ -71,6 +71,8 @@ struct Field {
   std::string type_name = {};
   /// Of a timestamp: an offset or a name. Empty for a local time.
   std::string zone = {};
+  /// Set if the text of a kJson field is extended JSON: the name of the type that suits its values.
+  std::string extended_type = {};
   std::string name = {};
   std::vector<Field> children = {};
 };

@@ -1,15 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "formats/input/tabular/arrow/arrow_source.h"
 
+#include <algorithm>
 #include <map>
 #include <utility>
 
-#include <fmt/core.h>
 #include <wire_generated.h>
 
 #include "base/columns/arrow/ipc_frame.h"
 #include "formats/input/tabular/arrow/batch_source.h"
 #include "formats/input/tabular/arrow/ipc_batch.h"
+#include "formats/input/tabular/arrow/ipc_messages.h"
 #include "formats/input/tabular/arrow/ipc_schema.h"
 
 namespace braid::tabular {
@@ -22,7 +23,9 @@ using columnar::arrow::MessageView;
 class IpcReader final : public BatchReader {
  public:
   IpcReader(columnar::arrow::Buffer bytes, std::uint64_t memory_bytes)
-      : bytes_(std::move(bytes)), memory_bytes_(memory_bytes) {}
+      : bytes_(std::move(bytes)), messages_(bytes_), memory_bytes_(memory_bytes) {}
+  IpcReader(IpcMessages messages, std::uint64_t memory_bytes)
+      : messages_(std::move(messages)), memory_bytes_(memory_bytes) {}
 
   Status read_fields() {
     if (bytes_.bytes().starts_with("FEA1"))
@@ -34,8 +37,7 @@ class IpcReader final : public BatchReader {
       footer_ = *std::move(footer);
       return use_schema(footer_.footer->schema());
     }
-    BRAID_ASSIGN(const MessageView view, message_at(0));
-    position_ = view.end;
+    BRAID_ASSIGN(const MessageView view, messages_.next());
     return use_schema(view.message != nullptr ? view.message->header_as_Schema() : nullptr);
   }
 
@@ -76,15 +78,8 @@ class IpcReader final : public BatchReader {
     return Unit{};
   }
 
-  Result<MessageView> message_at(std::uint64_t offset) const {
-    auto view = columnar::arrow::read_message(bytes_, offset);
-    if (view || view.error().code() == ErrorCode::unsupported) return view;
-    return invalid_file("Arrow",
-                        fmt::format("the message at byte {} is truncated or damaged", offset));
-  }
-
   Result<MessageView> message_of(const wire::Block& block) const {
-    auto view = message_at(static_cast<std::uint64_t>(block.offset()));
+    auto view = message_at(bytes_, static_cast<std::uint64_t>(block.offset()));
     if (view && view->message == nullptr) return invalid_file("Arrow", "its footer is damaged");
     return view;
   }
@@ -96,18 +91,12 @@ class IpcReader final : public BatchReader {
   }
 
   Result<MessageView> next_in_stream() {
-    while (position_ < bytes_.size()) {  // the end marker is optional
-      BRAID_ASSIGN(MessageView view, message_at(position_));
-      position_ = view.end;
-      if (view.message == nullptr && position_ < bytes_.size())
-        return Error(
-            ErrorCode::parse_error,
-            "data follows the end of the Arrow stream; load each stream as a separate file");
+    for (;;) {
+      BRAID_ASSIGN(MessageView view, messages_.next());
       if (view.message == nullptr || view.message->header_as_DictionaryBatch() == nullptr)
         return view;
       BRAID_TRY(read_dictionary(view));
     }
-    return MessageView();
   }
 
   Status register_dictionaries(const Field& field) {
@@ -144,11 +133,13 @@ class IpcReader final : public BatchReader {
     return Unit{};
   }
 
+  /// Empty for a stream that is read as it arrives.
   columnar::arrow::Buffer bytes_;
+  IpcMessages messages_;
   /// What the dictionaries leave for a batch.
   std::uint64_t memory_bytes_;
   columnar::arrow::FooterView footer_;
-  /// The number of the next batch of a file, or the offset of the next message of a stream.
+  /// The number of the next batch of a file.
   std::uint64_t position_ = 0;
   std::vector<Field> fields_;
   std::string pandas_metadata_;
@@ -157,21 +148,37 @@ class IpcReader final : public BatchReader {
   Dictionaries dictionaries_;
 };
 
+Result<std::unique_ptr<TableSource>> open_ipc(std::unique_ptr<IpcReader> reader,
+                                              const Input& input) {
+  if (const Status read = reader->read_fields(); !read) return in_file(read.error(), input.name);
+  return source_of(std::move(reader), input);
+}
+
 }  // namespace
 }  // namespace arrow
 
 Result<std::unique_ptr<TableSource>> open_arrow(env::Env& env, const Input& input) {
-  BRAID_ASSIGN(const env::FileHandle file, arrow::seekable_file(env, input));
-  BRAID_ASSIGN(const auto mapping, env::real_env().files.map(file.path()));
-  return open_arrow_buffer({mapping->bytes(), mapping}, input);
+  // The chunks that are being decoded keep several messages in memory.
+  constexpr std::uint64_t kMessagesHeld = 4;
+  constexpr std::uint64_t kMessageBytesMax = std::uint64_t{8} << 20U;
+  Lookahead head(input.bytes);
+  if (input.path.empty()) BRAID_TRY(head.fill(1));
+  if (head.text().starts_with('\xFF')) {
+    arrow::IpcMessages messages(env, std::move(head),
+                                std::min(input.memory_bytes / kMessagesHeld, kMessageBytesMax));
+    return arrow::open_ipc(
+        std::make_unique<arrow::IpcReader>(std::move(messages), input.memory_bytes), input);
+  }
+  Input whole = input;
+  whole.bytes = std::move(head).into_source();
+  BRAID_ASSIGN(columnar::arrow::Buffer bytes, arrow::mapped_bytes(env, whole));
+  return open_arrow_buffer(std::move(bytes), input);
 }
 
 Result<std::unique_ptr<TableSource>> open_arrow_buffer(columnar::arrow::Buffer bytes,
                                                        const Input& input) {
-  auto reader = std::make_unique<arrow::IpcReader>(std::move(bytes), input.memory_bytes);
-  if (const Status read = reader->read_fields(); !read)
-    return arrow::in_file(read.error(), input.name);
-  return arrow::source_of(std::move(reader), input);
+  return arrow::open_ipc(std::make_unique<arrow::IpcReader>(std::move(bytes), input.memory_bytes),
+                         input);
 }
 
 }  // namespace braid::tabular

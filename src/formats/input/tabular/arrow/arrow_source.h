@@ -11,8 +11,8 @@
 
 namespace braid::tabular {
 
-/// Maps the input's file, or a temporary copy of its bytes. Errors: `parse_error`, `unsupported`,
-/// `resource_limit`.
+/// Maps the input's file. A stream without a file is read message by message. Errors:
+/// `parse_error`, `unsupported`, `resource_limit`.
 Result<std::unique_ptr<TableSource>> open_arrow(env::Env& env, const Input& input);
 /// Reads `bytes` in place of the input's own.
 Result<std::unique_ptr<TableSource>> open_arrow_buffer(columnar::arrow::Buffer bytes,

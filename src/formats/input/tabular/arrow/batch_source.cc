@@ -6,12 +6,13 @@
 
 #include <fmt/core.h>
 
-#include "base/env/upload_space.h"
 #include "base/value/document_text.h"
 #include "base/value/value_text.h"
 #include "formats/input/ascii.h"
+#include "formats/input/document_reader.h"
 #include "formats/input/tabular/arrow/cell_decoder.h"
 #include "formats/input/tabular/arrow/pandas_index.h"
+#include "formats/input/tabular/arrow/plain_cells.h"
 #include "formats/input/tabular/arrow/scalars.h"
 
 namespace braid::tabular::arrow {
@@ -25,6 +26,8 @@ constexpr std::uint64_t kBatchChunkBytes = 256U << 10U;
 constexpr std::uint64_t kBatchChunkRowsMax = 4096;
 
 ScalarKind scalar_kind_of(const Field& field) {
+  if (field.extended_type == "F64") return ScalarKind::f64;
+  if (field.extended_type == "DateTime") return ScalarKind::date_time;
   const bool is_wide = field.width == 8;
   switch (field.kind) {
     case Kind::kBool: return ScalarKind::boolean;
@@ -124,10 +127,19 @@ bool is_skipped(const std::string& name, const std::vector<Field>& fields,
   });
 }
 
-/// pandas saves the row numbers of a filtered or sorted frame in this column.
-bool is_pandas_row_number(const Field& field, const Input& input) {
-  return field.name == "__index_level_0__" && field.kind == Kind::kSigned &&
-         std::ranges::count(input.known_columns(), field.name) == 0;
+/// Makes a value of each cell that plain JSON would misread. Numbers keep their digits.
+Status read_extended_cell(Cell& cell) {
+  if (!cell.text.starts_with('"') && cell.text.find("\"$") == std::string_view::npos) return Unit{};
+  load::JsonCursor cursor(cell.text);
+  load::JsonToken token;
+  Value document;
+  if (!cursor.value(token) || load::read_document(cursor, token, document) ||
+      cursor.position() != cell.text.size())
+    return Error(ErrorCode::parse_error, "the value is not valid JSON");
+  BRAID_ASSIGN(cell.value, columnar::from_extended_json(document));
+  cell.kind = Cell::Kind::kValue;
+  cell.text = {};
+  return Unit{};
 }
 
 struct Selection {
@@ -136,6 +148,7 @@ struct Selection {
     const Field* field = nullptr;
     std::size_t array = 0;
     bool is_json = false;
+    bool is_extended = false;
   };
   std::string file;
   std::size_t row_bytes_max = 0;
@@ -199,20 +212,23 @@ class BatchChunk final : public Chunk {
 
   Result<bool> next(Row& row) override {
     if (index_ == end_) return false;
+    if (plain_.empty()) find_plain_columns();
     row.cells.resize(scratch_.size());
     row.line = first_line_ + (index_ - begin_);
     row.byte = 0;
     row.fault.reset();
-    CellDecoder decoder(selection_.row_bytes_max);
+    CellDecoder decoder(selection_.row_bytes_max - plain_bytes_);
     for (std::size_t i = 0; i < scratch_.size(); ++i) {
+      if (plain_[i].is_usable()) {
+        plain_[i].read(index_, row.cells[i]);
+        continue;
+      }
       const Fault fault = decode(decoder, i, row.cells[i]);
-      if (fault == Fault::kNone) continue;
-      const std::string& name = selection_.columns[i].name;
-      Error error = fault_error(fault, selection_.row_bytes_max)
-                        .prefixed(fmt::format("column `{}`", name))
-                        .with("file", selection_.file)
-                        .with("line", row.line)
-                        .with("field", name);
+      if (fault == Fault::kNone) {
+        if (selection_.origins[i].is_extended) read_extended(i, row);
+        continue;
+      }
+      Error error = in_cell(fault_error(fault, selection_.row_bytes_max), i, row);
       if (fault == Fault::kDamaged) return error;
       if (!row.fault) row.fault = std::move(error);
     }
@@ -248,6 +264,35 @@ class BatchChunk final : public Chunk {
   }
 
  private:
+  /// Each row is charged for the longest strings, so only short ones are read in this way.
+  void find_plain_columns() {
+    constexpr std::size_t kRowParts = 1024;
+    plain_.resize(scratch_.size());
+    for (std::size_t i = 0; i < plain_.size(); ++i) {
+      const Selection::Origin& origin = selection_.origins[i];
+      if (origin.field == nullptr) continue;
+      const PlainCells cells(*origin.field, batch_->arrays[origin.array], begin_, end_);
+      if (!cells.is_usable() ||
+          plain_bytes_ + cells.bytes_max() > selection_.row_bytes_max / kRowParts)
+        continue;
+      plain_bytes_ += cells.bytes_max();
+      plain_[i] = cells;
+    }
+  }
+
+  Error in_cell(const Error& error, std::size_t column, const Row& row) const {
+    const std::string& name = selection_.columns[column].name;
+    return error.prefixed(fmt::format("column `{}`", name))
+        .with("file", selection_.file)
+        .with("line", row.line)
+        .with("field", name);
+  }
+
+  void read_extended(std::size_t column, Row& row) const {
+    const Status read = read_extended_cell(row.cells[column]);
+    if (!read && !row.fault) row.fault = in_cell(read.error(), column, row);
+  }
+
   Fault decode(CellDecoder& decoder, std::size_t column, Cell& cell) {
     const Selection::Origin& origin = selection_.origins[column];
     if (origin.field == nullptr) {
@@ -273,6 +318,8 @@ class BatchChunk final : public Chunk {
   std::uint64_t end_;
   std::uint64_t first_line_;
   std::vector<std::string> scratch_;
+  std::vector<PlainCells> plain_;
+  std::size_t plain_bytes_ = 0;
 };
 
 class BatchSource final : public TableSource {
@@ -323,13 +370,10 @@ Result<std::unique_ptr<TableSource>> source_of(std::unique_ptr<BatchReader> read
   std::vector<bool> is_needed(fields.size());
   for (std::size_t i = 0; i < fields.size(); ++i) {
     const Field& field = fields[i];
-    if (!is_requested(field.name, input.options)) {
-      if (is_skipped(field.name, fields, input.options)) {
-        selection.columns.push_back({.name = field.name});
-        selection.origins.emplace_back();
-        continue;
-      }
-      if (is_pandas_row_number(field, input)) continue;
+    if (!is_requested(field.name, input.options) && is_skipped(field.name, fields, input.options)) {
+      selection.columns.push_back({.name = field.name});
+      selection.origins.emplace_back();
+      continue;
     }
     if (const Field* found = find_unsupported(field)) {
       const Error error(ErrorCode::unsupported,
@@ -346,30 +390,15 @@ Result<std::unique_ptr<TableSource>> source_of(std::unique_ptr<BatchReader> read
         return with_own_zones(field, value);
       };
     }
-    selection.origins.push_back(
-        {.field = &field, .array = i, .is_json = type && type->kind == ScalarKind::json});
+    selection.origins.push_back({.field = &field,
+                                 .array = i,
+                                 .is_json = type && type->kind == ScalarKind::json,
+                                 .is_extended = !field.extended_type.empty()});
   }
   add_range_index(*reader, input.options, selection);
   if (const Status started = reader->start(is_needed); !started)
     return in_file(started.error(), input.name);
   return std::make_unique<BatchSource>(std::move(reader), std::move(selection));
-}
-
-Result<env::FileHandle> seekable_file(env::Env& env, const Input& input) {
-  if (!input.path.empty()) {
-    const auto info = env.files.stat(input.path);
-    if (info && !info->is_special) return env::FileHandle::open(env.files.system_path(input.path));
-  }
-  BRAID_ASSIGN(env::FileHandle file, env::FileHandle::temporary());
-  std::string buffer(kBatchChunkBytes, '\0');
-  env::UploadSpace space;  // a few compressed bytes could fill the disk
-  for (std::uint64_t offset = 0;;) {
-    BRAID_ASSIGN(const std::size_t size, input.bytes(buffer.data(), buffer.size()));
-    if (size == 0) return file;
-    BRAID_TRY(space.grow(size));
-    BRAID_TRY(file.write_at(offset, {buffer.data(), size}));
-    offset += size;
-  }
 }
 
 Error invalid_file(std::string_view format, std::string_view cause) {

@@ -11,6 +11,7 @@
 
 #include "base/env/file_handle.h"
 #include "formats/input/tabular/arrow/array_view.h"
+#include "formats/input/tabular/input_file.h"
 #include "formats/input/tabular/open_input.h"
 
 namespace braid::tabular::arrow {
@@ -36,8 +37,7 @@ class BatchReader {
 Result<std::unique_ptr<TableSource>> source_of(std::unique_ptr<BatchReader> reader,
                                                const Input& input);
 
-/// The input's file, or a temporary copy of its bytes if it has none.
-Result<env::FileHandle> seekable_file(env::Env& env, const Input& input);
+using tabular::seekable_file;
 
 /// `parse_error` for a file that is not valid in this format.
 Error invalid_file(std::string_view format, std::string_view cause);

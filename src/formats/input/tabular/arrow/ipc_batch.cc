@@ -135,6 +135,7 @@ Result<std::shared_ptr<const Batch>> read_batch(const EncodedBatch& encoded,
                                                 std::uint64_t memory_bytes) {
   if (encoded.header == nullptr) return invalid_batch();
   auto batch = std::make_shared<Batch>();
+  batch->owners.push_back(encoded.body.owner());
   batch->row_count = static_cast<std::uint64_t>(encoded.header->length());
   if (fields.empty() && batch->row_count > 0)
     return invalid_file("Arrow", "it has rows but no columns");

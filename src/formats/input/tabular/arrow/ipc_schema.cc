@@ -16,6 +16,7 @@ namespace wire = columnar::arrow::wire;
 namespace {
 
 constexpr int kDecimalScaleMax = 128;
+constexpr std::size_t kTypeNameBytesMax = 16;
 constexpr std::size_t kZoneBytesMax = 64;
 /// Fields can share their bytes in a flatbuffer, so its size does not limit theirs.
 constexpr std::size_t kSchemaBytesMax = 32U << 20U;
@@ -122,6 +123,10 @@ std::optional<Field> storage_type(const wire::Field& field) {
 void apply_annotation(std::string_view key, std::string_view value, Field& field) {
   const bool is_text = field.kind == Kind::kString;
   if (key == "braid.type" && is_text && value.starts_with("Json")) field.kind = Kind::kJson;
+  if (key == "braid.extended_json" && is_text) {
+    field.kind = Kind::kJson;
+    field.extended_type = value.substr(0, kTypeNameBytesMax);
+  }
   if (key != "ARROW:extension:name") return;
   if (value == "arrow.json" && is_text) field.kind = Kind::kJson;
   if (value == "arrow.bool8" && field.kind == Kind::kSigned && field.width == 1)

@@ -1,0 +1,27 @@
+// SPDX-License-Identifier: Apache-2.0
+// Expands the patterns and directories among the names of input files.
+// Layer: input.
+// Threads: any.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "base/env/file_system.h"
+#include "braid/result.h"
+
+namespace braid::load {
+
+struct InputPaths {
+  /// In the order in which they are loaded.
+  std::vector<std::string> files;
+  /// One line for each directory with entries that are left out.
+  std::vector<std::string> notes;
+};
+
+/// Any other name stays as it is, and so does "-". `not_found` if a pattern or a directory has no
+/// data files.
+Result<InputPaths> expand_input_paths(env::FileSystem& files,
+                                      const std::vector<std::string>& names);
+
+}  // namespace braid::load

@@ -1,0 +1,35 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "formats/input/tabular/arrow/plain_cells.h"
+
+#include <simdjson.h>
+
+namespace braid::tabular::arrow {
+
+PlainCells::PlainCells(const Field& field, const ArrayView& array, std::uint64_t begin,
+                       std::uint64_t end)
+    : is_wide_(field.width == 8), validity_(array.validity), items_(array.items) {
+  if (end > array.length || (!validity_.empty() && end > validity_.size() * 8)) return;
+  if (field.kind == Kind::kSigned || field.kind == Kind::kFloat) {
+    if (is_wide_ && end <= items_.size() / field.width) kind_ = field.kind;
+  } else if (field.kind == Kind::kString && field.layout == Layout::kOffsets) {
+    text_ = array.data[0];
+    if (end < items_.size() / field.width && check_strings(begin, end)) kind_ = field.kind;
+  }
+}
+
+bool PlainCells::check_strings(std::uint64_t begin, std::uint64_t end) {
+  const std::uint64_t first = offset_at(begin);
+  const std::uint64_t last = offset_at(end);
+  if (first >= last || last > text_.size()) return false;
+  for (std::uint64_t row = begin; row < end; ++row) {
+    const std::uint64_t from = offset_at(row);
+    const std::uint64_t to = offset_at(row + 1);
+    if (to < from || to > last) return false;
+    // Valid text is valid in parts unless one begins inside a character.
+    if (from < to && (static_cast<std::uint8_t>(text_[from]) & 0xC0U) == 0x80U) return false;
+    bytes_max_ = std::max(bytes_max_, to - from);
+  }
+  return simdjson::validate_utf8(text_.substr(first, last - first));
+}
+
+}  // namespace braid::tabular::arrow
