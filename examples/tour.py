@@ -1,58 +1,63 @@
 # SPDX-License-Identifier: Apache-2.0
-"""A tour of the Python package that checks its own results. It needs no other package."""
+"""Runs the Python part of the tour, checks its output and prints it. It needs only `braid`."""
 
+import contextlib
+import doctest
 import pathlib
+import shutil
 import tempfile
 
-import braid
+SESSION = '''\
+# Open or create a graph, and load the files. Braid finds the nodes, the edges and the keys.
+>>> import braid
+>>> graph = braid.connect("team.braid")
+>>> loaded = graph.load(["people.csv", "knows.csv"])
+>>> print(loaded.plan)
+people.csv: 3 nodes Person, key slug
+knows.csv: 2 edges Knows, from Person (from) to Person (to)
 
-SCHEMA = """
-node Person { name: String @key, age: I32?, bio: String?, interests: Vector(2)? }
-edge Knows: Person -> Person
-"""
-PEOPLE = [
-    {"name": "Ada", "age": 36, "bio": "Writes compilers", "interests": [1.0, 0.0]},
-    {"name": "Bob", "age": 41, "bio": "Tests databases", "interests": [0.0, 1.0]},
-    {"name": "Cy", "age": 29, "bio": "Draws maps", "interests": [0.6, 0.6]},
-]
-KNOWS = [{"from": "Ada", "to": "Bob"}, {"from": "Bob", "to": "Cy"}]
-SET_AGE = "MATCH (p:Person {name: $name}) SET p.age = $age"
+# Query it in Cypher. With pandas, .df() in place of .fetchall() gives a data frame.
+>>> graph.execute("""MATCH (:Person {slug: $slug})-[:Knows*]->(p)
+...                  RETURN p.name ORDER BY p.name""", {"slug": "ann"}).fetchall()
+[('Bob Ray',), ('Cat Orr',)]
+
+# Change Bob on a branch. Creating it copies no data, and main stays as it was.
+>>> draft = graph.create_branch("draft")
+>>> bob = "MATCH (p:Person {slug: 'bob'}) "
+>>> draft.execute(bob + "SET p.role = 'engineer'").receipt.nodes_updated
+1
+>>> graph.execute(bob + "RETURN p.role").scalar()
+'designer'
+
+# Review the branch.
+>>> for change in graph.diff("main", "draft"):
+...     print(change.after["name"], change.before["role"], "->", change.after["role"])
+Bob Ray designer -> engineer
+
+# Meanwhile, main changes another property. The merge keeps both changes.
+>>> graph.execute(bob + "SET p.name = 'Bob Lee'").receipt.nodes_updated
+1
+>>> graph.merge("draft").outcome
+'merged'
+>>> graph.execute(bob + "RETURN p.name, p.role").fetchall()
+[('Bob Lee', 'engineer')]
+
+# Earlier commits stay readable.
+>>> graph.at(loaded.commit).execute(bob + "RETURN p.name, p.role").fetchall()
+[('Bob Ray', 'designer')]
+>>> graph.close()
+'''
 
 
-def show(step: str, actual: object, expected: object) -> None:
-    print(f"{step}: {actual}")
-    if actual != expected:
-        raise SystemExit(f"expected {expected}")
-
-
-def tour(graph: braid.Graph) -> None:
-    loaded = graph.load({"Person": PEOPLE, "Knows": KNOWS})
-    show("Nodes and edges loaded", (loaded.nodes_inserted, loaded.edges_inserted), (3, 2))
-
-    reached = graph.query("MATCH (:Person {name: $name})-[:Knows*]->(p) "
-                          "RETURN p.name AS name ORDER BY name", {"name": "Ada"})
-    show("Ada reaches", [row.name for row in reached], ["Bob", "Cy"])
-
-    draft = graph.create_branch("draft")
-    draft.mutate(SET_AGE, {"name": "Bob", "age": 42})
-    show("The branch changed", [(row.id, row.changed) for row in draft.diff("main")],
-         [("Bob", ["age"])])
-
-    graph.mutate(SET_AGE, {"name": "Bob", "age": 40})
-    merged = graph.merge(draft, resolve=lambda conflict: max(conflict.ours, conflict.theirs))
-    show("Conflicts resolved", len(merged.conflicts), 1)
-    age = "MATCH (p:Person {name: 'Bob'}) RETURN p.age"
-    show("Bob's age", graph.query(age).scalar(), 42)
-    show("Before the merge", graph.at("HEAD~1").query(age).scalar(), 40)
-
-    hits = graph.search("Person", "compiler", text_property="bio")
-    show("Text search", [hit.node["name"] for hit in hits], ["Ada"])
-    hits = graph.search("Person", vector=[0.1, 0.9], vector_property="interests", limit=2)
-    show("Vector search", [hit.node["name"] for hit in hits], ["Bob", "Cy"])
+def main() -> None:
+    session = doctest.DocTestParser().get_doctest(SESSION, {}, "the tour", None, None)
+    with tempfile.TemporaryDirectory() as folder:
+        shutil.copytree(pathlib.Path(__file__).parent / "team", folder, dirs_exist_ok=True)
+        with contextlib.chdir(folder):
+            if doctest.DocTestRunner(optionflags=doctest.FAIL_FAST).run(session).failed:
+                raise SystemExit(1)
+    print(SESSION, end="")
 
 
 if __name__ == "__main__":
-    with (tempfile.TemporaryDirectory() as folder,
-          braid.init(pathlib.Path(folder, "team.braid"), SCHEMA) as team):
-        tour(team)
-    print("The tour is complete.")
+    main()

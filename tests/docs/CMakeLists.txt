@@ -14,10 +14,10 @@ function(braid_docs_test name)
   set_tests_properties(docs.${name} PROPERTIES LABELS "process;docs" TIMEOUT 900 ENVIRONMENT "${environment}")
 endfunction()
 
-braid_docs_test(shell Shell Tutorial LanguagePages)
 braid_docs_test(cpp Cpp)
 if(TARGET braid_python)
   # Naming the launcher makes tools/test build the module.
   list(APPEND environment BRAID_PYTHON=${CMAKE_RUNTIME_OUTPUT_DIRECTORY}/braid_python)
-  braid_docs_test(python Python)
+  braid_docs_test(python Python Recipes.test_python_calls)
 endif()
+braid_docs_test(shell Shell Tutorial LanguagePages Recipes.test_commands)

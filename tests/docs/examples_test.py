@@ -19,11 +19,14 @@ import tempfile
 import unittest
 
 import data_tools
+import recipe_data
 
 SOURCE = pathlib.Path(os.environ["BRAID_SOURCE_DIR"])
 PAGES = SOURCE / "docs/languages"
 BRAID = os.environ["BRAID_BINARY"]
 README = SOURCE / "README.md"
+TOUR = SOURCE / "docs/user/start/tutorial.md"
+RECIPES = SOURCE / "docs/user/data/recipes.md"
 MANUAL = [README, *sorted((SOURCE / "docs/user").rglob("*.md")), *sorted(PAGES.glob("*.md"))]
 NEED_DUCKDB = ("exporting.md", "kuzu.md", "sql.md")
 SEPARATOR = "=next-block="
@@ -64,8 +67,8 @@ class ExampleCase(unittest.TestCase):
     def prepare(self, page):
         """Makes a folder with the sample graph, and with the files of tests/docs/PAGE."""
         self.new_folder()
-        if page != README:
-            self.run_shell(examples(README, "sh")[:1])
+        if page != TOUR:
+            self.run_shell(examples(TOUR, "sh")[:1])
         if (files := SOURCE / "tests/docs" / page.stem).is_dir():
             shutil.copytree(files, self.folder, dirs_exist_ok=True)
 
@@ -98,11 +101,15 @@ class ExampleCase(unittest.TestCase):
         self.check_output(found, output)
         return output
 
+    def run_python(self, found):
+        script = f"print('{SEPARATOR}')\n".join(code for code, _ in found)
+        self.check_output(found, self.run_program([data_tools.PYTHON, "-uc", script]))
+
 
 class Shell(ExampleCase):
     def test_examples_of_each_page(self):
         for page in MANUAL:
-            if found := examples(page, "sh"):
+            if page != RECIPES and (found := examples(page, "sh")):
                 with self.subTest(page=page.name):
                     if page.name in NEED_DUCKDB and "BRAID_SQL_WORKER" not in os.environ:
                         self.skipTest("Braid was built without DuckDB")
@@ -123,11 +130,38 @@ class Python(ExampleCase):
         for page in MANUAL:
             # tests/clients/cli/job_stream_test.py runs the worker of jobs.md, which needs a job.
             # tests/server/bolt/manual_test.py runs neo4j.md, which needs a server.
-            if (found := examples(page, "python")) and page.name not in ("jobs.md", "neo4j.md"):
+            elsewhere = ("jobs.md", "neo4j.md", RECIPES.name)
+            if (found := examples(page, "python")) and page.name not in elsewhere:
                 with self.subTest(page=page.name):
                     self.prepare(page)
-                    script = f"print('{SEPARATOR}')\n".join(code for code, _ in found)
-                    self.check_output(found, self.run_program([data_tools.PYTHON, "-uc", script]))
+                    self.run_python(found)
+
+
+class Recipes(ExampleCase):
+    def setUp(self):
+        self.prepare(RECIPES)
+        recipe_data.write_binary_files(self.folder)
+
+    def check_graphs(self, graphs):
+        made = {path.parent.name for path in self.folder.glob("*/FORMAT")}
+        self.assertEqual(made - {"graph"}, set(graphs))
+        for name, (nodes, query, rows) in graphs.items():
+            with self.subTest(graph=name):
+                self.assertEqual(self.query(name, "MATCH (n) RETURN count(*)"), [(nodes,)])
+                self.assertCountEqual(self.query(name, query), rows)
+
+    def query(self, graph, text):
+        output = self.run_program([BRAID, "query", graph, "--format", "jsonl", "-e", text])
+        return [tuple(json.loads(line).values()) for line in output.splitlines()]
+
+    def test_commands(self):
+        self.run_shell(examples(RECIPES, "sh"))
+        self.check_graphs(recipe_data.FROM_FILES)
+
+    @data_tools.required
+    def test_python_calls(self):
+        self.run_python(examples(RECIPES, "python"))
+        self.check_graphs(recipe_data.FROM_FILES | recipe_data.FROM_OBJECTS)
 
 
 class Cpp(ExampleCase):
@@ -149,15 +183,20 @@ class Cpp(ExampleCase):
 class Tutorial(ExampleCase):
     def test_transcript_is_current(self):
         self.new_folder()
-        [(shown, _)] = examples(SOURCE / "docs/user/start/tutorial.md", "console")
+        [(shown, _)] = examples(TOUR, "console")
         printed = self.run_program([SOURCE / "tools/tour", "--installed"])
+        if "BRAID_PYTHON" in os.environ:
+            [(session, _)] = examples(TOUR, "pycon")
+            shown = f"{session}\n{shown}"
+        else:
+            printed = printed[printed.index(shown.splitlines()[0]):]
         varying = re.compile(r"[0-9A-Z]{26}|[0-9a-f]{32,}|\d{4}-\d\d-\d\d[T ]\d[\d:.]+")
         self.assertEqual(varying.sub("*", shown).strip(), varying.sub("*", printed).strip(),
                          "run tools/tour --write-tutorial")
 
     def test_question_about_the_packages_of_this_machine(self):
         self.new_folder()
-        answer = self.run_shell(examples(SOURCE / "docs/user/start/tutorial.md", "sh")[:1])
+        answer = self.run_shell(examples(TOUR, "sh")[1:2])
         rows = [json.loads(line) for line in
                 (self.folder / "packages/data.jsonl").read_text().splitlines()]
         names = {line.split("|")[0].strip() for line in answer.splitlines() if " | " in line}
