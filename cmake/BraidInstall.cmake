@@ -6,6 +6,15 @@ endif()
 include(GNUInstallDirs)
 include(CMakePackageConfigHelpers)
 
+# Each library has code in its headers, which is compiled into Braid. NOTICE covers Boost.
+set(compiled_packages ${braid_required_packages} pybind11-dev)
+if(TARGET braid-ros2)
+  list(APPEND compiled_packages cyclonedds-dev)
+endif()
+list(FILTER compiled_packages INCLUDE REGEX "-dev$")
+list(REMOVE_ITEM compiled_packages libboost-dev libgmock-dev nlohmann-json3-dev)
+list(JOIN compiled_packages " " compiled_packages)
+
 # braid_install_runtime(BIN LIB DOC [OPTION…]): installs the program, what it loads or starts, and
 # the licences in these directories. The options go to install().
 function(braid_install_runtime bin lib doc)
@@ -21,14 +30,23 @@ function(braid_install_runtime bin lib doc)
   if(TARGET braid-sql)
     install(TARGETS braid-sql RUNTIME DESTINATION ${bin} ${ARGN})
   endif()
-  # These libraries are compiled in from their headers.
-  foreach(package IN ITEMS libcli11 libflatbuffers libhnswlib libmsgpack-cxx pybind11)
-    install(FILES /usr/share/doc/${package}-dev/copyright DESTINATION ${doc}
-      RENAME LICENSE.${package} OPTIONAL ${ARGN})
-  endforeach()
+  install(DIRECTORY licenses/ DESTINATION ${doc}/common-licenses ${ARGN})
+  install(FILES LICENSE DESTINATION ${doc}/common-licenses RENAME Apache-2.0 ${ARGN})
+  # Debian's copyright file for ICU leaves out the dictionaries.
+  install(FILES ${icu_PREFIX}/share/icu/${icu_VERSION}/LICENSE DESTINATION ${doc}
+    RENAME LICENSE.icu OPTIONAL ${ARGN})
+  # Other systems lack these files. tools/check_package refuses a package without them.
+  install(CODE "include(\"${PROJECT_SOURCE_DIR}/cmake/bundle_libraries.cmake\")
+    set(braid_doc \"\${CMAKE_INSTALL_PREFIX}/\")
+    cmake_path(APPEND braid_doc \"${doc}\")
+    foreach(package IN ITEMS ${compiled_packages})
+      if(EXISTS /usr/share/doc/\${package}/copyright)
+        braid_copy_license(\${package} \${braid_doc})
+      endif()
+    endforeach()" ${ARGN})
   if(BRAID_BUNDLE)
-    install(CODE "include(\"${PROJECT_SOURCE_DIR}/cmake/bundle_libraries.cmake\")
-      braid_bundle(\"$<TARGET_FILE:braid>\" \"${lib}/braid\" \"${doc}\" \"${BRAID_PATCHELF}\")" ${ARGN})
+    install(CODE "braid_bundle(\"$<TARGET_FILE:braid>\" \"${lib}/braid\" \"${doc}\"
+      \"${BRAID_PATCHELF}\")" ${ARGN})
   endif()
 endfunction()
 

@@ -24,6 +24,6 @@ set(CPACK_DEBIAN_PACKAGE_RECOMMENDS python3)  # for braid-verify-proof
 string(JOIN ", " CPACK_DEBIAN_PACKAGE_SUGGESTS pkg-config libbz2-dev libcctz-dev libexpat1-dev
   libfmt-dev libicu-dev libisal-dev liblz4-dev liblzma-dev libre2-dev libroaring-dev librocksdb-dev
   libserd-dev libsimdjson-dev libssl-dev libstemmer-dev libutf8proc-dev libxxhash-dev libzstd-dev
-  zlib1g-dev)
+  libsqlite3-dev libzip-dev zlib1g-dev)
 set(CPACK_DEBIAN_PACKAGE_CONTROL_STRICT_PERMISSION ON)
 include(CPack)

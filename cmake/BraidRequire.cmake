@@ -1,8 +1,10 @@
 # SPDX-License-Identifier: Apache-2.0
 # Finds build dependencies, and reports the Debian packages of all missing ones in one message.
 set(braid_missing_packages "")
+set(braid_required_packages "")
 
 macro(braid_require variable debian_package)
+  list(APPEND braid_required_packages ${debian_package})
   if(NOT ${variable})
     list(APPEND braid_missing_packages ${debian_package})
   endif()

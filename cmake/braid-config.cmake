@@ -44,6 +44,8 @@ pkg_check_modules(braid_utf8proc REQUIRED IMPORTED_TARGET libutf8proc)
 find_library(braid_CCTZ_LIBRARY cctz REQUIRED)
 find_library(braid_STEMMER_LIBRARY stemmer REQUIRED)
 find_library(braid_EXPAT_LIBRARY expat REQUIRED)
+find_library(braid_SQLITE_LIBRARY sqlite3 REQUIRED)
+find_library(braid_ZIP_LIBRARY zip REQUIRED)
 find_library(braid_SERD_LIBRARY serd-0 REQUIRED)
 find_library(braid_ISAL_LIBRARY isal REQUIRED)
 find_library(braid_ROARING_LIBRARY roaring REQUIRED)
@@ -57,5 +59,5 @@ if(NOT TARGET braid::braid)
     INTERFACE_INCLUDE_DIRECTORIES ${braid_INCLUDE_DIR}
     INTERFACE_COMPILE_FEATURES cxx_std_20
     INTERFACE_LINK_LIBRARIES
-      "fmt::fmt;OpenSSL::Crypto;PkgConfig::braid_xxhash;PkgConfig::braid_re2;PkgConfig::braid_simdjson;PkgConfig::braid_lz4;PkgConfig::braid_zstd;PkgConfig::braid_zlib;PkgConfig::braid_lzma;${braid_BZ2_LIBRARY};PkgConfig::braid_utf8proc;PkgConfig::braid_icu;${braid_STEMMER_LIBRARY};${braid_SERD_LIBRARY};${braid_EXPAT_LIBRARY};${braid_CCTZ_LIBRARY};${braid_ROARING_LIBRARY};${braid_ISAL_LIBRARY};${braid_ROCKSDB_LIBRARY};Threads::Threads")
+      "fmt::fmt;OpenSSL::Crypto;PkgConfig::braid_xxhash;PkgConfig::braid_re2;PkgConfig::braid_simdjson;PkgConfig::braid_lz4;PkgConfig::braid_zstd;PkgConfig::braid_zlib;PkgConfig::braid_lzma;${braid_BZ2_LIBRARY};PkgConfig::braid_utf8proc;PkgConfig::braid_icu;${braid_STEMMER_LIBRARY};${braid_SERD_LIBRARY};${braid_EXPAT_LIBRARY};${braid_SQLITE_LIBRARY};${braid_ZIP_LIBRARY};${braid_CCTZ_LIBRARY};${braid_ROARING_LIBRARY};${braid_ISAL_LIBRARY};${braid_ROCKSDB_LIBRARY};Threads::Threads")
 endif()

@@ -15,6 +15,17 @@ set_tests_properties(install.consumer PROPERTIES LABELS install TIMEOUT 900 RESO
 add_test(NAME install.configure COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/configure_test.py)
 set_tests_properties(install.configure PROPERTIES LABELS install TIMEOUT 900)
 
+add_test(NAME install.deploy
+  COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/deploy_test.py $<TARGET_FILE:braid>)
+set_tests_properties(install.deploy PROPERTIES LABELS install TIMEOUT 300)
+
+if(TARGET braid-sql AND EXISTS ${cedar_library} AND EXISTS ${PROJECT_SOURCE_DIR}/studio/node_modules)
+  add_test(NAME install.licenses COMMAND Python3::Interpreter
+    ${CMAKE_CURRENT_SOURCE_DIR}/licenses_test.py ${PROJECT_BINARY_DIR} $<TARGET_FILE:braid>)
+  set_tests_properties(install.licenses PROPERTIES LABELS "install;slow" TIMEOUT 900
+    RESOURCE_LOCK build_tree SKIP_RETURN_CODE 77)
+endif()
+
 if(TARGET braid-sql AND CMAKE_INSTALL_LIBDIR STREQUAL lib)
   add_test(NAME install.packaging COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/check_packaging.sh ${PROJECT_BINARY_DIR})
   set_tests_properties(install.packaging PROPERTIES LABELS "install;slow;long" TIMEOUT 900

@@ -21,6 +21,7 @@ done
 dpkg-deb --extract ./*.deb .
 ls usr/bin/braid-sql usr/lib/braid/lib{duckdb,braid_cedar}.so usr/share/man/man1/braid.1.gz \
   usr/share/doc/braid/{copyright,LICENSE.duckdb,LICENSE.studio} >/dev/null
+"$here/../../tools/check_package" usr
 grep -q '^ExecStart=/usr/bin/braid ' usr/share/doc/braid/examples/braid.service
 PATH=$scratch/usr/bin:$PATH "$here/check_program"
 

@@ -120,7 +120,14 @@ class Scripts(Tree):
         self.assertTrue(self.is_clean("tools/a", '#!/bin/sh\necho "$1"\n'))
         self.assertFalse(self.is_clean("tools/a", "#!/bin/sh\necho $1\n"))
 
-    @unittest.skipUnless(scripts.find_ruff(), "ruff is not installed")
+    @unittest.skipUnless(scripts.find_linter("actionlint"), "actionlint is not installed")
+    def test_actionlint_refuses_a_workflow_that_needs_an_unknown_job(self) -> None:
+        name = ".github/workflows/release.yml"
+        text = (ROOT / name).read_text()
+        self.assertTrue(self.is_clean(name, text))
+        self.assertFalse(self.is_clean(name, text.replace("needs: build", "needs: absent")))
+
+    @unittest.skipUnless(scripts.find_linter("ruff"), "ruff is not installed")
     def test_ruff_reads_a_test_without_a_suffix(self) -> None:
         self.assertFalse(self.is_clean("tests/a", "#!/usr/bin/env python3\nimport os\n"))
 

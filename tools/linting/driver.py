@@ -12,6 +12,7 @@ from linting.sources import Language
 
 LINTERS: dict[str, Callable[[Path, list[str]], bool]] = {
     "shellcheck": scripts.shellcheck,
+    "actionlint": scripts.actionlint,
     "eslint": scripts.eslint,
     "ruff": scripts.ruff,
     "mypy": scripts.mypy,
@@ -29,6 +30,8 @@ def linters_of(root: Path, name: str) -> list[str]:
             return ["eslint"]
         case Language.SHELL:
             return ["shellcheck"]
+        case Language.WORKFLOW:
+            return ["actionlint"]
     return []
 
 

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Runs ruff, mypy, eslint and shellcheck. Each function returns whether the files are clean."""
+"""Runs the linters other than clang-tidy. Each function returns whether the files are clean."""
 
 import shutil
 import subprocess
@@ -12,17 +12,25 @@ def passes(root: Path, *command: str) -> bool:
     return subprocess.run(command, cwd=root, check=False).returncode == 0
 
 
-def find_ruff() -> str | None:
-    """The ruff that tools/setup installed, or else the one on the PATH."""
-    return shutil.which("ruff", path=user_cache() / "braid-tools/bin") or shutil.which("ruff")
+def find_linter(name: str) -> str | None:
+    """The program that tools/setup installed, or else the one on the PATH."""
+    return shutil.which(name, path=user_cache() / "braid-tools/bin") or shutil.which(name)
+
+
+def passes_if_installed(root: Path, name: str, *arguments: str) -> bool:
+    program = find_linter(name)
+    if program is None:
+        print(f"lint: {name} SKIPPED: it is not installed (tools/setup needs micromamba for it)")
+        return True
+    return passes(root, program, *arguments)
 
 
 def ruff(root: Path, names: list[str]) -> bool:
-    program = find_ruff()
-    if program is None:
-        print("lint: ruff SKIPPED: it is not installed (tools/setup needs micromamba for it)")
-        return True
-    return passes(root, program, "check", "--quiet", "--no-cache", *names)
+    return passes_if_installed(root, "ruff", "check", "--quiet", "--no-cache", *names)
+
+
+def actionlint(root: Path, names: list[str]) -> bool:
+    return passes_if_installed(root, "actionlint", *names)
 
 
 def mypy(root: Path, names: list[str]) -> bool:

@@ -15,6 +15,7 @@ class Language(enum.Enum):
     JAVASCRIPT = enum.auto()
     PYTHON = enum.auto()
     SHELL = enum.auto()
+    WORKFLOW = enum.auto()
 
 
 SUFFIXES = {
@@ -36,6 +37,8 @@ def language_of(path: Path) -> Language | None:
     """By suffix, or else by the interpreter that the first line names."""
     if path.suffix in SUFFIXES:
         return SUFFIXES[path.suffix]
+    if path.match(".github/workflows/*.y*ml"):
+        return Language.WORKFLOW
     with path.open("rb") as file:
         first_line = file.readline(200)
     if re.match(rb"#!.*\bpython", first_line):
