@@ -92,6 +92,16 @@ class Sqlite(TableSetCase):
         self.assertEqual(self.warnings_of("a.gz --table people --mode merge"), [("sqlite_wal", "")])
         self.assertEqual(self.values("age"), {"Ann": 31, "Zoë😀": 31})
 
+    def test_writer_is_noticed(self):
+        """The warnings of the first table fill the pipe, which holds the load."""
+        columns = ", ".join(f"'1.5' c{i}" for i in range(1000))
+        database = self.write(f"CREATE TABLE a AS SELECT {columns}; CREATE TABLE b AS SELECT 1 x")
+        load = self.spawn(f"load --data {self.folder}/a.db")
+        load.stdout.readline()
+        database.execute("UPDATE b SET x = 2")
+        self.assertIn("changed while it was read", load.stdout.read()[-500:])
+        self.assertEqual((load.wait(), self.export()), (1, []))
+
     def test_only_a_hot_journal_is_refused(self):
         database = self.write("PRAGMA journal_mode = PERSIST; PRAGMA cache_size = 1;" + SOCIAL
                               + "BEGIN; UPDATE people SET age = zeroblob(500000)")

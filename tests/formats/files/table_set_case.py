@@ -21,14 +21,19 @@ class TableSetCase(GraphCase):
         self.messages = done.stderr.decode()
         return sorted((each["kind"], each.get("column") or "") for each in lines_of(done.stderr))
 
-    def stored(self, columns, options=""):
+    def stored(self, columns, function=""):
         """These properties of all nodes, sorted by the first."""
-        items = [f"n.`{name}`" for name in columns.split(",")]
-        return self.query(f"MATCH (n) RETURN {', '.join(items)} ORDER BY {items[0]}", options)
+        items = [f"{function}(n.`{name}`)" for name in columns.split(",")]
+        first = columns.split(",")[0]
+        return self.query(f"MATCH (n) RETURN {', '.join(items)} ORDER BY n.{first}")
 
     def assert_stored(self, columns, expected):
-        """Tells 1 from 1.0 and True."""
-        self.assertEqual(repr(self.stored(columns)), repr(expected))
+        """Also compares the text of the values, because 1 == 1.0 == True."""
+        self.assertEqual(self.stored(columns), expected)
+        texts = {"True": "true", "False": "false"}
+        self.assertEqual(self.stored(columns, "toString"), [
+            tuple(None if v is None else texts.get(str(v), str(v)) for v in row)
+            for row in expected])
 
     def assert_refused(self, code, words, cause):
         self.assertIn(cause, str(self.refused(code, f"load --data {words}")))

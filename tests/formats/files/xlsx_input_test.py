@@ -83,6 +83,17 @@ class Xlsx(TableSetCase):
         self.assertEqual(self.warnings_of("a.xlsx"), [("missing_values", "flag")])
         self.assert_stored("k,x,code,flag", [(1, 2.0, "00501", True), (2000, 0.25, "A-1234", None)])
 
+    def test_doubtful_text_is_pointed_out(self):
+        self.write(["k", "price", "day"], ["A", "9.50", "31/01/2024"], ["Total", "100.00"])
+        self.assertEqual(self.warnings_of("a.xlsx --dry-run"), [
+            ("stored_as_text", "day"), ("stored_as_text", "price"), ("total_row", "")])
+        self.braid("load --data a.xlsx --rename price=price:double --rename day=day:date")
+        self.assert_stored("price,day", [(9.5, "2024-01-31"), (100.0, None)])
+        self.write(["a", "b"])
+        self.assertEqual(self.warnings_of("a.xlsx"), [("header", "")])
+        self.write(["a", "b"], ["c", "d"], ["a", "b"])
+        self.assertEqual(self.warnings_of("a.xlsx --header"), [("repeated_header", "")])
+
     def test_dates(self):
         for cell, is_1904, expected in [
             (styled(45351, 14), 0, "date('2024-02-29')"),
@@ -138,7 +149,7 @@ class Xlsx(TableSetCase):
     def test_late_cell_beside_the_table_is_not_lost(self):
         self.write(["name", "age"], *([f"p{i}", i] for i in range(200)), ["z", 1, None, "note"])
         self.create(rows=())
-        self.assertIn(b"column", self.start("load --data a.xlsx").stderr)
+        self.assertIn(b"column", self.start("load --data a.xlsx --type Person").stderr)
 
     def test_damage_and_bombs_are_refused(self):
         path = self.folder / "a.xlsx"

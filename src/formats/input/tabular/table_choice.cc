@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "formats/input/ascii.h"
+#include "formats/input/tabular/mapping/names.h"
 #include "formats/input/tabular/value_rows.h"
 
 namespace braid::tabular {
@@ -27,11 +28,11 @@ std::string listed_tables(const TableSet& set) {
   return quoted_names(names);
 }
 
-const char* single_table_option(const InputOptions& options) {
+const char* single_table_option(const InputOptions& options, bool is_graph) {
   if (!options.type.empty()) return "--type";
   if (!options.from_column.empty()) return "--from-column";
   if (!options.to_column.empty()) return "--to-column";
-  if (!options.id_column.empty()) return "--id-column";
+  if (!options.id_column.empty() && !is_graph) return "--id-column";
   if (!options.csv.columns.empty()) return "--columns";
   return options.foreign_key ? "--foreign-key" : nullptr;
 }
@@ -50,7 +51,8 @@ Result<std::vector<std::size_t>> choose_tables(const TableSet& set, const InputO
     if (options.table.empty() || load::ascii::is_same_word(tables[i].name, options.table))
       chosen.push_back(i);
   }
-  const char* const option = single_table_option(options);
+  const bool is_graph = tables.size() == 2 && is_graph_table(tables.front().source_name);
+  const char* const option = single_table_option(options, is_graph);
   if (chosen.size() == 1 || (options.table.empty() && option == nullptr)) return chosen;
   const std::string problem = options.table.empty()
                                   ? std::string(option) + " applies to one table"

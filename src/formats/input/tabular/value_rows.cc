@@ -9,8 +9,10 @@
 #include "base/value/value_text.h"
 #include "formats/input/ascii.h"
 #include "formats/input/tabular/mapping/cells.h"
+#include "formats/input/tabular/mapping/column_profile.h"
 #include "formats/input/tabular/mapping/names.h"
 #include "formats/input/tabular/written_number.h"
+#include "formats/input/written_time.h"
 
 namespace braid::tabular {
 namespace stored {
@@ -63,6 +65,20 @@ std::string kind_names(unsigned kinds) {
   return out;
 }
 
+bool spells_number(std::string_view text) {
+  for (const std::string_view sign : {"$", "€", "£", "%"}) {
+    if (text.starts_with(sign)) text.remove_prefix(sign.size());
+    if (text.ends_with(sign)) text.remove_suffix(sign.size());
+  }
+  text = load::ascii::trim(text);
+  return !text.empty() && looks_like_number(text);
+}
+
+bool spells_local_date(std::string_view text) {
+  return text.size() > 4 && text[4] != '-' && !load::ascii::is_digits(text) &&
+         load::split_time(text);
+}
+
 void fit_to_column(const Column& column, Value& value) {
   const unsigned own = kind_of(value, column.values);
   const ScalarKind wanted = column.type ? column.type->kind : ScalarKind::string;
@@ -111,7 +127,7 @@ class RowsChunk final : public Chunk {
     for (std::size_t i = 0; i < columns_.size(); ++i) {
       if (i > 0) out += ',';
       const std::string& name = columns_[i].name;
-      columnar::append_json_string(out, name.empty() ? fmt::format("column{}", i + 1) : name);
+      columnar::append_json_string(out, name.empty() ? fmt::format("column_{}", i + 1) : name);
       out += ':';
       columnar::append_json(out, rows_[index_ - 1].values[i], {.blob_prefix = true});
     }
@@ -169,6 +185,10 @@ void ValueTally::add(const Value& value, std::uint64_t line, const ValueOptions&
   const unsigned own = stored::kind_of(value, options);
   kinds_ |= own;
   if (own != stored::kText && own != stored::kMissingText) return;
+  if (own == stored::kText) {
+    spells_numbers_ = spells_numbers_ && stored::spells_number(*value.as<std::string>());
+    spells_dates_ = spells_dates_ && stored::spells_local_date(*value.as<std::string>());
+  }
   Example& first = own == stored::kText ? text_ : missing_;
   if (first.line == 0 || line < first.line) first = {excerpt_of(*value.as<std::string>()), line};
 }
@@ -187,11 +207,26 @@ std::optional<columnar::ScalarKind> ValueTally::kind() const {
   return (kinds_ & stored::kBlob) != 0 ? Kind::blob : Kind::string;
 }
 
+void ValueTally::warn_of_text(const std::string& column, load::Warnings& warnings) const {
+  if (text_.line == 0 || (!spells_numbers_ && !spells_dates_)) return;
+  warnings.add({.kind = "stored_as_text",
+                .message = fmt::format(
+                    "the file stores {0} such as \"{1}\" as text; they stay text unless the schema "
+                    "or an option such as --rename '{2}={2}:{3}' gives another type",
+                    spells_dates_ ? "dates" : "numbers", text_.text, excerpt_of(column),
+                    spells_dates_ ? "date" : "double"),
+                .line = text_.line,
+                .column = column});
+}
+
 Column ValueTally::column(std::string name, const ValueOptions& options,
                           load::Warnings& warnings) const {
   Column out{.name = std::move(name), .values = options};
   const auto found = kind();
-  if (!found) return out;
+  if (!found) {
+    warn_of_text(out.name, warnings);
+    return out;
+  }
   out.type = optional_type(*found);
   const bool is_blob = found == columnar::ScalarKind::blob;
   if (found == columnar::ScalarKind::string || (is_blob && kinds_ != stored::kBlob)) {

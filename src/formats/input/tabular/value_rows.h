@@ -41,7 +41,12 @@ class ValueTally {
     std::uint64_t line = 0;
   };
 
+  void warn_of_text(const std::string& column, load::Warnings& warnings) const;
+
   unsigned kinds_ = 0;
+  /// Whether all text spells numbers, or dates in a form other than ISO 8601.
+  bool spells_numbers_ = true;
+  bool spells_dates_ = true;
   /// The first text that means a missing value, and the first other text.
   Example missing_;
   Example text_;

@@ -88,7 +88,8 @@ bool begins_with_header(SheetRows rows, const CsvOptions& options, load::Warning
   const bool is_named = options.columns.empty() ||
                         match_key(options.columns[0]) == match_key(shown_text(row.cells[0]));
   const bool is_header = differs || (is_named && has_only_labels(row));
-  if (is_named && has_only_labels(row) && (differs || !recurs_below(rows))) return true;
+  if (is_named && has_only_labels(row) && rows.size() > 1 && (differs || !recurs_below(rows)))
+    return true;
   warnings.add({.kind = "header",
                 .message = fmt::format(
                     "the row that begins with '{}' was read as {}; pass --header or --no-header",

@@ -7,6 +7,7 @@
 
 #include <fmt/core.h>
 
+#include "formats/input/ascii.h"
 #include "formats/input/tabular/mapping/cells.h"
 #include "formats/input/tabular/value_rows.h"
 #include "formats/input/tabular/xlsx/sheet_header.h"
@@ -117,7 +118,17 @@ class DataRows {
   void check_row(const SheetRow& row) {
     if (row.is_hidden)
       warn("hidden_rows", row.number, "", "hidden and filtered rows were loaded like the others");
-    if (previous_row_ != 0 && row.sums > 0 && row.formulas > previous_formulas_) {
+    const auto is_name = [](const SheetCell& cell, const Slot& slot) {
+      return shown_text(cell) == slot.name;
+    };
+    if (std::ranges::equal(row.cells, slots_, is_name))
+      warn("repeated_header", row.number, "",
+           "a row that repeats the header was loaded as data; delete it from the sheet");
+    const bool has_sum =
+        (row.sums > 0 && row.formulas > previous_formulas_) ||
+        load::ascii::is_one_of(shown_text(row.cells.front()),
+                               {"total", "total:", "totals", "subtotal", "grand total", "sum"});
+    if (previous_row_ != 0 && has_sum) {
       warn("total_row", row.number, "",
            "a row with a sum was loaded as data; if it holds totals, delete it from the sheet");
     } else if (previous_row_ != 0 && row.number > previous_row_ + 1) {
