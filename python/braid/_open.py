@@ -15,7 +15,14 @@ from ._inference import create_loaded
 from ._loading import schema_text
 from ._local import Local, check_existing, was_open_in_parent
 from ._remote import Remote
-from .errors import AlreadyExistsError, DeniedError, InvalidError, NotFoundError, OutcomeUnknownError, UnsupportedError
+from .errors import (
+    AlreadyExistsError,
+    DeniedError,
+    InvalidError,
+    NotFoundError,
+    OutcomeUnknownError,
+    UnsupportedError,
+)
 
 
 def _is_server(location: str) -> bool:

@@ -97,9 +97,9 @@ def _argument(flag: str, text: str, end: int, caller: str) -> tuple[str, int]:
     """The keyword for the flag that ends at `end`, and the end of its value."""
     if flag == "--no-header" and caller not in _operations():
         return "header=False", end
-    field = _fields(caller).get(flag)
-    if field is None:
+    if flag not in _fields(caller):
         return flag, end
+    field = _fields(caller)[flag]
     name = field.name + "_" * (field.name in ("from", "as", "with"))
     value = _VALUE.match(text, end)
     word = value and value["word"]

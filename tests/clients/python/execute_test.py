@@ -188,7 +188,7 @@ class ExecuteTest(LocalCase):
                                       ["Item", "0", "0", "300"]])
         self.assertCountEqual([row[:3] for row in changes[1:3]],
                               [["deleted", "Person", "Bob"], ["deleted", "Knows", "Ada → Bob"]])
-        self.assertEqual(changes[3][3], "age: 36 → 37")
+        self.assertEqual(changes[3][3].splitlines()[0], "age: 36 → 37")
         self.assertEqual(changes[-1], ["… and 290 more inserted"])
 
 
@@ -200,6 +200,14 @@ class HeldExecuteTest(Held, ExecuteTest):
     def test_a_script_in_a_transaction_is_one_commit(self):
         self.holder.stdin.close()  # a transaction waits for the holder to end
         super().test_a_script_in_a_transaction_is_one_commit()
+
+
+class LabelsTest(unittest.TestCase):
+    def test_html_of_a_diff_shows_a_removed_label(self):
+        with braid.connect() as graph:
+            graph.execute("CREATE (:A:B {n: 1}); MATCH (n) REMOVE n:B")
+            self.assertEqual(tables_of(graph.diff("HEAD~1"))[1][1][3],
+                             "@labels: ['A', 'B'] → ['A']\nn: 1")
 
 
 class BrokenExportTest(FolderCase):

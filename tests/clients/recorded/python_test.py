@@ -17,7 +17,8 @@ from expressions import evaluate
 from places import RECORDS, data_tools
 from recorded_case import Place, RecordedCase, Variant
 
-CONVERSIONS = {"Rows.to_arrow", "Rows.to_pandas", "Rows.to_polars", "Rows.to_networkx"}
+CONVERSIONS = {"Rows.to_arrow", "Rows.to_pandas", "Rows.to_polars", "Rows.to_networkx",
+               "Rows.arrow", "Rows.df", "Rows.pl"}
 
 
 def public_members() -> Iterator[tuple[str, Any]]:
