@@ -92,6 +92,9 @@ class Values(TextCase):
                 self.assertIn(advice, printed)
                 self.assertIn(values[0], printed)
 
+    def test_codes_get_no_warning(self):
+        self.assertNotIn("warning", self.read("id,tel,zip,host\n1,(503) 555-0131,01234,10.0.0.1\n"))
+
     def test_numbers_in_other_spellings(self):
         self.read("id;v;w\n1;12.000;1,5\n2;\u22123;2,5\n3;\\N;0,5\n")
         self.assertEqual(repr(self.column()), "[12000, -3, None]")
@@ -124,6 +127,9 @@ class Headers(TextCase):
                 self.assertEqual(self.rows(), [row])
         self.read("a,1990,2020\nb,1985,2001\n", "--rename 1=id --rename 2=v --rename 3=w")
         self.assertEqual(self.column(), [1990, 1985])
+
+    def test_data_that_resembles_a_header_gets_a_warning(self):
+        self.assertIn("--no-header", self.read("Boise,ID,43.6\nReno,NV,39.5\n"))
 
     def test_merged_cells_above_the_header(self):
         self.assertIn("--skip-lines 1", self.read("Who,,What,\nid,a,v,w\n1,x,2,3\n"))

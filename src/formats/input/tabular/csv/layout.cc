@@ -358,6 +358,7 @@ class LayoutDetector {
   bool may_be_first_edge(const SampledRow& row) const {
     const bool may_be_triple = row.fields == 3 && load::ascii::is_blank(trial_.delimiter);
     if ((row.fields != 2 && !may_be_triple) || trial_.rows.back().values > 0) return false;
+    if (is_usual_column_name(row.text.substr(row.text.rfind(trial_.delimiter) + 1))) return false;
     const std::string first = comparable_name(row.text.substr(0, row.text.find(trial_.delimiter)));
     return !load::ascii::is_one_of(first, {"name", "key", "source", "start"}) &&
            !is_source_name(first);
@@ -370,7 +371,11 @@ class LayoutDetector {
     const SampledRow& row = trial_.rows[index];
     if (options_.has_header == true) return index;
     if (options_.columns.empty()) {
-      if (row.matches > 0) return index;
+      if (row.matches > 0) {
+        // Data can have a value such as ID, for Idaho.
+        if (row.values >= row.matches) warn_of_first_row(row, "a header");
+        return index;
+      }
       if (row.values > 0 && has_numbered_header(text_from(index), layout_.dialect)) {
         warn_of_first_row(row, "a header");
         return index;

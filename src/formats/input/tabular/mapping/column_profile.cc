@@ -300,7 +300,10 @@ void ColumnProfile::add(const Cell& cell, const HeaderField& field, const Column
   if (is_text && shown == (candidate::kFloat | candidate::kString) && field.declared.empty() &&
       column.values.decimal_mark == ',')
     shown |= candidate::kSigned;
-  if ((shown & candidate::kScalars) != 0) ++typed_values_;
+  // A telephone number has the digits of a date, and gives no cause for a warning.
+  const bool is_false_date = is_text && (shown & candidate::kDateTime) != 0 &&
+                             field.declared.empty() && !load::split_time(without_blanks(cell.text));
+  if ((shown & candidate::kScalars) != 0 && !is_false_date) ++typed_values_;
   if (is_text && shown == candidate::kString) add_text(without_blanks(cell.text), field, line);
   if (is_text && !is_integer && field.declared.empty() && (shown & candidate::kFloat) != 0) {
     check_spelling(cell.text, field, column, line);
