@@ -98,6 +98,8 @@ class Values(TextCase):
     def test_numbers_in_other_spellings(self):
         self.read("id;v;w\n1;12.000;1,5\n2;\u22123;2,5\n3;\\N;0,5\n")
         self.assertEqual(repr(self.column()), "[12000, -3, None]")
+        self.read("id,v\n1,1012.5\n2,1e3\n")
+        self.assertEqual(self.column(), [1012.5, 1000])
 
     def test_rounded_json_numbers_get_a_warning(self):
         for schema in ("schemaless", "node T { id: I64 @key  v: F64 }"):

@@ -239,6 +239,8 @@ bool looks_like_number(std::string_view text) {
     text.remove_prefix(1);
   }
   if (is_one_of(text, {"0", "inf", "Inf", "Infinity"})) return true;
+  // R's readr writes 1000 as 1e3.
+  if (text.size() == 3 && text[1] == 'e' && text[0] != '0' && plain_number(text, '.')) return true;
   // Without a decimal comma, groups that spaces separate are more likely a telephone number.
   const std::string_view allowed = text.find(',') == std::string_view::npos
                                        ? "0123456789.eE+-"
