@@ -238,7 +238,8 @@ Result<Receipt> Graph::load(std::vector<LoadSource> sources, const LoadOptions& 
 }
 
 Result<Receipt> engine::load_in_stages(Graph& graph, std::vector<LoadSource> sources,
-                                       const LoadOptions& options, const ProgressFunction& stages) {
+                                       const LoadOptions& options, const ProgressFunction& stages,
+                                       std::vector<LoadSource> requested) {
   for (LoadSource& source : sources) source = Permit(graph).interruptible(std::move(source));
   const bool forks = !options.from.empty();
   Graph bulk = engine::Handles::for_bulk_work(graph);
@@ -248,7 +249,7 @@ Result<Receipt> engine::load_in_stages(Graph& graph, std::vector<LoadSource> sou
        need::on_target(Action::kBranchCreate, options.from, options.branch, "load").only_if(forks),
        need::revision(options.from).only_if(forks)},
       options, [&](const auto& writer, const auto& own) {
-        return write::commit_load(writer, std::move(sources), own, stages);
+        return write::commit_load(writer, std::move(sources), own, stages, std::move(requested));
       });
 }
 

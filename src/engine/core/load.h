@@ -11,7 +11,9 @@
 namespace braid::engine {
 
 /// `stages` may be empty. It reports the work that follows LoadOptions::progress.
+/// `requested`: see write::commit_load().
 Result<Receipt> load_in_stages(Graph& graph, std::vector<LoadSource> sources,
-                               const LoadOptions& options, const ProgressFunction& stages);
+                               const LoadOptions& options, const ProgressFunction& stages,
+                               std::vector<LoadSource> requested = {});
 
 }  // namespace braid::engine

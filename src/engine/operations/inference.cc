@@ -19,24 +19,11 @@ namespace {
 
 using tabular::infer::StoredTypes;
 
-/// The branch as the load finds it. A retry needs the plan of its first attempt, so it gets the
-/// branch as that attempt found it. Absent: the branch had no commit.
-Result<std::optional<Snapshot>> snapshot_before(const Graph& graph, Snapshot head,
-                                                const LoadOptions& load) {
-  if (load.key.empty()) return std::optional(std::move(head));
-  BRAID_ASSIGN(const std::optional<KeyUse> use, graph.find_key(load.key, load.actor));
-  if (!use) return std::optional(std::move(head));
-  for (std::uint64_t limit = 16;; limit *= 8) {
-    BRAID_ASSIGN(const std::vector<CommitInfo> commits, graph.log(load.branch, limit));
-    for (const CommitInfo& commit : commits) {
-      if (commit.position >= use->position) continue;
-      ReadAt at;
-      at.commit = commit.id;
-      BRAID_ASSIGN(Snapshot earlier, graph.read(at));
-      return std::optional(std::move(earlier));
-    }
-    if (commits.size() < limit) return std::optional<Snapshot>();
-  }
+/// A retry needs no plan, and its branch may be gone.
+bool is_answered(const Call& call, const Graph& graph, const LoadOptions& load) {
+  if (load.key.empty() || call.host().staging()) return false;
+  const Result<std::optional<KeyUse>> use = graph.find_key(load.key, load.actor);
+  return use && use->has_value() && !(*use)->operation;
 }
 
 Result<StoredTypes> stored_types(const Call& call, Graph& graph, const Snapshot& head,
@@ -53,11 +40,9 @@ Result<StoredTypes> stored_types(const Call& call, Graph& graph, const Snapshot&
     add(nodes.rows);
     return stored;
   }
-  BRAID_ASSIGN(const std::optional<Snapshot> snapshot, snapshot_before(graph, head, load));
-  if (!snapshot) return stored;
   const QueryOptions options{
       .name = {}, .language = Language::kCypher, .cancellation = call.arguments().cancellation};
-  BRAID_ASSIGN(QueryCursor cursor, snapshot->stream(kQuery, {}, options));
+  BRAID_ASSIGN(QueryCursor cursor, head.stream(kQuery, {}, options));
   for (;;) {
     BRAID_ASSIGN(const auto rows, cursor.next());
     if (rows.empty()) return stored;
@@ -135,6 +120,12 @@ Result<Inference> Inference::of_files(Call& call, const std::vector<InputFile>& 
 
 Result<Inference> Inference::for_graph(Call& call, const std::vector<InputFile>& files,
                                        Graph& graph, const LoadOptions& load) {
+  if (is_answered(call, graph, load)) {
+    Inference retry;
+    retry.paths_ = paths_of(files);
+    BRAID_ASSIGN(retry.open_, tabular::infer::rereadable(sources_of(call, files)));
+    return retry;
+  }
   Result<Snapshot> head = graph.read(load.branch);
   if (!head && head.error().code() == ErrorCode::not_found && !load.from.empty()) {
     ReadAt start;
@@ -156,11 +147,26 @@ Result<Inference> Inference::for_graph(Call& call, const std::vector<InputFile>&
 }
 
 void Inference::report(const Call& call) const {
-  if (!wants_json(call.arguments())) {
-    for (const LoadStep& step : proposal_.plan)
-      call.notify({.text = printable(step.summary) + '\n'});
+  const std::vector<LoadWarning>& warnings = proposal_.warnings;
+  if (wants_json(call.arguments())) {
+    for (const LoadWarning& warning : warnings) warn_of_input(call, warning);
+    return;
   }
-  for (const LoadWarning& warning : proposal_.warnings) warn_of_input(call, warning);
+  for (const LoadStep& step : proposal_.plan) call.notify({.text = printable(step.summary) + '\n'});
+  // Files that get the same warning share its line.
+  std::vector<LoadWarning> joined;
+  for (const LoadWarning& warning : warnings) {
+    const auto same = std::ranges::find_if(joined, [&](const LoadWarning& other) {
+      return other.message == warning.message && other.column == warning.column &&
+             other.line == warning.line;
+    });
+    if (same != joined.end()) {
+      same->file += ", " + warning.file;
+    } else {
+      joined.push_back(warning);
+    }
+  }
+  for (const LoadWarning& warning : joined) warn_of_input(call, warning);
 }
 
 void Inference::add_plan(const Call& call, Value::Object& result) const {
@@ -187,8 +193,7 @@ Result<Receipt> Inference::load(Call& call, Graph& graph, LoadOptions options) c
   for (const LoadStep& step : proposal_.plan) paths.push_back(paths_[step.source]);
   BRAID_ASSIGN(const std::unique_ptr<Rejects> rejects, open_rejects(call, paths, options));
   std::vector<LoadSource> requested;
-  for (std::size_t i = 0; call.host().staging() && i < paths_.size(); ++i)
-    requested.push_back(open_(i));
+  for (std::size_t i = 0; i < paths_.size(); ++i) requested.push_back(open_(i));
   BRAID_ASSIGN(Receipt receipt,
                load_and_report(call, graph, planned_sources(proposal_, open_), std::move(options),
                                proposal_.warnings, std::move(requested)));

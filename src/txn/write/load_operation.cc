@@ -431,17 +431,28 @@ Status check_fits_transaction(const LoadRows& rows, const LoadOptions& options,
       .with("remedy", "load outside the transaction, or on a branch that you then merge");
 }
 
+base::Digest planned_digest(const LoadRequest& request) {
+  return base::sha256({"planned load\n", base::as_view(request.digest(/*with_file_names=*/true))});
+}
+
 // A retry is answered before anything is parsed; nothing: the key is unused.
 Result<std::optional<Receipt>> answered(const Gateway& gateway, const commit::MutationBatch& batch,
                                         std::vector<LoadSource>& sources,
+                                        std::vector<LoadSource>& requested,
                                         const LoadOptions& options, ProgressTeller& progress) {
+  if (options.key.empty()) return std::optional<Receipt>();
   BRAID_ASSIGN(const auto root, gateway.root_for_key(batch));
   BRAID_ASSIGN(const auto used, root->view().get(commit::idempotency_state_key(batch.batch_id)));
+  const bool is_planned = !requested.empty();
+  if (!used && is_planned && sources.empty())
+    return Error(ErrorCode::unavailable,
+                 "the idempotency key has just expired; nothing was loaded");
   if (!used) return std::optional<Receipt>();
-  BRAID_ASSIGN(const LoadRequest request, unparsed_request(sources, options, progress));
+  BRAID_ASSIGN(const LoadRequest request,
+               unparsed_request(is_planned ? requested : sources, options, progress));
   const auto find = [&](bool with_file_names) {
     commit::MutationBatch retry = batch;
-    retry.request_digest = request.digest(with_file_names);
+    retry.request_digest = is_planned ? planned_digest(request) : request.digest(with_file_names);
     // On the same root: the graph may have been closed while the texts were read.
     return commit::find_outcome(*root, gateway.writer().store().log, retry);
   };
@@ -457,12 +468,13 @@ Result<std::optional<Receipt>> answered(const Gateway& gateway, const commit::Mu
 }  // namespace
 
 Result<Receipt> commit_load(const Writer& writer, std::vector<LoadSource> sources,
-                            const LoadOptions& options, const ProgressFunction& stages) {
+                            const LoadOptions& options, const ProgressFunction& stages,
+                            std::vector<LoadSource> requested) {
   const std::uint64_t allowed = allowed_memory_bytes(options);
   if (allowed < options.memory_bytes) {
     LoadOptions limited = options;
     limited.memory_bytes = allowed;
-    return commit_load(writer, std::move(sources), limited, stages);
+    return commit_load(writer, std::move(sources), limited, stages, std::move(requested));
   }
   BRAID_ASSIGN(const Gateway gateway, writer.enter(Method::load, options));
   std::optional<Gateway> forking;
@@ -478,10 +490,8 @@ Result<Receipt> commit_load(const Writer& writer, std::vector<LoadSource> source
   manifest::Branch branch = history::branch_or_name(*root, options.branch);
   if (!options.from.empty()) branch.incarnation = {};  // the branch is meant by its name
   BRAID_ASSIGN(commit::MutationBatch batch, gateway.make_batch(Method::load, branch, options));
-  if (!options.key.empty()) {
-    BRAID_ASSIGN(auto receipt, answered(gateway, batch, sources, options, progress));
-    if (receipt) return *std::move(receipt);
-  }
+  BRAID_ASSIGN(auto receipt, answered(gateway, batch, sources, requested, options, progress));
+  if (receipt) return *std::move(receipt);
   // Not before the key is known to be unused: a retry may come when all of it is gone.
   BRAID_ASSIGN(branch, target_of(writer, *root, options));
   batch.scope.branch = branch.incarnation;
@@ -489,12 +499,10 @@ Result<Receipt> commit_load(const Writer& writer, std::vector<LoadSource> source
   if (!options.dry_run)
     BRAID_TRY(writer.store().names.remember(batch.context.principal, options.actor));
 
-  const std::shared_ptr<const schema::Catalog> catalog =
-      root->catalogs->at(branch.catalog)->catalog;
+  const auto catalog = root->catalogs->at(branch.catalog)->catalog;
   const env::Crew crew(writer.env().workers, options.threads);
-  const std::uint64_t rows_bytes = writer.options().load.rows_bytes != 0
-                                       ? writer.options().load.rows_bytes
-                                       : share_of(options, kRowsShare);
+  const std::uint64_t forced_bytes = writer.options().load.rows_bytes;
+  const std::uint64_t rows_bytes = forced_bytes != 0 ? forced_bytes : share_of(options, kRowsShare);
   LoadRows rows(writer.env(), writer.fragments(), rows_bytes);
   ProgressCounter counter(stages);
   const StepLimits limits = step_limits(writer, options, budget, counter);
@@ -507,6 +515,10 @@ Result<Receipt> commit_load(const Writer& writer, std::vector<LoadSource> source
       read_or_report(std::move(sources),
                      {writer.env(), catalog->schema(), options, crew, progress, rows, bad_rows,
                       limits, memory, [&writer] { return writer.check_open(); }, image}));
+  if (!requested.empty()) {
+    BRAID_ASSIGN(const LoadRequest request, unparsed_request(requested, options, progress));
+    batch.request_digest = planned_digest(request);
+  }
   LoadAttempts load(gateway, options, rows, catalog,
                     {write_mode_of(options.mode), writer.hash_salt(), crew}, budget, limits);
   BRAID_TRY(load.prepare_rows(image(), bad_rows));

@@ -14,9 +14,12 @@
 
 namespace braid::write {
 
-/// `stages` reports the work that follows the reading.
+/// `stages` reports the work that follows the reading. If `sources` are the steps of a plan,
+/// `requested` has the sources that it was made from. They identify the request, because a retry
+/// finds another graph and may make another plan. A retry may also have no steps.
 Result<Receipt> commit_load(const Writer& writer, std::vector<LoadSource> sources,
-                            const LoadOptions& options, const ProgressFunction& stages = {});
+                            const LoadOptions& options, const ProgressFunction& stages = {},
+                            std::vector<LoadSource> requested = {});
 
 /// The transaction that a load is part of.
 struct EnclosingTransaction {

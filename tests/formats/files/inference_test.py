@@ -28,7 +28,7 @@ class Inference(FileCase):
         return done.stderr.decode()
 
     def content(self, *more):
-        """The number of nodes by label, and the edges as text. A node is shown by its name or id."""
+        """The number of nodes by label, and the edges as text. Nodes show their name or id."""
         def shown(properties):
             named = {name.lower(): value for name, value in properties.items()}
             return next(str(named[key]) for key in ("name", "id", "column_1") if key in named)
@@ -94,6 +94,10 @@ class Inference(FileCase):
         self.check(ratings, {"User": 2, "Movie": 2}, ["1 Ratings 1", "1 Ratings 2", "2 Ratings 1"])
         self.check(ratings | {"movies.csv": "movieId,name\n1,m\n2,n\n3,o\n"},
                    {"User": 2, "Movie": 3}, ["1 Ratings m", "1 Ratings n", "2 Ratings m"])
+        self.check(ratings | {"movies.csv": "movieId,name\n1,m\n2,n\n3,o\n",
+                              "scores.csv": "movieId,name\n1,s\n2,t\n"},
+                   {"User": 2, "Movie": 3, "Score": 2},
+                   ["1 Ratings m", "1 Ratings n", "2 Ratings m", "s HasMovie m", "t HasMovie n"])
 
     def test_triples(self):
         for header in ["", "head\trelation\ttail\n", "subject\tpredicate\tobject\n"]:
@@ -141,6 +145,8 @@ class Inference(FileCase):
                  "routes.dat": "".join(f"X,{a},Y,{b},0\n" for a, b in routes) + "X,\\N,Y,1,0\n"}
         self.check(files, {"Port": 40}, [f"{a} Routes {b}" for a, b in routes],
                    "--rejects", "bad.csv")
+        heights = {"hills.dat": "".join(f'H{i},{i},0.5,x\n' for i in range(-1, 30))}
+        self.check({"ports.dat": files["ports.dat"]} | heights, {"Port": 40, "Hill": 31}, [])
 
     def test_bad_rows(self):
         files = {"people.csv": "id,name\n1,a\n2,b,c\n3,d\n4,e\n4,f\n",
@@ -166,10 +172,13 @@ class Inference(FileCase):
         commands = [f"load --infer --branch b --from main --key {name} --data {name}"
                     for name in self.write(SHOP)]
         commits = [self.json(command)["commit"] for command in commands]
-        self.braid("optimize --branch b")
+        self.braid("optimize")
         self.assertEqual([self.json(command)["commit"] for command in commands], commits)
         self.assertEqual(self.content("--branch", "b")[1], sorted(SHOP_EDGES))
         self.assertEqual(self.content(), ({}, []))
+        self.braid("branch delete b --yes")
+        self.assertEqual(self.json(commands[2])["commit"], commits[2])
+        self.refused("idempotency_conflict", commands[2].replace("--infer", ""))
 
     def test_a_later_list_extends_the_graph(self):
         self.create("schemaless", rows=None)

@@ -177,23 +177,23 @@ class Inference(FileCase):
                 [json.loads(line)["kind"] for line in done.stderr.splitlines()])
 
     def test_types_of_text_columns(self):
-        columns = [("1", "-2", "I64"), ("1", "2.5", "F64"), ("1", "", "I64?"), ("1", "NA", "I64?"),
+        columns = [("1", "-2", "I64"), ("1", "2.5", "F64"), ("1", "", "I64"), ("1", "NA", "I64"),
                    ("12", "007", "String"), ("+4912", "+4913", "String"), ("1e5", "2e7", "String"),
                    ("1", str(2**64 - 1), "U64"), ("1", str(2**64), "String"),
                    ("0.5", str(2**53 + 1), "String"), ("true", "False", "Bool"),
                    ("31.01.2026", "01.02.2026", "Date"), ("1.2.3", "10.0.0.1", "String"),
-                   ("2026-01-31", "2026-01-31 10:00:00", "DateTime"), ("", "", "String?"),
+                   ("2026-01-31", "2026-01-31 10:00:00", "DateTime"), ("", "", "String"),
                    ("[1]", "[]", "[I64]"), ("{}", "[1]", "Json"), ("NA", "DE", "String"),
                    ("10.100.200.100", "192.168.100.200", "String")]
         rows = [[f"c{i}" for i in range(len(columns))], *list(zip(*columns, strict=True))[:2]]
         schema, _ = self.infer({"items.tsv": "".join("\t".join(row) + "\n" for row in rows)})
-        self.assertEqual(schema.split()[4::2], [column[2] for column in columns])
+        self.assertEqual(schema.split()[4::2], [column[2] + "?" for column in columns])
 
     def test_the_last_row_counts(self):
         rows = [{"id": i, "n": 1, "text": "x" * 1000} for i in range(600)]
         rows.append({"id": 0, "n": "a", "x": 1})
         schema, warnings = self.infer({"items.jsonl": json_lines(*rows)})
-        self.assertEqual(schema, "node Item { id: I64 n: Json text: String? x: I64? }")
+        self.assertEqual(schema, "node Item { id: I64? n: Json? text: String? x: I64? }")
         self.assertEqual(warnings, ["not_a_key", "mixed_values"])
 
     def test_odd_names(self):
@@ -207,7 +207,7 @@ class Inference(FileCase):
         nodes = {"people.csv": PEOPLE, "companies.csv": "id,name\n1,Acme\n2,Bolt\n3,Cog\n"}
         for name, text, declaration in [
             ("owns.csv", "from,to\nAnn,3\n", "edge Owns: Person -> Company"),
-            ("jobs.csv", "person_id,n,company_id\n1,1,1\n", "Jobs: Person -> Company { n: I64 }"),
+            ("jobs.csv", "person_id,n,company_id\n1,1,1\n", "Jobs: Person -> Company { n: I64? }"),
             ("company_pays_person.csv", "1,2\n2,1\n", "edge Pays: Company -> Person"),
             ("rivals.jsonl", '{"a":"Acme","b":"Cog"}', "edge Rivals: Company -> Company"),
             ("edges.csv", "src,dst,type\n3,3,OWNS\n", "edge OWNS: Company -> Company"),
@@ -235,9 +235,9 @@ class Inference(FileCase):
 
     def test_ldbc_layout(self):
         self.assertEqual(self.infer(LDBC), (
-            "node Person { id: I64 @key birthday: I64 } "
-            "node Place { id: I64 @key zip: String label: String } "
-            "edge IsLocatedIn: Person -> Place, Place -> Place", ["time_unit"]))
+            "node Person { id: I64 @key birthday: I64? } "
+            "node Place { id: I64 @key zip: String? label: String? } "
+            "edge IsLocatedIn: Person -> Place, Place -> Place", ["time_unit", "extra_labels"]))
         self.assertEqual(len(self.edges()), 3)
         self.infer(LDBC, "--time-unit", "digits")
         self.assertEqual(self.data("Person")[0]["birthday"], "1989-12-03")
@@ -245,21 +245,21 @@ class Inference(FileCase):
     def test_apoc_exports(self):
         for files in APOC_FORMS[0], APOC_FORMS[-1]:
             self.assertEqual(self.infer(files)[0],
-                             "node Person { id: I64 tags: [String] } node Company { name: String } "
-                             "edge WORKS_AT: Person -> Company")
+                             "node Person { id: I64? tags: [String]? } "
+                             "node Company { name: String? } edge WORKS_AT: Person -> Company")
 
     def test_records(self):
         self.create()
         self.assertEqual(self.infer({"all.jsonl": self.braid("export")})[0],
                          "node Person { name: String @key age: I64? } "
-                         "edge Knows: Person -> Person { since: I64 }")
+                         "edge Knows: Person -> Person { since: I64? }")
         for row in {"id": 1, "labels": ["A", "B"]}, {"type": "A", "data": {"No name": 1}}:
             self.assertEqual(self.infer({"all.jsonl": json_lines(row)})[0], "schemaless")
 
     def test_standard_input(self):
         self.graph = "-"
         self.assertEqual(self.braid("schema infer --type Person", data=PEOPLE),
-                         "node Person {\n  id: I64 @key\n  firstName: String\n}\n")
+                         "node Person {\n  id: I64 @key\n  firstName: String?\n}\n")
         self.graph = self.folder / "g"
         self.refused("type_error", "init --infer -", data=PEOPLE)
         self.braid("init --infer - --type Person", data=PEOPLE)

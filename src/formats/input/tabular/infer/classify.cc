@@ -250,7 +250,16 @@ class Classifier {
       for (const Match& match : found) rest = rest.without(*match.values);
       return rest.distinct() * 3 <= column.values.distinct();
     }
-    return found.front().share >= kMostValues &&
+    // A user_id is no movie_id, whatever its values.
+    const Match& best = found.front();
+    const std::string& name = column.field.name;
+    if (pair.names == ColumnPair::Names::kAny && is_id_name(name) &&
+        !are_of_one_kind(pair.from->field.name, pair.to->field.name) &&
+        !names_a_person_of(name, types_[best.type].source_name)) {
+      const std::string owner = best.key == nullptr ? "" : stem_of(best.key->field.name);
+      return best.share >= 1 && stem_of(name).ends_with(owner);
+    }
+    return best.share >= kMostValues &&
            (pair.names != ColumnPair::Names::kAny || is_id_name(column.field.name) ||
             type.columns.size() == 2 || survey_.table_of(type).role == FileRole::kEdges);
   }

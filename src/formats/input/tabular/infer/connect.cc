@@ -132,12 +132,16 @@ class TypeConnector {
   void create_nodes(const TypeSurvey& edge, std::size_t link_table, const EndpointSurvey& end) {
     for (const std::size_t index : edge.tables) {
       if (link_table != TypeSurvey::kAllTables && index != link_table) continue;
-      if (!creating_.insert(index).second || survey_.tables[index].options.create_nodes) continue;
-      survey_.warn("created_nodes",
-                   fmt::format("no file has the nodes of type {}, so they come from the endpoints; "
-                               "--from-type and --to-type name their types",
-                               excerpt_of(types_[*end.found.begin()].source_name)),
-                   survey_.tables[index].name);
+      creating_.insert(index);
+      const InputOptions& options = survey_.tables[index].options;
+      if (options.create_nodes) continue;
+      const bool is_named = !options.from_type.empty() && !options.to_type.empty();
+      survey_.warn(
+          "created_nodes",
+          fmt::format("no file has the nodes of type {}, so they come from the endpoints{}",
+                      excerpt_of(types_[*end.found.begin()].source_name),
+                      is_named ? "" : "; --from-type and --to-type name their types"),
+          survey_.tables[index].name);
     }
   }
 
@@ -209,7 +213,7 @@ class TypeConnector {
     const std::string name = excerpt_of(target.source_name);
     std::string problem;
     if (reference.evidence == Reference::Evidence::kChance) {
-      if (type.is_edge || !is_id_name(column.field.name)) return false;
+      if (type.is_edge || (column.is_text() && !is_id_name(column.field.name))) return false;
       problem = "its values occur in " + name +
                 ", perhaps by chance; to make edges of them, name "
                 "the file again with --foreign-key";

@@ -109,6 +109,15 @@ bool names_a_person_of(std::string_view name, std::string_view type) {
                          "by"});
 }
 
+bool names_a_link(std::string_view name) {
+  const std::vector<std::string> words = stem_words(name);
+  if (words.size() < 2) return false;
+  const std::string& first = words.front();
+  return has_word(name, {"to", "by", "in", "of", "at", "on", "via", "for", "from", "is"}) ||
+         first.ends_with("of") || first.ends_with("edin") ||
+         (first.starts_with("has") && !first.starts_with("hash"));
+}
+
 bool names_a_relation(std::string_view name) {
   return is_one_of(match_key(name),
                    {"predicate", "pred", "relation", "rel", "relationship", "relationtype",
@@ -136,11 +145,7 @@ std::string edge_name_of(std::string_view column, const std::string& type) {
     words.erase(words.begin());
   std::string name = type_name_of(join_words(words));
   if (name.empty()) return "Has" + type;
-  const bool is_verb =
-      words.size() > 1 &&
-      (is_one_of(words.back(), {"to", "by", "in", "of", "at", "on", "via", "for"}) ||
-       is_one_of(words.front(), {"has", "is", "from", "to"}));
-  return is_verb ? name : "Has" + name;
+  return names_a_link(column) ? name : "Has" + name;
 }
 
 }  // namespace braid::tabular::infer

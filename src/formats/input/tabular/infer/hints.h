@@ -21,6 +21,8 @@ bool are_of_one_kind(std::string_view first, std::string_view second);
 bool names_own_table(std::string_view name);
 /// Like "author_id" and "users".
 bool names_a_person_of(std::string_view name, std::string_view type);
+/// Like "created_by" and "ispartof_country": a phrase with a verb or a preposition.
+bool names_a_link(std::string_view name);
 /// Like "predicate".
 bool names_a_relation(std::string_view name);
 /// Like "age", "start_year" and "last_name": a value that identifies no node.

@@ -64,6 +64,10 @@ class TablePlanner {
     for (const auto* types : {&nodes_, &edges_}) {
       for (const TypeSurvey* type : *types) step.types.push_back(type->name);
     }
+    for (const std::string& label : table_.further_labels) {
+      if (survey_.is_schemaless && std::ranges::count(step.types, label) == 0)
+        step.types.push_back(label);
+    }
     if (table_.is_opaque || table_.has_records || nodes_.empty() == edges_.empty()) {
       step.role = LoadStep::Role::kNodesAndEdges;
       step.summary +=
@@ -136,7 +140,9 @@ class TablePlanner {
       step.options.rename.emplace_back(id,
                                        fmt::format("{}:ID({})", type.key->field.name, type.name));
     step.summary += fmt::format("{} {}, {}", counted(step.rows, "node"), listed(step.types),
-                                id == kRowIdColumn ? "no key" : "key " + id);
+                                type.key != nullptr  ? "key " + type.key->field.name
+                                : id == kRowIdColumn ? "no key"
+                                                     : "with the ids of the file");
   }
 
   /// States the type of one side, and returns it for the summary.
@@ -152,8 +158,9 @@ class TablePlanner {
             column, fmt::format(":{}_ID({})", side == 0 ? "START" : "END", type.name));
     }
     (side == 0 ? options.from_column : options.to_column) = column;
-    return fmt::format("{} {}{}({})", side == 0 ? ", from" : " to", listed(names),
-                       names.empty() ? "" : " ", column);
+    const std::string start = side == 0 ? ", from " : " to ";
+    if (names.empty()) return start + column;
+    return start + listed(names) + (column.starts_with(':') ? "" : " (" + column + ')');
   }
 
   void plan_edges(LoadStep& step) const {

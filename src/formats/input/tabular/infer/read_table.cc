@@ -335,6 +335,8 @@ class InputSurveyor {
       }
     }
     if (is_edge || names_.empty()) return Unit{};
+    if (table_.further_labels.size() < kTypesMax)
+      table_.further_labels.insert(names_.begin(), names_.end());
     ++target_->type->labelled_rows;
     target_->type->labels_max = std::max(target_->type->labels_max, names_.size());
     return Unit{};

@@ -77,7 +77,8 @@ class ReferenceFinder {
     const bool is_self = &other == &type_;
     if (is_self && names_own_table(name_)) return is_main || column_.is_text();
     if (ends_with_type(stem_of(name_), other, is_id_name(name_)))
-      return is_self ? is_main && is_id_name(name_) && !other.is_called(stem_of(name_))
+      return is_self ? is_main && (is_id_name(name_) || names_a_link(name_)) &&
+                           !other.is_called(stem_of(name_))
                      : is_main || column_.is_text() || key_name_rank(other, key->field) > 0;
     if (key == nullptr || key->field.is_unnamed) return false;
     const std::string& own = column_.field.key;
@@ -105,10 +106,15 @@ class ReferenceFinder {
 
   bool are_integers_telling(const TypeSurvey& other, const ValueSet& ids, double share) const {
     const ValueSet& values = column_.values;
-    if (column_.field.is_unnamed)
-      return values.distinct() >= kTellingIntegers && values.spans_half_of(ids);
+    if (column_.field.is_unnamed) {
+      // The columns of a table with a key are more often measures.
+      const bool may_be_measure = can_be_key(type_, type_.columns.front()) &&
+                                  (share < 1 || ids.share_in(values) < kNamedShare);
+      return !may_be_measure && values.distinct() >= kTellingIntegers && values.spans_half_of(ids);
+    }
     if (names_an_attribute(name_)) return false;
-    if (names_a_person_of(name_, other.source_name) || ids.is_sparse()) return true;
+    if (names_a_person_of(name_, other.source_name) || (ids.is_sparse() && values.is_sparse()))
+      return true;
     // "shipVia" and "shippers", or "dept_id" and "departments".
     const std::string start = column_.field.key.substr(0, is_id_name(name_) ? 3 : 4);
     return start.size() > 2 && match_key(other.source_name).starts_with(start) && share >= 1 &&
@@ -132,7 +138,9 @@ class ReferenceFinder {
     }
     if (!is_main || is_self) return std::nullopt;
     if (are_integers_telling(other, ids, share)) return Evidence::kValues;
-    if (share >= 1 && is_id_name(name_) && &column_ != type_.key) return Evidence::kChance;
+    const bool is_suspect = is_id_name(name_) || (column_.field.is_unnamed &&
+                                                  column_.values.distinct() >= kTellingIntegers);
+    if (share >= 1 && is_suspect && &column_ != type_.key) return Evidence::kChance;
     return std::nullopt;
   }
 

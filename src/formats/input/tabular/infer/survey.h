@@ -41,6 +41,8 @@ struct TableSurvey {
   /// The columns to which the header or an option gives a role, as an option names them.
   std::string id_column, index_column;
   std::array<std::string, 2> endpoint_columns;
+  /// Some of the labels that are not the first of their node.
+  std::set<std::string> further_labels;
   bool has_records = false;
   bool has_row_types = false;
   bool is_headerless = false;

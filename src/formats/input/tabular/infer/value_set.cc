@@ -103,7 +103,7 @@ bool ValueSet::spans_half_of(const ValueSet& other) const {
 
 bool ValueSet::is_sparse() const {
   constexpr double kLargeNumber = 10'000;
-  return least_ >= kLargeNumber && greatest_ - least_ > 100 * static_cast<double>(distinct());
+  return greatest_ >= kLargeNumber && greatest_ - least_ > 100 * static_cast<double>(distinct());
 }
 
 std::uint64_t limit_value_sets(const std::vector<ValueSet*>& sets, std::uint64_t bytes_max) {
