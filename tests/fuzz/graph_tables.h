@@ -47,7 +47,9 @@ inline Result<std::string> graph_rows(std::string_view text, InputFormat format,
   }
   std::string rows;
   if (opened.tables == nullptr) return rows;
-  if (!append_rows(*opened.tables, 0, rows) || !append_rows(*opened.tables, 1, rows)) std::abort();
+  for (std::size_t i = 0; i < opened.tables->tables().size(); ++i) {
+    BRAID_TRY(append_rows(*opened.tables, i, rows));
+  }
   for (const LoadWarning& warning : warnings.all()) rows += warning.message + warning.column;
   return rows;
 }

@@ -219,6 +219,16 @@ class NodeLink(GraphFileCase):
         self.assertEqual(self.nodes, {str(row["node"]): row for row in nodes})
         self.assertEqual(self.edges(), [("1499", "0")])
 
+    def test_other_arrays_are_tables_when_inferred(self):
+        document = {"tanks": [{"id": "a"}], "version": 2, "pumps": [{"id": "b"}]}
+        self.assertIn("version", self.read(document, schema=None))
+        self.assertCountEqual(self.types, ["Tank", "Pump"])
+        self.read(document, "--table pumps")
+        self.assertEqual(self.nodes, {"b": {"id": "b"}})
+        for row, schema in ((document, "schemaless"), (document | {"id": 1}, None)):
+            self.read(row, schema=schema)
+            self.assertEqual(list(self.nodes.values()), [row])
+
     def test_rows_that_hold_graphs_stay_rows(self):
         row = {"nodes": [{"id": 1}], "links": [{"source": 1, "target": 1}]}
         for rows, options, schema in [([row], "--type T", "schemaless"),

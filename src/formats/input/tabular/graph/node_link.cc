@@ -281,14 +281,8 @@ class NodeLinkReader {
 }  // namespace
 }  // namespace graph
 
-Result<std::unique_ptr<TableSet>> open_node_link(Input& input, load::Warnings& warnings) {
-  const auto text = std::make_shared<graph::Spool>();
-  for (std::string block(std::size_t{64} << 10U, '\0');;) {
-    BRAID_ASSIGN(const std::size_t size, input.bytes(block.data(), block.size()));
-    if (size == 0) break;
-    BRAID_TRY(text->append({block.data(), size}));
-  }
-  input.bytes = graph::bytes_of_spool(text);
+Result<std::unique_ptr<TableSet>> open_node_link(const std::shared_ptr<const graph::Spool>& text,
+                                                 const Input& input, load::Warnings& warnings) {
   graph::GraphBuilder builder(input, warnings);
   BRAID_ASSIGN(const bool is_graph, graph::NodeLinkReader(text, builder).run());
   if (!is_graph) return std::unique_ptr<TableSet>();

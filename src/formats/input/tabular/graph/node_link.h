@@ -6,12 +6,14 @@
 
 #include <memory>
 
+#include "formats/input/tabular/graph/spool.h"
 #include "formats/input/tabular/open_input.h"
 
 namespace braid::tabular {
 
-/// Returns null if the text is something else; `input.bytes` then gives all of it again.
+/// Returns null if the text is something else.
 /// Requires: the text begins with an object.
-Result<std::unique_ptr<TableSet>> open_node_link(Input& input, load::Warnings& warnings);
+Result<std::unique_ptr<TableSet>> open_node_link(const std::shared_ptr<const graph::Spool>& text,
+                                                 const Input& input, load::Warnings& warnings);
 
 }  // namespace braid::tabular

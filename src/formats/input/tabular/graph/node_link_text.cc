@@ -27,7 +27,7 @@ Place place_after(Place start, std::string_view text) {
 class JsonWalker {
  public:
   JsonWalker(const std::shared_ptr<const Spool>& text, Place start, const GraphBuilder& out)
-      : in_(bytes_of_spool(text, start.byte), out, start), out_(out) {}
+      : in_(bytes_of_spool(text, out.input(), start.byte), out, start), out_(out) {}
 
   Place place() const { return in_.place(); }
   bool is_at(char c) const { return in_.window().starts_with(c); }
@@ -253,9 +253,51 @@ class NodeLinkRow {
 
 }  // namespace
 
-load::ByteSource bytes_of_spool(std::shared_ptr<const Spool> spool, std::uint64_t offset) {
-  return [held = std::move(spool), offset](char* out,
-                                           std::size_t size) mutable -> Result<std::size_t> {
+Result<ObjectMembers> members_of_object(const std::shared_ptr<const Spool>& text,
+                                        const Input& input) {
+  constexpr std::size_t kMembersMax = 1'024;
+  load::Warnings unused;
+  const GraphBuilder errors(input, unused);
+  JsonWalker json(text, {}, errors);
+  ObjectMembers members;
+  const Status read = json.for_each([&](const std::string& name) -> Result<bool> {
+    std::optional<bool> is_table;
+    const auto skip_row = [&](const std::string&) -> Result<bool> {
+      if (!is_table) is_table = json.is_at('{') && !name.empty();
+      BRAID_TRY(json.take_value());
+      return true;
+    };
+    if (json.is_at('[')) {
+      BRAID_TRY(json.for_each(skip_row));
+    } else {
+      BRAID_TRY(json.skip_value());
+    }
+    auto& names = is_table.value_or(false) ? members.tables : members.others;
+    if (std::ranges::count(names, name) == 0) names.push_back(name);
+    return members.tables.size() + members.others.size() <= kMembersMax;
+  });
+  if (!read && read.error().detail("line") == nullptr) return read.error();
+  if (!read) return ObjectMembers();
+  BRAID_ASSIGN(const bool is_single, json.is_at_end());
+  return is_single ? members : ObjectMembers();
+}
+
+Result<std::shared_ptr<const Spool>> spool_input(Input& input) {
+  const auto text = std::make_shared<Spool>();
+  for (std::string block(std::size_t{64} << 10U, '\0');;) {
+    BRAID_ASSIGN(const std::size_t size, input.bytes(block.data(), block.size()));
+    if (size == 0) break;
+    BRAID_TRY(text->append({block.data(), size}));
+  }
+  input.bytes = bytes_of_spool(text, input);
+  return std::shared_ptr<const Spool>(text);
+}
+
+load::ByteSource bytes_of_spool(std::shared_ptr<const Spool> spool, const Input& input,
+                                std::uint64_t offset) {
+  return [held = std::move(spool), poll = input.poll, offset](
+             char* out, std::size_t size) mutable -> Result<std::size_t> {
+    BRAID_TRY(poll());
     BRAID_ASSIGN(const std::string bytes, held->read_at(offset, size));
     offset += bytes.size();
     return bytes.copy(out, size);

@@ -22,7 +22,21 @@ struct NodeLinkOutline {
   std::optional<Place> elements;
 };
 
-load::ByteSource bytes_of_spool(std::shared_ptr<const Spool> spool, std::uint64_t offset = 0);
+/// The names of the members of an object.
+struct ObjectMembers {
+  /// Arrays that begin with an object.
+  std::vector<std::string> tables;
+  std::vector<std::string> others;
+};
+
+/// Empty unless the text is one well-formed object with at most 1,024 members.
+Result<ObjectMembers> members_of_object(const std::shared_ptr<const Spool>& text,
+                                        const Input& input);
+
+/// Reads the rest of `input.bytes`, which then gives the same bytes again.
+Result<std::shared_ptr<const Spool>> spool_input(Input& input);
+load::ByteSource bytes_of_spool(std::shared_ptr<const Spool> spool, const Input& input,
+                                std::uint64_t offset = 0);
 
 /// Returns false if more text follows the object. Gives the direction, and the members that are
 /// left out, to `out`. After an error, `outline` has what was found before it.

@@ -18,7 +18,6 @@ Result<bool> TextScanner::extend() {
                "check that its quotes and brackets are closed", ErrorCode::resource_limit)
         .with("limit", limit);
   }
-  BRAID_TRY(input.poll());
   BRAID_TRY(in_.fill(std::min(2 * size, limit) + kBlockBytes));
   return window().size() > size;
 }

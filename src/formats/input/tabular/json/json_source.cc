@@ -15,6 +15,7 @@
 #include "formats/input/row_elements.h"
 #include "formats/input/tabular/encoding.h"
 #include "formats/input/tabular/graph/node_link.h"
+#include "formats/input/tabular/graph/node_link_text.h"
 #include "formats/input/tabular/json/json_chunk.h"
 #include "formats/input/tabular/lookahead.h"
 #include "formats/input/tabular/mapping/cells.h"
@@ -405,6 +406,68 @@ bool is_single_object(std::string_view text) {
          text.find_first_not_of(kJsonSpace, frame.position()) == std::string_view::npos;
 }
 
+/// The arrays of objects in one object.
+class JsonTables final : public TableSet {
+ public:
+  JsonTables(Input input, std::shared_ptr<const graph::Spool> text,
+             const std::vector<std::string>& names)
+      : input_(std::move(input)), text_(std::move(text)) {
+    for (const std::string& name : names) tables_.push_back({name, input_.name + '/' + name});
+  }
+
+  const std::vector<TableInfo>& tables() const override { return tables_; }
+
+  Result<std::unique_ptr<TableSource>> open(std::size_t index) override {
+    Input input = input_;
+    input.name = tables_[index].source_name;
+    input.options.json_rows = tables_[index].name;
+    input.bytes = [read = graph::bytes_of_spool(text_, input), count = input.count_chunk_bytes](
+                      char* out, std::size_t size) {
+      Result<std::size_t> got = read(out, size);
+      if (got) count(*got);
+      return got;
+    };
+    return std::unique_ptr<TableSource>(
+        std::make_unique<JsonSource>(std::move(input), JsonShape::kFlat, false));
+  }
+
+ private:
+  Input input_;
+  std::shared_ptr<const graph::Spool> text_;
+  std::vector<TableInfo> tables_;
+};
+
+/// A load without inference and without --table reads an object of arrays as one row.
+bool wants_json_tables(const Input& input) {
+  return !input.options.table.empty() ||
+         (!input.is_schemaless.has_value() && input.options.type.empty());
+}
+
+/// Returns null if the object is one row.
+Result<std::unique_ptr<TableSet>> open_json_object(Input& input, bool may_be_graph,
+                                                   load::Warnings& warnings) {
+  BRAID_ASSIGN(const auto text, graph::spool_input(input));
+  if (may_be_graph) {
+    Result<std::unique_ptr<TableSet>> tables = open_node_link(text, input, warnings);
+    if (!tables || *tables != nullptr || !wants_json_tables(input)) return tables;
+  }
+  BRAID_ASSIGN(const graph::ObjectMembers members, graph::members_of_object(text, input));
+  const bool is_row = std::ranges::any_of(members.others, [](const std::string& name) {
+    return is_one_of(match_key(name), {"id", "name"});
+  });
+  const bool is_apoc = members.tables == std::vector<std::string>{"nodes", "rels"};
+  if (members.tables.empty() ||
+      (input.options.table.empty() && (is_row || is_apoc || members.tables.size() == 1)))
+    return std::unique_ptr<TableSet>();
+  if (!members.others.empty() && input.options.table.empty()) {
+    warnings.add({"skipped_table",
+                  "members that are not arrays of objects were left out: " +
+                      excerpt_of(join_words(members.others, ", ")),
+                  input.name});
+  }
+  return std::unique_ptr<TableSet>(std::make_unique<JsonTables>(input, text, members.tables));
+}
+
 }  // namespace
 
 Result<OpenedInput> open_json(Input input, load::Warnings* warnings) {
@@ -432,8 +495,9 @@ Result<OpenedInput> open_json(Input input, load::Warnings* warnings) {
     is_single = is_single_object(head.text());
   }
   input.bytes = std::move(head).into_source();
-  if (is_single && may_be_graph) {
-    BRAID_ASSIGN(std::unique_ptr<TableSet> tables, open_node_link(input, *warnings));
+  if (is_single && (may_be_graph || wants_json_tables(input))) {
+    BRAID_ASSIGN(std::unique_ptr<TableSet> tables,
+                 open_json_object(input, may_be_graph, *warnings));
     if (tables != nullptr) return OpenedInput{.tables = std::move(tables)};
   }
   if (is_single && !remedy.empty()) {
