@@ -57,7 +57,7 @@ struct SchemaProposal {
   /// For each source, the options to load it with: its own, and those that inference has added.
   /// Such a load makes no edges of foreign keys; see `plan`.
   std::vector<InputOptions> options = {};
-  /// A header turned out to be data. Infer again with `options` to take that row into account.
+  /// Always false: inference itself reads a source again if it must.
   bool is_provisional = false;
   /// How to load all of the data, in order.
   std::vector<LoadStep> plan = {};
@@ -67,12 +67,13 @@ struct SchemaProposal {
 /// can exist at once, but they are read one after another.
 using SourceOpener = std::function<LoadSource(std::size_t index)>;
 
-/// Reads every source to its end, so a load needs new sources with the same names.
+/// Reads every source to its end, so a load needs new sources with the same names. A source
+/// without a path is copied to a temporary file.
 /// Errors: those of reading the sources; `type_error` if a source has no type or its edges have no
 /// nodes; `bad_request` if there are neither columns nor rows.
 Result<SchemaProposal> infer_schema(std::vector<LoadSource> sources,
                                     const InferOptions& options = {});
-/// The same for `count` sources that can be read again. The result is never provisional.
+/// The same for `count` sources that can be read again.
 Result<SchemaProposal> infer_schema(std::size_t count, const SourceOpener& open,
                                     const InferOptions& options = {});
 
