@@ -155,6 +155,11 @@ Set of_cell(const Cell& cell) {
   return of_text(without_blanks(cell.text)) | kString;
 }
 
+/// R's readr writes 1000 as 1e3. Without other numbers in its column, that is taken for a code.
+bool is_short_exponent(std::string_view text) {
+  return text.size() == 3 && text[1] == 'e' && text[0] != '0' && plain_number(text, '.');
+}
+
 bool is_date_number(std::string_view digits) {
   if (digits.size() != 8 && digits.size() != 14 && digits.size() != 17) return false;
   const auto is_within = [digits](std::size_t at, std::string_view low, std::string_view high) {
@@ -239,8 +244,7 @@ bool looks_like_number(std::string_view text) {
     text.remove_prefix(1);
   }
   if (is_one_of(text, {"0", "inf", "Inf", "Infinity"})) return true;
-  // R's readr writes 1000 as 1e3.
-  if (text.size() == 3 && text[1] == 'e' && text[0] != '0' && plain_number(text, '.')) return true;
+  if (candidate::is_short_exponent(text)) return true;
   // Without a decimal comma, groups that spaces separate are more likely a telephone number.
   const std::string_view allowed = text.find(',') == std::string_view::npos
                                        ? "0123456789.eE+-"
@@ -306,7 +310,9 @@ void ColumnProfile::add(const Cell& cell, const HeaderField& field, const Column
   const bool is_false_date = is_text && (shown & candidate::kDateTime) != 0 &&
                              field.declared.empty() && !load::split_time(without_blanks(cell.text));
   if ((shown & candidate::kScalars) != 0 && !is_false_date) ++typed_values_;
-  if (is_text && shown == candidate::kString) add_text(without_blanks(cell.text), field, line);
+  if (is_text && field.declared.empty() &&
+      (shown == candidate::kString || candidate::is_short_exponent(cell.text)))
+    add_text(without_blanks(cell.text), field, line);
   if (is_text && !is_integer && field.declared.empty() && (shown & candidate::kFloat) != 0) {
     check_spelling(cell.text, field, column, line);
     if (column.comma == Column::Comma::kUnlikely) shown = candidate::kString;
@@ -425,6 +431,7 @@ void ColumnProfile::add_date_number(const Cell& cell, const Column& column) {
 
 columnar::PropertyType ColumnProfile::type() const {
   if (declared_) return *declared_;
+  if (values_ > 0 && formatted_values_ == values_) return {};
   if (values_ > 0 && digit_dates_ == values_ && (candidates_ & candidate::kSigned) != 0)
     return candidate::type_at(
         candidate::first_of(has_digit_times_ ? candidate::kDateTime : candidate::kDate));
