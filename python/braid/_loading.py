@@ -66,9 +66,10 @@ def report(body: Options, parts: list[Part]) -> None:
     # The loader cannot tell the format of an empty input, and warns of its options.
     empty = {part.name for part in parts
              if part.kind in (Kind.BYTES, Kind.DICTIONARIES) and not part.data}
+    files = {part.name for part in parts if part.kind in (Kind.FILE, Kind.BYTES)}
     for each in {str(warning): warning for warning in body["warnings"]}.values():
         file = each["file"] if len(parts) > 1 or each["file"] != parts[0].name else ""
-        if each["file"] not in empty:
+        if each["file"] not in empty and (each["kind"] != "wrapped_json" or each["file"] in files):
             warn(": ".join(filter(None, [file, each["column"], each["warning"]])),
                  errors.LoadWarning, keep=[file, each["column"]])
     if rows := body["bad_rows"]:

@@ -331,6 +331,13 @@ class InitTest(LoadCase):
         (graph := self.create(schema)).load(data, infer=True)
         self.assertEqual(list(graph.query(KNOWS)), [("Ada", "Bob", 2020)])
 
+    def test_a_server_gets_the_graph_only_if_the_rows_are_good(self):
+        braid.init(self.path).close()
+        url = self.serve(self.path).url + "/graphs/new"
+        self.fails(braid.KeyConflictError, braid.init, url, infer=[{"id": 1}] * 2, id_column="id")
+        with braid.init(url, infer=SHOP) as graph:
+            self.assertEqual(list(graph.query(ORDERS)), ORDERED)
+
     def test_a_failure_leaves_no_graph_and_harms_none(self):
         twice = {"infer": [{"id": 1}, {"id": 1}], "type": "Row", "id_column": "id"}
         self.fails(braid.KeyConflictError, braid.init, self.path, **twice)
