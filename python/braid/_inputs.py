@@ -63,12 +63,23 @@ class Part:
         return (len(self.data), self.data.nbytes) if self.kind is Kind.TABLE else None
 
 
+def _has_sqlite_lock(path: pathlib.Path) -> bool:
+    """Closing any descriptor of a file would release the locks, which SQLite takes at 1 GiB."""
+    own = rf"POSIX .* {os.getpid()} \w+:\w+:{path.stat().st_ino} 107374\d{{4}} "
+    with contextlib.suppress(OSError):
+        return re.search(own, pathlib.Path("/proc/locks").read_text()) is not None
+    return False
+
+
 def readable(name: str | os.PathLike[str]) -> pathlib.Path:
     path = pathlib.Path(name)
     if not os.path.exists(path):
         raise errors.NotFoundError("the file does not exist", file=str(path)[:1000])
     if path.is_dir() or not os.access(path, os.R_OK):
         raise errors.InvalidError("the path is not a readable file", file=str(path))
+    if _has_sqlite_lock(path):
+        raise errors.InvalidError("this process has the SQLite database in use", file=str(path),
+                                  remedy="close its connections first")
     return path
 
 

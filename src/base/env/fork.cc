@@ -21,7 +21,7 @@ constexpr std::chrono::milliseconds kForkWaitMax{500};
 constexpr std::chrono::microseconds kForkPoll{200};
 
 /// Which activities may begin.
-enum class ForkGate : std::uint8_t { kAll, kSteps, kNone };
+enum class ForkGate : std::uint8_t { kEverything, kSteps, kNone };
 
 struct ForkState {
   struct ForeignMutex {
@@ -32,7 +32,7 @@ struct ForkState {
 
   std::atomic<std::uint64_t> depth{0};
   std::atomic<bool> pauses{false};
-  std::atomic<ForkGate> gate{ForkGate::kAll};
+  std::atomic<ForkGate> gate{ForkGate::kEverything};
   std::atomic<int> active_threads{0};
   pthread_key_t exit_key = {};
   /// Held from before a fork until after it.
@@ -49,7 +49,7 @@ thread_local bool is_thread_active = false;
 
 void begin_activity(Activity::Kind kind) {
   ForkState& state = fork_state();
-  const ForkGate needed = kind == Activity::Kind::kStep ? ForkGate::kSteps : ForkGate::kAll;
+  const ForkGate needed = kind == Activity::Kind::kStep ? ForkGate::kSteps : ForkGate::kEverything;
   for (;; --state.active_threads) {
     while (state.gate > needed) std::this_thread::sleep_for(kForkPoll);
     ++state.active_threads;
@@ -103,7 +103,7 @@ void after_fork() {
     for (const ForkState::ForeignMutex& each : state.foreign) each.unlock(each.mutex);
   }
   state.mutex.unlock();
-  state.gate = ForkGate::kAll;
+  state.gate = ForkGate::kEverything;
   state.forking.unlock();
 }
 

@@ -154,6 +154,16 @@ class HolderTest(PlacesTest):
 
 
 class FilesTest(LoadCase):
+    def test_a_database_in_use_keeps_its_lock(self):
+        graph, path = self.create(), self.folder / "shop.db"
+        with contextlib.closing(sqlite3.connect(path)) as database:
+            database.executescript("CREATE TABLE t (id); INSERT INTO t VALUES (1); BEGIN IMMEDIATE")
+            self.assertRaises(braid.InvalidError, graph.load, path)
+            write = f"import sqlite3; sqlite3.connect({str(path)!r}, 0).execute('BEGIN IMMEDIATE')"
+            other = subprocess.run([sys.executable, "-c", write], capture_output=True, check=False)
+            self.assertIn(b"locked", other.stderr)
+        self.assertEqual(graph.load(path).nodes_inserted, 1)
+
     def test_one_file_after_another(self):
         data = self.write(FILES)
         for schema in (None, "node Person { id: I64 @key, name: String }\n"

@@ -105,6 +105,29 @@ class Inference(FileCase):
                      "test.tsv": header + "c\tHas\td\nd\tHas\tc\n"}
             self.check(files, {"Node": 4}, ["a Is b", "b Is c", "a Has c", "c Has d", "d Has c"])
 
+    def test_a_small_file_of_triples_beside_a_larger_one(self):
+        self.check({"test.txt": "c\tIs\tx\nd\tIs\tx\ne\tIs\tx\n",
+                    "train.txt": "a\tIs\tb\nb\tIs\tc\na\tIs\tc\n"}, {"Node": 6},
+                   ["a Is b", "b Is c", "a Is c", "c Is x", "d Is x", "e Is x"], "--no-header")
+
+    def test_edges_whose_sources_happen_to_be_unique(self):
+        files = {"city.csv": "x,1\ny,2\n", "follows.csv": "a,b\na,c\n",
+                 "works.csv": "a,x\nb,x\nc,y\n", "user.csv": "a,30\nb,40\nc,50\n"}
+        self.check(files, {"City": 2, "User": 3}, [
+            "a Follows b", "a Follows c", "a Works x", "b Works x", "c Works y"], "--no-header")
+
+    def test_an_adjacency_matrix_is_not_a_list(self):
+        matrix = "id,a,b,c\na,0,1,0\nb,0,0,1\nc,0,0,0\n"
+        self.assertIn("matrix", self.check({"m.csv": matrix}, {"M": 3}, []))
+        self.refused("unsupported", "load --infer --data",
+                     *self.write(CLUB | {"club-edges.csv": matrix}))
+
+    def test_ids_as_floats_in_tables_with_a_prefix(self):
+        self.check({"raw_people.csv": PEOPLE["people.csv"],
+                    "raw_notes.csv": "id,personId\n7,2.0\n8,\n"},
+                   {"RawPerson": 2, "RawNote": 2}, ["7 HasPerson b"])
+        self.check({"e.csv": "FromNodeId,ToNodeId\n1.0,2.0\n"}, {"Node": 2}, ["1 E 2"])
+
     def test_types_that_a_schema_would_confuse(self):
         said = self.check({"t.csv": "head,relation,tail\na,CbG,b\nb,CBG,a\n"}, {"Node": 2},
                           ["a CbG b", "b CBG a"])

@@ -18,20 +18,29 @@ class Classifier {
  public:
   explicit Classifier(Survey& survey) : survey_(survey), types_(survey.types) {}
 
-  void run() {
+  Status run() {
+    for (TypeSurvey& type : types_) {
+      if (type.is_undecided) BRAID_TRY(check_matrix(type));
+    }
     for_undecided(&Classifier::check_declarations);
     for_undecided(&Classifier::try_usual_names);
     for (const TypeSurvey& type : types_) keep_endpoints_as_nodes(type);
     for_undecided(&Classifier::check_header);
+    for_undecided(&Classifier::try_triples);
     const bool are_all_lists = std::ranges::all_of(types_, [&](TypeSurvey& type) {
       return type.is_edge || (type.is_undecided && is_plain_list(type));
     });
     if (!are_all_lists) {
+      // A table whose first column is unique by chance must not become the endpoint of another.
+      for (TypeSurvey& type : types_) {
+        if (type.is_undecided && type.key != nullptr) try_foreign_keys(type);
+      }
       for_undecided(&Classifier::try_foreign_keys);
       for_undecided(&Classifier::try_matching_values);
     }
     for_undecided(&Classifier::try_edge_list);
     for_undecided(&Classifier::doubt_nodes);
+    return Unit{};
   }
 
  private:
@@ -167,6 +176,43 @@ class Classifier {
     return found == types_.end() ? nullptr : &*found;
   }
 
+  /// The columns of an adjacency matrix are named after nodes.
+  Status check_matrix(TypeSurvey& type) {
+    if (type.columns.size() < 4) return Unit{};
+    for (std::size_t i = 1; i < type.columns.size(); ++i) {
+      const ColumnSurvey& column = type.columns[i];
+      if (column.is_text() || owner_of_name(column) == nullptr) return Unit{};
+    }
+    type.is_undecided = false;
+    const std::string remedy =
+        "for edges, write one row for each, or save it as Matrix Market; --id-column confirms "
+        "nodes";
+    if (survey_.table_of(type).role != FileRole::kEdges) {
+      survey_.warn("matrix", "the rows became nodes, but look like an adjacency matrix; " + remedy,
+                   type.file);
+      return Unit{};
+    }
+    return Error(ErrorCode::unsupported, "the table is an adjacency matrix, not a list of edges")
+        .with("file", type.file)
+        .with("remedy", remedy);
+  }
+
+  /// A small file of triples may show its shape only through the relations of a larger one.
+  void try_triples(TypeSurvey& type) {
+    const std::optional<ColumnPair> pair = as_edge_list(survey_, type);
+    if (!pair || type.columns.size() != 3 || pair->relation != &type.columns[1] ||
+        pair->from != &type.columns.front())
+      return;
+    for (TypeSurvey& other : types_) {
+      if (!other.is_undecided || other.columns.size() != 3 ||
+          other.columns[1].field.key != pair->relation->field.key ||
+          other.columns[1].values.count_shared(pair->relation->values) == 0)
+        continue;
+      other.may_create_nodes = true;
+      make_edge(other, {&other.columns[0], &other.columns[2], pair->names, &other.columns[1]});
+    }
+  }
+
   /// The CSV reader takes a first row of nothing but text to be the header.
   void check_header(TypeSurvey& type) {
     const TableSurvey& table = survey_.table_of(type);
@@ -195,7 +241,7 @@ class Classifier {
   }
 
   std::vector<Reference> likely_references(TypeSurvey& type) const {
-    std::vector<Reference> found = find_references(survey_, type);
+    std::vector<Reference> found = find_references(survey_, type, /*is_for_edges=*/true);
     std::erase_if(found, [&](const Reference& each) {
       return each.evidence == Reference::Evidence::kChance || &types_[each.type] == &type;
     });
@@ -315,6 +361,7 @@ class Classifier {
           (pair.names == ColumnPair::Names::kPaired
                ? overlap_of(pair) > 0
                : type.key == nullptr && pair.from->values.has_duplicates() &&
+                     pair.from->values.distinct() > 1 &&
                      (type.columns.size() <= 3 || (pair.from->is_text() && overlap_of(pair) > 0) ||
                       (is_id_name(pair.from->field.name) && is_id_name(pair.to->field.name))));
       if (!is_plausible || std::ranges::any_of(found, is_used)) continue;
@@ -334,6 +381,6 @@ class Classifier {
 
 }  // namespace
 
-void classify_types(Survey& survey) { Classifier(survey).run(); }
+Status classify_types(Survey& survey) { return Classifier(survey).run(); }
 
 }  // namespace braid::tabular::infer

@@ -57,7 +57,7 @@ bool is_id_name(std::string_view name) {
   const std::vector<std::string> words = lower_words(name);
   if (words.empty()) return false;
   const std::string& last = words.back();
-  if (is_one_of(last, {"id", "uid", "uuid", "guid", "code", "no", "number", "ref", "fk"}))
+  if (is_one_of(last, {"id", "uid", "uuid", "guid", "code", "no", "num", "number", "ref", "fk"}))
     return true;
   return last.ends_with("key") ||
          (last.size() > 4 && last.ends_with("id") &&
@@ -100,7 +100,10 @@ bool names_own_table(std::string_view name) {
 }
 
 bool names_a_person_of(std::string_view name, std::string_view type) {
-  const std::string kind = singular_of(match_key(type));
+  const std::vector<std::string> words = lower_words(type);
+  const std::string kind = words.empty() ? "" : singular_of(words.back());
+  if (is_one_of(stem_of(name), {"user", "customer", "client"}))
+    return is_one_of(kind, {"user", "customer", "client", "person", "member"});
   if (has_word(name, {"rep", "manager", "agent", "salesperson"}))
     return is_one_of(kind, {"employee", "staff", "user", "person"});
   return is_one_of(kind, {"user", "person", "member", "account", "employee", "staff"}) &&

@@ -69,12 +69,28 @@ void separate_names(Survey& survey) {
   for (auto& [type, name] : changes) type->source_name = std::move(name);
 }
 
+void shorten_names(Survey& survey) {
+  std::map<std::string, std::size_t> counts;
+  for (const TypeSurvey& type : survey.types) {
+    for (const std::string& word : lower_words(type.source_name)) ++counts[word];
+  }
+  const auto says_nothing = [&](const std::string& word) {
+    return (counts[word] > 2 && counts[word] == survey.types.size()) ||
+           is_one_of(word, {"raw", "stg", "dim", "fact", "tbl", "table", "data", "dataset"});
+  };
+  for (TypeSurvey& type : survey.types) {
+    std::vector<std::string> words = lower_words(type.source_name);
+    if (type.is_named_by_file && std::erase_if(words, says_nothing) > 0)
+      type.short_name = join_words(words);
+  }
+}
+
 void add_stored_types(Survey& survey, const StoredTypes& stored) {
   for (const auto& entry : stored.by_label) {
     const StoredType& nodes = entry.second;
     const auto found = std::ranges::find_if(survey.types, [&](const TypeSurvey& type) {
       return !type.is_edge && !type.is_stored &&
-             (type.is_named_by_file ? type.is_called(entry.first)
+             (type.is_named_by_file ? is_same_type_name(type.source_name, entry.first)
                                     : type.source_name == entry.first);
     });
     TypeSurvey& type = found == survey.types.end() ? survey.types.emplace_back() : *found;
@@ -102,11 +118,12 @@ Status decide(Survey& survey, const StoredTypes& stored) {
   revise_null_words(survey);
   if (survey.revisions.is_pending) return Unit{};
   separate_names(survey);
+  shorten_names(survey);
   for (TypeSurvey& type : survey.types) {
     if (!type.is_edge) choose_key(survey, type);
   }
   add_stored_types(survey, stored);
-  classify_types(survey);
+  BRAID_TRY(classify_types(survey));
   if (survey.revisions.is_pending) return Unit{};
   for (TypeSurvey& type : survey.types) {
     if (type.is_named_by_file && is_placeholder_name(type.file))

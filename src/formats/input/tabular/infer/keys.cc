@@ -30,7 +30,8 @@ int hint_for(const Survey& survey, const TypeSurvey& edge, const TypeSurvey& typ
            survey.tables[table].family == survey.table_of(edge).family;
   };
   if (std::ranges::any_of(type.tables, is_partner)) return 3;
-  const std::string name = singular_of(match_key(type.source_name));
+  const std::string name =
+      singular_of(match_key(type.short_name.empty() ? type.source_name : type.short_name));
   if (match_key(end.column).find(name) != std::string::npos) return 2;
   const std::vector<std::string> words = file_words(end.file);
   return !words.empty() && type.is_called(is_from ? words.front() : words.back()) ? 1 : 0;
@@ -68,8 +69,14 @@ int key_name_rank(const TypeSurvey& type, const HeaderField& field) {
 
 bool may_hold_ids(const ColumnSurvey& column) {
   const columnar::PropertyType held = column.profile.type();
+  // In pandas, integers become floats when one of them is missing.
+  const std::string& name = column.field.name;
+  const bool has_float_ids = held.kind == columnar::ScalarKind::f64 &&
+                             (is_id_name(name) || is_endpoint_name(column.field.key) ||
+                              names_own_table(name) || column.field.key.starts_with("node"));
   return column.is_tracked && column.is_property && held.shape == columnar::Shape::scalar &&
-         (held.kind == columnar::ScalarKind::string || columnar::is_integer(held.kind));
+         (held.kind == columnar::ScalarKind::string || columnar::is_integer(held.kind) ||
+          has_float_ids);
 }
 
 bool can_be_key(const TypeSurvey& type, const ColumnSurvey& column) {

@@ -38,6 +38,8 @@ std::vector<Match> matching_keys(const Survey& survey, const TypeSurvey& edge,
                                  const EndpointSurvey& end, const ValueSet& values, bool is_from);
 
 /// The best reading of each column that may be a foreign key, in the order of the columns.
-std::vector<Reference> find_references(const Survey& survey, TypeSurvey& type);
+/// `is_for_edges`: the table's own key may refer to a table of the same size.
+std::vector<Reference> find_references(const Survey& survey, TypeSurvey& type,
+                                       bool is_for_edges = false);
 
 }  // namespace braid::tabular::infer

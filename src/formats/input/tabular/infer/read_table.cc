@@ -48,7 +48,9 @@ class InputSurveyor {
     }
     for (const auto& [name, target] : targets_) {
       for (ColumnSurvey* column : target.columns) {
-        if (column == nullptr || column->profile.type().kind != columnar::ScalarKind::f64) continue;
+        if (column == nullptr || column->profile.type().kind != columnar::ScalarKind::f64 ||
+            column->values.has_only_integers())
+          continue;
         column->is_tracked = false;
         column->values = {};
       }
@@ -371,6 +373,7 @@ class InputSurveyor {
       column.profile.add(cell, header_.fields[i], (*columns_)[i], row_.line);
       if (!column.is_tracked) continue;
       const std::string_view id = cell_id(cell, buffer_);
+      if (cell.kind == Cell::Kind::kValue && cell.value.is<double>() && id == "NaN") continue;
       column.values.add(id);
       if (&column == &type.columns.front()) {
         first_value_ = id;

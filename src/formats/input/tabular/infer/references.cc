@@ -17,6 +17,8 @@ constexpr double kNamedShare = 0.5;
 constexpr double kUnnamedShare = 0.9;
 /// Fewer integers than this say nothing.
 constexpr std::uint64_t kTellingIntegers = 20;
+/// The same if they are exactly the values of a key.
+constexpr std::uint64_t kTellingSet = 5;
 
 /// The match key without a prefix such as the "o_" of "o_custkey".
 std::string unprefixed_key(const HeaderField& field) {
@@ -36,8 +38,13 @@ bool ends_with_type(const std::string& name, const TypeSurvey& type, bool allows
 
 class ReferenceFinder {
  public:
-  ReferenceFinder(const Survey& survey, const TypeSurvey& type, ColumnSurvey& column)
-      : survey_(survey), type_(type), column_(column), name_(column.field.name) {}
+  ReferenceFinder(const Survey& survey, const TypeSurvey& type, ColumnSurvey& column,
+                  bool is_for_edges)
+      : survey_(survey),
+        type_(type),
+        column_(column),
+        name_(column.field.name),
+        is_for_edges_(is_for_edges) {}
 
   std::optional<Reference> declared() const {
     const TableSurvey& table = survey_.table_of(type_);
@@ -97,6 +104,8 @@ class ReferenceFinder {
     if (key == nullptr || (&column_ != type_.key &&
                            (&column_ != &type_.columns.front() || column_.values.has_duplicates())))
       return true;
+    if (is_for_edges_ && type_.columns.size() == 2 && &other != &type_ && other.rows >= type_.rows)
+      return true;
     const auto weight = [](const TypeSurvey& type, const ColumnSurvey& column) {
       return std::tuple(key_name_rank(type, column.field), type.rows, type.columns.size(),
                         type.file);
@@ -106,13 +115,22 @@ class ReferenceFinder {
 
   bool are_integers_telling(const TypeSurvey& other, const ValueSet& ids, double share) const {
     const ValueSet& values = column_.values;
+    const bool is_same_set =
+        share >= 1 && values.distinct() >= kTellingSet && ids.share_in(values) >= 1;
     if (column_.field.is_unnamed) {
+      if (&column_ == &type_.columns.front() && !values.has_duplicates())
+        return is_same_set && ids.has_gaps();
+      if (is_same_set) return true;
       // The columns of a table with a key are more often measures.
       const bool may_be_measure = can_be_key(type_, type_.columns.front()) &&
                                   (share < 1 || ids.share_in(values) < kNamedShare);
       return !may_be_measure && values.distinct() >= kTellingIntegers && values.spans_half_of(ids);
     }
+    const bool has_its_name =
+        !other.columns.empty() && other.columns.front().field.key == column_.field.key;
+    if (has_its_name && is_same_set && values.has_duplicates()) return true;
     if (names_an_attribute(name_)) return false;
+    if (is_same_set && ids.has_gaps()) return true;
     if (names_a_person_of(name_, other.source_name) || (ids.is_sparse() && values.is_sparse()))
       return true;
     // "shipVia" and "shippers", or "dept_id" and "departments".
@@ -148,7 +166,10 @@ class ReferenceFinder {
     const TypeSurvey& other = survey_.types[index];
     const ValueSet& ids = key != nullptr ? key->values : other.ids;
     const double share = column_.values.share_in(ids);
-    if (share < kNamedShare) return;
+    // A column such as film_id refers to the films, however few of them there are.
+    if (share <= 0 || (share < kNamedShare &&
+                       !(key == other.key && is_id_name(name_) && other.is_called(stem_of(name_)))))
+      return;
     const std::optional<Evidence> evidence = evidence_for(other, key, ids, share);
     if (!evidence) return;
     const bool names_type = ends_with_type(stem_of(name_), other, true);
@@ -165,13 +186,14 @@ class ReferenceFinder {
   const TypeSurvey& type_;
   ColumnSurvey& column_;
   const std::string& name_;
+  bool is_for_edges_;
   std::optional<Reference> best_;
   Rank best_rank_;
 };
 
 }  // namespace
 
-std::vector<Reference> find_references(const Survey& survey, TypeSurvey& type) {
+std::vector<Reference> find_references(const Survey& survey, TypeSurvey& type, bool is_for_edges) {
   std::vector<Reference> found;
   const auto is_plain = [&](std::size_t index) {
     const TableSurvey& table = survey.tables[index];
@@ -185,7 +207,7 @@ std::vector<Reference> find_references(const Survey& survey, TypeSurvey& type) {
   });
   for (ColumnSurvey& column : type.columns) {
     if (!column.is_property) continue;
-    ReferenceFinder finder(survey, type, column);
+    ReferenceFinder finder(survey, type, column, is_for_edges);
     if (auto reference = is_declared ? finder.declared() : finder.guessed())
       found.push_back(*std::move(reference));
   }

@@ -124,7 +124,7 @@ std::string TypeSurvey::valid_name() const {
 }
 
 bool TypeSurvey::is_called(std::string_view text) const {
-  return is_same_type_name(source_name, text);
+  return is_same_type_name(source_name, text) || is_same_type_name(short_name, text);
 }
 
 void Survey::warn(std::string kind, std::string message, const std::string& file,

@@ -98,6 +98,8 @@ struct Reference {
 struct TypeSurvey {
   /// As the option, label or file name spells it.
   std::string source_name;
+  /// Without words that say nothing about it, as "orders" for raw_orders. Empty if it has none.
+  std::string short_name;
   std::string file;
   bool is_named_by_file = false;
   bool is_edge = false;
@@ -179,7 +181,7 @@ Status survey_table(TableSource& table, const InferOptions& options, std::vector
                     load::Warnings& warnings, const std::function<Status()>& after_chunk,
                     Survey& survey);
 /// Decides which tables are edges. Requires: choose_key() has seen the others.
-void classify_types(Survey& survey);
+Status classify_types(Survey& survey);
 /// Finds the endpoint types of the edges, and the foreign keys of the nodes.
 Status connect_types(Survey& survey);
 void name_types(Survey& survey);

@@ -46,6 +46,8 @@ class ValueSet {
   bool spans_half_of(const ValueSet& other) const;
   /// Of integers: whether a number up to the largest is unlikely to be among them by chance.
   bool is_sparse() const;
+  /// Of integers: whether some between the least and the greatest are missing.
+  bool has_gaps() const { return greatest_ - least_ >= static_cast<double>(distinct()); }
   /// The values that `other` is known to lack.
   ValueSet without(const ValueSet& other) const;
   /// How many values `other` is known to have.
