@@ -140,6 +140,16 @@ def _run_planned(send: Send, fields: Options, inputs: Inputs, target: Target,
                 raise
     if infer is None:
         infer = any(map(_needs_plan, parts)) and _is_schemaless(target)
+        if not infer and len(parts) > 1 and _is_schemaless(target):
+            inputs.copy_pipes()
+            try:
+                return _run_planned(send, fields, inputs, target, False)
+            except errors.Error as error:  # a plan separates tables that all count from 1
+                if (error.code == "idempotency_conflict"
+                        or re.search(r'Node ".*" occurs twice', error.message)):
+                    with contextlib.suppress(errors.InvalidError):
+                        return _run_planned(send, fields, inputs, target, True)
+                raise
     sources = sources_of(parts, target._replace(infers=infer))
     if target.saves_memory and not infer and (memory := _memory_for(parts, fields)):
         with contextlib.suppress(errors.ExhaustedError):  # such as one very large row

@@ -26,9 +26,10 @@ bool is_answered(const Call& call, const Graph& graph, const LoadOptions& load) 
   return use && use->has_value() && !(*use)->operation;
 }
 
+/// `query` returns a label and an id.
 Result<StoredTypes> stored_types(const Call& call, Graph& graph, const Snapshot& head,
-                                 const LoadOptions& load, bool is_schemaless) {
-  constexpr std::string_view kQuery = "MATCH (n) RETURN coalesce(labels(n)[0], 'Node'), id(n)";
+                                 const LoadOptions& load, bool is_schemaless,
+                                 const std::string& query) {
   StoredTypes stored;
   const auto add = [&](const std::vector<std::vector<Value>>& rows) {
     for (const std::vector<Value>& row : rows)
@@ -36,13 +37,13 @@ Result<StoredTypes> stored_types(const Call& call, Graph& graph, const Snapshot&
     stored.limit(load.memory_bytes / 8);
   };
   if (const auto& staging = call.host().staging()) {
-    BRAID_ASSIGN(const QueryResult nodes, staging->peek(graph, kQuery));
+    BRAID_ASSIGN(const QueryResult nodes, staging->peek(graph, query));
     add(nodes.rows);
     return stored;
   }
   const QueryOptions options{
       .name = {}, .language = Language::kCypher, .cancellation = call.arguments().cancellation};
-  BRAID_ASSIGN(QueryCursor cursor, head.stream(kQuery, {}, options));
+  BRAID_ASSIGN(QueryCursor cursor, head.stream(query, {}, options));
   for (;;) {
     BRAID_ASSIGN(const auto rows, cursor.next());
     if (rows.empty()) return stored;
@@ -137,12 +138,32 @@ Result<Inference> Inference::for_graph(Call& call, const std::vector<InputFile>&
   const bool is_schemaless = catalog.schema().is_schemaless();
   tabular::infer::Context context;
   if (!is_schemaless || load.mode != LoadMode::kOverwrite) {
-    BRAID_ASSIGN(context.stored, stored_types(call, graph, *head, load, is_schemaless));
+    BRAID_ASSIGN(context.stored,
+                 stored_types(call, graph, *head, load, is_schemaless,
+                              "MATCH (n) RETURN coalesce(labels(n)[0], 'Node'), id(n)"));
+  }
+  if (load.mode == LoadMode::kMerge || load.mode == LoadMode::kReplace) {
+    context.sources_of = [&](const std::string& edge) -> Result<StoredTypes> {
+      const schema::EdgeType* const declared = tabular::find_edge_type(catalog.schema(), edge);
+      if (!is_schemaless && declared == nullptr) return StoredTypes();
+      // Both names are identifiers.
+      return stored_types(call, graph, *head, load, is_schemaless,
+                          "MATCH (n)-[:`" + (is_schemaless ? edge : declared->name) +
+                              "`]->() RETURN coalesce(labels(n)[0], 'Node'), id(n)");
+    };
   }
   BRAID_ASSIGN(Inference inference, of_files(call, files, is_schemaless, std::move(context)));
   std::erase_if(inference.proposal_.warnings,
                 [](const LoadWarning& each) { return each.kind == "schemaless"; });
-  if (!is_schemaless) drop_undeclared_foreign_keys(catalog.schema(), files, inference.proposal_);
+  if (is_schemaless) return inference;
+  drop_undeclared_foreign_keys(catalog.schema(), files, inference.proposal_);
+  for (const LoadStep& step : inference.proposal_.plan) {
+    const std::string& type = step.options.type;
+    if (type.empty() || !tabular::find_types(catalog.schema(), type).empty()) continue;
+    return Error(ErrorCode::type_error, "the schema has no type " + type + " for these rows")
+        .with("file", step.name)
+        .with("remedy", "add it with \"braid schema apply\", or name another with --type");
+  }
   return inference;
 }
 

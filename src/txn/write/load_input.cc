@@ -140,7 +140,11 @@ class HashedBytes {
 class SourceReader {
  public:
   explicit SourceReader(const LoadTarget& target)
-      : target_(target), opener_(target.env), mapper_(target.schema) {}
+      : target_(target),
+        opener_(target.env),
+        mapper_(target.schema, [&target](const std::string& prefix) {
+          return has_node_with_prefix(target.image(), prefix);
+        }) {}
 
   /// Returns the digest of the source's bytes.
   Result<base::Digest> read(std::size_t index, LoadSource source) {

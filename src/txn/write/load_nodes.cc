@@ -10,6 +10,7 @@
 
 #include "formats/input/tabular/cell_value.h"
 #include "formats/input/tabular/mapping/cells.h"
+#include "formats/input/tabular/row_mapper.h"
 #include "storage/schema/schemaless.h"
 #include "storage/table/schemaless_row.h"
 #include "txn/write/load_endpoints.h"
@@ -117,9 +118,10 @@ class NodeCreator {
     const schema::RecordType& type = node.type();
     if (type.is_schemaless) {
       // An ID space is a prefix of the id, but not of the property.
-      const bool has_space =
-          !label.empty() && id.starts_with(label + ':') && names_space(options, label);
-      const std::string given = id.substr(has_space ? label.size() + 1 : 0);
+      const std::string prefix =
+          (names_space(options, label) ? label : tabular::inferred_space(label)) + ':';
+      const std::string given =
+          id.substr(!label.empty() && id.starts_with(prefix) ? prefix.size() : 0);
       columnar::PropertyType held;
       if (tabular::is_plain_integer(given)) held.kind = columnar::ScalarKind::i64;
       node.assigned.emplace_back(schema::kLabelsProperty,
@@ -160,6 +162,17 @@ class NodeCreator {
 Status create_missing_nodes(const LoadTarget& target, const table::Image& image,
                             const std::map<std::size_t, InputOptions>& sources) {
   return NodeCreator(target, image).run(sources);
+}
+
+Result<bool> has_node_with_prefix(const table::Image& image, const std::string& prefix) {
+  std::optional<bool> found;
+  const auto take_first = [&](const table::StoredRow& stored) -> Status {
+    found = stored.row.id.starts_with(prefix);
+    return Error(ErrorCode::cancelled, "one row is enough");
+  };
+  const Status scanned = image.scan(image.schema().node_types().front().id, take_first, prefix);
+  if (!found && !scanned) return scanned.error();
+  return found.value_or(false);
 }
 
 Status check_implied_labels(const LoadRows& rows, const table::Image& image,

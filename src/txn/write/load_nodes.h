@@ -22,4 +22,7 @@ Status create_missing_nodes(const LoadTarget& target, const table::Image& image,
 Status check_implied_labels(const LoadRows& rows, const table::Image& image,
                             const std::set<std::size_t>& sources);
 
+/// Whether the id of a node of a schemaless graph begins with `prefix`.
+Result<bool> has_node_with_prefix(const table::Image& image, const std::string& prefix);
+
 }  // namespace braid::write

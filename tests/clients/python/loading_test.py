@@ -209,6 +209,11 @@ class FilesTest(LoadCase):
 
 
 class FramesTest(LoadCase):
+    def test_frames_that_all_count_from_one(self):
+        graph, frames = self.create(), {"Customer": SHOP["customers"], "Order": SHOP["orders"]}
+        self.assertEqual(graph.load(frames, key="k").commit, graph.load(frames, key="k").commit)
+        self.assertEqual(graph.execute(ORDERS).fetchall(), ORDERED)
+
     def stored(self, data, **options):
         graph = self.create()
         graph.load(data, "Row", **options)

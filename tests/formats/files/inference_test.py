@@ -203,6 +203,56 @@ class Inference(FileCase):
         self.assertEqual(self.json(commands[2])["commit"], commits[2])
         self.refused("idempotency_conflict", commands[2].replace("--infer", ""))
 
+    def test_plain_loads_find_the_inferred_id_spaces(self):
+        self.write({"new.csv": "id,name\n1,r\n", "pairs.csv": "a,b\n1,1\n"})
+        for flushes in [False, True]:
+            self.init("--schemaless", "--infer", *self.write(SHOP))
+            if flushes:
+                self.braid("optimize")
+            self.braid("load --data new.csv --type Order --mode merge")
+            self.refused("key_conflict", "load --data customers.csv")
+            self.braid("load --data pairs.csv --type P --from-column a --to-column b "
+                       "--from-type Order --to-type Product")
+            nodes, edges = self.content()
+            self.assertEqual(nodes["Order"], 3)
+            self.assertIn("r P x", edges)
+
+    def test_stored_nodes_of_another_kind_are_no_endpoints(self):
+        self.init("--schemaless", "--infer", *self.write(PEOPLE))
+        self.braid("load --infer --data",
+                   *self.write({"items.csv": "order_id,product_id\n1,2\n1,1\n2,1\n"}))
+        self.assertEqual(self.content(), ({"Person": 2, "Order": 2, "Product": 2},
+                                          ["1 Items 1", "1 Items 2", "2 Items 1"]))
+
+    def test_an_update_does_not_repeat_the_edges_of_foreign_keys(self):
+        for options in [[], ["--schemaless"]]:
+            notes = {"notes.csv": "id,person_id\n1,1\n2,1\n"}
+            self.init(*options, "--infer", *self.write(PEOPLE | notes))
+            self.write({"notes.csv": "id,person_id\n1,2\n3,2\n"})
+            self.refused("unsupported", "load --infer --mode merge --data notes.csv")
+            self.braid("mutate -e", "MATCH (:Note {id: 1})-[e:HasPerson]->() DELETE e")
+            self.braid("load --infer --mode merge --data notes.csv")
+            self.assertEqual(self.content()[1], ["1 HasPerson b", "2 HasPerson a", "3 HasPerson b"])
+
+    def test_an_export_with_foreign_keys(self):
+        self.init("--infer", *self.write(PEOPLE | {"notes.csv": "id,person_id\n1,2\n2,2\n"}))
+        self.braid("export --format csv --output out/")
+        self.write({"all.jsonl": self.braid("export")})
+        for words in ["--infer out", "--infer all.jsonl", "--schemaless --infer out"]:
+            self.init(*words.split())
+            self.assertEqual(self.content()[1], ["1 HasPerson b", "2 HasPerson b"])
+
+    def test_graph_files_that_both_number_their_edges(self):
+        self.create("schemaless", rows=None)
+        for a, b in ["ab", "cd"]:
+            text = json.dumps({"nodes": [{"id": a}, {"id": b}],
+                               "links": [{"id": 0, "source": a, "target": b}]})
+            self.braid("load --infer --data", *self.write({a + ".json": text}))
+        self.assertEqual(self.content(), ({"Node": 4}, ["a Edge b", "c Edge d"]))
+
+    def test_the_index_of_a_filtered_frame_is_no_key(self):
+        self.assertIn("key name", self.check({"t.csv": ",name\n0,a\n2,b\n"}, {"T": 2}, []))
+
     def test_a_later_list_extends_the_graph(self):
         self.create("schemaless", rows=None)
         for text in ["1,2\n1,3\n", "3,4\n3,1\n"]:

@@ -14,10 +14,11 @@ struct RowMapper::State {
   bool is_schemaless = false;
 };
 
-RowMapper::RowMapper(const schema::Schema& schema) : state_(std::make_unique<State>()) {
+RowMapper::RowMapper(const schema::Schema& schema, IdPrefixTest has_ids)
+    : state_(std::make_unique<State>()) {
   state_->is_schemaless = schema.is_schemaless();
-  state_->mapper =
-      schema.is_schemaless() ? make_schemaless_mapper(schema) : make_typed_mapper(schema);
+  state_->mapper = schema.is_schemaless() ? make_schemaless_mapper(schema, std::move(has_ids))
+                                          : make_typed_mapper(schema);
 }
 
 RowMapper::~RowMapper() = default;

@@ -22,11 +22,17 @@ struct MappedRows {
   std::function<void(BadNode)> bad_node = {};
 };
 
+/// The ID space that inference gives a label of a schemaless graph if its ids clash. Later loads
+/// use it too. Its ids sort after most others, so that a graph without any is quick to check.
+inline std::string inferred_space(const std::string& label) { return '~' + label; }
+/// Whether the graph has a node whose id begins with this text.
+using IdPrefixTest = std::function<Result<bool>(const std::string& prefix)>;
+
 /// Maps the inputs of one load, in order.
 class RowMapper {
  public:
   /// `schema` outlives the mapper and its rows.
-  explicit RowMapper(const schema::Schema& schema);
+  explicit RowMapper(const schema::Schema& schema, IdPrefixTest has_ids = {});
   ~RowMapper();
 
   /// Call it before the input is opened; it sets Input::known_columns.

@@ -303,11 +303,18 @@ class Classifier {
         !are_of_one_kind(pair.from->field.name, pair.to->field.name) &&
         !names_a_person_of(name, types_[best.type].source_name)) {
       const std::string owner = best.key == nullptr ? "" : stem_of(best.key->field.name);
-      return best.share >= 1 && stem_of(name).ends_with(owner);
+      const bool is_chosen = !types_[best.type].tables.empty() || stem_of(name).empty();
+      return is_chosen && best.share >= 1 && stem_of(name).ends_with(owner);
     }
     return best.share >= kMostValues &&
            (pair.names != ColumnPair::Names::kAny || is_id_name(column.field.name) ||
             type.columns.size() == 2 || survey_.table_of(type).role == FileRole::kEdges);
+  }
+
+  bool names_another_kind(const ColumnSurvey& column, const Match& match) const {
+    const std::string& name = column.field.name;
+    return is_id_name(name) && !stem_of(name).empty() &&
+           !names_a_person_of(name, types_[match.type].source_name);
   }
 
   void try_matching_values(TypeSurvey& type) {
@@ -319,7 +326,10 @@ class Classifier {
       const Match from = matches(type, pair, true).front();
       const Match to = matches(type, pair, false).front();
       // The values of user_id may well occur among those of movie_id.
-      const bool is_chance = !pair.from->is_text() && (from.hint == 2) != (to.hint == 2) &&
+      const bool is_chance = !pair.from->is_text() &&
+                             ((from.hint == 2) != (to.hint == 2) ||
+                              (from.hint < 2 && names_another_kind(*pair.from, from) &&
+                               names_another_kind(*pair.to, to))) &&
                              !are_of_one_kind(pair.from->field.name, pair.to->field.name);
       if (from.type == to.type && (from.key != to.key || is_chance)) continue;
       make_edge(type, pair);

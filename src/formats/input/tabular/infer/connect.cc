@@ -36,6 +36,12 @@ class TypeConnector {
       report_declared_keys(type);
       std::erase_if(type.references, [&](const Reference& each) { return !accept(type, each); });
     }
+    for (TypeSurvey& type : types_) {
+      const bool needs_key = !type.references.empty() && type.key == nullptr && !type.is_key_fixed;
+      if (needs_key && type.columns.front().field.is_unnamed &&
+          can_be_key(type, type.columns.front()))
+        type.key = &type.columns.front();
+    }
     for (std::size_t i = 0; i < count; ++i) check_ids(types_[i]);
     return Unit{};
   }
@@ -75,8 +81,7 @@ class TypeConnector {
       std::erase_if(found, [&](const Match& match) {
         // Where two types share ids, a load could not tell which of them an edge means.
         return std::ranges::any_of(end.found, [&](std::size_t other) {
-          return other == match.type || types_[other].has_id_prefix ||
-                 types_[match.type].has_id_prefix ||
+          return other == match.type || types_[other].space != types_[match.type].space ||
                  (!edge.has_records && match.values->count_shared(types_[other].id_values()) > 0);
         });
       });
@@ -209,14 +214,21 @@ class TypeConnector {
       return table.name == column.file &&
              std::ranges::count(table.endpoint_columns, column.field.column) > 0;
     });
-    if (is_given) return false;
+    const bool has_own_table = std::ranges::any_of(types_, [&](const TypeSurvey& edge) {
+      return edge.is_edge && edge.is_called(edge_name_of(column.field.name, target.source_name)) &&
+             std::ranges::any_of(edge.pairs,
+                                 [&](const auto& pair) { return &types_[pair.first] == &type; });
+    });
+    if (is_given || has_own_table) return false;
     const std::string name = excerpt_of(target.source_name);
     std::string problem;
     if (reference.evidence == Reference::Evidence::kChance) {
-      if (type.is_edge || (column.is_text() && !is_id_name(column.field.name))) return false;
+      if (type.is_edge || target.tables.empty() ||
+          (column.is_text() && !is_id_name(column.field.name)))
+        return false;
       problem = "its values occur in " + name +
                 ", perhaps by chance; to make edges of them, name "
-                "the file again with --foreign-key";
+                "the file again with --foreign-key, --type, --from-column and --to-column";
     } else if (type.is_edge) {
       problem = "it refers to " + name +
                 ", but the rows are edges; --id-column @row makes them "
@@ -229,6 +241,12 @@ class TypeConnector {
       survey_.warn("not_a_foreign_key", "the column gives no edges: " + problem, column.file,
                    column.field.column);
       return false;
+    }
+    if (column.field.is_unnamed && !column.is_text()) {
+      survey_.warn("guessed_foreign_key",
+                   "only its integers suggest that the column refers to " + name +
+                       "; if it does not, name the columns with --columns",
+                   column.file, column.field.column);
     }
     target.key = reference.key;
     target.is_key_fixed = true;

@@ -47,7 +47,8 @@ void add_leading_pairs(TypeSurvey& type, std::vector<ColumnPair>& pairs) {
   std::vector<ColumnSurvey*> first;
   for (std::size_t i = 0; i < std::min<std::size_t>(type.columns.size(), 4); ++i) {
     ColumnSurvey& column = type.columns[i];
-    const bool is_row_number = i == 0 && type.columns.size() > 2 && is_own_id(type, column);
+    const bool is_row_number =
+        i == 0 && type.columns.size() > 2 && (is_own_id(type, column) || is_frame_index(column));
     if (may_be_endpoint(type, column) && !is_row_number) first.push_back(&column);
   }
   if (first.size() < 2) return;
@@ -84,14 +85,15 @@ bool is_bipartite(const Survey& survey, const TypeSurvey& type, const ColumnPair
 bool is_edge_list(const Survey& survey, const TypeSurvey& type, const ColumnPair& pair) {
   const ColumnSurvey& from = *pair.from;
   const bool is_told = survey.table_of(type).role == FileRole::kEdges;
-  const std::size_t width = type.columns.size();
+  const std::size_t first = is_frame_index(type.columns.front()) ? 1 : 0;
+  const std::size_t width = type.columns.size() - first;
   if (creates_nodes(survey, type) && (pair.names == Names::kUsual || survey.tables.size() == 1))
     return pair.names != Names::kAny || from.field.is_unnamed || width == 2;
   if (!may_hold_ids(from) || !may_hold_ids(*pair.to)) return false;
   const double overlap = overlap_of(pair);
   const bool is_keyed = has_own_key(survey, type, pair);
   if (pair.names == Names::kUsual) return overlap > 0 || !is_keyed || is_told;
-  const bool is_leading = &from == &type.columns.front() || pair.to == &type.columns.front();
+  const bool is_leading = &from == &type.columns[first] || pair.to == &type.columns[first];
   if (pair.names == Names::kPaired) {
     if (is_leading && overlap > 0 && direction_of(from.field.name, pair.to->field.name) > 0)
       return true;

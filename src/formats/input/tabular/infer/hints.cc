@@ -147,7 +147,7 @@ std::string edge_name_of(std::string_view column, const std::string& type) {
       (words.front().size() == 1 || words.front() == "id" || words.front() == "fk"))
     words.erase(words.begin());
   std::string name = type_name_of(join_words(words));
-  if (name.empty()) return "Has" + type;
+  if (name.empty()) return "Has" + type_name_of(type);
   return names_a_link(column) ? name : "Has" + name;
 }
 

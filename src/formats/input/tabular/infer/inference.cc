@@ -12,6 +12,7 @@
 #include "base/env/upload_space.h"
 #include "formats/input/tabular/infer/keys.h"
 #include "formats/input/tabular/input_file.h"
+#include "formats/input/tabular/row_mapper.h"
 
 namespace braid::tabular::infer {
 namespace {
@@ -102,6 +103,7 @@ void add_stored_types(Survey& survey, const StoredTypes& stored) {
           (column.is_text() || &column == &type.columns.front()))
         type.key = &column;
     }
+    if (survey.context.sources_of) type.loaded_ids = type.id_values();
     for (ColumnSurvey& column : type.columns) {
       if (&column == type.key) column.values.unite(nodes.ids);
     }
@@ -109,8 +111,32 @@ void add_stored_types(Survey& survey, const StoredTypes& stored) {
     type.source_name = entry.first;
     type.is_stored = type.is_key_fixed = true;
     type.is_undecided = type.is_named_by_file = false;
-    type.has_id_prefix = nodes.has_id_prefix;
+    type.space = nodes.space;
   }
+}
+
+/// A load cannot remove edges, so an updated row would keep those of its earlier foreign keys.
+Status check_updated_references(const Survey& survey) {
+  for (const TypeSurvey& type : survey.types) {
+    for (const Reference& reference : type.references) {
+      if (!type.is_stored) break;
+      BRAID_ASSIGN(StoredTypes linked, survey.context.sources_of(reference.name));
+      ValueSet& ids = linked.by_label[type.source_name].ids;
+      ids.compact();
+      const bool is_exact =
+          type.key != nullptr && !ids.is_sampled() && !type.loaded_ids.is_sampled();
+      if (ids.count() == 0 || (is_exact && ids.count_shared(type.loaded_ids) == 0)) continue;
+      return Error(ErrorCode::unsupported, fmt::format("rows of {} already have {} edges, which "
+                                                       "this load would repeat and not update",
+                                                       type.name, reference.name))
+          .with("file", type.file)
+          .with("field", reference.column->field.column)
+          .with("remedy",
+                "delete those edges of the rows first, or load only the properties: without "
+                "--infer, and with --type and --id-column");
+    }
+  }
+  return Unit{};
 }
 
 /// Returns early if the sources must be read again.
@@ -134,6 +160,7 @@ Status decide(Survey& survey, const StoredTypes& stored) {
     BRAID_TRY(connect_types(survey));
   if (survey.revisions.is_pending) return Unit{};
   name_types(survey);
+  if (survey.context.sources_of) BRAID_TRY(check_updated_references(survey));
   BRAID_TRY(write_schema(survey));
   write_plan(survey);
   return Unit{};
@@ -199,11 +226,10 @@ load::ByteSource bytes_at(std::string path, std::shared_ptr<OpenFile> copy) {
 
 void StoredTypes::add(const std::string& label, std::string_view id, bool is_schemaless) {
   StoredType& nodes = by_label[label];
-  const bool has_prefix =
-      is_schemaless && id.starts_with(label) && id.substr(label.size()).starts_with(':');
-  if (has_prefix && !nodes.has_id_prefix) nodes = {.ids = {}, .has_id_prefix = true};
-  if (has_prefix == nodes.has_id_prefix)
-    nodes.ids.add(id.substr(has_prefix ? label.size() + 1 : 0));
+  std::string space = id.starts_with('~') ? inferred_space(label) : label;
+  if (!is_schemaless || !id.starts_with(space + ':')) space.clear();
+  if (space.size() > nodes.space.size()) nodes = {.ids = {}, .space = space};
+  if (space == nodes.space) nodes.ids.add(id.substr(space.empty() ? 0 : space.size() + 1));
 }
 
 void StoredTypes::limit(std::uint64_t bytes_max) {

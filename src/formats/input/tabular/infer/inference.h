@@ -18,8 +18,8 @@ namespace braid::tabular::infer {
 struct StoredType {
   /// Without the prefix.
   ValueSet ids;
-  /// The ids begin with the label and a colon.
-  bool has_id_prefix = false;
+  /// The ID space: the label, its inferred_space(), or empty.
+  std::string space;
 };
 
 struct StoredTypes {
@@ -33,6 +33,8 @@ struct StoredTypes {
 struct Context {
   /// The nodes that the files may refer to. With any, only the plan is of use, not the schema.
   StoredTypes stored = {};
+  /// Set if the load may update nodes. Returns those that an edge of this type leaves.
+  std::function<Result<StoredTypes>(const std::string& edge)> sources_of = {};
   /// Counts further memory.
   std::function<Status(std::uint64_t)> hold = [](std::uint64_t) -> Status { return Unit{}; };
   /// Optional. Receives each row that InferOptions::skip_bad_rows passes over, once.

@@ -33,6 +33,9 @@ int hint_for(const Survey& survey, const TypeSurvey& edge, const TypeSurvey& typ
   const std::string name =
       singular_of(match_key(type.short_name.empty() ? type.source_name : type.short_name));
   if (match_key(end.column).find(name) != std::string::npos) return 2;
+  if (const std::string own = match_key(edge.source_name);
+      own.starts_with("has") && own.ends_with(name))
+    return is_from ? -1 : 1;
   const std::vector<std::string> words = file_words(end.file);
   return !words.empty() && type.is_called(is_from ? words.front() : words.back()) ? 1 : 0;
 }
@@ -79,6 +82,10 @@ bool may_hold_ids(const ColumnSurvey& column) {
           has_float_ids);
 }
 
+bool is_frame_index(const ColumnSurvey& column) {
+  return column.field.name == "index" && !column.is_text();
+}
+
 bool can_be_key(const TypeSurvey& type, const ColumnSurvey& column) {
   if (!column.is_tracked || !column.is_property || column.values.has_duplicates() ||
       column.profile.value_count() != type.rows)
@@ -100,7 +107,9 @@ void choose_key(const Survey& survey, TypeSurvey& type) {
       rank = column.values.is_same_sequence(type.ids) ? rank + 1 : 0;
     } else if (!declared.empty()) {
       rank = declared.size() == 1 && declared.front() == column.field.column ? 1 : 0;
-    } else if (&column == &type.columns.front()) {
+    } else if (&column ==
+               &type.columns[is_frame_index(type.columns.front()) && type.columns.size() > 1 ? 1
+                                                                                             : 0]) {
       if (column.is_text() || column.field.key.ends_with("id") || is_id_name(column.field.name))
         rank = std::max(rank, 1);
     } else if (rank == 1) {

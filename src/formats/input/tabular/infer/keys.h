@@ -18,6 +18,8 @@ inline constexpr int kCertainKeyRank = 3;
 int key_name_rank(const TypeSurvey& type, const HeaderField& field);
 /// Whether the values are text or integers.
 bool may_hold_ids(const ColumnSurvey& column);
+/// Whether it holds the row numbers that are left in a filtered data frame.
+bool is_frame_index(const ColumnSurvey& column);
 bool can_be_key(const TypeSurvey& type, const ColumnSurvey& column);
 void choose_key(const Survey& survey, TypeSurvey& type);
 
@@ -30,6 +32,7 @@ struct Match {
   /// The part of the endpoint's distinct values that the key has.
   double share = 0;
   /// 3 if the files are a pair, 2 if the column's name has the type's name, 1 if the file's has.
+  /// The edge type HasCustomer gives Customer 1 as its target, and -1 as its source.
   int hint = 0;
 };
 

@@ -8,6 +8,7 @@
 #include "formats/input/tabular/infer/survey.h"
 #include "formats/input/tabular/mapping/cells.h"
 #include "formats/input/tabular/row_ids.h"
+#include "formats/input/tabular/row_mapper.h"
 
 namespace braid::tabular::infer {
 namespace {
@@ -39,13 +40,14 @@ void choose_id_prefixes(Survey& survey) {
     TypeSurvey& type = survey.types[i];
     const bool has_space = !type.spaces.empty() && !type.spaces.rbegin()->empty();
     if (type.is_edge || type.is_stored || mixed.contains(i) || has_space ||
-        (!type.tables.empty() && (type.key == nullptr || survey.table_of(type).has_row_types)))
+        (!type.tables.empty() && survey.table_of(type).has_row_types))
       continue;
-    type.has_id_prefix = std::ranges::any_of(survey.types, [&](const TypeSurvey& other) {
+    const bool clashes = std::ranges::any_of(survey.types, [&](const TypeSurvey& other) {
       return &other != &type && !other.is_edge &&
              (type.id_values().count_shared(other.id_values()) > 0 ||
               other.id_values().is_sampled() || type.id_values().is_sampled());
     });
+    if (clashes) type.space = inferred_space(type.name);
   }
 }
 
@@ -136,9 +138,11 @@ class TablePlanner {
                               ? survey_.is_schemaless
                               : !type.references.empty() || (survey_.is_schemaless && may_mislead);
     if (needs_id && table_.id_column.empty()) step.options.id_column = id;
-    if (type.has_id_prefix && type.key != nullptr)
-      step.options.rename.emplace_back(id,
-                                       fmt::format("{}:ID({})", type.key->field.name, type.name));
+    if (!type.space.empty() && id != kRowIdColumn) {
+      const bool is_property = type.key != nullptr && spelling_of(*type.key) == id;
+      step.options.rename.emplace_back(
+          id, fmt::format("{}:ID({})", is_property ? type.key->field.name : "", type.space));
+    }
     step.summary += fmt::format("{} {}, {}", counted(step.rows, "node"), listed(step.types),
                                 type.key != nullptr  ? "key " + type.key->field.name
                                 : id == kRowIdColumn ? "no key"
@@ -153,9 +157,9 @@ class TablePlanner {
     if (names.size() == 1) {
       (side == 0 ? options.from_type : options.to_type) = names.front();
       const TypeSurvey& type = survey_.types[*found.begin()];
-      if (type.has_id_prefix && column != kRowIdColumn)
+      if (!type.space.empty() && column != kRowIdColumn)
         options.rename.emplace_back(
-            column, fmt::format(":{}_ID({})", side == 0 ? "START" : "END", type.name));
+            column, fmt::format(":{}_ID({})", side == 0 ? "START" : "END", type.space));
     }
     (side == 0 ? options.from_column : options.to_column) = column;
     const std::string start = side == 0 ? ", from " : " to ";
@@ -177,6 +181,10 @@ class TablePlanner {
       }
       step.summary += plan_endpoint(side, table_.endpoint_columns[side], found, step.options);
     }
+    // Most graph files number their edges from 0.
+    if (survey_.is_schemaless && is_graph_table(table_.name) && !table_.has_row_types &&
+        table_.id_column == "@id")
+      step.options.rename.emplace_back("@id", ":ID(" + table_.family + ')');
     for (const ColumnSurvey& column : edges_.front()->columns) {
       const std::string spelling = spelling_of(column);
       if (column.field.key != "id" || spelling.empty() || !table_.id_column.empty() ||

@@ -115,8 +115,7 @@ class ReferenceFinder {
 
   bool are_integers_telling(const TypeSurvey& other, const ValueSet& ids, double share) const {
     const ValueSet& values = column_.values;
-    const bool is_same_set =
-        share >= 1 && values.distinct() >= kTellingSet && ids.share_in(values) >= 1;
+    const bool is_same_set = values.distinct() >= kTellingSet && ids.share_in(values) >= 1;
     if (column_.field.is_unnamed) {
       if (&column_ == &type_.columns.front() && !values.has_duplicates())
         return is_same_set && ids.has_gaps();
@@ -173,8 +172,10 @@ class ReferenceFinder {
     const std::optional<Evidence> evidence = evidence_for(other, key, ids, share);
     if (!evidence) return;
     const bool names_type = ends_with_type(stem_of(name_), other, true);
-    const Rank rank(*evidence, names_type ? other.source_name.size() : 0, share, key == other.key,
-                    ids.share_in(column_.values), other.columns.size());
+    const Rank rank(*evidence, names_type ? other.source_name.size() : 0,
+                    column_.field.is_unnamed && !column_.is_text() ? 1.0 : share,
+                    key == other.key || other.key == nullptr, ids.share_in(column_.values),
+                    other.columns.size());
     if (best_ && rank <= best_rank_) return;
     best_ = Reference{&column_, index, key, *evidence};
     best_rank_ = rank;

@@ -126,8 +126,10 @@ struct TypeSurvey {
   bool is_key_fixed = false;
   /// The graph has nodes of this type. Their ids are among id_values().
   bool is_stored = false;
-  /// In a schemaless graph, its ids begin with its name and a colon.
-  bool has_id_prefix = false;
+  /// Those in the files alone. Only for Context::sources_of.
+  ValueSet loaded_ids;
+  /// In a schemaless graph, the ID space that the plan gives it.
+  std::string space;
   /// Of edges: they need no table of their nodes.
   bool may_create_nodes = false;
   /// Indexes into Survey::types.

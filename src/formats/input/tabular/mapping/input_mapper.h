@@ -25,7 +25,8 @@ class InputMapper {
 };
 
 std::unique_ptr<InputMapper> make_typed_mapper(const schema::Schema& schema);
-std::unique_ptr<InputMapper> make_schemaless_mapper(const schema::Schema& schema);
+std::unique_ptr<InputMapper> make_schemaless_mapper(const schema::Schema& schema,
+                                                    IdPrefixTest has_ids);
 
 /// Whether no JSON object of a chunk has the member of an optional foreign key.
 inline bool is_without_foreign_key(const TableHeader& header, const InputOptions& options) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Converts the rows of tables for a schemaless graph.
 #include <algorithm>
+#include <array>
 #include <optional>
 #include <set>
 #include <string>
@@ -18,6 +19,7 @@
 #include "formats/input/tabular/mapping/column_profile.h"
 #include "formats/input/tabular/mapping/input_mapper.h"
 #include "formats/input/tabular/mapping/names.h"
+#include "formats/input/tabular/row_ids.h"
 #include "storage/schema/schemaless.h"
 
 namespace braid::tabular {
@@ -83,7 +85,8 @@ class SchemalessRows {
     const Cell& cell = row_.cells[column];
     const std::string id(table_.document == kNoColumn ? cell_id(cell, buffer_)
                                                       : cell_text(cell, buffer_));
-    return id.empty() || space.empty() ? id : std::string(space) + ':' + id;
+    const bool is_whole = space.starts_with('~') && id.starts_with(std::string(space) + ':');
+    return id.empty() || space.empty() || is_whole ? id : std::string(space) + ':' + id;
   }
 
   std::optional<Error> convert() {
@@ -273,7 +276,8 @@ class SchemalessRows {
 
 class SchemalessMapper final : public InputMapper {
  public:
-  explicit SchemalessMapper(const schema::Schema& schema) : schema_(schema) {}
+  SchemalessMapper(const schema::Schema& schema, IdPrefixTest has_ids)
+      : schema_(schema), has_ids_(std::move(has_ids)) {}
 
   Status begin(Input& input) override {
     options_ = input.options;
@@ -284,6 +288,8 @@ class SchemalessMapper final : public InputMapper {
   Result<bool> prepare(Chunk& first, load::Warnings& warnings) override {
     table_ = {};
     BRAID_ASSIGN(table_, describe(first, warnings));
+    BRAID_TRY(find_inferred_spaces());
+    use_inferred_spaces(table_);
     if (!first.is_json() && first.rewind()) BRAID_TRY(sample(first, warnings));
     return true;
   }
@@ -291,7 +297,8 @@ class SchemalessMapper final : public InputMapper {
   Status map(Chunk& chunk, const MappedRows& out, load::Warnings& warnings) override {
     if (!chunk.is_json())
       return SchemalessRows(schema_, table_, chunk.columns(), warnings).run(chunk, out);
-    BRAID_ASSIGN(const SchemalessTable table, describe(chunk, warnings));
+    BRAID_ASSIGN(SchemalessTable table, describe(chunk, warnings));
+    use_inferred_spaces(table);
     if (!table_.header.fields.empty() && !options_.foreign_key &&
         table.header.has_endpoints() != table_.header.has_endpoints())
       return missing_endpoints_error();
@@ -304,6 +311,30 @@ class SchemalessMapper final : public InputMapper {
   }
 
  private:
+  Status find_inferred_spaces() {
+    const std::string& label = table_.given_name.empty() ? table_.default_name : table_.given_name;
+    spaces_ = {table_.header.has_endpoints() ? "" : label, options_.from_type, options_.to_type};
+    for (std::string& space : spaces_) {
+      bool is_used = false;
+      if (has_ids_ && !space.empty()) {
+        BRAID_ASSIGN(is_used, has_ids_(inferred_space(space) + ':'));
+      }
+      space = is_used ? inferred_space(space) : "";
+    }
+    return Unit{};
+  }
+
+  void use_inferred_spaces(SchemalessTable& table) const {
+    TableHeader& header = table.header;
+    const std::array columns = {table.id, header.from, header.to};
+    for (std::size_t i = 0; i < columns.size() && table.document == kNoColumn; ++i) {
+      if (columns[i] == kNoColumn || header.fields[columns[i]].column == kRowIdColumn) continue;
+      std::string& space = i == 2 && header.shared_to_space ? *header.shared_to_space
+                                                            : header.fields[columns[i]].space;
+      if (space.empty()) space = spaces_[i];
+    }
+  }
+
   Status find_roles(SchemalessTable& table) const {
     TableHeader& header = table.header;
     if (header.is_schemaless_export()) {
@@ -407,6 +438,9 @@ class SchemalessMapper final : public InputMapper {
   }
 
   const schema::Schema& schema_;
+  IdPrefixTest has_ids_;
+  /// Those of the nodes, the sources and the targets; empty if the graph has none for their label.
+  std::array<std::string, 3> spaces_;
   InputOptions options_;
   std::string file_;
   /// Of the first chunk.
@@ -415,8 +449,9 @@ class SchemalessMapper final : public InputMapper {
 
 }  // namespace
 
-std::unique_ptr<InputMapper> make_schemaless_mapper(const schema::Schema& schema) {
-  return std::make_unique<SchemalessMapper>(schema);
+std::unique_ptr<InputMapper> make_schemaless_mapper(const schema::Schema& schema,
+                                                    IdPrefixTest has_ids) {
+  return std::make_unique<SchemalessMapper>(schema, std::move(has_ids));
 }
 
 }  // namespace braid::tabular
