@@ -24,6 +24,7 @@ void add_merge_alias(Commands& commands) {
 }  // namespace
 
 const Command& without_alias(const Commands& commands, const Command& command) {
+  // NOLINTNEXTLINE(bugprone-return-const-ref-from-parameter): it is an element of `commands`
   if (command.name != kMergeAlias) return command;
   return *std::ranges::find(commands, kMergeCommand, &Command::name);
 }

@@ -101,7 +101,7 @@ class JsonWalker {
   }
 
   Result<std::string_view> take_utf8(std::size_t size) {
-    if (simdjson::validate_utf8(in_.window().data(), size)) return in_.take(size);
+    if (simdjson::validate_utf8(in_.window().substr(0, size))) return in_.take(size);
     return error(base::utf8_end(in_.window()), "the text is not UTF-8",
                  "name its encoding with --encoding");
   }
