@@ -253,6 +253,11 @@ class Inference(FileCase):
     def test_the_index_of_a_filtered_frame_is_no_key(self):
         self.assertIn("key name", self.check({"t.csv": ",name\n0,a\n2,b\n"}, {"T": 2}, []))
 
+    def test_a_column_that_is_not_what_its_header_says(self):
+        for text, word in [("id,price:double\n1,$1\n2,$2\n3,$3\n", "is String"),
+                           ("id,born\n1,32904\n", "spreadsheet")]:
+            self.assertIn(word, self.init("--infer", *self.write({"t.csv": text})))
+
     def test_a_later_list_extends_the_graph(self):
         self.create("schemaless", rows=None)
         for text in ["1,2\n1,3\n", "3,4\n3,1\n"]:

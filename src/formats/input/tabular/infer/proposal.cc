@@ -140,7 +140,7 @@ class ProposalWriter {
     for (LoadWarning& warning : column.profile.warnings()) {
       warning.file = column.file;
       warning.column = column.field.column;
-      (warning.kind == "mixed_values" || warning.kind == "doubtful_number"
+      (is_one_of(warning.kind, {"mixed_values", "doubtful_number", "date_serial"})
            ? proposal.warnings
            : proposal.input_warnings)
           .push_back(std::move(warning));

@@ -230,6 +230,26 @@ std::string_view possible_type(std::string_view text) {
   return plain_number(text, '.') || plain_number(text, ',') ? "double" : "";
 }
 
+/// A spreadsheet shows a date that has lost its format as the days since 1900. Empty for any other
+/// value, or if the column is not named like a date.
+LoadWarning date_serial_warning(const Cell& cell, const HeaderField& field, std::uint64_t line) {
+  std::string buffer;
+  const std::string_view text = cell_text(cell, buffer);
+  const std::string_view days = text.substr(0, text.find('.'));
+  if (days.size() != 5 || !is_plain_integer(days) || days < "10000" || days > "60000") return {};
+  for (const std::string& word : lower_words(field.name)) {
+    if (!is_one_of(word, {"date", "day", "born", "birthday", "birthdate", "dob", "since", "created",
+                          "updated", "hired", "joined", "datum"}))
+      continue;
+    return {.kind = "date_serial",
+            .message = fmt::format("{} was read as a number; if it is a spreadsheet's date, format "
+                                   "the column as dates and save it again",
+                                   excerpt_of(text)),
+            .line = line};
+  }
+  return {};
+}
+
 }  // namespace
 }  // namespace candidate
 
@@ -294,6 +314,8 @@ void ColumnProfile::add(const Cell& cell, const HeaderField& field, const Column
     add_decimal(cell, field, column, line);
     return;
   }
+  if (values_ == 1 && field.declared.empty())
+    doubt_ = candidate::date_serial_warning(cell, field, line);
   if (is_integer && candidate::is_date_number(cell.text)) add_date_number(cell, column);
   if (candidates_ == candidate::kString && !field.declared.empty()) return;
   const Candidates before = candidates_;
@@ -478,12 +500,15 @@ std::string ColumnProfile::declaration() const {
 
 std::vector<LoadWarning> ColumnProfile::warnings() const {
   std::vector<LoadWarning> out;
+  const bool has_serials = doubt_.kind == "date_serial";
+  if (has_serials && columnar::is_numeric(type().kind)) out.push_back(doubt_);
   if (declared_) return out;
   if (!warnings_.empty() && candidates_ != 0)
-    out = warnings_[candidate::first_of(candidates_)].all();
+    std::ranges::copy(warnings_[candidate::first_of(candidates_)].all(), std::back_inserter(out));
   const LoadWarning& cause = formatted_values_ > typed_values_ ? formatted_ : outlier_;
   const std::uint64_t convertible = typed_values_ + formatted_values_;
-  if (!cause.kind.empty() && convertible > 0 && convertible * 2 >= values_ - placeholders_) {
+  if (!cause.kind.empty() && convertible > 0 &&
+      (is_stated_ || convertible * 2 >= values_ - placeholders_)) {
     out.push_back(cause);
     out.back().message =
         "the column is " + columnar::to_string(type()) + " because " + cause.message;
@@ -497,7 +522,7 @@ std::vector<LoadWarning> ColumnProfile::warnings() const {
     break;
   }
   if (type().kind != columnar::ScalarKind::f64) return out;
-  if (!doubt_.kind.empty()) out.push_back(doubt_);
+  if (!doubt_.kind.empty() && !has_serials) out.push_back(doubt_);
   if (!padded_fraction_.kind.empty() && has_short_fraction_) out.push_back(padded_fraction_);
   return out;
 }
