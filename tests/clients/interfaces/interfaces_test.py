@@ -77,8 +77,8 @@ class Interfaces(ServerCase):
         others = {method["operationId"] for path, methods in paths.items()
                   for method in methods.values()
                   if path.startswith("/graphs/{graph}") and not path.startswith(prefix)}
-        self.assertEqual({name for name in others if ENDPOINTS[name] not in OPERATIONS}
-                         - listed(ENDPOINTS_WITHOUT_ROW), set())
+        self.assertEqual({name for name in others - listed(ENDPOINTS_WITHOUT_ROW)
+                          if ENDPOINTS[name] not in OPERATIONS}, set())
         self.assertEqual(listed(ENDPOINTS_WITHOUT_ROW) - others, set())
 
     def test_mcp(self):
