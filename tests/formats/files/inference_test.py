@@ -68,8 +68,9 @@ class Inference(FileCase):
         self.assertIn("--create-nodes", self.init("--infer", *self.write(files), status=1))
 
     def test_edges_refer_to_the_index_of_a_frame(self):
-        self.check({"x-nodes.csv": ",name\n0,a\n1,b\n", "x-edges.csv": "source,target\n1,0\n"},
-                   {"Node": 2}, ["b Edge a"])
+        for index in ["", "index"]:
+            self.check({"x-nodes.csv": index + ",name\n0,a\n1,b\n",
+                        "x-edges.csv": "source,target\n1,0\n"}, {"Node": 2}, ["b Edge a"])
 
     def test_edge_lists_under_any_header(self):
         for header in ["node_1,node_2", "u,v", "userA,userB", "von,nach", "user_id,friend_id"]:

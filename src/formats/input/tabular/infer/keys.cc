@@ -137,7 +137,8 @@ std::vector<Match> matching_keys(const Survey& survey, const TypeSurvey& edge,
     consider(type.key, type.id_values());
     for (const ColumnSurvey& column : type.columns) {
       if (type.is_key_fixed || &column == type.key) continue;
-      const bool is_named = key_name_rank(type, column.field) > 0 || is_id_name(column.field.name);
+      const bool is_named = key_name_rank(type, column.field) > 0 ||
+                            is_id_name(column.field.name) || is_frame_index(column);
       if (can_be_key(type, column) ? column.is_text() || type.key == nullptr || is_named
                                    : is_flawed_key(type, column))
         consider(&column, column.values);
