@@ -137,11 +137,9 @@ Result<Inference> Inference::for_graph(Call& call, const std::vector<InputFile>&
   BRAID_ASSIGN(const auto catalog, schema::make_catalog(head->schema()));
   const bool is_schemaless = catalog.schema().is_schemaless();
   tabular::infer::Context context;
-  if (!is_schemaless || load.mode != LoadMode::kOverwrite) {
-    BRAID_ASSIGN(context.stored,
-                 stored_types(call, graph, *head, load, is_schemaless,
-                              "MATCH (n) RETURN coalesce(labels(n)[0], 'Node'), id(n)"));
-  }
+  BRAID_ASSIGN(context.stored,
+               stored_types(call, graph, *head, load, is_schemaless,
+                            "MATCH (n) RETURN coalesce(labels(n)[0], 'Node'), id(n)"));
   if (load.mode == LoadMode::kMerge || load.mode == LoadMode::kReplace) {
     context.sources_of = [&](const std::string& edge) -> Result<StoredTypes> {
       const schema::EdgeType* const declared = tabular::find_edge_type(catalog.schema(), edge);
@@ -155,11 +153,19 @@ Result<Inference> Inference::for_graph(Call& call, const std::vector<InputFile>&
   BRAID_ASSIGN(Inference inference, of_files(call, files, is_schemaless, std::move(context)));
   std::erase_if(inference.proposal_.warnings,
                 [](const LoadWarning& each) { return each.kind == "schemaless"; });
-  if (is_schemaless) return inference;
-  drop_undeclared_foreign_keys(catalog.schema(), files, inference.proposal_);
+  if (!is_schemaless) drop_undeclared_foreign_keys(catalog.schema(), files, inference.proposal_);
   for (const LoadStep& step : inference.proposal_.plan) {
     const std::string& type = step.options.type;
-    if (type.empty() || !tabular::find_types(catalog.schema(), type).empty()) continue;
+    // Several tables can share the edge type, and an overwrite replaces all of its rows.
+    if (load.mode == LoadMode::kOverwrite && step.options.foreign_key &&
+        !files[step.source].options.foreign_key) {
+      return Error(ErrorCode::unsupported, "--mode overwrite cannot replace the " + type +
+                                               " edges of an inferred foreign key")
+          .with("file", step.name)
+          .with("remedy", "delete the old rows and their edges first, and use --mode append");
+    }
+    if (is_schemaless || type.empty() || !tabular::find_types(catalog.schema(), type).empty())
+      continue;
     return Error(ErrorCode::type_error, "the schema has no type " + type + " for these rows")
         .with("file", step.name)
         .with("remedy", "add it with \"braid schema apply\", or name another with --type");

@@ -231,6 +231,7 @@ class Inference(FileCase):
             self.init(*options, "--infer", *self.write(PEOPLE | notes))
             self.write({"notes.csv": "id,person_id\n1,2\n3,2\n"})
             self.refused("unsupported", "load --infer --mode merge --data notes.csv")
+            self.refused("unsupported", "load --infer --mode overwrite --yes --data notes.csv")
             self.braid("mutate -e", "MATCH (:Note {id: 1})-[e:HasPerson]->() DELETE e")
             self.braid("load --infer --mode merge --data notes.csv")
             self.assertEqual(self.content()[1], ["1 HasPerson b", "2 HasPerson a", "3 HasPerson b"])
