@@ -44,13 +44,13 @@ TEST(FormatStampText, PrintsWhatTheFormatPrescribes) {
 }
 
 TEST(FormatStampText, AnotherFormatIsToldApartFromDamage) {
-  for (const char* number : {"0", "9", "4294967295", "4294967296", "99999999999999999999999"}) {
+  for (const char* number : {"0", "10", "4294967295", "4294967296", "99999999999999999999999"}) {
     // A later format may have other lines behind its number.
     const auto other =
         backend::parse_format_stamp(std::string("braid graph\nformat: ") + number + "\nnews: 1\n");
     ASSERT_EQ(code_of(other), ErrorCode::format_mismatch) << number;
     EXPECT_EQ(*other.error().detail("found"), number);
-    EXPECT_EQ(*other.error().detail("supported"), "8");
+    EXPECT_EQ(*other.error().detail("supported"), "9");
   }
 }
 
@@ -417,6 +417,16 @@ TEST_F(Directory, HeldByAWriterThenLockedAlsoWithoutItsFile) {
   EXPECT_GOOD(GraphCore::open(env, path, small_options()));
 }
 
+/// A lock reads it at the start, and after each attempt that failed.
+struct CountingClock final : env::Clock {
+  std::int64_t now_ms() const override { return env::real_env().clock.now_ms(); }
+  std::int64_t steady_ns() const override {
+    ++readings;
+    return env::real_env().clock.steady_ns();
+  }
+  mutable std::atomic<int> readings = 0;
+};
+
 // Or a process that writes again and again keeps all others out.
 TEST(GraphLock, WhoHasWaitedHasItBeforeWhoLetsGoAndComesBack) {
   const ScratchDirectory scratch;
@@ -426,14 +436,16 @@ TEST(GraphLock, WhoHasWaitedHasItBeforeWhoLetsGoAndComesBack) {
   ASSERT_GOOD(held);
   std::atomic<int> turns = 0;
   int turn_of_waiter = -1;
+  CountingClock clock;
+  env::Env counted{env::real_env().files, clock, env::real_env().random, env::real_env().workers};
+  const backend::GraphDirectory waiting(counted, scratch.path("g"));
   std::thread waiter([&] {
-    const auto lock = directory.lock({.wait_ms = 600'000, .process_name = "waiter"});
+    const auto lock = waiting.lock({.wait_ms = 600'000, .process_name = "waiter"});
     ASSERT_GOOD(lock);
     turn_of_waiter = turns++;
   });
-  while (env::real_env().files.try_share(directory.log_path(), env::Sharing::kExclusive)) {
-    std::this_thread::yield();  // until the waiter is next in line
-  }
+  // Probing the lock would not tell that the waiter is next in line: two attempts can both fail.
+  while (clock.readings < 2) std::this_thread::yield();
 
   held->reset();
   const auto again = directory.lock({.wait_ms = 600'000, .process_name = "first"});
