@@ -17,6 +17,7 @@
 namespace braid::engine {
 
 class GraphCore;
+class OpenTransaction;
 class SnapshotCore;
 
 class RowStream {
@@ -49,6 +50,10 @@ struct FrontEnd {
   Result<StatementResult> (*write)(GraphCore& core, const QueryText& query,
                                    const Parameters& parameters,
                                    const MutateOptions& options) = nullptr;
+  /// Stages a text that writes, for a caller that may change the branch. `unsupported` if it
+  /// changes anything but nodes and edges.
+  Result<QueryResult> (*stage)(OpenTransaction& transaction, const QueryText& query,
+                               const Parameters& parameters) = nullptr;
 };
 
 /// False for .gq and Cypher, which CompiledQuery compiles.

@@ -255,6 +255,7 @@ Result<Receipt> Transactions::commit(Call& call, std::string_view id) {
     }
     used->entry_->may_have_committed = true;
   }
+  if (call.field("purpose") != nullptr) (*used)->set_purpose(call.text("purpose"));
   Result<Receipt> receipt = (*used)->commit(call.graph());
   const env::Lock lock(mutex_);
   if (receipt || receipt.error().kind() != ErrorKind::kUnavailable) {

@@ -10,10 +10,13 @@
 #include <fmt/ranges.h>
 
 #include "base/env/env.h"
+#include "base/util/ascii.h"
+#include "engine/api/changes.h"
 #include "engine/api/domain_operations.h"
 #include "engine/api/query_routes.h"
 #include "engine/api/response.h"
 #include "engine/api/typed_json.h"
+#include "engine/operations/reports.h"
 #include "formats/json/json.h"
 #include "server/pipeline/transactions.h"
 #include "server/routes/routes.h"
@@ -127,6 +130,41 @@ Status stage_in_transaction(server::Call& call) {
                                [&] { return call.reply(json::object({{"has_writes", true}})); });
 }
 
+Status list_staged_changes(server::Call& call) {
+  Value::Object body;
+  const auto list = [&](const TransactionUse& transaction) -> Status {
+    PageRoom room(call);
+    BRAID_TRY(room.read_limit());
+    // The pages of a transaction need no seal: only its owner can read them.
+    const auto first = net::parse_number<std::uint64_t>(call.text("page_token", "0"));
+    if (!first) return bad_field("page_token", "is not a token of this route");
+    std::uint64_t count = 0;
+    Value::List changes;
+    const auto add = [&](RowDiff row, const schema::Schema& types) -> Status {
+      if (count++ < *first || room.entries() == 0) return Unit{};
+      Value change = call.change_value(std::move(row), types);
+      BRAID_ASSIGN(const bool fits, room.take(change));
+      if (fits) changes.push_back(std::move(change));
+      return Unit{};
+    };
+    BRAID_ASSIGN(const engine::StagedChanges staged, transaction->changes(call.graph(), add));
+    const std::uint64_t next = *first + changes.size();
+    json::set(body, "totals", ops::changes_value(staged.totals));
+    json::set(body, "is_complete", staged.is_complete);
+    json::set(body, "changes", std::move(changes));
+    if (next < count) json::set(body, "next_page_token", std::to_string(next));
+    return Unit{};
+  };
+  return take_transaction_step(call, list, [&] { return call.reply(std::move(body)); });
+}
+
+shape::Fields staged_changes_shape() {
+  using shape::flag, shape::list, shape::object, shape::required, shape::text;
+  return {required(list(object("totals", {}, "The numbers of changed rows by type"))),
+          required(flag("is_complete", "False if it also changes something other than rows")),
+          changes_shape().front(), text("next_page_token")};
+}
+
 /// Runs the handler of a route that loads. The transaction is released before the reply, and is
 /// rolled back if rows were staged but the client cannot learn that.
 Status load_in_transaction(server::Call& call, const Handler& handle) {
@@ -217,9 +255,10 @@ void add_open_transaction_routes(server::Routes& routes) {
               .handle = std::move(handle)});
   };
   const auto allow_statements = [](Route& route) {
-    route.actions = {kRead,         kChange,       kDomainRead,  kDomainChange,
-                     kBranchCreate, kBranchDelete, kBranchMerge, kSchemaApply};
-    route.commit_owners = {"apply", "create_branch", "delete_branch", "merge", "apply_schema"};
+    route.actions = {kRead,         kChange,      kDomainRead,  kDomainChange, kBranchCreate,
+                     kBranchDelete, kBranchMerge, kSchemaApply, kBranchReview};
+    route.commit_owners = {"apply", "create_branch", "delete_branch",
+                           "merge", "apply_schema",  "review"};
   };
   const Field has_writes = required(flag("has_writes", "Whether the transaction has written"));
   add("begin", "Begin a transaction of several requests",
@@ -230,8 +269,8 @@ void add_open_transaction_routes(server::Routes& routes) {
       begin_transaction);
   allow_statements(
       add("run", "Run a statement in a transaction",
-          {required(text("query", "One statement in Cypher or .gq")), parameters_field(),
-           language_field(), typed_values_field()},
+          {required(text("query", "One statement; only Cypher and .gq can read")),
+           parameters_field(), language_field(), typed_values_field()},
           {has_writes, required(integer("row_count")), required(list(text("columns"))),
            column_types_field(), list(text("warnings")), required(list(object("rows")))},
           run_in_transaction));
@@ -242,8 +281,12 @@ void add_open_transaction_routes(server::Routes& routes) {
       .actions = {kDomainChange, kChange, kRead, kDomainRead};
   routes.push_back(as_transaction_step(*std::ranges::find(routes, "load_file", &Route::name),
                                        "Load a file in a transaction"));
-  allow_statements(add("commit", "Commit a transaction; it may be sent again", {},
-                       join({domain_results_field()}, receipt_shape()), commit_transaction));
+  add("changes", "List what a transaction would change", page_fields(), staged_changes_shape(),
+      list_staged_changes);
+  allow_statements(add(
+      "commit", "Commit a transaction; it may be sent again",
+      {text("purpose", "Is recorded in the commit, instead of the first request's Braid-Purpose")},
+      join({domain_results_field()}, receipt_shape()), commit_transaction));
   add("rollback", "Roll back a transaction", {}, {required(flag("rolled_back"))},
       roll_back_transaction);
 }

@@ -171,6 +171,77 @@ class SchemalessIsolation(Isolation):
                              set(Transaction(self).run("SHOW INDEXES YIELD name")))
 
 
+def balances(page):
+    return [(row["op"], *(row.get(side, {}).get("properties", {}).get("balance")
+                          for side in ("before", "after"))) for row in page["changes"]]
+
+
+WRITES = {
+    "sql": "UPDATE Account SET balance = 7 WHERE balance = 1",
+    "graphql": "mutation { updateAccount(where: {balance: {eq: 1}}, set: {balance: 7}) { _id } }",
+    "sparql": "DELETE { ?a braid:balance ?b } INSERT { ?a braid:balance 7 } "
+              "WHERE { ?a braid:balance ?b FILTER (?b = 1) }"}
+
+
+class Preview(TransactionCase):
+    def setUp(self):
+        super().setUp()
+        self.launch()
+
+    def test_changes_are_net_and_paged(self):
+        tx = Transaction(self, headers={"Braid-Purpose": "first"})
+        for account, balance in ((0, 1), (0, 2), (1, 5), (1, 100)):
+            tx.run(SET, id=account, balance=balance)
+        tx.run("MATCH (a:Account {id: 2}) DELETE a CREATE (:Account {id: 9, balance: 9})")
+        first = tx.send("changes", {"limit": 2})
+        last = tx.send("changes", {"page_token": first["next_page_token"]})
+        self.assertEqual(balances(first) + balances(last),
+                         [("update", 100, 2), ("delete", 100, None), ("insert", None, 9)])
+        self.assertEqual(first["totals"],
+                         [{"type": "Account", "inserted": 1, "updated": 1, "deleted": 1}])
+        self.assertEqual((last["is_complete"], last.get("next_page_token")), (True, None))
+        self.assertEqual(tx.attempt("changes", {"page_token": "x"})["code"], "bad_request")
+        tx.send("stage", {"operation": {"op": "kv.put", "key": "k", "value": "v"}})
+        self.assertFalse(tx.send("changes")["is_complete"])
+        tx.send("commit", {"purpose": "später"})
+        self.assertEqual(self.log()[0]["purpose"], "später")
+
+    def test_each_language_sees_staged_rows_conflicts_and_replays(self):
+        def staged(lang):
+            tx = Transaction(self, headers={"Idempotency-Key": lang})
+            tx.run(SET, id=0, balance=1)
+            tx.send("run", {"lang": lang, "query": WRITES[lang]})
+            return tx
+
+        self.post("operations/optimize", {})
+        for lang in WRITES:
+            with self.subTest(lang):
+                self.change("MATCH (a:Account) SET a.balance = 100")
+                tx = staged(lang)
+                self.assertEqual(balances(tx.send("changes")), [("update", 100, 7)])
+                self.change(SET, id=1, balance=1)
+                self.assertEqual(tx.code("commit"), "read_set_changed")
+                for is_replay in (False, True):
+                    self.assertEqual(staged(lang).send("commit")["receipt"]["replayed"], is_replay)
+                    self.assertEqual(self.rows(TOTAL), [(214,)])
+                reader = Transaction(self, read_only=True)
+                refusal = reader.attempt("run", {"query": WRITES[lang]})
+                self.assertEqual(refusal["code"], "read_only")
+
+    def test_other_statements_of_these_languages_are_refused(self):
+        for text in ("SELECT 1", "CREATE TABLE t (a INT)", "mutation { beginTransaction { id } }"):
+            self.assertEqual(Transaction(self).attempt("run", {"query": text})["code"],
+                             "unsupported")
+
+    def test_half_of_a_graphql_mutation_never_commits(self):
+        tx = Transaction(self)
+        tx.run(NOTE)
+        text = ('mutation { createNote(input: {text: "n"}) { _id } '
+                'createAccount(input: {id: 0, balance: 0}) { _id } }')
+        self.assertEqual(tx.attempt("run", {"query": text})["code"], "key_conflict")
+        self.assertEqual((tx.code("commit"), self.rows(NOTES)), ("key_conflict", [(0,)]))
+
+
 class Lifetime(TransactionCase):
     def start_endless(self, tx):
         connection = self.enterContext(contextlib.closing(self.server.connect()))
@@ -334,6 +405,26 @@ class Guards(TransactionCase):
         tx.run(NOTE)
         self.change("MATCH (a:Account {id: 1}) SET a.owner = 'ada'", "token-admin")
         self.assertEqual(tx.code("commit"), "read_set_changed")
+
+    def test_changes_need_read_and_omit_hidden_rows(self):
+        self.schema += "edge Pays: Account -> Account"
+        self.launch()
+        self.change("MATCH (a:Account {id: 0}), (b:Account {id: 1}) CREATE (a)-[:Pays]->(b) "
+                    "SET a.balance = 1, b.balance = 1", "token-admin")
+        self.assertEqual(Transaction(self, "writer").code("changes"), "denied")
+        for lang, text in WRITES.items():
+            # A SPARQL update returns no rows, and needs only `change`.
+            for actor in ("reader",) if lang == "sparql" else ("reader", "writer"):
+                self.assertEqual(Transaction(self, actor).attempt("run", {"query": text})["code"],
+                                 "denied")
+            tx = Transaction(self, "ada")
+            tx.send("run", {"query": text})
+            self.assertEqual(balances(tx.send("changes")), [("update", 1, 7)])
+        tx.run("MATCH (a:Account {id: 0}) DETACH DELETE a")
+        page = tx.send("changes")
+        self.assertEqual((balances(page), len(page["totals"])), ([("delete", 1, None)], 1))
+        tx.send("commit")
+        self.assertEqual(Transaction(self, "admin").run(TOTAL), [(201,)])
 
     def test_a_transaction_is_unknown_to_other_actors(self):
         self.launch()

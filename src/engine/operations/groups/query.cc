@@ -253,8 +253,9 @@ void declare(Operations& table) {
                         kYes.with_help("Allow an update or delete of all rows of a type"),
                         kRowFields, kTimeout, kMemory, kBranchWriteFields, kWriteFields),
        .access = {{kChange, kRead, kDomainRead, kDomainChange, kBranchCreate, kBranchDelete,
-                   kBranchMerge, kSchemaApply},
-                  {"mutate", "create_branch", "delete_branch", "merge", "commit", "apply_schema"}},
+                   kBranchMerge, kSchemaApply, kBranchReview},
+                  {"mutate", "create_branch", "delete_branch", "merge", "commit", "apply_schema",
+                   "review"}},
        .check = require_query,
        .run = run_mutate});
 }

@@ -184,6 +184,20 @@ Result<QueryResult> OpenTransaction::execute(const QueryText& query, const Compi
   return std::move(*returned);
 }
 
+Result<QueryResult> OpenTransaction::execute_front_end(const QueryText& query,
+                                                       const Parameters& parameters) {
+  BRAID_ASSIGN(const FrontEnd front_end, front_end_of(query.language));
+  BRAID_TRY(admit_write());
+  BRAID_TRY(use_data());
+  QueryResult returned;
+  if (!is_replay_) {
+    BRAID_ASSIGN(returned, front_end.stage(*this, query, parameters));
+  }
+  add_rows_to_digest(statement_digest(query, parameters));
+  ++counts_.statements;
+  return returned;
+}
+
 Status OpenTransaction::set_vector(const NodeId& node, const std::string& property,
                                    const Value::Vector& vector) {
   BRAID_TRY(use_data());

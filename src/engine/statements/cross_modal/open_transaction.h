@@ -44,12 +44,20 @@ class OpenTransaction {
   StagingArea& area() { return area_; }
   bool is_replay() const { return is_replay_; }
   bool has_writes() const;
+  /// Whether the commit changes nothing but the rows in area().
+  bool has_only_rows() const { return operations_.empty() && schema_edits_.empty() && !command_; }
+  void set_purpose(std::string_view purpose) { options_.purpose = purpose; }
   /// An estimate of its memory.
   std::uint64_t bytes() const { return area_.bytes() + request_bytes_; }
 
   Compiled compile(const QueryText& query) const;
   Result<QueryResult> execute(const QueryText& query, const Compiled& compiled,
                               const Parameters& parameters);
+  /// Stages a write in a language that has a FrontEnd. A GraphQL mutation that fails may have
+  /// staged its first fields.
+  Result<QueryResult> execute_front_end(const QueryText& query, const Parameters& parameters);
+  /// For FrontEnd::stage.
+  Status run(const write::WriteRequest& request);
   Status apply(const std::vector<GraphOperation>& operations);
   // As in planned_load.h.
   Result<QueryResult> peek(std::string_view cypher);
@@ -77,7 +85,6 @@ class OpenTransaction {
   void add_to_digest(std::string_view kind, const Value::Object& fields);
   Status run(write::WriteRequest::Plan plan,
              const std::shared_ptr<embedding::VectorTable>& vectors);
-  Status run(const write::WriteRequest& request);
   Status stage_write(const write::WriteRequest& request);
   Result<bool> has_row(TableId table_id, std::string_view id);
   Result<const schema::NodeType*> find_node(const NodeId& node);

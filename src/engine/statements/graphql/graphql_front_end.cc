@@ -7,6 +7,7 @@
 #include "base/value/value_text.h"
 #include "engine/core/graph_core.h"
 #include "engine/core/snapshot_core.h"
+#include "engine/statements/cross_modal/open_transaction.h"
 #include "engine/statements/graphql/graphql_run.h"
 #include "query/lang/graphql/response.h"
 #include "query/lang/graphql/validate.h"
@@ -276,6 +277,24 @@ Result<StatementResult> write_graphql(GraphCore& core, const QueryText& query,
   }
 }
 
+Result<QueryResult> stage_graphql(OpenTransaction& open, const QueryText& query,
+                                  const Parameters& parameters) {
+  const SnapshotCore& snapshot = *open.snapshot();
+  const env::Env& machine = snapshot.core()->env();
+  BRAID_TRY(snapshot.check(Action::kRead));
+  BRAID_ASSIGN(GraphqlRequest request, bind_graphql(snapshot, query, parameters));
+  request.all = open.options().all;
+  for (const graphql::BoundField& field : request.operation.root.fields) {
+    if (request.operation.transaction || field.field->role == graphql::Role::kPlain) {
+      return Error(ErrorCode::unsupported, "in a transaction, GraphQL changes only nodes and edges")
+          .with("remedy", "run this operation outside the transaction")
+          .at(field.span);
+    }
+    request.first_ids.push_back(env::make_ulid(machine.clock, machine.random));
+  }
+  return GraphqlRun(snapshot, open.options(), machine.clock.steady_ns(), &open.area()).run(request);
+}
+
 Result<std::unique_ptr<RowStream>> read_graphql(const SnapshotCore& snapshot,
                                                 const QueryText& query,
                                                 const Parameters& parameters,
@@ -323,7 +342,8 @@ FrontEnd graphql_front_end() {
   return {.writes = graphql_writes,
           .describe = describe_graphql,
           .read = read_graphql,
-          .write = write_graphql};
+          .write = write_graphql,
+          .stage = stage_graphql};
 }
 
 }  // namespace braid::engine

@@ -45,7 +45,7 @@ GraphqlRun::GraphqlRun(const SnapshotCore& snapshot, QueryOptions options, std::
 }
 
 GraphqlRun::GraphqlRun(const SnapshotCore& snapshot, const MutateOptions& options,
-                       std::int64_t started_ns)
+                       std::int64_t started_ns, StagingArea* area)
     : GraphqlRun(snapshot,
                  QueryOptions{.name = {},
                               .memory_bytes_max = options.memory_bytes_max,
@@ -53,7 +53,8 @@ GraphqlRun::GraphqlRun(const SnapshotCore& snapshot, const MutateOptions& option
                               .cancellation = options.cancellation},
                  started_ns) {
   writing_ = options;
-  area_ = std::make_unique<StagingArea>(snapshot);
+  if (area == nullptr) own_area_ = std::make_unique<StagingArea>(snapshot);
+  area_ = area == nullptr ? own_area_.get() : area;
 }
 
 Status GraphqlRun::update_time_left() {

@@ -16,8 +16,9 @@ class GraphqlRun {
  public:
   /// Reads the snapshot, which outlives the run. The time limit counts from `started_ns`.
   GraphqlRun(const SnapshotCore& snapshot, QueryOptions options, std::int64_t started_ns);
-  /// Stages writes, and records what it reads.
-  GraphqlRun(const SnapshotCore& snapshot, const MutateOptions& options, std::int64_t started_ns);
+  /// Stages writes, and records what it reads: in `area`, or in its own if that is null.
+  GraphqlRun(const SnapshotCore& snapshot, const MutateOptions& options, std::int64_t started_ns,
+             StagingArea* area = nullptr);
 
   /// One row, with a column for each root field. An error names its field in the detail
   /// `root_field`, and makes the run unusable.
@@ -46,7 +47,8 @@ class GraphqlRun {
   std::int64_t started_ns_;
   std::uint64_t time_ms_max_;
   std::uint64_t response_bytes_max_;
-  std::unique_ptr<StagingArea> area_;
+  std::unique_ptr<StagingArea> own_area_;
+  StagingArea* area_ = nullptr;
   std::vector<DomainRequest> operations_;
   /// Keeps their chunks from being swept.
   std::map<std::string, blob::Staged> blobs_;

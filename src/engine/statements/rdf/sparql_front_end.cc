@@ -7,6 +7,7 @@
 #include "base/env/seeded_random.h"
 #include "braid/rdf.h"
 #include "engine/core/graph_core.h"
+#include "engine/statements/cross_modal/open_transaction.h"
 #include "engine/statements/rdf/rdf_access.h"
 #include "engine/statements/rdf/sparql_context.h"
 #include "engine/statements/request_digest.h"
@@ -214,6 +215,12 @@ FrontEnd sparql_front_end() {
     return stream_of(std::move(rows));
   };
   made.write = commit_sparql_update;
+  made.stage = [](OpenTransaction& open, const QueryText& query,
+                  const Parameters& parameters) -> Result<QueryResult> {
+    BRAID_TRY(open.run(
+        sparql_write_request(*open.snapshot()->core(), query, parameters, {}, open.options())));
+    return QueryResult{};
+  };
   return made;
 }
 }  // namespace braid::engine

@@ -8,8 +8,11 @@
 #include "engine/core/guarded.h"
 #include "engine/statements/cross_modal/open_transaction.h"
 #include "engine/statements/cursors.h"
+#include "engine/statements/front_end.h"
 #include "engine/statements/query_run.h"
 #include "engine/statements/session/deferred_reads.h"
+#include "txn/history/diff.h"
+#include "txn/history/shown_rows.h"
 
 namespace braid::engine {
 namespace {
@@ -142,6 +145,25 @@ Status check_may_transact(const Permit& permit, const std::string& branch) {
   return readable;
 }
 
+/// Both images are under the caller's row rules, so an edge that a cascade removes stays hidden.
+Status visit_staged_rows(const table::TableChanges& changed, const table::Image& before,
+                         const table::Image& after, const StagedChanges::Visitor& visit) {
+  const schema::Schema& types = before.schema();
+  const schema::TypeRef type{table::type_of(types, changed.table),
+                             types.edge_type(changed.table) != nullptr};
+  const schema::Pairing properties = schema::pair_properties(*type.record, *type.record);
+  for (const table::RowChange& change : changed.rows) {
+    BRAID_ASSIGN(const auto was, before.row(changed.table, change.row.id));
+    BRAID_ASSIGN(const auto is, after.row(changed.table, change.row.id));
+    std::optional<RowDiff> row = history::compare_rows({type, was ? &was->row : nullptr},
+                                                       {type, is ? &is->row : nullptr}, properties);
+    if (!row) continue;
+    history::set_endpoint_types(types, changed.table, *row);
+    BRAID_TRY(visit(*std::move(row), types));
+  }
+  return Unit{};
+}
+
 class SteppedTransaction final : public ClientTransaction {
  public:
   SteppedTransaction(std::shared_ptr<const SnapshotCore> snapshot, ClientTransactionOptions options,
@@ -196,6 +218,30 @@ class SteppedTransaction final : public ClientTransaction {
       BRAID_TRY(check_writable());
       return open_.stage(operation);
     });
+  }
+
+  Result<StagedChanges> changes(Graph& graph, const StagedChanges::Visitor& visit) override {
+    return staging_step(graph, [&]() -> Result<StagedChanges> {
+      const SnapshotCore& seen = *open_.snapshot();
+      BRAID_TRY(seen.check(Action::kRead));
+      BRAID_ASSIGN(const table::BuiltChanges net, open_.area().net_changes());
+      history::TypeTotals totals;
+      const auto count = [&](RowDiff row, const schema::Schema& types) -> Status {
+        BRAID_TRY(interruption_->check());
+        totals.count(row.type, row.is_edge, row.kind);
+        return visit(std::move(row), types);
+      };
+      BRAID_TRY(open_.area().peek([&](const table::Image& staged) -> Result<table::BuiltChanges> {
+        for (const table::TableChanges& changed : net.changes.tables)
+          BRAID_TRY(visit_staged_rows(changed, seen.image(), staged, count));
+        return table::BuiltChanges{};
+      }));
+      return StagedChanges{std::move(totals).take(), open_.has_only_rows()};
+    });
+  }
+
+  void set_purpose(std::string_view purpose) override {
+    if (phase_ == Phase::kStaging) open_.set_purpose(purpose);
   }
 
   Result<Receipt> commit(Graph& graph) override {
@@ -275,6 +321,7 @@ class SteppedTransaction final : public ClientTransaction {
 
   Result<std::unique_ptr<StatementRows>> execute(const QueryText& query,
                                                  const Parameters& parameters) {
+    if (uses_front_end(query.language)) return execute_front_end(query, parameters);
     const SnapshotCore& seen = *open_.snapshot();
     const OpenTransaction::Compiled compiled = open_.compile(query);
     if (!compiled) {
@@ -288,10 +335,28 @@ class SteppedTransaction final : public ClientTransaction {
       return stream(query, *compiled, parameters);
     }
     BRAID_ASSIGN(QueryResult result, open_.execute(query, compiled, parameters));
+    return held_rows(std::move(result), !compiled || !(*compiled)->is_query());
+  }
+
+  Result<std::unique_ptr<StatementRows>> execute_front_end(const QueryText& query,
+                                                           const Parameters& parameters) {
+    BRAID_ASSIGN(const bool writes, front_end_writes(query));
+    if (!writes) {
+      return Error(ErrorCode::unsupported, "a transaction reads only with Cypher or .gq")
+          .with("remedy", "run this query outside the transaction");
+    }
+    BRAID_TRY(check_writable());
+    Result<QueryResult> result = open_.execute_front_end(query, parameters);
+    if (result) return held_rows(*std::move(result), true);
+    if (query.language == Language::kGraphql) interrupt(result.error());  // a part may be staged
+    return result.error();
+  }
+
+  Result<std::unique_ptr<StatementRows>> held_rows(QueryResult result, bool is_write) {
     auto rows = std::make_unique<CollectedRows>(std::move(result));
-    const Status held = rows->hold(seen.permit());
+    const Status held = rows->hold(open_.snapshot()->permit());
     if (held) return std::unique_ptr<StatementRows>(std::move(rows));
-    if (!compiled || !(*compiled)->is_query()) interrupt(held.error());  // its writes are staged
+    if (is_write) interrupt(held.error());  // its writes are staged
     return held.error();
   }
 

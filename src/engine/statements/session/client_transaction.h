@@ -4,6 +4,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
@@ -11,6 +12,8 @@
 #include <vector>
 
 #include "braid/graph.h"
+#include "braid/history.h"
+#include "storage/schema/schema.h"
 
 namespace braid::engine {
 
@@ -43,6 +46,13 @@ struct ClientTransactionOptions {
   std::uint64_t bytes_max = UINT64_MAX;
 };
 
+struct StagedChanges {
+  using Visitor = std::function<Status(RowDiff, const schema::Schema&)>;
+  std::vector<TypeChange> totals;
+  /// False if the commit also changes the schema, a branch or domain data.
+  bool is_complete = true;
+};
+
 /// Each step takes the handle of its request, whose permissions, limits and cancellation apply to
 /// that step. All handles have the same graph, actor and row rules. Destroying it rolls it back.
 class ClientTransaction {
@@ -61,6 +71,10 @@ class ClientTransaction {
                                const LoadOptions& options, std::vector<LoadSource> requested) = 0;
   /// As CrossModalTransaction::stage().
   virtual Status stage(Graph& graph, const DomainRequest& operation) = 0;
+  /// Visits the net changes that the caller may read, by table and id.
+  virtual Result<StagedChanges> changes(Graph& graph, const StagedChanges::Visitor& visit) = 0;
+  /// Has no effect once commit() has been called.
+  virtual void set_purpose(std::string_view purpose) = 0;
   virtual const std::string& branch() const = 0;
   /// Whether commit() writes to the log.
   virtual bool has_writes() const = 0;

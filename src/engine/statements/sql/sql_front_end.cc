@@ -6,6 +6,7 @@
 #include "base/env/fork.h"
 #include "engine/core/graph_core.h"
 #include "engine/core/snapshot_core.h"
+#include "engine/statements/cross_modal/open_transaction.h"
 #include "engine/statements/request_vectors.h"
 #include "engine/statements/sql/changes.h"
 #include "engine/statements/statement_write.h"
@@ -111,10 +112,13 @@ struct SqlWrite {
   const QueryText& query;
   const Parameters& parameters;
   const MutateOptions& options;
+  /// If set, the rows are staged there instead of committed.
+  OpenTransaction* transaction = nullptr;
   const std::string scope = catalog_scope(core, options.actor);
   const RunLimits limits{core.env(), request_for_write(core, options).limits};
   const Permit permit{core, options.caller};
-  const Need change_graph = need::change(options.branch, "mutate");
+  const Need change_graph =
+      need::change(options.branch, transaction == nullptr ? "mutate" : "apply");
   const Need change_catalog = need::domain_change(domain::kSqlDomain, scope);
 
   std::shared_ptr<embedding::VectorTable> vectors = make_vector_table(core, limits.budget);
@@ -142,20 +146,28 @@ struct SqlWrite {
 
   Result<StatementResult> run_on_head() {
     BRAID_ASSIGN(const auto head, core.snapshot(options.branch, options.caller));
-    Sources sources = sources_of(*head, scope);
+    return run_on(*head);
+  }
+
+  Result<StatementResult> run_on(const SnapshotCore& head) {
+    Sources sources = sources_of(head, scope);
     if (!has_mutex) {
       StatementRun parsed(sources, limits);
       BRAID_TRY(parsed.start("parse", query.text, {}));
       target = field(parsed.header(), "table");
     }
-    sources.tables = graph_tables(head->image().schema());
+    sources.tables = graph_tables(head.image().schema());
     sources.graph_access = permit.check(need::read(options.branch));
     const bool is_graph = find_named(sources.tables, target) != nullptr;
+    if (!is_graph && transaction != nullptr) {
+      return Error(ErrorCode::unsupported, "in a transaction, SQL changes only the graph's tables")
+          .with("remedy", "change a user table outside the transaction");
+    }
     BRAID_TRY(permit.check(is_graph ? change_graph : change_catalog));
     if (!is_graph && !has_mutex) return ask_for_mutex();
     if (!is_graph && !sources.graph_access) sources.tables.clear();
-    BRAID_TRY(add_own_tables(*head, sources, !is_graph));
-    return is_graph ? commit_graph(*head, sources) : commit_catalog(sources);
+    BRAID_TRY(add_own_tables(head, sources, !is_graph));
+    return is_graph ? commit_graph(head, sources) : commit_catalog(sources);
   }
 
   Result<table::BuiltChanges> build(const Sources& at_head, const table::Image& image,
@@ -163,7 +175,7 @@ struct SqlWrite {
                                     const FreshId& fresh_id,
                                     const write::WriteRequest::Plan& plan) {
     commit::DomainReads& reads = *plan.domain_reads;
-    if (!reads.domains.empty() && !has_mutex) return ask_for_mutex();
+    if (!reads.domains.empty() && !has_mutex && transaction == nullptr) return ask_for_mutex();
     exec::ImageViews views(core.views());
     table::MutationBuilder builder(image, how);
     Sources sources{image,
@@ -209,7 +221,11 @@ struct SqlWrite {
       return plan;
     };
     StatementResult result;
-    BRAID_ASSIGN(result.receipt, core.write(request, options));
+    if (transaction != nullptr) {
+      BRAID_TRY(transaction->run(request));
+    } else {
+      BRAID_ASSIGN(result.receipt, core.write(request, options));
+    }
     return result;
   }
 
@@ -240,8 +256,15 @@ Result<StatementResult> write_sql(GraphCore& core, const QueryText& query,
   return SqlWrite{core, query, parameters, options}.run();
 }
 
+Result<QueryResult> stage_sql(OpenTransaction& open, const QueryText& query,
+                              const Parameters& parameters) {
+  SqlWrite statement{*open.snapshot()->core(), query, parameters, open.options(), &open};
+  BRAID_TRY(statement.run_on(*open.snapshot()));
+  return QueryResult{};
+}
+
 }  // namespace
 
-FrontEnd front_end() { return {sql_writes, describe_sql, read_sql, write_sql}; }
+FrontEnd front_end() { return {sql_writes, describe_sql, read_sql, write_sql, stage_sql}; }
 
 }  // namespace braid::engine::sql
