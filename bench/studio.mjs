@@ -47,6 +47,11 @@ async function measure(harness, nodes) {
     return 1000 * metrics.find(({ name }) => name === "ScriptDuration").value;
   };
   await runQuery(page, "MATCH (a)-[r]->(b) RETURN a, r, b");
+  if (nodes > 500) {
+    await settledGraph(page);
+    await page.getByRole("button", { name: "Show up to" }).click();
+    await page.getByText("Showing the first").waitFor({ state: "detached" });
+  }
   const start = performance.now();
   await settledGraph(page);
   const seconds = ((performance.now() - start) / 1000).toFixed(1);

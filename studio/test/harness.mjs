@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Starts Braid and Chromium for the test, the benchmark and the screenshot.
+import assert from "node:assert/strict";
 import { execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
 import fs from "node:fs";
@@ -109,4 +110,34 @@ export async function settledGraph(page) {
   const canvas = page.locator('.canvas[aria-busy="false"]:visible');
   await canvas.waitFor();
   return canvas;
+}
+
+/**
+ * The steps that tests share. If BRAID_SCREENSHOTS names a directory, each checkpoint saves a
+ * picture there in both themes.
+ */
+export function actions(harness, page) {
+  const click = (name) => page().getByRole("button", { name, exact: true }).click();
+  return {
+    click,
+    field: (name) => page().getByLabel(name, { exact: true }),
+    visit: (name) => page().getByRole("link", { name }).click(),
+    see: (text) => page().getByText(text).filter({ visible: true }).first().waitFor(),
+    async submit(name) {
+      await click(name);
+      await page().getByRole("dialog").waitFor({ state: "detached" });
+    },
+    async checkpoint(name) {
+      assert.equal(await page().locator("#injected").count(), 0);
+      assert.deepEqual(harness.problems, []);
+      if (!process.env.BRAID_SCREENSHOTS) return;
+      for (const colorScheme of ["dark", "light"]) {
+        await page().emulateMedia({ colorScheme });
+        await page().locator(`[data-theme=${colorScheme}]`).waitFor();
+        await page().screenshot({
+          path: `${process.env.BRAID_SCREENSHOTS}/${name}-${colorScheme}.png`,
+        });
+      }
+    },
+  };
 }

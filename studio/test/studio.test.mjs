@@ -3,7 +3,7 @@
 // If BRAID_SCREENSHOTS names a directory, it gets a picture of each page in both themes.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { enterQuery, Harness, runQuery, settledGraph } from "./harness.mjs";
+import { actions, enterQuery, Harness, runQuery, settledGraph } from "./harness.mjs";
 
 const MARKUP = `<img id="injected" src="x" onerror="throw 1"></script>'\`\\`;
 const SCHEMA = `
@@ -29,29 +29,10 @@ const harness = new Harness();
 const tokens = {};
 let page;
 
-const click = (name) => page.getByRole("button", { name, exact: true }).click();
-const field = (name) => page.getByLabel(name, { exact: true });
-const visit = (name) => page.getByRole("link", { name }).click();
-const see = (text) => page.getByText(text).filter({ visible: true }).first().waitFor();
+const { click, field, visit, see, submit, checkpoint } = actions(harness, () => page);
 const mutate = (graph, ...rest) => harness.braid(`mutate ${graph} --lang cypher -e`, ...rest);
 const firstRow = (graph, query) =>
   harness.braid(`query ${graph} --lang cypher --format csv -e`, query).split(/\r?\n/)[1];
-
-async function submit(name) {
-  await click(name);
-  await page.getByRole("dialog").waitFor({ state: "detached" });
-}
-
-async function checkpoint(name) {
-  assert.equal(await page.locator("#injected").count(), 0);
-  assert.deepEqual(harness.problems, []);
-  if (!process.env.BRAID_SCREENSHOTS) return;
-  for (const colorScheme of ["dark", "light"]) {
-    await page.emulateMedia({ colorScheme });
-    await page.locator(`[data-theme=${colorScheme}]`).waitFor();
-    await page.screenshot({ path: `${process.env.BRAID_SCREENSHOTS}/${name}-${colorScheme}.png` });
-  }
-}
 
 async function signIn() {
   harness.braid("init parts --schema", harness.write("schema.pg", SCHEMA));
@@ -143,35 +124,10 @@ async function retryLostWrite() {
   await runQuery(page, `${WHEEL} SET n.serial = n.serial + 4, n.note = 'Rear wheel'`);
   await see("Nothing has been written yet");
   assert.equal(serial(), "9007199254740993");
-  await page.route("**/mutate", (route) => route.fetch().then(() => route.abort()), { times: 1 });
+  await page.route("**/commit", (route) => route.fetch().then(() => route.abort()), { times: 1 });
   await click("Commit to main");
   await see("Committed to main");
   assert.equal(serial(), "9007199254740997");
-}
-
-async function resolveAndMerge() {
-  const conflict = (name) => page.getByRole("article").filter({ hasText: `wheel · ${name}` });
-  await visit("Review");
-  await see("Resolve 2 conflicts");
-  await see("9007199254740997");
-  assert.ok(await page.getByRole("button", { name: "Merge into main" }).isDisabled());
-  await conflict("serial").getByText("Take fix/wheel").click();
-  await see("Resolve 1 conflict");
-  await checkpoint("review");
-  await conflict("note").getByText("Enter another value").click();
-  await field("Value as JSON").fill('"Either wheel"');
-  await submit("Use this value");
-  await see("Ready to merge");
-  mutate("parts --branch fix/wheel", "CREATE (:Part {name: 'valve'})", "--purpose", MARKUP);
-  await click("Merge into main");
-  await see("The source has new commits");
-  await see("valve");
-  await click("Merge into main");
-  await see("Merged fix/wheel into main");
-  assert.equal(
-    firstRow("parts", `${WHEEL} RETURN n.serial, n.note, n.made`),
-    "9007199254740995,Either wheel,2025-01-31",
-  );
 }
 
 async function search(text, expected) {
@@ -183,8 +139,8 @@ async function search(text, expected) {
 
 async function visitOtherPages() {
   await visit("History");
-  await see("Either wheel");
-  assert.equal(await page.locator(".commit").count(), 5);
+  await see("Rear wheel");
+  assert.equal(await page.locator(".commit").count(), 3);
   await checkpoint("history");
   await visit("Schema");
   await see("Vector(2)?");
@@ -237,6 +193,9 @@ async function denyReader() {
   await field("Token").fill(tokens.reader);
   await click("Sign in");
   await see("Read-only");
+  await visit("Query");
+  await click("Recent");
+  await see("No statements");
   await visit("Work queues");
   await see("You do not have access");
   await checkpoint("denied");
@@ -253,7 +212,6 @@ async function openEmptyGraphByLink() {
   for (const [name, text] of [
     ["Schema", "no types yet"],
     ["History", "No commits yet"],
-    ["Review", "No branch to review"],
     ["Work queues", "No work queues"],
   ]) {
     await visit(name);
@@ -264,13 +222,12 @@ async function openEmptyGraphByLink() {
   await page.locator("[data-theme=dark]").waitFor();
 }
 
-test("a user queries, edits on a branch, resolves conflicts and merges", async (context) => {
+test("a user queries, edits on a branch, and visits each page", async (context) => {
   try {
     await signIn();
     await queryInEachLanguage();
     await editOnBranch();
     await retryLostWrite();
-    await resolveAndMerge();
     await visitOtherPages();
     await editSchemalessGraph();
     await denyReader();

@@ -7,7 +7,7 @@ type GraphRoutes = {
   [Path in keyof paths as Path extends `/graphs/{graph}/${infer Rest}` ? Rest : never]: paths[Path];
 };
 type Route = keyof GraphRoutes;
-type Body<R extends Route> = GraphRoutes[R] extends {
+export type Body<R extends Route> = GraphRoutes[R] extends {
   post: { requestBody?: { content: { "application/json": infer Fields } } };
 }
   ? Fields
@@ -21,6 +21,8 @@ type Query<R extends Route> = GraphRoutes[R] extends {
 export interface Table<T = Row> {
   columns: string[];
   rows: T[];
+  /** The rows are only the first of the result. */
+  hasMore?: boolean;
 }
 export interface Span {
   line: number;
@@ -48,7 +50,15 @@ interface RequestOptions {
   params?: object;
   body?: unknown;
   key?: string;
+  purpose?: string;
   signal?: AbortSignal;
+  /** Returns the body as a stream of NDJSON. */
+  streams?: boolean;
+}
+
+/** A header is a string of bytes, which the server reads as UTF-8. */
+function headerValue(text: string): string {
+  return String.fromCharCode(...new TextEncoder().encode(text.replace(/\p{Cc}/gu, " ")));
 }
 
 /** Retries only a request that has an idempotency key. */
@@ -56,7 +66,7 @@ export async function request(
   token: string,
   method: "get" | "post",
   path: string,
-  { key, ...options }: RequestOptions = {},
+  { key, purpose, streams, ...options }: RequestOptions = {},
 ): Promise<unknown> {
   const client = connect(new URL(".", location.href).href, {
     token: token || undefined,
@@ -77,13 +87,19 @@ export async function request(
     path: string,
     options: object,
   ) => Promise<{ data?: string }>;
+  // The steps of a transaction use the key of its first request.
+  const hasKey = method === "post" && !path.includes("/transactions/");
   const { data } = await send(method, path, {
     ...options,
-    headers: method === "post" ? { "Idempotency-Key": key ?? newKey() } : {},
+    headers: {
+      ...(hasKey && { "Idempotency-Key": key ?? newKey() }),
+      ...(purpose && { "Braid-Purpose": headerValue(purpose) }),
+      ...(streams && { Accept: "application/x-ndjson" }),
+    },
     bodySerializer: stringify,
-    parseAs: "text",
+    parseAs: streams ? "stream" : "text",
   });
-  return parse(data || "null");
+  return streams ? data : parse(data || "null");
 }
 
 export class GraphApi {
@@ -91,7 +107,21 @@ export class GraphApi {
     private readonly token: string,
     readonly graph: string,
     readonly branch: string,
+    private readonly revision?: string,
   ) {}
+
+  /** The fields of a read that select the branch and the commit. */
+  get state() {
+    return { branch: this.branch, snapshot: this.revision };
+  }
+
+  at(revision: string) {
+    return new GraphApi(this.token, this.graph, this.branch, revision);
+  }
+
+  on(branch: string) {
+    return new GraphApi(this.token, this.graph, branch);
+  }
 
   get<R extends Route>(route: R, query?: Query<R>, placeholders: Record<string, string> = {}) {
     const params = { path: { graph: this.graph, ...placeholders }, query };
@@ -101,16 +131,16 @@ export class GraphApi {
   post<R extends Route>(
     route: R,
     body: Body<R>,
-    options: Pick<RequestOptions, "key" | "signal"> = {},
+    { id, ...options }: Omit<RequestOptions, "params" | "body"> & { id?: string } = {},
   ) {
-    const params = { path: { graph: this.graph } };
+    const params = { path: { graph: this.graph, id } };
     return request(this.token, "post", `/graphs/{graph}/${route}`, { params, body, ...options });
   }
 
   async cypher<T = Row>(query: string, params: Row = {}) {
     return (await this.post("query", {
       lang: "cypher",
-      branch: this.branch,
+      ...this.state,
       query,
       params,
     })) as Table<T>;

@@ -14,7 +14,7 @@ export function useApi(): GraphApi {
   return api;
 }
 
-/** Caches a read under the graph, the branch and `key`. */
+/** Caches a read under the graph, the branch, the revision and `key`. */
 export function useRead<T>(
   key: unknown[],
   read: (api: GraphApi) => Promise<T>,
@@ -25,7 +25,7 @@ export function useRead<T>(
 ) {
   const api = useApi();
   return useQuery({
-    queryKey: [api.graph, api.branch, ...key],
+    queryKey: [api.graph, api.state, ...key],
     queryFn: () => read(api),
     placeholderData: keepsPrevious ? keepPreviousData : undefined,
     ...options,
@@ -59,5 +59,13 @@ export function useBranches() {
   return useRead(
     ["branches"],
     async (api) => ((await api.get("branches")) as { branches: string[] }).branches,
+  );
+}
+
+export function useAccess() {
+  return useRead(
+    ["access"],
+    (api) =>
+      api.get("access", { branch: api.branch }) as Promise<{ actor_id: string; actions: string[] }>,
   );
 }

@@ -62,8 +62,8 @@ function declarations(source: string) {
 
 export async function loadSchema(api: GraphApi): Promise<Schema> {
   const [{ schema_source: source }, { datasets }] = await Promise.all([
-    api.get("schema", { branch: api.branch }) as Promise<{ schema_source: string }>,
-    api.get("snapshot", { branch: api.branch }) as Promise<Snapshot>,
+    api.get("schema", api.state) as Promise<{ schema_source: string }>,
+    api.get("snapshot", api.state) as Promise<Snapshot>,
   ]);
   const declared = declarations(source);
   const typesOf = (kind: string): GraphType[] =>

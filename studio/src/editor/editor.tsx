@@ -84,6 +84,8 @@ function diagnostics(text: string, error: Error | null): Diagnostic[] {
 
 interface Props {
   initialText: string;
+  /** Each new object replaces the text, as a step that can be undone. */
+  recalled?: { query: string };
   language: Language;
   schema: Schema;
   error: Error | null;
@@ -91,7 +93,7 @@ interface Props {
 }
 
 export function Editor(props: Props) {
-  const { language, schema, error } = props;
+  const { language, schema, error, recalled } = props;
   const host = useRef<HTMLDivElement>(null);
   const view = useRef<EditorView>(null);
   const latest = useRef(props);
@@ -113,6 +115,14 @@ export function Editor(props: Props) {
     view.current = editor;
     return () => editor.destroy();
   }, []);
+  const applied = useRef(recalled);
+  useEffect(() => {
+    const editor = view.current;
+    if (!editor || !recalled || recalled === applied.current) return;
+    applied.current = recalled;
+    editor.dispatch({ changes: { from: 0, to: editor.state.doc.length, insert: recalled.query } });
+    editor.focus();
+  }, [recalled]);
   useEffect(() => {
     const complete = autocompletion({ override: [completion(language, schema)], icons: false });
     view.current?.dispatch({ effects: syntax.reconfigure([highlighting(language), complete]) });

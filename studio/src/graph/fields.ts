@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // Converts between a node's properties and the fields of its form.
+import { BraidError } from "braid-client";
 import { type GraphApi, identifier } from "../api/client";
-import { member, parseInput, stringify, textOf, type Value } from "../api/json";
+import { member, parseInput, type Row, stringify, textOf } from "../api/json";
 import type { Schema } from "../api/schema";
+import { Transaction } from "../api/transaction";
 import { type GraphNode, matchNode } from "./model";
 
 /** Each is also the name of a Cypher function. The first pattern that matches determines the type. */
@@ -27,30 +29,37 @@ export interface Field {
   isChanged?: boolean;
 }
 
-export async function loadFields(api: GraphApi, schema: Schema, node: GraphNode): Promise<Field[]> {
+/** The types and texts in `described` are those that JSON loses: a date's, or that of 1.0. */
+interface StoredNode {
+  n: Row;
+  described: { name: string; text: string | null; isString: boolean }[];
+}
+
+/** `version` differs if any label or property does. */
+export async function loadNode(api: Pick<GraphApi, "cypher">, schema: Schema, node: GraphNode) {
+  const described = `[name IN keys(n) |
+    {name: name, text: toStringOrNull(n[name]), isString: n[name] = toStringOrNull(n[name])}]`;
+  const { rows } = await api.cypher<StoredNode>(
+    `${matchNode(schema, node)} RETURN n, ${schema.isTyped ? "[]" : described} AS described`,
+    { id: node.id },
+  );
+  if (!rows[0]) throw new Error("this node no longer exists on the branch");
+  return { version: stringify(rows), fields: fieldsOf(schema, node, rows[0]) };
+}
+
+function fieldsOf(schema: Schema, node: GraphNode, { n, described }: StoredNode): Field[] {
   if (schema.isTyped) {
     const declared = schema.nodes.find((type) => type.name === node.labels[0])?.properties ?? [];
     return declared
       .filter(({ type }) => !type.startsWith("Blob"))
       .map(({ name, type, isKey }) => {
-        const value = member(node.properties, name);
+        const value = member(n, name);
         const text = type.startsWith("Json") ? stringify(value) : textOf(value);
         return { name, type, text: value === null ? null : text, isReadOnly: isKey };
       });
   }
-  // A JSON result does not distinguish a date from a string, or 1.0 from 1.
-  const { rows } = await api.cypher<{
-    name: string;
-    value: Value;
-    text: string | null;
-    isString: boolean;
-  }>(
-    `${matchNode(schema, node)} UNWIND keys(n) AS name
-     WITH name, n[name] AS value, toStringOrNull(n[name]) AS text
-     RETURN name, value, text, value = text AS isString`,
-    { id: node.id },
-  );
-  return rows.map(({ name, value, text, isString }) => {
+  return described.map(({ name, text, isString }) => {
+    const value = member(n, name);
     if (typeof value !== "string")
       return { name, type: "JSON", text: typeof value === "number" ? text : stringify(value) };
     const temporal = Object.entries(TEMPORAL_TYPES).find(([, pattern]) => pattern.test(value));
@@ -59,7 +68,7 @@ export async function loadFields(api: GraphApi, schema: Schema, node: GraphNode)
 }
 
 /** A statement that sets the changed fields. Every value is a parameter. */
-export function updateStatement(schema: Schema, node: GraphNode, fields: Field[]) {
+function updateStatement(schema: Schema, node: GraphNode, fields: Field[]) {
   const params: Record<string, unknown> = { id: node.id };
   const assignments = fields
     .filter((field) => field.isChanged)
@@ -77,4 +86,26 @@ export function updateStatement(schema: Schema, node: GraphNode, fields: Field[]
       return `n.${identifier(name)} = ${value}`;
     });
   return { query: `${matchNode(schema, node)} SET ${assignments.join(", ")}`, params };
+}
+
+export type NodeForm = Awaited<ReturnType<typeof loadNode>>;
+
+/** Fails with `stale_version` or `read_set_changed` unless the node is as the form loaded it. */
+export async function saveNode(
+  api: GraphApi,
+  schema: Schema,
+  node: GraphNode,
+  form: NodeForm,
+  message: string,
+) {
+  const { query, params } = updateStatement(schema, node, form.fields);
+  const transaction = await Transaction.begin(api);
+  try {
+    if ((await loadNode(transaction, schema, node)).version !== form.version)
+      throw new BraidError(409, { code: "stale_version" });
+    await transaction.cypher(query, params);
+    await transaction.commit(message);
+  } finally {
+    transaction.close();
+  }
 }

@@ -1,15 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 import { Maximize, Minus, Plus } from "lucide-react";
-import { type KeyboardEvent, useEffect, useRef } from "react";
+import { type KeyboardEvent, type RefObject, useEffect, useRef } from "react";
 import { Dot, IconButton } from "../ui/controls";
 import { shorten } from "../ui/format";
 import { useTheme } from "../ui/theme";
-import type { GraphElement, ResultGraph } from "./model";
+import { useCaptions } from "./captions";
+import type { Coloring, GraphElement, ResultGraph } from "./model";
 import { Renderer } from "./renderer";
 
 interface Props {
   model: ResultGraph;
-  colorBy: string;
+  colorBy?: string;
+  /** Replaces `colorBy`. */
+  coloring?: Coloring;
+  label?: string;
+  ref?: RefObject<Renderer | null>;
   selected?: GraphElement;
   onClick: (element?: GraphElement) => void;
 }
@@ -24,20 +29,30 @@ const KEYS: Record<string, (renderer: Renderer) => void> = {
   "0": (renderer) => renderer.fit(),
 };
 
-export function GraphView({ model, colorBy, selected, onClick }: Props) {
+export function GraphView({
+  model,
+  colorBy = "",
+  coloring,
+  label = "Result graph",
+  ref,
+  selected,
+  onClick,
+}: Props) {
   const container = useRef<HTMLDivElement>(null);
   const renderer = useRef<Renderer>(null);
   const theme = useTheme();
+  const captions = useCaptions();
   const { order, size } = model.graph;
   useEffect(() => {
     if (!container.current) return;
     const created = new Renderer(container.current, model.graph, onClick);
     renderer.current = created;
+    if (ref) ref.current = created;
     return () => created.destroy();
-  }, [model, onClick]);
+  }, [model, onClick, ref]);
   useEffect(
-    () => renderer.current?.style(model.coloring(colorBy).colorOf, selected),
-    [model, onClick, colorBy, selected, theme, order, size],
+    () => renderer.current?.style((coloring ?? model.coloring(colorBy)).colorOf, selected),
+    [model, onClick, colorBy, coloring, captions, selected, theme, order, size],
   );
   useEffect(() => renderer.current?.layOut(), [model, onClick, order, size]);
   const press = ({ key }: Pick<KeyboardEvent, "key">) => {
@@ -49,21 +64,18 @@ export function GraphView({ model, colorBy, selected, onClick }: Props) {
         className="canvas"
         ref={container}
         role="application"
-        aria-label="Result graph"
+        aria-label={label}
         tabIndex={0}
         onKeyDown={press}
       />
       <div className="legend row wrap">
-        {model
-          .coloring(colorBy)
-          .groups.slice(0, 8)
-          .map(({ name, count, color }) => (
-            <span className="chip" key={name}>
-              <Dot color={color} />
-              {shorten(name, 24)}
-              <span className="muted">{count.toLocaleString("en")}</span>
-            </span>
-          ))}
+        {(coloring ?? model.coloring(colorBy)).groups.slice(0, 8).map(({ name, count, color }) => (
+          <span className="chip" key={name}>
+            <Dot color={color} />
+            {shorten(name, 24)}
+            <span className="muted">{count.toLocaleString("en")}</span>
+          </span>
+        ))}
       </div>
       <div className="zoom">
         <IconButton icon={Plus} label="Zoom in" onClick={() => press({ key: "+" })} />

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 import { Pencil, X } from "lucide-react";
 import { type ReactNode, useEffect, useRef, useState } from "react";
-import { useRead } from "../api/context";
+import { useApi, useRead } from "../api/context";
 import type { Row } from "../api/json";
 import type { Schema } from "../api/schema";
-import { IconButton } from "../ui/controls";
+import { IconButton, Segments } from "../ui/controls";
 import { ValueText } from "../ui/data_table";
 import { Loaded } from "../ui/states";
 import {
@@ -16,6 +16,7 @@ import {
   type ResultGraph,
 } from "./model";
 import { NodeEditor } from "./node_editor";
+import { NodeBlame, NodeHistory } from "./node_history";
 
 interface Props {
   element: GraphElement;
@@ -63,6 +64,8 @@ function NodeDetails({
   children,
 }: Props & { element: GraphNode }) {
   const [isEditing, setEditing] = useState(false);
+  const [tab, setTab] = useState("Properties");
+  const isPast = useApi().state.snapshot !== undefined;
   const read = useRead(["node", element.key], async (api) => {
     const { rows } = await api.cypher(`${matchNode(schema, element)} RETURN n`, { id: element.id });
     const found = elementOf(schema, rows[0]?.n);
@@ -74,10 +77,20 @@ function NodeDetails({
   return (
     <>
       <Heading type={node.labels.join(", ") || "Node"} title={captionOf(node)} onClose={onClose} />
-      <Loaded read={read}>{({ properties }) => <Properties properties={properties} />}</Loaded>
+      <Segments
+        label="Details"
+        options={["Properties", "Blame", "History"]}
+        value={tab}
+        onChange={setTab}
+      />
+      {tab === "Properties" && (
+        <Loaded read={read}>{({ properties }) => <Properties properties={properties} />}</Loaded>
+      )}
+      {tab === "Blame" && <NodeBlame node={node} schema={schema} />}
+      {tab === "History" && <NodeHistory node={node} schema={schema} />}
       <footer className="bar">
         {children}
-        <button disabled={!read.isSuccess} onClick={() => setEditing(true)}>
+        <button disabled={isPast || !read.isSuccess} onClick={() => setEditing(true)}>
           <Pencil />
           Edit
         </button>
@@ -99,7 +112,7 @@ export function Inspector(props: Props) {
         <>
           <Heading
             type={element.type}
-            title={`${element.source} → ${element.target}`}
+            title={props.model.endsOf(element).join(" → ")}
             onClose={onClose}
           />
           <Properties properties={element.properties} />

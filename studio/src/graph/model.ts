@@ -4,8 +4,8 @@ import { MultiDirectedGraph } from "graphology";
 import { type GraphApi, identifier } from "../api/client";
 import { isRow, member, type Row, textOf, type Value } from "../api/json";
 import type { Schema } from "../api/schema";
-import { shorten } from "../ui/format";
 import { paletteColor } from "../ui/theme";
+import { captionFor } from "./captions";
 
 export interface GraphNode {
   kind: "node";
@@ -26,16 +26,23 @@ export interface GraphEdge {
 export type GraphElement = GraphNode | GraphEdge;
 export interface NodeAttributes {
   element: GraphNode;
-  label: string;
   x: number;
   y: number;
 }
 export interface EdgeAttributes {
   element: GraphEdge;
-  label: string;
+  /** Found by connect(), and not in the result. */
+  isImplied: boolean;
+}
+export interface Coloring {
+  /** The legend. */
+  groups: { name: string; count: number; color: string }[];
+  /** Undefined stands for the neutral colour. */
+  colorOf: (element: GraphElement) => string | undefined;
 }
 
 export const EXPANDED_EDGES = 100;
+export const CONNECTED_EDGES = 10_000;
 const SYSTEM_MEMBERS = ["@id", "@labels", "@type", "@src", "@dst"];
 
 function makeNode(schema: Schema, id: string, labels: string[], properties: Row = {}): GraphNode {
@@ -74,8 +81,8 @@ function elementsIn(schema: Schema, value: Value): GraphElement[] {
   return element ? [element] : Object.values(value).flatMap((item) => elementsIn(schema, item));
 }
 
-export function captionOf({ properties, id }: GraphNode): string {
-  return shorten(textOf(properties.name ?? properties.title ?? properties.label ?? id), 40);
+export function captionOf({ labels, properties, id }: GraphNode): string {
+  return captionFor(labels, properties, id);
 }
 
 export function labelColor(schema: Schema, label: string | undefined): string {
@@ -115,6 +122,46 @@ export class ResultGraph {
     });
   }
 
+  /** Adds the edges between the nodes, and returns whether there are more than it may add. */
+  async connect(api: GraphApi, signal: AbortSignal): Promise<boolean> {
+    // A key is the element id, after a colon in a schemaless graph.
+    const prefix = this.schema.isTyped ? "" : ":";
+    const { rows } = await api.cypher<{ r: Row; source: string; target: string }>(
+      `MATCH (a) WHERE elementId(a) IN $ids MATCH (a)-[r]->(b) WHERE elementId(b) IN $ids
+       RETURN r, elementId(a) AS source, elementId(b) AS target LIMIT ${CONNECTED_EDGES + 1}`,
+      { ids: this.graph.mapNodes((key) => key.slice(prefix.length)) },
+    );
+    signal.throwIfAborted();
+    for (const { r, source, target } of rows.slice(0, CONNECTED_EDGES)) {
+      const edge = elementOf(this.schema, r);
+      if (edge?.kind === "edge") this.link(edge, prefix + source, prefix + target, true);
+    }
+    return rows.length > CONNECTED_EDGES;
+  }
+
+  disconnect() {
+    for (const key of this.graph.filterEdges((_, edge) => edge.isImplied)) this.graph.dropEdge(key);
+  }
+
+  /** `source` and `target` are the keys of nodes in the graph. */
+  link(element: GraphEdge, source: string, target: string, isImplied = false) {
+    const key = JSON.stringify([element.type, element.id, source, target]);
+    if (isImplied && this.graph.hasEdge(key)) return;
+    this.graph.mergeEdgeWithKey(key, source, target, { element, isImplied });
+  }
+
+  /** The captions of the nodes that an edge joins, or their ids if it is not drawn. */
+  endsOf(edge: GraphEdge): string[] {
+    const names = ["type", "id", "source", "target"] as const;
+    const key = this.graph.findEdge((_, { element }) =>
+      names.every((name) => element[name] === edge[name]),
+    );
+    if (key === undefined) return [edge.source, edge.target];
+    return this.graph
+      .extremities(key)
+      .map((end) => captionOf(this.graph.getNodeAttribute(end, "element")));
+  }
+
   /** A new node starts on a spiral around `origin`. */
   put(element: GraphNode, origin = { x: 0, y: 0 }) {
     const radius = 10 * Math.sqrt(this.graph.order);
@@ -123,12 +170,11 @@ export class ResultGraph {
       x: old.x ?? origin.x + radius * Math.cos(angle),
       y: old.y ?? origin.y + radius * Math.sin(angle),
       element,
-      label: captionOf(element),
     }));
   }
 
   /** Groups the nodes by a property, or by their first label if `property` is empty. */
-  coloring(property: string) {
+  coloring(property: string): Coloring {
     const groupOf = (node: GraphNode) =>
       property ? textOf(member(node.properties, property)) : (node.labels[0] ?? "No label");
     const counts = new Map<string, number>();
@@ -144,7 +190,10 @@ export class ResultGraph {
         color: property ? paletteColor(Math.min(index, 8)) : labelColor(this.schema, name),
       }));
     const colors = new Map(groups.map(({ name, color }) => [name, color]));
-    return { groups, colorOf: (node: GraphNode) => colors.get(groupOf(node)) ?? paletteColor(-1) };
+    return {
+      groups,
+      colorOf: (element) => (element.kind === "node" ? colors.get(groupOf(element)) : undefined),
+    };
   }
 
   private add(rows: Row[], origin?: NodeAttributes) {
@@ -161,9 +210,7 @@ export class ResultGraph {
     const ends = this.endpoints(edge, rowKeys);
     if (!ends) return;
     for (const node of ends) if (!this.graph.hasNode(node.key)) this.put(node);
-    const [source, target] = [ends[0].key, ends[1].key];
-    const key = JSON.stringify([edge.type, edge.id, source, target]);
-    this.graph.mergeEdgeWithKey(key, source, target, { element: edge, label: edge.type });
+    this.link(edge, ends[0].key, ends[1].key);
   }
 
   /** An edge names its endpoints without their types. Undefined if the row does not settle them. */

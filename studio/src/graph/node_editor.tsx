@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 import { Eraser, KeyRound, Plus } from "lucide-react";
 import { useState } from "react";
-import { useApi, useRead, useWrite } from "../api/context";
+import { useRead } from "../api/context";
 import type { Schema } from "../api/schema";
+import { Difference } from "../ui/changes";
 import { Dialog, IconButton, Select } from "../ui/controls";
-import { Failure, Loaded } from "../ui/states";
-import { type Field, FIELD_TYPES, loadFields, updateStatement } from "./fields";
+import { Loaded } from "../ui/states";
+import { CommitStatus, MessageInput, useCommit } from "../write/commit";
+import { type Field, FIELD_TYPES, loadNode, type NodeForm, saveNode } from "./fields";
 import { captionOf, type GraphNode } from "./model";
 
 function FieldRow({
@@ -62,62 +64,88 @@ function FieldRow({
   );
 }
 
-export function NodeEditor({
-  node,
-  schema,
-  onClose,
-}: {
+/** The user's changes on top of a newer version of the node. */
+function rebased({ fields }: NodeForm, latest: NodeForm): NodeForm {
+  const all = [...latest.fields, ...fields.filter((field) => field.isChanged)];
+  return { ...latest, fields: [...new Map(all.map((field) => [field.name, field])).values()] };
+}
+
+function Differences({ before, changed }: { before: Field[]; changed: Field[] }) {
+  return (
+    <div className="card change" role="group" aria-label="Changes">
+      {changed.map(({ name, text }, index) => (
+        <Difference
+          key={index}
+          name={name}
+          before={before.find((field) => field.name === name)?.text ?? null}
+          after={text}
+        />
+      ))}
+    </div>
+  );
+}
+
+interface Props {
   node: GraphNode;
   schema: Schema;
   onClose: () => void;
-}) {
-  const { branch } = useApi();
-  const stored = useRead(["fields", node.key], (api) => loadFields(api, schema, node), {
+}
+
+export function NodeEditor({ node, schema, onClose }: Props) {
+  const commit = useCommit(`Edit ${captionOf(node)}`, onClose);
+  const { api, save } = commit;
+  const stored = useRead(["fields", node.key, api.branch], () => loadNode(api, schema, node), {
     gcTime: 0,
   });
-  const [edited, setEdited] = useState<Field[]>();
-  const fields = edited ?? stored.data ?? [];
-  const save = useWrite((api, input: Field[], key) =>
-    api.post(
-      "mutate",
-      { lang: "cypher", branch, ...updateStatement(schema, node, input) },
-      { key },
-    ),
-  );
+  // It keeps the version on which the user began, although `stored` is reloaded.
+  const [edited, setEdited] = useState<NodeForm>();
+  const form = edited ?? stored.data ?? { version: "", fields: [] };
+  const setFields = (fields: Field[]) => setEdited({ ...form, fields });
+  const add = () =>
+    setFields([...form.fields, { name: "", type: "String", text: "", isNew: true }]);
+  const changed = form.fields.filter((field) => field.isChanged);
+  const reload = () => {
+    if (stored.data) setEdited(rebased(form, stored.data));
+    save.reset();
+  };
   return (
     <Dialog
-      title={`Edit ${captionOf(node)}`}
-      action={`Commit to ${branch}`}
-      disabled={save.isPending || !fields.some((field) => field.isChanged)}
-      onSubmit={() => save.mutate(fields, { onSuccess: onClose })}
+      title={commit.title}
+      action={commit.action}
+      disabled={save.isPending || changed.length === 0}
+      onSubmit={() => commit.submit((message) => saveNode(api, schema, node, form, message))}
       onClose={onClose}
     >
       <Loaded read={stored}>
         {() =>
-          fields.map((field, index) => (
+          form.fields.map((field, index) => (
             <FieldRow
               key={index}
               field={field}
               isTyped={schema.isTyped}
-              onChange={(changed) => setEdited(fields.with(index, changed))}
+              onChange={(next) => setFields(form.fields.with(index, next))}
             />
           ))
         }
       </Loaded>
       {!schema.isTyped && stored.data && (
         <div>
-          <button
-            type="button"
-            onClick={() =>
-              setEdited([...fields, { name: "", type: "String", text: "", isNew: true }])
-            }
-          >
+          <button type="button" onClick={add}>
             <Plus />
             Add property
           </button>
         </div>
       )}
-      <Failure error={save.error} />
+      {changed.length > 0 && <Differences before={stored.data?.fields ?? []} changed={changed} />}
+      <MessageInput commit={commit} />
+      <CommitStatus commit={commit}>
+        <span className="grow">
+          This node has changed since you opened it, so nothing was committed.
+        </span>
+        <button type="button" onClick={reload}>
+          Reload and keep my edits
+        </button>
+      </CommitStatus>
     </Dialog>
   );
 }

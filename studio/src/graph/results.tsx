@@ -1,25 +1,29 @@
 // SPDX-License-Identifier: Apache-2.0
 // A query result as a table or a graph, with an inspector for the selected element.
-import { useMutation } from "@tanstack/react-query";
-import { ArrowRight, Palette, SearchX, Waypoints } from "lucide-react";
-import { memo, useCallback, useState } from "react";
+import { useMutation, useQuery } from "@tanstack/react-query";
+import { ArrowRight, SearchX, Waypoints } from "lucide-react";
+import { memo, useCallback, useId, useRef, useState } from "react";
 import type { Table } from "../api/client";
 import { useApi } from "../api/context";
 import type { Schema } from "../api/schema";
-import { Dot, Segments, Select } from "../ui/controls";
+import { Dot, Segments } from "../ui/controls";
 import { DataTable } from "../ui/data_table";
 import { counted } from "../ui/format";
 import { Empty, ErrorBoundary, Failure } from "../ui/states";
+import { useCaptions } from "./captions";
 import { GraphView } from "./graph_view";
 import { Inspector } from "./inspector";
 import {
   captionOf,
+  CONNECTED_EDGES,
   elementOf,
   type GraphElement,
   type GraphNode,
   labelColor,
   ResultGraph,
 } from "./model";
+import type { Renderer } from "./renderer";
+import { DisplayMenu, DownloadMenu, useConnects } from "./result_menus";
 
 function ElementButton({
   schema,
@@ -47,26 +51,6 @@ function ElementButton({
   );
 }
 
-function ColorChoice({
-  model,
-  ...choice
-}: {
-  model: ResultGraph;
-  value: string;
-  onChange: (property: string) => void;
-}) {
-  const names = model.graph.mapNodes((_, { element }) => Object.keys(element.properties)).flat();
-  return (
-    <Select
-      icon={Palette}
-      label="Colour by"
-      options={["", ...names]}
-      nameOf={(name) => name || "Type"}
-      {...choice}
-    />
-  );
-}
-
 interface Props {
   table: Table;
   schema: Schema;
@@ -90,14 +74,43 @@ function ResultTable({
   );
 }
 
+/** Keeps the edges between the nodes of `model` in step with its nodes and the user's choice. */
+function useConnection(model: ResultGraph, isShown: boolean) {
+  const api = useApi();
+  const connects = useConnects();
+  return useQuery({
+    queryKey: [useId(), connects, model.graph.order],
+    queryFn({ signal }) {
+      if (connects) return model.connect(api, signal);
+      model.disconnect();
+      return false;
+    },
+    enabled: isShown,
+    staleTime: "static",
+    gcTime: 0,
+  });
+}
+
+function summaryOf({ graph }: ResultGraph, isGraph: boolean, { table, elapsedMs }: Props) {
+  const parts = isGraph
+    ? [counted(graph.order, "node"), counted(graph.size, "edge")]
+    : [counted(table.rows.length, "row")];
+  return [...parts, ...(elapsedMs === undefined ? [] : [`${elapsedMs} ms`])].join(" · ");
+}
+
 /** The graph is built once, so give each result its own key. */
-export const Results = memo(function Results({ table, schema, elapsedMs, prefersTable }: Props) {
+export const Results = memo(function Results(props: Props) {
+  const { table, schema, prefersTable } = props;
   const api = useApi();
   const [model] = useState(() => new ResultGraph(schema, table.rows));
-  const { order, size } = model.graph;
-  const [view, setView] = useState(order > 0 && !prefersTable ? "Graph" : "Table");
-  const [colorBy, setColorBy] = useState("");
+  const hasNodes = model.graph.order > 0;
+  const [view, setView] = useState(hasNodes && !prefersTable ? "Graph" : "Table");
+  const isGraph = view === "Graph";
+  const [colorBy, onColorBy] = useState("");
   const [selected, setSelected] = useState<GraphElement>();
+  const renderer = useRef<Renderer>(null);
+  const connection = useConnection(model, isGraph);
+  useCaptions();
   const { mutate: expand, error } = useMutation({
     mutationFn: (node: GraphNode) => model.expand(api, node),
   });
@@ -111,28 +124,25 @@ export const Results = memo(function Results({ table, schema, elapsedMs, prefers
   );
   if (table.rows.length === 0) return <Empty icon={SearchX} title="No results" />;
   const expansion = selected?.kind === "node" ? model.expansions.get(selected.key) : undefined;
-  const summary =
-    view === "Graph"
-      ? [counted(order, "node"), counted(size, "edge")]
-      : [counted(table.rows.length, "row")];
-  if (elapsedMs !== undefined) summary.push(`${elapsedMs} ms`);
   return (
     <>
       <header className="bar">
-        {order > 0 && (
+        {hasNodes && (
           <Segments label="View" options={["Graph", "Table"]} value={view} onChange={setView} />
         )}
         <span className="muted grow" role="status">
-          {summary.join(" · ")}
+          {summaryOf(model, isGraph, props)}
+          {connection.data && isGraph && ` · connected by ${counted(CONNECTED_EDGES, "edge")} only`}
         </span>
-        {view === "Graph" && <ColorChoice model={model} value={colorBy} onChange={setColorBy} />}
+        {hasNodes && <DisplayMenu {...{ model, schema, colorBy, onColorBy }} />}
+        <DownloadMenu table={table} image={isGraph ? () => renderer.current?.image() : undefined} />
       </header>
-      <Failure error={error} />
+      <Failure error={error ?? connection.error} />
       <div className="split">
         <div className="column">
           <ErrorBoundary key={view}>
-            {view === "Graph" ? (
-              <GraphView model={model} colorBy={colorBy} selected={selected} onClick={open} />
+            {isGraph ? (
+              <GraphView ref={renderer} {...{ model, colorBy, selected }} onClick={open} />
             ) : (
               <ResultTable table={table} schema={schema} onSelect={setSelected} />
             )}

@@ -1,22 +1,25 @@
 // SPDX-License-Identifier: Apache-2.0
-import { GitBranch, History } from "lucide-react";
+import { Clock, GitBranch, History, Undo2 } from "lucide-react";
 import { useState } from "react";
 import { errorBody, type GraphApi, type Table } from "../api/client";
 import { useRead } from "../api/context";
+import type { Total } from "../api/transaction";
 import { Changes } from "../ui/changes";
 import { PageHeading, Segments } from "../ui/controls";
-import { counted, heading } from "../ui/format";
+import { counted, heading, timeOf } from "../ui/format";
+import { navigate, useLocation } from "../ui/location";
 import { Empty, Loaded } from "../ui/states";
 import { paletteColor } from "../ui/theme";
+import { Totals } from "../write/commit";
+import { RevertDialog } from "../write/revert";
 import { assignLanes, type LaneRow } from "./commit_lanes";
 
 const BRANCHES_MAX = 20;
 /** The server computes a whole diff in memory, so a larger one is loaded only on request. */
 const AUTOMATIC_DIFF_ROWS = 100_000;
 const ROW_HEIGHT = 56;
-const TIME = new Intl.DateTimeFormat(undefined, { dateStyle: "medium", timeStyle: "short" });
 
-interface Commit {
+export interface Commit {
   commit: string;
   parents: string[];
   position: number;
@@ -25,8 +28,7 @@ interface Commit {
   actor: string;
   purpose: string | null;
   committed: string;
-  changes:
-    { type?: string; edge?: string; inserted: number; updated: number; deleted: number }[] | null;
+  changes: Total[] | null;
 }
 interface Head {
   branch: string;
@@ -59,10 +61,11 @@ async function loadHistory(api: GraphApi, hasAllBranches: boolean, limit: number
   );
   const rows = assignLanes(commits.slice(0, limit), logs[0]?.[0]?.commit);
   const lastLane = Math.max(0, ...rows.flatMap((row) => [row.lane, ...row.outgoing]));
-  return { heads, rows, lastLane, hasMore: commits.length > limit };
+  const own = new Set(logs[0]?.map((one) => one.commit));
+  return { heads, own, rows, lastLane, hasMore: commits.length > limit };
 }
 
-function titleOf({ purpose, parents, branch, surface, changes }: Commit): string {
+export function titleOf({ purpose, parents, branch, surface, changes }: Commit): string {
   if (purpose) return purpose;
   if (parents.length > 1) return `Merge into ${branch}`;
   const types = (changes ?? []).map((change) => change.type ?? change.edge);
@@ -111,6 +114,79 @@ function CommitChanges({ commit, changes }: Commit) {
   );
 }
 
+/** The commit that a revision names. */
+export function useRevision(revision: string) {
+  return useRead(["revision", revision], async (api) => {
+    const { rows } = (await api.post("commands/log", {
+      branch: api.branch,
+      at: revision,
+      limit: 1,
+    })) as Table<Commit>;
+    if (!rows[0]) throw new Error("this revision has no commit");
+    return rows[0];
+  });
+}
+
+/** A link may name a commit that is older than those listed. */
+function CommitPanel({
+  id,
+  listed,
+  isElsewhere,
+}: {
+  id: string;
+  listed?: Commit;
+  isElsewhere: boolean;
+}) {
+  const read = useRevision(id);
+  const [isReverting, setReverting] = useState(false);
+  const revert = () => {
+    navigate({ commit: id });
+    setReverting(true);
+  };
+  return (
+    <aside className="column" aria-label="Commit">
+      <Loaded read={listed ? { data: listed, error: null } : read}>
+        {(commit) => (
+          <>
+            <header className="bar">
+              <div className="grow">
+                <h2>{titleOf(commit)}</h2>
+                <p className="muted mono">{commit.commit}</p>
+              </div>
+              <button onClick={() => navigate({ page: "query", at: commit.commit })}>
+                <Clock />
+                Query here
+              </button>
+              <button
+                disabled={isElsewhere}
+                title={isElsewhere ? `Select the branch ${commit.branch} to revert it` : undefined}
+                onClick={revert}
+              >
+                <Undo2 />
+                Revert
+              </button>
+            </header>
+            {!!commit.changes?.length && (
+              <header className="bar">
+                <Totals totals={commit.changes} />
+              </header>
+            )}
+            <CommitChanges {...commit} />
+            {isReverting && (
+              <RevertDialog
+                id={commit.commit}
+                title={titleOf(commit)}
+                totals={commit.changes ?? []}
+                onClose={() => setReverting(false)}
+              />
+            )}
+          </>
+        )}
+      </Loaded>
+    </aside>
+  );
+}
+
 function Commits({
   history,
   onMore,
@@ -118,10 +194,10 @@ function Commits({
   history: Awaited<ReturnType<typeof loadHistory>>;
   onMore: () => void;
 }) {
-  const { heads, rows, lastLane, hasMore } = history;
-  const [chosen, setChosen] = useState("");
-  const selected = rows.find((row) => row.commit === chosen) ?? rows[0];
-  if (!selected) return <Empty icon={History} title="No commits yet" />;
+  const { heads, own, rows, lastLane, hasMore } = history;
+  const chosen = useLocation().get("commit") || rows[0]?.commit;
+  const selected = rows.find((row) => row.commit === chosen);
+  if (!chosen) return <Empty icon={History} title="No commits yet" />;
   return (
     <div className="split">
       <div className="column">
@@ -131,13 +207,13 @@ function Commits({
               key={row.commit}
               className="commit"
               aria-pressed={row === selected}
-              onClick={() => setChosen(row.commit)}
+              onClick={() => navigate({ commit: row.commit })}
             >
               <Lanes row={row} lastLane={lastLane} />
               <span className="grow">
                 <strong className="clip">{titleOf(row)}</strong>
                 <span className="muted small clip">
-                  {row.actor} · {TIME.format(new Date(row.committed))}
+                  {row.actor} · {timeOf(row.committed)}
                 </span>
               </span>
               {heads
@@ -158,15 +234,12 @@ function Commits({
           )}
         </div>
       </div>
-      <aside className="column" aria-label="Commit">
-        <header className="bar">
-          <div>
-            <h2>{titleOf(selected)}</h2>
-            <p className="muted mono">{selected.commit}</p>
-          </div>
-        </header>
-        <CommitChanges key={selected.commit} {...selected} />
-      </aside>
+      <CommitPanel
+        key={chosen}
+        id={chosen}
+        listed={selected}
+        isElsewhere={!!selected && !own.has(chosen)}
+      />
     </div>
   );
 }

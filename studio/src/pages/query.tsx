@@ -1,93 +1,96 @@
 // SPDX-License-Identifier: Apache-2.0
 import { useMutation } from "@tanstack/react-query";
-import {
-  Braces,
-  CircleCheck,
-  GitCommitHorizontal,
-  ListTree,
-  Play,
-  Square,
-  Waypoints,
-} from "lucide-react";
-import { useEffect, useRef, useState } from "react";
-import { errorBody, type Table } from "../api/client";
-import { useApi, useRead, useWrite } from "../api/context";
+import { Braces, Clock, ListTree, Play, Square, Waypoints } from "lucide-react";
+import { type KeyboardEvent, useEffect, useRef, useState } from "react";
+import { errorBody } from "../api/client";
+import { useApi, useRead } from "../api/context";
 import { parseInput } from "../api/json";
+import { firstRows } from "../api/rows";
 import { type Schema, withSamples } from "../api/schema";
 import { Editor } from "../editor/editor";
 import { firstQuery, type Language, LANGUAGES, languagesOf } from "../editor/languages";
+import { isSame, RecentMenu, type Statement, useRecent } from "../editor/recent";
 import { Results } from "../graph/results";
 import { Segments } from "../ui/controls";
 import { counted } from "../ui/format";
+import { useLocation } from "../ui/location";
 import { Empty, Failure, Loading } from "../ui/states";
+import { WritePreview } from "../write/preview";
+import { Past, PastMenu } from "./past";
 
-const ROWS_MAX = 50_000;
+const FIRST_ROWS = 1_000;
+const ROWS_MAX = 100_000;
 
-interface Statement {
-  lang: Language;
-  query: string;
-  parameters: string;
+interface Run extends Statement {
   explain?: boolean;
-}
-interface Receipt extends Partial<Table> {
-  commit: object | null;
-  affected_nodes: number;
-  affected_edges: number;
+  limit?: number;
 }
 
-function requestOf({ lang, query, parameters }: Statement, branch: string) {
-  const params = parseInput(parameters.trim() || "{}", "the parameters") as Record<string, unknown>;
-  return { lang, query, params, branch };
-}
-
-/** Text that survives a reload and a change of branch. */
-function useDraft(name: string, initial: string) {
-  const key = JSON.stringify(["braid-draft", useApi().graph, name]);
+/** The editor's texts, which survive a reload and a change of branch. */
+function useDraft(schema: Schema) {
+  const { graph } = useApi();
   const [drafts, setDrafts] = useState<Record<string, string>>({});
-  const set = (text: string) => {
-    setDrafts((old) => ({ ...old, [key]: text }));
-    sessionStorage.setItem(key, text);
+  const [recalled, setRecalled] = useState<Statement>();
+  const keyOf = (name: string) => JSON.stringify(["braid-draft", graph, name]);
+  const get = (name: string) => drafts[name] ?? sessionStorage.getItem(keyOf(name));
+  const set = (texts: Record<string, string>) => {
+    setDrafts((old) => ({ ...old, ...texts }));
+    for (const [name, text] of Object.entries(texts)) sessionStorage.setItem(keyOf(name), text);
   };
-  return [drafts[key] ?? sessionStorage.getItem(key) ?? initial, set] as const;
+  const lang = languagesOf(schema).find((one) => one === get("language")) ?? "cypher";
+  const hasParameters = get("panel") === "open";
+  const statement: Statement = {
+    lang,
+    query: get(lang) ?? firstQuery(lang, schema),
+    parameters: (hasParameters && get("parameters")) || "",
+  };
+  const recall = (entry: Statement) => {
+    const { lang: language, query, parameters } = entry;
+    set({ language, [language]: query, parameters, panel: parameters && "open" });
+    setRecalled({ ...entry });
+  };
+  return { statement, hasParameters, set, recalled, recall };
 }
 
 /** Every statement is first sent as a read. The server refuses it if it writes. */
 function useExecution() {
   const api = useApi();
+  const recent = useRecent();
   const running = useRef<AbortController>(null);
   useEffect(() => () => running.current?.abort(), []);
   const read = useMutation({
-    async mutationFn(statement: Statement) {
+    async mutationFn({ lang, query, parameters, explain, limit = FIRST_ROWS }: Run) {
       running.current = new AbortController();
       const start = performance.now();
-      const body = {
-        ...requestOf(statement, api.branch),
-        explain: statement.explain,
-        max_rows: ROWS_MAX,
-      };
-      const table = (await api.post("query", body, { signal: running.current.signal })) as Table;
-      return { table, elapsedMs: Math.round(performance.now() - start) };
+      const params = parseInput(parameters.trim() || "{}", "the parameters") as Record<
+        string,
+        unknown
+      >;
+      const request = { lang, query, params };
+      try {
+        const table = await firstRows(api, { ...request, explain }, limit, running.current.signal);
+        return { table, elapsedMs: Math.round(performance.now() - start) };
+      } catch (error) {
+        if (errorBody(error).details?.method === "mutate") return { write: request };
+        throw error;
+      }
     },
   });
-  const write = useWrite(
-    (_, statement: Statement, key) =>
-      api.post("mutate", requestOf(statement, api.branch), { key }) as Promise<Receipt>,
-  );
   const stop = () => {
     running.current?.abort();
     read.reset();
   };
-  const run = (statement: Statement) => {
-    if (write.isPending) return;
+  const run = (request: Run) => {
+    const { lang, query, parameters } = request;
     stop();
-    write.reset();
-    read.mutate(statement);
+    recent.add({ lang, query, parameters });
+    read.mutate(request);
   };
-  return { read, write, run, stop };
+  return { read, recent, run, stop };
 }
 
 function Outcome({
-  execution: { read, write },
+  execution: { read, run, stop },
   schema,
   isCurrent,
 }: {
@@ -95,41 +98,53 @@ function Outcome({
   schema: Schema;
   isCurrent: boolean;
 }) {
-  const { branch } = useApi();
-  if (read.isPending || write.isPending) return <Loading />;
-  if (write.data) {
-    const {
-      commit,
-      affected_nodes: nodes,
-      affected_edges: edges,
-      columns = [],
-      rows = [],
-    } = write.data;
+  const isPast = useApi().state.snapshot !== undefined;
+  if (read.isPending) return <Loading />;
+  if (read.error) return <Failure error={read.error} showsPosition />;
+  if (read.data?.table) {
+    const { table, elapsedMs } = read.data;
+    const limit = 10 * table.rows.length;
     return (
       <>
-        <div className="notice" role="status">
-          <CircleCheck />
-          {commit ? `Committed to ${branch}` : "Finished"}: {counted(nodes, "node")} and{" "}
-          {counted(edges, "edge")} changed.
-        </div>
-        {rows.length > 0 && <Results table={{ columns, rows }} schema={schema} />}
+        <Results
+          key={read.submittedAt}
+          table={table}
+          elapsedMs={elapsedMs}
+          schema={schema}
+          prefersTable={limit > ROWS_MAX}
+        />
+        {table.hasMore && (
+          <div className="notice warning strip">
+            <span className="grow">
+              Showing the first {counted(table.rows.length, "row")} of a larger result.
+            </span>
+            {limit <= ROWS_MAX && (
+              <button onClick={() => run({ ...read.variables, limit })}>
+                Show up to {counted(limit, "row")}
+              </button>
+            )}
+          </div>
+        )}
       </>
     );
   }
-  if (read.data) return <Results key={read.submittedAt} {...read.data} schema={schema} />;
-  const failure =
-    write.error ?? (errorBody(read.error).details?.method === "mutate" ? null : read.error);
-  if (failure) return <Failure error={failure} showsPosition />;
-  if (read.isError && isCurrent) {
+  if (read.data && isPast) {
     return (
-      <Empty icon={GitCommitHorizontal} title="This statement changes the graph">
-        <p>Nothing has been written yet.</p>
-        <button className="primary" onClick={() => write.mutate(read.variables)}>
-          Commit to {branch}
-        </button>
+      <Empty icon={Clock} title="A past commit cannot be changed">
+        <p>Go back to the present to run this statement.</p>
       </Empty>
     );
   }
+  if (read.data)
+    return (
+      <WritePreview
+        key={read.submittedAt}
+        statement={read.data.write}
+        isCurrent={isCurrent}
+        schema={schema}
+        onDiscard={stop}
+      />
+    );
   return (
     <Empty icon={Waypoints} title="Run a query to explore the graph">
       <p>Return nodes, edges or paths to draw them. Click a node to add its neighbours.</p>
@@ -168,40 +183,55 @@ function RunButtons({
   );
 }
 
-export function QueryPage({ schema }: { schema: Schema }) {
-  const [chosen, setLanguage] = useDraft("language", "cypher");
-  const lang = languagesOf(schema).find((one) => one === chosen) ?? "cypher";
-  const [query, setQuery] = useDraft(lang, firstQuery(lang, schema));
-  const [parameters, setParameters] = useDraft("parameters", "");
-  const [panel, setPanel] = useDraft("parameters panel", "closed");
-  const hasParameters = panel === "open";
+function Parameters({ text, onChange }: { text: string; onChange: (text: string) => void }) {
+  return (
+    <footer className="bar">
+      <textarea
+        className="mono grow"
+        aria-label="Parameters"
+        rows={1}
+        spellCheck={false}
+        placeholder='{"name": "value"}'
+        value={text}
+        onChange={(event) => onChange(event.target.value)}
+      />
+    </footer>
+  );
+}
+
+function Workbench({ schema }: { schema: Schema }) {
+  const { statement, hasParameters, set, recalled, recall } = useDraft(schema);
+  const { lang, query } = statement;
   const sampled = useRead(["samples", schema], (api) => withSamples(api, schema));
   const execution = useExecution();
-  const { read, write, run } = execution;
-  const statement = { lang, query, parameters: hasParameters ? parameters : "" };
-  const isCurrent =
-    read.variables?.query === query && read.variables.parameters === statement.parameters;
+  const { read, recent, run } = execution;
+  const isCurrent = read.variables !== undefined && isSame(read.variables, statement);
+  const press = ({ key, ctrlKey, metaKey }: KeyboardEvent) => {
+    if (key === "Enter" && (ctrlKey || metaKey)) run(statement);
+    if (!ctrlKey || (key !== "ArrowUp" && key !== "ArrowDown")) return;
+    const entries = recent.entries.filter((entry) => entry.lang === lang);
+    const index = entries.findIndex((entry) => isSame(entry, statement));
+    const next = entries[index + (key === "ArrowUp" ? 1 : -1)];
+    if (next) recall(next);
+  };
   return (
     <>
-      <section
-        className="card"
-        onKeyDown={(event) => {
-          if (event.key === "Enter" && (event.ctrlKey || event.metaKey)) run(statement);
-        }}
-      >
+      <section className="card" onKeyDown={press}>
         <header className="bar">
           <Segments<Language>
             label="Language"
             options={languagesOf(schema)}
             value={lang}
-            onChange={setLanguage}
+            onChange={(language) => set({ language })}
             nameOf={(one) => LANGUAGES[one].title}
           />
           <span className="grow" />
+          <RecentMenu recent={recent} onChoose={recall} />
+          <PastMenu />
           <button
             className="quiet"
             aria-pressed={hasParameters}
-            onClick={() => setPanel(hasParameters ? "closed" : "open")}
+            onClick={() => set({ panel: hasParameters ? "" : "open" })}
           >
             <Braces />
             Parameters
@@ -213,26 +243,26 @@ export function QueryPage({ schema }: { schema: Schema }) {
           language={lang}
           schema={sampled.data ?? schema}
           initialText={query}
-          onChange={setQuery}
-          error={isCurrent ? (write.error ?? read.error) : null}
+          recalled={recalled}
+          onChange={(text) => set({ [lang]: text })}
+          error={isCurrent ? read.error : null}
         />
         {hasParameters && (
-          <footer className="bar">
-            <textarea
-              className="mono grow"
-              aria-label="Parameters"
-              rows={1}
-              spellCheck={false}
-              placeholder='{"name": "value"}'
-              value={parameters}
-              onChange={(event) => setParameters(event.target.value)}
-            />
-          </footer>
+          <Parameters text={statement.parameters} onChange={(parameters) => set({ parameters })} />
         )}
       </section>
       <section className="card fill">
         <Outcome execution={execution} schema={schema} isCurrent={isCurrent} />
       </section>
     </>
+  );
+}
+
+export function QueryPage({ schema }: { schema: Schema }) {
+  const at = useLocation().get("at");
+  return at ? (
+    <Past at={at}>{(past) => <Workbench schema={past} />}</Past>
+  ) : (
+    <Workbench schema={schema} />
   );
 }

@@ -1,6 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { LucideIcon } from "lucide-react";
-import { type ComponentProps, type ReactNode, useEffect, useRef } from "react";
+import {
+  type ComponentProps,
+  type CSSProperties,
+  type ReactNode,
+  useEffect,
+  useId,
+  useRef,
+  useState,
+} from "react";
 import { heading } from "./format";
 
 export function IconButton({
@@ -147,5 +155,47 @@ export function PageHeading({
       </div>
       {children}
     </header>
+  );
+}
+
+export function closeMenu() {
+  document.querySelector<HTMLElement>(":popover-open")?.hidePopover();
+}
+
+/** A button with a panel below it. The children are mounted only while it is open. */
+export function Menu({
+  icon: Icon,
+  label,
+  isWide,
+  children,
+}: {
+  icon: LucideIcon;
+  label: string;
+  isWide?: boolean;
+  children: ReactNode;
+}) {
+  const id = useId();
+  const button = useRef<HTMLButtonElement>(null);
+  const [place, setPlace] = useState<CSSProperties>();
+  const toggle = ({ newState }: { newState: string }) => {
+    const { bottom = 0, right = 0 } = button.current?.getBoundingClientRect() ?? {};
+    const width = Math.min(isWide ? 520 : 290, innerWidth - 16);
+    const maxHeight = Math.min(460, innerHeight - bottom - 16);
+    setPlace(
+      newState === "open"
+        ? { top: bottom + 6, left: Math.max(8, right - width), width, maxHeight }
+        : undefined,
+    );
+  };
+  return (
+    <>
+      <button type="button" className="quiet" ref={button} popoverTarget={id}>
+        <Icon />
+        {label}
+      </button>
+      <div id={id} className="menu" popover="auto" style={place} onToggle={toggle}>
+        {place && children}
+      </div>
+    </>
   );
 }

@@ -16,7 +16,7 @@ export function ValueText({ value }: { value: Value }) {
     <span className="value" data-type={value === null || value === "" ? "blank" : typeof value}>
       {isWhole ? text : shorten(text, PREVIEW_LENGTH)}
       {text.length > PREVIEW_LENGTH && (
-        <button className="link" onClick={() => setWhole(!isWhole)}>
+        <button type="button" className="link" onClick={() => setWhole(!isWhole)}>
           {isWhole ? "Less" : "More"}
         </button>
       )}

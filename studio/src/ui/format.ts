@@ -4,7 +4,9 @@ export function counted(count: number, noun: string): string {
 }
 
 export function shorten(text: string, length: number): string {
-  return text.length > length ? `${text.slice(0, length - 1)}…` : text;
+  return text.length > length
+    ? `${text.slice(0, length - 1).replace(/\p{Surrogate}$/u, "")}…`
+    : text;
 }
 
 export function sentence(text: string): string {
@@ -14,4 +16,10 @@ export function sentence(text: string): string {
 /** Turns "dead_letter" into "Dead letter". */
 export function heading(name: string): string {
   return sentence(name.replaceAll("_", " "));
+}
+
+const TIME = new Intl.DateTimeFormat(undefined, { dateStyle: "medium", timeStyle: "short" });
+
+export function timeOf(iso: string): string {
+  return TIME.format(new Date(iso));
 }

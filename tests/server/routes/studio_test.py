@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The studio's files and `braid studio`. Also runs the linters and the browser test of studio/."""
+"""The studio's files and `braid studio`. Also runs the linters and the browser tests."""
 
 import json
 import pathlib
@@ -89,9 +89,11 @@ class Studio(ServerCase):
         self.succeed("npm", "--prefix", client, "run", "generate")
         self.succeed("npm", "--prefix", self.folder / "studio", "run", "check")
 
-    def test_session_in_chromium(self):
+    def test_sessions_in_chromium(self):
         self.environment |= {"BRAID_BINARY": str(BRAID)}
-        self.succeed("node", ROOT / "studio/test/studio.test.mjs")
+        for session in sorted(ROOT.glob("studio/test/*.test.mjs")):
+            with self.subTest(session.name):
+                self.succeed("node", session)
 
 
 if __name__ == "__main__":

@@ -1,0 +1,71 @@
+// SPDX-License-Identifier: Apache-2.0
+// A transaction on the server. It commits exactly the rows that it has staged, or fails.
+import { type Body, type GraphApi, newKey, type Table } from "./client";
+import type { Row } from "./json";
+
+export interface Total {
+  type?: string;
+  edge?: string;
+  inserted: number;
+  updated: number;
+  deleted: number;
+}
+type Step = `transactions/{id}/${"run" | "changes" | "commit"}`;
+
+/** A quarter of the server's default idle timeout. */
+const KEEP_ALIVE_MS = 15_000;
+
+export class Transaction {
+  private previous: Promise<unknown> = Promise.resolve();
+  private readonly timer = setInterval(
+    () => this.cypher("RETURN 1").catch(() => undefined),
+    KEEP_ALIVE_MS,
+  );
+
+  private constructor(
+    private readonly api: GraphApi,
+    readonly id: string,
+  ) {}
+
+  /** The caller must call close(). */
+  static async begin(api: GraphApi) {
+    const { id } = (await api.post("transactions", { branch: api.branch, all: true })) as {
+      id: string;
+    };
+    return new Transaction(api, id);
+  }
+
+  async run<T = Row>(statement: Body<"transactions/{id}/run">) {
+    return (await this.send("transactions/{id}/run", statement)) as Table<T>;
+  }
+
+  cypher<T = Row>(query: string, params: Record<string, unknown> = {}) {
+    return this.run<T>({ lang: "cypher", query, params });
+  }
+
+  async changes(page: Body<"transactions/{id}/changes">) {
+    return (await this.send("transactions/{id}/changes", page)) as {
+      totals: Total[];
+      is_complete: boolean;
+    };
+  }
+
+  /** May be repeated: the server returns the first outcome. */
+  async commit(purpose: string) {
+    clearInterval(this.timer);
+    await this.send("transactions/{id}/commit", { purpose }, newKey());
+  }
+
+  /** Rolls back unless it has committed. If the request is lost, the transaction expires. */
+  close() {
+    clearInterval(this.timer);
+    this.api.post("transactions/{id}/rollback", {}, { id: this.id }).catch(() => undefined);
+  }
+
+  /** The server takes one step at a time. */
+  private send<S extends Step>(step: S, body: Body<S>, key?: string) {
+    const result = this.previous.then(() => this.api.post(step, body, { id: this.id, key }));
+    this.previous = result.catch(() => undefined);
+    return result;
+  }
+}

@@ -1,0 +1,112 @@
+// SPDX-License-Identifier: Apache-2.0
+// Who set each property of a node, and the commits that changed it.
+import { useState } from "react";
+import { useRead } from "../api/context";
+import type { Value } from "../api/json";
+import type { Schema } from "../api/schema";
+import { Difference } from "../ui/changes";
+import { ValueText } from "../ui/data_table";
+import { timeOf } from "../ui/format";
+import { linkTo } from "../ui/location";
+import { Loaded } from "../ui/states";
+import { type GraphNode, matchNode } from "./model";
+
+const PAGE_CHANGES = 200;
+const CAUSE = "commit, actor, time, purpose, complete";
+
+interface Cause {
+  commit: string;
+  actor: string | null;
+  time: string;
+  purpose: string | null;
+  merged_by?: string | null;
+  complete: boolean;
+}
+interface Change extends Cause {
+  property: string | null;
+  before: Value;
+  after: Value;
+}
+interface Props {
+  node: GraphNode;
+  schema: Schema;
+}
+
+function Byline({ commit, actor, time, purpose, merged_by, complete }: Cause) {
+  return (
+    <div className="byline small">
+      <a href={linkTo({ page: "history", commit })}>{purpose || `Commit …${commit.slice(-8)}`}</a>
+      <p className="muted">
+        {complete
+          ? [actor, timeOf(time), merged_by && `merged by ${merged_by}`].filter(Boolean).join(" · ")
+          : `${timeOf(time)} or earlier; older history has expired`}
+      </p>
+    </div>
+  );
+}
+
+export function NodeBlame({ node, schema }: Props) {
+  const columns = `property, value, merged_by, ${CAUSE}`;
+  const read = useRead(["blame", node.key], (api) =>
+    api.cypher<Cause & { property: string; value: Value }>(
+      `${matchNode(schema, node)} CALL history.blame(n) YIELD ${columns} RETURN ${columns}`,
+      { id: node.id },
+    ),
+  );
+  return (
+    <Loaded read={read}>
+      {({ rows }) => (
+        <dl className="scroll">
+          {rows.map((row, index) => (
+            <div key={index}>
+              <dt>{row.property}</dt>
+              <dd>
+                <ValueText value={row.value} />
+                <Byline {...row} />
+              </dd>
+            </div>
+          ))}
+        </dl>
+      )}
+    </Loaded>
+  );
+}
+
+export function NodeHistory({ node, schema }: Props) {
+  const [limit, setLimit] = useState(PAGE_CHANGES);
+  const columns = `property, before, after, ${CAUSE}`;
+  const read = useRead(
+    ["changes", node.key, limit],
+    (api) =>
+      api.cypher<Change>(
+        `${matchNode(schema, node)} CALL history.changes(n) YIELD ${columns} RETURN ${columns} LIMIT ${limit}`,
+        { id: node.id },
+      ),
+    { keepsPrevious: true },
+  );
+  return (
+    <Loaded read={read}>
+      {({ rows }) => (
+        <div className="scroll">
+          {[...new Map(rows.map((row) => [row.commit, row])).values()].map((cause) => (
+            <article className="change" key={cause.commit}>
+              <Byline {...cause} />
+              {rows.map(
+                ({ commit, property, before, after }, index) =>
+                  commit === cause.commit &&
+                  property !== null && (
+                    <Difference key={index} name={property} before={before} after={after} />
+                  ),
+              )}
+            </article>
+          ))}
+          {rows.length === limit && (
+            <footer className="bar">
+              <button onClick={() => setLimit(limit + PAGE_CHANGES)}>Show older changes</button>
+            </footer>
+          )}
+        </div>
+      )}
+    </Loaded>
+  );
+}
