@@ -24,18 +24,6 @@ Result<std::string> branch_argument(const datum::Datum& given, std::string_view 
       fmt::format("the argument `{}` must name a branch; pass a String that is not empty", name));
 }
 
-/// Replaces HEAD by the statement's branch.
-Result<std::string> revision_argument(const datum::Datum& given, std::string_view name,
-                                      const StatementOrigin& origin, bool is_optional = false) {
-  constexpr std::string_view kHead = "HEAD";
-  BRAID_ASSIGN(std::string text,
-               branch_argument(given, name, std::string(is_optional ? kHead : "")));
-  if (text.substr(0, text.find_first_of("~^")) != kHead) return text;
-  if (!origin.branch.empty()) return origin.branch + text.substr(kHead.size());
-  return apoc::invalid_argument(
-      fmt::format("a past version is on no branch; name one in the argument `{}`", name));
-}
-
 Status yield_branches(apoc::Routine& call, const StatementOrigin& origin) {
   BRAID_ASSIGN(const QueryResult all, branch_rows(origin.graph));
   return emit_values(call, all.rows);
@@ -62,6 +50,7 @@ struct MergeCall {
   std::string target;
   MergeStrategy strategy = MergeStrategy::kFail;
   bool deletes_source = false;
+  std::optional<CommitId> if_source;
 
   static Result<MergeCall> of(const apoc::Routine& call, const StatementOrigin& origin) {
     const bool omits_target = call[1].is(datum::Type::map) && call[2].is_null();
@@ -69,7 +58,11 @@ struct MergeCall {
     MergeCall out;
     BRAID_ASSIGN(out.source, revision_argument(call[0], "source", origin));
     BRAID_ASSIGN(out.target, revision_argument(call[omits_target ? 2 : 1], "target", origin, true));
-    BRAID_TRY(apoc::check_options(settings, {"strategy", "deleteSource"}));
+    BRAID_TRY(apoc::check_options(settings, {"strategy", "deleteSource", "ifSource"}));
+    BRAID_ASSIGN(const datum::Datum pinned, apoc::option(settings, "ifSource"));
+    if (!pinned.is_null()) {
+      BRAID_ASSIGN(out.if_source, commit_id_argument(pinned, "ifSource"));
+    }
     BRAID_ASSIGN(out.deletes_source, apoc::flag(settings, "deleteSource", false));
     BRAID_ASSIGN(const datum::Datum name, apoc::option(settings, "strategy", datum::Type::string));
     if (name.is_null() || name.text() == "fail") return out;
@@ -80,7 +73,7 @@ struct MergeCall {
   }
 
   MergeOptions options(const WriteOptions& common) const {
-    MergeOptions out{common, strategy, deletes_source};
+    MergeOptions out{common, strategy, deletes_source, if_source};
     out.branch = target;
     return out;
   }
@@ -121,9 +114,10 @@ Result<BoundCommand> bind_branch_merge(apoc::Routine& call, const StatementOrigi
   out.commit = [asked, previewed](Graph& graph,
                                   const MutateOptions& how) -> Result<StatementResult> {
     MergeOptions options = asked.options(how);
-    options.if_source = *previewed;
+    if (!asked.if_source) options.if_source = *previewed;
     Result<MergeResult> done = graph.merge(asked.source, options);
-    if (!done && done.error().code() == ErrorCode::precondition_failed &&
+    // A driver retries `read_set_changed`, which cannot help if the statement names the commit.
+    if (!done && !asked.if_source && done.error().code() == ErrorCode::precondition_failed &&
         done.error().detail("source") != nullptr) {
       return Error(ErrorCode::read_set_changed,
                    "a concurrent commit changed the source of the merge; run it again",
@@ -207,6 +201,25 @@ algebra::ProcedureSignature merge_signature(std::string name) {
 }
 
 }  // namespace
+
+Result<std::string> revision_argument(const datum::Datum& given, std::string_view name,
+                                      const StatementOrigin& origin, bool is_optional) {
+  constexpr std::string_view kHead = "HEAD";
+  BRAID_ASSIGN(std::string text,
+               branch_argument(given, name, std::string(is_optional ? kHead : "")));
+  if (text.substr(0, text.find_first_of("~^")) != kHead) return text;
+  if (!origin.branch.empty()) return origin.branch + text.substr(kHead.size());
+  return apoc::invalid_argument(
+      fmt::format("a past version is on no branch; name one in the argument `{}`", name));
+}
+
+Result<CommitId> commit_id_argument(const datum::Datum& given, std::string_view name) {
+  if (given.is(datum::Type::string)) {
+    if (const std::optional<Ulid> id = Ulid::parse(given.text())) return CommitId{*id};
+  }
+  return apoc::invalid_argument(
+      fmt::format("`{}` must be a whole commit id; pass the one that you reviewed", name));
+}
 
 apoc::Procedures branch_readers() {
   constexpr auto kString = datum::Type::string;

@@ -138,7 +138,8 @@ std::shared_ptr<const CompiledQuery> find_command(GraphCore& core, const QueryTe
 
 Error command_not_alone() {
   return Error(ErrorCode::unsupported,
-               "a procedure that changes branches or the schema cannot share a transaction")
+               "a procedure that changes branches, merge requests or the schema cannot share a "
+               "transaction")
       .with("reason", "ForbiddenDueToTransactionType")
       .with("remedy", "run its statement on its own");
 }

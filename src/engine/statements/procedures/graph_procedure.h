@@ -16,6 +16,10 @@ namespace braid::engine {
 runtime::BuiltInProcedure define_reader(algebra::ProcedureSignature signature,
                                         Status (*body)(apoc::Routine&, const StatementOrigin&));
 Status emit_values(apoc::Routine& call, const runtime::Rows& rows);
+/// Replaces HEAD by the statement's branch, which is also the default of an optional argument.
+Result<std::string> revision_argument(const datum::Datum& given, std::string_view name,
+                                      const StatementOrigin& origin, bool is_optional = false);
+Result<CommitId> commit_id_argument(const datum::Datum& given, std::string_view name);
 
 /// A command with its arguments. Both functions authorise the handle's caller.
 struct BoundCommand {
@@ -33,8 +37,11 @@ struct CommandProcedure : runtime::BuiltInProcedure {
 };
 
 apoc::Procedures branch_readers();
+apoc::Procedures history_readers();
+apoc::Procedures request_readers();
 apoc::Procedures server_readers();
 std::vector<CommandProcedure> branch_commands();
+std::vector<CommandProcedure> request_commands();
 std::vector<CommandProcedure> schema_commands();
 
 }  // namespace braid::engine

@@ -15,7 +15,10 @@ inline bool is_writing_procedure(std::string_view name) {
 
 /// A command changes no rows of its statement, but makes a commit of its own.
 inline constexpr std::string_view kCommandProcedures[] = {
-    "apoc.schema.assert", "braid.branch.create", "braid.branch.delete", "braid.branch.merge"};
+    "apoc.schema.assert",          "braid.branch.create",   "braid.branch.delete",
+    "braid.branch.merge",          "braid.request.open",    "braid.request.comment",
+    "braid.request.deleteComment", "braid.request.approve", "braid.request.reject",
+    "braid.request.withdraw",      "braid.request.merge",   "braid.request.close"};
 
 inline bool is_command_procedure(std::string_view name) {
   return std::ranges::count(kCommandProcedures, name) > 0;
