@@ -59,7 +59,7 @@ class Tasks(ServerCase):
     def test_the_list_suits_model_providers(self):
         self.serve()
         tools = self.tools()
-        self.assertLess(len(tools), 55)
+        self.assertLess(len(tools), 65)
         self.assertNotRegex(json.dumps(tools), COMMAND_LINE)
         for name, tool in tools.items():
             fields = tool["inputSchema"]["properties"]
@@ -70,7 +70,8 @@ class Tasks(ServerCase):
         self.assertEqual({name for name, tool in tools.items()
                           if not any(tool["annotations"][hint]
                                      for hint in ("readOnlyHint", "destructiveHint"))},
-                         {"branches_create", "tag_create", "work_claim"})
+                         {"branches_create", "tag_create", "work_claim", "request_open",
+                          "request_comment"})
 
     def test_read_only_hides_and_refuses_every_write(self):
         self.serve()

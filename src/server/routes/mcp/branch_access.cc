@@ -25,9 +25,11 @@ Value::List actions_on(server::Call& call, const UsedGraph& graph, const std::st
         ActionRequest{Action::kBranchCreate, "main", branch},
         ActionRequest{Action::kBranchMerge, branch, branch},
         ActionRequest{Action::kBranchDelete, {}, branch},
-        ActionRequest{Action::kSchemaApply, {}, branch}}) {
+        ActionRequest{Action::kSchemaApply, {}, branch},
+        ActionRequest{Action::kBranchReview, branch, branch}}) {
     const Action action = request.action;
-    const bool needs_all_rows = action == Action::kBranchMerge || action == Action::kSchemaApply;
+    const bool needs_all_rows = action == Action::kBranchMerge || action == Action::kSchemaApply ||
+                                action == Action::kBranchReview;
     if ((exists && action == Action::kBranchCreate) || (has_row_rules && needs_all_rows)) continue;
     if (is_allowed_on(call, graph, request)) actions.emplace_back(std::string(name_of(action)));
   }

@@ -97,7 +97,58 @@ class PagedList {
   std::vector<std::pair<std::string_view, Value::List>> lists_;
 };
 
+/// Keeps the first entries of a list that fit. Returns whether it has removed any.
+bool cut_list(Value::Object& holder, std::string_view name, std::size_t bytes_max) {
+  Value::List kept;
+  std::size_t bytes = 0;
+  for (const Value& entry : member<Value::List>(holder, name)) {
+    bytes += json::to_text(entry).size() + 1;
+    if (bytes > bytes_max) break;
+    kept.push_back(entry);
+  }
+  if (bytes > bytes_max) json::set(holder, name, std::move(kept));
+  return bytes > bytes_max;
+}
+
+void cut_text(Value::Object& holder, std::string_view name, std::size_t bytes_max) {
+  std::string text = member<std::string>(holder, name);
+  const std::size_t size = text.size();
+  while (json::to_text(Value(text)).size() > bytes_max) {
+    std::size_t end = text.size() / 4 * 3;
+    while (end > 0 && (static_cast<unsigned char>(text[end]) & 0xC0U) == 0x80U) --end;
+    text.resize(end);
+  }
+  if (text.size() == size) return;
+  json::set(holder, name, std::move(text));
+  json::set(holder, "truncated", true);
+}
+
 }  // namespace
+
+void abridge_request(const BuiltInTool& tool, Value::Object& body) {
+  constexpr std::size_t kShareBytes = kReadResultBytesMax / 4;
+  Value::List entries;
+  if (tool.name == "request_show") {
+    if (cut_list(body, "commits", kShareBytes / 2)) json::set(body, "has_more_commits", true);
+    cut_text(body, "description", kShareBytes);
+    for (Value::Object comment : json::objects_in(body, "comments")) {
+      cut_text(comment, "text", kShareBytes);
+      entries.emplace_back(std::move(comment));
+    }
+    json::set(body, "comments", std::move(entries));
+    return;
+  }
+  cut_list(body, "conflicts", kShareBytes);  // `conflict_count` has the total
+  std::size_t failed = 0;
+  for (const Value::Object& check : json::objects_in(body, "checks"))
+    failed += member<bool>(check, "passed") ? 0U : 1U;
+  for (Value::Object check : json::objects_in(body, "checks")) {
+    if (failed > 0 && cut_list(check, "rows", 2 * kShareBytes / failed))
+      json::set(check, "has_more_rows", true);
+    entries.emplace_back(std::move(check));
+  }
+  json::set(body, "checks", std::move(entries));
+}
 
 Answer failure(int status, const char* code, const std::string& message) {
   return {status, json::object({{"code", code}, {"error", message}})};

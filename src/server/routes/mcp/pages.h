@@ -32,4 +32,7 @@ void add_page_fields(shape::Fields& fields);
 Answer read_page(const BuiltInTool& tool, Value::Object arguments,
                  const std::function<Answer(const Value::Object&)>& fetch);
 
+/// Shortens what `request_show` or `request_check` cannot divide into pages, and marks the cuts.
+void abridge_request(const BuiltInTool& tool, Value::Object& body);
+
 }  // namespace braid::api::mcp

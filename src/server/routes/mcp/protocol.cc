@@ -26,11 +26,14 @@ constexpr const char* kInstructions =
     "first; `access` shows which branches you may use and create. Prefer a stored query's tool "
     "where one fits; otherwise use `query`, `search` and `mutate`. For a change of several steps, "
     "call `branches_create`, write to that branch, review it with `branches_diff`, and call "
-    "`branches_merge`. If a manual merge is pending, list it with `branches_conflicts`, then "
-    "either call `branches_resolve` and merge again, or call `branches_abort`. Change a schema "
-    "with `schema_plan` and `schema_apply`, and undo a commit with `revert`. Give each write a "
-    "`purpose` for the history, and a unique `idempotency_key` that you repeat when you retry. If "
-    "a result has `next_page_token`, pass it as `page_token` to get the rest.";
+    "`branches_merge`. If the target is protected, if you may not merge, or if a person should "
+    "review the change, call `request_open` instead; then fix on your branch what `request_check` "
+    "and the comments in `request_show` report. If a manual merge is pending, list it with "
+    "`branches_conflicts`, then either call `branches_resolve` and merge again, or call "
+    "`branches_abort`. Change a schema with `schema_plan` and `schema_apply`, and undo a commit "
+    "with `revert`. Give each write a `purpose` for the history, and a unique `idempotency_key` "
+    "that you repeat when you retry. If a result has `next_page_token`, pass it as `page_token` to "
+    "get the rest.";
 
 struct GraphResource {
   const char* name;

@@ -95,6 +95,19 @@ constexpr Note kNotes[] = {
      "Give one of `ours`, `theirs` and `value`. When `unresolved` is 0, call `branches_merge` "
      "again to commit."},
     {"branches_abort", kModifies, "Its resolutions are lost; the rows of both sides stay."},
+    {"request_open", kAdds,
+     "It is the only way to change a protected branch. Later commits on `source` join the request, "
+     "and end its approvals. Call `request_check` next."},
+    {"request_show", kReads,
+     "`diff` from `base` to `commit` lists the changed rows. Pages divide the comments.",
+     "comments"},
+    {"request_check", kReads,
+     "Correct the rows that a check returns on the source. Resolve conflicts by merging the target "
+     "into the source. If only approvals are missing, leave the request to a reviewer."},
+    {"request_comment", kAdds, "To name a row, give `node` or `edge` as [type, id]."},
+    {"request_approve", kModifies,
+     "Pass `commit` and `base` from `request_show`. You cannot approve your own request."},
+    {"blame", kReads, "It follows merges to the author. Give `node` or `edge` as [type, id]."},
     {"revert", kModifies, "`commit` is a commit id from `commits_list`, a tag or a branch's head."},
     {"tag_create", kAdds, "Review and merge a tag to get exactly what you saw."},
     {"kv_put", kModifies, "Keys are outside the graph, and are the same on all branches."},

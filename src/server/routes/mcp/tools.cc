@@ -116,7 +116,8 @@ Value describe_stored(const std::string& name, const cluster::StoredQuery& query
 Value tool_result(Answer answer, const Vocabulary& words) {
   const bool is_error = answer.status >= 400;
   // Other results hold data of users, which must not be changed.
-  if (is_error || (words.row != nullptr && words.row->name == "load"))
+  const std::string_view operation = words.row == nullptr ? std::string_view() : words.row->name;
+  if (is_error || operation == "load" || operation == "request check")
     reword_report(answer.body, words);
   const Value::Object body = is_error ? object({{"status", answer.status}, {"error", answer.body}})
                                       : std::move(answer.body);
@@ -337,12 +338,16 @@ Answer Tools::run_built_in(const BuiltInTool& tool, const server::Route& route,
     json::set(arguments, "expect_mutation", tool.writes());
     return dispatch("queries_invoke", arguments, tool.writes());
   }
-  if (!tool.list.empty() && json::find(arguments, "format") == nullptr) {
-    return read_page(tool, std::move(arguments), [&](const Value::Object& fields) {
-      return tool.name == "access" ? read_access(fields)
-                                   : dispatch(route.name, fields, false, kListBytesMax);
-    });
-  }
+  const auto fetch = [&](const Value::Object& fields) {
+    if (tool.name == "access") return read_access(fields);
+    Answer answer = dispatch(route.name, fields, false, kListBytesMax);
+    if (answer.status < 400 && (tool.name == "request_show" || tool.name == "request_check"))
+      abridge_request(tool, answer.body);
+    return answer;
+  };
+  if (tool.name == "request_check") return fetch(arguments);
+  if (!tool.list.empty() && json::find(arguments, "format") == nullptr)
+    return read_page(tool, std::move(arguments), fetch);
   if (tool.name != "graphs") return dispatch(route.name, arguments, tool.writes());
   // Unlike the route, this respects the restriction to one graph.
   Value::List entries;

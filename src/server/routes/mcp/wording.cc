@@ -24,6 +24,8 @@ constexpr Replacement kPhrases[] = {
     {"the command", "the call"},
     {"this route", "this tool"},
     {"that merge, or abort it", "that merge, or call `branches_abort`"},
+    {"open a merge request", "call `request_open`"},
+    {"read the request again", "call `request_show` again"},
     {"abort the merge", "call `branches_abort`"},
     {"list the conflicts again", "call `branches_conflicts` again"},
     {"cherry-pick the commits", "call `cherry_pick` for the commits"}};
@@ -39,8 +41,8 @@ constexpr Replacement kOtherNames[] = {{"at", "snapshot"},
 constexpr Replacement kFileHelp[] = {{"schema", "The whole new schema, as .pg text"},
                                      {"items", "Several items, as JSON Lines text"},
                                      {"expect_file", "The same as `expect`"}};
-constexpr std::string_view kReportMembers[] = {"error",   "message",  "remedy",
-                                               "details", "warnings", "bad_rows"};
+constexpr std::string_view kReportMembers[] = {"error",    "message",  "remedy",  "details",
+                                               "warnings", "bad_rows", "blockers"};
 constexpr std::string_view kClauseStarts[] = {"; ", ", or ", ", and "};
 /// The commands in errors that are not operations.
 constexpr std::string_view kPrograms[] = {"init", "serve", "identity", "mcp"};
