@@ -98,7 +98,7 @@ runtime::Source SnapshotCore::source() const {
   made.read_domain = [this](const DomainRequest& request) { return read(request); };
   made.origin = [this]() -> Result<StatementOrigin> {
     return StatementOrigin{Handles::graph(core_, caller_), core_->graph(),
-                           age_ == Age::kPast ? std::string() : branch_.name};
+                           age_ == Age::kPast ? std::string() : branch_.name, root_, branch_.head};
   };
   return made;
 }

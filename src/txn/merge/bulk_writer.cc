@@ -27,8 +27,9 @@ constexpr std::uint64_t kRangeBatchBytes = std::uint64_t{16} << 20;
 
 /// What the tables of a merge add to. Helper threads change only `next_ordinal`.
 struct MergeOutput {
-  /// Null if the rows are only counted.
+  /// At most one of these two is set; neither if the rows are only counted.
   const write::Writer* writer = nullptr;
+  TemporaryFragments* temporary = nullptr;
   Ulid operation;
   history::Charge memory;
   std::atomic<std::size_t> next_ordinal = 0;
@@ -81,6 +82,10 @@ class MergedTableWriter {
   }
 
   Status write_adopted() {
+    if (out_.temporary != nullptr) {
+      for (const BulkMerge::SourceFile* const file : adopted_) pins_.push_back(*file->pin);
+      return Unit{};
+    }
     BRAID_TRY(count_adopted_files());
     return out_.writer == nullptr || adopted_.empty() ? Status(Unit{}) : adopt_files();
   }
@@ -130,7 +135,7 @@ class MergedTableWriter {
 
  private:
   struct OpenFile {
-    std::unique_ptr<fragments::FragmentFile> file;
+    std::unique_ptr<table::FragmentTarget> file;
     std::uint64_t rows = 0;
   };
 
@@ -287,23 +292,31 @@ class MergedTableWriter {
     if (before) stored = table::StoredRow{stamp, *std::move(before)};
     table::RowChange change = summary_.add(type_, stored, std::move(after));
     count(change.kind, 1);
-    if (out_.writer == nullptr) return Unit{};
+    if (out_.writer == nullptr && out_.temporary == nullptr) return Unit{};
     table::FragmentRow row{
         std::move(change.row), change.previous, {}, change.kind == table::ChangeKind::remove};
     return append(row);
   }
 
+  Status begin(OpenFile& open, bool with_removed) {
+    const table::FragmentOptions options{.batch_rows = kRangeBatchRows,
+                                         .batch_bytes = kRangeBatchBytes,
+                                         .with_previous = true,
+                                         .with_removed = with_removed};
+    if (out_.temporary != nullptr) {
+      BRAID_ASSIGN(open.file, out_.temporary->begin(shared_type_, type_.is_edge, options));
+    } else {
+      BRAID_ASSIGN(open.file, store_.fragments.begin(out_.operation, out_.next_ordinal++,
+                                                     shared_type_, type_.is_edge, options));
+    }
+    return Unit{};
+  }
+
   Status append(const table::FragmentRow& row) {
     OpenFile& open = files_[row.removed ? 1 : 0];
-    if (open.rows % kRowsBetweenOpenChecks == 0) BRAID_TRY(out_.writer->check_open());
-    if (open.file == nullptr) {
-      BRAID_ASSIGN(open.file, store_.fragments.begin(out_.operation, out_.next_ordinal++,
-                                                     shared_type_, type_.is_edge,
-                                                     {.batch_rows = kRangeBatchRows,
-                                                      .batch_bytes = kRangeBatchBytes,
-                                                      .with_previous = true,
-                                                      .with_removed = row.removed}));
-    }
+    if (out_.writer != nullptr && open.rows % kRowsBetweenOpenChecks == 0)
+      BRAID_TRY(out_.writer->check_open());
+    if (open.file == nullptr) BRAID_TRY(begin(open, row.removed));
     // The file buffers one batch, and the first stands for the others.
     if (open.rows < kRangeBatchRows && buffer_memory_.bytes() < kRangeBatchBytes)
       BRAID_TRY(buffer_memory_.grow(memory_of(row.row)));
@@ -389,8 +402,8 @@ std::uint64_t expected_rows(const BulkMerge& merge) {
 }
 
 Result<WrittenMerge> produce_merge(BulkMerge& merge, const write::Writer* writer,
-                                   const Ulid& operation) {
-  MergeOutput out{writer, operation, history::Charge(merge.store())};
+                                   const Ulid& operation, TemporaryFragments* temporary = nullptr) {
+  MergeOutput out{writer, temporary, operation, history::Charge(merge.store())};
   BRAID_TRY(
       merge.progress().begin(writer == nullptr ? "counting" : "writing", expected_rows(merge)));
   for (const auto& [id, table] : merge.tables()) BRAID_TRY(produce_table(merge, table.type(), out));
@@ -414,6 +427,10 @@ Result<WrittenMerge> write_merge(BulkMerge& merge, const write::Writer& writer,
                    merge.store(), written.pins, {merge.catalog(), &merge.rows().schema()},
                    merge.rows().image(kOurs).branch(), [&writer] { return writer.check_open(); }));
   return written;
+}
+
+Result<WrittenMerge> preview_merge(BulkMerge& merge, TemporaryFragments& files) {
+  return produce_merge(merge, nullptr, {}, &files);
 }
 
 Result<std::vector<TypeChange>> count_merge(BulkMerge& merge) {

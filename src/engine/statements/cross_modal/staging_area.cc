@@ -87,40 +87,71 @@ Result<QueryResult> read_recorded(const commit::DomainSet& domains, const state:
                        commit::DomainView(view, request.domain, reads.position, &reads, budget));
 }
 
-StagingArea::StagingArea(const SnapshotCore& snapshot)
+PrivateFork::PrivateFork(const SnapshotCore& snapshot)
     : snapshot_(snapshot),
       core_(snapshot.core()),
       store_(snapshot.core()->store()),
       position_(snapshot.root().position),
-      fork_(new_private_fork()),
-      state_(snapshot.root().overlay, snapshot.root().state),
-      domain_reads_(std::make_shared<commit::DomainReads>()) {
-  domain_reads_->position = position_;
+      branch_(new_private_fork()),
+      overlay_(snapshot.root().overlay) {}
+
+PrivateFork::~PrivateFork() {
+  if (const auto core = core_.lock()) core->views().forget(branch_);
 }
 
-StagingArea::~StagingArea() {
-  if (const auto core = core_.lock()) core->views().forget(fork_);
-}
-
-Result<StagingArea::Encoded> StagingArea::changes_at(Position position) const {
+Result<PrivateFork::Encoded> PrivateFork::changes_at(Position position) const {
   return position <= position_ ? store_.changes.changes_at(position) : find_changes(position);
 }
 
-Result<StagingArea::Encoded> StagingArea::find_changes(Position position) const {
+Result<PrivateFork::Encoded> PrivateFork::find_changes(Position position) const {
   if (position <= position_) return store_.changes.find_changes(position);
   BRAID_ASSERT(position <= last());
   return encoded_[position.value - position_.value - 1];
 }
 
+table::RecordPlace PrivateFork::add_record(const table::ChangeSet& changes,
+                                           const schema::Schema& schema) {
+  const table::RecordPlace place{branch_, last().next()};
+  table::EncodedChangeSet encoded = table::encode(changes, schema);
+  std::vector<state::StateWrite> writes;
+  table::append_effects(changes, encoded, schema, place, writes);
+  bytes_ += kStagedItemBytes + encoded.bytes.capacity();
+  encoded_.push_back(std::make_shared<const std::string>(std::move(encoded.bytes)));
+  add_entries(writes);
+  return place;
+}
+
+void PrivateFork::add_entries(const std::vector<state::StateWrite>& writes,
+                              const std::vector<state::BulkWrite>& bulk) {
+  for (const state::StateWrite& each : writes)
+    bytes_ += kStagedEntryBytes + each.key.size() + (each.value ? each.value->size() : 0);
+  // This overlay is never published, so its positions only order its runs.
+  const Position next = overlay_->last().next();
+  overlay_ = overlay_->with({next, next}, writes, bulk);
+}
+
+state::StateView PrivateFork::view() const { return {overlay_, snapshot_.root().state}; }
+
+table::Image PrivateFork::image(const std::shared_ptr<const table::SchemaVersion>& version,
+                                table::Pinned pinned) const {
+  std::vector<table::LineageStep> lineage = snapshot_.root().lineage(snapshot_.branch());
+  lineage.insert(lineage.begin(), {branch_, last()});
+  return {view(), std::move(lineage), version, *this, std::move(pinned)};
+}
+
+StagingArea::StagingArea(const SnapshotCore& snapshot)
+    : snapshot_(snapshot),
+      store_(snapshot.core()->store()),
+      position_(snapshot.root().position),
+      fork_(snapshot),
+      domain_reads_(std::make_shared<commit::DomainReads>()) {
+  domain_reads_->position = position_;
+}
+
 table::Image StagingArea::image() const {
   const manifest::Root& root = snapshot_.root();
-  std::vector<table::LineageStep> lineage = root.lineage(snapshot_.branch());
-  lineage.insert(lineage.begin(), {fork_, last()});
-  return {state_.view(),
-          std::move(lineage),
-          root.catalogs->at(snapshot_.branch().catalog),
-          *this,
-          {root.layers, &store_.fragments}};
+  return fork_.image(root.catalogs->at(snapshot_.branch().catalog),
+                     {root.layers, &store_.fragments});
 }
 
 void StagingArea::add_footprint(table::Footprint footprint, BranchIncarnation read_on) {
@@ -139,17 +170,11 @@ void StagingArea::add_footprint(table::Footprint footprint, BranchIncarnation re
   }
 }
 
-void StagingArea::add_entries(const std::vector<state::StateWrite>& writes) {
-  for (const state::StateWrite& each : writes)
-    bytes_ += kStagedEntryBytes + each.key.size() + (each.value ? each.value->size() : 0);
-  state_.add(writes);
-}
-
 std::uint64_t StagingArea::bytes() const {
   std::uint64_t entries = 0;
   for (const auto& [name, read] : domain_reads_->domains)
     entries += read.keys.size() + (2 * read.ranges.size());
-  return bytes_ + (entries * kStagedItemBytes);
+  return bytes_ + fork_.bytes() + (entries * kStagedItemBytes);
 }
 
 void StagingArea::record_all_tables() {
@@ -210,18 +235,13 @@ Status StagingArea::stage_rows(const commit::BuildFunction& build) {
   const table::ChangeSet& changes = built.changes;
   if (changes.empty()) return Unit{};
   BRAID_TRY(check_endpoints(changes));
-  table::EncodedChangeSet encoded = table::encode(changes, schema);
-  std::vector<state::StateWrite> writes;
-  table::append_effects(changes, encoded, schema, {fork_, last().next()}, writes);
-  bytes_ += kStagedItemBytes + encoded.bytes.capacity();
-  encoded_.push_back(std::make_shared<const std::string>(std::move(encoded.bytes)));
+  fork_.add_record(changes, schema);
   for (const table::TableChanges& changed : changes.tables) {
     for (const table::RowChange& change : changed.rows) {
       if (written_[changed.table].insert(change.row.id).second)
         bytes_ += kStagedItemBytes + change.row.id.size();
     }
   }
-  add_entries(writes);
   return Unit{};
 }
 
@@ -230,7 +250,7 @@ Status StagingArea::stage_operation(const DomainRequest& request) {
   BRAID_TRY(commit::check_request(request));
   BRAID_TRY(handler->validate(request));
   commit::DomainReads reads;
-  const commit::DomainView view(state_.view(), request.domain, position_, &reads);
+  const commit::DomainView view(fork_.view(), request.domain, position_, &reads);
   // Entries that this transaction has staged count as written now.
   const commit::RecordTimes::Pending staged{position_, commit::GroupTime::next(store_.log)};
   const commit::RecordTimes times(store_.log, staged, staged);
@@ -246,12 +266,12 @@ Status StagingArea::stage_operation(const DomainRequest& request) {
   std::vector<state::StateWrite> writes;
   commit::DomainWrites entries(request.domain, position_, writes);
   BRAID_TRY(handler->apply(request.scope, *effect, entries));
-  add_entries(writes);
+  fork_.add_entries(writes);
   return Unit{};
 }
 
 Result<QueryResult> StagingArea::read(const DomainRequest& request) {
-  return read_recorded(store_.domains, state_.view(), request, *domain_reads_);
+  return read_recorded(store_.domains, fork_.view(), request, *domain_reads_);
 }
 
 Result<table::BuiltChanges> StagingArea::net_changes() const {

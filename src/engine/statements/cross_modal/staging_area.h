@@ -15,6 +15,7 @@
 #include <vector>
 
 #include "base/budget/budget.h"
+#include "storage/table/effects.h"
 #include "txn/commit/domain_decision.h"
 #include "txn/commit/domain_reads.h"
 #include "txn/commit/prepared_change.h"
@@ -32,13 +33,51 @@ Result<QueryResult> read_recorded(const commit::DomainSet& domains, const state:
                                   const DomainRequest& request, commit::DomainReads& reads,
                                   base::Budget* budget = nullptr);
 
-class StagingArea final : private table::ChangeSource {
+/// Records that follow a snapshot, on a branch that nothing else reads.
+class PrivateFork final : private table::ChangeSource {
+ public:
+  /// The snapshot outlives it.
+  explicit PrivateFork(const SnapshotCore& snapshot);
+  ~PrivateFork() override;
+  PrivateFork(const PrivateFork&) = delete;
+  PrivateFork& operator=(const PrivateFork&) = delete;
+
+  /// Adds a record with these rows, and returns its place.
+  table::RecordPlace add_record(const table::ChangeSet& changes, const schema::Schema& schema);
+  void add_entries(const std::vector<state::StateWrite>& writes,
+                   const std::vector<state::BulkWrite>& bulk = {});
+
+  state::StateView view() const;
+  /// It must not outlive the fork.
+  table::Image image(const std::shared_ptr<const table::SchemaVersion>& version,
+                     table::Pinned pinned) const;
+  /// An estimate of the memory of the records and entries.
+  std::uint64_t bytes() const { return bytes_; }
+
+ private:
+  using Encoded = std::shared_ptr<const std::string>;
+
+  Result<Encoded> changes_at(Position position) const override;
+  Result<Encoded> find_changes(Position position) const override;
+  /// A staged record is never replaced, and no other fork has this number.
+  Position durable_up_to() const override { return last(); }
+  Position last() const { return Position{position_.value + encoded_.size()}; }
+
+  const SnapshotCore& snapshot_;
+  std::weak_ptr<GraphCore> core_;
+  const history::Store& store_;
+  Position position_;
+  BranchIncarnation branch_;
+  std::shared_ptr<const state::Overlay> overlay_;
+  /// The change sets at the positions after the snapshot.
+  std::vector<Encoded> encoded_;
+  std::uint64_t bytes_ = 0;
+};
+
+class StagingArea {
  public:
   /// The snapshot outlives it.
   explicit StagingArea(const SnapshotCore& snapshot);
-  ~StagingArea() override;
-  StagingArea(const StagingArea&) = delete;
-  StagingArea& operator=(const StagingArea&) = delete;
 
   /// Runs `build` on the staged graph and stages its changes. After an error nothing is staged, and
   /// every table counts as read, because the error may tell of any.
@@ -59,29 +98,16 @@ class StagingArea final : private table::ChangeSource {
   std::uint64_t bytes() const;
 
  private:
-  using Encoded = std::shared_ptr<const std::string>;
-
-  Result<Encoded> changes_at(Position position) const override;
-  Result<Encoded> find_changes(Position position) const override;
-  /// A staged record is never replaced, and no other transaction has this fork.
-  Position durable_up_to() const override { return last(); }
-
   table::Image image() const;
-  Position last() const { return Position{position_.value + encoded_.size()}; }
   /// Applies the row rules, and records what `build` reads.
   Result<table::BuiltChanges> build_on(const table::Image& on, const commit::BuildFunction& build);
   void add_footprint(table::Footprint footprint, BranchIncarnation read_on);
-  void add_entries(const std::vector<state::StateWrite>& writes);
   Status check_endpoints(const table::ChangeSet& changes) const;
 
   const SnapshotCore& snapshot_;
-  std::weak_ptr<GraphCore> core_;
   const history::Store& store_;
   Position position_;
-  BranchIncarnation fork_;
-  commit::PendingState state_;
-  /// The change sets at the positions after the snapshot.
-  std::vector<Encoded> encoded_;
+  PrivateFork fork_;
   std::map<TableId, std::set<std::string>> written_;
 
   std::set<std::string> keys_read_;
