@@ -9,12 +9,12 @@ import {
   useQuery,
 } from "@tanstack/react-query";
 import { Database } from "lucide-react";
-import { useMemo, useState } from "react";
+import { useEffect, useMemo, useState } from "react";
 import { errorBody, GraphApi, request } from "./api/client";
 import { ApiContext } from "./api/context";
 import { Shell } from "./shell";
 import { Form } from "./ui/controls";
-import { useLocation } from "./ui/location";
+import { rememberPlace, restorePlace, useLocation } from "./ui/location";
 import { Empty, Failure, Loaded } from "./ui/states";
 
 export const TOKEN_KEY = "braid-token";
@@ -33,6 +33,7 @@ function signOut() {
 
 function SignIn({ reason }: { reason: Error | null }) {
   const [token, setToken] = useState("");
+  useEffect(rememberPlace, []);
   const check = useMutation({
     mutationFn: listGraphs,
     onSuccess(_, accepted) {
@@ -94,6 +95,7 @@ export function App({ linkError }: { linkError: Error | null }) {
   const token = sessionStorage.getItem(TOKEN_KEY) ?? "";
   const [refusal, setRefusal] = useState<Error>();
   const [cache] = useState(() => {
+    restorePlace();
     const onError = (error: Error) => {
       if (errorBody(error).code === "unauthenticated") setRefusal(error);
     };

@@ -18,7 +18,7 @@ import {
   Sun,
 } from "lucide-react";
 import { type ComponentType, useState } from "react";
-import { useApi, useBranches, useRead, useSchema, useWrite } from "./api/context";
+import { useAccess, useApi, useBranches, useSchema, useWrite } from "./api/context";
 import type { Schema } from "./api/schema";
 import { HistoryPage } from "./pages/history";
 import { ProjectionsPage } from "./pages/projections";
@@ -45,6 +45,8 @@ const PAGES = [
   { name: "work", title: "Work queues", icon: Inbox, view: <WorkPage /> },
   { name: "projections", title: "Projections", icon: Layers, view: <ProjectionsPage /> },
 ] as const;
+
+const WRITING_ACTIONS = ["change", "branch_merge", "branch_review"];
 
 function NewBranch({ onClose }: { onClose: () => void }) {
   const { branch } = useApi();
@@ -86,10 +88,7 @@ function TopBar({ graphs, onSignOut }: Props) {
   const { graph, branch } = useApi();
   const cache = useQueryClient();
   const branches = useBranches().data ?? ["main"];
-  const access = useRead(
-    ["access"],
-    (api) => api.get("access", { branch }) as Promise<{ actor_id: string; actions: string[] }>,
-  ).data;
+  const access = useAccess().data;
   const [isBranching, setBranching] = useState(false);
   return (
     <header className="top row wrap">
@@ -112,7 +111,9 @@ function TopBar({ graphs, onSignOut }: Props) {
         New branch
       </button>
       <span className="grow" />
-      {access && !access.actions.includes("change") && <span className="badge">Read-only</span>}
+      {access && !access.actions.some((one) => WRITING_ACTIONS.includes(one)) && (
+        <span className="badge">Read-only</span>
+      )}
       <span className="muted">{access?.actor_id}</span>
       <IconButton icon={RefreshCw} label="Refresh" onClick={() => cache.invalidateQueries()} />
       <IconButton

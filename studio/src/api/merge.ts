@@ -2,14 +2,16 @@
 // The steps of a reviewed merge.
 import { errorBody, type GraphApi } from "./client";
 import type { Value } from "./json";
+import type { Total } from "./transaction";
 
-interface Subject {
+export interface Subject {
   type?: string;
   edge?: string;
   property: string | null;
 }
 export interface Conflict extends Subject {
   conflict: string;
+  kind: string;
   id: string | null;
   message: string;
   base: Value;
@@ -26,8 +28,17 @@ export interface Branches {
   source: string;
   into: string;
 }
+export interface Merge extends Branches {
+  /** The heads that the user has seen. The merge fails if one has moved. */
+  if_source?: string;
+  if_commit?: string;
+  strategy?: "ours" | "theirs";
+}
+export type Heads = Record<"base" | "source" | "target", string | null>;
 export interface Plan {
   outcome: string;
+  changes: Total[];
+  base: string | null;
   source: string | null;
   conflicts: Conflict[];
   schema: SchemaChange[];
@@ -40,9 +51,13 @@ function planIn(error: unknown) {
   return errorBody(error).result;
 }
 
-export async function planMerge(api: GraphApi, branches: Branches) {
+export async function headsOf(api: GraphApi, { source, into }: Branches) {
+  return (await api.post("commands/branch/merge-base", { source, into })) as Heads;
+}
+
+export async function planMerge(api: GraphApi, { source, into, strategy }: Merge) {
   return (await api
-    .post("commands/branch/merge", { ...branches, dry_run: true })
+    .post("commands/branch/merge", { source, into, strategy, dry_run: true })
     .catch(planIn)) as Plan;
 }
 
@@ -56,34 +71,32 @@ export async function pendingSource(api: GraphApi, into: string): Promise<string
   }
 }
 
+/** Plans the merge, and pins it to the heads of that plan unless it is pinned already. */
+export async function pinMerge(api: GraphApi, merge: Merge) {
+  const { target } = await headsOf(api, merge);
+  const plan = await planMerge(api, merge);
+  const pinned: Merge = {
+    ...merge,
+    if_source: merge.if_source ?? plan.source ?? undefined,
+    if_commit: merge.if_commit ?? target ?? undefined,
+  };
+  return { plan, pinned };
+}
+
 export async function resolveConflict(
   api: GraphApi,
-  branches: Branches,
+  merge: Merge,
   conflict: string,
   choice: Choice,
 ) {
-  const { into } = branches;
-  if ((await pendingSource(api, into)) !== branches.source) {
+  const { into } = merge;
+  if ((await pendingSource(api, into)) !== merge.source) {
     // A manual merge commits at once if it finds no conflict, so check that one remains.
-    const head = (await api.get("snapshot", { branch: into })) as { graph_commit_id: string };
-    const plan = await planMerge(api, branches);
+    const { plan, pinned } = await pinMerge(api, merge);
     if (!plan.conflicts.some((one) => one.conflict === conflict)) {
       throw new Error("this conflict has changed; review the merge again");
     }
-    await api
-      .post("commands/branch/merge", {
-        ...branches,
-        strategy: "manual",
-        if_commit: head.graph_commit_id,
-      })
-      .catch(planIn);
+    await api.post("commands/branch/merge", { ...pinned, strategy: "manual" }).catch(planIn);
   }
   await api.post("commands/branch/resolve", { into, conflict, ...choice });
-}
-
-export async function commitMerge(api: GraphApi, branches: Branches, reviewed: Plan, key: string) {
-  if ((await planMerge(api, branches)).source !== reviewed.source) {
-    throw new Error("the source has new commits; review them and merge again");
-  }
-  await api.post("commands/branch/merge", branches, { key });
 }

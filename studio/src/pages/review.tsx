@@ -1,163 +1,136 @@
 // SPDX-License-Identifier: Apache-2.0
-import { ArrowRight, CircleAlert, CircleCheck, GitBranch, GitMerge } from "lucide-react";
+// The list of merge requests. The URL can select one of them, or a comparison, instead.
+import { ArrowRight, GitCompareArrows, GitPullRequest } from "lucide-react";
 import { useState } from "react";
-import { useApi, useBranches, useRead, useWrite } from "../api/context";
-import {
-  type Branches,
-  commitMerge,
-  pendingSource,
-  type Plan,
-  planMerge,
-  type SchemaChange,
-} from "../api/merge";
-import { Changes, Difference } from "../ui/changes";
-import { Badge, PageHeading, Select } from "../ui/controls";
-import { counted } from "../ui/format";
-import { navigate } from "../ui/location";
-import { Empty, Failure, Loaded, Loading } from "../ui/states";
-import { Conflicts } from "./conflicts";
+import { useApi, useBranches, useRead } from "../api/context";
+import { type ListedRequest, listRequests, STATES } from "../api/review";
+import { ComparisonPage } from "../review/comparison";
+import { BranchName, STATE_ICONS } from "../review/parts";
+import { RequestPage } from "../review/request";
+import { PageHeading, Segments } from "../ui/controls";
+import { counted, sentence, timeOf } from "../ui/format";
+import { linkTo, navigate, useLocation } from "../ui/location";
+import { Empty, Loaded } from "../ui/states";
 
-function SchemaDifference({ change }: { change: SchemaChange }) {
-  return (
-    <article className="change">
-      <header className="row">
-        <Badge state={change.change} />
-        <span className="muted">Schema</span>
-        <strong>{change.type ?? change.edge}</strong>
-      </header>
-      <Difference name={change.property ?? "(type)"} before={change.before} after={change.after} />
-    </article>
-  );
-}
+const PAGE_REQUESTS = 50;
 
-function PendingMerge({ into }: { into: string }) {
-  const { data: source } = useRead(["pending", into], (api) => pendingSource(api, into));
-  const abort = useWrite((api, target: string) =>
-    api.post("commands/branch/abort", { into: target }),
-  );
-  if (!source) return null;
-  return (
-    <>
-      <p className="muted">
-        A merge of {source} is pending on {into}, and blocks other merges into it.
-        <button className="link" onClick={() => abort.mutate(into)}>
-          Discard its resolutions
-        </button>
-      </p>
-      <Failure error={abort.error} />
-    </>
-  );
-}
-
-function Review(branches: Branches) {
-  const { source, into } = branches;
-  const {
-    data: plan,
-    error,
-    isPending,
-    isFetching,
-  } = useRead(["plan", source, into], (api) => planMerge(api, branches), { gcTime: 0 });
-  const merge = useWrite((api, reviewed: Plan, key) => commitMerge(api, branches, reviewed, key));
-  if (isPending) return <Loading />;
-  if (plan?.outcome === "already_up_to_date") {
+function Progress({ state, approvals, approvals_required: required, rejections }: ListedRequest) {
+  if (state !== "open") return <span className="badge">{sentence(state)}</span>;
+  if (rejections > 0)
     return (
-      <section className="card fill">
-        <Empty
-          icon={GitMerge}
-          title={merge.isIdle ? "Nothing to merge" : `Merged ${source} into ${into}`}
-        >
-          <p>
-            {into} has every commit of {source}.
-          </p>
-          <button onClick={() => navigate({ page: "history", branch: into })}>View history</button>
-        </Empty>
-      </section>
+      <span className="badge" data-state="failed">
+        Rejected
+      </span>
     );
-  }
-  const unresolved = plan?.conflicts.filter((conflict) => !conflict.resolution).length ?? 0;
+  if (approvals < required)
+    return (
+      <span className="badge" data-state="behind">
+        {approvals} of {counted(required, "approval")}
+      </span>
+    );
+  return (
+    approvals > 0 && (
+      <span className="badge" data-state="succeeded">
+        Approved
+      </span>
+    )
+  );
+}
+
+function RequestLink({ request }: { request: ListedRequest }) {
+  const { graph } = useApi();
+  const Icon = STATE_ICONS[request.state];
+  return (
+    <a className="request-link" href={linkTo({ graph, request: String(request.request) })}>
+      <Icon data-request={request.state} />
+      <div className="grow">
+        <div className="row">
+          <h2 className="clip">{request.title}</h2>
+          <Progress {...request} />
+        </div>
+        <p className="muted small">
+          #{request.request} opened by <bdi>{request.author}</bdi>, {timeOf(request.opened)}
+        </p>
+      </div>
+      <span className="row">
+        <BranchName name={request.source} />
+        <ArrowRight aria-label="into" />
+        <BranchName name={request.target} />
+      </span>
+    </a>
+  );
+}
+
+function RequestList() {
+  const { graph, branch } = useApi();
+  const wanted = useLocation().get("state");
+  const state = STATES.find((one) => one === wanted) ?? "open";
+  const [limit, setLimit] = useState(PAGE_REQUESTS);
+  const read = useRead(["requests", state, limit], (api) => listRequests(api, state, limit + 1), {
+    keepsPrevious: true,
+    refetchInterval: 10_000,
+  });
+  const source = [branch, ...(useBranches().data ?? [])].find((name) => name !== "main");
   return (
     <>
-      {plan && (
-        <div className={unresolved > 0 ? "notice warning" : "notice"} role="status">
-          {unresolved > 0 ? <CircleAlert /> : <CircleCheck />}
-          <strong className="grow">
-            {unresolved > 0
-              ? `Resolve ${counted(unresolved, "conflict")} to merge`
-              : "Ready to merge"}
-          </strong>
-          <button
-            className="primary"
-            disabled={unresolved > 0 || merge.isPending || isFetching}
-            onClick={() => merge.mutate(plan)}
-          >
-            <GitMerge />
-            Merge into {into}
-          </button>
-        </div>
-      )}
-      <Failure error={error ?? merge.error} />
-      <Conflicts conflicts={plan?.conflicts ?? []} branches={branches} />
-      <PendingMerge into={into} />
-      <section className="card">
-        <header className="bar">
-          <h2>Changes on {source}</h2>
-        </header>
-        {plan?.schema.map((change, index) => (
-          <SchemaDifference key={index} change={change} />
-        ))}
-        <Changes
-          cacheKey={[source, into, plan?.source]}
-          load={(api, page) => api.get("branches/diff", { source, target: into, ...page })}
+      <PageHeading
+        title="Merge requests"
+        hint="Review the changes of a branch before they are merged."
+      >
+        <Segments
+          label="State"
+          options={STATES}
+          nameOf={sentence}
+          value={state}
+          onChange={(chosen) => navigate({ state: chosen })}
         />
+        <button className="primary" disabled={!source} onClick={() => navigate({ graph, source })}>
+          <GitCompareArrows />
+          Compare branches
+        </button>
+      </PageHeading>
+      <section className="card">
+        <Loaded read={read}>
+          {(requests) => (
+            <>
+              {requests.length === 0 && (
+                <Empty
+                  icon={GitPullRequest}
+                  title={state === "all" ? "No requests" : `No ${state} requests`}
+                >
+                  <p>
+                    {source
+                      ? "Compare two branches to open a request or to merge."
+                      : "No branch to review. Create a branch and change it first."}
+                  </p>
+                </Empty>
+              )}
+              {requests.slice(0, limit).map((request) => (
+                <RequestLink key={request.request} request={request} />
+              ))}
+              {requests.length > limit && (
+                <footer className="bar">
+                  <button onClick={() => setLimit(limit + PAGE_REQUESTS)}>
+                    Show older requests
+                  </button>
+                </footer>
+              )}
+            </>
+          )}
+        </Loaded>
       </section>
     </>
   );
 }
 
 export function ReviewPage() {
-  const { branch } = useApi();
-  const read = useBranches();
-  const [chosen, setSource] = useState(branch);
-  const [into, setInto] = useState("main");
-  const names = read.data ?? [];
-  const sources = names.filter((name) => name !== into);
-  const source = sources.includes(chosen) ? chosen : sources[0];
+  const place = useLocation();
+  const [request, source] = [place.get("request"), place.get("source")];
   return (
-    <>
-      <PageHeading title="Review" hint="Compare two branches, resolve their conflicts and merge.">
-        {source && (
-          <>
-            <Select
-              icon={GitBranch}
-              label="Source"
-              options={sources}
-              value={source}
-              onChange={setSource}
-            />
-            <ArrowRight />
-            <Select
-              icon={GitBranch}
-              label="Target"
-              options={names}
-              value={into}
-              onChange={setInto}
-            />
-          </>
-        )}
-      </PageHeading>
-      <Loaded read={read}>
-        {() =>
-          source ? (
-            <Review key={JSON.stringify([source, into])} source={source} into={into} />
-          ) : (
-            <section className="card fill">
-              <Empty icon={GitBranch} title="No branch to review">
-                <p>Create a branch and change it. Its changes will appear here.</p>
-              </Empty>
-            </section>
-          )
-        }
-      </Loaded>
-    </>
+    <div className="review stack">
+      {request && <RequestPage key={request} number={request} />}
+      {!request && source && <ComparisonPage source={source} into={place.get("into") ?? "main"} />}
+      {!request && !source && <RequestList />}
+    </div>
   );
 }

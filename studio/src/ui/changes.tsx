@@ -2,30 +2,22 @@
 // The changed rows of a commit or a branch.
 import { useInfiniteQuery } from "@tanstack/react-query";
 import { Equal } from "lucide-react";
+import type { ReactNode } from "react";
+import {
+  type Change,
+  changesOf,
+  type NamedNode,
+  nodeOf,
+  type Page,
+  type RowState,
+} from "../api/changes";
 import type { GraphApi } from "../api/client";
 import { useApi } from "../api/context";
-import { member, type Row, type Value } from "../api/json";
+import { member, type Row, stringify, type Value } from "../api/json";
+import { captionFor, useCaptions } from "../graph/captions";
 import { Badge } from "./controls";
 import { ValueText } from "./data_table";
 import { Empty, Loaded } from "./states";
-
-interface RowState {
-  properties: Row;
-  labels?: string[];
-  endpoints?: { from: string; to: string };
-}
-interface Change {
-  type: { name: string };
-  id: string;
-  op: string;
-  before?: RowState;
-  after?: RowState;
-  changed?: string[];
-}
-interface Page {
-  changes: Change[];
-  next_page_token?: string;
-}
 
 export function Difference({ name, before, after }: { name: string; before: Value; after: Value }) {
   return (
@@ -47,26 +39,101 @@ export function Difference({ name, before, after }: { name: string; before: Valu
   );
 }
 
-function ChangedRow({ change: { type, id, op, before, after, changed } }: { change: Change }) {
-  const { endpoints, properties = {} } = after ?? before ?? {};
+export function nodeCaption({ type, id, labels, properties }: NamedNode): string {
+  return captionFor(labels ?? [type], properties, id);
+}
+
+export function Ends({ ends: [from, to] }: { ends: [NamedNode, NamedNode] }) {
   return (
-    <article className="change">
-      <header className="row">
-        <Badge state={op} />
-        <span className="muted">{type.name}</span>
-        <strong>{endpoints ? `${endpoints.from} → ${endpoints.to}` : id}</strong>
-      </header>
-      {before?.labels && after?.labels && String(before.labels) !== String(after.labels) && (
-        <Difference name="(labels)" before={before.labels} after={after.labels} />
+    <>
+      <bdi title={`${from.type} ${from.id}`}>{nodeCaption(from)}</bdi>
+      <span className="muted"> → </span>
+      <bdi title={`${to.type} ${to.id}`}>{nodeCaption(to)}</bdi>
+    </>
+  );
+}
+
+/** Captions are not unique, so the id of a node follows its caption. */
+export function NodeName({ node }: { node: NamedNode }) {
+  const caption = nodeCaption(node);
+  return (
+    <>
+      <bdi>{caption}</bdi> {caption !== node.id && <bdi className="row-id">{node.id}</bdi>}
+    </>
+  );
+}
+
+function Update({ change, before, after }: { change: Change; before: RowState; after: RowState }) {
+  const { changed = [], changed_before: earlierNames = changed } = change;
+  const endName = (node?: NamedNode) => (node ? `${nodeCaption(node)} (${node.id})` : null);
+  return (
+    <>
+      {stringify(before.labels) !== stringify(after.labels) && (
+        <Difference name="(labels)" before={before.labels ?? []} after={after.labels ?? []} />
       )}
-      {(changed ?? Object.keys(properties)).map((name) => (
+      {["(from)", "(to)"].map((name, index) => {
+        const [old, now] = [before.ends?.[index], after.ends?.[index]];
+        return (
+          old?.id !== now?.id && (
+            <Difference key={name} name={name} before={endName(old)} after={endName(now)} />
+          )
+        );
+      })}
+      {changed.map((name, index) => (
         <Difference
           key={name}
           name={name}
-          before={member(before?.properties, name)}
-          after={member(after?.properties, name)}
+          before={member(before.properties, earlierNames[index] ?? name)}
+          after={member(after.properties, name)}
         />
       ))}
+    </>
+  );
+}
+
+function WholeRow({ properties, isDeleted }: { properties: Row; isDeleted: boolean }) {
+  const Mark = isDeleted ? "del" : "ins";
+  const values = Object.entries(properties).filter(([, value]) => value !== null);
+  if (values.length === 0) return null;
+  return (
+    <Mark className="whole-row">
+      {values.map(([name, value]) => (
+        <span key={name}>
+          <bdi className="muted">{name}</bdi> <ValueText value={value} />
+        </span>
+      ))}
+    </Mark>
+  );
+}
+
+interface RowProps {
+  change: Change;
+  /** A heading above the row names its type and operation. */
+  isGrouped?: boolean;
+  action?: ReactNode;
+  children?: ReactNode;
+}
+
+export function ChangedRow({ change, isGrouped, action, children }: RowProps) {
+  useCaptions();
+  const { type, id, op, before, after } = change;
+  const { ends, properties = {} } = after ?? before ?? {};
+  return (
+    <article className="change">
+      <header className="row">
+        {!isGrouped && <Badge state={op} />}
+        {!isGrouped && <span className="muted">{type.name}</span>}
+        <strong className="grow" title={id}>
+          {ends ? <Ends ends={ends} /> : <NodeName node={nodeOf(change)} />}
+        </strong>
+        {action}
+      </header>
+      {before && after ? (
+        <Update change={change} before={before} after={after} />
+      ) : (
+        <WholeRow properties={properties} isDeleted={!after} />
+      )}
+      {children}
     </article>
   );
 }
@@ -84,7 +151,7 @@ export function Changes({ cacheKey, load }: Props) {
       load(api, { limit: 100, page_token: pageParam || undefined }) as Promise<Page>,
     initialPageParam: "",
     getNextPageParam: (page) => page.next_page_token,
-    select: ({ pages }) => pages.flatMap((page) => page.changes),
+    select: ({ pages }) => pages.flatMap(changesOf),
   });
   return (
     <Loaded read={read}>

@@ -1,0 +1,111 @@
+// SPDX-License-Identifier: Apache-2.0
+// Pages of changed rows, and the groups in which a review lists them.
+import type { GraphApi } from "./client";
+import type { Row } from "./json";
+import type { Total } from "./transaction";
+
+/** In the order of a review. The values name the members of a Total. */
+export const OUTCOMES = { delete: "deleted", update: "updated", insert: "inserted" } as const;
+export type Operation = keyof typeof OUTCOMES;
+export const OPERATIONS = Object.keys(OUTCOMES) as Operation[];
+
+export interface NamedNode {
+  type: string;
+  id: string;
+  labels?: string[];
+  properties: Row;
+}
+export interface RowState {
+  properties: Row;
+  labels?: string[];
+  endpoints?: { from: string; to: string; from_type?: string; to_type?: string };
+  /** Added by changesOf(). */
+  ends?: [NamedNode, NamedNode];
+}
+export interface Change {
+  kind: "node" | "edge";
+  type: { name: string };
+  id: string;
+  op: Operation;
+  before?: RowState;
+  after?: RowState;
+  changed?: string[];
+  changed_before?: string[];
+}
+export interface Page {
+  changes: Change[];
+  nodes?: NamedNode[];
+  next_page_token?: string;
+}
+/** Null stands for the empty graph. */
+export interface Range {
+  base: string | null;
+  commit: string | null;
+}
+export interface Group {
+  kind: Change["kind"];
+  type: string;
+  op: Operation;
+  count: number;
+}
+
+export function nodeOf({ type, id, before, after }: Change): NamedNode {
+  const { labels, properties = {} } = after ?? before ?? {};
+  return { type: type.name, id, labels, properties };
+}
+
+/** Gives each edge its nodes. The endpoints of a schemaless graph have no type. */
+export function changesOf({ changes, nodes = [] }: Page): Change[] {
+  const find = (id: string, type = ""): NamedNode =>
+    nodes.find((node) => node.id === id && (!type || node.type === type)) ?? {
+      type,
+      id,
+      properties: {},
+    };
+  const complete = (state?: RowState): RowState | undefined => {
+    if (!state?.endpoints) return state;
+    const { from, to, from_type, to_type } = state.endpoints;
+    return { ...state, ends: [find(from, from_type), find(to, to_type)] };
+  };
+  return changes.map((one) => ({
+    ...one,
+    before: complete(one.before),
+    after: complete(one.after),
+  }));
+}
+
+export function typeOf({ type, edge }: Pick<Total, "type" | "edge">): Pick<Group, "kind" | "type"> {
+  return { kind: edge === undefined ? "node" : "edge", type: edge ?? type ?? "" };
+}
+
+/** Deletions come first. */
+export function groupsOf(totals: Total[]): Group[] {
+  return OPERATIONS.flatMap((op) =>
+    totals.map((total) => ({ ...typeOf(total), op, count: total[OUTCOMES[op]] })),
+  ).filter((group) => group.count > 0);
+}
+
+export function rowCount(groups: Group[]): number {
+  return groups.reduce((sum, group) => sum + group.count, 0);
+}
+
+export async function loadGroup(
+  api: GraphApi,
+  range: Range,
+  { kind, type, op }: Group,
+  limit: number,
+  token?: string,
+) {
+  const page = (await api.get("diff", {
+    from: range.base ?? undefined,
+    to: range.commit ?? "",
+    kind: [kind],
+    type: [type],
+    op: [op],
+    exact_type: true,
+    endpoints: true,
+    limit,
+    page_token: token,
+  })) as Page;
+  return { changes: changesOf(page), token: page.next_page_token };
+}

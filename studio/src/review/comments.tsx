@@ -1,0 +1,242 @@
+// SPDX-License-Identifier: Apache-2.0
+// The conversation of a request, and the comments on a row.
+import { GitCommitHorizontal, MessageSquarePlus, Trash2 } from "lucide-react";
+import { type ReactNode, useState } from "react";
+import { type Change, typeOf } from "../api/changes";
+import { useWrite } from "../api/context";
+import type { Comment, RowName } from "../api/review";
+import { type Commit, titleOf } from "../pages/history";
+import { ChangedRow } from "../ui/changes";
+import { Dialog, Form, IconButton } from "../ui/controls";
+import { timeOf } from "../ui/format";
+import { Failure } from "../ui/states";
+import type { Review } from "./hooks";
+import { Avatar, CommitId, Mark } from "./parts";
+import { useRowNames } from "./row_names";
+
+const VERBS = {
+  comment: "commented",
+  approve: "approved",
+  reject: "rejected",
+  withdraw: "withdrew a review of",
+};
+
+function Composer({
+  request,
+  row,
+  onClose,
+}: {
+  request: number;
+  row?: Change;
+  onClose?: () => void;
+}) {
+  const [text, setText] = useState("");
+  const about = row && { [row.kind]: [row.type.name, row.id] };
+  const send = useWrite((api, input: string, key) =>
+    api.post("commands/request/comment", { request, text: input, ...about }, { key }),
+  );
+  const isDisabled = send.isPending || !text.trim();
+  const onSuccess = () => {
+    setText("");
+    onClose?.();
+  };
+  const submit = () => isDisabled || send.mutate(text, { onSuccess });
+  return (
+    <Form className="composer" onSubmit={submit}>
+      <textarea
+        aria-label={row ? "Comment on the row" : "Comment on the request"}
+        placeholder="Write a comment"
+        autoFocus={!!row}
+        readOnly={send.isPending}
+        value={text}
+        onChange={(event) => setText(event.target.value)}
+        onKeyDown={({ key, ctrlKey, metaKey }) =>
+          key === "Enter" && (ctrlKey || metaKey) && submit()
+        }
+      />
+      <Failure error={send.error} />
+      <div className="row end">
+        {onClose && (
+          <button type="button" onClick={onClose}>
+            Cancel
+          </button>
+        )}
+        <button className="primary" disabled={isDisabled}>
+          Comment
+        </button>
+      </div>
+    </Form>
+  );
+}
+
+function DeleteComment({ request, comment }: { request: number; comment: Comment }) {
+  const [isAsking, setAsking] = useState(false);
+  const remove = useWrite((api, id: number, key) =>
+    api.post("commands/request/delete-comment", { request, comment: id }, { key }),
+  );
+  return (
+    <>
+      <IconButton icon={Trash2} label="Delete comment" onClick={() => setAsking(true)} />
+      {isAsking && (
+        <Dialog
+          title="Delete this comment?"
+          action="Delete"
+          disabled={remove.isPending}
+          onSubmit={() => remove.mutate(comment.id)}
+          onClose={() => setAsking(false)}
+        >
+          <p className="prose">{comment.text}</p>
+          {comment.kind !== "comment" && <p className="muted">The verdict stays in force.</p>}
+          <Failure error={remove.error} />
+        </Dialog>
+      )}
+    </>
+  );
+}
+
+/** Says why a comment or a verdict may no longer apply. */
+function caveatOf({ id, kind, actor, commit, row }: Comment, { request, pin }: Review) {
+  if (kind === "comment" || kind === "withdraw")
+    return row && commit !== pin.shown.commit && "On another commit";
+  const last = request.comments.findLast((one) => one.actor === actor && one.kind !== "comment");
+  if (commit === request.commit && last?.id !== id) return "Replaced";
+  return (
+    !request.reviews.some((one) => one.actor === actor && one.commit === commit && one.counts) &&
+    "Lapsed"
+  );
+}
+
+function CommentCard({
+  comment,
+  review,
+  subject,
+}: {
+  comment: Comment;
+  review: Review;
+  subject?: ReactNode;
+}) {
+  const { id, actor, kind, text, deleted } = comment;
+  const { rights, request } = review;
+  const caveat = caveatOf(comment, review);
+  return (
+    <div className="comment">
+      <header className="row wrap">
+        <Avatar actor={actor} />
+        <strong>{actor}</strong>
+        <span className="muted">{id === 0 ? "opened this request" : VERBS[kind]}</span>
+        {kind !== "comment" && <CommitId id={comment.commit} />}
+        {!caveat && kind === "approve" && <Mark tone="good" />}
+        {!caveat && kind === "reject" && <Mark tone="bad" />}
+        {caveat && <span className="badge">{caveat}</span>}
+        <span className="grow" />
+        {text && (actor === rights.actor || rights.isAdmin) && (
+          <DeleteComment request={request.request} comment={comment} />
+        )}
+        <time className="muted small">{timeOf(comment.time)}</time>
+      </header>
+      {subject}
+      {text && <p className="prose">{text}</p>}
+      {deleted && (
+        <p className="prose muted">
+          <em>This comment was deleted.</em>
+        </p>
+      )}
+    </div>
+  );
+}
+
+/** The labels of a schemaless node may have changed since the comment. */
+function isAbout(row: RowName, change: Change): boolean {
+  const { kind, type } = typeOf(row);
+  const hasLabels = !!(change.before?.labels ?? change.after?.labels);
+  return row.id === change.id && kind === change.kind && (hasLabels || type === change.type.name);
+}
+
+export function DiscussedRow({
+  review,
+  ...row
+}: {
+  change: Change;
+  isGrouped?: boolean;
+  review?: Review;
+}) {
+  const [isWriting, setWriting] = useState(false);
+  if (!review) return <ChangedRow {...row} />;
+  const { request, comments } = review.request;
+  return (
+    <ChangedRow
+      {...row}
+      action={
+        <IconButton
+          icon={MessageSquarePlus}
+          label="Comment on this row"
+          onClick={() => setWriting(true)}
+        />
+      }
+    >
+      {comments
+        .filter((comment) => comment.row && isAbout(comment.row, row.change))
+        .map((comment) => (
+          <CommentCard key={comment.id} comment={comment} review={review} />
+        ))}
+      {isWriting && (
+        <Composer request={request} row={row.change} onClose={() => setWriting(false)} />
+      )}
+    </ChangedRow>
+  );
+}
+
+function CommitEvent({ commit }: { commit: Commit }) {
+  return (
+    <p className="row event">
+      <GitCommitHorizontal />
+      <strong>{commit.actor}</strong>
+      <span className="muted grow">{titleOf(commit)}</span>
+      <CommitId id={commit.commit} />
+    </p>
+  );
+}
+
+export function Conversation({ review }: { review: Review }) {
+  const { request, author, opened, description, comments } = review.request;
+  const { commit, base, commits } = review.pin.shown;
+  const nameOf = useRowNames(
+    comments.flatMap(({ row }) => row ?? []),
+    [commit, base],
+  );
+  const opening: Comment = {
+    id: 0,
+    actor: author,
+    time: opened,
+    commit,
+    kind: "comment",
+    text: description,
+    row: null,
+    deleted: false,
+  };
+  const when = (event: Comment | Commit) =>
+    Date.parse("time" in event ? event.time : event.committed);
+  const events = [...commits.toReversed(), ...comments].sort((a, b) => when(a) - when(b));
+  const subjectOf = (row: RowName) => (
+    <p className="subject">
+      <bdi className="muted">{typeOf(row).type}</bdi> <strong>{nameOf(row)}</strong>
+    </p>
+  );
+  return (
+    <>
+      {[opening, ...events].map((event) =>
+        "time" in event ? (
+          <CommentCard
+            key={event.id}
+            comment={event}
+            review={review}
+            subject={event.row && subjectOf(event.row)}
+          />
+        ) : (
+          <CommitEvent key={event.commit} commit={event} />
+        ),
+      )}
+      <Composer request={request} />
+    </>
+  );
+}

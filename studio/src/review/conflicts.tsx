@@ -1,0 +1,253 @@
+// SPDX-License-Identifier: Apache-2.0
+// The conflicts of a merge, resolved singly or all at once.
+import { Check } from "lucide-react";
+import { type ReactNode, useState } from "react";
+import { useRead, useWrite } from "../api/context";
+import { parseInput } from "../api/json";
+import {
+  type Choice,
+  type Conflict,
+  type Merge,
+  pendingSource,
+  resolveConflict,
+} from "../api/merge";
+import { Badge, Dialog } from "../ui/controls";
+import { ValueText } from "../ui/data_table";
+import { counted, sentence } from "../ui/format";
+import { Failure } from "../ui/states";
+import { ResolvedMergeDialog } from "./merge_dialog";
+import { useRowNames } from "./row_names";
+
+const PAGE_CONFLICTS = 50;
+const SIDES = ["ours", "theirs"] as const;
+type Side = (typeof SIDES)[number];
+type Resolution = Side | { json: string };
+
+const branchOf = (merge: Merge, side: Side) => (side === "ours" ? merge.into : merge.source);
+
+function choiceOf(input: Resolution): Choice {
+  if (input === "ours") return { ours: true };
+  return input === "theirs" ? { theirs: true } : { value: parseInput(input.json, "the value") };
+}
+
+function useResolve(merge: Merge, { conflict }: Conflict) {
+  return useWrite((api, input: Resolution) =>
+    resolveConflict(api, merge, conflict, choiceOf(input)),
+  );
+}
+
+function OtherValue({ conflict, merge }: { conflict: Conflict; merge: Merge }) {
+  const [json, setJson] = useState<string>();
+  const resolve = useResolve(merge, conflict);
+  const close = () => setJson(undefined);
+  return (
+    <>
+      <button className="link" onClick={() => setJson("")}>
+        Enter another value
+      </button>
+      {json !== undefined && (
+        <Dialog
+          title={`Set ${conflict.property}`}
+          action="Use this value"
+          disabled={resolve.isPending}
+          onSubmit={() => resolve.mutate({ json }, { onSuccess: close })}
+          onClose={close}
+        >
+          <input
+            className="mono"
+            aria-label="Value as JSON"
+            placeholder='JSON, such as "text" or 42'
+            required
+            value={json}
+            onChange={(event) => setJson(event.target.value)}
+          />
+          <Failure error={resolve.error} />
+        </Dialog>
+      )}
+    </>
+  );
+}
+
+function ConflictCard({
+  conflict,
+  merge,
+  name,
+  isEditable,
+}: {
+  conflict: Conflict;
+  merge: Merge;
+  name: ReactNode;
+  isEditable: boolean;
+}) {
+  const { resolution, property, id } = conflict;
+  const resolve = useResolve(merge, conflict);
+  const valueOf = (side: Side | "base") =>
+    id && !property && conflict[side] === null ? (
+      <em className="muted">No such row</em>
+    ) : (
+      <ValueText value={conflict[side]} />
+    );
+  return (
+    <article className="change">
+      <header className="row wrap">
+        <Badge state={resolution ? "resolved" : "conflict"} />
+        <span className="muted">{conflict.type ?? conflict.edge}</span>
+        <strong className="grow">
+          {name}
+          {id && property && " · "}
+          {property}
+        </strong>
+        {isEditable && property && id && <OtherValue conflict={conflict} merge={merge} />}
+      </header>
+      <p className="muted">{sentence(conflict.message)}</p>
+      <div className="sides">
+        <div className="side base">
+          <p>Common ancestor</p>
+          {valueOf("base")}
+        </div>
+        {SIDES.map((side) => (
+          <div key={side} className="side" data-chosen={resolution === side}>
+            {isEditable ? (
+              <button
+                aria-pressed={resolution === side}
+                onClick={() => resolve.isPending || resolve.mutate(side)}
+              >
+                {resolution === side && <Check />}
+                <span className="clip">Use {branchOf(merge, side)}</span>
+              </button>
+            ) : (
+              <p>{branchOf(merge, side)}</p>
+            )}
+            {valueOf(side)}
+          </div>
+        ))}
+        {resolution && typeof resolution === "object" && (
+          <div className="side" data-chosen>
+            <p>Entered value</p>
+            <ValueText value={resolution.value} />
+          </div>
+        )}
+      </div>
+      <Failure error={resolve.error} />
+    </article>
+  );
+}
+
+export function PendingMerge({ into }: { into: string }) {
+  const { data: source } = useRead(["pending", into], (api) => pendingSource(api, into));
+  const abort = useWrite((api, target: string) =>
+    api.post("commands/branch/abort", { into: target }),
+  );
+  if (!source) return null;
+  return (
+    <>
+      <p className="muted">
+        A merge of {source} is pending on {into}, and blocks other merges into it.
+        <button className="link" onClick={() => abort.mutate(into)}>
+          Discard its resolutions
+        </button>
+      </p>
+      <Failure error={abort.error} />
+    </>
+  );
+}
+
+/** Without `side`, the merge uses only the stored resolutions. */
+export function FinishMerge({
+  merge,
+  side,
+  onMerged,
+}: {
+  merge: Merge;
+  side?: Side;
+  onMerged?: () => void;
+}) {
+  const [isAsking, setAsking] = useState(false);
+  return (
+    <>
+      <button className={side ? undefined : "primary"} onClick={() => setAsking(true)}>
+        <span className="clip">
+          {side
+            ? `Use ${branchOf(merge, side)} for all`
+            : `Merge ${merge.source} into ${merge.into}`}
+        </span>
+      </button>
+      {isAsking && (
+        <ResolvedMergeDialog
+          merge={{ ...merge, strategy: side }}
+          onMerged={onMerged}
+          onClose={() => setAsking(false)}
+        >
+          {side && (
+            <p>
+              Each unresolved conflict gets the version of <strong>{branchOf(merge, side)}</strong>.
+            </p>
+          )}
+        </ResolvedMergeDialog>
+      )}
+    </>
+  );
+}
+
+interface Props {
+  merge: Merge;
+  conflicts: Conflict[];
+  /** The conflicts beyond the list. If there are any, all must be resolved at once. */
+  unlisted?: number;
+  /** The heads of both branches, for the captions. */
+  commits: (string | null | undefined)[];
+  mayResolve: boolean;
+  onMerged?: () => void;
+}
+
+export function Conflicts({
+  merge,
+  conflicts,
+  unlisted = 0,
+  commits,
+  mayResolve,
+  onMerged,
+}: Props) {
+  const [limit, setLimit] = useState(PAGE_CONFLICTS);
+  const shown = conflicts.slice(0, limit).map((one) => ({ ...one, id: one.id ?? "" }));
+  const nameOf = useRowNames(
+    shown.filter((one) => one.id),
+    commits,
+  );
+  const unresolved = conflicts.filter((one) => !one.resolution).length + unlisted;
+  return (
+    <section className="card" aria-label="Conflicts">
+      <header className="bar">
+        <h2 className="grow">
+          {unresolved > 0
+            ? counted(unresolved, "unresolved conflict")
+            : "All conflicts are resolved"}
+        </h2>
+        {mayResolve &&
+          (unresolved > 0 ? SIDES : [undefined]).map((side) => (
+            <FinishMerge key={side ?? ""} merge={merge} side={side} onMerged={onMerged} />
+          ))}
+      </header>
+      {shown.map((conflict) => (
+        <ConflictCard
+          key={conflict.conflict}
+          conflict={conflict}
+          merge={merge}
+          name={nameOf(conflict)}
+          isEditable={mayResolve && unlisted === 0}
+        />
+      ))}
+      {conflicts.length + unlisted > limit && (
+        <footer className="bar">
+          <span className="muted grow">
+            {shown.length.toLocaleString("en")} of{" "}
+            {counted(conflicts.length + unlisted, "conflict")}
+          </span>
+          {conflicts.length > limit && (
+            <button onClick={() => setLimit(limit + PAGE_CONFLICTS)}>Show more conflicts</button>
+          )}
+        </footer>
+      )}
+    </section>
+  );
+}

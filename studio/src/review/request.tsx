@@ -1,0 +1,175 @@
+// SPDX-License-Identifier: Apache-2.0
+// The page of one merge request.
+import { ArrowRight, CircleAlert } from "lucide-react";
+import { useRead } from "../api/context";
+import { planMerge } from "../api/merge";
+import type { MergeRequest, Readiness } from "../api/review";
+import { sentence, shorten, timeOf } from "../ui/format";
+import { linkTo } from "../ui/location";
+import { Loaded } from "../ui/states";
+import { CheckList, Checks, checksOf } from "./checks";
+import { Conversation } from "./comments";
+import { Conflicts, PendingMerge } from "./conflicts";
+import { CloseRequest, MergeBox, Outcome, Reviews, updateOfSource } from "./decisions";
+import { type Review, usePolled, useReview } from "./hooks";
+import {
+  BranchName,
+  CommitId,
+  Moved,
+  Restricted,
+  Share,
+  STATE_ICONS,
+  type Tab,
+  Tabs,
+} from "./parts";
+import { Summary } from "./summary";
+import { proposalTabs } from "./views";
+
+const EXCERPT_LENGTH = 280;
+
+function RequestConflicts({ review, found }: { review: Review; found: Readiness }) {
+  const { source, target } = review.request;
+  const merge = updateOfSource(review);
+  const commits = [found.commit, review.readiness.target];
+  const mayResolve = !!review.rights.mayUpdateSource;
+  const unlisted = found.conflict_count - found.conflicts.length;
+  const needsPlan = mayResolve && unlisted === 0;
+  const read = useRead(
+    ["update", merge, commits, needsPlan],
+    async (api) =>
+      needsPlan
+        ? (await planMerge(api, merge)).conflicts
+        : found.conflicts.map((one) => ({ ...one, ours: one.theirs, theirs: one.ours })),
+    { gcTime: 0, keepsPrevious: true },
+  );
+  return (
+    <>
+      <p className="muted">
+        Resolving merges {target} into {source}. That makes a new commit to review, and earlier
+        approvals lapse.
+        {!mayResolve && ` You may not merge into ${source}.`}
+      </p>
+      <Loaded read={read}>
+        {(conflicts) => (
+          <Conflicts
+            merge={merge}
+            conflicts={conflicts}
+            unlisted={unlisted}
+            commits={commits}
+            mayResolve={mayResolve}
+          />
+        )}
+      </Loaded>
+      {mayResolve && <PendingMerge into={source} />}
+    </>
+  );
+}
+
+function tabsOf(review: Review): Tab[] {
+  const { shown, hasMoved } = review.pin;
+  const { result } = review.readiness;
+  const checks = checksOf(review);
+  const tabs = shown.changes_available ? proposalTabs({ proposal: shown, review }) : [];
+  tabs.push({
+    name: "Conversation",
+    count: review.request.comments.length,
+    isKept: true,
+    content: <Conversation review={review} />,
+  });
+  if (checks.length > 0) {
+    tabs.push({
+      name: "Checks",
+      count: checks.length,
+      isAlarming: checks[0]?.tone === "bad",
+      content: <Checks review={review} />,
+    });
+  }
+  if (result?.conflict_count && !hasMoved) {
+    tabs.push({
+      name: "Conflicts",
+      count: result.conflict_count,
+      isAlarming: true,
+      content: <RequestConflicts review={review} found={result} />,
+    });
+  }
+  return tabs;
+}
+
+function Heading({ review: { request, pin, rights } }: { review: Review }) {
+  const { state } = request;
+  const Icon = STATE_ICONS[state];
+  return (
+    <header className="request-heading">
+      <div className="row wrap">
+        <h1 className="grow">
+          <bdi>{request.title}</bdi> <span className="muted">#{request.request}</span>
+        </h1>
+        {state === "open" && (rights.mayPropose || rights.mayReview) && (
+          <CloseRequest request={request.request} />
+        )}
+        <Share />
+      </div>
+      <div className="row wrap">
+        <span className="request-state" data-request={state}>
+          <Icon />
+          {sentence(state)}
+        </span>
+        <BranchName name={request.source} />
+        {pin.shown.commit && <CommitId id={pin.shown.commit} />}
+        <ArrowRight aria-label="into" />
+        <BranchName name={request.target} />
+        <span className="muted">
+          Opened by <bdi>{request.author}</bdi>, {timeOf(request.opened)}
+        </span>
+      </div>
+    </header>
+  );
+}
+
+function Request({ request }: { request: MergeRequest }) {
+  const review = useReview(request);
+  const { shown } = review.pin;
+  const { description } = request;
+  return (
+    <>
+      <Heading review={review} />
+      <Moved pin={review.pin} />
+      {review.isRestricted && <Restricted />}
+      <div className="review-columns">
+        <div className="stack">
+          {shown.changes_available ? (
+            <Summary proposal={shown} />
+          ) : (
+            <p className="notice warning">
+              <CircleAlert />
+              The changes are no longer available: a branch was deleted, or its history has expired.
+            </p>
+          )}
+          <Tabs tabs={tabsOf(review)} />
+        </div>
+        <aside className="stack">
+          {request.state === "open" ? <MergeBox review={review} /> : <Outcome request={request} />}
+          <CheckList review={review} />
+          <Reviews review={review} />
+          {description && (
+            <section className="card panel">
+              <h2>Description</h2>
+              <p className="prose">{shorten(description, EXCERPT_LENGTH)}</p>
+              {description.length > EXCERPT_LENGTH && (
+                <a href={linkTo({ view: "conversation" })}>Read all of it</a>
+              )}
+            </section>
+          )}
+        </aside>
+      </div>
+    </>
+  );
+}
+
+export function RequestPage({ number }: { number: string }) {
+  const read = usePolled(["request", number], async (api) => {
+    if (!/^\d{1,15}$/.test(number)) throw new Error("this link has no valid request number");
+    return (await api.post("commands/request/show", { request: Number(number) })) as MergeRequest;
+  });
+  return <Loaded read={read}>{(request) => <Request request={request} />}</Loaded>;
+}
