@@ -3,6 +3,7 @@
 #pragma once
 
 #include "braid/backup.h"
+#include "braid/blame.h"
 #include "braid/blob.h"
 #include "braid/broker.h"
 #include "braid/caller.h"
@@ -13,6 +14,7 @@
 #include "braid/erase.h"
 #include "braid/error.h"
 #include "braid/export.h"
+#include "braid/fence.h"
 #include "braid/graph.h"
 #include "braid/ids.h"
 #include "braid/infer.h"
@@ -26,6 +28,7 @@
 #include "braid/query_warnings.h"
 #include "braid/rdf.h"
 #include "braid/result.h"
+#include "braid/review.h"
 #include "braid/row_security.h"
 #include "braid/schemaless.h"
 #include "braid/series.h"

@@ -38,9 +38,11 @@ namespace braid {
   X(kReclaim, "reclaim")            \
   X(kAdmin, "admin")                \
   X(kGraphList, "graph_list")       \
-  X(kConfigManage, "config_manage")
+  X(kConfigManage, "config_manage") \
+  X(kBranchReview, "branch_review")
 
-/// What a policy allows or denies. The last two concern the server, and the others one graph.
+/// What a policy allows or denies. kGraphList and kConfigManage concern the server, and the others
+/// one graph.
 enum class Action : std::uint8_t {
 #define BRAID_ACTION(enumerator, name) enumerator,
   BRAID_ACTIONS(BRAID_ACTION)
@@ -70,6 +72,9 @@ struct ActionRequest {
   /// Asks whether the action is allowed on at least one scope, before an empty list of scopes is
   /// returned. `scope` is empty, so a callback that ignores this answers for all scopes.
   bool is_any_scope = false;
+  /// Repeats the request of a write that would set the first fence of its branch or scope. A
+  /// callback that ignores this allows the fence wherever it allows the write.
+  bool sets_first_fence = false;
 };
 
 /// A commit's change to the schema of a branch. The views end with the call that they are given to.

@@ -43,6 +43,7 @@ enum class Permission : std::uint8_t {
   kChangeSchema,  ///< apply_schema(), and a merge, revert or cherry-pick that changes the schema
   kChangeTags,    ///< create_tag() and delete_tag(); Access::branch is the tag's name
   kErase,         ///< erase()
+  kClearFence,    ///< clear_fence()
 };
 
 /// Who wants to do what, and where. The views end with the call that they are given to.

@@ -27,14 +27,14 @@ struct HelpGroup {
 
 constexpr HelpGroup kCommonCommands[] = {
     {"Load and query your data", "init load query mutate shell studio count schema export"},
-    {"Branch, review and merge", "branch diff merge log revert"}};
+    {"Branch, review and merge", "branch diff merge request log revert"}};
 
 constexpr HelpGroup kOtherCommands[] = {
-    {"History", "show tag cherry-pick feed audit"},
+    {"History", "show blame tag cherry-pick feed audit"},
     {"Search and analyse", "search embed job projection"},
     {"Build applications", "transaction lint kv blob series work broker outbox"},
     {"Serve", "serve mcp cluster queries requests"},
-    {"Control access", "identity policy access"},
+    {"Control access", "identity policy access fence"},
     {"Back up and copy", "backup backups restore copy"},
     {"Maintain", "doctor optimize cleanup erase erasures"},
     {"Check and repair", "verify repair recovery"},

@@ -87,6 +87,11 @@ Result<MergeResult> engine::run_merge(GraphCore& core, std::string_view source,
   });
 }
 
+Result<MergeResult> engine::run_merge(GraphCore& core, std::string_view target,
+                                      const MergeWork& work) {
+  return revise(core, target, work);
+}
+
 Result<StatementResult> engine::run_schema_change(
     GraphCore& core, std::string_view branch,
     const std::function<Result<StatementResult>()>& change) {

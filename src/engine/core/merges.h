@@ -8,11 +8,22 @@
 
 #include "braid/graph.h"
 
+namespace braid::merge {
+class RevisionLock;
+}  // namespace braid::merge
+namespace braid::write {
+class Writer;
+}  // namespace braid::write
+
 namespace braid::engine {
 
 /// The caller has authorised it.
 Result<MergeResult> run_merge(GraphCore& core, std::string_view source, const MergeOptions& options,
                               std::span<const DomainRequest> operations = {});
+
+using MergeWork = std::function<Result<MergeResult>(const write::Writer&, merge::RevisionLock&)>;
+/// The same for a caller that makes its own plan.
+Result<MergeResult> run_merge(GraphCore& core, std::string_view target, const MergeWork& work);
 
 /// Calls `change` while no merge or other schema change can commit, then writes the index files
 /// that the new schema of `branch` needs.

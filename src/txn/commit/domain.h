@@ -25,6 +25,7 @@ class BlobSource;
 namespace braid::commit {
 
 class RecordTimes;
+struct CommitFacts;
 
 struct DecideContext {
   /// Includes every earlier commit and the earlier operations of this transaction.
@@ -38,6 +39,8 @@ struct DecideContext {
   std::string_view receipt = {};
   /// Tells which stored times came from a wrong clock. If null, they are taken as they are.
   const RecordTimes* times = nullptr;
+  /// Only for the domain `review`, and only in the sequencer (protection.h).
+  const CommitFacts* facts = nullptr;
 };
 
 struct Decision {

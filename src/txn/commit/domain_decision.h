@@ -2,7 +2,7 @@
 // Decides the domain operations of one transaction, in commit order.
 //
 // Invariants
-//   C24 The fences of the transactions that address a scope never descend.
+//   C24 The fences of the transactions that address a scope never descend, except after a clear.
 // Threads: called under the sequencer's lock; has no side effects.
 #pragma once
 
@@ -42,6 +42,7 @@ struct DecisionPoint {
   const table::BlobSource* blobs = nullptr;
   std::string_view receipt = {};
   const RecordTimes* times = nullptr;
+  const CommitFacts* facts = nullptr;
 };
 
 struct DomainDecision {

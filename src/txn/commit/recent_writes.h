@@ -103,6 +103,8 @@ class RecentWrites {
   /// False if the graph is known to have no hold (hold.h), which spares commits the lookup.
   bool may_have_hold() const { return may_have_hold_; }
   void set_may_have_hold(bool may_have) { may_have_hold_ = may_have; }
+  /// The same for protected branches (protection.h). Absent until it is known; true is final.
+  std::optional<bool>& may_have_protection() { return may_have_protection_; }
 
  private:
   static constexpr std::uint64_t kFewRecords = 256;
@@ -150,6 +152,7 @@ class RecentWrites {
   Position last_staged_;
   Position last_large_;
   bool may_have_hold_ = true;
+  std::optional<bool> may_have_protection_;
 };
 
 /// What of the footprint was written after `since` and up to `up_to`; empty if nothing. Where two

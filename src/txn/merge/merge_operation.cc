@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "txn/commit/conditions.h"
+#include "txn/commit/protection.h"
 #include "txn/history/history.h"
 #include "txn/merge/bulk_writer.h"
 #include "txn/merge/merge_session.h"
@@ -21,12 +22,6 @@ namespace {
 using history::CommitView;
 using history::Revision;
 using Outcome = MergeResult::Outcome;
-
-struct MergePlan {
-  MergeResult result;
-  /// Absent if a conflict is unresolved.
-  std::optional<PlannedCommit> commit;
-};
 
 std::optional<CommitId> id_of(const Revision& commit) {
   return commit ? std::optional(commit->id) : std::nullopt;
@@ -80,7 +75,7 @@ Error base_error(const Error& error) {
 
 Result<MergePlan> plan_branch_merge(const history::Store& store, const CommitView& target,
                                     const MergeSession& session, MergeStrategy strategy,
-                                    const PlanContext& context = {}) {
+                                    const PlanContext& context = {}, bool ignores_pending = false) {
   const manifest::Root& root = *target.root;
   BRAID_ASSIGN(const Revision source,
                history::resolve(store, root, session.source, target.branch.name));
@@ -111,10 +106,11 @@ Result<MergePlan> plan_branch_merge(const history::Store& store, const CommitVie
   plan.result.source_deleted = session.delete_source;
   plan.commit->bases = virtual_bases;
   plan.commit->merge = commit::MergeSource{theirs.branch, base, deleted};
-  plan.commit->fits_head = [&store, source, bases](const CommitView& head) -> Result<bool> {
+  plan.commit->fits_head = [&store, source, bases,
+                            ignores_pending](const CommitView& head) -> Result<bool> {
     BRAID_ASSIGN(const auto pending, find_session(head));
     BRAID_ASSIGN(const auto present, history::merge_bases(store, head.branch.head, source));
-    return !pending && present == bases;
+    return (ignores_pending || !pending) && present == bases;
   };
   return plan;
 }
@@ -235,6 +231,7 @@ Result<MergeResult> plan_merge(const history::Store& store, const CommitView& ta
       session_for(pending && pending->source == source ? pending : std::nullopt, source, options));
   BRAID_ASSIGN(MergePlan plan, plan_branch_merge(store, target, session, options.strategy,
                                                  {.progress = options.progress}));
+  BRAID_TRY(check_source_commit(source, plan.result, options));
   return std::move(plan.result);
 }
 
@@ -258,6 +255,9 @@ Result<MergeResult> merge_branch(const write::Writer& writer, RevisionLock& lock
                  plan_branch_merge(store, target, session, options.strategy,
                                    {writer.options().inline_budget, &lock, options.progress}));
     BRAID_TRY(check_source_commit(source, plan.result, options));
+    if (!plan.commit)  // resolving the conflicts would be in vain
+      BRAID_TRY(
+          commit::check_unprotected(target.root->view(), target.root->position, target.branch));
     result = std::move(plan.result);
     if (plan.commit) plan.commit->totals = &result.changes;
     merged_before.reset();
@@ -277,6 +277,35 @@ Result<MergeResult> merge_branch(const write::Writer& writer, RevisionLock& lock
   if (merged_before && !receipt->replayed)
     BRAID_TRY(write::delete_if_unmoved(gateway, *merged_before, options));
   return with_receipt(writer.store(), std::move(result), *std::move(receipt), operations.size());
+}
+
+Result<MergePlan> plan_requested_merge(const history::Store& store, const CommitView& target,
+                                       std::string_view source, bool delete_source,
+                                       const PlanContext& context) {
+  return plan_branch_merge(store, target, {std::string(source), delete_source},
+                           MergeStrategy::kFail, context, true);
+}
+
+Result<MergeResult> merge_requested(const write::Writer& writer, RevisionLock& lock,
+                                    std::string_view identity, const MergeOptions& options,
+                                    const RequestPlanner& plan) {
+  BRAID_ASSIGN(const write::Gateway gateway, writer.enter(write::Method::merge, options));
+  const history::Store store = history::with_budget(writer.store(), options.caller.get());
+  MergeResult result;
+  bool is_retry = false;
+  const Planner planner = [&](const CommitView& target) -> Result<std::optional<PlannedCommit>> {
+    if (std::exchange(is_retry, true)) lock.keep();  // so that no other merge overtakes it again
+    BRAID_ASSIGN(MergePlan made,
+                 plan(store, target, {writer.options().inline_budget, &lock, options.progress}));
+    result = std::move(made.result);
+    if (made.commit) made.commit->totals = &result.changes;
+    return std::move(made.commit);
+  };
+  BRAID_ASSIGN(std::optional<Receipt> receipt,
+               commit_revision(gateway, request_digest(write::Method::review, identity, options),
+                               options, planner, &lock));
+  if (!receipt) return result;
+  return with_receipt(writer.store(), std::move(result), *std::move(receipt));
 }
 
 Result<MergeResult> replay_commit(const write::Writer& writer, RevisionLock& lock,

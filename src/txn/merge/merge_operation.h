@@ -3,6 +3,8 @@
 // Threads: any; those that write as commit_revision().
 #pragma once
 
+#include <functional>
+#include <optional>
 #include <span>
 #include <string_view>
 #include <vector>
@@ -10,6 +12,7 @@
 #include "braid/merge.h"
 #include "txn/history/branches.h"
 #include "txn/merge/revision_lock.h"
+#include "txn/merge/three_way.h"
 #include "txn/write/writer.h"
 
 namespace braid::merge {
@@ -24,6 +27,23 @@ Result<MergeResult> plan_merge(const history::Store& store, const history::Commi
 Result<MergeResult> replay_commit(const write::Writer& writer, RevisionLock& lock,
                                   write::Method method, std::string_view revision,
                                   const MergeOptions& options);
+
+struct MergePlan {
+  MergeResult result;
+  /// Absent if a conflict is unresolved.
+  std::optional<PlannedCommit> commit;
+};
+/// The plan of a merge request, which has no strategy and ignores a pending manual merge. `store`
+/// outlives it.
+Result<MergePlan> plan_requested_merge(const history::Store& store,
+                                       const history::CommitView& target, std::string_view source,
+                                       bool delete_source, const PlanContext& context);
+using RequestPlanner = std::function<Result<MergePlan>(
+    const history::Store& store, const history::CommitView& target, const PlanContext& context)>;
+/// Commits what `plan` returns. `identity` tells a retry from another request.
+Result<MergeResult> merge_requested(const write::Writer& writer, RevisionLock& lock,
+                                    std::string_view identity, const MergeOptions& options,
+                                    const RequestPlanner& plan);
 
 Result<PendingMerge> pending_merge(const history::Store& store, const history::CommitView& target);
 /// PendingMerge::source, without planning. Empty if no merge is pending, or its source is gone.

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Operations: branch merge, merge-base, conflicts, resolve, abort; revert, cherry-pick.
+#include "engine/operations/groups/merge.h"
+
 #include <algorithm>
 
 #include <fmt/format.h>
@@ -24,10 +26,6 @@ using Outcome = MergeResult::Outcome;
 
 constexpr Field kSource = argument_field("source", "The branch, tag or commit to merge");
 constexpr Field kRevision = argument_field("commit", "The commit");
-constexpr Field kInto{.name = "into",
-                      .placeholder = "BRANCH",
-                      .help = "The target branch of the merge",
-                      .default_value = "main"};
 /// --branch is accepted as by every other operation, and the shell supplies it.
 constexpr Field kTarget[] = {
     kInto,
@@ -43,8 +41,10 @@ constexpr Field kAutomaticStrategy{.name = "strategy",
                                    .default_value = "fail",
                                    .choices = std::span(kStrategyNames).first(3)};
 constexpr Field kDryRun = flag_field("dry_run", "Show the result without writing");
-constexpr Field kDeleteBranch =
-    flag_field("delete_branch", "Delete the source branch in the same commit");
+constexpr Field kIfSource{.name = "if_source",
+                          .placeholder = "COMMIT",
+                          .help = "Merge only if the source is at this commit",
+                          .check = check_commit};
 constexpr Field kConflict =
     argument_field("conflict", "The conflict id, from braid branch conflicts");
 constexpr Field kOurs = flag_field("ours", "Keep what the target has");
@@ -59,6 +59,7 @@ MergeOptions merge_options(const Arguments& arguments) {
   if (arguments.has(kInto)) how.branch = arguments.text(kInto);
   how.strategy = enum_named<MergeStrategy>(kStrategyNames, arguments.text(kStrategy));
   how.delete_source = arguments.has(kDeleteBranch);
+  if (const auto commit = Ulid::parse(arguments.text(kIfSource))) how.if_source = CommitId{*commit};
   return how;
 }
 
@@ -88,20 +89,6 @@ Status reply_result(Call& call, Value::Object object, const MergeResult& result)
                                                      : call.reply(object));
   if (is_json) return Unit{};
   return call.reply_bytes(schema_changes_text(result.schema) + conflicts_text(result.conflicts));
-}
-
-/// `merge_conflicts`, with `remedy`, if a conflict is unresolved.
-Status reply_outcome(Call& call, const MergeResult& result, std::string_view remedy) {
-  Value::Object head = make_fields({{"outcome", outcome_name(result.outcome)}});
-  if (call.arguments().has(kDryRun)) append_field(head, "dry_run", true);
-  BRAID_TRY(reply_result(call, std::move(head), result));
-  if (result.outcome != Outcome::kConflicts) return Unit{};
-  BRAID_TRY(call.flush());
-  const std::uint64_t count = unresolved_count(result);
-  return Error(ErrorCode::merge_conflicts,
-               fmt::format("{} unresolved conflict{}; the branch is unchanged", count,
-                           count == 1 ? "" : "s"))
-      .with("remedy", std::string(remedy));
 }
 
 Status run_merge(Call& call) {
@@ -214,6 +201,19 @@ Status run_cherry_pick(Call& call) { return apply_commit(call, &Graph::cherry_pi
 
 }  // namespace
 
+Status reply_outcome(Call& call, const MergeResult& result, std::string_view remedy) {
+  Value::Object head = make_fields({{"outcome", outcome_name(result.outcome)}});
+  if (call.arguments().has(kDryRun)) append_field(head, "dry_run", true);
+  BRAID_TRY(reply_result(call, std::move(head), result));
+  if (result.outcome != Outcome::kConflicts) return Unit{};
+  BRAID_TRY(call.flush());
+  const std::uint64_t count = unresolved_count(result);
+  return Error(ErrorCode::merge_conflicts,
+               fmt::format("{} unresolved conflict{}; the branch is unchanged", count,
+                           count == 1 ? "" : "s"))
+      .with("remedy", std::string(remedy));
+}
+
 void declare(Operations& table) {
   using enum Action;
   table.push_back({.name = "branch merge",
@@ -221,7 +221,7 @@ void declare(Operations& table) {
                    .examples = {"braid branch merge shop.braid trial --dry-run",
                                 "braid branch merge shop.braid trial --into main --delete-branch"},
                    .fields = fields(kGraph, kSource, kTarget, kStrategy, kDryRun, kDeleteBranch,
-                                    kIfCommit, kIfVersion, kFence, kWriteFields),
+                                    kIfSource, kIfCommit, kIfVersion, kFence, kWriteFields),
                    .access = {{kBranchMerge, kRead, kSchemaApply, kBranchDelete},
                               {"merge", "delete_branch", "apply_schema"}},
                    .run = run_merge,

@@ -1,0 +1,89 @@
+// SPDX-License-Identifier: Apache-2.0
+// Merge requests and protected branches (docs/user/versions/merge-requests.md).
+//
+// The writes use `key`, `actor` and `purpose` of their options. A function that takes the number of
+// a request fails with `not_found` unless the caller may read both of its branches. A refusal is
+// `precondition_failed` {reason}, with a reason of Blocker, "own_request", "base_moved" or
+// "protected".
+//
+// Layer: engine.
+// Threads: any.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "braid/graph.h"
+#include "braid/review_types.h"
+
+namespace braid::review {
+
+struct Proposal {
+  /// Both are branches.
+  std::string source;
+  std::string target = "main";
+  std::string title = {};
+  std::string description = {};
+};
+
+struct ReviewReceipt {
+  std::uint64_t number = 0;
+  /// Comment::id, or 0.
+  std::uint64_t comment = 0;
+  Receipt receipt = {};
+};
+
+struct ListOptions {
+  /// Absent: all.
+  std::optional<State> state = State::kOpen;
+  /// Only requests with a lower number; 0: all.
+  std::uint64_t before = 0;
+  /// 0: all.
+  std::uint64_t limit = 0;
+};
+
+/// `already_exists` {request} if these branches have an open request.
+Result<ReviewReceipt> open(Graph& graph, const Proposal& proposal,
+                           const WriteOptions& options = {});
+/// Newest first.
+Result<std::vector<Request>> list(const Graph& graph, const ListOptions& options = {});
+Result<Request> get(const Graph& graph, std::uint64_t number);
+/// The changes from `request.base` to `request.commit`, under the caller's row rules.
+/// `history_reclaimed` if cleanup has removed either.
+Result<Changes> changes(const Graph& graph, const Request& request);
+/// Oldest first. Under row rules, others' comments on hidden rows are omitted.
+Result<std::vector<Comment>> comments(const Graph& graph, std::uint64_t number);
+
+Result<ReviewReceipt> comment(Graph& graph, std::uint64_t number, std::string_view text,
+                              const std::optional<RowName>& row = {},
+                              const WriteOptions& options = {});
+/// For the comment's author or an administrator. A verdict stays in force.
+Result<ReviewReceipt> delete_comment(Graph& graph, std::uint64_t number, std::uint64_t id,
+                                     const WriteOptions& options = {});
+/// Replaces the actor's earlier verdict. `commit` must be the head of the source, and `base`, if
+/// given, the merge base.
+Result<ReviewReceipt> give_verdict(Graph& graph, std::uint64_t number, Verdict verdict,
+                                   const CommitId& commit, std::string_view text = {},
+                                   const WriteOptions& options = {},
+                                   const std::optional<CommitId>& base = {});
+
+/// Plans the merge and runs the checks. Writes nothing.
+Result<Readiness> check(const Graph& graph, std::uint64_t number);
+/// Runs the checks and merges `commit`, which must be the head of the source. The target replaces
+/// `options.branch`, and the strategy must be kFail. Conflicts are reported as by Graph::merge().
+Result<MergeResult> merge(Graph& graph, std::uint64_t number, const CommitId& commit,
+                          const MergeOptions& options = {});
+Result<ReviewReceipt> close(Graph& graph, std::uint64_t number, const WriteOptions& options = {});
+
+/// From this commit on, only merge() commits to the branch. Replaces an earlier protection. Errors
+/// of a query have the detail `check`.
+Result<Receipt> protect(Graph& graph, const Protection& protection,
+                        const WriteOptions& options = {});
+Result<Receipt> unprotect(Graph& graph, std::string_view branch, const WriteOptions& options = {});
+/// Of the branches that the caller may read, by name. Under row rules, the queries are empty.
+Result<std::vector<Protection>> protections(const Graph& graph);
+
+}  // namespace braid::review

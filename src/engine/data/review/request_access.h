@@ -1,0 +1,40 @@
+// SPDX-License-Identifier: Apache-2.0
+// Reads a merge request at a root, and commits the operations of the domain `review`.
+// Threads: any.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <optional>
+
+#include "braid/review.h"
+#include "engine/core/graph_calls.h"
+#include "txn/domain/review/review_rules.h"
+
+namespace braid::engine {
+
+/// ActionRequest::method of these writes.
+inline constexpr std::string_view kReviewMethod = "review";
+
+commit::DomainView review_entries(const manifest::Root& root);
+
+/// `not_found` unless the caller may read both branches.
+Result<domain::StoredRequest> readable_request(const Permit& permit, const manifest::Root& root,
+                                               std::uint64_t number);
+
+struct PresentRequest {
+  /// With its commit, its base, and the reviews counted.
+  domain::StoredRequest request;
+  std::optional<review::Protection> protection = {};
+  bool has_several_bases = false;
+};
+Result<PresentRequest> present_request(const history::Store& store, const manifest::Root& root,
+                                       domain::StoredRequest stored);
+
+/// Commits an authorised operation. Unless it is a retry, `complete` first checks it, and may add
+/// arguments.
+Result<Receipt> commit_review(const Permit& permit, GraphCore& core, const DomainRequest& operation,
+                              const WriteOptions& options,
+                              const std::function<Status(Value::Object& arguments)>& complete = {});
+
+}  // namespace braid::engine

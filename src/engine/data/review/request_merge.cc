@@ -1,0 +1,151 @@
+// SPDX-License-Identifier: Apache-2.0
+// review::check() and review::merge(), which assess a request in the same way.
+#include <string>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "base/value/fields.h"
+#include "engine/core/handles.h"
+#include "engine/core/merges.h"
+#include "engine/data/review/checks.h"
+#include "engine/data/review/request_access.h"
+#include "txn/domain/review/review_domain.h"
+#include "txn/merge/merge_operation.h"
+
+namespace braid::review {
+namespace {
+
+constexpr const char* kMergeTargetFirst = "merge the target into the source, and review the result";
+
+/// Those that need no plan, of an open request.
+std::vector<Blocker> blockers_before_plan(const engine::PresentRequest& present) {
+  std::vector<Blocker> blockers = domain::review_blockers(present.request);
+  if (present.has_several_bases) {
+    blockers.push_back({"merge_bases",
+                        "the branches have several merge bases, so no diff shows all the changes",
+                        kMergeTargetFirst});
+  }
+  return blockers;
+}
+
+Blocker failed_check(const CheckResult& result) {
+  if (result.error) {
+    return {"checks",
+            fmt::format("the check \"{}\" could not run: {}", result.name, result.error->message()),
+            "correct the source branch, or have an administrator correct the check"};
+  }
+  return {"checks", fmt::format("the check \"{}\" returned rows", result.name),
+          "correct them on the source branch; \"braid request check\" lists them"};
+}
+
+/// Adds the checks of the plan, and the blockers that follow from both.
+Status assess_plan(const engine::Permit& permit, engine::GraphCore& core,
+                   const history::CommitView& target, const engine::PresentRequest& present,
+                   merge::MergePlan& plan, Readiness& out) {
+  if (!plan.commit) {
+    out.blockers.push_back(
+        {"conflicts", "the source conflicts with the target", kMergeTargetFirst});
+  } else if (!plan.commit->merge) {
+    out.blockers.push_back({"no_changes", "the target already has every commit of the source",
+                            "commit to the source, or close the request"});
+  } else if (present.protection && !present.protection->checks.empty()) {
+    BRAID_ASSIGN(out.checks, engine::run_checks(core, permit.caller(), target, *plan.commit,
+                                                present.protection->checks));
+    for (const CheckResult& result : out.checks) {
+      if (!result.passed()) out.blockers.push_back(failed_check(result));
+    }
+  }
+  return Unit{};
+}
+
+/// A merge::RequestPlanner. The sequencer verifies again all that it finds.
+struct ApprovedMerge {
+  const engine::Permit& permit;
+  engine::GraphCore& core;
+  std::uint64_t number;
+  CommitId approved;
+  bool delete_source;
+
+  Result<merge::MergePlan> operator()(const history::Store& store,
+                                      const history::CommitView& target,
+                                      const merge::PlanContext& context) const {
+    BRAID_ASSIGN(auto stored, domain::read_request(engine::review_entries(*target.root), number));
+    BRAID_ASSIGN(const auto present,
+                 engine::present_request(store, *target.root, std::move(stored)));
+    const Request& request = present.request;
+    if (const auto blocker = domain::state_blocker(request, approved))
+      return domain::refusal_of(request, *blocker);
+    Readiness found{blockers_before_plan(present)};
+    if (!found.blockers.empty()) return domain::refusal_of(request, found.blockers.front());
+    BRAID_ASSIGN(merge::MergePlan plan, merge::plan_requested_merge(store, target, request.source,
+                                                                    delete_source, context));
+    if (!plan.commit) return plan;
+    if (!request.checks.empty()) context.lock->release();  // they may be slow
+    BRAID_TRY(assess_plan(permit, core, target, present, plan, found));
+    if (!found.blockers.empty()) return domain::refusal_of(request, found.blockers.front());
+    plan.commit->operations.push_back(
+        {kDomain, "merge", std::string(domain::kRequestScope),
+         columnar::make_fields(
+             {{"request", number},
+              {"checked", domain::commit_argument(history::info_of(target.branch).commit)},
+              {"protection", domain::protection_digest(present.protection)}})});
+    return plan;
+  }
+};
+
+}  // namespace
+
+Result<Readiness> check(const Graph& graph, std::uint64_t number) {
+  const Graph bulk = engine::Handles::for_bulk_work(graph);
+  const engine::Permit permit(bulk);
+  const auto work = [&](engine::GraphCore& core) -> Result<Readiness> {
+    BRAID_ASSIGN(const auto root, core.root());
+    const history::Store store = history::with_budget(core.store(), permit.caller().get());
+    BRAID_ASSIGN(auto stored, engine::readable_request(permit, *root, number));
+    BRAID_ASSIGN(const auto present, engine::present_request(store, *root, std::move(stored)));
+    if (const auto blocker = domain::state_blocker(present.request)) return Readiness{{*blocker}};
+    Readiness found{blockers_before_plan(present)};
+    BRAID_ASSIGN(const auto target, merge::head_view(store, root, present.request.target));
+    BRAID_ASSIGN(merge::MergePlan plan,
+                 merge::plan_requested_merge(store, target, present.request.source, false, {}));
+    BRAID_TRY(assess_plan(permit, core, target, present, plan, found));
+    found.plan = std::move(plan.result);
+    return found;
+  };
+  return permit.run({need::all_rows(), need::any_branch()}, work);
+}
+
+Result<MergeResult> merge(Graph& graph, std::uint64_t number, const CommitId& commit,
+                          const MergeOptions& options) {
+  const Graph bulk = engine::Handles::for_bulk_work(graph);
+  const engine::Permit permit(bulk);
+  const auto work = [&](engine::GraphCore& core) -> Result<MergeResult> {
+    BRAID_ASSIGN(const auto root, core.root());
+    BRAID_ASSIGN(const auto request, engine::readable_request(permit, *root, number));
+    BRAID_TRY(permit.check(
+        need::on_target(Action::kBranchMerge, request.source, request.target, "merge")));
+    if (options.strategy != MergeStrategy::kFail || options.if_source.value_or(commit) != commit) {
+      return Error(ErrorCode::bad_request, "a merge request takes no strategy and no other source")
+          .with("remedy", kMergeTargetFirst);
+    }
+    MergeOptions own = *permit.options(options);
+    if (own.delete_source) {
+      own.branch = request.source;
+      BRAID_ASSIGN(const write::Writer* const writer, core.writer());
+      BRAID_TRY(writer->authorise(write::Method::delete_branch, own));
+    }
+    own.branch = request.target;
+    if (own.purpose.empty())
+      own.purpose = fmt::format("Merge request {}: {}", number, request.title);
+    const auto land = [&](const write::Writer& writer, merge::RevisionLock& lock) {
+      return merge::merge_requested(writer, lock, fmt::format("{} {}", number, commit.to_string()),
+                                    own,
+                                    ApprovedMerge{permit, core, number, commit, own.delete_source});
+    };
+    return engine::run_merge(core, request.target, engine::MergeWork(land));
+  };
+  return permit.run({need::all_rows(), need::any_branch()}, work);
+}
+
+}  // namespace braid::review

@@ -1,0 +1,167 @@
+// SPDX-License-Identifier: Apache-2.0
+// The functions of review.h that open, comment on, review and close a request.
+#include <string>
+#include <utility>
+
+#include "base/value/fields.h"
+#include "engine/data/review/request_access.h"
+#include "txn/domain/review/review_domain.h"
+#include "txn/history/branches.h"
+
+namespace braid::review {
+namespace {
+
+Status require_text(std::string_view text, const std::string& field) {
+  if (text.find_first_not_of(" \t\r\n") != std::string_view::npos) return Unit{};
+  return Error(ErrorCode::bad_request, "the " + field + " is empty").with("field", field);
+}
+
+/// One write to a request, by a caller who may read it.
+struct RequestWrite {
+  const engine::Permit& permit;
+  engine::GraphCore& core;
+  const manifest::Root& root;
+  const WriteOptions& options;
+  domain::StoredRequest request = {};
+
+  engine::Need participation() const {
+    return need::on_target(Action::kRead, request.source, {}, engine::kReviewMethod);
+  }
+  engine::Need on_target(Action action) const {
+    return need::on_target(action, request.source, request.target, engine::kReviewMethod);
+  }
+
+  Result<ReviewReceipt> submit(std::string_view operation, Value::Object arguments,
+                               const std::function<Status(Value::Object&)>& complete = {}) const {
+    const DomainRequest sent{kDomain, std::string(operation), std::string(domain::kRequestScope),
+                             std::move(arguments)};
+    BRAID_ASSIGN(Receipt receipt, engine::commit_review(permit, core, sent, options, complete));
+    const auto number = [&](std::string_view name) {
+      const auto* const found =
+          columnar::find_field_as<std::uint64_t>(receipt.results.front().values, name);
+      return found == nullptr ? 0 : *found;
+    };
+    return ReviewReceipt{number("request"), number("comment"), receipt};
+  }
+
+  /// Adds the merge base, which takes too long to find in the sequencer.
+  Status add_base(Value::Object& arguments, const std::optional<CommitId>& expected = {},
+                  const std::optional<CommitId>& expected_base = {}) const {
+    const history::Store store = history::with_budget(core.store(), permit.caller().get());
+    BRAID_ASSIGN(const auto present, engine::present_request(store, root, request));
+    if (const auto blocker = domain::state_blocker(present.request, expected))
+      return domain::refusal_of(request, *blocker);
+    if (expected_base && expected_base != present.request.base) {
+      return domain::refusal_of(request, {"base_moved", "the request has another merge base now",
+                                          "read its changes again"});
+    }
+    arguments.names.insert(arguments.names.end(), {"head", "base"});
+    arguments.values.push_back(domain::commit_argument(present.request.commit));
+    arguments.values.push_back(domain::commit_argument(present.request.base));
+    return Unit{};
+  }
+};
+
+Result<ReviewReceipt> write_to_request(
+    Graph& graph, std::uint64_t number, const WriteOptions& options,
+    const std::function<Result<ReviewReceipt>(const RequestWrite&)>& work) {
+  const engine::Permit permit(graph);
+  return permit.run({need::any_branch()}, [&](engine::GraphCore& core) -> Result<ReviewReceipt> {
+    BRAID_ASSIGN(const auto root, core.root());
+    BRAID_ASSIGN(auto stored, engine::readable_request(permit, *root, number));
+    return work({permit, core, *root, options, std::move(stored)});
+  });
+}
+
+}  // namespace
+
+Result<ReviewReceipt> open(Graph& graph, const Proposal& proposal, const WriteOptions& options) {
+  const engine::Permit permit(graph);
+  const auto work = [&](engine::GraphCore& core) -> Result<ReviewReceipt> {
+    BRAID_TRY(require_text(proposal.title, "title"));
+    if (proposal.source == proposal.target) {
+      return Error(ErrorCode::bad_request, "the source and the target are the same branch")
+          .with("branch", proposal.source)
+          .with("remedy", "make the change on a new branch, and name that as the source");
+    }
+    BRAID_ASSIGN(const auto root, core.root());
+    const auto suggest_names = [&](Value::Object& /*arguments*/) -> Status {
+      BRAID_TRY(history::find_branch(*root, proposal.source));
+      BRAID_TRY(history::find_branch(*root, proposal.target));
+      return Unit{};
+    };
+    return RequestWrite{permit, core, *root, options}.submit(
+        "open",
+        columnar::make_fields({{"source", proposal.source},
+                               {"target", proposal.target},
+                               {"title", proposal.title},
+                               {"description", proposal.description}}),
+        suggest_names);
+  };
+  return permit.run({need::change(proposal.source, engine::kReviewMethod),
+                     need::read(proposal.source), need::read(proposal.target)},
+                    work);
+}
+
+Result<ReviewReceipt> comment(Graph& graph, std::uint64_t number, std::string_view text,
+                              const std::optional<RowName>& row, const WriteOptions& options) {
+  const auto work = [&](const RequestWrite& to) -> Result<ReviewReceipt> {
+    BRAID_TRY(to.permit.check(to.participation()));
+    BRAID_TRY(require_text(text, "comment"));
+    if (row && row->id.empty()) BRAID_TRY(require_text(row->id, "id"));
+    const RowName about = row.value_or(RowName{});
+    return to.submit("comment", columnar::make_fields({{"request", number},
+                                                       {"text", std::string(text)},
+                                                       {"type", about.type},
+                                                       {"id", about.id},
+                                                       {"is_edge", about.is_edge}}));
+  };
+  return write_to_request(graph, number, options, work);
+}
+
+Result<ReviewReceipt> delete_comment(Graph& graph, std::uint64_t number, std::uint64_t id,
+                                     const WriteOptions& options) {
+  const auto work = [&](const RequestWrite& to) -> Result<ReviewReceipt> {
+    BRAID_ASSIGN(const Comment found,
+                 domain::read_comment(engine::review_entries(to.root), number, id));
+    const bool is_own =
+        found.by.principal ==
+        to.core.store().names.principal_of(to.core.graph(), (*to.permit.options(options)).actor);
+    BRAID_TRY(
+        to.permit.check(is_own ? to.participation()
+                               : need::on_target(Action::kAdmin, {}, {}, engine::kReviewMethod)));
+    return to.submit("delete_comment",
+                     columnar::make_fields({{"request", number}, {"comment", id}}));
+  };
+  return write_to_request(graph, number, options, work);
+}
+
+Result<ReviewReceipt> give_verdict(Graph& graph, std::uint64_t number, Verdict verdict,
+                                   const CommitId& commit, std::string_view text,
+                                   const WriteOptions& options,
+                                   const std::optional<CommitId>& base) {
+  const auto work = [&](const RequestWrite& to) -> Result<ReviewReceipt> {
+    BRAID_TRY(to.permit.check(to.on_target(Action::kBranchReview)));
+    if (verdict == Verdict::kNone || verdict > Verdict::kWithdraw)
+      return Error(ErrorCode::bad_request, "the verdict must be approve, reject or withdraw");
+    return to.submit(
+        name_of(verdict),
+        columnar::make_fields(
+            {{"request", number}, {"commit", commit.to_string()}, {"text", std::string(text)}}),
+        [&](Value::Object& arguments) { return to.add_base(arguments, commit, base); });
+  };
+  return write_to_request(graph, number, options, work);
+}
+
+Result<ReviewReceipt> close(Graph& graph, std::uint64_t number, const WriteOptions& options) {
+  const auto work = [&](const RequestWrite& to) -> Result<ReviewReceipt> {
+    BRAID_ASSIGN(const bool is_writer,
+                 to.permit.allows(need::change(to.request.source, engine::kReviewMethod)));
+    if (!is_writer) BRAID_TRY(to.permit.check(to.on_target(Action::kBranchReview)));
+    return to.submit("close", columnar::make_fields({{"request", number}}),
+                     [&](Value::Object& arguments) { return to.add_base(arguments); });
+  };
+  return write_to_request(graph, number, options, work);
+}
+
+}  // namespace braid::review

@@ -1,0 +1,23 @@
+// SPDX-License-Identifier: Apache-2.0
+// What the merge of a branch shares with that of a request.
+// Layer: operations. Threads: any.
+#pragma once
+
+#include <string_view>
+
+#include "engine/operations/call.h"
+#include "engine/operations/common_fields.h"
+
+namespace braid::ops::merge_group {
+
+inline constexpr Field kInto{.name = "into",
+                             .placeholder = "BRANCH",
+                             .help = "The target branch of the merge",
+                             .default_value = "main"};
+inline constexpr Field kDeleteBranch =
+    flag_field("delete_branch", "Delete the source branch in the same commit");
+
+/// `merge_conflicts`, with `remedy`, if a conflict is unresolved.
+Status reply_outcome(Call& call, const MergeResult& result, std::string_view remedy);
+
+}  // namespace braid::ops::merge_group

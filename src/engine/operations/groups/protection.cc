@@ -1,0 +1,129 @@
+// SPDX-License-Identifier: Apache-2.0
+// Operations: branch protect, unprotect, protections.
+#include <algorithm>
+
+#include <fmt/format.h>
+
+#include "base/value/fields.h"
+#include "braid/review.h"
+#include "engine/operations/call.h"
+#include "engine/operations/common_fields.h"
+#include "engine/operations/review_reports.h"
+#include "engine/operations/table.h"
+#include "engine/operations/text/text.h"
+#include "engine/statements/language.h"
+
+namespace braid::ops::protection_group {
+namespace {
+
+using columnar::make_fields;
+
+// A query without a name often contains "=" too, but only after a bracket.
+std::string check_named_query(std::string_view value) {
+  const std::size_t end = value.find_first_of("=({");
+  if (end != 0 && end != std::string_view::npos && value[end] == '=') return {};
+  return "expected NAME=QUERY, such as 'named=MATCH (n) WHERE n.name IS NULL RETURN n'";
+}
+
+constexpr Field kName = argument_field("name", "The branch name");
+constexpr Field kApprovals =
+    number_field("approvals", "N", "The approvals that a merge request needs").with_default("1");
+constexpr Field kCheck{.name = "check",
+                       .placeholder = "NAME=QUERY",
+                       .help = "A query that must return no rows on the merged result; repeatable",
+                       .check = check_named_query,
+                       .repeats = true};
+
+Value::Object protection_object(const review::Protection& protection) {
+  Value::List checks;
+  for (const review::Check& each : protection.checks)
+    checks.emplace_back(make_fields({{"name", each.name}, {"query", each.query}}));
+  return make_fields(
+      {{"branch", protection.branch}, {"approvals", protection.approvals}, {"checks", checks}});
+}
+
+void note_removed_checks(const Call& call, const review::Protection& before,
+                         const review::Protection& after) {
+  for (const review::Check& each : before.checks) {
+    if (std::ranges::count(after.checks, each.name, &review::Check::name) == 0)
+      call.note(
+          fmt::format("removed the check {}={}", printable(each.name), printable(each.query)));
+  }
+}
+
+Status run_protect(Call& call) {
+  const Arguments& arguments = call.arguments();
+  review::Protection protection{arguments.text(kName), arguments.number(kApprovals).value_or(1)};
+  for (const std::string& text : arguments.texts(kCheck)) {
+    const std::size_t end = text.find('=');
+    const std::string query = text.substr(end + 1);
+    protection.checks.push_back(
+        {text.substr(0, end), query, engine::detect_language(query, Language::kCypher)});
+  }
+  return call.write_graph([&](Graph& graph) -> Status {
+    BRAID_ASSIGN(const auto earlier, review::protections(graph));
+    const Result<Receipt> receipt = review::protect(graph, protection, write_options_of(arguments));
+    if (!receipt) {
+      const std::string* const name = receipt.error().detail("check");
+      for (const review::Check& each : protection.checks) {
+        if (name != nullptr && each.name == *name) call.set_source({each.name, each.query});
+      }
+      return receipt.error();
+    }
+    for (const review::Protection& before : earlier) {
+      if (before.branch == protection.branch && !receipt->replayed)
+        note_removed_checks(call, before, protection);
+    }
+    return call.reply_committed(review_receipt_object(protection_object(protection), *receipt));
+  });
+}
+
+Status run_unprotect(Call& call) {
+  const std::string name = call.arguments().text(kName);
+  return call.write_graph([&](Graph& graph) -> Status {
+    BRAID_ASSIGN(const Receipt receipt,
+                 review::unprotect(graph, name, write_options_of(call.arguments())));
+    return call.reply_committed(review_receipt_object(
+        make_fields({{"branch", name}, {"was_protected", receipt.commit.has_value()}}), receipt));
+  });
+}
+
+Status run_list(Call& call) {
+  BRAID_ASSIGN(const Graph graph, call.open_for_reading());
+  BRAID_ASSIGN(const auto found, review::protections(graph));
+  QueryResult rows{protection_object({}).names, {}};
+  for (const review::Protection& each : found) rows.rows.push_back(protection_object(each).values);
+  return call.reply_rows(rows);
+}
+
+}  // namespace
+
+void declare(Operations& table) {
+  const Access administers{{Action::kAdmin, Action::kRead}, {"review"}};
+  table.push_back(
+      {.name = "branch protect",
+       .summary = "Let a branch change only through merge requests",
+       .examples =
+           {"braid branch protect shop.braid main --approvals 2",
+            "braid branch protect shop.braid main --check 'loops=MATCH (n)-->(n) RETURN n'"},
+       .fields = fields(kGraph, kName, kApprovals, kCheck, kWriteFields),
+       .access = administers,
+       .run = run_protect,
+       .not_in = {.mcp = kAdministration}});
+  table.push_back({.name = "branch unprotect",
+                   .summary = "Remove the protection of a branch",
+                   .examples = {"braid branch unprotect shop.braid main"},
+                   .fields = fields(kGraph, kName, kWriteFields),
+                   .access = administers,
+                   .run = run_unprotect,
+                   .not_in = {.mcp = kAdministration}});
+  table.push_back({.name = "branch protections",
+                   .summary = "List the protected branches and their checks",
+                   .examples = {"braid branch protections shop.braid"},
+                   .fields = fields(kGraph, kRowFields),
+                   .access = reads_graph(),
+                   .run = run_list,
+                   .not_in = {.mcp = "Cypher has braid.branch.protections()"}});
+}
+
+}  // namespace braid::ops::protection_group

@@ -1,0 +1,292 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "txn/domain/review/review_domain.h"
+
+#include <algorithm>
+#include <string>
+#include <utility>
+
+#include "base/util/coding.h"
+#include "base/util/hash.h"
+#include "base/value/fields.h"
+#include "storage/manifest/hidden_branch.h"
+#include "txn/commit/effect_secret.h"
+#include "txn/commit/protection.h"
+#include "txn/domain/arguments.h"
+#include "txn/domain/entry_buffer.h"
+#include "txn/domain/review/review_rules.h"
+
+namespace braid::domain {
+namespace {
+
+/// Decides one validated operation.
+class ReviewDecider {
+ public:
+  ReviewDecider(const DomainRequest& operation, const commit::DecideContext& context)
+      : operation_(operation),
+        view_(context.view),
+        facts_(*context.facts),
+        by_{facts_.change.batch.context.principal, {}, context.time_ms},
+        entries_(context.view, operation.scope) {}
+
+  Result<commit::Decision> decide() {
+    BRAID_ASSIGN(Value::Object event,
+                 operation_.scope == kRequestScope ? change_request() : change_protection());
+    std::optional<Value::Object> effect = entries_.effect(event);
+    // Whoever reads the events may not be allowed to read the texts.
+    if (effect) effect->names.back() = commit::kSecretField;
+    return commit::Decision{std::move(effect), std::move(event)};
+  }
+
+ private:
+  template <class T = std::string>
+  const T& argument(std::string_view name) const {
+    return *columnar::find_field_as<T>(operation_.arguments, name);
+  }
+  std::optional<CommitId> commit_named(std::string_view name) const {
+    const auto parsed = Ulid::parse(argument(name));
+    return parsed ? std::optional(CommitId{*parsed}) : std::nullopt;
+  }
+  Result<const manifest::Branch*> branch_named(std::string_view name) const {
+    const manifest::Branch* const branch = facts_.branches.find(argument(name));
+    if (branch != nullptr && !manifest::is_hidden(branch->name)) return branch;
+    return Error(ErrorCode::not_found, "there is no such branch").with("branch", argument(name));
+  }
+  static Error too_many(const std::string& resource, std::size_t limit) {
+    return Error(ErrorCode::resource_limit, "the merge request has too many " + resource)
+        .with("resource", resource)
+        .with("limit", limit)
+        .with("remedy", "close it and open a new one");
+  }
+
+  Result<Value::Object> change_protection() {
+    BRAID_ASSIGN(const manifest::Branch* const branch, branch_named("branch"));
+    const std::string key = commit::protection_key(branch->incarnation);
+    BRAID_ASSIGN(const auto before, entries_.get(key));
+    if (operation_.operation == "unprotect") {
+      if (before) entries_.remove(key);
+      return columnar::make_fields({{"branch", branch->name}});
+    }
+    // A decided transaction must be able to finish.
+    if (facts_.hold && facts_.hold->branch == branch->incarnation)
+      return commit::held_back(*facts_.hold);
+    const std::string& after = argument<Blob>("protection").bytes;
+    BRAID_ASSIGN(const review::Protection protection, decode_protection(after));
+    if (before != after) entries_.put(key, after);
+    Value::List checks;
+    for (const review::Check& check : protection.checks) checks.emplace_back(check.name);
+    return columnar::make_fields(
+        {{"branch", branch->name}, {"approvals", protection.approvals}, {"checks", checks}});
+  }
+
+  Result<Value::Object> change_request() {
+    const std::string& name = operation_.operation;
+    BRAID_ASSIGN(stored_,
+                 name == "open" ? open() : read_request(view_, argument<std::uint64_t>("request")));
+    present_ = stored_;
+    BRAID_ASSIGN(const auto protection, bring_up_to_date(present_, view_, facts_.branches));
+    if (name == "comment") BRAID_TRY(comment());
+    if (name == "delete_comment") BRAID_TRY(delete_comment());
+    if (name == "approve") BRAID_TRY(judge(review::Verdict::kApprove));
+    if (name == "reject") BRAID_TRY(judge(review::Verdict::kReject));
+    if (name == "withdraw") BRAID_TRY(judge(review::Verdict::kWithdraw));
+    if (name == "close") BRAID_TRY(close());
+    if (name == "merge") BRAID_TRY(merge(protection));
+    if (name != "delete_comment")
+      entries_.put(request_key(stored_.number), encode_request(stored_));
+    return columnar::make_fields(
+        {{"request", stored_.number},
+         {"source", stored_.source},
+         {"target", stored_.target},
+         {"source_commit", present_.commit ? commit_argument(present_.commit) : Value()},
+         {"comment", comment_ ? Value(*comment_) : Value()}});
+  }
+
+  Result<StoredRequest> open() {
+    BRAID_ASSIGN(const manifest::Branch* const source, branch_named("source"));
+    BRAID_ASSIGN(const manifest::Branch* const target, branch_named("target"));
+    const std::string pair = open_request_key(source->incarnation, target->incarnation);
+    BRAID_ASSIGN(const std::uint64_t other, read_request_number(view_, pair));
+    if (other != 0) {
+      return Error(ErrorCode::already_exists, "these branches already have an open merge request")
+          .with("request", other)
+          .with("remedy", "use that request; it follows the new commits of its source");
+    }
+    BRAID_ASSIGN(const std::uint64_t last, read_request_number(view_, kLastRequestKey));
+    const std::uint64_t number = last + 1;
+    entries_.put(std::string(kLastRequestKey), encode_request_number(number));
+    entries_.put(pair, encode_request_number(number));
+    entries_.put(comment_key(number, 0),
+                 encode_comment({.by = by_, .text = argument("description")}));
+    return StoredRequest{{.number = number,
+                          .title = argument("title"),
+                          .source = source->name,
+                          .target = target->name,
+                          .opened = by_},
+                         source->incarnation,
+                         target->incarnation};
+  }
+
+  Status add_comment(review::Verdict verdict, std::optional<RowName> row = {}) {
+    const std::string& text = argument("text");
+    if (stored_.comment_count >= review::kCommentsMax)
+      return text.empty() ? Status(Unit{}) : too_many("comments", review::kCommentsMax);
+    const std::uint64_t id = ++stored_.comment_count;
+    comment_ = id;
+    entries_.put(comment_key(stored_.number, id),
+                 encode_comment({id, by_, present_.commit, verdict, text, std::move(row)}));
+    return Unit{};
+  }
+
+  Status comment() {
+    if (argument("id").empty()) return add_comment(review::Verdict::kNone);
+    return add_comment(review::Verdict::kNone,
+                       RowName{argument("type"), argument("id"), argument<bool>("is_edge")});
+  }
+
+  Status delete_comment() {
+    BRAID_ASSIGN(review::Comment found,
+                 read_comment(view_, stored_.number, argument<std::uint64_t>("comment")));
+    comment_ = found.id;
+    if (std::exchange(found.is_deleted, true)) return Unit{};
+    found.text.clear();
+    found.row.reset();
+    entries_.put(comment_key(stored_.number, found.id), encode_comment(found));
+    return Unit{};
+  }
+
+  Status judge(review::Verdict verdict) {
+    const CommitId judged = commit_named("commit").value_or(CommitId{});
+    if (const auto blocker = state_blocker(present_, judged)) return refusal_of(present_, *blocker);
+    if (verdict == review::Verdict::kApprove && by_.principal == stored_.opened.principal) {
+      return refusal_of(present_, {"own_request", "the author of a request cannot approve it",
+                                   "ask another actor to review it"});
+    }
+    std::vector<review::Review>& reviews = stored_.reviews;
+    std::erase_if(reviews, [&](const auto& each) { return each.by.principal == by_.principal; });
+    if (verdict != review::Verdict::kWithdraw)
+      reviews.push_back({by_, verdict, judged, commit_named("base")});
+    if (reviews.size() > review::kReviewersMax) return too_many("reviewers", review::kReviewersMax);
+    return add_comment(verdict);
+  }
+
+  void end(review::State state) {
+    stored_ = present_;
+    stored_.state = state;
+    stored_.ended = by_;
+    entries_.remove(open_request_key(stored_.source_branch, stored_.target_branch));
+  }
+
+  Status close() {
+    if (const auto blocker = state_blocker(present_)) return refusal_of(present_, *blocker);
+    present_.commit = commit_named("head");
+    present_.base = commit_named("base");
+    end(review::State::kClosed);
+    return Unit{};
+  }
+
+  // The source and the base are taken from the record itself, so only what was approved is merged.
+  Status merge(const std::optional<review::Protection>& protection) {
+    const commit::PreparedChange& change = facts_.change;
+    const auto& merged = change.revision.merge;
+    if (!merged || !merged->fork.head || change.token.branch != stored_.target_branch)
+      return Error(ErrorCode::bad_request, "the commit is not the merge of this request");
+    if (const auto blocker = state_blocker(present_, merged->fork.head->id))
+      return refusal_of(present_, *blocker);
+    if (merged->base) present_.base = merged->base->id;
+    count_reviews(present_);
+    if (const auto blockers = review_blockers(present_); !blockers.empty())
+      return refusal_of(present_, blockers.front());
+    const auto& head = facts_.branches.find(stored_.target_branch)->head;
+    const bool has_moved =
+        (head ? std::optional(head->id) : std::nullopt) != commit_named("checked");
+    if (protection_digest(protection) != Value(argument("protection")) ||
+        (has_moved && !present_.checks.empty())) {
+      return Error(ErrorCode::read_set_changed,
+                   "the target or its protection changed during the checks")
+          .with("member", "target branch");
+    }
+    present_.merge_commit = change.commit_id;
+    end(review::State::kMerged);
+    return Unit{};
+  }
+
+  const DomainRequest& operation_;
+  const commit::DomainView& view_;
+  const commit::CommitFacts& facts_;
+  review::Signature by_;
+  EntryBuffer entries_;
+  /// What is written back, and the same after bring_up_to_date().
+  StoredRequest stored_;
+  StoredRequest present_;
+  std::optional<std::uint64_t> comment_;
+};
+
+class ReviewHandler final : public commit::DomainHandler {
+ public:
+  std::string_view name() const override { return commit::kReviewDomain; }
+  commit::Domain durability_domain() const override { return commit::Domain::control_plane; }
+  std::uint32_t format() const override { return 9; }
+
+  // The engine appends `head` and `base` after this, because they do not identify a retry.
+  Status validate(const DomainRequest& request) const override {
+    using enum Parameter::Type;
+    const auto text = [](std::string_view called, std::size_t limit = review::kTextBytesMax) {
+      return Parameter{called, kText, limit};
+    };
+    const Parameter number{"request", kCount};
+    const std::string& what = request.operation;
+    if (what == "open") {
+      return check_arguments(request, {text("source"), text("target"),
+                                       text("title", review::kTitleBytesMax), text("description")});
+    }
+    if (what == "comment") {
+      return check_arguments(request,
+                             {number, text("text"), text("type"), text("id"), {"is_edge", kFlag}});
+    }
+    if (what == "approve" || what == "reject" || what == "withdraw")
+      return check_arguments(request, {number, text("commit"), text("text")});
+    if (what == "delete_comment") return check_arguments(request, {number, {"comment", kCount}});
+    if (what == "close") return check_arguments(request, {number});
+    if (what == "merge")
+      return check_arguments(request, {number, text("checked"), text("protection")});
+    if (what == "unprotect") return check_arguments(request, {text("branch")});
+    if (what != "protect") return unknown_operation(request);
+    return check_arguments(request, {text("branch"), {"protection", kBytes, kTransactionBytesMax}});
+  }
+
+  Result<commit::Decision> decide(const DomainRequest& request,
+                                  const commit::DecideContext& context) const override {
+    if (context.facts != nullptr) return ReviewDecider(request, context).decide();
+    return Error(ErrorCode::denied, "only the engine changes this domain")
+        .with("domain", request.domain);
+  }
+
+  Status apply(std::string_view scope, const Value::Object& effect,
+               commit::DomainWrites& writes) const override {
+    const Value* const entries = columnar::find_field(effect, commit::kSecretField);
+    return EntryBuffer::apply(scope, {{"entries"}, {entries == nullptr ? Value() : *entries}},
+                              writes);
+  }
+
+  Result<QueryResult> read(const DomainRequest& request,
+                           const commit::DomainView& /*view*/) const override {
+    return unknown_operation(request).with("remedy", "use the functions of review.h");
+  }
+};
+
+}  // namespace
+
+const commit::DomainHandler* review_handler() {
+  static const ReviewHandler handler;
+  return &handler;
+}
+
+Value commit_argument(const std::optional<CommitId>& commit) {
+  return commit ? commit->to_string() : std::string();
+}
+
+Value protection_digest(const std::optional<review::Protection>& protection) {
+  return protection ? base::hex_of(base::sha256(encode_protection(*protection))) : std::string();
+}
+
+}  // namespace braid::domain
