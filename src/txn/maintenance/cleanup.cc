@@ -84,16 +84,24 @@ Result<Position> earliest_confirmed(const history::Store& store, const manifest:
 Result<RetentionPlan> Maintenance::plan_cleanup(const CleanupOptions& options) const {
   if (!options.keep_commits && !options.older_than_ms) return RetentionPlan{};
   const auto root = parts_.roots.get();
-  Horizons horizons;
-  for (const manifest::Branch* const branch : root->branches.list()) {
-    if (manifest::is_hidden(branch->name)) continue;
-    BRAID_ASSIGN(horizons[branch->incarnation], horizon_of(*branch, options));
-  }
-  std::optional<Position> last_old;
+  Position last_old = table::kNoLimit;
   if (options.older_than_ms) {
     BRAID_ASSIGN(last_old, parts_.writer.last_older_than(*options.older_than_ms));
   }
-  return plan_retention(parts_.log, *root, std::move(horizons), last_old);
+  CleanupOptions by_count = options;
+  by_count.older_than_ms.reset();
+  Horizons horizons;
+  Horizons merged_since;
+  for (const manifest::Branch* const branch : root->branches.list()) {
+    if (manifest::is_hidden(branch->name)) continue;
+    BRAID_ASSIGN(horizons[branch->incarnation], horizon_of(*branch, options));
+    Position counted = options.keep_commits ? horizons[branch->incarnation] : table::kNoLimit;
+    if (options.keep_commits && options.older_than_ms) {
+      BRAID_ASSIGN(counted, horizon_of(*branch, by_count));
+    }
+    merged_since[branch->incarnation] = std::min(counted, last_old);
+  }
+  return plan_retention(parts_.log, *root, std::move(horizons), merged_since);
 }
 
 Result<KeptVersions> Maintenance::kept_now(const Roots& held, Confirmed confirmed) {

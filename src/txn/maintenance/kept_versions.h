@@ -46,10 +46,10 @@ struct RetentionPlan {
   bool expires() const { return !horizons.empty(); }
 };
 
-/// `last_old` is the last record that has expired by age, if the options give an age. A deleted
-/// branch that was merged after a horizon keeps the versions that were current after it.
+/// A deleted branch that was merged into a branch after its horizon keeps the versions that were
+/// current after that branch's position in `merged_since`. Blame reads them.
 Result<RetentionPlan> plan_retention(const log::CommitLog& log, const manifest::Root& root,
-                                     Horizons horizons, std::optional<Position> last_old);
+                                     Horizons horizons, const Horizons& merged_since);
 
 /// For each branch, including deleted ones that others were forked from: readable spans, ascending,
 /// with at least one commit between them. A span without a start begins at 0.

@@ -19,8 +19,11 @@ namespace {
 class RetentionPlanner {
  public:
   RetentionPlanner(const log::CommitLog& log, const manifest::Root& root,
-                   std::optional<Position> last_old)
-      : log_(log), root_(root), last_old_(last_old), expired_(expired_versions(*root.layers)) {}
+                   const Horizons& merged_since)
+      : log_(log),
+        root_(root),
+        merged_since_(merged_since),
+        expired_(expired_versions(*root.layers)) {}
 
   Result<RetentionPlan> plan(Horizons horizons) && {
     plan_.position = root_.position;
@@ -66,6 +69,7 @@ class RetentionPlanner {
     if (horizon != Position{}) ends_.insert(horizon);
     std::set<Position> merged;
     BRAID_TRY(walk_back(branch.head->position, horizon, merged));
+    const Position since = merged_since_.at(branch.incarnation);
     // The oldest held commit of each deleted branch; the later ones are held too.
     std::map<BranchIncarnation, Position> held_from;
     while (!merged.empty()) {
@@ -73,9 +77,9 @@ class RetentionPlanner {
       BRAID_ASSIGN(const manifest::CommitMeta meta, history::meta_at(log_, commit));
       if (held_from.contains(meta.branch) && held_from[meta.branch] <= commit) continue;
       Span span{commit, commit};
-      if (last_old_ && root_.branch(meta.branch) == nullptr) {
+      if (root_.branch(meta.branch) == nullptr) {
         const Position created{meta.branch.value};  // C11
-        BRAID_ASSIGN(span.first, walk_back(commit, std::max(*last_old_, created), merged));
+        BRAID_ASSIGN(span.first, walk_back(commit, std::max(since, created), merged));
         held_from[meta.branch] = span.first;
       }
       hold(Kind::kMergedCommit, {}, meta.branch, span);
@@ -165,7 +169,7 @@ class RetentionPlanner {
 
   const log::CommitLog& log_;
   const manifest::Root& root_;
-  const std::optional<Position> last_old_;
+  const Horizons& merged_since_;
   const ExpiredVersions expired_;
   RetentionPlan plan_;
   std::vector<const manifest::Branch*> references_;
@@ -178,8 +182,8 @@ class RetentionPlanner {
 }  // namespace
 
 Result<RetentionPlan> plan_retention(const log::CommitLog& log, const manifest::Root& root,
-                                     Horizons horizons, std::optional<Position> last_old) {
-  return RetentionPlanner(log, root, last_old).plan(std::move(horizons));
+                                     Horizons horizons, const Horizons& merged_since) {
+  return RetentionPlanner(log, root, merged_since).plan(std::move(horizons));
 }
 
 }  // namespace braid::maintenance

@@ -100,6 +100,9 @@ class Model(TruncationCase):
         self.readable = list(filter(self.is_readable, self.readable))
         self.assertLessEqual(asked | set(self.tags.values()), set(self.readable))
         kept = asked | {holder["commit"] for holder in held}
+        for one in (holder for holder in held if holder["kind"] == "merged_commit"):
+            count = one["to_version"] - one["from_version"] + 1
+            kept |= {at for at in self.readable if one["commit"] in self.last_commits(at, count)}
         values = {value for at in self.readable for value in self.rows[at].values()}
         self.assertEqual(values, {value for at in kept if at for value in self.rows[at].values()},
                          json.dumps(held))

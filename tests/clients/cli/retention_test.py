@@ -208,7 +208,7 @@ class Branches(RetentionCase):
 
     def test_a_cleanup_that_keeps_the_merge_keeps_its_second_parent(self):
         between = self.merged_and_deleted()
-        for options in ("", "--older-than 1d"):
+        for options in ("", "--older-than 1d", "--keep 3"):
             self.clean(options)
             self.assertEqual(set(self.people("--at main^2")), {"a", "last"})
             self.assertEqual(self.values("email", f"--at {between}"), {"passing": GONE})
