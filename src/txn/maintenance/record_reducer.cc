@@ -153,8 +153,10 @@ Status RecordReducer::reduce_pins(Position position, log::Section& section, Redu
 Status RecordReducer::reduce_effects(const log::Record& record, log::Section& section,
                                      Reduction& out) const {
   BRAID_ASSIGN(commit::DomainSection effects, commit::decode_domain_section(section.body));
-  // The manifest of a cross-modal transaction has only counts and a digest.
-  if (!effects.has_effect() || effects.domain == "cross_modal") return Unit{};
+  // The manifest of a cross-modal transaction has only counts and a digest. A cleared fence is
+  // audit data, and `verify` needs it.
+  if (!effects.has_effect() || effects.domain == "cross_modal" || effects.domain == "fence")
+    return Unit{};
   const auto limit = retention_.domains.find(effects.domain);
   if (limit == retention_.domains.end() ||
       record.position > std::min(retention_.up_to, limit->second.position) ||
