@@ -20,9 +20,10 @@ algebra::ProcedureSignatures built_in_procedures() {
       apoc::expand_procedures(), apoc::meta_procedures(),   apoc::refactor_procedures(),
       apoc::system_procedures(), series_procedures(),       runtime::search_index_procedures(),
       declaration_procedures(),  branch_readers(),          server_readers(),
+      history_readers(),         request_readers(),
   };
-  static const std::vector<std::vector<CommandProcedure>> kCommandFamilies = {branch_commands(),
-                                                                              schema_commands()};
+  static const std::vector<std::vector<CommandProcedure>> kCommandFamilies = {
+      branch_commands(), request_commands(), schema_commands()};
   static const auto kSignatures = [] {
     std::vector<const algebra::ProcedureSignature*> signatures;
     for (const auto& family : kFamilies) {

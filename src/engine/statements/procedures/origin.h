@@ -4,6 +4,8 @@
 // Threads: any.
 #pragma once
 
+#include <memory>
+#include <optional>
 #include <string>
 
 #include "engine/core/access/permit.h"
@@ -16,6 +18,12 @@ struct StatementOrigin {
   GraphId graph_id;
   /// Empty for a past version.
   std::string branch;
+  /// That of the statement's snapshot. Null if the statement is part of a write.
+  std::shared_ptr<const manifest::Root> root = nullptr;
+  /// With `root`: the commit that the statement reads.
+  std::optional<manifest::CommitRef> head = std::nullopt;
+  /// If set, the statement reads the uncommitted result of merging this commit into `head`.
+  std::optional<manifest::CommitRef> merged = std::nullopt;
 };
 
 namespace engine {

@@ -1,0 +1,32 @@
+// SPDX-License-Identifier: Apache-2.0
+// Finds the commit that last changed each property of a row (docs/user/versions/history.md).
+// Layer: engine. Threads: any.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "braid/graph.h"
+#include "braid/history.h"
+
+namespace braid {
+
+struct PropertyBlame {
+  /// Also "@from" and "@to" for an edge. In a schemaless graph, also "@type" for an edge, and
+  /// "@label" for each label of a node.
+  std::string property;
+  Value value;
+  /// The commit that set the value, on whichever branch it was made.
+  CommitInfo commit;
+  /// The merge that brought the value into the snapshot's branch.
+  std::optional<CommitInfo> merge = std::nullopt;
+  /// If false, earlier versions have expired: `commit` or one of its ancestors set the value.
+  bool is_complete = true;
+};
+
+/// One entry for each property that is not null. Needs the action `read`. `not_found` if the row
+/// does not exist or is hidden; `bad_request` for an unknown type.
+Result<std::vector<PropertyBlame>> blame(const Snapshot& snapshot, const RowName& row);
+
+}  // namespace braid

@@ -1,0 +1,62 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "braid/blame.h"
+
+#include <utility>
+
+#include "engine/core/graph_core.h"
+#include "engine/core/snapshot_core.h"
+#include "storage/schema/evolution.h"
+#include "txn/history/blame.h"
+
+namespace braid {
+namespace {
+
+/// In a schemaless graph the id alone identifies a node or an edge.
+Result<schema::TypeRef> blamed_type(const table::Image& image, const RowName& row) {
+  const std::string kind = row.is_edge ? "edge" : "node";
+  bool is_declared = false;
+  schema::TypeRef holder;
+  for (const schema::TypeRef type : schema::types_of(image.schema())) {
+    if (type.is_edge != row.is_edge || (!type->is_schemaless && type->name != row.type)) continue;
+    is_declared = true;
+    BRAID_ASSIGN(const auto found, image.find(type->id, row.id));
+    if (found && holder) {
+      return Error(ErrorCode::bad_request, "edges between several pairs of types have this id")
+          .with("id", row.id)
+          .with("remedy", "match the edge in Cypher and call history.blame()");
+    }
+    if (found) holder = type;
+  }
+  if (holder) return holder;
+  if (!is_declared) {
+    return Error(ErrorCode::bad_request, "the schema has no " + kind + " type with this name")
+        .with("type", row.type);
+  }
+  return Error(ErrorCode::not_found, "there is no such " + kind)
+      .with("type", row.type)
+      .with("id", row.id)
+      .with("remedy", "write the id as diff prints it; for a deleted row, read an earlier commit");
+}
+
+}  // namespace
+
+Result<std::vector<PropertyBlame>> blame(const Snapshot& snapshot, const RowName& row) {
+  return engine::guarded([&]() -> Result<std::vector<PropertyBlame>> {
+    BRAID_ASSIGN(const auto* const read, engine::authorised_core(snapshot, Action::kRead));
+    BRAID_ASSIGN(const schema::TypeRef type, blamed_type(read->image(), row));
+    BRAID_ASSIGN(const auto root, read->core()->root());
+    const history::Store store = history::seen_by(read->core()->store(), read->caller().get());
+    BRAID_TRY(store.poll());
+    history::RowTracer tracer(store, *root, read->image(), read->branch().head);
+    BRAID_ASSIGN(std::vector<history::BlamedValue> values, tracer.blame(type, row.id));
+    std::vector<PropertyBlame> out;
+    for (history::BlamedValue& one : values) {
+      BRAID_TRY(store.keep(sizeof(PropertyBlame) + base::memory_of(one.value)));
+      out.push_back({std::move(one.property), std::move(one.value), *one.commit,
+                     one.merge ? std::optional(*one.merge) : std::nullopt, one.is_complete});
+    }
+    return out;
+  });
+}
+
+}  // namespace braid

@@ -1,0 +1,81 @@
+// SPDX-License-Identifier: Apache-2.0
+// Operation: blame.
+#include "braid/blame.h"
+
+#include <utility>
+
+#include "engine/operations/call.h"
+#include "engine/operations/common_fields.h"
+#include "engine/operations/table.h"
+#include "engine/operations/text/rows.h"
+
+namespace braid::ops::blame_group {
+namespace {
+
+constexpr Field kNode{.name = "node",
+                      .placeholder = "TYPE ID",
+                      .help = "The type and id of a node",
+                      .excludes = "edge",
+                      .value_count = 2};
+constexpr Field kEdge{.name = "edge",
+                      .placeholder = "TYPE ID",
+                      .help = "The type and id of an edge",
+                      .value_count = 2};
+
+std::string check_blame(const Arguments& arguments) {
+  if (arguments.has(kNode) || arguments.has(kEdge)) return {};
+  return "name a row with --node TYPE ID or --edge TYPE ID";
+}
+
+Value actor_value(const CommitInfo& commit) {
+  return commit.actor ? Value(*commit.actor) : Value();
+}
+
+/// A long text or a vector would push the other columns of a table off the screen.
+std::string short_text(const Value& value) {
+  constexpr std::size_t kCharactersMax = 40;
+  std::string text = cell_text(value);
+  std::size_t characters = 0;
+  for (std::size_t i = 0; i < text.size(); ++i) {
+    if ((static_cast<unsigned char>(text[i]) & 0xC0U) == 0x80U) continue;
+    if (++characters > kCharactersMax) return text.substr(0, i) + "…";
+  }
+  return text;
+}
+
+Status run_blame(Call& call) {
+  const Arguments& arguments = call.arguments();
+  const bool is_edge = arguments.has(kEdge);
+  const std::vector<std::string> name = arguments.texts(is_edge ? kEdge : kNode);
+  BRAID_ASSIGN(const Graph graph, call.open_for_reading());
+  BRAID_ASSIGN(const Snapshot snapshot, read_snapshot(graph, arguments));
+  BRAID_ASSIGN(std::vector<PropertyBlame> all, blame(snapshot, {name[0], name[1], is_edge}));
+  QueryResult result;
+  result.columns = {"property", "value",     "commit",       "actor",   "time",
+                    "purpose",  "merged_by", "merge_commit", "complete"};
+  for (PropertyBlame& one : all) {
+    const CommitInfo& commit = one.commit;
+    if (format_of(arguments) == Format::table) one.value = short_text(one.value);
+    result.rows.push_back(
+        {std::move(one.property), std::move(one.value), commit.id.to_string(), actor_value(commit),
+         DateTime{commit.committed_ms}, commit.purpose.empty() ? Value() : Value(commit.purpose),
+         one.merge ? actor_value(*one.merge) : Value(),
+         one.merge ? Value(one.merge->id.to_string()) : Value(), one.is_complete});
+  }
+  return call.reply_rows(result);
+}
+
+}  // namespace
+
+void declare(Operations& table) {
+  table.push_back({.name = "blame",
+                   .summary = "Show who last changed each property of a row",
+                   .examples = {"braid blame shop.braid --node Person ann"},
+                   .fields = fields(kGraph, kNode, kEdge, kReadFields, kRowFields),
+                   .access = reads_graph(),
+                   .check = check_blame,
+                   .run = run_blame,
+                   .has_property_values = true});
+}
+
+}  // namespace braid::ops::blame_group

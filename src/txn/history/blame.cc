@@ -1,0 +1,283 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "txn/history/blame.h"
+
+#include <algorithm>
+#include <array>
+#include <cstdint>
+#include <utility>
+
+#include "base/value/convert.h"
+#include "base/value/fields.h"
+#include "base/value/number.h"
+#include "base/value/value_codec.h"
+#include "storage/schema/evolution.h"
+#include "storage/table/schemaless_row.h"
+#include "txn/history/history.h"
+#include "txn/history/shown_rows.h"
+
+namespace braid::history {
+
+enum class TracedPart : std::uint8_t { kEdge, kLabel, kProperty };
+using TracedKey = std::pair<TracedPart, std::string>;
+/// Without nulls.
+using TracedValues = std::map<TracedKey, Value>;
+
+namespace {
+
+constexpr std::size_t kTracedStepsMax = 1024;
+
+std::string traced_name(const TracedKey& key) {
+  return key.first == TracedPart::kLabel ? kLabelField : key.second;
+}
+
+bool has_traced_value(const TracedValues& values, const TracedKey& key, const Value& value) {
+  const auto found = values.find(key);
+  return found != values.end() && columnar::same_value(found->second, value);
+}
+
+schema::TypeRef type_in_parent(const schema::Schema& parent, const schema::Schema& child,
+                               schema::TypeRef type) {
+  if (const schema::RecordType* const same = table::type_of(parent, type->id))
+    return {same, type.is_edge};
+  if (parent.is_schemaless()) {  // a conversion keeps the ids of rows
+    if (type.is_edge) return {&parent.edge_types().front(), true};
+    return {&parent.node_types().front(), false};
+  }
+  const std::vector<schema::TypeRef> before = schema::types_of(parent);
+  const std::vector<schema::TypeRef> after = schema::types_of(child);
+  const schema::Pairing pairing = schema::pair_types(before, after);
+  for (std::size_t i = 0; i < after.size(); ++i) {
+    if (const auto paired = pairing[i]; paired && after[i]->id == type->id) return before[*paired];
+  }
+  return {};
+}
+
+/// The last commit that can have changed the row or, under row rules, its visibility.
+Result<Position> last_touched(const table::Image& image, schema::TypeRef type,
+                              const table::StoredRow& stored) {
+  Position last = stored.stamp;
+  if (!image.is_restricted()) return last;
+  if (const table::SchemaVersion* const version = image.schema_version())
+    last = std::max(last, version->position);
+  const schema::EdgeType* const edge = type.edge();
+  if (edge == nullptr || !image.may_hide(type->id)) return last;
+  const table::Image& whole = image.whole();
+  BRAID_ASSIGN(const auto from, whole.find(image.schema().from_type(*edge).id, stored.row.src));
+  BRAID_ASSIGN(const auto to, whole.find(image.schema().to_type(*edge).id, stored.row.dst));
+  return std::max({last, from ? from->stamp : last, to ? to->stamp : last});
+}
+
+}  // namespace
+
+struct RowTracer::Step {
+  struct Parent {
+    /// Absent if there is no such parent, or it has expired.
+    std::optional<CommitView> view;
+    bool has_expired = false;
+  };
+  TracedCommit commit;
+  const schema::Schema* schema = nullptr;
+  std::array<Parent, 2> parents;
+  Charge memory;
+};
+
+struct RowTracer::RowVersion {
+  /// The type in the tracer's image, and in this version.
+  schema::TypeRef shown;
+  schema::TypeRef type;
+  std::string_view id;
+  /// For each property of `shown`, its counterpart in `type`, or null. Before a conversion from a
+  /// schemaless graph, it is the property that the conversion made.
+  std::vector<const schema::Property*> columns;
+  bool exists = false;
+  Position written;
+  TracedValues values;
+
+  Status read(const table::Image& image) {
+    BRAID_ASSIGN(const auto stored, image.row(type->id, id));
+    if (!stored) return Unit{};
+    exists = true;
+    BRAID_ASSIGN(written, last_touched(image, type, *stored));
+    if (type.is_edge) {
+      values[{TracedPart::kEdge, kFromField}] = stored->row.src;
+      values[{TracedPart::kEdge, kToField}] = stored->row.dst;
+    }
+    if (shown->is_schemaless) add_schemaless(stored->row);
+    for (std::size_t i = 0; i < columns.size(); ++i) {
+      if (columns[i] == nullptr) continue;
+      const schema::Property& property = shown->properties[i];
+      Value value =
+          columnar::convert_exactly(value_of(stored->row, *columns[i]), property.type.kind);
+      if (!value.is_null()) values[{TracedPart::kProperty, property.name}] = std::move(value);
+    }
+    return Unit{};
+  }
+
+  void add_schemaless(const table::RowImage& row) {
+    for (const std::string& label : table::labels_or_type(row)) {
+      values[type.is_edge ? TracedKey(TracedPart::kEdge, kEdgeTypeField)
+                          : TracedKey(TracedPart::kLabel, label)] = label;
+    }
+    const Value::Object& properties = table::schemaless_properties(row);
+    for (std::size_t i = 0; i < properties.names.size(); ++i)
+      values[{TracedPart::kProperty, properties.names[i]}] = properties.values[i];
+  }
+
+  Value value_of(const table::RowImage& row, const schema::Property& column) const {
+    if (!type->is_schemaless)
+      return row.values[static_cast<std::size_t>(&column - type->properties.data())];
+    const Value* const found = columnar::find_field(table::schemaless_properties(row), column.name);
+    if (found == nullptr) return {};
+    auto typed = columnar::stored_as(*found, column.type);
+    if (!typed) return *found;
+    return *std::move(typed);
+  }
+};
+
+/// Values that a version is known to have, and whose origin is still to be found.
+struct RowTracer::Trail {
+  RowVersion version;
+  std::map<TracedKey, BlamedValue*> open;
+  bool is_merged = false;
+};
+
+Result<std::shared_ptr<const RowTracer::Step>> RowTracer::step_at(Position position) {
+  BRAID_TRY(store_.step_commit());
+  if (const auto known = steps_.find(position); known != steps_.end()) return known->second;
+  const auto step = std::make_shared<Step>();
+  step->schema = &image_.schema();
+  std::array<Revision, 2> parents = {head_, merged_};
+  if (position != Position{}) {
+    BRAID_ASSIGN(const ReadCommit read, read_commit(store_, position));
+    BRAID_ASSIGN(const CommitLinks links, links_of(read.record));
+    step->commit = std::make_shared<const CommitInfo>(to_info(store_, root_, read));
+    step->schema = &root_.catalogs->schema_at(links.meta.catalog);
+    step->memory = Charge(store_);
+    BRAID_TRY(step->memory.grow(sizeof(Step) + memory_of(*step->commit)));
+    parents = {links.first_parent(), std::nullopt};
+    if (!links.parents.empty() && parents[0] != links.parents.back())
+      parents[1] = links.parents.back();
+  }
+  for (std::size_t i = 0; i < parents.size(); ++i) {
+    if (!parents[i]) continue;
+    Result<CommitView> view = view_of(store_, root_, parents[i]);
+    if (!view && view.error().code() != ErrorCode::history_reclaimed) return view.error();
+    step->parents[i].has_expired = !view;
+    if (view) step->parents[i].view.emplace(*std::move(view));
+  }
+  // The newest commits stay, because every row's history starts among them.
+  if (steps_.size() == kTracedStepsMax) steps_.erase(steps_.begin());
+  return steps_[position] = step;
+}
+
+Result<RowTracer::RowVersion> RowTracer::current(schema::TypeRef type,
+                                                 const std::string& id) const {
+  RowVersion version;
+  version.shown = version.type = type;
+  version.id = id;
+  if (!type->is_schemaless) {
+    for (const schema::Property& property : type->properties) version.columns.push_back(&property);
+  }
+  BRAID_TRY(version.read(image_));
+  if (merged_) version.written = {};
+  return version;
+}
+
+Result<RowTracer::RowVersion> RowTracer::in_parent(const RowVersion& later, const Step& step,
+                                                   std::size_t parent) const {
+  RowVersion version;
+  const std::optional<CommitView>& view = step.parents[parent].view;
+  const schema::RecordType* const written = table::type_of(*step.schema, later.type->id);
+  if (!view || written == nullptr) return version;
+  version.type = type_in_parent(view->image.schema(), *step.schema, later.type);
+  if (!version.type || (written->is_schemaless && !version.type->is_schemaless)) return version;
+  version.shown = later.shown;
+  version.id = later.id;
+  version.columns = later.columns;
+  if (!written->is_schemaless && version.type.record != later.type.record) {
+    // A property keeps its id until the row is written (T19). The commit itself may change it.
+    const schema::Pairing pairing = schema::pair_properties(*version.type.record, *written);
+    for (const schema::Property*& column : version.columns) {
+      if (column == nullptr) continue;
+      const auto found = std::ranges::find(written->properties, column->id, &schema::Property::id);
+      column = found == written->properties.end() ? nullptr : &*found;
+      if (column == nullptr || version.type->is_schemaless) continue;
+      const auto paired = pairing[static_cast<std::size_t>(found - written->properties.begin())];
+      column = paired ? &version.type->properties[*paired] : nullptr;
+    }
+  }
+  BRAID_TRY(store_.step_row());
+  BRAID_TRY(version.read(view->image));
+  if (version.exists && step.commit != nullptr && version.written >= later.written) {
+    return Error(ErrorCode::corrupt, "a row is newer than the commit that holds it")
+        .with("position", later.written.value);
+  }
+  return version;
+}
+
+Status RowTracer::follow(Trail trail, std::vector<Trail>& trails) {
+  BRAID_ASSIGN(const auto step, step_at(trail.version.written));
+  bool is_complete = true;
+  for (std::size_t parent = 0; parent < 2 && is_complete && !trail.open.empty(); ++parent) {
+    is_complete = !step->parents[parent].has_expired;
+    Trail next;
+    next.is_merged = trail.is_merged || parent == 1;
+    BRAID_ASSIGN(next.version, in_parent(trail.version, *step, parent));
+    for (const auto& [key, value] : std::exchange(next.version.values, {})) {
+      const auto open = trail.open.find(key);
+      if (open == trail.open.end() || !columnar::same_value(value, open->second->value)) continue;
+      if (next.is_merged && !trail.is_merged) open->second->merge = step->commit;
+      next.open.insert(trail.open.extract(open));
+    }
+    if (!next.open.empty()) trails.push_back(std::move(next));
+  }
+  for (const auto& [key, blamed] : trail.open) {
+    blamed->commit = step->commit;
+    blamed->is_complete = is_complete;
+  }
+  return Unit{};
+}
+
+Result<std::vector<BlamedValue>> RowTracer::blame(schema::TypeRef type, const std::string& id) {
+  std::vector<Trail> trails(1);
+  Trail& first = trails.front();
+  BRAID_ASSIGN(first.version, current(type, id));
+  std::vector<BlamedValue> blamed;
+  if (!first.version.exists) return blamed;
+  blamed.reserve(first.version.values.size());  // the trails point into it
+  for (auto& [key, value] : first.version.values) {
+    blamed.push_back({traced_name(key), std::move(value)});
+    first.open[key] = &blamed.back();
+  }
+  while (!trails.empty()) {
+    Trail trail = std::move(trails.back());
+    trails.pop_back();
+    BRAID_TRY(follow(std::move(trail), trails));
+  }
+  return blamed;
+}
+
+Result<std::vector<ValueChange>> RowTracer::changes(schema::TypeRef type, const std::string& id) {
+  std::vector<ValueChange> found;
+  Charge memory(store_);
+  BRAID_ASSIGN(RowVersion after, current(type, id));
+  while (after.exists) {
+    BRAID_ASSIGN(const auto step, step_at(after.written));
+    BRAID_ASSIGN(RowVersion before, in_parent(after, *step, 0));
+    std::optional<RowChange::Kind> kind;
+    if (!step->parents[0].has_expired)
+      kind = before.exists ? RowChange::Kind::kUpdated : RowChange::Kind::kInserted;
+    for (const auto& [key, value] : before.values) after.values.try_emplace(key);
+    for (auto& [key, value] : after.values) {
+      if (has_traced_value(before.values, key, value)) continue;
+      Value old = before.values.contains(key) ? before.values.at(key) : Value();
+      BRAID_TRY(memory.grow(sizeof(ValueChange) + base::memory_of(old) + base::memory_of(value) +
+                            step->memory.bytes()));
+      found.push_back({kind, traced_name(key), std::move(old), std::move(value), step->commit});
+    }
+    after = std::move(before);
+  }
+  return found;
+}
+
+}  // namespace braid::history

@@ -1,0 +1,180 @@
+# SPDX-License-Identifier: Apache-2.0
+"""`braid blame` and the Cypher procedures history.*."""
+
+import unittest
+
+from graph_case import SCHEMA, GraphCase, edge, node
+
+BULK_ROWS = 4200  # more than a log record takes
+BOB = "MATCH (p {name: 'Bob'}) "
+CHANGES = BOB + ("CALL history.changes(p) YIELD kind, property, before, after, commit, complete "
+                 "RETURN kind, property, before, after, commit, complete")
+
+
+class BlameCase(GraphCase):
+    def blame(self, options="--node Person Bob"):
+        return {row["property"]: row for row in self.json(f"blame {options}")["rows"]}
+
+    def origins(self, options="--node Person Bob"):
+        return {name: row["complete"] and row["commit"]
+                for name, row in self.blame(options).items()}
+
+    def schemaless(self):
+        self.graph = self.folder / "free"
+        self.braid("init --schemaless")
+
+
+class Blame(BlameCase):
+    def test_a_merged_value_names_its_author_until_it_expires(self):
+        first = self.create(branches=["side"])
+        written = self.json("mutate --branch side --as agent --purpose birthday -e",
+                            BOB + "SET p.age = 41")["commit"]
+        time = self.log("--branch side")[0]["committed"]
+        moved = self.mutate("side", BOB + "SET p.city = 'Oslo'")
+        merge = self.merge("side --delete-branch --as reviewer")["commit"]
+        self.braid("cleanup --keep 2 --yes")
+        self.assertEqual(self.blame()["age"], {
+            "property": "age", "value": 41, "commit": written, "actor": "agent", "time": time,
+            "purpose": "birthday", "merged_by": "reviewer", "merge_commit": merge,
+            "complete": True})
+        self.assertEqual(self.origins(), {"age": written, "city": moved, "name": first})
+        self.assertEqual(self.origins("--node Person Bob --at main~1"),
+                         {"age": first, "name": first})
+        self.braid("erase --actor-name agent --yes")
+        self.braid("erase --node Person Alice --yes")
+        self.assertIsNone(self.blame()["age"]["actor"])
+        self.assertEqual(self.origins(), {"age": written, "city": moved, "name": first})
+        self.refused("not_found", f"blame --node Person Alice --at {first}")
+        self.assertNotIn(("Alice",), self.query("CALL history.diff(null, 'HEAD~') YIELD id"))
+        self.expire()
+        self.assertEqual(set(self.origins().values()), {False})
+        self.assertEqual(self.query(CHANGES)[0], (None, "age", None, 41, merge, False))
+
+    def test_renames_and_wider_types_change_no_value(self):
+        first = self.create(branches=["side"])
+        aged = self.mutate("side", BOB + "SET p.age = 41")
+        self.apply(SCHEMA.replace("Person", "Human")
+                   .replace("node Human", 'node Human @rename_from("Person")')
+                   .replace("age: I32?", 'years: I64? @rename_from("age")'))
+        moved = self.mutate("main", BOB + "SET p.city = 'Oslo'")
+        merge = self.merge("side")["commit"]
+        self.assertEqual(self.origins("--node Human Bob"),
+                         {"years": aged, "city": moved, "name": first})
+        self.assertEqual(self.query(CHANGES), [
+            ("updated", "years", 40, 41, merge, True),
+            ("updated", "city", None, "Oslo", moved, True),
+            ("inserted", "name", None, "Bob", first, True),
+            ("inserted", "years", None, 40, first, True)])
+        self.assertEqual(self.query("CALL history.diff('HEAD~3', null, {kinds: 'updated'})")[0],
+                         ("updated", "Human", "Bob", False, "years", 40, 41))
+
+    def test_only_a_table_cuts_long_values(self):
+        self.create(rows=[node("Bob", city="é" * 41)])
+        self.assertIn(f" {'é' * 40}… ", self.braid("blame --node Person Bob"))
+        self.assertEqual(self.blame()["city"]["value"], "é" * 41)
+
+    def test_a_restored_property_is_new(self):
+        first = self.create()
+        self.apply(SCHEMA.replace("age: I32?", ""), "--yes")
+        self.assertEqual(self.query("CALL history.diff('HEAD~') YIELD kind, property, after"),
+                         [("schema", "age", None)])
+        restored = self.json("revert HEAD")["commit"]
+        self.assertEqual(self.origins(), {"age": restored, "name": first})
+
+    def test_a_type_that_both_branches_added_is_followed(self):
+        self.create(branches=["side"])
+        for branch in "main", "side":
+            self.apply(SCHEMA + "node Pet { name: String @key }", f"--branch {branch}")
+        added = self.put("side", node("Rex", "Pet"))
+        self.merge("side")
+        self.assertEqual(self.origins("--node Pet Rex"), {"name": added})
+
+    def test_bulk_loads_are_followed_into_an_empty_branch(self):
+        self.create(rows=[], branches=["side"])
+        names = [f"n{i}" for i in range(BULK_ROWS)]
+        first = self.load([*map(node, names), edge("n0", "n1", id="e")], "side")
+        second = self.put("side", *(node(name, age=1) for name in names))
+        merge = self.merge("side --delete-branch")["commit"]
+        for _ in range(2):
+            self.assertCountEqual(
+                self.query("MATCH (p:Person) CALL history.blame(p) YIELD property, commit, "
+                           "merge_commit RETURN property, commit, merge_commit, count(*)"),
+                [("name", first, merge, BULK_ROWS), ("age", second, merge, BULK_ROWS)])
+            self.assertEqual(self.origins("--edge Knows e"), {"@from": first, "@to": first})
+            self.braid("optimize --all")
+
+    def test_each_label_has_an_origin_and_values_survive_a_conversion(self):
+        self.schemaless()
+        first = self.mutate("main", "CREATE (p:Person {name: 'Bob', age: 40})-[:R]->(p)")
+        [(bob, loop)] = self.query("MATCH (p)-[r]->() RETURN elementId(p), elementId(r)")
+        second = self.mutate("main", BOB + "SET p:Staff, p.size = 1.8")
+        self.assertEqual(self.query(BOB + "CALL history.blame(p) YIELD property, value, commit "
+                                    "WHERE property = '@label' RETURN value, commit"),
+                         [("Person", first), ("Staff", second)])
+        self.assertEqual(self.blame(f"--edge R {loop}")["@type"]["value"], "R")
+        third = self.mutate("main", BOB + "REMOVE p:Staff")
+        self.assertEqual(self.query(CHANGES)[0], ("updated", "@label", "Staff", None, third, True))
+        self.apply("node Person {\nname: String\nage: I32\nsize: F32\n}\nedge R: Person -> Person",
+                   "--convert")
+        self.assertEqual(self.origins(f"--node Person {bob}"),
+                         {"name": first, "age": first, "size": second})
+
+
+class Procedures(BlameCase):
+    def test_log_starts_at_the_commit_of_the_statement(self):
+        first = self.create(branches=["side"])
+        side, main = self.put("side", node("s")), self.put("main", node("m"))
+        merge = self.merge("side")["commit"]
+        for arguments, options, expected in (
+                ("", "", [merge, main, first]), ("", "--branch side", [side, first]),
+                ("'HEAD~'", f"--at {main}", [first]), ("'HEAD^2'", "", [side, first]),
+                (f"'{main}'", f"--at {first}", [main, first]),
+                ("null, {allParents: true, since: 'main~'}", "", [merge, side]),
+                ("'side', {since: 'main'}", "", [])):
+            self.assertEqual(self.query(f"CALL history.log({arguments}) YIELD commit", options),
+                             [(commit,) for commit in expected], arguments)
+        self.assertEqual(self.query("CALL history.log() YIELD parents, branch, time "
+                                    "RETURN parents, branch, time.year > 2000 LIMIT 1"),
+                         [([main, side], "main", True)])
+
+    def test_diff_lists_properties_and_endpoints(self):
+        self.create(branches=["side"])
+        self.delete("side", "Carol")
+        self.mutate("main", BOB + "SET p.age = null")
+        deleted = [("deleted", "Person", "Carol", False, "name", "Carol", None),
+                   ("deleted", "Knows", "bc", True, "@from", "Bob", None),
+                   ("deleted", "Knows", "bc", True, "@to", "Carol", None),
+                   ("deleted", "Knows", "bc", True, "since", 2000, None)]
+        for options, expected in (
+                ("", [("updated", "Person", "Bob", False, "age", None, 40), *deleted]),
+                ("mergeBase: true", deleted), ("kinds: ['deleted']", deleted),
+                ("types: ['Knows']", deleted[1:]), ("kinds: ['schema']", [])):
+            self.assertEqual(self.query(f"CALL history.diff('main', 'side', {{{options}}})"),
+                             expected, options)
+
+    def test_diff_lists_labels_and_bare_nodes(self):
+        self.schemaless()
+        self.assertEqual(self.query("CALL history.log()"), [])
+        self.mutate("main", "CREATE (:A)")
+        self.mutate("main", "MATCH (n:A) REMOVE n:A SET n:B CREATE ()")
+        self.assertCountEqual(
+            self.query("CALL history.diff('HEAD~') YIELD kind, property, before, after"),
+            [("updated", "@label", "A", None), ("updated", "@label", None, "B"),
+             ("inserted", None, None, None)])
+
+    def test_bad_arguments_and_writes_are_refused(self):
+        self.create()
+        self.assertEqual(self.query("CALL history.blame(null)"), [])
+        for code, call in (("type_error", "blame('Bob')"), ("type_error", "log('')"),
+                           ("not_found", "log('HEAD~1')"), ("not_found", "diff('absent')"),
+                           ("unsupported", "log(null, {depth: 1})"),
+                           ("type_error", "diff(null, null, {kinds: ['gone']})")):
+            self.refused(code, "query -e", f"CALL history.{call}")
+        self.refused("unsupported", "mutate -e",
+                     BOB + "CALL history.blame(p) YIELD actor SET p.city = actor")
+        self.refused("bad_request", "blame --edge Person Bob")
+        self.assertIn(b"--node TYPE ID", self.start("blame").stderr)
+
+
+if __name__ == "__main__":
+    unittest.main()
