@@ -7,7 +7,28 @@ from ._graph import Graph, Statement
 from ._inference import infer_schema
 from ._inputs import Input
 from ._open import connect, init, open
-from ._records import OURS, THEIRS, Branch, Change, Commit, Conflict, Diff, MergeResult, Receipt
+from ._records import (
+    OURS,
+    THEIRS,
+    Blame,
+    Branch,
+    Change,
+    Commit,
+    Conflict,
+    Diff,
+    MergeResult,
+    Receipt,
+)
+from ._review import (
+    Blocker,
+    CheckResult,
+    Comment,
+    MergeRequest,
+    Protection,
+    Readiness,
+    RequestSummary,
+    Review,
+)
 from ._rows import Row, Rows
 from ._transaction import Transaction
 from ._values import Edge, Node, Path, Point, Temporal
@@ -49,15 +70,16 @@ from .errors import (
 
 __version__ = _braid.version
 __all__ = [
-    "AlreadyExistsError", "Branch", "Cancellation", "CancelledError", "Change", "ClosedError",
-    "Commit", "Conflict", "ConflictError", "ConstraintViolationError", "CorruptError",
-    "DeadlineExceededError", "DeniedError", "Diff", "Edge", "Error", "ExhaustedError",
-    "ExportWarning", "FencedError", "GoneError", "Graph", "IdempotencyConflictError", "Input",
-    "InvalidError", "KeyConflictError", "LoadWarning", "LockedError", "MergeConflictsError",
-    "MergeResult", "MissingDependencyError", "Node", "NotFoundError", "OURS", "OutcomeUnknownError",
-    "ParseError", "Path", "PermanentFailure", "Point", "PreconditionFailedError", "QueryWarning",
-    "ReadOnlyError", "ReadSetChangedError", "Receipt", "Row", "Rows", "StaleFenceError",
-    "Statement", "THEIRS", "Temporal", "Transaction", "TypeCheckError", "UnauthenticatedError",
-    "UnavailableError", "UnsupportedError", "WorkItem", "WorkReport", "connect", "infer_schema",
-    "init", "open",
+    "AlreadyExistsError", "Blame", "Blocker", "Branch", "Cancellation", "CancelledError", "Change",
+    "CheckResult", "ClosedError", "Comment", "Commit", "Conflict", "ConflictError",
+    "ConstraintViolationError", "CorruptError", "DeadlineExceededError", "DeniedError", "Diff",
+    "Edge", "Error", "ExhaustedError", "ExportWarning", "FencedError", "GoneError", "Graph",
+    "IdempotencyConflictError", "Input", "InvalidError", "KeyConflictError", "LoadWarning",
+    "LockedError", "MergeConflictsError", "MergeRequest", "MergeResult", "MissingDependencyError",
+    "Node", "NotFoundError", "OURS", "OutcomeUnknownError", "ParseError", "Path",
+    "PermanentFailure", "Point", "PreconditionFailedError", "Protection", "QueryWarning",
+    "ReadOnlyError", "ReadSetChangedError", "Readiness", "Receipt", "RequestSummary", "Review",
+    "Row", "Rows", "StaleFenceError", "Statement", "THEIRS", "Temporal", "Transaction",
+    "TypeCheckError", "UnauthenticatedError", "UnavailableError", "UnsupportedError", "WorkItem",
+    "WorkReport", "connect", "infer_schema", "init", "open",
 ]

@@ -8,17 +8,18 @@ import os
 import pathlib
 import threading
 import weakref
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Iterable, Mapping
 from typing import Any, Literal
 
-from . import _loading, _records, _wording, errors
+from . import _loading, _records, _review, _wording, errors
 from ._backend import Backend, Options, Params, domain_operation, given, milliseconds
 from ._braid import Cancellation, Export, language_of, parse_rows
 from ._directory import Directory
 from ._language import Arguments, Language, named, show_line, writes
 from ._local import Local
-from ._records import Branch, Commit, Conflict, Diff, MergeResult, Receipt, Side
+from ._records import Blame, Branch, Commit, Conflict, Diff, MergeResult, Receipt, Side
 from ._remote import Remote
+from ._review import MergeRequest, Protection, RequestSummary
 from ._rows import Rows
 from ._transaction import Transaction
 from ._work import Worker, WorkItem, WorkReport
@@ -358,6 +359,12 @@ class Graph:
         body = self._command("log", None, branch=self.branch, at=self._at, limit=limit or 0)
         return [_records.commit(row) for row in body["rows"]]
 
+    def blame(self, type: str, id: str, *, edge: bool = False) -> list[Blame]:
+        """Who last changed each property of a node or edge, following merges to the author."""
+        body = self._command("blame", None, branch=self.branch, at=self._at, typed_values=True,
+                             **{"edge" if edge else "node": [type, id]})
+        return [_records.blame(row) for row in body["rows"]]
+
     def diff(self, before: str, after: str | None = None, *, merge_base: bool = False,
              types: Iterable[str] | None = None) -> Diff:
         """The changes between two revisions. `after` is this view by default.
@@ -371,20 +378,22 @@ class Graph:
     def merge(self, source: "str | Graph", *,
               strategy: Literal["ours", "theirs", "manual"] | None = None,
               resolve: Callable[[Conflict], Any] | None = None, delete_source: bool = False,
-              dry_run: bool = False, **write: str | int | None) -> MergeResult:
+              dry_run: bool = False, if_source: str | None = None,
+              **write: str | int | None) -> MergeResult:
         """Merges a revision into this branch, or raises MergeConflictsError.
 
-        `resolve` returns OURS, THEIRS or a value for each conflict.
+        `resolve` returns OURS, THEIRS or a value for each conflict. With `if_source`, it raises
+        PreconditionFailedError unless the source is at that commit.
         """
         if resolve is not None:
             if strategy or dry_run:
                 raise errors.InvalidError("resolve cannot be combined with strategy or dry_run")
             return self._merge_resolving(resolve, functools.partial(
-                self.merge, source, strategy="manual", delete_source=delete_source, **write),
-                write.get("fence"))
+                self.merge, source, strategy="manual", delete_source=delete_source,
+                if_source=if_source, **write), write.get("fence"))
         fields = given(source=source._revision() if isinstance(source, Graph) else source,
                        target=self.branch, strategy=strategy, delete_branch=delete_source,
-                       dry_run=dry_run, typed_values=True)
+                       dry_run=dry_run, if_source=if_source, typed_values=True)
         try:
             response = self._backend.call("branches/merge", fields, self._write(write))
             return _records.merge_result(response.decoded())
@@ -431,6 +440,49 @@ class Graph:
 
     def abort_merge(self, **write: str | int | None) -> None:
         self._command("branch/abort", self._write(write), into=self.branch)
+
+    def clear_fence(self, **write: str | int | None) -> str:
+        """Removes the fence of this branch, and returns it as "EPOCH:TOKEN"."""
+        return str(self._command("fence/clear", self._write(write), branch=self.branch)["fence"])
+
+    # Merge requests
+
+    def open_request(self, source: "str | Graph", title: str, description: str | None = None,
+                     **write: str | int | None) -> int:
+        """Proposes to merge a branch into this one, and returns the number of the request."""
+        if isinstance(source, Graph):
+            if source._at is not None:
+                raise errors.InvalidError("the source of a request is a branch, not a commit",
+                                          remedy="call create_branch() on the view from at()")
+            source = source.branch
+        return int(self._command("request/open", self._write(write), source=source, title=title,
+                                 into=self.branch, description=description)["request"])
+
+    def requests(self, state: Literal["open", "merged", "closed", "all"] = "open", *,
+                 limit: int | None = None, before: int | None = None) -> list[RequestSummary]:
+        """The merge requests of all branches, newest first. `before` is a request's number."""
+        body = self._command("request/list", None, state=state, limit=limit, before=before)
+        return [_review.summary(row) for row in body["rows"]]
+
+    def request(self, number: int) -> MergeRequest:
+        """Reads a merge request. The result's methods review, merge and close it."""
+        return _review.request(self, self._command("request/show", None, request=number))
+
+    def protect(self, *, approvals: int = 1, checks: Mapping[str, str] | None = None,
+                **write: str | int | None) -> None:
+        """Lets this branch change only through merge requests. Replaces an earlier protection.
+
+        `checks` maps names to queries, which must return no rows on the merged result.
+        """
+        named = [_review.check_field(name, query) for name, query in (checks or {}).items()]
+        self._command("branch/protect", self._write(write), name=self.branch, approvals=approvals,
+                      check=named or None)
+
+    def unprotect(self, **write: str | int | None) -> None:
+        self._command("branch/unprotect", self._write(write), name=self.branch)
+
+    def protections(self) -> list[Protection]:
+        return list(map(_review.protection, self._command("branch/protections", None)["rows"]))
 
     # Work queues
 

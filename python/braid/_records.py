@@ -94,6 +94,21 @@ class Commit:
 
 
 @dataclass(frozen=True)
+class Blame:
+    """The commit that set a property. Unless `complete`, the value may be older than `commit`."""
+
+    property: str
+    value: Any
+    commit: str
+    actor: str | None
+    time: dt.datetime
+    purpose: str | None
+    merged_by: str | None
+    merge_commit: str | None
+    complete: bool
+
+
+@dataclass(frozen=True)
 class Change:
     """A row that was "inserted", "updated" or "deleted". An edge has `source` and `target`."""
 
@@ -141,6 +156,8 @@ class MergeResult:
     outcome: str
     receipt: Receipt
     conflicts: list[Conflict]
+    source_commit: str | None = None
+    """The commit that was merged. Pass that of a dry run as `if_source`."""
 
     @property
     def commit(self) -> str | None:
@@ -162,12 +179,19 @@ def receipt(body: Json, rows: Rows = _NO_ROWS) -> Receipt:
     return made
 
 
+def moment(time: str | dt.datetime) -> dt.datetime:
+    """A time is text if it comes from a server."""
+    return dt.datetime.fromisoformat(time) if isinstance(time, str) else time
+
+
+def blame(row: Json) -> Blame:
+    return Blame(row["property"], row["value"], row["commit"], row["actor"], moment(row["time"]),
+                 row["purpose"], row["merged_by"], row["merge_commit"], row["complete"])
+
+
 def commit(row: Json) -> Commit:
-    time = row["committed"]  # text if it comes from a server
     return Commit(row["commit"], row["parents"], row["version"], row["branch"], row["actor"],
-                  row["purpose"] or None,
-                  dt.datetime.fromisoformat(time) if isinstance(time, str) else time,
-                  row["changes"])
+                  row["purpose"] or None, moment(row["committed"]), row["changes"])
 
 
 def diff(body: Json) -> Diff:
@@ -193,4 +217,4 @@ def merge_result(body: Json) -> MergeResult:
     return MergeResult(body["outcome"], receipt(body), [
         Conflict(row["conflict"], row["kind"], row["type_name"], row["entity_id"], row["property"],
                  row["base"], row["ours"], row["theirs"], row["message"], row["resolved"])
-        for row in body["merge_conflicts"]])
+        for row in body["merge_conflicts"]], body.get("source_commit_id"))

@@ -31,7 +31,10 @@ _METHODS = {
     "query": "query", "mutate": "mutate", "log": "log", "diff": "diff", "merge": "merge",
     "schema show": "schema", "schema apply": "apply_schema", "schema propose": "propose_schema",
     "branch list": "branches", "branch create": "create_branch", "branch merge": "merge",
-    "branch resolve": "resolve", "branch abort": "abort_merge", "branch conflicts": "conflicts"}
+    "branch resolve": "resolve", "branch abort": "abort_merge", "branch conflicts": "conflicts",
+    "branch protect": "protect", "branch unprotect": "unprotect",
+    "branch protections": "protections", "request open": "open_request", "request list": "requests",
+    "request show": "request", "request check": "check", "request approve": "approve"}
 _METHOD_FIELDS = {
     "--rejects": _Field("skip_bad_rows", True), "--key": _Field("key"), "--output": _Field("path"),
     "--schemaless": _Field("schemaless", True), "--if-not-exists": _Field("exist_ok", True),
@@ -40,6 +43,9 @@ _ONLY_ON_THE_COMMAND_LINE = ("--accept-clock", "--up-to")
 _PHRASES = {
     "to drop the data, add --yes": "to drop the data, call apply_schema(allow_drop=True)",
     '"--mode merge" updates': 'mode="merge" updates',
+    "branch and open a merge request": "branch and call open_request()",
+    "read the request again, and name the commit that it shows":
+        "call request() again, and review the new commit",
     "read it with --at": "read it with at()",
     "-e TEXT or --file FILE": "query=", "-e or --file": "query=",
     "(init --schemaless)": "(braid.init() without a schema)",

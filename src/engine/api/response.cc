@@ -161,7 +161,8 @@ Value conflict_list(const MergeResult& result) {
 Status reply_with_conflicts(Call& call, const MergeResult& result) {
   return call.reply_error(Error(ErrorCode::merge_conflicts,
                                 "the merge has unresolved conflicts; the target is unchanged"),
-                          json::object({{"merge_conflicts", conflict_list(result)}}));
+                          json::object({{"merge_conflicts", conflict_list(result)},
+                                        {"source_commit_id", ops::commit_value(result.source)}}));
 }
 
 BodyStream::BodyStream(Call& call, std::string_view media, Headers headers, int status)

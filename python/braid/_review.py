@@ -1,0 +1,231 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Merge requests, their checks, and the protection of a branch."""
+
+import dataclasses
+import datetime as dt
+from dataclasses import dataclass, field
+from typing import TYPE_CHECKING, Any, TypeVar
+
+from . import _records, _wording, errors
+from ._backend import Options
+from ._records import Commit, Conflict, Json, MergeResult
+from ._values import Edge, Node, Path
+
+if TYPE_CHECKING:
+    from ._graph import Graph
+
+T = TypeVar("T")
+
+
+@dataclass(frozen=True)
+class Protection:
+    """`checks` maps a name to its query, which is empty for a caller under row rules."""
+
+    branch: str
+    approvals: int
+    checks: dict[str, str]
+
+
+@dataclass(frozen=True)
+class Review:
+    """An actor's last verdict, "approve" or "reject". It `counts` until it has lapsed."""
+
+    actor: str
+    time: dt.datetime
+    verdict: str
+    commit: str
+    counts: bool
+
+
+@dataclass(frozen=True)
+class Comment:
+    """`kind` is "comment" or a verdict. `row` has `id`, and `type` or `edge`."""
+
+    id: int
+    actor: str
+    time: dt.datetime
+    commit: str | None
+    kind: str
+    text: str
+    row: Json | None
+    deleted: bool
+
+
+@dataclass(frozen=True)
+class CheckResult:
+    """`rows` has the first rows that the query returned. `error` is set if it did not finish."""
+
+    name: str
+    passed: bool
+    rows: list[Json]
+    has_more_rows: bool
+    warnings: list[str]
+    error: str | None
+
+
+@dataclass(frozen=True)
+class Blocker:
+    """`reason` is stable, such as "approvals", "checks" or "conflicts"."""
+
+    reason: str
+    message: str
+    remedy: str
+
+
+@dataclass(frozen=True)
+class Readiness:
+    """True if `commit` could be merged now. `conflicts` has the first 1,000."""
+
+    ready: bool
+    commit: str | None
+    blockers: list[Blocker]
+    checks: list[CheckResult]
+    conflicts: list[Conflict]
+    conflict_count: int
+
+    def __bool__(self) -> bool:
+        return self.ready
+
+
+@dataclass(frozen=True)
+class RequestSummary:
+    """`state` is "open", "merged" or "closed". `commit` is the head of the source."""
+
+    number: int
+    state: str
+    title: str
+    author: str
+    source: str
+    target: str
+    approvals: int
+    approvals_required: int
+    rejections: int
+    opened: dt.datetime
+    commit: str | None
+
+
+@dataclass(frozen=True)
+class MergeRequest(RequestSummary):
+    """A request as `Graph.request` read it. It does not change afterwards.
+
+    A verdict or a merge applies to `commit`, and raises PreconditionFailedError if the source has
+    moved. `changes` has the totals by type, and `dropped` the data that the new schema loses.
+    """
+
+    base: str | None
+    merge_commit: str | None
+    ended: dt.datetime | None
+    ended_by: str | None
+    description: str = field(repr=False)
+    reviews: list[Review] = field(repr=False)
+    comments: list[Comment] = field(repr=False)
+    changes_available: bool = field(repr=False)
+    changes: list[Json]
+    schema: list[Json] = field(repr=False)
+    dropped: list[Json]
+    commits: list[Commit] = field(repr=False)
+    has_more_commits: bool = field(repr=False)
+    _graph: "Graph" = field(repr=False, compare=False)
+
+    def _head(self) -> str:
+        if self.commit is None:
+            raise errors.PreconditionFailedError(
+                "the source of the request had no commit when it was read",
+                reason="no_changes" if self.state == "open" else "not_open",
+                remedy="commit to the source of an open request, and call request() again")
+        return self.commit
+
+    def _write(self, step: str, write: Options, **fields: Any) -> Any:
+        return self._graph._command(f"request/{step}", self._graph._write(write),
+                                    request=self.number, **fields)
+
+    def check(self) -> Readiness:
+        """Plans the merge of the source's present head, and runs the target's checks."""
+        body = self._graph._command("request/check", None, request=self.number, typed_values=True)
+        return _record(
+            Readiness, body, conflicts=_records.conflicts(body),
+            blockers=[_record(Blocker, row,
+                              remedy=_wording.in_python(row["remedy"], is_remedy=True))
+                      for row in body["blockers"]],
+            checks=[_record(CheckResult, row, rows=_without_elements(row["rows"]),
+                            error=row["error"] and row["error"]["message"])
+                    for row in body["checks"]])
+
+    def comment(self, text: str, *, node: tuple[str, str] | None = None,
+                edge: tuple[str, str] | None = None, **write: str | int | None) -> int:
+        """Returns the comment's id. `node` or `edge` is the type and id of its subject."""
+        return int(self._write("comment", write, text=text, node=node, edge=edge)["comment"])
+
+    def delete_comment(self, id: int, **write: str | int | None) -> None:
+        """Deletes the text of a comment, or with 0 the description."""
+        self._write("delete-comment", write, comment=id)
+
+    def approve(self, text: str | None = None, **write: str | int | None) -> None:
+        self._write("approve", write, commit=self._head(), base=self.base, text=text)
+
+    def reject(self, text: str | None = None, **write: str | int | None) -> None:
+        self._write("reject", write, commit=self._head(), text=text)
+
+    def withdraw(self, text: str | None = None, **write: str | int | None) -> None:
+        """Takes back the caller's approval or rejection."""
+        self._write("withdraw", write, commit=self._head(), text=text)
+
+    def merge(self, *, delete_source: bool = False, **write: str | int | None) -> MergeResult:
+        """Runs the checks and merges, or raises PreconditionFailedError or MergeConflictsError."""
+        try:
+            body = self._write("merge", write, commit=self._head(),
+                               delete_branch=delete_source, typed_values=True)
+        except errors.MergeConflictsError as error:
+            error.conflicts = tuple(_records.conflicts(error._values["result"]))
+            del error._values
+            raise
+        return MergeResult(body["outcome"], _records.receipt(body), [], body["source"])
+
+    def close(self, **write: str | int | None) -> None:
+        """Ends the request without merging it."""
+        self._write("close", write)
+
+
+def _without_elements(value: Any) -> Any:
+    """Gives nodes, edges and paths the form in which a server sends them."""
+    if isinstance(value, Node):
+        return {"@id": value.id, "@labels": list(value.labels), **value.properties}
+    if isinstance(value, Edge):
+        return {"@id": value.id, "@type": value.type, "@src": value.source, "@dst": value.target,
+                **value.properties}
+    if isinstance(value, Path):
+        value = {"nodes": list(value.nodes), "edges": list(value.edges)}
+    if isinstance(value, dict):
+        return {name: _without_elements(each) for name, each in value.items()}
+    return list(map(_without_elements, value)) if isinstance(value, list) else value
+
+
+def _record(kind: type[T], row: Json, **own: Any) -> T:
+    """Ignores the members that a newer server adds."""
+    times = {name: _records.moment(row[name])
+             for name in ("time", "opened", "ended") if row.get(name)}
+    members = row | times | own
+    described: Any = kind
+    return kind(**{each.name: members[each.name] for each in dataclasses.fields(described)})
+
+
+def summary(row: Json) -> RequestSummary:
+    return _record(RequestSummary, row, number=row["request"])
+
+
+def request(graph: "Graph", body: Json) -> MergeRequest:
+    return _record(MergeRequest, body, number=body["request"], _graph=graph,
+                   reviews=[_record(Review, row) for row in body["reviews"]],
+                   comments=[_record(Comment, row) for row in body["comments"]],
+                   commits=[_records.commit(row) for row in body["commits"]])
+
+
+def protection(row: Json) -> Protection:
+    return _record(Protection, row, checks={each["name"]: each["query"] for each in row["checks"]})
+
+
+def check_field(name: str, query: str) -> str:
+    if not name or set(name) & set("=({"):
+        raise errors.InvalidError(f"{name!r} cannot be the name of a check",
+                                  remedy='choose a name without "=", "(" and "{"')
+    return f"{name}={query}"
