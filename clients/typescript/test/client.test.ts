@@ -100,3 +100,31 @@ test("the types and the server both refuse a missing field", async () => {
   const call = client.POST("/graphs/{graph}/query", { params, body: {} });
   await assert.rejects(unwrap(call), { name: "BraidError", status: 400, code: "bad_request" });
 });
+
+test("a merge request lands only the commit that was read", async () => {
+  const commands = "/graphs/{graph}/commands";
+  const branch = "proposal";
+  await unwrap(client.POST("/graphs/{graph}/branches", { params, body: { name: branch } }));
+  const write = async (name: string) => {
+    const body = { query: add, params: { name }, branch };
+    const done = await unwrap(client.POST("/graphs/{graph}/mutate", { params, body }));
+    return done.commit?.graph_commit_id ?? "";
+  };
+  const first = await write("First");
+  const proposal = { params, body: { source: branch, title: "New people" } };
+  const opened = await unwrap(losingReplyTo("open").POST(`${commands}/request/open`, proposal));
+  assert.deepEqual([opened.request, opened.replayed], [1, true]);
+
+  const second = await write("Second");
+  const merge = (commit: string) =>
+    unwrap(client.POST(`${commands}/request/merge`, { params, body: { request: 1, commit } }));
+  const pinned = { params, body: { source: branch, if_source: first } };
+  const moved = { code: "precondition_failed" };
+  await assert.rejects(unwrap(client.POST("/graphs/{graph}/branches/merge", pinned)), moved);
+  await assert.rejects(merge(first), moved);
+  assert.equal((await merge(second)).nodes_inserted, 2);
+
+  const node = ["Person", "First"];
+  const { rows } = await unwrap(client.POST(`${commands}/blame`, { params, body: { node } }));
+  assert.equal(rows?.[0]?.commit, first);
+});

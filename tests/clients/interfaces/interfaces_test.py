@@ -29,7 +29,8 @@ ENDPOINTS_WITHOUT_ROW = {
     "it commits several operations at once": ["transaction"],
     "they keep state between requests; the libraries have transaction objects": [
         f"transactions_{step}"
-        for step in ("begin", "run", "stage", "load_file", "command_load", "commit", "rollback")],
+        for step in ("begin", "run", "stage", "load_file", "command_load", "changes", "commit",
+                     "rollback")],
     "they concern several graphs, or the server's list of them": [
         "multi_graph", "multi_graph_recover", "graphs_delete"],
     "it carries the messages of `braid mcp`": ["mcp_session"],

@@ -9,8 +9,10 @@
 #include <gtest/gtest.h>
 
 #include "braid/erase.h"
+#include "braid/fence.h"
 #include "braid/graph.h"
 #include "braid/kv_requests.h"
+#include "braid/review.h"
 #include "server/pipeline/permissions.h"
 #include "txn/write/gateway.h"
 
@@ -52,6 +54,8 @@ bool denies(Graph graph, Method method) {
     case Method::optimize: return is_denied(graph.optimize());
     case Method::cleanup: return is_denied(graph.cleanup());
     case Method::erase: return is_denied(erase(graph, {.actor_name = "bob"}));
+    case Method::clear_fence: return is_denied(clear_fence(graph, {.branch = "main"}));
+    case Method::review: return is_denied(review::open(graph, {.source = "side", .title = "t"}));
   }
   return false;
 }
