@@ -139,6 +139,7 @@ class OmnigraphCall final : public server::RouteCall {
 
   Status reply_error(const Error& error, const Value::Object& members) override {
     Value::Object kept = members;
+    erase_members(kept, {"source_commit_id"});
     if (is({"load"})) erase_members(kept, {"bad_rows"});
     change_objects(kept, "merge_conflicts", [](Value::Object& conflict) {
       erase_members(conflict, {"conflict", "property", "base", "ours", "theirs", "resolved"});
@@ -297,6 +298,9 @@ class OmnigraphCall final : public server::RouteCall {
     for (const Action action : {Action::kTagManage, Action::kDomainRead, Action::kDomainChange})
       std::erase(actions, Value(std::string(name_of(action))));
     json::set(body, "graph_wide", std::move(actions));
+    Value::List on_branch = json::member<Value::List>(body, "actions");
+    std::erase(on_branch, Value(std::string(name_of(Action::kBranchReview))));
+    json::set(body, "actions", std::move(on_branch));
   }
 
   /// These clients get the whole commit instead of a receipt.
@@ -330,7 +334,7 @@ class OmnigraphCall final : public server::RouteCall {
 
   /// In OmniGraph, a merge succeeds even if its source cannot be deleted.
   void translate_merge(Value::Object& body) {
-    erase_members(body, {"branch_deleted", "merge_conflicts"});
+    erase_members(body, {"branch_deleted", "merge_conflicts", "source_commit_id"});
     const Result<WriteOptions> merge = write_options();
     if (!deletes_source_ || !merge) return;
     const BranchOptions options{.actor = merge->actor,

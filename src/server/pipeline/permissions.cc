@@ -15,6 +15,7 @@ bool Permissions::declares(Action action) const {
 }
 
 Status Permissions::authorise(const ActionRequest& request) {
+  if (request.sets_first_fence) return check_policy(request);  // the write has passed the route
   BRAID_TRY(api::check_declared(*route, request));
   BRAID_TRY(check_policy(request));
   if (!request.method.empty()) allowed_write_ = true;

@@ -113,6 +113,17 @@ void read_scope(CedarTokens tokens, CedarStatement& statement) {
     statement.graph = resource[3].value();
 }
 
+void read_named_actions(CedarTokens tokens, CedarStatement& statement) {
+  for (; tokens.size() > 2; tokens = tokens.subspan(1)) {
+    if (!begins_with(tokens, {"Action", "::"})) continue;
+    if (tokens[2].is_plain_string()) {
+      statement.named_actions.push_back(tokens[2].value());
+    } else {
+      statement.has_escaped_action = true;
+    }
+  }
+}
+
 std::optional<NameKind> kind_of_field(CedarTokens field) {
   if (begins_with(field, {"resource", ".", "name"})) return NameKind::kGraph;
   if (begins_with(field, {"context", ".", "domain"})) return NameKind::kDomain;
@@ -229,6 +240,8 @@ CedarOutline outline_of(std::string_view cedar) {
     const std::size_t end = rest.empty() ? cedar.size() : rest.front().offset;
     CedarStatement statement{begin, end - begin};
     read_scope(tokens, statement);
+    statement.denies = begins_with(tokens, {"forbid"});
+    read_named_actions(tokens, statement);
     statement.widest = widest_policy(tokens);
     outline.statements.push_back(std::move(statement));
     read_names(tokens, outline.names);

@@ -34,6 +34,11 @@ struct CedarStatement {
   /// A policy that does not read `context`, and allows at least what this one allows in any
   /// context. Empty for a `forbid` that reads it.
   std::string widest = {};
+  bool denies = false;
+  /// The actions in its scope and in its conditions.
+  std::vector<std::string> named_actions = {};
+  /// Whether the name of one has an escape, so that it may be any action.
+  bool has_escaped_action = false;
 };
 
 /// A string literal that is compared with a name of the request.

@@ -162,6 +162,9 @@ std::vector<std::size_t> Decider::statements_of(const std::vector<std::string>& 
   std::vector<std::size_t> found;
   for (std::size_t i = 0; i < statements_.size(); ++i) {
     const CedarStatement& scope = statements_[i];
+    const bool is_named = is_listed(scope.named_actions, question.action) ||
+                          (scope.denies && scope.has_escaped_action);
+    if (!is_named && !is_in_wildcard(question.action, scope.denies)) continue;
     if ((scope.graph.empty() || scope.graph == question.graph) &&
         (scope.principal.empty() || is_listed(principals, scope.principal)) &&
         (scope.actions.empty() || is_listed(scope.actions, question.action)))
@@ -175,7 +178,9 @@ Result<CedarAnswer> Decider::ask_cedar(const Identity& who, const Question& ques
   if (statements.empty()) return CedarAnswer{};
   BRAID_ASSIGN(Value::Object request, cedar_request(file_, who, question));
   // Parsing and evaluating a policy takes about four times as long as evaluating it.
-  if (4 * (statements.size() + 2) > statements_.size())
+  // Cedar itself would apply a policy for all actions to every action.
+  if (4 * (statements.size() + 2) > statements_.size() &&
+      is_in_wildcard(question.action, /*denies=*/false))
     return whole_.decide(file_.cedar, std::move(request));
   std::string text;
   for (const std::size_t index : statements)
@@ -199,7 +204,8 @@ Result<Decision> Decider::conclude(const Identity& who, const Question& question
     for (const std::size_t index : cedar.policies)
       decision.rules.push_back(fmt::format("cedar[{}]", index));
   }
-  decision.is_allowed = !is_refused && !decision.rules.empty();
+  const bool is_default = is_fence_action(question.action) && decision.errors.empty();
+  decision.is_allowed = !is_refused && (is_default || !decision.rules.empty());
   return decision;
 }
 
@@ -211,7 +217,7 @@ Result<Decision> Decider::explain(const Identity& who, const Question& question)
 Result<bool> Decider::allows(const Identity& who, const Question& question) const {
   BRAID_ASSIGN(const Matches found, match(who, question));
   if (!found.denying.empty()) return false;
-  if (found.statements.empty()) return !found.allowing.empty();
+  if (found.statements.empty()) return !found.allowing.empty() || is_fence_action(question.action);
   const std::string key = cache_key(who, question);
   if (const std::optional<bool> known = cache_.find(key)) return *known;
   BRAID_ASSIGN(const Decision decision, conclude(who, question, found));

@@ -34,6 +34,7 @@ Subject subject_of_action(Action action) {
     case Action::kBranchCreate:
     case Action::kBranchDelete:
     case Action::kBranchMerge:
+    case Action::kBranchReview:
     case Action::kSchemaApply: return Subject::kTargetBranch;
     case Action::kDomainRead:
     case Action::kDomainChange: return Subject::kDomain;
@@ -53,6 +54,8 @@ std::vector<std::string_view> action_names() {
   std::vector<std::string_view> names(std::begin(kActionNames), std::end(kActionNames));
   names.emplace_back("commit_publish");
   names.emplace_back("commit_drop");
+  names.push_back(kBranchFence);
+  names.push_back(kDomainFence);
   return names;
 }
 
@@ -63,6 +66,7 @@ std::string unknown_domain(std::string_view name) {
 }
 
 Result<Subject> subject_of(std::string_view action) {
+  if (is_fence_action(action)) return action == kBranchFence ? Subject::kBranch : Subject::kDomain;
   static const auto kNames = action_names();
   for (std::size_t i = 0; i < kNames.size(); ++i) {
     if (kNames[i] != action) continue;

@@ -38,7 +38,18 @@ Error denial(const Identity& who, const Question& question) {
   for (const auto& [name, value] : details) {
     if (!value.empty()) error = error.with(name, std::string(value));
   }
-  return error;
+  if (!is_fence_action(question.action)) return error;
+  return error.with("remedy", "this write would set the first fence; send it without a fence");
+}
+
+Question question_of(std::string_view graph, const ActionRequest& request) {
+  if (!request.sets_first_fence) {
+    return {name_of(request.action), graph,          request.branch,
+            request.target_branch,   request.domain, request.scope};
+  }
+  if (!request.domain.empty()) return {kDomainFence, graph, {}, {}, request.domain, request.scope};
+  return {kBranchFence, graph,
+          request.target_branch.empty() ? request.branch : request.target_branch};
 }
 
 class CompiledPolicy final : public Policy {
@@ -55,8 +66,7 @@ class CompiledPolicy final : public Policy {
                const ActionRequest& request) const override {
     if (!validity_)
       return Error(ErrorCode::unavailable, "the server's policy is invalid; its log has the cause");
-    const Question question{name_of(request.action), graph,          request.branch,
-                            request.target_branch,   request.domain, request.scope};
+    const Question question = question_of(graph, request);
     BRAID_ASSIGN(const bool is_allowed, request.is_any_scope
                                             ? decider_.allows_any_scope(who, question)
                                             : decider_.allows(who, question));

@@ -90,7 +90,8 @@ Status read_actions(const Node& body, AccessRule& rule) {
     BRAID_ASSIGN(const std::string name, item.text());
     if (name == "*") {
       for (const std::string_view each : action_names()) {
-        if (unfit_field(body, rule, *subject_of(each)).empty()) actions.emplace(each);
+        if (is_in_wildcard(each, rule.denies) && unfit_field(body, rule, *subject_of(each)).empty())
+          actions.emplace(each);
       }
       continue;
     }
@@ -98,6 +99,9 @@ Status read_actions(const Node& body, AccessRule& rule) {
     if (const std::string_view field = unfit_field(body, rule, subject); !field.empty())
       return item.error(
           fmt::format("{} does not apply to {}; move this action to another rule", field, name));
+    if (is_fence_action(name) && !rule.denies)
+      return item.error(fmt::format(
+          "{} is allowed unless a rule denies it; write a deny rule for the other actors", name));
     actions.insert(name);
   }
   if (actions.empty())

@@ -12,6 +12,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -104,6 +105,8 @@ struct Operation {
   friend bool operator==(const Operation&, const Operation&) = default;
 };
 
+struct FenceLimits;
+
 struct MutationBatch {
   base::Digest batch_id{};
   BatchContext context;
@@ -118,6 +121,8 @@ struct MutationBatch {
   std::vector<Operation> operations;
   std::vector<std::string> outbox;
   std::int64_t created_at_ms = 0;
+  /// Not stored; may be null (fences.h).
+  std::shared_ptr<const FenceLimits> fence_limits = {};
   friend bool operator==(const MutationBatch&, const MutationBatch&) = default;
 };
 

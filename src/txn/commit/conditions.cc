@@ -5,6 +5,8 @@
 
 #include <fmt/format.h>
 
+#include "txn/commit/fences.h"
+
 namespace braid::commit {
 namespace {
 
@@ -44,12 +46,15 @@ Status check_fence(const MutationBatch& batch, const manifest::Branch& branch) {
       .with("branch", branch.name)
       .with("expected", fence_text(fence))
       .with("actual", fence_text(branch.fence))
-      .with("remedy", "stop writing; if the branch is yours, give the fence that you own it by");
+      .with("remedy",
+            "stop writing, or pass your fence if you own the branch; an administrator can remove a "
+            "fence with \"braid fence clear\"");
 }
 
 Status check_conditions(const MutationBatch& batch, const std::optional<CommitId>& if_commit,
                         const manifest::Branch& branch) {
   BRAID_TRY(check_fence(batch, branch));
+  BRAID_TRY(check_first_fence(batch, branch));
   BRAID_TRY(check_version(batch.expected_version, branch));
   return check_head(if_commit, branch);
 }

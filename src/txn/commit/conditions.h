@@ -4,7 +4,7 @@
 //
 // Invariants
 //   C16 The fences of a branch's commits and receipts never descend, and nobody deletes it under a
-//       lower one.
+//       lower one. A clear (fences.h) starts the order again.
 // Threads: pure functions.
 #pragma once
 

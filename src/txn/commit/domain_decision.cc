@@ -8,6 +8,7 @@
 
 #include "base/value/fields.h"
 #include "txn/commit/conditions.h"
+#include "txn/commit/fences.h"
 
 namespace braid::commit {
 namespace {
@@ -24,14 +25,16 @@ class DomainDecider {
     BRAID_ASSIGN(const ScopeHead head,
                  scope_head(point_.state.view(), request.domain, request.scope));
     scope->second.version = head.version;
-    const manifest::StoredFence fence = fence_of(batch_);
+    const manifest::StoredFence fence = scope_fence_of(batch_, request.domain);
     if (fence < head.fence) {  // C24
       return Error(ErrorCode::stale_fence, "a writer with a higher fence has taken over the scope")
           .with("domain", request.domain)
           .with("scope", request.scope)
           .with("expected", fence_text(fence))
           .with("actual", fence_text(head.fence))
-          .with("remedy", "stop writing; if you own the scope, pass your fence");
+          .with("remedy",
+                "stop writing, or pass your fence if you own the scope; an administrator can "
+                "remove a fence with \"braid fence clear\"");
     }
     decision_.raises_fence = decision_.raises_fence || head.fence < fence;
     const ExpectedVersion& expected = batch_.expected_version;
@@ -49,7 +52,7 @@ class DomainDecider {
     const DomainView view(point_.state.view(), request.domain, point_.position);
     BRAID_ASSIGN(Decision decision,
                  handler->decide(request, {view, point_.time_ms, point_.random, point_.blobs,
-                                           point_.receipt, point_.times}));
+                                           point_.receipt, point_.times, point_.facts}));
     BRAID_ASSIGN(DomainSection* const section, section_for(request.domain));
     BRAID_TRY(columnar::check_fields(decision.result));
     if (decision.effect) {

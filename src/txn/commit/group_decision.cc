@@ -13,10 +13,12 @@
 #include "storage/state/keys.h"
 #include "txn/commit/branch_change.h"
 #include "txn/commit/conditions.h"
+#include "txn/commit/fences.h"
 #include "txn/commit/hold.h"
 #include "txn/commit/intent_change.h"
 #include "txn/commit/own_rows.h"
 #include "txn/commit/predicate_check.h"
+#include "txn/commit/protection.h"
 #include "txn/commit/stored_points.h"
 
 namespace braid::commit {
@@ -73,12 +75,16 @@ Result<std::optional<GroupDecision::Verdict>> GroupDecision::decide(PreparedChan
   note_last();
   BRAID_ASSIGN(auto replay, find_replay(change.batch, change.key_unused_at, change.intent));
   if (replay) return std::optional(std::move(*replay));
+  if (!change.operations.empty() && change.operations.front().domain == kFenceDomain)
+    return decide_clear(change);
+  BRAID_TRY(check_fence_limits(change.batch));
   std::uint32_t attempts = 1;
   if (has_branch(change)) {
     BRAID_TRY(check_conditions(change, heads_.branches));
     BRAID_ASSIGN(attempts, settle(change));
     if (recent_.may_have_hold()) BRAID_TRY(check_hold(&change, change.token.branch));
     if (change.revision.merge) BRAID_TRY(check_merge(heads_, *change.revision.merge, change.batch));
+    BRAID_TRY(check_protection(change, is_graph_commit(change)));
   }
   std::optional<BoundDomains> bound;
   if (!change.operations.empty() || !change.revision.empty()) {
@@ -117,11 +123,16 @@ Result<GroupDecision::BoundDomains> GroupDecision::bind_domains(
       parts_.log, own,
       previous_ ? RecordTimes::Pending{previous_->first(), previous_->time_} : own);
   const std::string receipt = is_multi_graph_step(change) ? encode(expected_receipt(change)) : "";
+  std::optional<CommitFacts> facts;
+  if (!change.operations.empty() && change.operations.front().domain == kReviewDomain) {
+    BRAID_ASSIGN(auto hold, find_hold(domain_state().view(), last()));
+    facts.emplace(CommitFacts{change, heads_.branches, std::move(hold)});
+  }
   BoundDomains bound;
-  BRAID_ASSIGN(bound.decision,
-               decide_domains(parts_.domains, change.batch, change.operations,
-                              {domain_state(), position, time_.now_ms, parts_.env.random,
-                               parts_.fragments.blobs(), receipt, &times}));
+  BRAID_ASSIGN(bound.decision, decide_domains(parts_.domains, change.batch, change.operations,
+                                              {domain_state(), position, time_.now_ms,
+                                               parts_.env.random, parts_.fragments.blobs(), receipt,
+                                               &times, facts ? &*facts : nullptr}));
   TransactionPart& part = bound.decision.part;
   part.header.committed_ms = commit_time(change);
   part.revision = change.revision;
@@ -197,6 +208,7 @@ Result<std::optional<GroupDecision::Verdict>> GroupDecision::decide(BranchReques
     BRAID_ASSERT(now != nullptr);
     BRAID_TRY(check_fence(request.batch, *now));
     if (recent_.may_have_hold()) BRAID_TRY(check_hold(nullptr, now->incarnation));
+    BRAID_TRY(check_protection(now->incarnation, true));
     if (request.if_unmoved && now->head != branch.head) {
       return Error(ErrorCode::precondition_failed, "the branch has another head by now")
           .with("branch", branch.name);
@@ -218,6 +230,10 @@ Result<std::optional<GroupDecision::Verdict>> GroupDecision::decide(const Intent
   if (request.batch != nullptr) {
     BRAID_ASSIGN(auto replay, find_replay(*request.batch, {}));
     if (replay) return std::optional(std::move(*replay));
+    BRAID_TRY(check_fence_limits(*request.batch));  // recovery cannot ask the caller
+    // This only spares a bulk write its files. The commit is checked again.
+    if (request.batch->operations.size() == 1)
+      BRAID_TRY(check_protection(request.batch->scope.branch, false));
   }
   BRAID_TRY(check_intent_step(heads_, request));
   if (!fits(request.draft)) return std::optional<Verdict>();
@@ -365,6 +381,8 @@ GroupDecision::Verdict GroupDecision::add(Member member, log::RecordDraft draft,
   for (const DomainRequest& request : member.change->operations) {
     require_format((*parts_.domains.requested(request.domain))->format());
     if (request.domain == kMultiGraphDomain) recent_.set_may_have_hold(true);
+    if (request.domain == kReviewDomain && request.scope == kProtectionScope)
+      recent_.may_have_protection() = true;
   }
   if (!member.transaction_writes.empty()) {
     require_format(2);

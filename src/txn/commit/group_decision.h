@@ -135,6 +135,13 @@ class GroupDecision {
   PendingState domain_state() const;
   /// `busy` if a hold (hold.h) stops the change or, without one, the deletion of the branch.
   Status check_hold(const PreparedChange* change, BranchIncarnation branch);
+  /// `precondition_failed` if a protection (protection.h) forbids the change.
+  Status check_protection(const PreparedChange& change, bool is_commit);
+  Status check_protection(BranchIncarnation branch, bool is_deletion);
+  /// Applies MutationBatch::fence_limits.
+  Status check_fence_limits(const MutationBatch& batch) const;
+  /// Decides the clearing of a fence (fences.h).
+  Result<std::optional<Verdict>> decide_clear(PreparedChange& change);
   /// What the change will be answered with, apart from its domain operations.
   StoredReceipt expected_receipt(const PreparedChange& change) const;
   void require_format(std::uint32_t format);

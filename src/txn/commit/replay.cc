@@ -18,6 +18,7 @@
 #include "txn/commit/conditions.h"
 #include "txn/commit/erasure.h"
 #include "txn/commit/event_index.h"
+#include "txn/commit/fences.h"
 #include "txn/commit/fragment_uniques.h"
 #include "txn/commit/intent_change.h"
 
@@ -83,6 +84,10 @@ Result<ReplayedCommit> advance_over(Heads& heads, const log::Record& record, con
   }
   if (!advance_fence(heads.branches, commit.batch))
     return does_not_follow(record.position, "fence");
+  if (!commit.transaction) return out;
+  BRAID_ASSIGN(const FenceClear clear, fence_clear_of(*commit.transaction));
+  if (!clear.branch.empty() && !clear_branch_fence(heads.branches, clear.incarnation))
+    return does_not_follow(record.position, "cleared fence");
   return out;
 }
 

@@ -7,8 +7,8 @@
 #include "base/util/coding.h"
 #include "base/value/fields.h"
 #include "storage/state/keys.h"
-#include "txn/commit/conditions.h"
 #include "txn/commit/event_index.h"
+#include "txn/commit/fences.h"
 
 namespace braid::commit {
 namespace {
@@ -135,6 +135,7 @@ Status append_domain_effects(const DomainSet& domains, const TransactionPart& pa
   for (const DomainSection& section : part.sections) {
     BRAID_ASSIGN(const DomainHandler* const handler, domains.stored(section.domain));
     DomainWrites entries(section.domain, position, writes);
+    const manifest::StoredFence fence = scope_fence_of(batch, section.domain);
     const std::string* last_scope = nullptr;
     for (const DomainEffect& one : section.operations) {
       if (one.effect) BRAID_TRY(handler->apply(one.scope, *one.effect, entries));
@@ -142,10 +143,15 @@ Status append_domain_effects(const DomainSet& domains, const TransactionPart& pa
       last_scope = &one.scope;
       // The batch passed the scope's fence, so its own fence is the highest.
       writes.push_back({state::scope_head_key(section.domain, one.scope),
-                        head_value(ScopeHead{one.scope_version, fence_of(batch)})});
+                        head_value(ScopeHead{one.scope_version, fence})});
     }
     const DomainHead head{section.has_effect() ? position : section.previous, section.sequence};
     writes.push_back({state::domain_head_key(section.domain), head_value(head)});
+  }
+  BRAID_ASSIGN(const FenceClear clear, fence_clear_of(part));
+  for (const FenceClear::Scope& scope : clear.scopes) {
+    writes.push_back(
+        {state::scope_head_key(scope.domain, scope.name), head_value(ScopeHead{scope.version})});
   }
   index_domain_events(part, position, writes);
   return Unit{};

@@ -11,8 +11,11 @@
 #include "base/value/fields.h"
 #include "braid/caller.h"
 #include "storage/state/keys.h"
+#include "txn/commit/fences.h"
+#include "txn/commit/protection.h"
 #include "txn/history/branches.h"
 #include "txn/write/callers_function.h"
+#include "txn/write/first_fence.h"
 #include "txn/write/key_limit.h"
 #include "txn/write/restricted_write.h"
 #include "txn/write/writer.h"
@@ -43,8 +46,8 @@ Status check_options(const WriteOptions& options) {
 }
 
 Status authorise_method(const OpenOptions& opened, Method method, const WriteOptions& options) {
-  if (!opened.authorise || method == Method::commit) return Unit{};  // its scopes are asked
   const MethodTraits traits = traits_of(method);
+  if (!opened.authorise || traits.writes == Writes::domains) return Unit{};  // its scopes are asked
   return call_out("authorise", [&]() -> Status {
     if (opened.authorise({options.actor, traits.permission, options.branch})) return Unit{};
     const Error error = Error(ErrorCode::denied, "this actor may not make this change")
@@ -125,6 +128,8 @@ Status Gateway::append_marker(std::string_view surface, const WriteOptions& opti
   change.batch.operations.front().surface = surface;
   change.batch.placement_epoch = branch->fence.epoch;
   if (branch->fence.epoch > 0) change.batch.fencing_token = branch->fence.token;
+  change.batch.fence_limits =
+      std::make_shared<const commit::FenceLimits>(commit::FenceLimits{.valid_at = root->position});
   change.token = {root->position, branch->incarnation, std::nullopt, branch->catalog};
   change.key_is_callers = true;
   change.key_unused_at = root->position;
@@ -154,6 +159,7 @@ Result<commit::MutationBatch> Gateway::make_batch(Method method, const manifest:
   if (options.fence) {
     batch.placement_epoch = options.fence->epoch;
     batch.fencing_token = std::to_string(options.fence->token);
+    limit_first_fence(batch, method, options);
   }
   if (options.if_version) {
     batch.expected_version = {commit::ExpectedVersion::Kind::graph, options.if_version->value};
@@ -180,6 +186,13 @@ Status Gateway::add_operations(commit::MutationBatch& batch,
   }
   const auto check = [&](const DomainRequest& request) -> Result<commit::Domain> {
     BRAID_ASSIGN(const auto* const handler, writer_->store().domains.requested(request.domain));
+    // None of these methods takes operations from a caller.
+    if ((request.domain == commit::kReviewDomain && method_ != Method::review &&
+         method_ != Method::merge) ||
+        (request.domain == commit::kFenceDomain && method_ != Method::clear_fence)) {
+      return Error(ErrorCode::denied, "only the engine changes this domain")
+          .with("domain", request.domain);
+    }
     BRAID_TRY(commit::check_request(request));
     BRAID_TRY(handler->validate(request));
     return handler->durability_domain();
@@ -200,6 +213,7 @@ Status Gateway::add_operations(commit::MutationBatch& batch,
       return transaction_too_large("transaction_bytes", kTransactionBytesMax, sent.size());
     }
   }
+  limit_first_fence(batch, *this, operations);
   batch.request_digest =
       base::sha256({"transaction\n", base::as_view(batch.request_digest), sent.view()});
   return commit::validate_fields(batch);

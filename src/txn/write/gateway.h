@@ -66,7 +66,9 @@ enum class Writes : std::uint8_t {
   X(delete_branch, "branch delete", branches, kDeleteBranch) \
   X(optimize, "optimize", layers, kOptimize)                 \
   X(cleanup, "cleanup", layers, kCleanup)                    \
-  X(erase, "erase", branches, kErase)
+  X(erase, "erase", branches, kErase)                        \
+  X(clear_fence, "fence clear", branches, kClearFence)       \
+  X(review, "review", domains, kChangeDomain)
 
 enum class Method : std::uint8_t {
 #define BRAID_METHOD(method, ...) method,

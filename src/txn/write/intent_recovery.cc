@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "txn/commit/conditions.h"
+#include "txn/commit/fences.h"
 #include "txn/commit/past_writes.h"
 #include "txn/write/sorted_uniques.h"
 
@@ -189,6 +190,9 @@ Status IntentRecovery::roll_forward(const Intent& intent) {
       commit::PreparedChange change,
       commit::read_confirmed(store_.log, intent, root->catalogs->schema_at(manifest::kFirstCatalog),
                              store_.env.random));
+  // Its caller may not have been allowed to set a first fence.
+  change.batch.fence_limits =
+      std::make_shared<const commit::FenceLimits>(commit::FenceLimits{.valid_at = intent.armed});
   // What the committer would refuse for good. Asking it needs room on the disk; rolling back does
   // not.
   if (const Status fits = commit::check_conditions(change, root->branches); !fits) {

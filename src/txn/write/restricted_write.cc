@@ -14,7 +14,7 @@ namespace braid::write {
 
 Status check_restricted_write(const history::Store& store, const Caller* caller, Method method,
                               std::span<const DomainRequest> operations) {
-  if (caller == nullptr || caller->rows == nullptr) return Unit{};
+  if (caller == nullptr || caller->rows == nullptr || method == Method::review) return Unit{};
   for (const DomainRequest& request : operations)
     BRAID_TRY(history::check_domain_change(store, caller, request));
   const bool is_filtered = method == Method::load || method == Method::mutate ||

@@ -11,7 +11,7 @@ import unittest
 
 BRAID = os.environ["BRAID_BINARY"]
 GROUPS = ("blob", "branch", "job", "outbox", "tag", "schema", "projection", "work",
-          "series", "broker", "requests")
+          "series", "broker", "requests", "request", "fence")
 SCHEMA = """
 node Person {
   name: String @key

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // A writer that was superseded changes nothing any more, on either route and after any restart; and
 // a change may demand a version.
+#include "braid/caller.h"
+#include "braid/fence.h"
 #include "support/graph_fixture.h"
 #include "txn/write/intent_recovery.h"
 
@@ -24,11 +26,27 @@ class Fences : public testing::Test {
     LoadOptions how = keyed(key);
     how.fence = fence;
     how.branch = branch;
+    how.caller = caller_;
     how.if_version = std::exchange(next_if_version_, std::nullopt);
     std::string text;
     for (int i = 0; i < rows; ++i) text += item(key + std::to_string(i), i);
     return handle_of(*core_).load(rows_of(text), how);
   }
+  Status clear(const FenceTarget& target = {"main"}) {
+    Graph graph = handle_of(*core_);
+    BRAID_TRY(clear_fence(graph, target));
+    return Unit{};
+  }
+  /// Calls `meanwhile` when it is asked about a first fence.
+  void deny_first_fences(const std::function<Status()>& meanwhile = {}) {
+    const auto authorise = [meanwhile](const ActionRequest& request) -> Status {
+      if (!request.sets_first_fence) return Unit{};
+      if (meanwhile) BRAID_TRY(meanwhile());
+      return Error(ErrorCode::denied, "no");
+    };
+    caller_ = std::make_shared<const Caller>(Caller{.authorise = authorise});
+  }
+  std::size_t fence_count() { return list_fences(handle_of(*core_))->size(); }
   void crash_and_open() {
     machine_.files.halt_after(0);
     core_.reset();
@@ -41,6 +59,7 @@ class Fences : public testing::Test {
   std::shared_ptr<engine::GraphCore> core_ =
       *engine::GraphCore::init(machine_.env, "/g", kSchema, {}, options());
   std::optional<Version> next_if_version_;
+  std::shared_ptr<const Caller> caller_;
 };
 
 // C16
@@ -147,6 +166,76 @@ TEST_F(Fences, ThatWouldMeanNothingAreRefused) {
   EXPECT_EQ(code_of(load("a", Fence{0, 1})), ErrorCode::bad_request);
   EXPECT_EQ(code_of(handle_of(*core_).create_branch("b", {.fence = Fence{}})),
             ErrorCode::bad_request);
+}
+
+TEST_F(Fences, StayClearedAfterACrash) {
+  ASSERT_GOOD(load("a", Fence{9, 9}));
+  ASSERT_GOOD(clear());
+  crash_and_open();
+
+  EXPECT_GOOD(load("b", std::nullopt));
+  EXPECT_GOOD(load("c", Fence{1, 1}));
+}
+
+TEST_F(Fences, AreNotSetAgainByADeniedWriterThatAClearOvertakes) {
+  for (const int rows : {1, kStaged}) {
+    caller_ = nullptr;
+    ASSERT_GOOD(load(fmt::format("a{}", rows), Fence{1, 1}, 0));
+    deny_first_fences([this] { return clear(); });
+
+    EXPECT_EQ(code_of(load("b", Fence{1, 1}, rows)), ErrorCode::denied);
+    EXPECT_EQ(fence_count(), 0U);
+  }
+}
+
+TEST_F(Fences, AreNotSetAgainByADeniedLoadThatWasWritingItsFiles) {
+  ASSERT_GOOD(load("a", Fence{1, 1}));
+  deny_first_fences();
+  core_->failpoints().arm(Failpoint::staging_after_confirm, [this] { return clear(); });
+
+  EXPECT_EQ(code_of(load("b", Fence{1, 1}, kStaged)), ErrorCode::denied);
+  EXPECT_EQ(fence_count(), 0U);
+}
+
+TEST_F(Fences, AreNotSetAgainByRecovery) {
+  ASSERT_GOOD(load("a", Fence{1, 1}));
+  core_->failpoints().arm(Failpoint::staging_after_confirm, [this]() -> Status {
+    BRAID_TRY(clear());
+    machine_.files.halt_after(0);
+    return Unit{};
+  });
+  ASSERT_FALSE(load("b", Fence{1, 1}, kStaged).ok());
+  crash_and_open();
+
+  ASSERT_GOOD(core_->intents().end_all());
+
+  EXPECT_EQ(fence_count(), 0U);
+  EXPECT_EQ(handle_of(*core_).recoveries()->at(0).reason, "stale_fence");
+}
+
+TEST_F(Fences, AreAllowedByACallbackThatIgnoresTheFlag) {
+  ASSERT_GOOD(handle_of(*core_).create_branch("b", {}));
+  ASSERT_GOOD(load("a", std::nullopt, 1, "b"));
+  const auto only_merges_b = [](const ActionRequest& request) -> Status {
+    if (request.action == Action::kRead || request.branch == "b") return Unit{};
+    return Error(ErrorCode::denied, "no");
+  };
+  MergeOptions how;
+  how.fence = Fence{1, 1};
+
+  ASSERT_GOOD(handle_of(*core_)
+                  .as(std::make_shared<const Caller>(Caller{"", only_merges_b}))
+                  ->merge("b", how));
+
+  EXPECT_EQ(fence_count(), 1U);
+}
+
+TEST_F(Fences, CannotBeClearedByATransaction) {
+  ASSERT_GOOD(load("a", Fence{1, 1}));
+  const DomainRequest request{
+      "fence", "clear", "log", {{"branch", "domain", "scope"}, {"main", "", ""}}};
+
+  EXPECT_EQ(code_of(handle_of(*core_).commit({{request}}, {})), ErrorCode::denied);
 }
 
 using ExpectedVersions = Fences;

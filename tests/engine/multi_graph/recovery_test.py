@@ -33,6 +33,13 @@ class Recovery(BankCase):
                 self.assert_ended(AFTER)
         self.assertEqual(seen, set(range(10)))
 
+    def test_a_held_branch_is_protected_only_after_the_recovery(self) -> None:
+        self.interrupt(DECIDED)
+        self.fails("busy", "branch", "protect", B, "main")
+        self.ask(*RECOVER)
+        self.ask("branch", "protect", B, "main")
+        self.assert_ended(AFTER)
+
     def test_compensation_marker_fixes_the_direction(self):
         self.interrupt(DECIDED + 1)
         seen = set()
@@ -83,6 +90,7 @@ class Recovery(BankCase):
                       ("branch", "merge", B, "main", "--into", "side"),
                       ("branch", "merge", B, "side", "--delete-branch"),
                       ("branch", "delete", B, "side", "--yes"),
+                      ("fence", "clear", B, *side),
                       bank.transaction((B, add(1)), (C, add(1)))]:
             with self.subTest(words):
                 details = self.fails("busy", *words)

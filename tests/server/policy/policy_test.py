@@ -68,6 +68,42 @@ class Policies(GraphCase):
     def explain(self, actor, *words):
         return self.policy("explain", "--actor", actor, "--action", "read", *words)
 
+    def test_only_a_rule_that_names_branch_review_grants_it(self):
+        table = """
+            allow agent branch_merge target_branch=main
+            deny agent branch_review target_branch=main
+            allow reviewer branch_review branch=draft target_branch=main
+            deny reviewer branch_review branch=main target_branch=closed"""
+        self.save(rules=[rule("all", "*"), rule("closed", "*", "deny", branches=["closed"]),
+                         rule("review", "branch_review", actors={"actor": "reviewer"})])
+        self.decides(table)
+        self.save(EVERYTHING + """// not Action::"branch_review"
+            permit(principal, action, resource)
+            when { action == Action::"branch_review" && principal.name == "reviewer" };
+            forbid(principal, action, resource) when { context.affected_branch == "closed" };
+            """, "policy.cedar")
+        self.decides(table)
+
+    def test_only_a_rule_that_names_a_fence_action_denies_it(self):
+        table = """
+            deny agent branch_fence branch=main
+            allow agent branch_fence branch=draft
+            deny agent domain_fence domain=kv scope=shared
+            allow agent domain_fence domain=kv scope=own"""
+        self.save(rules=[rule("nothing", "*", "deny"),
+                         rule("main", "branch_fence", "deny", branches=["main"]),
+                         rule("shared", "domain_fence", "deny", scopes=["shared"])])
+        self.decides(table)
+        self.save(r"""forbid(principal, action, resource) unless { action == Action::"change" };
+            forbid(principal, action == Action::"branch_fence", resource)
+            when { context.branch == "main" };
+            forbid(principal, action, resource)
+            when { action == Action::"dom\u{61}in_fence" && context.scope == "shared" };
+            """, "policy.cedar")
+        self.decides(table)
+        self.save(rules=[rule("useless", "branch_fence")])
+        self.invalid("allowed unless a rule denies it")
+
     def test_omnigraph_file_as_saved_on_windows(self):
         self.save("\ufeff" + OMNIGRAPH.replace("\n", "\r\n"))
         self.decides("""

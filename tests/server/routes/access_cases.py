@@ -155,6 +155,23 @@ WRITES += [
     write("rdf_delete", branch="rdf", default=True),
 ]
 
+REVIEWED = {"request": 1, "commit": lambda seen: seen["command_request_show"]["commit"]}
+WRITES += [
+    write("command_branch_protect", name="reviewed", check=["all=MATCH (d:Doc) RETURN d.text"]),
+    read("command_branch_protections"), rows("command_request_check", request=1),
+    write("command_branch_unprotect", name="reviewed"),
+    write("command_request_open", source="merging", title="t"),
+    write("command_request_close", request=2), read("command_request_list"),
+    write("command_request_comment", request=1, text="t"),
+    write("command_request_delete_comment", request=1, comment=1),
+    read("command_request_show", request=1),
+    *(write(f"command_request_{verb}", **REVIEWED)
+      for verb in ("reject", "withdraw", "approve", "merge")),
+    rows("command_blame", node=["Doc", "guessed"]),
+    write("command_mutate", query=update("fenced"), fence="1:1"), inspect("command_fence_list"),
+    write("command_fence_clear", branch="main"), inspect("command_fence_log"),
+]
+
 BRANCHES = [
     write("branches_create", name="a/b"), write("branches_delete", name="a/b"),
     write("mutate", query="branch create c"), write("branches_delete_by_query", name="c"),
@@ -276,7 +293,7 @@ def step(name, **fields):
 
 
 STEPS = [step("begin"), step("rollback"), step("begin"), step("run", query=CYPHER),
-         step("run", query=update("h")),
+         step("run", query=update("h")), step("changes"),
          step("load_file", type="Doc", _body=b"name,owner\nstaged,restricted\n"),
          step("command_load", data=[json.dumps(doc("staged too"))]),
          step("stage", operation={"op": "kv.put", "key": "staged", "value": "v"}), step("commit")]

@@ -20,6 +20,7 @@ from signing import Request, identities
 
 PAGE = pathlib.Path(__file__).resolve().parents[3] / "docs/user/interfaces/http.md"
 READING = ["read", "export", "domain_read", "invoke_query", "graph_list"]
+OPEN_TO_READERS = ["command_request_comment"]
 ACCESS_POLICY = POLICY | {
     "rules": [*POLICY["rules"],
               {"id": "read", "allow": {"actors": {"actor": "reader"}, "actions": READING}}],
@@ -53,10 +54,11 @@ class Access(IdentityCase):
 
     def prepare(self):
         """The branch "edited" changes a hidden row, and "merging" has a conflict on that row."""
-        self.create(SCHEMA, ROWS, ["edited", "merging"])
+        self.create(SCHEMA, ROWS, ["edited", "merging", "reviewed"])
         for branch in ("edited", "merging"):
             self.mutate(branch, update(f"{CANARY} {branch}", "guessed"))
         self.start("branch merge edited --into merging --strategy manual")
+        self.braid("request open edited --into reviewed --title t --as author")
         # `embed` needs an endpoint, although it has no row to send there.
         port = self.enterContext(socket.create_server(("127.0.0.1", 0))).getsockname()[1]
         self.environment |= {"BRAID_EMBED_URL": f"http://127.0.0.1:{port}",
@@ -115,7 +117,7 @@ class Access(IdentityCase):
         if case.kind != "own":
             is_concealed = case.route.startswith("queries_invoke")  # the name of a stored query
             yield "no rights", as_actor("guest"), [404 if is_concealed else 403]
-        if case.kind in ("write", "inspect", "absent"):
+        if case.kind in ("write", "inspect", "absent") and case.route not in OPEN_TO_READERS:
             yield "read-only token", as_actor("reader"), [403]
             yield "read-only key", request.signed("reader"), [403]
 

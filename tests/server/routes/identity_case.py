@@ -10,7 +10,8 @@ from signing import Request, identities
 
 ADMIN = {"groups": ["admins"]}
 POLICY = {"version": 1, "groups": {"admins": []},
-          "rules": [{"id": "all", "allow": {"actors": {"group": "admins"}, "actions": ["*"]}}]}
+          "rules": [{"id": "all", "allow": {"actors": {"group": "admins"},
+                                            "actions": ["*", "branch_review"]}}]}
 
 
 class IdentityCase(ServerCase):

@@ -103,6 +103,19 @@ class Forwarding(IdentityCase):
                 self.assertEqual(self.forwarded() - before, int(case.kind in ("write", "step")))
         self.assertEqual(self.metric("writer"), 0)
 
+    def test_a_follower_sees_a_cleared_fence_and_takes_over_without_it(self):
+        writer, _ = self.pair()
+        self.post("commands/kv/put", {"key": "k", "value": "v", "fence": "4:4"} | insert("a"))
+        self.wait_until(lambda: len(self.post("commands/fence/list", {})["rows"]) == 2)
+        for target in ({"branch": "main"}, {"domain": "kv", "scope": "default"}):
+            self.post("commands/fence/clear", target)
+        self.wait_until(lambda: not self.post("commands/fence/list", {})["rows"])
+        writer.stop()
+        self.wait_until(lambda: self.metric("writer") == 1)
+        self.post("commands/kv/put", {"key": "k", "value": "w"} | insert("b"))
+        self.assertEqual(len(self.json("fence log")["rows"]), 2)
+        self.verify()
+
     def test_a_nonce_is_spent_on_every_server_and_after_a_handover(self):
         self.create()
         self.configure()

@@ -82,7 +82,8 @@ std::shared_ptr<const policy::Policy> as_served(const std::shared_ptr<const poli
 const char* verdict(bool is_allowed) { return is_allowed ? "allow" : "deny"; }
 
 std::string describe(const policy::Decision& decision) {
-  if (decision.rules.empty()) return "deny: no rule allows it";
+  if (decision.rules.empty())
+    return decision.is_allowed ? "allow: no rule denies it" : "deny: no rule allows it";
   return fmt::format("{}: {}{}{}", verdict(decision.is_allowed), fmt::join(decision.rules, ", "),
                      decision.errors.empty() ? "" : " failed: ", fmt::join(decision.errors, "; "));
 }

@@ -251,8 +251,9 @@ class Shell {
     // A domain operation without a mutation has no branch.
     const bool has_branch =
         target.find(ops::kQueryText.name) == nullptr || ops::has_mutation(arguments);
-    // In these two commands, --branch selects a stream.
-    if (has_branch && target.name != "outbox claim" && target.name != "outbox rewind")
+    // In these commands, --branch selects a stream or a fence.
+    if (has_branch && target.name != "outbox claim" && target.name != "outbox rewind" &&
+        target.name != "fence clear")
       supply(ops::kBranch, {branch_});
     for (const Field& option : {ops::kActor, ops::kWait, ops::kAcceptClock}) {
       if (own.has(option)) supply(option, own.texts(option));
@@ -355,7 +356,7 @@ class Shell {
   }
 
   int set_branch(const std::string& name) {
-    // A write would fence the other branch permanently.
+    // A write would fence the other branch.
     if (context_.arguments().has(ops::kFence) && name != branch_) return refuse(kFencedBranch);
     if (const Status found = find_branch(name); !found) {
       return report(found.error(), std::nullopt, is_json(), console_);

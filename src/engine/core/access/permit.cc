@@ -103,7 +103,8 @@ Status Permit::check_operations(const Need& needed) const {
         ask(need::domain_change(request.domain, request.scope, needed.request.method).request));
     // These hold the state of pending merges and the manifests of other commits.
     if (request.domain == "merge" || request.domain == "cross_modal" ||
-        request.domain == "multi_graph") {
+        request.domain == "multi_graph" || request.domain == "review" ||
+        request.domain == "fence") {
       return Error(ErrorCode::denied, "only the engine changes this domain")
           .with("domain", request.domain);
     }

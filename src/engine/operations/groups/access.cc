@@ -45,6 +45,7 @@ void add_allowed_actions(Value::Object& out, std::string_view branch, std::strin
   for (const Action action : {kRead, kExport, kChange, kMaintain}) add(actions, {action, branch});
   for (const Action action : {kBranchCreate, kBranchMerge}) add(actions, {action, branch, target});
   for (const Action action : {kBranchDelete, kSchemaApply}) add(actions, {action, {}, target});
+  add(actions, {kBranchReview, branch, target});
   for (const Action action :
        {kInvokeQuery, kReclaim, kAdmin, kTagManage, kDomainRead, kDomainChange})
     add(graph_wide, {action});
@@ -60,7 +61,7 @@ void declare(Operations& table) {
                    .fields = fields(kGraph, kBranch, kTarget),
                    .access = {{kRead, kExport, kChange, kMaintain, kBranchCreate, kBranchMerge,
                                kBranchDelete, kSchemaApply, kInvokeQuery, kReclaim, kAdmin,
-                               kTagManage, kDomainRead, kDomainChange}},
+                               kTagManage, kDomainRead, kDomainChange, kBranchReview}},
                    .run = run_access});
 }
 

@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <cstdint>
 
-#include "txn/commit/conditions.h"
+#include "txn/commit/fences.h"
 #include "txn/commit/replay.h"
 
 namespace braid::verify {
@@ -21,10 +21,17 @@ Status VerifiedDomains::add(const commit::CommitRecord& record, Position positio
       status = commit::does_not_follow(position, "domain sequence").with("domain", section.domain);
     }
     head = {section.has_effect() ? position : head.position, section.sequence};
-    if (!add_scopes(section, commit::fence_of(record.batch))) {
+    if (!add_scopes(section, commit::scope_fence_of(record.batch, section.domain))) {
       status = commit::does_not_follow(position, "scope version or fence")
                    .with("domain", section.domain);
     }
+  }
+  BRAID_ASSIGN(const commit::FenceClear clear, commit::fence_clear_of(part));
+  for (const commit::FenceClear::Scope& scope : clear.scopes) {
+    commit::ScopeHead& head = scopes_[{scope.domain, scope.name}];
+    if (head.version != scope.version || clear.fence < head.fence)
+      status = commit::does_not_follow(position, "cleared fence").with("domain", scope.domain);
+    head = {scope.version};
   }
   return status;
 }
