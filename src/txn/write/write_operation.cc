@@ -329,8 +329,8 @@ Result<Receipt> commit_operations(const Gateway& gateway, std::span<const Domain
 
 Result<std::optional<Receipt>> commit_resolved(const Writer& writer, const DomainRequest& request,
                                                const WriteOptions& options,
-                                               const ResolveOperation& resolve) {
-  BRAID_ASSIGN(const Gateway gateway, writer.enter(Method::commit, options, {&request, 1}));
+                                               const ResolveOperation& resolve, Method method) {
+  BRAID_ASSIGN(const Gateway gateway, writer.enter(method, options, {&request, 1}));
   commit::PreparedChange change;
   BRAID_ASSIGN(auto stored, begin_operations(gateway, {&request, 1}, options, change));
   if (stored) return stored;

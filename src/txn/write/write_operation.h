@@ -109,6 +109,7 @@ using ResolveOperation = std::function<Result<std::optional<DomainRequest>>()>;
 /// the caller's thread. If it returns nullopt, so does this function, and the key stays unused.
 Result<std::optional<Receipt>> commit_resolved(const Writer& writer, const DomainRequest& request,
                                                const WriteOptions& options,
-                                               const ResolveOperation& resolve);
+                                               const ResolveOperation& resolve,
+                                               Method method = Method::commit);
 
 }  // namespace braid::write
