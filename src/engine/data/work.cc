@@ -5,6 +5,7 @@
 #include <charconv>
 #include <map>
 #include <numeric>
+#include <set>
 
 #include <fmt/format.h>
 
@@ -19,6 +20,7 @@
 #include "engine/data/domain_present.h"
 #include "engine/data/work_branch.h"
 #include "txn/commit/transaction.h"
+#include "txn/domain/review/review_records.h"
 #include "txn/domain/work/item_store.h"
 #include "txn/domain/work/work_domain.h"
 #include "txn/domain/work/work_requests.h"
@@ -96,7 +98,32 @@ std::string attempt_branch(std::string_view tenant, std::uint64_t number, std::u
   return fmt::format("work-attempt/{}/{}-{}", label, number, epoch);
 }
 
-Result<bool> is_dead_attempt(std::string_view branch, std::string_view tenant,
+// The caller may not read that branch, and learns only whether its own attempt has committed.
+Result<bool> attempt_has_commits(const Graph& graph, const std::string& tenant,
+                                 const std::string& branch) {
+  BRAID_ASSIGN(auto* const core, engine::Permit(graph).core({need::domain_read(kDomain, tenant)}));
+  const auto head = engine::Handles::graph(core->shared_from_this()).log(branch, 1);
+  if (!head && head.error().code() != ErrorCode::not_found) return head.error();
+  return head && !head->empty() && head->front().branch == branch;
+}
+
+/// The sources of the open merge requests, including those that the caller may not read.
+Result<std::set<std::string>> proposed_branches(const Graph& graph, const std::string& tenant) {
+  BRAID_ASSIGN(auto* const core, engine::Permit(graph).core({need::domain_read(kDomain, tenant)}));
+  BRAID_ASSIGN(const auto root, core->root());
+  const commit::DomainView entries(root->view(), review::kDomain, root->position);
+  BRAID_ASSIGN(const auto numbers, domain::unfinished_requests(entries));
+  std::set<std::string> names;
+  for (const std::uint64_t number : numbers) {
+    BRAID_ASSIGN(const domain::StoredRequest request, domain::read_request(entries, number));
+    if (root->branch(request.source_branch) != nullptr &&
+        root->branch(request.target_branch) != nullptr)
+      names.insert(request.source);
+  }
+  return names;
+}
+
+Result<bool> is_dead_attempt(std::string_view branch, bool is_proposed, std::string_view tenant,
                              const commit::DecideContext& at) {
   const auto number_after = [&](char separator) {
     std::uint64_t value = 0;
@@ -109,11 +136,12 @@ Result<bool> is_dead_attempt(std::string_view branch, std::string_view tenant,
   if (branch != attempt_branch(tenant, number, epoch)) return false;
   ItemStore store(at.view, tenant);
   const Result<StoredItem> item = store.get(number);
+  if (is_proposed && item && item->epoch == epoch && item->state == State::kSucceeded) return false;
   // The time alone does not decide: if the clock is wrong, the lease may become valid again.
   if (item) return item->epoch != epoch || item->lease_until_ms == 0;
   if (item.error().code() != ErrorCode::not_found) return item.error();
   BRAID_ASSIGN(const std::uint64_t submitted, store.submitted());
-  return number > 0 && number <= submitted;  // it was pruned
+  return !is_proposed && number > 0 && number <= submitted;  // it was pruned
 }
 
 Status add_queue_stats(const commit::DecideContext& at, const std::string& tenant,
@@ -265,23 +293,59 @@ Status check_nothing_to_merge(Graph& graph, const std::string& tenant, const Tic
   // The finish itself reports an unknown item or a stale lease, and answers a retry.
   if (!item || item->epoch != ticket.epoch || item->lease_until_ms == 0) return Unit{};
   const std::string branch = attempt_branch(tenant, item->number, ticket.epoch);
-  // The caller may not read that branch, and learns only whether its own attempt has committed.
-  BRAID_ASSIGN(auto* const core, engine::Permit(graph).core({need::domain_read(kDomain, tenant)}));
-  const auto head = engine::Handles::graph(core->shared_from_this()).log(branch, 1);
-  if (!head && head.error().code() != ErrorCode::not_found) return head.error();
-  if (!head || head->empty() || head->front().branch != branch) return Unit{};
+  BRAID_ASSIGN(const bool has_commits, attempt_has_commits(graph, tenant, branch));
+  if (!has_commits) return Unit{};
+  BRAID_ASSIGN(const auto proposed, proposed_branches(graph, tenant));
+  if (proposed.contains(branch)) return Unit{};
   return Error(ErrorCode::precondition_failed, "the commits on the attempt's branch would be lost")
       .with("branch", branch)
       .with("remedy", "add --merge " + branch + ", or exit with 0 and let the worker merge");
+}
+
+Result<Receipt> finish_with_request(Graph& graph, const std::string& tenant, const Ticket& ticket,
+                                    const WriteOptions& options) {
+  Queues queues(graph, tenant);
+  BRAID_ASSIGN(const Item item, queues.show(ticket.id));
+  const std::string source = attempt_branch(tenant, item.number, ticket.epoch);
+  const Finish how{.result = source, .reason = "merge_requested"};
+  const DomainRequest operations[] = {
+      {review::kDomain, "open", std::string(domain::kRequestScope),
+       columnar::make_fields(
+           {{"source", source},
+            {"target", options.branch},
+            {"title", fmt::format("Work item {} of the queue {}", item.id, item.queue)},
+            {"description", options.purpose}})},
+      finish_request(ticket, how, tenant)};
+  const engine::Permit permit(graph);
+  WriteOptions own = options;
+  own.branch = manifest::kMainBranch;
+  BRAID_TRY(graph.read(source));
+  BRAID_ASSIGN(const bool has_commits, attempt_has_commits(graph, tenant, source));
+  if (!has_commits) return queues.finish(ticket, {}, own);
+  const auto propose = [&](engine::GraphCore& core) -> Result<Receipt> {
+    const WriteOptions as_caller = *permit.options(own);
+    BRAID_ASSIGN(const write::Writer* const writer, core.writer());
+    BRAID_ASSIGN(const auto gateway, writer->enter(write::Method::review, as_caller, operations));
+    return write::commit_operations(gateway, operations, as_caller);
+  };
+  Result<Receipt> proposed =
+      permit.run({need::all_rows(), need::domain_change(kDomain, tenant, "review"),
+                  need::change(source, "review"), need::read(source), need::read(options.branch)},
+                 propose);
+  if (proposed || proposed.error().code() != ErrorCode::already_exists) return proposed;
+  return queues.finish(ticket, how, own);
 }
 
 Status Queues::remove_dead_branches(std::string_view actor) {
   BRAID_ASSIGN(const std::vector<BranchInfo> branches, graph_.branches());
   return read_work<Unit>(
       graph_, need::domain_read(kDomain, tenant_), [&](const commit::DecideContext& at) -> Status {
+        // Read after the items, so that it has the request of every item that has succeeded.
+        BRAID_ASSIGN(const auto proposed, proposed_branches(graph_, tenant_));
         Status status = Unit{};
         for (const BranchInfo& branch : branches) {
-          BRAID_ASSIGN(const bool is_dead, is_dead_attempt(branch.name, tenant_, at));
+          BRAID_ASSIGN(const bool is_dead,
+                       is_dead_attempt(branch.name, proposed.contains(branch.name), tenant_, at));
           if (!is_dead) continue;
           const auto deleted = graph_.delete_branch(branch.name, {.actor = std::string(actor)});
           if (!deleted && deleted.error().code() != ErrorCode::not_found) status = deleted.error();

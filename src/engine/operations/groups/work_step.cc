@@ -28,10 +28,12 @@ Status run_step(Call& call) {
 
 void declare(Operations& table) {
   constexpr std::string_view kInternal = "only workers send it";
+  auto access = find_operation(table, {"work", "finish"})->access;
+  access.commit_owners.emplace_back("review");
   table.push_back({.name = "work step",
                    .summary = "Take one step of \"braid work run\" for a client",
                    .fields = fields(kGraph, work_group::worker_fields(), kStep, kWorkerState),
-                   .access = find_operation(table, {"work", "finish"})->access,
+                   .access = access,
                    .run = run_step,
                    .not_in = {.command_line = kInternal, .mcp = kInternal}});
 }

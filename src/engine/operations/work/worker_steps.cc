@@ -1,13 +1,27 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "engine/operations/work/worker_steps.h"
 
+#include <algorithm>
 #include <utility>
 
 #include <fmt/format.h>
 
+#include "braid/review.h"
+#include "engine/data/work_branch.h"
 #include "engine/operations/common_fields.h"
 
 namespace braid::ops::work_group {
+namespace {
+
+// The error alone does not tell: a worker that only proposes is denied the merge, and a pending
+// manual merge is reported before the protection.
+bool needs_request(const Graph& graph, const std::string& target, const Error& refusal) {
+  if (refusal.code() != ErrorCode::denied && refusal.kind() != ErrorKind::kConflict) return false;
+  const auto protections = review::protections(graph);
+  return protections && std::ranges::count(*protections, target, &review::Protection::branch) > 0;
+}
+
+}  // namespace
 
 void fail_attempt(Attempt& attempt, std::string_view reason) {
   attempt.is_deferred = false;
@@ -25,7 +39,7 @@ Status WorkerSteps::commit(Graph& graph, WorkerState& state) const {
   state.report.reset();
   state.answer = false;
   if (state.attempt) {
-    BRAID_ASSIGN(state.report, end_attempt(queues, *state.attempt));
+    BRAID_ASSIGN(state.report, end_attempt(graph, *state.attempt));
   }
   state.attempt.reset();
   if (!std::exchange(state.is_stopping, false)) {
@@ -56,13 +70,16 @@ Status WorkerSteps::begin_attempt(work::Queues& queues, WorkerState& state) cons
   return Unit{};
 }
 
-Result<Receipt> WorkerSteps::commit_end(work::Queues& queues, Attempt& attempt) const {
+Result<Receipt> WorkerSteps::commit_end(Graph& graph, Attempt& attempt) const {
+  work::Queues queues(graph, options_.tenant);
   const work::Ticket& ticket = attempt.claim.ticket;
   if (attempt.is_deferred) return queues.defer(ticket, 0, "worker_stopped", write_);
   if (options_.uses_branches && attempt.finish.outcome == work::Finish::Outcome::kSucceeded) {
     MergeOptions merge{options_.write};
     merge.delete_source = true;
     Result<Receipt> merged = queues.finish_with_merge(ticket, attempt.branch, {}, merge);
+    if (!merged && needs_request(graph, merge.branch, merged.error()))
+      merged = work::finish_with_request(graph, options_.tenant, ticket, options_.write);
     if (merged) return merged;
     fail_attempt(attempt, name_of(merged.error().code()));
     // This fails too if the cause was a lost lease.
@@ -73,10 +90,10 @@ Result<Receipt> WorkerSteps::commit_end(work::Queues& queues, Attempt& attempt) 
   return queues.finish(ticket, attempt.finish, write_);
 }
 
-Result<work::Item> WorkerSteps::end_attempt(work::Queues& queues, Attempt& attempt) const {
-  const Result<Receipt> ended = commit_end(queues, attempt);
+Result<work::Item> WorkerSteps::end_attempt(Graph& graph, Attempt& attempt) const {
+  const Result<Receipt> ended = commit_end(graph, attempt);
   if (!ended && ended.error().code() != ErrorCode::stale_fence) return ended.error();
-  BRAID_ASSIGN(work::Item item, queues.show(attempt.claim.ticket.id));
+  BRAID_ASSIGN(work::Item item, work::Queues(graph, options_.tenant).show(attempt.claim.ticket.id));
   // A command that finished or deferred the item itself has released the lease, not lost it.
   if (item.epoch != attempt.claim.ticket.epoch || item.lease_until_ms != 0)
     item.reason = "lease_lost";

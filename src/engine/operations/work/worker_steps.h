@@ -66,9 +66,9 @@ class WorkerSteps {
     return options_.uses_branches || of_branch.code() != ErrorCode::denied;
   }
   Status begin_attempt(work::Queues& queues, WorkerState& state) const;
-  Result<Receipt> commit_end(work::Queues& queues, Attempt& attempt) const;
+  Result<Receipt> commit_end(Graph& graph, Attempt& attempt) const;
   /// Returns the item as it is reported.
-  Result<work::Item> end_attempt(work::Queues& queues, Attempt& attempt) const;
+  Result<work::Item> end_attempt(Graph& graph, Attempt& attempt) const;
 
   const Call& call_;
   const WorkerOptions options_;
