@@ -126,10 +126,11 @@ Status Eraser::erase_rows(const write::Gateway& gateway, const std::vector<RowNa
   BRAID_TRY(follow_conversions(core_.store(), *root, names));
   BRAID_ASSIGN(const ErasedEntity entity, find_entity(core_.store(), *root, names));
   BRAID_ASSIGN(const ErasedJobs jobs, ErasedJobs::find(core_.store(), *root, entity, names));
+  BRAID_ASSIGN(const ErasedComments comments, ErasedComments::find(core_.store(), *root, entity));
   for (const NamedRow& name : names) {
     const auto is_found = [&](const TableRow& row) {
       return entity.has(row.first, row.second) || entity.endpoints.contains(row) ||
-             jobs.mention(row);
+             jobs.mention(row) || comments.mention(row);
     };
     if (std::ranges::none_of(name.candidates, is_found)) report_.unmatched.push_back(name.written);
     for (const auto& [row, namesake] : name.namesakes) {
@@ -139,23 +140,26 @@ Status Eraser::erase_rows(const write::Gateway& gateway, const std::vector<RowNa
   report_.jobs.assign(jobs.ids().begin(), jobs.ids().end());
   report_.erased.nodes = erasure_.nodes = entity.nodes;
   report_.erased.edges = erasure_.edges = entity.edges;
-  if (options_.dry_run || entity.nodes + entity.edges + jobs.ids().size() == 0) return Unit{};
+  if (options_.dry_run ||
+      (entity.nodes + entity.edges + jobs.ids().size() == 0 && comments.empty()))
+    return Unit{};
   BRAID_ASSIGN(erasure_.hash_of_rows, hash_on_main(core_.store(), entity));
   BRAID_TRY(core_.names_->remember(erasure_.principal, options_.actor));
-  BRAID_TRY(replace_history(gateway, *root, entity, jobs));
+  BRAID_TRY(replace_history(gateway, *root, entity, jobs, comments));
   report_.position = root->position.next();
   report_.data_files_rewritten = entity.files.size();
   return archive::archive_of(*core_.log_)->adopt_newest();
 }
 
 Status Eraser::replace_history(const write::Gateway& gateway, const manifest::Root& root,
-                               const ErasedEntity& entity, const ErasedJobs& jobs) {
+                               const ErasedEntity& entity, const ErasedJobs& jobs,
+                               const ErasedComments& comments) {
   env::Env& env = core_.env();
   fragments::FragmentStore::Operation operation(core_.fragments(),
                                                 env::make_ulid(env.clock, env.random));
   BRAID_ASSIGN(const FileReplacements files,
                FileReplacements::write(core_.fragments(), operation.id(), *root.layers, entity));
-  const Redaction redaction{root, entity, files, jobs};
+  const Redaction redaction{root, entity, files, jobs, comments};
   const auto request = std::make_shared<commit::ErasureRequest>();
   const std::shared_ptr<table::Layers> layers = files.replace(*root.layers, request->writes);
   layers->set_erased_at(root.position.next());

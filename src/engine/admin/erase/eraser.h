@@ -9,6 +9,7 @@
 
 namespace braid::engine {
 
+class ErasedComments;
 class ErasedJobs;
 class GraphCore;
 struct ErasedEntity;
@@ -26,7 +27,8 @@ class Eraser {
   Status erase_name(const write::Gateway& gateway, const std::string& name);
   Status erase_rows(const write::Gateway& gateway, const std::vector<RowName>& rows);
   Status replace_history(const write::Gateway& gateway, const manifest::Root& root,
-                         const ErasedEntity& entity, const ErasedJobs& jobs);
+                         const ErasedEntity& entity, const ErasedJobs& jobs,
+                         const ErasedComments& comments);
   Status drop_projection_files(const table::Layers& kept) const;
 
   /// Deletes what the last erasure has replaced.

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "base/value/fields.h"
+#include "braid/review_types.h"
 #include "storage/state/keys.h"
 #include "storage/table/erased_rows.h"
 #include "txn/commit/domain_entries.h"
@@ -32,6 +33,10 @@ Result<std::string> redacted_effects(const Redaction& redaction, const std::stri
   BRAID_ASSIGN(commit::DomainSection section, commit::decode_domain_section(body));
   if (section.domain == job::kDomain) {
     BRAID_TRY(redaction.jobs.redact(section));
+    return commit::encode(section);
+  }
+  if (section.domain == review::kDomain) {
+    BRAID_TRY(redaction.comments.redact(section));
     return commit::encode(section);
   }
   if (section.domain != kMergeStateName) return body;
@@ -167,6 +172,7 @@ Status Redaction::append_removals(std::vector<state::StateWrite>& writes) const 
       BRAID_TRY(visit_state(*root.state, table_key_prefix(family, table), remove));
   }
   BRAID_TRY(jobs.append_writes(*root.state, writes));
+  BRAID_TRY(comments.append_writes(*root.state, writes));
   // A tombstone, so that an earlier resolution of the conflict does not apply again.
   const auto withdraw = [&](std::string_view key, std::string_view value) -> Status {
     if (!is_chosen_value_entry(key, value)) return Unit{};

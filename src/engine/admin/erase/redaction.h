@@ -7,6 +7,7 @@
 #include <string_view>
 #include <vector>
 
+#include "engine/admin/erase/erased_comments.h"
 #include "engine/admin/erase/erased_jobs.h"
 #include "engine/admin/erase/file_replacements.h"
 
@@ -18,6 +19,7 @@ struct Redaction {
   const ErasedEntity& entity;
   const FileReplacements& files;
   const ErasedJobs& jobs;
+  const ErasedComments& comments;
 
   /// Replaces section bodies and keeps their digests. Returns whether any has changed.
   Result<bool> rewrite(log::Record& record) const;

@@ -118,7 +118,7 @@ Value::Object erase_object(const EraseReport& report) {
 
 void reply_notes(const Call& call, const EraseReport& report) {
   const EraseCounts& erased = report.erased;
-  if (erased.nodes + erased.edges + erased.names + report.jobs.size() == 0) {
+  if (erased.nodes + erased.edges + erased.names + report.jobs.size() == 0 && !report.position) {
     call.note("nothing matched: it does not exist in the retained history, or is already erased");
   } else if (!report.unmatched.empty()) {
     call.note(fmt::format("{} of the given rows matched nothing; see \"unmatched\"",
