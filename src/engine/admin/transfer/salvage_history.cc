@@ -23,6 +23,7 @@
 #include "storage/state/keys.h"
 #include "storage/state/rocks_state.h"
 #include "txn/commit/erasure.h"
+#include "txn/domain/review/review_domain.h"
 #include "txn/recovery/archive_keys.h"
 
 namespace braid::engine::transfer {
@@ -91,6 +92,7 @@ void report_lost_records(const DamagedGraph& graph, RepairReport& report) {
   if (report.records_lost > 0) {
     report.lost.push_back(fmt::format("the log records {} to {}, on all branches and domains",
                                       kept.next().value, graph.known_end.value));
+    note_lost_protections(graph.stamp, report.lost);
   }
   std::uint64_t met = 0;
   const auto note = [&](const log::Record& record) -> Status {
@@ -228,6 +230,13 @@ void note_lost_erasure(const log::Record& record, std::vector<std::string>& lost
       "the erasure at position {}; the new graph may hold the erased data, so erase it again",
       record.position.value);
   if (std::ranges::find(lost, text) == lost.end()) lost.push_back(std::move(text));
+}
+
+void note_lost_protections(const backend::FormatStamp& stamp, std::vector<std::string>& lost) {
+  if (stamp.format < domain::review_handler()->format()) return;
+  lost.emplace_back(
+      "any branch protections and verdicts in the lost records; check \"braid branch protections\" "
+      "and \"braid request list\" before you use the new graph");
 }
 
 log::Record chain_record(log::LogTail& before, const log::RecordDraft& draft) {

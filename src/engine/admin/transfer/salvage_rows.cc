@@ -7,6 +7,7 @@
 
 #include <fmt/format.h>
 
+#include "braid/review.h"
 #include "engine/admin/transfer/destination.h"
 #include "engine/admin/transfer/salvage.h"
 #include "engine/core/graph_core.h"
@@ -133,6 +134,12 @@ Status salvage_rows(const std::string& location, const RepairOptions& options,
       "everything except the current rows of {}: the graph id, history, other branches, tags, "
       "receipts, and domains such as keys, blobs and work items",
       branch));
+  if (const auto protections = review::protections(Handles::graph(*core))) {
+    for (const review::Protection& each : *protections)
+      report.lost.push_back(fmt::format("the protection of the branch {}", each.branch));
+  } else {
+    report.lost.emplace_back("any branch protections");
+  }
   report.records_lost = (*core)->log().tail().last.value;
   return options.into.empty() ? Status(Unit{}) : load_into_new_graph(snapshot, *selected, options);
 }
