@@ -17,6 +17,7 @@
 #include "engine/core/snapshot_core.h"
 #include "engine/statements/request_vectors.h"
 #include "storage/table/mutation_builder.h"
+#include "txn/commit/protection.h"
 #include "txn/write/callers_function.h"
 
 namespace braid::engine {
@@ -70,6 +71,9 @@ class Backfill {
                               {default_query_memory_bytes(), 0, options_.cancellation}));
     vectors_->continue_after_refusals();
     BRAID_ASSIGN(const auto snapshot, core_.snapshot(options_.branch, write_options_.caller));
+    // Before the endpoint is asked for vectors that could not be committed.
+    const manifest::Root& root = snapshot->root();
+    BRAID_TRY(commit::check_unprotected(root.view(), root.position, snapshot->branch()));
     BRAID_ASSIGN(const auto types, types_to_backfill(snapshot->image().schema(), options_.types));
     for (const schema::NodeType* const type : types) {
       const Status filled = fill(snapshot->image(), *type);

@@ -8,6 +8,7 @@
 
 #include "base/util/coding.h"
 #include "base/util/hash.h"
+#include "braid/review.h"
 #include "formats/json/json.h"
 #include "server/policy/binding.h"
 
@@ -45,6 +46,20 @@ Status plan_settings(const GraphName& name, const GraphConfig& before, const Gra
   return Unit{};
 }
 
+Status refuse_protected_schema(const GraphName& name, const Graph& graph) {
+  BRAID_ASSIGN(const auto protections, review::protections(graph));
+  if (std::ranges::none_of(protections, [](const auto& each) { return each.branch == "main"; }))
+    return Unit{};
+  return Error(
+             ErrorCode::precondition_failed,
+             fmt::format("the declared schema of {} differs from that of its protected branch main",
+                         name.second))
+      .with("reason", "protected")
+      .with("branch", "main")
+      .with("remedy",
+            "apply the schema on another branch, merge it with a request, and deploy again");
+}
+
 Status plan_schema_change(const GraphName& name, const Graph& graph, const GraphConfig& wanted,
                           const policy::Policy* default_policy, GraphRow& row, Plan& plan) {
   const auto schema = graph.plan_schema(wanted.schema.text);
@@ -57,6 +72,7 @@ Status plan_schema_change(const GraphName& name, const Graph& graph, const Graph
   if (row.config.schema.text == wanted.schema.text &&
       std::ranges::all_of(schema->changes, drops_named))
     return Unit{};
+  if (!schema->changes.empty()) BRAID_TRY(refuse_protected_schema(name, graph));
   if (!schema->violations.empty()) {
     const SchemaViolation& first = schema->violations.front();
     // Permission to deploy is not permission to read rows, so none is named.

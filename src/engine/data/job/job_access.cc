@@ -69,6 +69,7 @@ WriteOptions job_step_options(const WriteOptions& options) {
   step.actor = options.actor;
   step.purpose = options.purpose;
   step.fence = options.fence;
+  if (options.fence) step.caller = options.caller;  // a policy may deny a first fence
   return step;
 }
 

@@ -10,12 +10,17 @@
 #include "engine/core/guarded.h"
 #include "engine/data/job/job_access.h"
 #include "engine/data/job/job_definition.h"
+#include "txn/commit/protection.h"
 
 namespace braid::job {
 namespace {
 
 Result<domain::JobRecord> pin_new_job(engine::GraphCore& core, domain::JobRecord record) {
   BRAID_ASSIGN(const auto target, core.snapshot(record.branch));
+  if (!record.definition.write.empty()) {  // its results could not be published
+    const manifest::Root& root = target->root();
+    BRAID_TRY(commit::check_unprotected(root.view(), root.position, target->branch()));
+  }
   ReadAt at;
   at.branch = record.branch;
   at.revision = record.definition.at.empty() ? "HEAD" : record.definition.at;

@@ -137,9 +137,11 @@ Status Draft::prepare(const multi_graph::Entry& entry, std::string images) const
   };
   MutateOptions own = options_;
   own.key = child_key(entry, "prepare");
-  // The caller's policy and row rules were applied to the statements.
+  // The caller's policy and row rules were applied to the statements. The gateway asks the policy
+  // only about a first fence.
   if (own.caller != nullptr)
-    own.caller = std::make_shared<Caller>(Caller{.nonce = own.caller->nonce});
+    own.caller = std::make_shared<Caller>(
+        Caller{.authorise = own.caller->authorise, .nonce = own.caller->nonce});
   const Result<Receipt> prepared = core().write(request, own);
   if (prepared) return Unit{};
   return write::without_conflicting_key(prepared.error()).with("graph", name_);
