@@ -9,6 +9,7 @@ import dataclasses
 import hashlib
 import json
 import shlex
+import typing
 
 from checks import demand
 
@@ -291,5 +292,60 @@ DECLARATIONS = Scenario(
            "branch create graph twin", "mutate graph --branch twin -e 'CREATE (:Item {n: 0})'"),
     recover="mutate graph -e 'MATCH (n:None) DELETE n'")
 
+FENCE = Scenario(
+    "fence", [cells("fence list graph", "fence"), cells("fence log graph", "fence")],
+    [["1:2", "3:4"], []],
+    [Step("fence clear graph --branch side", [["3:4"], ["1:2"]], ("fence.clear",),
+          {"fence": "1:2"}),
+     Step("fence clear graph --domain kv --scope default", [[], ["3:4", "1:2"]], ("fence.clear",))],
+    setup=(*CREATE, "branch create graph side", "kv put graph k v --fence 3:4",
+           f"mutate graph --branch side --fence 1:2 {insert(1)}"))
+
+
+def latest_request(trial: typing.Any) -> list | None:
+    """Its state, approvals, rejections, and the texts of its comments."""
+    rows = trial.ask("request list graph --state all")["rows"]
+    if not rows:
+        return None
+    page = trial.ask(f"request show graph {rows[0]['request']}")
+    return [page["state"], page["approvals"], page["rejections"],
+            "".join(comment["text"] for comment in page["comments"])]
+
+
+def review_steps() -> typing.Iterator[Step]:
+    verdict = "--commit PROPOSED --as reviewer"
+    yield Step("branch protect graph main --check 'c=MATCH (i:Item {n: -1}) RETURN i'",
+               [["main"], None, [1]], ("review.protect",))
+    for verb, words, request, items, is_killed in [
+            ("open", "small --title t", ["open", 0, 0, ""], 1, True),
+            ("comment", "1 why", ["open", 0, 0, "why"], 1, True),
+            ("delete-comment", "1 1", ["open", 0, 0, ""], 1, True),
+            ("reject", f"1 {verdict}", ["open", 0, 1, ""], 1, True),
+            ("withdraw", f"1 {verdict}", ["open", 0, 0, ""], 1, True),
+            ("approve", f"1 {verdict}", ["open", 1, 0, ""], 1, True),
+            ("merge", "1 --commit PROPOSED --delete-branch", ["merged", 1, 0, ""], 2, True),
+            ("open", "bulk --title t", ["open", 0, 0, ""], 2, False),
+            ("close", "2", ["closed", 0, 0, ""], 2, True),
+            ("open", "bulk --title t", ["open", 0, 0, ""], 2, False),
+            ("approve", f"3 {verdict}", ["open", 1, 0, ""], 2, False)]:
+        events = (ROWS,) * (verb == "merge") + (f"review.{verb.replace('-', '_')}",)
+        yield Step(f"request {verb} graph {words}", [["main"], request, [items]], events,
+                   is_killed=is_killed)
+    merged = [["merged", 1, 0, ""], [5002]]
+    yield Step("request merge graph 3 --commit PROPOSED", [["main"], *merged],
+               (ROWS, "review.merge"), intents=1)
+    yield Step("branch unprotect graph main", [[], *merged], ("review.unprotect",))
+
+
+REVIEW = Scenario(
+    "review", [cells("branch protections graph", "branch"), latest_request,
+               cypher("MATCH (i:Item) RETURN count(*) AS x")], [[], None, [1]],
+    list(review_steps()),
+    setup=(*CREATE, "branch create graph small", f"mutate graph --branch small {insert(1)}",
+           "branch create graph bulk", "mutate graph --branch bulk --lang cypher -e "
+           "'UNWIND range(1, 5000) AS i CREATE (:Item {name: toString(i)})'"),
+    cleans_up=True)
+
 MATRIX = {one.name: one for one in [*GRAPH_WRITES, KEY_VALUE, CROSS_MODAL, MULTI_GRAPH, *DOMAINS]}
-STEPPED = {one.name: one for one in [*DOMAINS, CROSS_MODAL_LIBRARY, OUTBOX, DECLARATIONS]}
+STEPPED = {one.name: one
+           for one in [*DOMAINS, CROSS_MODAL_LIBRARY, OUTBOX, FENCE, REVIEW, DECLARATIONS]}

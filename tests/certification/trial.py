@@ -46,7 +46,9 @@ class Trial:
     def select(self, index):
         self.step, self.key = self.scenario.steps[index], f"step-{index}"
         self.write(self.step.files)
-        self.words = [self.ask("cluster plan")["plan_id"] if word == "PLAN" else word
+        names = {"PLAN": lambda: self.ask("cluster plan")["plan_id"],
+                 "PROPOSED": lambda: self.ask("request list graph")["rows"][0]["commit"]}
+        self.words = [names[word]() if word in names else word
                       for word in shlex.split(self.step.command)]
 
     def command(self, options=""):

@@ -10,6 +10,7 @@ if(TARGET braid)
   braid_failover_test(checker checker_test.py)
   braid_failover_test(forwarding forwarding_test.py)
   braid_failover_test(replication replication_test.py)
+  braid_failover_test(review review_test.py)
   braid_failover_test(s3_writer s3_writer_test.py)
   braid_failover_test(request_counts request_counts_test.py)
   braid_failover_test(faults run --loopback --seconds 0 --lease-ms 1000 --cleanup-interval 3s
