@@ -121,6 +121,7 @@ async function previewWrites() {
   await runQuery(page, `${HARBOUR} DETACH DELETE n`);
   await see("2 Bus edges deleted");
   await see("1 Stop node deleted");
+  await see("Market → Harbour");
   await picture("preview");
   await Promise.all([page.waitForResponse("**/rollback"), enterQuery(page, "RETURN 1")]);
   await runQuery(page, `${HARBOUR} SET n.code = randomUUID()`);
@@ -154,8 +155,12 @@ async function writeInEachLanguage() {
     SQL: "UPDATE Stop SET code = 'SQL' WHERE zone = 4",
     GraphQL: 'mutation { updateStop(where: {zone: {eq: 4}}, set: {code: "GraphQL"}) { _id } }',
   };
+  const schemaless = {
+    SQL: `UPDATE nodes SET properties = '{"name": "Harbour", "code": "SQL", "zone": 4}'
+    WHERE (properties->>'zone') = '4'`,
+  };
   const SPARQL = `DELETE { ?s braid:code ?c } INSERT { ?s braid:code "SPARQL" } WHERE { ?s braid:code ?c }`;
-  for (const [language, text] of Object.entries({ ...(graph === "typed" && typed), SPARQL })) {
+  for (const [language, text] of Object.entries({ ...{ typed, schemaless }[graph], SPARQL })) {
     await click(language);
     await runQuery(page, text);
     await page.locator("ins").getByText(language).waitFor();
@@ -233,7 +238,7 @@ async function propose(branch) {
   await click("Commit to main");
   await field("New branch").fill(branch);
   await picture(`protected-${branch}`);
-  await click("Continue on this branch");
+  await click("Create branch and continue");
   await click("Commit and open a request");
   await page.waitForURL(/page=review/);
   await see(`${branch} ${MESSAGE}`);

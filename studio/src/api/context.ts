@@ -40,6 +40,7 @@ export function useWrite<Input, Output>(
   const cache = useQueryClient();
   const attempt = useRef({ text: "", key: "" });
   return useMutation({
+    mutationKey: ["write"],
     async mutationFn(input: Input) {
       const text = stringify([api.graph, api.branch, input]);
       if (attempt.current.text !== text) attempt.current = { text, key: newKey() };

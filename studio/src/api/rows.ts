@@ -41,6 +41,8 @@ export async function firstRows(
     ReadableStream<BufferSource> | undefined;
   try {
     const lines = stream ? await readLines(stream, limit + 1) : [];
+    // A proxy may end a broken stream as if it were complete.
+    if (lines.at(-1)?.startsWith('{"@error":')) throw new Error("the query failed");
     const rows = lines.slice(0, limit).map((line) => parse(line) as Row);
     return { columns: columnsOf(lines[0] ?? ""), rows, hasMore: lines.length > limit };
   } catch {

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // A transaction on the server. It commits exactly the rows that it has staged, or fails.
+import type { Page } from "./changes";
 import { type Body, type GraphApi, newKey, type Table } from "./client";
 import type { Row } from "./json";
 
@@ -44,7 +45,7 @@ export class Transaction {
   }
 
   async changes(page: Body<"transactions/{id}/changes">) {
-    return (await this.send("transactions/{id}/changes", page)) as {
+    return (await this.send("transactions/{id}/changes", page)) as Page & {
       totals: Total[];
       is_complete: boolean;
     };

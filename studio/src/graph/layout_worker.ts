@@ -14,7 +14,7 @@ export interface LayoutProgress {
 const REPORT_MS = 500;
 
 onmessage = ({ data: { nodes, links } }: MessageEvent<LayoutRequest>) => {
-  const isLarge = nodes.length > 1000;
+  const isLarge = nodes.length > 500;
   const simulation = forceSimulation(nodes)
     .force("links", forceLink(links).distance(80))
     .force(

@@ -104,7 +104,7 @@ export class Renderer {
     const { graph, isDetailed } = this;
     const selectedKey = selected?.kind === "node" ? selected.key : "";
     const [plain, active] = [themeColor(isDetailed ? "edge" : "border"), themeColor("accent")];
-    const radius = Math.max(2, Math.min(11, 42 / Math.sqrt(graph.order)));
+    const radius = Math.max(isDetailed ? 3.5 : 2, Math.min(11, 42 / Math.sqrt(graph.order)));
     this.slots = slotsOf(graph);
     const needsLayer = (key: string) =>
       isDetailed || graph.isSelfLoop(key) || this.slots.get(key)?.count !== 1;

@@ -108,8 +108,11 @@ function CommitChanges({ commit, changes }: Commit) {
   }
   return (
     <Changes
+      showsSchema
       cacheKey={[commit]}
-      load={(api, page) => api.get("commits/{id}/changes", page, { id: commit })}
+      load={(api, page) =>
+        api.get("commits/{id}/changes", { ...page, endpoints: true }, { id: commit })
+      }
     />
   );
 }

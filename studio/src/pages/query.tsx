@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { useMutation } from "@tanstack/react-query";
+import { useIsMutating, useMutation } from "@tanstack/react-query";
 import { Braces, Clock, ListTree, Play, Square, Waypoints } from "lucide-react";
 import { type KeyboardEvent, useEffect, useRef, useState } from "react";
 import { errorBody } from "../api/client";
@@ -56,6 +56,7 @@ function useDraft(schema: Schema) {
 function useExecution() {
   const api = useApi();
   const recent = useRecent();
+  const isWriting = useIsMutating({ mutationKey: ["write"] }) > 0;
   const running = useRef<AbortController>(null);
   useEffect(() => () => running.current?.abort(), []);
   const read = useMutation({
@@ -67,6 +68,8 @@ function useExecution() {
         unknown
       >;
       const request = { lang, query, params };
+      // A schemaless graph accepts CREATE INDEX as a read, and then ignores it.
+      if (!explain && /^\s*CREATE\s+(\w+\s+)?INDEX\b/i.test(query)) return { write: request };
       try {
         const table = await firstRows(api, { ...request, explain }, limit, running.current.signal);
         return { table, elapsedMs: Math.round(performance.now() - start) };
@@ -81,6 +84,8 @@ function useExecution() {
     read.reset();
   };
   const run = (request: Run) => {
+    // A new result would hide the outcome of the commit.
+    if (isWriting) return;
     const { lang, query, parameters } = request;
     stop();
     recent.add({ lang, query, parameters });

@@ -111,13 +111,22 @@ export function Form({
 interface DialogProps {
   title: string;
   action: string;
+  dismissal?: string;
   disabled: boolean;
   onSubmit: () => void;
   onClose: () => void;
   children: ReactNode;
 }
 
-export function Dialog({ title, action, disabled, onSubmit, onClose, children }: DialogProps) {
+export function Dialog({
+  title,
+  action,
+  dismissal = "Close",
+  disabled,
+  onSubmit,
+  onClose,
+  children,
+}: DialogProps) {
   const dialog = useRef<HTMLDialogElement>(null);
   useEffect(() => dialog.current?.showModal(), []);
   return (
@@ -127,7 +136,7 @@ export function Dialog({ title, action, disabled, onSubmit, onClose, children }:
         {children}
         <footer className="row end">
           <button type="button" onClick={() => dialog.current?.close()}>
-            Close
+            {dismissal}
           </button>
           <button className="primary" disabled={disabled}>
             {action}

@@ -66,7 +66,7 @@ export function DataTable({ table: { columns, rows }, nameOf = String, cell }: P
       </div>
       {rows.length > PAGE_ROWS && (
         <footer className="bar end muted">
-          {start + 1}–{start + shown.length} of {rows.length}
+          {start + 1}–{start + shown.length} of {rows.length.toLocaleString("en")}
           <IconButton
             icon={ChevronLeft}
             label="Previous page"

@@ -4,7 +4,7 @@ import type { UseQueryResult } from "@tanstack/react-query";
 import { CircleAlert, LoaderCircle, Lock, type LucideIcon } from "lucide-react";
 import { Component, type ReactNode } from "react";
 import { errorBody } from "../api/client";
-import { sentence } from "./format";
+import { counted, sentence } from "./format";
 
 export function Empty({
   icon: Icon,
@@ -41,6 +41,8 @@ export function Failure({
 }) {
   if (!error) return null;
   const { code, details, span } = errorBody(error);
+  const commits =
+    Number(details?.statements_committed ?? 0) + Number(details?.transactions_committed ?? 0);
   return (
     <div className="notice failure" role="alert">
       {code === "denied" ? <Lock /> : <CircleAlert />}
@@ -51,6 +53,7 @@ export function Failure({
             Line {span.line}, column {span.column}
           </p>
         )}
+        {commits > 0 && <p>The graph keeps {counted(commits, "commit")} from before this error.</p>}
         {details?.remedy && <p>{sentence(details.remedy)}.</p>}
       </div>
     </div>

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // What statements, edits and reverts share: a message, and a merge request if the branch refuses.
 import { GitPullRequest, ShieldCheck } from "lucide-react";
-import { type ReactNode, useRef, useState } from "react";
+import { type ReactNode, useState } from "react";
 import { errorBody, type GraphApi } from "../api/client";
-import { useAccess, useApi, useWrite } from "../api/context";
+import { useApi, useRead, useWrite } from "../api/context";
 import type { Total } from "../api/transaction";
 import { counted, shorten } from "../ui/format";
 import { navigate } from "../ui/location";
@@ -21,12 +21,12 @@ export function useCommit(title: string, onDone?: () => void) {
   const selected = useApi();
   const [api, setApi] = useState(selected);
   const [message, setMessage] = useState("");
-  const isWritten = useRef(false);
+  const [isWritten, setWritten] = useState(false);
   const isProposal = api.branch !== selected.branch;
   const save = useWrite(async (_, { write }: { write: Write; branch: string }, key) => {
     const text = message.trim() || title;
-    if (!isWritten.current) await write(text, key);
-    isWritten.current = true;
+    if (!isWritten) await write(text, key);
+    setWritten(true);
     if (!isProposal) return onDone?.();
     const fields = {
       source: api.branch,
@@ -39,14 +39,16 @@ export function useCommit(title: string, onDone?: () => void) {
     onDone?.();
     navigate({ page: "review", request: String(request) });
   });
+  const proposal = isWritten ? "Open the request" : "Commit and open a request";
   return {
     api,
     title,
     message,
     setMessage,
     isProposal,
+    isWritten,
     save,
-    action: isProposal ? "Commit and open a request" : `Commit to ${api.branch}`,
+    action: isProposal ? proposal : `Commit to ${api.branch}`,
     submit: (write: Write) => save.mutate({ write, branch: api.branch }),
     moveTo(branch: GraphApi) {
       save.reset();
@@ -68,8 +70,12 @@ export function MessageInput({ commit }: { commit: Commit }) {
   );
 }
 
+function newBranchName(): string {
+  return `change-${Date.now().toString(36)}`;
+}
+
 function Propose({ commit, reason }: { commit: Commit; reason: string }) {
-  const [name, setName] = useState(() => `change-${Date.now().toString(36)}`);
+  const [name, setName] = useState(newBranchName);
   const create = useWrite(async (api, branch: string, key) => {
     await api.post("branches", { name: branch, from: api.branch }, { key });
     commit.moveTo(api.on(branch));
@@ -98,7 +104,7 @@ function Propose({ commit, reason }: { commit: Commit; reason: string }) {
           disabled={create.isPending}
           onClick={() => create.mutate(name.trim())}
         >
-          Continue on this branch
+          Create branch and continue
         </button>
       </div>
       <Failure error={create.error} />
@@ -117,7 +123,14 @@ export function CommitStatus({
   children?: ReactNode;
 }) {
   const { branch } = useApi();
-  const actions = useAccess().data?.actions ?? [];
+  const actions =
+    useRead(
+      ["access to a new branch"],
+      (api) =>
+        api.get("access", { branch, target_branch: newBranchName() }) as Promise<{
+          actions: string[];
+        }>,
+    ).data?.actions ?? [];
   const { code, details } = errorBody(error);
   if (details?.reason === "protected" && details.branch === commit.api.branch)
     return <Propose commit={commit} reason={`The branch ${branch} is protected`} />;
@@ -134,6 +147,10 @@ export function CommitStatus({
         {children}
       </div>
     );
+  if (error && commit.isWritten) {
+    const text = `committed to ${commit.api.branch}, but the request failed: ${error.message}`;
+    return <Failure error={new Error(text)} />;
+  }
   if (error || !commit.isProposal) return <Failure error={error} />;
   return (
     <div className="notice">

@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // Stages a statement that writes, shows its changes, and commits them on request.
+import { BraidError } from "braid-client";
 import { CircleCheck, EyeOff } from "lucide-react";
 import { useEffect, useState } from "react";
+import { type NamedNode, nodeOf, type Page } from "../api/changes";
 import { type Body, errorBody, type GraphApi, type Table } from "../api/client";
 import type { Schema } from "../api/schema";
 import { type Total, Transaction } from "../api/transaction";
@@ -37,7 +39,7 @@ async function stage(transaction: Transaction, statement: Statement): Promise<Pr
     const { code, details } = errorBody(error);
     if (code !== "unsupported" && details?.resource !== "transaction_bytes") throw error;
     return {
-      obstacle: `a preview is a transaction, and the server replied: ${(error as Error).message}`,
+      obstacle: `it cannot run as one transaction (${(error as Error).message})`,
     };
   }
 }
@@ -68,13 +70,45 @@ function usePreview(api: GraphApi, statement: Statement, attempt: number): Previ
   return preview;
 }
 
+/** Adds the nodes of the edges, for captions. Reading them in the transaction would add conflicts. */
+async function withNodes(api: GraphApi, schema: Schema, page: Page): Promise<Page> {
+  const ids = page.changes.flatMap(({ type, before, after }) => {
+    const ends = (after ?? before)?.endpoints;
+    if (!ends) return [];
+    if (!schema.isTyped) return [ends.from, ends.to];
+    const [from, to] = schema.edges.find(({ name }) => name === type.name)?.pairs[0] ?? [];
+    ends.from_type ??= from;
+    ends.to_type ??= to;
+    return [`${ends.from_type}:${ends.from}`, `${ends.to_type}:${ends.to}`];
+  });
+  if (ids.length === 0) return page;
+  const { rows } = await api.cypher<NamedNode>(
+    `MATCH (n) WHERE elementId(n) IN $ids
+     RETURN coalesce(labels(n)[0], '') AS type, id(n) AS id, properties(n) AS properties`,
+    { ids },
+  );
+  const changed = page.changes.filter(({ kind }) => kind === "node").map(nodeOf);
+  return { ...page, nodes: [...changed, ...rows] };
+}
+
 function StagedRows({
   staged: { transaction, totals },
   commit,
+  schema,
 }: {
   staged: Staged;
   commit: Commit;
+  schema: Schema;
 }) {
+  // Each write reloads all reads, also when the transaction has ended.
+  const [pages] = useState(() => new Map<string | undefined, Page>());
+  const load = async (_: GraphApi, range: { page_token?: string }) => {
+    const page =
+      pages.get(range.page_token) ??
+      (await withNodes(commit.api, schema, await transaction.changes(range)));
+    pages.set(range.page_token, page);
+    return page;
+  };
   return (
     <>
       <header className="bar">
@@ -83,11 +117,7 @@ function StagedRows({
         <span className="grow" />
         {commit.save.isIdle && <span className="muted">Nothing has been written yet.</span>}
       </header>
-      {commit.save.isIdle ? (
-        <Changes cacheKey={[transaction.id]} load={(_, page) => transaction.changes(page)} />
-      ) : (
-        <div className="grow" />
-      )}
+      <Changes cacheKey={[transaction.id]} load={load} />
     </>
   );
 }
@@ -98,6 +128,15 @@ function Obstacle({ reason, branch }: { reason: string; branch: string }) {
       <p>{sentence(reason)}.</p>
       <p>Run it on {branch} anyway?</p>
     </Empty>
+  );
+}
+
+/** After any other failure the commit may have happened, and sending it again finds that out. */
+function isRefusal(error: Error | null): boolean {
+  return (
+    error instanceof BraidError &&
+    error.code !== undefined &&
+    ![429, 500, 503].includes(error.status)
   );
 }
 
@@ -167,15 +206,14 @@ export function WritePreview({ statement, schema, isCurrent, onDiscard }: Props)
     );
   if (staged?.totals.length === 0)
     return <Finished text="This statement changes nothing" table={staged.table} schema={schema} />;
-  // After any other failure the commit may have happened, and sending it again finds that out.
-  const hasEnded = staged && ![undefined, "outcome_unknown"].includes(errorBody(save.error).code);
+  const hasEnded = staged && !commit.isWritten && isRefusal(save.error);
   const repeat = () => {
     save.reset();
     setAttempt(attempt + 1);
   };
   return (
     <>
-      {staged && <StagedRows staged={staged} commit={commit} />}
+      {staged && <StagedRows key={staged.transaction.id} {...{ staged, commit, schema }} />}
       {obstacle && <Obstacle reason={obstacle} branch={api.branch} />}
       {!staged && !obstacle && <Loading />}
       <CommitStatus commit={commit}>

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Shows the inverse of a commit, and applies it.
 import { TriangleAlert } from "lucide-react";
+import type { Page } from "../api/changes";
 import { errorBody, type GraphApi } from "../api/client";
 import { useRead } from "../api/context";
 import type { Conflict } from "../api/merge";
@@ -21,13 +22,12 @@ const OPPOSITES: Record<string, string> = {
   tighten: "relax",
 };
 
-interface Page {
-  changes: { op: string; before?: object; after?: object }[];
-  schema_changes?: { change: string; type_name: string; property: string | null }[];
-}
-
 async function inverseOf(api: GraphApi, id: string, range: { limit: number; page_token?: string }) {
-  const page = (await api.get("commits/{id}/changes", range, { id })) as Page;
+  const page = (await api.get(
+    "commits/{id}/changes",
+    { ...range, endpoints: true },
+    { id },
+  )) as Page;
   return {
     ...page,
     changes: page.changes.map((row) => ({
@@ -35,6 +35,8 @@ async function inverseOf(api: GraphApi, id: string, range: { limit: number; page
       op: OPPOSITES[row.op] ?? row.op,
       before: row.after,
       after: row.before,
+      changed: row.changed?.map((name, index) => row.changed_before?.[index] || name),
+      changed_before: row.changed,
     })),
     schema_changes: page.schema_changes?.map((one) => ({
       ...one,
