@@ -32,6 +32,7 @@ async function studio(harness) {
   await runQuery(page, QUERY);
   for (const name of ["Table", "git", "Graph", "Display"])
     await page.getByRole("button", { name, exact: true }).first().click();
+  await page.getByLabel("Connect result nodes").uncheck();
   await page.getByLabel("Colour by").selectOption("section");
   await page.getByRole("button", { name: "Display" }).click();
   return page;

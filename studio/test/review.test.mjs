@@ -121,11 +121,10 @@ async function readChangesBeforeChecksFinish() {
   await signIn("reviewer");
   await see("Deletes 1 node and 12 edges");
   await see("Drops the property Product.shelf with 2 values");
-  assert.deepEqual(await region("Totals").locator("tbody tr").allTextContents(), [
-    "Supplies0~1−12",
-    "Supplier00−1",
-    "Product0~10",
-  ]);
+  assert.deepEqual(
+    (await region("Totals").getByRole("cell").allTextContents()).join(" "),
+    "Supplies 0 1 −12 Supplier 0 0 −1 Product 0 1 0",
+  );
   await see("North mill → Desk lamp");
   await see("10 of 12 edges");
   await see("Checking the merge");
@@ -142,6 +141,8 @@ async function readChangesBeforeChecksFinish() {
   await tab("Commits");
   await page.getByRole("button", { name: "Apply the new price list agent" }).click();
   await see("North mill → Desk lamp");
+  await page.getByRole("button", { name: MARKUP }).click();
+  await article("Product.shelf").waitFor();
   await checkpoint("review-3-commits");
   await tab("Checks");
   await region("priced").getByRole("row", { name: "Desk lamp -45" }).waitFor();
@@ -232,13 +233,14 @@ async function approveAndMerge() {
 }
 
 async function resolveConflictsOfRequest() {
+  mutate("shop --branch sale", "MATCH (s:Supplier {code: 's2'}) SET s.name = 'South plant'");
   mutate(
     "shop --branch sale",
     `${LAMP} MATCH (c:Product {sku: 'p2'}) SET p.price = 9007199254740993, s.days = 1, c.price = 70`,
   );
   await page.getByRole("link", { name: "Review", exact: true }).click();
   await click("Compare branches");
-  await see("2 conflicts to resolve");
+  await see("3 conflicts to resolve");
   await see("main is protected");
   await absent("Merge without a request");
   await field("Title").fill(`Sale ${MARKUP}`);
@@ -248,7 +250,8 @@ async function resolveConflictsOfRequest() {
   await tab("Conflicts");
   await see("North mill → Desk lamp · days");
   await article("Desk lamp p1 · price").getByText("Use sale").click();
-  await see("1 unresolved conflict");
+  await see("2 unresolved conflicts");
+  await see("main deleted the row, and sale updated it");
   await checkpoint("review-conflicts");
   await click("Use main for all");
   await submit("Confirm merge");

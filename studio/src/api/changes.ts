@@ -2,6 +2,7 @@
 // Pages of changed rows, and the groups in which a review lists them.
 import type { GraphApi } from "./client";
 import type { Row } from "./json";
+import type { SchemaChange } from "./merge";
 import type { Total } from "./transaction";
 
 /** In the order of a review. The values name the members of a Total. */
@@ -35,6 +36,7 @@ export interface Change {
 export interface Page {
   changes: Change[];
   nodes?: NamedNode[];
+  schema_changes?: (SchemaChange & { type_name: string })[];
   next_page_token?: string;
 }
 /** Null stands for the empty graph. */

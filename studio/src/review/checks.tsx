@@ -12,9 +12,9 @@ import { Failure } from "../ui/states";
 import type { Review } from "./hooks";
 import { Mark, type Tone } from "./parts";
 
-function stateOf({ request, readiness }: Review, result?: CheckResult): [Tone, string] {
+function stateOf({ pin, readiness }: Review, result?: CheckResult): [Tone, string] {
   // The merge has run the checks itself.
-  if (request.state === "merged") return ["good", "Passed"];
+  if (pin.shown.state === "merged") return ["good", "Passed"];
   if (readiness.isRunning) return ["busy", "Running"];
   if (!result) return ["idle", "Not run"];
   if (result.passed) return ["good", "Passed"];

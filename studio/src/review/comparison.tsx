@@ -11,7 +11,7 @@ import { counted, shorten } from "../ui/format";
 import { linkTo, navigate } from "../ui/location";
 import { Empty, Failure, Loaded } from "../ui/states";
 import { Conflicts, PendingMerge } from "./conflicts";
-import { isRowRuleDenial, useHeads, usePin, usePolled, useProtection, useRights } from "./hooks";
+import { useHeads, usePin, usePolled, useProtection, useRestricted, useRights } from "./hooks";
 import { MergeDialog } from "./merge_dialog";
 import { Moved, Restricted, Share, Status, Tabs } from "./parts";
 import { Summary } from "./summary";
@@ -20,7 +20,7 @@ import { proposalTabs } from "./views";
 function useComparison(branches: Branches, latest: Proposal) {
   const pin = usePin(latest);
   const { commit, base } = pin.shown;
-  const heads = useHeads(branches);
+  const heads = useHeads(branches, latest);
   const target = heads.data?.target;
   const read = useRead(
     ["plan", branches, commit, { target }],
@@ -30,7 +30,7 @@ function useComparison(branches: Branches, latest: Proposal) {
   const error = read.error ?? heads.error;
   const isShown =
     !error && !pin.hasMoved && read.data?.source === commit && read.data.base === base;
-  const isRestricted = isRowRuleDenial(error);
+  const isRestricted = useRestricted(error);
   const rights = useRights(branches, isRestricted);
   const { data: protection } = useProtection(branches.into);
   return {
@@ -229,7 +229,9 @@ function Differences({
 
 function Compared({ branches }: { branches: Branches }) {
   const [isMerged, setMerged] = useState(false);
-  const read = usePolled(["comparison", branches], (api) => compare(api, branches), !isMerged);
+  const read = usePolled(["proposal", branches], (api) => compare(api, branches), {
+    enabled: !isMerged,
+  });
   if (isMerged)
     return (
       <UpToDate title={`Merged ${branches.source} into ${branches.into}`} branches={branches} />

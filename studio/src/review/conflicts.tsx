@@ -25,6 +25,18 @@ type Resolution = Side | { json: string };
 
 const branchOf = (merge: Merge, side: Side) => (side === "ours" ? merge.into : merge.source);
 
+/** The server calls the branches "ours" and "theirs". */
+function messageOf({ message }: Conflict, nameOf: (side: Side) => string): string {
+  if (!/^(ours|theirs) (deleted|dropped) /.test(message)) return sentence(message);
+  return message.replace(/\b(ours|theirs)\b/g, (side) => nameOf(side as Side));
+}
+
+/** The same conflict in the merge of the opposite direction. */
+export function mirrored(conflict: Conflict): Conflict {
+  const message = messageOf(conflict, (side) => (side === "ours" ? "theirs" : "ours"));
+  return { ...conflict, ours: conflict.theirs, theirs: conflict.ours, message };
+}
+
 function choiceOf(input: Resolution): Choice {
   if (input === "ours") return { ours: true };
   return input === "theirs" ? { theirs: true } : { value: parseInput(input.json, "the value") };
@@ -99,7 +111,7 @@ function ConflictCard({
         </strong>
         {isEditable && property && id && <OtherValue conflict={conflict} merge={merge} />}
       </header>
-      <p className="muted">{sentence(conflict.message)}</p>
+      <p className="muted">{messageOf(conflict, (side) => branchOf(merge, side))}</p>
       <div className="sides">
         <div className="side base">
           <p>Common ancestor</p>

@@ -189,6 +189,8 @@ export function MergeBox({ review }: { review: Review }) {
   const { readiness, rights, pin, branches } = review;
   const [isAsking, setAsking] = useState(false);
   if (isAsking && pin.hasMoved) setAsking(false);
+  // The merge runs the checks itself, so it need not wait while they are repeated.
+  const isBlocked = pin.hasMoved || !readiness.result?.ready;
   const merge = async (api: GraphApi, delete_branch: boolean, key: string) => {
     try {
       await api.post(
@@ -205,7 +207,7 @@ export function MergeBox({ review }: { review: Review }) {
     <section className="card panel" aria-label="Merge">
       <Assessment review={review} />
       {rights.mayMerge ? (
-        <button className="primary" disabled={!readiness.isReady} onClick={() => setAsking(true)}>
+        <button className="primary" disabled={isBlocked} onClick={() => setAsking(true)}>
           <GitMerge />
           <span className="clip">Merge into {branches.into}</span>
         </button>
@@ -218,7 +220,7 @@ export function MergeBox({ review }: { review: Review }) {
           proposal={pin.shown}
           changes={(readiness.result ?? pin.shown).changes}
           mayDeleteSource={rights.mayDeleteSource}
-          disabled={!readiness.isReady}
+          disabled={isBlocked}
           merge={merge}
           onClose={() => setAsking(false)}
         />
@@ -264,6 +266,7 @@ export function CloseRequest({ request }: { request: number }) {
         <Dialog
           title={`Close request #${request}`}
           action="Close without merging"
+          dismissal="Keep it open"
           disabled={close.isPending}
           onSubmit={() => close.mutate(request)}
           onClose={() => setAsking(false)}

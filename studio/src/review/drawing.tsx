@@ -37,6 +37,22 @@ const DRAWN_GROUPS = 30;
 /** Legible in both themes. */
 const COLORS = { delete: "#e5566a", update: "#7470f0", insert: "#1fa97a", none: "#8b93a8" };
 
+/** Starts the connected components apart, because the layout does not untangle them. */
+function separateComponents({ graph }: ResultGraph) {
+  const left = new Set(graph.nodes());
+  for (const [index, first] of graph.nodes().entries()) {
+    if (!left.has(first)) continue;
+    const radius = 120 * Math.sqrt(graph.order - left.size);
+    const component = new Set([first]);
+    for (const key of component) {
+      left.delete(key);
+      graph.forEachNeighbor(key, (next) => component.add(next));
+      graph.updateNodeAttribute(key, "x", (x = 0) => x + radius * Math.cos(2.4 * index));
+      graph.updateNodeAttribute(key, "y", (y = 0) => y + radius * Math.sin(2.4 * index));
+    }
+  }
+}
+
 function subgraphOf(schema: Schema, changes: Change[]) {
   const model = new ResultGraph(schema, []);
   const changeOf = new Map<GraphElement, Change>();
@@ -65,6 +81,7 @@ function subgraphOf(schema: Schema, changes: Change[]) {
     changeOf.set(edge, change);
     model.link(edge, put(from), put(to));
   }
+  separateComponents(model);
   const endpoints = model.graph.filterNodes((_, { element }) => !changeOf.has(element));
   const coloring: Coloring = {
     groups: [

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // The reads of a review. The page shows one commit until the user asks for a newer one.
-import { keepPreviousData, useQuery } from "@tanstack/react-query";
-import { useRef, useState } from "react";
+import { keepPreviousData, useIsFetching, useQuery, useQueryClient } from "@tanstack/react-query";
+import { useEffect, useRef, useState } from "react";
+import type { Range } from "../api/changes";
 import { errorBody, type GraphApi } from "../api/client";
 import { useApi, useRead } from "../api/context";
 import { type Branches, headsOf } from "../api/merge";
@@ -23,12 +24,18 @@ const POLL_PAUSE = 30;
 export const keepsResult = ({ state }: { state: { data: unknown } }) =>
   state.data === undefined ? 0 : "static";
 
-export function isRowRuleDenial(error: Error | null): boolean {
-  const { code, details } = errorBody(error);
-  return code === "denied" && details?.reason === "row_rules";
+/** Whether row rules have denied a read. It stays true while the read is repeated. */
+export function useRestricted(error: Error | null): boolean {
+  const [isRestricted, setRestricted] = useState(false);
+  if (!isRestricted && errorBody(error).details?.reason === "row_rules") setRestricted(true);
+  return isRestricted;
 }
 
-export function usePolled<T>(key: unknown[], read: (api: GraphApi) => Promise<T>, enabled = true) {
+export function usePolled<T>(
+  key: unknown[],
+  read: (api: GraphApi) => Promise<T>,
+  { enabled = true, isPaused = false } = {},
+) {
   const api = useApi();
   const durationMs = useRef(0);
   return useQuery({
@@ -44,12 +51,29 @@ export function usePolled<T>(key: unknown[], read: (api: GraphApi) => Promise<T>
     structuralSharing: true,
     refetchOnWindowFocus: true,
     refetchInterval: ({ state }) =>
-      state.data !== undefined && Math.max(POLL_MS, POLL_PAUSE * durationMs.current),
+      !isPaused && state.data !== undefined && Math.max(POLL_MS, POLL_PAUSE * durationMs.current),
   });
 }
 
-export function useHeads(branches: Branches, enabled = true) {
-  return usePolled(["heads", branches], (api) => headsOf(api, branches), enabled);
+/**
+ * Reloads the read "proposal" once it is out of date. The poll pauses during a read "plan", which a
+ * busy target would otherwise restart for ever.
+ */
+export function useHeads(branches: Branches, latest: Range, enabled = true) {
+  const { graph, state } = useApi();
+  const cache = useQueryClient();
+  const isPaused = useIsFetching({ queryKey: [graph, state, "plan"] }) > 0;
+  const read = usePolled(["heads", branches], (api) => headsOf(api, branches), {
+    enabled,
+    isPaused,
+  });
+  const { data } = read;
+  const isBehind = data && !isSameRange(latest, { commit: data.source, base: data.base });
+  useEffect(() => {
+    if (isBehind)
+      void cache.invalidateQueries({ queryKey: [graph, "proposal"] }, { cancelRefetch: false });
+  }, [cache, graph, isBehind]);
+  return read;
 }
 
 export function useProtection(branch: string) {
@@ -80,7 +104,7 @@ export function usePin<T extends Proposal>(latest: T): Pin<T> {
 function useReadiness({ shown, latest, hasMoved }: Pin<MergeRequest>, branches: Branches) {
   const api = useApi();
   const { request, state, approvals, approvals_required, rejections, checks } = latest;
-  const heads = useHeads(branches, state === "open");
+  const heads = useHeads(branches, latest, state === "open");
   const protection = useProtection(branches.into);
   const target = heads.data?.target;
   const inputs = [
@@ -94,7 +118,7 @@ function useReadiness({ shown, latest, hasMoved }: Pin<MergeRequest>, branches: 
     checks,
   ];
   const read = useQuery({
-    queryKey: [api.graph, "readiness", request, inputs, protection.data],
+    queryKey: [api.graph, api.state, "plan", request, inputs, protection.data],
     queryFn: ({ signal }) =>
       api.post("commands/request/check", { request }, { signal }) as Promise<Readiness>,
     enabled: !hasMoved && !heads.isLoading && !protection.isLoading,
@@ -120,7 +144,7 @@ export function useReview(request: MergeRequest) {
   const branches = { source: request.source, into: request.target };
   const pin = usePin(request);
   const readiness = useReadiness(pin, branches);
-  const isRestricted = isRowRuleDenial(readiness.error);
+  const isRestricted = useRestricted(readiness.error);
   const rights = useRights(branches, isRestricted);
   return { request, branches, pin, readiness, isRestricted, rights };
 }

@@ -35,7 +35,7 @@ export function MergeDialog({ branches: { source, into }, proposal, changes, ...
       onClose={props.onClose}
     >
       <p>
-        Only commit <CommitId id={proposal.commit} /> is merged. The merge fails if the source has
+        This merges the source at commit <CommitId id={proposal.commit} />, and fails if it has
         moved.
       </p>
       <Losses changes={changes} dropped={proposal.dropped} />

@@ -9,7 +9,7 @@ import { linkTo } from "../ui/location";
 import { Loaded } from "../ui/states";
 import { CheckList, Checks, checksOf } from "./checks";
 import { Conversation } from "./comments";
-import { Conflicts, PendingMerge } from "./conflicts";
+import { Conflicts, mirrored, PendingMerge } from "./conflicts";
 import { CloseRequest, MergeBox, Outcome, Reviews, updateOfSource } from "./decisions";
 import { type Review, usePolled, useReview } from "./hooks";
 import {
@@ -37,9 +37,7 @@ function RequestConflicts({ review, found }: { review: Review; found: Readiness 
   const read = useRead(
     ["update", merge, commits, needsPlan],
     async (api) =>
-      needsPlan
-        ? (await planMerge(api, merge)).conflicts
-        : found.conflicts.map((one) => ({ ...one, ours: one.theirs, theirs: one.ours })),
+      needsPlan ? (await planMerge(api, merge)).conflicts : found.conflicts.map(mirrored),
     { gcTime: 0, keepsPrevious: true },
   );
   return (
@@ -69,6 +67,7 @@ function tabsOf(review: Review): Tab[] {
   const { shown, hasMoved } = review.pin;
   const { result } = review.readiness;
   const checks = checksOf(review);
+  const failures = checks.filter(({ tone }) => tone === "bad").length;
   const tabs = shown.changes_available ? proposalTabs({ proposal: shown, review }) : [];
   tabs.push({
     name: "Conversation",
@@ -79,8 +78,8 @@ function tabsOf(review: Review): Tab[] {
   if (checks.length > 0) {
     tabs.push({
       name: "Checks",
-      count: checks.length,
-      isAlarming: checks[0]?.tone === "bad",
+      count: failures || checks.length,
+      isAlarming: failures > 0,
       content: <Checks review={review} />,
     });
   }
@@ -167,7 +166,7 @@ function Request({ request }: { request: MergeRequest }) {
 }
 
 export function RequestPage({ number }: { number: string }) {
-  const read = usePolled(["request", number], async (api) => {
+  const read = usePolled(["proposal", number], async (api) => {
     if (!/^\d{1,15}$/.test(number)) throw new Error("this link has no valid request number");
     return (await api.post("commands/request/show", { request: Number(number) })) as MergeRequest;
   });

@@ -15,14 +15,14 @@ import {
 import { useApi } from "../api/context";
 import type { SchemaChange } from "../api/merge";
 import type { Proposal } from "../api/review";
-import { Difference } from "../ui/changes";
-import { Badge, Segments, Select } from "../ui/controls";
+import { SchemaDifference } from "../ui/changes";
+import { Segments, Select } from "../ui/controls";
 import { counted, sentence } from "../ui/format";
 import { navigate, useLocation } from "../ui/location";
 import { Empty, Loaded } from "../ui/states";
 import { DiscussedRow } from "./comments";
 import { keepsResult, type Review } from "./hooks";
-import { subjectName, typeKey, TypeName } from "./summary";
+import { typeKey, TypeName } from "./summary";
 
 const OPEN_GROUPS = 6;
 const FIRST_ROWS = 10;
@@ -144,16 +144,10 @@ function GroupRows({
 function SchemaChanges({ changes }: { changes: SchemaChange[] }) {
   if (changes.length === 0) return null;
   return (
-    <section className="card group schema-changes">
+    <section className="card group">
       <Fold startsOpen title={<strong>Schema</strong>}>
         {changes.map((change, index) => (
-          <article className="change" key={index}>
-            <header className="row">
-              <strong>{subjectName(change)}</strong>
-              <Badge state={change.change} />
-            </header>
-            <Difference name="Declaration" before={change.before} after={change.after} />
-          </article>
+          <SchemaDifference key={index} {...change} />
         ))}
       </Fold>
     </section>

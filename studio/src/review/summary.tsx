@@ -10,7 +10,7 @@ import { counted, sentence } from "../ui/format";
 import { linkTo } from "../ui/location";
 
 const COLUMNS = ["insert", "update", "delete"] as const;
-const SIGNS = { insert: "+", update: "~", delete: "−" };
+const SIGNS = { insert: "+", update: "", delete: "−" };
 const LISTED_TYPES = 8;
 
 type RowType = Pick<Group, "kind" | "type">;

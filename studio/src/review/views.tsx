@@ -36,6 +36,7 @@ function Commits({ commits, has_more_commits: hasMore }: Proposal) {
       {commits.map((commit) => (
         <Fold key={commit.commit} title={<CommitTitle commit={commit} />}>
           <Changes
+            showsSchema
             cacheKey={[commit.commit, "endpoints"]}
             load={(api, page) =>
               api.get("commits/{id}/changes", { ...page, endpoints: true }, { id: commit.commit })

@@ -14,6 +14,7 @@ import {
 import type { GraphApi } from "../api/client";
 import { useApi } from "../api/context";
 import { member, type Row, stringify, type Value } from "../api/json";
+import type { SchemaChange } from "../api/merge";
 import { captionFor, useCaptions } from "../graph/captions";
 import { Badge } from "./controls";
 import { ValueText } from "./data_table";
@@ -138,12 +139,28 @@ export function ChangedRow({ change, isGrouped, action, children }: RowProps) {
   );
 }
 
+export function SchemaDifference({ type, edge, property, change, before, after }: SchemaChange) {
+  return (
+    <article className="change schema-change">
+      <header className="row">
+        <Badge state={change} />
+        <strong>
+          {type ?? edge}
+          {property && `.${property}`}
+        </strong>
+      </header>
+      <Difference name="Declaration" before={before} after={after} />
+    </article>
+  );
+}
+
 interface Props {
+  showsSchema?: boolean;
   cacheKey: unknown[];
   load: (api: GraphApi, page: { limit: number; page_token?: string }) => Promise<unknown>;
 }
 
-export function Changes({ cacheKey, load }: Props) {
+export function Changes({ showsSchema, cacheKey, load }: Props) {
   const api = useApi();
   const read = useInfiniteQuery({
     queryKey: [api.graph, { changes: cacheKey }],
@@ -151,19 +168,25 @@ export function Changes({ cacheKey, load }: Props) {
       load(api, { limit: 100, page_token: pageParam || undefined }) as Promise<Page>,
     initialPageParam: "",
     getNextPageParam: (page) => page.next_page_token,
-    select: ({ pages }) => pages.flatMap(changesOf),
+    select: ({ pages }) => ({
+      changes: pages.flatMap(changesOf),
+      schema: (showsSchema && pages[0]?.schema_changes) || [],
+    }),
   });
   return (
     <Loaded read={read}>
-      {(changes) => (
+      {({ changes, schema }) => (
         <div className="scroll">
-          {changes.length === 0 && <Empty icon={Equal} title="No rows changed" />}
+          {schema.map((one, index) => (
+            <SchemaDifference key={index} {...one} type={one.type_name} />
+          ))}
+          {changes.length + schema.length === 0 && <Empty icon={Equal} title="No rows changed" />}
           {changes.map((change, index) => (
             <ChangedRow key={index} change={change} />
           ))}
           {read.hasNextPage && (
             <footer className="bar">
-              <button disabled={read.isFetching} onClick={() => read.fetchNextPage()}>
+              <button type="button" disabled={read.isFetching} onClick={() => read.fetchNextPage()}>
                 Show more changes
               </button>
             </footer>

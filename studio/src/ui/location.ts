@@ -35,7 +35,7 @@ export function navigate(changes: Changes) {
   location.hash = linkTo(changes);
 }
 
-/** The address of the current review. It names the graph, because the default depends on the actor. */
+/** The URL of the current review. It names the graph, because the default depends on the actor. */
 export function reviewAddress(graph: string): string {
   const kept = [...new URLSearchParams(location.hash.slice(1))].filter(([key]) =>
     REVIEW_KEYS.some((one) => one === key),
