@@ -112,6 +112,7 @@ class Blame(BlameCase):
                                     "WHERE property = '@label' RETURN value, commit"),
                          [("Person", first), ("Staff", second)])
         self.assertEqual(self.blame(f"--edge R {loop}")["@type"]["value"], "R")
+        self.assertIn(second, self.braid("blame --node", "", bob))
         third = self.mutate("main", BOB + "REMOVE p:Staff")
         self.assertEqual(self.query(CHANGES)[0], ("updated", "@label", "Staff", None, third, True))
         self.apply("node Person {\nname: String\nage: I32\nsize: F32\n}\nedge R: Person -> Person",

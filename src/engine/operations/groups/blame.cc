@@ -15,6 +15,7 @@ namespace {
 constexpr Field kNode{.name = "node",
                       .placeholder = "TYPE ID",
                       .help = "The type and id of a node",
+                      .check = nullptr,  // a schemaless node may have no label
                       .excludes = "edge",
                       .value_count = 2};
 constexpr Field kEdge{.name = "edge",
