@@ -30,7 +30,7 @@ async function measure(link) {
   link.click();
   for (const [name, isDone] of Object.entries(steps)) {
     while (!isDone()) {
-      if (count('[role=alert], [data-tone="bad"]') > 0)
+      if (count('[role=alert], .merge-status[data-tone="bad"]') > 0)
         throw new Error(link.ownerDocument.body.innerText);
       await new Promise((resolve) => setTimeout(resolve, 10));
     }

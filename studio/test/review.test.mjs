@@ -199,6 +199,7 @@ async function approve() {
   await click("Approve");
   await submit("Submit approval");
   await see("Ready to merge");
+  await absent("The effect on the target differs");
 }
 
 async function approveAndMerge() {
@@ -306,12 +307,17 @@ async function mergeSchemalessWithoutRequest() {
     await see(text);
   assert.equal(await page.getByRole("article").count(), 5);
   await tab("Conflicts");
+  await click("Use main");
+  await field("Effect on the target").getByText("1 CITES edge inserted").waitFor();
+  assert.doesNotMatch(await field("Effect on the target").innerText(), /updated/);
+  await checkpoint("review-effect");
   await article(/Plan \S+ · state/)
     .getByText("Enter another value")
     .click();
   await field("Value as JSON").fill('"either"');
   await submit("Use this value");
-  await see("Conflicts resolved");
+  await see("Entered value");
+  await absent("The effect on the target differs");
   await click("Merge without a request");
   await overtake("branch/merge", () => mutate("notes --branch draft", "CREATE (:Unseen)"));
   await submit("Confirm merge");

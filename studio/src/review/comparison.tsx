@@ -214,7 +214,10 @@ function Differences({
       ) : (
         <div className="review-columns">
           <div className="stack">
-            <Summary proposal={pin.shown} />
+            <Summary
+              proposal={pin.shown}
+              effect={plan?.outcome === "conflicts" ? undefined : plan?.changes}
+            />
             <Tabs tabs={tabs} />
           </div>
           <aside className="stack">

@@ -13,7 +13,7 @@ import { FinishMerge } from "./conflicts";
 import type { Review } from "./hooks";
 import { MergeDialog } from "./merge_dialog";
 import { Avatar, CommitId, Mark, Status } from "./parts";
-import { Losses } from "./summary";
+import { Losses, OtherEffect } from "./summary";
 
 const VERDICTS = {
   approve: { noun: "approval", effect: "It lapses if the source or the merge base moves." },
@@ -63,6 +63,7 @@ function VerdictDialog({
         The {noun} applies to commit <CommitId id={shown.commit} />. {effect}
       </p>
       {verdict === "approve" && <Losses {...shown} />}
+      {verdict === "approve" && <OtherEffect proposal={shown} effect={review.readiness.effect} />}
       <textarea
         aria-label="Reason"
         placeholder="Comment (optional)"
@@ -162,7 +163,8 @@ function Assessment({ review }: { review: Review }) {
   }
   const isWaiting = result.blockers.every(({ reason }) => reason === "approvals");
   const needsUpdate =
-    result.conflict_count === 0 && result.blockers.some(({ reason }) => reason === "merge_bases");
+    result.conflict_count === 0 &&
+    result.blockers.some(({ reason }) => reason === "merge_bases" || reason === "renamed");
   return (
     <>
       <Status tone={isWaiting ? "warn" : "bad"}>

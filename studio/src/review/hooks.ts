@@ -131,6 +131,7 @@ function useReadiness({ shown, latest, hasMoved }: Pin<MergeRequest>, branches: 
   const isCurrent = !hasMoved && !read.isFetching && !read.isPlaceholderData;
   return {
     result,
+    effect: result?.conflict_count === 0 ? result.changes : undefined,
     error,
     target,
     protection: protection.data,

@@ -23,6 +23,9 @@ interface Props {
   onClose: () => void;
 }
 
+const effectOn = (branch: string, changes: Total[]) =>
+  changes.length > 0 ? `These rows of ${branch} change:` : `No row of ${branch} changes.`;
+
 export function MergeDialog({ branches: { source, into }, proposal, changes, ...props }: Props) {
   const [deletesSource, setDeletesSource] = useState(false);
   const merge = useWrite(props.merge);
@@ -39,6 +42,7 @@ export function MergeDialog({ branches: { source, into }, proposal, changes, ...
         moved.
       </p>
       <Losses changes={changes} dropped={proposal.dropped} />
+      <p className="muted">{effectOn(into, changes)}</p>
       <Totals totals={changes} />
       {props.mayDeleteSource && (
         <label className="row">
@@ -85,11 +89,7 @@ export function ResolvedMergeDialog({
       <Loaded read={read}>
         {({ plan: { changes, schema } }) => (
           <>
-            <p className="muted">
-              {changes.length > 0
-                ? `These rows of ${merge.into} change:`
-                : `No row of ${merge.into} changes.`}
-            </p>
+            <p className="muted">{effectOn(merge.into, changes)}</p>
             <Totals totals={changes} />
             {schema.map((one, index) => (
               <p key={index} className={one.change === "drop" ? "notice failure" : undefined}>

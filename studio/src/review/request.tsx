@@ -137,7 +137,7 @@ function Request({ request }: { request: MergeRequest }) {
       <div className="review-columns">
         <div className="stack">
           {shown.changes_available ? (
-            <Summary proposal={shown} />
+            <Summary proposal={shown} effect={review.readiness.effect} />
           ) : (
             <p className="notice warning">
               <CircleAlert />

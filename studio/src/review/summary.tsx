@@ -8,6 +8,7 @@ import type { Proposal } from "../api/review";
 import type { Total } from "../api/transaction";
 import { counted, sentence } from "../ui/format";
 import { linkTo } from "../ui/location";
+import { Totals } from "../write/commit";
 
 const COLUMNS = ["insert", "update", "delete"] as const;
 const SIGNS = { insert: "+", update: "", delete: "−" };
@@ -32,6 +33,43 @@ export function TypeName({ kind, type }: RowType) {
   );
 }
 
+function lossOf(dropped: Proposal["dropped"][number]): string {
+  const { property, edge, rows } = dropped;
+  const name = subjectName(dropped);
+  if (property) return `Drops the property ${name} with ${counted(rows, "value")}`;
+  // An edge type may lose only one of its pairs of endpoints.
+  if (edge) return `A schema change removes ${counted(rows, `${name} edge`)}`;
+  return `Drops the type ${name} with ${counted(rows, "node")}`;
+}
+
+interface Props {
+  proposal: Proposal;
+  /** What the merge changes on the target. Absent until it is planned, and if it has conflicts. */
+  effect?: Total[];
+}
+
+export function OtherEffect({ proposal, effect }: Props) {
+  const textOf = (totals: Total[]) =>
+    groupsOf(totals)
+      .map((group) => JSON.stringify(group))
+      .sort()
+      .join();
+  if (!effect || textOf(effect) === textOf(proposal.changes)) return null;
+  return (
+    <div className="notice warning losses" role="note" aria-label="Effect on the target">
+      <TriangleAlert />
+      <div>
+        <strong>The effect on the target differs from the changes of the source</strong>
+        {groupsOf(effect).length > 0 ? (
+          <Totals totals={effect} />
+        ) : (
+          <p>No row of the target changes.</p>
+        )}
+      </div>
+    </div>
+  );
+}
+
 export function Losses({ changes, dropped }: Pick<Proposal, "changes" | "dropped">) {
   const deletions = groupsOf(changes).filter((group) => group.op === "delete");
   if (deletions.length + dropped.length === 0) return null;
@@ -45,10 +83,7 @@ export function Losses({ changes, dropped }: Pick<Proposal, "changes" | "dropped
       <div>
         {counts.length > 0 && <strong>Deletes {counts.join(" and ")}</strong>}
         {dropped.map((one, index) => (
-          <strong key={index}>
-            Drops the {one.property ? "property" : "type"} {subjectName(one)} with{" "}
-            {counted(one.rows, one.property ? "value" : typeOf(one).kind)}
-          </strong>
+          <strong key={index}>{lossOf(one)}</strong>
         ))}
       </div>
     </div>
@@ -88,7 +123,7 @@ function TotalRow({ total, largest }: { total: Total; largest: number }) {
   );
 }
 
-export function Summary({ proposal }: { proposal: Proposal }) {
+export function Summary({ proposal, effect }: Props) {
   const [isWhole, setWhole] = useState(false);
   const sizeOf = (total: Total) => total.inserted + total.updated + total.deleted;
   const totals = proposal.changes.toSorted(
@@ -99,6 +134,7 @@ export function Summary({ proposal }: { proposal: Proposal }) {
   return (
     <section className="card totals" aria-label="Totals">
       <Losses {...proposal} />
+      <OtherEffect proposal={proposal} effect={effect} />
       <div className="scroll">
         <table>
           <thead>
