@@ -79,6 +79,11 @@ Result<MergeOptions> merge_options(Call& call) {
   options.branch = call.text("target", "main");
   options.delete_source = call.flag("delete_branch");
   options.strategy = ops::enum_named<MergeStrategy>(ops::kStrategyNames, call.text("strategy"));
+  if (call.field("if_source") != nullptr) {
+    const std::optional<Ulid> id = Ulid::parse(call.text("if_source"));
+    if (!id) return bad_field("if_source", "must be a whole commit id");
+    options.if_source = CommitId{*id};
+  }
   return options;
 }
 
@@ -93,6 +98,7 @@ Status handle_merge(Call& call) {
   }
   Value::Object body = json::object({{"source", source},
                                      {"target", options.branch},
+                                     {"source_commit_id", ops::commit_value(result.source)},
                                      {"outcome", ops::outcome_name(result.outcome)},
                                      {"commit", Value()}});
   if (result.receipt) add_receipt(body, *result.receipt, options);
@@ -127,11 +133,15 @@ void add_merge_routes(Routes& routes) {
   const Fields options{
       choice("strategy", {std::begin(ops::kStrategyNames), std::end(ops::kStrategyNames)},
              "How conflicts are handled; fail by default"),
+      text("if_source", "Merge only if the source is at this commit"),
       flag("delete_branch", "Delete the source"),
-      flag("dry_run", "Report the outcome and change nothing"), flag("as_commit", "Not supported"),
+      flag("dry_run", "Report the outcome and change nothing"),
+      flag("as_commit", "Not supported"),
       extended_json_field()};
   const Fields merged{required(choice("outcome", {"already_up_to_date", "fast_forward", "merged"})),
-                      flag("dry_run"), flag("branch_deleted"),
+                      nullable(text("source_commit_id")),
+                      flag("dry_run"),
+                      flag("branch_deleted"),
                       object("branch_delete_error_details"),
                       list(object("merge_conflicts", {}, "The conflicts that were resolved"))};
   routes.push_back({.name = "branches_merge",

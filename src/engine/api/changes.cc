@@ -2,12 +2,14 @@
 #include "engine/api/changes.h"
 
 #include <algorithm>
+#include <set>
 #include <utility>
 
 #include <fmt/format.h>
 
 #include "base/budget/budget.h"
 #include "base/util/ascii.h"
+#include "base/util/utf8.h"
 #include "engine/api/header_values.h"
 #include "engine/api/response.h"
 #include "engine/operations/changes.h"
@@ -66,6 +68,43 @@ void shorten_to_fit(Value& change, const Value::Object& body, std::size_t bytes_
   change = std::move(brief);
 }
 
+/// With the properties that can serve as a caption.
+Value endpoint_value(const engine::DiffCursor::Endpoint& node) {
+  constexpr std::size_t kCaptionBytesMax = 200;
+  const Value::Object& all = node.state.properties;
+  Value::Object properties;
+  for (std::size_t i = 0; i < all.names.size(); ++i) {
+    const Value& value = all.values[i];
+    if (const auto* const text = value.as<std::string>()) {
+      std::string cut = text->substr(0, kCaptionBytesMax);
+      cut.resize(base::utf8_end(cut));
+      ops::append_field(properties, all.names[i], std::move(cut));
+    } else if (!value.is<Blob>() && !value.is<Value::List>() && !value.is<Value::Object>()) {
+      ops::append_field(properties, all.names[i], value);
+    }
+  }
+  Value::Object out =
+      json::object({{"type", node.type}, {"id", node.id}, {"properties", std::move(properties)}});
+  if (!node.state.labels.empty()) json::set(out, "labels", text_list(node.state.labels));
+  return out;
+}
+
+/// The distinct endpoints of the edges of a page.
+struct PageNodes {
+  Value::List values;
+  std::set<std::pair<std::string, std::string>> names;
+
+  Status add(Call& call, const engine::DiffCursor& cursor, RowDiff& edge, PageRoom& room) {
+    BRAID_ASSIGN(const auto nodes, cursor.endpoints_of(edge));
+    for (const engine::DiffCursor::Endpoint& node : nodes) {
+      if (!names.emplace(node.type, node.id).second) continue;
+      room.spend(values.emplace_back(endpoint_value(node)));
+      BRAID_TRY(call.hold(base::memory_of(values.back())));
+    }
+    return Unit{};
+  }
+};
+
 }  // namespace
 
 Value Call::change_value(RowDiff row, const schema::Schema& types) {
@@ -79,6 +118,11 @@ Value Call::change_value(RowDiff row, const schema::Schema& types) {
   if (row.before) json::set(out, "before", row_image_value(*std::move(row.before), row.is_edge));
   if (row.after) json::set(out, "after", row_image_value(*std::move(row.after), row.is_edge));
   if (!row.changed.empty()) json::set(out, "changed", text_list(row.changed));
+  const auto keeps_name = [](const std::string& was, const std::string& is) {
+    return was.empty() || was == is;
+  };
+  if (!std::ranges::equal(row.changed_before, row.changed, keeps_name))
+    json::set(out, "changed_before", text_list(row.changed_before));
   return out;
 }
 
@@ -94,6 +138,7 @@ engine::DiffSelection selected_changes(const Call& call, std::string position) {
   engine::DiffSelection selection{
       .order = engine::DiffSelection::Order::kName,
       .shown_types = call.texts("type"),
+      .has_exact_types = call.flag("exact_type"),
       .has_nodes = kinds.empty() || std::ranges::count(kinds, "node") > 0,
       .has_edges = kinds.empty() || std::ranges::count(kinds, "edge") > 0,
       .position = std::move(position)};
@@ -104,6 +149,7 @@ engine::DiffSelection selected_changes(const Call& call, std::string position) {
 
 std::string filter_binding(const Call& call, Value::List subject) {
   for (const char* name : {"kind", "type", "op"}) subject.push_back(sorted_set(call.texts(name)));
+  if (call.flag("exact_type")) subject.emplace_back(call.texts("type").size() == 1);
   return json::to_text(std::move(subject));
 }
 
@@ -167,7 +213,8 @@ shape::Fields changes_shape() {
                       required(choice("op", {"insert", "update", "delete"})),
                       object("before", image),
                       object("after", image),
-                      list(text("changed"))};
+                      list(text("changed")),
+                      list(text("changed_before", "Their earlier names, if one was renamed"))};
   return {required(list(object("changes", change))), list(object("schema_changes"))};
 }
 
@@ -192,11 +239,15 @@ Result<bool> add_changes(Value::Object& body, Call& call, engine::DiffCursor& cu
     json::set(body, "schema_changes", schema_change_list(cursor.summary()));
   room.spend(body);
   BRAID_TRY(cursor.skip(std::exchange(page.offset, 0)));
+  const bool has_nodes = call.flag("endpoints");
+  PageNodes nodes;
   for (Value::List changes;;) {
+    const std::size_t node_count = nodes.values.size();
     page.position = cursor.position();
     BRAID_ASSIGN(const bool has_more, cursor.has_more());
     if (has_more && room.entries() > 0) {
       BRAID_ASSIGN(std::vector<RowDiff> next, cursor.next(1));
+      if (has_nodes && next.front().is_edge) BRAID_TRY(nodes.add(call, cursor, next.front(), room));
       Value change = call.change_value(std::move(next.front()), cursor.later_schema());
       if (changes.empty()) shorten_to_fit(change, body, call.presets().response_bytes_max);
       BRAID_ASSIGN(const bool fits, room.take(change));
@@ -206,6 +257,8 @@ Result<bool> add_changes(Value::Object& body, Call& call, engine::DiffCursor& cu
       }
     }
     json::set(body, "changes", std::move(changes));
+    nodes.values.resize(node_count);
+    if (has_nodes) json::set(body, "nodes", std::move(nodes.values));
     return has_more;
   }
 }

@@ -64,6 +64,7 @@ shape::Fields changes_shape();
 Value schema_change_list(const Diff& diff);
 /// Adds the rows that fit as `changes`, and `schema_changes` at the start of a diff. `cursor` began
 /// at `page.position`. Moves `page` behind these rows, and returns whether more follow.
+/// The field `endpoints` adds `nodes`.
 Result<bool> add_changes(Value::Object& body, Call& call, engine::DiffCursor& cursor,
                          PageToken& page, PageRoom& room);
 shape::Field cause_shape();

@@ -2,9 +2,11 @@
 // Commits and diffs.
 #include <utility>
 
+#include "braid/review.h"
 #include "engine/api/changes.h"
 #include "engine/api/response.h"
 #include "engine/api/route_groups.h"
+#include "engine/operations/changes.h"
 #include "engine/operations/reports.h"
 #include "formats/json/json.h"
 
@@ -36,11 +38,18 @@ Status reply_with_diff(Call& call, const std::string& from, const std::string& t
     Value::Object body = json::object({{"from_commit_id", ops::commit_value(diff.from)},
                                        {"to_commit_id", ops::commit_value(diff.to)}});
     if (from_merge_base) json::set(body, "base_commit_id", ops::commit_value(diff.from));
+    if (from_merge_base && call.flag("summary") && page.is_at_start()) {
+      BRAID_ASSIGN(
+          const review::Changes changes,
+          review::changes(call.graph(), {.target = from, .commit = diff.to, .base = diff.from}));
+      json::set(body, "summary", ops::review_changes_object(changes));
+    }
     return reply_with_page(call, std::move(body), cursor, binding, page);
   };
   return engine::read_diff(call.graph(),
                            {page.from.empty() ? from : page.from, page.to.empty() ? to : page.to,
-                            call.text("branch", "main"), from_merge_base},
+                            call.text("branch", "main"), from_merge_base,
+                            !from_merge_base && call.field("from") == nullptr},
                            selected_changes(call, page.position), reply);
 }
 
@@ -97,35 +106,50 @@ Status handle_commits(Call& call) {
   return call.reply(std::move(body));
 }
 
-}  // namespace
-
-void add_history_routes(Routes& routes) {
-  using shape::Fields, shape::branch, shape::choice, shape::join, shape::list, shape::nullable,
+void add_diff_routes(Routes& routes, const shape::Fields& filter, const shape::Fields& page) {
+  using shape::Fields, shape::branch, shape::flag, shape::join, shape::list, shape::nullable,
       shape::object, shape::required, shape::text;
-  const Fields filter = join(filter_fields(), page_fields());
-  const Fields page = join(changes_shape(), {text("next_page_token")});
   const Fields diff = join({nullable(text("from_commit_id")), nullable(text("to_commit_id")),
                             nullable(text("base_commit_id"))},
                            page);
-  routes.push_back({.name = "diff",
-                    .method = "GET",
-                    .path = "/graphs/{graph}/diff",
-                    .summary = "List the net changes between two revisions",
-                    .request = join({required(text("from", "A branch, tag or commit")),
-                                     required(text("to", "A branch, tag or commit")), branch()},
-                                    filter),
-                    .response = diff,
-                    .operation = "diff",
-                    .handle = handle_diff});
+  routes.push_back(
+      {.name = "diff",
+       .method = "GET",
+       .path = "/graphs/{graph}/diff",
+       .summary = "List the net changes between two revisions",
+       .request = join({text("from", "A branch, tag or commit; the empty graph by default"),
+                        required(text("to", "A branch, tag or commit")), branch()},
+                       filter),
+       .response = diff,
+       .operation = "diff",
+       .handle = handle_diff});
+  const Fields summary{list(object("changes")), list(object("schema")), list(object("dropped")),
+                       list(object("commits")), flag("has_more_commits")};
   routes.push_back(
       {.name = "branches_diff",
        .method = "GET",
        .path = "/graphs/{graph}/branches/diff",
        .summary = "List the changes of a branch since its merge base with another",
-       .request = join({required(text("source")), text("target", "main by default")}, filter),
-       .response = diff,
+       .request = join({required(text("source")), text("target", "main by default"),
+                        flag("summary", "Also return totals, dropped data and commits")},
+                       filter),
+       .response = join(diff, {object("summary", summary)}),
        .operation = "diff",
        .handle = handle_branch_diff});
+}
+
+}  // namespace
+
+void add_history_routes(Routes& routes) {
+  using shape::Fields, shape::branch, shape::choice, shape::join, shape::list, shape::nullable,
+      shape::object, shape::required, shape::text;
+  const Fields filter = join(join(filter_fields(), page_fields()),
+                             {shape::flag("exact_type", "Match type against all labels, as A:B"),
+                              shape::flag("endpoints", "Also return the nodes of the edges")});
+  const Fields node{required(text("type")), required(text("id")), required(object("properties")),
+                    list(text("labels"))};
+  const Fields page = join(changes_shape(), {text("next_page_token"), list(object("nodes", node))});
+  add_diff_routes(routes, filter, page);
   routes.push_back(
       {.name = "commits_list",
        .method = "GET",

@@ -22,6 +22,8 @@ struct DiffRange {
   std::string to;
   std::string branch = "main";
   bool from_merge_base = false;
+  /// The empty graph takes the place of `from`.
+  bool from_empty = false;
 };
 
 Status read_diff(const Graph& graph, const DiffRange& range, const DiffSelection& selection,

@@ -111,7 +111,10 @@ Status engine::read_diff(const Graph& graph, const DiffRange& range, const DiffS
                          const DiffCursor::Visitor& visit) {
   const auto read = [&](const auto& store, const auto& root) -> Status {
     BRAID_TRY(store.poll());
-    BRAID_ASSIGN(history::Revision from, history::resolve(store, *root, range.from, range.branch));
+    history::Revision from;
+    if (!range.from_empty) {
+      BRAID_ASSIGN(from, history::resolve(store, *root, range.from, range.branch));
+    }
     BRAID_ASSIGN(const history::Revision to,
                  history::resolve(store, *root, range.to, range.branch));
     if (range.from_merge_base) {
@@ -119,9 +122,10 @@ Status engine::read_diff(const Graph& graph, const DiffRange& range, const DiffS
     }
     return DiffCursor::read(store, *root, from, to, selection, visit);
   };
-  return run_read(
-      graph, {need::revision(range.from, range.branch), need::revision(range.to, range.branch)},
-      read);
+  return run_read(graph,
+                  {need::revision(range.from, range.branch).only_if(!range.from_empty),
+                   need::revision(range.to, range.branch)},
+                  read);
 }
 
 Result<Diff> Graph::diff(std::string_view from, std::string_view to,

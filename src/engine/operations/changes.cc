@@ -222,6 +222,22 @@ Status write_changed_rows(history::DiffCursor& cursor, RowFrame frame,
   }
 }
 
+Value::Object review_changes_object(const review::Changes& changes) {
+  Value::List dropped;
+  for (const review::DroppedData& data : changes.dropped) {
+    dropped.emplace_back(make_fields({{type_member(data.is_edge), data.type},
+                                      {"property", text_or_null(data.property)},
+                                      {"rows", data.rows}}));
+  }
+  Value::List commits;
+  for (const CommitInfo& commit : changes.commits) commits.emplace_back(commit_object(commit));
+  return make_fields({{"changes", changes_value(changes.totals)},
+                      {"schema", schema_changes_value(changes.schema)},
+                      {"dropped", std::move(dropped)},
+                      {"commits", std::move(commits)},
+                      {"has_more_commits", changes.has_more_commits}});
+}
+
 Value conflicts_value(const std::vector<MergeConflict>& conflicts, bool keeps_blobs) {
   Value::List out;
   for (const MergeConflict& conflict : conflicts) {

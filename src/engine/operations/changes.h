@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "braid/graph.h"
+#include "braid/review_types.h"
 
 namespace braid::history {
 class DiffCursor;
@@ -62,6 +63,9 @@ struct RowFrame {
 Status write_changed_rows(history::DiffCursor& cursor, RowFrame frame,
                           const std::function<std::string(RowDiff)>& text_of,
                           const ExportSink& sink);
+
+/// `changes`, `schema`, `dropped`, `commits` and `has_more_commits`.
+Value::Object review_changes_object(const review::Changes& changes);
 
 Value conflicts_value(const std::vector<MergeConflict>& conflicts, bool keeps_blobs);
 /// A paragraph per conflict.

@@ -10,6 +10,7 @@
 #include "base/value/value_codec.h"
 #include "storage/table/schemaless_row.h"
 #include "txn/history/history.h"
+#include "txn/history/row_pairs.h"
 #include "txn/history/shown_rows.h"
 
 namespace braid::history {
@@ -38,11 +39,26 @@ bool admits(const std::vector<T>& wanted, const T& one) {
   return wanted.empty() || std::ranges::find(wanted, one) != wanted.end();
 }
 
-bool has_shown_type(const RowDiff& row, const std::vector<std::string>& names) {
-  const auto has_label = [&](const std::optional<RowState>& side) {
-    return side && std::ranges::find_first_of(side->labels, names) != side->labels.end();
-  };
-  return admits(names, row.type) || has_label(row.before) || has_label(row.after);
+Result<std::optional<DiffCursor::Endpoint>> endpoint_in(const table::Image& image,
+                                                        const schema::NodeType& type,
+                                                        const std::string& id) {
+  BRAID_ASSIGN(const FoundRow pointer, image.find(type.id, id));
+  if (!pointer) return std::optional<DiffCursor::Endpoint>();
+  BRAID_ASSIGN(const RowColumns columns, RowColumns::of(image, type.id, *pointer));
+  table::RowImage row{id, {}, {}, std::vector<Value>(type.properties.size())};
+  for (std::size_t i = 0; i < row.values.size(); ++i) {
+    const columnar::PropertyType& stored = type.properties[i].type;
+    const bool may_be_large =
+        stored.shape == columnar::Shape::list || stored.shape == columnar::Shape::vector ||
+        stored.kind == columnar::ScalarKind::blob || stored.kind == columnar::ScalarKind::json;
+    if (may_be_large && !type.is_schemaless) continue;
+    BRAID_ASSIGN(row.values[i], columns.value(i));
+  }
+  DiffCursor::Endpoint node{table::shown_type_name(type, row), id, {}};
+  node.state.properties =
+      type.is_schemaless ? table::schemaless_properties(row) : object_of(row.values, type);
+  if (type.is_schemaless) node.state.labels = table::labels_or_type(row);
+  return std::optional(std::move(node));
 }
 
 std::uint64_t sorted_entry_bytes(const std::pair<std::string, std::string>& entry) {
@@ -64,6 +80,94 @@ Status check_type_names(const DiffSelection& selection, const schema::Schema& fr
 }
 
 }  // namespace
+
+/// The selected rows of a group of tables that differ, by id. The cheapest tests come first.
+class SelectedRows {
+ public:
+  SelectedRows(const table::Image& earlier, const table::Image& later,
+               const DiffSelection& selection, std::vector<std::unique_ptr<RowPairs>> tables)
+      : earlier_(earlier), later_(later), selection_(selection), tables_(std::move(tables)) {}
+
+  /// Moves to the next row for which `wants(type())` holds; false at the end.
+  template <class Wants>
+  Result<bool> next(const Wants& wants) {
+    for (;;) {
+      if (current_ != nullptr) std::exchange(current_, nullptr)->pop();
+      for (const std::unique_ptr<RowPairs>& pairs : tables_) {
+        BRAID_ASSIGN(const bool has_row, pairs->fill());
+        if (has_row && (current_ == nullptr || pairs->id() < current_->id()))
+          current_ = pairs.get();
+      }
+      if (current_ == nullptr) return false;
+      BRAID_ASSIGN(const bool is_found, is_selected(wants));
+      if (is_found) return true;
+    }
+  }
+
+  const RowPairs& row() const { return *current_; }
+  RowChange::Kind kind() const {
+    if (!current_->before()) return RowChange::Kind::kInserted;
+    return current_->after() ? RowChange::Kind::kUpdated : RowChange::Kind::kDeleted;
+  }
+  /// RowDiff::type.
+  const std::string& type() const {
+    const schema::TypeRef declared = current_->types().after;
+    return declared->is_schemaless ? joined_labels_ : declared->name;
+  }
+
+ private:
+  template <class Wants>
+  Result<bool> is_selected(const Wants& wants) {
+    if (!admits(selection_.kinds, kind())) return false;
+    const PairedTable& types = current_->types();
+    const bool is_update = kind() == RowChange::Kind::kUpdated;
+    if (!is_update && !types.after->is_schemaless) return wants(type());
+    RowColumns was;
+    RowColumns is;
+    if (const FoundRow& found = current_->before()) {
+      BRAID_ASSIGN(was, RowColumns::of(earlier_, types.before->id, *found));
+    }
+    if (const FoundRow& found = current_->after()) {
+      BRAID_ASSIGN(is, RowColumns::of(later_, types.after->id, *found));
+    }
+    if (types.after->is_schemaless) {
+      BRAID_ASSIGN(const bool is_named,
+                   read_labels(current_->after() ? is : was, is_update ? &was : nullptr));
+      if (!is_named) return false;
+    }
+    if (!wants(type())) return false;
+    return is_update ? current_->differ(was, is) : Result<bool>(true);
+  }
+
+  /// Sets type(), and returns whether the selection admits the labels.
+  Result<bool> read_labels(const RowColumns& newest, const RowColumns* replaced) {
+    const bool is_edge = current_->types().after.is_edge;
+    labels_.clear();
+    BRAID_TRY(newest.labels(is_edge, labels_));
+    joined_labels_.clear();
+    for (const std::string_view label : labels_) {
+      if (!joined_labels_.empty()) joined_labels_ += ':';
+      joined_labels_ += label;
+    }
+    const bool is_shown = admits(selection_.shown_types, joined_labels_);
+    if (is_shown && selection_.types.empty()) return true;
+    if (!is_shown && selection_.has_exact_types) return false;
+    if (replaced != nullptr) BRAID_TRY(replaced->labels(is_edge, labels_));
+    const auto has_one_of = [&](const std::vector<std::string>& names) {
+      return names.empty() || std::ranges::find_first_of(labels_, names) != labels_.end();
+    };
+    return has_one_of(selection_.types) &&
+           (is_shown || (!is_edge && has_one_of(selection_.shown_types)));
+  }
+
+  const table::Image& earlier_;
+  const table::Image& later_;
+  const DiffSelection& selection_;
+  std::vector<std::unique_ptr<RowPairs>> tables_;
+  RowPairs* current_ = nullptr;
+  std::vector<std::string_view> labels_;
+  std::string joined_labels_;
+};
 
 std::optional<RowDiff> compare_rows(const TypedRow& before, const TypedRow& after,
                                     const schema::Pairing& properties) {
@@ -131,15 +235,40 @@ Result<DiffPosition> DiffPosition::parse(std::string_view text) {
       .with("remedy", "start again from the first page");
 }
 
+struct DiffCursor::Owner {
+  using Views = std::unique_ptr<const std::pair<CommitView, CommitView>>;
+  Owner(const Store& store, Views both, WrittenRows rows, const DiffSelection& selection)
+      : views(std::move(both)),
+        written(std::move(rows)),
+        cursor(store, views->first, views->second, written, selection) {}
+
+  Views views;
+  WrittenRows written;
+  DiffCursor cursor;
+};
+
 Status DiffCursor::read(const Store& store, const manifest::Root& root, const Revision& from,
                         const Revision& to, const DiffSelection& selection, const Visitor& visit) {
-  BRAID_ASSIGN(const CommitView earlier, view_of(store, root, from));
-  BRAID_ASSIGN(const CommitView later, view_of(store, root, to));
+  BRAID_ASSIGN(const auto cursor, open(store, root, from, to, selection));
+  return visit(*cursor);
+}
+
+Result<std::shared_ptr<DiffCursor>> DiffCursor::open(const Store& store, const manifest::Root& root,
+                                                     const Revision& from, const Revision& to,
+                                                     const DiffSelection& selection,
+                                                     const table::Image* merged) {
+  BRAID_ASSIGN(CommitView first, view_of(store, root, from));
+  BRAID_ASSIGN(CommitView second, view_of(store, root, to));
+  if (merged != nullptr) second.image = *merged;
+  auto views = std::make_unique<Owner::Views::element_type>(std::move(first), std::move(second));
+  const auto& [earlier, later] = *views;
   BRAID_TRY(check_type_names(selection, earlier.image.schema(), later.image.schema()));
-  const std::uint64_t id_bytes_max = store.budget ? store.budget->bytes_max() / 4 : UINT64_MAX;
-  BRAID_ASSIGN(const WrittenRows written,
-               WrittenRows::between(store, root, earlier, later, id_bytes_max));
-  DiffCursor cursor(store, earlier, later, written, selection);
+  BRAID_ASSIGN(WrittenRows written, merged != nullptr
+                                        ? WrittenRows::for_preview(store, root, earlier, later)
+                                        : WrittenRows::for_diff(store, root, earlier, later));
+  const auto owner =
+      std::make_shared<Owner>(store, std::move(views), std::move(written), selection);
+  DiffCursor& cursor = owner->cursor;
   Diff& summary = cursor.summary_;
   if (from) summary.from = from->id;
   if (to) summary.to = to->id;
@@ -147,7 +276,7 @@ Status DiffCursor::read(const Store& store, const manifest::Root& root, const Re
   std::erase_if(summary.schema,
                 [&](const SchemaChange& change) { return !admits(selection.types, change.type); });
   BRAID_TRY(cursor.resume(selection.position));
-  return visit(cursor);
+  return std::shared_ptr<DiffCursor>(owner, &cursor);
 }
 
 DiffCursor::DiffCursor(const Store& store, const CommitView& earlier, const CommitView& later,
@@ -156,7 +285,7 @@ DiffCursor::DiffCursor(const Store& store, const CommitView& earlier, const Comm
   const std::vector<schema::TypeRef> before = schema::types_of(earlier.image.schema());
   const std::vector<schema::TypeRef> after = schema::types_of(later.image.schema());
   const schema::Pairing pairing = schema::pair_types(before, after);
-  std::vector<Table> tables;
+  std::vector<PairedTable> tables;
   for (std::size_t i = 0; i < after.size(); ++i) {
     const schema::TypeRef was = pairing[i] ? before[*pairing[i]] : schema::TypeRef{};
     const schema::TypeRef is = after[i];
@@ -170,17 +299,19 @@ DiffCursor::DiffCursor(const Store& store, const CommitView& earlier, const Comm
         {was, is, was ? schema::pair_properties(*was.record, *is.record) : schema::Pairing()});
   }
   const bool is_by_name = selection.order == DiffSelection::Order::kName;
-  const auto name_of_table = [](const Table& table) {
+  const auto name_of_table = [](const PairedTable& table) {
     return std::tie(table.after.is_edge, table.after->name);
   };
   if (is_by_name) std::ranges::stable_sort(tables, {}, name_of_table);
-  for (Table& table : tables) {
+  for (PairedTable& table : tables) {
     if (!is_by_name || groups_.empty() ||
         name_of_table(groups_.back().front()) != name_of_table(table))
       groups_.emplace_back();
     groups_.back().push_back(std::move(table));
   }
 }
+
+DiffCursor::~DiffCursor() = default;
 
 Status DiffCursor::resume(std::string_view text) {
   if (text.empty()) return Unit{};
@@ -193,66 +324,33 @@ Status DiffCursor::resume(std::string_view text) {
 }
 
 bool DiffCursor::is_by_label() const {
+  if (selection_.has_exact_types && selection_.shown_types.size() == 1) return false;
   return selection_.order == DiffSelection::Order::kName && later_schema().is_schemaless();
 }
 
-Result<IdMerge> DiffCursor::candidates(const std::string& first_id) const {
-  IdMerge ids(first_id);
-  const Group& group = groups_[group_];
-  for (std::size_t i = 0; i < group.size(); ++i)
-    BRAID_TRY(written_.add_candidates(group[i].before, group[i].after, i, ids));
-  return ids;
-}
-
-Result<std::optional<DiffCursor::Found>> DiffCursor::compare(const Table& table,
-                                                             const std::string& id,
-                                                             bool with_states) const {
-  std::optional<table::RowPointer> was;
-  if (table.before) {
-    BRAID_ASSIGN(was, earlier_.image.find(table.before->id, id));
+Result<std::unique_ptr<SelectedRows>> DiffCursor::rows_of(const Group& group,
+                                                          const std::string& first_id) const {
+  std::vector<std::unique_ptr<RowPairs>> tables;
+  for (const PairedTable& types : group) {
+    tables.push_back(std::make_unique<RowPairs>(store_, earlier_.image, later_.image, types));
+    BRAID_TRY(tables.back()->start(written_, first_id, selection_.kinds));
   }
-  BRAID_ASSIGN(const auto is, later_.image.find(table.after->id, id));
-  RowChange::Kind kind = is ? RowChange::Kind::kInserted : RowChange::Kind::kDeleted;
-  if (was && is) kind = RowChange::Kind::kUpdated;
-  if ((!was && !is) || !admits(selection_.kinds, kind)) return std::optional<Found>();
-  const bool is_schemaless = table.after->is_schemaless;
-  if (!with_states && !is_schemaless && kind != RowChange::Kind::kUpdated)
-    return std::optional(Found{&table, {kind, table.after->name, table.after.is_edge, id}});
-  BRAID_ASSIGN(const auto old_row, row_at(earlier_.image, table.before, was, id));
-  BRAID_ASSIGN(const auto new_row, row_at(later_.image, table.after, is, id));
-  const auto has_type = [&](const std::optional<table::RowImage>& side) {
-    return side && table::has_label_or_type(*side, selection_.types);
-  };
-  if (is_schemaless && !selection_.types.empty() && !has_type(old_row) && !has_type(new_row))
-    return std::optional<Found>();
-  std::optional<RowDiff> row =
-      compare_rows({table.before, old_row ? &*old_row : nullptr},
-                   {table.after, new_row ? &*new_row : nullptr}, table.properties);
-  if (!row || !has_shown_type(*row, selection_.shown_types)) return std::optional<Found>();
-  set_endpoint_types(later_schema(), table.after->id, *row);
-  return std::optional(Found{&table, *std::move(row)});
-}
-
-Result<std::optional<DiffCursor::Found>> DiffCursor::next_among(IdMerge& ids,
-                                                                bool with_states) const {
-  for (;;) {
-    BRAID_TRY(store_.step_row());
-    BRAID_ASSIGN(const auto entry, ids.next());
-    if (!entry) return std::optional<Found>();
-    auto found = compare(groups_[group_][entry->second], entry->first, with_states);
-    if (!found || *found) return found;
-  }
+  return std::make_unique<SelectedRows>(earlier_.image, later_.image, selection_,
+                                        std::move(tables));
 }
 
 Status DiffCursor::sort_later_labels() {
   sorted_memory_ = Charge(store_);
   is_all_sorted_ = true;
-  BRAID_ASSIGN(IdMerge ids, candidates({}));
+  BRAID_ASSIGN(const auto rows, rows_of(groups_[group_], {}));
+  // Ids ascend, so a full set has no place for another row of its last label.
+  const auto has_place = [&](const std::string& type) {
+    return (!label_ || type > *label_) && (is_all_sorted_ || type < sorted_.rbegin()->first);
+  };
   for (;;) {
-    BRAID_ASSIGN(std::optional<Found> found, next_among(ids, false));
-    if (!found) return Unit{};
-    if (label_ && found->row.type <= *label_) continue;
-    const auto added = sorted_.emplace(std::move(found->row.type), std::move(found->row.id)).first;
+    BRAID_ASSIGN(const bool has_row, rows->next(has_place));
+    if (!has_row) return Unit{};
+    const auto added = sorted_.emplace(rows->type(), rows->row().id()).first;
     BRAID_TRY(sorted_memory_.grow(sorted_entry_bytes(*added)));
     if (sorted_.size() <= std::max<std::size_t>(selection_.sorted_rows_max, 1)) continue;
     sorted_memory_.release(sorted_entry_bytes(sorted_.extract(std::prev(sorted_.end())).value()));
@@ -261,17 +359,22 @@ Status DiffCursor::sort_later_labels() {
 }
 
 // The rest of the current label is read in storage order. One pass then sorts the rows that follow.
-Result<std::optional<DiffCursor::Found>> DiffCursor::next_in_group(bool with_states) {
+Result<std::optional<DiffCursor::Found>> DiffCursor::next_in_group() {
   if (sorted_.empty() && !is_all_sorted_) {
-    while (label_ || !is_by_label()) {
-      if (!ids_) {
-        BRAID_ASSIGN(ids_, candidates(first_id_));
+    if (label_ || !is_by_label()) {
+      if (!rows_) {
+        BRAID_ASSIGN(rows_, rows_of(groups_[group_], first_id_));
       }
-      BRAID_ASSIGN(std::optional<Found> found, next_among(*ids_, with_states));
-      if (!is_by_label() || (found && found->row.type == label_)) return found;
-      if (!found) break;
+      const auto is_due = [&](const std::string& type) { return !is_by_label() || type == label_; };
+      BRAID_ASSIGN(const bool has_row, rows_->next(is_due));
+      if (has_row) {
+        const RowPairs& row = rows_->row();
+        return std::optional(
+            Found{&row.types(), rows_->type(), row.id(), row.before(), row.after()});
+      }
+      if (!is_by_label()) return std::optional<Found>();
     }
-    ids_.reset();
+    rows_.reset();
     BRAID_TRY(sort_later_labels());
   }
   if (sorted_.empty()) return std::optional<Found>();
@@ -279,38 +382,83 @@ Result<std::optional<DiffCursor::Found>> DiffCursor::next_in_group(bool with_sta
   label_ = label;
   first_id_ = id + '\0';
   BRAID_TRY(store_.step_row());
-  return compare(groups_[group_].front(), id, with_states);
+  Found found{&groups_[group_].front(), label, id};
+  if (found.types->before) {
+    BRAID_ASSIGN(found.before, earlier_.image.find(found.types->before->id, id));
+  }
+  BRAID_ASSIGN(found.after, later_.image.find(found.types->after->id, id));
+  return std::optional(std::move(found));
 }
 
-Status DiffCursor::look_ahead(bool with_states) {
+Status DiffCursor::look_ahead() {
   while (!head_ && group_ < groups_.size()) {
-    BRAID_ASSIGN(head_, next_in_group(with_states));
+    BRAID_ASSIGN(head_, next_in_group());
     if (head_) break;
     ++group_;
     first_id_.clear();
-    ids_.reset();
+    rows_.reset();
     label_.reset();
     is_all_sorted_ = false;
   }
   return Unit{};
 }
 
-Result<std::optional<RowDiff>> DiffCursor::take(bool with_states) {
-  BRAID_TRY(look_ahead(with_states));
+Result<std::optional<DiffCursor::Found>> DiffCursor::pass() {
+  BRAID_TRY(look_ahead());
   std::optional<Found> found = std::exchange(head_, std::nullopt);
-  if (found && with_states && !found->row.before && !found->row.after) {
-    BRAID_ASSIGN(found, compare(*found->table, found->row.id, true));
-  }
-  if (!found) return std::optional<RowDiff>();
+  if (!found) return found;
   const std::string_view label =
-      std::string_view(found->row.type).substr(0, is_by_label() ? kPositionTextBytes : 0);
-  const std::string_view id =
-      std::string_view(found->row.id)
-          .substr(0, label.size() < kPositionTextBytes ? kPositionTextBytes : 0);
+      std::string_view(found->type).substr(0, is_by_label() ? kPositionTextBytes : 0);
+  const std::string_view id = std::string_view(found->id).substr(
+      0, label.size() < kPositionTextBytes ? kPositionTextBytes : 0);
   if (position_.group != group_ || position_.label != label || position_.id != id)
     position_ = {group_, std::string(label), std::string(id)};
   ++position_.rows;
-  return std::optional(std::move(found->row));
+  return found;
+}
+
+Result<std::optional<RowDiff>> DiffCursor::take() {
+  BRAID_ASSIGN(const std::optional<Found> found, pass());
+  if (!found) return std::optional<RowDiff>();
+  last_table_ = found->types;
+  const auto& [before, after, properties] = *found->types;
+  BRAID_ASSIGN(const auto was, row_at(earlier_.image, before, found->before, found->id));
+  BRAID_ASSIGN(const auto is, row_at(later_.image, after, found->after, found->id));
+  std::optional<RowDiff> row =
+      compare_rows({before, was ? &*was : nullptr}, {after, is ? &*is : nullptr}, properties);
+  if (!row) {
+    return Error(ErrorCode::corrupt, "two versions of a row have equal values but different bytes")
+        .with("id", found->id);
+  }
+  set_endpoint_types(later_schema(), after->id, *row);
+  return row;
+}
+
+Result<std::vector<DiffCursor::Endpoint>> DiffCursor::endpoints_of(RowDiff& edge) const {
+  std::vector<Endpoint> nodes;
+  const auto add = [&](bool is_source, const std::string& id, std::string& name) -> Status {
+    const auto type_in = [&](const CommitView& view, schema::TypeRef edges) {
+      const schema::Schema& types = view.image.schema();
+      return is_source ? &types.from_type(*edges.edge()) : &types.to_type(*edges.edge());
+    };
+    const schema::NodeType& type = *type_in(later_, last_table_->after);
+    if (!type.is_schemaless) name = type.name;
+    BRAID_ASSIGN(std::optional<Endpoint> node, endpoint_in(later_.image, type, id));
+    if (!node && last_table_->before) {
+      BRAID_ASSIGN(node, endpoint_in(earlier_.image, *type_in(earlier_, last_table_->before), id));
+    }
+    if (!node) return Unit{};
+    if (!type.is_schemaless) node->type = name;  // it may have been renamed
+    nodes.push_back(*std::move(node));
+    return Unit{};
+  };
+  for (std::optional<RowState>* const side : {&edge.before, &edge.after}) {
+    if (!*side) continue;
+    RowState& state = **side;
+    BRAID_TRY(add(true, state.from, state.from_type));
+    BRAID_TRY(add(false, state.to, state.to_type));
+  }
+  return nodes;
 }
 
 Result<std::vector<RowDiff>> DiffCursor::next(std::uint64_t limit) {
@@ -318,7 +466,7 @@ Result<std::vector<RowDiff>> DiffCursor::next(std::uint64_t limit) {
   BRAID_TRY(store_.poll());
   std::vector<RowDiff> rows;
   while (rows.size() < limit) {
-    BRAID_ASSIGN(std::optional<RowDiff> row, take(true));
+    BRAID_ASSIGN(std::optional<RowDiff> row, take());
     if (!row) break;
     BRAID_TRY(page_memory_.grow(memory_of(*row)));
     rows.push_back(*std::move(row));
@@ -328,34 +476,38 @@ Result<std::vector<RowDiff>> DiffCursor::next(std::uint64_t limit) {
 
 Result<std::uint64_t> DiffCursor::skip(std::uint64_t count) {
   for (std::uint64_t skipped = 0; skipped < count; ++skipped) {
-    BRAID_ASSIGN(const std::optional<RowDiff> row, take(false));
+    BRAID_ASSIGN(const std::optional<Found> row, pass());
     if (!row) return skipped;
   }
   return count;
 }
 
 Result<bool> DiffCursor::has_more() {
-  BRAID_TRY(look_ahead(false));
+  BRAID_TRY(look_ahead());
   return head_.has_value();
 }
 
 Result<std::vector<TypeChange>> DiffCursor::totals() const {
   DiffSelection whole = selection_;
   whole.order = DiffSelection::Order::kSchema;
-  DiffCursor all(store_, earlier_, later_, written_, whole);
+  const DiffCursor all(store_, earlier_, later_, written_, whole);
   TypeTotals sums;
-  for (;;) {
-    BRAID_ASSIGN(const std::optional<RowDiff> row, all.take(false));
-    if (!row) return std::move(sums).take();
-    sums.count(row->type, row->is_edge, row->kind);
+  for (const Group& group : all.groups_) {
+    BRAID_ASSIGN(const auto rows, rows_of(group, {}));
+    for (;;) {
+      BRAID_ASSIGN(const bool has_row, rows->next([](const std::string&) { return true; }));
+      if (!has_row) break;
+      sums.count(rows->type(), group.front().after.is_edge, rows->kind());
+    }
   }
+  return std::move(sums).take();
 }
 
 Result<Diff> DiffCursor::rest() {
   Diff diff = summary_;
   TypeTotals sums;
   for (;;) {
-    BRAID_ASSIGN(std::optional<RowDiff> row, take(true));
+    BRAID_ASSIGN(std::optional<RowDiff> row, take());
     if (!row) break;
     BRAID_TRY(store_.keep(memory_of(*row)));
     sums.count(row->type, row->is_edge, row->kind);

@@ -4,6 +4,7 @@
 #pragma once
 
 #include <functional>
+#include <memory>
 #include <optional>
 #include <set>
 #include <string>
@@ -14,6 +15,9 @@
 #include "txn/history/written_rows.h"
 
 namespace braid::history {
+
+struct PairedTable;
+class SelectedRows;
 
 /// One version of a row, with the version of its type. `row` is null if the row does not exist.
 struct TypedRow {
@@ -38,6 +42,8 @@ struct DiffSelection {
   std::vector<std::string> types = {};
   /// RowDiff::type, or a label on either side. An unknown name selects nothing.
   std::vector<std::string> shown_types = {};
+  /// `shown_types` select by RowDiff::type only.
+  bool has_exact_types = false;
   std::vector<RowChange::Kind> kinds = {};
   bool has_nodes = true;
   bool has_edges = true;
@@ -68,14 +74,19 @@ class DiffCursor {
   /// Gives `visit` a cursor that ends with the call. Errors: `history_reclaimed`; `bad_request`.
   static Status read(const Store& store, const manifest::Root& root, const Revision& from,
                      const Revision& to, const DiffSelection& selection, const Visitor& visit);
+  /// A cursor that outlives the call. `store`, `root` and `selection` outlive it. With `merged`,
+  /// the diff ends at this uncommitted result of merging `to` into `from` without conflicts.
+  static Result<std::shared_ptr<DiffCursor>> open(const Store& store, const manifest::Root& root,
+                                                  const Revision& from, const Revision& to,
+                                                  const DiffSelection& selection,
+                                                  const table::Image* merged = nullptr);
 
   /// Without rows and totals.
   const Diff& summary() const { return summary_; }
   const schema::Schema& later_schema() const { return later_.image.schema(); }
   /// `limit` rows, or fewer at the end. They count against the budget until the next page.
   Result<std::vector<RowDiff>> next(std::uint64_t limit);
-  /// Passes over rows without keeping them; inserted and deleted rows of a declared type are not
-  /// even read. Returns how many there were.
+  /// Passes over rows without decoding them. Returns how many there were.
   Result<std::uint64_t> skip(std::uint64_t count);
   Result<bool> has_more();
   /// Behind the last row that was returned or skipped.
@@ -85,35 +96,45 @@ class DiffCursor {
   /// The summary with the remaining rows and their totals, which count until the budget ends.
   Result<Diff> rest();
 
- private:
-  struct Table {
-    schema::TypeRef before;
-    schema::TypeRef after;
-    schema::Pairing properties;
+  struct Endpoint {
+    std::string type;
+    std::string id;
+    /// Of a declared type, without its lists, vectors, Blobs and Json.
+    RowState state;
   };
+  /// The nodes of the edge that next() returned last: in the later commit, or else in the earlier
+  /// one. In a typed graph it also sets the edge's `from_type` and `to_type`.
+  Result<std::vector<Endpoint>> endpoints_of(RowDiff& edge) const;
+
+  DiffCursor(const DiffCursor&) = delete;
+  DiffCursor& operator=(const DiffCursor&) = delete;
+  ~DiffCursor();
+
+ private:
+  struct Owner;
   /// Tables whose rows are listed together, by id.
-  using Group = std::vector<Table>;
+  using Group = std::vector<PairedTable>;
   struct Found {
-    const Table* table = nullptr;
-    /// It may lack `before` and `after` if they were not asked for.
-    RowDiff row;
+    const PairedTable* types = nullptr;
+    std::string type;
+    std::string id;
+    std::optional<table::RowPointer> before = {};
+    std::optional<table::RowPointer> after = {};
   };
 
   DiffCursor(const Store& store, const CommitView& earlier, const CommitView& later,
              const WrittenRows& written, const DiffSelection& selection);
   Status resume(std::string_view text);
   bool is_by_label() const;
-  Result<IdMerge> candidates(const std::string& first_id) const;
-  /// Nullopt unless the row differs and is selected.
-  Result<std::optional<Found>> compare(const Table& table, const std::string& id,
-                                       bool with_states) const;
-  Result<std::optional<Found>> next_among(IdMerge& ids, bool with_states) const;
-  Result<std::optional<Found>> next_in_group(bool with_states);
+  Result<std::unique_ptr<SelectedRows>> rows_of(const Group& group,
+                                                const std::string& first_id) const;
+  Result<std::optional<Found>> next_in_group();
   /// Fills `sorted_` with the first rows whose labels come after `label_`.
   Status sort_later_labels();
   /// Sets `head_` unless the cursor is at its end.
-  Status look_ahead(bool with_states);
-  Result<std::optional<RowDiff>> take(bool with_states);
+  Status look_ahead();
+  Result<std::optional<Found>> pass();
+  Result<std::optional<RowDiff>> take();
 
   const Store& store_;
   const CommitView& earlier_;
@@ -124,12 +145,13 @@ class DiffCursor {
   std::vector<Group> groups_;
   DiffPosition position_;
   std::optional<Found> head_;
+  const PairedTable* last_table_ = nullptr;
   Charge page_memory_;
 
   std::size_t group_ = 0;
-  /// Where `ids_` will start.
+  /// Where `rows_` will start.
   std::string first_id_;
-  std::optional<IdMerge> ids_;
+  std::unique_ptr<SelectedRows> rows_;
   // Only if is_by_label(): the current label, and the next rows as (label, id).
   std::optional<std::string> label_;
   std::set<std::pair<std::string, std::string>> sorted_;

@@ -36,6 +36,7 @@ const std::string* series_node_of(const DomainRequest& request) {
 Status require_all_rows(const Caller* caller, std::string_view what) {
   if (caller == nullptr || caller->rows == nullptr) return Unit{};
   return Error(ErrorCode::denied, fmt::format("an actor with row rules cannot {}", what))
+      .with("reason", "row_rules")
       .with("remedy", "use an actor that may see all rows");
 }
 

@@ -49,6 +49,17 @@ Status advance_to(table::FragmentCursor& cursor, std::string_view id) {
   return Unit{};
 }
 
+/// False if each row with such a net change is also in another commit. A row that is removed and
+/// inserted again counts as updated.
+bool may_cause(const WrittenRows::Files& files, std::span<const RowChange::Kind> kinds) {
+  const auto has = [&](RowChange::Kind kind) {
+    if (kind == RowChange::Kind::kInserted) return files.counts.inserted > 0;
+    return files.counts.removed > 0 ||
+           (kind == RowChange::Kind::kUpdated && files.counts.updated > 0);
+  };
+  return kinds.empty() || !files.is_plain_change || std::ranges::any_of(kinds, has);
+}
+
 }  // namespace
 
 Status IdSet::insert(std::string_view id) {
@@ -157,19 +168,81 @@ Result<WrittenRows> WrittenRows::between(const Store& store, const manifest::Roo
                                          const CommitView& from, const CommitView& to,
                                          std::uint64_t id_bytes_max) {
   WrittenRows rows(store, from, to);
+  BRAID_TRY(rows.add_commits(root, id_bytes_max, false));
+  return rows;
+}
+
+Result<WrittenRows> WrittenRows::for_diff(const Store& store, const manifest::Root& root,
+                                          const CommitView& from, const CommitView& to) {
+  WrittenRows rows(store, from, to);
+  BRAID_TRY(
+      rows.add_commits(root, store.budget ? store.budget->bytes_max() / 4 : UINT64_MAX, true));
+  return rows;
+}
+
+// Under one schema, a merge changes only rows in which its sides differ, though in another way.
+Result<WrittenRows> WrittenRows::for_preview(const Store& store, const manifest::Root& root,
+                                             const CommitView& from, const CommitView& to) {
+  if (from.branch.catalog != to.branch.catalog || &from.image.schema() != &to.image.schema()) {
+    WrittenRows all(store, from, to);
+    for (const schema::TypeRef type : schema::types_of(to.image.schema()))
+      all.unknown_.insert(type->id);
+    return all;
+  }
+  BRAID_ASSIGN(WrittenRows rows, for_diff(store, root, from, to));
+  for (auto& entry : rows.written_) {
+    for (Files& files : entry.second.in_files) files.is_plain_change = false;
+  }
+  return rows;
+}
+
+Status WrittenRows::add_commits(const manifest::Root& root, std::uint64_t id_bytes_max,
+                                bool may_scan) {
   const auto add = [&](const log::Record& record, bool is_forward) -> Result<bool> {
-    BRAID_TRY(rows.add_commit(root, record, is_forward));
-    if (rows.id_bytes_ > id_bytes_max) {
-      for (const auto& [table, written] : std::exchange(rows.written_, {}))
-        rows.unknown_.insert(table);
-      rows.id_bytes_ = 0;
+    BRAID_TRY(add_commit(root, record, is_forward));
+    if (may_scan) BRAID_TRY(forget_large_parts());
+    if (id_bytes_ > id_bytes_max) {
+      for (const auto& entry : std::exchange(written_, {})) unknown_.insert(entry.first);
+      id_bytes_ = 0;
     }
     return true;
   };
   BRAID_ASSIGN(const Revision common,
-               walk_to_common_ancestor(store, from.branch.head, to.branch.head, add));
-  if (common) rows.common_ = &from.version().as_of(common->position).catalog->schema();
-  return rows;
+               walk_to_common_ancestor(*store_, from_->branch.head, to_->branch.head, add));
+  if (common) common_ = &from_->version().as_of(common->position).catalog->schema();
+  return Unit{};
+}
+
+Result<bool> WrittenRows::is_large_part(TableId table, std::uint64_t ids) const {
+  constexpr std::uint64_t kIdsMin = 16'384;
+  constexpr std::uint64_t kScannedRowsPerId = 32;
+  if (ids < kIdsMin) return false;
+  BRAID_ASSIGN(const std::uint64_t rows, rows_in_fragments(to_->image, table));
+  return rows <= ids * kScannedRowsPerId;
+}
+
+Status WrittenRows::forget_large_parts() {
+  for (auto& [table, rows] : written_) {
+    if (rows.in_records == nullptr || table::type_of(to_->image.schema(), table) == nullptr)
+      continue;
+    BRAID_ASSIGN(const bool is_large, is_large_part(table, rows.in_records->ids().size()));
+    if (!is_large) continue;
+    id_bytes_ -= rows.in_records->bytes();
+    rows = {};
+    unknown_.insert(table);
+  }
+  return Unit{};
+}
+
+Result<bool> WrittenRows::prefers_scan(schema::TypeRef from, schema::TypeRef to) const {
+  if (needs_scan(from, to)) return true;
+  if (!to.is_edge) return false;
+  // add_edges_of_hidden_nodes() looks up each written node.
+  const schema::Schema& schema = to_->image.schema();
+  std::uint64_t lookups = 0;
+  for (const TableId nodes : {schema.from_type(*to.edge()).id, schema.to_type(*to.edge()).id})
+    lookups += to_->image.may_hide(nodes) ? extent(nodes).rows : 0;
+  return is_large_part(to->id, lookups);
 }
 
 Result<bool> WrittenRows::exceed(const Store& store, const CommitView& from, const CommitView& to,
@@ -284,12 +357,14 @@ bool WrittenRows::has_replaced_values(schema::TypeRef from, schema::TypeRef to) 
 }
 
 Status WrittenRows::add_candidates(schema::TypeRef from, schema::TypeRef to, std::size_t tag,
-                                   IdMerge& ids) const {
+                                   IdMerge& ids, std::span<const RowChange::Kind> kinds) const {
   if (needs_scan(from, to)) {
     if (from) BRAID_TRY(add_stored_ids(*store_, from_->image, from->id, tag, ids));
     return add_stored_ids(*store_, to_->image, to->id, tag, ids);
   }
-  BRAID_TRY(add_written(to->id, tag, ids));
+  // Under row rules, an update can also hide or reveal a row.
+  if (store_->rows != nullptr || (from && from->id != to->id)) kinds = {};
+  BRAID_TRY(add_written(to->id, tag, ids, kinds));
   if (from && from->id != to->id) BRAID_TRY(add_written(from->id, tag, ids));
   if (!to.is_edge || common_ == nullptr || !to_->image.may_hide(to->id)) return Unit{};
   auto edges = std::make_shared<IdSet>(*store_);
@@ -298,11 +373,13 @@ Status WrittenRows::add_candidates(schema::TypeRef from, schema::TypeRef to, std
   return Unit{};
 }
 
-Status WrittenRows::add_written(TableId table, std::size_t tag, IdMerge& ids) const {
+Status WrittenRows::add_written(TableId table, std::size_t tag, IdMerge& ids,
+                                std::span<const RowChange::Kind> kinds) const {
   const auto found = written_.find(table);
   if (found == written_.end()) return Unit{};
   if (found->second.in_records != nullptr) ids.add(tag, found->second.in_records);
   for (const Files& files : found->second.in_files) {
+    if (!may_cause(files, kinds)) continue;
     for (const table::Pin& pin : files.pins) {
       if (pin.summary.last_id < ids.first_id()) continue;
       BRAID_TRY(store_->step_commit());
@@ -311,6 +388,13 @@ Status WrittenRows::add_written(TableId table, std::size_t tag, IdMerge& ids) co
     }
   }
   return Unit{};
+}
+
+Result<std::uint64_t> rows_in_fragments(const table::Image& image, TableId table) {
+  BRAID_ASSIGN(const auto fragments, image.fragments(table));
+  std::uint64_t rows = 0;
+  for (const table::PinnedFragment& pinned : fragments) rows += pinned.pin->summary.rows;
+  return rows;
 }
 
 Status add_stored_ids(const Store& store, const table::Image& image, TableId table, std::size_t tag,

@@ -48,6 +48,12 @@ class IdMerge {
   using Entry = std::pair<std::string, std::size_t>;
   /// Each pair of id and tag once, in ascending order; nullopt at the end.
   Result<std::optional<Entry>> next();
+  /// Calls `visit(set, fragment)` for each source that has ids left. One of the two is null.
+  template <class Visit>
+  Status for_each_source(const Visit& visit) const {
+    for (const auto& [entry, source] : sources_) BRAID_TRY(visit(source.set, source.fragment));
+    return Unit{};
+  }
   /// Passes over the ids below `id`.
   Status skip_to(std::string_view id);
   /// Every `step`th id of each source, sorted.
@@ -73,6 +79,9 @@ class IdMerge {
   std::multimap<Entry, Source> sources_;
 };
 
+/// Includes replaced and removed rows.
+Result<std::uint64_t> rows_in_fragments(const table::Image& image, TableId table);
+
 /// Adds the ids of all rows of a table, and some of removed rows.
 Status add_stored_ids(const Store& store, const table::Image& image, TableId table, std::size_t tag,
                       IdMerge& ids);
@@ -88,10 +97,20 @@ class WrittenRows {
                                      const CommitView& from, const CommitView& to,
                                      std::uint64_t id_bytes_max = UINT64_MAX);
 
+  /// As between(), but it also gives up the ids of a table once a scan of it is cheaper.
+  static Result<WrittenRows> for_diff(const Store& store, const manifest::Root& root,
+                                      const CommitView& from, const CommitView& to);
+  /// The same if the image of `to` is the result of merging its commit into `from`.
+  static Result<WrittenRows> for_preview(const Store& store, const manifest::Root& root,
+                                         const CommitView& from, const CommitView& to);
+  /// Whether to compare all rows of the two types instead of calling add_candidates().
+  Result<bool> prefers_scan(schema::TypeRef from, schema::TypeRef to) const;
+
   /// Adds the ids of the rows that may differ between a type of `from`, which need not exist, and
-  /// its counterpart in `to`. Some may exist in neither.
-  Status add_candidates(schema::TypeRef from, schema::TypeRef to, std::size_t tag,
-                        IdMerge& ids) const;
+  /// its counterpart in `to`. Some may exist in neither. Rows whose change is not among `kinds`, if
+  /// any are given, may be omitted.
+  Status add_candidates(schema::TypeRef from, schema::TypeRef to, std::size_t tag, IdMerge& ids,
+                        std::span<const RowChange::Kind> kinds = {}) const;
 
   /// Whether the commits wrote more rows, or more bytes of files, than this. Reads no rows.
   static Result<bool> exceed(const Store& store, const CommitView& from, const CommitView& to,
@@ -128,11 +147,16 @@ class WrittenRows {
  private:
   WrittenRows(const Store& store, const CommitView& from, const CommitView& to)
       : store_(&store), from_(&from), to_(&to) {}
+  Status add_commits(const manifest::Root& root, std::uint64_t id_bytes_max, bool may_scan);
+  /// Whether scanning the table costs less than handling so many ids one by one.
+  Result<bool> is_large_part(TableId table, std::uint64_t ids) const;
+  Status forget_large_parts();
   /// `is_forward`: the commit is on the path of `to`.
   Status add_commit(const manifest::Root& root, const log::Record& record, bool is_forward);
   void add_files(const manifest::Root& root, const commit::CommitRecord& commit,
                  bool is_plain_change);
-  Status add_written(TableId table, std::size_t tag, IdMerge& ids) const;
+  Status add_written(TableId table, std::size_t tag, IdMerge& ids,
+                     std::span<const RowChange::Kind> kinds = {}) const;
   /// Adds the edges of the written nodes that row-level security hides in only one of the commits.
   Status add_edges_of_hidden_nodes(const schema::EdgeType& type, IdSet& edges) const;
   bool needs_scan(schema::TypeRef from, schema::TypeRef to) const;

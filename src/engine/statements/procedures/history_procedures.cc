@@ -49,6 +49,7 @@ class HistoryReader {
       : origin_(std::move(origin)),
         root_(std::move(present)),
         store_(std::move(seen)),
+        image_(image),
         tracer_(store_, *root_, image, origin_.head, origin_.merged) {}
 
   const history::Store& store() const { return store_; }
@@ -61,8 +62,12 @@ class HistoryReader {
     if (text.empty()) return apoc::invalid_argument("a revision must not be empty");
     if (text.substr(0, text.find_first_of("~^")) == kHead &&
         text.find_first_not_of("~^0123456789", kHead.size()) == std::string::npos) {
-      if (origin_.merged)
-        return apoc::invalid_argument("a check has no HEAD commit; pass $base or $source");
+      if (origin_.merged) {
+        if (text == "HEAD~" || text == "HEAD~1" || text == "HEAD^" || text == "HEAD^1")
+          return origin_.head;
+        return apoc::invalid_argument(
+            "in a check, HEAD is not a commit yet; pass $base, $source, or 'HEAD~' for the target");
+      }
       if (text == kHead) return origin_.head;
       if (!origin_.head) return Error(ErrorCode::not_found, "the branch has no commits");
       text.replace(0, kHead.size(), origin_.head->id.to_string());
@@ -84,11 +89,25 @@ class HistoryReader {
     if (given.is_null()) return Revision();
     return resolve(std::string(given.text()));
   }
+  /// In a check, the diff from HEAD~ to HEAD is what the merge will change.
+  Result<std::shared_ptr<history::DiffCursor>> diff(const Datum& first, const Datum& second,
+                                                    bool is_from_base,
+                                                    const history::DiffSelection& selection) const {
+    BRAID_ASSIGN(Revision from, commit_or_none(first));
+    if (origin_.merged && from == origin_.head && (second.is_null() || second.text() == "HEAD"))
+      return history::DiffCursor::open(store_, *root_, from, origin_.merged, selection, &image_);
+    BRAID_ASSIGN(const Revision to, commit_or_head(second));
+    if (is_from_base) {
+      BRAID_ASSIGN(from, history::merge_base(store_, from, to));
+    }
+    return history::DiffCursor::open(store_, *root_, from, to, selection);
+  }
 
  private:
   StatementOrigin origin_;
   std::shared_ptr<const manifest::Root> root_;
   history::Store store_;
+  const table::Image& image_;
   history::RowTracer tracer_;
 };
 using ReaderPointer = std::shared_ptr<HistoryReader>;
@@ -251,14 +270,8 @@ Status yield_differences(apoc::Routine& call, const ReaderPointer& reader) {
   }
   if (!kinds.empty())
     return apoc::invalid_argument("the option `kinds` takes inserted, updated, deleted and schema");
-  BRAID_ASSIGN(Revision from, reader->commit_or_none(call[0]));
-  BRAID_ASSIGN(const Revision to, reader->commit_or_head(call[1]));
   BRAID_ASSIGN(const bool is_from_base, apoc::flag(call[2], "mergeBase", false));
-  if (is_from_base) {
-    BRAID_ASSIGN(from, history::merge_base(reader->store(), from, to));
-  }
-  BRAID_ASSIGN(walk->cursor, history::DiffCursor::open(reader->store(), reader->root(), from, to,
-                                                       walk->selection));
+  BRAID_ASSIGN(walk->cursor, reader->diff(call[0], call[1], is_from_base, walk->selection));
   if (has_schema) {
     for (const SchemaChange& change : walk->cursor->summary().schema) {
       BRAID_TRY(emit_row(
