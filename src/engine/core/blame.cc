@@ -3,6 +3,7 @@
 
 #include <utility>
 
+#include "engine/admin/erase/written_key.h"
 #include "engine/core/graph_core.h"
 #include "engine/core/snapshot_core.h"
 #include "storage/schema/evolution.h"
@@ -11,23 +12,35 @@
 namespace braid {
 namespace {
 
+struct BlamedRow {
+  schema::TypeRef type;
+  std::string id;
+};
+
 /// In a schemaless graph the id alone identifies a node or an edge.
-Result<schema::TypeRef> blamed_type(const table::Image& image, const RowName& row) {
+Result<BlamedRow> blamed_row(const table::Image& image, const RowName& row) {
   const std::string kind = row.is_edge ? "edge" : "node";
   bool is_declared = false;
-  schema::TypeRef holder;
+  BlamedRow holder;
   for (const schema::TypeRef type : schema::types_of(image.schema())) {
     if (type.is_edge != row.is_edge || (!type->is_schemaless && type->name != row.type)) continue;
     is_declared = true;
-    BRAID_ASSIGN(const auto found, image.find(type->id, row.id));
-    if (found && holder) {
+    std::string id = row.id;
+    BRAID_ASSIGN(auto found, image.find(type->id, id));
+    if (!found) {
+      const auto of_key = engine::id_of_written_key(image.schema(), *type.record, row.id);
+      if (!of_key) continue;
+      id = *of_key;
+      BRAID_ASSIGN(found, image.find(type->id, id));
+    }
+    if (found && holder.type) {
       return Error(ErrorCode::bad_request, "edges between several pairs of types have this id")
           .with("id", row.id)
           .with("remedy", "match the edge in Cypher and call history.blame()");
     }
-    if (found) holder = type;
+    if (found) holder = {type, std::move(id)};
   }
-  if (holder) return holder;
+  if (holder.type) return holder;
   if (!is_declared) {
     return Error(ErrorCode::bad_request, "the schema has no " + kind + " type with this name")
         .with("type", row.type);
@@ -43,12 +56,12 @@ Result<schema::TypeRef> blamed_type(const table::Image& image, const RowName& ro
 Result<std::vector<PropertyBlame>> blame(const Snapshot& snapshot, const RowName& row) {
   return engine::guarded([&]() -> Result<std::vector<PropertyBlame>> {
     BRAID_ASSIGN(const auto* const read, engine::authorised_core(snapshot, Action::kRead));
-    BRAID_ASSIGN(const schema::TypeRef type, blamed_type(read->image(), row));
+    BRAID_ASSIGN(const BlamedRow named, blamed_row(read->image(), row));
     BRAID_ASSIGN(const auto root, read->core()->root());
     const history::Store store = history::seen_by(read->core()->store(), read->caller().get());
     BRAID_TRY(store.poll());
     history::RowTracer tracer(store, *root, read->image(), read->branch().head);
-    BRAID_ASSIGN(std::vector<history::BlamedValue> values, tracer.blame(type, row.id));
+    BRAID_ASSIGN(std::vector<history::BlamedValue> values, tracer.blame(named.type, named.id));
     std::vector<PropertyBlame> out;
     for (history::BlamedValue& one : values) {
       BRAID_TRY(store.keep(sizeof(PropertyBlame) + base::memory_of(one.value)));

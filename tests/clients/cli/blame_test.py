@@ -73,6 +73,12 @@ class Blame(BlameCase):
         self.assertIn(f" {'é' * 40}… ", self.braid("blame --node Person Bob"))
         self.assertEqual(self.blame()["city"]["value"], "é" * 41)
 
+    def test_a_row_is_named_by_its_id_or_its_key(self):
+        first = self.create("node Day { name: Date @key }", [node("1970-01-03", "Day")])
+        for name in "2", "1970-01-03":
+            self.assertEqual(self.origins(f"--node Day {name}"), {"name": first})
+        self.refused("not_found", "blame --node Day never")
+
     def test_a_restored_property_is_new(self):
         first = self.create()
         self.apply(SCHEMA.replace("age: I32?", ""), "--yes")
