@@ -170,6 +170,7 @@ class OmnigraphCall final : public server::RouteCall {
 
   Value change_value(RowDiff row, const schema::Schema& types) override {
     row.changed.clear();
+    row.changed_before.clear();
     if (const auto* const type = api::declared_type(types, row.type, row.is_edge))
       convert_ids(row, types, *type);
     return convert_value(RouteCall::change_value(std::move(row), types));
