@@ -82,6 +82,9 @@ class Readiness:
     checks: list[CheckResult]
     conflicts: list[Conflict]
     conflict_count: int
+    changes: list[Json]
+    """With `schema`, what the merge would change on the target."""
+    schema: list[Json]
 
     def __bool__(self) -> bool:
         return self.ready

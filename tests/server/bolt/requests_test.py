@@ -68,6 +68,14 @@ class Requests(DriverCase):
             self.reviewer, "MATCH (t) CALL history.blame(t) YIELD property, actor, merged_by "
                            "RETURN property, actor, merged_by"))
 
+    def test_a_change_of_the_schema_is_shown(self) -> None:
+        rows(self.agent, "CREATE CONSTRAINT one FOR (t:Town) REQUIRE t.name IS UNIQUE")
+        rows(self.agent, OPEN)
+        for name in ("show", "check"):
+            found = self.agent.run(f"CALL braid.request.{name}(1)").single()
+            self.assertEqual((found["changes"], [each["type"] for each in found["schema"]]),
+                             ([], ["Town"]))
+
     def test_comments_and_verdicts(self) -> None:
         head = self.write(1)
         rows(self.agent, OPEN)

@@ -22,6 +22,8 @@ using Columns = std::vector<algebra::ProcedureSignature::Field>;
 // In the order of the enumerations.
 constexpr std::array<const char*, 3> kStates = {"open", "merged", "closed"};
 constexpr std::array<const char*, 4> kVerdicts = {"", "approve", "reject", "withdraw"};
+constexpr std::array<const char*, 6> kSchemaChanges = {"add",   "drop",    "rename",
+                                                       "relax", "tighten", "alter"};
 
 Result<std::uint64_t> number_of(const Datum& given, std::string_view name = "number") {
   if (given.is(Type::integer) && given.bits() >= 0) return static_cast<std::uint64_t>(given.bits());
@@ -46,6 +48,17 @@ Value text_or_null(const std::string& text) { return text.empty() ? Value() : Va
 Value actor_cell(const review::Signature& by) { return by.actor.value_or(by.principal); }
 Value verdict_cell(review::Verdict verdict) {
   return text_or_null(kVerdicts.at(static_cast<std::size_t>(verdict)));
+}
+
+Value schema_cell(const std::vector<SchemaChange>& changes) {
+  Value::List out;
+  for (const SchemaChange& each : changes) {
+    out.emplace_back(Value::Object{
+        {"change", "type", "property", "before", "after"},
+        {kSchemaChanges.at(static_cast<std::size_t>(each.kind)), each.type,
+         text_or_null(each.property), text_or_null(each.before), text_or_null(each.after)}});
+  }
+  return out;
 }
 
 Columns request_columns() {
@@ -117,7 +130,7 @@ Status yield_request(apoc::Routine& call, const StatementOrigin& origin) {
     const ErrorCode code = changes.error().code();
     if (code != ErrorCode::history_reclaimed && (is_open || code != ErrorCode::denied))
       return changes.error();
-    row.resize(row.size() + 2);
+    row.resize(row.size() + 3);
     return emit_values(call, one_row(std::move(row)));
   }
   Value::List dropped;
@@ -127,6 +140,7 @@ Status yield_request(apoc::Routine& call, const StatementOrigin& origin) {
                       {each.type, text_or_null(each.property), count_cell(each.rows)}});
   }
   row.push_back(changes_cell({.changes = changes->totals}));
+  row.push_back(schema_cell(changes->schema));
   row.emplace_back(std::move(dropped));
   return emit_values(call, one_row(std::move(row)));
 }
@@ -166,7 +180,8 @@ Status yield_readiness(apoc::Routine& call, const StatementOrigin& origin) {
   for (const review::CheckResult& each : found.checks) checks.push_back(check_cell(each));
   return emit_values(
       call, one_row({found.blockers.empty(), commit_cell(found.plan.source), std::move(blockers),
-                     conflicts_cell(found.plan), std::move(checks)}));
+                     conflicts_cell(found.plan), std::move(checks), changes_cell(found.plan),
+                     schema_cell(found.plan.schema)}));
 }
 
 Status yield_protections(apoc::Routine& call, const StatementOrigin& origin) {
@@ -310,7 +325,8 @@ Result<BoundCommand> bind_merge(apoc::Routine& call, const StatementOrigin& /*or
 apoc::Procedures readers() {
   const Columns number = {{"number", Type::integer}};
   Columns shown = request_columns();
-  shown.insert(shown.end(), {{"changes", Type::list}, {"dropped", Type::list}});
+  shown.insert(shown.end(),
+               {{"changes", Type::list}, {"schema", Type::list}, {"dropped", Type::list}});
   const Columns comment = {{"comment", Type::integer},
                            {"actor", Type::string},
                            {"time"},
@@ -319,11 +335,10 @@ apoc::Procedures readers() {
                            {"text", Type::string},
                            {"row", Type::map},
                            {"deleted", Type::boolean}};
-  const Columns readiness = {{"ready", Type::boolean},
-                             {"sourceCommit", Type::string},
-                             {"blockers", Type::list},
-                             {"conflicts", Type::list},
-                             {"checks", Type::list}};
+  const Columns readiness = {{"ready", Type::boolean}, {"sourceCommit", Type::string},
+                             {"blockers", Type::list}, {"conflicts", Type::list},
+                             {"checks", Type::list},   {"changes", Type::list},
+                             {"schema", Type::list}};
   const Columns protection = {
       {"branch", Type::string}, {"approvals", Type::integer}, {"checks", Type::list}};
   return {define_reader({"braid.request.list", {{"state", Type::string}}, 0, request_columns()},
