@@ -50,7 +50,9 @@ def run(place: Place, step: Step, graph: str, *more: str, actor: str = "ada") ->
         return first_lines(place, words, 1 if "--json" in words else int(count))
     variables = dict(each.replace("=GRAPH", f"={graph}").split("=", 1)
                      for each in step.marked(": env"))
-    return shown(place.run(words, step.input, BRAID_TOKEN=f"token-{actor}", **variables))
+    if actor == "guest" or "BRAID_TOKEN" not in variables:
+        variables["BRAID_TOKEN"] = f"token-{actor}"
+    return shown(place.run(words, step.input, **variables))
 
 
 class Cli(RecordedCase):

@@ -60,7 +60,8 @@ class Mcp(RecordedCase):
             tried.add(tool)
             return post(step, "guest")
 
-        self.replay(name, [Variant("http", served, lambda step: post(step, "ada")),
+        self.replay(name, [Variant("http", served,
+                                   lambda step: post(step, step.option("actor") or "ada")),
                            Variant("stdio", local, pipe), Variant("guest", served, as_guest)])
 
 

@@ -54,8 +54,9 @@ class PythonCase(RecordedCase):
                      "graph": self.enterContext(braid.open(location, **options))}
             return Variant(title, place, lambda step: evaluate(place, step, names))
 
-        embedded, served = Place(self, "embedded"), Place(self, "url").serve("--cluster", "served")
-        local = Place(self, "socket").serve()
+        embedded = Place(self, f"{name}/embedded")
+        served = Place(self, f"{name}/url").serve("--cluster", "served")
+        local = Place(self, f"{name}/socket").serve()
         variants = [variant("embedded", embedded, str(embedded.folder / "graph"), actor="ada"),
                     variant("url", served, served.url, token="token-ada"),
                     variant("socket", local, str(local.folder / "graph"), actor="ada")]
@@ -74,7 +75,7 @@ class Package(PythonCase):
             for name, value in public_members()))
 
     def test_every_public_function_is_recorded(self) -> None:
-        called = self.check("python/graph")
+        called = self.check("python/graph") | self.check("python/requests")
         functions = {name: getattr(value, "fget", value) for name, value in public_members()}
         self.assertEqual(CONVERSIONS, {  # the class Frames records these
             name for name, function in functions.items()

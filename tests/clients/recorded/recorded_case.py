@@ -23,7 +23,7 @@ from transcript import Masks, Step
 BRAID = graph_case.BRAID
 ACTIONS = ["read", "export", "change", "maintain", "branch_create", "branch_delete",
            "branch_merge", "schema_apply", "domain_read", "domain_change", "tag_manage",
-           "invoke_query", "reclaim", "admin", "graph_list", "config_manage"]
+           "invoke_query", "reclaim", "admin", "graph_list", "config_manage", "branch_review"]
 RIGHTS = {"ada": ACTIONS, "guest": [], "reader": ["read"],
           **{f"no-{action}": [each for each in ACTIONS if each != action] for action in ACTIONS}}
 POLICY = {"version": 1, "rules": [
