@@ -129,8 +129,8 @@ struct CheckResult {
 
 /// Why a request cannot be merged.
 struct Blocker {
-  /// "not_open", "source_moved", "rejected", "approvals", "no_changes", "merge_bases", "conflicts"
-  /// or "checks".
+  /// "not_open", "source_moved", "rejected", "approvals", "no_changes", "merge_bases", "renamed",
+  /// "conflicts" or "checks".
   std::string reason;
   std::string message;
   std::string remedy;

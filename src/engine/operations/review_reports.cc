@@ -71,7 +71,7 @@ std::string proposed_changes_text(const review::Changes& changes) {
   std::string text = "\n";
   for (const review::DroppedData& each : changes.dropped) {
     text += fmt::format(
-        "DATA LOSS: {} is dropped; rows affected: {}\n",
+        "DATA LOSS: the schema change removes data of {}; rows: {}\n",
         printable(each.property.empty() ? each.type : each.type + "." + each.property), each.rows);
   }
   text += schema_changes_text(changes.schema);
@@ -80,7 +80,7 @@ std::string proposed_changes_text(const review::Changes& changes) {
         fmt::format("{}: {} inserted, {} updated, {} deleted\n", printable(type_text(total.type)),
                     total.inserted, total.updated, total.deleted);
   }
-  if (changes.totals.empty()) text += "no rows change\n";
+  if (changes.totals.empty()) text += "the source has written no rows\n";
   if (!changes.commits.empty()) text += "\n";
   for (const CommitInfo& each : changes.commits) {
     text += fmt::format("{} {}: {}\n", each.id.to_string(),

@@ -126,7 +126,8 @@ Result<GroupDecision::BoundDomains> GroupDecision::bind_domains(
   std::optional<CommitFacts> facts;
   if (!change.operations.empty() && change.operations.front().domain == kReviewDomain) {
     BRAID_ASSIGN(auto hold, find_hold(domain_state().view(), last()));
-    facts.emplace(CommitFacts{change, heads_.branches, std::move(hold)});
+    facts.emplace(CommitFacts{change.batch.context.principal, change.commit_id, change.token.branch,
+                              change.revision.merge, heads_.branches, std::move(hold)});
   }
   BoundDomains bound;
   BRAID_ASSIGN(bound.decision, decide_domains(parts_.domains, change.batch, change.operations,

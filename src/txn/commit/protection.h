@@ -21,7 +21,11 @@ inline constexpr std::string_view kProtectionScope = "protections";
 
 /// What the domain `review` knows of the commit that it is a part of.
 struct CommitFacts {
-  const PreparedChange& change;
+  const std::string& principal;
+  CommitId commit;
+  /// 0 without a graph commit.
+  BranchIncarnation branch;
+  const std::optional<MergeSource>& merge;
   const manifest::BranchMap& branches;
   std::optional<Hold> hold;
 };

@@ -186,6 +186,7 @@ class RandomMerges(ChecksCase):
             self.load([self.link("tl")])
         elif kind != 5:  # a fast-forward
             self.change("main", "t", 3)
+        target = dict(self.items)
         self.change("draft", "s", BULK_ROWS if seed % 2 else 3)
         if old:
             self.apply(ITEMS.replace(old, new), "--branch draft --yes")
@@ -197,7 +198,12 @@ class RandomMerges(ChecksCase):
         expected = [(sorted(values),) for _, values in model.values()]
         everything = " UNION ALL ".join(checks.values())
         before = self.query(everything)
-        results = self.propose(checks)
+        results = self.propose({
+            **checks, "diff": "CALL history.diff('HEAD~') YIELD kind, id, is_edge "
+                              "WHERE NOT is_edge AND kind <> 'schema' "
+                              "WITH DISTINCT id ORDER BY id RETURN collect(id)"})
+        changed = [name for name in target | self.items if target.get(name) != self.items.get(name)]
+        self.assertTrue(self.rows(results["diff"]) == [(sorted(changed),)])
         for name, row in zip(checks, expected, strict=True):
             self.assertTrue(self.rows(results[name]) == [row], name)
         self.assertTrue(self.query(everything) == before)
@@ -252,6 +258,28 @@ class Checks(ChecksCase):
                          [[(self.base, self.source)], [("Eve",)], [(self.source,)]])
         self.assertFalse(results["head"]["passed"])
 
+    def test_the_diff_of_the_merge_has_the_labels_that_the_target_added(self):
+        self.create("schemaless", [])
+        self.cypher("main", "CREATE (:Item {size: 1}), (:Item {size: 5})")
+        self.braid("branch create draft")
+        self.cypher("main", "MATCH (n {size: 1}) SET n:Locked")
+        self.cypher("draft", "MATCH (n) SET n.size = n.size + 1")
+        results = self.propose({"locked": "CALL history.diff('HEAD~', null, {types: ['Locked']}) "
+                                          "YIELD property, after RETURN property, after"})
+        self.assertEqual(self.rows(results["locked"]), [("size", 2)])
+
+    def test_a_source_from_before_a_rename_is_blocked(self):
+        self.diverge()
+        self.put("draft", node("Eve", age=9))
+        self.apply(SCHEMA.replace("age: I32?", 'years: I32? @rename_from("age")'))
+        results = self.propose({"years": "CALL history.diff('HEAD~') YIELD property, after "
+                                         "WHERE property = 'years' RETURN after"})
+        self.assertEqual(self.rows(results["years"]), [(9,)])
+        self.protect({})
+        self.assertEqual([each["reason"] for each in self.json("request check 1")["blockers"]],
+                         ["renamed"])
+        self.refused("precondition_failed", self.merge_command())
+
     def test_without_a_merge_base_the_diff_starts_at_the_empty_graph(self):
         for in_main in ([], [node("Dan")]):
             self.create(rows=[], branches=["draft"])
@@ -282,7 +310,7 @@ class Checks(ChecksCase):
             "MATCH (n:Pet {kind: 'cat'}) RETURN n",
             "CALL history.diff($base, $source) YIELD type, id WHERE type = 'Toy' RETURN id",
             'query q() { match { $p: Pet  $p.kind = "cat" } return { $p.name } }',
-            "query q() { match { $p: Person  $p.age < 0 } return { $p.name } }"]
+            "match { $p: Person  $p.age < 0 } return { $p.name }"]
         results = self.propose({"kept": "MATCH (n:Pet) WITH n WHERE n.age < 0 RETURN n.name",
                                 **{f"c{i}": query for i, query in enumerate(disabled)}})
         self.assertEqual([name for name, each in results.items() if not each["error"]], ["kept"])

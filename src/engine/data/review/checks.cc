@@ -11,6 +11,7 @@
 #include "engine/statements/branch_statement.h"
 #include "engine/statements/query_run.h"
 #include "engine/statements/request_vectors.h"
+#include "engine/statements/script.h"
 #include "query/plan/external_calls.h"
 #include "query/runtime/built_in_procedure.h"
 
@@ -34,7 +35,7 @@ Status refuse_outside_reads(const algebra::Statement& statement) {
     if (name == "USE") found = unfit_check("always reads the merged result", "leave USE out");
     if (name.starts_with("braid.")) {
       found = unfit_check("cannot call " + name + ", because the merge is not committed yet",
-                          "use history.diff($base, $source) or history.log($source)");
+                          "use history.diff('HEAD~') or history.log($source)");
     }
   };
   algebra::visit_all(statement.relation, {.on_operator = test});
@@ -52,7 +53,12 @@ Result<BoundCheck> bind_check(GraphCore& core, const review::Check& check,
   if (uses_front_end(check.language)) return unfit_check("must be written in Cypher or .gq");
   if (is_branch_statement(check.query, check.language))
     return unfit_check("cannot be a branch statement");
-  BRAID_ASSIGN(auto query, core.queries().compile({check.query, {}, check.language}, catalog));
+  BRAID_ASSIGN(const Script script, Script::of({check.query, {}, check.language}, commits));
+  if (script.size() > 1) return unfit_check("must be one statement");
+  const auto compile = [&](std::size_t i) {
+    return core.queries().compile(script.statement(i), catalog);
+  };
+  BRAID_ASSIGN(auto query, script.each(compile));
   const algebra::Statement& statement = query->statement();
   if (query->writes()) return unfit_check("cannot change the graph");
   if (statement.mode != algebra::Statement::Mode::run)

@@ -33,7 +33,11 @@ Result<PresentRequest> present_request(const history::Store& store, const manife
     BRAID_ASSIGN(const auto bases,
                  history::merge_bases(store, root.branch(request.target_branch)->head,
                                       root.branch(request.source_branch)->head));
-    if (!bases.empty()) request.base = bases.front().id;
+    if (!bases.empty()) {
+      request.base = bases.front().id;
+      BRAID_ASSIGN(const auto links, history::links_at(store.log, bases.front().position));
+      present.base_catalog = links.meta.catalog;
+    }
     present.has_several_bases = bases.size() > 1;
   }
   domain::count_reviews(request);

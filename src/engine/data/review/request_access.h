@@ -27,6 +27,8 @@ struct PresentRequest {
   domain::StoredRequest request;
   std::optional<review::Protection> protection = {};
   bool has_several_bases = false;
+  /// The catalog of the merge base.
+  Position base_catalog = manifest::kFirstCatalog;
 };
 Result<PresentRequest> present_request(const history::Store& store, const manifest::Root& root,
                                        domain::StoredRequest stored);

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // review::check() and review::merge(), which assess a request in the same way.
+#include <algorithm>
 #include <string>
 #include <utility>
 
@@ -10,6 +11,7 @@
 #include "engine/core/merges.h"
 #include "engine/data/review/checks.h"
 #include "engine/data/review/request_access.h"
+#include "storage/schema/evolution.h"
 #include "txn/domain/review/review_domain.h"
 #include "txn/merge/merge_operation.h"
 
@@ -19,11 +21,19 @@ namespace {
 constexpr const char* kMergeTargetFirst = "merge the target into the source, and review the result";
 
 /// Those that need no plan, of an open request.
-std::vector<Blocker> blockers_before_plan(const engine::PresentRequest& present) {
+std::vector<Blocker> blockers_before_plan(const engine::PresentRequest& present,
+                                          const history::CommitView& target) {
   std::vector<Blocker> blockers = domain::review_blockers(present.request);
   if (present.has_several_bases) {
     blockers.push_back({"merge_bases",
                         "the branches have several merge bases, so no diff shows all the changes",
+                        kMergeTargetFirst});
+  }
+  const auto since_base = schema::list_changes(
+      target.root->catalogs->schema_at(present.base_catalog), target.image.schema());
+  if (std::ranges::count(since_base, SchemaChange::Kind::kRename, &SchemaChange::kind) > 0) {
+    blockers.push_back({"renamed",
+                        "the target has renamed a type or property, so the diff shows old names",
                         kMergeTargetFirst});
   }
   return blockers;
@@ -76,7 +86,7 @@ struct ApprovedMerge {
     const Request& request = present.request;
     if (const auto blocker = domain::state_blocker(request, approved))
       return domain::refusal_of(request, *blocker);
-    Readiness found{blockers_before_plan(present)};
+    Readiness found{blockers_before_plan(present, target)};
     if (!found.blockers.empty()) return domain::refusal_of(request, found.blockers.front());
     BRAID_ASSIGN(merge::MergePlan plan, merge::plan_requested_merge(store, target, request.source,
                                                                     delete_source, context));
@@ -105,8 +115,8 @@ Result<Readiness> check(const Graph& graph, std::uint64_t number) {
     BRAID_ASSIGN(auto stored, engine::readable_request(permit, *root, number));
     BRAID_ASSIGN(const auto present, engine::present_request(store, *root, std::move(stored)));
     if (const auto blocker = domain::state_blocker(present.request)) return Readiness{{*blocker}};
-    Readiness found{blockers_before_plan(present)};
     BRAID_ASSIGN(const auto target, merge::head_view(store, root, present.request.target));
+    Readiness found{blockers_before_plan(present, target)};
     BRAID_ASSIGN(merge::MergePlan plan,
                  merge::plan_requested_merge(store, target, present.request.source, false, {}));
     BRAID_TRY(assess_plan(permit, core, target, present, plan, found));

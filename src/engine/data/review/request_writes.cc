@@ -85,10 +85,16 @@ Result<ReviewReceipt> open(Graph& graph, const Proposal& proposal, const WriteOp
           .with("remedy", "make the change on a new branch, and name that as the source");
     }
     BRAID_ASSIGN(const auto root, core.root());
-    const auto suggest_names = [&](Value::Object& /*arguments*/) -> Status {
-      BRAID_TRY(history::find_branch(*root, proposal.source));
-      BRAID_TRY(history::find_branch(*root, proposal.target));
-      return Unit{};
+    const auto check_branches = [&](Value::Object& /*arguments*/) -> Status {
+      BRAID_ASSIGN(const auto* const source, history::find_branch(*root, proposal.source));
+      BRAID_ASSIGN(const auto* const target, history::find_branch(*root, proposal.target));
+      if (root->catalogs->schema_at(source->catalog).is_schemaless() ==
+          root->catalogs->schema_at(target->catalog).is_schemaless())
+        return Unit{};
+      return Error(ErrorCode::unsupported, "a typed and a schemaless branch cannot be merged")
+          .with("remedy",
+                "convert the target itself, which needs its protection removed meanwhile, and fork "
+                "new branches afterwards");
     };
     return RequestWrite{permit, core, *root, options}.submit(
         "open",
@@ -96,7 +102,7 @@ Result<ReviewReceipt> open(Graph& graph, const Proposal& proposal, const WriteOp
                                {"target", proposal.target},
                                {"title", proposal.title},
                                {"description", proposal.description}}),
-        suggest_names);
+        check_branches);
   };
   return permit.run({need::change(proposal.source, engine::kReviewMethod),
                      need::read(proposal.source), need::read(proposal.target)},

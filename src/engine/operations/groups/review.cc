@@ -60,7 +60,7 @@ constexpr Field kEdge{.name = "edge",
                       .value_count = 2};
 constexpr Field kCommit{.name = "commit",
                         .placeholder = "COMMIT",
-                        .help = "The commit that you reviewed, from braid request show",
+                        .help = "The whole id of the reviewed commit, from braid request show",
                         .check = check_commit,
                         .is_required = true};
 

@@ -25,7 +25,7 @@ class ReviewDecider {
       : operation_(operation),
         view_(context.view),
         facts_(*context.facts),
-        by_{facts_.change.batch.context.principal, {}, context.time_ms},
+        by_{facts_.principal, {}, context.time_ms},
         entries_(context.view, operation.scope) {}
 
   Result<commit::Decision> decide() {
@@ -186,9 +186,8 @@ class ReviewDecider {
 
   // The source and the base are taken from the record itself, so only what was approved is merged.
   Status merge(const std::optional<review::Protection>& protection) {
-    const commit::PreparedChange& change = facts_.change;
-    const auto& merged = change.revision.merge;
-    if (!merged || !merged->fork.head || change.token.branch != stored_.target_branch)
+    const auto& merged = facts_.merge;
+    if (!merged || !merged->fork.head || facts_.branch != stored_.target_branch)
       return Error(ErrorCode::bad_request, "the commit is not the merge of this request");
     if (const auto blocker = state_blocker(present_, merged->fork.head->id))
       return refusal_of(present_, *blocker);
@@ -205,7 +204,7 @@ class ReviewDecider {
                    "the target or its protection changed during the checks")
           .with("member", "target branch");
     }
-    present_.merge_commit = change.commit_id;
+    present_.merge_commit = facts_.commit;
     end(review::State::kMerged);
     return Unit{};
   }
