@@ -3,7 +3,9 @@
 #include <stdexcept>
 #include <tuple>
 
+#include "braid/fence.h"
 #include "braid/kv.h"
+#include "braid/review.h"
 #include "engine/admin/erase/eraser.h"
 #include "support/graph_fixture.h"
 
@@ -51,6 +53,7 @@ class Authorisation : public testing::Test {
   }
   /// A method that is added to the table does not compile until it is here.
   std::optional<ErrorCode> call(Method method) {
+    Graph graph = handle_of(*core_);
     switch (method) {
       case Method::load: return code_of(load("a", {}));
       case Method::mutate:
@@ -89,6 +92,9 @@ class Authorisation : public testing::Test {
       case Method::cleanup: return code_of(handle_of(*core_).cleanup(by_ada<CleanupOptions>()));
       case Method::erase:
         return code_of(engine::Eraser::erase_from(*core_, {.actor_name = "bob", .actor = "ada"}));
+      case Method::clear_fence:
+        return unless_not_found(code_of(clear_fence(graph, {"main"}, by_ada<WriteOptions>())));
+      case Method::review: return code_of(review::protect(graph, {}, by_ada<WriteOptions>()));
     }
     return ErrorCode::internal;
   }
@@ -120,7 +126,9 @@ TEST_F(Authorisation, EachMethodAsksOnceForItsPermission) {
                                            {"ada", Permission::kDeleteBranch, "x"},
                                            {"ada", Permission::kOptimize, ""},
                                            {"ada", Permission::kCleanup, ""},
-                                           {"ada", Permission::kErase, ""}}));
+                                           {"ada", Permission::kErase, ""},
+                                           {"ada", Permission::kClearFence, "main"},
+                                           {"ada", Permission::kChangeDomain, ""}}));
 }
 
 // G14
