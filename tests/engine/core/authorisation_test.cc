@@ -109,26 +109,19 @@ class Authorisation : public testing::Test {
 TEST_F(Authorisation, EachMethodAsksOnceForItsPermission) {
   for (const Method method : kMethods) EXPECT_EQ(call(method), std::nullopt);
 
-  EXPECT_EQ(asked_, (std::vector<Question>{{"ada", Permission::kChangeRows, "main"},
-                                           {"ada", Permission::kChangeRows, "main"},
-                                           {"ada", Permission::kChangeRows, "main"},
-                                           {"ada", Permission::kChangeRows, "main"},
-                                           {"ada", Permission::kChangeDomain, ""},
-                                           {"ada", Permission::kChangeRows, "main"},
-                                           {"ada", Permission::kChangeRows, "main"},
-                                           {"ada", Permission::kChangeRows, "main"},
-                                           {"ada", Permission::kChangeRows, "main"},
-                                           {"ada", Permission::kChangeRows, "main"},
-                                           {"ada", Permission::kChangeSchema, "main"},
-                                           {"ada", Permission::kChangeTags, "t"},
-                                           {"ada", Permission::kChangeTags, "t"},
-                                           {"ada", Permission::kCreateBranch, "x"},
-                                           {"ada", Permission::kDeleteBranch, "x"},
-                                           {"ada", Permission::kOptimize, ""},
-                                           {"ada", Permission::kCleanup, ""},
-                                           {"ada", Permission::kErase, ""},
-                                           {"ada", Permission::kClearFence, "main"},
-                                           {"ada", Permission::kChangeDomain, ""}}));
+  EXPECT_EQ(
+      asked_,
+      (std::vector<Question>{
+          {"ada", Permission::kChangeRows, "main"},   {"ada", Permission::kChangeRows, "main"},
+          {"ada", Permission::kChangeRows, "main"},   {"ada", Permission::kChangeRows, "main"},
+          {"ada", Permission::kChangeDomain, ""},     {"ada", Permission::kChangeRows, "main"},
+          {"ada", Permission::kChangeRows, "main"},   {"ada", Permission::kChangeRows, "main"},
+          {"ada", Permission::kChangeRows, "main"},   {"ada", Permission::kChangeRows, "main"},
+          {"ada", Permission::kChangeSchema, "main"}, {"ada", Permission::kChangeTags, "t"},
+          {"ada", Permission::kChangeTags, "t"},      {"ada", Permission::kCreateBranch, "x"},
+          {"ada", Permission::kDeleteBranch, "x"},    {"ada", Permission::kOptimize, ""},
+          {"ada", Permission::kCleanup, ""},          {"ada", Permission::kErase, ""},
+          {"ada", Permission::kClearFence, "main"},   {"ada", Permission::kChangeDomain, ""}}));
 }
 
 // G14

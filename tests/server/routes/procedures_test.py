@@ -227,7 +227,7 @@ class Http(ServerCase):
             "CALL dbms.clientConfig() YIELD value": [("false",), ("g1",)],
             "CALL dbms.listConfig('default_database') YIELD value": [("g1",)],
             "CALL dbms.components() YIELD name": [("Neo4j Kernel",), ("Braid",)],
-            "CALL dbms.procedures() YIELD name, mode WHERE name =~ 'USE|braid.b.*merge' RETURN mode":
+            "CALL dbms.procedures() YIELD name, mode WHERE name=~'USE|.*branch.merge' RETURN mode":
                 [("WRITE",)],
             "CALL dbms.functions() YIELD name WHERE name = 'apoc.version' RETURN apoc.version()":
                 [("5.26.0",)],
