@@ -6,6 +6,7 @@
 #include <set>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 #define hnswlib peer_hnswlib  // keeps this copy apart from the one in Braid, which has other flags
 #include <hnswlib/hnswlib.h>
 

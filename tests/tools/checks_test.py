@@ -168,6 +168,11 @@ class Style(CheckTest):
     def test_a_system_header_outside_env_is_red(self):
         self.plant("#include <sys/stat.h>", "machine")
 
+    def test_join_without_its_header_is_red(self):
+        self.plant('auto text = fmt::join(names, ", ");', "fmt-ranges")
+        self.append("src/storage/log/log.cc", "#include <fmt/ranges.h>\n")
+        self.assert_green("check_style")
+
     def test_a_mutex_outside_env_is_red(self):
         self.plant("std::mutex m;", "machine")
 

@@ -8,6 +8,7 @@
 
 #include <dds/dds.h>
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 namespace braid::ros2 {
 namespace {

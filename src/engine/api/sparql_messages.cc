@@ -2,6 +2,7 @@
 #include "engine/api/sparql_messages.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "base/util/http_status.h"
 #include "engine/api/header_values.h"

@@ -5,6 +5,7 @@
 #include <unordered_set>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "query/apoc/routine.h"
 #include "query/datum/functions/value_counts.h"

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "query/apoc/declarations.h"
 #include "query/apoc/survey.h"

@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "base/temporal/calendar.h"
 #include "query/lang/cypher/writing_procedures.h"

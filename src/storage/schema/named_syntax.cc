@@ -8,6 +8,7 @@
 #include <vector>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "storage/schema/printer.h"
 #include "storage/schema/search_annotations.h"

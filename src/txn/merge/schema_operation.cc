@@ -6,6 +6,7 @@
 #include <utility>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "base/value/convert.h"
 #include "storage/schema/named_syntax.h"

@@ -9,6 +9,7 @@
 #include <utility>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "storage/schema/printer.h"
 #include "storage/schema/schema.h"

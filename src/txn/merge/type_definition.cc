@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "storage/schema/named_rules.h"
 #include "txn/merge/edge_groups.h"

@@ -3,6 +3,8 @@
 #include <random>
 #include <tuple>
 
+#include <fmt/ranges.h>
+
 #include "braid/caller.h"
 #include "braid/schemaless.h"
 #include "engine/core/diff_reading.h"

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "clients/cli/context.h"
 #include "clients/cli/groups.h"

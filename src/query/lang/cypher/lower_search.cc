@@ -4,6 +4,7 @@
 #include <utility>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "query/lang/cypher/lowerer.h"
 #include "query/lang/cypher/schema_names.h"

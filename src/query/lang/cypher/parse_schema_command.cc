@@ -7,6 +7,7 @@
 #include <utility>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "query/lang/cypher/declaration_text.h"
 #include "query/lang/cypher/parser.h"
