@@ -5,9 +5,12 @@ import json
 import os
 import pathlib
 import subprocess
+import sys
 import tempfile
 import threading
 import unittest
+
+sys.path.append(str(pathlib.Path(__file__).resolve().parents[2] / "support"))
 
 BRAID = os.environ["BRAID_BINARY"]
 GROUPS = ("blob", "branch", "job", "outbox", "tag", "schema", "projection", "work",
