@@ -131,9 +131,11 @@ class Access(IdentityCase):
                          - {case.route for case in CASES if case.kind in ("write", "step")},
                          set())
 
-    def test_manual_lists_every_route(self):
+    def test_manual_lists_the_resource_routes_and_one_command(self):
         introduction, rule, listed = PAGE.read_text().partition("|---|---|---|---|\n")
-        table = "".join(map(table_row, self.routes.values()))
+        table = "".join(table_row(route) for route in self.routes.values()
+                        if "/commands/" not in route["path"]
+                        or route["path"] == "/graphs/{graph}/commands/load")
         if os.environ.get("BRAID_UPDATE"):
             PAGE.write_text(introduction + rule + table)
         else:
