@@ -3,10 +3,12 @@
 #pragma once
 
 #include <atomic>
+#include <source_location>
 #include <utility>
 
 #include "base/env/failpoints.h"
 #include "base/env/mutex.h"
+#include "support/deadline.h"
 
 namespace braid::env {
 
@@ -19,9 +21,11 @@ class Signal {
     changed_.notify_all();
   }
   /// Blocks until it is set.
-  void wait() {
+  void wait(std::source_location where = std::source_location::current()) {
     const Lock lock(mutex_);
-    while (!is_set_) changed_.wait(mutex_);
+    for (const Deadline deadline(where); !is_set_; deadline.check()) {
+      changed_.wait_for(mutex_, Deadline::kCheckEveryNs);
+    }
   }
 
  private:
@@ -48,7 +52,7 @@ class HeldAt {
   HeldAt& operator=(const HeldAt&) = delete;
 
   /// Blocks until a thread is held.
-  void wait() { there_.wait(); }
+  void wait(std::source_location where = std::source_location::current()) { there_.wait(where); }
   void let_go_on() { go_on_.set(); }
 
  private:

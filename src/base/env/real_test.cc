@@ -21,6 +21,7 @@
 
 #include "base/env/env.h"
 #include "base/env/memory_file_system.h"
+#include "support/deadline.h"
 
 namespace braid::env {
 namespace {
@@ -110,10 +111,10 @@ TEST_F(PosixFileSystem, HeldDirectoryIsReachedWhenTheFirstThreadHasEnded) {
   ASSERT_TRUE(held.ok());
   const int status = status_of_child([&] {
     std::thread([&] {
-      for (auto open = files_.list("/proc/self/fd"); open && !open->empty();) {
-        std::this_thread::yield();
-        open = files_.list("/proc/self/fd");
-      }
+      spin_while([&] {
+        const auto open = files_.list("/proc/self/fd");
+        return open && !open->empty();
+      });
       _exit((*held)->open(path("held/a"), OpenMode::kCreateNew).ok() ? 0 : 1);
     }).detach();
     return static_cast<int>(syscall(SYS_exit, 0));  // ends this thread alone

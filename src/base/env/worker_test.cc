@@ -12,6 +12,7 @@
 
 #include "base/env/mutex.h"
 #include "base/env/real.h"
+#include "support/deadline.h"
 
 namespace braid::env {
 namespace {
@@ -26,7 +27,9 @@ class Counter {
   }
   void wait_for(int count) {
     const Lock lock(mutex_);
-    while (count_ < count) changed_.wait(mutex_);
+    for (const Deadline deadline; count_ < count; deadline.check()) {
+      changed_.wait_for(mutex_, Deadline::kCheckEveryNs);
+    }
   }
   int count() {
     const Lock lock(mutex_);

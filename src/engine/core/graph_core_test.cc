@@ -5,6 +5,7 @@
 
 #include "base/env/memory_file_system.h"
 #include "base/env/real.h"
+#include "support/deadline.h"
 #include "support/graph_fixture.h"
 #include "support/signal_fixture.h"
 
@@ -490,7 +491,7 @@ TEST(LargeLoad, ThatOthersMadeTooLargeForARecordIsStaged) {
   std::thread leader([&] { first = load(changed, "first", LoadMode::kMerge); });
   held.wait();
   std::thread client([&] { second = load(before + item("x", 1), "second", LoadMode::kMerge); });
-  while ((*gateway)->waiting() < 1) std::this_thread::yield();
+  spin_while([&] { return (*gateway)->waiting() < 1; });
   held.let_go_on();
   client.join();
   leader.join();

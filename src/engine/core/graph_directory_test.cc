@@ -7,6 +7,7 @@
 
 #include "base/env/memory_file_system.h"
 #include "base/env/real.h"
+#include "support/deadline.h"
 #include "support/graph_fixture.h"
 
 namespace braid::engine {
@@ -445,7 +446,7 @@ TEST(GraphLock, WhoHasWaitedHasItBeforeWhoLetsGoAndComesBack) {
     turn_of_waiter = turns++;
   });
   // Probing the lock would not tell that the waiter is next in line: two attempts can both fail.
-  while (clock.readings < 2) std::this_thread::yield();
+  spin_while([&] { return clock.readings < 2; });
 
   held->reset();
   const auto again = directory.lock({.wait_ms = 600'000, .process_name = "first"});

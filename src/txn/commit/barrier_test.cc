@@ -7,6 +7,7 @@
 #include <gtest/gtest.h>
 
 #include "support/commit_fixture.h"
+#include "support/deadline.h"
 #include "support/signal_fixture.h"
 
 namespace braid::commit {
@@ -15,7 +16,7 @@ namespace {
 /// Another client, once it waits for something.
 std::thread waiting_client(Bench& bench, std::string& answer, const table::RowWrite& row) {
   std::thread client([&bench, &answer, row] { answer = code_of(bench.load({row}, "other")); });
-  while (bench.sequencer->waiting() < 1) std::this_thread::yield();
+  spin_while([&] { return bench.sequencer->waiting() < 1; });
   return client;
 }
 
@@ -35,7 +36,7 @@ TEST(Line, IsServedInOrderOfArrivalWhoeverWouldFitIntoAnEarlierGroup) {
       EXPECT_EQ(bench.load(rows, std::to_string(i))->receipt.version, Version{i + 1});
     });
     if (i == 0) held.wait();
-    while (bench.sequencer->waiting() < i) std::this_thread::yield();
+    spin_while([&] { return bench.sequencer->waiting() < i; });
   }
 
   held.let_go_on();
@@ -87,7 +88,7 @@ TEST(Barrier, StandsOnceThoseInLineAreThrough) {
     const auto barrier = bench.sequencer->hold(owner);
     seen = bench.persons();
   });
-  while (bench.sequencer->waiting() < 1) std::this_thread::yield();
+  spin_while([&] { return bench.sequencer->waiting() < 1; });
   held.let_go_on();
   before.join();
   holder.join();
@@ -112,7 +113,7 @@ TEST(Barrier, WaitsForThoseInLineAlsoWhereNoMoreMayCome) {
     seen = bench.persons();
     is_through = true;
   });
-  while (bench.sequencer->waiting() < 2 && !is_through) std::this_thread::yield();
+  spin_while([&] { return bench.sequencer->waiting() < 2 && !is_through; });
   held.let_go_on();
   first.join();
   in_line.join();
@@ -185,7 +186,7 @@ TEST(Barrier, ThatComesLaterDoesNotOvertakeWhoWaits) {
     const auto next = bench.sequencer->hold(later);
     seen = bench.persons();
   });
-  while (bench.sequencer->waiting() < 2) std::this_thread::yield();
+  spin_while([&] { return bench.sequencer->waiting() < 2; });
 
   barrier.reset();
   other.join();

@@ -7,6 +7,7 @@
 
 #include "base/util/coding.h"
 #include "support/commit_fixture.h"
+#include "support/deadline.h"
 #include "support/forwarding_log.h"
 
 namespace braid::commit {
@@ -219,7 +220,7 @@ TEST(BranchChange, ThatIsDecidedAgainKeepsNothingOfTheFirstTime) {
       EXPECT_TRUE(retried->replayed);
       EXPECT_EQ(retried->position, Position{2});
     });
-    while (sequencer.waiting() < 2) std::this_thread::yield();
+    spin_while([&] { return sequencer.waiting() < 2; });
   };
   EXPECT_EQ(code_of(sequencer.commit(std::move(ahead))), "ok");
   client.join();

@@ -10,6 +10,7 @@
 #include "base/util/coding.h"
 #include "storage/state/registry.h"
 #include "support/commit_fixture.h"
+#include "support/deadline.h"
 #include "support/signal_fixture.h"
 #include "txn/commit/past_writes.h"
 
@@ -300,14 +301,14 @@ class AdmittedWrites : public StagedWrites {
                              const std::function<void()>& let_on) {
     std::string heard;
     std::thread other([&] { heard = code_of(bench_.load({aged("a", 1)})); });
-    while (bench_.sequencer->waiting() < 1) std::this_thread::yield();
+    spin_while([&] { return bench_.sequencer->waiting() < 1; });
     EXPECT_EQ(code_of(bench_.load({aged("a", 2)})), "busy");
     std::atomic<bool> is_answered{false};
     std::thread admitted([&] {
       EXPECT_NE(code_of(step()), "busy");
       is_answered = true;
     });
-    while (bench_.sequencer->waiting() < 2 && !is_answered) std::this_thread::yield();
+    spin_while([&] { return bench_.sequencer->waiting() < 2 && !is_answered; });
     let_on();
     other.join();
     admitted.join();
@@ -370,7 +371,8 @@ TEST_F(WritesAtALastingBarrier, OfALivingOwnerWaitItOut) {
     heard = code_of(bench_.commit(std::move(change_)));
     is_answered = true;
   });
-  for (int seen = 0; seen < 100 && !is_answered; std::this_thread::yield()) {
+  const Deadline deadline;
+  for (int seen = 0; seen < 100 && !is_answered; deadline.yield()) {
     seen += bench_.sequencer->waiting() == 1;
   }
   barrier_.reset();

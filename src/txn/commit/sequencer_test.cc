@@ -6,6 +6,7 @@
 #include <gtest/gtest.h>
 
 #include "support/commit_fixture.h"
+#include "support/deadline.h"
 #include "support/forwarding_log.h"
 
 namespace braid::commit {
@@ -558,7 +559,7 @@ TEST(FailingLog, RefusesNobodyForARecoveryThatBeganBeforeTheyCame) {
   log.fails_again = true;
   log.on_recover = [&] {
     client = std::thread([&] { EXPECT_EQ(code_of(sequencer.commit(std::move(late))), "ok"); });
-    while (sequencer.waiting() < 2) std::this_thread::yield();
+    spin_while([&] { return sequencer.waiting() < 2; });
   };
   EXPECT_EQ(code_of(sequencer.recover_log()), "unavailable");
   client.join();

@@ -9,6 +9,7 @@
 
 #include "base/env/mutex.h"
 #include "support/commit_fixture.h"
+#include "support/deadline.h"
 #include "support/signal_fixture.h"
 
 namespace braid::commit {
@@ -294,7 +295,7 @@ Followers decided_on_a_group_in_flight(Bench& bench, const Status& fate) {
     });
   }
   // A change is decided as it gets in line.
-  while (bench.sequencer->waiting() < changes.size()) std::this_thread::yield();
+  spin_while([&] { return bench.sequencer->waiting() < changes.size(); });
   held.let_go_on();
   for (std::thread& client : clients) client.join();
   leader.join();
@@ -374,7 +375,7 @@ Pair second_on_a_first_that_fails(Bench& bench, const std::vector<table::RowWrit
   std::thread leader([&] { pair.first = code_of(bench.load(first, "first")); });
   held.wait();
   std::thread client([&] { pair.second = bench.commit(std::move(change)); });
-  while (bench.sequencer->waiting() < 1) std::this_thread::yield();
+  spin_while([&] { return bench.sequencer->waiting() < 1; });
   held.let_go_on();
   client.join();
   leader.join();
@@ -524,7 +525,7 @@ TEST(FailingLog, DecidesAgainWhoCameWhileItCouldNotBeRecovered) {
       clients.emplace_back([&bench, change, answer = answers.back().get()] {
         *answer = bench.commit(std::move(*change));
       });
-      while (bench.sequencer->waiting() == before) std::this_thread::yield();
+      spin_while([&] { return bench.sequencer->waiting() == before; });
       return Unit{};
     });
     for (int i = 0; i < 12; ++i) {

@@ -8,6 +8,7 @@
 
 #include "storage/state/registry.h"
 #include "support/commit_fixture.h"
+#include "support/deadline.h"
 #include "support/forwarding_log.h"
 #include "support/signal_fixture.h"
 #include "txn/commit/own_rows.h"
@@ -322,7 +323,7 @@ TEST(StagedCommit, BehindAGroupThatIsRefusedDoesNotConflictWithItself) {
   std::thread leader([&] { EXPECT_EQ(code_of(bench.load({aged("a", 1)}, "first")), "no_space"); });
   held.wait();
   std::thread client([&] { EXPECT_EQ(code_of(bench.commit(std::move(change))), "ok"); });
-  while (bench.sequencer->waiting() < 1) std::this_thread::yield();
+  spin_while([&] { return bench.sequencer->waiting() < 1; });
   held.let_go_on();
   client.join();
   leader.join();
@@ -377,9 +378,9 @@ TEST(LargeStagedCommit, SeesWhatARecoveryFound) {
   log.on_show = [&] {
     one = std::thread(
         [&] { EXPECT_EQ(code_of(sequencer.commit(std::move(staged))), "read_set_changed"); });
-    while (sequencer.waiting() < 2) std::this_thread::yield();
+    spin_while([&] { return sequencer.waiting() < 2; });
     two = std::thread([&] { EXPECT_EQ(code_of(sequencer.commit(std::move(behind))), "ok"); });
-    while (sequencer.waiting() < 3) std::this_thread::yield();
+    spin_while([&] { return sequencer.waiting() < 3; });
   };
   EXPECT_EQ(code_of(sequencer.commit(std::move(next))), "ok");
   one.join();
@@ -405,7 +406,7 @@ TEST(WhoSawWhatARecoveryFound, IsNotRefusedByWhatWasBeforeIt) {
       EXPECT_EQ(code_of(sequencer.commit(std::move(change))), "ok");
       is_answered = true;
     });
-    while (sequencer.waiting() < 2 && !is_answered) std::this_thread::yield();
+    spin_while([&] { return sequencer.waiting() < 2 && !is_answered; });
   };
   EXPECT_EQ(code_of(sequencer.recover_log()), "ok");
   client.join();

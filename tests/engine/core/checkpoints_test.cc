@@ -6,6 +6,7 @@
 
 #include "base/env/real.h"
 #include "storage/state/rocks_state.h"
+#include "support/deadline.h"
 #include "support/flip.h"
 #include "support/graph_fixture.h"
 
@@ -364,7 +365,7 @@ TEST(CheckpointsBesideClose, EndBeforeTheGraphHasAnotherOwner) {
   };
   const std::jthread first(keep_making);
   const std::jthread second(keep_making);
-  while (made < 3) std::this_thread::yield();
+  spin_while([&] { return made < 3; });
 
   EXPECT_GOOD(graph->close());
 

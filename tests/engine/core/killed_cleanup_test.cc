@@ -3,6 +3,7 @@
 // yet, and must not miss the files that this group gave up.
 #include <thread>
 
+#include "support/deadline.h"
 #include "support/mutation_fixture.h"
 #include "support/signal_fixture.h"
 
@@ -90,7 +91,7 @@ TEST(KilledWhileRemovingFiles, RightAfterTheRootOfADeletionWasPublishedLeavesRea
   core->failpoints().arm(Failpoint::commit_before_append, [&]() -> Status {
     if (++groups != 2) return Unit{};
     deletes = std::thread([&] { EXPECT_GOOD(handle_of(*core).delete_branch("b", {})); });
-    while (gateway->waiting() == 0) std::this_thread::yield();
+    spin_while([&] { return gateway->waiting() == 0; });
     return Unit{};
   });
   core->failpoints().arm(Failpoint::commit_after_publish, [&]() -> Status {

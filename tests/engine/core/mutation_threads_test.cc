@@ -4,6 +4,7 @@
 #include <thread>
 
 #include "base/env/real.h"
+#include "support/deadline.h"
 #include "support/mutation_fixture.h"
 #include "support/signal_fixture.h"
 
@@ -38,7 +39,7 @@ class ManyMutations : public testing::Test {
   /// Returns when every client has come here as often.
   void meet() {
     const int all = (arrivals_++ / kClients + 1) * kClients;
-    while (arrivals_ < all && !has_failed_) std::this_thread::yield();
+    spin_while([&] { return arrivals_ < all && !has_failed_; });
   }
   /// Upserts an item and counts how often that was built. No client commits before all have begun.
   Status put_counted(const std::string& slug, std::int64_t count, std::atomic<int>& builds) {
@@ -149,7 +150,7 @@ TEST_F(ManyMutations, OnABranchThatAFailingLoadHasJustMadeAreKept) {
     });
   });
   // So many that the failing load, which leads, commits them before it looks at its branch.
-  while (gateway->waiting() < std::size_t{kClients}) std::this_thread::yield();
+  spin_while([&] { return gateway->waiting() < std::size_t{kClients}; });
   created.let_go_on();
   failing.join();
   others.join();

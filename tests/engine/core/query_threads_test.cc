@@ -6,6 +6,7 @@
 #include <thread>
 
 #include "base/env/real.h"
+#include "support/deadline.h"
 #include "support/graph_fixture.h"
 
 namespace braid::graph_test {
@@ -96,7 +97,7 @@ TEST_F(ManyQueries, ShareWhatIsMadeBesideThemWhileTheGraphChanges) {
 
 TEST_F(ManyQueries, AreAnsweredOrRefusedWhenTheGraphIsClosed) {
   std::thread closer([&] {
-    while (core_->views().made() == 0) std::this_thread::yield();
+    spin_while([&] { return core_->views().made() == 0; });
     EXPECT_GOOD(core_->close());
   });
   const std::string wrong = ask([](const Result<QueryResult>& answer) {

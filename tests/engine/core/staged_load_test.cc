@@ -6,6 +6,7 @@
 
 #include "base/env/file_system.h"
 #include "storage/state/registry.h"
+#include "support/deadline.h"
 #include "support/graph_fixture.h"
 #include "txn/commit/record.h"
 
@@ -542,7 +543,7 @@ TEST_F(StagedLoad, BesideATrickleOfConflictingChangesIsCommitted) {
         EXPECT_GOOD(graph().load(rows_of(item("a", 100 + i)), keyed("", LoadMode::kMerge)));
         ++answered;
       });
-      while (answered < clients.size() && (*gateway)->waiting() == 0) std::this_thread::yield();
+      spin_while([&] { return answered < clients.size() && (*gateway)->waiting() == 0; });
       return Unit{};
     });
     const std::string rows = item("a", 1) + item("b", 1) + item("c", 1) + item("d", 1);

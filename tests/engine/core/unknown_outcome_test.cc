@@ -3,6 +3,7 @@
 // with its key is answered by the log, never refused by that root (G16).
 #include <thread>
 
+#include "support/deadline.h"
 #include "support/graph_fixture.h"
 #include "support/signal_fixture.h"
 
@@ -32,7 +33,7 @@ class UnknownOutcomeInTheLog : public testing::Test {
   }
   void wait_for_line(std::size_t length) {
     const write::Gateway gateway = *core_->enter(write::Method::load, {});
-    while (gateway->waiting() < length) std::this_thread::yield();
+    spin_while([&] { return gateway->waiting() < length; });
   }
 
   /// After so many groups, one is synced and not published, and its recovery cannot read it.

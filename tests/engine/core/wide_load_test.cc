@@ -7,6 +7,7 @@
 #include <thread>
 
 #include "base/env/real.h"
+#include "support/deadline.h"
 #include "support/interleaving.h"
 #include "txn/commit/own_rows.h"
 #include "txn/write/intent_recovery.h"
@@ -419,9 +420,8 @@ TEST(WideLoadOnThreads, IsStagedOnceBesideAConstantTrickleThatIsNeverRefused) {
   int stagings = 0;
   core->failpoints().arm(Failpoint::staging_after_files, [&]() -> Status {
     ++stagings;
-    for (const std::int64_t before = turns; stagings == 1 && turns < before + 2;) {
-      std::this_thread::yield();
-    }
+    const std::int64_t before = turns;
+    spin_while([&] { return stagings == 1 && turns < before + 2; });
     return Unit{};
   });
   LoadOptions options;

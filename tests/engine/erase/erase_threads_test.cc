@@ -8,6 +8,7 @@
 #include "braid/job.h"
 #include "engine/core/handles.h"
 #include "engine/data/job/job_runner.h"
+#include "support/deadline.h"
 #include "support/graph_fixture.h"
 
 namespace braid::graph_test {
@@ -77,7 +78,7 @@ TEST_F(Erase, ConcurrentUpdatesDoNotBringTheRowBack) {
       EXPECT_TRUE(updated.ok()) << text_of(updated);
     }
   });
-  while (count_of(graph_, "ada") == 3 && !HasFailure()) std::this_thread::yield();
+  spin_while([&] { return count_of(graph_, "ada") == 3 && !HasFailure(); });
   const auto erased = erase_ada(graph_);
   is_done = true;
   writer.join();

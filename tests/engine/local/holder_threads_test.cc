@@ -7,6 +7,7 @@
 #include <gtest/gtest.h>
 
 #include "engine/local/holder.h"
+#include "support/deadline.h"
 #include "support/graph_fixture.h"
 
 namespace braid::local {
@@ -46,14 +47,13 @@ TEST_F(Holder, ClosesAmidWritesThenEachRepeatedKeyCommitsOnce) {
     guests.emplace_back([&, guest] {
       for (int write = 0; write < kWrites; ++write, ++done) {
         int status = 0;
-        while ((status = ask(create(fmt::format("{}-{}", guest, write)))) <= 0)
-          std::this_thread::yield();
+        spin_while([&] { return (status = ask(create(fmt::format("{}-{}", guest, write)))) <= 0; });
         EXPECT_EQ(status, 200);
       }
     });
   }
   for (int seen = 2; seen < kGuests * kWrites; seen += 4) {
-    while (done < seen) std::this_thread::yield();
+    spin_while([&] { return done < seen; });
     listener_.reset();
     listener_ = listen_for_guests(graph_, path_);
   }

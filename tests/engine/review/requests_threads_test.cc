@@ -4,6 +4,7 @@
 #include <set>
 
 #include "engine/review/requests_fixture.h"
+#include "support/deadline.h"
 
 namespace braid::graph_test {
 namespace {
@@ -44,6 +45,7 @@ TEST_F(Requests, CommitsRaceWithApprovalsAndMergesThenOnlyApprovedCommitsLand) {
   std::atomic<std::uint64_t> number = 1;
   std::atomic<int> reviews = 0;
   std::set<CommitId> approved;
+  const Deadline deadline;
   const auto count_at = [&](const CommitId& commit) {
     const auto snapshot = graph_.read(ReadAt{"main", commit, {}});
     return count_in(snapshot->query(kCountOf, {{"slug", "b"}})).value_or(1);
@@ -55,7 +57,7 @@ TEST_F(Requests, CommitsRaceWithApprovalsAndMergesThenOnlyApprovedCommitsLand) {
       EXPECT_TRUE(expected.contains(outcome) || outcome == "no_changes") << outcome;
       if (outcome == "ok") number = open("draft");
       if (outcome == "ok") ++merges;
-      std::this_thread::yield();
+      deadline.yield();
     }
   };
   const auto writer = [&] {
@@ -67,7 +69,7 @@ TEST_F(Requests, CommitsRaceWithApprovalsAndMergesThenOnlyApprovedCommitsLand) {
       const int until = reviews + (step % 5);
       while (merges == before && before < kMerges && !HasFailure() &&
              (step % 16 == 0 || reviews < until))
-        std::this_thread::yield();
+        deadline.yield();
     }
   };
   {

@@ -9,6 +9,7 @@
 #include "engine/core/handles.h"
 #include "engine/statements/statement_write.h"
 #include "query/statements/fixture.h"
+#include "support/deadline.h"
 #include "support/mutation_fixture.h"
 
 namespace braid::graph_test {
@@ -178,7 +179,7 @@ class ScriptedRuns : public testing::Test {
       return execute([](int, const auto&) { return Status(Unit{}); }, options);
     });
     const write::Gateway gateway = *(*core_->writer())->enter(write::Method::mutate, {});
-    while (gateway->waiting() == 0) std::this_thread::yield();
+    spin_while([&] { return gateway->waiting() == 0; });
     return answer;
   }
 

@@ -15,6 +15,7 @@
 #include "base/env/real.h"
 #include "log_test_support.h"
 #include "storage/log/file_log.h"
+#include "support/deadline.h"
 #include "support/sim_file_system.h"
 
 namespace braid::log {
@@ -41,6 +42,7 @@ class Loop {
  public:
   explicit Loop(std::function<bool()> step)
       : job_(env::thread_workers().start("test", [this, step = std::move(step)] {
+          deadline_.check();
           if (step()) return env::NextStep::now();
           is_done_ = true;
           is_done_.notify_all();
@@ -51,6 +53,7 @@ class Loop {
   void wait() { is_done_.wait(false); }
 
  private:
+  const Deadline deadline_;
   std::atomic<bool> is_done_{false};
   std::unique_ptr<env::Job> job_;
 };
@@ -199,7 +202,7 @@ class SlowOwner {
     if (result.outcome == AppendOutcome::kDone) show(first);
     if (result.outcome != AppendOutcome::kUnknown) return;
     auto tail = log_->recover();
-    while (!tail) {
+    for (const Deadline deadline; !tail; deadline.check()) {
       ASSERT_NE(tail.error().code(), ErrorCode::corrupt) << text_of(tail);
       nap();
       tail = log_->recover();

@@ -7,6 +7,7 @@
 
 #include "storage/state/state_fixture.h"
 #include "storage/state/state_view.h"
+#include "support/deadline.h"
 
 namespace braid::state {
 namespace {
@@ -113,7 +114,11 @@ void run_all(const std::vector<std::function<bool()>>& steps) {
   for (const auto& job : jobs) job->wake();
   {
     const env::Lock lock(mutex);
-    while (running > 0) finished.wait(mutex);
+    const Deadline deadline;
+    while (running > 0) {
+      finished.wait_for(mutex, Deadline::kCheckEveryNs);
+      deadline.check();
+    }
   }
   for (const auto& job : jobs) job->stop();
 }

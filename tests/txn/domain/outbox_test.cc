@@ -8,6 +8,7 @@
 
 #include "engine/core/handles.h"
 #include "engine/data/outbox_events.h"
+#include "support/deadline.h"
 #include "txn/domain/kv_fixture.h"
 
 namespace braid::graph_test {
@@ -297,11 +298,12 @@ TEST(Consumers, CompetingWorkersProcessEachEventOnceAndInOrder) {
   Graph graph = *Graph::in_memory(kSchema);
   kv::Store store(graph);
   ASSERT_GOOD(store.put("last", "0"));
+  const Deadline deadline;
   const auto work = [&] {
     while (!HasFailure() && *store.get("last") != std::to_string(kEvents)) {
       const auto batch = outbox::claim(graph, "c", {.limit = 3, .lease_ms = outbox::kLeaseMsMax});
       if (code_of(batch) == ErrorCode::busy || sequences_of(batch).empty()) {
-        std::this_thread::yield();
+        deadline.yield();
         continue;
       }
       const std::string before = std::to_string(batch->events.front().sequence.value - 1);

@@ -3,9 +3,8 @@
 // compares their content with a model.
 #include "txn/projection/runner.h"
 
-#include <thread>
-
 #include "braid/projections.h"
+#include "support/deadline.h"
 #include "support/graph_fixture.h"
 #include "support/signal_fixture.h"
 #include "txn/projection/audit.h"
@@ -262,7 +261,7 @@ class Endless final : public projection::Projection {
   Status advance(const projection::RootPointer& /*root*/, ProjectionEffort /*effort*/,
                  const projection::MayGoOn& may_go_on) override {
     (runs_++ == 0 ? started : restarted).set();
-    for (;; std::this_thread::yield()) BRAID_TRY(may_go_on());
+    for (const Deadline deadline;; deadline.yield()) BRAID_TRY(may_go_on());
   }
 
   mutable env::Signal started;
