@@ -22,6 +22,10 @@ add_library(braid_options INTERFACE)
 target_compile_options(braid_options INTERFACE -Wall -Wextra -Wpedantic -Wshadow -Wconversion)
 # The layers are also linked into the shared library and the Python module, which export none of them.
 target_compile_options(braid_options INTERFACE -fPIC -fno-semantic-interposition -fvisibility-inlines-hidden)
+if(NOT CMAKE_SYSTEM_PROCESSOR MATCHES "^(x86_64|amd64|AMD64)$")
+  # Fused multiply-add rounds once, so distances and scores would differ from those of x86-64.
+  target_compile_options(braid_options INTERFACE -ffp-contract=off)
+endif()
 if(BRAID_WERROR)
   target_compile_options(braid_options INTERFACE -Werror)
 endif()

@@ -15,7 +15,11 @@ if(NOT Python3_FOUND OR NOT PYBIND11_HEADERS)
 endif()
 
 set(package ${PROJECT_BINARY_DIR}/python/braid)
-Python3_add_library(braid_python MODULE WITH_SOABI native/module.cc)
+set(abi_suffix WITH_SOABI)
+if(CMAKE_CROSSCOMPILING)
+  set(abi_suffix "")  # it would name the processor of the interpreter that CMake ran
+endif()
+Python3_add_library(braid_python MODULE ${abi_suffix} native/module.cc)
 set_target_properties(braid_python PROPERTIES OUTPUT_NAME _braid LIBRARY_OUTPUT_DIRECTORY ${package}
   CXX_VISIBILITY_PRESET hidden)
 target_include_directories(braid_python PRIVATE ${PROJECT_SOURCE_DIR}/src)
