@@ -118,6 +118,12 @@ TEST_F(TurnedLink, TheNextOpenGoesWhereTheLinkLeads) {
   expect_in_mine({"a", "b"});
 }
 
+#ifdef SYS_readlink
+constexpr unsigned kReadLinkCall = SYS_readlink;
+#else  // as on ARM64
+constexpr unsigned kReadLinkCall = SYS_readlinkat;
+#endif
+
 /// Runs `work` on a thread on which the system call fails with the error.
 void with_failing_call(unsigned call, int error_number, const std::function<void()>& work) {
   std::thread([&] {
@@ -154,7 +160,7 @@ TEST_F(TurnedLink, ALinkThatCannotBeToldThenCleanupDeletesNothingBehindIt) {
                                         {EPERM, ErrorCode::permission},
                                         {EACCES, ErrorCode::permission}};
   for (const auto& fault : faults) {
-    with_failing_call(SYS_readlink, fault.first, [&] {
+    with_failing_call(kReadLinkCall, fault.first, [&] {
       const auto cleaned = writer->cleanup({});
       ASSERT_FALSE(cleaned);
       EXPECT_EQ(cleaned.error().code(), fault.second);
@@ -180,7 +186,7 @@ TEST_F(TurnedLink, ALinkWhoseTargetIsTooLongToNameThenCleanupDeletesNothingBehin
 }
 
 TEST_F(TurnedLink, ASandboxThatForbidsEveryLookAtALinkDoesNotHideIt) {
-  with_failing_call(SYS_readlink, EPERM, [&] {
+  with_failing_call(kReadLinkCall, EPERM, [&] {
     with_failing_call(SYS_statx, EPERM, [&] {
       const Status own = env::refuse_link(env::real_env().files, scratch_.path("way"));
       ASSERT_FALSE(own);
