@@ -1,3 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # The toolchain of the presets that need clang: the version that tools/setup installs, or the system's.
-find_program(CMAKE_CXX_COMPILER NAMES clang++-22 clang++ REQUIRED)
+if(NOT CMAKE_CXX_COMPILER)
+  execute_process(COMMAND ${CMAKE_CURRENT_LIST_DIR}/../tools/find_llvm clang++
+    OUTPUT_VARIABLE clang OUTPUT_STRIP_TRAILING_WHITESPACE COMMAND_ERROR_IS_FATAL ANY)
+  set(CMAKE_CXX_COMPILER ${clang} CACHE FILEPATH "The C++ compiler" FORCE)
+endif()
