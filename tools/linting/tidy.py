@@ -10,7 +10,6 @@ import json
 import os
 import re
 import shlex
-import shutil
 import subprocess
 import tempfile
 from concurrent.futures import ThreadPoolExecutor
@@ -20,7 +19,8 @@ from linting import sources
 from linting.cache import CleanRuns, user_cache
 
 GROUP_FILES_MAX = 80
-PROGRAM = shutil.which("clang-tidy-22") or "clang-tidy"
+FIND_LLVM = shlex.quote(str(Path(__file__).resolve().parents[1] / "find_llvm"))
+PROGRAM = subprocess.getoutput(f"{FIND_LLVM} clang-tidy 2>/dev/null") or "clang-tidy"
 BUILD = "build/lint"
 DIAGNOSTIC = re.compile(r"^(?=\S+:\d+:\d+: (?:warning|error): )", re.MULTILINE)
 
@@ -48,8 +48,7 @@ def flags_of(root: Path, name: str, known: dict[str, Flags]) -> Flags:
         return known[name]
     if name == "tools/cedar_host.c":  # tools/install_cedar compiles it
         cedars = sorted(user_cache().glob("braid-cedar/*"), reverse=True)
-        folders = [*cedars, "/usr/share/wabt/wasm2c"]
-        return ("-xc", *(f"-isystem{folder}" for folder in folders))
+        return ("-xc", *(f"-isystem{folder}" for folder in cedars))
     if name.endswith(".c"):
         return ("-std=c99", f"-I{root / 'include'}")
     neighbours = [other for other in known if Path(other).parent == Path(name).parent]
