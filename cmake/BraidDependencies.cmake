@@ -1,19 +1,20 @@
 # SPDX-License-Identifier: Apache-2.0
 # The system's libraries (tools/setup installs them on Debian). Each is linked by the layer that needs it.
+braid_require_platform()
 find_package(Threads REQUIRED)
-braid_require_package(fmt libfmt-dev)
-braid_require_package(CLI11 libcli11-dev)
+braid_require_package(fmt libfmt-dev 9)
+braid_require_package(CLI11 libcli11-dev 2.1)
 braid_require_package(Boost libboost-dev 1.74 CONFIG)  # headers only
-braid_require_package(OpenSSL libssl-dev COMPONENTS Crypto SSL)
+braid_require_package(OpenSSL libssl-dev 3.0 COMPONENTS Crypto SSL)
 braid_require_package(PkgConfig pkg-config)
 braid_require_module(curl libcurl>=7.85 libcurl4-openssl-dev)  # headers only: it is loaded at run time
 braid_require_module(libpq libpq libpq-dev)  # headers only: it is loaded at run time
 braid_require_module(expat expat libexpat1-dev)
 braid_require_module(sqlite sqlite3>=3.37 libsqlite3-dev)
 braid_require_module(zip libzip libzip-dev)
-braid_require_module(xxhash libxxhash libxxhash-dev)
+braid_require_module(xxhash libxxhash>=0.8 libxxhash-dev)
 braid_require_module(re2 re2 libre2-dev)
-braid_require_module(simdjson simdjson libsimdjson-dev)
+braid_require_module(simdjson simdjson>=3.0 libsimdjson-dev)
 braid_require_module(lz4 liblz4 liblz4-dev)
 braid_require_module(zstd libzstd libzstd-dev)
 braid_require_module(zlib zlib zlib1g-dev)
@@ -32,7 +33,7 @@ braid_require_module(serd serd-0 libserd-dev)
 braid_require_file(library CCTZ_LIBRARY cctz libcctz-dev)
 braid_require_file(library ISAL_LIBRARY isal libisal-dev)
 braid_require_file(library ROARING_LIBRARY roaring libroaring-dev)  # its CMake package asks for an archive that Debian leaves out
-braid_require_file(library ROCKSDB_LIBRARY rocksdb librocksdb-dev)
+braid_require_rocksdb(7.8 librocksdb-dev)
 if(BRAID_PYTHON)
   braid_require_package(Python3 python3-dev 3.11 COMPONENTS Interpreter Development.Module)
   braid_require_file(path PYBIND11_HEADERS pybind11/pybind11.h pybind11-dev)
@@ -50,3 +51,7 @@ if(BRAID_TESTS)
   braid_require_package(Python3 python3 COMPONENTS Interpreter)
 endif()
 braid_report_missing()
+if(BRAID_ROCKSDB_VERSION VERSION_GREATER_EQUAL 12)  # see src/storage/state/rocks_fork.cc
+  message(WARNING "RocksDB ${BRAID_ROCKSDB_VERSION} is newer than the releases 7.8 to 11 that Braid "
+    "knows. A child process of fork() may hang when it opens a graph.")
+endif()
