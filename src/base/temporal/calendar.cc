@@ -5,7 +5,7 @@
 #include <chrono>
 #include <utility>
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 namespace braid::temporal {
 namespace {

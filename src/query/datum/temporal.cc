@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "query/datum/temporal.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "base/temporal/fields.h"
 #include "base/temporal/iso.h"

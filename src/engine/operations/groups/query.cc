@@ -2,7 +2,7 @@
 // Operations: query, mutate.
 #include <algorithm>
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "braid/export.h"
 #include "braid/query_warnings.h"

@@ -4,7 +4,7 @@
 #include <memory>
 #include <utility>
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "query/datum/compare.h"
 #include "query/datum/functions/registry.h"

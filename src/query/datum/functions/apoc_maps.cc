@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // apoc.map.* and apoc.any.*. The compiler passes a node or edge as the map of its properties.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "query/datum/functions/registry.h"
 #include "query/datum/functions/value_counts.h"

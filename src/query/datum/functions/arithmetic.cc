@@ -3,7 +3,7 @@
 #include <cmath>
 #include <utility>
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "query/datum/functions/registry.h"
 #include "query/datum/kernel.h"

@@ -4,7 +4,7 @@
 #include <cmath>
 #include <numbers>
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "base/temporal/fields.h"
 #include "query/datum/functions/registry.h"

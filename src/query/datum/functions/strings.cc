@@ -8,7 +8,7 @@
 #include <emmintrin.h>
 #endif
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "query/datum/functions/java_pattern.h"
 #include "query/datum/functions/registry.h"

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // format(), temporal values from a text and a pattern, and apoc.date.*.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "base/temporal/fields.h"
 #include "base/temporal/iso.h"

@@ -2,7 +2,7 @@
 // vector() and its measures. A vector is a list of numbers, as the value of a Vector property is.
 #include <cmath>
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "query/datum/convert.h"
 #include "query/datum/functions/json_text.h"

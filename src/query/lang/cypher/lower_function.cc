@@ -3,7 +3,7 @@
 #include <iterator>
 #include <utility>
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "base/util/similar_name.h"
 #include "query/lang/cypher/inference.h"

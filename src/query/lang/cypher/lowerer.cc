@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "query/lang/cypher/lowerer.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "base/util/similar_name.h"
 #include "query/lang/cypher/id_guards.h"

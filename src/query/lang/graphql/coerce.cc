@@ -3,7 +3,7 @@
 
 #include <cmath>
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "base/value/base64.h"
 #include "base/value/instant.h"

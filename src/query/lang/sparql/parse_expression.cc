@@ -2,7 +2,7 @@
 #include <algorithm>
 #include <utility>
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "query/lang/sparql/functions.h"
 #include "query/lang/sparql/parser.h"

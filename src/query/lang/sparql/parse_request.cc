@@ -3,7 +3,7 @@
 #include <charconv>
 #include <utility>
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "query/lang/sparql/parser.h"
 #include "query/lang/sparql/rdf/naming.h"

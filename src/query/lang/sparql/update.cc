@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Update operations. Each reads all that it needs before it changes the store.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "query/lang/sparql/executor.h"
 #include "query/lang/sparql/sparql.h"

@@ -5,7 +5,7 @@
 #include <cstddef>
 #include <optional>
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "base/util/utf8.h"
 #include "storage/remote/store/requests.h"

@@ -6,7 +6,7 @@
 #include <initializer_list>
 #include <utility>
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "storage/remote/store/stores.h"
 

@@ -3,7 +3,7 @@
 
 #include <utility>
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <wire_generated.h>
 
 #include "base/columns/arrow/compression.h"

@@ -9,7 +9,7 @@
 #include <limits>
 #include <utility>
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "base/temporal/iso.h"
 #include "base/util/coding.h"

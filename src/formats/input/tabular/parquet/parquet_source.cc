@@ -4,7 +4,7 @@
 
 #include <utility>
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "base/util/utf8.h"
 #include "formats/input/tabular/arrow/batch_source.h"

@@ -5,7 +5,7 @@
 #include <climits>
 #include <utility>
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "formats/input/tabular/mapping/cells.h"
 

@@ -3,7 +3,7 @@
 
 #include <utility>
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "base/util/utf8.h"
 #include "formats/input/tabular/encoding.h"

@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <vector>
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "formats/input/ascii.h"
 #include "formats/input/tabular/mapping/cells.h"

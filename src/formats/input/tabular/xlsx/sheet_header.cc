@@ -5,7 +5,7 @@
 #include <set>
 #include <vector>
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "formats/input/ascii.h"
 #include "formats/input/tabular/mapping/cells.h"

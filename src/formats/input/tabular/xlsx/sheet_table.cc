@@ -5,7 +5,7 @@
 #include <map>
 #include <utility>
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "formats/input/ascii.h"
 #include "formats/input/tabular/mapping/cells.h"
