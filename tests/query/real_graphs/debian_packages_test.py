@@ -132,9 +132,11 @@ class DebianPackages(unittest.TestCase):
     def test_the_search_of_the_tutorial(self):
         page = pathlib.Path(__file__).resolve().parents[3] / "docs/user/start/tutorial.md"
         tutorial = page.read_text("utf-8")
-        rows = query(self.path, re.search(r"-e '([^']*libssl3[^']*)'", tutorial).group(1))
+        library = "libssl3t64" if "libssl3t64" in self.packages.section else "libssl3"
+        text = re.search(r"-e '([^']*libssl3[^']*)'", tutorial).group(1)
+        rows = query(self.path, text.replace("libssl3", library))
         words = re.compile(r"(?<![a-z0-9])(clients?|secur(e|e[sd]|ely|ing|ity))(?![a-z0-9])")
-        expected = [name for name in self.packages.behind["libssl3"]
+        expected = [name for name in self.packages.behind[library]
                     if words.search(self.packages.summary[name].lower())]
         self.assertIn("openssh-client", expected)
         self.assertCountEqual([row[0] for row in rows], expected)
