@@ -9,7 +9,6 @@
 #include <optional>
 #include <system_error>
 
-#include <rocksdb/cache.h>
 #include <rocksdb/env.h>
 #include <rocksdb/filter_policy.h>
 #include <rocksdb/listener.h>
@@ -22,6 +21,7 @@
 #include "base/util/assert.h"
 #include "storage/state/keys.h"
 #include "storage/state/rocks_env.h"
+#include "storage/state/rocks_releases.h"
 
 namespace braid::state {
 namespace {
@@ -200,6 +200,7 @@ rocksdb::Options writer_options(const RocksOptions& options) {
   out.max_file_opening_threads = 1;
   out.max_manifest_file_size = 128 << 10;      // purge_files() fills it
   out.manifest_preallocation_size = 64 << 10;  // a small graph stays small
+  keep_manifest_limit(out);
   out.write_buffer_size = options.write_buffer_bytes;
   out.max_write_buffer_number = 2;
   out.memtable_insert_with_hint_prefix_extractor = std::make_shared<NeighbourhoodTransform>();

@@ -4,7 +4,6 @@
 #include <algorithm>
 
 #include <fmt/format.h>
-#include <rocksdb/cache.h>
 #include <rocksdb/db.h>
 #include <rocksdb/perf_level.h>
 #include <rocksdb/write_batch.h>
@@ -15,6 +14,7 @@
 #include "storage/state/range.h"
 #include "storage/state/rocks_options.h"
 #include "storage/state/rocks_purge.h"
+#include "storage/state/rocks_releases.h"
 #include "storage/state/state_files.h"
 
 namespace braid::state {
@@ -90,12 +90,11 @@ struct RocksState::Database {
   bool follows_bulk = false;
 
   rocksdb::Status open() {
-    rocksdb::DB* opened = nullptr;
     // A secondary instance needs a directory only for its messages, which are not written.
-    rocksdb::Status status = writable
-                                 ? rocksdb::DB::Open(settings, system_path, &opened)
-                                 : rocksdb::DB::OpenAsSecondary(settings, system_path, "", &opened);
-    db.reset(opened);
+    rocksdb::Status status = open_database(db, [&](auto* opened) {
+      return writable ? rocksdb::DB::Open(settings, system_path, opened)
+                      : rocksdb::DB::OpenAsSecondary(settings, system_path, "", opened);
+    });
     // If the writer has just replaced the manifest, the next attempt succeeds.
     if (status.IsTryAgain()) return rocksdb::Status::Corruption("the manifest is missing");
     return status;
@@ -335,9 +334,10 @@ Result<std::unique_ptr<RocksState>> RocksState::open_read_only(env::Env& env,
 
 Status check_table_files(env::FileSystem& files, std::string_view directory) {
   const std::string path = files.system_path(directory);
-  rocksdb::DB* opened = nullptr;
-  const rocksdb::Status status = rocksdb::DB::OpenForReadOnly(reader_options({}), path, &opened);
-  const std::unique_ptr<rocksdb::DB> owned(opened);
+  std::unique_ptr<rocksdb::DB> db;
+  const rocksdb::Status status = open_database(db, [&](auto* opened) {
+    return rocksdb::DB::OpenForReadOnly(reader_options({}), path, opened);
+  });
   if (status.ok()) return Unit{};
   return error_of(status, directory, path);
 }
@@ -549,7 +549,7 @@ Status RocksState::checkpoint(std::string_view directory) {
   BRAID_ASSERT(kept.ok());  // it only counts
   const Status copied = database_->copy_live_files(env_.files, directory);
   // It tells only of files that could not be removed; those go later.
-  database_->db->EnableFileDeletions(/*force=*/false).PermitUncheckedError();
+  enable_file_deletions(*database_->db).PermitUncheckedError();
   if (!copied) static_cast<void>(destroy(env_, directory));
   return copied;
 }
