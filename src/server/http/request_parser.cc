@@ -112,6 +112,8 @@ class BeastParser final : public RequestParser, private http::basic_parser<true>
     head_.headers.emplace_back(lower_case({name.data(), name.size()}),
                                std::string(value.data(), value.size()));
   }
+  // Newer releases of Beast report trailers here, and older ones do not declare it.
+  void on_trailer_field_impl(http::field, Text, Text, Code&) {}
   std::size_t on_body_impl(Text body, Code&) override {
     const std::size_t size = std::min(body.size(), out_.size());
     std::copy_n(body.data(), size, out_.data());

@@ -59,6 +59,8 @@ class BeastResponseParser final : public ResponseParser,
     response_.headers.emplace_back(std::string(name.data(), name.size()),
                                    std::string(value.data(), value.size()));
   }
+  // Newer releases of Beast report trailers here, and older ones do not declare it.
+  void on_trailer_field_impl(boost::beast::http::field, Text, Text, Code&) {}
   void on_header_impl(Code&) override {
     response_.has_head = true;
     response_.is_chunked = chunked();
