@@ -59,7 +59,6 @@ std::string with_header(std::string_view bytes) {
 }
 
 }  // namespace
-}  // namespace braid::index
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   using braid::columnar::arrow::Buffer;
@@ -68,11 +67,12 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     const auto exact = std::make_unique<std::uint64_t[]>((bytes.size() + 7) / 8);
     if (!bytes.empty()) std::memcpy(exact.get(), bytes.data(), bytes.size());
     const std::shared_ptr<const void> nobody;
-    braid::index::read_all(
-        Buffer({reinterpret_cast<const char*>(exact.get()), bytes.size()}, nobody));
+    read_all(Buffer({reinterpret_cast<const char*>(exact.get()), bytes.size()}, nobody));
   };
   const std::string_view bytes(reinterpret_cast<const char*>(data), size);
   read_exact(bytes);
-  read_exact(braid::index::with_header(bytes));
+  read_exact(with_header(bytes));
   return 0;
 }
+
+}  // namespace braid::index

@@ -110,15 +110,14 @@ void read_all(const Buffer& bytes) {
   read_stream(bytes);
 }
 
-}  // namespace braid::columnar::arrow
-
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   // Aligned, as a mapping is, and of its exact size, so that ASan sees what reads beyond it.
   const auto exact = std::make_unique<std::uint64_t[]>((size + 7) / 8);
   std::memcpy(exact.get(), data, size);
   const std::shared_ptr<const void> nobody;
-  const braid::columnar::arrow::Buffer bytes({reinterpret_cast<const char*>(exact.get()), size},
-                                             nobody);
-  braid::columnar::arrow::read_all(bytes);
+  const Buffer bytes({reinterpret_cast<const char*>(exact.get()), size}, nobody);
+  read_all(bytes);
   return 0;
 }
+
+}  // namespace braid::columnar::arrow

@@ -9,6 +9,7 @@
 #include "base/env/real.h"
 #include "base/util/assert.h"
 
+namespace braid::fuzz {
 namespace {
 
 void read_rows(std::string_view bytes, bool is_stream) {
@@ -42,3 +43,5 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   if (bytes.starts_with('\xFF')) read_rows(bytes, true);
   return 0;
 }
+
+}  // namespace braid::fuzz

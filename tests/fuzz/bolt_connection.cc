@@ -44,10 +44,11 @@ std::string transcript(std::string_view bytes, std::size_t step) {
 }
 
 }  // namespace
-}  // namespace braid::bolt
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   const std::string_view bytes(reinterpret_cast<const char*>(data), size);
-  if (braid::bolt::transcript(bytes, size) != braid::bolt::transcript(bytes, 1)) std::abort();
+  if (transcript(bytes, size) != transcript(bytes, 1)) std::abort();
   return 0;
 }
+
+}  // namespace braid::bolt

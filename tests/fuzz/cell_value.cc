@@ -13,6 +13,7 @@
 #include "base/value/value_codec.h"
 #include "base/value/value_text.h"
 
+namespace braid::fuzz {
 namespace {
 
 using braid::columnar::PropertyType;
@@ -63,3 +64,5 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     std::abort();
   return 0;
 }
+
+}  // namespace braid::fuzz

@@ -148,10 +148,11 @@ void check_one(std::uint8_t pick, std::string_view bytes) {
 }
 
 }  // namespace
-}  // namespace braid
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   if (size == 0) return 0;
-  braid::check_one(data[0], {reinterpret_cast<const char*>(data + 1), size - 1});
+  check_one(data[0], {reinterpret_cast<const char*>(data + 1), size - 1});
   return 0;
 }
+
+}  // namespace braid

@@ -13,6 +13,7 @@
 #include "formats/input/tabular/csv/csv_source.h"
 #include "formats/input/tabular/encoding.h"
 
+namespace braid::fuzz {
 namespace {
 
 namespace tabular = braid::tabular;
@@ -62,3 +63,5 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   if (!cut || *cut != *whole || braid::base::utf8_end(*whole) != whole->size()) std::abort();
   return 0;
 }
+
+}  // namespace braid::fuzz

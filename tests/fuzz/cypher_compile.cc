@@ -9,6 +9,7 @@
 #include "query/lang/cypher/compile.h"
 #include "support/schema_fixture.h"
 
+namespace braid::fuzz {
 namespace {
 
 void check(std::string_view text, const braid::schema::Schema& schema) {
@@ -40,3 +41,5 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
                   "node A { x: I64 @key }\nnode B { y: String? }\nedge R: A -> B { x: I64? }\n"));
   return 0;
 }
+
+}  // namespace braid::fuzz

@@ -14,6 +14,7 @@
 #include "engine/statements/script_scanner.h"
 #include "query/lang/cypher/lexer.h"
 
+namespace braid::fuzz {
 namespace {
 
 using braid::Language;
@@ -73,3 +74,5 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   BRAID_ASSERT(words.empty() || words == cypher_words(engine::trimmed(text, Language::kCypher)));
   return 0;
 }
+
+}  // namespace braid::fuzz

@@ -29,20 +29,21 @@ void check(std::string_view bytes, std::uint64_t rows) {
 }
 
 }  // namespace
-}  // namespace braid
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   const std::string_view bytes(reinterpret_cast<const char*>(data), size);
   if (size < 4) return 0;
-  braid::base::ByteReader reader(bytes.substr(0, 4));
+  base::ByteReader reader(bytes.substr(0, 4));
   // As many as fit in a second or so: each row that is there is looked at.
   const std::uint64_t rows = reader.u32() % (std::uint64_t{1} << 22);
   const std::string_view body = bytes.substr(4);
-  braid::check(body, rows);
-  braid::base::ByteWriter sealed;
+  check(body, rows);
+  base::ByteWriter sealed;
   sealed.raw("BRAIDDV1");
-  sealed.u32(braid::base::crc32c(body));
+  sealed.u32(base::crc32c(body));
   sealed.raw(body);
-  braid::check(sealed.view(), rows);
+  check(sealed.view(), rows);
   return 0;
 }
+
+}  // namespace braid

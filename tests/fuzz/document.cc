@@ -8,6 +8,7 @@
 #include <cstdlib>
 #include <string_view>
 
+namespace braid::fuzz {
 namespace {
 
 void require(bool condition) {
@@ -37,3 +38,5 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   require(visited.ok() == (object != nullptr));
   return 0;
 }
+
+}  // namespace braid::fuzz

@@ -44,9 +44,10 @@ void check(std::string_view bytes) {
 }
 
 }  // namespace
-}  // namespace braid
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
-  braid::check({reinterpret_cast<const char*>(data), size});
+  check({reinterpret_cast<const char*>(data), size});
   return 0;
 }
+
+}  // namespace braid

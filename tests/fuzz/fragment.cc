@@ -93,15 +93,16 @@ void read_all(std::string_view bytes, const schema::RecordType& type, bool is_ed
 }
 
 }  // namespace
-}  // namespace braid::table
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   // Aligned, as a mapping is, and of its exact size, so that ASan sees what reads beyond it.
   const auto exact = std::make_unique<std::uint64_t[]>((size + 7) / 8);
   if (size > 0) std::memcpy(exact.get(), data, size);
   const std::string_view bytes(reinterpret_cast<const char*>(exact.get()), size);
-  const braid::schema::Schema& schema = braid::table::small_schema();
-  braid::table::read_all(bytes, *schema.node_type("Person"), false);
-  braid::table::read_all(bytes, *schema.edge_type("Knows"), true);
+  const braid::schema::Schema& schema = small_schema();
+  read_all(bytes, *schema.node_type("Person"), false);
+  read_all(bytes, *schema.edge_type("Knows"), true);
   return 0;
 }
+
+}  // namespace braid::table

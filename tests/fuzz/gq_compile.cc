@@ -15,6 +15,7 @@
 #include "storage/schema/catalog.h"
 #include "support/ir/verify.h"
 
+namespace braid::fuzz {
 namespace {
 
 const braid::schema::Schema& schema_of_corpus() {
@@ -63,3 +64,5 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   }
   return 0;
 }
+
+}  // namespace braid::fuzz

@@ -41,11 +41,12 @@ Status compile_all(std::string_view text) {
 }
 
 }  // namespace
-}  // namespace braid::graphql
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
-  const auto done = braid::graphql::compile_all({reinterpret_cast<const char*>(data), size});
+  const auto done = compile_all({reinterpret_cast<const char*>(data), size});
   if (done) return 0;
   if (const auto& span = done.error().span()) BRAID_ASSERT(span->byte + span->length <= size);
   return 0;
 }
+
+}  // namespace braid::graphql

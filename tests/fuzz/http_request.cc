@@ -60,9 +60,10 @@ void check(std::string_view bytes) {
 }
 
 }  // namespace
-}  // namespace braid::server
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
-  braid::server::check({reinterpret_cast<const char*>(data), size});
+  check({reinterpret_cast<const char*>(data), size});
   return 0;
 }
+
+}  // namespace braid::server

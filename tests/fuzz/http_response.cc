@@ -32,9 +32,10 @@ void check_response(std::string_view bytes) {
 }
 
 }  // namespace
-}  // namespace braid::net
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
-  braid::net::check_response({reinterpret_cast<const char*>(data), size});
+  check_response({reinterpret_cast<const char*>(data), size});
   return 0;
 }
+
+}  // namespace braid::net

@@ -73,9 +73,10 @@ void check_input(std::string_view bytes) {
 }
 
 }  // namespace
-}  // namespace braid::index
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
-  braid::index::check_input({reinterpret_cast<const char*>(data), size});
+  check_input({reinterpret_cast<const char*>(data), size});
   return 0;
 }
+
+}  // namespace braid::index

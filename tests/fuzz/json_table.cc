@@ -10,6 +10,7 @@
 
 #include "formats/input/tabular/json/json_source.h"
 
+namespace braid::fuzz {
 namespace {
 
 braid::Status describe(std::string_view text, std::size_t piece_bytes, const char* rows,
@@ -53,3 +54,5 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   }
   return 0;
 }
+
+}  // namespace braid::fuzz

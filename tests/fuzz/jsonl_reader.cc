@@ -20,6 +20,7 @@
 #include "formats/input/text_rows.h"
 #include "storage/schema/catalog.h"
 
+namespace braid::fuzz {
 namespace {
 
 using braid::load::LoadRow;
@@ -227,3 +228,5 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   }
   return 0;
 }
+
+}  // namespace braid::fuzz

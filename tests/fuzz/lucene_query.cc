@@ -39,9 +39,10 @@ void check_query(std::string_view input) {
 }
 
 }  // namespace
-}  // namespace braid::search
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
-  braid::search::check_query({reinterpret_cast<const char*>(data), size});
+  check_query({reinterpret_cast<const char*>(data), size});
   return 0;
 }
+
+}  // namespace braid::search

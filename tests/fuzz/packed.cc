@@ -120,15 +120,16 @@ void read_topology(std::string_view input) {
 }
 
 }  // namespace
-}  // namespace braid
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   if (size == 0) return 0;
   const std::string_view input(reinterpret_cast<const char*>(data), size);
-  braid::round_trip(input);
-  braid::read_column(input, braid::arrow::TypeId::utf8);
-  braid::read_column(input, braid::arrow::TypeId::u64);
-  braid::read_topology(input);
-  static_cast<void>(braid::table::decode_statistics(input, *braid::edge_type(), 1).ok());
+  round_trip(input);
+  read_column(input, arrow::TypeId::utf8);
+  read_column(input, arrow::TypeId::u64);
+  read_topology(input);
+  static_cast<void>(table::decode_statistics(input, *edge_type(), 1).ok());
   return 0;
 }
+
+}  // namespace braid

@@ -36,12 +36,12 @@ void check_round_trip(std::string_view bytes) {
 }
 
 }  // namespace
-}  // namespace braid::packstream
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   std::string_view input(reinterpret_cast<const char*>(data), size);
-  braid::packstream::check_round_trip(input);
-  for (std::string message; braid::packstream::join_chunks(input, message); message.clear())
-    braid::packstream::check_round_trip(message);
+  check_round_trip(input);
+  for (std::string message; join_chunks(input, message); message.clear()) check_round_trip(message);
   return 0;
 }
+
+}  // namespace braid::packstream

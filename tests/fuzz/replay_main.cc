@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Runs a fuzz harness over stored inputs: each file named, and each file of each folder named.
-// Linked with a harness where libFuzzer is not: the corpus becomes a regression test.
+// fuzz_replay HARNESS PATH...: runs a harness over each file named, and each file of each folder.
+// Linked with the harnesses where libFuzzer is not: the corpus becomes a regression test.
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
@@ -11,7 +11,7 @@
 #include <string>
 #include <vector>
 
-extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size);
+#include "harnesses.h"
 
 namespace {
 
@@ -25,7 +25,7 @@ std::vector<std::filesystem::path> inputs_below(const std::filesystem::path& pat
   return inputs;
 }
 
-bool replay(const std::filesystem::path& path) {
+bool replay(Harness& harness, const std::filesystem::path& path) {
   std::ifstream file(path, std::ios::binary);
   if (!file) {
     std::fprintf(stderr, "cannot read %s\n", path.c_str());
@@ -34,17 +34,22 @@ bool replay(const std::filesystem::path& path) {
   const std::string bytes{std::istreambuf_iterator<char>(file), std::istreambuf_iterator<char>()};
   // A harness that stops the process should leave the name of the input behind.
   std::fprintf(stderr, "%s (%zu bytes)\n", path.c_str(), bytes.size());
-  LLVMFuzzerTestOneInput(reinterpret_cast<const std::uint8_t*>(bytes.data()), bytes.size());
+  harness(reinterpret_cast<const std::uint8_t*>(bytes.data()), bytes.size());
   return true;
 }
 
 }  // namespace
 
 int main(int argc, char** argv) {
+  Harness* const harness = argc > 1 ? find_harness(argv[1]) : nullptr;
+  if (harness == nullptr) {
+    std::fprintf(stderr, "the first argument must be the name of a harness in tests/fuzz\n");
+    return 2;
+  }
   std::size_t inputs_count = 0;
-  for (int i = 1; i < argc; ++i) {
+  for (int i = 2; i < argc; ++i) {
     for (const std::filesystem::path& path : inputs_below(argv[i])) {
-      if (!replay(path)) return 1;
+      if (!replay(*harness, path)) return 1;
       ++inputs_count;
     }
   }

@@ -36,9 +36,10 @@ void check_revision(std::string_view text) {
 }
 
 }  // namespace
-}  // namespace braid
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
-  braid::check_revision({reinterpret_cast<const char*>(data), size});
+  check_revision({reinterpret_cast<const char*>(data), size});
   return 0;
 }
+
+}  // namespace braid

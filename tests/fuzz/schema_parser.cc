@@ -60,9 +60,9 @@ void check_source_text(std::string_view source) {
   check_catalog(*std::move(schema));
 }
 
-}  // namespace braid::schema
-
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
-  braid::schema::check_source_text({reinterpret_cast<const char*>(data), size});
+  check_source_text({reinterpret_cast<const char*>(data), size});
   return 0;
 }
+
+}  // namespace braid::schema

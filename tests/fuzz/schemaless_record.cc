@@ -14,6 +14,7 @@
 #include "storage/schema/catalog.h"
 #include "storage/table/schemaless_row.h"
 
+namespace braid::fuzz {
 namespace {
 
 void require(bool condition) {
@@ -56,3 +57,5 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   require(first_row(text) == row);
   return 0;
 }
+
+}  // namespace braid::fuzz

@@ -57,11 +57,12 @@ void check_vectors(std::string_view bytes) {
 }
 
 }  // namespace
-}  // namespace braid::search
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   const std::string_view bytes(reinterpret_cast<const char*>(data), size);
-  braid::search::check_text(bytes);
-  braid::search::check_vectors(bytes);
+  check_text(bytes);
+  check_vectors(bytes);
   return 0;
 }
+
+}  // namespace braid::search

@@ -45,9 +45,10 @@ void exercise(const std::string& input) {
 }
 
 }  // namespace
-}  // namespace braid
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
-  braid::exercise(std::string(reinterpret_cast<const char*>(data), size));
+  exercise(std::string(reinterpret_cast<const char*>(data), size));
   return 0;
 }
+
+}  // namespace braid

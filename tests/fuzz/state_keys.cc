@@ -113,11 +113,12 @@ void check_values(std::string_view value) {
 }
 
 }  // namespace
-}  // namespace braid::state
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   const std::string_view bytes(reinterpret_cast<const char*>(data), size);
-  braid::state::check_keys(bytes);
-  braid::state::check_values(bytes);
+  check_keys(bytes);
+  check_values(bytes);
   return 0;
 }
+
+}  // namespace braid::state

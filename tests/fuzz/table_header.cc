@@ -14,6 +14,7 @@
 #include "formats/input/tabular/row_mapper.h"
 #include "storage/schema/catalog.h"
 
+namespace braid::fuzz {
 namespace {
 
 constexpr std::string_view kSchema = R"(
@@ -72,3 +73,5 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     (void)map_rows(proposal->schema, source_named("A", text));
   return 0;
 }
+
+}  // namespace braid::fuzz

@@ -11,6 +11,7 @@
 #include "base/value/content_hash.h"
 #include "base/value/value_text.h"
 
+namespace braid::fuzz {
 namespace {
 
 using braid::columnar::PropertyType;
@@ -106,3 +107,5 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   }
   return 0;
 }
+
+}  // namespace braid::fuzz

@@ -32,11 +32,12 @@ Status use_entries(const std::string& bytes) {
 }
 
 }  // namespace
-}  // namespace braid
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   const std::string bytes(reinterpret_cast<const char*>(data), size);
-  static_cast<void>(braid::work::decode_item(bytes));
-  static_cast<void>(braid::use_entries(bytes));
+  static_cast<void>(work::decode_item(bytes));
+  static_cast<void>(use_entries(bytes));
   return 0;
 }
+
+}  // namespace braid

@@ -11,6 +11,7 @@
 
 #include "support/read_tables.h"
 
+namespace braid::fuzz {
 namespace {
 
 std::string archive_of(std::string_view lines) {
@@ -41,3 +42,5 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
                               braid::InputFormat::kXlsx);
   return 0;
 }
+
+}  // namespace braid::fuzz
