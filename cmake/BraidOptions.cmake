@@ -17,6 +17,17 @@ if(NOT CMAKE_EXE_LINKER_FLAGS MATCHES "-fuse-ld=|--ld-path=" AND NOT CMAKE_LINKE
   endif()
 endif()
 
+# A compiler needs up to 2.5 GiB for a group of sources, so Ninja starts no more than fit.
+if(PROJECT_IS_TOP_LEVEL AND NOT DEFINED CMAKE_JOB_POOL_COMPILE)
+  cmake_host_system_information(RESULT memory_mib QUERY TOTAL_PHYSICAL_MEMORY)
+  math(EXPR compilers "(${memory_mib} + 1280) / 2560")
+  if(compilers LESS 1)
+    set(compilers 1)
+  endif()
+  set_property(GLOBAL APPEND PROPERTY JOB_POOLS braid_compilers=${compilers})
+  set(CMAKE_JOB_POOL_COMPILE braid_compilers)
+endif()
+
 # One interface target carries the warnings and the instrumentation.
 add_library(braid_options INTERFACE)
 target_compile_options(braid_options INTERFACE -Wall -Wextra -Wpedantic -Wshadow -Wconversion)
@@ -59,4 +70,6 @@ endif()
 if(BRAID_UNITY AND CMAKE_CXX_COMPILER_ID STREQUAL GNU)
   # g++ treats an included source file as a header, and warns of its anonymous namespaces.
   target_compile_options(braid_options INTERFACE -Wno-subobject-linkage)
+  # By default it collects its garbage from 128 MiB on, which costs up to a tenth of its time.
+  target_compile_options(braid_options INTERFACE --param=ggc-min-heapsize=1000000)
 endif()

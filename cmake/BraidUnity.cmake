@@ -6,7 +6,7 @@
 if(CMAKE_BUILD_TYPE STREQUAL Debug AND NOT BRAID_SANITIZE)
   set(BRAID_GROUP_FILES 12)
 else()
-  set(BRAID_GROUP_FILES 40)
+  set(BRAID_GROUP_FILES 80)
 endif()
 
 # braid_assign_groups(SIZE FILE…): sets `groups` to a list of numbers, and `group_<number>` to the
