@@ -4,7 +4,8 @@
 # which g++ 12 vectorises only with -O3, or many small calls for each request, which it inlines only
 # then. No commit or query spends much time in a cold layer.
 set(BRAID_HOT_LAYERS util value columns table index search datum runtime state json http packstream api pipeline bolt)
-set(BRAID_COLD_LAYERS directory schema apoc gq graphql sql operations config identity policy cluster cli ros2)
+set(BRAID_COLD_LAYERS directory schema apoc gq graphql sql operations config identity policy cluster omnigraph
+  routes cli ros2)
 
 # braid_layer(NAME DEPS lower… [LIBS system…]): one folder, with its subfolders, becomes one static
 # library, one link test, and one test program made of the *_test.cc files (see braid_test).
@@ -58,6 +59,7 @@ function(braid_layer name)
   if(NOT BRAID_TESTS)
     return()
   endif()
+  braid_label_group(${CMAKE_CURRENT_SOURCE_DIR})
   add_executable(braid_${name}_link ${PROJECT_SOURCE_DIR}/cmake/link_main.cc)
   target_link_libraries(braid_${name}_link PRIVATE "$<LINK_LIBRARY:WHOLE_ARCHIVE,braid_${name}>")
   add_test(NAME link.${name} COMMAND braid_${name}_link)

@@ -91,3 +91,10 @@ function(braid_label_tests name label)
     set_property(TEST ${entry} PROPERTY LABELS ${labels} ${label})
   endforeach()
 endfunction()
+
+# braid_label_group(FOLDER): labels its tests with the group that it lies in, for `tools/test --since`.
+function(braid_label_group folder)
+  file(RELATIVE_PATH path ${PROJECT_SOURCE_DIR} ${folder})
+  string(REGEX MATCH "^[a-z]+/([a-z_]+)" path ${path})
+  set_property(DIRECTORY ${folder} PROPERTY LABELS ${CMAKE_MATCH_1})
+endfunction()

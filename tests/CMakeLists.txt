@@ -7,6 +7,7 @@ list(FILTER suites EXCLUDE REGEX "/tests/install/[^/]+/CMakeLists.txt$")  # proj
 foreach(suite IN LISTS suites)
   cmake_path(GET suite PARENT_PATH folder)
   add_subdirectory(${folder})
+  braid_label_group(${folder})
 endforeach()
 
 # Appends to `out` the absolute path of every source of every target below `directory`.

@@ -54,6 +54,13 @@ class JunitCounts(Scratch):
         self.assertEqual(self.counts('<testcase name="a" status="crashed"/>'),
                          ["0", "1", "0", "a"])
 
+    def test_the_slowest_come_first(self):
+        report = self.write("r.xml", '<testsuite><testcase name="a" time="9.5"/>'
+                                     '<testcase name="b" time="10.5"/></testsuite>')
+        lines = run(ROOT / "tools/junit_counts", "--slowest", report).stdout.splitlines()
+        self.assertIn("add up to 20 s", lines[0])
+        self.assertEqual([line.split()[-1] for line in lines[1:]], ["b", "a"])
+
     def test_no_report_is_an_error(self):
         self.assertNotEqual(run(ROOT / "tools/junit_counts", self.folder / "gone").returncode, 0)
 
@@ -88,6 +95,16 @@ class CtestTargets(Scratch):
             done = run(ROOT / "tools/ctest_targets", self.folder, wanted, "slow")
             self.assertEqual(done.stdout, programs)
 
+    def test_a_test_has_the_labels_of_its_directory_too(self):
+        self.write("CTestTestfile.cmake", "\n".join([
+            f'add_test([=[a]=] "{self.folder.resolve()}/bin/a")',
+            'set_tests_properties([=[a]=] PROPERTIES  LABELS "unit")',
+            'set_directory_properties(PROPERTIES LABELS "txn")', ""]))
+
+        for wanted, programs in (("txn", "a\n"), ("unit", "a\n"), ("query", "")):
+            done = run(ROOT / "tools/ctest_targets", self.folder, wanted)
+            self.assertEqual(done.stdout, programs)
+
 
 class Stages(Scratch):
     """tools/test, with scripts in place of cmake and ctest. The one test always passes."""
@@ -116,6 +133,102 @@ class Stages(Scratch):
     def test_a_sanitizer_report_that_the_test_overlooks_fails(self):
         report = 'echo "SUMMARY: AddressSanitizer: leak" >"${ASAN_OPTIONS##*log_path=}.1"'
         self.assertEqual(self.last_line(test=report), (1, "1 passed, 1 failed"))
+
+
+class Tiers(Scratch):
+    """tools/test and .ci/run in a repository whose ctest and linter only record their calls."""
+
+    def setUp(self):
+        super().setUp()
+        for name in (".ci/run", "tools/test", "tools/junit_counts", "tools/changed_groups"):
+            self.script(name, (ROOT / name).read_text())
+        shutil.copytree(ROOT / "tools/linting", self.folder / "tools/linting")
+        for name in ("style", "layers", "failpoints", "invariants", "docs", "format"):
+            self.script(f"tools/check_{name}", "#!/bin/sh\n")
+        self.script("tools/setup", "#!/bin/sh\n")
+        self.script("bin/cmake", "#!/bin/sh\n")
+        self.script("tools/ctest_targets", "#!/bin/sh\necho a\n")
+        self.script("tools/lint", '#!/bin/sh\necho lint "$@" >>build/calls\n! test -e build/lint\n')
+        self.script("bin/ctest", """#!/bin/sh
+            test -e "build/$2.fails" && status=fail || status=run
+            echo "<testsuite><testcase name='a' status='$status'/></testsuite>" >"$7"
+            preset=$2 && shift 7 && echo "$preset" "$BRAID_TIER" "$@" >>build/calls""")
+        for group in ("compat", "query", "txn"):
+            self.script(f"tests/{group}/CMakeLists.txt", "")
+        self.script("build/calls", "")
+        self.write(".gitignore", "build/\n")
+        self.git("init")
+        self.first = self.commit("tools/lint_clean.txt", "")
+        self.second = self.commit("tools/lint_clean.txt", f"# A comment.\n{self.first}\n")
+
+    def script(self, name, text):
+        (self.folder / name).parent.mkdir(parents=True, exist_ok=True)
+        self.write(name, text).chmod(0o755)
+
+    def git(self, *words):
+        git = ["git", "-c", "user.name=a", "-c", "user.email=a@example.org"]
+        return subprocess.run([*git, *words], cwd=self.folder, capture_output=True, text=True,
+                              check=True).stdout.strip()
+
+    def commit(self, name, text):
+        self.script(name, text)
+        self.git("add", "--all")
+        self.git("commit", "--message", "A change")
+        return self.git("rev-parse", "HEAD")
+
+    def calls(self, program, *words, status=0):
+        self.write("build/calls", "")
+        done = subprocess.run([self.folder / program, *words], capture_output=True, text=True,
+                              check=False, env={"PATH": f"{self.folder}/bin:{os.environ['PATH']}"})
+        self.assertEqual(done.returncode, status, done.stdout + done.stderr)
+        self.output = done.stdout.splitlines()
+        return (self.folder / "build/calls").read_text().splitlines()
+
+    def clean_commit(self):
+        return (self.folder / "tools/lint_clean.txt").read_text().split()[-1]
+
+    def test_ci_runs_the_first_tier_then_lint_and_sanitizers_and_counts_all(self):
+        self.assertEqual(self.calls(".ci/run"), [
+            "release first -LE ^(extended|layer|fuzz)$", f"lint --since {self.first}",
+            "sanitize first -L ^(layer|fuzz|sanitize)$"])
+        self.assertEqual(self.output[-1], "9 passed, 0 failed")
+        self.assertEqual(self.clean_commit(), self.first)
+
+    def test_ci_goes_on_after_a_failure_and_fails(self):
+        self.write("build/release.fails", "")
+        self.assertEqual(len(self.calls(".ci/run", status=1)), 3)
+        self.assertEqual(self.output[-1], "8 passed, 1 failed")
+
+    def test_since_runs_the_changed_groups_at_full_size_and_records_the_clean_commit(self):
+        head = self.commit("src/query/plan/a.cc", "")
+        self.assertEqual(self.calls("tools/test", "--since", self.second),
+                         [f"lint --since {self.first}", "release extended -L ^(query)$"])
+        self.assertEqual(self.clean_commit(), head)
+
+    def test_uncommitted_files_count_as_changed_and_record_no_commit(self):
+        self.script("src/txn/merge/a.cc", "")
+        self.assertEqual(self.calls("tools/test", "--since", self.second)[1],
+                         "release extended -L ^(certification|compat|txn)$")
+        self.assertEqual(self.clean_commit(), self.first)
+
+    def test_a_file_of_no_group_concerns_all(self):
+        self.commit("cmake/BraidLayer.cmake", "")
+        self.assertEqual(self.calls("tools/test", "--since", self.second, "release"),
+                         ["release extended -L ^(compat|query|txn)$"])
+
+    def test_since_refuses_what_is_no_commit(self):
+        self.assertEqual(self.calls("tools/test", "--since", "release", status=2), [])
+        self.assertEqual(self.calls("tools/test", "--since", status=2), [])
+
+    def test_full_chooses_everything_and_a_finding_records_no_commit(self):
+        self.write("build/lint", "")
+        self.assertEqual(self.calls("tools/test", "--full", "lint", "release", status=1),
+                         ["lint", "release extended"])
+        self.assertEqual(self.clean_commit(), self.first)
+
+    def test_a_clone_without_the_clean_commit_lints_everything(self):
+        self.commit("tools/lint_clean.txt", "1" * 40 + "\n")
+        self.assertEqual(self.calls("tools/test", "lint"), ["lint"])
 
 
 class Fuzz(Scratch):

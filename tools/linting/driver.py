@@ -19,6 +19,9 @@ LINTERS: dict[str, Callable[[Path, list[str]], bool]] = {
     "clang-tidy": tidy.clang_tidy,
 }
 
+# A change to one of these can produce findings in any file.
+SETTINGS = {".clang-tidy", "ruff.toml", "tools/eslint/config.mjs"}
+
 
 def linters_of(root: Path, name: str) -> list[str]:
     match sources.language_of(root / name):
@@ -91,8 +94,8 @@ def main(root: Path, description: str) -> int:
         print("\n".join(problems), file=sys.stderr)
         return 1
     names = new_files(root)
-    if arguments.since:
-        names = sorted(changed_since(root, arguments.since).intersection(names))
+    if arguments.since and not SETTINGS & (changed := changed_since(root, arguments.since)):
+        names = sorted(changed.intersection(names))
     if arguments.list:
         print("\n".join(names))
         return 0
