@@ -55,7 +55,7 @@ bool WordFilter::is_past(std::string_view word) const {
 
 bool WordFilter::matches(std::string_view word) const {
   if (low_) return low_->is_inclusive || word != low_->text;
-  return pattern_ == nullptr || RE2::FullMatch(word, *pattern_);
+  return pattern_ == nullptr || RE2::FullMatch({word.data(), word.size()}, *pattern_);
 }
 
 }  // namespace braid::search

@@ -12,6 +12,14 @@
 namespace braid::tabular {
 namespace {
 
+#if XML_MAJOR_VERSION * 100 + XML_MINOR_VERSION >= 209
+std::uint64_t xml_line_of(XML_Parser expat) { return XML_GetCurrentLineNumber64(expat); }
+std::int64_t xml_offset_of(XML_Parser expat) { return XML_GetCurrentByteIndex64(expat); }
+#else
+std::uint64_t xml_line_of(XML_Parser expat) { return XML_GetCurrentLineNumber(expat); }
+std::int64_t xml_offset_of(XML_Parser expat) { return XML_GetCurrentByteIndex(expat); }
+#endif
+
 std::string_view without_xml_prefix(std::string_view name) {
   return name.substr(name.find(':') + 1);
 }
@@ -143,7 +151,7 @@ class XmlReader::Parser {
       if (text->capacity() > kKeptBytesMax) text->shrink_to_fit();
     }
     event.depth = depth_;
-    event.line = XML_GetCurrentLineNumber(expat_.get());
+    event.line = xml_line_of(expat_.get());
     event.byte = parsed_bytes();
     if (queued_ == kQueuedMax) XML_StopParser(expat_.get(), XML_TRUE);
     return event;
@@ -151,7 +159,7 @@ class XmlReader::Parser {
 
   /// expat has no position while it waits for the rest of a token.
   std::uint64_t parsed_bytes() {
-    parsed_bytes_ = std::max(parsed_bytes_, XML_GetCurrentByteIndex(expat_.get()));
+    parsed_bytes_ = std::max(parsed_bytes_, xml_offset_of(expat_.get()));
     return static_cast<std::uint64_t>(parsed_bytes_);
   }
 
@@ -201,9 +209,8 @@ class XmlReader::Parser {
 
   void fail(ErrorCode code, std::string message, std::string remedy) {
     if (failure_) return;
-    failure_ =
-        error_at(code, std::move(message), XML_GetCurrentLineNumber(expat_.get()), parsed_bytes())
-            .with("remedy", std::move(remedy));
+    failure_ = error_at(code, std::move(message), xml_line_of(expat_.get()), parsed_bytes())
+                   .with("remedy", std::move(remedy));
     XML_StopParser(expat_.get(), XML_FALSE);
   }
 
@@ -213,7 +220,7 @@ class XmlReader::Parser {
   std::unique_ptr<XML_ParserStruct, void (*)(XML_Parser)> expat_;
   XML_Status status_ = XML_STATUS_OK;
   std::uint64_t fed_bytes_ = 0;
-  XML_Index parsed_bytes_ = 0;
+  std::int64_t parsed_bytes_ = 0;
   std::size_t depth_ = 0;
   bool has_doctype_ = false;
   std::string tag_;

@@ -24,10 +24,13 @@ constexpr std::u32string_view kHorizontalSpace =
 constexpr std::string_view kLineEndTexts[] = {"\n", "\r", "\xC2\x85", "\xE2\x80\xA8",
                                               "\xE2\x80\xA9"};
 
+/// Abseil's string_view is not the standard one on Debian 13.
+re2::StringPiece piece_of(std::string_view text) { return {text.data(), text.size()}; }
+
 /// Whether a line ends otherwise than in `\n` or `\r\n`.
 bool has_rare_line_end(std::string_view text) {
   static const RE2 kRareLineEnd(R"(\r(?:[^\n]|\z)|[\x{85}\x{2028}\x{2029}])");
-  return RE2::PartialMatch(text, kRareLineEnd);
+  return RE2::PartialMatch(piece_of(text), kRareLineEnd);
 }
 
 /// Reads a pattern once. Its first failure is kept and ends the input.
@@ -424,7 +427,7 @@ Result<JavaPattern> JavaPattern::compile(std::string_view source) {
 }
 
 Result<bool> JavaPattern::matches(std::string_view text) const {
-  const bool is_match = RE2::FullMatch(text, *program_);
+  const bool is_match = RE2::FullMatch(piece_of(text), *program_);
   const bool splits_line_end =
       anchors_.has_inner_line_end && text.find("\r\n") != std::string_view::npos;
   bool is_doubtful = splits_line_end;
@@ -435,7 +438,7 @@ Result<bool> JavaPattern::matches(std::string_view text) const {
     is_doubtful |= anchors_.has_inner_end && std::ranges::any_of(kLineEndTexts, is_last);
     is_doubtful |=
         (anchors_.has_inner_line_start || anchors_.has_inner_line_end) && has_rare_line_end(text);
-    is_doubtful = is_doubtful && RE2::FullMatch(text, *unanchored_);
+    is_doubtful = is_doubtful && RE2::FullMatch(piece_of(text), *unanchored_);
   }
   if (!is_doubtful) return is_match;
   return untestable_anchor();
@@ -465,7 +468,7 @@ std::vector<std::string_view> JavaPattern::find(std::string_view text, std::size
   const int count = 1 + program_->NumberOfCapturingGroups();
   std::vector<re2::StringPiece> groups(static_cast<std::size_t>(count));
   std::vector<std::string_view> out;
-  if (program_->Match(text, from, text.size(), RE2::UNANCHORED, groups.data(), count)) {
+  if (program_->Match(piece_of(text), from, text.size(), RE2::UNANCHORED, groups.data(), count)) {
     for (const re2::StringPiece group : groups) out.emplace_back(group.data(), group.size());
   }
   return out;
