@@ -46,7 +46,7 @@ function(braid_install_runtime bin lib doc)
     endforeach()" ${ARGN})
   if(BRAID_BUNDLE)
     install(CODE "braid_bundle(\"$<TARGET_FILE:braid>\" \"${lib}/braid\" \"${doc}\"
-      \"${BRAID_PATCHELF}\")" ${ARGN})
+      \"${BRAID_PATCHELF}\" \"$<TARGET_FILE:braid_c>\")" ${ARGN})
   endif()
 endfunction()
 

@@ -42,10 +42,13 @@ function(braid_license_libraries doc)
   file(WRITE $ENV{DESTDIR}${doc}/SOURCES ${sources})
 endfunction()
 
-# BRAID_BUNDLE: copies the system libraries of PROGRAM to LIB and their licences to DOC. Without
-# PATCHELF it copies only the licences.
+# BRAID_BUNDLE: copies the system libraries of PROGRAM, and of a further argument if that library
+# was built, to LIB and their licences to DOC. Without PATCHELF it copies only the licences.
 function(braid_bundle program lib doc patchelf)
   set(lib ${CMAKE_INSTALL_PREFIX}/${lib})
+  if(EXISTS "${ARGN}")
+    list(APPEND program ${ARGN})
+  endif()
   # OpenSSL must be the system's, which libcurl and libpq load into the same process.
   file(GET_RUNTIME_DEPENDENCIES EXECUTABLES ${program} RESOLVED_DEPENDENCIES_VAR libraries
     PRE_EXCLUDE_REGEXES "^ld-" "^lib(c|m|dl|rt|pthread|gcc_s|stdc\\+\\+|z|ssl|crypto)\\.so")

@@ -1,2 +1,2 @@
 # SPDX-License-Identifier: Apache-2.0
-braid_layer(state DEPS util env LIBS ${ROCKSDB_LIBRARY} fmt::fmt)
+braid_layer(state DEPS util env LIBS ${BRAID_ROCKSDB} fmt::fmt)
