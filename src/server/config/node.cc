@@ -224,11 +224,13 @@ Node Node::operator[](std::string_view field) const {
 
 Status Node::check_fields(std::initializer_list<std::string_view> known) const {
   if (!is_map())
-    return expected(*this, fmt::format("a map with the fields {}", fmt::join(known, ", ")));
+    return expected(*this, fmt::format("a map with the fields {}",
+                                       fmt::join(known.begin(), known.end(), ", ")));
   for (const auto& [name, index] : data_->tree->keys) {
     if (std::find(known.begin(), known.end(), name) != known.end()) continue;
     std::string remedy = base::did_you_mean(name, known, std::identity{});
-    if (remedy.empty()) remedy = fmt::format("the fields are {}", fmt::join(known, ", "));
+    if (remedy.empty())
+      remedy = fmt::format("the fields are {}", fmt::join(known.begin(), known.end(), ", "));
     return (*this)[name].error("unknown field; " + remedy);
   }
   return Unit{};
