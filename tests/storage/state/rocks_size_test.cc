@@ -14,6 +14,7 @@
 
 #include "base/env/real.h"
 #include "storage/state/rocks_options.h"
+#include "storage/state/rocks_releases.h"
 #include "storage/state/rocks_state.h"
 #include "storage/state/state_files.h"
 #include "storage/state/state_fixture.h"
@@ -22,6 +23,12 @@
 
 namespace braid::state {
 namespace {
+
+rocksdb::Status open_raw(const rocksdb::Options& options, const std::string& directory,
+                         std::unique_ptr<rocksdb::DB>& db) {
+  return open_database(db,
+                       [&](auto* place) { return rocksdb::DB::Open(options, directory, place); });
+}
 
 constexpr TableId kTable{7};
 constexpr BranchIncarnation kBranch{1};
@@ -37,11 +44,8 @@ std::string key_of(std::size_t row, std::uint64_t position) {
 rocksdb::Status compact(const std::string& directory, std::uint64_t file_bytes) {
   rocksdb::Options options = writer_options({});
   options.target_file_size_base = file_bytes;
-  rocksdb::DB* opened = nullptr;
-  if (rocksdb::Status status = rocksdb::DB::Open(options, directory, &opened); !status.ok()) {
-    return status;
-  }
-  const std::unique_ptr<rocksdb::DB> db(opened);
+  std::unique_ptr<rocksdb::DB> db;
+  if (rocksdb::Status status = open_raw(options, directory, db); !status.ok()) return status;
   rocksdb::CompactRangeOptions all;
   all.bottommost_level_compaction = rocksdb::BottommostLevelCompaction::kForce;
   const rocksdb::Status moved = db->CompactRange(all, nullptr, nullptr);  // a lone file as it is
@@ -149,9 +153,8 @@ TEST(StateOfAWriter, FilesThatAreCompactedAwayThenTheirBlocksLeaveTheCache) {  /
   const ScratchDirectory scratch;
   make_state(scratch.path("state"), kRows, 16 << 20);
   const rocksdb::Options options = writer_options({});
-  rocksdb::DB* opened = nullptr;
-  ASSERT_TRUE(rocksdb::DB::Open(options, scratch.path("state"), &opened).ok());
-  const std::unique_ptr<rocksdb::DB> db(opened);
+  std::unique_ptr<rocksdb::DB> db;
+  ASSERT_TRUE(open_raw(options, scratch.path("state"), db).ok());
   std::string value;
   for (std::size_t row = 0; row < kRows; row += 50) {
     ASSERT_TRUE(db->Get({}, key_of(row, 4), &value).ok());
@@ -186,9 +189,8 @@ TEST(StateOfAWriter, ManyVersionsAreErasedThenScansSoonPassNoTombstones) {  // S
   const auto watcher = std::make_shared<CompactionWatcher>();
   rocksdb::Options options = writer_options({});
   options.listeners.push_back(watcher);
-  rocksdb::DB* opened = nullptr;
-  ASSERT_TRUE(rocksdb::DB::Open(options, scratch.path("state"), &opened).ok());
-  const std::unique_ptr<rocksdb::DB> db(opened);
+  std::unique_ptr<rocksdb::DB> db;
+  ASSERT_TRUE(open_raw(options, scratch.path("state"), db).ok());
   for (std::size_t row = 0; row < kRows; row += 2) ASSERT_TRUE(db->Delete({}, key_of(row, 2)).ok());
   rocksdb::SetPerfLevel(rocksdb::kEnableCount);
   const auto tombstones_passed = [&] {
@@ -209,11 +211,12 @@ TEST(StateOfAWriter, WithoutItsSumThenCorrupt) {  // S13
   const ScratchDirectory scratch;
   const std::string directory = scratch.path("state");
   make_state(directory, 10, 1 << 20);
-  rocksdb::DB* db = nullptr;
-  ASSERT_TRUE(rocksdb::DB::Open(writer_options({}), directory, &db).ok());
+  std::unique_ptr<rocksdb::DB> db;
+  ASSERT_TRUE(open_raw(writer_options({}), directory, db).ok());
   rocksdb::WriteOptions without_log;
   without_log.disableWAL = true;
-  EXPECT_TRUE(std::unique_ptr<rocksdb::DB>(db)->Delete(without_log, kCoveredKey).ok());
+  EXPECT_TRUE(db->Delete(without_log, kCoveredKey).ok());
+  db.reset();
 
   const auto state = RocksState::open(env::real_env(), directory, graph_of(1));
 
