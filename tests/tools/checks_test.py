@@ -173,6 +173,9 @@ class Style(CheckTest):
         self.append("src/storage/log/log.cc", "#include <fmt/ranges.h>\n")
         self.assert_green("check_style")
 
+    def test_the_core_header_of_fmt_is_red(self):
+        self.plant("#include <fmt/core.h>", "banned")
+
     def test_a_mutex_outside_env_is_red(self):
         self.plant("std::mutex m;", "machine")
 
