@@ -19,7 +19,8 @@ set(CPACK_DEBIAN_PACKAGE_SECTION database)
 set(CPACK_DEBIAN_PACKAGE_SHLIBDEPS ON)
 # dpkg-shlibdeps cannot see what Braid loads on first use.
 set(CPACK_DEBIAN_PACKAGE_DEPENDS "ca-certificates, libcurl4 (>= 7.85), libpq5, tzdata")
-set(CPACK_DEBIAN_PACKAGE_RECOMMENDS python3)  # for braid-verify-proof
+# For braid-verify-proof, and for names of time zones such as US/Eastern after Debian 12.
+set(CPACK_DEBIAN_PACKAGE_RECOMMENDS "python3, tzdata-legacy")
 # For linking with the static C++ library.
 string(JOIN ", " CPACK_DEBIAN_PACKAGE_SUGGESTS pkg-config libbz2-dev libcctz-dev libexpat1-dev
   libfmt-dev libicu-dev libisal-dev liblz4-dev liblzma-dev libre2-dev libroaring-dev librocksdb-dev
