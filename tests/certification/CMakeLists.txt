@@ -5,10 +5,15 @@ if(TARGET braid AND CMAKE_BUILD_TYPE STREQUAL "Release" AND NOT BRAID_SANITIZE)
   set(run Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/run --binary $<TARGET_FILE:braid>)
   add_test(NAME certification.quick COMMAND ${run} --quick --evidence evidence.json)
   add_test(NAME certification.matrix COMMAND ${run} --part matrix --evidence matrix.json)
+  add_test(NAME certification.matrix_sample
+    COMMAND ${run} --part matrix --family cypher cross_modal --evidence matrix_sample.json)
   add_test(NAME certification.steps COMMAND ${run} --part steps --evidence steps.json)
-  set_tests_properties(certification.quick certification.matrix certification.steps PROPERTIES
-    LABELS process PROCESSORS 2 TIMEOUT 900)
-  braid_label_tests(certification long quick steps)
+  set_tests_properties(certification.quick certification.matrix certification.matrix_sample
+    certification.steps PROPERTIES LABELS process PROCESSORS 2 TIMEOUT 900)
+  braid_label_tests(certification extended quick matrix steps)
+  foreach(group IN ITEMS storage txn engine)
+    braid_label_tests(certification ${group})
+  endforeach()
   # Naming the example makes tools/test build it.
   set_tests_properties(certification.steps PROPERTIES
     ENVIRONMENT BRAID_CROSS_MODAL_EXAMPLE=$<TARGET_FILE:braid_example_cross_modal>)

@@ -44,14 +44,15 @@ def attempt(number):
         order.reset(token)
 
 
-def prepare(folder):
-    """Makes the striker in that folder. Gives the reason why this machine cannot use it, if any."""
+def prepare(folder, built=None):
+    """Makes the striker in that folder, unless one is built. Gives the reason why this machine
+    cannot use it, if any."""
     global striker
-    if not shutil.which("c++"):
+    if not built and not shutil.which("c++"):
         return "needs a compiler"
-    striker, trace = folder / "striker", folder / "trace"
-    for command in (["c++", "-std=c++20", SOURCE, "-o", striker],
-                    [striker, trace, "free", "--", "true"]):
+    striker, trace = built or folder / "striker", folder / "trace"
+    build = [] if built else [["c++", "-std=c++20", SOURCE, "-o", striker]]
+    for command in (*build, [striker, trace, "free", "--", "true"]):
         done = subprocess.run(command, capture_output=True, text=True, check=False)
         if done.returncode != 0:
             return done.stderr.strip()[:500] or f"{command[0]} ended with {done.returncode}"

@@ -19,4 +19,6 @@ if(TARGET braid)
     set_tests_properties(backup.${name} PROPERTIES LABELS process TIMEOUT 900
       ENVIRONMENT "${environment}")
   endforeach()
+  braid_label_tests(backup storage back_ends repair)
+  braid_label_tests(backup server scheduled)
 endif()

@@ -6,6 +6,7 @@ import unittest
 
 from backup_case import BLOB, BackupCase, digest, insert
 from services import Minio, Postgres
+from tiers import extended, sized
 
 
 class ServicesCase(BackupCase):
@@ -26,7 +27,7 @@ class BackEnds(ServicesCase):
         self.fill()
 
     def test_a_graph_moves_through_all_back_ends(self):
-        for name in ("whole", "truncated"):
+        for name in sized(["whole"], ["whole", "truncated"]):
             source, before = "g", self.view("g")
             for destination in (
                     self.minio.url(name), self.postgres.url(name),
@@ -60,6 +61,7 @@ class BackEnds(ServicesCase):
         self.ask(f"restore {backups} last")
         self.check_filled("last")
 
+    @extended
     def test_repair_in_s3(self):
         graph = self.minio.url("damaged")
         self.ask(f"copy g {graph}")
@@ -108,6 +110,7 @@ class DamagedLogs(ServicesCase):
         self.assertEqual((report["status"], self.items("s")), ("salvaged", items))
         return report
 
+    @extended
     def test_a_missing_or_altered_entry(self):
         for service, name, entry in (
                 (self.minio, "hole", b""), (self.minio, "altered", b"x"),
@@ -122,6 +125,7 @@ class DamagedLogs(ServicesCase):
             self.assertEqual((report["records_lost"], report["commits_lost"]), (2, commits[2:]))
             self.assertEqual(service.log_entries(name), stored)
 
+    @extended
     def test_entries_without_records_are_no_loss(self):
         graph, _ = self.create(self.minio, "markers")
         slots = self.slots(self.minio, "markers")
@@ -132,6 +136,7 @@ class DamagedLogs(ServicesCase):
         self.replace(self.minio, "markers", slots[-1], b"x")
         self.assertEqual(self.salvage(graph, [1, 2, 3])["records_lost"], 0)
 
+    @extended
     def test_two_histories_after_a_failover(self):
         graph, commits = self.create(self.postgres, "forked")
         self.postgres.sql("CREATE TABLE late AS SELECT * FROM braid_log WHERE graph = 'forked' "
@@ -164,6 +169,7 @@ class DamagedLogs(ServicesCase):
             self.use_cache("other")
             self.assertEqual(self.items(graph), [1, 2, 3])
 
+    @extended
     def test_a_damaged_archive(self):
         for service, name in ((self.minio, "archive"), (self.postgres, "archive2")):
             graph, _ = self.create(service, name)

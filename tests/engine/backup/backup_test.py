@@ -10,6 +10,7 @@ import tarfile
 import unittest
 
 from backup_case import BackupCase, contents, digest, flip, insert
+from tiers import extended, sized
 
 COMPAT = pathlib.Path(__file__).resolve().parents[2] / "compat"
 
@@ -39,6 +40,7 @@ class WholeGraphs(BackupCase):
             self.truncate()
         self.assertTrue((self.folder / "truncated/archive").exists())
 
+    @extended
     def test_a_log_of_several_segments_and_objects(self):
         self.init()
         for n in range(20):
@@ -83,7 +85,7 @@ class WholeGraphs(BackupCase):
         states = {}
 
         def write():
-            for n in range(10, 34):
+            for n in range(10, sized(20, 34)):
                 states[self.ask(f"kv put g last {n} {insert(n)} --wait 100")["commit"]] = n
                 if n % 6 == 0:
                     self.truncate()

@@ -14,7 +14,8 @@ import time
 import unittest
 
 from backup_case import BackupCase, digest, insert
-from server_case import Server
+from server_case import Server, attempts
+from tiers import extended
 
 
 class Kills(BackupCase):
@@ -66,6 +67,7 @@ class Kills(BackupCase):
         self.ask("restore b r")
         return self.ask("audit r")
 
+    @extended
     def test_a_new_graph_is_absent_or_complete(self):
         for command in ("copy g r", "restore two r"):
             outcomes = set()
@@ -87,11 +89,13 @@ class Kills(BackupCase):
             self.assertEqual(self.restored_head(), self.new)
             self.assertEqual({path.name for path in self.folder.glob("b/~*")}, {"~backup", "~lock"})
 
+    @extended
     def test_a_first_backup_can_be_repeated(self):
         for _ in self.kills("backup g b"):
             self.ask("backup g b")
             self.assertEqual(self.restored_head(), self.new)
 
+    @extended
     def test_pruning_leaves_only_complete_backups(self):
         for _ in self.kills("backups prune b --keep 1 --yes", "two"):
             self.ask("backups check b")
@@ -132,13 +136,16 @@ class Kills(BackupCase):
         self.assertEqual(self.ask("repair g --into r")["lost"], [])
         self.assertEqual(self.items("r"), [1, 2, 3])
 
+    @extended
     def test_a_cluster_is_restored_whole_or_not_at_all(self):
         (self.folder / "c").mkdir()
         (self.folder / "c/cluster.yaml").write_text("version: 1\ngraphs: {a: {schemaless: true}}")
         self.ask("cluster apply c")
         server = Server(["--cluster", "c", "--backup-to", "all"], self.folder, self.environment)
         self.addCleanup(server.stop)
-        while not (self.folder / "all/@cluster/places/catalog").exists():
+        for _ in attempts():
+            if (self.folder / "all/@cluster/places/catalog").exists():
+                break
             self.assertIsNone(server.process.poll())
             time.sleep(0.05)
         server.stop()

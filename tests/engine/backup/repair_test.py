@@ -5,6 +5,7 @@ import shutil
 import unittest
 
 from backup_case import PHOTO, BackupCase, contents, digest, flip, insert
+from tiers import extended
 
 BLOCK = 4096
 
@@ -173,6 +174,7 @@ class Archives(BackupCase):
         self.assertEqual(self.view("g"), before)
         self.check_filled("g")
 
+    @extended
     def test_a_damaged_index_stops_no_command(self):
         for path in self.folder.glob("g/archive/*.keys"):
             flip(path)
@@ -186,6 +188,7 @@ class Archives(BackupCase):
             self.ask(command)
             self.intact("g")
 
+    @extended
     def test_the_state_store_replaces_a_damaged_image(self):
         before = self.view("g")
         self.file("g/archive/*.image").unlink()
@@ -201,6 +204,7 @@ class Archives(BackupCase):
         self.truncate("s")
         self.intact("s")
 
+    @extended
     def test_a_value_that_the_log_holds_is_stored_again(self):
         self.file(f"g/objects/blobs/*/{digest(PHOTO)}").unlink()
         self.assertEqual(self.ask("repair g --into s")["lost"], [])
@@ -208,6 +212,7 @@ class Archives(BackupCase):
         self.check_filled("s")
 
 
+@extended
 class BlobProperties(BackupCase):
     def value(self, name, options=""):
         return self.text(f"blob get-property s node Item {name} data {options}")

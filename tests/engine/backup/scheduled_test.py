@@ -9,6 +9,7 @@ import unittest
 from backup_case import BackupCase, flip
 from server_case import ServerCase
 from services import Minio
+from tiers import extended
 
 CLUSTER = "version: 1\ngraphs: {shop: {schema: shop.pg, queries: shop.gq}}\n"
 QUERY = "query names() { match { $i: Item } return { $i.name } }"
@@ -91,6 +92,7 @@ class Scheduled(BackupCase, ServerCase):
         self.assertEqual(self.metric('backup_failures_total{graph="notes"}'), 0)
         self.call("DELETE", "/graphs/shop")
 
+    @extended
     def test_a_cluster_returns_from_s3(self):
         minio = self.enterContext(Minio())
         self.environment |= minio.env

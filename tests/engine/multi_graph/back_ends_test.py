@@ -5,6 +5,7 @@ import unittest
 
 from bank_case import AFTER, B, BankCase, add, groups, tracing, transfer
 from services import Minio, Postgres
+from tiers import extended
 
 
 class BackEnds(BankCase):
@@ -34,6 +35,7 @@ class BackEnds(BankCase):
         self.assert_ended([10, 130, 160], graphs)
         self.assertEqual(self.stored_keys(), [])
 
+    @extended
     def test_server_must_be_the_writer_of_every_graph(self):
         other = self.serve(graphs=[self.graphs[2]])
         self.serve(graphs=self.graphs)

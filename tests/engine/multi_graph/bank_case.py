@@ -4,6 +4,7 @@
 import atexit
 import functools
 import json
+import os
 import pathlib
 import shutil
 import sys
@@ -50,7 +51,7 @@ def groups(calls):
 def striker_problem():
     folder = tempfile.mkdtemp()
     atexit.register(shutil.rmtree, folder)
-    return tracing.prepare(pathlib.Path(folder))
+    return tracing.prepare(pathlib.Path(folder), os.environ.get("BRAID_STRIKER"))
 
 
 class BankCase(ServerCase):

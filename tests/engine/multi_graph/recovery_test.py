@@ -6,6 +6,7 @@ import unittest
 
 import bank_case as bank
 from bank_case import AFTER, BEFORE, DECIDED, RECOVER, A, B, BankCase, C, add, groups, transfer
+from tiers import extended
 
 
 class Recovery(BankCase):
@@ -51,6 +52,7 @@ class Recovery(BankCase):
         self.assertEqual(seen, set(range(8)))
         self.assertFalse(self.ask(*transfer())["replayed"])
 
+    @extended
     def test_compensation_restores_a_bulk_change(self):
         self.change(A, "MATCH (a) CREATE (a)-[:Trusts]->"
                        "(:Account {name: 'y', balance: 1, owner: 'bob'})")
@@ -108,6 +110,7 @@ class Recovery(BankCase):
         for path in self.folder.glob("graph/**/*"):
             self.assertFalse(path.is_file() and b"canary" in path.read_bytes(), path)
 
+    @extended
     def test_operator_ends_what_recovery_cannot(self):
         self.interrupt(DECIDED)
         self.copy("graph", "killed")

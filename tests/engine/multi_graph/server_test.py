@@ -6,6 +6,7 @@ import random
 import unittest
 
 from bank_case import AFTER, BALANCE, GRAPHS, B, BankCase, add, transaction, transfer
+from server_case import attempts
 
 
 def body(**texts):
@@ -19,7 +20,7 @@ class Served(BankCase):
 
         def send(path, request):
             """Returns None for an overdraft."""
-            while True:
+            for _ in attempts():
                 answer = self.request("POST", path, request)
                 if answer.status in (200, 422):
                     return answer.json() if answer.status == 200 else None

@@ -95,7 +95,11 @@ test("a conflict is retried, and a syntax error is not", async () => {
 async function awaitRunning(lane, count) {
   const line = `braid_running_${lane}s ${count}\n`;
   const metrics = async () => (await fetch(`${process.env.HTTP_URL}/metrics`)).text();
-  while (!(await metrics()).includes(line)) await pause(10);
+  const deadline = performance.now() + 120_000;
+  while (!(await metrics()).includes(line)) {
+    assert.ok(performance.now() < deadline, `the metrics never showed ${line}`);
+    await pause(10);
+  }
 }
 
 test("closing a session cancels its statement", async () => {

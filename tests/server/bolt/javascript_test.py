@@ -6,6 +6,7 @@ import sys
 import unittest
 
 import raw_case
+from tiers import extended
 
 HERE = pathlib.Path(__file__).resolve().parent
 
@@ -29,6 +30,7 @@ class JavaScriptTest(raw_case.BoltCase):
     def test_browser_build_over_websocket(self):
         self.run_client("driver_client.mjs", DRIVER_BUILD="browser")
 
+    @extended
     def test_browser_build_with_tls(self):
         self.run_program([
             "openssl", "req", "-x509", "-newkey", "ed25519", "-nodes", "-subj", "/CN=test",
@@ -40,6 +42,7 @@ class JavaScriptTest(raw_case.BoltCase):
     def test_graphql(self):
         self.run_client("graphql_client.mjs")
 
+    @extended
     def test_langchain(self):
         self.run_client("langchain_client.mjs")
 

@@ -14,9 +14,10 @@ from driver_case import DriverCase, neo4j, rows, scalar
 
 sys.path.append(str(pathlib.Path(__file__).resolve().parents[2] / "storage/remote"))
 from services import Postgres
+from tiers import sized
 
 CLIENTS = int(os.environ.get("BRAID_KILL_CLIENTS", "6"))
-RESTARTS = int(os.environ.get("BRAID_KILL_RESTARTS", "5"))
+RESTARTS = int(os.environ.get("BRAID_KILL_RESTARTS", sized("2", "5")))
 
 
 def place_order(transaction, client, number):

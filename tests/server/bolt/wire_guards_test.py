@@ -162,16 +162,19 @@ class Guards(BoltCase):
             client.begin()
         abandoned.run("CREATE (:Person {name: 'Lost'})")
         busy.run(NEW)
-        oldest_idle, newest = self.connect(), None
-        while newest is None:
+        oldest_idle = self.connect()
+
+        def connect_later():
             time.sleep(0.1)
             with contextlib.suppress(ConnectionError):
-                newest = self.connect()
+                return self.connect()
+
+        newest = self.wait_until(connect_later)
         self.assertRaises(ConnectionError, oldest_idle.read, 1)
         self.server.process.terminate()
         self.assertRaises(ConnectionError, newest.read, 1)
         busy.commit()
-        self.assertEqual(self.server.process.wait(), 0)
+        self.assertEqual(self.server.process.wait(self.timeout), 0)
         self.assertEqual(sorted(self.people()), ["Alice", "Bob", "Carol", "New"])
 
     def test_requests_are_logged_and_counted_without_their_text(self):

@@ -24,7 +24,7 @@ class Tutorial(ServerCase):
     def run_first_steps(self):
         """Leaves the server of step 2 running, and returns the graph's URL."""
         script = "".join(blocks("sh", PAGE[:PAGE.index("## 3.")])) + 'echo "$url"\nwait "$server"'
-        shell = self.enterContext(subprocess.Popen(
+        shell = self.watch(subprocess.Popen(
             ["bash", "-eu", "-c", script], cwd=self.folder, env=self.environment, text=True,
             stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, start_new_session=True))
 

@@ -6,6 +6,7 @@ import json
 import unittest
 
 from api_case import ApiCase, cypher, records, url
+from server_case import attempts
 
 
 def ids(*blocks):
@@ -13,7 +14,7 @@ def ids(*blocks):
 
 
 def next_event(stream, with_comments=False):
-    while True:
+    for _ in attempts():
         lines = []
         while line := stream.readline().decode().rstrip("\n"):
             lines.append(line.split(": ", 1))
@@ -37,6 +38,7 @@ class History(ApiCase):
         pages = [self.get(url(path, **fields))]
         fields.pop("start", None)
         while token := pages[-1].get("next_page_token"):
+            self.assertLess(len(pages), 1000)
             self.add()
             pages.append(self.get(url(path, page_token=token, **fields)))
         return pages

@@ -81,7 +81,7 @@ class Client(ServerCase):
         self.graph = f"{self.server.url}/graphs/{self.graph.name}"
 
     def begin(self, command, *more, stdin=subprocess.PIPE, stderr=subprocess.PIPE):
-        process = self.enterContext(
+        process = self.watch(
             subprocess.Popen(
                 self.command_line(command, *more),
                 env=self.environment,

@@ -8,6 +8,7 @@ import unittest
 
 from api_case import ApiCase, cypher, url
 from graph_case import SCHEMA, edge, node
+from tiers import extended, sized
 
 OPS = {"insert": "inserted", "update": "updated", "delete": "deleted"}
 ITEMS = """
@@ -200,7 +201,7 @@ class Model(SummaryCase):
             self.write_rows(3000, 500)
         self.write_rows(200, 200)
         self.serve_with_rules()
-        for first, last in ((0, 2), (1, 3), (2, 4), (0, 7), (6, 7)):
+        for first, last in sized(((0, 2), (6, 7)), ((0, 2), (1, 3), (2, 4), (0, 7), (6, 7))):
             for actor in ("all", "even"):
                 with self.subTest(first=first, last=last, actor=actor):
                     self.compare(first, last, actor)
@@ -208,6 +209,7 @@ class Model(SummaryCase):
     def test_typed(self):
         self.check_history(True)
 
+    @extended
     def test_schemaless(self):
         self.check_history(False)
 
@@ -227,6 +229,7 @@ class Model(SummaryCase):
             self.assertEqual([tuple(row.values()) for row in check["rows"]],
                              [("deleted", 1), ("inserted", 3), ("updated", size - 3)], check)
 
+    @extended
     def test_many_small_commits_that_partly_undo_each_other(self):
         self.create(rows=[node(str(number), age=0) for number in range(22_000)], branches=["side"])
         self.serve()

@@ -11,6 +11,7 @@ import sys
 import unittest
 
 from server_case import ServerCase
+from tiers import extended
 
 SCHEMA = "node P {\n k: I64 @key\n part: I64\n s: String\n}"
 
@@ -66,27 +67,32 @@ class Commands(ServerCase):
         self.braid("mutate --yes --as newcomer -e", "delete P")
         self.assert_way_out([])
 
+    @extended
     def test_some_rows_of_every_file_are_deleted(self):
         count = 300 * len(self.fill())
         self.mutate("main", "delete P where part < 2")
         self.assert_way_out([k for k in range(count) if k % 4 >= 2])
 
+    @extended
     def test_rows_in_the_log_are_deleted(self):
         self.fill(data=lambda number: batch(number, 100))
         self.mutate("main", "delete P where k >= 50")
         self.assert_way_out(range(50))
 
+    @extended
     def test_a_branch_is_deleted(self):
         self.braid("branch create side")
         self.fill("load --branch side --data -")
         self.braid("branch delete side --yes")
         self.assert_way_out([])
 
+    @extended
     def test_blobs_are_deleted(self):
         for receipt in self.fill("blob put -", lambda number: text(number, 2_000_000))[1:]:
             self.braid(f"blob unref {receipt['digest']}")
         self.assert_way_out([])
 
+    @extended
     def test_a_failed_flush_of_the_state_store_is_no_dead_end(self):
         self.fill()
         self.refused("no_space", "optimize --checkpoint")

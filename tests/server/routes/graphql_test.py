@@ -294,6 +294,7 @@ class SharedIds(GraphqlCase):
         rows, variables = [], {}
         while page := rows_of(self.one(f"query($last: ID) {{ {text} }}", variables)):
             rows += page
+            self.assertLess(len(rows), 10_000)
             variables = {"last": page[-1]["_id"]}
         return rows
 

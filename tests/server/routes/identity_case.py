@@ -49,7 +49,7 @@ class IdentityCase(ServerCase):
 
     def node(self, action, **arguments):
         """Calls an action of identity_clients.mjs."""
-        self.clients = self.clients or self.enterContext(subprocess.Popen(
+        self.clients = self.clients or self.watch(subprocess.Popen(
             ["node", pathlib.Path(__file__).with_name("identity_clients.mjs")],
             stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True))
         print(json.dumps({"action": action, **arguments}), file=self.clients.stdin, flush=True)

@@ -157,7 +157,7 @@ class Jwts(IdentityCase):
     def test_keys_are_cached_and_rotated(self):
         issuer = self.enterContext(http.server.HTTPServer(("127.0.0.1", 0), KeySetHandler))
         issuer.keys, issuer.fetches = [{"kty": "future"}, self.key["public"]], 0
-        threading.Thread(target=issuer.serve_forever).start()
+        threading.Thread(target=issuer.serve_forever, args=[0.02]).start()
         self.addCleanup(issuer.shutdown)
         url = f"http://127.0.0.1:{issuer.server_port}/keys"
         second = self.node("key", alg="ES256", kid="second")

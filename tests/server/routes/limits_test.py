@@ -179,6 +179,7 @@ class Limits(IdentityCase):
         for request, _ in cases:
             connections.append(self.announce(request, len(request.body)))
             connections[-1].send(request.body[:-1])
+        self.memory()  # the server has come to the connections, however busy the machine is
         time.sleep(3.5)
         for connection, (request, status) in zip(connections, cases, strict=True):
             connection.send(request.body[-1:])

@@ -39,7 +39,7 @@ class Stateless(ServerCase):
     def over_stdio(self, place, messages):
         text = "".join(json.dumps(each) + "\n" for each in messages)
         done = subprocess.run([BRAID, "mcp", place], input=text, text=True, check=True,
-                              stdout=subprocess.PIPE, env=self.environment)
+                              stdout=subprocess.PIPE, env=self.environment, timeout=self.timeout)
         return [json.loads(line) for line in done.stdout.splitlines()]
 
     def everywhere(self, messages, statuses):

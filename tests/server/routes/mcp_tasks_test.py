@@ -44,6 +44,7 @@ class Tasks(ServerCase):
     def pages(self, tool, member, **arguments):
         found = [self.tool(tool, **arguments)]
         while token := found[-1].get("next_page_token"):
+            self.assertLess(len(found), 1000)
             found.append(self.tool(tool, page_token=token, **arguments))
         self.assertGreater(len(found), 1)
         for page in found:

@@ -24,7 +24,7 @@ class Agent:
         if not (HERE / "node_modules/@modelcontextprotocol").exists():
             case.skipTest("the MCP SDK is not installed; run tools/setup")
         self.case = case
-        self.process = case.enterContext(subprocess.Popen(
+        self.process = case.watch(subprocess.Popen(
             ["node", HERE / "mcp_client.mjs", *words], stdin=subprocess.PIPE, text=True,
             stdout=subprocess.PIPE, cwd=case.folder, env=case.environment | variables))
 

@@ -11,6 +11,7 @@ from server_case import BRAID, ServerCase
 
 # isort: split
 from graph_case import SCHEMA, edge, node
+from tiers import sized
 
 BULK_ROWS = 4200
 WORDS = ["red", "green", "blue"]
@@ -216,7 +217,7 @@ class RandomMerges(ChecksCase):
 
     def test_preview_and_commit_agree_with_the_model(self):
         count = int(os.environ.get("BRAID_CHECK_SEEDS", "0"))  # 18 cover every kind
-        for seed in range(count) or (0, 5, 10, 14, 17):
+        for seed in range(count) or sized((0, 17), (0, 5, 10, 14, 17)):
             with self.subTest(seed=seed):
                 self.merge_once(seed)
 

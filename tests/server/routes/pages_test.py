@@ -30,6 +30,7 @@ class Pages(ApiCase):
         fields.pop("start", None)
         while token := pages[-1].get("next_page_token"):
             self.assertRegex(token, r"^[\w.~-]+$")
+            self.assertLess(len(pages), 1000)
             pages.append(fetch(fields | {"page_token": token}))
         return pages
 

@@ -181,7 +181,7 @@ class Edits(PolicyCase):
         self.assertEqual(self.slugs(), ["of-ann", "of-bob"])
 
     def test_an_agents_session_follows_its_file(self):
-        agent = self.enterContext(subprocess.Popen(
+        agent = self.watch(subprocess.Popen(
             [BRAID, "mcp", self.graph, "--as", "ann", "--policy",
              self.save(row_rules=own_rows(graphs=["shop"]))], env=self.environment,
             stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True))

@@ -28,6 +28,7 @@ class Progress(ServerCase):
         self.addCleanup(os.close, outer)
         with subprocess.Popen(self.command_line(command, "--json"), stdout=subprocess.PIPE,
                               stderr=inner, cwd=self.folder, env=self.environment) as process:
+            self.watch(process)
             os.close(inner)
             shown = b""
             with contextlib.suppress(OSError):  # the terminal has been closed

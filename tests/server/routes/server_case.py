@@ -13,6 +13,7 @@ import socket
 import subprocess
 import sys
 import tempfile
+import threading
 import time
 import typing
 
@@ -21,6 +22,14 @@ from graph_case import BRAID, GraphCase
 
 OMNIGRAPH = {"Omnigraph-Http-Api": "0.14"}
 TIMEOUT = 120
+
+
+def attempts():
+    """Drives a loop that retries. Fails after TIMEOUT seconds."""
+    deadline = time.monotonic() + TIMEOUT
+    while time.monotonic() < deadline:
+        yield
+    raise AssertionError("no attempt succeeded in time")
 
 
 class Response(typing.NamedTuple):
@@ -121,6 +130,14 @@ class ServerCase(GraphCase):
         self.addCleanup(self.server.stop)
         return self.server
 
+    def watch(self, process):
+        """Kills the process after five minutes, so that no read of its output hangs."""
+        timer = threading.Timer(300, process.kill)
+        timer.daemon = True
+        timer.start()
+        self.addCleanup(timer.cancel)
+        return self.enterContext(process)
+
     def path(self, path):
         return path if path.startswith("/") else f"/graphs/{self.graph.name}/{path}"
 
@@ -155,5 +172,5 @@ class ServerCase(GraphCase):
         deadline = time.monotonic() + TIMEOUT
         while not (result := condition()):
             self.assertLess(time.monotonic(), deadline, "the condition did not become true")
-            time.sleep(0.05)
+            time.sleep(0.02)
         return result

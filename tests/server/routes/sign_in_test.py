@@ -122,7 +122,7 @@ class SignIn(IdentityCase):
         issuer.token = lambda audience: self.node("jwt", alg="ES256", key=key["private"], claims={
             "iss": issuer.url, "aud": audience, "sub": "ada", "roles": ["admins"],
             "exp": int(time.time()) + 3600})
-        threading.Thread(target=issuer.serve_forever).start()
+        threading.Thread(target=issuer.serve_forever, args=[0.02]).start()
         self.addCleanup(issuer.shutdown)
         self.configure(issuers=[{"issuer": issuer.url, "audience": ["braid", self.url + "/mcp"],
                                  "keys": [key["public"]], "claims": {"groups": "roles"}}])

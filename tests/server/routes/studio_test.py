@@ -10,7 +10,8 @@ import urllib.error
 import urllib.request
 from subprocess import DEVNULL, PIPE, Popen
 
-from server_case import BRAID, ServerCase
+from server_case import BRAID, TIMEOUT, ServerCase
+from tiers import extended, sized
 
 ROOT = pathlib.Path(__file__).resolve().parents[3]
 HAS_STUDIO = (ROOT / "studio/node_modules").exists()
@@ -20,8 +21,9 @@ def post(url, token, body=None):
     """Returns the status and the JSON body."""
     request = urllib.request.Request(url, json.dumps(body).encode() if body else b"",
                                      {"Authorization": f"Bearer {token}"} if token else {})
+    opener = urllib.request.build_opener(urllib.request.ProxyHandler({}))
     try:
-        response = urllib.request.build_opener(urllib.request.ProxyHandler({})).open(request)
+        response = opener.open(request, timeout=TIMEOUT)
     except urllib.error.HTTPError as error:
         response = error
     with response:
@@ -57,7 +59,7 @@ class Studio(ServerCase):
         browser, opened = self.folder / "browser", self.folder / "browser.url"
         browser.write_text('#!/bin/sh\nprintf %s "$1" > "$0.url"\n')
         browser.chmod(0o755)
-        studio = self.enterContext(Popen(
+        studio = self.watch(Popen(
             [BRAID, "studio", self.graph, "--as", "editor", "--json"], stdout=PIPE, stderr=DEVNULL,
             env=self.environment | {"BROWSER": str(browser)}))
         self.addCleanup(studio.kill)
@@ -79,6 +81,7 @@ class Studio(ServerCase):
         self.assertEqual(studio.wait(self.timeout), 0)
         self.assertEqual([commit["actor"] for commit in self.log()], ["editor"])
 
+    @extended
     def test_types_match_the_api_and_linters_pass(self):
         for name in ("clients/typescript", "studio"):
             shutil.copytree(ROOT / name, self.folder / name,
@@ -91,7 +94,7 @@ class Studio(ServerCase):
 
     def test_sessions_in_chromium(self):
         self.environment |= {"BRAID_BINARY": str(BRAID)}
-        for session in sorted(ROOT.glob("studio/test/*.test.mjs")):
+        for session in sorted(ROOT.glob(f"studio/test/{sized('studio', '*')}.test.mjs")):
             with self.subTest(session.name):
                 self.succeed("node", session)
 

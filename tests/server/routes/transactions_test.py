@@ -8,6 +8,8 @@ import random
 import unittest
 
 from api_case import ApiCase, cypher
+from server_case import attempts
+from tiers import sized
 
 SCHEMA = """
 node Account { id: I64 @key, balance: I64, owner: String? @index }
@@ -139,7 +141,7 @@ class Isolation(TransactionCase):
     def test_concurrent_transfers_keep_their_sum(self):
         def transfer(seed):
             source, target = random.Random(seed).sample(range(4), 2)
-            while True:
+            for _ in attempts():
                 tx = Transaction(self)
                 balances = [tx.run(BALANCE, id=each)[0][0] for each in (source, target)]
                 tx.run(SET, id=source, balance=balances[0] - seed)
@@ -152,7 +154,7 @@ class Isolation(TransactionCase):
 
         expected = dict.fromkeys(range(4), 100)
         with concurrent.futures.ThreadPoolExecutor(4) as pool:
-            for source, target, amount in pool.map(transfer, range(1, 41)):
+            for source, target, amount in pool.map(transfer, range(1, sized(13, 41))):
                 expected[source] -= amount
                 expected[target] += amount
         self.assertEqual(dict(self.rows("MATCH (a:Account) RETURN a.id, a.balance")), expected)

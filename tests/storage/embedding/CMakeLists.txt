@@ -8,5 +8,6 @@ foreach(name IN ITEMS library loads protocol providers refusals search writes)
   set_tests_properties(embedding.${name} PROPERTIES LABELS "process;embedding" TIMEOUT 900
     ENVIRONMENT "BRAID_BINARY=$<TARGET_FILE:braid>;PYTHONDONTWRITEBYTECODE=1")
 endforeach()
+braid_label_tests(embedding engine)
 set_property(TEST embedding.library APPEND PROPERTY
   ENVIRONMENT BRAID_EMBEDDING_DRIVER=$<TARGET_FILE:embedding_driver>)

@@ -4,6 +4,7 @@
 import unittest
 
 from endpoint_case import SCHEMA, EndpointCase, doc, jsonl, vector_of
+from tiers import extended
 
 
 def chunk(text):
@@ -60,6 +61,7 @@ class Loads(EndpointCase):
         done = self.start("load --data -", data=jsonl(chunk("x"), chunk("y")))
         self.assertIn(b"BRAID_EMBED_URL", done.stderr)
 
+    @extended
     def test_vectors_that_exceed_the_memory_for_rows(self):
         self.create(SCHEMA.replace("Vector(4)", "Vector(2048)") + "edge Next: Doc -> Doc", rows=())
         rows = [doc(str(i), str(i % 7)) for i in range(9000)]

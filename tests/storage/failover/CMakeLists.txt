@@ -18,4 +18,6 @@ if(TARGET braid)
   braid_failover_test(plants run --loopback --seconds 0 --rate 10 --backend postgresql --faults
     --plant cache new-key early-ack false-refusal)
   braid_label_tests(failover threads faults forwarding replication s3_writer)
+  braid_label_tests(failover server)
+  braid_label_tests(failover extended plants)
 endif()

@@ -52,7 +52,8 @@ class Fleet:
 
     def braid(self, command, *words, data=""):
         done = subprocess.run([self.binary, command, self.url, *words], input=data, text=True,
-                              env=self.environment, capture_output=True, check=False)
+                              env=self.environment, capture_output=True, check=False,
+                              timeout=5 * WAIT_SECONDS)
         assert done.returncode == 0, f"braid {command}: {done.stdout[-2000:]}{done.stderr}"
         return done.stdout
 

@@ -16,6 +16,7 @@ import access_test
 from identity_case import IdentityCase
 from server_case import BRAID, TIMEOUT
 from services import Postgres
+from tiers import extended
 
 SCHEMA = "node Person { name: String @key }"
 PASSWORD = "never-shown"
@@ -103,6 +104,7 @@ class Forwarding(IdentityCase):
                 self.assertEqual(self.forwarded() - before, int(case.kind in ("write", "step")))
         self.assertEqual(self.metric("writer"), 0)
 
+    @extended
     def test_a_follower_sees_a_cleared_fence_and_takes_over_without_it(self):
         writer, _ = self.pair()
         self.post("commands/kv/put", {"key": "k", "value": "v", "fence": "4:4"} | insert("a"))
@@ -212,6 +214,7 @@ class Forwarding(IdentityCase):
         self.wait_until(lambda: self.metric("demotions_total"))
         self.assertEqual(len(self.log()), 1)
 
+    @extended
     def test_the_leases_of_several_graphs_move_to_one_server(self):
         self.environment["BRAID_LEASE_MS"] = "2000"
         graphs = []
@@ -252,6 +255,7 @@ class Forwarding(IdentityCase):
             listener.setblocking(False)
             self.assertRaises(BlockingIOError, listener.accept)
 
+    @extended
     def test_a_wrong_address_causes_no_second_hop_and_no_write_to_another_graph(self):
         writer, reader = self.pair()
         self.pair("--advertise", writer.url)

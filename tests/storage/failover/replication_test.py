@@ -15,6 +15,7 @@ sys.path.append(str(pathlib.Path(__file__).resolve().parents[2] / "storage/remot
 from graph_case import BRAID, node
 from server_case import ServerCase
 from services import Postgres
+from tiers import extended
 
 WAITING = "FROM pg_stat_activity WHERE wait_event = 'SyncRep'"
 
@@ -88,6 +89,7 @@ class Synchronous(ReplicatedCase):
         self.primary.fail_over_to(self.standby)
         self.assertEqual(self.stored(), ["new", "old"])
 
+    @extended
     def test_restart_gives_no_receipt_and_the_writer_goes_on_after_the_failover(self):
         self.serve_graph()
         self.standby.stop()
@@ -99,6 +101,7 @@ class Synchronous(ReplicatedCase):
         self.assertFalse(self.write("new").json()["receipt"]["replayed"])
         self.assertEqual(self.stored(), ["new", "old"])
 
+    @extended
     def test_new_writer_does_not_replay_an_unreplicated_commit(self):
         self.serve_graph()
         self.standby.stop()
@@ -131,10 +134,12 @@ class Asynchronous(ReplicatedCase):
         self.server.stop()
         self.assertEqual(self.stored(), ["old"])
 
+    @extended
     def test_key_of_a_lost_commit_is_not_replayed(self):
         self.lose_a_commit()
         self.assertEqual(self.write("lost").json()["code"], "corrupt")
 
+    @extended
     def test_cache_that_is_ahead_is_kept_and_can_be_set_aside(self):
         self.lose_a_commit()
         self.server.stop()
@@ -168,16 +173,19 @@ class Asynchronous(ReplicatedCase):
 
     def run_on_server(self, name, *words):
         subprocess.run([BRAID, name, f"{self.server.url}/graphs/g", *words, "--yes"], check=True,
-                       env=self.environment, stdout=subprocess.DEVNULL)
+                       env=self.environment, stdout=subprocess.DEVNULL, timeout=self.timeout)
 
+    @extended
     def test_lost_cleanup_is_noticed_and_salvaged(self):
         self.assertEqual(self.lose_a_truncation("cleanup", "--keep", "1", then=[]),
                          ["gone", "lost", "old"])
 
+    @extended
     def test_lost_erasure_is_noticed_and_salvaged(self):
         self.assertEqual(self.lose_a_truncation("erase", "--node", "Person", "gone", then=["last"]),
                          ["last", "lost", "old"])
 
+    @extended
     def test_other_entry_in_the_slot_of_the_predecessor_is_noticed(self):
         self.lose_a_commit()
         # As if another writer had used the slot: its entry differs in the hash.

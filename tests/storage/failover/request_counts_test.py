@@ -10,12 +10,13 @@ sys.path.append(str(pathlib.Path(__file__).resolve().parents[3] / "bench"))
 sys.path.append(str(pathlib.Path(__file__).resolve().parents[3] / "tests/storage/remote"))
 from services import Minio, Postgres
 from storage_requests import Program
+from tiers import sized
 
 
 class RequestCounts(unittest.TestCase):
     def check(self, storage):
         program = Program(os.environ["BRAID_BINARY"], os.environ | storage.env)
-        for types, history in ((1, 300), (60, 0)):
+        for types, history in ((1, sized(60, 300)), (60, 0)):
             with program.serve([program.create(storage.url(f"t{types}"), types)]) as server:
                 server.insert(types)  # also stores the actor's name
                 for commits in (0, history):

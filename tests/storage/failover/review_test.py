@@ -11,6 +11,7 @@ from backup_case import BackupCase, insert
 from server_case import ServerCase
 from services import Minio, Postgres
 from signing import Request, identities
+from tiers import extended
 
 POLICY = {"version": 1,
           "rules": [{"id": "all", "allow": {"actors": "*", "actions": ["*", "branch_review"]}}]}
@@ -74,6 +75,7 @@ class SharedReview(BackupCase, ServerCase):
     def test_postgresql(self) -> None:
         self.review_in(self.enterContext(Postgres()))
 
+    @extended
     def test_s3(self) -> None:
         self.review_in(self.enterContext(Minio()))
 

@@ -12,6 +12,7 @@ sys.path.append(str(pathlib.Path(__file__).resolve().parents[2] / "storage/remot
 from proxies import OrderedS3Handler, Proxy, S3Handler, s3_error
 from server_case import ServerCase
 from services import Minio
+from tiers import extended
 
 
 def insert(name):
@@ -135,6 +136,7 @@ class Writer(BucketCase):
         self.braid("mutate --lang cypher -e", insert("next"))
         self.verify()
 
+    @extended
     def test_writer_does_not_go_on_after_a_gap_that_the_store_refuses_to_note(self):
         self.proxy.inject(f"PUT /braid/{self.name}/lease/{2:020}.lost",
                           *[s3_error(403, "AccessDenied")] * 100)
@@ -160,6 +162,7 @@ class VersionedBucket(BucketCase):
         return [key for folder in ("lease/", "probe/", "readers/")
                 for key in self.minio.versions(self.name, folder)]
 
+    @extended
     def test_renewals_leave_few_versions_and_a_backlog_is_deleted(self):
         for _ in range(120):
             self.minio.write(self.name, f"lease/{1:020}", b"1")
@@ -180,6 +183,7 @@ class VersionedBucket(BucketCase):
         self.braid("cleanup --keep 1 --yes")
         self.assertEqual(self.minio.versions(self.name, "readers/"), [])
 
+    @extended
     def test_versions_of_a_killed_writer_and_its_reader_are_deleted(self):
         renewals = itertools.count()
 

@@ -12,6 +12,7 @@ endif()
 
 if(TARGET braid)
   braid_label_tests(storage threads credentials graph stored_files)
+  braid_label_tests(storage txn erase graph local_files stored_files)
 endif()
 
 add_executable(store_driver store_driver.cc)

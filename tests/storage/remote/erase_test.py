@@ -5,6 +5,7 @@ import json
 import pathlib
 import subprocess
 import sys
+import threading
 import unittest
 
 from services import Minio, Postgres
@@ -43,6 +44,9 @@ class Erase(TruncationCase):
             env=self.environment | {"BRAID_CACHE_DIR": str(self.folder / "follower")},
             text=True, bufsize=1))
         self.addCleanup(follower.kill)
+        watchdog = threading.Timer(self.timeout, follower.kill)
+        watchdog.start()
+        self.addCleanup(watchdog.cancel)
 
         def names():
             follower.stdin.write("match { $p: Person } return { $p.name as name };\n")

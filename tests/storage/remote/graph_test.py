@@ -18,6 +18,7 @@ from services import Minio, Postgres
 SOURCE = pathlib.Path(__file__).resolve().parents[3]
 sys.path.append(str(SOURCE / "tests/clients/cli"))
 from graph_case import BRAID, SCHEMA, GraphCase, edge, node  # noqa: E402
+from tiers import extended  # noqa: E402
 
 FROZEN = SOURCE / "tests/compat/v6/shared"
 COUNT = "match { $p: Person } return { count($p) as n }"
@@ -65,6 +66,7 @@ class OnEveryBackEnd:
         self.assertEqual(sorted(keys), ["a", "b"])
         self.verify()
 
+    @extended
     def test_tour(self):
         self.environment["PATH"] = os.path.dirname(BRAID) + os.pathsep + os.environ["PATH"]
         done = self.run_program([SOURCE / "tools/tour", "--installed", "--graph",
@@ -91,6 +93,7 @@ class OnEveryBackEnd:
         self.assertGreater(self.json("doctor")["objects_bytes"], 250_000)
         self.verify()
 
+    @extended
     def test_adopted_files_outlive_the_source(self):
         self.create()
         self.braid("branch create side")
@@ -118,6 +121,7 @@ class OnEveryBackEnd:
         self.assertEqual(list(self.people()), ["Alice"])
         self.verify()
 
+    @extended
     def test_concurrent_commands_create_one_graph_and_take_turns(self):
         self.environment["BRAID_LEASE_MS"] = "600000"  # a slow command is not deposed
         self.graph = self.service.url(self.name)
@@ -158,6 +162,7 @@ class OnEveryBackEnd:
         self.mutate("main", insert("next"))
         self.assertEqual(list(self.people()), ["kept", "next"])
 
+    @extended
     def test_verify_finds_a_missing_file_despite_the_cache(self):
         self.create()
         self.load_many()
@@ -190,6 +195,7 @@ class S3Test(OnEveryBackEnd, SharedCase):
             minio.remove(self.name, key)
         self.assertIn("lost commits", str(self.refused("corrupt", "mutate -e", insert("a"))))
 
+    @extended
     def test_cache_is_bounded_and_may_be_damaged(self):
         self.environment["BRAID_CACHE_MIB"] = "1"
         self.create()

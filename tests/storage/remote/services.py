@@ -29,6 +29,8 @@ import unittest
 from urllib.parse import quote
 from xml.etree import ElementTree
 
+sys.path.append(str(pathlib.Path(__file__).resolve().parents[2] / "support"))
+
 WAIT_SECONDS = 120
 
 
@@ -275,6 +277,7 @@ class Postgres(Service):
             [self.bin / "psql", "-XqAt", "-vON_ERROR_STOP=1", "-d", self.database_url,
              *(f"-v{name}={value}" for name, value in variables.items())],
             input=statement, env=self.env, stdout=subprocess.PIPE, text=True, check=True,
+            timeout=WAIT_SECONDS,
         ).stdout.splitlines()
 
     def standby(self):
@@ -282,7 +285,8 @@ class Postgres(Service):
         standby = Postgres(self.address, self.settings)
         subprocess.run([self.bin / "pg_basebackup", "-d", self.database_url, "-D", standby.data,
                         "--write-recovery-conf", "--checkpoint=fast", "--no-sync"],
-                       env=self.env, cwd=standby.directory, check=True, **self.account)
+                       env=self.env, cwd=standby.directory, check=True,
+                       timeout=WAIT_SECONDS, **self.account)
         return standby
 
     def make_synchronous(self):

@@ -4,6 +4,7 @@
 import os
 import subprocess
 import tempfile
+import threading
 import unittest
 
 LAST = f"{2**63 - 1}.{2**32 - 1}"
@@ -21,9 +22,13 @@ class Client:
         self.process = subprocess.Popen(
             [os.environ["BRAID_STORE_DRIVER"]], stdin=subprocess.PIPE, stdout=subprocess.PIPE,
             env={**kept, "BRAID_STORAGE_TIMEOUT_MS": "60000", **env})
+        self.watchdog = threading.Timer(300, self.process.kill)  # ends a read that would hang
+        self.watchdog.daemon = True
+        self.watchdog.start()
 
     def close(self):
         self.process.communicate()
+        self.watchdog.cancel()
         assert self.process.returncode == 0
 
     def send(self, *words):

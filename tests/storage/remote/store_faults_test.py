@@ -12,6 +12,7 @@ import unittest
 from proxies import Proxy, S3Handler, TcpHandler, s3_error
 from services import Minio, Postgres
 from store_client import LAST, MIB, StoreCase
+from tiers import extended
 
 IMPATIENT = {"create": False, "BRAID_STORAGE_TIMEOUT_MS": "300"}
 NO_KEYS = {"AWS_ACCESS_KEY_ID": "", "AWS_SECRET_ACCESS_KEY": ""}
@@ -80,6 +81,7 @@ class S3Faults(StoreCase):
             *earlier, last = [peer for peer, _ in self.proxy.seen]
             self.assertNotIn(last, earlier)
 
+    @extended
     def test_slow_store_gets_the_whole_timeout(self):
         store = self.proxied(create=False, REPEAT_SILENT_REQUESTS="1")
         self.proxy.inject("PUT", "silence", "silence", 2.5, 2.5)
@@ -98,6 +100,7 @@ class S3Faults(StoreCase):
             self.assertIn(base64.b64encode(hashlib.md5(body).digest()).decode(), sums)
         self.assertIsNotNone(sums[-1])
 
+    @extended
     def test_log_is_truncated_in_batches(self):
         store = self.connect(self.service.url(f"{self.name}/a&<b"))
         store.parallel([("append", f"{i}.0", "x") for i in range(1, 1101)])

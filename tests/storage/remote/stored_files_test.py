@@ -16,6 +16,7 @@ from store_client import Client
 
 sys.path.append(str(pathlib.Path(__file__).resolve().parents[2] / "clients/cli"))
 from graph_case import GraphCase, edge, node
+from tiers import extended
 
 SCHEMA = """
 node Person {
@@ -87,6 +88,7 @@ class StoredFilesCase(GraphCase):
 
 
 class OnEveryBackEnd:
+    @extended
     def test_cleanup_uploads_what_the_back_end_has_lost_or_damaged(self):
         for harm in [self.flip, self.lose]:
             self.use_machine("first")
@@ -107,6 +109,7 @@ class OnEveryBackEnd:
             self.write(key, good)
         self.assertIn("p0", self.people("--at main~1"))
 
+    @extended
     def test_files_that_a_compaction_replaced_outlast_a_damaged_result(self):
         self.create()
         for first in [0, 5000]:
@@ -138,6 +141,7 @@ class OnEveryBackEnd:
         self.braid("repair")
         self.check_on_a_new_machine()
 
+    @extended
     def test_damaged_cache_is_fetched_again_by_the_first_read(self):
         self.fill()
         for harm in [flipped, lambda data: data[:-1]]:
@@ -183,6 +187,7 @@ class OnEveryBackEnd:
         self.write("a", b"two")
         self.assertNotEqual(store("fingerprint"), [first])
 
+    @extended
     def test_checked_files_are_checked_again_when_they_change(self):
         self.fill()
         self.braid("cleanup --keep 1 --yes")
@@ -202,6 +207,7 @@ class S3Test(OnEveryBackEnd, StoredFilesCase):
     def write(self, key, data):
         self.service.write(self.name, key, data)
 
+    @extended
     def test_cleanup_reads_a_file_once_and_deletes_in_batches(self):
         self.fill()
         for number in range(5):
@@ -232,6 +238,7 @@ class S3Test(OnEveryBackEnd, StoredFilesCase):
         self.write(key, good)
         self.assertEqual(list(self.people()), ["Wilhelmina"])
 
+    @extended
     def test_eviction_keeps_the_last_copy(self):
         for harm, is_verified in [(self.lose, False), (self.flip, True)]:
             self.environment["BRAID_CACHE_MIB"] = "1"
@@ -250,6 +257,7 @@ class S3Test(OnEveryBackEnd, StoredFilesCase):
             self.assertLess(len(list(copy.parents[1].glob("*/*"))),
                             len(self.keys("objects/fragments/")))
 
+    @extended
     def test_verify_evicts_no_copy_before_it_has_checked_it(self):
         self.environment["BRAID_CACHE_MIB"] = "1"
         self.create(rows=[])
@@ -262,6 +270,7 @@ class S3Test(OnEveryBackEnd, StoredFilesCase):
         self.braid("verify", status=6)
         self.assertTrue(copies == {file: file.read_bytes() for file in copies})
 
+    @extended
     def test_truncation_by_another_machine_keeps_the_last_copy(self):
         self.fill()
         self.use_machine("other")
@@ -271,6 +280,7 @@ class S3Test(OnEveryBackEnd, StoredFilesCase):
         self.use_machine("first")
         self.assertTrue(self.people() == PEOPLE)
 
+    @extended
     def test_reader_without_a_lease_is_told_to_repeat_the_read(self):
         def fill(age):
             self.put("main", *(node(str(i), kind, age=age) for kind in "AB" for i in range(4500)))
@@ -295,6 +305,7 @@ class S3Test(OnEveryBackEnd, StoredFilesCase):
         self.use_machine("new")
         self.assertEqual(self.start("export").returncode, 6)
 
+    @extended
     def test_restart_with_the_same_cache_ends_the_lease_of_a_killed_reader(self):
         self.environment["BRAID_LEASE_MS"] = "600000"
         self.create(rows=[])

@@ -10,3 +10,4 @@ foreach(name IN ITEMS calls model index_files examples)
   set_tests_properties(search.${name} PROPERTIES LABELS "process;search" TIMEOUT 900 SKIP_RETURN_CODE 77
     ENVIRONMENT "BRAID_BINARY=$<TARGET_FILE:braid>;PYTHONDONTWRITEBYTECODE=1;PYTHONPATH=${PROJECT_SOURCE_DIR}/tests/clients/cli")
 endforeach()
+braid_label_tests(search query)

@@ -62,9 +62,13 @@ class IndexFiles(ref.SearchCase):
     def test_a_killed_build_is_completed_with_the_same_bytes(self):
         shutil.rmtree(self.graph / "projections")
         with subprocess.Popen(self.command_line("optimize"), stdout=subprocess.DEVNULL) as process:
-            while process.poll() is None and not any(self.graph.glob("projections/*/*")):
-                time.sleep(0.001)
-            process.kill()
+            deadline = time.monotonic() + self.timeout
+            try:
+                while process.poll() is None and not any(self.graph.glob("projections/*/*")):
+                    self.assertLess(time.monotonic(), deadline)
+                    time.sleep(0.001)
+            finally:
+                process.kill()
         self.check()
         self.braid("optimize")
         self.assertEqual(self.files(), self.built)

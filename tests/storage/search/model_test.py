@@ -11,6 +11,7 @@ import shutil
 import unittest
 
 import reference as ref
+from tiers import extended, sized
 
 SCHEMA = """
 node Doc { k: String @key  n: I64  body: String? @fulltext  v: Vector(6)? @index @distance("%s") }
@@ -23,7 +24,7 @@ FILTERS = [("", "WHERE true", lambda row: True),
            ("$d.n = 7", "WHERE d.n = 7", lambda row: row["n"] == 7),
            ('$d tagged $t $t.k = "3"', "-[:Tagged]->(t) WHERE t.k = '3'",
             lambda row: row["k"].endswith("3"))]
-SEEDS = int(os.environ.get("BRAID_SEARCH_SEEDS", "2"))
+SEEDS = int(os.environ.get("BRAID_SEARCH_SEEDS", sized("1", "2")))
 
 
 class Histories(ref.SearchCase):
@@ -100,7 +101,7 @@ class Histories(ref.SearchCase):
         self.assertGreater(matched, 5 * SEEDS)
 
     def test_vector_results_meet_the_recall(self):
-        for seed in range(max(SEEDS, 3)):
+        for seed in range(max(SEEDS, sized(1, 3))):
             metric = ("l2", "cosine", "dot")[seed % 3]
             found = wanted = 0
             for at, rows, _, cypher, keeps in self.history(seed, 4000, metric, 8):
@@ -119,6 +120,7 @@ class Histories(ref.SearchCase):
                                  for key in keys)
             self.assertGreaterEqual(found / wanted, 0.95, (seed, metric))
 
+    @extended
     def test_a_filter_that_rejects_the_best_dot_products(self):
         chance = random.Random(1)
         centres = [ref.some_vector(chance, 24) for _ in range(40)]

@@ -10,6 +10,7 @@ import tempfile
 import unittest
 
 import judge
+from tiers import sized
 from verifier_test import VERIFIER, braid, head_of_files, run
 
 OLD = judge.ROOT / "tests/compat/audit"
@@ -115,13 +116,14 @@ class Transactions(unittest.TestCase):
         for proof in self.proofs.values():
             data = proof.encode()
             for at, old in enumerate(data):
-                for new in {*b'01aF ,"\n', *(old ^ 1 << bit for bit in range(8))} - {old}:
+                others = sorted({*b'01aF ,"\n', *(old ^ 1 << bit for bit in range(8))} - {old})
+                for new in sized([others[at % len(others)]], others):
                     self.refused(data[:at] + bytes([new]) + data[at + 1:])
 
     def test_a_proof_with_a_byte_more_or_less_is_refused(self):
         for proof in self.proofs.values():
             data = proof.encode()
-            for at in range(len(data)):
+            for at in range(0, len(data), sized(7, 1)):
                 self.refused(data[:at] + data[at + 1:])
                 self.refused(data[:at] + b"0" + data[at:])
                 self.refused(data[:at])

@@ -14,6 +14,7 @@ import unittest
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent))
 import judge
+from tiers import sized
 
 BRAID = os.environ["BRAID_BINARY"]
 VERIFIER = judge.ROOT / "tools/braid-verify-proof"
@@ -22,7 +23,8 @@ SCHEMA = "node Person {\n  slug: String @key\n}\n"
 
 
 def run(program, *words, status=0, **more):
-    done = subprocess.run([program, *words], capture_output=True, text=True, check=False, **more)
+    done = subprocess.run([program, *words], capture_output=True, text=True, check=False,
+                          timeout=300, **more)
     if done.returncode != status:
         raise AssertionError(f"{program} {words}: {done.returncode}: {done.stderr}")
     return done
@@ -105,7 +107,8 @@ class Programs(unittest.TestCase):
             judge.verifier.check(data, head)
             letters = sorted(set(data) | set(b" \nABCDEF\0\xff"))
             for at, old in enumerate(data):
-                for new in letters + [old ^ 1 << bit for bit in range(8)]:
+                bits = [old ^ 1 << bit for bit in range(8)]
+                for new in sized([letters[at % len(letters)], bits[at % 8]], letters + bits):
                     if new != old:
                         self.refused(data[:at] + bytes([new]) + data[at + 1:], head)
 

@@ -22,4 +22,5 @@ if(NOT BRAID_SANITIZE)  # a sanitizer's runtime must be the first library
     set_tests_properties(process.${name} PROPERTIES LABELS process TIMEOUT 900 SKIP_RETURN_CODE 77 ENVIRONMENT
       "BRAID_BINARY=$<TARGET_FILE:braid>;BRAID_CLOCK_SHIFT=$<TARGET_FILE:clock_shift>;PYTHONDONTWRITEBYTECODE=1")
   endforeach()
+  braid_label_tests(process engine clock)
 endif()

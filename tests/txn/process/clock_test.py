@@ -15,9 +15,10 @@ TESTS = pathlib.Path(__file__).resolve().parents[2]
 sys.path += [str(TESTS / "clients/cli"), str(TESTS / "server/routes")]
 from graph_case import BRAID, GraphCase, node  # noqa: E402
 from server_case import ServerCase  # noqa: E402
+from tiers import sized  # noqa: E402
 
 MINUTE, HOUR, DAY = 60, 3600, 86400
-FAST = (9 * HOUR, 300 * DAY, 3650 * DAY)
+FAST = sized((9 * HOUR, 3650 * DAY), (9 * HOUR, 300 * DAY, 3650 * DAY))
 CLAIM = "work claim --max-tenant-in-flight 99 --lease 10m"
 SUBMIT = "work submit --queue q --payload p --id"
 
