@@ -1,13 +1,16 @@
 # SPDX-License-Identifier: Apache-2.0
 """A test case that runs `braid` on a temporary graph."""
 
+import atexit
 import json
 import os
 import pathlib
+import shutil
 import subprocess
 import sys
 import tempfile
 import threading
+import time
 import unittest
 
 sys.path.append(str(pathlib.Path(__file__).resolve().parents[2] / "support"))
@@ -48,6 +51,27 @@ def summary(result):
 
 ROWS = [node("Alice", age=30), node("Bob", age=40), node("Carol"),
         edge("Bob", "Carol", id="bc", since=2000)]
+PREPARED = {}
+
+
+class Prepared:
+    """A copy of a new graph, which is removed at exit."""
+
+    def __init__(self, commit, graph):
+        self.commit = commit
+        folder = tempfile.mkdtemp()
+        atexit.register(shutil.rmtree, folder, ignore_errors=True)
+        self.path = shutil.copytree(graph, f"{folder}/graph")
+
+
+def watched(case, process, seconds):
+    """Kills the process after this time, which ends a read of its output, or with the test."""
+    case.enterContext(process)
+    timer = threading.Timer(seconds, process.kill)
+    timer.start()
+    case.addCleanup(timer.cancel)
+    case.addCleanup(process.kill)
+    return process
 
 
 class GraphCase(unittest.TestCase):
@@ -73,6 +97,22 @@ class GraphCase(unittest.TestCase):
         self.graph = self.folder / f"g{self.graph_count}"
         if self.location:
             self.graph = f"{self.location}{self.folder.name}-{self.graph_count}"
+        if not self.may_copy(rows):
+            return self.make_graph(schema, rows, branches)
+        key = type(self), repr((schema, rows, branches))
+        if key in PREPARED:
+            shutil.copytree(PREPARED[key].path, self.graph)
+        else:
+            PREPARED[key] = Prepared(self.make_graph(schema, rows, branches), self.graph)
+        return PREPARED[key].commit
+
+    def may_copy(self, rows):
+        """A test's first graph may be a copy of an earlier test's. Others need their own ids."""
+        changed = {name for name, _ in self.environment.items() - os.environ.items()}
+        return (self.graph_count == 1 and not self.location and changed <= {"HOME", "NO_COLOR"}
+                and isinstance(rows or (), (list, tuple)) and len(rows or ()) < 20_000)
+
+    def make_graph(self, schema, rows, branches):
         self.braid("init --schema -", data=schema)
         commit = self.load(rows) if rows else None
         for branch in branches:
@@ -111,14 +151,16 @@ class GraphCase(unittest.TestCase):
 
     def spawn(self, command):
         """Starts a command that keeps running. It is killed if it outlasts the timeout."""
-        process = self.enterContext(subprocess.Popen(
+        return watched(self, subprocess.Popen(
             self.command_line(command), stdin=subprocess.PIPE, stdout=subprocess.PIPE,
-            stderr=subprocess.STDOUT, env=self.environment, text=True, bufsize=1))
-        timer = threading.Timer(30, process.kill)
-        timer.start()
-        self.addCleanup(timer.cancel)
-        self.addCleanup(process.kill)
-        return process
+            stderr=subprocess.STDOUT, env=self.environment, text=True, bufsize=1), self.timeout)
+
+    def wait_until(self, condition):
+        deadline = time.monotonic() + self.timeout
+        while not (result := condition()):
+            self.assertLess(time.monotonic(), deadline, "the condition did not become true")
+            time.sleep(0.05)
+        return result
 
     def load(self, rows, branch="main", mode="append"):
         return self.json(f"load --data - --branch {branch} --mode {mode} --yes",

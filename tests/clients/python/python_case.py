@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Test cases with a graph in this process or in a server."""
 
+import compileall
 import os
 import pathlib
 import subprocess
@@ -14,6 +15,11 @@ import braid
 TESTS = pathlib.Path(__file__).resolve().parents[2]
 sys.path += [str(TESTS / "server/routes"), str(TESTS / "storage/remote")]
 from server_case import BRAID, TIMEOUT, Server  # noqa: E402
+
+from graph_case import watched  # noqa: E402  # isort: skip
+
+# The tests start many interpreters that may not write bytecode. Each would compile the package.
+compileall.compile_dir(pathlib.Path(braid.__file__).parent, quiet=2)
 
 for name in list(os.environ):
     if name.startswith(("BRAID_TOKEN", "BRAID_CA_FILE", "BRAID_EMBED_", "BRAID_GRAPH")):
@@ -54,6 +60,11 @@ class FolderCase(unittest.TestCase):
         self.addCleanup(server.stop)
         return server
 
+    def spawn(self, *words, **options):
+        """Starts a program with pipes. It is killed after some time, which ends a read of them."""
+        return watched(self, subprocess.Popen(
+            words, stdin=subprocess.PIPE, stdout=subprocess.PIPE, **options), 5 * TIMEOUT)
+
     def cli(self, *words):
         return subprocess.run([BRAID, *words], cwd=self.folder, text=True, check=True,
                               stdout=subprocess.PIPE, timeout=TIMEOUT).stdout
@@ -90,8 +101,7 @@ class Held:
     def create(self):
         super().create().close()
         code = "import braid, sys; g = braid.open(sys.argv[1]); print(flush=True); sys.stdin.read()"
-        self.holder = self.enterContext(subprocess.Popen(
-            [sys.executable, "-c", code, self.path], stdin=subprocess.PIPE, stdout=subprocess.PIPE))
+        self.holder = self.spawn(sys.executable, "-c", code, self.path)
         self.holder.stdout.readline()
         os.utime(self.path / "holder.sock", (0, 0))  # as if it had been open for long
         return braid.open(self.path)
