@@ -7,11 +7,15 @@ import os
 import pathlib
 import shutil
 import subprocess
+import sys
 import tarfile
 import tempfile
 import unittest
 
 from v2.kv import make
+
+sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / "support"))
+from tiers import sized
 
 BRAID = os.environ["BRAID_BINARY"]
 HERE = pathlib.Path(__file__).resolve().parent
@@ -89,7 +93,7 @@ class Format1(StoredGraph):
 
     def test_key_value_writes_leave_the_rows_alone(self):
         for packed in FORMAT_1:
-            for has_state in (True, False):
+            for has_state in sized([True], [True, False]):
                 with self.subTest(packed.parent.name, has_state=has_state):
                     self.check_key_value_writes(packed, has_state)
 

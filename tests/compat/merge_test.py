@@ -10,6 +10,10 @@ from kv_test import FORMAT_1, HERE, StoredGraph
 from v2.merge import make
 
 
+def canonical(row):
+    return json.dumps(row, sort_keys=True)
+
+
 class Revisions(StoredGraph):
     def rows(self, *options):
         return [json.loads(line) for line in self.braid("export", "g", *options).splitlines()]
@@ -39,8 +43,9 @@ class Format1(Revisions):
                 self.remove("state")
             self.assertEqual((self.rows(), self.schema()), (rows, schema))
             self.assertEqual(self.schema("--at", "merged"), changed)
-            self.assertCountEqual(self.rows("--at", "merged"),
-                                  [*rows, {"type": "Added", "data": {"slug": "new"}}])
+            expected = [*rows, {"type": "Added", "data": {"slug": "new"}}]
+            self.assertEqual(sorted(self.rows("--at", "merged"), key=canonical),
+                             sorted(expected, key=canonical))
             self.assert_verifies()
 
     def test_a_schema_change_a_merge_and_a_tag_keep_the_rows(self):

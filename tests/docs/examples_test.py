@@ -21,6 +21,9 @@ import unittest
 import data_tools
 import recipe_data
 
+sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / "support"))
+from tiers import sized
+
 SOURCE = pathlib.Path(os.environ["BRAID_SOURCE_DIR"])
 PAGES = SOURCE / "docs/languages"
 BRAID = os.environ["BRAID_BINARY"]
@@ -108,7 +111,7 @@ class ExampleCase(unittest.TestCase):
 
 class Shell(ExampleCase):
     def test_examples_of_each_page(self):
-        for page in MANUAL:
+        for page in sized([README, *sorted(TOUR.parent.glob("*.md"))], MANUAL):
             if page != RECIPES and (found := examples(page, "sh")):
                 with self.subTest(page=page.name):
                     if page.name in NEED_DUCKDB and "BRAID_SQL_WORKER" not in os.environ:
@@ -231,7 +234,7 @@ class LanguagePages(unittest.TestCase):
     @classmethod
     def braid(cls, *arguments):
         done = subprocess.run([BRAID, *arguments], cwd=cls.folder.name, capture_output=True,
-                              text=True, check=False)
+                              text=True, check=False, timeout=300)
         if done.returncode != 0:
             raise AssertionError(f"braid {shlex.join(arguments)}: {done.stderr}")
         return done.stdout

@@ -9,7 +9,7 @@ if(TARGET braid)
     COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/terminal_test.py)
   add_test(NAME cli.kv COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/kv_test.py)
   add_test(NAME cli.outbox COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/outbox_test.py)
-  set_tests_properties(cli.terminal cli.kv cli.outbox PROPERTIES LABELS process
+  set_tests_properties(cli.terminal cli.kv cli.outbox PROPERTIES LABELS process TIMEOUT 900
     ENVIRONMENT "BRAID_BINARY=$<TARGET_FILE:braid>;PYTHONDONTWRITEBYTECODE=1")
   foreach(name IN ITEMS shell_session omnigraph
       truncation truncation_model truncation_kill retention retention_model
@@ -28,8 +28,28 @@ if(TARGET braid)
     COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/job_test.py)
   add_test(NAME cli.job_stream
     COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/job_stream_test.py)
-  set_tests_properties(cli.job cli.job_stream PROPERTIES LABELS process SKIP_RETURN_CODE 77
+  set_tests_properties(cli.job cli.job_stream PROPERTIES LABELS process TIMEOUT 900 SKIP_RETURN_CODE 77
     ENVIRONMENT "BRAID_BINARY=$<TARGET_FILE:braid>;PYTHONDONTWRITEBYTECODE=1")
+  if(CMAKE_SYSTEM_NAME STREQUAL "Linux" AND CMAKE_SYSTEM_PROCESSOR STREQUAL "x86_64")
+    if(BRAID_SANITIZE)  # the injector itself is not instrumented
+      add_executable(cli_striker ${PROJECT_SOURCE_DIR}/tests/certification/striker.cc)
+    else()
+      add_executable(cli_striker $<TARGET_OBJECTS:striker>)
+      target_link_libraries(cli_striker PRIVATE braid_options)
+    endif()
+    set_property(TEST cli.erase_kill cli.import_kill cli.truncation_kill APPEND
+      PROPERTY ENVIRONMENT BRAID_STRIKER=$<TARGET_FILE:cli_striker>)
+  endif()
+  braid_label_tests(cli extended fleet)
+  braid_label_tests(cli storage blob damage packed_storage truncation truncation_kill)
+  braid_label_tests(cli formats foreign_keys load_csv omnigraph rdf series)
+  braid_label_tests(cli txn blame blame_model blob broker conversion damage defaults edge_pairs
+    erase erase_keys erase_kill erase_model history import_kill job job_removal job_stream
+    json_property kv merge outbox projection retention retention_model schema_change schemaless
+    series truncation truncation_kill truncation_model work work_kill)
+  braid_label_tests(cli query algorithms cypher_functions languages load_csv rdf spill)
+  braid_label_tests(cli engine branch_statement conversion erase erase_keys foreign_keys history
+    import_kill job job_stream languages load_csv work)
   if(NOT BRAID_DUCKDB_FOUND)
     set_tests_properties(cli.languages PROPERTIES DISABLED ON)
   endif()
@@ -38,13 +58,16 @@ if(TARGET braid)
       COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/merge_debian_test.py)
     set_tests_properties(cli.merge_debian PROPERTIES LABELS process TIMEOUT 900 SKIP_RETURN_CODE 77
       ENVIRONMENT "BRAID_BINARY=$<TARGET_FILE:braid>;BRAID_SOURCE_DIR=${PROJECT_SOURCE_DIR};PYTHONDONTWRITEBYTECODE=1")
-    braid_label_tests(cli slow merge_debian)
+    foreach(label IN ITEMS slow extended txn)
+      braid_label_tests(cli ${label} merge_debian)
+    endforeach()
   endif()
 endif()
 if(TARGET braid-sql)
   add_test(NAME cli.sql COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/sql_test.py)
   set_tests_properties(cli.sql PROPERTIES LABELS process TIMEOUT 900 ENVIRONMENT
     "BRAID_BINARY=$<TARGET_FILE:braid>;BRAID_SQL_WORKER=$<TARGET_FILE:braid-sql>;PYTHONDONTWRITEBYTECODE=1")
+  braid_label_tests(cli query sql)
 endif()
 add_library(nfs_locks MODULE nfs_locks.cc)
 # tools/ctest_targets finds the files in bin/ that have the name of their target.
@@ -55,4 +78,8 @@ if(TARGET braid AND NOT BRAID_SANITIZE)  # they preload a library and measure me
     set_tests_properties(cli.${name} PROPERTIES LABELS process TIMEOUT 900 ENVIRONMENT
       "BRAID_BINARY=$<TARGET_FILE:braid>;BRAID_NFS_LOCKS=$<TARGET_FILE:nfs_locks>;PYTHONDONTWRITEBYTECODE=1")
   endforeach()
+  braid_label_tests(cli base readers)
+  braid_label_tests(cli storage large_writes readers resources)
+  braid_label_tests(cli formats resources)
+  braid_label_tests(cli txn large_writes readers)
 endif()

@@ -10,6 +10,7 @@ import unittest
 
 import data_tools
 from graph_case import GraphCase
+from tiers import extended, sized
 
 SCHEMA = """
 node B { name: String @key }
@@ -134,6 +135,7 @@ class Algorithms(GraphCase):
         scores = self.call("betweenness", samples=1)
         self.assertAlmostEqual(sum(scores.values()) / 2200, inner_nodes)
 
+    @extended
     def test_long_chain_runs_without_recursion_and_within_the_limits(self):
         names = [f"n{i:05}" for i in range(50_000)]
         self.build(names, [(a, b, None, "R") for a, b in itertools.pairwise(names)])
@@ -170,6 +172,7 @@ class Algorithms(GraphCase):
     def scores(self):
         return dict(self.cypher("MATCH (n:A) WHERE n.score IS NOT NULL RETURN n.name, n.score"))
 
+    @extended
     def test_bad_calls_are_refused(self):
         self.draw("ab")
         for call, hint in [
@@ -190,6 +193,7 @@ class Algorithms(GraphCase):
                                  "CALL algo.betweenness({weight: 'w'})")
             self.assertIn("from `a` to `b`", json.dumps(error))
 
+    @extended
     def test_results_do_not_depend_on_how_rows_are_stored(self):
         def results():
             calls = [*CALLS, ("betweenness", {"samples": 5})]
@@ -210,7 +214,7 @@ class Algorithms(GraphCase):
     @data_tools.required
     def test_random_graphs_agree_with_networkx(self):
         calls = []
-        for seed in range(int(os.environ.get("BRAID_ALGORITHM_SEEDS", "6"))):
+        for seed in range(int(os.environ.get("BRAID_ALGORITHM_SEEDS", sized("1", "6")))):
             names, edges = random_graph(seed)
             self.build(names, edges, schemaless=seed % 2 == 1)
             selection = ({}, {"labels": ["A"]}, {"types": ["R", "T", "U"]})[seed // 2 % 3]

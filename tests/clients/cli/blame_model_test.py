@@ -9,6 +9,7 @@ import unittest
 from typing import NamedTuple
 
 from graph_case import GraphCase
+from tiers import sized
 
 PROPERTIES = "abc"
 SCHEMA = "node P {\n name: String @key\n a: I64?\n b: I64?\n c: I64?\n}"
@@ -164,7 +165,7 @@ class Model(GraphCase):
 
     def test_blame_names_the_commit_that_set_each_value(self):
         self.seen = set()
-        for seed in range(int(os.environ.get("BRAID_BLAME_SEEDS", "2"))):
+        for seed in range(int(os.environ.get("BRAID_BLAME_SEEDS", sized("1", "2")))):
             with self.subTest(seed=seed):
                 self.run_history(seed)
         self.assertLessEqual({(True, True), (True, False), (False, False)}, self.seen)

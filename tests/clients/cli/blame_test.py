@@ -4,6 +4,7 @@
 import unittest
 
 from graph_case import SCHEMA, GraphCase, edge, node
+from tiers import extended
 
 BULK_ROWS = 4200  # more than a log record takes
 BOB = "MATCH (p {name: 'Bob'}) "
@@ -95,6 +96,7 @@ class Blame(BlameCase):
         self.merge("side")
         self.assertEqual(self.origins("--node Pet Rex"), {"name": added})
 
+    @extended
     def test_bulk_loads_are_followed_into_an_empty_branch(self):
         self.create(rows=[], branches=["side"])
         names = [f"n{i}" for i in range(BULK_ROWS)]

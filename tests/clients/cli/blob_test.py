@@ -6,10 +6,10 @@ import hashlib
 import random
 import shutil
 import subprocess
-import time
 import unittest
 
-from graph_case import GraphCase, edge, node
+from graph_case import GraphCase, edge, node, watched
+from tiers import extended
 
 MIB = 1 << 20
 SCHEMA = """
@@ -102,21 +102,22 @@ class Store(BlobCase):
 
     def test_a_reader_in_another_process_finishes_a_deleted_blob(self):
         self.braid("blob put a")
-        with subprocess.Popen(self.command_line(f"blob get {sha(A)}"), env=self.environment,
-                              stdout=subprocess.PIPE) as reader:
-            first = reader.stdout.read(1)
-            self.braid(f"blob unref {sha(A)}")
-            for _ in range(2):
-                self.assertIn("kept_for_reader", self.json("cleanup --keep 1 --yes --wait 0"))
-            self.assertEqual(sha(first + reader.stdout.read()), sha(A))
+        reader = watched(self, subprocess.Popen(self.command_line(f"blob get {sha(A)}"),
+                                                env=self.environment, stdout=subprocess.PIPE),
+                         self.timeout)
+        first = reader.stdout.read(1)
+        self.braid(f"blob unref {sha(A)}")
+        for _ in range(2):
+            self.assertIn("kept_for_reader", self.json("cleanup --keep 1 --yes --wait 0"))
+        self.assertEqual(sha(first + reader.stdout.read()), sha(A))
+        reader.wait()
         self.braid("cleanup --yes")
         self.assert_chunks()
 
     def test_the_chunks_of_a_killed_put_are_reclaimed(self):
         writer = self.spawn("blob put -")
         writer.stdin.write("x" * MIB + "\n")
-        while not self.chunks() and writer.poll() is None:
-            time.sleep(0.01)
+        self.wait_until(lambda: self.chunks() or writer.poll() is not None)
         writer.kill()
         writer.wait()
         self.assertTrue(self.chunks())
@@ -170,6 +171,7 @@ class Properties(BlobCase):
             self.verify()
             self.expire()
 
+    @extended
     def test_a_value_in_a_later_batch_of_a_fragment_is_found(self):
         self.load([*(node(f"n{i}") for i in range(65_540)), node("z", photo=text(A), scan=text(B))])
         self.assert_reads("blob get-property node Person z photo", A)
@@ -205,6 +207,7 @@ class Properties(BlobCase):
         self.assert_chunks(C)
         self.verify()
 
+    @extended
     def test_diff_merge_and_revert_see_the_bytes(self):
         self.set_photo("a")
         self.braid("branch create side")

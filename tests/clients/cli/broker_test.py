@@ -5,6 +5,7 @@ import concurrent.futures
 import unittest
 
 from graph_case import GraphCase
+from tiers import extended
 
 
 class Broker(GraphCase):
@@ -30,6 +31,7 @@ class Broker(GraphCase):
         self.refused("fenced", *ack, "another")
         self.assertEqual(self.done(), [1, 2])
 
+    @extended
     def test_competing_processes_each_get_other_messages(self):
         def drain(_):
             while messages := self.consume("--queue q --limit 2"):
@@ -44,6 +46,7 @@ class Broker(GraphCase):
         self.assertEqual(self.done(), list(range(12)))
         self.verify()
 
+    @extended
     def test_a_dead_letter_of_one_subscription_is_requeued(self):
         self.assertEqual(self.json("broker publish lost --topic t")["queues"], 0)
         for queue in "qr":
@@ -66,6 +69,7 @@ class Broker(GraphCase):
         self.assertEqual((again["epoch"], again["attempts"], again["body"]),
                          (2, 1, {"base64": "/wA="}))
 
+    @extended
     def test_the_largest_messages_are_consumed_in_parts(self):
         for _ in range(5):
             self.braid("broker publish - --from-file --queue q", data="x" * 2**20)

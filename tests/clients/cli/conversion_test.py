@@ -5,6 +5,7 @@ import random
 import unittest
 
 from graph_case import BRAID, lines_of
+from tiers import extended
 from truncation_case import TruncationCase, secret
 
 NODES = "MATCH (n) RETURN id(n), labels(n), properties(n)"
@@ -29,6 +30,7 @@ class Conversion(TruncationCase):
     def convert(self, options=""):
         return self.apply(self.braid(f"schema propose {options}"), f"--convert {options}")
 
+    @extended
     def test_random_graphs_read_the_same_before_and_after(self):
         values = {"s": ["", "ø"], "Whole": [1, -2**63], "f": [0.1, 2.0], "flag": [True, False],
                   "mixed": [1, 1.5, "1", [1, "a"]], "list": [[], [1, 2]], "id": ["a"],
@@ -91,6 +93,7 @@ class Conversion(TruncationCase):
                           "6": "key", "8": "endpoint", "9": "label"})
         self.refused("constraint_violation", CONVERT + " --yes", data=schema)
 
+    @extended
     def test_every_loss_needs_consent(self):
         for value, declared, read in (
                 (1, "v: F64", 1.0), (2.0, "v: I64", 2),
@@ -149,6 +152,7 @@ class Conversion(TruncationCase):
         self.assertEqual((self.export(), self.export("--branch old")), before)
         self.verify()
 
+    @extended
     def test_erasure_reaches_both_sides_and_no_namesake(self):
         for label, expires in (("Admin", False), ("Person", False), ("Person", True)):
             self.create("schemaless", PEOPLE, ["old"])
@@ -164,6 +168,7 @@ class Conversion(TruncationCase):
                 self.assertEqual(sorted(one[0] for one in self.query(NODES, options)), ["bob", "x"])
             self.verify()
 
+    @extended
     def test_erasure_refuses_a_namesake_that_expired_history_cannot_tell_apart(self):
         self.create("schemaless", PEOPLE, ["old"])
         self.convert()
@@ -184,6 +189,7 @@ class Conversion(TruncationCase):
                    link("f", "ACTED_IN", "ann", "x", role=secret(4))])
         self.expire()
 
+    @extended
     def test_erasure_tells_a_deleted_row_from_its_namesake_by_its_labels(self):
         self.create("schemaless", PEOPLE, ["old"])
         self.replace_bob_and_expire()
@@ -200,6 +206,7 @@ class Conversion(TruncationCase):
         self.assertEqual(len(self.query(NODES)), 3)
         self.verify()
 
+    @extended
     def test_erasure_refuses_a_namesake_that_labels_cannot_tell_apart(self):
         for label, branches, other in (("Node", ["old", "older"], "Person"),
                                        ("Guest", ["old"], "Guest")):

@@ -6,6 +6,7 @@ import shutil
 import unittest
 
 from graph_case import GraphCase, edge, node
+from tiers import sized
 
 SCHEMA = """
 node Person {
@@ -129,7 +130,7 @@ class Damage(GraphCase):
         rows = self.output("export")
         [fragment] = self.graph.glob("objects/fragments/*/*")
         whole = fragment.read_bytes()
-        for at in range(16, 48):
+        for at in range(16, 48, sized(4, 1)):
             fragment.write_bytes(flipped(whole, at))
             done = self.start("export")
             self.assertTrue(done.returncode == 6 or done.stdout == rows, (at, done.stderr))

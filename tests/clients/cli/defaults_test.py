@@ -4,6 +4,7 @@
 import unittest
 
 from graph_case import GraphCase, edge, node
+from tiers import extended
 
 PLAIN = "node Person { name: String @key  age: I32? } edge Knows: Person -> Person {}"
 SCHEMA = PLAIN.replace("I32?", "I32?  rank: I32 = -7 @index").replace("{}", "{ w: F64 = 1 }")
@@ -49,6 +50,7 @@ class Defaults(GraphCase):
                      'enum(a) = "b"', "[I32] = 1"):
             self.refused("type_error", "schema apply --schema -", data=f"node N {{ p: {text} }}")
 
+    @extended
     def test_a_required_property_is_added_and_merged(self):
         for count, words in ((1, "side"), (1, "main --into side"), (9000, "side"),
                              (9000, "main --into side")):

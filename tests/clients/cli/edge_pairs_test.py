@@ -5,6 +5,7 @@ import json
 import unittest
 
 from graph_case import GraphCase, edge, node, summary
+from tiers import extended
 
 NODES = """
 interface Message { name: String @key }
@@ -153,6 +154,7 @@ class SchemaChanges(PairsCase):
         self.assertEqual(self.targets(), [TO_COMMENT, TO_POST])
         self.verify()
 
+    @extended
     def test_a_new_implementor_merges_with_changed_and_new_edge_types(self):
         for first, second in (("main", "side"), ("side", "main")):
             self.fill()
@@ -178,6 +180,7 @@ class SchemaChanges(PairsCase):
                          [("Comment", "both"), TO_COMMENT, ("Person", "ann"), TO_POST])
         self.verify()
 
+    @extended
     def test_a_drop_conflicts_once_and_is_undone_for_all_pairs(self):
         for dropped in (NODES, schema(body="")):
             self.create(schema(), [*ROWS, likes("p", stars=1)], ["side"])

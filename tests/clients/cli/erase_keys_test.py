@@ -6,6 +6,7 @@ import json
 import unittest
 
 from graph_case import ROWS, edge, node
+from tiers import extended
 from truncation_case import TruncationCase, secret
 
 # For each type: the key to erase, another key, spellings of the first, and texts that are no key.
@@ -60,6 +61,7 @@ class Keys(KeyCase):
                          [(kind, True) for kind in kinds])
         self.verify()
 
+    @extended
     def test_composite_keys_and_keyed_edges(self):
         self.create(COMPOSITE, [row("Sale", day="2020-01-01", shop=shop) for shop in (1, 2)]
                     + [row("Day", day="2020-01-01")])

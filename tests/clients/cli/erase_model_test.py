@@ -6,6 +6,7 @@ import random
 import unittest
 
 from graph_case import edge, lines_of, node
+from tiers import sized
 from truncation_case import TruncationCase, secret
 
 
@@ -36,6 +37,7 @@ class Model(TruncationCase):
         kind = "--node Person" if key in self.keys else "--edge Knows"
         self.braid(f"erase {kind} {key} --yes")
         self.assertEqual(self.holders(*self.texts.pop(key, [key])), {})
+        self.erased += any(key in rows for rows in self.versions.values())
         self.heads = {name: without(rows, key) for name, rows in self.heads.items()}
         self.versions = {name: without(rows, key) for name, rows in self.versions.items()}
         self.verify()
@@ -70,15 +72,17 @@ class Model(TruncationCase):
                              for commit in self.commits(f"--branch {name} --limit 2")}
 
     def test_every_version_loses_the_entity_and_nothing_else(self):
-        for seed in range(int(os.environ.get("BRAID_ERASE_SEEDS", "4"))):
+        for seed in range(int(os.environ.get("BRAID_ERASE_SEEDS", sized("1", "4")))):
             with self.subTest(seed=seed):
                 self.random = random.Random(seed)
                 self.keys = [secret(number) for number in range(16)]
                 self.heads, self.versions, self.texts = {"main": {}}, {}, {}
+                self.erased = 0
                 self.create(rows=[])
                 self.write("main", self.keys)
                 for number in range(24):
                     self.step(number)
+                self.assertGreater(self.erased, 0)
 
 
 if __name__ == "__main__":

@@ -8,6 +8,7 @@ import tarfile
 import unittest
 
 from graph_case import ROWS, SCHEMA, edge, node
+from tiers import extended
 from truncation_case import TruncationCase, secret
 
 SOURCE = pathlib.Path(__file__).resolve().parents[3]
@@ -75,6 +76,7 @@ class Erase(TruncationCase):
             self.assertIn(path.name, self.braid("verify", status=6))
             path.write_bytes(whole)
 
+    @extended
     def test_indexes_projections_and_chunks(self):
         def photo(text):
             return "base64:" + base64.b64encode(text.encode() * 8000).decode()
@@ -150,6 +152,7 @@ class Erase(TruncationCase):
         self.assertEqual(self.json("erase --node Person Bo --yes")["nodes"], 0)
         self.assertEqual(self.json("audit"), head)
 
+    @extended
     def test_stores_of_format_1(self):
         for packed in sorted(SOURCE.glob("tests/compat/v1/*/graph.tar.gz")):
             with self.subTest(packed.parent.name), tarfile.open(packed) as archive:

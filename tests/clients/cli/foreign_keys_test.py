@@ -7,6 +7,7 @@ import sqlite3
 import unittest
 
 from graph_case import GraphCase, lines_of
+from tiers import extended
 
 TYPED = """
 node Shop { id: I64 @key }
@@ -123,6 +124,7 @@ class Schemaless(Typed):
         self.assertEqual(self.query("MATCH (a:A)-->(b:B) RETURN a.id, b.id"), [(7, 7)])
 
 
+@extended
 class SeveralTargetTypes(Typed):
     schema = TYPED.replace("-> Shop", "-> Shop, Sale -> Sale")
 

@@ -7,6 +7,7 @@ import shutil
 import unittest
 
 from graph_case import BRAID, SCHEMA, GraphCase, edge, lines_of, node, summary
+from tiers import extended
 
 
 def changes(rows):
@@ -83,6 +84,7 @@ class Diffs(History):
 
 
 class Revisions(History):
+    @extended
     def test_every_form_names_its_commit(self):
         self.braid("tag create v1")
         for revision, commit in (
@@ -106,6 +108,7 @@ class Revisions(History):
         self.braid("load --data - --branch y --from main^2", data=json.dumps(node("Eve")))
         self.assertEqual(self.commits("--branch y")[1:], [self.theirs, self.first])
 
+    @extended
     def test_a_new_name_cannot_read_as_a_revision(self):
         for name in (self.theirs[:14], self.theirs[:14].lower(), "HEAD", "main~1"):
             for command in (f"branch create {name}", f"tag create {name}",
@@ -122,7 +125,7 @@ class Revisions(History):
     def test_wrong_revisions(self):
         for revision in ("main~3", "main^3", "x^2", "nothing", "main~99999999999"):
             self.refused("not_found", f"diff {revision} main")
-        self.refused("bad_request", "show", os.path.commonprefix([self.first, self.merged]))
+        self.refused("bad_request", "show", os.path.commonprefix([self.ours, self.merged]))
 
 
 class Tags(History):
@@ -265,6 +268,7 @@ class Feeds(History):
         self.assertEqual(self.cursors(), self.commits()[::-1])
         self.assertEqual(len(self.cursors("--limit 101")), 101)
 
+    @extended
     def test_the_baseline_and_the_feed_add_up_to_the_export(self):
         def by_id(rows):
             return {row["data"]["name" if "type" in row else "id"]: row for row in rows}

@@ -5,6 +5,7 @@ import json
 import unittest
 
 from graph_case import edge, node
+from tiers import extended
 from truncation_case import TruncationCase, secret
 
 KEY, MAIL, NOTE, NAME = map(secret, range(4))
@@ -38,6 +39,7 @@ class JobRemovalCase(TruncationCase):
 
 
 class Delete(JobRemovalCase):
+    @extended
     def test_a_published_job_leaves_its_values_and_its_number_is_not_used_again(self):
         self.distances(KEY)
         self.refused("confirmation_required", "job delete 1")
@@ -54,10 +56,11 @@ class Delete(JobRemovalCase):
         self.assertEqual((self.submit("--external next"), self.states()), (2, {2: "submitted"}))
         self.verify()
 
+    @extended
     def test_cleanup_then_leaves_the_job_in_no_file(self):
         self.submit(f"--external {NAME}", note=NOTE)
         self.submit("--external other", kept=1)
-        self.json("job claim 1")
+        self.json("job claim 1 --lease 1h")
         self.json("job fail 1 --token 1 --reason", secret("reason"))
         self.braid("optimize --checkpoint")
         self.clean()
@@ -69,6 +72,7 @@ class Delete(JobRemovalCase):
         self.assertEqual((self.states(), self.options(2)), ({2: "submitted"}, {"kept": 1}))
         self.verify()
 
+    @extended
     def test_a_running_job_loses_its_lease_and_its_pin(self):
         self.submit("--external score --type Person --write hops")
         pinned = self.json("job claim 1 --lease 1h")["pinned"]
@@ -123,6 +127,7 @@ class Erase(JobRemovalCase):
         self.assertEqual(self.states(), {1: "cancelled", 2: "submitted"})
         self.refused("fenced", f"job fail 1 --token 1 --reason {KEY}")
 
+    @extended
     def test_current_and_former_errors(self):
         for number in (1, 2):
             self.submit("--algorithm trianglecount --type Person --write code")
@@ -137,6 +142,7 @@ class Erase(JobRemovalCase):
                          [ERASED, None, ERASED])
         self.assertEqual(self.states(), {1: "failed", 2: "submitted", 3: "cancelled"})
 
+    @extended
     def test_jobs_that_outlived_the_row_and_a_deleted_job(self):
         self.distances(KEY)
         self.distances(KEY)

@@ -52,7 +52,7 @@ class Streams(GraphCase):
 
     def test_a_worker_resumes_after_each_batch_while_the_graph_changes(self):
         self.submit()
-        self.json("job claim 1")
+        self.json("job claim 1 --lease 1h")
         rows, cursor, deleted = [], "", 0
         while page := self.read(f"1 --edge Knows --batch-rows 5 --batches 1 {cursor}"):
             rows += page
@@ -124,7 +124,7 @@ class Streams(GraphCase):
         self.submit("--type P --type Q --write score")
         self.assertEqual(sorted(row["labels"] for row in self.read("1 --type *")), [["P"], ["Q"]])
         (row,) = self.read("1 --edge P")
-        self.json("job claim 1")
+        self.json("job claim 1 --lease 1h")
         self.json("job publish 1 --token 1 --data -", data=f"id,score\n{row['src']},0.5\n")
         self.assertEqual(self.query("MATCH (p:P) RETURN p.n, p.score"), [(1, 0.5)])
 

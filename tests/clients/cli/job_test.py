@@ -5,6 +5,7 @@ import json
 import unittest
 
 from graph_case import GraphCase, edge, node
+from tiers import extended
 
 SCHEMA = """
 node Person {
@@ -68,6 +69,7 @@ class BuiltIn(JobCase):
             self.assertEqual(parts["a"], parts[together], name)
             self.assertNotEqual(parts["a"], parts[apart], name)
 
+    @extended
     def test_a_bad_definition_creates_no_job(self):
         self.braid("branch create side")
         self.put("side", node("z"))
@@ -93,6 +95,7 @@ class BuiltIn(JobCase):
                 self.refused(code, f"job submit --algorithm {words}")
         self.assertEqual(self.states(), [])
 
+    @extended
     def test_the_pin_outlasts_cleanup_and_ends_with_the_job(self):
         self.json("job submit --algorithm trianglecount --write part")
         self.json("job submit --external other")
@@ -108,6 +111,7 @@ class BuiltIn(JobCase):
         self.refused("history_reclaimed", "job resume 2")
         self.verify()
 
+    @extended
     def test_a_pin_on_a_deleted_parent_branch_holds(self):
         self.braid("branch create parent")
         pinned = self.put("parent", node("a", age=1))
@@ -122,6 +126,7 @@ class BuiltIn(JobCase):
         self.assertEqual(self.values("part", "--branch child"), {"b": 1, "c": 1, "d": 0, "e": 0})
         self.assertEqual(self.values("part"), {})
 
+    @extended
     def test_run_continues_after_failures_and_leaves_the_jobs_of_others(self):
         self.braid("branch create side")
         for words in ("code", "part --branch side", "part", "part"):
@@ -139,13 +144,14 @@ class BuiltIn(JobCase):
         self.json("job resume 1 --run")
         self.assertEqual(self.values("code"), TRIANGLES)
 
+    @extended
     def test_a_running_job_renews_its_lease_and_stops_when_cancelled(self):
         ring = [str(i) for i in range(50_000)]  # its betweenness takes billions of steps
         self.create(SCHEMA, [*map(node, ring), *map(edge, ring, ring[1:] + ring[:1])])
         self.json("job submit --algorithm betweenness --write rank")
-        process = self.spawn("job run 1 --lease 1s")
-        while len(self.log("--domain job")) < 3:
-            self.assertIsNone(process.poll())
+        process = self.spawn("job run 1 --lease 3s")
+        self.wait_until(lambda: process.poll() is not None or len(self.log("--domain job")) >= 3)
+        self.assertIsNone(process.poll())
         self.json("job cancel 1")
         self.assertIn("fenced", process.communicate()[0])
         self.assertEqual((self.states(), len(self.commits())), (["cancelled"], 1))
@@ -172,6 +178,7 @@ class External(JobCase):
         self.json(f"job submit --external score {options}")
         self.assertEqual(self.json("job claim 1 --lease 1h")["token"], 1)
 
+    @extended
     def test_a_bad_result_changes_nothing_and_keeps_the_lease(self):
         self.claim()
         self.put("main", node("late"))
@@ -197,7 +204,7 @@ class External(JobCase):
         self.claim("--branch side")
         self.json("job fail 1 --token 1 --reason", "no memory")
         self.json("job resume 1")
-        self.json("job claim 1")
+        self.json("job claim 1 --lease 1h")
         self.refused("fenced", "job publish 1 --token 1 -e", 'insert Person { name: "x", age: 1 }')
         self.json("job publish 1 --token 2 -e", 'insert Person { name: "y", age: 2 }')
         self.assertEqual((self.values("age", "--branch side"), self.values("age")), ({"y": 2}, {}))

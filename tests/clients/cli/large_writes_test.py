@@ -8,6 +8,7 @@ import unittest
 
 from graph_case import SCHEMA, GraphCase, node
 from resources_test import MEASURE
+from tiers import extended
 
 
 class LargeWrites(GraphCase):
@@ -23,6 +24,7 @@ class LargeWrites(GraphCase):
     def holder(self, email):
         return self.query(f"MATCH (p:Person {{email: '{email}'}}) RETURN p.name")
 
+    @extended
     def test_unique_values_take_no_memory_for_each_row(self):
         self.create(rows=(), branches=["side"])
         self.write_people(500_000)
@@ -34,6 +36,7 @@ class LargeWrites(GraphCase):
         self.assertLess(self.peak_mib("export --type Knows"), limit)
         self.assertEqual(self.holder(499_999), [("p499999",)])
 
+    @extended
     def test_a_merge_across_a_schema_change_does_not_hold_its_rows(self):
         self.create(rows=(), branches=["side"])
         self.write_people(150_000)
@@ -42,6 +45,7 @@ class LargeWrites(GraphCase):
         self.assertLess(self.peak_mib("branch merge side"), self.peak_mib("log") + 80)
         self.assertEqual(self.holder(7), [("p7",)])
 
+    @extended
     def test_a_kill_while_the_values_are_applied_loses_none(self):
         self.create(rows=())
         self.write_people(30_000, width=1_500)  # three write buffers of the state store

@@ -8,6 +8,7 @@ import random
 import unittest
 
 from graph_case import GraphCase
+from tiers import extended
 
 LISTS = "LOAD CSV FROM 'file:///a.csv' AS row "
 MAPS = "LOAD CSV WITH HEADERS FROM 'file:///a.csv' AS row "
@@ -30,6 +31,7 @@ class CsvCase(GraphCase):
 
 
 class Rows(CsvCase):
+    @extended
     def test_rows_and_lines_are_those_that_were_written(self):
         pick = random.Random(1)
         for delimiter, encode in ((",", str.encode), (";", lambda text: text.encode("utf-16")),
@@ -84,6 +86,7 @@ class Rows(CsvCase):
         self.save("")
         self.assertEqual(self.query(MAPS + "RETURN row"), [])
 
+    @extended
     def test_a_file_larger_than_the_memory_limit_streams(self):
         self.save(gzip.compress((b"x" * 999 + b"\n") * 100_000, 1))
         self.assertEqual(self.column(LISTS + "RETURN count(*)", "--memory 64M"), [100_000])
@@ -193,6 +196,7 @@ class Batches(CsvCase):
         self.assertEqual(self.commits(), [])
 
 
+@extended
 class TypedBatches(Batches):
     schema = "node N { v: I64?  w: I64? } edge R: N -> N"
 

@@ -7,6 +7,7 @@ import shutil
 import unittest
 
 from graph_case import ROWS, SCHEMA, GraphCase, edge, node, summary
+from tiers import extended, sized
 
 
 class OperationPairs(GraphCase):
@@ -50,7 +51,8 @@ class OperationPairs(GraphCase):
         for operation, (side, age) in itertools.product("NDERS0", (("source", 1), ("target", 2))):
             self.braid(f"branch create {side}{operation}")
             self.perform(operation, side + operation, age)
-        for source, target in itertools.product("NDERS0", repeat=2):
+        every_pair = list(itertools.product("NDERS0", repeat=2))
+        for source, target in sized([*self.CONFLICTS, "0N", "N0", "ER"], every_pair):
             with self.subTest(source=source, target=target):
                 self.braid(f"branch create {source}{target} --from target{target}")
                 self.check(source, target)
@@ -70,6 +72,7 @@ class Lineage(GraphCase):
         self.merge("x")
         self.assertEqual(self.edges(), [])
 
+    @extended
     def test_the_base_is_found_through_second_parents(self):
         self.braid("branch create third")
         shared = self.put("third", node("Alice", age=31))
@@ -82,6 +85,7 @@ class Lineage(GraphCase):
         self.assertEqual(self.values("age", "--branch y"), {"Alice": 32, "Bob": 41})
         self.verify()
 
+    @extended
     def test_round_trips_follow_lineage_and_not_the_number_of_commits(self):
         for age in range(5):
             self.put("main", node("Alice", age=age))
@@ -118,6 +122,7 @@ class Lineage(GraphCase):
         self.assertEqual(self.log()[0]["parents"], [self.base, source])
         self.verify()
 
+    @extended
     def test_repeated_merges_bring_only_what_is_new(self):
         base = self.base
         for age in range(3):
@@ -130,6 +135,7 @@ class Lineage(GraphCase):
         self.assertEqual(self.people(), {"Alice": {"age": 2}, "Bob": {"age": 2}, "Carol": {}})
         self.verify()
 
+    @extended
     def test_a_criss_cross_starts_from_the_most_recent_common_ancestor(self):
         first = self.put("x", node("Alice", age=31))
         second = self.put("y", node("Bob", age=41))
@@ -142,6 +148,7 @@ class Lineage(GraphCase):
         self.assertEqual(self.merge("x --into y")["base"], second)
         self.assertEqual(self.values("age", "--branch y"), {"Alice": 31, "Bob": 42, "Carol": 5})
 
+    @extended
     def test_a_change_that_is_undone_after_a_criss_cross_stays_undone(self):
         first = self.put("x", node("Alice", age=31))
         second = self.put("y", node("Bob", age=41))
@@ -164,6 +171,7 @@ class Lineage(GraphCase):
         self.assertEqual((result["base"], summary(result)),
                          (base, [("divergent_update", "Alice", "age", 31, 33, 43)]))
 
+    @extended
     def test_cleanup_keeps_the_tag_of_a_deleted_branch_mergeable(self):
         self.put("x", node("Alice", age=31))
         self.braid("tag create v1 --at x")
@@ -176,6 +184,7 @@ class Lineage(GraphCase):
         self.merge("v1")
         self.assertEqual(self.values("age"), {"Alice": 31, "Bob": 42})
 
+    @extended
     def test_branches_of_an_empty_graph_merge(self):
         self.create(rows=[], branches=["x", "y"])
         self.assertEqual(self.merge("x")["outcome"], "already_up_to_date")
@@ -187,6 +196,7 @@ class Lineage(GraphCase):
         self.assertEqual(self.people(), {"Alice": {}, "Bob": {}})
         self.verify()
 
+    @extended
     def test_large_loads_on_both_sides(self):
         self.load([node(f"p{i}", age=i) for i in range(5000)], "x")
         self.load([node(f"p{i}", city="Rome") for i in range(4000, 9000)])
@@ -197,6 +207,7 @@ class Lineage(GraphCase):
         self.verify()
 
 
+@extended
 class LineageInFragments(Lineage):
     """Cleanup expires history only up to a point where optimize ran, so it runs often here."""
 
@@ -398,6 +409,7 @@ class PropertyTypes(GraphCase):
                          [values[:3] for values in self.VALUES.values()])
         self.assertEqual(self.people(), {"A": self.row(2)})
 
+    @extended
     def test_resolve_takes_a_value_of_every_type(self):
         conflicts = self.merge("x --strategy manual", 4)["conflicts"]
         for conflict, (kind, values) in zip(conflicts, self.VALUES.items(), strict=True):
@@ -445,6 +457,7 @@ class ManualMerges(GraphCase):
         self.merge("x --strategy theirs")
         self.assertEqual(self.values("age"), {"Bob": 2, "Carol": 2})
 
+    @extended
     def test_abort_discards_resolutions(self):
         self.resolve_all()
         self.braid("branch abort")
@@ -452,6 +465,7 @@ class ManualMerges(GraphCase):
         self.merge("x --strategy manual", 4)
         self.assertEqual(len(self.unresolved()), 3)
 
+    @extended
     def test_bad_requests_resolve_nothing(self):
         for choice, status in (('--value "old"', 1), ("--value 3000000000", 1), ("--value 1.5", 1),
                                ("", 2), ("--ours --theirs", 2)):
@@ -461,6 +475,7 @@ class ManualMerges(GraphCase):
         self.refused("already_exists", "branch merge y")
         self.assertEqual(len(self.unresolved()), 3)
 
+    @extended
     def test_a_changed_target_value_needs_a_new_resolution(self):
         self.resolve_all()
         self.put("main", node("Bob", age=3), node("Dan", age=4))
@@ -470,6 +485,7 @@ class ManualMerges(GraphCase):
         self.merge("x")
         self.assertEqual(self.values("age"), {"Alice": 1, "Bob": 3, "Carol": 7, "Dan": 4})
 
+    @extended
     def test_new_commits_of_the_source_are_not_lost(self):
         self.resolve_all()
         self.put("x", node("Dan", age=4))

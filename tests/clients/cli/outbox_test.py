@@ -5,6 +5,7 @@ import shutil
 import unittest
 
 from graph_case import BRAID, GraphCase, node
+from tiers import extended
 
 
 def sequences(batch):
@@ -43,6 +44,7 @@ class Outbox(GraphCase):
         self.assertEqual(self.json("outbox ack --epoch 1")["cursor"], 4)
         self.assertEqual(self.claim()["events"], [])
 
+    @extended
     def test_a_deleted_consumer_starts_again_and_its_old_lease_stays_invalid(self):
         self.claim()
         self.json("outbox ack --epoch 1 --through 2")
@@ -82,6 +84,7 @@ class Outbox(GraphCase):
         self.assertEqual(self.edges(), [("Alice", "Bob"), ("Bob", "Carol")])
         self.assertIsNone(self.json("outbox ack --epoch 1")["commit"])
 
+    @extended
     def test_the_sixteenth_failure_makes_a_dead_letter_and_a_rewind_revives_it(self):
         for epoch in range(1, 17):
             self.assertEqual(sequences(self.claim()), [1] if epoch == 16 else [1, 2, 3, 4])
@@ -95,6 +98,7 @@ class Outbox(GraphCase):
         self.assertEqual(self.status("cursor", "dead_letters"), (1, 1))
         self.assertEqual(sequences(self.claim()), [2, 3, 4])
 
+    @extended
     def test_events_outlive_cleanup_but_their_rows_do_not(self):
         self.put("main", node("Fay"))
         self.braid("branch delete side --yes")
@@ -109,6 +113,7 @@ class Outbox(GraphCase):
         self.put("main", node("Gus"))
         self.assertEqual(self.claim("--changes")["events"][0]["rows"][0]["id"], "Gus")
 
+    @extended
     def test_a_deleted_branch_is_drained_and_its_namesake_is_not_followed(self):
         self.braid("outbox rewind --branch side --to 3 --skip")
         self.braid("branch delete side --yes")

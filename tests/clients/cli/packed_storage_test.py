@@ -7,6 +7,7 @@ import shutil
 import unittest
 
 from graph_case import GraphCase
+from tiers import extended
 
 SCHEMA = """
 node Item { k: I64 @key  size: I32? @range(0..1000)  colour: String?  note: String? }
@@ -74,6 +75,7 @@ class Packed(CypherCase):
         self.braid("optimize")
         self.assertEqual(len(self.files("csr")), 1)
 
+    @extended
     def test_topologies_follow_changes_and_branches(self):
         self.braid("branch create old")
         before = self.links
@@ -91,6 +93,7 @@ class Packed(CypherCase):
         self.assertEqual(len(self.files("csr")), 1)
         self.verify()
 
+    @extended
     def test_a_small_fragment_replaces_rows_of_a_widened_one(self):
         self.apply(SCHEMA.replace("size: I32", "size: I64"))
         self.put("main", *(item(i, size=1000, note="x" * 100_000) for i in range(60)))

@@ -8,6 +8,7 @@ import shutil
 import unittest
 
 from graph_case import BRAID, GraphCase, edge, lines_of, node
+from tiers import extended
 
 SCHEMA = """
 node Person { name: String @key  age: I32? }
@@ -201,6 +202,7 @@ class RandomHistory(ProjectionCase):
         for row in sorted(merged):
             self.check_lineage(self.heads["main"], row, "")
 
+    @extended
     def test_reads_equal_the_model_at_any_lag(self):
         for seed in range(int(os.environ.get("BRAID_PROJECTION_SEEDS", "2"))):
             with self.subTest(seed=seed):
@@ -314,6 +316,7 @@ class Operation(ProjectionCase):
         next(iter(self.files("reasoning"))).write_text("junk")
         self.refused("corrupt", "query -e", REACHABLE)
 
+    @extended
     def test_files_of_another_history_or_graph_fail_closed(self):
         backup = shutil.copytree(self.graph, self.folder / "backup")
         self.put("main", edge("c", "a"))
@@ -357,6 +360,7 @@ class Operation(ProjectionCase):
         self.assertEqual(self.rows(f"projection audit --actor principal:sha256:{named.name}",
                                    "surface", "branch"), writes)
 
+    @extended
     def test_bulk_write_is_referenced_and_cleanup_can_remove_it(self):
         self.load([node(f"n{i}") for i in range(5000)])
         self.assertLess(sum(map(len, self.files().values())), 2000)

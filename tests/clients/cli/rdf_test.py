@@ -7,6 +7,7 @@ import unittest
 import xml.etree.ElementTree as ET
 
 from graph_case import GraphCase
+from tiers import extended
 
 XSD = "http://www.w3.org/2001/XMLSchema#"
 
@@ -72,6 +73,7 @@ class Schemaless(RdfCase):
         """As text, in which 1 differs from 1.0."""
         return sorted(self.braid("export").splitlines())
 
+    @extended
     def test_copies_and_moves_leave_the_rows_as_they_were(self):
         zoned = [{"$datetime": f"2020-01-01T00:00+01:00[Europe/{city}]"}
                  for city in ("Paris", "Rome")]
@@ -316,6 +318,7 @@ class Typed(RdfCase):
             self.refused("type_error", "mutate --lang sparql -e",
                          f"INSERT DATA {{ node:T:99 {triple} }}")
 
+    @extended
     def test_triples_outside_the_schema_are_refused(self):
         for code, triples in {
             "type_error": ["<x:s> braid:age 1", "node:Person:b braid:size 1",

@@ -8,7 +8,8 @@ import os
 import subprocess
 import unittest
 
-from graph_case import GraphCase, lines_of, node
+from graph_case import GraphCase, lines_of, node, watched
+from tiers import extended
 
 SCHEMA = "node A {\n name: String @key\n s: String\n}\nnode B {\n name: String @key\n s: String\n}"
 COUNT = 40
@@ -37,9 +38,9 @@ class LocalLocks(GraphCase):
         return set((self.graph / "objects" / "fragments").glob("*/*"))
 
     def begin_export(self, options=""):
-        reader = self.enterContext(subprocess.Popen(
-            self.command_line(f"export {options}"), env=self.environment, stdout=subprocess.PIPE))
-        self.addCleanup(reader.kill)
+        reader = watched(self, subprocess.Popen(self.command_line(f"export {options}"),
+                                                env=self.environment, stdout=subprocess.PIPE),
+                         self.timeout)
         self.assertTrue(reader.stdout.peek(1))
         return reader
 
@@ -74,6 +75,7 @@ class LocalLocks(GraphCase):
         self.finish_export(reader, shown)
         self.verify()
 
+    @extended
     def test_readers_of_a_past_version_and_of_a_deleted_branch_finish(self):
         first = self.commits()[0]
         self.rewrite("b")

@@ -8,6 +8,7 @@ import sys
 import unittest
 
 from graph_case import GraphCase, node
+from tiers import extended
 
 LISTS = "node P {\n name: String @key\n l: [I64]?\n j: Json?\n s: String?\n}"
 # A small process starts the command, because a child inherits the peak of its parent.
@@ -39,6 +40,7 @@ class Memory(GraphCase):
         self.assertLess(peak - idle, 96, command)
         return error
 
+    @extended
     def test_a_row_with_a_huge_list_is_refused_before_it_is_built(self):
         self.create(LISTS, ())
         huge = zeros(2_000_000)
@@ -51,6 +53,7 @@ class Memory(GraphCase):
                 (self.folder / name).write_text(text)
                 self.assertEqual(self.within_limit(f"load --data {name}")["code"], "resource_limit")
 
+    @extended
     def test_many_long_lists_and_a_string_of_commas_load(self):
         self.create(LISTS, ())
         rows = [record(i, "l", zeros(50_000)) for i in range(50)]
@@ -59,6 +62,7 @@ class Memory(GraphCase):
         self.assertEqual(self.within_limit("load --data rows.jsonl"), {})
         self.assertEqual(self.query("match { $p: P } return { count($p) }"), [(51,)])
 
+    @extended
     def test_a_query_does_not_decode_a_list_that_cannot_fit(self):
         self.create(LISTS, ())
         for field in "lj":
@@ -66,6 +70,7 @@ class Memory(GraphCase):
             error = self.within_limit("query --lang cypher -e", f"MATCH (p:P) RETURN p.{field}")
             self.assertEqual(error["code"], "resource_limit")
 
+    @extended
     def test_a_read_compiles_no_pattern_and_a_write_still_checks_it(self):
         peaks = []
         for letters in ("a-zé", r"\\p{L}\\p{N}"):

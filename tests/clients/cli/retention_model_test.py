@@ -10,6 +10,7 @@ import random
 import unittest
 
 from graph_case import lines_of, node
+from tiers import sized
 from truncation_case import TruncationCase, secret
 
 
@@ -121,9 +122,10 @@ class Model(TruncationCase):
                  self.step_clean]
         for step in [*self.random.choices(steps, [12, 4, 7, 2, 2], k=70), self.step_clean]:
             step(self.random.choice(list(self.heads)))
+        self.assertLess(len(self.readable), len(self.rows), "no version expired")
 
     def test_files_hold_exactly_the_values_of_the_kept_versions(self):
-        for seed in range(int(os.environ.get("BRAID_RETENTION_SEEDS", "2"))):
+        for seed in range(int(os.environ.get("BRAID_RETENTION_SEEDS", sized("1", "2")))):
             with self.subTest(seed=seed):
                 self.random = random.Random(seed)
                 self.run_history()

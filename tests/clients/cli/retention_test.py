@@ -6,6 +6,7 @@ import random
 import unittest
 
 from graph_case import SCHEMA, edge, node
+from tiers import extended
 from truncation_case import TruncationCase, secret
 
 OLD, GONE, NEW, OTHER = map(secret, range(4))
@@ -67,6 +68,7 @@ class Tags(RetentionCase):
         self.assertEqual(self.values("age"), {"b": 7, "last": 4})
         self.verify()
 
+    @extended
     def test_deleting_a_tag_frees_its_version_between_others(self):
         self.create(rows=[node("a")])
         for name, text in (("v1", OLD), ("v2", OTHER), ("v3", NEW)):
@@ -83,6 +85,7 @@ class Tags(RetentionCase):
         self.assertEqual(self.values("email", "--at v3"), {"a": NEW})
         self.verify()
 
+    @extended
     def test_a_gap_opens_in_the_middle_of_a_large_archive_file(self):
         self.tagged()
         for number in range(4):
@@ -92,6 +95,7 @@ class Tags(RetentionCase):
         self.clean()
         self.assertEqual(set(self.holders(OLD, GONE, OTHER)), {OLD})
 
+    @extended
     def test_data_files_and_blob_chunks_between_are_deleted(self):
         self.create(SCHEMA.replace("city: String?", "city: String? photo: Blob?"), [node("a")])
         self.braid("tag create v1")
@@ -108,6 +112,7 @@ class Tags(RetentionCase):
         self.assertEqual(self.people("--at v1"), {"a": {}})
         self.verify()
 
+    @extended
     def test_tags_share_a_file_that_is_rewritten(self):
         self.create(rows=[node(f"n{i}", city=secret(i)) for i in range(BULK_ROWS)])
         for number in range(4):
@@ -136,6 +141,7 @@ class Tags(RetentionCase):
         self.assertEqual(set(self.holders(OLD, GONE)), {OLD})
         self.verify()
 
+    @extended
     def test_copies_and_erasure_keep_the_gap(self):
         self.tagged()
         between = self.churn()
@@ -172,6 +178,7 @@ class Branches(RetentionCase):
         self.assertEqual(self.people(), {"a": {"email": NEW}, "own": {}, "last": {"age": 4}})
         self.verify()
 
+    @extended
     def test_a_base_on_main_stays_after_main_was_merged_into_a_branch(self):
         self.create(rows=[node("a", age=1)], branches=["side"])
         self.put("side", node("own"))
@@ -185,6 +192,7 @@ class Branches(RetentionCase):
         self.merge("side")
         self.assertEqual(self.values("age")["a"], 3)
 
+    @extended
     def test_a_deleted_branch_keeps_only_the_tagged_commit(self):
         self.create(rows=[node("a")], branches=["side"])
         between = self.churn("side")
@@ -206,6 +214,7 @@ class Branches(RetentionCase):
         self.merge("side --delete-branch")
         return between
 
+    @extended
     def test_a_cleanup_that_keeps_the_merge_keeps_its_second_parent(self):
         between = self.merged_and_deleted()
         for options in ("", "--older-than 1d", "--keep 3"):
@@ -219,6 +228,7 @@ class Branches(RetentionCase):
         self.clean()
         self.assert_expired("main^2")
 
+    @extended
     def test_a_branch_from_any_kept_commit_can_be_merged(self):
         self.create(rows=[node("a", age=0)], branches=["side"])
         self.put("side", node("own"))
@@ -233,6 +243,7 @@ class Branches(RetentionCase):
 
 
 class Holders(RetentionCase):
+    @extended
     def test_the_preview_changes_nothing_and_names_what_the_cleanup_names(self):
         first = self.tagged()
         self.braid("branch create idle")
@@ -274,17 +285,18 @@ class Holders(RetentionCase):
         self.assertEqual(self.held_by("--keep 1 --yes"), [])
         self.assertEqual(self.holders(OLD), {})
 
+    @extended
     def test_a_consumer_is_named_until_it_has_acknowledged(self):
         self.create()
         for value in (OLD, GONE, NEW):
             self.kv("put", "k", value)
-        claim = self.json("outbox claim --consumer slow --domain kv --limit 1")
+        claim = self.json("outbox claim --consumer slow --domain kv --limit 1 --lease 1h")
         self.json(f"outbox ack --consumer slow --epoch {claim['epoch']}")
         self.assertEqual(self.clean()["held_by"], [
             {"kind": "consumer", "name": "slow", "domain": "kv", "from_sequence": 2}])
         self.assertEqual(set(self.holders(OLD, GONE)), {GONE})
         self.assertEqual(self.held_by("--older-than 1d --dry-run"), [])
-        claim = self.json("outbox claim --consumer slow --domain kv")
+        claim = self.json("outbox claim --consumer slow --domain kv --lease 1h")
         self.json(f"outbox ack --consumer slow --epoch {claim['epoch']}")
         self.assertNotIn("held_by", self.clean())
 

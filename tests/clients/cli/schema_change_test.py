@@ -6,6 +6,7 @@ import shutil
 import unittest
 
 from graph_case import SCHEMA, GraphCase, edge, node, summary
+from tiers import extended
 
 ADDED = SCHEMA.replace("age: I32?", "nick: String?\n  age: I32?")
 DROPPED = SCHEMA.replace("age: I32?", "")
@@ -139,6 +140,7 @@ class SmallCommits(GraphCase):
         self.assertTrue(files() == before)
 
 
+@extended
 class OptimizedFragments(SmallCommits):
     def store(self):
         self.braid("optimize")
@@ -146,6 +148,9 @@ class OptimizedFragments(SmallCommits):
 
 class LargeLoads(SmallCommits):
     count = 2100  # with the edges, more rows than a small commit holds
+    test_add_a_property = extended(SmallCommits.test_add_a_property)
+    test_add_types = extended(SmallCommits.test_add_types)
+    test_tighten = extended(SmallCommits.test_tighten)
 
 
 class Plans(GraphCase):
@@ -291,6 +296,7 @@ class Merges(GraphCase):
         self.merge("x")
         return conflict
 
+    @extended
     def test_a_change_stays_on_its_branch_until_it_is_merged(self):
         self.apply(ADDED + PET, "--branch x")
         self.put("x", node("Bob", nick="B"), node("Rex", "Pet"), edge("Bob", "Rex", "Owns"))
@@ -314,6 +320,7 @@ class Merges(GraphCase):
         self.assertEqual(self.export("--branch x"), self.export())
         self.assertEqual(self.json("diff main x")["rows"], [])
 
+    @extended
     def test_a_converged_property_can_be_renamed_on_one_side(self):
         for branch in ("main", "x"):
             self.apply(ADDED, f"--branch {branch}")
@@ -336,6 +343,7 @@ class Merges(GraphCase):
         self.assertEqual((self.values("nick", "--branch ours"), self.values("nick")),
                          ({"Alice": "A"}, {"Bob": 7}))
 
+    @extended
     def test_renames_meet_edits_under_the_old_names(self):
         self.apply(HUMAN)
         self.put("main", node("Bob", "Human", age=41))
@@ -346,6 +354,7 @@ class Merges(GraphCase):
                          {"Alice": {"years": 31}, "Bob": {"years": 41}, "Carol": {}})
         self.assertEqual(self.edges(), [("Alice", "Bob"), ("Bob", "Carol")])
 
+    @extended
     def test_widening_is_not_a_change_of_value(self):
         self.apply(WIDENED, "--branch x")
         self.put("x", node("Alice", age=2**40), node("Bob", city="Rome"))
@@ -353,6 +362,7 @@ class Merges(GraphCase):
         self.merge("x")
         self.assertEqual(self.values("age"), {"Alice": 2**40, "Bob": 41})
 
+    @extended
     def test_different_renames_conflict(self):
         self.apply(RENAMED)
         self.apply(RENAMED.replace("years", "old"), "--branch x")
@@ -366,6 +376,7 @@ class Merges(GraphCase):
         self.merge("x")
         self.assertEqual(self.people(), {"Alice": {"city": "Rome"}, "Bob": {}, "Carol": {}})
 
+    @extended
     def test_a_dropped_property_conflicts_with_new_values(self):
         self.apply(DROPPED, "--yes")
         self.put("x", node("Alice", age=31))
@@ -373,6 +384,7 @@ class Merges(GraphCase):
         self.assertEqual((self.values("age", "--branch ours"), self.values("age")),
                          ({}, {"Alice": 31, "Bob": 40}))
 
+    @extended
     def test_a_dropped_type_conflicts_with_new_rows(self):
         self.apply(NO_EDGES, "--yes")
         self.put("x", edge("Alice", "Bob"))
@@ -397,6 +409,7 @@ class Merges(GraphCase):
         self.merge("x --strategy theirs")
         self.assertEqual(list(self.people()), ["Alice", "Bob", "Carol"])
 
+    @extended
     def test_a_dropped_node_type_conflicts_with_a_new_edge_type_to_it(self):
         pets = SCHEMA + "node Pet { name: String @key }\n"
         self.apply(pets)
@@ -417,6 +430,7 @@ class Merges(GraphCase):
         self.merge(f"x --strategy {strategy}")
         self.merge(f"{before} --into x --strategy {strategy}")
 
+    @extended
     def test_a_drop_that_is_reverted_after_a_criss_cross_brings_its_values(self):
         drop = self.apply(NO_EDGES.replace("age: I32?", ""), "--yes")["commit"]
         self.put("x", node("Dan"))
@@ -427,6 +441,7 @@ class Merges(GraphCase):
         self.assertEqual((self.values("age"), self.edges()),
                          ({"Alice": 30, "Bob": 40}, [("Bob", "Carol")]))
 
+    @extended
     def test_an_addition_that_is_dropped_after_a_criss_cross_takes_its_values(self):
         self.apply(ADDED + PET)
         self.put("main", node("Bob", nick="B"), node("Rex", "Pet"))
@@ -437,6 +452,7 @@ class Merges(GraphCase):
         self.put("x", node("Bob", nick="new"))
         self.assertEqual([c[0] for c in summary(self.merge("x", 4))], ["schema_conflict"])
 
+    @extended
     def test_a_drop_that_each_side_of_a_criss_cross_decided_differently_conflicts(self):
         self.apply(DROPPED, "--yes")
         self.put("x", node("Alice", age=31))
@@ -445,6 +461,7 @@ class Merges(GraphCase):
         self.assertEqual((self.values("age", "--branch ours"), self.values("age")),
                          ({}, {"Alice": 31, "Bob": 40}))
 
+    @extended
     def test_a_new_pair_and_a_new_edge_property_are_undone_after_a_criss_cross(self):
         pairs = SCHEMA.replace("-> Person", "-> Person, Person -> Pet") + PET
         self.apply(SCHEMA.replace("since:", "weight: I32?  since:"))
@@ -456,6 +473,7 @@ class Merges(GraphCase):
         self.assertNotIn("weight", self.braid("schema show"))
         self.assertEqual(self.edges(), [("Bob", "Carol"), ("Bob", "Rex")])
 
+    @extended
     def test_changes_of_an_interface_merge_by_property(self):
         def schema(*properties):
             return f"interface Named {{ {' '.join(properties)} }}\n{SCHEMA}"
@@ -471,6 +489,7 @@ class Merges(GraphCase):
         self.expect_conflict()
         self.assertIn("a: String?", self.braid("schema show"))
 
+    @extended
     def test_reverting_a_change_restores_schema_and_data(self):
         before = (self.braid("schema show"), self.export())
         for name, schema in (("add", ADDED + PET), ("drop", DROPPED), ("drop type", NO_EDGES),

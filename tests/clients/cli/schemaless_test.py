@@ -6,6 +6,7 @@ import random
 import unittest
 
 from graph_case import GraphCase, summary
+from tiers import extended
 
 
 def node(name, labels="", **data):
@@ -118,6 +119,7 @@ class Loading(SchemalessCase):
         self.assertEqual((b'{"age":"old"}' in arrow, b'{"age":30}' in arrow), (True, False))
         self.assertIn(b'{"since":2000}', self.output("export --type KNOWS --format arrow"))
 
+    @extended
     def test_a_bulk_load_is_stored_in_files(self):
         rows = [node(f"n{i:05}", "Item", n=i) for i in range(17_000)]
         self.load(rows)

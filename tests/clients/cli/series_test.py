@@ -7,6 +7,7 @@ import unittest
 
 import data_tools
 from graph_case import GraphCase, lines_of
+from tiers import extended
 
 CSV = "time,value\n1970-01-01T00:30:00Z,4\n1969-12-31T23:10:00Z,1.5\n1969-12-31T23:50:00Z,-2.5\n"
 POINTS = [("1969-12-31T23:10:00.000Z", 1.5), ("1969-12-31T23:50:00.000Z", -2.5),
@@ -78,6 +79,7 @@ class Series(GraphCase):
                 self.braid(f"series append {name} --data {name} {options}")
                 self.assertEqual(self.rows(f"range {name}"), POINTS)
 
+    @extended
     @data_tools.required
     def test_parquet_and_arrow(self):
         (self.folder / "p.csv").write_text(CSV)
@@ -89,6 +91,7 @@ class Series(GraphCase):
                 self.skipTest("this build cannot read Parquet")
             self.assertEqual(self.rows(f"range {name}"), POINTS)
 
+    @extended
     def test_a_large_file_needs_split_and_a_full_part_can_expire_another(self):
         text = "time,value\n" + "".join(f"{10**12 + n},1\n" for n in range(200_000))
         self.refused("resource_limit", "series append s --data -", data=text)

@@ -131,7 +131,8 @@ class Spill(GraphCase):
             resource.setrlimit(resource.RLIMIT_FSIZE, (1 << 20, 1 << 20))
 
         done = subprocess.run(self.command_line(f"{QUERY} --json -e", SORT), env=self.environment,
-                              capture_output=True, preexec_fn=limit_files, check=False)
+                              capture_output=True, preexec_fn=limit_files, check=False,
+                              timeout=self.timeout)
         self.assertIn(b"no_space", done.stderr)
         self.assertIn(b"TMPDIR", done.stderr)
 

@@ -6,6 +6,7 @@ import sqlite3
 import unittest
 
 from graph_case import GraphCase
+from tiers import extended
 
 
 class SqlCase(GraphCase):
@@ -125,6 +126,7 @@ class GraphTables(SqlCase):
         self.assertEqual(self.json("query -e", "MATCH (:A)-[:R]->(b:B:C) RETURN b.n AS n")["rows"],
                          [{"n": 2}])
 
+    @extended
     def test_files_settings_and_limits(self):
         self.create()
         own = self.folder / "own.csv"

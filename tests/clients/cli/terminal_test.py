@@ -95,7 +95,9 @@ class Terminal(unittest.TestCase):
             os.write(self.screen, b"slug")
             self.read_to_prompt(b"slug")
             status = pathlib.Path(f"/proc/{self.shell.pid}/status")
+            end = time.monotonic() + 60
             while "(sleeping)" not in status.read_text(encoding="utf-8"):  # until it awaits a key
+                self.assertLess(time.monotonic(), end)
                 os.sched_yield()
             self.enter("\x03")
         self.assertIn("(3 rows)", self.enter("match { $p: Person } return { $p.slug };\n"))

@@ -8,6 +8,7 @@ import random
 import unittest
 
 from graph_case import node
+from tiers import sized
 from truncation_case import TruncationCase, secret
 
 
@@ -86,12 +87,13 @@ class Model(TruncationCase):
         for branch in list(self.versions)[1:]:
             self.step_branch(branch)
         self.clean()
-        self.assertEqual(set(self.holders(*self.written)),
-                         {*self.rows("main").values(), *self.stored.values()})
+        kept = {*self.rows("main").values(), *self.stored.values()}
+        self.assertEqual(set(self.holders(*self.written)), kept)
+        self.assertLess(len(kept), len(self.written), "no value was removed")
         self.verify()
 
     def test_retained_versions_stay_and_all_other_values_go(self):
-        for seed in range(int(os.environ.get("BRAID_TRUNCATION_SEEDS", "2"))):
+        for seed in range(int(os.environ.get("BRAID_TRUNCATION_SEEDS", sized("1", "2")))):
             with self.subTest(seed=seed):
                 self.random = random.Random(seed)
                 self.run_history()

@@ -6,6 +6,7 @@ import tarfile
 import unittest
 
 from graph_case import SCHEMA, edge, node
+from tiers import extended, sized
 from truncation_case import TruncationCase, secret
 
 COMPAT = pathlib.Path(__file__).resolve().parents[2] / "compat"
@@ -25,7 +26,8 @@ class Removal(TruncationCase):
         self.assertEqual(self.export(), before)
 
     def test_deleted_and_overwritten_values(self):
-        for steps in ([], ["optimize --checkpoint"], ["cleanup --keep 1 --yes"]):
+        cases = [["optimize --checkpoint"], [], ["cleanup --keep 1 --yes"]]
+        for steps in sized(cases[:1], cases):
             with self.subTest(steps):
                 self.create(INDEXED, [node(KEY, email=MAIL, city=CITY), node("b", email=OLD),
                                       edge(KEY, "b"), *(node(f"n{i}") for i in range(20))])
@@ -40,6 +42,7 @@ class Removal(TruncationCase):
                 self.put("main", node("c", email=MAIL))
                 self.braid("mutate -e", f'insert Person {{ name: "d", email: "{KEPT}" }}', status=1)
 
+    @extended
     def test_first_key_of_a_bulk_load(self):
         self.create(rows=[node(f"!{KEY}"), *(node(f"n{i}") for i in range(9000))])
         self.assertTrue(list(self.graph.glob("objects/fragments/*")))
@@ -47,6 +50,7 @@ class Removal(TruncationCase):
         self.delete("main", f"!{KEY}")
         self.expect_removal(KEY)
 
+    @extended
     def test_a_flush_after_the_horizon_does_not_keep_a_deleted_row(self):
         self.create(rows=[node(KEY, city=CITY), *(node(f"n{i}") for i in range(20))])
         self.braid("optimize")
@@ -63,6 +67,7 @@ class Removal(TruncationCase):
         for age, commit in enumerate(kept):
             self.assertEqual(self.values("age", f"--at {commit}"), {"n1": age})
 
+    @extended
     def test_a_tag_and_a_branch_keep_data_until_they_are_deleted(self):
         self.create(rows=[node(KEY)], branches=["side"])
         self.braid("tag create v1")
@@ -81,6 +86,7 @@ class Removal(TruncationCase):
         self.apply(SCHEMA.replace("city: String?", ""), "--yes")
         self.expect_removal(KEY, CITY)
 
+    @extended
     def test_domain_entries(self):
         self.create()
         self.kv("put", KEY, MAIL)
@@ -95,6 +101,7 @@ class Removal(TruncationCase):
         self.expect_removal(KEY, MAIL, OLD, CITY, secret("blob"))
         self.assertEqual(self.entries(), {"k": KEPT})
 
+    @extended
     def test_a_consumer_keeps_the_effects_that_it_has_not_acknowledged(self):
         self.create()
         self.braid("outbox rewind --consumer c --domain kv --to latest --skip")
@@ -110,6 +117,7 @@ class Removal(TruncationCase):
 
 
 class Answers(TruncationCase):
+    @extended
     def test_audit_data_and_retries_stay_and_rows_are_reclaimed(self):
         first = self.create()
         request = ("mutate --key once -e", 'insert Person { name: "Dan" }')
@@ -163,6 +171,7 @@ class Answers(TruncationCase):
                 path.write_bytes(whole)
         self.verify()
 
+    @extended
     def test_graphs_of_earlier_formats(self):
         stores = sorted(COMPAT.glob("v[1-4]/*/graph.tar.gz"))
         self.assertGreater(len(stores), 5)

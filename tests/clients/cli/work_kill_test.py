@@ -13,8 +13,9 @@ import time
 import unittest
 
 from graph_case import GraphCase
+from tiers import sized
 
-ITEMS = int(os.environ.get("BRAID_KILL_ITEMS", "24"))
+ITEMS = int(os.environ.get("BRAID_KILL_ITEMS", sized("10", "24")))
 WORKERS = int(os.environ.get("BRAID_KILL_WORKERS", "4"))
 LEASE = os.environ.get("BRAID_KILL_LEASE", "2s")
 STALL_SECONDS = 180

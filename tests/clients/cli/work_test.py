@@ -6,7 +6,8 @@ import signal
 import subprocess
 import unittest
 
-from graph_case import GraphCase, lines_of
+from graph_case import GraphCase, lines_of, watched
+from tiers import extended
 
 MUTATE = '"$BRAID_BINARY" mutate --json --branch "$BRAID_WORK_BRANCH" -e '
 CLAIM = "work claim --max-tenant-in-flight 2 --lease 1h"
@@ -29,6 +30,7 @@ class Pruning(WorkCase):
     def prune(self, options="--older-than 0s"):
         return self.json(f"work prune {options}")["pruned"]
 
+    @extended
     def test_only_the_chosen_final_items_go(self):
         for name in "abc":
             self.submit(name)
@@ -122,6 +124,7 @@ class Commands(WorkCase):
             self.assertEqual(receipt["replayed"], replayed)
         self.assertEqual(self.edges(), [("Bob", "Alice"), ("Bob", "Carol")])
 
+    @extended
     def test_a_file_is_checked_first_and_can_be_resumed_with_its_key(self):
         lines = [json.dumps({"payload": "p" * 4096 if n < 1000 else "p", "id": n})
                  for n in range(1001)]
@@ -145,10 +148,11 @@ class Run(WorkCase):
     def worker(self, options=""):
         """A worker whose command has started and will run until it is told to stop."""
         script = 'trap "echo stopped; exit 0" TERM; echo started; sleep 100 & wait'
-        process = self.enterContext(subprocess.Popen(
+        process = watched(self, subprocess.Popen(
             self.command_line(f"work run --queue q --drain {options} -- sh -c", script),
-            stdout=subprocess.PIPE, env=self.environment, text=True))
-        self.addCleanup(process.terminate)
+            stdout=subprocess.PIPE, env=self.environment, text=True), self.timeout)
+        self.addCleanup(process.wait)
+        self.addCleanup(process.terminate)  # it then stops its command
         self.assertEqual(process.stdout.readline(), "started\n")
         return process
 
@@ -208,8 +212,7 @@ class Run(WorkCase):
     def test_the_lease_is_renewed_and_its_loss_stops_the_command(self):
         self.submit("a")
         worker = self.worker("--lease 3s")
-        while self.items()["a"][0] != "running":
-            self.assertLess(self.items()["a"][1], 5)
+        self.wait_until(lambda: self.items()["a"][0] == "running")
         epoch = self.json("work show a")["epoch"]
         self.json(f"work finish a --epoch {epoch} --outcome cancelled")
         self.assertEqual(worker.stdout.readline(), "stopped\n")

@@ -9,6 +9,7 @@ import unittest
 import braid
 from python_case import Held, LocalCase, Served
 from graph_test import ITEM
+from tiers import extended
 import data_tools
 
 data_tools.restart()
@@ -65,6 +66,7 @@ class ServedColumnsTest(Served, ColumnsTest):
     pass
 
 
+@extended
 class HeldColumnsTest(Held, ColumnsTest):
     pass
 

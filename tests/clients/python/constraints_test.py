@@ -15,6 +15,7 @@ import warnings
 
 import braid
 from python_case import FolderCase
+from tiers import sized
 
 BODY = "{ k: String, owner: String, x: I64?, y: I64?, v: Json? }"
 SCHEMAS = {"typed": f"node A {BODY} node B {BODY} node Hub {{}} edge R: Hub -> Hub {BODY}",
@@ -243,7 +244,7 @@ class RandomHistories(FolderCase):
         (self.folder / "policy.yaml").write_text(POLICY)
         tokens = {actor: self.cli("identity", "add-token", "ids", "--actor", actor)
                   for actor in ("root", "guest")}
-        for seed in range(int(os.environ.get("BRAID_CONSTRAINT_SEEDS", "3"))):
+        for seed in range(int(os.environ.get("BRAID_CONSTRAINT_SEEDS", sized("1", "3")))):
             names = [f"{kind}{seed}" for kind in SCHEMAS]
             for name, schema in zip(names, SCHEMAS.values(), strict=True):
                 braid.init(self.folder / name, schema).close()

@@ -14,6 +14,7 @@ from xml.etree import ElementTree
 import braid
 from graph_test import ITEM
 from python_case import SCHEMA, FolderCase, Held, LocalCase, Served, names
+from tiers import extended
 
 AGES = "MATCH (p:Person) RETURN p.name AS name, p.age AS age ORDER BY name"
 
@@ -196,6 +197,7 @@ class ServedExecuteTest(Served, ExecuteTest):
     pass
 
 
+@extended
 class HeldExecuteTest(Held, ExecuteTest):
     def test_a_script_in_a_transaction_is_one_commit(self):
         self.holder.stdin.close()  # a transaction waits for the holder to end

@@ -10,10 +10,11 @@ from unittest import mock
 
 import braid
 from python_case import ENDLESS, TIMEOUT, FolderCase
+from tiers import extended, sized
 
 import services  # isort: skip
 
-FORKS = int(os.environ.get("BRAID_FORKS", "8"))
+FORKS = int(os.environ.get("BRAID_FORKS", sized("4", "8")))
 PRELUDE = f'''
 import braid, contextlib, multiprocessing, os, signal, sys, threading
 forking = multiprocessing.get_context("fork")
@@ -93,6 +94,7 @@ class ForkTest(FolderCase):
     def test_a_child_and_a_grandchild_take_over_from_the_parent(self):
         self.check_takeover("g")
 
+    @extended
     def test_shared_storage(self):
         for kind in (services.Minio, services.Postgres):
             with (self.subTest(kind.__name__), kind() as service,

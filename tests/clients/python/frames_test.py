@@ -11,6 +11,7 @@ from unittest import mock
 import braid
 from python_case import LocalCase, Served, names
 from graph_test import ITEM
+from tiers import extended
 import data_tools
 
 data_tools.restart()
@@ -122,6 +123,7 @@ class FramesTest(LocalCase):
         self.assertEqual(list(made.rows.to_networkx().edges()), [(("Person", "1"), ("Item", "1"))])
 
 
+@extended
 class ServedFramesTest(Served, FramesTest):
     pass
 

@@ -7,7 +7,7 @@ import unittest
 import unittest.mock
 
 import braid
-from python_case import BRAID, FolderCase
+from python_case import BRAID, TIMEOUT, FolderCase
 
 LOAD = "LOAD CSV WITH HEADERS FROM 'file:///a.csv' AS row "
 
@@ -31,7 +31,7 @@ class Imports(FolderCase):
         with graph.transaction() as transaction, self.assertWarns(braid.QueryWarning):
             transaction.execute(LOAD + "CREATE (:N)")
         guest = subprocess.run([BRAID, "mutate", self.path, "-e", LOAD + "CREATE ()"],
-                               capture_output=True, text=True, check=False)
+                               capture_output=True, text=True, check=False, timeout=TIMEOUT)
         self.assertIn("denied", guest.stderr)
         with self.assertRaises(braid.UnsupportedError), graph.transaction() as transaction:
             transaction.execute("CALL () { CREATE () } IN TRANSACTIONS")

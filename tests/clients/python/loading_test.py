@@ -12,13 +12,14 @@ import signal
 import sqlite3
 import subprocess
 import sys
+import time
 import unittest
 import warnings
 from decimal import Decimal
 from unittest import mock
 
 import braid
-from python_case import SCHEMA, FolderCase, names
+from python_case import SCHEMA, TIMEOUT, FolderCase, names
 import data_tools
 
 data_tools.restart()
@@ -104,7 +105,8 @@ class PlacesTest(LoadCase):
         def endless(_):
             yield b'{"n": 1}\n'
             os.kill(os.getpid(), signal.SIGINT)
-            while True:
+            deadline = time.monotonic() + TIMEOUT
+            while time.monotonic() < deadline:
                 yield b'{"n": 1}\n' * 1000
 
         graph = self.create()
@@ -145,9 +147,7 @@ class HolderTest(PlacesTest):
 
     def create(self, schema=None):
         script = "import braid, sys; g = braid.init(*sys.argv[1:]); print(); sys.stdin.read()"
-        holder = self.enterContext(subprocess.Popen(
-            [sys.executable, "-uc", script, self.path, schema or "schemaless"],
-            stdin=subprocess.PIPE, stdout=subprocess.PIPE))
+        holder = self.spawn(sys.executable, "-uc", script, self.path, schema or "schemaless")
         holder.stdout.readline()
         with mock.patch("braid._open.SETTLED_SECONDS", 0):
             return self.enterContext(braid.open(self.path))
@@ -160,7 +160,8 @@ class FilesTest(LoadCase):
             database.executescript("CREATE TABLE t (id); INSERT INTO t VALUES (1); BEGIN IMMEDIATE")
             self.assertRaises(braid.InvalidError, graph.load, path)
             write = f"import sqlite3; sqlite3.connect({str(path)!r}, 0).execute('BEGIN IMMEDIATE')"
-            other = subprocess.run([sys.executable, "-c", write], capture_output=True, check=False)
+            other = subprocess.run([sys.executable, "-c", write], capture_output=True, check=False,
+                                   timeout=TIMEOUT)
             self.assertIn(b"locked", other.stderr)
         self.assertEqual(graph.load(path).nodes_inserted, 1)
 

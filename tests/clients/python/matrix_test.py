@@ -16,6 +16,7 @@ import warnings
 
 import braid
 from python_case import BRAID, TIMEOUT, FolderCase
+from tiers import extended
 import data_tools
 
 data_tools.restart()
@@ -197,6 +198,7 @@ class TypedMatrixTest(Matrix, FolderCase):
         self.assert_no_faults()
 
 
+@extended
 class SchemalessMatrixTest(Matrix, FolderCase):
     schema, cases, load_options = None, values.SCHEMALESS, []
     writers, readers = routes.SchemalessWriters, routes.SchemalessReaders

@@ -9,6 +9,7 @@ from collections import Counter
 import braid
 from pattern_model import Pattern, keys, random_graph
 from python_case import FolderCase
+from tiers import sized
 
 TYPED = "".join(f"node {name} {{ k: I64 @key, w: I64? }}\n" for name in "AB") + "".join(
     f"edge {name}: A -> A, A -> B, B -> A, B -> B {{ k: I64?, w: I64? }}\n" for name in "RS")
@@ -54,7 +55,7 @@ class RandomPatterns(FolderCase):
                 self.assertEqual(list(rows_of(read, count)), [(len(selected),)])
 
     def test_matches_are_those_of_brute_force(self):
-        for seed in range(int(os.environ.get("BRAID_PATTERN_SEEDS", "8"))):
+        for seed in range(int(os.environ.get("BRAID_PATTERN_SEEDS", sized("4", "8")))):
             chance = random.Random(seed)
             nodes, edges = random_graph(chance)
             with (self.subTest(seed=seed), braid.init(":memory:", TYPED) as typed,

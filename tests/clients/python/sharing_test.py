@@ -17,6 +17,7 @@ from unittest import mock
 import braid
 from python_case import BRAID, ENDLESS, PEOPLE, SCHEMA, TIMEOUT, FolderCase, names, wait_until
 from studio_test import HAS_STUDIO, post
+from tiers import sized
 
 NOTEBOOK = """
 import braid, os, sys
@@ -31,10 +32,8 @@ COUNT = "MATCH (p:Person) RETURN count(*) AS n"
 
 class Process:
     def start(self, case, *words):
-        self.process = case.enterContext(subprocess.Popen(
-            words, cwd=case.folder, text=True, stdin=subprocess.PIPE, stdout=subprocess.PIPE,
-            stderr=subprocess.DEVNULL if words[0] == BRAID else None))
-        case.addCleanup(self.process.kill)
+        self.process = case.spawn(*words, cwd=case.folder, text=True,
+                                  stderr=subprocess.DEVNULL if words[0] == BRAID else None)
         return self.process.stdout.readline()
 
     def kill(self):
@@ -120,7 +119,8 @@ class SharingTest(FolderCase):
     def test_any_order_of_arrival_and_departure(self):
         serial = itertools.count()
         arrivals = [(Notebook, Studio), (Studio, Notebook), (Notebook, Notebook)]
-        for kinds, leaving, how in itertools.product(arrivals, (0, 1), ("stop", "kill")):
+        cases = list(itertools.product(arrivals, (0, 1), ("stop", "kill")))
+        for kinds, leaving, how in sized(cases[::5], cases):
             with self.subTest(kinds=kinds, leaving=leaving, how=how):
                 users = [kind(self) for kind in kinds]
                 while users:
@@ -149,7 +149,8 @@ class SharingTest(FolderCase):
             studio = Studio(self)
             done = subprocess.run(
                 [BRAID, "branch", "create", studio.url, "draft", "--as", "editor"], check=False,
-                env={**os.environ, "BRAID_TOKEN": studio.token}, capture_output=True, text=True)
+                env={**os.environ, "BRAID_TOKEN": studio.token}, capture_output=True, text=True,
+                timeout=TIMEOUT)
             self.assertIn("error[locked]", done.stderr)
             self.assertNotIn("draft", [branch.name for branch in graph.branches()])
 
@@ -269,14 +270,11 @@ class SharingTest(FolderCase):
 
     def test_closing_tells_a_running_command_its_key(self):
         with braid.open(self.path) as graph:
-            threads = set(os.listdir("/proc/self/task"))
-            command = self.enterContext(subprocess.Popen(
-                [BRAID, "mutate", self.path, "--json", "--key", "k", "-e",
-                 "CREATE (:Item {n: 1}) WITH 1 AS x " + ENDLESS], stderr=subprocess.PIPE))
-            self.addCleanup(command.kill)
+            command = self.spawn(BRAID, "mutate", self.path, "--json", "--key", "k", "-e",
+                                 "CREATE (:Item {n: 1}) WITH 1 AS x " + ENDLESS,
+                                 stderr=subprocess.PIPE)
             start = os.times().user
-            wait_until(lambda: set(os.listdir("/proc/self/task")) - threads
-                       and os.times().user > start + 0.5)
+            wait_until(lambda: os.times().user > start + 0.5)
             graph.close()
             error = json.loads(command.stderr.read())
         self.assertEqual((error["code"], error["details"]["key"]), ("outcome_unknown", "k"))

@@ -7,6 +7,7 @@ import unittest
 import braid
 from braid._wording import in_python
 from python_case import SCHEMA, TESTS, FolderCase, Held, LocalCase, Served
+from tiers import extended
 
 LITERAL = r'R"\((.*?)\)"|"((?:[^"\\\n]|\\.)*)"'
 SOURCE_TOKEN = re.compile(rf"//[^\n]*|'(?:[^'\\]|\\.)'|(?P<help>\.(?:help|summary|spelling) =\s*)?"
@@ -112,6 +113,7 @@ class ServedCallTest(Served, CallTest):
     pass
 
 
+@extended
 class HeldCallTest(Held, CallTest):
     pass
 

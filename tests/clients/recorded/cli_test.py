@@ -8,9 +8,13 @@ import unittest
 
 from places import server_case
 from recorded_case import BRAID, Place, RecordedCase, Variant, add_tests
+from tiers import sized
 from transcript import Step, printable
 
 FORMAT_OPTIONS = {"--format", "--json", "--raw"}
+# The first tier runs other transcripts only as text. records/http has the same commands as JSON.
+LEFT_OUT = {"cli/conventions": set(), "cli/loading": {"json", "guest"},
+            "cli/statements": {"json", "guest"}}
 
 
 def shown(done: subprocess.CompletedProcess[bytes]) -> str:
@@ -60,7 +64,9 @@ class Cli(RecordedCase):
         if name == "cli/embeddings":
             self.serve_embeddings()
         text, as_json, served = (Place(self, each) for each in ("text", "json", "url"))
-        served.serve("--cluster", "served")
+        absent = sized(LEFT_OUT.get(name, {"json", "guest", "url"}), set())
+        if "url" not in absent:
+            served.serve("--cluster", "served")
         refused = set()
 
         def with_json(step: Step) -> str | None:
@@ -85,7 +91,7 @@ class Cli(RecordedCase):
         if name == "cli/conventions":
             local = Place(self, "socket").serve()
             variants.append(Variant("socket", local, lambda step: run(local, step, "graph")))
-        self.replay(name, variants)
+        self.replay(name, [each for each in variants if each.name not in absent], absent)
 
 
 add_tests(Cli, "cli")

@@ -223,7 +223,7 @@ class BothFormats:
             self.define()
             subprocess.run(self.command_line("load --type T --data -"), input=data,
                            env=self.environment | {"TMPDIR": str(temporary)},
-                           capture_output=True, check=bool(rows))
+                           capture_output=True, check=bool(rows), timeout=self.timeout)
             self.assertEqual(self.rows(), rows)
             self.assertEqual(list(temporary.iterdir()), [])
 

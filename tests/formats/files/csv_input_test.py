@@ -11,6 +11,7 @@ import random
 import unittest
 
 from graph_case import GraphCase
+from tiers import extended
 
 CLEAN = "name,age,city\nAnn,30,Köln\nBob,,Oslo\n"
 PEOPLE = {"Ann": {"age": 30, "city": "Köln"}, "Bob": {"city": "Oslo"}}
@@ -72,6 +73,7 @@ class Layout(CsvCase):
         ]:
             self.check({"rows": data})
 
+    @extended
     def test_guesses_are_reported(self):
         for data, warning in [
             ("Staff\n\n" + CLEAN, "--skip-lines 2"),
@@ -153,6 +155,7 @@ class Layout(CsvCase):
         self.assert_warns_once(self.load_csv(data.encode("cp1252")), "--encoding")
         self.assertEqual(self.values("city")["z"], "5 €")
 
+    @extended
     def test_what_python_writes_is_read_back(self):
         pieces = [*',;|\t"\n\r #\\é😀', "\r\n", '","', "word" * 9]
         for seed, delimiter in enumerate(",;|\t"):

@@ -11,6 +11,7 @@ from xml.etree import ElementTree
 
 import data_tools
 from graph_case import GraphCase, edge, node
+from tiers import extended
 
 TEXTS = ["", " ", "a", ",", ";", "|", "\t", '"', "'", "\n", "\r", "\r\n", "\\", "\\N", "NULL",
          "NaN", "null", "007", "1,5", "true", "=1+1", "#", "[1]", "{}", "base64:", "2026-01-31",
@@ -183,6 +184,7 @@ class Files(GraphCase):
                 self.assertLessEqual({e.get(end) for e in edges for end in ("source", "target")},
                                      nodes)
 
+    @extended
     @data_tools.required
     def test_other_programs_read_the_files(self):
         city = ' a,"b"\r\n<李> '

@@ -10,6 +10,7 @@ import unittest
 import data_tools
 from export_test import ALL_TYPES, schemaless_rows, typed_rows
 from graph_case import GraphCase, edge, node
+from tiers import extended
 
 CORPUS = pathlib.Path(__file__).resolve().parents[2] / "fuzz" / "corpus"
 BANNER = "%%MatrixMarket matrix "
@@ -160,6 +161,7 @@ class Formats(GraphFileCase):
         self.assertEqual(json.loads((self.folder / "bad.jsonl").read_text()),
                          {"id:ID": "a", "n": "many"})
 
+    @extended
     @data_tools.required
     def test_files_of_networkx(self):
         data_tools.run("""

@@ -6,6 +6,7 @@ import unittest
 
 from graph_case import BRAID
 from mapping_test import FileCase, json_lines
+from tiers import extended
 
 CLUB = {"club-nodes.csv": "Id,Label\na,A\nb,B\nc,C\n",
         "club-edges.csv": "Source,Target,Type,id\na,b,Undirected,0\nb,c,Undirected,0\n"}
@@ -72,6 +73,7 @@ class Inference(FileCase):
             self.check({"x-nodes.csv": index + ",name\n0,a\n1,b\n",
                         "x-edges.csv": "source,target\n1,0\n"}, {"Node": 2}, ["b Edge a"])
 
+    @extended
     def test_edge_lists_under_any_header(self):
         for header in ["node_1,node_2", "u,v", "userA,userB", "von,nach", "user_id,friend_id"]:
             for a, b, c in ["012", "xyz"]:
@@ -83,6 +85,7 @@ class Inference(FileCase):
         self.assertIn("--id-column @row", self.init("--infer", *self.write(files)))
         self.check(files, {"E": 3}, [], "--id-column", "@row")
 
+    @extended
     def test_tables_that_are_not_edges(self):
         for text in ["x,y\n1,2\n1,1\n2,2\n", "id,group\n1,1\n2,1\n3,2\n",
                      "first_name,last_name\nLee,Kim\nKim,Lee\nLee,Ito\n",

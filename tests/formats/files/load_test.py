@@ -190,7 +190,8 @@ class Rejects(LoadCase):
         self.refused("bad_request", BOTH.replace("k.csv", "bad.2.csv") + " --rejects bad.csv")
         with (self.folder / "p.csv").open() as source:
             done = subprocess.run(self.command_line("load --data - --type Person --rejects p.csv"),
-                                  stdin=source, cwd=self.folder, capture_output=True, check=False)
+                                  stdin=source, cwd=self.folder, capture_output=True, check=False,
+                                  timeout=self.timeout)
         self.assertIn(b"bad_request", done.stderr)
         self.assertEqual((self.read("p.csv"), self.read("bad.2.csv")), (PEOPLE, KNOWS))
         self.assertEqual(list(self.people()), ["zed"])

@@ -4,6 +4,7 @@
 import unittest
 
 from mapping_test import FileCase
+from tiers import extended
 
 SONGS = "node T { id: String @key  v: String? }"
 STRAY = 'id,v\na,"Open\nb,Plain\nc,Inch"\nd,Last\n'
@@ -78,6 +79,7 @@ class Quotes(TextCase):
 
 
 class Values(TextCase):
+    @extended
     def test_text_that_resembles_numbers_gets_a_warning(self):
         for values, advice in [
             (["$9.50", "$100.00"], "v=v:string"), (["12%", "7%"], "v=v:string"),
@@ -101,6 +103,7 @@ class Values(TextCase):
         self.read("id,v\n1,1012.5\n2,1e3\n")
         self.assertEqual(self.column(), [1012.5, 1000])
 
+    @extended
     def test_rounded_json_numbers_get_a_warning(self):
         for schema in ("schemaless", "node T { id: I64 @key  v: F64 }"):
             for number, is_rounded in [("1234567890123456789012345", True),
@@ -137,6 +140,7 @@ class Headers(TextCase):
         self.assertIn("--skip-lines 1", self.read("Who,,What,\nid,a,v,w\n1,x,2,3\n"))
         self.assertEqual(self.column(), [2])
 
+    @extended
     def test_an_index_is_data_unless_it_counts_rows(self):
         for header, first, second, kept in [
             (",id", 0, 1, [None, None]), ('"","id"', '"1"', '"2"', [None, None]),
@@ -168,6 +172,7 @@ class Headers(TextCase):
         self.assertIn("only to nodes", self.read(":START_ID,:END_ID,:LABEL\na,b,L\n",
                                                  "--create-nodes --type R"))
 
+    @extended
     def test_options_name_columns_in_every_way(self):
         for header, flag, (a, kind, b) in [
             ("a,kind,b\n", "--header", ("a", "kind", "b")), ("a,kind,b\n", "--header", "123"),

@@ -36,7 +36,7 @@ class Sqlite(TableSetCase):
         for name in ("what?#%41.csv", "a.gz", "-"):
             self.create(rows=())
             subprocess.run(self.command_line("load --data", name), input=data, cwd=self.folder,
-                           check=True, capture_output=True)
+                           check=True, capture_output=True, timeout=self.timeout)
             self.assert_social()
 
     def test_table_is_chosen_by_name(self):

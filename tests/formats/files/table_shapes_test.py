@@ -6,6 +6,7 @@ import unittest
 
 from graph_case import BRAID
 from mapping_test import FileCase, json_lines
+from tiers import extended
 
 VALUES = "node P { id: I64 @key  n: I32?  x: F64?  d: Date?  s: String? }"
 LINKED = """node A { id: I64 @key  n: I32?  @range(n, 0..9) }
@@ -75,6 +76,7 @@ class Shapes(FileCase):
         self.create("schemaless", rows=None)
         self.assertIn("id:ID(", self.stderr("load --data customers.csv products.csv", status=4))
 
+    @extended
     def test_doubtful_values(self):
         for text, options, values, warning in [
             ('id,p,v\n1,9.99,"3,10"\n2,5.25,"1,2"\n', "", ["3,10", "1,2"], "v=v:double"),
@@ -126,6 +128,7 @@ class Shapes(FileCase):
         self.assertIn("no readable id", self.load_files(
             {"A.csv": "id,n\n5,5\n1,2,3\n"} | rest, "--rejects", "bad.csv", schema=LINKED))
 
+    @extended
     def test_edge_lists(self):
         for name, text, ids, edges in [
             ("edges.csv", "source,target,weight\na,b,1\n", ["a", "b"], ["ab"]),

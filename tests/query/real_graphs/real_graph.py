@@ -122,7 +122,7 @@ class Graph:
 
 def braid(*words):
     done = subprocess.run([os.environ["BRAID_BINARY"], *map(str, words)], capture_output=True,
-                          encoding="utf-8", check=False)
+                          encoding="utf-8", check=False, timeout=600)
     if done.returncode != 0 or done.stderr:
         raise AssertionError(f"{words}\nexit code {done.returncode}\n{done.stderr}")
     return done.stdout

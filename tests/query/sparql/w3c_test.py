@@ -11,6 +11,7 @@ import urllib.parse
 import rdflib
 import w3c_results as results
 from sparql_case import SparqlCase
+from tiers import extended
 
 HERE = pathlib.Path(__file__).resolve().parent
 ARCHIVE = HERE / "../../../../shared/conformance/w3c-rdf-tests.tar.xz"
@@ -179,6 +180,7 @@ class W3c(SparqlCase):
     def test_result_formats(self):
         self.run_suite(9, "sparql11/csv-tsv-res/manifest.ttl", "sparql11/json-res/manifest.ttl")
 
+    @extended
     def test_version_1_0(self):
         self.run_suite(482, "sparql10/manifest-evaluation.ttl", "sparql10/manifest-syntax.ttl")
 

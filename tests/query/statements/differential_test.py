@@ -12,6 +12,7 @@ import unittest
 import model
 from driver import Driver
 from generator import Generator
+from tiers import sized
 
 SWITCHES = 18
 
@@ -63,7 +64,7 @@ class RandomStatements(unittest.TestCase):
 
     def test_results_equal_the_model(self):
         first = int(os.environ.get("BRAID_STATEMENT_FIRST", "1"))
-        seeds = int(os.environ.get("BRAID_STATEMENT_SEEDS", "130"))
+        seeds = int(os.environ.get("BRAID_STATEMENT_SEEDS", sized(2 * SWITCHES, 130)))
         for seed in range(first, first + seeds):
             with self.subTest(seed=seed):
                 self.run_history(random.Random(seed), executor_of(seed))

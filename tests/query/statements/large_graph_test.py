@@ -8,6 +8,7 @@ import sqlite3
 import unittest
 
 from graph_case import GraphCase
+from tiers import FIRST
 
 ITEMS, OWNERS = 70_000, 600
 SCHEMA = """
@@ -103,7 +104,8 @@ class LargeGraph(GraphCase):
             compare(self.on_any_threads(text), self.sql.execute(sql).fetchall(), text)
 
     def test_answers_before_and_after_small_commits(self):
-        self.check_answers()
+        if not FIRST:
+            self.check_answers()
         self.braid("mutate --lang cypher -e", """
             MATCH (i:Item {k: 100005}), (gone:Item {k: 169999}), (a:Owner {k: 0}), (b:Owner {k: 7})
             SET i.day = 999, i.size = 1, i.colour = 'new' DETACH DELETE gone

@@ -4,10 +4,14 @@
 import dataclasses
 import json
 import os
+import pathlib
 import select
 import subprocess
+import sys
 
 import values
+
+sys.path.append(str(pathlib.Path(__file__).resolve().parents[2] / "support"))
 
 REPLY_SECONDS_MAX = 120
 
@@ -58,6 +62,9 @@ class Driver:
     def close(self):
         process, self.process = self.process, None
         if process is not None:
-            process.communicate()
+            try:
+                process.communicate(timeout=REPLY_SECONDS_MAX)
+            finally:
+                process.kill()
             if process.returncode != 0:
                 raise AssertionError(f"the driver ended with status {process.returncode}")
