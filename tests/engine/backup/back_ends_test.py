@@ -154,6 +154,7 @@ class DamagedLogs(ServicesCase):
         self.ask(f"repair {graph} --into {self.postgres.url('mended')}")
         self.add(8, self.postgres.url("mended"))
 
+    @extended
     def test_lost_files_are_uploaded_from_the_cache(self):
         for service, name in ((self.minio, "files"), (self.postgres, "files2")):
             graph, _ = self.create(service, name)

@@ -41,6 +41,7 @@ class Recovery(BankCase):
         self.ask("branch", "protect", B, "main")
         self.assert_ended(AFTER)
 
+    @extended
     def test_compensation_marker_fixes_the_direction(self):
         self.interrupt(DECIDED + 1)
         seen = set()

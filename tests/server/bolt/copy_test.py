@@ -16,6 +16,7 @@ from raw_client import Structure, chunked, message
 sys.path.append(str(pathlib.Path(__file__).resolve().parents[2] / "storage/remote"))
 from graph_case import BRAID
 from services import Minio, Postgres
+from tiers import extended
 
 VALUES = {
     "integers": [1, -2**63, 2**63 - 1], "one": 1.0, "truth": False, "empty": [], "blank": "",
@@ -254,6 +255,7 @@ class FromMockTest(CopyCase):
         self.serve()
         self.post("commands/copy", {"graph": self.mock().url, "destination": "new"}, status=404)
 
+    @extended
     def test_shared_storage(self):
         for kind in (Postgres, Minio):
             with self.subTest(kind.__name__), kind() as service:

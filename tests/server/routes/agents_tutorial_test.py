@@ -12,6 +12,7 @@ import unittest
 
 from mcp_test import Agent
 from server_case import BRAID, TIMEOUT, ServerCase
+from tiers import extended
 
 PAGE = (pathlib.Path(__file__).resolve().parents[3] / "docs/user/start/agents.md").read_text()
 
@@ -59,6 +60,7 @@ class Tutorial(ServerCase):
             self.assertEqual(result["isError"], shown.startswith('"code"'), (tool, text))
             self.assertRegex(text, ".*".join(map(re.escape, shown.split("..."))) or ".")
 
+    @extended
     def test_with_a_handshake(self):
         self.follow_the_page()
 

@@ -13,6 +13,7 @@ from server_case import BRAID
 
 sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / "bolt"))
 from raw_client import Client, Failure
+from tiers import extended
 
 SCHEMA = "node Item { name: String @key  n: I64? }\nedge To: Item -> Item\n"
 ROW = {"type": "Item", "data": {"name": "a", "n": 0}}
@@ -83,6 +84,7 @@ class Clearing(FenceCase):
             self.braid(f"fence clear {target}", status=2)
         self.assertEqual((self.fences(), self.format()), ({"main": "1:1"}, 1))
 
+    @extended
     def test_a_clear_survives_rebuilds_truncation_and_copies(self):
         self.bump("--fence 7:7")
         self.bump("--fence 2:2 --branch side")

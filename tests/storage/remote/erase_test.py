@@ -12,6 +12,7 @@ from services import Minio, Postgres
 
 sys.path.append(str(pathlib.Path(__file__).resolve().parents[2] / "clients/cli"))
 from graph_case import SCHEMA, edge, node
+from tiers import extended
 from truncation_case import TruncationCase, secret
 
 KEY, MAIL, CITY, ACTOR = TEXTS = [secret(number) for number in range(4)]
@@ -67,6 +68,7 @@ class Erase(TruncationCase):
     def test_s3(self):
         self.erase_in(self.enterContext(Minio()))
 
+    @extended
     def test_a_bucket_that_keeps_versions_is_reported(self):
         service = self.enterContext(Minio())
         self.environment |= service.env | {"BRAID_CACHE_DIR": str(self.folder / "cache")}
