@@ -12,7 +12,6 @@ import tarfile
 from driver import Driver
 from gherkin import read_cases
 from scenario import Scenario
-from tiers import sized
 
 HERE = pathlib.Path(__file__).resolve().parent
 SKIPPED = 77
@@ -28,8 +27,7 @@ def parse_arguments():
                         default=HERE / "../../../../shared/conformance/opencypher-tck.tar.xz")
     parser.add_argument("--failed", action="store_true",
                         help="run only the cases that failed when this driver last ran them")
-    parser.add_argument("--every", type=int, default=sized(4, 1), metavar="N",
-                        help="run every Nth case")
+    parser.add_argument("--every", type=int, default=1, metavar="N", help="run every Nth case")
     return parser.parse_args()
 
 

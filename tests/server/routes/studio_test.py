@@ -11,7 +11,7 @@ import urllib.request
 from subprocess import DEVNULL, PIPE, Popen
 
 from server_case import BRAID, TIMEOUT, ServerCase
-from tiers import extended, sized
+from tiers import sized
 
 ROOT = pathlib.Path(__file__).resolve().parents[3]
 HAS_STUDIO = (ROOT / "studio/node_modules").exists()
@@ -81,7 +81,6 @@ class Studio(ServerCase):
         self.assertEqual(studio.wait(self.timeout), 0)
         self.assertEqual([commit["actor"] for commit in self.log()], ["editor"])
 
-    @extended
     def test_types_match_the_api_and_linters_pass(self):
         for name in ("clients/typescript", "studio"):
             shutil.copytree(ROOT / name, self.folder / name,

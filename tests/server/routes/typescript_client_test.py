@@ -6,7 +6,6 @@ import shutil
 import unittest
 
 from server_case import ServerCase
-from tiers import sized
 
 CLIENT = pathlib.Path(__file__).resolve().parents[3] / "clients/typescript"
 
@@ -22,7 +21,7 @@ class Client(ServerCase):
         shutil.copytree(CLIENT, copy, ignore=shutil.ignore_patterns("node_modules", "dist"))
         (copy / "node_modules").symlink_to(CLIENT / "node_modules")
         (copy / "openapi.json").write_bytes(self.request("GET", "/openapi.json").body)
-        for script in sized(("build", "test"), ("build", "lint", "test")):
+        for script in ("build", "lint", "test"):
             done = self.run_program(["npm", "--prefix", copy, "run", script])
             self.assertEqual(done.returncode, 0, (done.stdout + done.stderr).decode())
 
