@@ -242,6 +242,8 @@ struct LoadOptions : WriteOptions {
   bool skip_bad_rows = false;
   /// Checks the rows and commits nothing. The receipt has the counts but no commit.
   bool dry_run = false;
+  /// With kOverwrite, a table without rows empties its stated type instead of causing a warning.
+  bool allow_empty = false;
 };
 
 /// What a committed (or replayed) change is answered with.

@@ -69,7 +69,8 @@ def report(body: Options, parts: list[Part]) -> None:
     files = {part.name for part in parts if part.kind in (Kind.FILE, Kind.BYTES)}
     for each in {str(warning): warning for warning in body["warnings"]}.values():
         file = each["file"] if len(parts) > 1 or each["file"] != parts[0].name else ""
-        if each["file"] not in empty and (each["kind"] != "wrapped_json" or each["file"] in files):
+        is_wanted = each["file"] not in empty or each["kind"] == "empty_table"
+        if is_wanted and (each["kind"] != "wrapped_json" or each["file"] in files):
             warn(": ".join(filter(None, [file, each["column"], each["warning"]])),
                  errors.LoadWarning, keep=[file, each["column"]])
     if rows := body["bad_rows"]:

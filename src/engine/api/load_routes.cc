@@ -87,6 +87,7 @@ Result<LoadOptions> load_options(Call& call, LoadNotes& notes) {
   options.from = call.text("from");
   options.dry_run = call.flag("dry_run");
   options.skip_bad_rows = call.flag("skip_bad_rows");
+  options.allow_empty = call.flag("allow_empty");
   options.warn = [&notes](const LoadWarning& warning) {
     Value::Object entry = json::object({{"kind", warning.kind},
                                         {"message", warning.message},
@@ -218,6 +219,8 @@ void add_load_routes(Routes& routes) {
   route.path = "/graphs/{graph}/load/file";
   route.summary = "Load a table, a graph file, a database or a workbook as one commit";
   route.request = join(common, file_option_fields());
+  route.request.push_back(
+      flag("allow_empty", "With the mode overwrite, let a table without rows empty its type"));
   route.request.push_back(
       text("name", "The name of the file, which can give the type of its rows"));
   for (const std::string_view media :

@@ -288,9 +288,13 @@ std::vector<std::string> overwrite_labels_of(const RowImage& row) {
 
 /// Selects the stored rows that an overwrite replaces.
 std::function<bool(const RowImage&)> overwritten_rows(const RowSource& rows,
+                                                      const BuildOptions& options,
                                                       const schema::RecordType& type) {
   if (!type.is_schemaless) return [](const RowImage&) { return true; };
   OverwrittenLabels loaded;
+  for (const EmptiedType& emptied : options.emptied) {
+    if (emptied.type->id == type.id) loaded.add(emptied);
+  }
   RowWrite write;
   for (std::size_t i = 0; i < rows.size(); ++i) {
     if (rows.type(i).id != type.id) continue;
@@ -490,12 +494,16 @@ Result<BuiltChanges> build_changes(const RowSource& rows, const BuildOptions& op
   for (const EdgeMove& move : out.moved) {
     if (!move.old_src.empty()) pending.note_old_source(move.table, move.id, move.old_src);
   }
+  for (const EmptiedType& emptied : options.emptied) {
+    const TableId id = emptied.type->id;
+    tables.try_emplace(id, *emptied.type, image.schema().edge_type(id) != nullptr);
+  }
   if (options.mode == WriteMode::overwrite) add_other_tables_of_edge_types(image.schema(), tables);
   for (auto& [id, table] : tables) {
     if (options.mode == WriteMode::overwrite) {
       out.footprint.tables.push_back(id);
       BRAID_TRY(table.remove_others(image, hash, out.counts,
-                                    overwritten_rows(rows, *type_of(image.schema(), id))));
+                                    overwritten_rows(rows, options, *type_of(image.schema(), id))));
     }
     if (!table.rows().changes.empty()) pending.add_table(id, std::move(table.rows()));
   }

@@ -62,12 +62,22 @@ struct BuiltChanges {
   WrittenTerms terms = {};
 };
 
+/// A type that an overwrite replaces although it loads no row of it.
+struct EmptiedType {
+  const schema::RecordType* type = nullptr;
+  /// Only of a schemaless table: the label or the edge type.
+  std::string label = {};
+  friend bool operator==(const EmptiedType&, const EmptiedType&) = default;
+};
+
 struct BuildOptions {
   WriteMode mode = WriteMode::append;
   /// content_hash_salt() of the graph.
   std::uint64_t hash_salt = 0;
   /// Who builds: what comes out, errors too, is the same whoever does.
   env::Crew crew = {};
+  /// Only with WriteMode::overwrite.
+  std::vector<EmptiedType> emptied = {};
 };
 
 /// Selects the rows of a schemaless table that an overwrite replaces: those that share a label or
@@ -76,6 +86,7 @@ class OverwrittenLabels {
  public:
   /// Consumes the values of `loaded`.
   void add(RowWrite& loaded);
+  void add(const EmptiedType& emptied) { names_.insert(emptied.label); }
   bool matches(const RowImage& stored) const;
 
  private:

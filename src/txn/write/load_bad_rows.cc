@@ -15,7 +15,7 @@ namespace {
 std::set<TableId> overwritten_tables(const LoadRows& rows, const schema::Schema& schema) {
   std::set<TableId> tables;
   if (schema.is_schemaless()) return tables;  // an overwrite deletes by label
-  for (const schema::RecordType* type : rows.types()) {
+  for (const schema::RecordType* type : rows.overwritten_types()) {
     tables.insert(type->id);
     if (const schema::EdgeType* edge = schema.edge_type(type->id)) {
       for (const schema::EdgeType& table : schema.tables_of(*edge)) tables.insert(table.id);

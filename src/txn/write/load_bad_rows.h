@@ -92,8 +92,9 @@ class BadRows {
   /// Reports the rows that were not skipped, in the order of the input.
   void report() const;
 
- private:
   Status warn(const LoadWarning& warning) const;
+
+ private:
   Status deliver(BadRow row) const;
 
   const LoadOptions& options_;

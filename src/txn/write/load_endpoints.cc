@@ -43,8 +43,9 @@ Status resolve_endpoint_types(LoadRows& rows, const table::Image& image,
   table::SpillMap loaded(limits.seed, limits.map_bytes);
   BRAID_TRY(collect_loaded_nodes(rows, types, limits, loaded));
   std::set<TableId> with_stored_rows;
+  const std::set<const schema::RecordType*> overwritten = rows.overwritten_types();
   for (const schema::RecordType* type : types) {
-    if (options.mode == table::WriteMode::overwrite && rows.types().contains(type)) continue;
+    if (options.mode == table::WriteMode::overwrite && overwritten.contains(type)) continue;
     BRAID_ASSIGN(const bool is_empty, image.never_written(type->id));
     if (!is_empty) with_stored_rows.insert(type->id);
   }

@@ -25,6 +25,12 @@ class NodesAfterLoad {
         overwrites_(mode == table::WriteMode::overwrite),
         loaded_(limits.seed, limits.map_bytes / 2) {}
 
+  void add(const table::EmptiedType& emptied) {
+    if (image_.schema().node_type(emptied.type->id) == nullptr) return;
+    overwritten_.insert(emptied.type->id);
+    labels_.add(emptied);
+  }
+
   /// Consumes the values of `node`.
   Status add(table::RowWrite& node) {
     const schema::RecordType& type = *node.type;
@@ -128,6 +134,7 @@ Status ForeignKeys::mark_edges(const LoadRows& rows, const table::Image& image,
   BRAID_TRY(limits_.progress.begin("matching foreign keys", rows.size()));
   is_left_out.resize(rows.size());
   NodesAfterLoad nodes(image, mode, limits_);
+  for (const table::EmptiedType& emptied : rows.emptied()) nodes.add(emptied);
   const auto add_node = [&](table::RowWrite& node, table::UnknownEndpoints) -> Status {
     BRAID_TRY(limits_.poll(node.ordinal));
     return is_left_out[node.ordinal] ? Unit{} : nodes.add(node);

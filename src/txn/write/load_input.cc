@@ -12,6 +12,7 @@
 #include "formats/input/tabular/partitions.h"
 #include "formats/input/tabular/row_mapper.h"
 #include "txn/write/callers_function.h"
+#include "txn/write/load_empty_tables.h"
 #include "txn/write/load_nodes.h"
 #include "txn/write/load_request.h"
 #include "txn/write/load_table.h"
@@ -176,6 +177,8 @@ class SourceReader {
     const auto visit = [&](tabular::InputTable& each) -> Status {
       BRAID_TRY(begin_table(index, each, input));
       BRAID_TRY(warn(warnings));
+      const std::size_t rows_before = target_.rows.size();
+      has_bad_rows_ = false;
       if (each.table != nullptr) {
         depends_on_paths_ = depends_on_paths_ || input.options.type.empty() ||
                             !tabular::partitions_of(input.name).empty();
@@ -184,6 +187,11 @@ class SourceReader {
       } else {
         BRAID_TRY(read_records(std::move(each.records), input.options));
       }
+      const bool is_empty = target_.rows.size() == rows_before && !has_bad_rows_;
+      if (mode == LoadMode::kOverwrite && (is_empty || each.table != nullptr))
+        stated_.push_back({name_, mapper_.stated_types(), is_empty});
+      if (is_empty && target_.options.allow_empty && input.options.type.empty())
+        depends_on_paths_ = true;
       return warn(warnings);
     };
     BRAID_TRY(opener_.for_each_table(input, warnings, visit));
@@ -192,6 +200,7 @@ class SourceReader {
 
   /// Call it after the last source.
   Status finish() const {
+    BRAID_TRY(settle_empty_tables(target_, stated_));
     const bool may_update = target_.options.mode != LoadMode::kAppend;
     if (may_update && !with_implied_label_.empty())
       BRAID_TRY(check_implied_labels(target_.rows, target_.image(), with_implied_label_));
@@ -227,11 +236,14 @@ class SourceReader {
   }
 
   Status read_records(load::ByteSource records, const InputOptions& options) {
-    if (!options.type.empty() || !options.rename.empty() || !options.skip.empty()) {
-      BRAID_TRY(warn({.kind = "ignored_option",
-                      .message = "--type, --rename and --skip-column have no effect on records in "
-                                 "Braid's own format"}));
-    }
+    const auto warn_of_options = [&]() -> Status {
+      if (options.type.empty() && options.rename.empty() && options.skip.empty()) return Unit{};
+      return warn({.kind = "ignored_option",
+                   .message = "--type, --rename and --skip-column have no effect on records in "
+                              "Braid's own format"});
+    };
+    // An empty file is read as records too, and for an overwrite its --type matters.
+    if (target_.options.mode != LoadMode::kOverwrite) BRAID_TRY(warn_of_options());
     Segments segments(std::move(records));
     load::Text text{name_, [&segments] { return segments.next(); }, record_bytes_max(),
                     options.values, target_.options.skip_bad_rows};
@@ -243,6 +255,7 @@ class SourceReader {
           if (const auto node = tabular::bad_node_of_record(target_.schema, record, options.values))
             BRAID_TRY(target_.bad_rows.add_node(*node));
         }
+        has_bad_rows_ = true;
         return target_.bad_rows.add({std::move(error), index_, std::move(record)});
       };
     }
@@ -251,6 +264,7 @@ class SourceReader {
     for (;;) {
       BRAID_ASSIGN(auto blocks, reader.next());
       if (blocks.empty()) return Unit{};
+      BRAID_TRY(warn_of_options());
       BRAID_TRY(warn(reader.warnings()));
       BRAID_TRY(add(std::move(blocks)));
     }
@@ -270,6 +284,7 @@ class SourceReader {
         BRAID_TRY(foreign_keys.add_invalid_key(file, std::move(key)));
       for (auto& [row, place] : decoded.bad) {
         row.source = index_;
+        has_bad_rows_ = true;
         BRAID_TRY(target_.bad_rows.add_once(std::move(row), file, place));
       }
       BRAID_TRY(warn(decoded.warnings));
@@ -324,7 +339,10 @@ class SourceReader {
   /// By LoadRows::file_of(). Each table of a source counts as a file.
   std::map<std::size_t, InputOptions> creating_nodes_;
   std::set<std::size_t> with_implied_label_;
+  /// Only of an overwrite.
+  std::vector<StatedTable> stated_;
   /// The current table.
+  bool has_bad_rows_ = false;
   std::size_t index_ = 0;
   std::string name_;
 };

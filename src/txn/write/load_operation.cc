@@ -381,6 +381,10 @@ Status check_load_options(const LoadOptions& options) {
         .with("field", "skip_bad_rows")
         .with("remedy", "add --dry-run to collect the bad rows, or use --mode replace");
   }
+  if (options.allow_empty && options.mode != LoadMode::kOverwrite) {
+    return Error(ErrorCode::bad_request, "--allow-empty requires --mode overwrite")
+        .with("field", "allow_empty");
+  }
   if (options.memory_bytes >= kLoadMemoryBytesMin) return Unit{};
   return Error(ErrorCode::bad_request, "a load needs more memory than that")
       .with("field", "memory_bytes")
@@ -520,7 +524,8 @@ Result<Receipt> commit_load(const Writer& writer, std::vector<LoadSource> source
     batch.request_digest = planned_digest(request);
   }
   LoadAttempts load(gateway, options, rows, catalog,
-                    {write_mode_of(options.mode), writer.hash_salt(), crew}, budget, limits);
+                    {write_mode_of(options.mode), writer.hash_salt(), crew, rows.emptied()}, budget,
+                    limits);
   BRAID_TRY(load.prepare_rows(image(), bad_rows));
   // Lets the caller sync the skipped rows before the commit.
   if (options.skip_bad_rows) BRAID_TRY(progress.parsed_rows(0));
@@ -554,7 +559,8 @@ Result<table::BuiltChanges> build_load(const Writer& writer, std::vector<LoadSou
                                         bad_rows, limits, memory, transaction.go_on,
                                         [&image] { return image; }, /*counts_file_names=*/true}));
   LoadAttempts load(gateway, options, rows, transaction.catalog,
-                    {write_mode_of(options.mode), writer.hash_salt(), crew}, budget, limits);
+                    {write_mode_of(options.mode), writer.hash_salt(), crew, rows.emptied()}, budget,
+                    limits);
   const std::size_t parsed_rows = rows.size();
   BRAID_TRY(load.prepare_rows(image, bad_rows));
   // The footprint explains neither why a row was left out, nor the types of endpoints.

@@ -49,8 +49,13 @@ void plan_loaded_rows(LoadPlan& plan) {
 
 Status plan_overwrite(LoadPlan& plan) {
   const schema::Schema& schema = plan.image.schema();
+  for (const table::EmptiedType& emptied : plan.rows.emptied()) {
+    TablePlan& table = planned_table(plan, *emptied.type);
+    table.is_overwritten = true;
+    table.overwritten_labels.add(emptied);
+  }
   for (auto& [id, table] : plan.tables) {
-    if (table.rows == 0) continue;
+    if (table.rows == 0 && !table.is_overwritten) continue;
     table.is_overwritten = true;
     if (table.edge == nullptr) continue;
     for (const schema::EdgeType& other : schema.tables_of(*table.edge))

@@ -94,9 +94,10 @@ base::Digest LoadRequest::digest(bool with_file_names) const {
   if (!options_.from.empty()) header.bytes(options_.from);
   const base::Digest plain =
       base::sha256({options_.from.empty() ? "load\n" : "load from\n", header.view(), contents_});
-  if (settings_.empty() && !with_file_names && !options_.skip_bad_rows) return plain;
+  if (settings_.empty() && !with_file_names && !options_.skip_bad_rows && !options_.allow_empty)
+    return plain;
   base::ByteWriter more;
-  more.u8(options_.skip_bad_rows ? 1 : 0);
+  more.u8((options_.skip_bad_rows ? 1 : 0) + (options_.allow_empty ? 2 : 0));
   more.bytes(settings_);
   if (with_file_names) more.bytes(file_names_);
   return base::sha256({"load with options\n", base::as_view(plain), more.view()});

@@ -24,6 +24,7 @@
 #include "braid/result.h"
 #include "formats/input/text_rows.h"
 #include "storage/fragments/fragment_store.h"
+#include "storage/table/change_builder.h"
 #include "storage/table/row_source.h"
 #include "txn/write/load_texts.h"
 
@@ -70,6 +71,15 @@ class LoadRows {
   std::size_t named(bool of_edges) const { return named_[of_edges ? 1 : 0]; }
   /// The types of the rows.
   const std::set<const schema::RecordType*>& types() const { return types_; }
+  /// The types that empty tables overwrite.
+  const std::vector<table::EmptiedType>& emptied() const { return emptied_; }
+  void add_emptied(table::EmptiedType type) { emptied_.push_back(std::move(type)); }
+  /// types() and those of emptied().
+  std::set<const schema::RecordType*> overwritten_types() const {
+    std::set<const schema::RecordType*> all = types_;
+    for (const table::EmptiedType& each : emptied_) all.insert(each.type);
+    return all;
+  }
 
   /// All rows. Errors: those of the private file.
   Result<table::PackedRows> all() const;
@@ -150,6 +160,7 @@ class LoadRows {
   std::size_t file_ = 0;
   std::vector<Block> blocks_;
   std::set<const schema::RecordType*> types_;
+  std::vector<table::EmptiedType> emptied_;
   std::size_t size_ = 0;
   std::uint64_t bytes_ = 0;
   std::uint64_t built_bytes_ = 0;

@@ -55,6 +55,8 @@ constexpr Field kMemory{.name = "memory",
                         .default_value = "1G",
                         .check = check_load_memory};
 constexpr Field kDryRun = flag_field("dry_run", "Check the rows and commit nothing");
+constexpr Field kAllowEmpty =
+    flag_field("allow_empty", "With --mode overwrite, let a table without rows empty its type");
 constexpr Field kInfer =
     flag_field("infer", "Find the types, keys, edges and foreign keys from the content");
 constexpr Field kBase{
@@ -77,6 +79,7 @@ LoadOptions load_options_of(const Arguments& arguments) {
   load.memory_bytes = memory_of(arguments.text(kMemory)).value_or(load.memory_bytes);
   load.skip_bad_rows = arguments.has(kRejects);
   load.dry_run = arguments.has(kDryRun);
+  load.allow_empty = arguments.has(kAllowEmpty);
   return load;
 }
 
@@ -119,7 +122,7 @@ Result<Receipt> load_files(Call& call, Graph& graph, std::vector<InputFile> file
 Status load_rdf_files(Call& call, const std::vector<InputFile>& files, const LoadOptions& load) {
   const Arguments& arguments = call.arguments();
   std::string unusable = load.mode == LoadMode::kReplace ? "--mode replace" : "";
-  for (const Field& field : fields(input_fields(), kRejects, kFrom)) {
+  for (const Field& field : fields(input_fields(), kRejects, kFrom, kAllowEmpty)) {
     if (arguments.has(field) && field.name != "input_format") unusable = field.spelled();
   }
   if (call.host().staging()) unusable = "a transaction";
@@ -190,10 +193,10 @@ void declare(Operations& table) {
            {"braid load shop.braid --data people.jsonl --data orders.jsonl --key import-7",
             "braid load shop.braid --data people.csv --type Person --rejects bad.csv",
             "braid load shop.braid --data knows.csv --type Knows --from-column a --to-column b"},
-       .fields =
-           fields(kGraph, kData, kInfer, input_fields(), kBase, kRdfGraph, kMode, kDryRun, kRejects,
-                  kFrom, kMemory, kYes.with_help("Allow --mode overwrite to delete rows"),
-                  kBranchWriteFields, kWriteFields),
+       .fields = fields(kGraph, kData, kInfer, input_fields(), kBase, kRdfGraph, kMode, kAllowEmpty,
+                        kDryRun, kRejects, kFrom, kMemory,
+                        kYes.with_help("Allow --mode overwrite to delete rows"), kBranchWriteFields,
+                        kWriteFields),
        .access = {{kChange, kRead, kBranchCreate}, {"load", "create_branch"}},
        .check = check_load,
        .run = run_load});

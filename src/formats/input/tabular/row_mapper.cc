@@ -47,4 +47,6 @@ Status RowMapper::map(Chunk& chunk, const MappedRows& out, load::Warnings& warni
 
 bool RowMapper::has_implied_label() const { return state_->mapper->has_implied_label(); }
 
+std::vector<table::EmptiedType> RowMapper::stated_types() { return state_->mapper->stated_types(); }
+
 }  // namespace braid::tabular

@@ -6,11 +6,14 @@
 
 #include <functional>
 #include <memory>
+#include <string>
+#include <vector>
 
 #include "formats/input/load_row.h"
 #include "formats/input/tabular/bad_node.h"
 #include "formats/input/tabular/open_input.h"
 #include "storage/schema/schema.h"
+#include "storage/table/change_builder.h"
 
 namespace braid::tabular {
 
@@ -45,6 +48,9 @@ class RowMapper {
   /// After prepare(): whether the rows are schemaless nodes with ids, labelled by --type or the
   /// file name.
   bool has_implied_label() const;
+  /// After the input has been read: the type that --type or its name states. If no columns tell
+  /// nodes from edges, there may be two: a node type and then an edge type.
+  std::vector<table::EmptiedType> stated_types();
 
  private:
   struct State;

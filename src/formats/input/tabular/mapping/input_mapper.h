@@ -22,11 +22,18 @@ class InputMapper {
   virtual Result<bool> prepare(Chunk& first, load::Warnings& warnings) = 0;
   virtual Status map(Chunk& chunk, const MappedRows& out, load::Warnings& warnings) = 0;
   virtual bool has_implied_label() const { return false; }
+  virtual std::vector<table::EmptiedType> stated_types() = 0;
 };
 
 std::unique_ptr<InputMapper> make_typed_mapper(const schema::Schema& schema);
 std::unique_ptr<InputMapper> make_schemaless_mapper(const schema::Schema& schema,
                                                     IdPrefixTest has_ids);
+
+/// Whether the options apply only to edges.
+inline bool has_edge_options(const InputOptions& options) {
+  return !options.from_column.empty() || !options.to_column.empty() || !options.from_type.empty() ||
+         !options.to_type.empty() || options.foreign_key;
+}
 
 /// Whether no JSON object of a chunk has the member of an optional foreign key.
 inline bool is_without_foreign_key(const TableHeader& header, const InputOptions& options) {

@@ -282,6 +282,7 @@ class SchemalessMapper final : public InputMapper {
   Status begin(Input& input) override {
     options_ = input.options;
     file_ = input.name;
+    table_ = {};
     return Unit{};
   }
 
@@ -308,6 +309,25 @@ class SchemalessMapper final : public InputMapper {
   bool has_implied_label() const override {
     return !table_.header.has_row_types() && !table_.header.has_endpoints() &&
            table_.id != kNoColumn;
+  }
+
+  std::vector<table::EmptiedType> stated_types() override {
+    const TableHeader& header = table_.header;
+    const bool is_edge = header.has_endpoints() || has_edge_options(options_);
+    const bool has_columns = !header.fields.empty();
+    std::string label = options_.type.empty() ? table_.default_name : options_.type;
+    std::string edge_type = label;
+    if (label.empty() && !has_columns && !is_generic_file_name(file_) &&
+        !is_placeholder_name(file_)) {
+      label = default_name(header);
+      edge_type = join_words(file_words(file_));
+    }
+    std::vector<table::EmptiedType> stated;
+    if (!label.empty() && (!is_edge || header.is_mixed))
+      stated.push_back({&schema_.node_types().front(), label});
+    if (!edge_type.empty() && (is_edge || !has_columns))
+      stated.push_back({&schema_.edge_types().front(), edge_type});
+    return stated;
   }
 
  private:

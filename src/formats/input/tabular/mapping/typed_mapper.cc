@@ -24,6 +24,7 @@ class TypedMapper final : public InputMapper {
     file_ = input.name;
     ids_.bytes_max = input.memory_bytes;
     is_name_matched_ = false;
+    table_ = {};
     if (!(options_.type + options_.from_type + options_.to_type).empty()) match_file_name();
     if (!options_.type.empty()) {
       const NamedTypes given = find_types(schema_, options_.type);
@@ -64,6 +65,15 @@ class TypedMapper final : public InputMapper {
                           table.header.fields[table.header.id].column, "give every node an id");
     }
     return map_typed_rows(schema_, table, ids_, chunk, out, warnings);
+  }
+
+  std::vector<table::EmptiedType> stated_types() override {
+    match_file_name();
+    const NamedTypes& types = table_.header.fields.empty() ? named_ : table_.types;
+    std::vector<table::EmptiedType> stated;
+    if (types.node != nullptr && !has_edge_options(options_)) stated.push_back({types.node});
+    if (types.edge != nullptr) stated.push_back({types.edge});
+    return stated;
   }
 
  private:

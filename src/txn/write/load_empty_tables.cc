@@ -1,0 +1,95 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "txn/write/load_empty_tables.h"
+
+#include <algorithm>
+#include <cstdint>
+
+#include "storage/table/image.h"
+
+namespace braid::write {
+namespace {
+
+const std::string& stated_name(const table::EmptiedType& stated) {
+  return stated.type->is_schemaless ? stated.label : stated.type->name;
+}
+
+/// An edge type has a table for each pair of endpoint types.
+std::vector<const schema::RecordType*> tables_of_stated(const schema::Schema& schema,
+                                                        const table::EmptiedType& stated) {
+  const schema::EdgeType* const edge = schema.edge_type(stated.type->id);
+  if (edge == nullptr) return {stated.type};
+  std::vector<const schema::RecordType*> all;
+  for (const schema::EdgeType& each : schema.tables_of(*edge)) all.push_back(&each);
+  return all;
+}
+
+Result<bool> has_stored_rows(const LoadTarget& target, const table::EmptiedType& stated) {
+  table::OverwrittenLabels labels;
+  labels.add(stated);
+  const table::Image image = target.image();
+  bool is_found = false;
+  std::uint64_t seen = 0;
+  const auto look = [&](const table::StoredRow& stored) -> Status {
+    is_found = !stated.type->is_schemaless || labels.matches(stored.row);
+    if (is_found) return Error(ErrorCode::cancelled, "one row is enough");
+    return target.limits.poll(++seen);
+  };
+  for (const schema::RecordType* type : tables_of_stated(target.schema, stated)) {
+    const Status scanned = image.scan(type->id, look);
+    if (is_found) return true;
+    BRAID_TRY(scanned);
+  }
+  return false;
+}
+
+/// Requires: the table states a type.
+Result<table::EmptiedType> type_to_empty(const LoadTarget& target, const StatedTable& input) {
+  if (input.types.size() == 1) return input.types.front();
+  BRAID_ASSIGN(const bool has_edges, has_stored_rows(target, input.types.back()));
+  if (!has_edges) return input.types.front();
+  BRAID_ASSIGN(const bool has_nodes, has_stored_rows(target, input.types.front()));
+  if (!has_nodes) return input.types.back();
+  return Error(ErrorCode::bad_request, "the table is empty, and its name means nodes and edges")
+      .with("file", input.name)
+      .with("type", stated_name(input.types.front()))
+      .with("remedy", "use a format with columns, such as CSV with a header");
+}
+
+/// Whether rows of another table overwrite the type in any case.
+bool is_overwritten_by_rows(const LoadTarget& target, const std::vector<StatedTable>& tables,
+                            const table::EmptiedType& stated) {
+  if (!stated.type->is_schemaless) {
+    return std::ranges::any_of(tables_of_stated(target.schema, stated), [&](const auto* type) {
+      return target.rows.types().contains(type);
+    });
+  }
+  return std::ranges::any_of(tables, [&](const StatedTable& other) {
+    return !other.is_empty && other.types == std::vector{stated};
+  });
+}
+
+}  // namespace
+
+Status settle_empty_tables(const LoadTarget& target, const std::vector<StatedTable>& tables) {
+  for (const StatedTable& input : tables) {
+    const auto is_overwritten = [&](const table::EmptiedType& stated) {
+      return is_overwritten_by_rows(target, tables, stated);
+    };
+    if (!input.is_empty || std::ranges::any_of(input.types, is_overwritten)) continue;
+    if (target.options.allow_empty && !input.types.empty()) {
+      BRAID_ASSIGN(const table::EmptiedType emptied, type_to_empty(target, input));
+      target.rows.add_emptied(emptied);
+      continue;
+    }
+    const std::string message =
+        input.types.empty()
+            ? "the table has no rows and names no type, so it deletes nothing; with --type and "
+              "--allow-empty it empties a type"
+            : "the table has no rows, so " + stated_name(input.types.front()) +
+                  " is unchanged; --allow-empty deletes its rows";
+    BRAID_TRY(target.bad_rows.warn({"empty_table", message, input.name}));
+  }
+  return Unit{};
+}
+
+}  // namespace braid::write
