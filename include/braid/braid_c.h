@@ -219,6 +219,8 @@ braid_error* braid_result_text(const braid_result* result, size_t row, size_t co
 const char* braid_result_commit(const braid_result* result);
 /// Whether an earlier call with the same key made the change.
 bool braid_result_replayed(const braid_result* result);
+/// Whether the write returned rows that this replay lacks. The result then has no columns.
+bool braid_result_rows_unavailable(const braid_result* result);
 /// The receipt of a write, or the response of a route; "" for a query. `size` may be NULL.
 /// If a statement has warnings, the text is an object with the member "warnings".
 const char* braid_result_json(const braid_result* result, size_t* size);

@@ -161,7 +161,7 @@ struct Fence {
 struct WriteOptions {
   std::string branch = "main";
   /// The idempotency key: a retry by the same actor with the same key and the same request gets the
-  /// first receipt. Empty: a fresh one is made.
+  /// first receipt, and from execute() the first rows. Empty: a fresh one is made.
   std::string key;
   /// Terminal precondition: the branch's head must be exactly this commit.
   std::optional<CommitId> if_commit;
@@ -334,6 +334,8 @@ struct QueryResult {
   StatementCounts counts = {};
   /// The plan of a PROFILE statement under Caller::has_bolt_results, one operator in each line.
   std::vector<std::string> profile = {};
+  /// A replay lacks the write's rows and columns. The warning "rows_unavailable: ..." says why.
+  bool rows_unavailable = false;
 };
 
 /// Rows of one type that a commit touched.
@@ -450,12 +452,14 @@ struct MutateOptions : WriteOptions {
   std::optional<Cancellation> cancellation = {};
   /// A .gq `insert` of an existing key sets the properties that it omits to null.
   bool replace_on_insert = false;
+  /// Whether the log stores the returned rows for a retry, if `key` is given.
+  bool stores_rows = true;
 };
 
 /// The outcome of Graph::execute().
 struct StatementResult {
   Receipt receipt;
-  /// What a Cypher statement returns. Rows are not stored, so a replay has none.
+  /// What the statement returns. A replay has the stored rows, or sets `rows_unavailable`.
   QueryResult returned;
 };
 

@@ -70,7 +70,7 @@ struct Committed {
   bool replayed = false;
   /// One for each participant.
   std::vector<Receipt> receipts = {};
-  /// One for each statement. Rows are not stored, so a replay has none.
+  /// One for each statement. A replay has the stored rows, or sets `rows_unavailable`.
   std::vector<QueryResult> returned = {};
 };
 

@@ -4,6 +4,7 @@
 import base64
 import json
 import math
+import uuid
 from collections.abc import Mapping
 from typing import Any, NamedTuple, Protocol
 
@@ -15,6 +16,11 @@ Exported = tuple[list[bytes], list[str]]
 Params = Mapping[str, Any]
 Options = dict[str, Any]
 """By the names of the C API. None stands for the default."""
+
+
+def generated_key() -> str:
+    """The prefix tells the engine not to store the rows that the write returns."""
+    return f"braid-auto-{uuid.uuid4().hex}"
 
 
 class Response(NamedTuple):

@@ -7,12 +7,11 @@ import math
 import os
 import threading
 import time
-import uuid
 from collections.abc import Callable
 from typing import Any, TypeVar
 
 from . import errors
-from ._backend import Exported, Options, Params, Response, given, milliseconds
+from ._backend import Exported, Options, Params, Response, generated_key, given, milliseconds
 from ._braid import Cancellation, Export, Table, find_holder, to_json
 from ._command import Command, Readers, unframed
 from ._local import Local, _interruptibly, is_open_here
@@ -159,7 +158,7 @@ class Directory:
         self._check_open()
         place = self._place
         if write is not None and not isinstance(place, Local):
-            write = {**write, "key": write.get("key") or uuid.uuid4().hex}
+            write = {**write, "key": write.get("key") or generated_key()}
         unknown: errors.Error | None = None
         moves = 0
         while True:

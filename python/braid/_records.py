@@ -45,7 +45,7 @@ class Plan(tuple[Step, ...]):
 
 @dataclass(frozen=True)
 class Receipt:
-    """`commit` is None if nothing changed. A replayed receipt has no `rows`."""
+    """`commit` is None if nothing changed. A replay has the first `rows`, or `rows_unavailable`."""
 
     commit: str | None = None
     version: int = 0
@@ -65,13 +65,18 @@ class Receipt:
     bad_rows: ClassVar[tuple[Json, ...]] = ()
     """The skipped rows. Each has its `text`, its `error`, and details such as `file` and `line`."""
 
+    @property
+    def rows_unavailable(self) -> bool:
+        """As `Rows.unavailable`."""
+        return self.rows.unavailable
+
     def _summary(self) -> str:
         counts = [f"{count:,} {noun}{'s' * (count != 1)} {verb}" for noun in ("node", "edge")
                   for verb in ("inserted", "updated", "deleted")
                   if (count := getattr(self, f"{noun}s_{verb}"))]
         commit = f"; commit {self.commit}" if self.commit else ""
         return (", ".join(counts) or "no node or edge changed") + commit + (
-            " (replayed)" * self.replayed)
+            " (replayed)" * self.replayed + " (rows unavailable)" * self.rows_unavailable)
 
 
 @dataclass(frozen=True)

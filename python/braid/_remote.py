@@ -12,13 +12,12 @@ import ssl
 import time
 import unicodedata
 import urllib.parse
-import uuid
 import weakref
 from collections.abc import Callable
 from typing import Any
 
 from . import errors
-from ._backend import Exported, Options, Params, Response, given
+from ._backend import Exported, Options, Params, Response, generated_key, given
 from ._braid import Cancellation, Export, Table, from_json, parse_rows, to_json
 from ._command import FRAMES_TYPE, Command, unframed
 
@@ -243,7 +242,7 @@ class Remote(RoutedStatements):
                 export: Export | None = None) -> Response:
         headers: Options = {**self._headers, "Content-Type": media_type}
         if write is not None:
-            write = {**write, "key": write.get("key") or uuid.uuid4().hex}
+            write = {**write, "key": write.get("key") or generated_key()}
             headers |= {header: write.get(name) for name, header in WRITE_HEADERS.items()}
         headers = {name: _header_value(name, value) for name, value in given(**headers).items()}
         can_repeat = not isinstance(body, Command) or body.can_repeat

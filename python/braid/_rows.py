@@ -7,12 +7,12 @@ import functools
 import operator
 import sys
 from collections.abc import Callable, Iterator, Sequence
-from typing import TYPE_CHECKING, Any, ClassVar, overload
+from typing import TYPE_CHECKING, Any, ClassVar, cast, overload
 
 from . import _frames, _html, _network
 from ._braid import Table, table_of_pieces
 from ._wording import warn_verbatim
-from .errors import ClosedError, Error, InvalidError, QueryWarning, UnsupportedError
+from .errors import ClosedError, Error, GoneError, InvalidError, QueryWarning, UnsupportedError
 
 if TYPE_CHECKING:
     from ._records import Receipt
@@ -94,6 +94,23 @@ def _pickled_schema(text: str | None) -> str:
     return text
 
 
+class _UnavailableTable:
+    """Stands for the table of a replay that lacks its rows, so that it cannot be read as empty."""
+
+    def __init__(self, warning: str) -> None:
+        self.warning = warning
+
+    def names(self) -> tuple[str, ...]:
+        return ()
+
+    types = names
+
+    def __getattr__(self, name: str) -> Any:
+        if name.startswith("__"):
+            raise AttributeError(name)
+        raise GoneError(self.warning.partition(": ")[2], reason="rows_unavailable")
+
+
 class Rows(Sequence[Row]):
     """An immutable sequence of rows. They become Python objects as they are read.
 
@@ -111,6 +128,8 @@ class Rows(Sequence[Row]):
     def _warned(self) -> "Rows":
         for text in self._table.warnings():
             warn_verbatim(text, QueryWarning)
+            if text.startswith("rows_unavailable:"):
+                self._table = cast(Table, _UnavailableTable(text))
         return self
 
     def __reduce__(self) -> tuple[Any, ...]:
@@ -125,6 +144,11 @@ class Rows(Sequence[Row]):
     def receipt(self) -> "Receipt | None":
         """Of a write by `Graph.execute`. None after a read, and inside a transaction."""
         return self._receipt
+
+    @property
+    def unavailable(self) -> bool:
+        """Whether this is a replay that lacks its rows. Reading them then raises `GoneError`."""
+        return isinstance(self._table, _UnavailableTable)
 
     @property
     def columns(self) -> tuple[str, ...]:
@@ -228,11 +252,13 @@ class Rows(Sequence[Row]):
         print(self)
 
     def _repr_html_(self) -> str:
-        return _html.of_rows(self)
+        return f"<pre>{self!r}</pre>" if self.unavailable else _html.of_rows(self)
 
     def __repr__(self) -> str:
         if self._receipt is not None and not self.columns:
             return self._receipt._summary()
+        if self.unavailable:
+            return "(rows unavailable)"
 
         def shown(value: Any) -> str:
             text = str(value) if str(value).isprintable() else repr(value)

@@ -28,7 +28,7 @@ if(TARGET braid)
     COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/work_test.py)
   set_tests_properties(compat.work PROPERTIES LABELS process
     ENVIRONMENT "BRAID_BINARY=$<TARGET_FILE:braid>;PYTHONDONTWRITEBYTECODE=1")
-  file(GLOB readers CONFIGURE_DEPENDS v[5-9]/*/read_test.py)
+  file(GLOB readers CONFIGURE_DEPENDS v[5-9]/*/read_test.py v[1-9][0-9]/*/read_test.py)
   foreach(reader IN LISTS readers)
     cmake_path(GET reader PARENT_PATH folder)
     cmake_path(GET folder FILENAME feature)

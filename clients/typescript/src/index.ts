@@ -44,6 +44,11 @@ function sleep(milliseconds: number, signal: AbortSignal): Promise<void> {
   });
 }
 
+/** The prefix tells the server not to store the rows that the write returns. */
+function generatedKey(): string {
+  return `braid-auto-${crypto.randomUUID()}`;
+}
+
 async function send(request: Request, options: Options): Promise<Response> {
   const { attempts = 4, fetch = globalThis.fetch } = options;
   const step = TRANSACTION_STEP.exec(new URL(request.url).pathname)?.[1];
@@ -52,7 +57,7 @@ async function send(request: Request, options: Options): Promise<Response> {
   // All attempts have the same key, so the server applies a write once.
   const needsKey = step === undefined && !["GET", "HEAD"].includes(request.method);
   if (needsKey && !request.headers.has("Idempotency-Key")) {
-    request.headers.set("Idempotency-Key", crypto.randomUUID());
+    request.headers.set("Idempotency-Key", generatedKey());
   }
   for (let attempt = 1; attempt < attempts; attempt++) {
     let delay = Math.min(50 * 2 ** attempt, 5000);
@@ -117,7 +122,7 @@ export async function transaction(
   work: (transaction: Transaction) => Promise<unknown>,
   options: TransactionOptions = {},
 ): Promise<Reply<"transactions_commit">> {
-  const { key = crypto.randomUUID(), ...body } = options;
+  const { key = generatedKey(), ...body } = options;
   const headers = { "Idempotency-Key": key };
   const begun = await unwrap(
     client.POST("/graphs/{graph}/transactions", { params: { path: { graph } }, body, headers }),

@@ -44,6 +44,16 @@ test("a write whose response is lost is applied once", async () => {
   assert.deepEqual([sent, written.receipt?.replayed, written.affected_nodes], [2, true, 1]);
 });
 
+test("a replay has its rows only if the caller gave the key", async () => {
+  const body = { query: "MERGE (p:Person {name: 'Once'}) RETURN p.name AS name" };
+  const path = "/graphs/{graph}/mutate";
+  const headers = { "Idempotency-Key": "rows" };
+  const keyed = await unwrap(losingReplyTo("mutate").POST(path, { params, body, headers }));
+  assert.deepEqual([keyed.receipt?.replayed, keyed.rows], [true, [{ name: "Once" }]]);
+  const other = await unwrap(losingReplyTo("mutate").POST(path, { params, body }));
+  assert.deepEqual([other.rows_unavailable, other.rows], [true, undefined]);
+});
+
 /** A client that loses the first reply to this step of a transaction. */
 function losingReplyTo(step: string) {
   let sent = 0;

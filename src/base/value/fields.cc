@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <bit>
 #include <cstdint>
+#include <span>
 #include <string>
 #include <variant>
 
@@ -28,17 +29,27 @@ enum class FieldTag : std::uint8_t {
   list = 13,
   vector = 14,
   object = 15,
+  tagged = 16,  // only in cells
 };
+
+constexpr int kCellDepthMax = 256;
 
 class FieldWriter {
  public:
-  explicit FieldWriter(base::ByteWriter& out) : out_(out) {}
+  explicit FieldWriter(base::ByteWriter& out, bool keeps_tags = false)
+      : out_(out), keeps_tags_(keeps_tags) {}
+
+  void put(const Value& value) {
+    if (keeps_tags_ && value.tag() != Value::Tag::kNone)
+      tagged(FieldTag::tagged).u8(static_cast<std::uint8_t>(value.tag()));
+    std::visit(*this, value.variant());
+  }
 
   void members(const Value::Object& object) {
     out_.varint(object.names.size());
     for (std::size_t i = 0; i < object.names.size(); ++i) {
       out_.bytes(object.names[i]);
-      std::visit(*this, object.values[i].variant());
+      put(object.values[i]);
     }
   }
 
@@ -64,7 +75,7 @@ class FieldWriter {
   }
   void operator()(const Value::List& list) {
     tagged(FieldTag::list).varint(list.size());
-    for (const Value& member : list) std::visit(*this, member.variant());
+    for (const Value& member : list) put(member);
   }
   void operator()(const Value::Vector& vector) {
     tagged(FieldTag::vector).varint(vector.size());
@@ -82,21 +93,34 @@ class FieldWriter {
   }
 
   base::ByteWriter& out_;
+  bool keeps_tags_;
 };
 
-Value read_field_value(base::ByteReader& in, int depth);
+Value read_field_value(base::ByteReader& in, int depth, bool is_cell);
 
-Value::Object read_field_members(base::ByteReader& in, int depth) {
+Value::Object read_field_members(base::ByteReader& in, int depth, bool is_cell) {
   Value::Object object;
   for (std::uint64_t left = in.varint(); left > 0 && !in.failed(); --left) {
     object.names.emplace_back(in.bytes());
-    object.values.push_back(read_field_value(in, depth + 1));
+    object.values.push_back(read_field_value(in, depth + 1, is_cell));
   }
   return object;
 }
 
-Value read_field_value(base::ByteReader& in, int depth) {
-  if (depth > kFieldDepthMax) in.fail();
+Value read_tagged_cell(base::ByteReader& in, int depth) {
+  const auto tag = static_cast<Value::Tag>(in.u8());
+  const bool is_element = tag >= Value::Tag::kNode && tag <= Value::Tag::kPath;
+  const auto kind = static_cast<FieldTag>(in.u8());
+  if (tag == Value::Tag::kNone || tag > Value::Tag::kPoint ||
+      kind != (is_element ? FieldTag::object : FieldTag::text))
+    in.fail();
+  if (in.failed()) return {};
+  return Value::tagged(
+      tag, is_element ? Value(read_field_members(in, depth, true)) : std::string(in.bytes()));
+}
+
+Value read_field_value(base::ByteReader& in, int depth, bool is_cell) {
+  if (depth > (is_cell ? kCellDepthMax : kFieldDepthMax)) in.fail();
   if (in.failed()) return {};
   switch (static_cast<FieldTag>(in.u8())) {
     case FieldTag::null: return {};
@@ -115,7 +139,7 @@ Value read_field_value(base::ByteReader& in, int depth) {
     case FieldTag::list: {
       Value::List list;
       for (std::uint64_t left = in.varint(); left > 0 && !in.failed(); --left) {
-        list.push_back(read_field_value(in, depth + 1));
+        list.push_back(read_field_value(in, depth + 1, is_cell));
       }
       return list;
     }
@@ -126,19 +150,23 @@ Value read_field_value(base::ByteReader& in, int depth) {
       }
       return vector;
     }
-    case FieldTag::object: return read_field_members(in, depth);
+    case FieldTag::object: return read_field_members(in, depth, is_cell);
+    case FieldTag::tagged:
+      if (is_cell) return read_tagged_cell(in, depth);
+      break;
   }
   in.fail();
   return {};
 }
 
-bool are_encodable(const Value::List& values, int depth) {
-  return std::all_of(values.begin(), values.end(), [depth](const Value& value) {
-    if (depth > kFieldDepthMax) return false;
-    if (const auto* const list = value.as<Value::List>()) return are_encodable(*list, depth + 1);
+bool are_encodable(std::span<const Value> values, int depth_left) {
+  return std::all_of(values.begin(), values.end(), [depth_left](const Value& value) {
+    if (depth_left == 0) return false;
+    if (const auto* const list = value.as<Value::List>())
+      return are_encodable(*list, depth_left - 1);
     const auto* const object = value.as<Value::Object>();
     return object == nullptr || (object->names.size() == object->values.size() &&
-                                 are_encodable(object->values, depth + 1));
+                                 are_encodable(object->values, depth_left - 1));
   });
 }
 
@@ -162,7 +190,8 @@ const Value* find_field(const Value::Object& fields, std::string_view name) {
 }
 
 Status check_fields(const Value::Object& fields) {
-  if (fields.names.size() == fields.values.size() && are_encodable(fields.values, 1)) return Unit{};
+  if (fields.names.size() == fields.values.size() && are_encodable(fields.values, kFieldDepthMax))
+    return Unit{};
   return Error(ErrorCode::bad_request,
                "the arguments are nested too deeply, or an object lacks a value for a name")
       .with("limit", kFieldDepthMax);
@@ -172,6 +201,14 @@ void put_fields(base::ByteWriter& writer, const Value::Object& fields) {
   FieldWriter(writer).members(fields);
 }
 
-Value::Object read_fields(base::ByteReader& reader) { return read_field_members(reader, 0); }
+Value::Object read_fields(base::ByteReader& reader) { return read_field_members(reader, 0, false); }
+
+bool put_cell(base::ByteWriter& writer, const Value& cell) {
+  if (!are_encodable({&cell, 1}, kCellDepthMax)) return false;
+  FieldWriter(writer, true).put(cell);
+  return true;
+}
+
+Value read_cell(base::ByteReader& reader) { return read_field_value(reader, 1, true); }
 
 }  // namespace braid::columnar

@@ -34,4 +34,10 @@ void put_fields(base::ByteWriter& writer, const Value::Object& fields);
 /// Malformed input makes the reader fail. Input that is accepted encodes to the same bytes.
 Value::Object read_fields(base::ByteReader& reader);
 
+/// The encoding of a field's value, extended to any value of a result: it keeps Value::Tag, and
+/// nests much deeper. Returns false, and writes nothing, if the value is too deep even for that.
+bool put_cell(base::ByteWriter& writer, const Value& cell);
+/// As read_fields().
+Value read_cell(base::ByteReader& reader);
+
 }  // namespace braid::columnar

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The C functions that read results.
+#include <algorithm>
 #include <numeric>
 
 #include "clients/capi/c_handles.h"
@@ -97,6 +98,14 @@ const char* braid_result_commit(const braid_result* result) {
 
 bool braid_result_replayed(const braid_result* result) {
   return result != nullptr && result->replayed;
+}
+
+bool braid_result_rows_unavailable(const braid_result* result) {
+  // The warning is what a result keeps on every transport.
+  return result != nullptr && result->table != nullptr &&
+         std::ranges::any_of(result->table->warnings, [](const std::string& warning) {
+           return warning.starts_with("rows_unavailable:");
+         });
 }
 
 const char* braid_result_json(const braid_result* result, size_t* size) {

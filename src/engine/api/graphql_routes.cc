@@ -114,7 +114,9 @@ class GraphqlCall {
     options.language = Language::kGraphql;
     BRAID_ASSIGN(StatementResult result, call_.graph().execute(text_, variables_, options));
     QueryResult& returned = result.returned;
-    if (returned.rows.empty()) {  // a replay, whose fields are null
+    const bool is_unavailable = returned.rows_unavailable;
+    const Value::List warnings(returned.warnings.begin(), returned.warnings.end());
+    if (returned.rows.empty()) {  // a replay without its response, whose fields are null
       BRAID_ASSIGN(const Snapshot head, call_.snapshot());
       if (const auto prepared = head.prepare(text_, Language::kGraphql, name_))
         returned.columns = prepared->columns();
@@ -124,6 +126,10 @@ class GraphqlCall {
     if (!result.receipt.key.empty()) {
       Value::Object extensions;
       add_receipt(extensions, result.receipt, options);
+      if (is_unavailable) {
+        json::set(extensions, "rows_unavailable", true);
+        json::set(extensions, "warnings", warnings);
+      }
       json::set(body, "extensions", std::move(extensions));
     }
     return body;

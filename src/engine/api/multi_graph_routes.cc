@@ -148,6 +148,11 @@ Value::Object committed_value(const std::vector<multi_graph::Participant>& parti
   Value::List results;
   for (std::size_t i = 0; i < committed.returned.size(); ++i) {
     const QueryResult& returned = committed.returned[i];
+    if (returned.rows_unavailable) {
+      results.emplace_back(json::object({{"statement", std::uint64_t{i + 1}},
+                                         {"rows_unavailable", true},
+                                         {"warning", returned.warnings.back()}}));
+    }
     if (returned.columns.empty()) continue;
     Value::List rows;
     for (const auto& row : returned.rows) rows.emplace_back(Value::Object{returned.columns, row});

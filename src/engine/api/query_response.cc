@@ -247,6 +247,10 @@ Status send_rows(const Read& read, RowWriter& writer) {
                                 body.sink()));
 }
 
+shape::Field rows_unavailable_field() {
+  return shape::flag("rows_unavailable", "This replay lacks the rows; `warnings` says why");
+}
+
 void add_rows(Value::Object& body, QueryResult result, const std::vector<std::string>& warnings) {
   Value::List rows;
   for (std::vector<Value>& row : result.rows)

@@ -65,6 +65,7 @@ Result<engine::TypedResult> run_read(const Read& read);
 Status send_rows(const Read& read, RowWriter& writer);
 /// The same JSON through Call::reply(), unless the request chooses how values are spelled.
 Status reply_rows_as_value(const Read& read);
+shape::Field rows_unavailable_field();
 /// Adds `row_count`, `columns`, any `warnings`, and `rows`.
 void add_rows(Value::Object& body, QueryResult result,
               const std::vector<std::string>& warnings = {});

@@ -61,6 +61,7 @@ Status reply_with_written(Call& call, const StatementText& statement, const Muta
       {statement.text, statement.name, statement.language}, statement.parameters, options.branch);
   if (!rows.warnings.empty()) json::set(body, "warnings", text_list(rows.warnings));
   QueryResult& returned = rows.result;
+  if (returned.rows_unavailable) json::set(body, "rows_unavailable", true);
   if (call.flag(kTypedValues)) return call.reply_typed(body, rows);
   if (is_branch && !receipt.key.empty() && returned.rows.size() == 1) {
     json::set(body, "outcome", Value::Object{returned.columns, returned.rows.front()});
@@ -77,7 +78,7 @@ shape::Fields write_shape() {
        required(integer("affected_edges")), object("outcome", {}, "Of a branch statement"),
        integer("row_count"), list(text("columns")), column_types_field(),
        list(text("warnings", "Probable mistakes in the statement; absent if there are none")),
-       list(object("rows", {}, "What a Cypher statement returns; absent in a replay"))},
+       list(object("rows", {}, "What the statement returns")), rows_unavailable_field()},
       receipt_shape());
 }
 

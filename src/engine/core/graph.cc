@@ -213,9 +213,10 @@ Result<Receipt> Graph::mutate(std::string_view text, const Parameters& parameter
       caller_ != nullptr && engine::is_branch_statement(text, options.language);
   return permit.run({need::checked_by("Graph::mutate")}, [&](GraphCore& core) -> Result<Receipt> {
     const auto own = permit.options(options);
-    if (const auto command =
-            engine::find_command(core, {text, options.name, options.language}, options.branch)) {
-      BRAID_ASSIGN(StatementResult done, engine::execute_command(core, *command, parameters, *own));
+    const engine::QueryText query{text, options.name, options.language};
+    if (const auto command = engine::find_command(core, query, options.branch)) {
+      BRAID_ASSIGN(StatementResult done,
+                   engine::execute_command(core, *command, query, parameters, *own));
       return std::move(done.receipt);
     }
     BRAID_TRY(permit.check(need::change(options.branch, "mutate").only_if(!is_about_branches)));

@@ -160,6 +160,8 @@ class GraphCore : public std::enable_shared_from_this<GraphCore> {
   /// Null unless the state is in files.
   const recovery::Checkpoints* checkpoints() const { return checkpoints_.get(); }
   bool has_directory_lock() const { return lock_ != nullptr; }
+  /// A log in memory cannot be rewritten. Its returned rows before this position count as erased.
+  Position returned_erased_at() const { return returned_erased_at_; }
   /// SequencerParts::upgrade_format.
   Status upgrade_format(std::uint32_t format);
   /// Adds what one query did to queried().
@@ -273,6 +275,7 @@ class GraphCore : public std::enable_shared_from_this<GraphCore> {
   std::optional<Status> close_status_ BRAID_GUARDED_BY(closing_mutex_);
   env::Mutex format_mutex_;  // held while FORMAT is rewritten
   std::atomic<std::uint32_t> durable_format_{0};
+  std::atomic<Position> returned_erased_at_;
   std::atomic<bool> closed_{false};
 };
 

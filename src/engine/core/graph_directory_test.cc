@@ -44,14 +44,23 @@ TEST(FormatStampText, PrintsWhatTheFormatPrescribes) {
   EXPECT_EQ(*backend::parse_format_stamp(print(stamp)), stamp);
 }
 
+TEST(FormatStampText, ASecondDigitKeepsTheSize) {
+  backend::FormatStamp stamp = *backend::parse_format_stamp(kStampText);
+  stamp.format = 10;
+  EXPECT_EQ(print(stamp),
+            "braid graph\nformat: 10\ngraph:01ARZ3NDEKTSV4RRFFQ69G5FAV\nstate: ready\n");
+  EXPECT_EQ(print(stamp).size(), std::string_view(kStampText).size());
+  EXPECT_EQ(*backend::parse_format_stamp(print(stamp)), stamp);
+}
+
 TEST(FormatStampText, AnotherFormatIsToldApartFromDamage) {
-  for (const char* number : {"0", "10", "4294967295", "4294967296", "99999999999999999999999"}) {
+  for (const char* number : {"0", "11", "4294967295", "4294967296", "99999999999999999999999"}) {
     // A later format may have other lines behind its number.
     const auto other =
         backend::parse_format_stamp(std::string("braid graph\nformat: ") + number + "\nnews: 1\n");
     ASSERT_EQ(code_of(other), ErrorCode::format_mismatch) << number;
     EXPECT_EQ(*other.error().detail("found"), number);
-    EXPECT_EQ(*other.error().detail("supported"), "9");
+    EXPECT_EQ(*other.error().detail("supported"), "10");
   }
 }
 

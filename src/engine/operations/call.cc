@@ -215,7 +215,11 @@ Status Call::reply_rows_and_receipt(const QueryResult& rows, Value::Object recei
 }
 
 Status Call::reply_returned(const StatementResult& result) {
-  const Value::Object receipt = receipt_object(result.receipt);
+  Value::Object receipt = receipt_object(result.receipt);
+  if (result.returned.rows_unavailable) {
+    append_field(receipt, "rows_unavailable", true);
+    return result.receipt.commit ? reply_committed(receipt) : reply(receipt);
+  }
   Status sent = reply_rows_and_receipt(result.returned, receipt);
   if (sent) sent = flush();
   if (sent || !result.receipt.commit) return sent;

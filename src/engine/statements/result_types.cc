@@ -118,7 +118,10 @@ Result<TypedResult> query_with_types(const Snapshot& snapshot, const QueryText& 
 TypedResult with_types(QueryResult rows, const Graph& graph, const QueryText& query,
                        const Parameters& parameters, std::string_view branch) {
   TypedResult out{std::move(rows)};
-  if (query.language != Language::kCypher) return out;
+  if (query.language != Language::kCypher) {
+    if (out.result.rows_unavailable) out.warnings = out.result.warnings;
+    return out;
+  }
   MutateOptions options;
   options.branch = branch;
   options.language = query.language;

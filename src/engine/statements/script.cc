@@ -254,8 +254,10 @@ Result<StatementResult> Script::execute(Graph& graph, const Parameters& paramete
   options.language = language_;
   options.name = name_;
   auto writes_left = std::ranges::count_if(parts_, &Part::writes);
-  if (writes_left > 0 && options.key.empty())
+  if (writes_left > 0 && options.key.empty()) {
     options.key = env::make_ulid(env::real_env().clock, env::real_env().random).to_string();
+    options.stores_rows = false;
+  }
   const std::string key = options.key;
   for (std::size_t i = 0; i < parts_.size(); ++i) {
     if (parts_[i].writes) BRAID_TRY(write::check_key_length(statement_key(key, i)));
@@ -285,6 +287,8 @@ Result<StatementResult> Script::execute(Graph& graph, const Parameters& paramete
       if (options.if_version) options.if_version = done.receipt.version;
     }
     if (steps.done) BRAID_TRY(steps.done(i, done));
+    // That warning is the last, and concerns rows that this statement's result replaces.
+    if (all.returned.rows_unavailable) all.returned.warnings.pop_back();
     std::vector<std::string>& warnings = done.returned.warnings;
     warnings.insert(warnings.begin(), all.returned.warnings.begin(), all.returned.warnings.end());
     add_counts(done.returned.counts, all.returned.counts);

@@ -13,6 +13,7 @@
 #include "engine/statements/query_run.h"
 #include "engine/statements/request_vectors.h"
 #include "engine/statements/schema_statement.h"
+#include "engine/statements/stored_rows.h"
 #include "query/plan/external_calls.h"
 #include "txn/history/branches.h"
 
@@ -31,6 +32,7 @@ struct StatementBuild {
   std::shared_ptr<commit::DomainReads> domain_reads;
   std::shared_ptr<const write::Allowance> allowance;
   CallerPointer caller;
+  bool notes_reads = false;
 
   Result<table::BuiltChanges> operator()(const table::Image& image) const {
     auto built = run(image);
@@ -53,6 +55,7 @@ struct StatementBuild {
     };
     runtime::Request limited = request;
     limited.limits = limits_of_run(*allowance, std::move(limited.limits));
+    if (notes_reads) note_other_reads(source, limited, *domain_reads);
     BRAID_ASSIGN(const auto plan, compiled->plan(source, layers, request.options,
                                                  datum::Budget(request.clock, limited.limits)));
     runtime::Execution execution(*plan, source, std::move(limited));
@@ -91,6 +94,19 @@ bool may_block(const algebra::Relation& relation) {
 
 std::uint64_t memory_limit_of(const MutateOptions& options) {
   return options.memory_bytes_max != 0 ? options.memory_bytes_max : default_query_memory_bytes();
+}
+
+/// Puts the rows that each build leaves in `returned` into the request's record.
+void store_returned(write::WriteRequest& request, const QueryResult& returned,
+                    const Caller* caller) {
+  request.plan = [&returned, caller, inner = std::move(request.plan)](const auto& catalog) {
+    Result<write::WriteRequest::Plan> plan = inner(catalog);
+    if (!plan || plan->domain_reads == nullptr) return plan;
+    plan->returned = [&returned, caller, reads = plan->domain_reads] {
+      return returned_section(returned, caller, *reads, RowVersions::kAdjacent);
+    };
+    return plan;
+  };
 }
 
 }  // namespace
@@ -182,7 +198,8 @@ Result<write::WriteRequest::Plan> plan_run(GraphCore& core,
                               std::move(vectors),
                               plan.domain_reads,
                               plan.allowance,
-                              options.caller};
+                              options.caller,
+                              stores_rows(options)};
   return plan;
 }
 
@@ -211,7 +228,7 @@ Result<StatementResult> GraphCore::execute(const QueryText& query, const Paramet
     const auto compiled = queries_.compile(query, *catalog);
     if (!compiled && (options_.open.read_only || !permit.check(change))) return compiled.error();
     if (compiled && (*compiled)->calls_command())
-      return execute_command(*this, **compiled, parameters, options);
+      return execute_command(*this, **compiled, query, parameters, options);
     if (compiled && (*compiled)->schema_command() != nullptr) {
       BRAID_TRY(permit.check(change));
       return execute_schema_statement(*this, **compiled, query, parameters, options);
@@ -231,9 +248,14 @@ Result<StatementResult> GraphCore::execute(const QueryText& query, const Paramet
   }
   BRAID_TRY(permit.check(change));
   const auto returned = std::make_shared<QueryResult>();
-  BRAID_ASSIGN(result.receipt,
-               write(mutation_request(query, parameters, options, returned), options));
-  if (!result.receipt.replayed) result.returned = std::move(*returned);
+  write::WriteRequest request = mutation_request(query, parameters, options, returned);
+  if (stores_rows(options)) store_returned(request, *returned, options.caller.get());
+  BRAID_ASSIGN(result.receipt, write(request, options));
+  if (!result.receipt.replayed) {
+    result.returned = std::move(*returned);
+  } else if (returns_rows(*this, query, options.branch)) {
+    BRAID_ASSIGN(result.returned, replayed_rows(*this, options, result.receipt.position));
+  }
   return result;
 }
 

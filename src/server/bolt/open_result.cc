@@ -19,7 +19,7 @@ namespace braid::bolt {
 namespace {
 
 constexpr const char* kReplayWarning =
-    "the idempotency key is already committed, so the write was not run again and has no records";
+    "the idempotency key is already committed, so the write was not run again";
 
 }  // namespace
 
@@ -176,12 +176,15 @@ Value::Object OpenResult::summary(packstream::ProtocolVersion version) {
   json::set(out, "t_last", net::steady_ms() - started_ms_);
   add_bookmark(out, bookmark_);
   add_counts(out, result.counts);
+  if (result.rows_unavailable) json::set(out, "rows_unavailable", true);
   if (statement_->is_explained) json::set(out, "plan", plan_tree(plan_, false));
   if (!result.profile.empty()) json::set(out, "profile", plan_tree(result.profile, true));
   warnings_.insert(warnings_.end(), result.warnings.begin(), result.warnings.end());
   if (statement_->writes)
     warnings_.insert(warnings_.end(), settings_.warnings.begin(), settings_.warnings.end());
   if (!settings_.wants_warnings) warnings_.clear();
+  // Without this warning, the result would look empty.
+  if (result.rows_unavailable && warnings_.empty()) warnings_.push_back(result.warnings.back());
   Completion completion = has_had_rows_ ? Completion::kWithRows : Completion::kWithoutRows;
   if (statement_->is_explained || result.columns.empty()) completion = Completion::kWithoutColumns;
   add_statuses(out, version, completion, *statement_, warnings_);

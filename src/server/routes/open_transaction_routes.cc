@@ -13,6 +13,7 @@
 #include "base/util/ascii.h"
 #include "engine/api/changes.h"
 #include "engine/api/domain_operations.h"
+#include "engine/api/query_response.h"
 #include "engine/api/query_routes.h"
 #include "engine/api/response.h"
 #include "engine/api/typed_json.h"
@@ -34,8 +35,10 @@ Status begin_transaction(server::Call& call) {
     BRAID_ASSIGN(options.at, requested_state(call));
   }
   // The client needs the key if the server forgets the outcome of the commit.
-  if (options.write.key.empty())
+  if (options.write.key.empty()) {
     options.write.key = env::make_ulid(env::real_env().clock, env::real_env().random).to_string();
+    options.write.stores_rows = false;
+  }
   const std::string key = options.write.key;
   server::Transactions& all = call.transactions();
   BRAID_ASSIGN(const std::string id, all.begin(call, std::move(options)));
@@ -113,6 +116,7 @@ Status run_in_transaction(server::Call& call) {
   };
   return take_transaction_step(call, run, [&] {
     if (!typed.warnings.empty()) json::set(body, "warnings", text_list(typed.warnings));
+    if (typed.result.rows_unavailable) json::set(body, "rows_unavailable", true);
     if (call.flag(kTypedValues)) return call.reply_typed(body, typed);
     add_rows(body, std::move(typed.result));
     return call.reply(std::move(body));
@@ -267,13 +271,13 @@ void add_open_transaction_routes(server::Routes& routes) {
       {required(text("id")), required(text("key", "Its idempotency key")),
        required(flag("is_replay", "The key has committed, so writes are not executed"))},
       begin_transaction);
-  allow_statements(
-      add("run", "Run a statement in a transaction",
-          {required(text("query", "One statement; only Cypher and .gq can read")),
-           parameters_field(), language_field(), typed_values_field()},
-          {has_writes, required(integer("row_count")), required(list(text("columns"))),
-           column_types_field(), list(text("warnings")), required(list(object("rows")))},
-          run_in_transaction));
+  allow_statements(add("run", "Run a statement in a transaction",
+                       {required(text("query", "One statement; only Cypher and .gq can read")),
+                        parameters_field(), language_field(), typed_values_field()},
+                       {has_writes, required(integer("row_count")), required(list(text("columns"))),
+                        column_types_field(), list(text("warnings")),
+                        required(list(object("rows"))), rows_unavailable_field()},
+                       run_in_transaction));
   const std::string help =
       fmt::format("`op` ({}) and its arguments", fmt::join(domain_operation_names(), ", "));
   add("stage", "Add a domain operation to a transaction",

@@ -18,6 +18,9 @@ namespace {
 constexpr std::string_view kTitle = "braid graph";
 constexpr std::uint64_t kFormatBytesMax = 4096;
 
+/// A second digit takes the place of the space, so that raising the format keeps the file's size.
+std::string_view graph_key_of(std::uint32_t format) { return format < 10 ? "graph: " : "graph:"; }
+
 Error not_a_stamp() {
   return Error(ErrorCode::corrupt, "FORMAT is not the stamp of a braid graph")
       .with("file", "FORMAT")
@@ -50,13 +53,13 @@ Status remove_flat_directory(env::FileSystem& files, const std::string& path) {
 }  // namespace
 
 std::string print(const FormatStamp& stamp) {
-  return fmt::format("{}\nformat: {}\ngraph: {}\nstate: {}\n", kTitle, stamp.format,
-                     stamp.graph.to_string(), stamp.ready ? "ready" : "initialising");
+  return fmt::format("{}\nformat: {}\n{}{}\nstate: {}\n", kTitle, stamp.format,
+                     graph_key_of(stamp.format), stamp.graph.to_string(),
+                     stamp.ready ? "ready" : "initialising");
 }
 
 Result<FormatStamp> parse_format_stamp(std::string_view text) {
   constexpr std::string_view kFormatKey = "format: ";
-  constexpr std::string_view kGraphKey = "graph: ";
   const std::vector<std::string_view> lines = lines_of(text);
   if (lines.size() < 2 || lines[0] != kTitle || !lines[1].starts_with(kFormatKey)) {
     return not_a_stamp();
@@ -74,8 +77,9 @@ Result<FormatStamp> parse_format_stamp(std::string_view text) {
         .with("found", std::string(number))
         .with("supported", kFormat);
   }
-  if (lines.size() != 4 || !lines[2].starts_with(kGraphKey)) return not_a_stamp();
-  const auto graph = Ulid::parse(lines[2].substr(kGraphKey.size()));
+  const std::string_view graph_key = graph_key_of(stamp.format);
+  if (lines.size() != 4 || !lines[2].starts_with(graph_key)) return not_a_stamp();
+  const auto graph = Ulid::parse(lines[2].substr(graph_key.size()));
   if (!graph) return not_a_stamp();
   stamp.graph = GraphId{*graph};
   stamp.ready = lines[3] == "state: ready";
@@ -94,6 +98,7 @@ Result<std::string> GraphDirectory::read_stamp() const {
 
 Result<FormatStamp> GraphDirectory::read_format() const {
   auto text = read_stamp();
+  if (text && !parse_format_stamp(*text)) text = read_stamp();  // it may have met an upgrade
   if (!text) {
     if (text.error().code() != ErrorCode::not_found) return std::move(text).error();
     if (env_->files.stat(env::join(path_, kPartialFormatName))) {
@@ -125,20 +130,19 @@ Status GraphDirectory::write_format(const FormatStamp& stamp) const {
   return env::replace_file(env_->files, format_path(), print(stamp));
 }
 
-// Only one digit changes, so it is written in place: readers hold their lock on this file, and a
-// rename would hide them from cleanup.
+// The file is written in place: readers hold their lock on it, and a rename would hide them from
+// cleanup. It keeps its size and lies in one sector, so a crash leaves the old or the new text.
 Status GraphDirectory::upgrade_format(std::uint32_t format) const {  // D4
-  static_assert(kFormat < 10);
-  constexpr std::uint64_t kDigitOffset = kTitle.size() + std::string_view("\nformat: ").size();
+  static_assert(kFormat < 100);
   BRAID_ASSIGN(const FormatStamp stamp, read_format());
   BRAID_TRY(env::refuse_link(env_->files, format_path()));
   BRAID_ASSIGN(const auto file, env_->files.open(format_path(), env::OpenMode::kReadWrite));
   // An earlier process may have died between its write and its sync.
   if (stamp.format >= format) return file->sync();
-  BRAID_TRY(file->write_at(kDigitOffset, std::to_string(format)));
+  BRAID_TRY(file->write_at(0, print({format, stamp.graph, stamp.ready})));
   Status synced = file->sync();
   // After a failed sync the cached page counts as clean: the next attempt must write it again.
-  if (!synced) static_cast<void>(file->write_at(kDigitOffset, std::to_string(stamp.format)).ok());
+  if (!synced) static_cast<void>(file->write_at(0, print(stamp)).ok());
   return synced;
 }
 

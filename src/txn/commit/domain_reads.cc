@@ -34,6 +34,8 @@ Result<bool> has_newer_entry(const state::StateView& latest, const std::string& 
 }  // namespace
 
 void DomainReads::add(DomainReads other) {
+  has_other_data = has_other_data || other.has_other_data;
+  has_file = has_file || other.has_file;
   for (auto& [domain, read] : other.domains) {
     domains[domain].keys.merge(read.keys);
     domains[domain].ranges.merge(read.ranges);

@@ -25,6 +25,10 @@ struct DomainReads {
   /// Of the snapshot.
   Position position;
   std::map<std::string, Entries, std::less<>> domains;
+  /// Reads that cannot conflict, but on which the returned rows may depend: of history or other
+  /// branches, and of a file.
+  bool has_other_data = false;
+  bool has_file = false;
 
   /// Requires: the same snapshot.
   void add(DomainReads other);

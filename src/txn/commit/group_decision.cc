@@ -19,6 +19,7 @@
 #include "txn/commit/own_rows.h"
 #include "txn/commit/predicate_check.h"
 #include "txn/commit/protection.h"
+#include "txn/commit/returned_rows.h"
 #include "txn/commit/stored_points.h"
 
 namespace braid::commit {
@@ -378,6 +379,7 @@ GroupDecision::Verdict GroupDecision::add(Member member, log::RecordDraft draft,
   if (catalog != nullptr) require_format(schema::required_format(catalog->schema()));
   if (catalog != nullptr && heads_.catalogs->schema_at(manifest::kFirstCatalog).is_schemaless())
     require_format(schema::kOpenGraphFormat);  // it may be a conversion
+  if (member.change->returned) require_format(kReturnedRowsFormat);
   if (stores_point(*member.change)) require_format(columnar::kPointFormat);
   for (const DomainRequest& request : member.change->operations) {
     require_format((*parts_.domains.requested(request.domain))->format());
@@ -487,6 +489,7 @@ std::optional<GroupDecision::Verdict> GroupDecision::bind_commit(PreparedChange&
   log::RecordDraft draft =
       make_commit({change.batch, meta, member.receipt, outbox, part},
                   std::move(change.changes_section), change.pins, parts_.env.random);
+  if (change.returned) draft.sections.push_back(*change.returned);
   change.batch.authoritative_state.reset();  // it may be decided again, as no commit at all (C10)
   if (!fits(draft)) {
     change.changes_section = std::move(draft.sections[kChangesSection]);
@@ -517,6 +520,7 @@ std::optional<GroupDecision::Verdict> GroupDecision::bind_receipt(PreparedChange
     member.transaction_writes = std::move(domains->writes);
     draft = make_transaction(change.batch, part, member.receipt, parts_.env.random);
   }
+  if (change.returned) draft.sections.push_back(*change.returned);
   if (!fits(draft)) return std::nullopt;
   member.position = member.receipt.position;
   member.change = &change;

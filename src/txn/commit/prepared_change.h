@@ -104,6 +104,8 @@ struct PreparedChange {
   std::optional<IntentHolder> intent;
   /// The encoded change set as a section, hashed.
   log::Section changes_section;
+  /// The rows that its latest build returned, if they are stored (returned_rows.h).
+  std::optional<log::Section> returned;
   /// If it is still set at the commit, the committer calls it after a conflict, while all others
   /// wait. Otherwise the answer is `read_set_changed`.
   BuildFunction build;

@@ -114,7 +114,8 @@ Result<std::vector<SectionTag>> commit_sections(const log::Record& record) {
 Status decode_section(const log::Record& record, const log::Section& section,
                       CommitRecord& commit) {
   const auto tag = static_cast<SectionTag>(section.tag);
-  if (tag == SectionTag::batch || tag == SectionTag::changes) return Unit{};
+  if (tag == SectionTag::batch || tag == SectionTag::changes || tag == SectionTag::returned)
+    return Unit{};
   if (tag == SectionTag::moved_edges &&
       (section.reduced || (section.replaced && section.body.empty())))
     return Unit{};
@@ -334,7 +335,8 @@ Result<bool> changes_rows(const log::Record& record) {
 }
 
 Result<CommitRecord> decode_commit(const log::Record& record, const GraphId& graph) {
-  BRAID_ASSIGN(const std::vector<SectionTag> tags, commit_sections(record));
+  BRAID_ASSIGN(std::vector<SectionTag> tags, commit_sections(record));
+  if (has_section(record, SectionTag::returned)) tags.push_back(SectionTag::returned);
   BRAID_TRY(expect_tags(record, tags));
   CommitRecord commit;
   BRAID_ASSIGN(commit.batch, batch_of(record, graph));

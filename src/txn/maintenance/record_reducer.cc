@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include "txn/commit/returned_rows.h"
 #include "txn/domain/outbox/consumer.h"
 #include "txn/history/history.h"
 #include "txn/history/stored_totals.h"
@@ -185,6 +186,36 @@ Status RecordReducer::reduce_receipt(Position position, log::Section& section,
   return Unit{};
 }
 
+bool RecordReducer::keeps_versions_around(BranchIncarnation branch, Position position) const {
+  return std::ranges::any_of(retention_.views, [&](const Retention::View& view) {
+    const auto reader = view.readers.find(branch);
+    if (reader == view.readers.end() || position > reader->second) return false;
+    return std::ranges::all_of(view.layers->tables(), [&](const auto& table) {
+      return table.first.second != branch ||
+             (table.second->is_readable(Position{position.value - 1}) &&
+              table.second->is_readable(position));
+    });
+  });
+}
+
+// Returned rows must not outlive a version from which their values may come.
+Status RecordReducer::reduce_returned(const log::Record& record, log::Section& section,
+                                      Reduction& out) const {
+  BRAID_ASSIGN(const commit::RowOrigin origin, commit::decode_row_origin(section.body));
+  BRAID_ASSIGN(const commit::CommitRecord stored, commit::decode_commit(record, store_.graph));
+  const bool has_known_versions = !origin.has_other_versions && !origin.has_other_data;
+  const BranchIncarnation branch = stored.batch.scope.branch;
+  const bool is_old = record.position <= retention_.receipts_up_to &&
+                      stored.receipt.key_valid_until_ms < retention_.now_ms;
+  if (record.position > retention_.up_to ||
+      (has_known_versions && !is_old && keeps_versions_around(branch, record.position))) {
+    out.holds.push_back(fmt::format("returned {} {}", branch.value, has_known_versions));
+  } else {
+    reduce_to(std::nullopt, section, out);
+  }
+  return Unit{};
+}
+
 Result<Reduction> RecordReducer::reduce(log::Record& record) const {
   Reduction out;
   const Position position = record.position;
@@ -209,6 +240,8 @@ Result<Reduction> RecordReducer::reduce(log::Record& record) const {
       BRAID_TRY(reduce_effects(record, section, out));
     } else if (tag == SectionTag::receipt) {
       BRAID_TRY(reduce_receipt(position, section, out));
+    } else if (tag == SectionTag::returned) {
+      BRAID_TRY(reduce_returned(record, section, out));
     }
   }
   return out;

@@ -63,6 +63,8 @@ class RecordReducer {
   Status reduce_pins(Position position, log::Section& section, Reduction& out) const;
   Status reduce_effects(const log::Record& record, log::Section& section, Reduction& out) const;
   Status reduce_receipt(Position position, log::Section& section, Reduction& out) const;
+  bool keeps_versions_around(BranchIncarnation branch, Position position) const;
+  Status reduce_returned(const log::Record& record, log::Section& section, Reduction& out) const;
 
   const history::Store& store_;
   const manifest::Root root_;

@@ -120,7 +120,8 @@ Result<Gateway> Writer::enter(Method method, const WriteOptions& options,
 }
 
 // The record must name a branch, so it names main and repeats its fence, which changes neither.
-Status Gateway::append_marker(std::string_view surface, const WriteOptions& options) const {
+Status Gateway::append_marker(std::string_view surface, const WriteOptions& options,
+                              std::string returned, Position read_at) const {
   BRAID_ASSIGN(const auto root, writer_->root());
   BRAID_ASSIGN(const auto* const branch, history::find_branch(*root, manifest::kMainBranch));
   commit::PreparedChange change;
@@ -133,6 +134,12 @@ Status Gateway::append_marker(std::string_view surface, const WriteOptions& opti
   change.token = {root->position, branch->incarnation, std::nullopt, branch->catalog};
   change.key_is_callers = true;
   change.key_unused_at = root->position;
+  if (!returned.empty()) {
+    change.returned = commit::make_section(state::SectionTag::returned, std::move(returned),
+                                           writer_->env().random);
+    change.token.based_on = read_at;
+    change.key_unused_at = {};
+  }
   BRAID_TRY(sequencer_->commit(std::move(change)));
   return Unit{};
 }

@@ -118,7 +118,10 @@ class Gateway {
   /// The same of the newest root as it is. `unavailable`: a closed graph knows no keys.
   Result<std::optional<commit::Outcome>> stored_answer(const commit::MutationBatch& batch) const;
   /// Appends a receipt without a commit, whose one operation is named `surface`.
-  Status append_marker(std::string_view surface, const WriteOptions& options) const;
+  /// `returned` is the body of its section of that name, or empty. It is refused if there has been
+  /// an erasure after `read_at`.
+  Status append_marker(std::string_view surface, const WriteOptions& options,
+                       std::string returned = {}, Position read_at = {}) const;
 
  private:
   friend class Writer;

@@ -194,6 +194,17 @@ struct PlannedBuild {
   const WriteRequest::Plan& plan;
   embedding::VectorTable* vectors;
   const Retry& retry;
+  env::Random& random;
+
+  Result<table::BuiltChanges> operator()(commit::PreparedChange& change,
+                                         const table::Image& image) const {
+    auto built = run(change, image);
+    if (!built || !plan.returned) return built;
+    change.returned.reset();
+    if (std::string rows = plan.returned(); !rows.empty())
+      change.returned = commit::make_section(state::SectionTag::returned, std::move(rows), random);
+    return built;
+  }
 
   Result<table::BuiltChanges> run(const commit::PreparedChange& change,
                                   const table::Image& image) const {
@@ -226,9 +237,9 @@ Result<commit::Outcome> commit_planned(const Gateway& gateway, const WriteReques
   BRAID_ASSIGN(const WriteRequest::Plan plan, request.plan(catalog));
   if (plan.allowance != nullptr) retry.observe(*plan.allowance);
   BRAID_TRY(remember_actor(writer, batch.context.principal, options.actor));
-  const PlannedBuild build{plan, request.vectors.get(), retry};
+  const PlannedBuild build{plan, request.vectors.get(), retry, writer.env().random};
   const auto commit = [&](commit::PreparedChange& change, const table::Image& image) {
-    change.build = [&build, &change](const table::Image& on) { return build.run(change, on); };
+    change.build = [&build, &change](const table::Image& on) { return build(change, on); };
     change.domain_reads = plan.domain_reads;
     change.operations = request.operations;
     return commit_built(gateway, change, image, plan.when_touched,

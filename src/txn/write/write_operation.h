@@ -71,6 +71,9 @@ struct WriteRequest {
     std::shared_ptr<commit::DomainReads> domain_reads = {};
     /// Of a statement; null otherwise.
     std::shared_ptr<Allowance> allowance = {};
+    /// Called after each run of `build`. Returns the body of the record's section `returned`, or
+    /// nothing. Only for a request with a key.
+    std::function<std::string()> returned = {};
   };
   Method method = Method::mutate;
   /// Of what the client sent.

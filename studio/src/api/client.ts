@@ -43,7 +43,7 @@ export function errorBody(error: unknown): ErrorBody {
 
 /** crypto.randomUUID() is unavailable on a page that is served over plain HTTP. */
 export function newKey(): string {
-  return `studio-${crypto.getRandomValues(new BigUint64Array(2)).join("-")}`;
+  return `braid-auto-${crypto.getRandomValues(new BigUint64Array(2)).join("-")}`;
 }
 
 interface RequestOptions {

@@ -138,6 +138,14 @@ static void test_keys_branches_and_merges(void) {
   FAILS("bad_request", braid_statement_mutate(add, params, with("snapshot", "HEAD"), NULL));
   OK(braid_statement_mutate(add, params, with("branch", "draft"), NULL));
   braid_statement_free(add);
+  for (int run = 0; run < 2; ++run) {
+    const char* const text = "MERGE (p:Person {name: 'Ada'}) RETURN p.name";
+    OK(braid_mutate(graph, text, NULL, with("key", "rows"), next_result()));
+    EQUAL(first_cell(), "Ada");
+    CHECK(!braid_result_rows_unavailable(result));
+    OK(braid_mutate(graph, text, NULL, with("key", "braid-auto-1"), next_result()));
+    CHECK(braid_result_rows_unavailable(result) == (run == 1));
+  }
   braid_error* error = braid_merge(graph, "draft", NULL, NULL, NULL);
   CHECK(braid_error_kind(error) == BRAID_CONFLICT);
   CHECK(strstr(braid_error_json(error), "\"ours\":37,\"theirs\":46") != NULL);

@@ -17,7 +17,7 @@ if(TARGET braid)
       erase_keys job_removal conversion defaults import_kill load_csv
       work work_kill fleet languages rdf foreign_keys help
       branch_statement cypher_commands cypher_functions merge schema_change history
-      blame blame_model empty_overwrite
+      blame blame_model returned_rows empty_overwrite
       series broker schemaless json_property projection blob edge_pairs spill)
     add_test(NAME cli.${name}
       COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/${name}_test.py)

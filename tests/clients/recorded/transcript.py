@@ -115,6 +115,7 @@ class Masks:
 
     def apply(self, text: str, patterns: list[str] | tuple[str, ...] = ()) -> str:
         """Each pattern masks what follows its first group."""
+        text = text.replace("braid-auto-", "")  # clients mark the keys that they generate
         before = text
         for literal, name in self.literals.items():
             text = text.replace(literal, name)

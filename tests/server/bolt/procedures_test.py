@@ -88,9 +88,9 @@ class Procedures(BoltCase):
         self.assertEqual(self.names(), {"main", "b"})
 
     def test_a_key_replays_the_transaction(self):
-        for rows in [["bot/a"]], []:
+        for _ in range(2):
             self.bot.begin(tx_metadata={"idempotency_key": "k"})
-            self.assertEqual(self.bot.run(CREATE).rows, rows)
+            self.assertEqual(self.bot.run(CREATE).rows, [["bot/a"]])
             self.bot.commit()
         self.assertIn("bot/a", self.names())
 

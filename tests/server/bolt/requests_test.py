@@ -81,7 +81,7 @@ class Requests(DriverCase):
         rows(self.agent, OPEN)
         comment = neo4j.Query("CALL braid.request.comment(1, 'why', {type: 'Town', id: 'a'})",
                               metadata={"idempotency_key": "once"})
-        self.assertEqual([rows(self.agent, comment) for _ in range(2)], [[[1, 1]], []])
+        self.assertEqual([rows(self.agent, comment) for _ in range(2)], [[[1, 1]]] * 2)
         rows(self.reviewer, "CALL braid.request.reject(1, $head, 'no')", head=head)
         self.assert_fails(REFUSED, rows, self.reviewer, MERGE, head=head)
         rows(self.reviewer, "CALL braid.request.withdraw(1, $head)", head=head)

@@ -269,6 +269,16 @@ class Retention(ClockCase):
         self.braid("cleanup --keep 1 --yes")
         self.refused("key_expired", consume)
 
+    def test_a_key_keeps_its_rows_for_seven_days(self):
+        self.create(rows=[])
+        write = ("mutate --key k -e", "CREATE (p:Person {name: 'Ann'}) RETURN p.name AS name")
+        self.json(*write)
+        for days, rows in ((6, [{"name": "Ann"}]), (2, None)):
+            self.advance(days * DAY)
+            self.braid("cleanup --older-than 30d --yes")
+            retry = self.json(*write)
+            self.assertEqual((retry.get("rows"), "rows_unavailable" in retry), (rows, not rows))
+
     def test_one_append_under_a_fast_clock_expires_no_series(self):
         self.create(rows=[])
         self.braid("series retain s --keep 2h")

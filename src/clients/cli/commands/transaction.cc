@@ -10,6 +10,7 @@
 #include "engine/operations/groups/multi_graph.h"
 #include "engine/operations/query_input.h"
 #include "engine/operations/words.h"
+#include "engine/statements/stored_rows.h"
 #include "formats/json/json.h"
 
 namespace braid::cli::transaction_group {
@@ -137,7 +138,9 @@ Value::Object request_body(const Request& request, const WriteOptions& write) {
 Status commit_remotely(Context& context, const Request& request) {
   WriteOptions write = ops::write_options_of(context.arguments());
   const env::Env& machine = env::real_env();
-  if (write.key.empty()) write.key = env::make_ulid(machine.clock, machine.random).to_string();
+  if (write.key.empty())
+    write.key = std::string(engine::kGeneratedKeyPrefix) +
+                env::make_ulid(machine.clock, machine.random).to_string();
   Value::Object body = request_body(request, write);
   json::set(body, "all", context.arguments().has(ops::kYes));
   env::HttpHeaders headers{{"idempotency-key", write.key}};

@@ -15,6 +15,7 @@
 #include "engine/local/file_export.h"
 #include "engine/operations/common_fields.h"
 #include "engine/operations/words.h"
+#include "engine/statements/stored_rows.h"
 
 namespace braid::cli::remote {
 namespace {
@@ -89,7 +90,8 @@ class RemoteCommand {
     if (context_.is_confirmed()) arguments_.set(ops::kYes);
     if (!arguments_.has(ops::kKey) && takes_generated_key(arguments_.operation())) {
       const env::Env& machine = env::real_env();
-      arguments_.set(ops::kKey, {env::make_ulid(machine.clock, machine.random).to_string()});
+      arguments_.set(ops::kKey, {std::string(engine::kGeneratedKeyPrefix) +
+                                 env::make_ulid(machine.clock, machine.random).to_string()});
     }
     BRAID_ASSIGN(upload_, Upload::prepare(context_, arguments_));
     if (!arguments_.has(api::kRejectsOption)) return Unit{};

@@ -9,10 +9,12 @@
 #include "engine/admin/erase/converted_rows.h"
 #include "engine/admin/erase/redaction.h"
 #include "engine/core/graph_core.h"
+#include "storage/directory/graph_directory.h"
 #include "storage/directory/lock_wait.h"
 #include "storage/remote/storage.h"
 #include "storage/search/segment_cache.h"
 #include "txn/commit/hold.h"
+#include "txn/commit/returned_rows.h"
 #include "txn/maintenance/truncation.h"
 #include "txn/projection/runner.h"
 #include "txn/recovery/image.h"
@@ -90,7 +92,7 @@ Result<EraseReport> Eraser::run_erasure() {
     });
   });
   BRAID_TRY(erased);
-  if (options_.dry_run || rows.empty()) return report_;
+  if (options_.dry_run || archive::archive_of(*core_.log_) == nullptr) return report_;
   if (const Status deleted = delete_old_files(); !deleted) {
     report_.unfinished =
         Error(deleted.error().code(), "the data is erased, but files that hold it may remain")
@@ -101,6 +103,7 @@ Result<EraseReport> Eraser::run_erasure() {
 }
 
 Status Eraser::erase_name(const write::Gateway& gateway, const std::string& name) {
+  if (!options_.dry_run) BRAID_TRY(erase_returned_rows(gateway));
   history::Names& names = *core_.names_;
   erasure_.erased_principal = commit::principal_of(core_.graph(), name);
   report_.erased.names = names.find(erasure_.erased_principal) ? 1 : 0;
@@ -114,6 +117,37 @@ Status Eraser::erase_name(const write::Gateway& gateway, const std::string& name
     report_.position = root->position.next();
   }
   return names.forget(erasure_.erased_principal);
+}
+
+Result<bool> Eraser::has_returned_rows(const manifest::Root& root) const {
+  BRAID_ASSIGN(const auto stamp, backend::GraphDirectory(core_.env(), core_.path()).read_format());
+  if (stamp.format < commit::kReturnedRowsFormat) return false;
+  bool is_found = false;
+  const auto look = [&](const log::Record& record) -> Status {
+    is_found = record.section(state::number_of(state::SectionTag::returned)) != nullptr;
+    return is_found ? Status(Error(ErrorCode::cancelled, "one is enough")) : Unit{};
+  };
+  const Position first = std::max(core_.log_->first(), root.layers->erased_at());
+  const Status read = core_.log_->read(first, root.position, look);
+  if (!is_found) BRAID_TRY(read);
+  return is_found;
+}
+
+// Stored rows may hold a name too. They leave in an erasure of no rows.
+Status Eraser::erase_returned_rows(const write::Gateway& gateway) {
+  archive::ArchivedLog* const log = archive::archive_of(*core_.log_);
+  if (log == nullptr) {
+    core_.returned_erased_at_ = core_.roots_.get()->position.next();
+    return Unit{};
+  }
+  BRAID_ASSIGN(const bool has_rows, has_returned_rows(*core_.roots_.get()));
+  if (!has_rows) return Unit{};
+  BRAID_TRY(core_.drain_state());
+  const auto root = core_.roots_.get();
+  BRAID_TRY(refuse_unfinished_writes(*root));
+  BRAID_TRY(core_.names_->remember(erasure_.principal, options_.actor));
+  BRAID_TRY(replace_history(gateway, *root, {}, {}, {}));
+  return log->adopt_newest();
 }
 
 Status Eraser::erase_rows(const write::Gateway& gateway, const std::vector<RowName>& rows) {
@@ -140,9 +174,12 @@ Status Eraser::erase_rows(const write::Gateway& gateway, const std::vector<RowNa
   report_.jobs.assign(jobs.ids().begin(), jobs.ids().end());
   report_.erased.nodes = erasure_.nodes = entity.nodes;
   report_.erased.edges = erasure_.edges = entity.edges;
-  if (options_.dry_run ||
-      (entity.nodes + entity.edges + jobs.ids().size() == 0 && comments.empty()))
-    return Unit{};
+  if (options_.dry_run) return Unit{};
+  if (entity.nodes + entity.edges + jobs.ids().size() == 0 && comments.empty()) {
+    // A stored result may hold a row that no version has.
+    BRAID_ASSIGN(const bool has_rows, has_returned_rows(*root));
+    if (!has_rows) return Unit{};
+  }
   BRAID_ASSIGN(erasure_.hash_of_rows, hash_on_main(core_.store(), entity));
   BRAID_TRY(core_.names_->remember(erasure_.principal, options_.actor));
   BRAID_TRY(replace_history(gateway, *root, entity, jobs, comments));

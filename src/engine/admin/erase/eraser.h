@@ -26,6 +26,8 @@ class Eraser {
   // These run while nothing else is committed.
   Status erase_name(const write::Gateway& gateway, const std::string& name);
   Status erase_rows(const write::Gateway& gateway, const std::vector<RowName>& rows);
+  Result<bool> has_returned_rows(const manifest::Root& root) const;
+  Status erase_returned_rows(const write::Gateway& gateway);
   Status replace_history(const write::Gateway& gateway, const manifest::Root& root,
                          const ErasedEntity& entity, const ErasedJobs& jobs,
                          const ErasedComments& comments);

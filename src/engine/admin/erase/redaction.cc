@@ -116,7 +116,10 @@ Result<bool> Redaction::rewrite(log::Record& record) const {
   log::Section* changes = nullptr;
   for (log::Section& section : record.sections) {
     if (section.erased || section.body.empty()) continue;
-    if (is_only_for_replay(record, section)) {
+    // A returned value cannot be traced to its row, so all are erased.
+    const bool is_returned = section.tag == state::number_of(state::SectionTag::returned);
+    if (is_returned || is_only_for_replay(record, section)) {
+      is_changed = is_changed || is_returned;
       replace_body(section, {});
       section.replaced = false;
       section.erased = section.reduced = true;

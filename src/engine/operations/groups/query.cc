@@ -204,7 +204,8 @@ Status run_script(Call& call, Graph graph, const QueryInput& input) {
         call, mutation_warnings(graph, script.statement(i).text, input.parameters, options), input,
         i);
     reply_query_warnings(call, result.returned.warnings, input, i);
-    if (!result.returned.columns.empty()) return call.reply_returned(result);
+    if (!result.returned.columns.empty() || result.returned.rows_unavailable)
+      return call.reply_returned(result);
     return call.reply_receipt(result.receipt, "no row matched, or all already had these values");
   };
   auto done = script.execute(graph, input.parameters, options, steps);

@@ -160,7 +160,8 @@ Result<QueryResult> OpenTransaction::execute(const QueryText& query, const Compi
   if (command_) return command_not_alone();
   if (compiled && (*compiled)->calls_command()) {
     if (uses_data_ || has_writes()) return command_not_alone();
-    BRAID_ASSIGN(StagedCommand staged, stage_command(core_, **compiled, parameters, options_));
+    BRAID_ASSIGN(StagedCommand staged,
+                 stage_command(core_, **compiled, query, parameters, options_));
     command_ = std::move(staged.commit);
     return std::move(staged.preview);
   }
@@ -172,16 +173,29 @@ Result<QueryResult> OpenTransaction::execute(const QueryText& query, const Compi
       return stage_schema_statement(**compiled, query, parameters);
     BRAID_TRY(stage_write(core_.mutation_request(query, parameters, options_, returned)));
     ++counts_.statements;
-  } else if ((*compiled)->statement().mode == algebra::Statement::Mode::explain) {
-    return snapshot_->run(query, parameters, {});
-  } else {
-    // Planned like a write, so that it records what it reads.
-    const auto vectors = make_vector_table(core_, request_for_write(core_, options_).limits);
-    BRAID_ASSIGN(auto plan,
-                 plan_statement(core_, *compiled, parameters, options_, returned, vectors));
-    BRAID_TRY(run(std::move(plan), vectors));
+    return rows_of_write(query, std::move(*returned));
   }
+  if ((*compiled)->statement().mode == algebra::Statement::Mode::explain)
+    return snapshot_->run(query, parameters, {});
+  // Planned like a write, so that it records what it reads.
+  const auto vectors = make_vector_table(core_, request_for_write(core_, options_).limits);
+  BRAID_ASSIGN(auto plan,
+               plan_statement(core_, *compiled, parameters, options_, returned, vectors));
+  BRAID_TRY(run(std::move(plan), vectors));
   return std::move(*returned);
+}
+
+Result<QueryResult> OpenTransaction::rows_of_write(const QueryText& query, QueryResult returned) {
+  // The digest covers all writes so far, so another transaction with this key finds no rows.
+  if (!is_replay_) {
+    if (stores_rows(options_)) returned_.add(result_name(options_.branch, digest_), returned);
+    return returned;
+  }
+  if (!returns_rows(core_, query, options_.branch)) return returned;
+  if (!stored_) {
+    BRAID_ASSIGN(stored_, StoredRows::of_key(core_, options_.key, options_.actor));
+  }
+  return stored_->get(options_, result_name(options_.branch, digest_));
 }
 
 Result<QueryResult> OpenTransaction::execute_front_end(const QueryText& query,
@@ -195,7 +209,7 @@ Result<QueryResult> OpenTransaction::execute_front_end(const QueryText& query,
   }
   add_rows_to_digest(statement_digest(query, parameters));
   ++counts_.statements;
-  return returned;
+  return rows_of_write(query, std::move(returned));
 }
 
 Status OpenTransaction::set_vector(const NodeId& node, const std::string& property,
@@ -321,6 +335,10 @@ Result<Receipt> OpenTransaction::commit() {
     auto plan = repeatable_plan(options_, write::WhenTouched::kRefused);
     plan.build = [this](const table::Image&) { return area_.net_changes(); };
     plan.domain_reads = area_.domain_reads();
+    plan.returned = [this] {
+      return returned_section(returned_, options_.caller.get(), *area_.domain_reads(),
+                              RowVersions::kAdjacent);
+    };
     return plan;
   };
   return write::commit_request(*writer_, request, options_);

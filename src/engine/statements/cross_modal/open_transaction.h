@@ -16,6 +16,7 @@
 #include "engine/statements/cross_modal/staging_area.h"
 #include "engine/statements/procedures/command_statement.h"
 #include "engine/statements/schema_statement.h"
+#include "engine/statements/stored_rows.h"
 #include "txn/domain/cross_modal/cross_modal_domain.h"
 #include "txn/domain/series/series_cursor.h"
 #include "txn/write/write_operation.h"
@@ -80,6 +81,8 @@ class OpenTransaction {
   /// Checks the statement against the snapshot's schema. The commit checks the rows.
   Result<QueryResult> stage_schema_statement(const CompiledQuery& compiled, const QueryText& query,
                                              const Parameters& parameters);
+  /// After a write has been added to the digest: stores its rows, or in a replay finds them.
+  Result<QueryResult> rows_of_write(const QueryText& query, QueryResult returned);
   Status check_not_cancelled() const;
   void add_rows_to_digest(const base::Digest& step);
   void add_to_digest(std::string_view kind, const Value::Object& fields);
@@ -112,6 +115,9 @@ class OpenTransaction {
   /// Whether one of the edits is not optional.
   bool needs_schema_edits_ = false;
   bool uses_data_ = false;
+  commit::ReturnedRowsWriter returned_;
+  /// In a replay, from the first write that returns rows.
+  std::optional<StoredRows> stored_;
   base::Digest digest_ = base::sha256("cross-modal\n");
 };
 

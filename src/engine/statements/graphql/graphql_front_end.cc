@@ -9,6 +9,7 @@
 #include "engine/core/snapshot_core.h"
 #include "engine/statements/cross_modal/open_transaction.h"
 #include "engine/statements/graphql/graphql_run.h"
+#include "engine/statements/stored_rows.h"
 #include "query/lang/graphql/response.h"
 #include "query/lang/graphql/validate.h"
 #include "txn/history/history.h"
@@ -82,6 +83,7 @@ class GraphqlWrite {
     if (!bound) {  // a retry need not be valid under the present schema
       BRAID_ASSIGN(const bool is_retry, find_receipt());
       if (!is_retry) return bound.error();
+      BRAID_TRY(replay_response());
     } else {
       BRAID_TRY(dispatch(*std::move(bound)));
     }
@@ -99,10 +101,16 @@ class GraphqlWrite {
     if (const auto id = request.operation.transaction)
       return stage({options_.actor, *id}, std::move(request));
     BRAID_ASSIGN(const bool is_retry, find_receipt());
-    if (is_retry) return Unit{};
+    if (is_retry) return replay_response();
     GraphqlRun staged(*head_, options_, started_ns_);
     BRAID_ASSIGN(result_.returned, staged.run(request));
-    return commit_run(staged);
+    BRAID_TRY(commit_run(staged));
+    return result_.receipt.replayed ? replay_response() : Unit{};
+  }
+
+  Status replay_response() {
+    BRAID_ASSIGN(result_.returned, replayed_rows(core_, options_, result_.receipt.position));
+    return Unit{};
   }
 
   Ulid new_id() const { return env::make_ulid(core_.env().clock, core_.env().random); }
@@ -133,10 +141,13 @@ class GraphqlWrite {
   }
 
   Status commit_run(GraphqlRun& staged) {
-    Result<Receipt> receipt = staged.commit(head_, digest_, retry_);
+    const std::string returned =
+        stores_rows(options_)
+            ? returned_section(result_.returned, options_.caller.get(), {}, RowVersions::kAdjacent)
+            : "";
+    Result<Receipt> receipt = staged.commit(head_, digest_, retry_, returned);
     may_retry_ = !receipt && receipt.error().code() == ErrorCode::read_set_changed;
     BRAID_ASSIGN(result_.receipt, std::move(receipt));
-    if (result_.receipt.replayed) result_.returned = {};
     return Unit{};
   }
 

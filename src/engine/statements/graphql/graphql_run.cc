@@ -261,7 +261,8 @@ Result<QueryResult> GraphqlRun::explain(const GraphqlRequest& request) {
 }
 
 Result<Receipt> GraphqlRun::commit(const std::shared_ptr<const SnapshotCore>& owner,
-                                   const base::Digest& digest, write::Retry& retry) {
+                                   const base::Digest& digest, write::Retry& retry,
+                                   const std::string& returned) {
   BRAID_ASSIGN(const write::Writer* const writer, snapshot_.core()->writer());
   if (!operations_.empty())
     operations_.push_back(
@@ -272,9 +273,11 @@ Result<Receipt> GraphqlRun::commit(const std::shared_ptr<const SnapshotCore>& ow
   request.operations = operations_;
   request.retry = &retry;
   request.snapshot = {owner, &snapshot_.root()};
-  request.plan = [this](const auto& /*catalog*/) -> Result<write::WriteRequest::Plan> {
-    return write::WriteRequest::Plan{[this](const table::Image&) { return area_->net_changes(); },
-                                     write::WhenTouched::kRefused, area_->domain_reads()};
+  request.plan = [&](const auto& /*catalog*/) -> Result<write::WriteRequest::Plan> {
+    write::WriteRequest::Plan plan{[this](const table::Image&) { return area_->net_changes(); },
+                                   write::WhenTouched::kRefused, area_->domain_reads()};
+    plan.returned = [&returned] { return returned; };
+    return plan;
   };
   return write::commit_request(*writer, request, writing_);
 }

@@ -26,8 +26,10 @@ class GraphqlRun {
   /// The plans of the root fields that read rows.
   Result<QueryResult> explain(const GraphqlRequest& request);
   /// Commits all that was staged. `owner` holds the snapshot, and `digest` identifies a retry.
+  /// `returned` is the body of the record's section of that name, or empty.
   Result<Receipt> commit(const std::shared_ptr<const SnapshotCore>& owner,
-                         const base::Digest& digest, write::Retry& retry);
+                         const base::Digest& digest, write::Retry& retry,
+                         const std::string& returned);
 
  private:
   Status update_time_left();

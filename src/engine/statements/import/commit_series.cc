@@ -16,13 +16,30 @@
 #include "txn/write/key_limit.h"
 
 namespace braid::engine {
+namespace {
+
+write::WriteRequest marker_request(std::function<std::string()> returned) {
+  write::WriteRequest::Plan plan{
+      [](const table::Image& image) { return table::MutationBuilder(image, {}).finish(); },
+      write::WhenTouched::kPreparedAgain};
+  plan.returned = std::move(returned);
+  write::WriteRequest request;
+  request.plan = [plan](const auto& /*catalog*/) -> Result<write::WriteRequest::Plan> {
+    return plan;
+  };
+  return request;
+}
+
+}  // namespace
 
 CommitSeries::CommitSeries(GraphCore& core, MutateOptions options, const base::Digest& digest)
     : core_(core),
       options_(std::move(options)),
       key_(options_.key.empty() ? env::make_ulid(core.env().clock, core.env().random).to_string()
                                 : options_.key),
-      digest_(digest) {}
+      digest_(digest) {
+  if (options_.key.empty()) options_.stores_rows = false;
+}
 
 void CommitSeries::add(const Receipt& receipt) {
   if (receipt.commit) {
@@ -38,15 +55,8 @@ void CommitSeries::add(const Receipt& receipt) {
 }
 
 Result<Receipt> CommitSeries::commit(std::string_view content, write::WriteRequest request) {
+  if (!request.plan) request = marker_request({});
   request.digest = base::sha256({"in transactions\n", base::as_view(digest_), content});
-  if (!request.plan) {
-    request.plan = [](const auto& /*catalog*/) -> Result<write::WriteRequest::Plan> {
-      const auto build = [](const table::Image& image) {
-        return table::MutationBuilder(image, {}).finish();
-      };
-      return write::WriteRequest::Plan{build, write::WhenTouched::kPreparedAgain};
-    };
-  }
   BRAID_ASSIGN(Receipt receipt, core_.write(request, options_));
   add(receipt);
   return receipt;
@@ -68,9 +78,10 @@ Result<Receipt> CommitSeries::begin() {
 
 void CommitSeries::advance() { options_.key = fmt::format("{}/{}", key_, ++step_); }
 
-Status CommitSeries::finish() {
+Status CommitSeries::finish(std::function<std::string()> returned) {
+  last_step_ = total_->position;
   options_.key = key_ + "/end";
-  BRAID_TRY(commit(std::to_string(step_)));
+  BRAID_TRY(commit(std::to_string(step_), marker_request(std::move(returned))));
   return Unit{};
 }
 

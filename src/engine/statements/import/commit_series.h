@@ -7,6 +7,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <string>
 #include <string_view>
@@ -33,8 +34,11 @@ class CommitSeries {
   void advance();
   /// Commits the current step. `content` identifies it. Without a plan, it stores a marker.
   Result<Receipt> commit(std::string_view content, write::WriteRequest request = {});
-  /// Stores the last marker.
-  Status finish();
+  /// Stores the last marker. `returned` is as in WriteRequest::Plan.
+  Status finish(std::function<std::string()> returned = {});
+  /// After finish(): the records of the last step and of the last marker.
+  Position last_step() const { return last_step_; }
+  Position end() const { return total_->position; }
 
   /// The branch as it was when the marker was stored. Errors: `history_reclaimed`.
   Result<std::shared_ptr<const SnapshotCore>> snapshot_at(const Receipt& marker) const;
@@ -56,6 +60,7 @@ class CommitSeries {
   std::uint64_t step_ = 0;
   std::uint64_t commits_ = 0;
   std::optional<Receipt> total_;
+  Position last_step_;
 };
 
 }  // namespace braid::engine

@@ -19,6 +19,7 @@
 #include "engine/statements/request_vectors.h"
 #include "engine/statements/script.h"
 #include "engine/statements/statement_write.h"
+#include "engine/statements/stored_rows.h"
 #include "query/plan/batch_parts.h"
 #include "query/plan/external_calls.h"
 #include "query/runtime/passed_rows.h"
@@ -116,6 +117,7 @@ class BatchedStatement {
   Result<StatementResult> run() {
     const Status done = run_parts();
     if (!done) return series_.interrupted(done.error());
+    if (result_.rows_unavailable) warnings_.push_back(result_.warnings.back());
     result_.warnings = std::move(warnings_);
     result_.counts = counts_;
     return StatementResult{series_.total(), std::move(result_)};
@@ -133,7 +135,7 @@ class BatchedStatement {
     if (!prepared && !series_.has_begun()) return prepared.error();
     BRAID_ASSIGN(Receipt marker, series_.begin());
     BRAID_ASSIGN(const bool is_finished, series_.replay_finished());
-    if (is_finished) return Unit{};
+    if (is_finished) return replay_result();
     BRAID_TRY(prepared);
     request_.now = DateTime{marker.key_valid_until_ms - commit::kKeyValidMs};
     for (call_ = 0; call_ < parts_.calls.size(); ++call_) {
@@ -144,7 +146,26 @@ class BatchedStatement {
       BRAID_TRY(run_call(marker));
     }
     BRAID_TRY(run_rest());
-    return series_.finish();
+    if (algebra::writes(parts_.rest.relation)) return series_.finish();
+    return series_.finish([this] { return section_of(result_); });
+  }
+
+  /// The rows are in the record of the rest if that writes, and otherwise in the last marker.
+  Status replay_result() {
+    if (!returns_rows(core_, query_, options_.branch)) return Unit{};
+    BRAID_ASSIGN(StoredRows stored, StoredRows::at(core_, series_.end()));
+    if (!stored.was_stored()) {
+      BRAID_ASSIGN(stored, StoredRows::at(core_, series_.last_step()));
+    }
+    BRAID_ASSIGN(result_, stored.get(options_));
+    return Unit{};
+  }
+
+  std::string section_of(const QueryResult& result) const {
+    // Earlier batches may have passed on values that have been erased since.
+    if (!stores_rows(options_) || core_.store().roots.get()->layers->erased_at() != erased_at_)
+      return {};
+    return returned_section(result, options_.caller.get(), reads_, RowVersions::kAny);
   }
 
   Status prepare() {
@@ -221,6 +242,7 @@ class BatchedStatement {
     BRAID_ASSIGN(const auto plan,
                  part->plan(source, snapshot.root().layers, request.options, budget_));
     embed_search_text(core_, request);
+    note_other_reads(source, request, reads_);
     runtime::Execution execution(*plan, std::move(source), std::move(request));
     BRAID_TRY(use(execution));
     core_.count(execution.counters());
@@ -245,13 +267,22 @@ class BatchedStatement {
             .with("remedy", "send it again with this key");
       }
       BRAID_ASSIGN(auto part, part_for(catalog, true));
-      return plan_run(core_, std::move(part), request, series_.options(), {returned, reader},
-                      step.vectors);
+      BRAID_ASSIGN(auto plan, plan_run(core_, std::move(part), request, series_.options(),
+                                       {returned, reader}, step.vectors));
+      plan.returned = [&, reads = plan.domain_reads] {
+        reads_.has_other_data = reads_.has_other_data || reads->has_other_data;
+        reads_.has_file = reads_.has_file || reads->has_file;
+        return reader ? std::string() : section_of(*returned);
+      };
+      return plan;
     };
     BRAID_ASSIGN(Receipt receipt, series_.commit(content, step));
     note(returned->warnings);
     if (!receipt.replayed) add_counts(counts_, returned->counts);
     if (!reader && !receipt.replayed) result_ = std::move(*returned);
+    if (!reader && receipt.replayed && !parts_.rest.outputs.empty()) {
+      BRAID_ASSIGN(result_, replayed_rows(core_, options_, receipt.position));
+    }
     return receipt;
   }
 
@@ -379,7 +410,8 @@ class BatchedStatement {
       return Unit{};
     }
     if (has_lost_rows_) {
-      note({"no rows are returned, because an earlier attempt committed some of the batches"});
+      if (!parts_.rest.outputs.empty())
+        result_ = unavailable_rows("an earlier attempt committed some of the batches");
       return Unit{};
     }
     if (parts_.rest.relation.size() == 1 && parts_.rest.outputs.empty()) return Unit{};
@@ -423,6 +455,7 @@ class BatchedStatement {
   bool has_failure_ = false;
   bool has_lost_rows_ = false;
   QueryResult result_;
+  commit::DomainReads reads_;
   StatementCounts counts_;
   std::vector<std::string> warnings_;
 };

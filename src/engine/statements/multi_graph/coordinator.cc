@@ -8,8 +8,11 @@
 #include "engine/statements/front_end.h"
 #include "engine/statements/multi_graph/draft.h"
 #include "engine/statements/multi_graph/resolver.h"
+#include "engine/statements/script.h"
+#include "engine/statements/stored_rows.h"
 #include "txn/commit/conditions.h"
 #include "txn/commit/hold.h"
+#include "txn/history/history.h"
 
 namespace braid::engine {
 namespace {
@@ -155,10 +158,39 @@ class Coordinator {
 
   Result<multi_graph::Committed> replay(const std::string& id) const {
     BRAID_ASSIGN(const auto ended, own_site().entry(multi_graph::ended_key(id)));
-    if (ended && ended->request_digest == parent_.request_digest) return answer(*ended, true);
-    return Error(ErrorCode::idempotency_conflict,
-                 "the key was used for another multi-graph transaction")
-        .with("key", options_.key);
+    if (!ended || ended->request_digest != parent_.request_digest) {
+      return Error(ErrorCode::idempotency_conflict,
+                   "the key was used for another multi-graph transaction")
+          .with("key", options_.key);
+    }
+    BRAID_ASSIGN(multi_graph::Committed out, answer(*ended, true));
+    out.returned.resize(statements_.size());
+    for (std::size_t i = 0; i < cores_.size(); ++i) BRAID_TRY(replay_rows(*ended, i, out.returned));
+    return out;
+  }
+
+  /// Each graph stores the rows of its own statements, so that its erasures reach them.
+  Status replay_rows(const multi_graph::Entry& ended, std::size_t graph,
+                     std::vector<QueryResult>& returned) const {
+    GraphCore& core = *cores_[graph];
+    const MutateOptions& own = writes_[graph];
+    BRAID_ASSIGN(const auto root, core.root());
+    BRAID_ASSIGN(StoredRows stored,
+                 StoredRows::of_key(core, child_key(ended, "prepare"), own.actor));
+    BRAID_ASSIGN(const auto applied,
+                 history::find_key(core.store(), *root, child_key(ended, "apply"), own.actor));
+    if (applied) stored.set_commit(applied->position);
+    const bool is_schemaless = root->catalogs->schema_at(manifest::kFirstCatalog).is_schemaless();
+    for (std::size_t i = 0; i < statements_.size(); ++i) {
+      const multi_graph::Statement& one = statements_[i];
+      if (one.graph != participants_[graph].name || one.text.empty()) continue;
+      const auto script = Script::of(
+          {one.text, one.name, one.language, is_schemaless ? Language::kCypher : Language::kGq},
+          one.parameters);
+      if (!script || !returns_rows(core, script->statement(0), own.branch)) continue;
+      BRAID_ASSIGN(returned[i], stored.get(own, std::to_string(i + 1)));
+    }
+    return Unit{};
   }
 
   Result<multi_graph::Committed> answer(const multi_graph::Entry& ended, bool is_replay) const {
@@ -212,6 +244,9 @@ class Coordinator {
         return error.detail("graph") != nullptr ? error : error.with("graph", one.graph);
       }
       returned.push_back(*std::move(rows));
+      Draft& draft = *std::ranges::find(drafts_, one.graph, &Draft::name);
+      if (stores_rows(draft.options()))
+        draft.returned().add(std::to_string(returned.size()), returned.back());
     }
     return returned;
   }

@@ -11,6 +11,7 @@
 #include "engine/statements/request_vectors.h"
 #include "engine/statements/script.h"
 #include "engine/statements/statement_write.h"
+#include "engine/statements/stored_rows.h"
 #include "txn/commit/hold.h"
 #include "txn/commit/stored_points.h"
 #include "txn/domain/multi_graph/multi_graph_domain.h"
@@ -133,7 +134,12 @@ Status Draft::prepare(const multi_graph::Entry& entry, std::string images) const
     return reads;
   };
   request.plan = [&](const auto& /*catalog*/) -> Result<write::WriteRequest::Plan> {
-    return write::WriteRequest::Plan{build, write::WhenTouched::kRefused, area_.domain_reads()};
+    write::WriteRequest::Plan plan{build, write::WhenTouched::kRefused, area_.domain_reads()};
+    plan.returned = [this] {
+      return returned_section(returned_, options_.caller.get(), *area_.domain_reads(),
+                              RowVersions::kAny);
+    };
+    return plan;
   };
   MutateOptions own = options_;
   own.key = child_key(entry, "prepare");

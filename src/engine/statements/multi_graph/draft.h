@@ -12,6 +12,7 @@
 #include "braid/multi_graph.h"
 #include "engine/core/snapshot_core.h"
 #include "engine/statements/cross_modal/staging_area.h"
+#include "txn/commit/returned_rows.h"
 #include "txn/domain/multi_graph/images.h"
 #include "txn/write/write_operation.h"
 
@@ -25,6 +26,9 @@ class Draft {
   GraphCore& core() const { return *snapshot_->core(); }
   const SnapshotCore& snapshot() const { return *snapshot_; }
   const MutateOptions& options() const { return options_; }
+
+  /// Stored in the record of prepare().
+  commit::ReturnedRowsWriter& returned() { return returned_; }
 
   /// For any statement but SPARQL.
   Result<QueryResult> run(const multi_graph::Statement& statement);
@@ -45,6 +49,7 @@ class Draft {
   std::shared_ptr<const SnapshotCore> snapshot_;
   MutateOptions options_;
   StagingArea area_;
+  commit::ReturnedRowsWriter returned_;
   table::Footprint footprint_;
   std::vector<TableId> tables_;
 };

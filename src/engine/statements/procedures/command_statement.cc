@@ -8,12 +8,30 @@
 #include "engine/core/handles.h"
 #include "engine/core/snapshot_core.h"
 #include "engine/statements/procedures/graph_procedure.h"
+#include "engine/statements/request_digest.h"
 #include "engine/statements/request_vectors.h"
 #include "engine/statements/statement_write.h"
+#include "engine/statements/stored_rows.h"
 #include "query/lang/cypher/writing_procedures.h"
 
 namespace braid::engine {
 namespace {
+
+/// A command's rows are known only after its commit, so a marker with this key stores them.
+std::string command_rows_key(const MutateOptions& options) { return options.key + "/rows"; }
+
+/// `read_at` is the position of the snapshot that the statement read. After a failure, a retry says
+/// that the rows are unavailable.
+void store_command_rows(GraphCore& core, const MutateOptions& options, const Receipt& receipt,
+                        std::string section, Position read_at) {
+  if (section.empty() || receipt.replayed || receipt.key_valid_until_ms == 0) return;
+  WriteOptions marker;
+  marker.branch = options.branch;
+  marker.actor = options.actor;
+  marker.key = command_rows_key(options);
+  if (const auto gateway = core.enter(write::Method::mutate, marker))
+    static_cast<void>(gateway->append_marker("rows", marker, std::move(section), read_at).ok());
+}
 
 /// All passes over the statement have the same snapshot, time and random numbers.
 class CommandRun {
@@ -28,7 +46,9 @@ class CommandRun {
   }
 
   /// Evaluates the arguments, once.
-  Result<BoundCommand> bind(const Parameters& parameters) {
+  Result<BoundCommand> bind(const QueryText& query, const Parameters& parameters) {
+    std::string storage;
+    name_ = result_name(options_.branch, statement_digest(identified(query, storage), parameters));
     BRAID_TRY(Permit(graph_).check(need::read(options_.branch)));
     BRAID_TRY(core_.writer());
     BRAID_ASSIGN(head_, core_.snapshot(options_.branch, options_.caller));
@@ -52,12 +72,12 @@ class CommandRun {
     return bound;
   }
 
-  Result<QueryResult> preview(const BoundCommand& command) const {
+  Result<QueryResult> preview(const BoundCommand& command) {
     const Result<runtime::Rows> rows = command.preview(graph_, options_);
     // A retry finds the effect of its first attempt, so the key is looked up after the preview.
     if (!options_.key.empty() && (rows || rows.error().kind() != ErrorKind::kDenied)) {
       BRAID_ASSIGN(const auto use, graph_.find_key(options_.key, options_.actor));
-      if (use) return QueryResult();
+      if (use) return replayed();
     }
     if (!rows) return rows.error().at(call().span);
     return result_of(*rows);
@@ -67,9 +87,13 @@ class CommandRun {
     if (index_ + 1 < relation().size()) BRAID_TRY(preview(command));
     Result<StatementResult> done = command.commit(graph_, options_);
     if (!done) return done.error().at(call().span);
-    if (done->receipt.replayed) return StatementResult{std::move(done->receipt), {}};
+    if (done->receipt.replayed) {
+      BRAID_ASSIGN(done->returned, replayed());
+      return done;
+    }
     // An error would tell the client that nothing was committed.
     Result<QueryResult> result = result_of(done->returned.rows);
+    if (result) store_command_rows(core_, options_, done->receipt, section_of(*result), read_at());
     done->returned.columns = compiled_.columns();
     done->returned.rows = result ? std::move(result->rows) : runtime::Rows();
     if (!result) {
@@ -79,13 +103,27 @@ class CommandRun {
     return done;
   }
 
+  Position read_at() const { return head_->root().position; }
+  std::string section_of(const QueryResult& result) const {
+    commit::ReturnedRowsWriter rows;
+    if (stores_rows(options_)) rows.add(name_, result);
+    return returned_section(rows, options_.caller.get(), reads_, RowVersions::kAny);
+  }
+
  private:
+  Result<QueryResult> replayed() const {
+    if (compiled_.columns().empty()) return QueryResult();
+    BRAID_ASSIGN(const StoredRows stored,
+                 StoredRows::of_key(core_, command_rows_key(options_), options_.actor));
+    return stored.get(options_, name_);
+  }
+
   const algebra::Relation& relation() const { return compiled_.statement().relation; }
   const algebra::ProcedureCall& call() const {
     return *algebra::as<algebra::ProcedureCall>(relation()[index_]);
   }
 
-  Result<QueryResult> result_of(const runtime::Rows& yielded) const {
+  Result<QueryResult> result_of(const runtime::Rows& yielded) {
     algebra::Statement whole = compiled_.statement();
     algebra::as<algebra::ProcedureCall>(whole.relation[index_])->arguments.clear();
     const auto yield = [&](apoc::Routine& routine) { return emit_values(routine, yielded); };
@@ -94,14 +132,16 @@ class CommandRun {
   }
 
   /// With `body` in place of the command.
-  Result<runtime::Rows> run(algebra::Statement statement, apoc::Routine::Body body) const {
+  Result<runtime::Rows> run(algebra::Statement statement, apoc::Routine::Body body) {
     const runtime::BuiltInProcedure stand_in = apoc::define(*call().built_in, std::move(body));
     algebra::as<algebra::ProcedureCall>(statement.relation[index_])->built_in = &stand_in;
-    const runtime::Source source = head_->source();
+    runtime::Source source = head_->source();
+    runtime::Request request = request_;
+    note_other_reads(source, request, reads_);
     BRAID_ASSIGN(const algebra::Statement plan,
                  runtime::make_plan(statement, source, request_.options,
                                     datum::Budget(request_.clock, request_.limits)));
-    return runtime::Execution(plan, source, request_).collect();
+    return runtime::Execution(plan, source, std::move(request)).collect();
   }
 
   GraphCore& core_;
@@ -112,6 +152,9 @@ class CommandRun {
   /// Of the command among the operators.
   std::size_t index_ = 0;
   std::shared_ptr<const SnapshotCore> head_;
+  /// Of the stored result.
+  std::string name_;
+  commit::DomainReads reads_;
 };
 
 }  // namespace
@@ -145,25 +188,28 @@ Error command_not_alone() {
 }
 
 Result<StagedCommand> stage_command(GraphCore& core, const CompiledQuery& compiled,
-                                    const Parameters& parameters, const MutateOptions& options) {
+                                    const QueryText& query, const Parameters& parameters,
+                                    const MutateOptions& options) {
   CommandRun run(core, compiled, options);
-  BRAID_ASSIGN(BoundCommand command, run.bind(parameters));
+  BRAID_ASSIGN(BoundCommand command, run.bind(query, parameters));
   StagedCommand staged;
   BRAID_ASSIGN(staged.preview, run.preview(command));
-  staged.commit = [apply = std::move(command.commit)](GraphCore& owner,
-                                                      const MutateOptions& how) -> Result<Receipt> {
+  staged.commit = [apply = std::move(command.commit), section = run.section_of(staged.preview),
+                   read_at = run.read_at()](GraphCore& owner,
+                                            const MutateOptions& how) -> Result<Receipt> {
     Graph graph = Handles::graph(owner.shared_from_this(), how.caller);
     BRAID_ASSIGN(StatementResult done, apply(graph, how));
+    store_command_rows(owner, how, done.receipt, section, read_at);
     return std::move(done.receipt);
   };
   return staged;
 }
 
 Result<StatementResult> execute_command(GraphCore& core, const CompiledQuery& compiled,
-                                        const Parameters& parameters,
+                                        const QueryText& query, const Parameters& parameters,
                                         const MutateOptions& options) {
   CommandRun run(core, compiled, options);
-  BRAID_ASSIGN(const BoundCommand command, run.bind(parameters));
+  BRAID_ASSIGN(const BoundCommand command, run.bind(query, parameters));
   return run.execute(command);
 }
 

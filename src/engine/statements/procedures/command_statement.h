@@ -23,7 +23,7 @@ std::shared_ptr<const CompiledQuery> find_command(GraphCore& core, const QueryTe
 Error command_not_alone();
 
 struct StagedCommand {
-  /// Has no rows if the idempotency key is already in use.
+  /// The stored result if the idempotency key is already in use.
   QueryResult preview;
   /// Authorises and checks the command again, for MutateOptions::caller.
   std::function<Result<Receipt>(GraphCore&, const MutateOptions&)> commit;
@@ -33,8 +33,10 @@ struct StagedCommand {
 
 /// Changes nothing.
 Result<StagedCommand> stage_command(GraphCore& core, const CompiledQuery& compiled,
-                                    const Parameters& parameters, const MutateOptions& options);
+                                    const QueryText& query, const Parameters& parameters,
+                                    const MutateOptions& options);
 Result<StatementResult> execute_command(GraphCore& core, const CompiledQuery& compiled,
-                                        const Parameters& parameters, const MutateOptions& options);
+                                        const QueryText& query, const Parameters& parameters,
+                                        const MutateOptions& options);
 
 }  // namespace braid::engine

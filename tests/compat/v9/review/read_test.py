@@ -59,7 +59,7 @@ class Review(kv_test.StoredGraph):
     def test_a_newer_format_is_refused_and_left_alone(self):
         """A version that reads up to format 8 makes the same comparison with this graph."""
         stamp = self.folder / "g/FORMAT"
-        stamp.write_text(stamp.read_text().replace("format: 9", "format: 10"))
+        stamp.write_text(stamp.read_text().replace("format: 9", "format: 99"))
         before = {path: path.read_bytes() for path in self.folder.rglob("*") if path.is_file()}
         for words in (("export", "g"), ("kv", "put", "g", "k", "v")):
             self.assertIn(b"format_mismatch", self.braid(*words, status=6))
