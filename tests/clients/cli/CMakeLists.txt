@@ -37,7 +37,7 @@ if(TARGET braid)
       add_executable(cli_striker $<TARGET_OBJECTS:striker>)
       target_link_libraries(cli_striker PRIVATE braid_options)
     endif()
-    set_property(TEST cli.erase_kill cli.import_kill cli.truncation_kill APPEND
+    set_property(TEST cli.erase_kill cli.import_kill cli.truncation_kill cli.returned_rows APPEND
       PROPERTY ENVIRONMENT BRAID_STRIKER=$<TARGET_FILE:cli_striker>)
   endif()
   braid_label_tests(cli extended fleet)
