@@ -30,8 +30,11 @@ jobs:
           apt-get update
           # The archive has the sources of current versions only.
           apt-get upgrade -y
-          apt-get install -y --no-install-recommends cyclonedds-dev dpkg-dev file patchelf python3-pip
+          apt-get install -y --no-install-recommends cyclonedds-dev dpkg-dev file patchelf
           tools/setup --run
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          init-shell: none
       - run: tools/package tarball deb wheel npm sources
       - uses: actions/upload-artifact@v4
         with:
@@ -42,17 +45,26 @@ jobs:
   try:
     needs: build
     runs-on: ubuntu-24.04
-    container: debian:12
+    container: debian:${{ matrix.debian }}
     timeout-minutes: 20
     strategy:
       matrix:
-        package: [wheel, tarball, deb, npm]
+        debian: [12, 13]
+        package: [all_wheels, wheel, tarball, deb, npm]
+        exclude:
+          - {debian: 13, package: deb}
     steps:
       - uses: actions/checkout@v4
       - uses: actions/download-artifact@v4
         with:
           name: packages
           path: /packages
+      - if: matrix.package == 'all_wheels'
+        run: apt-get update && apt-get install -y --no-install-recommends ca-certificates
+      - if: matrix.package == 'all_wheels'
+        uses: mamba-org/setup-micromamba@v2
+        with:
+          init-shell: none
       - run: tests/install/try_packages --inside ${{ matrix.package }}
 
   draft:
