@@ -97,7 +97,8 @@ base::Digest LoadRequest::digest(bool with_file_names) const {
   if (settings_.empty() && !with_file_names && !options_.skip_bad_rows && !options_.allow_empty)
     return plain;
   base::ByteWriter more;
-  more.u8((options_.skip_bad_rows ? 1 : 0) + (options_.allow_empty ? 2 : 0));
+  more.u8(
+      static_cast<std::uint8_t>((options_.skip_bad_rows ? 1 : 0) + (options_.allow_empty ? 2 : 0)));
   more.bytes(settings_);
   if (with_file_names) more.bytes(file_names_);
   return base::sha256({"load with options\n", base::as_view(plain), more.view()});

@@ -7,6 +7,7 @@
 #include "engine/core/graph_core.h"
 #include "engine/core/handles.h"
 #include "engine/core/snapshot_core.h"
+#include "engine/statements/front_end.h"
 #include "engine/statements/procedures/graph_procedure.h"
 #include "engine/statements/request_digest.h"
 #include "engine/statements/request_vectors.h"
