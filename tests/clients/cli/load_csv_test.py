@@ -139,7 +139,7 @@ class Batches(CsvCase):
         self.save("1\n2\n3\n4\n6\n")
         self.assertEqual(self.write(text, key), [(5,)])
         (self.folder / "a.csv").unlink()
-        self.assertTrue(self.write(text, key)["replayed"])
+        self.assertEqual(self.write(text, key), [(5,)])
         self.assertEqual(self.stored(), [2, 3, 4, 6, 12])
 
     def test_a_retry_matches_the_rows_of_the_first_attempt(self):

@@ -28,6 +28,18 @@ ITEMS = f"MATCH (i:Item) RETURN {', '.join(f'i.{name} AS {name}' for name in ROW
 
 
 class FramesTest(LocalCase):
+    def test_an_empty_frame_or_file_empties_its_type(self):
+        self.graph.load(ROWS, "Item")
+        frame = pl.DataFrame({"n": [1]}).clear()
+        frame.write_parquet(self.folder / "items.parquet")
+        frame.write_ipc(self.folder / "Item.arrow")
+        for data in ({"Item": frame}, {"Item": frame.to_arrow()}, {"Item": frame.to_pandas()},
+                     {"Item": pd.DataFrame()}, self.folder / "items.parquet",
+                     self.folder / "Item.arrow"):
+            with self.subTest(data):
+                receipt = self.graph.load(data, mode="overwrite", allow_empty=True, dry_run=True)
+                self.assertEqual(receipt.nodes_deleted, 2)
+
     def test_every_type_passes_through_every_library(self):
         empty = self.graph.create_branch("empty")
         self.graph.load(ROWS, "Item")

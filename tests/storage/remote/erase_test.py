@@ -65,6 +65,27 @@ class Erase(TruncationCase):
         self.verify()
         self.assertEqual(self.stored_texts(service), {})
 
+    def erase_returned_rows_in(self, service):
+        self.environment |= service.env | {"BRAID_CACHE_DIR": str(self.folder / "writer")}
+        self.graph = service.url("g")
+        self.braid("init --schemaless")
+        write = ("mutate --key k -e", f"CREATE () RETURN '{MAIL}' AS text")
+        self.json(*write)
+        self.environment["BRAID_CACHE_DIR"] = str(self.folder / "successor")
+        self.assertEqual(self.json(*write)["rows"], [{"text": MAIL}])
+        self.environment["BRAID_CACHE_DIR"] = str(self.folder / "writer")
+        self.braid("erase --actor-name somebody --yes")
+        self.environment["BRAID_CACHE_DIR"] = str(self.folder / "successor")
+        self.assertTrue(self.json(*write)["rows_unavailable"])
+        self.verify()
+        self.assertEqual(self.stored_texts(service), {})
+
+    def test_returned_rows_in_postgres(self):
+        self.erase_returned_rows_in(self.enterContext(Postgres()))
+
+    def test_returned_rows_in_s3(self):
+        self.erase_returned_rows_in(self.enterContext(Minio()))
+
     def test_s3(self):
         self.erase_in(self.enterContext(Minio()))
 
