@@ -91,8 +91,8 @@ endforeach()
 set(reference ${PROJECT_BINARY_DIR}/reference)
 file(MAKE_DIRECTORY ${reference})
 add_custom_command(OUTPUT ${reference}/braid.1 ${reference}/braid ${reference}/braid.fish
-  COMMAND sh -ec "\"$0\" manual >braid.1; \"$0\" completion bash >braid; \"$0\" completion fish >braid.fish"
-          $<TARGET_FILE:braid>
+  COMMAND sh -ec "\"$@\" manual >braid.1; \"$@\" completion bash >braid; \"$@\" completion fish >braid.fish"
+          sh ${CMAKE_CROSSCOMPILING_EMULATOR} $<TARGET_FILE:braid>
   DEPENDS braid WORKING_DIRECTORY ${reference} VERBATIM)
 add_custom_target(braid_reference ALL DEPENDS ${reference}/braid.1)
 install(FILES ${reference}/braid.1 DESTINATION ${CMAKE_INSTALL_MANDIR}/man1)

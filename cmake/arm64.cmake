@@ -7,7 +7,3 @@ set(CMAKE_SYSTEM_PROCESSOR aarch64)
 set(CMAKE_CXX_COMPILER aarch64-linux-gnu-g++)
 set(PKG_CONFIG_EXECUTABLE aarch64-linux-gnu-pkg-config CACHE FILEPATH "pkg-config for ARM64")
 set(CMAKE_CROSSCOMPILING_EMULATOR ${CMAKE_CURRENT_LIST_DIR}/emulate_arm64)
-
-# The certification's injector is for x86-64, so tests/CMakeLists.txt must not miss its target.
-cmake_path(SET striker NORMALIZE ${CMAKE_CURRENT_LIST_DIR}/../tests/certification/striker.cc)
-set_property(GLOBAL APPEND PROPERTY BRAID_GROUPED_SOURCES ${striker})

@@ -6,6 +6,10 @@
 # A harness needs no registration: each .cc here but replay_main.cc is one.
 file(GLOB harnesses CONFIGURE_DEPENDS *.cc)
 list(FILTER harnesses EXCLUDE REGEX "/replay_main\\.cc$")
+if(NOT TARGET braid_ros2)
+  list(FILTER harnesses EXCLUDE REGEX "/ros2_discovery\\.cc$")
+  add_custom_target(fuzz_ros2_unbuilt SOURCES ros2_discovery.cc)
+endif()
 
 # Every library of src/ that exists by now.
 function(braid_collect_libraries directory out)

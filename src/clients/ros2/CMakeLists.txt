@@ -2,6 +2,8 @@
 pkg_check_modules(cyclonedds QUIET IMPORTED_TARGET CycloneDDS>=0.10)
 if(NOT cyclonedds_FOUND)
   message(STATUS "braid-ros2 is not built: it needs the shared library of Cyclone DDS")
+  file(GLOB tests *_test.cc)
+  add_custom_target(braid_ros2_unbuilt SOURCES ${tests})
   return()
 endif()
 find_package(CLI11 REQUIRED)
