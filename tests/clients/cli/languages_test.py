@@ -15,13 +15,13 @@ WRITES = {
     "cypher": """// hushed comment
         MATCH (hushed_v:Person {name: 'Ann'}) WHERE NOT hushed_v.name IN [$hushed_p, 'hushed text']
         CREATE (:Person {name: 'by_cypher', age: 2})-[:Knows]->(hushed_v)
-        RETURN $hushed_p AS hushed_column""",
+        RETURN size($hushed_p) AS returned""",
     "sql": """-- hushed comment
         INSERT INTO Person (name, age) SELECT 'by_sql', 3 FROM Person hushed_v
           WHERE name = 'Ann' AND name NOT IN ($hushed_p, 'hushed text')""",
     "graphql": """# hushed comment
         mutation hushed_name($hushed_p: String!) {
-          hushed_column: createPerson(input: [{name: "by_graphql", age: 4}]) { name }
+          returned: createPerson(input: [{name: "by_graphql", age: 4}]) { name }
           createKnows(input: [{from: "by_graphql", to: "Ann"}]) { _id }
           deletePerson(where: {name: {in: [$hushed_p, "hushed text"]}}) }""",
     "sparql": """# hushed comment
@@ -70,6 +70,9 @@ class Languages(GraphCase):
             self.refused("idempotency_conflict", f"mutate --lang {language} --key {language} -e",
                          text, "--params", '{"hushed_p": "hushed other"}')
         self.write("sql", "CREATE TABLE t AS SELECT 1 AS n WHERE $hushed_p <> 'hushed text'", "t")
+        # Only a write with a key stores what it returns.
+        self.json("mutate --params", PARAMETERS, "-e",
+                  "CREATE (:Person {name: 'Bob'}) RETURN $hushed_p AS hushed_column")
         self.assertEqual([path for path in self.graph.rglob("*")
                           if path.is_file() and b"hushed" in path.read_bytes()], [])
 

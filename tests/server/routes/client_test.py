@@ -114,7 +114,7 @@ class Client(ServerCase):
             self.assertEqual(done.returncode == 0, succeeds, (name, line, printed))
             self.assertIn(expected, printed)
             yield text + re.sub(
-                r"[0-9A-Z]{26}|\d{4}-[-\d:.T]+Z|(position|_removed): \d+", "", printed
+                r"(braid-auto-)?[0-9A-Z]{26}|\d{4}-[-\d:.T]+Z|(position|_removed): \d+", "", printed
             )
         self.assertEqual((home / "copy").read_bytes(), BYTES)
         self.assertEqual((home / "bad.csv").read_text(), "name,age\nFay,old\n")
