@@ -4,7 +4,9 @@
 #include <algorithm>
 #include <cstdint>
 
+#include "base/value/document.h"
 #include "storage/table/image.h"
+#include "storage/table/schemaless_row.h"
 
 namespace braid::write {
 namespace {
@@ -23,14 +25,24 @@ std::vector<const schema::RecordType*> tables_of_stated(const schema::Schema& sc
   return all;
 }
 
-Result<bool> has_stored_rows(const LoadTarget& target, const table::EmptiedType& stated) {
+bool has_any_property(const table::RowImage& row, const std::vector<std::string>& names) {
+  return std::ranges::any_of(names, [&](const std::string& name) {
+    return columnar::find_member(table::schemaless_properties(row), name) != nullptr;
+  });
+}
+
+/// With `properties`, only a schemaless row that has one of them counts.
+Result<bool> has_stored_rows(const LoadTarget& target, const table::EmptiedType& stated,
+                             const std::vector<std::string>& properties = {}) {
   table::OverwrittenLabels labels;
   labels.add(stated);
   const table::Image image = target.image();
   bool is_found = false;
   std::uint64_t seen = 0;
   const auto look = [&](const table::StoredRow& stored) -> Status {
-    is_found = !stated.type->is_schemaless || labels.matches(stored.row);
+    is_found = !stated.type->is_schemaless ||
+               (labels.matches(stored.row) &&
+                (properties.empty() || has_any_property(stored.row, properties)));
     if (is_found) return Error(ErrorCode::cancelled, "one row is enough");
     return target.limits.poll(++seen);
   };
@@ -53,6 +65,26 @@ Result<table::EmptiedType> type_to_empty(const LoadTarget& target, const StatedT
       .with("file", input.name)
       .with("type", stated_name(input.types.front()))
       .with("remedy", "use a format with columns, such as CSV with a header");
+}
+
+/// Without a schema, any name is a label and any line is a header, even an error message.
+Status check_schemaless(const LoadTarget& target, const StatedTable& input,
+                        const table::EmptiedType& emptied) {
+  BRAID_ASSIGN(const bool has_rows, has_stored_rows(target, emptied));
+  if (!has_rows) {
+    const bool is_edge = target.schema.edge_type(emptied.type->id) != nullptr;
+    const std::string what = is_edge ? "edge has the type " : "node has the label ";
+    return target.bad_rows.warn({"empty_table",
+                                 "the table deletes nothing, because no " + what + emptied.label,
+                                 input.name});
+  }
+  if (input.unchecked_columns.empty()) return Unit{};
+  BRAID_ASSIGN(const bool is_header, has_stored_rows(target, emptied, input.unchecked_columns));
+  if (is_header) return Unit{};
+  return Error(ErrorCode::bad_request,
+               "the table has no rows, and none of its columns is a property of " + emptied.label)
+      .with("file", input.name)
+      .with("remedy", "check that the file is the intended one, or give a file without columns");
 }
 
 /// Whether rows of another table overwrite the type in any case.
@@ -78,6 +110,7 @@ Status settle_empty_tables(const LoadTarget& target, const std::vector<StatedTab
     if (!input.is_empty || std::ranges::any_of(input.types, is_overwritten)) continue;
     if (target.options.allow_empty && !input.types.empty()) {
       BRAID_ASSIGN(const table::EmptiedType emptied, type_to_empty(target, input));
+      if (emptied.type->is_schemaless) BRAID_TRY(check_schemaless(target, input, emptied));
       target.rows.add_emptied(emptied);
       continue;
     }

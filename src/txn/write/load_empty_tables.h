@@ -15,6 +15,8 @@ struct StatedTable {
   /// RowMapper::stated_types().
   std::vector<table::EmptiedType> types;
   bool is_empty = false;
+  /// RowMapper::unchecked_columns().
+  std::vector<std::string> unchecked_columns;
 };
 
 /// With LoadOptions::allow_empty, adds the types of the empty tables to `target.rows`. Warns of

@@ -189,7 +189,7 @@ class SourceReader {
       }
       const bool is_empty = target_.rows.size() == rows_before && !has_bad_rows_;
       if (mode == LoadMode::kOverwrite && (is_empty || each.table != nullptr))
-        stated_.push_back({name_, mapper_.stated_types(), is_empty});
+        stated_.push_back({name_, mapper_.stated_types(), is_empty, mapper_.unchecked_columns()});
       if (is_empty && target_.options.allow_empty && input.options.type.empty())
         depends_on_paths_ = true;
       return warn(warnings);

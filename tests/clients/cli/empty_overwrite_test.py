@@ -87,6 +87,17 @@ class Schemaless(Typed):
                 for row in ROWS + ALERTS]
         self.create("schemaless", rows)
 
+    def test_a_line_that_names_no_stored_property_is_not_a_header(self):
+        for text in ("<html><body>502 Bad Gateway</body></html>\n", "ERROR: no route, retry\n"):
+            self.refused("bad_request", f"{EMPTY} --type Alert --data {self.file('x.csv', text)}")
+        words = f"{EMPTY} --type Alert --data " + self.file("x.csv", "level,name\n")
+        self.assertEqual(self.deleted(words), (2, 0))
+
+    def test_a_label_that_no_node_has_causes_a_warning(self):
+        done = self.start(f"{EMPTY} --data - --type Alret --json", data="name\n")
+        self.assertIsNone(json.loads(done.stdout)["commit"])
+        self.assertIn("no node has the label Alret", done.stderr.decode())
+
     def test_a_name_of_nodes_and_of_edges_needs_columns(self):
         self.assertEqual(self.deleted(f"{EMPTY} --dry-run --data - --type Knows"), (0, 1))
         self.load([edge("Bob", "Carol", "Alert")])

@@ -49,4 +49,8 @@ bool RowMapper::has_implied_label() const { return state_->mapper->has_implied_l
 
 std::vector<table::EmptiedType> RowMapper::stated_types() { return state_->mapper->stated_types(); }
 
+std::vector<std::string> RowMapper::unchecked_columns() const {
+  return state_->mapper->unchecked_columns();
+}
+
 }  // namespace braid::tabular

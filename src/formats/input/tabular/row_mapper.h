@@ -51,6 +51,8 @@ class RowMapper {
   /// After the input has been read: the type that --type or its name states. If no columns tell
   /// nodes from edges, there may be two: a node type and then an edge type.
   std::vector<table::EmptiedType> stated_types();
+  /// The names of the columns, if neither a schema nor their roles show that they are a header.
+  std::vector<std::string> unchecked_columns() const;
 
  private:
   struct State;

@@ -23,6 +23,7 @@ class InputMapper {
   virtual Status map(Chunk& chunk, const MappedRows& out, load::Warnings& warnings) = 0;
   virtual bool has_implied_label() const { return false; }
   virtual std::vector<table::EmptiedType> stated_types() = 0;
+  virtual std::vector<std::string> unchecked_columns() const { return {}; }
 };
 
 std::unique_ptr<InputMapper> make_typed_mapper(const schema::Schema& schema);

@@ -330,6 +330,14 @@ class SchemalessMapper final : public InputMapper {
     return stated;
   }
 
+  std::vector<std::string> unchecked_columns() const override {
+    const TableHeader& header = table_.header;
+    std::vector<std::string> names;
+    if (table_.id != kNoColumn || header.has_endpoints() || header.has_row_types()) return names;
+    for (const std::size_t column : table_.properties) names.push_back(header.fields[column].name);
+    return names;
+  }
+
  private:
   Status find_inferred_spaces() {
     const std::string& label = table_.given_name.empty() ? table_.default_name : table_.given_name;
