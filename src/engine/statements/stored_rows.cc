@@ -132,7 +132,7 @@ QueryResult unavailable_rows(std::string_view reason) {
   QueryResult result;
   result.rows_unavailable = true;
   result.warnings.push_back(
-      "rows_unavailable: the write is committed, but no rows are returned, because " +
+      "rows_unavailable: the key is committed, but no rows are returned, because " +
       std::string(reason));
   return result;
 }
@@ -168,12 +168,16 @@ Result<QueryResult> StoredRows::get(const MutateOptions& retry, std::string_view
     return unavailable_rows("cleanup or an erasure has removed them");
   if (!rows_ || !rows_->results.contains(name)) {
     return unavailable_rows(
-        "they were not stored; Braid stores up to 64 KiB, and only if the caller gave the key");
+        "they were not stored for this statement; Braid stores up to 64 KiB if the caller gave "
+        "the key, and a transaction must repeat the writes of its first attempt exactly");
   }
   const Caller* const caller = retry.caller.get();
   const manifest::Branch* const branch = root->branch(retry.branch);
-  if (caller != nullptr && !may_read_again(*caller, rows_->origin, branch, commit_))
-    return unavailable_rows(kNotAllowed);
+  if (caller != nullptr && !may_read_again(*caller, rows_->origin, branch, commit_)) {
+    return unavailable_rows(caller->rows == nullptr
+                                ? kNotAllowed
+                                : "the row rules, or a later commit, may have hidden them");
+  }
   const QueryResult& result = rows_->results.find(name)->second;
   const auto has_elements = [](const auto& row) {
     return std::ranges::any_of(row, has_graph_element);
