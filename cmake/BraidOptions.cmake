@@ -50,6 +50,10 @@ if(CMAKE_CXX_COMPILER_ID MATCHES "Clang")
 else()
   # g++ 12 sees an overlap in every optimised `"text" + std::string` (GCC bug 105651).
   target_compile_options(braid_options INTERFACE -Wno-restrict)
+  if(CMAKE_CXX_COMPILER_VERSION VERSION_GREATER_EQUAL 13)
+    # g++ 14 reports the contents of an empty std::optional or Result as uninitialised.
+    target_compile_options(braid_options INTERFACE -Wno-maybe-uninitialized)
+  endif()
 endif()
 if(BRAID_SANITIZE)
   string(REPLACE ";" "," braid_sanitize "${BRAID_SANITIZE}")
