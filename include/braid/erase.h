@@ -55,6 +55,9 @@ struct EraseReport {
   /// Schemaless rows that have the id of a given row and were not erased, because their labels fit
   /// another type. The expired history does not show whether they were relabelled and converted.
   std::vector<RowName> namesakes = {};
+  /// Remaining rows that MERGE created in one pattern with a row that is erased or has expired.
+  /// Their ids can confirm a guess of its values, or of its endpoints.
+  std::vector<RowName> derived_ids = {};
 };
 
 /// A logged erasure. The log does not identify an erased row.

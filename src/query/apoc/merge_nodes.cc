@@ -139,6 +139,7 @@ class NodeMerger {
     if (is_first || !merges_edges_) {
       runtime::GraphWriter::NewRows kind{type};
       BRAID_ASSIGN(kept->second, call_.writer().create_edge(kind, from, to));
+      BRAID_TRY(call_.writer().inherit_id(kept->second, edge));
     }
     return absorb(edge, kept->second, Clash::combine);
   }

@@ -4,6 +4,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "storage/manifest/hidden_branch.h"
+
 namespace braid::manifest {
 
 std::uint64_t BranchMap::HashOfIncarnation::operator()(BranchIncarnation incarnation) const {
@@ -37,6 +39,7 @@ void BranchMap::put(Branch branch) {
   if (same == nullptr || same->name != branch.name) {
     const BranchIncarnation* const present = names_.find(branch.name);
     if (present != nullptr) branches_.erase(*present);
+    if (present == nullptr && !is_hidden(branch.name)) ++visible_count_;
     names_.put(branch.name, incarnation);
   }
   branches_.put(incarnation, std::move(branch));
@@ -48,6 +51,7 @@ void BranchMap::erase(std::string_view name) {
   if (incarnation == nullptr) return;
   branches_.erase(*incarnation);
   names_.erase(kept);
+  if (!is_hidden(kept)) --visible_count_;
 }
 
 bool operator==(const BranchMap& a, const BranchMap& b) {

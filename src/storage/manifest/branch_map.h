@@ -20,6 +20,8 @@ class BranchMap {
  public:
   std::size_t size() const { return branches_.size(); }
   bool empty() const { return branches_.empty(); }
+  /// Without tags and merge references.
+  std::size_t visible_count() const { return visible_count_; }
 
   /// nullptr if there is none. Valid as long as this map, or a copy of it, is not changed.
   const Branch* find(std::string_view name) const;
@@ -44,6 +46,7 @@ class BranchMap {
 
   base::PersistentMap<BranchIncarnation, Branch, HashOfIncarnation> branches_;
   base::PersistentMap<std::string, BranchIncarnation, HashOfName> names_;
+  std::size_t visible_count_ = 0;
 };
 
 }  // namespace braid::manifest

@@ -396,6 +396,14 @@ Status check_assigned(const schema::RecordType& type, std::size_t property, cons
       .with("field", type.properties[property].name);
 }
 
+bool note_move(TableId table, const RowImage& before, const RowImage& after,
+               std::vector<EdgeMove>& moves) {
+  if (before.src == after.src && before.dst == after.dst) return false;
+  moves.push_back({table, after.id, before.src == after.src ? "" : before.src,
+                   before.dst == after.dst ? "" : before.dst});
+  return true;
+}
+
 bool same_values(const RowImage& left, const RowImage& right) {
   for (std::size_t i = 0; i < left.values.size(); ++i) {
     if (!columnar::same_value(left.values[i], right.values[i])) return false;

@@ -51,13 +51,17 @@ struct EdgeMove {
   std::string old_src;
   std::string old_dst;
 };
+/// Appends the move if the two versions of a row differ in an endpoint, and returns whether they
+/// do.
+bool note_move(TableId table, const RowImage& before, const RowImage& after,
+               std::vector<EdgeMove>& moves);
 
 struct BuiltChanges {
   /// Empty when every row is already as the client wants it.
   ChangeSet changes;
   Footprint footprint;
   RowCounts counts;
-  /// Only with WriteMode::replace. The commit must record them (commit::MovedEdge).
+  /// The commit must record them (commit::MovedEdge).
   std::vector<EdgeMove> moved = {};
   WrittenTerms terms = {};
 };

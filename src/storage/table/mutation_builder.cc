@@ -169,7 +169,7 @@ Result<std::optional<std::string>> MutationBuilder::create(RowWrite& row) {
   Table& table = table_of(row.type->id);
   BRAID_ASSIGN(const Row found, claim_id(table, row, made.id));
   if (found.now) return std::optional(std::move(made.id));
-  BRAID_TRY(put(table, found, row, made));
+  BRAID_TRY(put(table, found, row, made, row.id.has_value()));
   return std::optional<std::string>();
 }
 
@@ -185,10 +185,11 @@ Result<MutationBuilder::Row> MutationBuilder::claim_id(Table& table, const RowWr
   return found;
 }
 
-Status MutationBuilder::put(Table& table, Row found, RowWrite& write, RowImage& made) {
+Status MutationBuilder::put(Table& table, Row found, RowWrite& write, RowImage& made,
+                            bool may_move) {
   const bool is_stored = found.before.stamp != Position{};
   const RowImage* const other = found.now ? &*found.now : is_stored ? &found.before.row : nullptr;
-  if (other != nullptr && (other->src != made.src || other->dst != made.dst)) {
+  if (other != nullptr && !may_move && (other->src != made.src || other->dst != made.dst)) {
     return other_ends(write, *other);
   }
   found.before.ordinal = write.ordinal;
@@ -413,7 +414,8 @@ Status MutationBuilder::settle(const Table& table, Row row, PendingRows::Table& 
     BRAID_ASSIGN(const bool is_hidden, image_.hides(type.id, id));
     if (!is_hidden) (table.is_edge ? counts_.edges_deleted : counts_.nodes_deleted) += 1;
   } else {
-    if (was_there && same_values(*now, before.row)) return Unit{};
+    const bool has_moved = was_there && note_move(type.id, before.row, *now, moved_);
+    if (was_there && !has_moved && same_values(*now, before.row)) return Unit{};
     hash_.replace(type, table.is_edge, was_there ? &before.row : nullptr, &*now);
     change.row = *std::move(now);
     if (was_there) {
@@ -453,6 +455,10 @@ Result<BuiltChanges> MutationBuilder::finish() && {
   if (is_searched) pending.index();
   BuiltChanges out;
   out.footprint = std::move(footprint_);
+  out.moved = std::move(moved_);
+  for (const EdgeMove& move : out.moved) {
+    if (!move.old_src.empty()) pending.note_old_source(move.table, move.id, move.old_src);
+  }
   BRAID_TRY(validate_image(pending, out.footprint, {}, EdgesOfRemoved::kRemovedToo));  // T7 T18
   out.footprint.tables.insert(out.footprint.tables.end(), tables_read_.begin(), tables_read_.end());
   for (auto& [id, table] : std::move(pending).take()) {

@@ -54,6 +54,7 @@ class MutationBuilder {
   /// Adds a row, and takes the values of `row`. If a visible row has its key, it adds nothing and
   /// returns that row's id. Requires: the ends of an edge are the ids of nodes that exist, and the
   /// caller has reported reading them. Errors: as insert().
+  /// An edge whose `id` is that of a removed edge moves it. No node may be removed afterwards.
   Result<std::optional<std::string>> create(RowWrite& row);
   /// Of a keyed type an upsert by id: named properties are set, others keep their value. Of another
   /// type a new row, with row.fresh_id unless row.id is given; `key_conflict` if it is there.
@@ -146,7 +147,7 @@ class MutationBuilder {
   /// row_of() for the id of a row that is about to be inserted.
   Result<Row> claim_id(Table& table, const RowWrite& write, std::string_view id);
   /// Inserts or upserts `made`, which make_row() has made of `write`.
-  Status put(Table& table, Row found, RowWrite& write, RowImage& made);
+  Status put(Table& table, Row found, RowWrite& write, RowImage& made, bool may_move = false);
   /// A row that was removed comes back: its values count again.
   Status bring_back(const Table& table, Before& before);
   void take_away(Table& table, Row row);
@@ -170,6 +171,7 @@ class MutationBuilder {
   Footprint footprint_;
   RowHash hash_;
   RowCounts counts_;
+  std::vector<EdgeMove> moved_;
   std::function<Status()> poll_;
   std::uint64_t steps_ = 0;
 };

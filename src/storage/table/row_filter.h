@@ -31,6 +31,8 @@ class RowFilter {
 
   virtual ~RowFilter() = default;
   virtual bool has_rules(TableId table) const = 0;
+  /// Equal for two filters that have the same rules and parameters for the table.
+  virtual std::string_view scope(TableId table) const = 0;
   /// Whether each row satisfies the rules. The answer depends on that row alone.
   virtual Result<std::vector<bool>> test(const Image& image, TableId table,
                                          std::span<const Row> rows) const = 0;

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "txn/commit/prepared_change.h"
 
+#include <algorithm>
+#include <tuple>
+
 #include "base/util/assert.h"
 #include "storage/state/keys.h"
 #include "storage/state/registry.h"
@@ -8,9 +11,25 @@
 
 namespace braid::commit {
 
+std::vector<MovedEdge> moved_edges_of(std::vector<table::EdgeMove> moves) {
+  std::sort(moves.begin(), moves.end(), [](const auto& left, const auto& right) {
+    return std::tie(left.table, left.id) < std::tie(right.table, right.id);
+  });
+  std::vector<MovedEdge> edges;
+  for (const table::EdgeMove& move : moves) {
+    if (!move.old_src.empty())
+      edges.push_back({move.table, move.id, move.old_src, state::Direction::kOut});
+    if (!move.old_dst.empty())
+      edges.push_back({move.table, move.id, move.old_dst, state::Direction::kIn});
+  }
+  return edges;
+}
+
 Result<bool> prepare_inline(PreparedChange& change, const table::Image& image, env::Random& random,
                             const InlineBudget& budget) {
+  if (!change.built.moved.empty()) change.revision.moved_edges.clear();  // of an earlier build
   BRAID_ASSIGN(change.built, change.build(image));
+  if (!change.built.moved.empty()) change.revision.moved_edges = moved_edges_of(change.built.moved);
   change.encoded = {};
   change.changes_section = {};
   if (change.built.changes.row_count() > budget.rows_max) return false;

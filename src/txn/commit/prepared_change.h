@@ -170,6 +170,9 @@ class StagedRows {
   std::vector<std::vector<std::uint64_t>> hashes_;
 };
 
+/// Sorted, so that the record does not depend on the number of threads.
+std::vector<MovedEdge> moved_edges_of(std::vector<table::EdgeMove> moves);
+
 /// As prepare_inline(), of a change that was built and whose rows are in the fragments of `pins`.
 /// `tables` and `rows` tell of them what StagedRows does.
 void prepare_staged(PreparedChange& change, std::vector<table::Pin> pins,

@@ -5,6 +5,7 @@
 #include <optional>
 #include <utility>
 
+#include "base/value/derived_id.h"
 #include "txn/merge/constraint_resolver.h"
 #include "txn/merge/schemaless_columns.h"
 
@@ -63,6 +64,10 @@ class RowMerger {
     const table::RowImage& ours = *rows_[kOurs];
     const table::RowImage& theirs = *rows_[kTheirs];
     if (same_cell(ours, theirs, cell) || is_unchanged(theirs, cell)) return Unit{};
+    // Both sides have run an undirected MERGE, from opposite ends.
+    if (cell.front().is_endpoint() && !rows_[kBase] && ours.src == theirs.dst &&
+        ours.dst == theirs.src && columnar::DerivedId::parse(id_))
+      return Unit{};
     std::optional<ConflictResolution> resolution;
     if (!is_unchanged(ours, cell)) {
       resolution = rows_[kBase] ? report(MergeConflict::Kind::kDivergentUpdate, &cell,

@@ -77,21 +77,6 @@ StepLimits step_limits(const Writer& writer, const LoadOptions& options, const b
           stages};
 }
 
-/// Sorted, so that the record does not depend on the number of threads.
-std::vector<commit::MovedEdge> moved_edges_of(std::vector<table::EdgeMove> moves) {
-  std::sort(moves.begin(), moves.end(), [](const auto& left, const auto& right) {
-    return std::tie(left.table, left.id) < std::tie(right.table, right.id);
-  });
-  std::vector<commit::MovedEdge> edges;
-  for (const table::EdgeMove& move : moves) {
-    if (!move.old_src.empty())
-      edges.push_back({move.table, move.id, move.old_src, state::Direction::kOut});
-    if (!move.old_dst.empty())
-      edges.push_back({move.table, move.id, move.old_dst, state::Direction::kIn});
-  }
-  return edges;
-}
-
 /// A load that has been read and parsed: prepared and committed as often as it takes.
 class LoadAttempts {
  public:
@@ -290,19 +275,11 @@ class LoadAttempts {
     }
     if (std::ranges::any_of(rows_.types(), [](const auto* type) { return !type->uniques.empty(); }))
       change.reliance = commit::Reliance::kAnyRow;
-    if (may_move_edges()) {
-      // The sequencer cannot rebuild the list of moved edges, so commit_attempts() retries instead.
-      BRAID_ASSIGN(table::BuiltChanges built, table::build_changes(*all_, build_, image));
-      change.revision.moved_edges = moved_edges_of(std::move(built.moved));
-      change.build = [&built](const table::Image&) -> Result<table::BuiltChanges> {
-        return std::move(built);
-      };
-      return commit_built(gateway_, change, image, WhenTouched::kRefused, build_.crew);
-    }
     change.build = [rows = all_, build = build_, kept_alive = catalog_](const table::Image& of) {
       return table::build_changes(*rows, build, of);
     };
-    return commit_built(gateway_, change, image, when_touched(), build_.crew);
+    return commit_built(gateway_, change, image,
+                        may_move_edges() ? WhenTouched::kRefused : when_touched(), build_.crew);
   }
 
   Result<commit::Outcome> commit_pieces(commit::PreparedChange& change, const table::Image& image) {
@@ -315,7 +292,7 @@ class LoadAttempts {
     change.built = std::move(staged.built);
     change.unique_entries = std::move(staged.unique_entries);
     if (change.unique_entries != nullptr) change.reliance = commit::Reliance::kAnyRow;
-    change.revision.moved_edges = moved_edges_of(std::move(change.built.moved));
+    change.revision.moved_edges = commit::moved_edges_of(std::move(change.built.moved));
     std::uint64_t written = 0;
     for (const table::Pin& pin : staged.pins) written += pin.summary.rows;
     if (written == rows_.size() && change.reliance == commit::Reliance::kOwnAndPresentRows)

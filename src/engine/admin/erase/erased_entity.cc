@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "engine/admin/erase/pattern_rows.h"
 #include "storage/manifest/commit_meta.h"
 #include "storage/state/keys.h"
 #include "txn/commit/record.h"
@@ -37,6 +38,9 @@ class EntityFinder {
                               [&](const log::Record& record) { return search_record(record); }));
     BRAID_TRY(search_unique_values());
     BRAID_ASSIGN(auto files, candidate_files());
+    for (const auto& [object, file] : files) BRAID_TRY(add_derived_ids(file));
+    std::erase_if(
+        files, [this](const auto& file) { return !entity_.rows.contains(file.second.pin->table); });
     for (const auto& [object, file] : files) BRAID_TRY(search_file(file));
     // Only now are all edges known: a version in this file may have other endpoints.
     for (auto& [object, file] : files) {
@@ -50,6 +54,7 @@ class EntityFinder {
       entity_.nodes -= converted_rows(first.node_types().front().id);
       entity_.edges -= converted_rows(first.edge_types().front().id);
     }
+    entity_.derived_ids = patterns_.left_over(entity_, root_);
     return std::move(entity_);
   }
 
@@ -121,6 +126,7 @@ class EntityFinder {
     BRAID_TRY(search_file_references(record));
     return visit_logged_rows(root_, record, [this](TableId table, const table::RowImage& row) {
       note_id(table, row.id);
+      patterns_.add(table, row.id);
       note_end(table, row.id, state::Direction::kOut, row.src);
       note_end(table, row.id, state::Direction::kIn, row.dst);
     });
@@ -143,10 +149,13 @@ class EntityFinder {
     const auto readers = reach_and_catalog();
     std::map<std::string, AffectedFile> files;
     for (const auto& [key, layers] : root_.layers->tables()) {
-      if (!entity_.rows.contains(key.first)) continue;
       std::vector<table::PinnedFragment> all = layers->pinned;
       for (const auto& fold : layers->folds)
         all.insert(all.end(), fold->fragments.begin(), fold->fragments.end());
+      if (!entity_.rows.contains(key.first)) {
+        std::erase_if(all, [](const auto& file) { return !may_have_derived_ids(*file.pin); });
+        if (all.empty()) continue;
+      }
       const auto reader = readers.find(key.second);
       if (reader == readers.end()) return Error(ErrorCode::internal, "a data file has no branch");
       for (const table::PinnedFragment& file : all) {
@@ -160,6 +169,24 @@ class EntityFinder {
       }
     }
     return files;
+  }
+
+  static bool may_have_derived_ids(const table::Pin& pin) {
+    constexpr std::string_view kPrefix = columnar::DerivedId::kPrefix;
+    return pin.summary.first_id.substr(0, kPrefix.size()) <= kPrefix &&
+           kPrefix < pin.summary.last_id;
+  }
+
+  Status add_derived_ids(const AffectedFile& file) {
+    if (!may_have_derived_ids(*file.pin)) return Unit{};
+    BRAID_ASSIGN(const auto rows, store_.fragments.fragment(*file.pin, file.type, file.is_edge));
+    table::FragmentCursor cursor(rows);
+    BRAID_TRY(cursor.seek(columnar::DerivedId::kPrefix));
+    while (cursor.valid() && cursor.id().starts_with(columnar::DerivedId::kPrefix)) {
+      patterns_.add(file.pin->table, cursor.id());
+      BRAID_TRY(cursor.next());
+    }
+    return Unit{};
   }
 
   // Reads the endpoints themselves: a stale or damaged adjacency index must not hide an edge.
@@ -207,6 +234,7 @@ class EntityFinder {
   const manifest::Root& root_;
   std::set<TableId> node_tables_;
   ErasedEntity entity_;
+  PatternRows patterns_;
 };
 
 }  // namespace

@@ -45,6 +45,8 @@ struct ErasedEntity {
   std::map<std::pair<TableId, state::Direction>, std::set<TableId>> incident = {};
   /// The named nodes that a found edge refers to.
   std::set<TableRow> endpoints = {};
+  /// EraseReport::derived_ids.
+  std::vector<RowName> derived_ids = {};
 
   bool is_named(TableId table, std::string_view row) const {
     const auto found = named.find(table);

@@ -17,6 +17,7 @@
 #include "query/plan/analysis.h"
 #include "query/runtime/context.h"
 #include "storage/schema/catalog.h"
+#include "storage/table/sort_key.h"
 
 namespace braid::engine {
 namespace {
@@ -71,6 +72,8 @@ Result<RowCondition> RowCondition::compile(const RowPolicy::Rule& rule,
   out.type_ = type;
   Status status = out.parse(rule, schema);
   if (status) status = out.bind(parameters);
+  table::append_text_key(out.identity_, rule.condition);
+  for (const Value& value : out.parameters_) table::append_sort_key(out.identity_, value);
   if (status) return out;
   return status.error().with("type", rule.type).with("condition", rule.condition);
 }

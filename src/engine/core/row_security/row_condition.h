@@ -33,6 +33,8 @@ class RowCondition {
   /// The labels that it tests.
   std::vector<std::string> labels() const;
   const std::vector<std::string>& parameters() const { return statement_.parameters; }
+  /// The sort keys of its text and of the values of its parameters.
+  const std::string& identity() const { return identity_; }
   /// Sets `passed[i]` if the condition is true for `rows[i]`. A condition that fails for a row is
   /// not true for it, and no comparison of incomparable values makes it true. Only a failure to
   /// read a row is returned.
@@ -51,6 +53,7 @@ class RowCondition {
   algebra::Expression condition_;
   std::vector<algebra::Binding> fields_;
   std::vector<Value> parameters_;
+  std::string identity_;
 };
 
 /// Whether the rule names the type or one of its interfaces. In a schemaless graph, it may apply to

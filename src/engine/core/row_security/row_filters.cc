@@ -3,19 +3,35 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 #include <utility>
 #include <vector>
 
 #include "base/util/coding.h"
+#include "base/util/hash.h"
 #include "base/value/value_text.h"
 #include "engine/core/row_security/bound_rules.h"
 #include "query/runtime/graph/stored_row.h"
+#include "storage/table/sort_key.h"
 
 namespace braid::engine {
 namespace {
 
 constexpr std::size_t kRowFilterBatchRows = 2048;
 constexpr std::size_t kRowFiltersMax = 256;
+
+/// Derived ids depend on it (docs/formats/derived-ids.md).
+std::string scope_of_rules(const TableRules& rules) {
+  std::string text;
+  for (const auto& [name, conditions] : rules) {
+    table::append_text_key(text, name);
+    std::set<std::string_view> sorted;
+    for (const RowCondition& condition : conditions) sorted.insert(condition.identity());
+    for (const std::string_view condition : sorted) text += condition;
+    text += ';';
+  }
+  return base::hex_of(base::sha256(text));
+}
 
 class PolicyFilter final : public table::RowFilter {
  public:
@@ -25,7 +41,15 @@ class PolicyFilter final : public table::RowFilter {
         indexes_(store.fragments.indexes()),
         views_(views),
         schema_(std::move(schema)),
-        rules_(std::move(rules)) {}
+        rules_(std::move(rules)) {
+    if (!rules_) return;
+    for (const auto& [id, of_table] : *rules_) scopes_[id] = scope_of_rules(of_table);
+  }
+
+  std::string_view scope(TableId table) const override {
+    const auto found = scopes_.find(table);
+    return found == scopes_.end() ? std::string_view() : found->second;
+  }
 
   bool has_rules(TableId table) const override { return !rules_ || rules_->contains(table); }
 
@@ -105,6 +129,7 @@ class PolicyFilter final : public table::RowFilter {
   exec::Views& views_;
   const std::shared_ptr<const schema::Schema> schema_;
   const Result<BoundRules> rules_;
+  std::map<TableId, std::string> scopes_;
   mutable env::Mutex mutex_;
   mutable std::map<std::weak_ptr<const table::FragmentRows>, table::RowBits, std::owner_less<>>
       tested_ BRAID_GUARDED_BY(mutex_);

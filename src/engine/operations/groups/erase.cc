@@ -107,11 +107,16 @@ Value::Object erase_object(const EraseReport& report) {
        {"records_rewritten", report.records_rewritten},
        {"data_files_rewritten", report.data_files_rewritten},
        {"bucket_keeps_versions", keeps ? Value(*keeps) : Value()},
-       {"not_reached",
-        std::string(keeps == true ? "the bucket's earlier object versions; " : "") + kNotReached}});
+       {"not_reached", std::string(keeps == true ? "the bucket's earlier object versions; " : "") +
+                           (report.derived_ids.empty() ? "" : "the ids in derived_ids; ") +
+                           kNotReached}});
   if (!report.namesakes.empty()) {
     object.names.emplace_back("namesakes");
     object.values.emplace_back(row_name_list(report.namesakes));
+  }
+  if (!report.derived_ids.empty()) {
+    object.names.emplace_back("derived_ids");
+    object.values.emplace_back(row_name_list(report.derived_ids));
   }
   return object;
 }
@@ -128,6 +133,11 @@ void reply_notes(const Call& call, const EraseReport& report) {
     call.note(
         "schemaless rows with the same ids and other labels remain; see \"namesakes\", and erase "
         "them too if they were relabelled before the conversion");
+  }
+  if (!report.derived_ids.empty()) {
+    call.note(
+        "MERGE derived the ids of remaining rows from rows that are gone, so they can confirm a "
+        "guess of an erased value; see \"derived_ids\", and erase those rows too");
   }
   if (report.bucket_keeps_versions == false) return;
   call.note(fmt::format(

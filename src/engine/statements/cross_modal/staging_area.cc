@@ -6,6 +6,7 @@
 #include <tuple>
 
 #include "base/util/assert.h"
+#include "base/value/derived_id.h"
 #include "engine/core/graph_core.h"
 #include "engine/core/snapshot_core.h"
 #include "storage/table/conflict_terms.h"
@@ -206,7 +207,8 @@ Status StagingArea::record_reads(const commit::BuildFunction& build) {
   return Unit{};
 }
 
-// Removing an edge and adding its id again is an update in the end, which cannot move the edge.
+// Removing an edge and adding its id again is an update in the end. It may move the edge only
+// if MERGE chose the id.
 Status StagingArea::check_endpoints(const table::ChangeSet& changes) const {
   for (const table::TableChanges& changed : changes.tables) {
     const auto written = written_.find(changed.table);
@@ -219,6 +221,7 @@ Status StagingArea::check_endpoints(const table::ChangeSet& changes) const {
       if (is_hidden)
         return Error(ErrorCode::key_conflict, "an edge with this id already exists")
             .with("id", row.id);
+      if (columnar::DerivedId::parse(row.id)) continue;
       BRAID_ASSIGN(const auto stored, snapshot_.image().row(changed.table, row.id));
       if (!stored || (stored->row.src == row.src && stored->row.dst == row.dst)) continue;
       return Error(ErrorCode::key_conflict,
@@ -235,7 +238,12 @@ Status StagingArea::stage_rows(const commit::BuildFunction& build) {
   const table::ChangeSet& changes = built.changes;
   if (changes.empty()) return Unit{};
   BRAID_TRY(check_endpoints(changes));
-  fork_.add_record(changes, schema);
+  const table::RecordPlace place = fork_.add_record(changes, schema);
+  if (!built.moved.empty()) {
+    std::vector<state::StateWrite> moves;
+    commit::append_moved_edges(commit::moved_edges_of(built.moved), place, moves);
+    fork_.add_entries(moves);
+  }
   for (const table::TableChanges& changed : changes.tables) {
     for (const table::RowChange& change : changed.rows) {
       if (written_[changed.table].insert(change.row.id).second)
@@ -287,7 +295,8 @@ Result<table::BuiltChanges> StagingArea::net_changes() const {
       BRAID_ASSIGN(auto before, snapshot_.image().whole().row(table_id, id));
       BRAID_ASSIGN(auto after, staged.row(table_id, id));
       if (before && after) {
-        if (table::same_values(before->row, after->row)) continue;
+        const bool has_moved = table::note_move(table_id, before->row, after->row, out.moved);
+        if (!has_moved && table::same_values(before->row, after->row)) continue;
         hash.replace(type, is_edge, &before->row, &after->row);
         rows.push_back({table::ChangeKind::update, before->stamp, std::move(after->row)});
         ++(is_edge ? counts.edges_updated : counts.nodes_updated);

@@ -11,7 +11,8 @@ namespace braid::engine {
 namespace {
 
 /// The hold has kept the rows as they were, but row versions are only known now.
-Result<table::ChangeSet> changes_of_image(std::string_view rows, const table::Image& image) {
+Result<table::ChangeSet> changes_of_image(std::string_view rows, const table::Image& image,
+                                          std::vector<table::EdgeMove>& moves) {
   if (rows.empty()) return table::ChangeSet{};
   BRAID_ASSIGN(table::ChangeSet changes, table::decode_change_set(rows, image.schema()));
   for (table::TableChanges& changed : changes.tables) {
@@ -20,6 +21,9 @@ Result<table::ChangeSet> changes_of_image(std::string_view rows, const table::Im
       if (found.has_value() == (change.kind == table::ChangeKind::insert))
         return Error(ErrorCode::precondition_failed, "a row has changed since it was prepared");
       if (found) change.previous = found->stamp;
+      if (change.kind != table::ChangeKind::update || change.row.src.empty()) continue;
+      BRAID_ASSIGN(const table::StoredRow stored, image.read(changed.table, *found));
+      table::note_move(changed.table, stored.row, change.row, moves);
     }
   }
   return changes;
@@ -108,7 +112,7 @@ Status Site::step(const std::string& name, const multi_graph::Entry& open, std::
   request.operations = {&operation, 1};
   const auto build = [&](const table::Image& image) -> Result<table::BuiltChanges> {
     table::BuiltChanges built;
-    BRAID_ASSIGN(built.changes, changes_of_image(rows, image));
+    BRAID_ASSIGN(built.changes, changes_of_image(rows, image, built.moved));
     built.counts = counts;
     return built;
   };

@@ -5,6 +5,7 @@
 
 #include <array>
 #include <map>
+#include <memory>
 #include <memory_resource>
 #include <set>
 #include <string>
@@ -17,6 +18,8 @@
 
 namespace braid::runtime {
 
+class DerivedIds;
+
 /// A row that the statement has created, changed or deleted.
 struct Draft {
   explicit Draft(std::pmr::memory_resource* arena) : assigned(arena) {}
@@ -24,6 +27,10 @@ struct Draft {
   bool is_new = false;
   bool is_deleted = false;
   bool is_detached = false;
+  /// Of a new row without a key: another commit may use the same id.
+  bool has_given_id = false;
+  /// Unless it is 0, the id may still change (derived_ids.h).
+  std::uint32_t pattern = 0;
   /// Its position in TableChanges::rows.
   std::uint32_t number = 0;
   /// Null removes a property.
@@ -66,6 +73,8 @@ struct Changes {
   std::map<std::size_t, TableChanges> tables;
   /// Grows with every change.
   std::uint64_t version = 0;
+  /// Null unless the graph has branches that a merge could bring together.
+  std::shared_ptr<DerivedIds> derived_ids;
 
   const Draft* find(Element element) const {
     if (drafts.empty()) return nullptr;

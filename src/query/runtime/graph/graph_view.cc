@@ -5,6 +5,7 @@
 
 #include "base/value/integer_id.h"
 #include "query/plan/names.h"
+#include "query/runtime/graph/derived_ids.h"
 #include "query/runtime/graph/integer_ids.h"
 #include "query/runtime/graph/property_reader.h"
 #include "query/runtime/schemaless/label_reader.h"
@@ -46,8 +47,10 @@ Status GraphView::damage() const {
 }
 
 Datum GraphView::id(Element element) {
-  if (changes_.is_new(element)) return Datum::string(changes_.find(element)->id);
-  return Datum::view(table_of(element).id(element));
+  const Draft* const draft = changes_.find(element);
+  if (draft == nullptr || !draft->is_new) return Datum::view(table_of(element).id(element));
+  if (draft->pattern != 0) changes_.derived_ids->settle(draft->pattern);
+  return Datum::string(draft->id);
 }
 
 std::string GraphView::element_id_prefix(const TableReader& table) {

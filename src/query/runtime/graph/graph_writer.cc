@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "query/plan/names.h"
+#include "query/runtime/graph/derived_ids.h"
 #include "query/runtime/graph/property_values.h"
 
 namespace braid::runtime {
@@ -20,6 +21,11 @@ Error schema_fault(std::string message) {
 }
 
 }  // namespace
+
+void GraphWriter::derive_ids(const GraphId& salt) {
+  graph_.changes().derived_ids = std::make_shared<DerivedIds>(
+      graph_, salt, [this](Element edge, Draft& draft) { return update_id(edge, draft); });
+}
 
 Result<Draft*> GraphWriter::change(Element element) {
   Changes& changes = graph_.changes();
@@ -131,14 +137,35 @@ Result<Element> GraphWriter::create_edge(NewRows& kind, Element source, Element 
   return edge;
 }
 
+Status GraphWriter::inherit_id(Element edge, Element replaced) {
+  if (graph_.changes().derived_ids == nullptr || graph_.table_of(edge).type().is_keyed() ||
+      table_position(edge) != table_position(replaced))
+    return Unit{};
+  const Datum id = graph_.id(replaced);
+  BRAID_ASSIGN(Draft* const draft, change(edge));
+  draft->id = id.text();
+  draft->has_given_id = true;
+  return Unit{};
+}
+
 Status GraphWriter::update_id(Element element, Draft& draft) {
   const schema::RecordType& type = graph_.table_of(element).type();
   table::RowImage& row = key_;  // only the members of the key are read
-  row.values.resize(type.properties.size());
   if (draft.source != kNoElement) {
-    row.src = graph_.id(draft.source).text();
-    row.dst = graph_.id(draft.target).text();
+    // DerivedIds calls this again for an edge of the open pattern.
+    const auto id_of = [this](Element node) {
+      const Changes& changes = graph_.changes();
+      const Draft* const made = changes.derived_ids ? changes.find(node) : nullptr;
+      return made != nullptr && changes.derived_ids->is_open(*made) ? Datum::view(made->id)
+                                                                    : graph_.id(node);
+    };
+    // Reading an id may settle a pattern, which uses `key_` too.
+    const Datum source = id_of(draft.source);
+    const Datum target = id_of(draft.target);
+    row.src = source.text();
+    row.dst = target.text();
   }
+  row.values.resize(type.properties.size());
   for (const schema::Member& member : type.key) {
     if (member.kind != schema::Member::Kind::property) continue;
     const auto at = draft.assigned.find(type.properties[member.property].name);

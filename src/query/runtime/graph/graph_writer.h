@@ -34,6 +34,8 @@ class GraphWriter {
   GraphWriter(GraphView& graph, Ulid first_id)
       : graph_(graph), next_id_(first_id), memory_(graph.context().budget) {}
 
+  /// Chooses ids so that branches agree on them: see derived_ids.h and inherit_id().
+  void derive_ids(const GraphId& salt);
   /// The position in the statement that later errors about the following writes point at.
   void set_span(SourceSpan span) { span_ = span; }
 
@@ -41,6 +43,9 @@ class GraphWriter {
   /// `is_undirected`: the ends are exchanged if the schema has the edge only that way.
   Result<Element> create_edge(NewRows& kind, Element source, Element target,
                               bool is_undirected = false);
+  /// For a new edge that replaces one with other endpoints, which the caller then removes. After
+  /// derive_ids() it takes that edge's id if it can, so that a merge sees one edge that has moved.
+  Status inherit_id(Element edge, Element replaced);
   /// What reading the property gives once it has been set to this value.
   Result<Datum> stored_form(Element element, std::string_view name, const Datum& value);
   /// Null removes the property. `is_copied`: the value was read from another node or edge.

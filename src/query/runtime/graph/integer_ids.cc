@@ -42,7 +42,7 @@ Status IntegerIds::append(std::size_t position, std::int64_t id, std::vector<Ele
   if (const auto at = graph_.changes().tables.find(position); at != graph_.changes().tables.end()) {
     const TableChanges& changed = at->second;
     const auto add = [&](Element row, const Draft& draft) -> Status {
-      if (draft.is_new)
+      if (draft.is_new && draft.pattern == 0)
         known.created.set(draft.number, static_cast<std::uint64_t>(graph_.integer_id(row)));
       return Unit{};
     };

@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "base/util/error_reason.h"
+#include "query/runtime/graph/derived_ids.h"
 #include "query/runtime/graph/property_values.h"
 #include "query/runtime/planning.h"
 #include "storage/schema/schemaless.h"
@@ -31,6 +32,7 @@ class Stager {
       if (!changed.rows.empty())
         BRAID_TRY(announce(graph_.table_at(position), changed.rows.size()));
     }
+    if (const auto& derived = graph_.changes().derived_ids) BRAID_TRY(derived->settle_all());
     std::map<TableId, std::vector<std::string>> removed;
     for (const auto& [element, draft] : rows_) {
       if (!draft->is_deleted || draft->is_new) continue;
@@ -137,7 +139,12 @@ class Stager {
     BRAID_TRY(assign(element, *draft));
     if (!draft->is_new) return builder_.update(row_.type->id, table.id(element), row_.assigned);
     row_.ordinal = position;
-    row_.fresh_id = draft->id;
+    if (draft->has_given_id) {
+      row_.id = draft->id;
+    } else {
+      row_.id.reset();
+      row_.fresh_id = draft->id;
+    }
     // GraphWriter has checked that no edge ends at a deleted node.
     row_.src = row_.is_edge ? endpoint_id(draft->source) : "";
     row_.dst = row_.is_edge ? endpoint_id(draft->target) : "";

@@ -5,11 +5,17 @@
 
 #include <fmt/format.h>
 
+#include "query/runtime/graph/derived_ids.h"
+
 namespace braid::runtime {
 
 ElementCreator::ElementCreator(Context& context, const algebra::Create::Element& element,
                                bool rejects_nulls)
-    : context_(context), element_(element), rejects_nulls_(rejects_nulls), kind_{element.labels} {
+    : context_(context),
+      element_(element),
+      rejects_nulls_(rejects_nulls),
+      derived_ids_(rejects_nulls ? context.graph.changes().derived_ids.get() : nullptr),
+      kind_{element.labels} {
   if (!element.properties || element.properties->kind != Expression::Kind::map) return;
   const std::vector<std::string>& names = element.properties->names;
   names_.reserve(names.size());
@@ -50,6 +56,7 @@ Result<Element> ElementCreator::write(std::size_t row, Element source, Element t
   }
   GraphWriter::NewRows of_row{labels};
   BRAID_ASSIGN(const Element created, add_row(labels.empty() ? kind_ : of_row, source, target));
+  if (derived_ids_ != nullptr) derived_ids_->add_row(created, element_.is_undirected);
   for (auto& [name, column] : names_) BRAID_TRY(assign(created, name, (*values_[column])[row]));
   if (!names_.empty() || values_.empty()) return created;
   const Datum map = (*values_.front())[row];
@@ -77,7 +84,13 @@ Status ElementCreator::assign(Element created, GraphWriter::PropertyName& name, 
                                     name.text));
   }
   if (!value.is_null()) ++context_.writer->counts().properties_set;
-  return context_.writer->write_property(created, name, std::move(value));
+  BRAID_TRY(context_.writer->write_property(created, name, std::move(value)));
+  if (derived_ids_ != nullptr) derived_ids_->add_property(name.text);
+  return Unit{};
+}
+
+void ElementCreator::end_pattern() {
+  if (derived_ids_ != nullptr) derived_ids_->end_pattern();
 }
 
 }  // namespace braid::runtime

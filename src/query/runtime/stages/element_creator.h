@@ -21,6 +21,8 @@ class ElementCreator {
   Result<Element> create(std::size_t row, Element source, Element target) {
     return located(write(row, source, target), element_.span);
   }
+  /// Follows the last element of a pattern.
+  void end_pattern();
   /// Frees the values of the last evaluate().
   void clear() { values_.clear(); }
 
@@ -32,6 +34,8 @@ class ElementCreator {
   Context& context_;
   const algebra::Create::Element& element_;
   const bool rejects_nulls_;
+  /// Null for CREATE, and if ids are not derived.
+  DerivedIds* const derived_ids_;
   GraphWriter::NewRows kind_;
   /// Of a map literal, sorted by name, with the position in `values_`. If it is empty, `values_`
   /// has at most one column, which holds maps.

@@ -142,6 +142,7 @@ class MergeJoin {
       };
       BRAID_ASSIGN(made[i], creators_[i].create(row, node(element.source), node(element.target)));
     }
+    creators_.back().end_pattern();
     return Unit{};
   }
 

@@ -69,6 +69,7 @@ class CreateStage final : public Stage {
       input_.set(element.slot,
                  Column(element.is_edge ? Type::edge : Type::node, std::move(created)));
     }
+    if (!creators_.empty()) creators_.back().end_pattern();  // MERGE creates for one row at a time
     return Unit{};
   }
 

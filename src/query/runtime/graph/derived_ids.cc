@@ -1,0 +1,210 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "query/runtime/graph/derived_ids.h"
+
+#include <algorithm>
+
+#include "base/util/coding.h"
+#include "base/util/hash.h"
+#include "base/value/derived_id.h"
+#include "query/datum/compare.h"
+#include "storage/table/row_filter.h"
+#include "storage/table/sort_key.h"
+
+namespace braid::runtime {
+
+DerivedIds::DerivedIds(GraphView& graph, const GraphId& salt, Rekey rekey)
+    : graph_(graph), salt_(salt.to_string()), rekey_(std::move(rekey)) {}
+
+void DerivedIds::add_row(Element element, bool is_undirected) {
+  Draft& draft = graph_.changes().drafts.at(element);
+  draft.pattern = static_cast<std::uint32_t>(starts_.size());
+  // Between two node types, the schema has chosen the direction.
+  rows_.push_back({element, &draft, draft.labels, graph_.table_of(element).type().is_keyed(),
+                   is_undirected && table_position(draft.source) == table_position(draft.target),
+                   properties_.size()});
+}
+
+void DerivedIds::add_property(std::string_view name) {
+  Row& row = rows_.back();
+  if (row.is_keyed && !row.is_edge()) return;  // its key stands for it
+  properties_.emplace_back(name, row.draft->assigned.at(name));
+  ++row.count;
+}
+
+void DerivedIds::end_pattern() {
+  const std::span<const Row> rows = std::span(rows_).subspan(starts_.back());
+  if (!std::exchange(is_open_id_read_, false) && rows.size() <= UINT8_MAX &&
+      !std::ranges::all_of(rows, &Row::is_keyed))
+    return starts_.push_back(rows_.size());
+  for (const Row& row : rows) row.draft->pattern = 0;
+  if (!rows.empty()) properties_.resize(rows.front().first);
+  rows_.resize(starts_.back());
+}
+
+std::span<const DerivedIds::Row> DerivedIds::rows_of(std::uint32_t pattern) const {
+  return std::span(rows_).first(starts_[pattern]).subspan(starts_[pattern - 1]);
+}
+
+std::span<DerivedIds::Property> DerivedIds::properties_of(const Row& row) {
+  return std::span(properties_).subspan(row.first, row.count);
+}
+
+std::uint32_t DerivedIds::dependency_of(std::uint32_t pattern) const {
+  for (const Row& row : rows_of(pattern)) {
+    if (!row.is_edge()) continue;
+    for (const Element end : {row.draft->source, row.draft->target}) {
+      const Draft* const node = graph_.changes().find(end);
+      if (node != nullptr && node->pattern != 0 && node->pattern != pattern) return node->pattern;
+    }
+  }
+  return 0;
+}
+
+// Whether the same MERGE would find the row, and could create it on another branch.
+bool DerivedIds::may_recur(const Row& row) {
+  const Draft& draft = *row.draft;
+  const auto is_kept = [&](const Property& property) {
+    return std::is_eq(datum::order(property.second, draft.assigned.at(property.first)));
+  };
+  const auto is_only_here = [&](Element end) {
+    const Draft* const node = graph_.changes().find(end);
+    return node != nullptr && node->is_new && node->pattern == 0 && !node->has_given_id &&
+           !graph_.table_of(end).type().is_keyed();
+  };
+  return !draft.is_deleted && std::ranges::all_of(properties_of(row), is_kept) &&
+         (draft.labels == row.labels || std::ranges::includes(*draft.labels, *row.labels)) &&
+         !(row.is_edge() && (is_only_here(draft.source) || is_only_here(draft.target)));
+}
+
+Status DerivedIds::encode_row(const Row& row, char kind, Encoding& out) {
+  const schema::RecordType& type = graph_.table_of(row.element).type();
+  const auto& filter = graph_.context().source.image.filter();
+  out.rows.push_back(&row);
+  out.bytes += kind;
+  table::append_text_key(out.bytes,
+                         filter == nullptr ? std::string_view() : filter->scope(type.id));
+  if (row.labels == nullptr) {
+    table::append_text_key(out.bytes, type.name);
+  } else {
+    for (const std::string& label : *row.labels) table::append_text_key(out.bytes, label);
+  }
+  out.bytes += '{';
+  const std::span<Property> properties = properties_of(row);
+  std::ranges::sort(properties, {}, &Property::first);
+  for (const auto& [name, value] : properties) {
+    table::append_text_key(out.bytes, name);
+    BRAID_ASSIGN(const Value plain, graph_.to_value(value));
+    table::append_sort_key(out.bytes, plain);
+  }
+  out.bytes += '}';
+  return Unit{};
+}
+
+Status DerivedIds::encode_node(Element node, std::span<const Row> rows, Encoding& out) {
+  const auto created = std::ranges::find(rows, node, &Row::element);
+  if (created == rows.end() || created->is_keyed) {
+    out.bytes += 'b';
+    table::append_text_key(out.bytes, graph_.element_id(node).text());
+    return Unit{};
+  }
+  const auto earlier = std::ranges::find(out.rows, &*created);
+  if (earlier == out.rows.end()) return encode_row(*created, 'n', out);
+  out.bytes += '=';
+  out.bytes += static_cast<char>(earlier - out.rows.begin());
+  return Unit{};
+}
+
+// The nodes come first in `rows`, then the edges along the path.
+Status DerivedIds::encode(std::span<const Row> rows, bool is_reversed, Encoding& out) {
+  out.bytes.clear();
+  out.rows.clear();
+  if (!rows.back().is_edge()) return encode_row(rows.back(), 'n', out);
+  for (std::size_t i = 0; i < rows.size(); ++i) {
+    const Row& row = rows[is_reversed ? rows.size() - 1 - i : i];
+    if (!row.is_edge()) continue;
+    BRAID_TRY(encode_row(row, row.is_undirected ? '-' : '>', out));
+    const bool is_swapped = is_reversed && row.is_undirected;
+    BRAID_TRY(encode_node(is_swapped ? row.draft->target : row.draft->source, rows, out));
+    BRAID_TRY(encode_node(is_swapped ? row.draft->source : row.draft->target, rows, out));
+  }
+  return Unit{};
+}
+
+// It records no read. Staging does that for the id that is chosen.
+Result<bool> DerivedIds::is_stored(Element like, std::string_view id) {
+  const TableReader& reader = graph_.table_of(like);
+  const table::Image& image = graph_.context().source.image;
+  if (reader.shared_rows() != nullptr && !image.is_restricted())
+    return reader.shared_rows()->find(id) != table::kNoRow;
+  BRAID_ASSIGN(const auto found, image.whole().find(reader.type().id, id));
+  return found.has_value();
+}
+
+// All rows take the same attempt, so the id of an edge also determines its endpoints.
+Status DerivedIds::assign_ids(const Encoding& encoding) {
+  BRAID_TRY(graph_.context().budget.step(16 + encoding.bytes.size() / 16));
+  ids_.resize(encoding.rows.size());
+  for (const std::string_view attempt : {"0", "1", "2", "3"}) {
+    const base::Digest digest = base::sha256({salt_, attempt, encoding.bytes});
+    columnar::DerivedId id{.rows = static_cast<std::uint8_t>(ids_.size())};
+    std::copy_n(digest.begin(), id.hash.size(), id.hash.begin());
+    bool is_taken = !tried_.insert(base::big_endian_u64(base::as_view(digest).substr(0, 8))).second;
+    for (; id.position < id.rows && !is_taken; ++id.position) {
+      ids_[id.position] = id.text();
+      BRAID_ASSIGN(is_taken, is_stored(encoding.rows[id.position]->element, ids_[id.position]));
+    }
+    if (is_taken) continue;
+    for (std::size_t i = 0; i < ids_.size(); ++i) {
+      const Row& row = *encoding.rows[i];
+      if (row.is_keyed) continue;
+      row.draft->id = ids_[i];
+      row.draft->has_given_id = true;
+    }
+    break;
+  }
+  return Unit{};
+}
+
+Status DerivedIds::derive(std::span<const Row> rows) {
+  const bool derives = std::ranges::all_of(rows, [this](const Row& row) { return may_recur(row); });
+  for (const Row& row : rows) {
+    row.draft->pattern = 0;
+    // For the indexes by id.
+    graph_.changes().tables[table_position(row.element)].log.push_back(row.draft->number);
+  }
+  if (!derives) return Unit{};
+  BRAID_TRY(encode(rows, false, forward_));
+  const bool has_two_ends = rows.size() > 1 || rows.front().is_undirected;
+  if (has_two_ends) BRAID_TRY(encode(rows, true, backward_));
+  BRAID_TRY(assign_ids(has_two_ends && backward_.bytes < forward_.bytes ? backward_ : forward_));
+  for (const Row& row : rows) {
+    if (row.is_keyed && row.is_edge()) BRAID_TRY(rekey_(row.element, *row.draft));
+  }
+  return Unit{};
+}
+
+void DerivedIds::settle(std::uint32_t pattern) {
+  if (pattern >= starts_.size()) {
+    is_open_id_read_ = true;
+    return;
+  }
+  // A chain of patterns can be as long as the statement's input, so this does not recurse.
+  for (std::vector<std::uint32_t> waiting{pattern}; status_ && !waiting.empty();) {
+    if (const std::uint32_t earlier = dependency_of(waiting.back()); earlier != 0) {
+      waiting.push_back(earlier);
+    } else {
+      status_ = derive(rows_of(waiting.back()));
+      waiting.pop_back();
+    }
+  }
+}
+
+Status DerivedIds::settle_all() {
+  for (std::uint32_t pattern = 1; status_ && pattern < starts_.size(); ++pattern) {
+    const std::span<const Row> rows = rows_of(pattern);
+    if (rows.front().draft->pattern != 0) status_ = derive(rows);
+  }
+  return status_;
+}
+
+}  // namespace braid::runtime
