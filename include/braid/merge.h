@@ -71,6 +71,26 @@ struct MergeConflict {
 /// "divergent_insert", "schema_conflict" and so on.
 const char* name_of(MergeConflict::Kind kind);
 
+/// The values of one property that both sides changed, and that merged without a conflict.
+struct CombinedProperty {
+  struct Example {
+    std::string row;
+    Value base;
+    Value ours;
+    Value theirs;
+    Value result;
+  };
+  std::string type;
+  bool is_edge = false;
+  std::string property = {};
+  /// "greatest", "least", "union" or "sum". Empty for a number without a rule that both sides set
+  /// to the same value: if it is a counter, the increments of one side are lost.
+  std::string rule = {};
+  std::uint64_t rows = 0;
+  /// The first five.
+  std::vector<Example> examples = {};
+};
+
 /// `branch` is the target.
 struct MergeOptions : WriteOptions {
   MergeStrategy strategy = MergeStrategy::kFail;
@@ -102,6 +122,8 @@ struct MergeResult {
   bool source_deleted = false;
   /// Absent for a plan and for kConflicts.
   std::optional<Receipt> receipt = {};
+  /// A replayed result has none.
+  std::vector<CombinedProperty> combined = {};
 };
 
 /// A merge that was started with MergeStrategy::kManual and is neither committed nor aborted.

@@ -163,6 +163,10 @@ class MergeResult:
     conflicts: list[Conflict]
     source_commit: str | None = None
     """The commit that was merged. Pass that of a dry run as `if_source`."""
+    combined: list[Json] = field(default_factory=list, repr=False)
+    """The properties that a merge rule combined."""
+    equal_updates: list[Json] = field(default_factory=list, repr=False)
+    """Numbers without a rule that both sides set to one value. A counter has lost increments."""
 
     @property
     def commit(self) -> str | None:
@@ -222,4 +226,5 @@ def merge_result(body: Json) -> MergeResult:
     return MergeResult(body["outcome"], receipt(body), [
         Conflict(row["conflict"], row["kind"], row["type_name"], row["entity_id"], row["property"],
                  row["base"], row["ours"], row["theirs"], row["message"], row["resolved"])
-        for row in body["merge_conflicts"]], body.get("source_commit_id"))
+        for row in body["merge_conflicts"]], body.get("source_commit_id"),
+        body.get("combined", []), body.get("equal_updates", []))

@@ -85,6 +85,9 @@ class Readiness:
     changes: list[Json]
     """With `schema`, what the merge would change on the target."""
     schema: list[Json]
+    combined: list[Json] = field(default_factory=list, repr=False)
+    """This and `equal_updates` are as in MergeResult."""
+    equal_updates: list[Json] = field(default_factory=list, repr=False)
 
     def __bool__(self) -> bool:
         return self.ready
@@ -182,7 +185,8 @@ class MergeRequest(RequestSummary):
             error.conflicts = tuple(_records.conflicts(error._values["result"]))
             del error._values
             raise
-        return MergeResult(body["outcome"], _records.receipt(body), [], body["source"])
+        return MergeResult(body["outcome"], _records.receipt(body), [], body["source"],
+                           body.get("combined", []), body.get("equal_updates", []))
 
     def close(self, **write: str | int | None) -> None:
         """Ends the request without merging it."""
@@ -209,7 +213,8 @@ def _record(kind: type[T], row: Json, **own: Any) -> T:
              for name in ("time", "opened", "ended") if row.get(name)}
     members = row | times | own
     described: Any = kind
-    return kind(**{each.name: members[each.name] for each in dataclasses.fields(described)})
+    return kind(**{each.name: members[each.name] for each in dataclasses.fields(described)
+                   if each.name in members})
 
 
 def summary(row: Json) -> RequestSummary:

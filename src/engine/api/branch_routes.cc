@@ -105,6 +105,7 @@ Status handle_merge(Call& call) {
   if (is_dry_run) json::set(body, "dry_run", true);
   json::set(body, "branch_deleted", result.source_deleted && !is_dry_run);
   json::set(body, "merge_conflicts", conflict_list(result));
+  ops::append_combined(body, result, true);
   return call.reply(std::move(body));
 }
 
@@ -138,12 +139,15 @@ void add_merge_routes(Routes& routes) {
       flag("dry_run", "Report the outcome and change nothing"),
       flag("as_commit", "Not supported"),
       extended_json_field()};
-  const Fields merged{required(choice("outcome", {"already_up_to_date", "fast_forward", "merged"})),
-                      nullable(text("source_commit_id")),
-                      flag("dry_run"),
-                      flag("branch_deleted"),
-                      object("branch_delete_error_details"),
-                      list(object("merge_conflicts", {}, "The conflicts that were resolved"))};
+  const Fields merged{
+      required(choice("outcome", {"already_up_to_date", "fast_forward", "merged"})),
+      nullable(text("source_commit_id")),
+      flag("dry_run"),
+      flag("branch_deleted"),
+      object("branch_delete_error_details"),
+      list(object("merge_conflicts", {}, "The conflicts that were resolved")),
+      list(object("combined", {}, "The properties that a merge rule combined")),
+      list(object("equal_updates", {}, "Numbers without a rule that both sides set alike"))};
   routes.push_back({.name = "branches_merge",
                     .method = "POST",
                     .path = "/graphs/{graph}/branches/merge",

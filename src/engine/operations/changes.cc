@@ -276,4 +276,42 @@ std::string conflicts_text(const std::vector<MergeConflict>& conflicts) {
   return out;
 }
 
+void append_combined(Value::Object& object, const MergeResult& result, bool keeps_blobs) {
+  Value::List by_rule;
+  Value::List equal;
+  for (const CombinedProperty& each : result.combined) {
+    Value::List examples;
+    for (const CombinedProperty::Example& row : each.examples) {
+      examples.push_back(as_exported(make_fields({{"id", row.row},
+                                                  {"base", row.base},
+                                                  {"ours", row.ours},
+                                                  {"theirs", row.theirs},
+                                                  {"result", row.result}}),
+                                     keeps_blobs));
+    }
+    (each.rule.empty() ? equal : by_rule)
+        .emplace_back(make_fields({{type_member(each.is_edge), each.type},
+                                   {"property", each.property},
+                                   {"rule", text_or_null(each.rule)},
+                                   {"rows", each.rows},
+                                   {"examples", std::move(examples)}}));
+  }
+  if (!by_rule.empty()) append_field(object, "combined", std::move(by_rule));
+  if (!equal.empty()) append_field(object, "equal_updates", std::move(equal));
+}
+
+std::string combined_text(const MergeResult& result) {
+  std::string out;
+  for (const CombinedProperty& each : result.combined) {
+    const std::string name = printable(type_text(each.type) + "." + each.property);
+    out += each.rule.empty()
+               ? fmt::format(
+                     "{}: both sides set the same number, which counts once; a counter needs the "
+                     "merge rule sum; rows: {}\n",
+                     name, each.rows)
+               : fmt::format("{}: combined by {}; rows: {}\n", name, each.rule, each.rows);
+  }
+  return out;
+}
+
 }  // namespace braid::ops

@@ -71,4 +71,8 @@ Value conflicts_value(const std::vector<MergeConflict>& conflicts, bool keeps_bl
 /// A paragraph per conflict.
 std::string conflicts_text(const std::vector<MergeConflict>& conflicts);
 
+/// Appends `combined` and `equal_updates`, each unless it is empty.
+void append_combined(Value::Object& object, const MergeResult& result, bool keeps_blobs);
+std::string combined_text(const MergeResult& result);
+
 }  // namespace braid::ops

@@ -182,15 +182,18 @@ Value::Object readiness_object(const review::Readiness& readiness, bool keeps_ty
   for (const review::CheckResult& each : readiness.checks)
     checks.push_back(check_value(each, keeps_types));
   const MergeResult& plan = readiness.plan;
-  return make_fields({{"ready", readiness.blockers.empty()},
-                      {"commit", commit_value(plan.source)},
-                      {"base", commit_value(plan.base)},
-                      {"blockers", blockers},
-                      {"checks", checks},
-                      {"changes", changes_value(plan.changes)},
-                      {"schema", schema_changes_value(plan.schema)},
-                      {"conflict_count", std::uint64_t{plan.conflicts.size()}},
-                      {"conflicts", conflicts_value(first_conflicts(plan), keeps_types)}});
+  Value::Object object =
+      make_fields({{"ready", readiness.blockers.empty()},
+                   {"commit", commit_value(plan.source)},
+                   {"base", commit_value(plan.base)},
+                   {"blockers", blockers},
+                   {"checks", checks},
+                   {"changes", changes_value(plan.changes)},
+                   {"schema", schema_changes_value(plan.schema)},
+                   {"conflict_count", std::uint64_t{plan.conflicts.size()}},
+                   {"conflicts", conflicts_value(first_conflicts(plan), keeps_types)}});
+  append_combined(object, plan, keeps_types);
+  return object;
 }
 
 Result<std::string> readiness_text(const review::Readiness& readiness) {
@@ -200,8 +203,8 @@ Result<std::string> readiness_text(const review::Readiness& readiness) {
   if (!plan.changes.empty()) append_field(head, "changes", changes_text(plan.changes));
   if (!plan.conflicts.empty())
     append_field(head, "conflicts", std::uint64_t{plan.conflicts.size()});
-  std::string text =
-      object_lines(head) + schema_changes_text(plan.schema) + conflicts_text(first_conflicts(plan));
+  std::string text = object_lines(head) + schema_changes_text(plan.schema) + combined_text(plan) +
+                     conflicts_text(first_conflicts(plan));
   const auto append = [&](std::string_view piece) -> Status {
     text += piece;
     return Unit{};

@@ -242,7 +242,7 @@ void list_named_changes(const Schema& earlier, const Schema& later,
   using Kind = SchemaChange::Kind;
   for (const NamedDeclaration& was : earlier.document().named) {
     if (later.named(was.name) != nullptr) continue;
-    out.push_back({was.is_constraint() ? Kind::kRelax : Kind::kAlter,
+    out.push_back({was.restricts_rows() ? Kind::kRelax : Kind::kAlter,
                    subject_of(was),
                    was.is_edge,
                    {},
@@ -252,8 +252,8 @@ void list_named_changes(const Schema& earlier, const Schema& later,
   for (const NamedDeclaration& is : later.document().named) {
     const NamedDeclaration* const was = earlier.named(is.name);
     if (was != nullptr && *was == is) continue;
-    const Kind otherwise = was != nullptr && was->is_constraint() ? Kind::kRelax : Kind::kAlter;
-    out.push_back({is.is_constraint() ? Kind::kTighten : otherwise,
+    const Kind otherwise = was != nullptr && was->restricts_rows() ? Kind::kRelax : Kind::kAlter;
+    out.push_back({is.restricts_rows() ? Kind::kTighten : otherwise,
                    subject_of(is),
                    is.is_edge,
                    {},

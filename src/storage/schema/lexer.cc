@@ -287,7 +287,7 @@ Result<Token> Lexer::cut_symbol() {
   const char c = at(0);
   if ((c == '-' && at(1) == '>') || (c == '.' && at(1) == '.')) {
     advance_by(2);
-  } else if (std::string_view("{}()[]:,=?@-|").find(c) != std::string_view::npos && c != '\0') {
+  } else if (std::string_view("{}()[]:,=?@-|*").find(c) != std::string_view::npos && c != '\0') {
     advance();
   } else {
     advance();

@@ -5,9 +5,11 @@
 // Threads: values.
 #pragma once
 
+#include <array>
 #include <compare>
 #include <cstdint>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "braid/error.h"
@@ -15,6 +17,15 @@
 namespace braid::schema {
 
 enum class Metric : std::uint8_t { l2, cosine, dot };
+
+/// How a merge combines a value that both sides changed.
+enum class MergeRule : std::uint8_t { greatest, least, set_union, sum };
+/// In the same order. These words are stored.
+inline constexpr std::array<std::string_view, 4> kMergeRuleWords = {"greatest", "least", "union",
+                                                                    "sum"};
+inline std::string_view word_of(MergeRule rule) {
+  return kMergeRuleWords[static_cast<std::size_t>(rule)];
+}
 
 inline constexpr std::uint32_t kIndexDimensionsMax = 65'536;
 
@@ -45,6 +56,7 @@ struct NamedDeclaration {
     key,  ///< unique and required; unlike `@key`, it does not determine ids
     required,
     type,
+    merge,  ///< restricts no row
     // Indexes.
     range,
     text,
@@ -59,7 +71,7 @@ struct NamedDeclaration {
   Kind kind = Kind::range;
   bool is_edge = false;
   /// Labels or edge types, of which a row needs one. A lookup index has none, and only a full-text
-  /// or vector index may have several.
+  /// or vector index may have several. A merge rule without one applies to all rows.
   std::vector<std::string> labels;
   std::vector<std::string> properties;
   /// Of a type constraint: sorted and distinct.
@@ -69,18 +81,21 @@ struct NamedDeclaration {
   /// Of a vector index. The metric is cosine or l2. Zero dimensions admit vectors of any length.
   Metric metric = Metric::cosine;
   std::uint32_t dimensions = 0;
+  /// Of Kind::merge.
+  MergeRule rule = MergeRule::greatest;
   /// Not compared.
   SourceSpan span;
 
-  bool is_constraint() const { return kind <= Kind::type; }
+  bool is_constraint() const { return kind <= Kind::merge; }
+  bool restricts_rows() const { return kind <= Kind::type; }
   bool is_unique() const { return kind == Kind::unique || kind == Kind::key; }
   /// Whether table::validate_row() checks it.
-  bool constrains_values() const { return is_constraint() && kind != Kind::unique; }
+  bool constrains_values() const { return restricts_rows() && kind != Kind::unique; }
 
   friend bool operator==(const NamedDeclaration& a, const NamedDeclaration& b) {
     return a.name == b.name && a.kind == b.kind && a.is_edge == b.is_edge && a.labels == b.labels &&
            a.properties == b.properties && a.types == b.types && a.analyzer == b.analyzer &&
-           a.metric == b.metric && a.dimensions == b.dimensions;
+           a.metric == b.metric && a.dimensions == b.dimensions && a.rule == b.rule;
   }
 };
 

@@ -20,7 +20,8 @@ bool has_same_subject(const NamedDeclaration& a, const NamedDeclaration& b) {
 /// Whether `present` makes `wanted` redundant. The settings of an index are not compared.
 bool provides(const NamedDeclaration& present, const NamedDeclaration& wanted) {
   return has_same_subject(present, wanted) &&
-         ((present.kind == wanted.kind && present.types == wanted.types) ||
+         ((present.kind == wanted.kind && present.types == wanted.types &&
+           present.rule == wanted.rule) ||
           (present.is_unique() && wanted.kind == NamedDeclaration::Kind::range));
 }
 

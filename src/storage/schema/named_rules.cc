@@ -10,6 +10,7 @@
 #include <fmt/format.h>
 
 #include "base/util/utf8.h"
+#include "storage/schema/evolution.h"
 #include "storage/schema/named_syntax.h"
 #include "storage/schema/schemaless.h"
 #include "storage/schema/search_annotations.h"
@@ -67,6 +68,13 @@ std::string_view needed_type(const NamedDeclaration& declaration,
                       type.kind != ScalarKind::blob && type.kind != ScalarKind::json;
     return fits ? "" : "a scalar other than Blob and Json";
   }
+  if (declaration.kind == NamedKind::merge && type.kind != ScalarKind::json) {
+    const bool is_number = type.shape == Shape::scalar &&
+                           (columnar::is_integer(type.kind) || type.kind == ScalarKind::f32 ||
+                            type.kind == ScalarKind::f64);
+    if (declaration.rule == MergeRule::sum && !is_number) return "a number";
+    if (declaration.rule == MergeRule::set_union && type.shape != Shape::list) return "a list";
+  }
   if (declaration.kind == NamedKind::fulltext)
     return type.kind == ScalarKind::string ? "" : "a String or [String]";
   if (declaration.kind != NamedKind::vector) return {};
@@ -75,6 +83,32 @@ std::string_view needed_type(const NamedDeclaration& declaration,
                         : type.shape == Shape::list &&
                               (type.kind == ScalarKind::f32 || type.kind == ScalarKind::f64);
   return fits ? "" : "a list of floats, or a Vector with the dimensions of the index";
+}
+
+/// Whether the property is in a key, in `@unique` or in an embedding, and so has no merge rule.
+bool is_tied(const RecordType& type, bool is_edge, std::size_t property) {
+  const auto has_it = [&](const std::vector<Member>& members) {
+    return std::ranges::count(members, Member{Member::Kind::property, property}) > 0;
+  };
+  const auto embeds_it = [&](const Embed& embed) {
+    return embed.source == property || embed.property == property;
+  };
+  return has_it(type.key) || std::ranges::any_of(own_uniques(type), has_it) ||
+         (!is_edge && std::ranges::any_of(static_cast<const NodeType&>(type).embeds, embeds_it));
+}
+
+/// The tables that a merge rule without a label can apply to.
+std::set<const RecordType*> tables_for_any_label(const Schema& schema,
+                                                 const NamedDeclaration& rule) {
+  std::set<const RecordType*> tables;
+  for (const TypeRef type : types_of(schema)) {
+    if (type.is_edge != rule.is_edge) continue;
+    const auto index = type->property_index(rule.properties.front());
+    if (type->is_schemaless || (index && !is_tied(*type.record, type.is_edge, *index) &&
+                                needed_type(rule, type->properties[*index].type).empty()))
+      tables.insert(type.record);
+  }
+  return tables;
 }
 
 Status check_typed_properties(const NamedDeclaration& declaration,
@@ -89,6 +123,12 @@ Status check_typed_properties(const NamedDeclaration& declaration,
                            fmt::format("{} has no property {}; add the property to the schema, or "
                                        "remove the declaration",
                                        table->name, name));
+      }
+      if (declaration.kind == NamedKind::merge &&
+          is_tied(*table, declaration.is_edge, *table->property_index(name))) {
+        return named_error(declaration, fmt::format("{}.{} is part of a key, of @unique or of an "
+                                                    "embedding, so it cannot have a merge rule",
+                                                    table->name, name));
       }
       const std::string_view needed = needed_type(declaration, property->type);
       if (needed.empty()) continue;
@@ -135,13 +175,16 @@ Status check_named(const NamedDeclaration& declaration) {
         .at(declaration.span);
   }
   if (declaration.kind == NamedKind::lookup) {
-    if (declaration.labels.empty()) return Unit{};
+    if (declaration.labels.empty() && declaration.properties.empty()) return Unit{};
     return named_error(declaration, "a lookup index has no labels or properties; remove them");
   }
   const bool may_be_composite = declaration.is_unique() || declaration.kind == NamedKind::range ||
                                 declaration.kind == NamedKind::fulltext;
-  BRAID_TRY(check_name_list(declaration, declaration.labels, declaration.is_edge ? "type" : "label",
-                            is_search_index(declaration)));
+  if (declaration.kind != NamedKind::merge || !declaration.labels.empty()) {
+    BRAID_TRY(check_name_list(declaration, declaration.labels,
+                              declaration.is_edge ? "type" : "label",
+                              is_search_index(declaration)));
+  }
   BRAID_TRY(check_name_list(declaration, declaration.properties, "property", may_be_composite));
   if (declaration.kind != NamedKind::fulltext) return Unit{};
   const auto language = language_of_analyzer(declaration.analyzer);
@@ -189,6 +232,10 @@ Status attach_named(const Schema& schema,
     if (!names.insert(declaration.name).second)
       return named_error(declaration, "another index or constraint has this name; rename one");
     std::set<const RecordType*> tables;
+    if (declaration.kind == NamedKind::merge && declaration.labels.empty()) {
+      tables = tables_for_any_label(schema, declaration);
+      attached += table_count;
+    }
     for (const std::string& label : declaration.labels) {
       const auto found = tables_with_label(schema, declaration.is_edge, label);
       if (found.empty()) {

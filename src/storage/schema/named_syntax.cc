@@ -18,8 +18,9 @@ namespace braid::schema {
 namespace {
 
 // In the order of their enumerations. These words are stored.
-constexpr std::array<std::string_view, 10> kNamedKindWords = {
-    "unique", "key", "required", "type", "range", "text", "point", "lookup", "fulltext", "vector"};
+constexpr std::array<std::string_view, 11> kNamedKindWords = {
+    "unique", "key",   "required", "type",     "merge", "range",
+    "text",   "point", "lookup",   "fulltext", "vector"};
 constexpr std::array<std::string_view, 11> kValueTypeWords = {
     "Bool", "String",        "Integer",  "Float",    "Date", "LocalTime",
     "Time", "LocalDateTime", "DateTime", "Duration", "Point"};
@@ -128,7 +129,10 @@ Result<NamedDeclaration> parse_named(TokenReader& tokens, bool is_constraint) {
   out.is_edge = element == 1;
   BRAID_ASSIGN(const bool is_lookup, tokens.next_is(TokenKind::identifier, "lookup"));
   if (!is_lookup) {
-    BRAID_ASSIGN(out.labels, read_quotables(tokens, "|", "a label or edge type"));
+    BRAID_ASSIGN(const bool has_any_label, tokens.take_symbol("*"));
+    if (!has_any_label) {
+      BRAID_ASSIGN(out.labels, read_quotables(tokens, "|", "a label or edge type"));
+    }
     BRAID_TRY(tokens.expect_symbol("(", "\"(\" and the names of properties"));
     BRAID_ASSIGN(out.properties, read_quotables(tokens, ",", "a property's name"));
     BRAID_TRY(tokens.expect_symbol(")", "\",\" and another property, or \")\""));
@@ -140,6 +144,10 @@ Result<NamedDeclaration> parse_named(TokenReader& tokens, bool is_constraint) {
       read_choice(tokens, is_constraint ? words.first(kFirstIndex) : words.subspan(kFirstIndex)));
   out.kind = static_cast<Kind>(is_constraint ? kind : kFirstIndex + kind);
   if (out.kind == Kind::type) BRAID_TRY(read_value_types(tokens, out));
+  if (out.kind == Kind::merge) {
+    BRAID_ASSIGN(const std::size_t rule, read_choice(tokens, kMergeRuleWords));
+    out.rule = static_cast<MergeRule>(rule);
+  }
   if (out.kind == Kind::fulltext || out.kind == Kind::vector)
     BRAID_TRY(read_search_settings(tokens, out));
   return out;
@@ -148,12 +156,14 @@ Result<NamedDeclaration> parse_named(TokenReader& tokens, bool is_constraint) {
 std::string print(const NamedDeclaration& declaration) {
   using Kind = NamedDeclaration::Kind;
   std::string out = heading_of(declaration) + (declaration.is_edge ? " on edge " : " on node ");
-  if (!declaration.labels.empty()) {
-    out += fmt::format("{} ({}) ", quotables_text(declaration.labels, " | "),
+  if (!declaration.labels.empty() || !declaration.properties.empty()) {
+    out += fmt::format("{} ({}) ",
+                       declaration.labels.empty() ? "*" : quotables_text(declaration.labels, " | "),
                        quotables_text(declaration.properties, ", "));
   }
   out += name_of(declaration.kind);
   if (declaration.kind == Kind::type) out += " " + types_text(declaration.types);
+  if (declaration.kind == Kind::merge) out.append(" ").append(word_of(declaration.rule));
   if (declaration.kind == Kind::fulltext) out += "(" + string_literal(declaration.analyzer) + ")";
   if (declaration.kind == Kind::vector) {
     out += fmt::format("({}", kMetricWords[static_cast<std::size_t>(declaration.metric)]);

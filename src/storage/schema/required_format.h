@@ -12,11 +12,15 @@ namespace braid::schema {
 
 /// Adds named declarations, default values, conversions to a typed graph, and points.
 inline constexpr std::uint32_t kOpenGraphFormat = 8;
+inline constexpr std::uint32_t kMergeRulesFormat = 11;
 
 /// Whether the text has a default value, a type in lower case or a property with a capital.
 bool has_open_graph_syntax(const Document& document);
 
 inline std::uint32_t required_format(const Schema& schema) {
+  for (const NamedDeclaration& declaration : schema.document().named) {
+    if (declaration.kind == NamedDeclaration::Kind::merge) return kMergeRulesFormat;
+  }
   if (!schema.document().named.empty()) return kOpenGraphFormat;
   if (has_open_graph_syntax(schema.document())) return kOpenGraphFormat;
   for (const EdgeType& edge : schema.edge_types()) {

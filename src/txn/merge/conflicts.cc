@@ -66,6 +66,21 @@ std::optional<ConflictResolution> Conflicts::report(MergeConflict conflict) {
   return resolution;
 }
 
+void Conflicts::add_combined(CombinedProperty subject, CombinedProperty::Example example) {
+  constexpr std::size_t kExamplesMax = 5;
+  const std::tuple key(subject.is_edge, subject.type, subject.property, subject.rule);
+  CombinedProperty& total = combined_.try_emplace(key, std::move(subject)).first->second;
+  if (++total.rows > kExamplesMax) return;
+  new_bytes_ += sizeof(total) + sizeof(example) + 4 * base::memory_of(example.result);
+  total.examples.push_back(std::move(example));
+}
+
+std::vector<CombinedProperty> Conflicts::take_combined() {
+  std::vector<CombinedProperty> all;
+  for (auto& [key, total] : std::exchange(combined_, {})) all.push_back(std::move(total));
+  return all;
+}
+
 bool Conflicts::are_all_resolved() const {
   return std::ranges::all_of(all_,
                              [](const MergeConflict& one) { return one.resolution.has_value(); });

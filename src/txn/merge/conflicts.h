@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Collects the conflicts of one merge and looks up their resolutions.
+// Collects the conflicts and the combined values of one merge, and looks up its resolutions.
 // Threads: one.
 #pragma once
 
@@ -8,6 +8,7 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <tuple>
 #include <utility>
 #include <vector>
 
@@ -26,8 +27,8 @@ using Resolutions = std::map<std::string, ConflictResolution>;
 class Conflicts {
  public:
   /// A resolution in `given`, which outlives this, wins over the strategy.
-  Conflicts(MergeStrategy strategy, const Resolutions& given)
-      : strategy_(strategy), given_(&given) {}
+  Conflicts(MergeStrategy strategy, const Resolutions& given, bool is_replay = false)
+      : strategy_(strategy), is_replay_(is_replay), given_(&given) {}
 
   /// Gives the conflict its id and, if there is one, its resolution.
   MergeConflict resolved(MergeConflict conflict) const;
@@ -36,6 +37,12 @@ class Conflicts {
   /// Both; returns the resolution.
   std::optional<ConflictResolution> report(MergeConflict conflict);
 
+  /// Counts one row of a property. `subject` has no rows or examples.
+  void add_combined(CombinedProperty subject, CombinedProperty::Example example);
+  std::vector<CombinedProperty> take_combined();
+
+  /// PlanContext::is_replay.
+  bool is_replay() const { return is_replay_; }
   MergeStrategy strategy() const { return strategy_; }
   const Resolutions& resolutions() const { return *given_; }
   bool are_all_resolved() const;
@@ -45,9 +52,11 @@ class Conflicts {
 
  private:
   MergeStrategy strategy_;
+  bool is_replay_;
   const Resolutions* given_;
   std::vector<MergeConflict> all_;
   std::map<std::string, std::size_t> index_by_id_;
+  std::map<std::tuple<bool, std::string, std::string, std::string>, CombinedProperty> combined_;
   std::uint64_t new_bytes_ = 0;
 };
 

@@ -9,6 +9,7 @@
 #include "txn/commit/protection.h"
 #include "txn/history/history.h"
 #include "txn/merge/bulk_writer.h"
+#include "txn/merge/merge_rules.h"
 #include "txn/merge/merge_session.h"
 #include "txn/merge/schema_operation.h"
 #include "txn/merge/three_way.h"
@@ -37,6 +38,7 @@ Result<MergePlan> plan_three_way(const history::Store& store, const Revision& ba
   MergePlan plan{
       {Outcome::kConflicts, id_of(base), id_of(theirs.branch.head), std::move(merged.conflicts)},
       std::move(merged.commit)};
+  plan.result.combined = std::move(merged.combined);
   if (!plan.commit) return plan;
   plan.result.outcome = Outcome::kMerged;
   plan.result.schema = std::move(merged.schema);
@@ -96,7 +98,8 @@ Result<MergePlan> plan_branch_merge(const history::Store& store, const CommitVie
         PlannedCommit{}};
   }
   BRAID_ASSIGN(const CommitView theirs, history::view_of(store, root, source));
-  const auto virtual_bases = std::make_shared<VirtualBases>(store, root);
+  const auto virtual_bases = std::make_shared<VirtualBases>(
+      store, root, has_sum_rule(target.image.schema()) || has_sum_rule(theirs.image.schema()));
   const Result<BaseVersions> versions = virtual_bases->of(bases);
   if (!versions) return base_error(versions.error());
   BRAID_ASSIGN(MergePlan plan, plan_three_way(store, base, *versions, target, theirs, strategy,
@@ -335,7 +338,7 @@ Result<MergeResult> replay_commit(const write::Writer& writer, RevisionLock& loc
     BRAID_ASSIGN(MergePlan plan,
                  plan_three_way(store, base.branch.head, {&input}, target,
                                 is_revert ? before : after, options.strategy, {},
-                                {writer.options().inline_budget, &lock, options.progress}));
+                                {writer.options().inline_budget, &lock, options.progress, true}));
     result = std::move(plan.result);
     if (plan.commit) plan.commit->totals = &result.changes;
     return std::move(plan.commit);

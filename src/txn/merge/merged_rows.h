@@ -50,6 +50,7 @@ class MergedRows {
         alignments_(alignments),
         new_holders_(new_holders),
         strategy_(conflicts.strategy()),
+        is_replay_(conflicts.is_replay()),
         resolutions_(conflicts.resolutions()) {}
   /// The same merge into a later version of ours.
   MergedRows with_ours(const table::Image& ours) const;
@@ -66,7 +67,7 @@ class MergedRows {
   RowVersions versions(TableId table) const { return {images_, *tables_.at(table).type().record}; }
 
   /// An empty list with the strategy and resolutions of this merge, which outlives it.
-  Conflicts new_conflicts() const { return {strategy_, resolutions_}; }
+  Conflicts new_conflicts() const { return {strategy_, resolutions_, is_replay_}; }
   /// merge_row() without reporting conflicts.
   Result<MaybeRow> combine(TableId table, const std::string& id, Sides<MaybeRow> rows) const;
   /// merge_stored_row() without reporting conflicts.
@@ -89,6 +90,7 @@ class MergedRows {
   const TableAlignments& alignments_;
   const table::SpillMap& new_holders_;
   MergeStrategy strategy_;
+  bool is_replay_;
   Resolutions resolutions_;
 };
 

@@ -2,11 +2,15 @@
 #include "txn/merge/row_merge.h"
 
 #include <algorithm>
+#include <iterator>
 #include <optional>
 #include <utility>
 
 #include "base/value/derived_id.h"
+#include "base/value/value_codec.h"
+#include "storage/table/schemaless_row.h"
 #include "txn/merge/constraint_resolver.h"
+#include "txn/merge/merge_rules.h"
 #include "txn/merge/schemaless_columns.h"
 
 namespace braid::merge {
@@ -23,8 +27,9 @@ class RowMerger {
         conflicts_(conflicts) {}
 
   Result<MaybeRow> run() && {
-    if ((rivals_.empty() && rows_[kTheirs] == rows_[kBase]) || rows_[kTheirs] == rows_[kOurs])
-      return std::move(rows_[kOurs]);
+    if (rivals_.empty() && rows_[kTheirs] == rows_[kBase]) return std::move(rows_[kOurs]);
+    const bool are_equal = rows_[kTheirs] == rows_[kOurs];
+    if (are_equal && !has_number(rows_[kOurs])) return std::move(rows_[kOurs]);
     if (rivals_.empty() && rows_[kOurs] == rows_[kBase]) return std::move(rows_[kTheirs]);
     type_name_ = table_.type_name(rows_);
     if (!rows_[kOurs] || !rows_[kTheirs]) {
@@ -33,7 +38,7 @@ class RowMerger {
       return std::move(
           rows_[winner_of(report(MergeConflict::Kind::kDeleteVsUpdate, nullptr, message))]);
     }
-    if (conflicts_.strategy() == MergeStrategy::kWholeRows) {
+    if (conflicts_.strategy() == MergeStrategy::kWholeRows && !are_equal) {
       const auto kind = rows_[kBase] ? MergeConflict::Kind::kDivergentUpdate
                                      : MergeConflict::Kind::kDivergentInsert;
       return std::move(rows_[winner_of(report(kind, nullptr, "the two sides' rows differ"))]);
@@ -45,7 +50,16 @@ class RowMerger {
   }
 
  private:
+  bool has_number(const MaybeRow& row) const {
+    return row && std::ranges::any_of(table_.type()->is_schemaless
+                                          ? table::schemaless_properties(*row).values
+                                          : row->values,
+                                      is_number);
+  }
+
   Result<MaybeRow> merge_schemaless() {
+    for (const Side side : {kOurs, kTheirs})
+      std::ranges::move(table::labels_or_type(*rows_[side]), std::back_inserter(labels_));
     std::vector<MaybeRow*> versions{&rows_[kBase], &rows_[kOurs], &rows_[kTheirs]};
     for (MaybeRow& rival : rivals_) versions.push_back(&rival);
     const SchemalessColumns& columns = columns_.emplace(table_.type().is_edge, versions);
@@ -63,7 +77,8 @@ class RowMerger {
   Status merge_cell(const Cell& cell, table::RowImage& merged) {
     const table::RowImage& ours = *rows_[kOurs];
     const table::RowImage& theirs = *rows_[kTheirs];
-    if (same_cell(ours, theirs, cell) || is_unchanged(theirs, cell)) return Unit{};
+    if (is_unchanged(theirs, cell)) return Unit{};
+    if (!is_unchanged(ours, cell) && combine(cell, merged)) return Unit{};
     // Both sides have run an undirected MERGE, from opposite ends.
     if (cell.front().is_endpoint() && !rows_[kBase] && ours.src == theirs.dst &&
         ours.dst == theirs.src && columnar::DerivedId::parse(id_))
@@ -86,6 +101,45 @@ class RowMerger {
     }
     copy_cell(theirs, merged, cell);
     return Unit{};
+  }
+
+  /// For a cell that both sides changed. Returns false if that is a conflict.
+  bool combine(const Cell& cell, table::RowImage& merged) {
+    const bool is_same = same_cell(*rows_[kOurs], *rows_[kTheirs], cell);
+    const schema::RecordType& type = *table_.type().record;
+    const std::size_t column = cell.front().property;
+    if (cell.size() > 1 ||
+        (columns_ ? column < columns_->first_property() : type.is_key_member(column)))
+      return is_same;
+    const Value& ours = rows_[kOurs]->values[column];
+    const Value& theirs = rows_[kTheirs]->values[column];
+    if (is_same && !is_number(ours)) return true;
+    Value base;
+    if (rows_[kBase]) {
+      base = rows_[kBase]->values[column];
+    } else if (!columns_) {
+      base = type.properties[column].default_value;  // each inserted row has started from it
+    }
+    CombinedProperty subject{type_name_, table_.type().is_edge, cell_name(cell)};
+    const std::set<schema::MergeRule> rules = rules_of(type, subject.property, labels_);
+    const bool is_sum = rules.contains(schema::MergeRule::sum);
+    if (is_same && !is_sum) {
+      if (rules.empty() && !conflicts_.is_replay() && !columnar::same_value(base, ours))
+        conflicts_.add_combined(std::move(subject), {id_, base, ours, theirs, ours});
+      return true;
+    }
+    const auto disputes_base = [&](const MaybeRow& rival) {
+      return !rival || !same_cell(*rows_[kBase], *rival, cell);
+    };
+    if (rules.size() != 1 || (conflicts_.is_replay() && !(is_sum && rows_[kBase])) ||
+        std::ranges::any_of(rivals_, disputes_base))
+      return false;
+    const std::optional<Value> result = apply_rule(*rules.begin(), base, ours, theirs);
+    if (!result) return false;
+    merged.values[column] = *result;
+    subject.rule = schema::word_of(*rules.begin());
+    conflicts_.add_combined(std::move(subject), {id_, base, ours, theirs, *result});
+    return true;
   }
 
   bool is_unchanged(const table::RowImage& row, const Cell& cell) const {
@@ -120,6 +174,8 @@ class RowMerger {
   std::vector<MaybeRow> rivals_;
   Conflicts& conflicts_;
   std::string type_name_;
+  /// Of a schemaless row, on either side.
+  std::vector<std::string> labels_;
   /// Set while the rows of a schemaless table have one column for each label and property.
   std::optional<SchemalessColumns> columns_;
 };

@@ -26,6 +26,7 @@ class SchemalessColumns {
 
   /// One for each column, after the endpoints of an edge.
   std::vector<Cell> cells() const;
+  std::size_t first_property() const { return is_edge_ ? 1 : labels_.size(); }
   /// The property's name, ":Label" or "@type".
   std::string name(std::size_t column) const;
   /// The column's value for a resolution, which may use extended JSON. Errors: `type_error`,
@@ -33,7 +34,6 @@ class SchemalessColumns {
   Result<Value> resolved_value(std::size_t column, const Value& given) const;
 
  private:
-  std::size_t first_property() const { return is_edge_ ? 1 : labels_.size(); }
   void spread(table::RowImage& row) const;
 
   bool is_edge_;

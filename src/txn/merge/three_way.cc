@@ -60,6 +60,7 @@ class ThreeWay {
           PlannedCommit{std::move(draft).finish(),
                         catalog == ours_.version().catalog ? nullptr : catalog, std::move(bulk)};
     }
+    result.combined = conflicts.take_combined();
     result.conflicts = std::move(conflicts).take();
     return std::optional(std::move(result));
   }
@@ -152,7 +153,8 @@ Result<ThreeWayResult> three_way(const history::Store& store, const BaseVersions
   if (is_large && context.lock != nullptr) context.lock->release();
   ThreeWay merge(store, bases, ours, theirs, is_large, context);
   for (;;) {  // each further round relaxes one more type or named constraint
-    BRAID_ASSIGN(std::optional<ThreeWayResult> result, merge.run(Conflicts(strategy, resolutions)));
+    BRAID_ASSIGN(std::optional<ThreeWayResult> result,
+                 merge.run(Conflicts(strategy, resolutions, context.is_replay)));
     BRAID_TRY(store.poll());
     if (result) return *std::move(result);
   }

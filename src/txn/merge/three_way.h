@@ -16,6 +16,7 @@ namespace braid::merge {
 
 struct ThreeWayResult {
   std::vector<MergeConflict> conflicts;
+  std::vector<CombinedProperty> combined;
   std::vector<SchemaChange> schema;
   /// Absent if a conflict is unresolved.
   std::optional<PlannedCommit> commit;
@@ -28,6 +29,8 @@ struct PlanContext {
   RevisionLock* lock = nullptr;
   /// Only a bulk merge reports to it.
   ProgressFunction progress = {};
+  /// A revert or cherry-pick. It uses only the merge rule `sum`: `greatest` would cancel a revert.
+  bool is_replay = false;
 };
 
 /// `ours` is the head of the target branch at its root.

@@ -7,6 +7,7 @@
 #include <string>
 #include <utility>
 
+#include "txn/merge/merge_rules.h"
 #include "txn/merge/row_merge.h"
 
 namespace braid::merge {
@@ -15,6 +16,8 @@ namespace {
 /// Sets of bases that one merge combines. Branches that keep merging each other have bases of bases
 /// all the way back, and the older ones rarely decide anything.
 constexpr std::size_t kMergedSetsMax = 16;
+/// A sum depends on all of them.
+constexpr std::size_t kSummedSetsMax = 256;
 
 /// A merge that computes a row when it is read.
 class MergedInput final : public MergeInput {
@@ -72,7 +75,8 @@ class MergedInput final : public MergeInput {
     // Most rows are equal, and need none of the older bases.
     if (!table.takes_from_base()) {
       BRAID_TRY(read_sides());
-      if (rows[kOurs] == rows[kTheirs]) return std::move(rows[kOurs]);
+      if (rows[kOurs] == rows[kTheirs] && !has_sum_rule(*table.type().record))
+        return std::move(rows[kOurs]);
     }
     BRAID_ASSIGN(BaseRow base, table.base_row(id));
     rows[kBase] = std::move(base.row);
@@ -144,14 +148,26 @@ Result<BaseVersions> VirtualBases::of(const std::vector<manifest::CommitRef>& co
     BRAID_ASSIGN(versions.emplace_back(), commit_input(commit));
   }
   if (const auto found = known_.find(key); found != known_.end()) return found->second;
-  if (commits.size() > 1 && ++merged_count_ <= kMergedSetsMax) {
+  // Bases from before the rule were merged without it.
+  const bool must_be_exact = has_sums_ && std::ranges::any_of(versions, [](const MergeInput* base) {
+                               return has_sum_rule(base->schema());
+                             });
+  bool is_exact = commits.size() == 1;
+  if (!is_exact && ++merged_count_ <= (must_be_exact ? kSummedSetsMax : kMergedSetsMax)) {
     Result<BaseVersions> merged = merge_all(commits, versions);
+    is_exact = merged.ok();
     if (merged) {
       versions = *std::move(merged);
     } else if (merged.error().code() != ErrorCode::history_reclaimed &&
                merged.error().code() != ErrorCode::schema_conflict) {
       return merged.error();
     }
+  }
+  if (must_be_exact && !is_exact) {
+    return Error(ErrorCode::unsupported,
+                 "the branches have merged each other, and the rule `sum` needs earlier merge "
+                 "bases that have expired or are too many")
+        .with("remedy", "drop the rule on both branches, merge, and correct the sums");
   }
   known_.emplace(std::move(key), versions);
   return versions;

@@ -20,9 +20,13 @@ namespace braid::merge {
 
 class VirtualBases {
  public:
-  /// Both outlive this.
-  VirtualBases(const history::Store& store, const manifest::Root& root)
-      : store_(store), root_(root), changes_(store, root), next_id_(root.catalogs->next_id()) {}
+  /// The references outlive this. `has_sums`: a side of the merge has the rule `sum`.
+  VirtualBases(const history::Store& store, const manifest::Root& root, bool has_sums)
+      : store_(store),
+        root_(root),
+        changes_(store, root),
+        next_id_(root.catalogs->next_id()),
+        has_sums_(has_sums) {}
 
   /// `commits`: merge bases, newest first; none stands for the empty graph. The versions live as
   /// long as this. `history_reclaimed` {commit} if one of these commits has expired.
@@ -39,6 +43,7 @@ class VirtualBases {
   const manifest::Root& root_;
   SideChanges changes_;
   std::uint64_t next_id_;
+  bool has_sums_;
   std::size_t merged_count_ = 0;
   std::map<Position, std::unique_ptr<MergeInput>> commits_;
   std::vector<std::unique_ptr<MergeInput>> merges_;

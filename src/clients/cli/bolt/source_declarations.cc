@@ -35,6 +35,7 @@ Result<NamedDeclaration> shown_declaration(const Value::Object& row) {
   if (type == "RELATIONSHIP_PROPERTY_UNIQUENESS") type = "RELATIONSHIP_UNIQUENESS";
   for (int kind = 0; kind <= static_cast<int>(NamedDeclaration::Kind::vector); ++kind) {
     declaration.kind = static_cast<NamedDeclaration::Kind>(kind);
+    if (declaration.kind == NamedDeclaration::Kind::merge) continue;  // no column has its rule
     if (cypher::shown_type(declaration) == type) return declaration;
   }
   return missing_feature("type", type);

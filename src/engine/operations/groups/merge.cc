@@ -80,6 +80,7 @@ Status reply_result(Call& call, Value::Object object, const MergeResult& result)
                      {"changes", changes_value(result.changes)},
                      {"schema", schema_changes_value(result.schema)},
                      {"conflicts", conflicts_value(result.conflicts, call.keeps_types())}}));
+    append_combined(object, result, call.keeps_types());
   } else {
     if (result.source_deleted) append_field(object, "source_deleted", true);
     if (!result.changes.empty()) append_field(object, "changes", changes_text(result.changes));
@@ -88,7 +89,8 @@ Status reply_result(Call& call, Value::Object object, const MergeResult& result)
   BRAID_TRY(result.receipt && result.receipt->commit ? call.reply_committed(object)
                                                      : call.reply(object));
   if (is_json) return Unit{};
-  return call.reply_bytes(schema_changes_text(result.schema) + conflicts_text(result.conflicts));
+  return call.reply_bytes(schema_changes_text(result.schema) + combined_text(result) +
+                          conflicts_text(result.conflicts));
 }
 
 Status run_merge(Call& call) {

@@ -58,6 +58,9 @@ std::string statement_end(const schema::NamedDeclaration& declaration) {
     case Kind::key: return require + (declaration.is_edge ? "RELATIONSHIP KEY" : "NODE KEY");
     case Kind::required: return require + "NOT NULL";
     case Kind::type: return require + ":: " + constraint_types_text(declaration.types);
+    case Kind::merge:
+      return fmt::format("REQUIRE ({}) MERGES BY {}", properties,
+                         kMergeRuleKeywords[static_cast<std::size_t>(declaration.rule)]);
     case Kind::lookup: return declaration.is_edge ? "ON EACH type(r)" : "ON EACH labels(n)";
     case Kind::fulltext:
       return fmt::format("ON EACH [{}] OPTIONS {{indexConfig: {{`fulltext.analyzer`: '{}'}}}}",
@@ -76,19 +79,20 @@ std::string statement_end(const schema::NamedDeclaration& declaration) {
 }  // namespace
 
 std::string_view shown_type(const schema::NamedDeclaration& declaration) {
-  constexpr std::array<std::string_view, 10> kOfNodes = {"UNIQUENESS",
+  constexpr std::array<std::string_view, 11> kOfNodes = {"UNIQUENESS",
                                                          "NODE_KEY",
                                                          "NODE_PROPERTY_EXISTENCE",
                                                          "NODE_PROPERTY_TYPE",
+                                                         "NODE_PROPERTY_MERGE",
                                                          "RANGE",
                                                          "TEXT",
                                                          "POINT",
                                                          "LOOKUP",
                                                          "FULLTEXT",
                                                          "VECTOR"};
-  constexpr std::array<std::string_view, 4> kOfEdges = {
+  constexpr std::array<std::string_view, 5> kOfEdges = {
       "RELATIONSHIP_UNIQUENESS", "RELATIONSHIP_KEY", "RELATIONSHIP_PROPERTY_EXISTENCE",
-      "RELATIONSHIP_PROPERTY_TYPE"};
+      "RELATIONSHIP_PROPERTY_TYPE", "RELATIONSHIP_PROPERTY_MERGE"};
   const auto kind = static_cast<std::size_t>(declaration.kind);
   return declaration.is_edge && declaration.is_constraint() ? kOfEdges[kind] : kOfNodes[kind];
 }

@@ -3,6 +3,7 @@
 // Layer: cypher. Threads: pure functions.
 #pragma once
 
+#include <array>
 #include <optional>
 #include <span>
 #include <string>
@@ -13,6 +14,10 @@
 #include "storage/schema/named_declaration.h"
 
 namespace braid::cypher {
+
+/// In the order of schema::MergeRule.
+inline constexpr std::array<std::string_view, 4> kMergeRuleKeywords = {"GREATEST", "LEAST", "UNION",
+                                                                       "SUM"};
 
 /// The column `type` of SHOW, such as "RANGE" or "NODE_KEY".
 std::string_view shown_type(const schema::NamedDeclaration& declaration);

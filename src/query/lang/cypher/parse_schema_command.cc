@@ -276,6 +276,7 @@ class SchemaCommandParser {
       return;
     }
     parse_properties();
+    if (tokens_.take_if("MERGES")) return parse_merge_rule();
     if (take_type_sign()) return parse_constraint_type();
     tokens_.expect("IS");
     if (tokens_.accept("TYPED") || take_type_sign()) return parse_constraint_type();
@@ -288,6 +289,16 @@ class SchemaCommandParser {
     if (tokens_.accept("UNIQUE")) return;
     declaration().kind = Kind::key;
     tokens_.expect("KEY");
+  }
+
+  void parse_merge_rule() {
+    declaration().kind = Kind::merge;
+    tokens_.expect("BY");
+    for (std::size_t i = 0; i < kMergeRuleKeywords.size(); ++i) {
+      declaration().rule = static_cast<schema::MergeRule>(i);
+      if (tokens_.accept(kMergeRuleKeywords[i])) return;
+    }
+    tokens_.fail_expecting();
   }
 
   bool take_type_sign() { return tokens_.accept("::") || take_all({":", ":"}); }

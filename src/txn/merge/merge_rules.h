@@ -1,0 +1,27 @@
+// SPDX-License-Identifier: Apache-2.0
+// Combines a value that both sides changed by its property's rule (docs/user/versions/merging.md).
+// Threads: pure functions.
+#pragma once
+
+#include <optional>
+#include <set>
+#include <string>
+
+#include "storage/schema/schema.h"
+#include "storage/table/change_set.h"
+
+namespace braid::merge {
+
+/// `labels` are those of a schemaless row on either side.
+std::set<schema::MergeRule> rules_of(const schema::RecordType& type, const std::string& property,
+                                     const std::vector<std::string>& labels);
+bool has_sum_rule(const schema::RecordType& type);
+bool has_sum_rule(const schema::Schema& schema);
+
+bool is_number(const Value& value);
+
+/// Nullopt if the values do not fit the rule. Exchanging ours and theirs changes nothing.
+std::optional<Value> apply_rule(schema::MergeRule rule, const Value& base, const Value& ours,
+                                const Value& theirs);
+
+}  // namespace braid::merge
