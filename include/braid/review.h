@@ -76,6 +76,15 @@ Result<Readiness> check(const Graph& graph, std::uint64_t number);
 /// `options.branch`, and the strategy must be kFail. Conflicts are reported as by Graph::merge().
 Result<MergeResult> merge(Graph& graph, std::uint64_t number, const CommitId& commit,
                           const MergeOptions& options = {});
+/// Merges the target into the source, which replaces `options.branch`. Without conflicts, and with
+/// one merge base, the verdicts move to the new commit. `commit`, if given, must be the head of the
+/// source. The strategy is kFail, kOurs (the source wins) or kTheirs.
+Result<MergeResult> update(Graph& graph, std::uint64_t number,
+                           const std::optional<CommitId>& commit = {},
+                           const MergeOptions& options = {});
+/// Commits to `options.branch` the values that the rows have in its merge base with the target.
+/// `not_found` {type, id} for a row that the branch has not changed; `constraint_violation`.
+Result<MergeResult> discard(Graph& graph, const Discard& what, const WriteOptions& options);
 Result<ReviewReceipt> close(Graph& graph, std::uint64_t number, const WriteOptions& options = {});
 
 /// From this commit on, only merge() commits to the branch. Replaces an earlier protection. Errors

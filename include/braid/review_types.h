@@ -155,6 +155,26 @@ struct DroppedData {
   std::uint64_t rows = 0;
 };
 
+/// The values of one property that differ among the updated rows.
+struct PropertyChange {
+  std::string type;
+  bool is_edge = false;
+  std::string property = {};
+  /// The rows that gain a value, get another one, and lose theirs.
+  std::uint64_t added = 0;
+  std::uint64_t changed = 0;
+  std::uint64_t cleared = 0;
+};
+
+/// A part of a proposal that is to be undone.
+struct Discard {
+  /// As a diff names them. In a schemaless graph the id alone selects a row.
+  std::vector<RowName> rows;
+  /// Empty: the whole rows.
+  std::vector<std::string> properties = {};
+  std::string target = "main";
+};
+
 /// What a source has changed since its merge base.
 struct Changes {
   std::vector<TypeChange> totals = {};
@@ -163,6 +183,7 @@ struct Changes {
   /// The newest kCommitsReported commits that the base lacks, newest first.
   std::vector<CommitInfo> commits = {};
   bool has_more_commits = false;
+  std::vector<PropertyChange> properties = {};
 };
 
 }  // namespace braid::review

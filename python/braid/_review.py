@@ -4,7 +4,7 @@
 import dataclasses
 import datetime as dt
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Any, TypeVar
+from typing import TYPE_CHECKING, Any, Literal, TypeVar
 
 from . import _records, _wording, errors
 from ._backend import Options
@@ -132,6 +132,8 @@ class MergeRequest(RequestSummary):
     commits: list[Commit] = field(repr=False)
     has_more_commits: bool = field(repr=False)
     _graph: "Graph" = field(repr=False, compare=False)
+    properties: list[Json] = field(default_factory=list, repr=False)
+    """For each property, how many updated rows have it `added`, `changed` or `cleared`."""
 
     def _head(self) -> str:
         if self.commit is None:
@@ -178,9 +180,16 @@ class MergeRequest(RequestSummary):
 
     def merge(self, *, delete_source: bool = False, **write: str | int | None) -> MergeResult:
         """Runs the checks and merges, or raises PreconditionFailedError or MergeConflictsError."""
+        return self._merge("merge", write, commit=self._head(), delete_branch=delete_source)
+
+    def update(self, *, strategy: Literal["ours", "theirs"] | None = None,
+               **write: str | int | None) -> MergeResult:
+        """Merges the target into the source, which is "ours". Only conflicts end the approvals."""
+        return self._merge("update", write, commit=self.commit, strategy=strategy)
+
+    def _merge(self, step: str, write: Options, **fields: Any) -> MergeResult:
         try:
-            body = self._write("merge", write, commit=self._head(),
-                               delete_branch=delete_source, typed_values=True)
+            body = self._write(step, write, typed_values=True, **fields)
         except errors.MergeConflictsError as error:
             error.conflicts = tuple(_records.conflicts(error._values["result"]))
             del error._values

@@ -123,7 +123,8 @@ void add_diff_routes(Routes& routes, const shape::Fields& filter, const shape::F
        .response = diff,
        .operation = "diff",
        .handle = handle_diff});
-  const Fields summary{list(object("changes")), list(object("schema")), list(object("dropped")),
+  const Fields summary{list(object("changes")), list(object("schema")),
+                       list(object("dropped")), list(object("properties")),
                        list(object("commits")), flag("has_more_commits")};
   routes.push_back(
       {.name = "branches_diff",

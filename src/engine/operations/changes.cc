@@ -229,11 +229,20 @@ Value::Object review_changes_object(const review::Changes& changes) {
                                       {"property", text_or_null(data.property)},
                                       {"rows", data.rows}}));
   }
+  Value::List properties;
+  for (const review::PropertyChange& each : changes.properties) {
+    properties.emplace_back(make_fields({{type_member(each.is_edge), each.type},
+                                         {"property", each.property},
+                                         {"added", each.added},
+                                         {"changed", each.changed},
+                                         {"cleared", each.cleared}}));
+  }
   Value::List commits;
   for (const CommitInfo& commit : changes.commits) commits.emplace_back(commit_object(commit));
   return make_fields({{"changes", changes_value(changes.totals)},
                       {"schema", schema_changes_value(changes.schema)},
                       {"dropped", std::move(dropped)},
+                      {"properties", std::move(properties)},
                       {"commits", std::move(commits)},
                       {"has_more_commits", changes.has_more_commits}});
 }

@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 
 #include "braid/storage.h"
+#include "engine/operations/operation.h"
 #include "engine/operations/words.h"
 
 namespace braid::ops {
@@ -131,6 +132,22 @@ std::optional<std::uint32_t> milliseconds_of(const Arguments& arguments, const F
 
 std::uint64_t duration_ms(const Arguments& arguments, const Field& field) {
   return static_cast<std::uint64_t>(duration_of(arguments.text(field)).value_or(0));
+}
+
+Status append_named_rows(const Arguments& arguments, const Field& node, const Field& edge,
+                         std::vector<RowName>& rows) {
+  for (const bool is_edge : {false, true}) {
+    const std::vector<std::string> words = arguments.texts(is_edge ? edge : node);
+    // The parser takes any two words, so a missing id would swallow --dry-run.
+    const auto is_option = [&](const std::string& word) {
+      return word.starts_with("--") && arguments.operation().find_spelled(word) != nullptr;
+    };
+    if (words.size() % 2 != 0 || std::ranges::any_of(words, is_option))
+      return Error(ErrorCode::bad_request, "--node and --edge each take a type and an id");
+    for (std::size_t i = 0; i < words.size(); i += 2)
+      rows.push_back({words[i], words[i + 1], is_edge});
+  }
+  return Unit{};
 }
 
 }  // namespace braid::ops

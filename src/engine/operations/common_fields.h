@@ -183,4 +183,8 @@ std::optional<std::uint32_t> milliseconds_of(const Arguments& arguments, const F
 /// The value of a field that holds a duration, in milliseconds; 0 if it has none.
 std::uint64_t duration_ms(const Arguments& arguments, const Field& field);
 
+/// For two repeatable fields that each take a type and an id.
+Status append_named_rows(const Arguments& arguments, const Field& node, const Field& edge,
+                         std::vector<RowName>& rows);
+
 }  // namespace braid::ops

@@ -80,6 +80,11 @@ std::string proposed_changes_text(const review::Changes& changes) {
         fmt::format("{}: {} inserted, {} updated, {} deleted\n", printable(type_text(total.type)),
                     total.inserted, total.updated, total.deleted);
   }
+  for (const review::PropertyChange& each : changes.properties) {
+    text += fmt::format("  {}: {} added, {} changed, {} cleared{}\n",
+                        printable(type_text(each.type) + "." + each.property), each.added,
+                        each.changed, each.cleared, each.cleared == 0 ? "" : " (DATA LOSS)");
+  }
   if (changes.totals.empty()) text += "the source has written no rows\n";
   if (!changes.commits.empty()) text += "\n";
   for (const CommitInfo& each : changes.commits) {

@@ -10,6 +10,7 @@
 #include "base/value/value_codec.h"
 #include "storage/table/schemaless_row.h"
 #include "txn/history/history.h"
+#include "txn/history/property_totals.h"
 #include "txn/history/row_pairs.h"
 #include "txn/history/shown_rows.h"
 
@@ -104,6 +105,8 @@ class SelectedRows {
     }
   }
 
+  /// From now on, next() adds each updated row to `totals`, unless that is null.
+  void count_in(PropertyTotals* totals) { by_property_ = totals; }
   const RowPairs& row() const { return *current_; }
   RowChange::Kind kind() const {
     if (!current_->before()) return RowChange::Kind::kInserted;
@@ -136,6 +139,8 @@ class SelectedRows {
       if (!is_named) return false;
     }
     if (!wants(type())) return false;
+    if (is_update && by_property_ != nullptr)
+      BRAID_TRY(by_property_->add(type(), *current_, was, is));
     return is_update ? current_->differ(was, is) : Result<bool>(true);
   }
 
@@ -165,6 +170,7 @@ class SelectedRows {
   const DiffSelection& selection_;
   std::vector<std::unique_ptr<RowPairs>> tables_;
   RowPairs* current_ = nullptr;
+  PropertyTotals* by_property_ = nullptr;
   std::vector<std::string_view> labels_;
   std::string joined_labels_;
 };
@@ -487,13 +493,14 @@ Result<bool> DiffCursor::has_more() {
   return head_.has_value();
 }
 
-Result<std::vector<TypeChange>> DiffCursor::totals() const {
+Result<std::vector<TypeChange>> DiffCursor::totals(PropertyTotals* by_property) const {
   DiffSelection whole = selection_;
   whole.order = DiffSelection::Order::kSchema;
   const DiffCursor all(store_, earlier_, later_, written_, whole);
   TypeTotals sums;
   for (const Group& group : all.groups_) {
     BRAID_ASSIGN(const auto rows, rows_of(group, {}));
+    rows->count_in(by_property);
     for (;;) {
       BRAID_ASSIGN(const bool has_row, rows->next([](const std::string&) { return true; }));
       if (!has_row) break;

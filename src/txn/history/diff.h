@@ -17,6 +17,7 @@
 namespace braid::history {
 
 struct PairedTable;
+class PropertyTotals;
 class SelectedRows;
 
 /// One version of a row, with the version of its type. `row` is null if the row does not exist.
@@ -92,7 +93,7 @@ class DiffCursor {
   /// Behind the last row that was returned or skipped.
   std::string position() const { return position_.text(); }
   /// Of the whole selection, in Order::kSchema, at the cost of skipping it. The cursor stays.
-  Result<std::vector<TypeChange>> totals() const;
+  Result<std::vector<TypeChange>> totals(PropertyTotals* by_property = nullptr) const;
   /// The summary with the remaining rows and their totals, which count until the budget ends.
   Result<Diff> rest();
 

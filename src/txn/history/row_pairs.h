@@ -119,10 +119,11 @@ class RowPairs {
   const FoundRow& after() const { return after_[current_]; }
   /// Whether compare_rows() would find a difference.
   Result<bool> differ(const RowColumns& was, const RowColumns& is);
+  /// The same for one property of the later type.
+  Result<bool> differ_in(std::size_t column, const RowColumns& was, const RowColumns& is);
 
  private:
   Status read_block();
-  Result<bool> differ_in(std::size_t column, const RowColumns& was, const RowColumns& is);
 
   const PairedTable& table_;
   /// Null if the table is new.

@@ -284,15 +284,15 @@ Result<MergeResult> merge_branch(const write::Writer& writer, RevisionLock& lock
 
 Result<MergePlan> plan_requested_merge(const history::Store& store, const CommitView& target,
                                        std::string_view source, bool delete_source,
-                                       const PlanContext& context) {
-  return plan_branch_merge(store, target, {std::string(source), delete_source},
-                           MergeStrategy::kFail, context, true);
+                                       const PlanContext& context, MergeStrategy strategy) {
+  return plan_branch_merge(store, target, {std::string(source), delete_source}, strategy, context,
+                           true);
 }
 
 Result<MergeResult> merge_requested(const write::Writer& writer, RevisionLock& lock,
                                     std::string_view identity, const MergeOptions& options,
-                                    const RequestPlanner& plan) {
-  BRAID_ASSIGN(const write::Gateway gateway, writer.enter(write::Method::merge, options));
+                                    const RequestPlanner& plan, write::Method method) {
+  BRAID_ASSIGN(const write::Gateway gateway, writer.enter(method, options));
   const history::Store store = history::with_budget(writer.store(), options.caller.get());
   MergeResult result;
   bool is_retry = false;

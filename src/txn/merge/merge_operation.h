@@ -33,17 +33,18 @@ struct MergePlan {
   /// Absent if a conflict is unresolved.
   std::optional<PlannedCommit> commit;
 };
-/// The plan of a merge request, which has no strategy and ignores a pending manual merge. `store`
-/// outlives it.
+/// The plan of a merge request, which ignores a pending manual merge. `store` outlives it.
 Result<MergePlan> plan_requested_merge(const history::Store& store,
                                        const history::CommitView& target, std::string_view source,
-                                       bool delete_source, const PlanContext& context);
+                                       bool delete_source, const PlanContext& context,
+                                       MergeStrategy strategy = MergeStrategy::kFail);
 using RequestPlanner = std::function<Result<MergePlan>(
     const history::Store& store, const history::CommitView& target, const PlanContext& context)>;
 /// Commits what `plan` returns. `identity` tells a retry from another request.
 Result<MergeResult> merge_requested(const write::Writer& writer, RevisionLock& lock,
                                     std::string_view identity, const MergeOptions& options,
-                                    const RequestPlanner& plan);
+                                    const RequestPlanner& plan,
+                                    write::Method method = write::Method::merge);
 
 Result<PendingMerge> pending_merge(const history::Store& store, const history::CommitView& target);
 /// PendingMerge::source, without planning. Empty if no merge is pending, or its source is gone.

@@ -165,7 +165,8 @@ Result<std::optional<Receipt>> commit_revision(const write::Gateway& gateway,
     }
     BRAID_ASSIGN(std::optional<PlannedCommit> planned, std::move(made));
     if (!planned) return std::optional<Receipt>();
-    if (planned->catalog != nullptr && gateway.method() != write::Method::apply_schema)
+    if (planned->catalog != nullptr && !planned->inherits_schema &&
+        gateway.method() != write::Method::apply_schema)
       BRAID_TRY(writer.authorise(write::Method::apply_schema, options));
     if (planned->catalog != nullptr) {
       BRAID_TRY(

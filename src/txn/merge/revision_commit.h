@@ -33,6 +33,8 @@ struct PlannedCommit {
   std::vector<TypeChange>* totals = nullptr;
   /// Keeps alive the merge bases that `bulk` reads.
   std::shared_ptr<const void> bases = nullptr;
+  /// The new schema is that of main, which a new branch would get too, so it needs no permission.
+  bool inherits_schema = false;
 };
 
 /// Plans on the head of the target branch. Nullopt: nothing is to be written.

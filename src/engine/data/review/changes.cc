@@ -9,6 +9,7 @@
 #include "engine/core/graph_calls.h"
 #include "txn/history/diff.h"
 #include "txn/history/history.h"
+#include "txn/history/property_totals.h"
 #include "txn/history/row_pairs.h"
 
 namespace braid::review {
@@ -141,7 +142,9 @@ Result<Changes> changes(const Graph& graph, const Request& request) {
     Changes out;
     if (from == to) return out;
     const auto summarise = [&](history::DiffCursor& cursor) -> Status {
-      BRAID_ASSIGN(out.totals, cursor.totals());
+      history::PropertyTotals by_property(store);
+      BRAID_ASSIGN(out.totals, cursor.totals(&by_property));
+      out.properties = std::move(by_property).take();
       out.schema = cursor.summary().schema;
       if (out.schema.empty()) return Unit{};
       BRAID_ASSIGN(out.dropped,

@@ -7,6 +7,7 @@
 
 #include "engine/core/graph_core.h"
 #include "engine/data/review/merge_preview.h"
+#include "engine/data/review/name_probes.h"
 #include "engine/data/review/removed_names.h"
 #include "engine/statements/branch_statement.h"
 #include "engine/statements/query_run.h"
@@ -127,6 +128,19 @@ Status run_on_preview(const SnapshotCore& target, const MergePreview& preview,
   return Unit{};
 }
 
+Status warn_of_unused_names(const SnapshotCore& target, const MergePreview& preview,
+                            const review::Check& check, const Parameters& commits,
+                            review::CheckResult& result) {
+  BRAID_ASSIGN(const BoundCheck bound,
+               bind_check(*target.core(), check, preview.catalog(), commits));
+  for (const auto& [warning, query] : name_probes(bound.query->statement())) {
+    review::CheckResult probe{check.name};
+    BRAID_TRY(run_on_preview(target, preview, {check.name, query}, commits, probe));
+    if (probe.found.rows.empty()) result.found.warnings.push_back(warning);
+  }
+  return Unit{};
+}
+
 Parameters commits_of_merge(const merge::PlannedCommit& planned) {
   const auto id_of = [](const history::Revision& commit) {
     return commit ? Value(commit->id.to_string()) : Value();
@@ -152,7 +166,8 @@ Status validate_checks(const Snapshot& snapshot, std::span<const review::Check> 
 Result<std::vector<review::CheckResult>> run_checks(GraphCore& core, const CallerPointer& caller,
                                                     const history::CommitView& target,
                                                     merge::PlannedCommit& planned,
-                                                    std::span<const review::Check> checks) {
+                                                    std::span<const review::Check> checks,
+                                                    bool warns) {
   std::vector<review::CheckResult> results;
   if (checks.empty()) return results;
   if (caller != nullptr && caller->rows != nullptr)
@@ -167,6 +182,10 @@ Result<std::vector<review::CheckResult>> run_checks(GraphCore& core, const Calle
     if (const Status ran = run_on_preview(head, *preview, check, commits, result); !ran) {
       core.views().note_failure(ran.error());
       result.error = ran.error();
+    }
+    if (warns && result.passed() && preview->catalog()->schema().is_schemaless()) {
+      if (const Status ran = warn_of_unused_names(head, *preview, check, commits, result); !ran)
+        result.found.warnings.push_back("its names were not verified: " + ran.error().message());
     }
     BRAID_TRY(store.poll());
     for (const std::vector<Value>& row : result.found.rows) {

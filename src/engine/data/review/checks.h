@@ -17,10 +17,12 @@ namespace braid::engine {
 Status validate_checks(const Snapshot& snapshot, std::span<const review::Check> checks);
 
 /// One result for each check. `planned` has a merge source, and can be committed afterwards. The
-/// graph may be read-only. The error of a query is part of its result.
+/// graph may be read-only. The error of a query is part of its result. With `warns`, a check that
+/// passes on a schemaless graph gets a warning for each of its names that no row has.
 Result<std::vector<review::CheckResult>> run_checks(GraphCore& core, const CallerPointer& caller,
                                                     const history::CommitView& target,
                                                     merge::PlannedCommit& planned,
-                                                    std::span<const review::Check> checks);
+                                                    std::span<const review::Check> checks,
+                                                    bool warns);
 
 }  // namespace braid::engine

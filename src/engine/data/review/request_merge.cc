@@ -13,30 +13,44 @@
 #include "engine/data/review/request_access.h"
 #include "storage/schema/evolution.h"
 #include "txn/domain/review/review_domain.h"
+#include "txn/merge/bulk_writer.h"
 #include "txn/merge/merge_operation.h"
 
 namespace braid::review {
 namespace {
 
-constexpr const char* kMergeTargetFirst = "merge the target into the source, and review the result";
+constexpr const char* kMergeTargetFirst = "run \"braid request update\", and review the result";
 
 /// Those that need no plan, of an open request.
-std::vector<Blocker> blockers_before_plan(const engine::PresentRequest& present,
-                                          const history::CommitView& target) {
+std::vector<Blocker> blockers_before_plan(const engine::PresentRequest& present) {
   std::vector<Blocker> blockers = domain::review_blockers(present.request);
   if (present.has_several_bases) {
     blockers.push_back({"merge_bases",
                         "the branches have several merge bases, so no diff shows all the changes",
                         kMergeTargetFirst});
   }
-  const auto since_base = schema::list_changes(
-      target.root->catalogs->schema_at(present.base_catalog), target.image.schema());
-  if (std::ranges::count(since_base, SchemaChange::Kind::kRename, &SchemaChange::kind) > 0) {
-    blockers.push_back({"renamed",
-                        "the target has renamed a type or property, so the diff shows old names",
-                        kMergeTargetFirst});
-  }
   return blockers;
+}
+
+/// Whether the target has renamed a type that the merge changes, or one of its properties.
+Result<bool> changes_renamed_type(const engine::PresentRequest& present,
+                                  const history::CommitView& target, const merge::MergePlan& plan) {
+  if (!plan.commit) return false;
+  auto renames = schema::list_changes(target.root->catalogs->schema_at(present.base_catalog),
+                                      target.image.schema());
+  std::erase_if(renames, [](const auto& each) { return each.kind != SchemaChange::Kind::kRename; });
+  if (renames.empty()) return false;
+  std::vector<TypeChange> totals = plan.result.changes;
+  if (totals.empty() && plan.commit->bulk != nullptr) {  // it would count them while it commits
+    BRAID_ASSIGN(totals, merge::count_merge(*plan.commit->bulk));
+  }
+  return std::ranges::any_of(renames, [&](const SchemaChange& rename) {
+    const auto alters_it = [&](const SchemaChange& each) {
+      return each.type == rename.type || each.before == rename.type;
+    };
+    return std::ranges::count(totals, rename.type, &TypeChange::type) > 0 ||
+           std::ranges::any_of(plan.result.schema, alters_it);
+  });
 }
 
 Blocker failed_check(const CheckResult& result) {
@@ -52,7 +66,13 @@ Blocker failed_check(const CheckResult& result) {
 /// Adds the checks of the plan, and the blockers that follow from both.
 Status assess_plan(const engine::Permit& permit, engine::GraphCore& core,
                    const history::CommitView& target, const engine::PresentRequest& present,
-                   merge::MergePlan& plan, Readiness& out) {
+                   merge::MergePlan& plan, bool warns, Readiness& out) {
+  BRAID_ASSIGN(const bool is_renamed, changes_renamed_type(present, target, plan));
+  if (is_renamed) {
+    out.blockers.push_back(
+        {"renamed", "the target has renamed a type or property, so the diff shows old names",
+         kMergeTargetFirst});
+  }
   if (!plan.commit) {
     out.blockers.push_back(
         {"conflicts", "the source conflicts with the target", kMergeTargetFirst});
@@ -61,7 +81,7 @@ Status assess_plan(const engine::Permit& permit, engine::GraphCore& core,
                             "commit to the source, or close the request"});
   } else if (present.protection && !present.protection->checks.empty()) {
     BRAID_ASSIGN(out.checks, engine::run_checks(core, permit.caller(), target, *plan.commit,
-                                                present.protection->checks));
+                                                present.protection->checks, warns));
     for (const CheckResult& result : out.checks) {
       if (!result.passed()) out.blockers.push_back(failed_check(result));
     }
@@ -86,13 +106,13 @@ struct ApprovedMerge {
     const Request& request = present.request;
     if (const auto blocker = domain::state_blocker(request, approved))
       return domain::refusal_of(request, *blocker);
-    Readiness found{blockers_before_plan(present, target)};
+    Readiness found{blockers_before_plan(present)};
     if (!found.blockers.empty()) return domain::refusal_of(request, found.blockers.front());
     BRAID_ASSIGN(merge::MergePlan plan, merge::plan_requested_merge(store, target, request.source,
                                                                     delete_source, context));
     if (!plan.commit) return plan;
     if (!request.checks.empty()) context.lock->release();  // they may be slow
-    BRAID_TRY(assess_plan(permit, core, target, present, plan, found));
+    BRAID_TRY(assess_plan(permit, core, target, present, plan, /*warns=*/false, found));
     if (!found.blockers.empty()) return domain::refusal_of(request, found.blockers.front());
     plan.commit->operations.push_back(
         {kDomain, "merge", std::string(domain::kRequestScope),
@@ -116,10 +136,10 @@ Result<Readiness> check(const Graph& graph, std::uint64_t number) {
     BRAID_ASSIGN(const auto present, engine::present_request(store, *root, std::move(stored)));
     if (const auto blocker = domain::state_blocker(present.request)) return Readiness{{*blocker}};
     BRAID_ASSIGN(const auto target, merge::head_view(store, root, present.request.target));
-    Readiness found{blockers_before_plan(present, target)};
+    Readiness found{blockers_before_plan(present)};
     BRAID_ASSIGN(merge::MergePlan plan,
                  merge::plan_requested_merge(store, target, present.request.source, false, {}));
-    BRAID_TRY(assess_plan(permit, core, target, present, plan, found));
+    BRAID_TRY(assess_plan(permit, core, target, present, plan, /*warns=*/true, found));
     found.plan = std::move(plan.result);
     return found;
   };

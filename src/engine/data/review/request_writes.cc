@@ -5,6 +5,7 @@
 
 #include "base/value/fields.h"
 #include "engine/data/review/request_access.h"
+#include "engine/data/review/reserved_number.h"
 #include "txn/domain/review/review_domain.h"
 #include "txn/history/branches.h"
 
@@ -76,6 +77,11 @@ Result<ReviewReceipt> write_to_request(
 }  // namespace
 
 Result<ReviewReceipt> open(Graph& graph, const Proposal& proposal, const WriteOptions& options) {
+  return open_numbered(graph, proposal, options, 0);
+}
+
+Result<ReviewReceipt> open_numbered(Graph& graph, const Proposal& proposal,
+                                    const WriteOptions& options, std::uint64_t number) {
   const engine::Permit permit(graph);
   const auto work = [&](engine::GraphCore& core) -> Result<ReviewReceipt> {
     BRAID_TRY(require_text(proposal.title, "title"));
@@ -85,7 +91,9 @@ Result<ReviewReceipt> open(Graph& graph, const Proposal& proposal, const WriteOp
           .with("remedy", "make the change on a new branch, and name that as the source");
     }
     BRAID_ASSIGN(const auto root, core.root());
-    const auto check_branches = [&](Value::Object& /*arguments*/) -> Status {
+    const auto check_branches = [&](Value::Object& arguments) -> Status {
+      arguments.names.emplace_back(number != 0 ? "number" : "after");
+      arguments.values.emplace_back(number != 0 ? number : core.reserved_request().load());
       BRAID_ASSIGN(const auto* const source, history::find_branch(*root, proposal.source));
       BRAID_ASSIGN(const auto* const target, history::find_branch(*root, proposal.target));
       if (root->catalogs->schema_at(source->catalog).is_schemaless() ==

@@ -66,17 +66,7 @@ Result<EraseOptions> erase_options_of(Call& call) {
                  engine::read_row_list(graph, call.stream_input(arguments.text(kData)),
                                        arguments.text(is_edge ? kEdgeType : kNodeType), is_edge));
   }
-  for (const bool is_edge : {false, true}) {
-    const std::vector<std::string> words = arguments.texts(is_edge ? kEdge : kNode);
-    // The parser takes any two words, so a missing id would swallow --dry-run.
-    const auto is_option = [&](const std::string& word) {
-      return word.starts_with("--") && arguments.operation().find_spelled(word) != nullptr;
-    };
-    if (words.size() % 2 != 0 || std::ranges::any_of(words, is_option))
-      return Error(ErrorCode::bad_request, "--node and --edge each take a type and an id");
-    for (std::size_t i = 0; i < words.size(); i += 2)
-      what.rows.push_back({words[i], words[i + 1], is_edge});
-  }
+  BRAID_TRY(append_named_rows(arguments, kNode, kEdge, what.rows));
   const WriteOptions who = write_options_of(arguments);
   what.actor = who.actor;
   what.purpose = who.purpose;

@@ -6,6 +6,7 @@
 #include <string_view>
 
 #include "engine/operations/call.h"
+#include "engine/operations/changes.h"
 #include "engine/operations/common_fields.h"
 
 namespace braid::ops::merge_group {
@@ -14,6 +15,12 @@ inline constexpr Field kInto{.name = "into",
                              .placeholder = "BRANCH",
                              .help = "The target branch of the merge",
                              .default_value = "main"};
+inline constexpr Field kAutomaticStrategy{
+    .name = "strategy",
+    .placeholder = "STRATEGY",
+    .help = "On conflicts: fail, ours (the branch wins) or theirs",
+    .default_value = "fail",
+    .choices = std::span(kStrategyNames).first(3)};
 inline constexpr Field kDeleteBranch =
     flag_field("delete_branch", "Delete the source branch in the same commit");
 

@@ -42,12 +42,16 @@ Value::Object protection_object(const review::Protection& protection) {
       {{"branch", protection.branch}, {"approvals", protection.approvals}, {"checks", checks}});
 }
 
-void note_removed_checks(const Call& call, const review::Protection& before,
-                         const review::Protection& after) {
+void note_lowering(const Call& call, const review::Protection& before,
+                   const review::Protection& after) {
+  if (after.approvals < before.approvals)
+    call.note(fmt::format("lowered the required approvals from {} to {}", before.approvals,
+                          after.approvals));
   for (const review::Check& each : before.checks) {
-    if (std::ranges::count(after.checks, each.name, &review::Check::name) == 0)
-      call.note(
-          fmt::format("removed the check {}={}", printable(each.name), printable(each.query)));
+    if (std::ranges::count(after.checks, each) > 0) continue;
+    const bool is_replaced = std::ranges::count(after.checks, each.name, &review::Check::name) > 0;
+    call.note(fmt::format("{} the check {}={}", is_replaced ? "replaced" : "removed",
+                          printable(each.name), printable(each.query)));
   }
 }
 
@@ -72,7 +76,7 @@ Status run_protect(Call& call) {
     }
     for (const review::Protection& before : earlier) {
       if (before.branch == protection.branch && !receipt->replayed)
-        note_removed_checks(call, before, protection);
+        note_lowering(call, before, protection);
     }
     return call.reply_committed(review_receipt_object(protection_object(protection), *receipt));
   });

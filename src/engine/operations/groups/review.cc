@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 // Operations: request open, list, show, check, comment, delete-comment, approve, reject, withdraw,
-// merge, close.
+// update, merge, close; branch discard.
 #include "braid/review.h"
 
 #include "base/value/fields.h"
 #include "engine/operations/changes.h"
 #include "engine/operations/groups/merge.h"
 #include "engine/operations/progress_meter.h"
+#include "engine/operations/reports.h"
 #include "engine/operations/review_reports.h"
 #include "engine/operations/table.h"
 #include "engine/operations/words.h"
@@ -14,6 +15,7 @@
 namespace braid::ops::review_group {
 namespace {
 
+using merge_group::kAutomaticStrategy;
 using merge_group::kDeleteBranch;
 using merge_group::kInto;
 using review::Verdict;
@@ -68,6 +70,26 @@ constexpr Field kBase{.name = "base",
                       .placeholder = "COMMIT",
                       .help = "Approve only if this is still the merge base",
                       .check = check_commit};
+
+constexpr Field kHead{.name = kCommit.name,
+                      .placeholder = "COMMIT",
+                      .help = "Update only if the source is at this commit",
+                      .check = check_commit};
+constexpr Field kNodes{.name = "node",
+                       .placeholder = "TYPE ID",
+                       .help = "Discard the changes of a node; repeatable",
+                       .check = nullptr,
+                       .repeats = true,
+                       .value_count = 2};
+constexpr Field kEdges{.name = "edge",
+                       .placeholder = "TYPE ID",
+                       .help = "Discard the changes of an edge; repeatable",
+                       .repeats = true,
+                       .value_count = 2};
+constexpr Field kProperty{.name = "property",
+                          .placeholder = "NAME",
+                          .help = "Discard only this property of the rows; repeatable",
+                          .repeats = true};
 
 std::uint64_t number_of(const Call& call, const Field& field = kRequest) {
   return call.arguments().number(field).value_or(0);
@@ -167,8 +189,36 @@ Status run_merge(Call& call) {
       return review::merge(graph, number_of(call), commit_of(call), own);
     };
     BRAID_ASSIGN(const MergeResult result, ProgressMeter(call).run(how, work));
+    return merge_group::reply_outcome(
+        call, result, "run \"braid request update\" with a strategy, and review the result");
+  });
+}
+
+Status run_update(Call& call) {
+  const Arguments& given = call.arguments();
+  const MergeOptions how{write_options_of(given),
+                         enum_named<MergeStrategy>(kStrategyNames, given.text(kAutomaticStrategy))};
+  std::optional<CommitId> head;
+  if (given.has(kHead)) head = commit_of(call, kHead);
+  return call.write_graph([&](Graph& graph) -> Status {
+    const auto work = [&](const MergeOptions& own) {
+      return review::update(graph, number_of(call), head, own);
+    };
+    BRAID_ASSIGN(const MergeResult result, ProgressMeter(call).run(how, work));
     return merge_group::reply_outcome(call, result,
-                                      "merge the target into the source, and review the result");
+                                      "repeat it with --strategy ours (the source wins) or theirs");
+  });
+}
+
+Status run_discard(Call& call) {
+  const Arguments& given = call.arguments();
+  review::Discard what{{}, given.texts(kProperty), given.text(kInto)};
+  BRAID_TRY(append_named_rows(given, kNodes, kEdges, what.rows));
+  WriteOptions how = write_options_of(given);
+  how.branch = given.text(kSource);
+  return call.write_graph([&](Graph& graph) -> Status {
+    BRAID_ASSIGN(const MergeResult result, review::discard(graph, what, how));
+    return call.reply_committed(receipt_object(result.receipt.value_or(Receipt{})));
   });
 }
 
@@ -179,6 +229,26 @@ Status run_close(Call& call) {
 }
 
 constexpr std::string_view kForPeople = "agents rarely need it, and Cypher has it";
+
+void declare_source_writes(Operations& table) {
+  using enum Action;
+  table.push_back(
+      {.name = "request update",
+       .summary = "Merge the target into the source, keeping the approvals",
+       .examples = {"braid request update shop.braid 1"},
+       .fields = fields(kGraph, kRequest, kHead, kAutomaticStrategy, kFence, kWriteFields),
+       .access = {{kChange, kRead, kSchemaApply}, {"merge", "apply_schema"}},
+       .run = run_update,
+       .has_property_values = true});
+  table.push_back(
+      {.name = "branch discard",
+       .summary = "Undo what a branch has changed in some rows",
+       .examples = {"braid branch discard shop.braid trial --node Product lamp --property price"},
+       .fields = fields(kGraph, kSource, kInto, kNodes, kEdges, kProperty, kIfCommit, kFence,
+                        kWriteFields),
+       .access = {{kChange, kRead}, {"revert"}},
+       .run = run_discard});
+}
 
 void declare_decisions(Operations& table) {
   using enum Action;
@@ -269,6 +339,7 @@ void declare(Operations& table) {
                    .access = {{kRead, kAdmin}, {"review"}},
                    .run = run_delete_comment,
                    .not_in = {.mcp = kForPeople}});
+  declare_source_writes(table);
   declare_decisions(table);
 }
 

@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 
 #include "braid/review.h"
+#include "engine/data/review/reserved_number.h"
 #include "engine/statements/branch_statement.h"
 #include "engine/statements/procedures/graph_procedure.h"
 
@@ -200,19 +201,19 @@ Status yield_protections(apoc::Routine& call, const StatementOrigin& origin) {
 using Write = std::function<Result<review::ReviewReceipt>(Graph&, const WriteOptions&)>;
 
 /// Yields `number`, and with `has_comment` also `comment`. What the commit assigns is null in the
-/// preview. `number` is absent for a new request.
-BoundCommand command_of(std::optional<std::uint64_t> number, bool has_comment, Write write) {
+/// preview.
+BoundCommand command_of(std::uint64_t number, bool has_comment, Write write) {
   const auto rows_of = [has_comment](const review::ReviewReceipt& done) {
     std::vector<Value> row(has_comment ? 2 : 1);
-    if (done.number != 0) row.front() = count_cell(done.number);
+    row.front() = count_cell(done.number);
     if (has_comment && done.comment != 0) row.back() = count_cell(done.comment);
     return one_row(std::move(row));
   };
   BoundCommand out;
   out.preview = [number, rows_of](const Graph& graph,
                                   const MutateOptions&) -> Result<runtime::Rows> {
-    if (number) BRAID_TRY(review::get(graph, *number));
-    return rows_of({.number = number.value_or(0)});
+    BRAID_TRY(review::get(graph, number));
+    return rows_of({.number = number});
   };
   out.commit = [apply = std::move(write), rows_of](
                    Graph& graph, const MutateOptions& how) -> Result<StatementResult> {
@@ -239,9 +240,16 @@ Result<BoundCommand> bind_open(apoc::Routine& call, const StatementOrigin& origi
   BRAID_TRY(apoc::check_options(settings, {"title", "description"}));
   BRAID_ASSIGN(proposal.title, text_option(settings, "title"));
   BRAID_ASSIGN(proposal.description, text_option(settings, "description"));
-  return command_of(std::nullopt, false, [proposal](Graph& graph, const WriteOptions& how) {
-    return review::open(graph, proposal, how);
-  });
+  const auto number = std::make_shared<ReservedNumber>();
+  BoundCommand out =
+      command_of(0, false, [proposal, number](Graph& graph, const WriteOptions& how) {
+        return review::open_numbered(graph, proposal, how, number->value());
+      });
+  out.preview = [number](const Graph& graph, const MutateOptions&) -> Result<runtime::Rows> {
+    BRAID_TRY(number->reserve(graph));
+    return one_row({count_cell(number->value())});
+  };
+  return out;
 }
 
 Result<BoundCommand> bind_comment(apoc::Routine& call, const StatementOrigin& /*origin*/) {
@@ -313,8 +321,8 @@ Result<BoundCommand> bind_merge(apoc::Routine& call, const StatementOrigin& /*or
     BRAID_ASSIGN(
         const MergeResult merged,
         review::merge(graph, number, head, {common, MergeStrategy::kFail, deletes_source}));
-    BRAID_TRY(check_no_conflicts(
-        merged, "list them with braid.request.check(); merge the target into the source"));
+    BRAID_TRY(check_no_conflicts(merged,
+                                 "list them with braid.request.check(); then update the request"));
     const Receipt receipt = merged.receipt.value_or(Receipt());
     return StatementResult{receipt,
                            {{}, one_row({count_cell(number), commit_cell(receipt.commit)})}};

@@ -102,8 +102,11 @@ constexpr Note kNotes[] = {
      "`diff` from `base` to `commit` lists the changed rows. Pages divide the comments.",
      "comments"},
     {"request_check", kReads,
-     "Correct the rows that a check returns on the source. Resolve conflicts by merging the target "
-     "into the source. If only approvals are missing, leave the request to a reviewer."},
+     "Correct the rows that a check returns on the source. Resolve conflicts with "
+     "`request_update`. If only approvals are missing, leave the request to a reviewer."},
+    {"request_update", kModifies,
+     "With `strategy`, ours is the source. A resolved conflict ends the approvals."},
+    {"branches_discard", kModifies, "Give `node` and `edge` as [type, id, type, id, ...]."},
     {"request_comment", kAdds, "To name a row, give `node` or `edge` as [type, id]."},
     {"request_approve", kModifies,
      "Pass `commit` and `base` from `request_show`. You cannot approve your own request."},

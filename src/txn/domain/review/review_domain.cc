@@ -90,6 +90,7 @@ class ReviewDecider {
     if (name == "reject") BRAID_TRY(judge(review::Verdict::kReject));
     if (name == "withdraw") BRAID_TRY(judge(review::Verdict::kWithdraw));
     if (name == "close") BRAID_TRY(close());
+    if (name == "update") BRAID_TRY(update());
     if (name == "merge") BRAID_TRY(merge(protection));
     if (name != "delete_comment")
       entries_.put(request_key(stored_.number), encode_request(stored_));
@@ -112,8 +113,17 @@ class ReviewDecider {
           .with("remedy", "use that request; it follows the new commits of its source");
     }
     BRAID_ASSIGN(const std::uint64_t last, read_request_number(view_, kLastRequestKey));
-    const std::uint64_t number = last + 1;
-    entries_.put(std::string(kLastRequestKey), encode_request_number(number));
+    const auto* const reserved =
+        columnar::find_field_as<std::uint64_t>(operation_.arguments, "number");
+    const auto* const after = columnar::find_field_as<std::uint64_t>(operation_.arguments, "after");
+    const std::uint64_t number =
+        reserved != nullptr ? *reserved : std::max(last, after != nullptr ? *after : 0) + 1;
+    BRAID_ASSIGN(const auto taken, entries_.get(request_key(number)));
+    if (taken) {
+      return Error(ErrorCode::read_set_changed, "another merge request has taken the number; retry")
+          .with("member", "request number");
+    }
+    entries_.put(std::string(kLastRequestKey), encode_request_number(std::max(last, number)));
     entries_.put(pair, encode_request_number(number));
     entries_.put(comment_key(number, 0),
                  encode_comment({.by = by_, .text = argument("description")}));
@@ -184,6 +194,29 @@ class ReviewDecider {
     return Unit{};
   }
 
+  // The engine sends it only with a merge of the target that had no conflict. A verdict already
+  // covers merging its commit with a target that has moved.
+  Status update() {
+    const auto& merged = facts_.merge;
+    if (!merged || !merged->fork.head || facts_.branch != stored_.source_branch)
+      return Error(ErrorCode::bad_request, "the commit is not an update of this request");
+    if (const auto blocker = state_blocker(present_)) return refusal_of(present_, *blocker);
+    if (present_.commit != commit_named("head")) {
+      return Error(ErrorCode::read_set_changed, "the source changed during the update")
+          .with("member", "source branch");
+    }
+    if (merged->base) present_.base = merged->base->id;
+    count_reviews(present_);
+    for (review::Review& each : present_.reviews) {
+      if (!each.counts) continue;
+      each.commit = facts_.commit;
+      each.base = merged->fork.head->id;
+    }
+    stored_.reviews = present_.reviews;
+    present_.commit = facts_.commit;
+    return Unit{};
+  }
+
   // The source and the base are taken from the record itself, so only what was approved is merged.
   Status merge(const std::optional<review::Protection>& protection) {
     const auto& merged = facts_.merge;
@@ -226,7 +259,8 @@ class ReviewHandler final : public commit::DomainHandler {
   commit::Domain durability_domain() const override { return commit::Domain::control_plane; }
   std::uint32_t format() const override { return 9; }
 
-  // The engine appends `head` and `base` after this, because they do not identify a retry.
+  // The engine appends `head`, `base`, `number` and `after` later, because they do not identify a
+  // retry.
   Status validate(const DomainRequest& request) const override {
     using enum Parameter::Type;
     const auto text = [](std::string_view called, std::size_t limit = review::kTextBytesMax) {
@@ -246,6 +280,7 @@ class ReviewHandler final : public commit::DomainHandler {
       return check_arguments(request, {number, text("commit"), text("text")});
     if (what == "delete_comment") return check_arguments(request, {number, {"comment", kCount}});
     if (what == "close") return check_arguments(request, {number});
+    if (what == "update") return check_arguments(request, {number, text("head")});
     if (what == "merge")
       return check_arguments(request, {number, text("checked"), text("protection")});
     if (what == "unprotect") return check_arguments(request, {text("branch")});

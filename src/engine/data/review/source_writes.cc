@@ -1,0 +1,118 @@
+// SPDX-License-Identifier: Apache-2.0
+// review::update() and review::discard(), which commit to the source of a proposal.
+#include <string>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "base/util/coding.h"
+#include "base/value/fields.h"
+#include "engine/core/handles.h"
+#include "engine/core/merges.h"
+#include "engine/data/review/request_access.h"
+#include "storage/schema/evolution.h"
+#include "txn/domain/review/review_domain.h"
+#include "txn/merge/discard.h"
+
+namespace braid::review {
+namespace {
+
+/// A merge::RequestPlanner.
+struct RequestUpdate {
+  std::uint64_t number;
+  std::optional<CommitId> expected;
+  MergeStrategy strategy;
+
+  Result<merge::MergePlan> operator()(const history::Store& store,
+                                      const history::CommitView& source,
+                                      const merge::PlanContext& context) const {
+    const manifest::Root& root = *source.root;
+    BRAID_ASSIGN(auto stored, domain::read_request(engine::review_entries(root), number));
+    BRAID_ASSIGN(const auto present, engine::present_request(store, root, std::move(stored)));
+    const Request& request = present.request;
+    if (const auto blocker = domain::state_blocker(request, expected))
+      return domain::refusal_of(request, *blocker);
+    BRAID_ASSIGN(merge::MergePlan plan, merge::plan_requested_merge(store, source, request.target,
+                                                                    false, context, strategy));
+    if (!plan.commit || !plan.commit->merge) return plan;
+    plan.commit->inherits_schema =
+        request.target == manifest::kMainBranch && plan.commit->catalog != nullptr &&
+        schema::list_changes(root.catalogs->schema_at(present.base_catalog), source.image.schema())
+            .empty() &&
+        schema::list_changes(root.catalogs->schema_at(plan.commit->merge->fork.catalog),
+                             plan.commit->catalog->schema())
+            .empty();
+    // With several bases, no diff has shown a reviewer all the changes.
+    if (!plan.result.conflicts.empty() || present.has_several_bases) return plan;
+    plan.commit->operations.push_back(
+        {kDomain, "update", std::string(domain::kRequestScope),
+         columnar::make_fields(
+             {{"request", number}, {"head", domain::commit_argument(request.commit)}})});
+    return plan;
+  }
+};
+
+std::string identity_of_discard(const Discard& what) {
+  base::ByteWriter out;
+  out.raw("discard");
+  out.bytes(what.target);
+  out.varint(what.rows.size());
+  for (const RowName& row : what.rows) {
+    out.u8(row.is_edge ? 1 : 0);
+    out.bytes(row.type);
+    out.bytes(row.id);
+  }
+  for (const std::string& property : what.properties) out.bytes(property);
+  return std::move(out).take();
+}
+
+}  // namespace
+
+Result<MergeResult> update(Graph& graph, std::uint64_t number,
+                           const std::optional<CommitId>& commit, const MergeOptions& options) {
+  const Graph bulk = engine::Handles::for_bulk_work(graph);
+  const engine::Permit permit(bulk);
+  const auto work = [&](engine::GraphCore& core) -> Result<MergeResult> {
+    BRAID_ASSIGN(const auto root, core.root());
+    BRAID_ASSIGN(const auto request, engine::readable_request(permit, *root, number));
+    BRAID_TRY(permit.check(need::change(request.source, "merge")));
+    if (options.strategy > MergeStrategy::kTheirs || options.delete_source || options.if_source) {
+      return Error(ErrorCode::bad_request,
+                   "an update takes only the strategies fail, ours and theirs, and no options "
+                   "about its source");
+    }
+    MergeOptions own = *permit.options(options);
+    own.branch = request.source;
+    if (own.purpose.empty())
+      own.purpose = fmt::format("Update request {} from {}", number, request.target);
+    const std::string identity =
+        fmt::format("update {} {}", number, commit ? commit->to_string() : "");
+    const auto land = [&](const write::Writer& writer, merge::RevisionLock& lock) {
+      return merge::merge_requested(writer, lock, identity, own,
+                                    RequestUpdate{number, commit, own.strategy});
+    };
+    return engine::run_merge(core, request.source, engine::MergeWork(land));
+  };
+  return permit.run({need::all_rows(), need::any_branch()}, work);
+}
+
+Result<MergeResult> discard(Graph& graph, const Discard& what, const WriteOptions& options) {
+  const Graph bulk = engine::Handles::for_bulk_work(graph);
+  const engine::Permit permit(bulk);
+  const auto plan = [&](const history::Store& store, const history::CommitView& source,
+                        const merge::PlanContext&) {
+    return merge::plan_discard(store, source, what);
+  };
+  const auto land = [&](const write::Writer& writer, merge::RevisionLock& lock) {
+    return merge::merge_requested(writer, lock, identity_of_discard(what),
+                                  MergeOptions{*permit.options(options)}, plan,
+                                  write::Method::revert);
+  };
+  return permit.run({need::all_rows(), need::change(options.branch, "revert"),
+                     need::read(options.branch), need::read(what.target)},
+                    [&](engine::GraphCore& core) {
+                      return engine::run_merge(core, options.branch, engine::MergeWork(land));
+                    });
+}
+
+}  // namespace braid::review
