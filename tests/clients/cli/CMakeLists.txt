@@ -17,7 +17,7 @@ if(TARGET braid)
       erase_keys job_removal conversion defaults import_kill load_csv
       work work_kill fleet languages rdf foreign_keys help
       branch_statement cypher_commands cypher_functions merge schema_change history
-      blame blame_model returned_rows empty_overwrite
+      blame blame_model returned_rows empty_overwrite merge_kill
       series broker schemaless json_property projection blob edge_pairs spill)
     add_test(NAME cli.${name}
       COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/${name}_test.py)
@@ -37,7 +37,7 @@ if(TARGET braid)
       add_executable(cli_striker $<TARGET_OBJECTS:striker>)
       target_link_libraries(cli_striker PRIVATE braid_options)
     endif()
-    set_property(TEST cli.erase_kill cli.import_kill cli.truncation_kill cli.returned_rows APPEND
+    set_property(TEST cli.erase_kill cli.import_kill cli.truncation_kill cli.returned_rows cli.merge_kill APPEND
       PROPERTY ENVIRONMENT BRAID_STRIKER=$<TARGET_FILE:cli_striker>)
   endif()
   braid_label_tests(cli extended fleet)

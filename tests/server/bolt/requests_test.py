@@ -68,6 +68,20 @@ class Requests(DriverCase):
             self.reviewer, "MATCH (t) CALL history.blame(t) YIELD property, actor, merged_by "
                            "RETURN property, actor, merged_by"))
 
+    def test_open_transactions_return_the_numbers_of_their_requests(self) -> None:
+        for name in "abc":
+            rows(self.reviewer, "CALL braid.branch.create($name)", name=name)
+        first, second, undone = (self.new_session().begin_transaction() for _ in range(3))
+        self.assertEqual([scalar(each, OPEN.replace("draft", name))
+                          for each, name in ((first, "a"), (second, "b"), (undone, "c"))],
+                         [1, 2, 3])
+        undone.rollback()
+        self.assertEqual(scalar(self.agent, OPEN), 3)
+        second.commit()
+        first.commit()
+        self.assertEqual(rows(self.agent, "CALL braid.request.list() YIELD number, source"),
+                         [[3, "draft"], [2, "b"], [1, "a"]])
+
     def test_a_change_of_the_schema_is_shown(self) -> None:
         rows(self.agent, "CREATE CONSTRAINT one FOR (t:Town) REQUIRE t.name IS UNIQUE")
         rows(self.agent, OPEN)
@@ -97,7 +111,7 @@ class Requests(DriverCase):
     def test_only_a_committed_write_opens_a_request(self) -> None:
         head = self.write(1)
         with self.agent.begin_transaction() as transaction:
-            self.assertIsNone(scalar(transaction, OPEN))
+            self.assertEqual(scalar(transaction, OPEN), 1)
             transaction.rollback()
         rows(self.agent, f"EXPLAIN {OPEN}")
         self.assert_fails("ClientError.Statement.AccessMode", self.agent.execute_read, rows, OPEN)

@@ -49,10 +49,9 @@ class Tutorial(ServerCase):
                   for actor in ("registry", "news", "ada")}
         calls = re.findall(r"(?m)^(\w+) (\w+) (.*)\n(?:  (.*)\n)?", "".join(blocks("text")))
         self.assertEqual((calls[0][1], calls[-1][1]), ("access", "branches_list"))
-        text = commit = ""
+        commit = ""
         for actor, tool, given, shown in calls:
-            conflict = json.loads(text)["conflicts"][0]["conflict"] if "<conflict>" in given else ""
-            arguments = given.replace("<conflict>", conflict).replace("<commit>", commit)
+            arguments = given.replace("<commit>", commit)
             result = agents[actor].ask("callTool", name=tool, arguments=json.loads(arguments))
             text = result["content"][0]["text"]
             if tool == "request_show":

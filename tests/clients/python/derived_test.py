@@ -1,0 +1,172 @@
+# SPDX-License-Identifier: Apache-2.0
+"""MERGE gives one entity the same id on every branch."""
+
+import concurrent.futures
+import hashlib
+import re
+import unittest
+
+import braid
+from branches_case import BranchesCase
+
+PAIR = "CREATE (:P {n: 1}), (:P {n: 2})"
+BOTH = "MATCH (a:P {n: 1}), (b:P {n: 2}) "
+TYPED = """node P { n: I64?  seen: I64 = 0 }
+           edge R: P -> P { w: I64? }
+           edge Keyed: P -> P { @key(@src, @dst) }"""
+JOIN = BOTH + "CALL apoc.refactor.mergeNodes([a, b], {properties: 'discard'}) YIELD node FINISH"
+
+
+def text_key(*texts):
+    return b"".join(b"@" + text.encode() + b"\0\1" for text in texts)
+
+
+class Ids(BranchesCase):
+    def expected_id(self, encoding, attempt=0, rows=1, position=0):
+        """As docs/formats/derived-ids.md defines it."""
+        salt = re.search(r"graph: ?(\w+)", (self.path / "FORMAT").read_text())[1]
+        digest = hashlib.sha256(f"{salt}{attempt}".encode() + encoding).digest()
+        number = int.from_bytes(b"\xff" + digest[:13] + bytes([rows, position]), "big")
+        return "".join("0123456789ABCDEFGHJKMNPQRSTVWXYZ"[number >> shift & 31]
+                       for shift in range(125, -1, -5))
+
+    def test_the_encoding_is_frozen(self):
+        one, _ = self.start()
+        node = b"n" + text_key("", "A", "B") + b"{" + text_key("j", "x", "k", "y") + b"}"
+        for attempt in range(2):
+            one.execute("MATCH (n) SET n.k = 'renamed'")
+            [(made,)] = one.execute("MERGE (n:B:A {k: 'y', j: 'x'}) RETURN elementId(n)").fetchall()
+            self.assertEqual(made, self.expected_id(node, attempt))
+        path = (b">" + text_key("", "R") + b"{}b" + text_key(made)
+                + b"n" + text_key("", "C") + b"{}")
+        found = one.execute("MATCH (n {k: 'y'}) MERGE (c:C)<-[r:R]-(n) "
+                            "RETURN elementId(r), elementId(c)").fetchall()
+        self.assertEqual(found, [tuple(self.expected_id(path, 0, 2, i) for i in range(2))])
+
+    def test_branches_give_what_the_statements_give_in_sequence(self):
+        for schema in (None, TYPED):
+            for first, second, size in (
+                    ("MERGE (:P {n: 3})", "CALL apoc.merge.node(['P'], {n: 3})", (3, 0)),
+                    ("MERGE (p:P {n: 3}) SET p += {n: 3, seen: 1} RETURN p", None, (3, 0)),
+                    ("MERGE (p:P {n: 3}) SET p.n = 4 RETURN p", None, (4, 0)),
+                    ("CREATE (:P {n: 3})", None, (4, 0)),
+                    (BOTH + "MERGE (a)-[:R]->(b)", BOTH + "MERGE (b)-[:R]->(a)", (2, 2)),
+                    (BOTH + "MERGE (a)-[:R]-(b)", BOTH + "MERGE (b)-[:R]-(a)", (2, 1)),
+                    (BOTH + "MERGE (a)-[:R]->(:P {n: 3})-[:R]->(b)",
+                     BOTH + "MERGE (b)<-[:R]-(:P {n: 3})<-[:R]-(a)", (3, 2)),
+                    ("MATCH (a:P) WHERE a.n < 3 MERGE (a)-[:Keyed]->(:P {n: 3})", None, (4, 2)),
+                    ("MERGE (p:P {n: 3})-[:R]->(p)", None, (3, 1)),
+                    ("UNWIND [3, 4] AS n CALL (n) { MERGE (:P {n: n}) } IN TRANSACTIONS",
+                     "FOREACH (n IN [4, 5] | MERGE (:P {n: n}))", (5, 0))):
+                with self.subTest(first, typed=bool(schema)):
+                    self.start(PAIR, schema=schema)
+                    self.land(first, second)
+                    self.assertEqual(self.size(), size)
+
+    def test_an_id_that_the_statement_reads_is_the_stored_one(self):
+        for schema in (None, TYPED):
+            one, _ = self.start(schema=schema)
+            columns = " RETURN elementId(r), elementId(b), id(a) ORDER BY a.n"
+            made = one.execute("UNWIND [1, 2] AS n MERGE (a:P {n: n}) "
+                               "MERGE (a)-[r:Keyed]->(b:P {n: 0})" + columns).fetchall()
+            self.assertEqual(made, self.rows("MATCH (a)-[r]->(b)" + columns, one))
+            for n, function in enumerate(("id", "elementId"), 7):
+                found = one.execute(f"MERGE (p:P {{n: {n}}}) WITH {function}(p) AS i "
+                                    f"MATCH (q) WHERE {function}(q) = i RETURN q.n")
+                self.assertEqual(found.fetchall(), [(n,)])
+
+    def test_a_pattern_can_be_created_again_and_again(self):
+        one, _ = self.start()
+        one.execute("UNWIND range(1, 6) AS i CALL () { "
+                    "MERGE (t:Task {state: 'new'}) SET t.state = elementId(t) }")
+
+        def work(_):
+            return one.execute("MERGE (t:Job {state: 'new'}) SET t.state = elementId(t)")
+        with concurrent.futures.ThreadPoolExecutor(8) as pool:
+            list(pool.map(work, range(32)))
+        self.assertEqual(self.rows("MATCH (t) WHERE t.state = elementId(t) RETURN count(*)", one),
+                         [(38,)])
+
+    def test_a_transaction_can_delete_an_edge_and_merge_it_in_the_other_direction(self):
+        one, _ = self.start(PAIR)
+        one.execute(BOTH + "MERGE (a)-[:R]-(b)")
+        with one.transaction() as steps:
+            steps.execute("MATCH ()-[r]->() DELETE r")
+            steps.execute(BOTH + "MERGE (b)-[:R]-(a)")
+        self.assertEqual(self.rows("MATCH (a:P)-->(b) RETURN a.n, b.n", one), [(2, 1)])
+
+    def test_without_branches_rows_keep_the_order_of_creation(self):
+        self.start("CREATE (:Q)", branches=["gone"])[0].execute("CREATE (:Q)")
+        self.graph.merge("gone", delete_source=True)
+        self.graph.command("tag create", name="v1")
+        self.graph.execute("UNWIND range(0, 49) AS n MERGE (:P {n: n})")
+        self.graph.command("optimize")
+        self.assertEqual(self.graph.query("MATCH (p:P) RETURN p.n").column(), list(range(50)))
+
+    def test_erase_reports_the_ids_that_depend_on_the_erased_row(self):
+        for is_flushed in (False, True):
+            one, _ = self.start()
+            (ann, home), _ = one.execute(
+                "UNWIND ['Ann', 'Bob'] AS name MERGE (p:Person {name: name}) MERGE (t:Town) "
+                "MERGE (p)-[:IN]->(t) MERGE (p)-[:HAS]->(h:Home) "
+                "RETURN elementId(p), elementId(h) ORDER BY name").fetchall()
+            if is_flushed:  # and the edge has expired
+                one.execute("MATCH ({name: 'Ann'})-[r:HAS]->() DELETE r")
+                self.graph.command("optimize")
+                self.graph.command("cleanup", keep=1, yes=True)
+            report = self.graph.command("erase", node=["Person", ann], yes=True)
+            self.assertEqual([row["id"] for row in report["derived_ids"]], [home])
+            self.assertNotIn("derived_ids",
+                             self.graph.command("erase", node=["Home", home], yes=True))
+
+
+class MovedEdges(BranchesCase):
+    def prepare(self, edges, schema=None):
+        return self.start(PAIR, BOTH + f"UNWIND range(1, {edges}) AS w "
+                          "CREATE (b)-[:R {w: w}]->(:P {n: 0})", schema=schema)
+
+    def test_the_same_move_on_two_branches_is_kept_once(self):
+        for schema, edges in ((None, 1), (TYPED, 1), (None, 4200)):
+            self.prepare(edges, schema)
+            self.land(JOIN)
+            for graph in (self.graph, self.graph.on("two")):
+                self.assertEqual(self.rows("MATCH (a:P)-->() RETURN a.n, count(*)", graph),
+                                 [(1, edges)])
+
+    def test_a_move_conflicts_with_a_deletion_and_merges_with_an_update(self):
+        self.prepare(1)
+        error = self.fails(braid.MergeConflictsError, self.land, "MATCH ()-[r]->() DELETE r", JOIN)
+        self.assertEqual([each.kind for each in error.conflicts], ["delete_vs_update"])
+        self.prepare(1)
+        self.land("MATCH ()-[r]->() SET r.w = 5", JOIN)
+        self.assertEqual(self.rows("MATCH (a)-[r]->() RETURN a.n, r.w"), [(1, 5)])
+
+    def test_a_node_that_returns_does_not_get_the_moved_edge_back(self):
+        degrees = "MATCH (p:P) RETURN p.n, COUNT { (p)-->() } ORDER BY p.n"
+        for how in ("alone", "transaction"):
+            one, _ = self.start()
+            one.execute("MERGE (:P {n: 1}) MERGE (b:P {n: 2}) CREATE (b)-[:R]->(:Q)")
+            if how == "transaction":
+                with one.transaction() as steps:
+                    steps.execute(JOIN)
+                    steps.execute("MERGE (:P {n: 2})")
+                    self.assertEqual(steps.execute(degrees).fetchall(), [(1, 1), (2, 0)])
+            else:
+                one.execute(JOIN)
+            one.execute("MERGE (:P {n: 2})")
+            self.assertEqual(self.rows(degrees, one), [(1, 1), (2, 0)])
+
+    def test_a_transaction_over_several_graphs_moves_an_edge(self):
+        for words in (("init", "g", "--schemaless"), ("branch", "create", "g", "other"),
+                      ("mutate", "g", "-e", "MERGE (:P {n: 1}) MERGE (b:P {n: 2}) "
+                                            "CREATE (b)-[:R]->(:Q)"),
+                      ("init", "h", "--schemaless"),
+                      ("transaction", "run", "--on", "g", JOIN, "--on", "h", "CREATE ()"),
+                      ("mutate", "g", "-e", "MERGE (:P {n: 2})"), ("verify", "g")):
+            self.cli(*words)
+        with braid.open(self.path) as graph:
+            self.assertEqual(self.rows("MATCH (p:P)-->() RETURN p.n", graph), [(1,)])
+
+
+if __name__ == "__main__":
+    unittest.main()
