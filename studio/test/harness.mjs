@@ -108,7 +108,12 @@ export async function runQuery(page, text) {
 /** Waits for the layout to finish, and returns the graph view. */
 export async function settledGraph(page) {
   const canvas = page.locator('.canvas[aria-busy="false"]:visible');
-  await canvas.waitFor();
+  // A layout starts a frame after the counts change, and is painted a frame after it ends.
+  do {
+    await canvas.waitFor();
+    for (let frame = 0; frame < 2; frame++)
+      await page.evaluate(() => new Promise(requestAnimationFrame));
+  } while (!(await canvas.isVisible()));
   return canvas;
 }
 

@@ -96,7 +96,7 @@ async function downloadAndRecall() {
     page,
     `RETURN ' =1+1' AS \`@a\`, 'é,"{\\n' AS b, -9007199254740993 AS c, null AS d, 1`,
   );
-  await see("1 row");
+  await page.getByRole("cell", { name: "=1+1" }).waitFor();
   assert.equal(
     String(await download("CSV")),
     `\uFEFF"'@a","b","c","d","1"\r\n"' =1+1","é,""{\n",-9007199254740993,,1\r\n`,
@@ -131,8 +131,9 @@ async function previewWrites() {
   await click("Commit to main");
   await see("Another commit has changed");
   assert.equal(harbour().code, "HBR");
+  const refused = await page.locator("ins").textContent();
   await click("Preview again");
-  const shown = await page.locator("ins").textContent();
+  const shown = await page.locator("ins", { hasNotText: refused }).textContent();
   await click("Commit to main");
   await see("Committed to main");
   assert.deepEqual([harbour().code, firstRow("log").purpose], [shown, MESSAGE]);
