@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Edges on a 2D canvas: lines, curves for parallel edges, and loops.
 import type { ResultGraph } from "./model";
+import { type Box, overlap } from "./placement";
 
 interface Point {
   x: number;
@@ -89,9 +90,18 @@ export function loopShape(node: Disc, { index, count }: Slot): Shape {
   return { ...shape, label: { ...shape.label, ...step(shape.label, angle, 9) } };
 }
 
-/** Uses the context's font, and its stroke as a halo. */
-export function paintEdgeLabel(context: CanvasRenderingContext2D, { label }: Shape, text: string) {
-  if (label.room <= 0 || context.measureText(text).width > label.room) return;
+/** Uses the context's font, and its stroke as a halo. Avoids the boxes in `taken`, and adds one. */
+export function paintEdgeLabel(
+  context: CanvasRenderingContext2D,
+  { label }: Shape,
+  text: string,
+  taken: Box[],
+) {
+  const length = context.measureText(text).width;
+  const [across, down] = [Math.cos(label.angle), Math.abs(Math.sin(label.angle))];
+  const box = { ...label, width: length * across + 10 * down, height: length * down + 10 * across };
+  if (length >= label.room || taken.some((other) => overlap(box, other))) return;
+  taken.push(box);
   context.save();
   context.translate(label.x, label.y);
   context.rotate(label.angle);

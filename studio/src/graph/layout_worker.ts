@@ -5,6 +5,8 @@ import { forceCollide, forceLink, forceManyBody, forceSimulation, forceX, forceY
 export interface LayoutRequest {
   nodes: { x: number; y: number }[];
   links: { source: number; target: number }[];
+  /** The width of the view over its height. A small layout is stretched to fill it. */
+  aspect: number;
 }
 export interface LayoutProgress {
   positions: Float32Array;
@@ -13,7 +15,7 @@ export interface LayoutProgress {
 
 const REPORT_MS = 500;
 
-onmessage = ({ data: { nodes, links } }: MessageEvent<LayoutRequest>) => {
+onmessage = ({ data: { nodes, links, aspect } }: MessageEvent<LayoutRequest>) => {
   const isLarge = nodes.length > 500;
   const simulation = forceSimulation(nodes)
     .force("links", forceLink(links).distance(80))
@@ -29,11 +31,15 @@ onmessage = ({ data: { nodes, links } }: MessageEvent<LayoutRequest>) => {
     .force("y", forceY().strength(0.13))
     .alphaDecay(isLarge ? 0.06 : 0.023)
     .stop();
+  const extent = (axis: "x" | "y") =>
+    1 + Math.max(...nodes.map((one) => one[axis])) - Math.min(...nodes.map((one) => one[axis]));
   const isDone = () => simulation.alpha() < simulation.alphaMin();
   while (!isDone()) {
     const deadline = performance.now() + REPORT_MS;
     while (!isDone() && performance.now() < deadline) simulation.tick(20);
-    const positions = new Float32Array(nodes.flatMap(({ x, y }) => [x, y]));
+    const wanted = isLarge ? 1 : (aspect * extent("y")) / extent("x");
+    const stretch = Math.min(1.6, Math.max(0.5, wanted));
+    const positions = new Float32Array(nodes.flatMap(({ x, y }) => [stretch * x, y]));
     postMessage({ positions, isDone: isDone() } satisfies LayoutProgress);
   }
 };

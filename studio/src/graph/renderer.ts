@@ -2,7 +2,7 @@
 // Draws a result graph with Sigma, and handles the pointer. Sigma has only straight edges, so
 // it draws only those of a large graph. The others are painted on a layer below the nodes.
 import Sigma from "sigma";
-import { EdgeLineProgram, type NodeLabelDrawingFunction, NodePointProgram } from "sigma/rendering";
+import { EdgeLineProgram, NodePointProgram } from "sigma/rendering";
 import { animateNodes } from "sigma/utils";
 import { paletteColor, themeColor } from "../ui/theme";
 import {
@@ -23,32 +23,43 @@ import {
   type NodeAttributes,
   type ResultGraph,
 } from "./model";
+import { type Caption, placeCaptions } from "./placement";
 
 const FONT = "Inter, sans-serif";
 /** Larger graphs are drawn with plain points and lines, and without animation. */
 const DETAILED_ELEMENTS = 1500;
 const LABELLED_EDGES = 30;
+/** Smaller nodes get no caption, and do not displace one. */
+const CAPTIONED_RADIUS = 4;
 
-function labelPainter(hasRing: boolean): NodeLabelDrawingFunction<NodeAttributes, EdgeAttributes> {
-  const [text, surface] = [themeColor("text"), themeColor("surface")];
-  return (context, { x, y, size, label, color }) => {
-    if (hasRing) {
-      Object.assign(context, { strokeStyle: color, lineWidth: 2 });
-      context.beginPath();
-      context.arc(x, y, size + 3, 0, 2 * Math.PI);
-      context.stroke();
-    }
-    Object.assign(context, {
-      font: `500 11px ${FONT}`,
-      textAlign: "center",
-      lineJoin: "round",
-      lineWidth: 4,
-      strokeStyle: surface,
-      fillStyle: text,
-    });
-    context.strokeText(label ?? "", x, y + size + 15);
-    context.fillText(label ?? "", x, y + size + 15);
-  };
+function setTextStyle(context: CanvasRenderingContext2D, font = "500 11px", color = "text") {
+  Object.assign(context, {
+    font: `${font} ${FONT}`,
+    textAlign: "center",
+    lineJoin: "round",
+    lineWidth: 5,
+    strokeStyle: themeColor("surface"),
+    fillStyle: themeColor(color),
+  });
+}
+
+type Drawn = Disc & { color: string; label: string | null };
+
+/** A ring, and the whole caption on top of the placed one. */
+function paintHover(context: CanvasRenderingContext2D, node: Drawn, place?: Caption) {
+  setTextStyle(context);
+  const width = context.measureText(node.label ?? "").width + 6;
+  const x = place
+    ? place.x + (Math.sign(Math.round(place.x - node.x)) * (width - place.width)) / 2
+    : node.x;
+  const y = place?.y ?? node.y + node.size + 11;
+  context.lineWidth = 8;
+  context.strokeRect(x - width / 2 + 4, y - 4, width - 8, 8);
+  context.fillText(node.label ?? "", x, y + 4);
+  Object.assign(context, { strokeStyle: node.color, lineWidth: 2 });
+  context.beginPath();
+  context.arc(node.x, node.y, node.size + 3, 0, 2 * Math.PI);
+  context.stroke();
 }
 
 export class Renderer {
@@ -58,6 +69,8 @@ export class Renderer {
   private slots = new Map<string, Slot>();
   /** The edges of `layer`. */
   private painted = new Set<string>();
+  private captions = new Map<string, Caption>();
+  private selectedKey = "";
   private worker?: Worker;
   private stopAnimation?: () => void;
 
@@ -71,7 +84,7 @@ export class Renderer {
         allowInvalidContainer: true,
         stagePadding: 64,
         labelGridCellSize: 80,
-        labelRenderedSizeThreshold: 4,
+        labelRenderedSizeThreshold: CAPTIONED_RADIUS,
         minEdgeThickness: 1,
         minCameraRatio: 0.01,
         maxCameraRatio: 4,
@@ -85,11 +98,16 @@ export class Renderer {
     this.sigma.on("clickNode", ({ node }) => onClick(graph.getNodeAttribute(node, "element")));
     this.sigma.on("clickStage", ({ event }) => onClick(this.edgeAt(event)));
     this.layer = this.sigma.createCanvas("curves", { beforeLayer: "nodes" }).getContext("2d");
+    const text = this.sigma.createCanvas("captions", { afterLayer: "nodes" }).getContext("2d");
     this.sigma.resize(true);
     this.sigma.on("afterRender", () => {
-      if (!this.layer) return;
+      if (!this.layer || !text) return;
       this.reset(this.layer, devicePixelRatio);
       this.paintEdges(this.layer, this.painted);
+      this.reset(text, devicePixelRatio);
+      this.paintText(text);
+      const key = this.selectedKey;
+      if (graph.hasNode(key)) paintHover(text, this.disc(key), this.captions.get(key));
     });
     this.sigma.on("enterNode", () => container.classList.add("pointing"));
     this.sigma.on("leaveNode", () => container.classList.remove("pointing"));
@@ -105,13 +123,15 @@ export class Renderer {
     const selectedKey = selected?.kind === "node" ? selected.key : "";
     const [plain, active] = [themeColor(isDetailed ? "edge" : "border"), themeColor("accent")];
     const radius = Math.max(isDetailed ? 3.5 : 2, Math.min(11, 42 / Math.sqrt(graph.order)));
+    this.selectedKey = selectedKey;
     this.slots = slotsOf(graph);
     const needsLayer = (key: string) =>
       isDetailed || graph.isSelfLoop(key) || this.slots.get(key)?.count !== 1;
     this.painted = new Set(graph.filterEdges(needsLayer).slice(0, DETAILED_ELEMENTS));
     this.sigma.setSettings({
-      defaultDrawNodeLabel: labelPainter(false),
-      defaultDrawNodeHover: labelPainter(true),
+      defaultDrawNodeLabel: () => undefined,
+      defaultDrawNodeHover: (context, node) =>
+        paintHover(context, node, this.captions.get(node.key)),
       hideEdgesOnMove: !isDetailed,
       nodeReducer: (key, { x, y, element }) => ({
         x,
@@ -120,8 +140,6 @@ export class Renderer {
         type: isDetailed ? "circle" : "point",
         color: colorOf(element) ?? paletteColor(-1),
         size: radius * Math.min(2.4, 0.8 + Math.sqrt(graph.degree(key)) / 4),
-        highlighted: key === selectedKey,
-        forceLabel: graph.order <= 50,
       }),
       edgeReducer: (key, { element }) => ({
         hidden: this.painted.has(key),
@@ -158,6 +176,7 @@ export class Renderer {
       if (isDone) finish();
     };
     this.worker.postMessage({
+      aspect: this.container.clientWidth / this.container.clientHeight || 2,
       nodes: graph.mapNodes((_, { x, y }) => ({ x, y })),
       // Parallel edges pull no harder than one.
       links: graph
@@ -171,7 +190,7 @@ export class Renderer {
 
   /** The current view as a PNG, at twice its size. */
   image(): Promise<Blob | null> {
-    const { sigma, graph } = this;
+    const { graph } = this;
     const canvas = document.createElement("canvas");
     const context = canvas.getContext("2d");
     if (!context) return Promise.resolve(null);
@@ -186,9 +205,7 @@ export class Renderer {
       context.arc(x, y, size, 0, 2 * Math.PI);
       context.fill();
     }
-    const paintLabel = labelPainter(false);
-    for (const key of sigma.getNodeDisplayedLabels())
-      paintLabel(context, this.disc(key), sigma.getSettings());
+    this.paintText(context);
     return new Promise((resolve) => canvas.toBlob(resolve));
   }
 
@@ -213,7 +230,7 @@ export class Renderer {
     this.sigma.kill();
   }
 
-  private disc(key: string): Disc & { color: string; label: string | null } {
+  private disc(key: string): Drawn {
     const {
       x = 0,
       y = 0,
@@ -256,18 +273,30 @@ export class Renderer {
       context.stroke(line);
       if (this.isDetailed) context.fill(head);
     }
+  }
+
+  private paintText(context: CanvasRenderingContext2D) {
+    const { sigma, graph } = this;
+    // In a large graph, Sigma selects the nodes that get a caption.
+    const keys = this.isDetailed ? graph.nodes() : [...sigma.getNodeDisplayedLabels()];
+    setTextStyle(context);
+    const { captions, taken } = placeCaptions(
+      keys
+        .map((key) => ({ key, ...this.disc(key) }))
+        .filter(({ size }) => size >= CAPTIONED_RADIUS),
+      sigma.getDimensions(),
+      (text) => context.measureText(text).width,
+    );
+    this.captions = captions;
+    for (const { text, x, y } of captions.values()) {
+      context.strokeText(text, x, y + 4);
+      context.fillText(text, x, y + 4);
+    }
     // Zooming in makes room for the labels of a larger graph.
     if (this.graph.size * this.sigma.getCamera().ratio ** 2 > LABELLED_EDGES) return;
-    Object.assign(context, {
-      font: `10px ${FONT}`,
-      textAlign: "center",
-      lineJoin: "round",
-      lineWidth: 6,
-      strokeStyle: themeColor("surface"),
-      fillStyle: themeColor("muted"),
-    });
-    for (const [key, shape] of shapes)
-      paintEdgeLabel(context, shape, this.graph.getEdgeAttribute(key, "element").type);
+    setTextStyle(context, "10px", "muted");
+    for (const [key, shape] of this.shapes(this.painted))
+      paintEdgeLabel(context, shape, this.graph.getEdgeAttribute(key, "element").type, taken);
   }
 
   private edgeAt({ x, y }: { x: number; y: number }) {
