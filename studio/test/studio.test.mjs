@@ -3,6 +3,7 @@
 // If BRAID_SCREENSHOTS names a directory, it gets a picture of each page in both themes.
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import "./functions.mjs";
 import { actions, enterQuery, Harness, runQuery, settledGraph } from "./harness.mjs";
 
 const MARKUP = `<img id="injected" src="x" onerror="throw 1"></script>'\`\\`;
@@ -139,7 +140,7 @@ async function search(text, expected) {
 
 async function visitOtherPages() {
   await visit("History");
-  await see("Rear wheel");
+  await field("Commit").getByText("Rear wheel").waitFor();
   assert.equal(await page.locator(".commit").count(), 3);
   await checkpoint("history");
   await visit("Schema");
@@ -164,6 +165,7 @@ async function visitOtherPages() {
 
 async function editSchemalessGraph() {
   await field("Graph").selectOption("scratch");
+  await page.locator("nav [title=Schema][href*=scratch]").waitFor();
   await visit("Schema");
   await see("This graph is schemaless");
   await see("quantity");
@@ -186,6 +188,35 @@ async function editSchemalessGraph() {
     rows.find((row) => row.name === "hub"),
     { name: "hub", made: { $date: "2023-05-06" }, [MARKUP]: "kept" },
   );
+}
+
+async function showEachChange() {
+  const hub = "MATCH (n:Part {name: 'hub'})<-[r]-()";
+  const text = `${"All the same. ".repeat(30)}The fine is 7%.`;
+  mutate("scratch", `${hub} SET n.note = '${text}', r.quantity = 12`);
+  const expectChanges = async () => {
+    for (const line of [/^2023-05-06 string$/, /^12\.0 float$/, /^… .* is 70⟨U\+200B⟩%\.$/])
+      await page.locator("ins:visible", { hasText: line }).waitFor();
+  };
+  await visit("Query");
+  await runQuery(
+    page,
+    `${hub} SET n.made = '2023-05-06', r.quantity = 12.0, n.note = replace(n.note, '7', '70\\u200b')`,
+  );
+  await expectChanges();
+  // Reading the types has not made the transaction depend on other rows.
+  mutate("scratch", "CREATE (:Bin)-[:Holds]->(:Bin)");
+  await click("Commit to main");
+  await see("Committed to main");
+  await page.setViewportSize({ width: 420, height: 800 });
+  await visit("History");
+  await expectChanges();
+  for (const part of [page.locator(".commit"), page.locator("ins")])
+    assert.ok((await part.first().boundingBox()).width > 340);
+  await checkpoint("narrow");
+  await click("Show all");
+  await see(text);
+  await page.setViewportSize({ width: 1280, height: 800 });
 }
 
 async function denyReader() {
@@ -230,6 +261,7 @@ test("a user queries, edits on a branch, and visits each page", async (context) 
     await retryLostWrite();
     await visitOtherPages();
     await editSchemalessGraph();
+    await showEachChange();
     await denyReader();
     await openEmptyGraphByLink();
   } catch (error) {

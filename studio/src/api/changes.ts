@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // Pages of changed rows, and the groups in which a review lists them.
 import type { GraphApi } from "./client";
-import type { Row } from "./json";
+import { member, type Row, type Value } from "./json";
 import type { SchemaChange } from "./merge";
 import type { Total } from "./transaction";
+import { type Reader, typedValues } from "./typed";
 
 /** In the order of a review. The values name the members of a Total. */
 export const OUTCOMES = { delete: "deleted", update: "updated", insert: "inserted" } as const;
@@ -22,6 +23,8 @@ export interface RowState {
   endpoints?: { from: string; to: string; from_type?: string; to_type?: string };
   /** Added by changesOf(). */
   ends?: [NamedNode, NamedNode];
+  /** Added by addTypes(): typed JSON, in the order of `changed`. */
+  typed?: (Value | undefined)[];
 }
 export interface Change {
   kind: "node" | "edge";
@@ -91,6 +94,27 @@ export function rowCount(groups: Group[]): number {
   return groups.reduce((sum, group) => sum + group.count, 0);
 }
 
+/** `readers` have the rows before and after the changes. */
+export async function addTypes({ changes }: Page, ...readers: [Reader, Reader]) {
+  const cells = changes.flatMap(({ kind, type, id, before, after, changed = [], changed_before }) =>
+    changed.map((name, index) => {
+      const earlier = changed_before?.[index] ?? name;
+      const values = [member(before?.properties, earlier), member(after?.properties, name)];
+      return { kind, type: type.name, id, names: [earlier, name], values, states: [before, after] };
+    }),
+  );
+  const found = await typedValues(readers, cells);
+  for (const [index, { states }] of cells.entries())
+    states.forEach((state, side) => state && (state.typed ??= []).push(found[index]?.[side]));
+}
+
+export async function loadCommit(api: GraphApi, id: string, range: { page_token?: string }) {
+  const query = { ...range, endpoints: true };
+  const page = (await api.get("commits/{id}/changes", query, { id })) as Page;
+  await addTypes(page, api.at(`${id}~1`), api.at(id));
+  return page;
+}
+
 export async function loadGroup(
   api: GraphApi,
   range: Range,
@@ -109,5 +133,6 @@ export async function loadGroup(
     limit,
     page_token: token,
   })) as Page;
+  await addTypes(page, api.at(range.base ?? ""), api.at(range.commit ?? ""));
   return { changes: changesOf(page), token: page.next_page_token };
 }

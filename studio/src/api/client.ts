@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Calls the HTTP API. The compiler checks routes and request fields against the OpenAPI document.
 import { BraidError, connect, type paths } from "braid-client";
-import { parse, stringify, type Row } from "./json";
+import { parse, stringify, type Row, type Value } from "./json";
 
 type GraphRoutes = {
   [Path in keyof paths as Path extends `/graphs/{graph}/${infer Rest}` ? Rest : never]: paths[Path];
@@ -72,12 +72,13 @@ export async function request(
     token: token || undefined,
     attempts: key ? 4 : 1,
   });
+  const isTyped = (options.body as Row | undefined)?.typed_values === true;
   client.use({
     // The client would round the integers in an error, such as the values of a conflict.
     async onResponse({ response }) {
       if (response.ok) return;
       const isJson = response.headers.get("Content-Type")?.includes("json");
-      throw new BraidError(response.status, isJson ? parse(await response.text()) : {});
+      throw new BraidError(response.status, isJson ? parse(await response.text(), isTyped) : {});
     },
     onError: ({ error }) =>
       new Error("the server cannot be reached; check that it is running", { cause: error }),
@@ -99,7 +100,7 @@ export async function request(
     bodySerializer: stringify,
     parseAs: streams ? "stream" : "text",
   });
-  return streams ? data : parse(data || "null");
+  return streams ? data : parse(data || "null", isTyped);
 }
 
 export class GraphApi {
@@ -144,6 +145,11 @@ export class GraphApi {
       query,
       params,
     })) as Table<T>;
+  }
+
+  async typed(query: string, params: Row) {
+    const body = { lang: "cypher", ...this.state, query, params, typed_values: true } as const;
+    return (await this.post("query", body)) as Table<{ values: Value[] }>;
   }
 }
 

@@ -16,14 +16,14 @@ declare global {
   }
 }
 
-/** Integers beyond 2^53 become bigints. */
-export function parse(text: string): unknown {
-  if (!/\d{16}/.test(text)) return JSON.parse(text);
-  return JSON.parse(text, (_, value, { source }) =>
-    typeof value === "number" && !Number.isSafeInteger(value) && /^-?\d+$/.test(source)
-      ? BigInt(source)
-      : value,
-  );
+/** Integers beyond 2^53 become bigints. In typed JSON, each float becomes {"$float": TEXT}. */
+export function parse(text: string, isTyped = false): unknown {
+  if (!isTyped && !/\d{16}/.test(text)) return JSON.parse(text);
+  return JSON.parse(text, (_, value, { source }) => {
+    if (typeof value !== "number") return value;
+    if (/^-?\d+$/.test(source)) return Number.isSafeInteger(value) ? value : BigInt(source);
+    return isTyped ? { $float: source } : value;
+  });
 }
 
 /** Parses the user's input for a request. Numbers keep their spelling, so 1.0 remains a float. */

@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // The steps of a reviewed merge.
+import { typeOf } from "./changes";
 import { errorBody, type GraphApi } from "./client";
 import type { Value } from "./json";
 import type { Total } from "./transaction";
+import { typedValues } from "./typed";
 
 export interface Subject {
   type?: string;
@@ -18,6 +20,8 @@ export interface Conflict extends Subject {
   ours: Value;
   theirs: Value;
   resolution: null | "ours" | "theirs" | { value: Value };
+  /** The values are plain JSON. Those of a plan are typed. */
+  isPlain?: boolean;
 }
 export interface SchemaChange extends Subject {
   change: string;
@@ -57,8 +61,28 @@ export async function headsOf(api: GraphApi, { source, into }: Branches) {
 
 export async function planMerge(api: GraphApi, { source, into, strategy }: Merge) {
   return (await api
-    .post("commands/branch/merge", { source, into, strategy, dry_run: true })
+    .post("commands/branch/merge", { source, into, strategy, dry_run: true, typed_values: true })
     .catch(planIn)) as Plan;
+}
+
+/** For conflicts that came as plain JSON. `commits` are the base, ours and theirs. */
+export async function withTypes(
+  api: GraphApi,
+  conflicts: Conflict[],
+  commits: (string | null | undefined)[],
+) {
+  const cells = conflicts.map((one) => ({
+    ...typeOf(one),
+    id: one.id ?? "",
+    names: commits.map(() => one.property ?? ""),
+    values: [one.base, one.ours, one.theirs],
+  }));
+  const readers = commits.map((commit) => api.at(commit ?? ""));
+  const found = await typedValues(readers, cells);
+  return conflicts.map((one, index): Conflict => {
+    const [base = one.base, ours = one.ours, theirs = one.theirs] = found[index] ?? [];
+    return { ...one, base, ours, theirs, isPlain: !found[index] };
+  });
 }
 
 /** The source of the manual merge that is pending on a branch. */

@@ -2,7 +2,7 @@
 // A transaction on the server. It commits exactly the rows that it has staged, or fails.
 import type { Page } from "./changes";
 import { type Body, type GraphApi, newKey, type Table } from "./client";
-import type { Row } from "./json";
+import type { Row, Value } from "./json";
 
 export interface Total {
   type?: string;
@@ -42,6 +42,10 @@ export class Transaction {
 
   cypher<T = Row>(query: string, params: Record<string, unknown> = {}) {
     return this.run<T>({ lang: "cypher", query, params });
+  }
+
+  typed(query: string, params: Row) {
+    return this.run<{ values: Value[] }>({ lang: "cypher", query, params, typed_values: true });
   }
 
   async changes(page: Body<"transactions/{id}/changes">) {

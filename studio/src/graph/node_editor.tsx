@@ -3,8 +3,9 @@ import { Eraser, KeyRound, Plus } from "lucide-react";
 import { useState } from "react";
 import { useRead } from "../api/context";
 import type { Schema } from "../api/schema";
-import { Difference } from "../ui/changes";
+import { versionOf } from "../ui/contrast";
 import { Dialog, IconButton, Select } from "../ui/controls";
+import { Difference, isSame } from "../ui/difference";
 import { Loaded } from "../ui/states";
 import { CommitStatus, MessageInput, useCommit } from "../write/commit";
 import { type Field, FIELD_TYPES, loadNode, type NodeForm, saveNode } from "./fields";
@@ -71,16 +72,19 @@ function rebased({ fields }: NodeForm, latest: NodeForm): NodeForm {
 }
 
 function Differences({ before, changed }: { before: Field[]; changed: Field[] }) {
+  const version = ({ text = null, type = "" }: Partial<Field> = {}) =>
+    text === null ? versionOf(null) : { text, type: type.toLowerCase().replace("?", "") };
   return (
     <div className="card change" role="group" aria-label="Changes">
-      {changed.map(({ name, text }, index) => (
-        <Difference
-          key={index}
-          name={name}
-          before={before.find((field) => field.name === name)?.text ?? null}
-          after={text}
-        />
-      ))}
+      {changed.map((field, index) => {
+        const [old, now] = [
+          version(before.find(({ name }) => name === field.name)),
+          version(field),
+        ];
+        return (
+          !isSame(old, now) && <Difference key={index} name={field.name} before={old} after={now} />
+        );
+      })}
     </div>
   );
 }

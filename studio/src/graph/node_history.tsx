@@ -4,8 +4,9 @@ import { useState } from "react";
 import { useRead } from "../api/context";
 import type { Value } from "../api/json";
 import type { Schema } from "../api/schema";
-import { Difference } from "../ui/changes";
+import { versionOf } from "../ui/contrast";
 import { ValueText } from "../ui/data_table";
+import { Difference } from "../ui/difference";
 import { timeOf } from "../ui/format";
 import { linkTo } from "../ui/location";
 import { Loaded } from "../ui/states";
@@ -77,16 +78,20 @@ export function NodeHistory({ node, schema }: Props) {
   const columns = `property, before, after, ${CAUSE}`;
   const read = useRead(
     ["changes", node.key, limit],
-    (api) =>
-      api.cypher<Change>(
-        `${matchNode(schema, node)} CALL history.changes(n) YIELD ${columns} RETURN ${columns} LIMIT ${limit}`,
+    async (api) => {
+      const { rows } = await api.typed(
+        `${matchNode(schema, node)} CALL history.changes(n) YIELD ${columns}
+         RETURN {property: property, before: before, after: after, commit: commit, actor: actor,
+           time: toString(time), purpose: purpose, complete: complete} LIMIT ${limit}`,
         { id: node.id },
-      ),
+      );
+      return rows.map(({ values }) => (values[0] as unknown as { $object: Change }).$object);
+    },
     { keepsPrevious: true },
   );
   return (
     <Loaded read={read}>
-      {({ rows }) => (
+      {(rows) => (
         <div className="scroll">
           {[...new Map(rows.map((row) => [row.commit, row])).values()].map((cause) => (
             <article className="change" key={cause.commit}>
@@ -95,7 +100,12 @@ export function NodeHistory({ node, schema }: Props) {
                 ({ commit, property, before, after }, index) =>
                   commit === cause.commit &&
                   property !== null && (
-                    <Difference key={index} name={property} before={before} after={after} />
+                    <Difference
+                      key={index}
+                      name={property}
+                      before={versionOf(before, true)}
+                      after={versionOf(after, true)}
+                    />
                   ),
               )}
             </article>

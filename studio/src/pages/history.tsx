@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { Clock, GitBranch, History, Undo2 } from "lucide-react";
 import { useState } from "react";
+import { loadCommit } from "../api/changes";
 import { errorBody, type GraphApi, type Table } from "../api/client";
 import { useRead } from "../api/context";
 import type { Total } from "../api/transaction";
@@ -107,13 +108,7 @@ function CommitChanges({ commit, changes }: Commit) {
     );
   }
   return (
-    <Changes
-      showsSchema
-      cacheKey={[commit]}
-      load={(api, page) =>
-        api.get("commits/{id}/changes", { ...page, endpoints: true }, { id: commit })
-      }
-    />
+    <Changes showsSchema cacheKey={[commit]} load={(api, page) => loadCommit(api, commit, page)} />
   );
 }
 
@@ -202,7 +197,7 @@ function Commits({
   const selected = rows.find((row) => row.commit === chosen);
   if (!chosen) return <Empty icon={History} title="No commits yet" />;
   return (
-    <div className="split">
+    <div className="split history">
       <div className="column">
         <div className="scroll">
           {rows.map((row) => (

@@ -3,7 +3,7 @@
 import { Check } from "lucide-react";
 import { type ReactNode, useState } from "react";
 import { useRead, useWrite } from "../api/context";
-import { parseInput } from "../api/json";
+import { parseInput, type Value } from "../api/json";
 import {
   type Choice,
   type Conflict,
@@ -11,8 +11,9 @@ import {
   pendingSource,
   resolveConflict,
 } from "../api/merge";
+import { reveal, versionOf } from "../ui/contrast";
 import { Badge, Dialog } from "../ui/controls";
-import { ValueText } from "../ui/data_table";
+import { isSame, UnknownTypes, useContrast } from "../ui/difference";
 import { counted, sentence } from "../ui/format";
 import { Failure } from "../ui/states";
 import { ResolvedMergeDialog } from "./merge_dialog";
@@ -80,25 +81,23 @@ function OtherValue({ conflict, merge }: { conflict: Conflict; merge: Merge }) {
   );
 }
 
-function ConflictCard({
-  conflict,
-  merge,
-  name,
-  isEditable,
-}: {
+interface CardProps {
   conflict: Conflict;
   merge: Merge;
   name: ReactNode;
   isEditable: boolean;
-}) {
+}
+
+function ConflictCard({ conflict, merge, name, isEditable }: CardProps) {
   const { resolution, property, id } = conflict;
   const resolve = useResolve(merge, conflict);
-  const valueOf = (side: Side | "base") =>
-    id && !property && conflict[side] === null ? (
-      <em className="muted">No such row</em>
-    ) : (
-      <ValueText value={conflict[side]} />
-    );
+  const version = (value: Value) =>
+    id && !property && value === null
+      ? { text: "No such row", type: "" }
+      : versionOf(value, !conflict.isPlain);
+  const sides = [version(conflict.ours), version(conflict.theirs)] as const;
+  const entered = resolution && typeof resolution === "object" ? [version(resolution.value)] : [];
+  const { lines, toggle } = useContrast([version(conflict.base), ...sides, ...entered]);
   return (
     <article className="change">
       <header className="row wrap">
@@ -107,17 +106,18 @@ function ConflictCard({
         <strong className="grow">
           {name}
           {id && property && " · "}
-          {property}
+          {reveal(property ?? "")}
         </strong>
+        {toggle}
         {isEditable && property && id && <OtherValue conflict={conflict} merge={merge} />}
       </header>
       <p className="muted">{messageOf(conflict, (side) => branchOf(merge, side))}</p>
       <div className="sides">
         <div className="side base">
           <p>Common ancestor</p>
-          {valueOf("base")}
+          {lines[0]}
         </div>
-        {SIDES.map((side) => (
+        {SIDES.map((side, index) => (
           <div key={side} className="side" data-chosen={resolution === side}>
             {isEditable ? (
               <button
@@ -130,16 +130,17 @@ function ConflictCard({
             ) : (
               <p>{branchOf(merge, side)}</p>
             )}
-            {valueOf(side)}
+            {lines[1 + index]}
           </div>
         ))}
-        {resolution && typeof resolution === "object" && (
+        {lines[3] && (
           <div className="side" data-chosen>
             <p>Entered value</p>
-            <ValueText value={resolution.value} />
+            {lines[3]}
           </div>
         )}
       </div>
+      {conflict.kind.startsWith("divergent") && isSame(...sides) && <UnknownTypes />}
       <Failure error={resolve.error} />
     </article>
   );

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The tabs that a request and a comparison share.
 import { History } from "lucide-react";
-import { groupsOf, rowCount } from "../api/changes";
+import { groupsOf, loadCommit, rowCount } from "../api/changes";
 import type { Proposal } from "../api/review";
 import { type Commit, titleOf } from "../pages/history";
 import { Changes } from "../ui/changes";
@@ -38,9 +38,7 @@ function Commits({ commits, has_more_commits: hasMore }: Proposal) {
           <Changes
             showsSchema
             cacheKey={[commit.commit, "endpoints"]}
-            load={(api, page) =>
-              api.get("commits/{id}/changes", { ...page, endpoints: true }, { id: commit.commit })
-            }
+            load={(api, page) => loadCommit(api, commit.commit, page)}
           />
         </Fold>
       ))}

@@ -13,35 +13,16 @@ import {
 } from "../api/changes";
 import type { GraphApi } from "../api/client";
 import { useApi } from "../api/context";
-import { member, type Row, stringify, type Value } from "../api/json";
+import { type Row, stringify, type Value } from "../api/json";
 import type { SchemaChange } from "../api/merge";
 import { captionFor, useCaptions } from "../graph/captions";
+import { reveal, versionOf } from "./contrast";
 import { Badge } from "./controls";
-import { ValueText } from "./data_table";
+import { Difference, useContrast } from "./difference";
 import { Empty, Loaded } from "./states";
 
-export function Difference({ name, before, after }: { name: string; before: Value; after: Value }) {
-  return (
-    <div className="difference">
-      <span className="muted">{name}</span>
-      <div>
-        {before !== null && (
-          <del>
-            <ValueText value={before} />
-          </del>
-        )}
-        {after !== null && (
-          <ins>
-            <ValueText value={after} />
-          </ins>
-        )}
-      </div>
-    </div>
-  );
-}
-
 export function nodeCaption({ type, id, labels, properties }: NamedNode): string {
-  return captionFor(labels ?? [type], properties, id);
+  return reveal(captionFor(labels ?? [type], properties, id));
 }
 
 export function Ends({ ends: [from, to] }: { ends: [NamedNode, NamedNode] }) {
@@ -56,21 +37,32 @@ export function Ends({ ends: [from, to] }: { ends: [NamedNode, NamedNode] }) {
 
 /** Captions are not unique, so the id of a node follows its caption. */
 export function NodeName({ node }: { node: NamedNode }) {
-  const caption = nodeCaption(node);
+  const [caption, id] = [nodeCaption(node), reveal(node.id)];
   return (
     <>
-      <bdi>{caption}</bdi> {caption !== node.id && <bdi className="row-id">{node.id}</bdi>}
+      <bdi>{caption}</bdi> {caption !== id && <bdi className="row-id">{id}</bdi>}
     </>
   );
 }
 
 function Update({ change, before, after }: { change: Change; before: RowState; after: RowState }) {
   const { changed = [], changed_before: earlierNames = changed } = change;
-  const endName = (node?: NamedNode) => (node ? `${nodeCaption(node)} (${node.id})` : null);
+  const endName = (node?: NamedNode) =>
+    versionOf(
+      node && `${captionFor(node.labels ?? [node.type], node.properties, node.id)} (${node.id})`,
+    );
+  const version = ({ properties, typed }: RowState, name: string, index: number) =>
+    Object.hasOwn(properties, name)
+      ? versionOf(typed?.[index] ?? properties[name], typed?.[index] !== undefined)
+      : versionOf(undefined);
   return (
     <>
       {stringify(before.labels) !== stringify(after.labels) && (
-        <Difference name="(labels)" before={before.labels ?? []} after={after.labels ?? []} />
+        <Difference
+          name="(labels)"
+          before={versionOf(before.labels ?? [])}
+          after={versionOf(after.labels ?? [])}
+        />
       )}
       {["(from)", "(to)"].map((name, index) => {
         const [old, now] = [before.ends?.[index], after.ends?.[index]];
@@ -84,11 +76,21 @@ function Update({ change, before, after }: { change: Change; before: RowState; a
         <Difference
           key={name}
           name={name}
-          before={member(before.properties, earlierNames[index] ?? name)}
-          after={member(after.properties, name)}
+          before={version(before, earlierNames[index] ?? name, index)}
+          after={version(after, name, index)}
         />
       ))}
     </>
+  );
+}
+
+function Property({ name, value }: { name: string; value: Value }) {
+  const { lines, toggle } = useContrast([versionOf(value), versionOf(null)]);
+  return (
+    <span>
+      <bdi className="muted">{reveal(name)}</bdi> {lines[0]}
+      {toggle}
+    </span>
   );
 }
 
@@ -99,9 +101,7 @@ function WholeRow({ properties, isDeleted }: { properties: Row; isDeleted: boole
   return (
     <Mark className="whole-row">
       {values.map(([name, value]) => (
-        <span key={name}>
-          <bdi className="muted">{name}</bdi> <ValueText value={value} />
-        </span>
+        <Property key={name} name={name} value={value} />
       ))}
     </Mark>
   );
@@ -149,7 +149,9 @@ export function SchemaDifference({ type, edge, property, change, before, after }
           {property && `.${property}`}
         </strong>
       </header>
-      <Difference name="Declaration" before={before} after={after} />
+      {before !== after && (
+        <Difference name="Declaration" before={versionOf(before)} after={versionOf(after)} />
+      )}
     </article>
   );
 }

@@ -3,7 +3,7 @@
 import { BraidError } from "braid-client";
 import { CircleCheck, EyeOff } from "lucide-react";
 import { useEffect, useState } from "react";
-import { type NamedNode, nodeOf, type Page } from "../api/changes";
+import { addTypes, type NamedNode, nodeOf, type Page } from "../api/changes";
 import { type Body, errorBody, type GraphApi, type Table } from "../api/client";
 import type { Schema } from "../api/schema";
 import { type Total, Transaction } from "../api/transaction";
@@ -106,6 +106,7 @@ function StagedRows({
     const page =
       pages.get(range.page_token) ??
       (await withNodes(commit.api, schema, await transaction.changes(range)));
+    if (!pages.has(range.page_token)) await addTypes(page, commit.api, transaction);
     pages.set(range.page_token, page);
     return page;
   };

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Shows the inverse of a commit, and applies it.
 import { TriangleAlert } from "lucide-react";
-import type { Page } from "../api/changes";
+import { loadCommit } from "../api/changes";
 import { errorBody, type GraphApi } from "../api/client";
 import { useRead } from "../api/context";
 import type { Conflict } from "../api/merge";
@@ -23,11 +23,7 @@ const OPPOSITES: Record<string, string> = {
 };
 
 async function inverseOf(api: GraphApi, id: string, range: { limit: number; page_token?: string }) {
-  const page = (await api.get(
-    "commits/{id}/changes",
-    { ...range, endpoints: true },
-    { id },
-  )) as Page;
+  const page = await loadCommit(api, id, range);
   return {
     ...page,
     changes: page.changes.map((row) => ({
