@@ -90,7 +90,7 @@ function proposeChange(harness) {
 async function review(harness) {
   proposeChange(harness);
   const page = await harness.open(await harness.start("studio services --no-open --as reviewer"), {
-    viewport: { width: 1360, height: 880 },
+    viewport: { width: 1360, height: 940 },
   });
   const { click, see, submit, visit } = actions(harness, () => page);
   for (const name of ["Review", "Split billing", "Graph"]) await visit(name);

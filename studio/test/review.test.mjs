@@ -131,6 +131,11 @@ async function readChangesBeforeChecksFinish() {
   assert.ok(await button("Merge into main").isDisabled());
   finishChecks();
   await see("Merging is blocked");
+  await button("Approve").waitFor();
+  for (let presses = 0; (await page.locator(":focus").textContent()) !== "Approve"; presses++) {
+    assert.ok(presses < 5, "Approve is too many presses of Tab away");
+    await page.keyboard.press("Tab");
+  }
   await checkpoint("review-1-request");
   await click("Show more");
   await article("South works → Bolt").nth(11).waitFor();
@@ -152,7 +157,7 @@ async function readChangesBeforeChecksFinish() {
 async function commentAndReject() {
   await region("Totals").getByRole("row", { name: "Product" }).getByRole("link").click();
   await see("1 node updated");
-  await absent("12 edges deleted");
+  await page.getByText("12 edges deleted").waitFor({ state: "detached" });
   await click("Comment on this row");
   await field("Comment on the row").fill("The sign of this price is wrong.");
   await click("Comment");

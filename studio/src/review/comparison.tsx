@@ -213,6 +213,10 @@ function Differences({
         <UpToDate title="Nothing to merge" branches={branches} />
       ) : (
         <div className="review-columns">
+          <aside className="stack">
+            <NewRequest comparison={comparison} />
+            <DirectMerge comparison={comparison} onMerged={onMerged} />
+          </aside>
           <div className="stack">
             <Summary
               proposal={pin.shown}
@@ -220,10 +224,6 @@ function Differences({
             />
             <Tabs tabs={tabs} />
           </div>
-          <aside className="stack">
-            <NewRequest comparison={comparison} />
-            <DirectMerge comparison={comparison} onMerged={onMerged} />
-          </aside>
         </div>
       )}
     </>

@@ -2,7 +2,7 @@
 // The page of one merge request.
 import { ArrowRight, CircleAlert } from "lucide-react";
 import { useRead } from "../api/context";
-import { planMerge } from "../api/merge";
+import { planMerge, withTypes } from "../api/merge";
 import type { MergeRequest, Readiness } from "../api/review";
 import { sentence, shorten, timeOf } from "../ui/format";
 import { linkTo } from "../ui/location";
@@ -37,7 +37,9 @@ function RequestConflicts({ review, found }: { review: Review; found: Readiness 
   const read = useRead(
     ["update", merge, commits, needsPlan],
     async (api) =>
-      needsPlan ? (await planMerge(api, merge)).conflicts : found.conflicts.map(mirrored),
+      needsPlan
+        ? (await planMerge(api, merge)).conflicts
+        : withTypes(api, found.conflicts.map(mirrored), [found.base, ...commits]),
     { gcTime: 0, keepsPrevious: true },
   );
   return (
@@ -94,13 +96,18 @@ function tabsOf(review: Review): Tab[] {
   return tabs;
 }
 
+/** Tab then leads to the verdicts, and not through the navigation. */
+function takeFocus(heading: HTMLElement | null) {
+  if (document.activeElement === document.body) heading?.focus();
+}
+
 function Heading({ review: { request, pin, rights } }: { review: Review }) {
   const { state } = request;
   const Icon = STATE_ICONS[state];
   return (
     <header className="request-heading">
       <div className="row wrap">
-        <h1 className="grow">
+        <h1 className="grow" tabIndex={-1} ref={takeFocus}>
           <bdi>{request.title}</bdi> <span className="muted">#{request.request}</span>
         </h1>
         {state === "open" && (rights.mayPropose || rights.mayReview) && (
@@ -135,6 +142,20 @@ function Request({ request }: { request: MergeRequest }) {
       <Moved pin={review.pin} />
       {review.isRestricted && <Restricted />}
       <div className="review-columns">
+        <aside className="stack">
+          {request.state === "open" ? <MergeBox review={review} /> : <Outcome request={request} />}
+          <Reviews review={review} />
+          <CheckList review={review} />
+          {description && (
+            <section className="card panel">
+              <h2>Description</h2>
+              <p className="prose">{shorten(description, EXCERPT_LENGTH)}</p>
+              {description.length > EXCERPT_LENGTH && (
+                <a href={linkTo({ view: "conversation" })}>Read all of it</a>
+              )}
+            </section>
+          )}
+        </aside>
         <div className="stack">
           {shown.changes_available ? (
             <Summary proposal={shown} effect={review.readiness.effect} />
@@ -146,20 +167,6 @@ function Request({ request }: { request: MergeRequest }) {
           )}
           <Tabs tabs={tabsOf(review)} />
         </div>
-        <aside className="stack">
-          {request.state === "open" ? <MergeBox review={review} /> : <Outcome request={request} />}
-          <CheckList review={review} />
-          <Reviews review={review} />
-          {description && (
-            <section className="card panel">
-              <h2>Description</h2>
-              <p className="prose">{shorten(description, EXCERPT_LENGTH)}</p>
-              {description.length > EXCERPT_LENGTH && (
-                <a href={linkTo({ view: "conversation" })}>Read all of it</a>
-              )}
-            </section>
-          )}
-        </aside>
       </div>
     </>
   );
