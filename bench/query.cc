@@ -245,8 +245,9 @@ Status bench_query(const QueryBenchOptions& options) {
   const QueryData data(options.sizes);
   BRAID_TRY(make_graph(data, path_of(options, ".braid")));
   if (options.for_peers) BRAID_TRY(write_csv(data, path_of(options, ".csv")));
+  const engine::CoreOptions defaults;  // g++ 12 takes a temporary one for uninitialised
   BRAID_ASSIGN(const auto graph,
-               engine::GraphCore::open(env::real_env(), path_of(options, ".braid"), {}));
+               engine::GraphCore::open(env::real_env(), path_of(options, ".braid"), defaults));
   {
     BRAID_ASSIGN(const auto core, graph->snapshot("main"));
     const Snapshot snapshot(core);
