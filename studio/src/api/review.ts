@@ -14,6 +14,7 @@ export interface Proposal extends Range {
   changes: Total[];
   schema: SchemaChange[];
   dropped: (Subject & { rows: number })[];
+  properties: (Subject & { cleared: number })[];
   commits: Commit[];
   has_more_commits: boolean;
 }

@@ -41,7 +41,7 @@ export function MergeDialog({ branches: { source, into }, proposal, changes, ...
         This merges the source at commit <CommitId id={proposal.commit} />, and fails if it has
         moved.
       </p>
-      <Losses changes={changes} dropped={proposal.dropped} />
+      <Losses {...proposal} changes={changes} />
       <p className="muted">{effectOn(into, changes)}</p>
       <Totals totals={changes} />
       {props.mayDeleteSource && (

@@ -70,9 +70,11 @@ export function OtherEffect({ proposal, effect }: Props) {
   );
 }
 
-export function Losses({ changes, dropped }: Pick<Proposal, "changes" | "dropped">) {
+export function Losses(props: Pick<Proposal, "changes" | "dropped" | "properties">) {
+  const { changes, dropped } = props;
+  const cleared = props.properties.filter((one) => one.cleared > 0);
   const deletions = groupsOf(changes).filter((group) => group.op === "delete");
-  if (deletions.length + dropped.length === 0) return null;
+  if (deletions.length + dropped.length + cleared.length === 0) return null;
   const counts = ["node", "edge"].flatMap((kind) => {
     const count = rowCount(deletions.filter((group) => group.kind === kind));
     return count > 0 ? counted(count, kind) : [];
@@ -84,6 +86,11 @@ export function Losses({ changes, dropped }: Pick<Proposal, "changes" | "dropped
         {counts.length > 0 && <strong>Deletes {counts.join(" and ")}</strong>}
         {dropped.map((one, index) => (
           <strong key={index}>{lossOf(one)}</strong>
+        ))}
+        {cleared.map((one, index) => (
+          <strong key={index}>
+            Clears {counted(one.cleared, "value")} of {subjectName(one)}
+          </strong>
         ))}
       </div>
     </div>
