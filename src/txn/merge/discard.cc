@@ -104,7 +104,11 @@ class Discarder {
       row->after = std::move(was);
       return row->is_changed();
     }
-    if (!row->after) return false;
+    if (!row->after && !was) return false;
+    if (!row->after) {
+      return Error(ErrorCode::bad_request, "the branch has deleted this row; discard the whole row")
+          .with("id", id);
+    }
     if (!was) {
       was.emplace().values.resize(type->properties.size());
       if (type->is_schemaless) was->values[schema::kPropertiesProperty] = Value::Object();
@@ -118,22 +122,22 @@ class Discarder {
     return row->is_changed();
   }
 
-  /// Gives the edge its endpoints in the base if both exist, and returns whether it did.
+  /// Gives the edge its endpoints in the base if both exist. Returns whether the base has it.
   Result<bool> reconnect(const schema::EdgeType& edges, const std::string& id) {
     BRAID_ASSIGN(MaybeRow was, base_row(edges, id));
     if (!was) return false;
     BRAID_ASSIGN(const bool has_source,
                  draft_.exists(draft_.schema().from_type(edges).id, was->src));
     BRAID_ASSIGN(const bool has_target, draft_.exists(draft_.schema().to_type(edges).id, was->dst));
-    if (!has_source || !has_target) return false;
+    if (!has_source || !has_target) return true;
     BRAID_ASSIGN(Draft::Row* const edge, draft_.row(edges.id, id));
     if (edge->after) was->values = std::move(edge->after->values);
     edge->after = std::move(was);
     return true;
   }
 
-  /// A restored node gets its edges back. A removed one loses its edges, unless they can return to
-  /// where they were.
+  /// A restored node gets its edges back. A removed one loses its new edges. An edge that was moved
+  /// to it returns to where it was, or else remains as a violation.
   Status follow_nodes(const schema::EdgeType& edges, TableId nodes, state::Direction direction) {
     for (const auto& [node, row] : draft_.rows(nodes)) {
       std::vector<std::string> ids;
@@ -146,8 +150,8 @@ class Discarder {
             }));
       }
       for (const std::string& id : ids) {
-        BRAID_ASSIGN(const bool is_connected, reconnect(edges, id));
-        if (is_connected || row.after) continue;
+        BRAID_ASSIGN(const bool is_in_base, reconnect(edges, id));
+        if (is_in_base) continue;
         BRAID_ASSIGN(Draft::Row* const edge, draft_.row(edges.id, id));
         edge->after.reset();
       }

@@ -86,6 +86,16 @@ class Discards(BranchesCase):
                 self.discard_one(chance, base, model)
                 self.assertEqual(self.content(one), model)
 
+    def test_an_edge_of_the_base_does_not_go_with_the_new_node_that_it_was_moved_to(self):
+        one, _ = self.start(*RING)
+        [(old, new)] = one.execute(
+            "MATCH (b:N {k: 1}) CREATE (a:N) WITH a, b, elementId(b) AS old "
+            "CALL apoc.refactor.mergeNodes([a, b]) YIELD node RETURN old, elementId(a)").fetchall()
+        self.fails(braid.ConstraintViolationError, self.graph.command, "branch discard",
+                   source="one", node=["N", new])
+        self.graph.command("branch discard", source="one", node=["N", new, "N", old])
+        self.assertEqual(self.content(one), self.content(self.graph))
+
     def discard_one(self, chance, base, model):
         row = chance.choice(sorted(i for i in base | model if base.get(i) != model.get(i)))
         ends = (base | model)[row][0]
