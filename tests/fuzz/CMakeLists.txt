@@ -39,6 +39,8 @@ function(braid_fuzz_program program)
   target_include_directories(${program} PRIVATE ${PROJECT_SOURCE_DIR}/src ${PROJECT_SOURCE_DIR}/tests)
   target_compile_options(${program} PRIVATE -iquote${CMAKE_CURRENT_SOURCE_DIR})
   target_link_libraries(${program} PRIVATE ${libraries} braid_arrow_support braid_ir_support braid_simulators)
+  # Its flags change the layout of its parser, whose inline functions the program shares with the layers.
+  target_link_libraries(${program} PRIVATE PkgConfig::simdjson)
 endfunction()
 
 set(declarations "")
