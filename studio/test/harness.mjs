@@ -112,7 +112,7 @@ export async function settledGraph(page) {
   do {
     await canvas.waitFor();
     for (let frame = 0; frame < 2; frame++)
-      await page.evaluate(() => new Promise(requestAnimationFrame));
+      await page.evaluate(() => new Promise(globalThis.requestAnimationFrame));
   } while (!(await canvas.isVisible()));
   return canvas;
 }
