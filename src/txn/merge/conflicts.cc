@@ -69,7 +69,8 @@ std::optional<ConflictResolution> Conflicts::report(MergeConflict conflict) {
 void Conflicts::add_combined(CombinedProperty subject, CombinedProperty::Example example) {
   constexpr std::size_t kExamplesMax = 5;
   const std::tuple key(subject.is_edge, subject.type, subject.property, subject.rule);
-  CombinedProperty& total = combined_.try_emplace(key, std::move(subject)).first->second;
+  CombinedProperty& total = combined_[key];
+  if (total.rows == 0) total = std::move(subject);
   if (++total.rows > kExamplesMax) return;
   new_bytes_ += sizeof(total) + sizeof(example) + 4 * base::memory_of(example.result);
   total.examples.push_back(std::move(example));
