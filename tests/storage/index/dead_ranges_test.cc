@@ -104,7 +104,8 @@ TEST_P(DeadEntryModel, OnBranchesAndOldSnapshotsThenNoLiveRowIsSkipped) {
     ASSERT_GOOD(write(name, states));
     past.emplace_back(head(name), states);
     check(head(name), states);
-    const auto& [image, then] = past.rbegin()[below(std::min<std::size_t>(8, past.size()))];
+    const auto& [image, then] =
+        past[past.size() - 1 - below(std::min<std::size_t>(8, past.size()))];
     check(image, then);
     if (step % 70 == 0) {
       ASSERT_GOOD(handle_of(*core_).optimize({}));
