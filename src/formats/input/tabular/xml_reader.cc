@@ -12,13 +12,13 @@
 namespace braid::tabular {
 namespace {
 
-#if XML_MAJOR_VERSION * 100 + XML_MINOR_VERSION >= 209
-std::uint64_t xml_line_of(XML_Parser expat) { return XML_GetCurrentLineNumber64(expat); }
-std::int64_t xml_offset_of(XML_Parser expat) { return XML_GetCurrentByteIndex64(expat); }
-#else
+// Expat 2.9 deprecates these, but a host program, such as the Python of conda, may bring an older
+// Expat that lacks their successors. They have 64 bits on every supported system.
+#pragma GCC diagnostic push
+#pragma GCC diagnostic ignored "-Wdeprecated-declarations"
 std::uint64_t xml_line_of(XML_Parser expat) { return XML_GetCurrentLineNumber(expat); }
 std::int64_t xml_offset_of(XML_Parser expat) { return XML_GetCurrentByteIndex(expat); }
-#endif
+#pragma GCC diagnostic pop
 
 std::string_view without_xml_prefix(std::string_view name) {
   return name.substr(name.find(':') + 1);
