@@ -72,6 +72,7 @@ class Package(PythonCase):
     def test_signatures(self) -> None:
         transcript.compare("listings/python", "".join(
             f"{name} {declaration(value).removesuffix(' []')}\n"
+            .replace("pathlib._local.", "pathlib.")  # Python 3.13
             for name, value in public_members()))
 
     def test_every_public_function_is_recorded(self) -> None:
