@@ -59,10 +59,13 @@ async function send(request: Request, options: Options): Promise<Response> {
   if (needsKey && !request.headers.has("Idempotency-Key")) {
     request.headers.set("Idempotency-Key", generatedKey());
   }
+  // Not clone(): in Node.js 20, the garbage collection of a clone can consume the original's body.
+  const body = ["GET", "HEAD"].includes(request.method) ? null : await request.arrayBuffer();
+  const copy = () => new Request(request, { body });
   for (let attempt = 1; attempt < attempts; attempt++) {
     let delay = Math.min(50 * 2 ** attempt, 5000);
     try {
-      const response = await fetch(request.clone());
+      const response = await fetch(copy());
       if (!RETRIED_STATUSES.includes(response.status)) return response;
       delay = Number(response.headers.get("Retry-After")) * 1000 || delay;
       await response.body?.cancel();
@@ -71,7 +74,7 @@ async function send(request: Request, options: Options): Promise<Response> {
     }
     await sleep(delay * (1 + Math.random() / 2), request.signal);
   }
-  return fetch(request);
+  return fetch(copy());
 }
 
 /** Returns a client that retries after a lost connection or an overload. */
