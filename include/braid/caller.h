@@ -75,6 +75,8 @@ struct ActionRequest {
   /// Repeats the request of a write that would set the first fence of its branch or scope. A
   /// callback that ignores this allows the fence wherever it allows the write.
   bool sets_first_fence = false;
+  /// The action will not be taken. review::check() asks what a merge would be allowed to do.
+  bool is_probe = false;
 };
 
 /// A commit's change to the schema of a branch. The views end with the call that they are given to.
@@ -134,7 +136,7 @@ struct Caller {
   std::uint64_t time_ms_max = 0;
   std::shared_ptr<MemoryPool> memory = {};
   /// Asked before apply_schema(), a merge, a revert or a cherry-pick changes a schema; its error is
-  /// returned. It must not write to the graph.
+  /// returned. review::check() asks too. It must not write to the graph.
   std::function<Status(const SchemaTransition&)> check_schema = {};
   /// When the request began, in nanoseconds of std::chrono::steady_clock. `time_ms_max` then counts
   /// from there for all calls together. Absent: it counts anew for each call, and does not
@@ -148,6 +150,13 @@ struct Caller {
   /// elementId(). PROFILE returns the statement's rows and QueryResult::profile. The time between
   /// two reads of a cursor does not count against `time_ms_max`, unless `began_ns` is set.
   bool has_bolt_results = false;
+  /// Its result is stored with the caller's approval of a merge request, for `may_review`.
+  std::function<std::string()> describe_identity = {};
+  /// Whether an actor who has approved a request could do so now. `identity` is what was stored, or
+  /// empty; `actor` is empty if the name was erased. Without this function, every approval counts.
+  std::function<Result<bool>(std::string_view actor, std::string_view identity,
+                             const ActionRequest&)>
+      may_review = {};
 };
 
 }  // namespace braid

@@ -54,6 +54,7 @@ struct EraseReport {
   std::optional<bool> bucket_keeps_versions = false;
   /// Schemaless rows that have the id of a given row and were not erased, because their labels fit
   /// another type. The expired history does not show whether they were relabelled and converted.
+  /// Also the other id of a joined row, if another entity may have it.
   std::vector<RowName> namesakes = {};
   /// Remaining rows that MERGE created in one pattern with a row that is erased or has expired.
   /// Their ids can confirm a guess of its values, or of its endpoints.

@@ -66,6 +66,14 @@ struct MergeConflict {
   std::string message = {};
   /// Absent while the conflict is unresolved.
   std::optional<ConflictResolution> resolution = {};
+  // The first 10,000 conflicts have the following members, which are not part of `id`.
+  /// The rows by their values, such as `(:Person {name: "Ann"})`. Empty for a node with a key.
+  std::string subject = {};
+  /// The rows of the other side that each choice would delete, as text.
+  std::string ours_deletes = {};
+  std::string theirs_deletes = {};
+  /// Each side has inserted one of the rows, so review::join() can keep both.
+  bool can_join = false;
   friend bool operator==(const MergeConflict&, const MergeConflict&) = default;
 };
 /// "divergent_insert", "schema_conflict" and so on.
@@ -89,6 +97,23 @@ struct CombinedProperty {
   std::uint64_t rows = 0;
   /// The first five.
   std::vector<Example> examples = {};
+};
+
+/// A row of the source and a row of the target that stand for one entity.
+struct RowPair {
+  /// As the source's diff names it.
+  RowName row;
+  std::string target_id;
+  /// In a result, both rows by their values.
+  std::string subject = {};
+};
+
+struct RowPairs {
+  static constexpr std::size_t kListed = 100;
+  std::uint64_t count = 0;
+  std::vector<RowPair> first = {};
+  /// False if the search has stopped at a limit.
+  bool is_complete = true;
 };
 
 /// `branch` is the target.
@@ -124,6 +149,8 @@ struct MergeResult {
   std::optional<Receipt> receipt = {};
   /// A replayed result has none.
   std::vector<CombinedProperty> combined = {};
+  /// Of a plan, the likely duplicates. Of review::join(), the rows that it joins.
+  RowPairs duplicates = {};
 };
 
 /// A merge that was started with MergeStrategy::kManual and is neither committed nor aborted.

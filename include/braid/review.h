@@ -45,6 +45,13 @@ struct ListOptions {
   std::uint64_t limit = 0;
 };
 
+struct CheckOptions {
+  /// That of the intended merge.
+  std::optional<Fence> fence = {};
+  /// Whether to look for likely duplicates, and for names in the checks that no row has.
+  bool warns = true;
+};
+
 /// `already_exists` {request} if these branches have an open request.
 Result<ReviewReceipt> open(Graph& graph, const Proposal& proposal,
                            const WriteOptions& options = {});
@@ -71,7 +78,7 @@ Result<ReviewReceipt> give_verdict(Graph& graph, std::uint64_t number, Verdict v
                                    const std::optional<CommitId>& base = {});
 
 /// Plans the merge and runs the checks. Writes nothing.
-Result<Readiness> check(const Graph& graph, std::uint64_t number);
+Result<Readiness> check(const Graph& graph, std::uint64_t number, const CheckOptions& options = {});
 /// Runs the checks and merges `commit`, which must be the head of the source. The target replaces
 /// `options.branch`, and the strategy must be kFail. Conflicts are reported as by Graph::merge().
 Result<MergeResult> merge(Graph& graph, std::uint64_t number, const CommitId& commit,
@@ -85,6 +92,9 @@ Result<MergeResult> update(Graph& graph, std::uint64_t number,
 /// Commits to `options.branch` the values that the rows have in its merge base with the target.
 /// `not_found` {type, id} for a row that the branch has not changed; `constraint_violation`.
 Result<MergeResult> discard(Graph& graph, const Discard& what, const WriteOptions& options);
+/// Gives new rows of `options.branch` the ids of the target's rows for the same entities. Without
+/// `pairs` and `all_edges`, the verdicts of their request move to the new commit.
+Result<MergeResult> join(Graph& graph, const Join& what, const WriteOptions& options);
 Result<ReviewReceipt> close(Graph& graph, std::uint64_t number, const WriteOptions& options = {});
 
 /// From this commit on, only merge() commits to the branch. Replaces an earlier protection. Errors

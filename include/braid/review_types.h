@@ -60,7 +60,8 @@ struct Review {
   /// The head of the source and the merge base when it was given.
   CommitId commit = {};
   std::optional<CommitId> base = {};
-  /// False once the source has moved; for an approval, also once the merge base has.
+  /// False once the source has moved; for an approval, also once the merge base has, and while
+  /// its actor could not give it again.
   bool counts = false;
 };
 
@@ -74,7 +75,7 @@ struct Request {
   /// A request counts as closed once either branch is deleted.
   State state = State::kOpen;
   Signature opened = {};
-  /// Absent while it is open, and if a branch was deleted.
+  /// Absent while it is open, and if an earlier release deleted a branch.
   std::optional<Signature> ended = {};
   /// The head of the source and the merge base: now, or when the request ended.
   std::optional<CommitId> commit = {};
@@ -115,6 +116,8 @@ struct Protection {
   std::string branch = "main";
   std::uint64_t approvals = 1;
   std::vector<Check> checks = {};
+  /// Actors who have committed to the source cannot approve.
+  bool needs_independent = false;
 };
 
 struct CheckResult {
@@ -130,7 +133,8 @@ struct CheckResult {
 /// Why a request cannot be merged.
 struct Blocker {
   /// "not_open", "source_moved", "rejected", "approvals", "no_changes", "merge_bases", "renamed",
-  /// "conflicts" or "checks".
+  /// "conflicts" or "checks". From check() also "unmergeable", "fence", "permission" and
+  /// "schema_policy", for which merge() has other errors.
   std::string reason;
   std::string message;
   std::string remedy;
@@ -173,6 +177,15 @@ struct Discard {
   /// Empty: the whole rows.
   std::vector<std::string> properties = {};
   std::string target = "main";
+};
+
+/// Which rows are to be joined, besides those that are equal under a unique constraint.
+struct Join {
+  std::string target = "main";
+  std::vector<RowPair> pairs = {};
+  /// Also pairs edges whose ids MERGE did not derive.
+  bool all_edges = false;
+  bool dry_run = false;
 };
 
 /// What a source has changed since its merge base.

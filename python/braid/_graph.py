@@ -469,14 +469,15 @@ class Graph:
         return _review.request(self, self._command("request/show", None, request=number))
 
     def protect(self, *, approvals: int = 1, checks: Mapping[str, str] | None = None,
-                **write: str | int | None) -> None:
+                independent: bool = False, **write: str | int | None) -> None:
         """Lets this branch change only through merge requests. Replaces an earlier protection.
 
-        `checks` maps names to queries, which must return no rows on the merged result.
+        `checks` maps names to queries, which must return no rows on the merged result. With
+        `independent`, an actor who wrote to the source cannot approve.
         """
         named = [_review.check_field(name, query) for name, query in (checks or {}).items()]
         self._command("branch/protect", self._write(write), name=self.branch, approvals=approvals,
-                      check=named or None)
+                      check=named or None, independent=independent or None)
 
     def unprotect(self, **write: str | int | None) -> None:
         self._command("branch/unprotect", self._write(write), name=self.branch)

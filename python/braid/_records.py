@@ -152,6 +152,12 @@ class Conflict:
     theirs: Any
     message: str
     resolved: bool
+    subject: str = field(default="", repr=False)
+    """The rows by their values, unless a key names them."""
+    ours_deletes: str = field(default="", repr=False)
+    theirs_deletes: str = field(default="", repr=False)
+    can_join: bool = field(default=False, repr=False)
+    """Whether `Graph.command("branch join", source=...)` would keep the rows of both sides."""
 
 
 @dataclass(frozen=True)
@@ -167,6 +173,8 @@ class MergeResult:
     """The properties that a merge rule combined."""
     equal_updates: list[Json] = field(default_factory=list, repr=False)
     """Numbers without a rule that both sides set to one value. A counter has lost increments."""
+    duplicates: Json | None = field(default=None, repr=False)
+    """Of a dry run: the `count` and the first `pairs` of rows that may be one entity."""
 
     @property
     def commit(self) -> str | None:
@@ -216,15 +224,22 @@ def diff(body: Json) -> Diff:
     return changes
 
 
+def _description(row: Json) -> Json:
+    names = ("subject", "ours_deletes", "theirs_deletes", "can_join")
+    return {name: row[name] for name in names if name in row}
+
+
 def conflicts(body: Json) -> list[Conflict]:
     return [Conflict(row["conflict"], row["kind"], row.get("type", row.get("edge")), row["id"],
                      row["property"], row["base"], row["ours"], row["theirs"], row["message"],
-                     row["resolution"] is not None) for row in body["conflicts"]]
+                     row["resolution"] is not None, **_description(row))
+            for row in body["conflicts"]]
 
 
 def merge_result(body: Json) -> MergeResult:
     return MergeResult(body["outcome"], receipt(body), [
         Conflict(row["conflict"], row["kind"], row["type_name"], row["entity_id"], row["property"],
-                 row["base"], row["ours"], row["theirs"], row["message"], row["resolved"])
+                 row["base"], row["ours"], row["theirs"], row["message"], row["resolved"],
+                 **_description(row))
         for row in body["merge_conflicts"]], body.get("source_commit_id"),
-        body.get("combined", []), body.get("equal_updates", []))
+        body.get("combined", []), body.get("equal_updates", []), body.get("duplicates"))

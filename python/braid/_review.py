@@ -24,6 +24,7 @@ class Protection:
     branch: str
     approvals: int
     checks: dict[str, str]
+    independent: bool = field(default=False, repr=False)
 
 
 @dataclass(frozen=True)
@@ -86,8 +87,9 @@ class Readiness:
     """With `schema`, what the merge would change on the target."""
     schema: list[Json]
     combined: list[Json] = field(default_factory=list, repr=False)
-    """This and `equal_updates` are as in MergeResult."""
+    """This, `equal_updates` and `duplicates` are as in MergeResult."""
     equal_updates: list[Json] = field(default_factory=list, repr=False)
+    duplicates: Json | None = field(default=None, repr=False)
 
     def __bool__(self) -> bool:
         return self.ready
@@ -108,6 +110,11 @@ class RequestSummary:
     rejections: int
     opened: dt.datetime
     commit: str | None
+    size: int | None = field(default=None, kw_only=True, repr=False)
+    """The number of changed rows. Only a list of open requests has this and the next three."""
+    conflicts: int | None = field(default=None, kw_only=True, repr=False)
+    checks: str | None = field(default=None, kw_only=True, repr=False)
+    ready: bool | None = field(default=None, kw_only=True, repr=False)
 
 
 @dataclass(frozen=True)
@@ -147,9 +154,10 @@ class MergeRequest(RequestSummary):
         return self._graph._command(f"request/{step}", self._graph._write(write),
                                     request=self.number, **fields)
 
-    def check(self) -> Readiness:
+    def check(self, *, fence: str | None = None) -> Readiness:
         """Plans the merge of the source's present head, and runs the target's checks."""
-        body = self._graph._command("request/check", None, request=self.number, typed_values=True)
+        body = self._graph._command("request/check", None, request=self.number, fence=fence,
+                                    typed_values=True)
         return _record(
             Readiness, body, conflicts=_records.conflicts(body),
             blockers=[_record(Blocker, row,
@@ -231,7 +239,7 @@ def summary(row: Json) -> RequestSummary:
 
 
 def request(graph: "Graph", body: Json) -> MergeRequest:
-    return _record(MergeRequest, body, number=body["request"], _graph=graph,
+    return _record(MergeRequest, body, number=body["request"], _graph=graph, checks=None,
                    reviews=[_record(Review, row) for row in body["reviews"]],
                    comments=[_record(Comment, row) for row in body["comments"]],
                    commits=[_records.commit(row) for row in body["commits"]])

@@ -335,6 +335,48 @@ async function mergeSchemalessWithoutRequest() {
   assert.deepEqual(harness.problems, []);
 }
 
+async function joinAndDiscard() {
+  harness.braid("init team --schemaless");
+  mutate("team", "CREATE CONSTRAINT FOR (p:Person) REQUIRE p.name IS UNIQUE");
+  mutate("team", "CREATE (:Note {title: 'Plan', state: 'new', reads: 1})");
+  harness.braid("branch create team draft");
+  const finding = `MATCH (n:Note) SET n.reads = n.reads + 1
+    CREATE (:Person {name: 'Ann'})-[:AT]->(:Firm {name: '${MARKUP}'})`;
+  mutate("team", finding);
+  mutate("team --branch draft", `${finding} REMOVE n.state`);
+  harness.braid("request open team draft --title Findings --as agent");
+  await page.goto(await harness.start("studio team --no-open"));
+  await page.getByRole("link", { name: "Review", exact: true }).click();
+  await see("1 conflict");
+  await page.getByRole("link", { name: /Findings.*4 changed rows/ }).click();
+  await see("Clears 1 value of Note.state");
+  await page.getByText(/Both branches set Note.reads to the same number/).waitFor();
+  await page.getByText("Updates by property").click();
+  await tab("Conflicts");
+  await see('Deletes (:Person {name: "Ann"}) with 1 edge');
+  await checkpoint("review-duplicates");
+  await click("Join them");
+  for (const name of [/^\(:Firm/, /:AT/]) {
+    await click("Show the latest changes");
+    await page.getByRole("checkbox", { name }).check();
+    await click("Join the selected rows");
+  }
+  await click("Show the latest changes");
+  await tab("Changes");
+  await article("Plan").getByRole("button", { name: "Discard this change" }).click();
+  await field("Only state").check();
+  await checkpoint("review-discard");
+  await submit("Discard");
+  await click("Show the latest changes");
+  await click("Merge into main");
+  await submit("Confirm merge");
+  assert.equal(
+    firstRow("team", "MATCH (n:Note) RETURN n.state, COUNT { () }, COUNT { ()-->() }"),
+    "new,3,1",
+  );
+  assert.deepEqual(harness.problems, []);
+}
+
 test("an agent proposes and fixes a change, and a person reviews and merges it", async (context) => {
   try {
     await agentOpensRequest();
@@ -345,6 +387,7 @@ test("an agent proposes and fixes a change, and a person reviews and merges it",
     await resolveConflictsOfRequest();
     await reviewWithFewerRights();
     await mergeSchemalessWithoutRequest();
+    await joinAndDiscard();
   } catch (error) {
     context.diagnostic(`The page shows: ${await page?.innerText("body")} ${harness.problems}`);
     throw error;

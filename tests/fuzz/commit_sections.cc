@@ -84,6 +84,8 @@ void check_transaction_section(std::uint8_t pick, std::string_view bytes) {
       return require(!source || encode(*source) == bytes);
     }
     case 17: {
+      const auto joined = commit::decode_joined_rows(bytes);
+      require(!joined || encode(*joined) == bytes);
       const auto edges = commit::decode_moved_edges(bytes);
       return require(!edges || encode(*edges) == bytes);
     }

@@ -147,7 +147,8 @@ void add_merge_routes(Routes& routes) {
       object("branch_delete_error_details"),
       list(object("merge_conflicts", {}, "The conflicts that were resolved")),
       list(object("combined", {}, "The properties that a merge rule combined")),
-      list(object("equal_updates", {}, "Numbers without a rule that both sides set alike"))};
+      list(object("equal_updates", {}, "Numbers without a rule that both sides set alike")),
+      object("duplicates", {}, "Of a dry run: rows that are likely to be one entity")};
   routes.push_back({.name = "branches_merge",
                     .method = "POST",
                     .path = "/graphs/{graph}/branches/merge",

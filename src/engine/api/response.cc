@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "engine/core/access/snapshot_schema.h"
+#include "engine/operations/changes.h"
 #include "engine/operations/reports.h"
 #include "formats/json/json.h"
 
@@ -143,17 +144,19 @@ void add_receipt(Value::Object& body, const Receipt& receipt, const WriteOptions
 Value conflict_list(const MergeResult& result) {
   Value::List out;
   for (const MergeConflict& conflict : result.conflicts) {
-    out.emplace_back(json::object({{"kind", name_of(conflict.kind)},
-                                   {"entity_kind", entity_kind(conflict.is_edge)},
-                                   {"type_name", conflict.type},
-                                   {"entity_id", ops::text_or_null(conflict.row)},
-                                   {"message", conflict.message},
-                                   {"conflict", conflict.id},
-                                   {"property", ops::text_or_null(conflict.property)},
-                                   {"base", conflict.base},
-                                   {"ours", conflict.ours},
-                                   {"theirs", conflict.theirs},
-                                   {"resolved", conflict.resolution.has_value()}}));
+    out.emplace_back(
+        ops::with_description(json::object({{"kind", name_of(conflict.kind)},
+                                            {"entity_kind", entity_kind(conflict.is_edge)},
+                                            {"type_name", conflict.type},
+                                            {"entity_id", ops::text_or_null(conflict.row)},
+                                            {"message", conflict.message},
+                                            {"conflict", conflict.id},
+                                            {"property", ops::text_or_null(conflict.property)},
+                                            {"base", conflict.base},
+                                            {"ours", conflict.ours},
+                                            {"theirs", conflict.theirs},
+                                            {"resolved", conflict.resolution.has_value()}}),
+                              conflict));
   }
   return out;
 }

@@ -4,6 +4,7 @@
 
 #include "engine/core/graph_calls.h"
 #include "storage/manifest/hidden_branch.h"
+#include "txn/merge/request_endings.h"
 #include "txn/write/branch_operation.h"
 
 namespace braid {
@@ -20,7 +21,7 @@ Result<BranchReceipt> Graph::create_branch(std::string_view name, const BranchOp
 Result<BranchReceipt> Graph::delete_branch(std::string_view name, const BranchOptions& options) {
   return engine::run_write(
       *this, {need::on_target(Action::kBranchDelete, {}, name, "delete_branch")}, options,
-      [&](const auto& writer, const auto& own) { return write::delete_branch(writer, name, own); });
+      [&](const auto& writer, const auto& own) { return merge::delete_branch(writer, name, own); });
 }
 
 Result<std::vector<BranchInfo>> Graph::branches() const {

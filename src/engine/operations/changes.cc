@@ -247,10 +247,44 @@ Value::Object review_changes_object(const review::Changes& changes) {
                       {"has_more_commits", changes.has_more_commits}});
 }
 
+Value::Object with_description(Value::Object object, const MergeConflict& conflict) {
+  for (const auto& [name, text] :
+       {std::pair("subject", &conflict.subject), std::pair("ours_deletes", &conflict.ours_deletes),
+        std::pair("theirs_deletes", &conflict.theirs_deletes)}) {
+    if (!text->empty()) append_field(object, name, *text);
+  }
+  if (conflict.can_join) append_field(object, "can_join", true);
+  return object;
+}
+
+Value::Object row_pairs_object(const RowPairs& pairs) {
+  Value::List listed;
+  for (const RowPair& pair : pairs.first) {
+    listed.emplace_back(make_fields({{type_member(pair.row.is_edge), pair.row.type},
+                                     {"id", pair.row.id},
+                                     {"target_id", pair.target_id},
+                                     {"subject", pair.subject}}));
+  }
+  return make_fields(
+      {{"count", pairs.count}, {"complete", pairs.is_complete}, {"pairs", std::move(listed)}});
+}
+
+std::string row_pairs_text(std::string_view title, const RowPairs& pairs) {
+  std::string out = fmt::format("{}: {}{}\n", title, pairs.count,
+                                pairs.is_complete ? "" : " (too many rows to compare them all)");
+  for (const RowPair& pair : pairs.first) {
+    out += printable(fmt::format("  {} {} {} {}: {}", pair.row.is_edge ? "edge" : "node",
+                                 type_text(pair.row.type), pair.row.id, pair.target_id,
+                                 pair.subject)) +
+           '\n';
+  }
+  return out;
+}
+
 Value conflicts_value(const std::vector<MergeConflict>& conflicts, bool keeps_blobs) {
   Value::List out;
   for (const MergeConflict& conflict : conflicts) {
-    out.emplace_back(
+    out.emplace_back(with_description(
         make_fields({{"conflict", conflict.id},
                      {"kind", name_of(conflict.kind)},
                      {type_member(conflict.is_edge), conflict.type},
@@ -260,7 +294,8 @@ Value conflicts_value(const std::vector<MergeConflict>& conflicts, bool keeps_bl
                      {"ours", as_exported(conflict.ours, keeps_blobs)},
                      {"theirs", as_exported(conflict.theirs, keeps_blobs)},
                      {"message", conflict.message},
-                     {"resolution", resolution_value(conflict.resolution, keeps_blobs)}}));
+                     {"resolution", resolution_value(conflict.resolution, keeps_blobs)}}),
+        conflict));
   }
   return out;
 }
@@ -275,10 +310,16 @@ std::string conflicts_text(const std::vector<MergeConflict>& conflicts) {
     }
     add_line("");
     add_line(fmt::format("conflict {} {} {}", conflict.id, name_of(conflict.kind), subject));
+    if (!conflict.subject.empty()) add_line("  " + conflict.subject);
     if (!conflict.message.empty()) add_line("  " + conflict.message);
     add_line("  base:     " + json_text(conflict.base));
     add_line("  ours:     " + json_text(conflict.ours));
     add_line("  theirs:   " + json_text(conflict.theirs));
+    if (!conflict.ours_deletes.empty())
+      add_line("  choosing ours deletes " + conflict.ours_deletes);
+    if (!conflict.theirs_deletes.empty())
+      add_line("  choosing theirs deletes " + conflict.theirs_deletes);
+    if (conflict.can_join && !conflict.resolution) add_line("  \"braid branch join\" keeps both");
     if (conflict.resolution)
       add_line("  resolved: " + cell_text(resolution_value(conflict.resolution)));
   }
@@ -307,6 +348,8 @@ void append_combined(Value::Object& object, const MergeResult& result, bool keep
   }
   if (!by_rule.empty()) append_field(object, "combined", std::move(by_rule));
   if (!equal.empty()) append_field(object, "equal_updates", std::move(equal));
+  if (result.duplicates.count > 0 || !result.duplicates.is_complete)
+    append_field(object, "duplicates", row_pairs_object(result.duplicates));
 }
 
 std::string combined_text(const MergeResult& result) {
@@ -320,6 +363,8 @@ std::string combined_text(const MergeResult& result) {
                      name, each.rows)
                : fmt::format("{}: combined by {}; rows: {}\n", name, each.rule, each.rows);
   }
+  if (result.duplicates.count > 0 || !result.duplicates.is_complete)
+    out += row_pairs_text("likely duplicates, for \"braid branch join\"", result.duplicates);
   return out;
 }
 

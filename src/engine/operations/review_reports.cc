@@ -115,11 +115,42 @@ Value check_value(const review::CheckResult& result, bool keeps_types) {
                       {"error", result.error ? error_value(*result.error) : Value()}});
 }
 
+/// `size`, `conflicts`, `checks` and `ready`. One request that cannot be checked spoils no list.
+Result<std::vector<Value>> assessment_cells(const Graph& graph, const review::Request& request) {
+  std::vector<Value> cells(4);
+  if (request.state != review::State::kOpen) return cells;
+  const auto is_fault = [](const Error& error) {
+    return error.kind() == ErrorKind::kCorrupt || error.code() == ErrorCode::cancelled;
+  };
+  if (const auto changes = review::changes(graph, request)) {
+    std::uint64_t rows = 0;
+    for (const TypeChange& each : changes->totals)
+      rows += each.inserted + each.updated + each.deleted;
+    cells[0] = rows;
+  } else if (is_fault(changes.error())) {
+    return changes.error();
+  }
+  const auto found = review::check(graph, request.number, {.warns = false});
+  if (!found && is_fault(found.error())) return found.error();
+  if (!found) return cells;
+  cells[1] = std::uint64_t{found->plan.conflicts.size()};
+  if (!found->checks.empty())
+    cells[2] =
+        std::ranges::all_of(found->checks, &review::CheckResult::passed) ? "passed" : "failed";
+  cells[3] = found->blockers.empty();
+  return cells;
+}
+
 }  // namespace
 
-QueryResult request_rows(const std::vector<review::Request>& requests) {
+Result<QueryResult> request_rows(const Graph& graph, const std::vector<review::Request>& requests) {
   QueryResult rows{request_summary({}).names, {}};
-  for (const review::Request& each : requests) rows.rows.push_back(request_summary(each).values);
+  rows.columns.insert(rows.columns.end(), {"size", "conflicts", "checks", "ready"});
+  for (const review::Request& each : requests) {
+    BRAID_ASSIGN(const std::vector<Value> cells, assessment_cells(graph, each));
+    std::vector<Value>& row = rows.rows.emplace_back(request_summary(each).values);
+    row.insert(row.end(), cells.begin(), cells.end());
+  }
   return rows;
 }
 

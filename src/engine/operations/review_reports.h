@@ -11,7 +11,8 @@
 
 namespace braid::ops {
 
-QueryResult request_rows(const std::vector<review::Request>& requests);
+/// Checks each open request. What the caller cannot find out is null.
+Result<QueryResult> request_rows(const Graph& graph, const std::vector<review::Request>& requests);
 
 struct RequestPage {
   review::Request request;

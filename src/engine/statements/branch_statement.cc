@@ -85,7 +85,7 @@ Result<StatementResult> merge_branches(Graph& graph, const BranchStatement& stat
                       {{"kind", "branch", "commit", "merge"}, {}}};
   out.returned.rows.push_back(
       {"merged", how.branch, commit_cell(out.receipt.commit), merge_outcome_name(merged.outcome)});
-  return out;
+  return with_merge_warnings(std::move(out), merged);
 }
 
 }  // namespace
@@ -150,11 +150,24 @@ Value conflicts_cell(const MergeResult& plan) {
   for (const MergeConflict& each : plan.conflicts) {
     if (each.resolution) continue;
     conflicts.emplace_back(
-        Value::Object{{"kind", "type", "id", "property", "base", "ours", "theirs"},
+        Value::Object{{"kind", "type", "id", "property", "base", "ours", "theirs", "subject",
+                       "oursDeletes", "theirsDeletes"},
                       {name_of(each.kind), each.type, text_cell(each.row), text_cell(each.property),
-                       each.base, each.ours, each.theirs}});
+                       each.base, each.ours, each.theirs, text_cell(each.subject),
+                       text_cell(each.ours_deletes), text_cell(each.theirs_deletes)}});
   }
   return conflicts;
+}
+
+StatementResult with_merge_warnings(StatementResult done, const MergeResult& merged) {
+  for (const CombinedProperty& each : merged.combined) {
+    if (!each.rule.empty()) continue;
+    done.returned.warnings.push_back(
+        fmt::format("both sides set {}.{} to the same number, which counts once; a counter needs "
+                    "the merge rule sum",
+                    each.type, each.property));
+  }
+  return done;
 }
 
 Status check_no_conflicts(const MergeResult& merged, std::string remedy) {

@@ -184,7 +184,8 @@ Result<write::WriteRequest::Plan> plan_run(GraphCore& core,
   request.wants_profile = compiled->statement().mode == algebra::Statement::Mode::profile;
   BRAID_ASSIGN(const write::Writer* const writer, core.writer());
   BRAID_ASSIGN(const auto root, core.root());
-  if (root->branches.visible_count() > 1) request.id_salt = core.graph();
+  if (root->branches.visible_count() > 1)
+    request.id_basis = runtime::IdBasis{core.graph(), root->catalogs->first_names()};
   const bool calls_out = may_block(compiled->statement().relation);
   auto plan = repeatable_plan(options, calls_out ? write::WhenTouched::kPreparedOutside
                                                  : write::WhenTouched::kPreparedAgain);

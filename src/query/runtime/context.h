@@ -50,7 +50,7 @@ struct Request {
   /// Caller::has_bolt_results.
   bool has_bolt_results = false;
   /// Set if the graph has several branches: see GraphWriter::derive_ids().
-  std::optional<GraphId> id_salt = {};
+  std::optional<IdBasis> id_basis = {};
 };
 
 /// What one operator has returned.
@@ -87,7 +87,7 @@ struct Context {
     if (!request.first_id) return;
     graph.context().reads.emplace();
     writer.emplace(graph, *request.first_id);
-    if (request.id_salt) writer->derive_ids(*request.id_salt);
+    if (request.id_basis) writer->derive_ids(*request.id_basis);
   }
 
   /// For another thread of a statement that only reads; see GraphView::share_numbering().

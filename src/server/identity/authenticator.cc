@@ -138,6 +138,25 @@ class FileAuthenticator final : public Authenticator {
     return found;
   }
 
+  Result<std::vector<Identity>> present_identities(const Identity& earlier) override {
+    BRAID_ASSIGN(const auto file, file_for_client());
+    std::vector<Identity> found;
+    for (const Credentials* const known : {&file->tokens, &file->keys, &environment_tokens_}) {
+      for (const auto& [id, each] : *known) {
+        if (each.identity.actor == earlier.actor && each.identity.tenant == earlier.tenant &&
+            each.identity_at(env_.clock.now_ms()))
+          found.push_back(each.identity);
+      }
+    }
+    const auto may_name = [&](const Issuer& issuer) {
+      return earlier.actor.starts_with(issuer.actor_prefix) &&
+             (!issuer.tenant_claim.empty() || issuer.tenant == earlier.tenant);
+    };
+    if (earlier.proof == Identity::Proof::kJwt && std::ranges::any_of(file->issuers, may_name))
+      found.push_back(earlier);
+    return found;
+  }
+
  private:
   Result<std::shared_ptr<const IdentityFile>> file_for_client() {
     if (auto file = current_file()) return file;

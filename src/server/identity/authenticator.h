@@ -78,6 +78,11 @@ class Authenticator {
   /// The same object until the file changes. Null if they are not known.
   virtual std::shared_ptr<const KnownNames> known_names() { return nullptr; }
   virtual Result<SignIn> sign_in() { return SignIn(); }
+  /// The identities with which the actor of an earlier request could come now. An issuer is not
+  /// asked, so the claims of a JWT stay as they were.
+  virtual Result<std::vector<Identity>> present_identities(const Identity& earlier) {
+    return std::vector<Identity>{earlier};
+  }
 };
 
 /// Appends a MAC over the cursor, the identity and `binding`, which names the graph, the policy

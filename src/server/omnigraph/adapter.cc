@@ -142,7 +142,8 @@ class OmnigraphCall final : public server::RouteCall {
     erase_members(kept, {"source_commit_id"});
     if (is({"load"})) erase_members(kept, {"bad_rows"});
     change_objects(kept, "merge_conflicts", [](Value::Object& conflict) {
-      erase_members(conflict, {"conflict", "property", "base", "ours", "theirs", "resolved"});
+      erase_members(conflict, {"conflict", "property", "base", "ours", "theirs", "resolved",
+                               "subject", "ours_deletes", "theirs_deletes", "can_join"});
     });
     return RouteCall::reply_error(with_entity_kind(error), kept);
   }

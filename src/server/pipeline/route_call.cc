@@ -15,6 +15,7 @@
 #include "server/pipeline/error_response.h"
 #include "server/pipeline/header_checks.h"
 #include "server/pipeline/resource_metadata.h"
+#include "server/pipeline/reviewers.h"
 #include "server/policy/names.h"
 
 namespace braid::server {
@@ -379,11 +380,10 @@ Result<Graph> RouteCall::handle_under(const std::shared_ptr<Permissions>& permis
   caller->authorise = [permissions](const ActionRequest& request) {
     return permissions->authorise(request);
   };
-  if (std::ranges::count(permissions->route->actions, Action::kSchemaApply) > 0) {
-    caller->check_schema = [permissions](const SchemaTransition& transition) {
-      return permissions->check_schema(transition);
-    };
-  }
+  caller->check_schema = [permissions](const SchemaTransition& transition) {
+    return permissions->check_schema(transition);
+  };
+  watch_reviewers(*caller, permissions, pipeline_.options().authenticator);
   if (permissions == permissions_) caller->nonce = identity().nonce;
   caller->may_import = true;  // only `serve --import-dir` opens a served graph with one
   if (!permissions->is_local() && permissions->rules)

@@ -5,6 +5,8 @@
 #include <utility>
 
 #include "base/util/assert.h"
+#include "storage/schema/evolution.h"
+#include "storage/table/change_set.h"
 
 namespace braid::manifest {
 
@@ -17,6 +19,22 @@ void Catalogs::add(Position position, std::shared_ptr<const schema::Catalog> cat
                    Position previous) {
   BRAID_ASSERT(position > newest());
   next_id_ = std::max(next_id_, catalog->next_id());
+  Names renamed;
+  for (const schema::TypeRef type : schema::types_of(catalog->schema())) {
+    const schema::RecordType* const was = table::type_of(schema_at(previous), type->id);
+    if (was == nullptr) continue;
+    if (was->name != type->name) renamed[was->id.value] = was->name;
+    for (const schema::Property& property : type->properties) {
+      const schema::Property* const earlier = was->property(property.id);
+      if (earlier != nullptr && earlier->name != property.name)
+        renamed[property.id.value] = earlier->name;
+    }
+  }
+  if (!renamed.empty()) {
+    Names all = first_names_ == nullptr ? Names() : *first_names_;
+    all.merge(renamed);
+    first_names_ = std::make_shared<const Names>(std::move(all));
+  }
   versions_[position] = std::make_shared<const table::SchemaVersion>(
       table::SchemaVersion{position, std::move(catalog), at(previous)});
 }

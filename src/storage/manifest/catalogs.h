@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <map>
 #include <memory>
+#include <string>
 
 #include "braid/ids.h"
 #include "storage/table/schema_version.h"
@@ -35,10 +36,14 @@ class Catalogs {
   const std::map<Position, std::shared_ptr<const table::SchemaVersion>>& versions() const {
     return versions_;
   }
+  /// The first name of each type and property that has been renamed, by id. Null if there is none.
+  using Names = std::map<std::uint64_t, std::string>;
+  const std::shared_ptr<const Names>& first_names() const { return first_names_; }
 
  private:
   std::map<Position, std::shared_ptr<const table::SchemaVersion>> versions_;
   std::uint64_t next_id_;
+  std::shared_ptr<const Names> first_names_;
 };
 
 }  // namespace braid::manifest

@@ -4,6 +4,7 @@
 //
 // A merge reference points to the last commit that was merged from a branch. It keeps that branch's
 // commits readable after the branch is deleted, until they expire and no merge needs them.
+// The source of a closed merge request has one too.
 // Threads: pure functions.
 #pragma once
 
@@ -18,6 +19,7 @@ namespace braid::manifest {
 // These prefixes are stored. Branch names may not contain control characters.
 inline constexpr std::string_view kTagPrefix = "\001tag/";
 inline constexpr std::string_view kMergeReferencePrefix = "\001merged/";
+inline constexpr std::string_view kClosedReferencePrefix = "\001merged/closed/";
 
 inline bool is_hidden(std::string_view branch_name) { return branch_name.starts_with('\001'); }
 
@@ -32,6 +34,9 @@ inline std::optional<std::string_view> tag_name_of(std::string_view branch_name)
 
 inline std::string merge_reference_name(BranchIncarnation source) {
   return std::string(kMergeReferencePrefix) + std::to_string(source.value);
+}
+inline std::string closed_reference_name(Position commit) {
+  return std::string(kClosedReferencePrefix) + std::to_string(commit.value);
 }
 inline bool is_merge_reference(std::string_view branch_name) {
   return branch_name.starts_with(kMergeReferencePrefix);

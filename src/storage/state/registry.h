@@ -58,7 +58,8 @@ inline constexpr std::uint32_t kStateFormat = 8;
   X(17, moved_edges, 6, "the earlier endpoints of edges that were given others")         \
   X(18, archive, 8, "the files of the archive, with their digests")                      \
   X(20, erasure, 8, "what an erasure removed, and the digest of the replacements")       \
-  X(21, returned, 8, "the rows that a write returned, for a retry")
+  X(21, returned, 8, "the rows that a write returned, for a retry")                      \
+  X(22, joined, 8, "the earlier ids of rows that were given others")
 
 #define BRAID_KEY_FAMILIES(X)                                                  \
   X('a', recovery, 5, "staged writes that were recovered, by operation")       \

@@ -49,6 +49,9 @@ class ChangeSource {
   virtual Position durable_up_to() const { return {}; }
 };
 
+/// The uncommitted rows of a transaction are on an incarnation from here on, which no branch has.
+inline constexpr std::uint64_t kPrivateFork = std::uint64_t{1} << 63U;
+
 /// One branch and how far up its own history counts; the branch it was forked from comes next.
 struct LineageStep {
   BranchIncarnation branch;

@@ -125,7 +125,7 @@ Result<GroupDecision::BoundDomains> GroupDecision::bind_domains(
       previous_ ? RecordTimes::Pending{previous_->first(), previous_->time_} : own);
   const std::string receipt = is_multi_graph_step(change) ? encode(expected_receipt(change)) : "";
   std::optional<CommitFacts> facts;
-  if (!change.operations.empty() && change.operations.front().domain == kReviewDomain) {
+  if (!change.operations.empty() && change.operations.back().domain == kReviewDomain) {
     BRAID_ASSIGN(auto hold, find_hold(domain_state().view(), last()));
     facts.emplace(CommitFacts{change.batch.context.principal, change.commit_id, change.token.branch,
                               change.revision.merge, heads_.branches, std::move(hold)});
@@ -380,6 +380,7 @@ GroupDecision::Verdict GroupDecision::add(Member member, log::RecordDraft draft,
   if (catalog != nullptr && heads_.catalogs->schema_at(manifest::kFirstCatalog).is_schemaless())
     require_format(schema::kOpenGraphFormat);  // it may be a conversion
   if (member.change->returned) require_format(kReturnedRowsFormat);
+  if (!member.change->revision.joined.empty()) require_format(kJoinedRowsFormat);
   if (stores_point(*member.change)) require_format(columnar::kPointFormat);
   for (const DomainRequest& request : member.change->operations) {
     require_format((*parts_.domains.requested(request.domain))->format());

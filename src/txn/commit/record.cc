@@ -98,7 +98,7 @@ Result<std::vector<SectionTag>> commit_sections(const log::Record& record) {
   }
   tags.push_back(transaction);
   const std::size_t without_additions = tags.size();
-  for (const SectionTag tag : {schema, merge, moved_edges}) {
+  for (const SectionTag tag : {schema, merge, moved_edges, joined}) {
     if (has_section(record, bound) && has_section(record, tag)) tags.push_back(tag);
   }
   for (const log::Section& section : record.sections) {
@@ -116,7 +116,7 @@ Status decode_section(const log::Record& record, const log::Section& section,
   const auto tag = static_cast<SectionTag>(section.tag);
   if (tag == SectionTag::batch || tag == SectionTag::changes || tag == SectionTag::returned)
     return Unit{};
-  if (tag == SectionTag::moved_edges &&
+  if ((tag == SectionTag::moved_edges || tag == SectionTag::joined) &&
       (section.reduced || (section.replaced && section.body.empty())))
     return Unit{};
   if (section.erased) {
@@ -135,6 +135,8 @@ Status decode_section(const log::Record& record, const log::Section& section,
     BRAID_ASSIGN(commit.transaction->revision.merge, decode_merge_source(section.body));
   } else if (tag == SectionTag::moved_edges) {
     BRAID_ASSIGN(commit.transaction->revision.moved_edges, decode_moved_edges(section.body));
+  } else if (tag == SectionTag::joined) {
+    BRAID_ASSIGN(commit.transaction->revision.joined, decode_joined_rows(section.body));
   } else if (tag == SectionTag::domain) {
     BRAID_ASSIGN(commit.transaction->sections.emplace_back(), decode_domain_section(section.body));
   } else if (tag == SectionTag::receipt) {
@@ -195,6 +197,8 @@ void finish_transaction(log::RecordDraft& draft, const TransactionPart& part,
     draft.sections.push_back(
         make_section(SectionTag::moved_edges, encode(revision.moved_edges), random));
   }
+  if (!revision.joined.empty())
+    draft.sections.push_back(make_section(SectionTag::joined, encode(revision.joined), random));
   for (const DomainSection& section : part.sections) {
     draft.sections.push_back(make_section(SectionTag::domain, encode(section), random));
   }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "txn/commit/revision_change.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "base/util/coding.h"
@@ -71,6 +72,33 @@ Result<std::vector<MovedEdge>> decode_moved_edges(std::string_view bytes) {
   if (edges.empty()) reader.fail();
   BRAID_TRY(reader.finish("moved edges section"));
   return edges;
+}
+
+std::string encode(const std::vector<JoinedRow>& rows) {
+  base::ByteWriter writer;
+  writer.u8(kRevisionEncoding);
+  writer.varint(rows.size());
+  for (const JoinedRow& row : rows) {
+    writer.varint(row.table.value);
+    writer.bytes(row.id);
+    writer.bytes(row.earlier_id);
+  }
+  return std::move(writer).take();
+}
+
+Result<std::vector<JoinedRow>> decode_joined_rows(std::string_view bytes) {
+  base::ByteReader reader(bytes);
+  std::vector<JoinedRow> rows;
+  if (reader.u8() != kRevisionEncoding) reader.fail();
+  for (std::uint64_t left = reader.varint(); left > 0 && !reader.failed(); --left) {
+    JoinedRow& row = rows.emplace_back();
+    row.table = TableId{reader.varint()};
+    row.id = reader.bytes();
+    row.earlier_id = reader.bytes();
+  }
+  if (rows.empty() || !std::ranges::is_sorted(rows)) reader.fail();
+  BRAID_TRY(reader.finish("joined rows section"));
+  return rows;
 }
 
 std::vector<manifest::CommitRef> parents_for(const manifest::Branch& branch,

@@ -53,13 +53,26 @@ inline std::uint64_t moved_edge_memory(std::string_view id, std::string_view nod
 std::string encode(const std::vector<MovedEdge>& edges);
 Result<std::vector<MovedEdge>> decode_moved_edges(std::string_view bytes);
 
+inline constexpr std::uint32_t kJoinedRowsFormat = 11;
+/// An entry of section `joined`: the commit deletes a row and inserts it with another id.
+struct JoinedRow {
+  TableId table;
+  std::string id;
+  std::string earlier_id;
+  friend auto operator<=>(const JoinedRow&, const JoinedRow&) = default;
+};
+/// Requires: they are ascending.
+std::string encode(const std::vector<JoinedRow>& rows);
+Result<std::vector<JoinedRow>> decode_joined_rows(std::string_view bytes);
+
 struct RevisionChange {
   /// Section `schema`: the encoded catalog that the commit's own rows are written under.
   std::optional<std::string> catalog = {};
   std::optional<MergeSource> merge = {};
   std::vector<MovedEdge> moved_edges = {};
+  std::vector<JoinedRow> joined = {};
 
-  bool empty() const { return !catalog && !merge && moved_edges.empty(); }
+  bool empty() const { return !catalog && !merge && moved_edges.empty() && joined.empty(); }
 };
 
 /// The parents of a commit on `branch`. A merge into a branch without commits has none; its source

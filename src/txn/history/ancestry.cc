@@ -194,6 +194,26 @@ using Reach = std::vector<bool>;
 
 }  // namespace
 
+Status visit_own_commits(const Store& store, const Revision& head, const Revision& other,
+                         const std::function<Result<bool>(Position, const CommitLinks&)>& visit) {
+  // Whether `other` has the commit. Children have higher positions, so that is final for the
+  // newest.
+  std::map<Position, bool> frontier;
+  if (head) frontier[head->position] = false;
+  if (other) frontier[other->position] = true;
+  while (!std::ranges::all_of(frontier, [](const auto& entry) { return entry.second; })) {
+    BRAID_TRY(store.step_commit());
+    const auto newest = frontier.extract(std::prev(frontier.end()));
+    const bool is_shared = newest.mapped();
+    BRAID_ASSIGN(const CommitLinks links, links_at(store.log, newest.key()));
+    for (const manifest::CommitRef& parent : links.parents) frontier[parent.position] |= is_shared;
+    if (is_shared) continue;
+    BRAID_ASSIGN(const bool goes_on, visit(newest.key(), links));
+    if (!goes_on) break;
+  }
+  return Unit{};
+}
+
 Result<std::vector<manifest::Fork>> meeting_points(const log::CommitLog& log,
                                                    const std::set<Position>& commits) {
   struct Node {

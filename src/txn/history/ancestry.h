@@ -3,6 +3,7 @@
 // Threads: any.
 #pragma once
 
+#include <functional>
 #include <optional>
 #include <set>
 #include <span>
@@ -41,6 +42,10 @@ Result<std::vector<manifest::CommitRef>> merge_bases(const Store& store, const R
 Result<std::vector<manifest::CommitRef>> merge_bases(const Store& store,
                                                      std::span<const manifest::CommitRef> merged,
                                                      const manifest::CommitRef& other);
+
+/// Visits the ancestors of `head` that `other` lacks, newest first, until `visit` returns false.
+Status visit_own_commits(const Store& store, const Revision& head, const Revision& other,
+                         const std::function<Result<bool>(Position, const CommitLinks&)>& visit);
 
 /// The merge bases of all pairs of the commits, and possibly a few more commits.
 Result<std::vector<manifest::Fork>> meeting_points(const log::CommitLog& log,

@@ -78,14 +78,23 @@ struct RowTracer::Step {
   TracedCommit commit;
   const schema::Schema* schema = nullptr;
   std::array<Parent, 2> parents;
+  std::vector<commit::JoinedRow> joined;
   Charge memory;
+
+  const std::string& earlier_id(TableId table, const std::string& id) const {
+    const auto at = std::ranges::lower_bound(joined, commit::JoinedRow{table, id, {}});
+    return at != joined.end() && at->table == table && at->id == id ? at->earlier_id : id;
+  }
 };
 
 struct RowTracer::RowVersion {
   /// The type in the tracer's image, and in this version.
   schema::TypeRef shown;
   schema::TypeRef type;
-  std::string_view id;
+  std::string id;
+  /// The endpoints of an edge as they are stored, and with the ids that later joins gave them.
+  std::array<std::string, 2> ends;
+  std::array<std::string, 2> shown_ends;
   /// For each property of `shown`, its counterpart in `type`, or null. Before a conversion from a
   /// schemaless graph, it is the property that the conversion made.
   std::vector<const schema::Property*> columns;
@@ -99,6 +108,7 @@ struct RowTracer::RowVersion {
     exists = true;
     BRAID_ASSIGN(written, last_touched(image, type, *stored));
     if (type.is_edge) {
+      ends = shown_ends = {stored->row.src, stored->row.dst};
       values[{TracedPart::kEdge, kFromField}] = stored->row.src;
       values[{TracedPart::kEdge, kToField}] = stored->row.dst;
     }
@@ -111,6 +121,17 @@ struct RowTracer::RowVersion {
       if (!value.is_null()) values[{TracedPart::kProperty, property.name}] = std::move(value);
     }
     return Unit{};
+  }
+
+  /// An edge has not moved if only the id of its endpoint has changed.
+  void follow_ends(const RowVersion& later, const Step& step) {
+    const schema::EdgeType& edges = *step.schema->edge_type(later.type->id);
+    const std::array nodes{step.schema->from_type(edges).id, step.schema->to_type(edges).id};
+    for (std::size_t i = 0; i < ends.size(); ++i) {
+      if (ends[i] != step.earlier_id(nodes[i], later.ends[i])) continue;
+      shown_ends[i] = later.shown_ends[i];
+      values[{TracedPart::kEdge, i == 0 ? kFromField : kToField}] = shown_ends[i];
+    }
   }
 
   void add_schemaless(const table::RowImage& row) {
@@ -154,6 +175,8 @@ Result<std::shared_ptr<const RowTracer::Step>> RowTracer::step_at(Position posit
     step->schema = &root_.catalogs->schema_at(links.meta.catalog);
     step->memory = Charge(store_);
     BRAID_TRY(step->memory.grow(sizeof(Step) + memory_of(*step->commit)));
+    if (read.commit.transaction) step->joined = read.commit.transaction->revision.joined;
+    BRAID_TRY(step->memory.grow(2 * sizeof(commit::JoinedRow) * step->joined.size()));
     parents = {links.first_parent(), std::nullopt};
     if (!links.parents.empty() && parents[0] != links.parents.back())
       parents[1] = links.parents.back();
@@ -192,7 +215,7 @@ Result<RowTracer::RowVersion> RowTracer::in_parent(const RowVersion& later, cons
   version.type = type_in_parent(view->image.schema(), *step.schema, later.type);
   if (!version.type || (written->is_schemaless && !version.type->is_schemaless)) return version;
   version.shown = later.shown;
-  version.id = later.id;
+  version.id = step.earlier_id(later.type->id, later.id);
   version.columns = later.columns;
   if (!written->is_schemaless && version.type.record != later.type.record) {
     // A property keeps its id until the row is written (T19). The commit itself may change it.
@@ -208,6 +231,7 @@ Result<RowTracer::RowVersion> RowTracer::in_parent(const RowVersion& later, cons
   }
   BRAID_TRY(store_.step_row());
   BRAID_TRY(version.read(view->image));
+  if (version.exists && version.type.is_edge) version.follow_ends(later, step);
   if (version.exists && step.commit != nullptr && version.written >= later.written) {
     return Error(ErrorCode::corrupt, "a row is newer than the commit that holds it")
         .with("position", later.written.value);

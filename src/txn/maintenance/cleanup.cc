@@ -101,7 +101,10 @@ Result<RetentionPlan> Maintenance::plan_cleanup(const CleanupOptions& options) c
     }
     merged_since[branch->incarnation] = std::min(counted, last_old);
   }
-  return plan_retention(parts_.log, *root, std::move(horizons), merged_since);
+  // One commit is only the present.
+  const Position closed_since =
+      options.keep_commits == 1U ? last_old : merged_since[manifest::kMainIncarnation];
+  return plan_retention(parts_.log, *root, std::move(horizons), merged_since, closed_since);
 }
 
 Result<KeptVersions> Maintenance::kept_now(const Roots& held, Confirmed confirmed) {

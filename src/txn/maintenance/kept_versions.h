@@ -47,9 +47,11 @@ struct RetentionPlan {
 };
 
 /// A deleted branch that was merged into a branch after its horizon keeps the versions that were
-/// current after that branch's position in `merged_since`. Blame reads them.
+/// current after that branch's position in `merged_since`. Blame reads them. A merge request that
+/// was closed after `closed_since` keeps its changes.
 Result<RetentionPlan> plan_retention(const log::CommitLog& log, const manifest::Root& root,
-                                     Horizons horizons, const Horizons& merged_since);
+                                     Horizons horizons, const Horizons& merged_since,
+                                     Position closed_since);
 
 /// For each branch, including deleted ones that others were forked from: readable spans, ascending,
 /// with at least one commit between them. A span without a start begins at 0.

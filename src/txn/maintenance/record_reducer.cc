@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include "base/value/derived_id.h"
 #include "txn/commit/returned_rows.h"
 #include "txn/domain/outbox/consumer.h"
 #include "txn/history/history.h"
@@ -27,6 +28,25 @@ void reduce_to(std::optional<std::string> body, log::Section& section, Reduction
   section.body = std::move(body).value_or("");
   section.salt = {};
   out.is_changed = true;
+}
+
+/// The entries of `moved_edges` or `joined` that a later erasure needs: a derived id depends on the
+/// edge's earlier endpoints, and a fork may still have the earlier id of a joined row.
+Result<std::optional<std::string>> lasting_entries(const log::Section& section,
+                                                   const schema::Schema& schema) {
+  using Body = std::optional<std::string>;
+  if (section.body.empty()) return Body();
+  if (section.tag == state::number_of(SectionTag::moved_edges)) {
+    BRAID_ASSIGN(auto edges, commit::decode_moved_edges(section.body));
+    std::erase_if(edges, [](const auto& edge) { return !columnar::DerivedId::parse(edge.id); });
+    return edges.empty() ? Body() : commit::encode(edges);
+  }
+  BRAID_ASSIGN(auto rows, commit::decode_joined_rows(section.body));
+  std::erase_if(rows, [&](const commit::JoinedRow& row) {
+    const schema::RecordType* const type = table::type_of(schema, row.table);
+    return type == nullptr || type->is_keyed();  // its id holds values
+  });
+  return rows.empty() ? Body() : commit::encode(rows);
 }
 
 bool may_hold_data(const DomainResult& result) {
@@ -113,8 +133,9 @@ Status RecordReducer::reduce_rows(log::Record& record, const manifest::CommitMet
   const bool is_staged = record.section(state::number_of(SectionTag::pins)) != nullptr;
   for (log::Section& section : record.sections) {
     const bool has_rows = section.tag == state::number_of(SectionTag::changes) && !is_staged;
-    const bool has_endpoints = section.tag == state::number_of(SectionTag::moved_edges);
-    if (section.reduced || meta.tables.empty() || (!has_rows && !has_endpoints)) continue;
+    const bool has_ids = section.tag == state::number_of(SectionTag::moved_edges) ||
+                         section.tag == state::number_of(SectionTag::joined);
+    if (section.reduced || meta.tables.empty() || (!has_rows && !has_ids)) continue;
     if (needs_rows(meta, record.position)) {
       std::string& reason = out.holds.emplace_back(fmt::format("rows {}", meta.branch.value));
       for (const manifest::TableCounts& counts : meta.tables) {
@@ -123,7 +144,10 @@ Status RecordReducer::reduce_rows(log::Record& record, const manifest::CommitMet
         const auto next = std::ranges::lower_bound(gaps, record.position, {}, &table::Gap::after);
         reason += fmt::format(" {}/{}", counts.table.value, next - gaps.begin());
       }
-    } else if (has_rows && root_.catalogs->schema_at(meta.catalog).is_schemaless()) {
+    } else if (has_ids) {
+      BRAID_ASSIGN(auto kept, lasting_entries(section, root_.catalogs->schema_at(meta.catalog)));
+      reduce_to(std::move(kept), section, out);
+    } else if (root_.catalogs->schema_at(meta.catalog).is_schemaless()) {
       BRAID_ASSIGN(commit::CommitRecord decoded, commit::decode_commit(record, store_.graph));
       const CommitInfo info = history::to_info(store_, root_, {record, std::move(decoded)});
       reduce_to(history::encode_totals(info.changes), section, out);

@@ -25,12 +25,17 @@ class RetentionPlanner {
         merged_since_(merged_since),
         expired_(expired_versions(*root.layers)) {}
 
-  Result<RetentionPlan> plan(Horizons horizons) && {
+  Result<RetentionPlan> plan(Horizons horizons, Position closed_since) && {
     plan_.position = root_.position;
     plan_.horizons = std::move(horizons);
     for (const manifest::Branch* const branch : root_.branches.list()) {
       if (manifest::is_merge_reference(branch->name)) {
         references_.push_back(branch);
+        if (!branch->name.starts_with(manifest::kClosedReferencePrefix) ||
+            branch->incarnation.value <= closed_since.value)  // C11
+          continue;
+        needed_.insert(branch);
+        hold_forks(*branch, Kind::kMergedCommit, {}, table::kNoLimit);
       } else if (const auto tag = manifest::tag_name_of(branch->name)) {
         hold_forks(*branch, Kind::kTag, std::string(*tag), table::kNoLimit);
       } else {
@@ -182,8 +187,9 @@ class RetentionPlanner {
 }  // namespace
 
 Result<RetentionPlan> plan_retention(const log::CommitLog& log, const manifest::Root& root,
-                                     Horizons horizons, const Horizons& merged_since) {
-  return RetentionPlanner(log, root, merged_since).plan(std::move(horizons));
+                                     Horizons horizons, const Horizons& merged_since,
+                                     Position closed_since) {
+  return RetentionPlanner(log, root, merged_since).plan(std::move(horizons), closed_since);
 }
 
 }  // namespace braid::maintenance

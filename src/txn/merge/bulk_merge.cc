@@ -9,6 +9,7 @@
 #include "base/env/random.h"
 #include "storage/table/edge_tables.h"
 #include "txn/commit/committed_rows.h"
+#include "txn/merge/hidden_changes.h"
 #include "txn/merge/row_merge.h"
 
 namespace braid::merge {
@@ -199,6 +200,7 @@ Result<std::optional<Deadlock>> BulkMerge::plan(Conflicts& conflicts) {
   }
   BRAID_TRY(progress_.begin("checking constraints"));
   BRAID_TRY(cross_check(rows_, writes_of(kOurs), writes_of(kTheirs), draft_));
+  BRAID_TRY(resolve_hidden_changes(inputs_, tables_, draft_, conflicts));
   BRAID_ASSIGN(std::optional<Deadlock> deadlock, resolve_violations(draft_, tables_, conflicts));
   BRAID_TRY(choose_adopted_files());
   return deadlock;

@@ -53,16 +53,19 @@ std::uint64_t memory_of(const MergeConflict& conflict) {
          base::memory_of(conflict.theirs);
 }
 
-void Conflicts::add(MergeConflict conflict) {
+void Conflicts::add(MergeConflict conflict, std::optional<TableId> table) {
+  constexpr std::size_t kDescribedMax = 10'000;
   new_bytes_ += memory_of(conflict);
   const auto [known, is_new] = index_by_id_.emplace(conflict.id, all_.size());
   (is_new ? all_.emplace_back() : all_[known->second]) = std::move(conflict);
+  if (table && known->second < kDescribedMax) tables_[known->second] = *table;
 }
 
-std::optional<ConflictResolution> Conflicts::report(MergeConflict conflict) {
+std::optional<ConflictResolution> Conflicts::report(MergeConflict conflict,
+                                                    std::optional<TableId> table) {
   conflict = resolved(std::move(conflict));
   std::optional<ConflictResolution> resolution = conflict.resolution;
-  add(std::move(conflict));
+  add(std::move(conflict), table);
   return resolution;
 }
 

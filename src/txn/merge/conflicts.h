@@ -20,6 +20,7 @@ namespace braid::merge {
 enum Side : std::size_t { kBase, kOurs, kTheirs };
 template <class T>
 using Sides = std::array<T, 3>;
+constexpr Side opposite(Side side) { return side == kOurs ? kTheirs : kOurs; }
 
 /// By conflict id.
 using Resolutions = std::map<std::string, ConflictResolution>;
@@ -32,10 +33,15 @@ class Conflicts {
 
   /// Gives the conflict its id and, if there is one, its resolution.
   MergeConflict resolved(MergeConflict conflict) const;
-  /// Replaces an earlier conflict with the same id.
-  void add(MergeConflict conflict);
+  /// Replaces an earlier conflict with the same id. `table` is that of the result, if it is about
+  /// rows.
+  void add(MergeConflict conflict, std::optional<TableId> table = {});
   /// Both; returns the resolution.
-  std::optional<ConflictResolution> report(MergeConflict conflict);
+  std::optional<ConflictResolution> report(MergeConflict conflict,
+                                           std::optional<TableId> table = {});
+  /// The table of each conflict that is to be described, by its index.
+  const std::map<std::size_t, TableId>& tables() const { return tables_; }
+  MergeConflict& at(std::size_t index) { return all_[index]; }
 
   /// Counts one row of a property. `subject` has no rows or examples.
   void add_combined(CombinedProperty subject, CombinedProperty::Example example);
@@ -56,6 +62,7 @@ class Conflicts {
   const Resolutions* given_;
   std::vector<MergeConflict> all_;
   std::map<std::string, std::size_t> index_by_id_;
+  std::map<std::size_t, TableId> tables_;
   std::map<std::tuple<bool, std::string, std::string, std::string>, CombinedProperty> combined_;
   std::uint64_t new_bytes_ = 0;
 };

@@ -175,6 +175,29 @@ Value as_instants(const Value& value) {
 
 }  // namespace
 
+Result<NodeEdges> own_edges(const history::Store& store, const MergeInputs& inputs,
+                            const MergedTables& tables, Side side, const MergedTable& nodes,
+                            const std::string& id) {
+  const table::Image& image = inputs.of(side).commits().front()->image;
+  NodeEdges found;
+  history::Charge memory(store);
+  for (const auto& entry : tables) {
+    const schema::TypeRef type = entry.second.slot().types[side];
+    if (!type || !type.is_edge) continue;
+    for (const state::Direction end : {state::Direction::kOut, state::Direction::kIn}) {
+      if (end_table(image.schema(), type, end) != nodes.slot().types[side]->id) continue;
+      BRAID_TRY(image.edges(type->id, id, end, [&](const table::AdjacentEdge& edge) -> Status {
+        BRAID_ASSIGN(const MaybeRow other,
+                     entry.second.row(opposite(side), std::string(edge.id), {}));
+        if (other) return store.step_row();
+        found.try_emplace({entry.first, std::string(edge.id)}, end);
+        return memory.grow(2 * sizeof(NodeEdges::value_type));
+      }));
+    }
+  }
+  return found;
+}
+
 Result<Value> resolution_value(const schema::RecordType& type, std::size_t property,
                                const Value& value) {
   if (type.properties[property].type.kind == columnar::ScalarKind::json && !value.is_null()) {
@@ -206,7 +229,7 @@ Result<std::optional<Deadlock>> resolve_violations(Draft& draft, const MergedTab
   std::set<std::string> applied;
   for (bool has_progress = true; has_progress;) {
     has_progress = false;
-    std::vector<MergeConflict> open;
+    std::vector<std::pair<MergeConflict, TableId>> open;
     history::Charge open_memory(draft.store());
     BRAID_ASSIGN(const std::vector<Violation> violations, find_violations(draft));
     for (const Violation& violation : violations) {
@@ -221,16 +244,16 @@ Result<std::optional<Deadlock>> resolve_violations(Draft& draft, const MergedTab
       if (is_repeated) conflict.resolution.reset();  // the given value breaks the constraint too
       if (!conflict.resolution) {
         BRAID_TRY(open_memory.grow(memory_of(conflict)));
-        open.push_back(std::move(conflict));
+        open.emplace_back(std::move(conflict), violation.type->id);
         continue;
       }
       BRAID_TRY(resolver.apply(violation, *conflict.resolution));
-      conflicts.add(std::move(conflict));
+      conflicts.add(std::move(conflict), violation.type->id);
       BRAID_TRY(draft.hold(conflicts.take_new_bytes()));
       has_progress = true;
     }
     if (has_progress) continue;
-    for (MergeConflict& conflict : open) conflicts.add(std::move(conflict));
+    for (auto& [conflict, table] : open) conflicts.add(std::move(conflict), table);
   }
   return std::optional<Deadlock>();
 }

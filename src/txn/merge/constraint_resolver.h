@@ -30,6 +30,13 @@ struct Deadlock {
 Result<std::optional<Deadlock>> resolve_violations(Draft& draft, const MergedTables& tables,
                                                    Conflicts& conflicts);
 
+/// By the table of the result and the id. A loop counts as leaving its node.
+using NodeEdges = std::map<std::pair<TableId, std::string>, state::Direction>;
+/// The edges that one side has at a node and the other lacks. Requires: both are commits.
+Result<NodeEdges> own_edges(const history::Store& store, const MergeInputs& inputs,
+                            const MergedTables& tables, Side side, const MergedTable& nodes,
+                            const std::string& id);
+
 /// The value of a resolution as a value of the property. `type_error` if it is not one.
 Result<Value> resolution_value(const schema::RecordType& type, std::size_t property,
                                const Value& value);

@@ -10,6 +10,7 @@
 #include "storage/schema/schemaless.h"
 #include "txn/history/ancestry.h"
 #include "txn/merge/merged_table.h"
+#include "txn/merge/row_text.h"
 #include "txn/merge/violations.h"
 
 namespace braid::merge {
@@ -191,7 +192,13 @@ Result<MergePlan> plan_discard(const history::Store& store, const history::Commi
   BRAID_ASSIGN(const std::vector<Violation> violations, find_violations(draft));
   if (!violations.empty()) {
     const Violation& first = violations.front();
-    return Error(ErrorCode::constraint_violation, "nothing was discarded: " + first.message)
+    const table::Image& image =
+        table::type_of(base.image.schema(), first.type->id) == first.type.record ? base.image
+                                                                                 : source.image;
+    BRAID_ASSIGN(std::string subject, row_text(image, first.type, first.id));
+    if (!subject.empty()) subject += ": ";
+    return Error(ErrorCode::constraint_violation,
+                 "nothing was discarded: " + subject + first.message)
         .with("constraint", first.constraint)
         .with("type", first.type_name())
         .with("id", first.id)

@@ -70,6 +70,12 @@ struct MergeInputs {
   }
 };
 
+/// The node table at one end of an edge table.
+inline TableId end_table(const schema::Schema& types, schema::TypeRef edges, state::Direction end) {
+  return end == state::Direction::kOut ? types.from_type(*edges.edge()).id
+                                       : types.to_type(*edges.edge()).id;
+}
+
 /// For the ids that one side wrote in log records. Beyond it, their tables are scanned.
 std::uint64_t written_id_bytes_max(const history::Store& store);
 

@@ -9,8 +9,10 @@
 #include "txn/commit/protection.h"
 #include "txn/history/history.h"
 #include "txn/merge/bulk_writer.h"
+#include "txn/merge/duplicates.h"
 #include "txn/merge/merge_rules.h"
 #include "txn/merge/merge_session.h"
+#include "txn/merge/request_endings.h"
 #include "txn/merge/schema_operation.h"
 #include "txn/merge/three_way.h"
 #include "txn/merge/virtual_base.h"
@@ -191,6 +193,13 @@ Result<MergeResult> with_receipt(const history::Store& store, MergeResult result
   const auto root = store.roots.get();
   result.changes = history::to_info(store, *root, read).changes;
   result.schema = schema_changes_at(*root, position);
+  if (read.commit.transaction) {
+    const schema::Schema& types = root->catalogs->schema_at(links.meta.catalog);
+    for (const commit::JoinedRow& row : read.commit.transaction->revision.joined) {
+      const schema::RecordType* const type = table::type_of(types, row.table);
+      if (type != nullptr && !type->is_keyed()) ++result.duplicates.count;
+    }
+  }
   if (read.commit.transaction && read.commit.transaction->revision.merge) {
     const commit::MergeSource& merged = *read.commit.transaction->revision.merge;
     result.base = id_of(merged.base);
@@ -235,6 +244,8 @@ Result<MergeResult> plan_merge(const history::Store& store, const CommitView& ta
   BRAID_ASSIGN(MergePlan plan, plan_branch_merge(store, target, session, options.strategy,
                                                  {.progress = options.progress}));
   BRAID_TRY(check_source_commit(source, plan.result, options));
+  plan.commit.reset();
+  BRAID_TRY(find_duplicates(store, target, plan.result));
   return std::move(plan.result);
 }
 
@@ -277,8 +288,11 @@ Result<MergeResult> merge_branch(const write::Writer& writer, RevisionLock& lock
                commit_revision(gateway, request_digest(write::Method::merge, source, options),
                                options, planner, &lock, operations));
   if (!receipt) return result;
-  if (merged_before && !receipt->replayed)
+  if (merged_before && !receipt->replayed) {
+    BRAID_TRY(close_before_deletion(gateway, *merged_before, options));
     BRAID_TRY(write::delete_if_unmoved(gateway, *merged_before, options));
+    close_late_requests(gateway, *merged_before, options);
+  }
   return with_receipt(writer.store(), std::move(result), *std::move(receipt), operations.size());
 }
 
@@ -289,9 +303,9 @@ Result<MergePlan> plan_requested_merge(const history::Store& store, const Commit
                            true);
 }
 
-Result<MergeResult> merge_requested(const write::Writer& writer, RevisionLock& lock,
-                                    std::string_view identity, const MergeOptions& options,
-                                    const RequestPlanner& plan, write::Method method) {
+Result<MergeResult> commit_planned(const write::Writer& writer, RevisionLock& lock,
+                                   std::string_view identity, const MergeOptions& options,
+                                   const RequestPlanner& plan, write::Method method) {
   BRAID_ASSIGN(const write::Gateway gateway, writer.enter(method, options));
   const history::Store store = history::with_budget(writer.store(), options.caller.get());
   MergeResult result;

@@ -41,10 +41,10 @@ Result<MergePlan> plan_requested_merge(const history::Store& store,
 using RequestPlanner = std::function<Result<MergePlan>(
     const history::Store& store, const history::CommitView& target, const PlanContext& context)>;
 /// Commits what `plan` returns. `identity` tells a retry from another request.
-Result<MergeResult> merge_requested(const write::Writer& writer, RevisionLock& lock,
-                                    std::string_view identity, const MergeOptions& options,
-                                    const RequestPlanner& plan,
-                                    write::Method method = write::Method::merge);
+Result<MergeResult> commit_planned(const write::Writer& writer, RevisionLock& lock,
+                                   std::string_view identity, const MergeOptions& options,
+                                   const RequestPlanner& plan,
+                                   write::Method method = write::Method::merge);
 
 Result<PendingMerge> pending_merge(const history::Store& store, const history::CommitView& target);
 /// PendingMerge::source, without planning. Empty if no merge is pending, or its source is gone.

@@ -7,6 +7,7 @@
 #include "storage/schema/evolution.h"
 #include "txn/commit/conditions.h"
 #include "txn/merge/bulk_writer.h"
+#include "txn/merge/request_endings.h"
 #include "txn/write/callers_function.h"
 #include "txn/write/staged_write.h"
 #include "txn/write/write_operation.h"
@@ -104,6 +105,7 @@ Result<commit::Outcome> commit_plan(const write::Gateway& gateway, commit::Prepa
   change.newest_catalog = target.root->catalogs->newest();
   if (planned.catalog != nullptr) change.revision.catalog = schema::encode(*planned.catalog);
   change.revision.merge = planned.merge;
+  change.revision.joined = std::move(planned.joined);
   if (planned.bulk != nullptr) return commit_bulk(gateway, change, planned, target, lock);
   BRAID_TRY(relock(gateway.writer(), lock, change, planned));
   change.revision.moved_edges = std::move(planned.rows.moved_edges);
@@ -115,6 +117,8 @@ Result<commit::Outcome> commit_plan(const write::Gateway& gateway, commit::Prepa
                              env::Crew(gateway.writer().env().workers, 0));
 }
 
+}  // namespace
+
 Status check_callers_schema(const Caller* caller, const schema::Catalog& before,
                             const schema::Catalog& after) {
   if (caller == nullptr || !caller->check_schema) return Unit{};
@@ -122,8 +126,6 @@ Status check_callers_schema(const Caller* caller, const schema::Catalog& before,
                                     schema::list_changes(before.schema(), after.schema())};
   return write::call_out("check_schema", [&] { return caller->check_schema(transition); });
 }
-
-}  // namespace
 
 Result<history::CommitView> head_view(const history::Store& store,
                                       std::shared_ptr<const manifest::Root> root,
@@ -176,8 +178,13 @@ Result<std::optional<Receipt>> commit_revision(const write::Gateway& gateway,
     commit::PreparedChange change = write::begin_change(commit::MutationBatch(batch), id, options,
                                                         *root, target.branch, attempt);
     change.patience = &retry;
+    const manifest::Branch* const deleted =
+        planned->merge ? root->branch(planned->merge->deleted) : nullptr;
+    if (deleted != nullptr)
+      BRAID_TRY(append_closes(gateway, *root, *deleted, options, planned->operations));
     const Result<commit::Outcome> outcome =
         commit_plan(gateway, change, *planned, target, operations, lock);
+    if (outcome && deleted != nullptr) close_late_requests(gateway, *deleted, options);
     if (outcome) return std::optional(write::to_receipt(*outcome, batch.idempotency_key));
     if (outcome.error().code() != ErrorCode::read_set_changed) return outcome.error();
     retry.note_conflict(change);

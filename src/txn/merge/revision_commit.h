@@ -35,6 +35,7 @@ struct PlannedCommit {
   std::shared_ptr<const void> bases = nullptr;
   /// The new schema is that of main, which a new branch would get too, so it needs no permission.
   bool inherits_schema = false;
+  std::vector<commit::JoinedRow> joined = {};
 };
 
 /// Plans on the head of the target branch. Nullopt: nothing is to be written.
@@ -45,6 +46,10 @@ using Planner =
 Result<history::CommitView> head_view(const history::Store& store,
                                       std::shared_ptr<const manifest::Root> root,
                                       std::string_view branch);
+
+/// Asks Caller::check_schema. `caller` may be null.
+Status check_callers_schema(const Caller* caller, const schema::Catalog& before,
+                            const schema::Catalog& after);
 
 /// Returns the receipt, which may be a replayed one; nullopt if the planner wrote nothing.
 /// `operations` are part of the request, and are decided before those of the plan. `lock` is

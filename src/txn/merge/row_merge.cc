@@ -165,7 +165,8 @@ class RowMerger {
                               value(kBase),
                               value(kOurs),
                               value(kTheirs),
-                              message + table_.pair_note()});
+                              message + table_.pair_note()},
+                             table_.type()->id);
   }
 
   const MergedTable& table_;

@@ -9,7 +9,9 @@
 #include "txn/history/diff.h"
 #include "txn/merge/bulk_merge.h"
 #include "txn/merge/constraint_resolver.h"
+#include "txn/merge/hidden_changes.h"
 #include "txn/merge/row_merge.h"
+#include "txn/merge/row_text.h"
 
 namespace braid::merge {
 namespace {
@@ -53,6 +55,7 @@ class ThreeWay {
         return std::optional<ThreeWayResult>();
       conflicts.add(std::move(deadlock->conflict));
     }
+    BRAID_TRY(describe_conflicts(store_, inputs_, bulk ? bulk->tables() : tables, conflicts));
     ThreeWayResult result;
     result.schema = schema::list_changes(ours_.image.schema(), catalog->schema());
     if (conflicts.are_all_resolved()) {
@@ -83,6 +86,7 @@ class ThreeWay {
       const MergedTable& table = tables.try_emplace(type->id, slot, type, inputs_).first->second;
       BRAID_TRY(merge_rows(table, draft, conflicts));
     }
+    BRAID_TRY(resolve_hidden_changes(inputs_, tables, draft, conflicts));
     return resolve_violations(draft, tables, conflicts);
   }
 

@@ -214,18 +214,39 @@ Result<commit::Outcome> commit_on_new_branch(const Gateway& gateway, commit::Mut
   return outcome;
 }
 
+Status keep_closed_source(const Gateway& gateway, const manifest::Branch& source,
+                          const std::string& actor) {
+  commit::BranchRequest request{{},
+                                {commit::BranchChange::Kind::created, manifest::fork_of(source)}};
+  manifest::Branch& reference = request.change.branch;
+  if (!source.head || reference.forks.front().branch == manifest::kMainIncarnation) return Unit{};
+  reference.name = manifest::closed_reference_name(source.head->position);
+  BRAID_ASSIGN(request.batch,
+               branch_batch(gateway, Method::create_branch, reference.name, {.actor = actor}, {}));
+  BRAID_ASSIGN(const auto loan, gateway.writer().claim_space(false));
+  const auto made = gateway->change_branch(std::move(request));
+  if (made || made.error().code() == ErrorCode::already_exists ||
+      made.error().code() == ErrorCode::not_found)
+    return Unit{};
+  return made.error();
+}
+
 Result<BranchReceipt> delete_branch(const Writer& writer, std::string_view name,
-                                    const BranchOptions& options) {
+                                    const BranchOptions& options, const DeletionSteps& steps) {
   BRAID_ASSIGN(const Gateway gateway, writer.enter(Method::delete_branch, who_of(name, options)));
   if (name == manifest::kMainBranch) {
     return Error(ErrorCode::bad_request, "the main branch cannot be deleted")
         .with("branch", std::string(name));
   }
+  std::optional<manifest::Branch> deleted;
   const auto plan = [&](const manifest::Root& root) -> Result<commit::BranchChange> {
     BRAID_ASSIGN(const manifest::Branch* branch, history::find_branch(root, name));
+    BRAID_TRY(steps.before(gateway, deleted.emplace(*branch), who_of(name, options)));
     return commit::BranchChange{commit::BranchChange::Kind::deleted, *branch};
   };
-  return change_branch(gateway, name, options, {}, plan);
+  BRAID_ASSIGN(BranchReceipt receipt, change_branch(gateway, name, options, {}, plan));
+  if (deleted) steps.after(gateway, *deleted, who_of(name, options));
+  return receipt;
 }
 
 }  // namespace braid::write

@@ -15,9 +15,17 @@ namespace braid::write {
 /// Graph::create_branch().
 Result<BranchReceipt> create_branch(const Writer& writer, std::string_view name,
                                     const BranchOptions& options);
-/// Graph::delete_branch().
+
+/// What must happen before a deletion, and after it has succeeded. A retry calls neither.
+struct DeletionSteps {
+  Status (*before)(const Gateway&, const manifest::Branch&, const WriteOptions&);
+  void (*after)(const Gateway&, const manifest::Branch&, const WriteOptions&);
+};
 Result<BranchReceipt> delete_branch(const Writer& writer, std::string_view name,
-                                    const BranchOptions& options);
+                                    const BranchOptions& options, const DeletionSteps& steps);
+/// Keeps the head of a closed request's source readable until it expires (hidden_branch.h).
+Status keep_closed_source(const Gateway& gateway, const manifest::Branch& source,
+                          const std::string& actor);
 
 /// Graph::create_tag().
 Result<BranchReceipt> create_tag(const Writer& writer, std::string_view name,

@@ -195,7 +195,7 @@ Status Gateway::add_operations(commit::MutationBatch& batch,
     BRAID_ASSIGN(const auto* const handler, writer_->store().domains.requested(request.domain));
     // None of these methods takes operations from a caller.
     if ((request.domain == commit::kReviewDomain && method_ != Method::review &&
-         method_ != Method::merge) ||
+         method_ != Method::merge && method_ != Method::join && method_ != Method::delete_branch) ||
         (request.domain == commit::kFenceDomain && method_ != Method::clear_fence)) {
       return Error(ErrorCode::denied, "only the engine changes this domain")
           .with("domain", request.domain);

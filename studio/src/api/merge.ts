@@ -20,6 +20,10 @@ export interface Conflict extends Subject {
   ours: Value;
   theirs: Value;
   resolution: null | "ours" | "theirs" | { value: Value };
+  subject?: string;
+  ours_deletes?: string;
+  theirs_deletes?: string;
+  can_join?: boolean;
   /** The values are plain JSON. Those of a plan are typed. */
   isPlain?: boolean;
 }
@@ -39,7 +43,20 @@ export interface Merge extends Branches {
   strategy?: "ours" | "theirs";
 }
 export type Heads = Record<"base" | "source" | "target", string | null>;
-export interface Plan {
+export interface Pair {
+  type?: string;
+  edge?: string;
+  id: string;
+  target_id: string;
+  subject: string;
+}
+/** What a planned merge would do that is not a conflict. */
+export interface Findings {
+  combined?: (Subject & { rule: string; rows: number })[];
+  equal_updates?: (Subject & { rows: number })[];
+  duplicates?: { count: number; complete: boolean; pairs: Pair[] };
+}
+export interface Plan extends Findings {
   outcome: string;
   changes: Total[];
   base: string | null;

@@ -3,7 +3,7 @@
 import type { Commit } from "../pages/history";
 import type { Range } from "./changes";
 import type { GraphApi, Table } from "./client";
-import type { Branches, Conflict, SchemaChange, Subject } from "./merge";
+import type { Branches, Conflict, Findings, SchemaChange, Subject } from "./merge";
 import type { Total } from "./transaction";
 
 export const STATES = ["open", "merged", "closed", "all"] as const;
@@ -14,7 +14,7 @@ export interface Proposal extends Range {
   changes: Total[];
   schema: SchemaChange[];
   dropped: (Subject & { rows: number })[];
-  properties: (Subject & { cleared: number })[];
+  properties: (Subject & { added: number; changed: number; cleared: number })[];
   commits: Commit[];
   has_more_commits: boolean;
 }
@@ -33,7 +33,7 @@ export interface Comment {
   row: RowName | null;
   deleted: boolean;
 }
-export interface ListedRequest {
+interface RequestHead {
   request: number;
   state: "open" | "merged" | "closed";
   title: string;
@@ -45,7 +45,12 @@ export interface ListedRequest {
   rejections: number;
   opened: string;
 }
-export interface MergeRequest extends ListedRequest, Proposal {
+export interface ListedRequest extends RequestHead {
+  size?: number | null;
+  conflicts?: number | null;
+  checks?: "passed" | "failed" | null;
+}
+export interface MergeRequest extends RequestHead, Proposal {
   description: string;
   merge_commit: string | null;
   ended: string | null;
@@ -62,7 +67,7 @@ export interface CheckResult extends Table {
   warnings: string[];
   error: { message: string } | null;
 }
-export interface Readiness extends Range {
+export interface Readiness extends Range, Findings {
   ready: boolean;
   blockers: { reason: string; message: string; remedy: string }[];
   checks: CheckResult[];

@@ -47,9 +47,23 @@ function RequestLink({ request }: { request: ListedRequest }) {
         <div className="row">
           <h2 className="clip">{request.title}</h2>
           <Progress {...request} />
+          {!!request.conflicts && (
+            <span className="badge" data-state="failed">
+              {counted(request.conflicts, "conflict")}
+            </span>
+          )}
+          {request.checks && (
+            <span
+              className="badge"
+              data-state={request.checks === "passed" ? "succeeded" : "failed"}
+            >
+              Checks {request.checks}
+            </span>
+          )}
         </div>
         <p className="muted small">
           #{request.request} opened by <bdi>{request.author}</bdi>, {timeOf(request.opened)}
+          {typeof request.size === "number" && ` · ${counted(request.size, "changed row")}`}
         </p>
       </div>
       <span className="row">

@@ -10,6 +10,7 @@ import { ChangedRow } from "../ui/changes";
 import { Dialog, Form, IconButton } from "../ui/controls";
 import { timeOf } from "../ui/format";
 import { Failure } from "../ui/states";
+import { DiscardRow } from "./amendments";
 import type { Review } from "./hooks";
 import { Avatar, CommitId, Mark } from "./parts";
 import { useRowNames } from "./row_names";
@@ -167,11 +168,14 @@ export function DiscussedRow({
     <ChangedRow
       {...row}
       action={
-        <IconButton
-          icon={MessageSquarePlus}
-          label="Comment on this row"
-          onClick={() => setWriting(true)}
-        />
+        <>
+          <DiscardRow review={review} change={row.change} />
+          <IconButton
+            icon={MessageSquarePlus}
+            label="Comment on this row"
+            onClick={() => setWriting(true)}
+          />
+        </>
       }
     >
       {comments

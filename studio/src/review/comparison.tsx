@@ -11,6 +11,7 @@ import { counted, shorten } from "../ui/format";
 import { linkTo, navigate } from "../ui/location";
 import { Empty, Failure, Loaded } from "../ui/states";
 import { Conflicts, PendingMerge } from "./conflicts";
+import { Overlap } from "./findings";
 import { useHeads, usePin, usePolled, useProtection, useRestricted, useRights } from "./hooks";
 import { MergeDialog } from "./merge_dialog";
 import { Moved, Restricted, Share, Status, Tabs } from "./parts";
@@ -222,6 +223,9 @@ function Differences({
               proposal={pin.shown}
               effect={plan?.outcome === "conflicts" ? undefined : plan?.changes}
             />
+            {plan && (
+              <Overlap {...comparison} found={plan} mayJoin={comparison.rights.mayPropose} />
+            )}
             <Tabs tabs={tabs} />
           </div>
         </div>

@@ -28,14 +28,21 @@ const branchOf = (merge: Merge, side: Side) => (side === "ours" ? merge.into : m
 
 /** The server calls the branches "ours" and "theirs". */
 function messageOf({ message }: Conflict, nameOf: (side: Side) => string): string {
-  if (!/^(ours|theirs) (deleted|dropped) /.test(message)) return sentence(message);
+  if (!/^(ours|theirs) (deleted|dropped|moved) /.test(message)) return sentence(message);
   return message.replace(/\b(ours|theirs)\b/g, (side) => nameOf(side as Side));
 }
 
 /** The same conflict in the merge of the opposite direction. */
 export function mirrored(conflict: Conflict): Conflict {
   const message = messageOf(conflict, (side) => (side === "ours" ? "theirs" : "ours"));
-  return { ...conflict, ours: conflict.theirs, theirs: conflict.ours, message };
+  return {
+    ...conflict,
+    ours: conflict.theirs,
+    theirs: conflict.ours,
+    ours_deletes: conflict.theirs_deletes,
+    theirs_deletes: conflict.ours_deletes,
+    message,
+  };
 }
 
 function choiceOf(input: Resolution): Choice {
@@ -131,6 +138,11 @@ function ConflictCard({ conflict, merge, name, isEditable }: CardProps) {
               <p>{branchOf(merge, side)}</p>
             )}
             {lines[1 + index]}
+            {conflict[`${side}_deletes`] && (
+              <p className="small" data-tone="bad">
+                Deletes <bdi>{reveal(conflict[`${side}_deletes`] ?? "")}</bdi>
+              </p>
+            )}
           </div>
         ))}
         {lines[3] && (

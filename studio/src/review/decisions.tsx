@@ -9,7 +9,7 @@ import { Dialog } from "../ui/controls";
 import { counted, sentence, timeOf } from "../ui/format";
 import { linkTo } from "../ui/location";
 import { Failure } from "../ui/states";
-import { FinishMerge } from "./conflicts";
+import { UpdateSource } from "./amendments";
 import type { Review } from "./hooks";
 import { MergeDialog } from "./merge_dialog";
 import { Avatar, CommitId, Mark, Status } from "./parts";
@@ -180,9 +180,7 @@ function Assessment({ review }: { review: Review }) {
           )}
         </p>
       ))}
-      {needsUpdate && review.rights.mayUpdateSource && (
-        <FinishMerge merge={updateOfSource(review)} />
-      )}
+      {needsUpdate && review.rights.mayPropose && <UpdateSource review={review} />}
     </>
   );
 }

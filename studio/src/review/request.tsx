@@ -11,6 +11,7 @@ import { CheckList, Checks, checksOf } from "./checks";
 import { Conversation } from "./comments";
 import { Conflicts, mirrored, PendingMerge } from "./conflicts";
 import { CloseRequest, MergeBox, Outcome, Reviews, updateOfSource } from "./decisions";
+import { Overlap } from "./findings";
 import { type Review, usePolled, useReview } from "./hooks";
 import {
   BranchName,
@@ -162,8 +163,15 @@ function Request({ request }: { request: MergeRequest }) {
           ) : (
             <p className="notice warning">
               <CircleAlert />
-              The changes are no longer available: a branch was deleted, or its history has expired.
+              The changes are no longer available, because their history has been removed.
             </p>
+          )}
+          {review.readiness.result && (
+            <Overlap
+              {...review}
+              found={review.readiness.result}
+              mayJoin={review.rights.mayPropose}
+            />
           )}
           <Tabs tabs={tabsOf(review)} />
         </div>

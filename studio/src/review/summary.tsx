@@ -97,6 +97,40 @@ export function Losses(props: Pick<Proposal, "changes" | "dropped" | "properties
   );
 }
 
+function PropertyTotals({ properties }: Pick<Proposal, "properties">) {
+  const columns = ["added", "changed", "cleared"] as const;
+  if (properties.length === 0) return null;
+  return (
+    <details className="scroll">
+      <summary className="bar">Updates by property</summary>
+      <table>
+        <thead>
+          <tr>
+            <th>Property</th>
+            {columns.map((name) => (
+              <th key={name} className="numeric">
+                {sentence(name)}
+              </th>
+            ))}
+          </tr>
+        </thead>
+        <tbody>
+          {properties.map((one, index) => (
+            <tr key={index}>
+              <td>{subjectName(one)}</td>
+              {columns.map((name) => (
+                <td key={name} className="numeric">
+                  {one[name].toLocaleString("en")}
+                </td>
+              ))}
+            </tr>
+          ))}
+        </tbody>
+      </table>
+    </details>
+  );
+}
+
 function TotalRow({ total, largest }: { total: Total; largest: number }) {
   const type = typeOf(total);
   const cells = COLUMNS.map((op) => ({ op, count: total[OUTCOMES[op]] }));
@@ -172,6 +206,7 @@ export function Summary({ proposal, effect }: Props) {
           </button>
         </footer>
       )}
+      <PropertyTotals {...proposal} />
     </section>
   );
 }

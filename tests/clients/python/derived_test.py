@@ -5,6 +5,7 @@ import concurrent.futures
 import hashlib
 import re
 import unittest
+from contextlib import nullcontext
 
 import braid
 from branches_case import BranchesCase
@@ -95,6 +96,43 @@ class Ids(BranchesCase):
             steps.execute(BOTH + "MERGE (b)-[:R]-(a)")
         self.assertEqual(self.rows("MATCH (a:P)-->(b) RETURN a.n, b.n", one), [(2, 1)])
 
+    def test_a_rename_in_the_schema_changes_no_id(self):
+        one, _ = self.start(schema="node P { n: I64?  o: I64? }\nedge R: P -> P")
+        one.execute("MERGE (p:P {n: 1, o: 2}) MERGE (p)-[:R]->(p) MERGE (:P {n: 5})")
+        renamed = 'node Q %s { z: I64? %s  o: I64? }\nedge S: Q -> Q %s'
+        self.graph.apply_schema(renamed % tuple(f'@rename_from("{old}")' for old in "PnR"))
+        self.graph.apply_schema(renamed % ("", "n: I64?", ""))
+        self.graph.execute("MERGE (p:Q {z: 1, o: 2}) MERGE (p)-[:S]->(p) MERGE (:Q {n: 5})")
+        self.graph.merge("one")
+        self.assertEqual(self.size(), (3, 1))
+
+    def test_a_node_that_takes_a_freed_id_gets_no_changes_of_the_old_one(self):
+        again = ("MATCH (p:P) DELETE p", "MERGE (:P {n: 1})")
+        for change in ("SET p.old = true", "CREATE (p)-[:R]->(p)"):
+            for how in ("alone", "transaction", "bulk"):
+                self.start()
+                self.graph.execute("MERGE (:P {n: 1})")
+                self.graph.execute("MATCH (p:P) SET p.n = 2")
+                early, late = map(self.graph.create_branch, ("early", "late"))
+                with early.transaction() if how == "transaction" else nullcontext(early) as steps:
+                    for text in again:
+                        steps.execute(text)
+                late.execute("MATCH (p:P) " + change)
+                if how == "bulk":
+                    late.execute("UNWIND range(1, 4200) AS i CREATE ()")
+                self.graph.merge(early)
+                self.fails(braid.MergeConflictsError, self.graph.merge, late)
+                self.graph.merge(late, strategy="ours")
+                self.assertEqual(self.rows("MATCH (p:P) RETURN properties(p), COUNT { (p)--() }"),
+                                 [({"n": 1}, 0)])
+
+    def test_a_statement_that_merges_warns_of_lost_increments(self):
+        one, _ = self.start("CREATE (:P {n: 1})")
+        for graph in (self.graph, one):
+            graph.execute("MATCH (p) SET p.n = p.n + 1")
+        with self.assertWarnsRegex(Warning, "P.n to the same number"):
+            self.graph.execute("CALL braid.branch.merge('one')")
+
     def test_without_branches_rows_keep_the_order_of_creation(self):
         self.start("CREATE (:Q)", branches=["gone"])[0].execute("CREATE (:Q)")
         self.graph.merge("gone", delete_source=True)
@@ -140,6 +178,29 @@ class MovedEdges(BranchesCase):
         self.prepare(1)
         self.land("MATCH ()-[r]->() SET r.w = 5", JOIN)
         self.assertEqual(self.rows("MATCH (a)-[r]->() RETURN a.n, r.w"), [(1, 5)])
+
+    def test_an_edge_with_a_key_does_not_come_back_under_its_new_id(self):
+        cut = "MATCH ()-[r]->() DELETE r"
+        for first, second, winner in ((cut, JOIN, "ours"), (JOIN, cut, "theirs"), (JOIN, JOIN, "")):
+            self.start(PAIR, BOTH + "CREATE (b)-[:Keyed]->(:P {n: 0})", schema=TYPED)
+            if winner:
+                self.fails(braid.MergeConflictsError, self.land, first, second)
+                self.graph.merge("two", strategy=winner)
+            else:
+                self.land(first, second)
+            self.assertEqual(self.size(), (2, 0 if winner else 1))
+
+    def test_erase_finds_an_edge_whose_id_depends_on_an_expired_endpoint(self):
+        self.start(branches=["other"])
+        [(gone,)] = self.graph.execute("MERGE (:P {n: 1}) MERGE (b:P {n: 2}) MERGE (q:Q) "
+                                       "MERGE (b)-[:R]->(q) RETURN elementId(b)").fetchall()
+        self.graph.execute(JOIN)
+        self.graph.execute("MATCH (a)-[r]->() SET a.w = 1, r.w = 1")
+        self.graph.command("optimize")
+        self.graph.command("cleanup", keep=1, yes=True)
+        self.graph.command("verify")
+        self.graph.command("erase", node=["P", gone], yes=True)
+        self.assertEqual(self.size(), (2, 0))
 
     def test_a_node_that_returns_does_not_get_the_moved_edge_back(self):
         degrees = "MATCH (p:P) RETURN p.n, COUNT { (p)-->() } ORDER BY p.n"

@@ -163,6 +163,7 @@ WRITES += [
     write("command_request_open", source="merging", title="t"),
     write("command_branch_create", name="late", **{"from": "merging"}),
     write("command_branch_discard", source="late", node=["Doc", "guessed"]),
+    write("command_branch_join", source="late"),
     write("command_request_open", source="late", title="t"),
     write("command_request_update", request=3),
     write("command_request_close", request=2), read("command_request_list"),

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "engine/admin/erase/joined_rows.h"
 #include "engine/admin/erase/pattern_rows.h"
 #include "storage/manifest/commit_meta.h"
 #include "storage/state/keys.h"
@@ -122,7 +123,26 @@ class EntityFinder {
     return Unit{};
   }
 
+  // And so do these entries.
+  Status search_earlier_ids(const log::Record& record) {
+    BRAID_ASSIGN(const auto joined, joined_rows_of(record));
+    for (const commit::JoinedRow& row : joined) {
+      note_id(row.table, row.id);
+      note_id(row.table, row.earlier_id);
+    }
+    const auto* const body = record.section(state::number_of(state::SectionTag::moved_edges));
+    if (body == nullptr || body->empty()) return Unit{};
+    BRAID_ASSIGN(const auto moved, commit::decode_moved_edges(*body));
+    for (const commit::MovedEdge& edge : moved) {
+      if (!columnar::DerivedId::parse(edge.id)) continue;
+      note_id(edge.table, edge.id);
+      note_end(edge.table, edge.id, edge.direction, edge.node);
+    }
+    return Unit{};
+  }
+
   Status search_record(const log::Record& record) {
+    BRAID_TRY(search_earlier_ids(record));
     BRAID_TRY(search_file_references(record));
     return visit_logged_rows(root_, record, [this](TableId table, const table::RowImage& row) {
       note_id(table, row.id);

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "engine/admin/erase/converted_rows.h"
+#include "engine/admin/erase/joined_rows.h"
 #include "engine/admin/erase/redaction.h"
 #include "engine/core/graph_core.h"
 #include "storage/directory/graph_directory.h"
@@ -158,6 +159,9 @@ Status Eraser::erase_rows(const write::Gateway& gateway, const std::vector<RowNa
   BRAID_TRY(refuse_unfinished_writes(*root));
   BRAID_ASSIGN(std::vector<NamedRow> names, resolve_row_names(*root, rows));
   BRAID_TRY(follow_conversions(core_.store(), *root, names));
+  BRAID_ASSIGN(const auto stamp, backend::GraphDirectory(core_.env(), core_.path()).read_format());
+  if (stamp.format >= commit::kJoinedRowsFormat)
+    BRAID_TRY(follow_joins(core_.store(), *root, names));
   BRAID_ASSIGN(const ErasedEntity entity, find_entity(core_.store(), *root, names));
   BRAID_ASSIGN(const ErasedJobs jobs, ErasedJobs::find(core_.store(), *root, entity, names));
   BRAID_ASSIGN(const ErasedComments comments, ErasedComments::find(core_.store(), *root, entity));

@@ -88,6 +88,13 @@ Result<std::string> redacted_body(const Redaction& redaction, const log::Section
       });
       return edges.empty() ? std::string() : commit::encode(edges);
     }
+    case state::SectionTag::joined: {
+      BRAID_ASSIGN(auto rows, commit::decode_joined_rows(section.body));
+      std::erase_if(rows, [&](const commit::JoinedRow& row) {
+        return entity.has(row.table, row.id) || entity.has(row.table, row.earlier_id);
+      });
+      return rows.empty() ? std::string() : commit::encode(rows);
+    }
     case state::SectionTag::domain: return redacted_effects(redaction, section.body);
     default: return section.body;
   }

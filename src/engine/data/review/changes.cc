@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "braid/review.h"
-#include "engine/core/graph_calls.h"
+#include "engine/data/review/request_access.h"
 #include "txn/history/diff.h"
 #include "txn/history/history.h"
 #include "txn/history/property_totals.h"
@@ -105,25 +105,24 @@ Result<std::vector<DroppedData>> list_dropped_data(const history::Store& store,
 Status list_proposed_commits(const history::Store& store, const manifest::Root& root,
                              const history::Revision& from, const history::Revision& to,
                              Changes& out) {
-  // Whether `from` has the commit. Children have higher positions, so that is final for the newest.
-  std::map<Position, bool> frontier;
-  if (to) frontier[to->position] = false;
-  if (from) frontier[from->position] = true;
-  while (!std::ranges::all_of(frontier, [](const auto& entry) { return entry.second; })) {
-    BRAID_TRY(store.step_commit());
-    const auto newest = frontier.extract(std::prev(frontier.end()));
-    const bool is_shared = newest.mapped();
-    out.has_more_commits = !is_shared && out.commits.size() == kCommitsReported;
-    if (out.has_more_commits) break;
-    BRAID_ASSIGN(const history::ReadCommit read, history::read_commit(store, newest.key()));
-    BRAID_ASSIGN(const history::CommitLinks links, history::links_of(read.record));
-    for (const manifest::CommitRef& parent : links.parents) frontier[parent.position] |= is_shared;
-    if (is_shared) continue;
+  const auto add = [&](Position position, const history::CommitLinks&) -> Result<bool> {
+    out.has_more_commits = out.commits.size() == kCommitsReported;
+    if (out.has_more_commits) return false;
+    BRAID_ASSIGN(const history::ReadCommit read, history::read_commit(store, position));
     // Under row rules it has no counts, which would take a diff for each commit.
     out.commits.push_back(history::to_info(store, root, read));
     BRAID_TRY(store.keep(history::memory_of(out.commits.back())));
-  }
-  return Unit{};
+    return true;
+  };
+  return history::visit_own_commits(store, to, from, add);
+}
+
+/// Whether the caller may read the stored request, and it has ended with these commits. Those need
+/// not be on any branch.
+bool is_as_ended(const engine::Permit& permit, const manifest::Root& root, const Request& request) {
+  const auto stored = engine::readable_request(permit, root, request.number);
+  return stored && stored->ended && stored->commit == request.commit &&
+         stored->base == request.base;
 }
 
 }  // namespace
@@ -132,6 +131,12 @@ Result<Changes> changes(const Graph& graph, const Request& request) {
   const std::string from_id = request.base ? request.base->to_string() : "";
   const std::string to_id = request.commit ? request.commit->to_string() : "";
   const auto read = [&](const history::Store& store, const auto& root) -> Result<Changes> {
+    // The caller can put any commit into a Request.
+    const engine::Permit permit(graph);
+    for (const std::string* const id : {&from_id, &to_id}) {
+      if (!id->empty() && !is_as_ended(permit, *root, request))
+        BRAID_TRY(permit.check(engine::need::revision(*id)));
+    }
     const auto find = [&](const std::string& id) -> Result<history::Revision> {
       if (id.empty()) return history::Revision();
       return history::find_by_prefix(*root, id);
@@ -155,13 +160,8 @@ Result<Changes> changes(const Graph& graph, const Request& request) {
     BRAID_TRY(list_proposed_commits(store, *root, from, to, out));
     return out;
   };
-  // The caller can put any commit into a Request.
   return engine::run_read(
-      graph,
-      {engine::need::revision(request.target).only_if(request.state == State::kOpen),
-       engine::need::revision(from_id).only_if(!from_id.empty()),
-       engine::need::revision(to_id).only_if(!to_id.empty())},
-      read);
+      graph, {engine::need::revision(request.target).only_if(request.state == State::kOpen)}, read);
 }
 
 }  // namespace braid::review

@@ -24,6 +24,9 @@ Status check_limit(const std::string& resource, std::uint64_t actual, std::uint6
 Status check_form(const Protection& protection) {
   BRAID_TRY(check_limit("approvals", protection.approvals, kReviewersMax));
   BRAID_TRY(check_limit("checks", protection.checks.size(), kChecksMax));
+  if (protection.needs_independent && protection.approvals == 0)
+    return Error(ErrorCode::bad_request,
+                 "an independent approval needs at least 1 required approval");
   for (const Check& each : protection.checks) {
     BRAID_TRY(check_limit("query_bytes", each.query.size(), kTextBytesMax));
     const char* problem = nullptr;
@@ -44,11 +47,6 @@ Status check_form(const Protection& protection) {
 Result<Receipt> set_protection(Graph& graph, std::string_view branch, const Protection* protection,
                                const WriteOptions& options) {
   const engine::Permit permit(graph);
-  const auto validate = [&](Value::Object& /*arguments*/) -> Status {
-    BRAID_ASSIGN(const Snapshot snapshot, graph.read(branch));
-    return protection == nullptr ? Status(Unit{})
-                                 : engine::validate_checks(snapshot, protection->checks);
-  };
   const auto work = [&](engine::GraphCore& core) -> Result<Receipt> {
     DomainRequest sent{kDomain, "unprotect", std::string(commit::kProtectionScope),
                        columnar::make_fields({{"branch", std::string(branch)}})};
@@ -58,7 +56,13 @@ Result<Receipt> set_protection(Graph& graph, std::string_view branch, const Prot
       sent.arguments.names.emplace_back("protection");
       sent.arguments.values.emplace_back(Blob{domain::encode_protection(*protection)});
     }
-    return engine::commit_review(permit, core, sent, options, validate);
+    return engine::commit_review(permit, core, sent, options, [&](Value::Object&) -> Status {
+      BRAID_ASSIGN(const Snapshot snapshot, graph.read(branch));
+      if (protection == nullptr) return Unit{};
+      BRAID_TRY(engine::validate_checks(snapshot, protection->checks));
+      if (!protection->needs_independent) return Unit{};
+      return core.upgrade_format(domain::kIndependentApprovalFormat);
+    });
   };
   return permit.run(
       {need::on_target(Action::kAdmin, {}, {}, engine::kReviewMethod), need::read(branch)}, work);

@@ -9,11 +9,13 @@
 #include "base/value/fields.h"
 #include "engine/core/handles.h"
 #include "engine/core/merges.h"
+#include "engine/data/review/approvers.h"
 #include "engine/data/review/checks.h"
-#include "engine/data/review/request_access.h"
 #include "storage/schema/evolution.h"
+#include "txn/commit/conditions.h"
 #include "txn/domain/review/review_domain.h"
 #include "txn/merge/bulk_writer.h"
+#include "txn/merge/duplicates.h"
 #include "txn/merge/merge_operation.h"
 
 namespace braid::review {
@@ -75,7 +77,10 @@ Status assess_plan(const engine::Permit& permit, engine::GraphCore& core,
   }
   if (!plan.commit) {
     out.blockers.push_back(
-        {"conflicts", "the source conflicts with the target", kMergeTargetFirst});
+        {"conflicts", "the source conflicts with the target",
+         std::ranges::any_of(plan.result.conflicts, &MergeConflict::can_join)
+             ? "run \"braid branch join\" on the source to keep the rows of both sides"
+             : kMergeTargetFirst});
   } else if (!plan.commit->merge) {
     out.blockers.push_back({"no_changes", "the target already has every commit of the source",
                             "commit to the source, or close the request"});
@@ -86,6 +91,48 @@ Status assess_plan(const engine::Permit& permit, engine::GraphCore& core,
       if (!result.passed()) out.blockers.push_back(failed_check(result));
     }
   }
+  return Unit{};
+}
+
+void add_blocker(const char* reason, const Error& error, const char* remedy, Readiness& out) {
+  const std::string* const own = error.detail("remedy");
+  out.blockers.push_back({reason, error.message(), own != nullptr ? *own : remedy});
+}
+
+/// What the commit itself would refuse. `planned` may be null.
+Status assess_commit(const engine::Permit& permit, const history::CommitView& target,
+                     const Request& request, const merge::PlannedCommit* planned,
+                     const std::optional<Fence>& fence, Readiness& out) {
+  manifest::StoredFence given;
+  if (fence) given = {fence->epoch, std::to_string(fence->token)};
+  if (given < target.branch.fence) {
+    out.blockers.push_back({"fence",
+                            "the target has the fence " + commit::fence_text(target.branch.fence),
+                            "pass that fence to the check and the merge if you own the target"});
+  }
+  const bool changes_schema = planned != nullptr && planned->catalog != nullptr;
+  const auto probe = [&](Action action, bool sets_fence = false) {
+    return need::action(
+        {.action = action,
+         .branch = action == Action::kBranchMerge ? std::string_view(request.source) : "",
+         .target_branch = request.target,
+         .sets_first_fence = sets_fence,
+         .is_probe = true});
+  };
+  // A caller who may not merge at all is waiting for another actor.
+  BRAID_ASSIGN(const bool may_merge, permit.allows(probe(Action::kBranchMerge)));
+  for (const engine::Need& needed :
+       {probe(Action::kSchemaApply).only_if(changes_schema),
+        probe(Action::kBranchMerge, true).only_if(fence && target.branch.fence.epoch == 0)}) {
+    Status allowed = may_merge ? permit.check(needed) : Unit{};
+    if (allowed) continue;
+    if (allowed.error().code() != ErrorCode::denied) return allowed;
+    add_blocker("permission", allowed.error(), "have an actor with that permission merge it", out);
+  }
+  if (!changes_schema) return Unit{};
+  const Status fits = merge::check_callers_schema(permit.caller().get(), *target.version().catalog,
+                                                  *planned->catalog);
+  if (!fits) add_blocker("schema_policy", fits.error(), "change the policy first", out);
   return Unit{};
 }
 
@@ -102,7 +149,7 @@ struct ApprovedMerge {
                                       const merge::PlanContext& context) const {
     BRAID_ASSIGN(auto stored, domain::read_request(engine::review_entries(*target.root), number));
     BRAID_ASSIGN(const auto present,
-                 engine::present_request(store, *target.root, std::move(stored)));
+                 engine::assessed_request(permit, store, *target.root, std::move(stored)));
     const Request& request = present.request;
     if (const auto blocker = domain::state_blocker(request, approved))
       return domain::refusal_of(request, *blocker);
@@ -114,33 +161,48 @@ struct ApprovedMerge {
     if (!request.checks.empty()) context.lock->release();  // they may be slow
     BRAID_TRY(assess_plan(permit, core, target, present, plan, /*warns=*/false, found));
     if (!found.blockers.empty()) return domain::refusal_of(request, found.blockers.front());
+    std::string approvers;
+    for (const Review& each : request.reviews) approvers += each.counts ? each.by.principal : "";
     plan.commit->operations.push_back(
         {kDomain, "merge", std::string(domain::kRequestScope),
          columnar::make_fields(
              {{"request", number},
               {"checked", domain::commit_argument(history::info_of(target.branch).commit)},
-              {"protection", domain::protection_digest(present.protection)}})});
+              {"protection", domain::protection_digest(present.protection)},
+              {"approvers", approvers}})});
     return plan;
   }
 };
 
 }  // namespace
 
-Result<Readiness> check(const Graph& graph, std::uint64_t number) {
+Result<Readiness> check(const Graph& graph, std::uint64_t number, const CheckOptions& options) {
   const Graph bulk = engine::Handles::for_bulk_work(graph);
   const engine::Permit permit(bulk);
   const auto work = [&](engine::GraphCore& core) -> Result<Readiness> {
     BRAID_ASSIGN(const auto root, core.root());
     const history::Store store = history::with_budget(core.store(), permit.caller().get());
     BRAID_ASSIGN(auto stored, engine::readable_request(permit, *root, number));
-    BRAID_ASSIGN(const auto present, engine::present_request(store, *root, std::move(stored)));
+    BRAID_ASSIGN(const auto present,
+                 engine::assessed_request(permit, store, *root, std::move(stored)));
     if (const auto blocker = domain::state_blocker(present.request)) return Readiness{{*blocker}};
     BRAID_ASSIGN(const auto target, merge::head_view(store, root, present.request.target));
     Readiness found{blockers_before_plan(present)};
-    BRAID_ASSIGN(merge::MergePlan plan,
-                 merge::plan_requested_merge(store, target, present.request.source, false, {}));
-    BRAID_TRY(assess_plan(permit, core, target, present, plan, /*warns=*/true, found));
-    found.plan = std::move(plan.result);
+    auto plan = merge::plan_requested_merge(store, target, present.request.source, false, {});
+    if (plan) {
+      BRAID_TRY(assess_plan(permit, core, target, present, *plan, options.warns, found));
+      found.plan = std::move(plan->result);
+    } else if (const ErrorCode code = plan.error().code(); code == ErrorCode::schema_conflict ||
+                                                           code == ErrorCode::unsupported ||
+                                                           code == ErrorCode::history_reclaimed) {
+      add_blocker("unmergeable", plan.error(), "make the change on a new branch", found);
+    } else {
+      return plan.error();
+    }
+    const auto planned = plan ? std::move(plan->commit) : std::nullopt;
+    BRAID_TRY(assess_commit(permit, target, present.request, planned ? &*planned : nullptr,
+                            options.fence, found));
+    if (options.warns) BRAID_TRY(merge::find_duplicates(store, target, found.plan));
     return found;
   };
   return permit.run({need::all_rows(), need::any_branch()}, work);
@@ -169,9 +231,9 @@ Result<MergeResult> merge(Graph& graph, std::uint64_t number, const CommitId& co
     if (own.purpose.empty())
       own.purpose = fmt::format("Merge request {}: {}", number, request.title);
     const auto land = [&](const write::Writer& writer, merge::RevisionLock& lock) {
-      return merge::merge_requested(writer, lock, fmt::format("{} {}", number, commit.to_string()),
-                                    own,
-                                    ApprovedMerge{permit, core, number, commit, own.delete_source});
+      return merge::commit_planned(writer, lock, fmt::format("{} {}", number, commit.to_string()),
+                                   own,
+                                   ApprovedMerge{permit, core, number, commit, own.delete_source});
     };
     return engine::run_merge(core, request.target, engine::MergeWork(land));
   };

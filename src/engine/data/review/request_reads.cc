@@ -4,7 +4,7 @@
 #include <map>
 #include <utility>
 
-#include "engine/data/review/request_access.h"
+#include "engine/data/review/approvers.h"
 #include "storage/schema/evolution.h"
 #include "txn/history/branches.h"
 
@@ -17,9 +17,9 @@ void add_name(const history::Store& store, Signature& by) {
   by.actor = store.names.find(by.principal);
 }
 
-Result<Request> shown_request(const history::Store& store, const manifest::Root& root,
-                              domain::StoredRequest stored) {
-  BRAID_ASSIGN(auto present, engine::present_request(store, root, std::move(stored)));
+Result<Request> shown_request(const engine::Permit& permit, const history::Store& store,
+                              const manifest::Root& root, domain::StoredRequest stored) {
+  BRAID_ASSIGN(auto present, engine::assessed_request(permit, store, root, std::move(stored)));
   Request& request = present.request;
   BRAID_ASSIGN(Comment first,
                domain::read_comment(engine::review_entries(root), request.number, 0));
@@ -76,7 +76,7 @@ class CommentedRows {
 Result<Request> get(const Graph& graph, std::uint64_t number) {
   const auto read = [&](const history::Store& store, const auto& root) -> Result<Request> {
     BRAID_ASSIGN(auto stored, engine::readable_request(engine::Permit(graph), *root, number));
-    return shown_request(store, *root, std::move(stored));
+    return shown_request(engine::Permit(graph), store, *root, std::move(stored));
   };
   return engine::run_read(graph, {need::any_branch()}, read);
 }
@@ -103,7 +103,7 @@ Result<std::vector<Request>> list(const Graph& graph, const ListOptions& options
       BRAID_ASSIGN(domain::StoredRequest present, stored);
       BRAID_TRY(domain::bring_up_to_date(present, entries, root->branches));
       if (options.state && present.state != *options.state) continue;
-      BRAID_ASSIGN(Request shown, shown_request(store, *root, *std::move(stored)));
+      BRAID_ASSIGN(Request shown, shown_request(permit, store, *root, *std::move(stored)));
       found.push_back(std::move(shown));
     }
     return found;

@@ -4,10 +4,11 @@
 #include <utility>
 
 #include "base/value/fields.h"
-#include "engine/data/review/request_access.h"
+#include "engine/data/review/approvers.h"
 #include "engine/data/review/reserved_number.h"
 #include "txn/domain/review/review_domain.h"
 #include "txn/history/branches.h"
+#include "txn/write/branch_operation.h"
 
 namespace braid::review {
 namespace {
@@ -60,6 +61,28 @@ struct RequestWrite {
     arguments.values.push_back(domain::commit_argument(present.request.commit));
     arguments.values.push_back(domain::commit_argument(present.request.base));
     return Unit{};
+  }
+
+  Status add_approver(Value::Object& arguments) const {
+    const history::Store store = history::with_budget(core.store(), permit.caller().get());
+    BRAID_ASSIGN(const auto present, engine::present_request(store, root, request));
+    BRAID_ASSIGN(const auto writers, engine::barred_writers(store, root, present));
+    if (writers.contains(store.names.principal_of(store.graph, (*permit.options(options)).actor))) {
+      return domain::refusal_of(
+          request,
+          {"own_request", "the target takes no approval from an actor who wrote to the source",
+           "ask another actor to review it"});
+    }
+    if (permit.caller() == nullptr || !permit.caller()->describe_identity) return Unit{};
+    arguments.names.emplace_back("identity");
+    arguments.values.emplace_back(permit.caller()->describe_identity());
+    return Unit{};
+  }
+
+  Status keep_source() const {
+    const auto own = permit.options(options);
+    BRAID_ASSIGN(const write::Gateway gateway, core.enter(write::Method::review, *own));
+    return write::keep_closed_source(gateway, *root.branch(request.source_branch), (*own).actor);
   }
 };
 
@@ -162,7 +185,10 @@ Result<ReviewReceipt> give_verdict(Graph& graph, std::uint64_t number, Verdict v
         name_of(verdict),
         columnar::make_fields(
             {{"request", number}, {"commit", commit.to_string()}, {"text", std::string(text)}}),
-        [&](Value::Object& arguments) { return to.add_base(arguments, commit, base); });
+        [&](Value::Object& arguments) -> Status {
+          BRAID_TRY(to.add_base(arguments, commit, base));
+          return verdict == Verdict::kApprove ? to.add_approver(arguments) : Status(Unit{});
+        });
   };
   return write_to_request(graph, number, options, work);
 }
@@ -173,7 +199,10 @@ Result<ReviewReceipt> close(Graph& graph, std::uint64_t number, const WriteOptio
                  to.permit.allows(need::change(to.request.source, engine::kReviewMethod)));
     if (!is_writer) BRAID_TRY(to.permit.check(to.on_target(Action::kBranchReview)));
     return to.submit("close", columnar::make_fields({{"request", number}}),
-                     [&](Value::Object& arguments) { return to.add_base(arguments); });
+                     [&](Value::Object& arguments) -> Status {
+                       BRAID_TRY(to.add_base(arguments));
+                       return to.keep_source();
+                     });
   };
   return write_to_request(graph, number, options, work);
 }

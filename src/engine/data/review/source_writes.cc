@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// review::update() and review::discard(), which commit to the source of a proposal.
+// review::update(), discard() and join(), which commit to the source of a proposal.
 #include <string>
 #include <utility>
 
@@ -13,9 +13,17 @@
 #include "storage/schema/evolution.h"
 #include "txn/domain/review/review_domain.h"
 #include "txn/merge/discard.h"
+#include "txn/merge/join.h"
 
 namespace braid::review {
 namespace {
+
+DomainRequest carry_verdicts(std::uint64_t number, const history::CommitView& source) {
+  return {kDomain, "update", std::string(domain::kRequestScope),
+          columnar::make_fields(
+              {{"request", number},
+               {"head", domain::commit_argument(history::info_of(source.branch).commit)}})};
+}
 
 /// A merge::RequestPlanner.
 struct RequestUpdate {
@@ -44,10 +52,7 @@ struct RequestUpdate {
             .empty();
     // With several bases, no diff has shown a reviewer all the changes.
     if (!plan.result.conflicts.empty() || present.has_several_bases) return plan;
-    plan.commit->operations.push_back(
-        {kDomain, "update", std::string(domain::kRequestScope),
-         columnar::make_fields(
-             {{"request", number}, {"head", domain::commit_argument(request.commit)}})});
+    plan.commit->operations.push_back(carry_verdicts(number, source));
     return plan;
   }
 };
@@ -64,6 +69,30 @@ std::string identity_of_discard(const Discard& what) {
   }
   for (const std::string& property : what.properties) out.bytes(property);
   return std::move(out).take();
+}
+
+std::string identity_of_join(const Join& what) {
+  Discard named{.rows = {}, .target = what.target};
+  for (const RowPair& pair : what.pairs) {
+    named.rows.push_back(pair.row);
+    named.properties.push_back(pair.target_id);
+  }
+  return (what.all_edges ? "join edges" : "join") + identity_of_discard(named);
+}
+
+// With a key, the reviewed rows would have merged in the same way.
+Result<merge::MergePlan> plan_join_with_verdicts(const history::Store& store,
+                                                 const history::CommitView& source,
+                                                 const Join& what) {
+  BRAID_ASSIGN(merge::MergePlan plan, merge::plan_join(store, source, what));
+  if (!plan.commit || plan.commit->joined.empty() || what.all_edges || !what.pairs.empty())
+    return plan;
+  const std::string key = domain::open_request_key(source.branch.incarnation,
+                                                   source.root->branch(what.target)->incarnation);
+  BRAID_ASSIGN(const auto number,
+               domain::read_request_number(engine::review_entries(*source.root), key));
+  if (number != 0) plan.commit->operations.push_back(carry_verdicts(number, source));
+  return plan;
 }
 
 }  // namespace
@@ -88,8 +117,8 @@ Result<MergeResult> update(Graph& graph, std::uint64_t number,
     const std::string identity =
         fmt::format("update {} {}", number, commit ? commit->to_string() : "");
     const auto land = [&](const write::Writer& writer, merge::RevisionLock& lock) {
-      return merge::merge_requested(writer, lock, identity, own,
-                                    RequestUpdate{number, commit, own.strategy});
+      return merge::commit_planned(writer, lock, identity, own,
+                                   RequestUpdate{number, commit, own.strategy});
     };
     return engine::run_merge(core, request.source, engine::MergeWork(land));
   };
@@ -104,15 +133,39 @@ Result<MergeResult> discard(Graph& graph, const Discard& what, const WriteOption
     return merge::plan_discard(store, source, what);
   };
   const auto land = [&](const write::Writer& writer, merge::RevisionLock& lock) {
-    return merge::merge_requested(writer, lock, identity_of_discard(what),
-                                  MergeOptions{*permit.options(options)}, plan,
-                                  write::Method::revert);
+    return merge::commit_planned(writer, lock, identity_of_discard(what),
+                                 MergeOptions{*permit.options(options)}, plan,
+                                 write::Method::revert);
   };
   return permit.run({need::all_rows(), need::change(options.branch, "revert"),
                      need::read(options.branch), need::read(what.target)},
                     [&](engine::GraphCore& core) {
                       return engine::run_merge(core, options.branch, engine::MergeWork(land));
                     });
+}
+
+Result<MergeResult> join(Graph& graph, const Join& what, const WriteOptions& options) {
+  const Graph bulk = engine::Handles::for_bulk_work(graph);
+  const engine::Permit permit(bulk);
+  const auto plan = [&](const history::Store& store, const history::CommitView& source,
+                        const merge::PlanContext&) {
+    return plan_join_with_verdicts(store, source, what);
+  };
+  const auto land = [&](const write::Writer& writer, merge::RevisionLock& lock) {
+    return merge::commit_planned(writer, lock, identity_of_join(what),
+                                 MergeOptions{*permit.options(options)}, plan, write::Method::join);
+  };
+  const auto work = [&](engine::GraphCore& core) -> Result<MergeResult> {
+    if (!what.dry_run) return engine::run_merge(core, options.branch, engine::MergeWork(land));
+    BRAID_ASSIGN(auto root, core.root());
+    const history::Store store = history::with_budget(core.store(), permit.caller().get());
+    BRAID_ASSIGN(const auto source, merge::head_view(store, std::move(root), options.branch));
+    BRAID_ASSIGN(merge::MergePlan made, merge::plan_join(store, source, what));
+    return std::move(made.result);
+  };
+  return permit.run({need::all_rows(), need::change(options.branch, "join").only_if(!what.dry_run),
+                     need::read(options.branch), need::read(what.target)},
+                    work);
 }
 
 }  // namespace braid::review

@@ -121,7 +121,7 @@ void reply_notes(const Call& call, const EraseReport& report) {
   }
   if (!report.namesakes.empty()) {
     call.note(
-        "schemaless rows with the same ids and other labels remain; see \"namesakes\", and erase "
+        "rows that may be other versions of these remain; see \"namesakes\", and erase "
         "them too if they were relabelled before the conversion");
   }
   if (!report.derived_ids.empty()) {

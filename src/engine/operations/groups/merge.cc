@@ -204,6 +204,11 @@ Status reply_outcome(Call& call, const MergeResult& result, std::string_view rem
   BRAID_TRY(reply_result(call, std::move(head), result));
   if (result.outcome != Outcome::kConflicts) return Unit{};
   BRAID_TRY(call.flush());
+  const auto needs_join = [](const MergeConflict& each) {
+    return each.can_join && !each.resolution;
+  };
+  if (std::ranges::any_of(result.conflicts, needs_join))
+    remedy = "run \"braid branch join\" on the source first; a strategy deletes one side's rows";
   const std::uint64_t count = unresolved_count(result);
   return Error(ErrorCode::merge_conflicts,
                fmt::format("{} unresolved conflict{}; the branch is unchanged", count,

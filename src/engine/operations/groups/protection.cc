@@ -28,6 +28,8 @@ std::string check_named_query(std::string_view value) {
 constexpr Field kName = argument_field("name", "The branch name");
 constexpr Field kApprovals =
     number_field("approvals", "N", "The approvals that a merge request needs").with_default("1");
+constexpr Field kIndependent =
+    flag_field("independent", "Take no approval from an actor who wrote to the source");
 constexpr Field kCheck{.name = "check",
                        .placeholder = "NAME=QUERY",
                        .help = "A query that must return no rows on the merged result; repeatable",
@@ -38,8 +40,10 @@ Value::Object protection_object(const review::Protection& protection) {
   Value::List checks;
   for (const review::Check& each : protection.checks)
     checks.emplace_back(make_fields({{"name", each.name}, {"query", each.query}}));
-  return make_fields(
-      {{"branch", protection.branch}, {"approvals", protection.approvals}, {"checks", checks}});
+  return make_fields({{"branch", protection.branch},
+                      {"approvals", protection.approvals},
+                      {"checks", checks},
+                      {"independent", protection.needs_independent}});
 }
 
 void note_lowering(const Call& call, const review::Protection& before,
@@ -47,6 +51,8 @@ void note_lowering(const Call& call, const review::Protection& before,
   if (after.approvals < before.approvals)
     call.note(fmt::format("lowered the required approvals from {} to {}", before.approvals,
                           after.approvals));
+  if (before.needs_independent && !after.needs_independent)
+    call.note("removed the need for independent approvals");
   for (const review::Check& each : before.checks) {
     if (std::ranges::count(after.checks, each) > 0) continue;
     const bool is_replaced = std::ranges::count(after.checks, each.name, &review::Check::name) > 0;
@@ -58,6 +64,7 @@ void note_lowering(const Call& call, const review::Protection& before,
 Status run_protect(Call& call) {
   const Arguments& arguments = call.arguments();
   review::Protection protection{arguments.text(kName), arguments.number(kApprovals).value_or(1)};
+  protection.needs_independent = arguments.has(kIndependent);
   for (const std::string& text : arguments.texts(kCheck)) {
     const std::size_t end = text.find('=');
     const std::string query = text.substr(end + 1);
@@ -110,7 +117,7 @@ void declare(Operations& table) {
        .examples =
            {"braid branch protect shop.braid main --approvals 2",
             "braid branch protect shop.braid main --check 'loops=MATCH (n)-->(n) RETURN n'"},
-       .fields = fields(kGraph, kName, kApprovals, kCheck, kWriteFields),
+       .fields = fields(kGraph, kName, kApprovals, kIndependent, kCheck, kWriteFields),
        .access = administers,
        .run = run_protect,
        .not_in = {.mcp = kAdministration}});

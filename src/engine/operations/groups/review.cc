@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Operations: request open, list, show, check, comment, delete-comment, approve, reject, withdraw,
-// update, merge, close; branch discard.
+// update, merge, close; branch discard, join.
 #include "braid/review.h"
 
 #include "base/value/fields.h"
@@ -90,6 +90,20 @@ constexpr Field kProperty{.name = "property",
                           .placeholder = "NAME",
                           .help = "Discard only this property of the rows; repeatable",
                           .repeats = true};
+constexpr Field kNodePairs{.name = "node",
+                           .placeholder = "TYPE ID TARGET_ID",
+                           .help = "Also join this node with one of the target; repeatable",
+                           .check = nullptr,
+                           .repeats = true,
+                           .value_count = 3};
+constexpr Field kEdgePairs{.name = "edge",
+                           .placeholder = "TYPE ID TARGET_ID",
+                           .help = "Also join this edge with one of the target; repeatable",
+                           .repeats = true,
+                           .value_count = 3};
+constexpr Field kAllEdges =
+    flag_field("edges", "Also join equal edges that CREATE, a load or an earlier release made");
+constexpr Field kDryRun = flag_field("dry_run", "List the pairs without writing");
 
 std::uint64_t number_of(const Call& call, const Field& field = kRequest) {
   return call.arguments().number(field).value_or(0);
@@ -126,7 +140,8 @@ Status run_list(Call& call) {
     options.state = enum_named<review::State>(kStates, state);
   BRAID_ASSIGN(const Graph graph, call.open_for_reading());
   BRAID_ASSIGN(const auto requests, review::list(graph, options));
-  return call.reply_rows(request_rows(requests));
+  BRAID_ASSIGN(const QueryResult rows, request_rows(graph, requests));
+  return call.reply_rows(rows);
 }
 
 Status run_show(Call& call) {
@@ -150,7 +165,8 @@ Status run_show(Call& call) {
 
 Status run_check(Call& call) {
   BRAID_ASSIGN(const Graph graph, call.open_for_reading());
-  BRAID_ASSIGN(const review::Readiness found, review::check(graph, number_of(call)));
+  BRAID_ASSIGN(const review::Readiness found,
+               review::check(graph, number_of(call), {write_options_of(call.arguments()).fence}));
   BRAID_ASSIGN(const std::string text, readiness_text(found));
   return call.reply(readiness_object(found, call.keeps_types()), text);
 }
@@ -222,6 +238,32 @@ Status run_discard(Call& call) {
   });
 }
 
+Status run_join(Call& call) {
+  const Arguments& given = call.arguments();
+  review::Join what{given.text(kInto), {}, given.has(kAllEdges), given.has(kDryRun)};
+  for (const bool is_edge : {false, true}) {
+    const std::vector<std::string> words = given.texts(is_edge ? kEdgePairs : kNodePairs);
+    if (words.size() % 3 != 0)
+      return Error(ErrorCode::bad_request, "--node and --edge each take a type and two ids");
+    for (std::size_t i = 0; i < words.size(); i += 3)
+      what.pairs.push_back({{words[i], words[i + 1], is_edge}, words[i + 2]});
+  }
+  WriteOptions how = write_options_of(given);
+  how.branch = given.text(kSource);
+  const auto work = [&](Graph& graph) -> Status {
+    BRAID_ASSIGN(const MergeResult result, review::join(graph, what, how));
+    Value::Object object = result.receipt ? receipt_object(*result.receipt)
+                                          : columnar::make_fields({{"dry_run", true}});
+    if (wants_json(given)) append_field(object, "joined", row_pairs_object(result.duplicates));
+    BRAID_TRY(result.receipt ? call.reply_committed(object) : call.reply(object));
+    return wants_json(given) ? Status(Unit{})
+                             : call.reply_bytes(row_pairs_text("joined", result.duplicates));
+  };
+  if (!what.dry_run) return call.write_graph(work);
+  BRAID_ASSIGN(Graph graph, call.open_for_reading());
+  return work(graph);
+}
+
 Status run_close(Call& call) {
   return write_request(call, [&](Graph& graph, const WriteOptions& how) {
     return review::close(graph, number_of(call), how);
@@ -248,6 +290,14 @@ void declare_source_writes(Operations& table) {
                         kWriteFields),
        .access = {{kChange, kRead}, {"revert"}},
        .run = run_discard});
+  table.push_back(
+      {.name = "branch join",
+       .summary = "Give new rows of a branch the ids of the same entities in the target",
+       .examples = {"braid branch join shop.braid trial --dry-run"},
+       .fields = fields(kGraph, kSource, kInto, kNodePairs, kEdgePairs, kAllEdges, kDryRun,
+                        kIfCommit, kFence, kWriteFields),
+       .access = {{kChange, kRead}, {"join"}},
+       .run = run_join});
 }
 
 void declare_decisions(Operations& table) {
@@ -311,7 +361,7 @@ void declare(Operations& table) {
                    .summary = "List merge requests, newest first",
                    .examples = {"braid request list shop.braid --state all"},
                    .fields = fields(kGraph, kState, kLimit, kBefore, kRowFields),
-                   .access = reads_graph(),
+                   .access = {{kRead, kDomainRead}},
                    .run = run_list});
   table.push_back({.name = "request show",
                    .summary = "Show a merge request with its totals, commits and comments",
@@ -319,13 +369,14 @@ void declare(Operations& table) {
                    .fields = fields(kGraph, kRequest),
                    .access = reads_graph(),
                    .run = run_show});
-  table.push_back({.name = "request check",
-                   .summary = "Run the checks of a merge request, and list what blocks it",
-                   .examples = {"braid request check shop.braid 1"},
-                   .fields = fields(kGraph, kRequest),
-                   .access = {{kRead, kDomainRead}},
-                   .run = run_check,
-                   .has_property_values = true});
+  table.push_back(
+      {.name = "request check",
+       .summary = "Run the checks of a merge request, and list what blocks it",
+       .examples = {"braid request check shop.braid 1"},
+       .fields = fields(kGraph, kRequest, kFence.with_help("The fence that the merge will pass")),
+       .access = {{kRead, kDomainRead}},
+       .run = run_check,
+       .has_property_values = true});
   table.push_back({.name = "request comment",
                    .summary = "Comment on a merge request",
                    .examples = {"braid request comment shop.braid 1 'Why?' --node Product lamp"},

@@ -19,12 +19,9 @@
 namespace braid::engine {
 namespace {
 
-/// Private forks are numbered from here. No real incarnation is as high.
-constexpr std::uint64_t kPrivateFork = std::uint64_t{1} << 63U;
-
 /// Views and index entries are cached by branch, so transactions must not share a number.
 BranchIncarnation new_private_fork() {
-  static std::atomic<std::uint64_t> next{kPrivateFork};
+  static std::atomic<std::uint64_t> next{table::kPrivateFork};
   return BranchIncarnation{next++};
 }
 
@@ -72,7 +69,7 @@ std::vector<table::Predicate> joined_predicates(const std::vector<table::Predica
 Result<Position> domain_position(const table::Image& image) {
   Position position;
   const auto visit = [&](const table::LineageStep& step, std::size_t, const table::LayersAt&) {
-    if (step.branch.value < kPrivateFork) position = std::max(position, step.up_to);
+    if (step.branch.value < table::kPrivateFork) position = std::max(position, step.up_to);
     return Status(Unit{});
   };
   BRAID_TRY(image.for_each_step(TableId{}, visit));

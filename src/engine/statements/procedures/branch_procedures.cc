@@ -125,7 +125,8 @@ Result<BoundCommand> bind_branch_merge(apoc::Routine& call, const StatementOrigi
     }
     BRAID_ASSIGN(const MergeResult merged, std::move(done));
     BRAID_TRY(check_no_conflicts(merged, kConflictRemedy));
-    return StatementResult{merged.receipt.value_or(Receipt()), {{}, asked.rows(merged)}};
+    return with_merge_warnings({merged.receipt.value_or(Receipt()), {{}, asked.rows(merged)}},
+                               merged);
   };
   return out;
 }

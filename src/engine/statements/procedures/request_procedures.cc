@@ -173,7 +173,8 @@ Value check_cell(const review::CheckResult& check) {
 
 Status yield_readiness(apoc::Routine& call, const StatementOrigin& origin) {
   BRAID_ASSIGN(const std::uint64_t number, number_of(call[0]));
-  BRAID_ASSIGN(const review::Readiness found, review::check(origin.graph, number));
+  BRAID_ASSIGN(const review::Readiness found,
+               review::check(origin.graph, number, {.warns = false}));
   Value::List blockers;
   for (const review::Blocker& each : found.blockers)
     blockers.emplace_back(Value::Object{{"reason", "message"}, {each.reason, each.message}});
@@ -324,8 +325,8 @@ Result<BoundCommand> bind_merge(apoc::Routine& call, const StatementOrigin& /*or
     BRAID_TRY(check_no_conflicts(merged,
                                  "list them with braid.request.check(); then update the request"));
     const Receipt receipt = merged.receipt.value_or(Receipt());
-    return StatementResult{receipt,
-                           {{}, one_row({count_cell(number), commit_cell(receipt.commit)})}};
+    return with_merge_warnings(
+        {receipt, {{}, one_row({count_cell(number), commit_cell(receipt.commit)})}}, merged);
   };
   return out;
 }

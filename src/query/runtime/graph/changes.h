@@ -13,12 +13,20 @@
 #include <unordered_map>
 #include <vector>
 
+#include "braid/ids.h"
 #include "query/runtime/graph/element.h"
 #include "query/runtime/graph/hash_chains.h"
 
 namespace braid::runtime {
 
 class DerivedIds;
+
+/// What a derived id depends on besides its pattern.
+struct IdBasis {
+  GraphId salt;
+  /// manifest::Catalogs::first_names().
+  std::shared_ptr<const std::map<std::uint64_t, std::string>> first_names;
+};
 
 /// A row that the statement has created, changed or deleted.
 struct Draft {

@@ -6,14 +6,37 @@
 #include "base/util/coding.h"
 #include "base/util/hash.h"
 #include "base/value/derived_id.h"
+#include "base/value/fields.h"
 #include "query/datum/compare.h"
 #include "storage/table/row_filter.h"
+#include "storage/table/schemaless_row.h"
 #include "storage/table/sort_key.h"
 
 namespace braid::runtime {
 
-DerivedIds::DerivedIds(GraphView& graph, const GraphId& salt, Rekey rekey)
-    : graph_(graph), salt_(salt.to_string()), rekey_(std::move(rekey)) {}
+DerivedIds::DerivedIds(GraphView& graph, const IdBasis& basis, Rekey rekey)
+    : graph_(graph),
+      salt_(basis.salt.to_string()),
+      first_names_(basis.first_names),
+      rekey_(std::move(rekey)) {}
+
+// A rename must not change an id, and what takes the old name must not get the old ids.
+template <class Named, class Siblings>
+std::string_view DerivedIds::lasting_name(const Named& named, const Siblings& siblings) {
+  if (first_names_ == nullptr) return named.name;
+  const auto [known, is_new] = lasting_names_.try_emplace(named.id.value);
+  if (!is_new) return known->second;
+  const auto first_name = [this](const auto& each) -> const std::string& {
+    const auto found = first_names_->find(each.id.value);
+    return found == first_names_->end() ? each.name : found->second;
+  };
+  known->second = first_name(named);
+  for (const auto& other : siblings) {
+    if (other.id < named.id && other.name != named.name && first_name(other) == first_name(named))
+      known->second += '\'';
+  }
+  return known->second;
+}
 
 void DerivedIds::add_row(Element element, bool is_undirected) {
   Draft& draft = graph_.changes().drafts.at(element);
@@ -84,15 +107,22 @@ Status DerivedIds::encode_row(const Row& row, char kind, Encoding& out) {
   table::append_text_key(out.bytes,
                          filter == nullptr ? std::string_view() : filter->scope(type.id));
   if (row.labels == nullptr) {
-    table::append_text_key(out.bytes, type.name);
+    table::append_text_key(out.bytes, row.is_edge()
+                                          ? lasting_name(type, graph_.schema().edge_types())
+                                          : lasting_name(type, graph_.schema().node_types()));
   } else {
     for (const std::string& label : *row.labels) table::append_text_key(out.bytes, label);
   }
   out.bytes += '{';
   const std::span<Property> properties = properties_of(row);
-  std::ranges::sort(properties, {}, &Property::first);
+  const auto encoded = [&](std::string_view name) {
+    const auto column =
+        first_names_ == nullptr || type.is_schemaless ? std::nullopt : type.property_index(name);
+    return column ? lasting_name(type.properties[*column], type.properties) : name;
+  };
+  std::ranges::sort(properties, {}, [&](const Property& each) { return encoded(each.first); });
   for (const auto& [name, value] : properties) {
-    table::append_text_key(out.bytes, name);
+    table::append_text_key(out.bytes, encoded(name));
     BRAID_ASSIGN(const Value plain, graph_.to_value(value));
     table::append_sort_key(out.bytes, plain);
   }
@@ -104,7 +134,14 @@ Status DerivedIds::encode_node(Element node, std::span<const Row> rows, Encoding
   const auto created = std::ranges::find(rows, node, &Row::element);
   if (created == rows.end() || created->is_keyed) {
     out.bytes += 'b';
-    table::append_text_key(out.bytes, graph_.element_id(node).text());
+    const schema::RecordType& type = graph_.table_of(node).type();
+    const Datum id = graph_.id(node);
+    if (type.is_schemaless) {
+      table::append_text_key(out.bytes, id.text());
+    } else {
+      std::string name(lasting_name(type, graph_.schema().node_types()));
+      table::append_text_key(out.bytes, name.append(":").append(id.text()));
+    }
     return Unit{};
   }
   const auto earlier = std::ranges::find(out.rows, &*created);
@@ -130,10 +167,33 @@ Status DerivedIds::encode(std::span<const Row> rows, bool is_reversed, Encoding&
   return Unit{};
 }
 
+Result<bool> DerivedIds::matches(const Row& row, const table::RowImage& stored) {
+  const schema::RecordType& type = graph_.table_of(row.element).type();
+  for (const auto& [name, value] : properties_of(row)) {
+    const Value* const own = type.is_schemaless
+                                 ? columnar::find_field(table::schemaless_properties(stored), name)
+                                 : &stored.values[type.property_index(name).value_or(0)];
+    if (own == nullptr) return false;
+    BRAID_ASSIGN(const Value wanted, graph_.to_value(value));
+    std::array<std::string, 2> keys;
+    table::append_sort_key(keys[0], wanted);
+    table::append_sort_key(keys[1], *own);
+    if (keys[0] != keys[1]) return false;
+  }
+  return row.labels == nullptr || std::ranges::includes(table::labels_or_type(stored), *row.labels);
+}
+
 // It records no read. Staging does that for the id that is chosen.
-Result<bool> DerivedIds::is_stored(Element like, std::string_view id) {
-  const TableReader& reader = graph_.table_of(like);
+Result<bool> DerivedIds::is_taken(const Row& row, std::string_view id) {
+  const TableReader& reader = graph_.table_of(row.element);
   const table::Image& image = graph_.context().source.image;
+  // The commit of a transaction would show a deletion and this insertion as one update.
+  if (!row.is_edge() && image.branch().value >= table::kPrivateFork) {
+    if (!snapshot_) snapshot_ = image.ancestor(1);
+    BRAID_ASSIGN(const auto earlier, snapshot_->row(reader.type().id, id));
+    BRAID_ASSIGN(const bool is_same, earlier ? matches(row, earlier->row) : Result<bool>(true));
+    if (!is_same) return true;
+  }
   if (reader.shared_rows() != nullptr && !image.is_restricted())
     return reader.shared_rows()->find(id) != table::kNoRow;
   BRAID_ASSIGN(const auto found, image.whole().find(reader.type().id, id));
@@ -148,12 +208,12 @@ Status DerivedIds::assign_ids(const Encoding& encoding) {
     const base::Digest digest = base::sha256({salt_, attempt, encoding.bytes});
     columnar::DerivedId id{.rows = static_cast<std::uint8_t>(ids_.size())};
     std::copy_n(digest.begin(), id.hash.size(), id.hash.begin());
-    bool is_taken = !tried_.insert(base::big_endian_u64(base::as_view(digest).substr(0, 8))).second;
-    for (; id.position < id.rows && !is_taken; ++id.position) {
+    bool is_used = !tried_.insert(base::big_endian_u64(base::as_view(digest).substr(0, 8))).second;
+    for (; id.position < id.rows && !is_used; ++id.position) {
       ids_[id.position] = id.text();
-      BRAID_ASSIGN(is_taken, is_stored(encoding.rows[id.position]->element, ids_[id.position]));
+      BRAID_ASSIGN(is_used, is_taken(*encoding.rows[id.position], ids_[id.position]));
     }
-    if (is_taken) continue;
+    if (is_used) continue;
     for (std::size_t i = 0; i < ids_.size(); ++i) {
       const Row& row = *encoding.rows[i];
       if (row.is_keyed) continue;

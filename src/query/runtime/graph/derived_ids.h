@@ -23,7 +23,7 @@ class DerivedIds {
  public:
   /// Computes the id of an edge with a key again, after its endpoints have got theirs.
   using Rekey = std::function<Status(Element, Draft&)>;
-  DerivedIds(GraphView& graph, const GraphId& salt, Rekey rekey);
+  DerivedIds(GraphView& graph, const IdBasis& basis, Rekey rekey);
 
   // The rows of one pattern are added as they are created, each followed by its properties.
   void add_row(Element element, bool is_undirected);
@@ -65,12 +65,20 @@ class DerivedIds {
   Status encode_row(const Row& row, char kind, Encoding& out);
   Status encode_node(Element node, std::span<const Row> rows, Encoding& out);
   Status encode(std::span<const Row> rows, bool is_reversed, Encoding& out);
-  Result<bool> is_stored(Element like, std::string_view id);
+  /// The name under which a type or property is encoded.
+  template <class Named, class Siblings>
+  std::string_view lasting_name(const Named& named, const Siblings& siblings);
+  Result<bool> matches(const Row& row, const table::RowImage& stored);
+  Result<bool> is_taken(const Row& row, std::string_view id);
   Status assign_ids(const Encoding& encoding);
   Status derive(std::span<const Row> rows);
 
   GraphView& graph_;
   const std::string salt_;
+  const decltype(IdBasis::first_names) first_names_;
+  std::map<std::uint64_t, std::string> lasting_names_;
+  /// In a transaction, the rows from before it.
+  std::optional<table::Image> snapshot_;
   const Rekey rekey_;
   std::vector<Row> rows_;
   std::vector<Property> properties_;

@@ -22,9 +22,9 @@ Error schema_fault(std::string message) {
 
 }  // namespace
 
-void GraphWriter::derive_ids(const GraphId& salt) {
+void GraphWriter::derive_ids(const IdBasis& basis) {
   graph_.changes().derived_ids = std::make_shared<DerivedIds>(
-      graph_, salt, [this](Element edge, Draft& draft) { return update_id(edge, draft); });
+      graph_, basis, [this](Element edge, Draft& draft) { return update_id(edge, draft); });
 }
 
 Result<Draft*> GraphWriter::change(Element element) {

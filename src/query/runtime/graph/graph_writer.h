@@ -35,7 +35,7 @@ class GraphWriter {
       : graph_(graph), next_id_(first_id), memory_(graph.context().budget) {}
 
   /// Chooses ids so that branches agree on them: see derived_ids.h and inherit_id().
-  void derive_ids(const GraphId& salt);
+  void derive_ids(const IdBasis& basis);
   /// The position in the statement that later errors about the following writes point at.
   void set_span(SourceSpan span) { span_ = span; }
 

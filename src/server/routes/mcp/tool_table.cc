@@ -107,6 +107,9 @@ constexpr Note kNotes[] = {
     {"request_update", kModifies,
      "With `strategy`, ours is the source. A resolved conflict ends the approvals."},
     {"branches_discard", kModifies, "Give `node` and `edge` as [type, id, type, id, ...]."},
+    {"branches_join", kModifies,
+     "Use it for a conflict with `can_join`. For `duplicates`, give `node` or `edge` as [type, id, "
+     "target_id, ...]."},
     {"request_comment", kAdds, "To name a row, give `node` or `edge` as [type, id]."},
     {"request_approve", kModifies,
      "Pass `commit` and `base` from `request_show`. You cannot approve your own request."},

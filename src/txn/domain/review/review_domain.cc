@@ -51,6 +51,10 @@ class ReviewDecider {
     if (branch != nullptr && !manifest::is_hidden(branch->name)) return branch;
     return Error(ErrorCode::not_found, "there is no such branch").with("branch", argument(name));
   }
+  /// Whether this closes the request because one of its branches is deleted.
+  bool is_deletion() const {
+    return columnar::find_field(operation_.arguments, "if_open") != nullptr;
+  }
   static Error too_many(const std::string& resource, std::size_t limit) {
     return Error(ErrorCode::resource_limit, "the merge request has too many " + resource)
         .with("resource", resource)
@@ -74,8 +78,13 @@ class ReviewDecider {
     if (before != after) entries_.put(key, after);
     Value::List checks;
     for (const review::Check& check : protection.checks) checks.emplace_back(check.name);
-    return columnar::make_fields(
+    Value::Object event = columnar::make_fields(
         {{"branch", branch->name}, {"approvals", protection.approvals}, {"checks", checks}});
+    if (protection.needs_independent) {
+      event.names.emplace_back("independent");
+      event.values.emplace_back(true);
+    }
+    return event;
   }
 
   Result<Value::Object> change_request() {
@@ -83,6 +92,7 @@ class ReviewDecider {
     BRAID_ASSIGN(stored_,
                  name == "open" ? open() : read_request(view_, argument<std::uint64_t>("request")));
     present_ = stored_;
+    if (is_deletion() && stored_.state != review::State::kOpen) return Value::Object();
     BRAID_ASSIGN(const auto protection, bring_up_to_date(present_, view_, facts_.branches));
     if (name == "comment") BRAID_TRY(comment());
     if (name == "delete_comment") BRAID_TRY(delete_comment());
@@ -176,41 +186,54 @@ class ReviewDecider {
     if (verdict != review::Verdict::kWithdraw)
       reviews.push_back({by_, verdict, judged, commit_named("base")});
     if (reviews.size() > review::kReviewersMax) return too_many("reviewers", review::kReviewersMax);
+    const auto* const identity =
+        columnar::find_field_as<std::string>(operation_.arguments, "identity");
+    BRAID_TRY(forget_identity(by_.principal));
+    if (identity != nullptr) entries_.put(reviewer_key(stored_.number, by_.principal), *identity);
     return add_comment(verdict);
   }
 
-  void end(review::State state) {
+  Status forget_identity(const std::string& principal) {
+    BRAID_ASSIGN(const auto known, entries_.get(reviewer_key(stored_.number, principal)));
+    if (known) entries_.remove(reviewer_key(stored_.number, principal));
+    return Unit{};
+  }
+
+  Status end(review::State state) {
+    for (const review::Review& each : stored_.reviews)
+      BRAID_TRY(forget_identity(each.by.principal));
     stored_ = present_;
     stored_.state = state;
     stored_.ended = by_;
     entries_.remove(open_request_key(stored_.source_branch, stored_.target_branch));
-  }
-
-  Status close() {
-    if (const auto blocker = state_blocker(present_)) return refusal_of(present_, *blocker);
-    present_.commit = commit_named("head");
-    present_.base = commit_named("base");
-    end(review::State::kClosed);
     return Unit{};
   }
 
-  // The engine sends it only with a merge of the target that had no conflict. A verdict already
-  // covers merging its commit with a target that has moved.
+  Status close() {
+    if (const auto blocker = state_blocker(present_); blocker && !is_deletion())
+      return refusal_of(present_, *blocker);
+    present_.commit = commit_named("head");
+    present_.base = commit_named("base");
+    return end(review::State::kClosed);
+  }
+
+  // The engine sends it only with a merge of the target that had no conflict, or with a join
+  // that nobody steered. A verdict already covers merging its commit with a target that has moved.
   Status update() {
     const auto& merged = facts_.merge;
-    if (!merged || !merged->fork.head || facts_.branch != stored_.source_branch)
+    if (facts_.branch != stored_.source_branch)
       return Error(ErrorCode::bad_request, "the commit is not an update of this request");
     if (const auto blocker = state_blocker(present_)) return refusal_of(present_, *blocker);
     if (present_.commit != commit_named("head")) {
       return Error(ErrorCode::read_set_changed, "the source changed during the update")
           .with("member", "source branch");
     }
-    if (merged->base) present_.base = merged->base->id;
+    if (merged && merged->base) present_.base = merged->base->id;
     count_reviews(present_);
     for (review::Review& each : present_.reviews) {
-      if (!each.counts) continue;
+      if (merged ? !each.counts : each.commit != present_.commit) continue;
       each.commit = facts_.commit;
-      each.base = merged->fork.head->id;
+      if (merged && merged->fork.head) each.base = merged->fork.head->id;
     }
     stored_.reviews = present_.reviews;
     present_.commit = facts_.commit;
@@ -226,6 +249,11 @@ class ReviewDecider {
       return refusal_of(present_, *blocker);
     if (merged->base) present_.base = merged->base->id;
     count_reviews(present_);
+    // Only the engine can tell who may approve. The comments keep the other approvals.
+    std::erase_if(present_.reviews, [this](const review::Review& each) {
+      return each.counts && each.verdict == review::Verdict::kApprove &&
+             argument("approvers").find(each.by.principal) == std::string::npos;
+    });
     if (const auto blockers = review_blockers(present_); !blockers.empty())
       return refusal_of(present_, blockers.front());
     const auto& head = facts_.branches.find(stored_.target_branch)->head;
@@ -238,8 +266,7 @@ class ReviewDecider {
           .with("member", "target branch");
     }
     present_.merge_commit = facts_.commit;
-    end(review::State::kMerged);
-    return Unit{};
+    return end(review::State::kMerged);
   }
 
   const DomainRequest& operation_;
@@ -259,8 +286,8 @@ class ReviewHandler final : public commit::DomainHandler {
   commit::Domain durability_domain() const override { return commit::Domain::control_plane; }
   std::uint32_t format() const override { return 9; }
 
-  // The engine appends `head`, `base`, `number` and `after` later, because they do not identify a
-  // retry.
+  // The engine appends `head`, `base`, `identity`, `number` and `after` later, because they do not
+  // identify a retry.
   Status validate(const DomainRequest& request) const override {
     using enum Parameter::Type;
     const auto text = [](std::string_view called, std::size_t limit = review::kTextBytesMax) {
@@ -279,10 +306,13 @@ class ReviewHandler final : public commit::DomainHandler {
     if (what == "approve" || what == "reject" || what == "withdraw")
       return check_arguments(request, {number, text("commit"), text("text")});
     if (what == "delete_comment") return check_arguments(request, {number, {"comment", kCount}});
+    if (what == "close" && request.arguments.names.size() > 1)
+      return check_arguments(request, {number, text("head"), text("base"), {"if_open", kFlag}});
     if (what == "close") return check_arguments(request, {number});
     if (what == "update") return check_arguments(request, {number, text("head")});
     if (what == "merge")
-      return check_arguments(request, {number, text("checked"), text("protection")});
+      return check_arguments(request,
+                             {number, text("checked"), text("protection"), text("approvers")});
     if (what == "unprotect") return check_arguments(request, {text("branch")});
     if (what != "protect") return unknown_operation(request);
     return check_arguments(request, {text("branch"), {"protection", kBytes, kTransactionBytesMax}});

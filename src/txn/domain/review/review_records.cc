@@ -25,6 +25,7 @@ void members(Is<RowName> auto& of, auto& each) { each(of.type, of.id, of.is_edge
 void members(Is<review::Check> auto& of, auto& each) { each(of.name, of.query, of.language); }
 void members(Is<review::Protection> auto& of, auto& each) {
   each(of.branch, of.approvals, of.checks);
+  each.last_flag(of.needs_independent);
 }
 void members(Is<review::Comment> auto& of, auto& each) {
   each(of.id, of.by, of.commit, of.verdict, of.text, of.row, of.is_deleted);
@@ -41,6 +42,10 @@ struct Encoder {
   base::ByteWriter out;
 
   void operator()(const auto&... values) { (put(values), ...); }
+  /// It is omitted unless it is set.
+  void last_flag(bool flag) {
+    if (flag) put(flag);
+  }
   void put(const std::string& text) { out.bytes(text); }
   void put(const CommitId& commit) { out.array(commit.ulid.bytes); }
   template <class T>
@@ -67,6 +72,10 @@ struct Decoder {
   base::ByteReader in;
 
   void operator()(auto&... values) { (get(values), ...); }
+  void last_flag(bool& flag) {
+    flag = in.remaining() > 0;
+    if (flag && in.varint() != 1) in.fail();
+  }
   template <class T>
   T at_most(T highest) {
     const std::uint64_t number = in.varint();
@@ -126,6 +135,9 @@ std::string comment_key(std::uint64_t number, std::uint64_t id) {
 std::string open_request_key(BranchIncarnation source, BranchIncarnation target) {
   return review_codec::key_of("o", {source.value, target.value});
 }
+std::string reviewer_key(std::uint64_t number, const std::string& principal) {
+  return review_codec::key_of("i", {number}) + principal;
+}
 
 std::string encode_request_number(std::uint64_t number) { return review_codec::encoded(number); }
 std::string encode_request(const StoredRequest& request) { return review_codec::encoded(request); }
@@ -171,10 +183,13 @@ Result<std::uint64_t> read_request_number(const commit::DomainView& view, std::s
   return review_codec::decoded<std::uint64_t>(*stored);
 }
 
-Result<std::vector<std::uint64_t>> unfinished_requests(const commit::DomainView& view) {
+Result<std::vector<std::uint64_t>> unfinished_requests(const commit::DomainView& view,
+                                                       std::optional<BranchIncarnation> of_branch) {
+  const std::string branch = of_branch ? review_codec::key_of("", {of_branch->value}) : "";
   std::vector<std::uint64_t> numbers;
   Result<std::uint64_t> last = std::uint64_t{0};
-  BRAID_TRY(view.scan(kRequestScope, {"o"}, [&](std::string_view, std::string_view stored) {
+  BRAID_TRY(view.scan(kRequestScope, {"o"}, [&](std::string_view key, std::string_view stored) {
+    if (!key.substr(1).starts_with(branch) && !key.ends_with(branch)) return true;
     last = review_codec::decoded<std::uint64_t>(stored);
     if (last) numbers.push_back(*last);
     return last.ok();

@@ -14,12 +14,15 @@
 
 namespace braid::domain {
 
+inline constexpr std::uint32_t kIndependentApprovalFormat = 11;
 inline constexpr std::string_view kRequestScope = "requests";
 inline constexpr std::string_view kLastRequestKey = "last";
 std::string request_key(std::uint64_t number);
 /// The comment 0 is the description.
 std::string comment_key(std::uint64_t number, std::uint64_t id);
 std::string open_request_key(BranchIncarnation source, BranchIncarnation target);
+/// Holds Caller::describe_identity() of a reviewer while the request is open.
+std::string reviewer_key(std::uint64_t number, const std::string& principal);
 std::string encode_request_number(std::uint64_t number);
 
 /// It has no description and no names of actors. While it is open, it also lacks what follows from
@@ -45,7 +48,8 @@ Result<review::Comment> read_comment(const commit::DomainView& view, std::uint64
 /// The value of kLastRequestKey or of an open_request_key(); 0 if there is none.
 Result<std::uint64_t> read_request_number(const commit::DomainView& view, std::string_view key);
 /// Those that were neither merged nor closed, ascending. A branch of one may be gone.
-Result<std::vector<std::uint64_t>> unfinished_requests(const commit::DomainView& view);
+Result<std::vector<std::uint64_t>> unfinished_requests(
+    const commit::DomainView& view, std::optional<BranchIncarnation> of_branch = {});
 Result<std::optional<review::Protection>> read_protection(const commit::DomainView& view,
                                                           BranchIncarnation branch);
 

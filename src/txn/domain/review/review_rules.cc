@@ -45,10 +45,16 @@ std::optional<review::Blocker> state_blocker(const review::Request& request,
 
 std::vector<review::Blocker> review_blockers(const review::Request& request) {
   std::uint64_t approvals = 0;
-  std::uint64_t lapsed = 0;
+  const char* remedy = "ask a reviewer other than the author to approve it";
   bool is_rejected = false;
   for (const review::Review& each : request.reviews) {
-    if (each.verdict == review::Verdict::kApprove) ++(each.counts ? approvals : lapsed);
+    if (each.verdict == review::Verdict::kApprove && each.counts) {
+      ++approvals;
+    } else if (each.verdict == review::Verdict::kApprove) {
+      remedy = each.commit == request.commit && each.base == request.base
+                   ? "an approver wrote to the source or may no longer review; ask another one"
+                   : "the source or the merge base has moved since an approval; ask for a new one";
+    }
     is_rejected = is_rejected || (each.verdict == review::Verdict::kReject && each.counts);
   }
   std::vector<review::Blocker> blockers;
@@ -57,13 +63,10 @@ std::vector<review::Blocker> review_blockers(const review::Request& request) {
                         "commit a correction, or ask the reviewer to withdraw the rejection"});
   }
   if (approvals < request.approvals_required) {
-    blockers.push_back(
-        {"approvals",
-         fmt::format("this commit has {} of {} required approvals", approvals,
-                     request.approvals_required),
-         lapsed == 0
-             ? "ask a reviewer other than the author to approve it"
-             : "the source or the merge base has moved since an approval; ask for a new one"});
+    blockers.push_back({"approvals",
+                        fmt::format("this commit has {} of {} required approvals", approvals,
+                                    request.approvals_required),
+                        remedy});
   }
   return blockers;
 }

@@ -1,0 +1,82 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "server/pipeline/reviewers.h"
+
+#include <string>
+#include <vector>
+
+#include "formats/json/json.h"
+#include "server/policy/policy_file.h"
+
+namespace braid::server {
+namespace {
+
+using Proof = identity::Identity::Proof;
+
+/// See docs/formats/review.md.
+std::string stored_identity(const Permissions& permissions) {
+  const identity::Identity& who = permissions.who;
+  if (permissions.is_local()) return R"({"proof":"local"})";
+  const bool is_listed = who.proof == Proof::kToken || who.proof == Proof::kSignature;
+  Value::Object stored = json::object({{"proof", is_listed ? "listed" : "claimed"}});
+  json::set(stored, "groups", Value::List(who.groups.begin(), who.groups.end()));
+  // Attributes may be personal data, and only Cedar conditions decide an action by them.
+  if (!is_listed && permissions.rules && !permissions.rules->file().cedar.empty())
+    json::set(stored, "attributes", who.attributes);
+  return json::to_text(stored);
+}
+
+Result<bool> policy_allows_review(const Permissions& permissions, const identity::Identity& who,
+                                  const ActionRequest& review) {
+  const std::string& graph = permissions.graph->name;
+  for (const ActionRequest& needed : {review, ActionRequest{Action::kRead, review.branch},
+                                      ActionRequest{Action::kRead, review.target_branch}}) {
+    const Status allowed = permissions.rules->check(who, graph, needed);
+    if (!allowed && allowed.error().code() == ErrorCode::denied) return false;
+    BRAID_TRY(allowed);
+  }
+  return permissions.rules->rows(who, graph) == nullptr;
+}
+
+Result<bool> may_still_review(const Permissions& permissions,
+                              identity::Authenticator* authenticator, std::string_view actor,
+                              std::string_view text, const ActionRequest& review) {
+  BRAID_ASSIGN(const Value::Object stored, json::parse_object(text.empty() ? "{}" : text));
+  const std::string proof = json::text_in(stored, "proof");
+  if (proof == "local") return true;
+  identity::Identity earlier{.proof = proof == "claimed" ? Proof::kJwt : Proof::kToken,
+                             .actor = std::string(actor),
+                             .tenant = permissions.graph->tenant,
+                             .attributes = json::member<Value::Object>(stored, "attributes")};
+  for (const Value& group : json::member<Value::List>(stored, "groups")) {
+    if (const auto* const name = group.as<std::string>()) earlier.groups.push_back(*name);
+  }
+  // It was given on the directory, or to an earlier release. Only a listed actor can be judged.
+  if (proof.empty()) {
+    const auto names = authenticator != nullptr ? authenticator->known_names() : nullptr;
+    if (names == nullptr || !names->actors.contains({earlier.tenant, earlier.actor})) return true;
+  }
+  if (actor.empty()) return false;
+  std::vector<identity::Identity> present{earlier};
+  if (authenticator != nullptr) {
+    BRAID_ASSIGN(present, authenticator->present_identities(earlier));
+  }
+  for (const identity::Identity& who : present) {
+    BRAID_ASSIGN(const bool is_allowed, policy_allows_review(permissions, who, review));
+    if (is_allowed) return true;
+  }
+  return false;
+}
+
+}  // namespace
+
+void watch_reviewers(Caller& caller, const std::shared_ptr<const Permissions>& permissions,
+                     identity::Authenticator* authenticator) {
+  caller.describe_identity = [permissions] { return stored_identity(*permissions); };
+  if (!permissions->rules) return;
+  caller.may_review = [permissions, authenticator](std::string_view actor, std::string_view stored,
+                                                   const ActionRequest& review) {
+    return may_still_review(*permissions, authenticator, actor, stored, review);
+  };
+}
+
+}  // namespace braid::server

@@ -1,0 +1,16 @@
+// SPDX-License-Identifier: Apache-2.0
+// Gives the new rows of a branch the ids that the target has for the same entities. An ordinary
+// merge then combines them, and later merges need no aliases, because their base has the new ids.
+// Threads: any.
+#pragma once
+
+#include "braid/review_types.h"
+#include "txn/merge/merge_operation.h"
+
+namespace braid::merge {
+
+/// `store` outlives the result.
+Result<MergePlan> plan_join(const history::Store& store, const history::CommitView& source,
+                            const review::Join& what);
+
+}  // namespace braid::merge

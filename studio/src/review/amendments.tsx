@@ -1,0 +1,119 @@
+// SPDX-License-Identifier: Apache-2.0
+// Commits to the source of a proposal: an update, a join and a discard. Each names the shown commit.
+import { Undo2 } from "lucide-react";
+import { useState } from "react";
+import { type Change, typeOf } from "../api/changes";
+import { useWrite } from "../api/context";
+import type { Branches, Pair } from "../api/merge";
+import { reveal } from "../ui/contrast";
+import { Dialog, IconButton } from "../ui/controls";
+import { Failure } from "../ui/states";
+import type { Pin, Review } from "./hooks";
+
+export function UpdateSource({ review: { request, pin } }: { review: Review }) {
+  const update = useWrite((api, commit: string, key) =>
+    api.post("commands/request/update", { request: request.request, commit }, { key }),
+  );
+  return (
+    <>
+      <button disabled={update.isPending} onClick={() => update.mutate(pin.shown.commit ?? "")}>
+        <span className="clip">Update from {request.target}</span>
+      </button>
+      <Failure error={update.error} />
+    </>
+  );
+}
+
+/** Without pairs, it joins the rows that share a unique value. */
+export function JoinRows({
+  branches,
+  pin,
+  pairs,
+}: {
+  branches: Branches;
+  pin: Pin;
+  pairs?: Pair[];
+}) {
+  const join = useWrite((api, chosen: Pair[], key) => {
+    const wordsOf = (kind: string) => {
+      const own = chosen.filter((one) => typeOf(one).kind === kind);
+      return own.length > 0
+        ? own.flatMap((one) => [typeOf(one).type, one.id, one.target_id])
+        : undefined;
+    };
+    const rows = { node: wordsOf("node"), edge: wordsOf("edge") };
+    return api.post(
+      "commands/branch/join",
+      { ...branches, ...rows, if_commit: pin.shown.commit ?? "" },
+      { key },
+    );
+  });
+  return (
+    <>
+      <button
+        disabled={join.isPending || pin.hasMoved || pairs?.length === 0}
+        onClick={() => join.mutate(pairs ?? [])}
+      >
+        {pairs ? "Join the selected rows" : "Join them"}
+      </button>
+      <Failure error={join.error} />
+    </>
+  );
+}
+
+export function DiscardRow({ review, change }: { review: Review; change: Change }) {
+  const { branches, pin, rights, request } = review;
+  const [property, setProperty] = useState<string>();
+  const discard = useWrite((api, name: string, key) =>
+    api.post(
+      "commands/branch/discard",
+      {
+        ...branches,
+        [change.kind]: [change.type.name, change.id],
+        property: name ? [name] : undefined,
+        if_commit: pin.shown.commit ?? "",
+      },
+      { key },
+    ),
+  );
+  if (request.state !== "open" || !rights.mayPropose || review.isRestricted) return null;
+  const names =
+    change.op === "insert" ? Object.keys(change.after?.properties ?? {}) : change.changed;
+  const close = () => setProperty(undefined);
+  return (
+    <>
+      <IconButton
+        icon={Undo2}
+        label="Discard this change"
+        disabled={pin.hasMoved}
+        onClick={() => setProperty("")}
+      />
+      {property !== undefined && (
+        <Dialog
+          title="Discard a change"
+          action="Discard"
+          disabled={discard.isPending}
+          onSubmit={() => discard.mutate(property, { onSuccess: close })}
+          onClose={close}
+        >
+          <p>
+            This commits to {branches.source}, so earlier approvals lapse. An inserted node goes
+            with its edges.
+          </p>
+          {["", ...(names ?? []).filter((name) => !name.startsWith("@"))].map((name) => (
+            <label key={name} className="row">
+              <input
+                type="radio"
+                name="part"
+                checked={name === property}
+                onChange={() => setProperty(name)}
+              />
+              {name ? <span>Only {reveal(name)}</span> : "The whole row"}
+            </label>
+          ))}
+          <Failure error={discard.error} />
+        </Dialog>
+      )}
+    </>
+  );
+}
