@@ -278,6 +278,8 @@ std::string row_pairs_text(std::string_view title, const RowPairs& pairs) {
                                  pair.subject)) +
            '\n';
   }
+  if (pairs.count > pairs.first.size() && !pairs.first.empty())
+    out += fmt::format("  and {} more\n", pairs.count - pairs.first.size());
   return out;
 }
 

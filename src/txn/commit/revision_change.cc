@@ -7,6 +7,7 @@
 #include "base/util/coding.h"
 #include "storage/manifest/hidden_branch.h"
 #include "storage/state/keys.h"
+#include "storage/state/registry.h"
 #include "txn/commit/branch_change.h"
 #include "txn/commit/conditions.h"
 
@@ -82,6 +83,7 @@ std::string encode(const std::vector<JoinedRow>& rows) {
     writer.varint(row.table.value);
     writer.bytes(row.id);
     writer.bytes(row.earlier_id);
+    writer.u8(row.is_named ? 1 : 0);
   }
   return std::move(writer).take();
 }
@@ -95,10 +97,19 @@ Result<std::vector<JoinedRow>> decode_joined_rows(std::string_view bytes) {
     row.table = TableId{reader.varint()};
     row.id = reader.bytes();
     row.earlier_id = reader.bytes();
+    const std::uint8_t named = reader.u8();
+    if (named > 1) reader.fail();
+    row.is_named = named == 1;
   }
   if (rows.empty() || !std::ranges::is_sorted(rows)) reader.fail();
   BRAID_TRY(reader.finish("joined rows section"));
   return rows;
+}
+
+Result<std::vector<JoinedRow>> joined_rows_of(const log::Record& record) {
+  const std::string* const body = record.section(state::number_of(state::SectionTag::joined));
+  if (body == nullptr || body->empty()) return std::vector<JoinedRow>();
+  return decode_joined_rows(*body);
 }
 
 std::vector<manifest::CommitRef> parents_for(const manifest::Branch& branch,

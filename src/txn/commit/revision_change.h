@@ -14,6 +14,7 @@
 #include <string_view>
 #include <vector>
 
+#include "storage/log/record.h"
 #include "storage/manifest/branch.h"
 #include "storage/state/state.h"
 #include "storage/table/effects.h"
@@ -59,11 +60,15 @@ struct JoinedRow {
   TableId table;
   std::string id;
   std::string earlier_id;
+  /// The caller named the pair, or that of an endpoint. It may be a mistake.
+  bool is_named = false;
   friend auto operator<=>(const JoinedRow&, const JoinedRow&) = default;
 };
 /// Requires: they are ascending.
 std::string encode(const std::vector<JoinedRow>& rows);
 Result<std::vector<JoinedRow>> decode_joined_rows(std::string_view bytes);
+/// Also of an expired commit.
+Result<std::vector<JoinedRow>> joined_rows_of(const log::Record& record);
 
 struct RevisionChange {
   /// Section `schema`: the encoded catalog that the commit's own rows are written under.

@@ -96,6 +96,7 @@ class Joiner {
       if (is_paired(slot, kOurs, ours->id) || is_paired(slot, kTheirs, theirs->id))
         return refuse(ErrorCode::bad_request, "a row is in two pairs", "name each row once");
       move_ends(type, *theirs);
+      named_.insert(theirs->id);
       if (place_of(slot, *ours) == place_of(slot, *theirs))
         return add_pair(slot, ours->id, theirs->id);
       return refuse(ErrorCode::bad_request, "the edges differ in their type or endpoints",
@@ -196,10 +197,12 @@ class Joiner {
       BRAID_ASSIGN(Draft::Row* const earlier, draft_.row(type->id, id));
       MaybeRow row = std::exchange(earlier->after, std::nullopt);
       if (!row) return Error(ErrorCode::corrupt, "a node has an edge that does not exist");
+      const bool is_named =
+          named_.contains(id) || named_.contains(row->src) || named_.contains(row->dst);
       move_ends(type, *row);
       BRAID_ASSIGN(const auto key, table::key_id(*type.record, *row));
       row->id = key.value_or(new_id(type->id, id));
-      if (row->id != id) joined_.push_back({type->id, row->id, id});
+      if (row->id != id) joined_.push_back({type->id, row->id, id, is_named});
       BRAID_TRY(draft_.hold(commit::moved_edge_memory(id, row->id)));
       BRAID_ASSIGN(Draft::Row* const later, draft_.row(type->id, row->id));
       later->after = std::move(row);
@@ -213,6 +216,7 @@ class Joiner {
   /// By the source's table: the target's id for each paired row, and the set of those.
   std::map<TableId, std::map<std::string, std::string>> ids_;
   std::map<TableId, std::set<std::string>> taken_;
+  std::set<std::string> named_;
   std::vector<commit::JoinedRow> joined_;
   RowPairs report_;
 };

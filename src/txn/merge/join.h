@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Gives the new rows of a branch the ids that the target has for the same entities. An ordinary
-// merge then combines them, and later merges need no aliases, because their base has the new ids.
+// merge then combines them. joined_inputs.h serves the merges whose base has the earlier ids.
 // Threads: any.
 #pragma once
 

@@ -79,11 +79,18 @@ class ConflictDescriber {
       const MaybeRow& row = rows[side];
       if (!row || !table.slot().types[side]) continue;
       places.insert({row->src, row->dst, {}});
-      BRAID_ASSIGN(const std::string text, row_text(image(side), table.slot().types[side], id));
+      BRAID_ASSIGN(std::string text, row_text(image(side), table.slot().types[side], id));
+      if (text.empty())  // it is stored with its id from before a join
+        text = "(" + element_text(*table.type().record, *row) + ")";
       subjects.insert(text);
       if (rows[opposite(side)]) continue;
       BRAID_ASSIGN(const auto edges, own_edges(store_, inputs_, tables_, side, table, id));
-      lost[side].push_back(edges.empty() ? text : text + " with " + count_of(edges.size()));
+      std::size_t kept = 0;  // either choice deletes the others
+      for (const auto& [edge, end] : edges) {
+        BRAID_ASSIGN(const Sides<MaybeRow> versions, tables_.at(edge.first).rows(edge.second));
+        if (versions[side] != versions[kBase]) ++kept;
+      }
+      lost[side].push_back(kept == 0 ? text : text + " with " + count_of(kept));
     }
     if (table.type().is_edge || !table.type()->is_keyed())
       conflict.subject = fmt::format("{}", fmt::join(subjects, " and "));

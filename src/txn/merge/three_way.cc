@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 #include <string>
 #include <utility>
 
@@ -10,6 +11,7 @@
 #include "txn/merge/bulk_merge.h"
 #include "txn/merge/constraint_resolver.h"
 #include "txn/merge/hidden_changes.h"
+#include "txn/merge/joined_inputs.h"
 #include "txn/merge/row_merge.h"
 #include "txn/merge/row_text.h"
 
@@ -30,6 +32,13 @@ class ThreeWay {
         is_large_(is_large),
         context_(context) {}
 
+  /// Call it once, first.
+  Status prepare() {
+    BRAID_ASSIGN(joined_, follow_joins(store_, inputs_));
+    inputs_ = joined_.inputs;
+    return Unit{};
+  }
+
   /// Nullopt if constraints had to be relaxed; then it must run again.
   Result<std::optional<ThreeWayResult>> run(Conflicts conflicts) {
     const IdSupply supply{ours_.root->catalogs->next_id(), ours_.version().previous.get()};
@@ -38,7 +47,8 @@ class ThreeWay {
     const std::shared_ptr<const schema::Catalog>& catalog = merged.catalog;
     std::shared_ptr<BulkMerge> bulk;
     BRAID_ASSIGN(const std::uint64_t affected, rows_affected_by_schema(inputs_, merged));
-    if (is_large_ || affected > context_.small.rows_max) {
+    // A bulk merge reads the stored rows, with their stored ids.
+    if (joined_.affected.empty() && (is_large_ || affected > context_.small.rows_max)) {
       BRAID_ASSIGN(bulk, BulkMerge::open(store_, inputs_, merged, conflicts, context_.progress));
     }
     Draft draft(store_, ours_.image, catalog->schema());
@@ -90,6 +100,25 @@ class ThreeWay {
     return resolve_violations(draft, tables, conflicts);
   }
 
+  /// Returns their ids.
+  Result<std::set<std::string>> merge_joined_rows(const MergedTable& table, Draft& draft,
+                                                  Conflicts& conflicts) const {
+    std::set<std::string> ids;
+    for (const schema::TypeRef type : table.slot().types) {
+      const auto found = type ? joined_.affected.find(type->id) : joined_.affected.end();
+      if (found != joined_.affected.end()) ids.insert(found->second.begin(), found->second.end());
+    }
+    for (const std::string& id : ids) {
+      BRAID_ASSIGN(BaseRow base, table.base_row(id));
+      BRAID_ASSIGN(Sides<MaybeRow> rows, table.rows(id));
+      BRAID_ASSIGN(Draft::Row* const row, draft.row(table.type()->id, id));
+      BRAID_ASSIGN(row->after,
+                   merge_row(table, id, std::move(rows), std::move(base.rivals), conflicts));
+      BRAID_TRY(draft.hold(conflicts.take_new_bytes()));
+    }
+    return ids;
+  }
+
   Status merge_rows(const MergedTable& table, Draft& draft, Conflicts& conflicts) {
     const Sides<schema::TypeRef>& types = table.slot().types;
     BRAID_ASSIGN(history::IdMerge ids, changes_.candidates(inputs_, kTheirs, types[kTheirs]));
@@ -101,11 +130,13 @@ class ThreeWay {
       if (types[kTheirs])
         BRAID_TRY(history::add_stored_ids(store_, theirs_.image, types[kTheirs]->id, 0, ids));
     }
+    BRAID_ASSIGN(const std::set<std::string> joined, merge_joined_rows(table, draft, conflicts));
     for (;;) {
       BRAID_ASSIGN(const auto entry, ids.next());
       if (!entry) break;
       const std::string& id = entry->first;
       BRAID_TRY(store_.step_row());
+      if (joined.contains(id)) continue;
       BRAID_ASSIGN(BaseRow base, table.base_row(id));
       Sides<MaybeRow> rows;
       rows[kBase] = std::move(base.row);
@@ -132,6 +163,7 @@ class ThreeWay {
   CommitInput our_input_;
   CommitInput their_input_;
   MergeInputs inputs_;
+  JoinedInputs joined_;
   SideChanges changes_;
   bool is_large_;
   const PlanContext& context_;
@@ -156,6 +188,7 @@ Result<ThreeWayResult> three_way(const history::Store& store, const BaseVersions
   }
   if (is_large && context.lock != nullptr) context.lock->release();
   ThreeWay merge(store, bases, ours, theirs, is_large, context);
+  BRAID_TRY(merge.prepare());
   for (;;) {  // each further round relaxes one more type or named constraint
     BRAID_ASSIGN(std::optional<ThreeWayResult> result,
                  merge.run(Conflicts(strategy, resolutions, context.is_replay)));

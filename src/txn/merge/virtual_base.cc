@@ -7,6 +7,7 @@
 #include <string>
 #include <utility>
 
+#include "txn/merge/joined_inputs.h"
 #include "txn/merge/merge_rules.h"
 #include "txn/merge/row_merge.h"
 
@@ -111,6 +112,9 @@ Result<const MergeInput*> VirtualBases::merged_input(MergeInputs inputs, Side wi
   const MergeStrategy strategy = winner == kOurs ? MergeStrategy::kOurs : MergeStrategy::kTheirs;
   const Resolutions none;
   Conflicts conflicts(strategy, none);
+  BRAID_ASSIGN(JoinedInputs joined, follow_joins(store_, inputs));
+  inputs = std::move(joined.inputs);
+  for (auto& input : joined.owned) merges_.push_back(std::move(input));
   // Nothing is stored under these ids, so it keeps those of the sides wherever it can.
   BRAID_ASSIGN(MergedSchema merged,
                merge_schemas(inputs, changes_, {}, {}, {next_id_, nullptr}, conflicts));

@@ -2,6 +2,7 @@
 """Joining the rows that two branches have created for one entity."""
 
 import concurrent.futures
+import itertools
 import json
 import random
 import unittest
@@ -166,6 +167,88 @@ class History(JoinCase):
             report = self.graph.command("erase", node=["P", named], yes=True)
             self.assertEqual([row["id"] for row in report["namesakes"]], [other])
             self.assertEqual(self.rows("MATCH (p) RETURN p.name"), [(left,)])
+
+    def test_erase_spares_the_other_row_of_a_mistaken_join(self):
+        for schema in (None, TYPED):
+            self.diverge(*(f"MATCH (h:P) CREATE (p:P {{name: '{name}'}})-[:K]->(h) "
+                           "MERGE (p)-[:R]->(h)" for name in ("Ann", "Bob")),
+                         first=["CREATE (:P {name: 'hub'})"], schema=schema)
+            ann, bob = self.id_of(self.graph), self.id_of(self.one, "Bob")
+            self.join(node=["P", bob, ann])
+            self.graph.command("revert", branch="one", commit="one")
+            self.graph.merge("one")
+            report = self.graph.command("erase", node=["P", bob], yes=True)
+            self.assertEqual([row["id"] for row in report["namesakes"]], [ann])
+            self.assertEqual(self.rows("MATCH (p)-->() RETURN p.name"), [("Ann",)] * 2)
+
+
+class EarlierForks(JoinCase):
+    ANN = "MATCH (p:P {name: 'Ann'}) "
+
+    def fork(self, schema):
+        """Ann counts 1 on main, and 10 on `one` and its fork."""
+        self.created = self.diverge(
+            "CREATE (:P {name: 'Ann', a: 1})",
+            "CREATE (p:P {name: 'Ann', a: 10, note: 'n'})-[:K]->(:P {name: 'Bob'})-[:R]->(p)",
+            first=[UNIQUE, "CREATE CONSTRAINT FOR (p:P) REQUIRE p.a MERGES BY SUM"], schema=schema)
+        return self.one.create_branch("fork")
+
+    def test_changes_reach_the_joined_row(self):
+        for schema, way in itertools.product((None, TYPED), ("up", "down", "both", "expired")):
+            with self.subTest(typed=bool(schema), way=way):
+                fork = self.fork(schema)
+                fork.execute(self.ANN + "MATCH (p)-[k:K]->(b)-[r:R]->(p) DELETE r REMOVE p.note "
+                             "SET p.a = p.a + 100, k.b = 2 CREATE (b)-[:K]->(p)")
+                self.join()
+                if way == "both":
+                    self.join("fork")
+                self.graph.merge("one", delete_source=True)
+                if way == "expired":
+                    self.graph.command("optimize")
+                    self.graph.command("cleanup", keep=1, yes=True)
+                if way == "down":
+                    fork.merge("main")
+                for total in (111, 1111):
+                    self.graph.merge(fork)
+                    self.assertEqual(self.rows(self.ANN + "RETURN p.a, p.note"), [(total, None)])
+                    fork.execute(self.ANN + "SET p.a = p.a + 1000")
+                self.assertCountEqual(self.rows("MATCH (x)-[r]->() RETURN x.name, type(r), r.b"),
+                                      [("Ann", "K", 2), ("Bob", "K", None)])
+
+    def test_a_deletion_conflicts_and_a_revert_applies(self):
+        for schema in (None, TYPED):
+            self.fork(schema).execute(self.ANN + "DETACH DELETE p")
+            self.join()
+            self.graph.merge("one")
+            [found] = self.graph.merge("fork", dry_run=True).conflicts
+            self.assertEqual(found.kind, "delete_vs_update")
+            self.graph.command("revert", branch="one", commit=self.created)
+            self.assertEqual(self.size(self.one), (0, 0))
+
+    def test_any_order_of_joins_and_merges_counts_once_or_is_refused(self):
+        merged = 0
+        for seed in range(12):
+            choose = random.Random(seed)
+            branches = [self.fork(TYPED if seed % 2 else None), self.one, self.graph,
+                        self.graph.on("two")]
+            branches[3].execute("CREATE (:P {name: 'Ann', a: 100})")
+            parts = [{10}, {10}, {1}, {100}]
+            for step in range(14):
+                source, target = choose.sample(range(4), 2)
+                if choose.random() < 0.5:
+                    branches[source].execute(self.ANN + f"SET p.a = p.a + {1000 << step}")
+                    parts[source].add(1000 << step)
+                self.join(branches[source].branch, into=branches[target].branch)
+                try:
+                    branches[target].merge(branches[source])
+                except braid.Error as refusal:
+                    self.assertIn("joined this row", str(refusal), (seed, step))
+                    continue
+                merged += 1
+                parts[target] |= parts[source]
+                self.assertEqual(self.rows(self.ANN + "RETURN p.a", branches[target]),
+                                 [(sum(parts[target]),)], (seed, step))
+        self.assertGreater(merged, 140)
 
 
 class Reports(JoinCase):

@@ -125,7 +125,7 @@ class EntityFinder {
 
   // And so do these entries.
   Status search_earlier_ids(const log::Record& record) {
-    BRAID_ASSIGN(const auto joined, joined_rows_of(record));
+    BRAID_ASSIGN(const auto joined, commit::joined_rows_of(record));
     for (const commit::JoinedRow& row : joined) {
       note_id(row.table, row.id);
       note_id(row.table, row.earlier_id);

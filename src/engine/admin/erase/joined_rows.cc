@@ -15,6 +15,7 @@ namespace {
 /// A generated id is never used again, but another entity can take any other id that a join freed.
 Result<bool> is_same_entity(const history::Store& store, const commit::JoinedRow& pair,
                             bool is_named_by_earlier_id) {
+  if (pair.is_named) return false;
   if (Ulid::parse(pair.earlier_id) && !columnar::DerivedId::parse(pair.earlier_id)) return true;
   if (is_named_by_earlier_id) return false;
   const auto root = store.roots.get();
@@ -59,17 +60,11 @@ Status add_joined_ids(const history::Store& store,
 
 }  // namespace
 
-Result<std::vector<commit::JoinedRow>> joined_rows_of(const log::Record& record) {
-  const std::string* const body = record.section(state::number_of(state::SectionTag::joined));
-  if (body == nullptr || body->empty()) return std::vector<commit::JoinedRow>();
-  return commit::decode_joined_rows(*body);
-}
-
 Status follow_joins(const history::Store& store, const manifest::Root& root,
                     std::span<NamedRow> names) {
   std::multimap<TableRow, commit::JoinedRow> pairs;
   const auto collect = [&](const log::Record& record) -> Status {
-    BRAID_ASSIGN(const auto rows, joined_rows_of(record));
+    BRAID_ASSIGN(const auto rows, commit::joined_rows_of(record));
     for (const commit::JoinedRow& row : rows) {
       pairs.emplace(TableRow(row.table, row.id), row);
       pairs.emplace(TableRow(row.table, row.earlier_id), row);

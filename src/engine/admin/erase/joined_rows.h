@@ -12,9 +12,6 @@
 
 namespace braid::engine {
 
-/// Also of an expired commit.
-Result<std::vector<commit::JoinedRow>> joined_rows_of(const log::Record& record);
-
 /// Adds the other ids of each named row. One that may belong to another entity is a namesake.
 Status follow_joins(const history::Store& store, const manifest::Root& root,
                     std::span<NamedRow> names);

@@ -21,7 +21,9 @@
 namespace braid::review {
 namespace {
 
-constexpr const char* kMergeTargetFirst = "run \"braid request update\", and review the result";
+constexpr const char* kMergeTargetFirst =
+    "run \"braid request update\", where ours is the source and theirs the target, and review the "
+    "result";
 
 /// Those that need no plan, of an open request.
 std::vector<Blocker> blockers_before_plan(const engine::PresentRequest& present) {

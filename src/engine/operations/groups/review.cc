@@ -205,8 +205,9 @@ Status run_merge(Call& call) {
       return review::merge(graph, number_of(call), commit_of(call), own);
     };
     BRAID_ASSIGN(const MergeResult result, ProgressMeter(call).run(how, work));
-    return merge_group::reply_outcome(
-        call, result, "run \"braid request update\" with a strategy, and review the result");
+    return merge_group::reply_outcome(call, result,
+                                      "run \"braid request update\" with a strategy, where ours is "
+                                      "the source and theirs the target, and review the result");
   });
 }
 
