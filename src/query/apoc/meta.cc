@@ -234,13 +234,31 @@ std::string stored_type_name(Type type, Type elements = Type::null) {
   }
 }
 
-/// One row for each property, or one with nulls if there is none.
+/// The rows of which apoc.meta reports. It adds counts, and only a constraint makes it say
+/// `mandatory`.
+struct DeclaredRows {
+  const Declarations& declarations;
+  bool is_edge;
+  Names labels;
+
+  bool need(const std::string& property) const {
+    return std::ranges::any_of(labels, [&](const std::string& label) {
+      return rules_of(declarations, is_edge, label, property).is_required;
+    });
+  }
+};
+
+/// One row for each property, or one with nulls if there is none. `declared` is null for db.schema.
 Status emit_property_types(Routine& call, const Datum::List& head, const Population& group,
-                           bool with_counts) {
+                           const DeclaredRows* declared) {
   const auto emit = [&](const Datum& name, const Datum& types, std::int64_t count) {
     Datum::List row = head;
-    row.insert(row.end(), {name, types, Datum::boolean(count == group.count)});
-    if (with_counts) row.insert(row.end(), {Datum::integer(count), Datum::integer(group.count)});
+    const bool is_mandatory =
+        count == group.count &&
+        (declared == nullptr || (!name.is_null() && declared->need(std::string(name.text()))));
+    row.insert(row.end(), {name, types, Datum::boolean(is_mandatory)});
+    if (declared != nullptr)
+      row.insert(row.end(), {Datum::integer(count), Datum::integer(group.count)});
     return call.emit(std::move(row));
   };
   if (group.properties.empty()) return emit({}, {}, 0);
@@ -263,25 +281,30 @@ Datum quoted_labels(const Names& labels) {
 template <bool HasConfig>
 Status node_type_properties(Routine& call) {
   BRAID_ASSIGN(const Survey survey, Survey::take(call, HasConfig ? call[0] : Datum(), true));
-  for (const auto& [labels, group] : survey.label_sets)
-    BRAID_TRY(
-        emit_property_types(call, {quoted_labels(labels), text_list(labels)}, group, HasConfig));
+  const Declarations declarations = all_declarations(call.graph.schema());
+  for (const auto& [labels, group] : survey.label_sets) {
+    const DeclaredRows declared{declarations, false, labels};
+    BRAID_TRY(emit_property_types(call, {quoted_labels(labels), text_list(labels)}, group,
+                                  HasConfig ? &declared : nullptr));
+  }
   return Unit{};
 }
 
 Status edge_type_properties(Routine& call) {
   BRAID_ASSIGN(const Survey survey, Survey::take(call, {}, true));
   for (const auto& [type, group] : survey.edge_types)
-    BRAID_TRY(emit_property_types(call, {quoted_labels({type})}, group, false));
+    BRAID_TRY(emit_property_types(call, {quoted_labels({type})}, group, nullptr));
   return Unit{};
 }
 
 Status connection_properties(Routine& call) {
   BRAID_ASSIGN(const Survey survey, Survey::take(call, call[0], true));
+  const Declarations declarations = all_declarations(call.graph.schema());
   for (const auto& [key, group] : survey.connections) {
     const auto& [type, sources, targets] = key;
+    const DeclaredRows declared{declarations, true, {type}};
     BRAID_TRY(emit_property_types(
-        call, {quoted_labels({type}), text_list(sources), text_list(targets)}, group, true));
+        call, {quoted_labels({type}), text_list(sources), text_list(targets)}, group, &declared));
   }
   return Unit{};
 }

@@ -163,9 +163,10 @@ class Schemaless(FolderCase):
         self.graph.mutate(SAMPLE)
         link = "MATCH (a:P {k: 3}) CREATE (a)-[:R]->(a)"
         for read, write in [
-            ("CALL apoc.meta.data()", "CREATE (:P {k: 4})"), ("CALL apoc.meta.stats()", link),
+            ("CALL apoc.meta.data()", "CREATE (p:P {k: 4})-[:R]->(p)"),
+            ("CALL apoc.meta.stats()", link),
             ("CALL apoc.merge.node(['P'], {k: 5})", "CREATE (:P {k: 5})"), (MERGE_NODES, link),
-            ("MATCH (n:C) CALL apoc.path.subgraphAll(n, {}) YIELD nodes RETURN 1", link),
+            ("MATCH (n:C) CALL apoc.path.subgraphAll(n, {}) YIELD relationships RETURN *", link),
         ]:
             transaction = self.graph.transaction(all=True)
             transaction.execute(read, {"keys": [2, 3], "config": {"properties": "discard"}})
@@ -194,6 +195,21 @@ class Schemaless(FolderCase):
             self.fails(braid.TypeCheckError, self.graph.mutate,
                        f"MATCH (n:P) SET n.v = 7 WITH * {check} RETURN 1", all=True)
         self.assertEqual(self.rows("MATCH (n:P {v: 7}) RETURN n"), [])
+
+    def test_a_level_may_be_a_float(self):
+        self.graph.mutate(SAMPLE)
+        self.assertEqual(self.rows("MATCH (p:P {k: 3}) CALL apoc.path.subgraphNodes(p, {maxLevel: "
+                                   "1.0, limit: 9.0}) YIELD node RETURN node.k"), [(3,), (2,)])
+
+    def test_only_a_constraint_makes_a_property_mandatory(self):
+        self.graph.mutate("CREATE (p:P {k: 1, v: 1})-[:R {w: 1}]->(p)")
+        if not self.schema:
+            self.graph.mutate("CREATE CONSTRAINT FOR (p:P) REQUIRE p.k IS NOT NULL")
+        for call, names in (("apoc.meta.node", "k"), ("apoc.meta.rel", ""),
+                            ("db.schema.node", "kv")):
+            found = self.rows(f"CALL {call}TypeProperties() YIELD propertyName, mandatory "
+                              "WHERE mandatory RETURN propertyName")
+            self.assertEqual(found, [(name,) for name in names])
 
     def test_policies_and_row_rules_apply(self):
         self.graph.mutate(SAMPLE)
