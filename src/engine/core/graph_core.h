@@ -26,6 +26,7 @@
 #include "braid/graph_types.h"
 #include "braid/merge.h"
 #include "braid/operations.h"
+#include "engine/statements/cross_modal/turn_tickets.h"
 #include "engine/statements/cursors.h"
 #include "engine/statements/graphql/shared_state.h"
 #include "engine/statements/multi_graph/slot.h"
@@ -164,6 +165,7 @@ class GraphCore : public std::enable_shared_from_this<GraphCore> {
   Position returned_erased_at() const { return returned_erased_at_; }
   /// The highest number of a merge request that an open transaction has been promised.
   std::atomic<std::uint64_t>& reserved_request() { return reserved_request_; }
+  TurnTickets& turn_tickets() { return turn_tickets_; }
   /// SequencerParts::upgrade_format.
   Status upgrade_format(std::uint32_t format);
   /// Adds what one query did to queried().
@@ -279,6 +281,7 @@ class GraphCore : public std::enable_shared_from_this<GraphCore> {
   std::atomic<std::uint32_t> durable_format_{0};
   std::atomic<Position> returned_erased_at_;
   std::atomic<std::uint64_t> reserved_request_{0};
+  TurnTickets turn_tickets_;
   std::atomic<bool> closed_{false};
 };
 

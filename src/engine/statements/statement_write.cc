@@ -80,18 +80,6 @@ struct StatementBuild {
   }
 };
 
-/// Whether it calls a registered procedure or reads a file.
-bool may_block(const algebra::Relation& relation) {
-  bool calls = false;
-  const auto look = [&calls](const algebra::Operator& op) {
-    const auto* const call = algebra::as<algebra::ProcedureCall>(op);
-    calls = calls || (call != nullptr && call->procedure != nullptr) ||
-            algebra::is_external(op, algebra::External::csv_rows);
-  };
-  algebra::visit_all(relation, {.on_operator = look});
-  return calls;
-}
-
 std::uint64_t memory_limit_of(const MutateOptions& options) {
   return options.memory_bytes_max != 0 ? options.memory_bytes_max : default_query_memory_bytes();
 }
@@ -110,6 +98,22 @@ void store_returned(write::WriteRequest& request, const QueryResult& returned,
 }
 
 }  // namespace
+
+bool may_block(const algebra::Relation& relation) {
+  bool calls = false;
+  const auto look = [&calls](const algebra::Operator& op) {
+    const auto* const call = algebra::as<algebra::ProcedureCall>(op);
+    calls = calls || (call != nullptr && call->procedure != nullptr) ||
+            algebra::is_external(op, algebra::External::csv_rows);
+  };
+  algebra::visit_all(relation, {.on_operator = look});
+  return calls;
+}
+
+runtime::Request* request_of(write::WriteRequest::Plan& plan) {
+  auto* const build = plan.build.target<StatementBuild>();
+  return build == nullptr ? nullptr : &build->request;
+}
 
 Result<std::shared_ptr<const schema::Catalog>> head_catalog(GraphCore& core,
                                                             std::string_view branch) {

@@ -47,4 +47,9 @@ Result<write::WriteRequest::Plan> plan_run(GraphCore& core,
                                            RunOutput output,
                                            std::shared_ptr<embedding::VectorTable> vectors);
 
+/// The request with which a plan of plan_run() runs. Null for any other plan.
+runtime::Request* request_of(write::WriteRequest::Plan& plan);
+/// Whether it calls a registered procedure or reads a file.
+bool may_block(const algebra::Relation& relation);
+
 }  // namespace braid::engine

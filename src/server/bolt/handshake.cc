@@ -32,7 +32,7 @@ struct VersionRange {
 };
 
 /// Newest first. The specification has withdrawn 5.5.
-constexpr VersionRange kVersions[] = {{{6, 1}, 1}, {{5, 8}, 2}, {{5, 4}, 4}, {{4, 4}, 0}};
+constexpr VersionRange kVersions[] = {{{6, 1}, 1}, {{5, 8}, 2}, {{5, 4}, 4}, {{4, 4}, 4}};
 
 }  // namespace
 

@@ -147,8 +147,8 @@ Result<bool> OpenResult::has_row() {
 
 Result<bool> OpenResult::pull(std::int64_t count, bool skips, packstream::Dialect dialect) {
   if (has_paused_) BRAID_TRY(check_may_continue());
-  // A write has run by now, so only a profile needs the discarded records to be computed.
-  const bool drops_rest = skips && count < 0 && !statement_->is_profiled;
+  // A write has run by now, so only a profile or a guard needs the discarded records.
+  const bool drops_rest = skips && count < 0 && !statement_->is_profiled && !has_guard();
   if (drops_rest && has_had_rows_) return false;
   for (std::int64_t sent = 0;; ++sent) {
     BRAID_ASSIGN(const bool has_more, has_row());

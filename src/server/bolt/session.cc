@@ -21,6 +21,8 @@ using packstream::Message, packstream::ProtocolVersion, packstream::Signature;
 constexpr const char* kServerAgent = "Neo4j/5.26.0-compatible-Braid-" BRAID_VERSION;
 /// Before this version, HELLO has the credentials.
 constexpr ProtocolVersion kLogonVersion = {5, 1};
+/// Its ROUTE ends with the name of the database, where later ones have a map.
+constexpr ProtocolVersion kFirstRouteVersion = {4, 3};
 
 struct MessageForm {
   Signature signature;
@@ -36,7 +38,7 @@ constexpr MessageForm kMessageForms[] = {{Signature::kRun, "RUN", "smm"},
                                          {Signature::kReset, "RESET"},
                                          {Signature::kRollback, "ROLLBACK"},
                                          {Signature::kDiscard, "DISCARD", "m"},
-                                         {Signature::kRoute, "ROUTE", "mlm"},
+                                         {Signature::kRoute, "ROUTE", "mlm", kFirstRouteVersion},
                                          {Signature::kHello, "HELLO", "m"},
                                          {Signature::kLogon, "LOGON", "m", kLogonVersion},
                                          {Signature::kLogoff, "LOGOFF", "", kLogonVersion},
@@ -94,6 +96,9 @@ Status Session::check(const Message& message) const {
 bool Session::handle(Inbox& inbox) {
   Result<Message> message = inbox.decode(dialect_);
   if (message && message->signature == Signature::kGoodbye) return false;
+  if (message && message->signature == Signature::kRoute &&
+      dialect_.version == kFirstRouteVersion && !message->fields.empty())
+    message->fields.back() = json::object({{"db", message->fields.back()}});
   expire_if_due();
   // A value or a size that Braid refuses fails one request. Other faults end the connection.
   Status valid = message ? check(*message) : Unit{};

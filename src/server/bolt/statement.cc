@@ -34,6 +34,10 @@ bool calls_schema_graph(std::span<const cypher::Token> tokens) {
   return false;
 }
 
+bool may_name_guard(const cypher::Token& token) {
+  return token.is_name() && net::lower_case(token.text).find("validate") != std::string::npos;
+}
+
 /// Null unless the keyword is among the prefixes, such as `CYPHER 5 runtime=slotted`.
 const cypher::Token* find_prefix(std::span<const cypher::Token> tokens, std::string_view keyword) {
   for (std::size_t i = 0; i + 1 < tokens.size(); ++i) {
@@ -63,7 +67,8 @@ Result<Statement> Statement::inspect(std::string_view sent) {
                       .is_explained = explain != nullptr,
                       .is_profiled = find_prefix(tokens, "PROFILE") != nullptr,
                       .has_batches = shape.has_batches && explain == nullptr,
-                      .has_schema_graph = calls_schema_graph(tokens)};
+                      .has_schema_graph = calls_schema_graph(tokens),
+                      .has_guard = std::ranges::any_of(tokens, may_name_guard)};
   if (!shape.writes) return statement;
   statement.type = shape.ends_in_return ? "rw" : "w";
   const auto may_declare = [](const auto& one) { return one.is("INDEX") || one.is("CONSTRAINT"); };

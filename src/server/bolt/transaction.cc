@@ -64,6 +64,7 @@ Status Transaction::start(OpenResult& result, const Parameters& parameters) {
   BRAID_ASSIGN(auto used, use(result.request()));
   BRAID_TRY(result.start(used ? used->operator->() : nullptr, parameters));
   has_writes_ = used && (*used)->has_writes();
+  if (used) used->set_has_reader(true);
   return Unit{};
 }
 
@@ -105,6 +106,7 @@ Reply Transaction::pull(const Value::Object& extra, bool skips) {
   Value::Object summary = result.summary(dialect_.version);
   BRAID_TRY(result.end(Unit{}));
   results_.erase(found);
+  if (const auto& open = *used) open->set_has_reader(!results_.empty());
   return summary;
 }
 
@@ -125,7 +127,15 @@ Status Transaction::commit_as(Request& request, Value::Object& reply) {
 }
 
 Reply Transaction::commit() {
-  results_.clear();
+  while (!results_.empty()) {
+    const auto first = results_.begin();
+    if (first->second.has_guard()) {
+      BRAID_TRY(
+          pull(json::object({{"n", std::int64_t{-1}}, {"qid", first->first}}), /*skips=*/true));
+    } else {
+      results_.erase(first);
+    }
+  }
   Request request(service_, head_, channel_.cancellation());
   Value::Object reply;
   BRAID_TRY(request.end(commit_as(request, reply)));
@@ -140,8 +150,9 @@ Status Transaction::pause() {
 }
 
 std::int64_t Transaction::deadline_ms() const {
-  const std::int64_t of_server = std::min(used_ms_ + limits().transaction_idle_ms_max,
-                                          began_ms_ + limits().transaction_age_ms_max);
+  std::int64_t of_server = began_ms_ + limits().transaction_age_ms_max;
+  if (results_.empty())
+    of_server = std::min(of_server, used_ms_ + limits().transaction_idle_ms_max);
   return settings_.timeout_ms == 0 ? of_server
                                    : std::min(of_server, began_ms_ + settings_.timeout_ms);
 }

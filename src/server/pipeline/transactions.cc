@@ -80,6 +80,7 @@ struct Transactions::Entry {
   // The mutex guards these.
   std::int64_t used_ns = 0;
   bool is_in_use = false;
+  bool has_reader = false;
   /// Transactions::commit() is running, or has returned `outcome_unknown`.
   bool may_have_committed = false;
 
@@ -112,6 +113,11 @@ Transactions::Use::~Use() {
 
 engine::ClientTransaction* Transactions::Use::operator->() const {
   return entry_->transaction.get();
+}
+
+void Transactions::Use::set_has_reader(bool has_reader) const {
+  const env::Lock lock(owner_->mutex_);
+  entry_->has_reader = has_reader;
 }
 
 Result<std::string> Transactions::begin(Call& call, engine::ClientTransactionOptions options,
@@ -174,7 +180,8 @@ Status Transactions::check_alive(const Entry& entry) const {
   };
   if (is_over(entry.began_ns, entry.age_ms_max))
     return transaction_expired("open", "transaction_age_ms", entry.age_ms_max);
-  if (!entry.is_in_use && is_over(entry.used_ns, limits_.transaction_idle_ms_max))
+  if (!entry.is_in_use && !entry.has_reader &&
+      is_over(entry.used_ns, limits_.transaction_idle_ms_max))
     return transaction_expired("idle", "transaction_idle_ms", limits_.transaction_idle_ms_max);
   return Unit{};
 }

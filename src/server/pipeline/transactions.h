@@ -34,6 +34,8 @@ class Transactions {
     Use& operator=(Use&& other) noexcept;
     ~Use();
     engine::ClientTransaction* operator->() const;
+    /// While a client has a result to read, its transaction is not idle.
+    void set_has_reader(bool has_reader) const;
 
    private:
     friend class Transactions;

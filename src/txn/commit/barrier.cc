@@ -28,7 +28,7 @@ Sequencer::Barrier::Barrier(Sequencer& sequencer, const PreparedChange& owner,
     : sequencer_(sequencer),
       options_(options),
       owner_(owner.batch.batch_id),
-      request_(owner.patience),
+      request_(options.owner == BarrierOwner::kClient ? nullptr : owner.patience),
       branch_(owner.token.branch),
       keys_(hashes_of(owner.built.footprint.keys)),
       tables_(owner.built.footprint.tables) {}
@@ -129,7 +129,14 @@ Status Sequencer::wait_at_barrier(const PreparedChange& change) {  // C14
 bool Sequencer::wait_in_queue(const PreparedChange& change, const Barrier* own) {
   std::uint64_t awaited = 0;
   std::int64_t waited_ns = 0;
+  std::int64_t for_clients_ns = 0;
+  const auto is_turn = [](const Barrier* barrier) {
+    return barrier != nullptr && barrier->options_.owner == BarrierOwner::kClient;
+  };
   while (!closed_) {
+    constexpr std::int64_t kTurnsAwaitedMax = 5;
+    if (is_turn(own) && (own->number_ == 0 || for_clients_ns >= kTurnsAwaitedMax * kTurnNs))
+      return false;
     const Barrier* const standing = barrier_on(change.token.branch);
     if (standing == own) break;
     if (standing != nullptr && standing->number_ != awaited) {
@@ -138,19 +145,28 @@ bool Sequencer::wait_in_queue(const PreparedChange& change, const Barrier* own) 
       waited_ns = 0;
     }
     if (change.patience != nullptr && !change.patience->check()) return false;
+    // A commit waits that long for all turns together.
+    const bool is_client = is_turn(standing);
+    if (is_client && (is_turn(own) ? waited_ns : for_clients_ns) >= kTurnNs) {
+      standing->number_ = 0;
+      leave_queue(standing->branch_, standing->place_);
+      continue;
+    }
     if (standing != nullptr && waited_ns >= options_.barrier_wait_ns &&
         !standing->is_waited_out_by(change, own != nullptr))
       return false;
     ++at_barrier_;
-    waited_ns += wait_for_news(change.patience);
+    const std::int64_t passed_ns = wait_for_news(is_client || change.patience != nullptr);
+    waited_ns += passed_ns;
+    for_clients_ns += is_client ? passed_ns : 0;
     --at_barrier_;
   }
   return true;
 }
 
-std::int64_t Sequencer::wait_for_news(const Patience* patience) {
+std::int64_t Sequencer::wait_for_news(bool is_brief) {
   constexpr std::int64_t kCheckEveryNs = 10'000'000;
-  const std::int64_t limit_ns = patience == nullptr ? options_.barrier_wait_ns : kCheckEveryNs;
+  const std::int64_t limit_ns = is_brief ? kCheckEveryNs : options_.barrier_wait_ns;
   const std::int64_t began_ns = parts_.env.clock.steady_ns();
   const bool is_told = barrier_gone_.wait_for(mutex_, limit_ns);
   return is_told ? parts_.env.clock.steady_ns() - began_ns : limit_ns;

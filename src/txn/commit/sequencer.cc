@@ -184,7 +184,7 @@ Result<Outcome> Sequencer::decide_and_wait(const std::shared_ptr<Waiter>& waiter
       if (!paused_ || closed_ || waiter->has_nothing() || waiter->is_erasure()) break;
       const Patience* const patience = waiter->change ? waiter->change->patience : nullptr;
       if (patience != nullptr) BRAID_TRY(patience->check());
-      wait_for_news(patience);
+      wait_for_news(patience != nullptr);
     }
     if (closed_) return Error(ErrorCode::unavailable, "the graph is closed");
     if (in_line() >= options_.queue_batches_max && waiter->may_be_turned_away()) {

@@ -90,7 +90,10 @@ enum class BarrierOwner : std::uint8_t {
   kBulk,       ///< those whom it stops, unless they have an intent
   kStatement,  ///< of those, only who have no Patience or prepare a multi-graph transaction
   kCallsOut,   ///< everybody: the owner runs a procedure, which may be the very one that waits
+  kClient,     ///< the owner, a client's transaction: who has waited for kTurnNs ends the barrier
 };
+
+inline constexpr std::int64_t kTurnNs = 1'000'000'000;
 
 struct BarrierOptions {
   BarrierOwner owner = BarrierOwner::kBulk;
@@ -173,7 +176,7 @@ class Sequencer {
     const KeySet keys_;
     const std::vector<TableId> tables_;
     // Under the sequencer's mutex. The number is 0 unless it has a place.
-    std::uint64_t number_ = 0;
+    mutable std::uint64_t number_ = 0;
     BarrierQueue::iterator place_;
   };
   /// For a change that others disturbed too often to go on like that. When it returns, all that
@@ -234,8 +237,8 @@ class Sequencer {
   /// The same for a change that has a place in the queue; with `own`, until that barrier stands.
   /// False: it gives up.
   bool wait_in_queue(const PreparedChange& change, const Barrier* own) BRAID_REQUIRES(mutex_);
-  /// Waits for barrier_gone_, briefly if there is a Patience to check. Returns for how long.
-  std::int64_t wait_for_news(const Patience* patience) BRAID_REQUIRES(mutex_);
+  /// Waits for barrier_gone_, briefly if there is something to check. Returns for how long.
+  std::int64_t wait_for_news(bool is_brief) BRAID_REQUIRES(mutex_);
   /// Into the open group, or behind it in line where that is full.
   void decide_or_defer(const std::shared_ptr<Waiter>& waiter) noexcept BRAID_REQUIRES(mutex_);
   /// False: it does not fit into the open group.

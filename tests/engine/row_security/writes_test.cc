@@ -117,7 +117,8 @@ TEST_F(RowWrites, TransactionsCascadeInTheSameWay) {
 
 TEST_F(RowWrites, RevealingAnEdgeConflictsWithATransactionThatMissedIt) {
   CrossModalTransaction transaction = begin();
-  must(transaction.execute("MATCH (d:Doc {name: 'a'}) SET d.code = COUNT { (d)-->() }"));
+  must(transaction.execute(
+      "MATCH (d:Doc {name: 'a'}) SET d.code = COUNT { (d)-->() } RETURN d.code"));
   must(run(whole, "MATCH (d:Doc {name: 'secret'}) SET d.owner = 'ann'"));
   const auto outcome = transaction.commit();
   ASSERT_TRUE(fails(outcome, read_set_changed));

@@ -192,6 +192,7 @@ TEST(BatchWrites, AHashedMergeConflictsWithRowsThatItWouldHaveFound) {
       Graph graph = *BatchGraph(schema, kEager).graph;
       ASSERT_EQ(run(graph, "CREATE (:T {a: 3}), (:T {a: 9})"), "");
       auto transaction = CrossModalTransaction::begin(graph, in_cypher<MutateOptions>());
+      ASSERT_TRUE(transaction->get_key("k").ok());  // so that it does not run again
       ASSERT_TRUE(transaction->execute("UNWIND [1, 2, 3, 4] AS x MERGE (:T {a: x})").ok());
       ASSERT_EQ(run(graph, rival), "");
 

@@ -144,9 +144,19 @@ class Guards(BoltCase):
         self.await_no_transaction()
         with self.failure(TIMED_OUT, "idle"):
             idle.commit()
-        with self.failure(TIMED_OUT, "idle"):
-            reader.call("PULL", {"n": 1})
+        self.assertTrue(reader.call("PULL", {"n": 1})["has_more"])
         self.assertNotIn("New", self.people())
+
+    def test_a_transaction_with_an_open_result_is_not_idle(self):
+        self.serve("--transaction-idle-timeout", 2)
+        reader, idle = self.connect(), self.connect()
+        reader.begin()
+        reader.call("RUN", MANY, {}, {})
+        idle.begin()
+        self.wait_until(lambda: b"braid_open_transactions 1\n"
+                        in self.server.request("GET", "/metrics").body)
+        reader.call("DISCARD", {"n": -1})
+        self.await_no_transaction()
 
     def test_a_slow_reader_cannot_keep_a_result_open_for_ever(self):
         self.serve("--transaction-timeout", 1)

@@ -14,7 +14,8 @@ ALL = {"n": -1}
 COUNT = "MATCH (p:Person) RETURN count(*)"
 INVALID = "ClientError.Request.Invalid"
 TERMINATED = "ClientError.Transaction.Terminated"
-VERSIONS = [(4, 4), *((5, minor) for minor in range(9) if minor != 5), (6, 0), (6, 1)]
+VERSIONS = [*((4, minor) for minor in range(5)),
+            *((5, minor) for minor in range(9) if minor != 5), (6, 0), (6, 1)]
 
 
 class WireCase(BoltCase):
@@ -47,11 +48,19 @@ class Connecting(WireCase):
     def test_the_first_offer_that_fits_is_chosen(self):
         for offers, answer in [("00080805 00020404", "00000805"), ("00000404 00000805", "00000404"),
                                ("00000009 00050505", "00000405"), ("00202005", "00000805"),
-                               ("00000003 00020304 00000505", "00000000")]:
+                               ("00000104 00000004", "00000104"), ("00030304", "00000304"),
+                               ("00000003 00000505", "00000000")]:
             client = self.dial()
             client.write(PREAMBLE + bytes.fromhex(offers).ljust(16, b"\0"))
             self.assertEqual(client.read(4).hex(), answer)
         self.assert_closed(client)
+
+    def test_version_4_3_names_the_database_of_a_route_without_a_map(self):
+        client = self.connect(version=(4, 3))
+        for name in (None, "neo4j"):
+            self.assertEqual(len(client.call("ROUTE", {}, [], name)["rt"]["servers"]), 3)
+        with self.failure("ClientError.Database.DatabaseNotFound"):
+            client.call("ROUTE", {}, [], "absent")
 
     def test_the_manifest_lists_the_versions(self):
         for choice, expected in [("0000010600", "6.1"), ("0000000700", None), ("0000080501", None)]:
@@ -132,6 +141,16 @@ class Streams(WireCase):
             self.assertEqual(client.call(name, extra).get("has_more"), has_more)
             self.assertEqual([n for n, in client.rows], rows)
         self.assertEqual(client.commit(), {"bookmark": f"braid:{self.first}"})
+
+    def test_a_guard_sees_the_rows_that_nobody_pulls(self):
+        for last in (("DISCARD", ALL), ("COMMIT",)):
+            client = self.connect()
+            client.begin()
+            client.call("RUN", "UNWIND range(1, 50000) AS i "
+                        "CALL apoc.util.validate(i = 50000, 'late', []) RETURN i", {}, {})
+            client.call("PULL", {"n": 1})
+            with self.failure("ClientError.Procedure.ProcedureCallFailed", "late"):
+                client.call(*last)
 
     def test_a_discarded_profile_is_complete(self):
         client = self.connect()
@@ -237,10 +256,12 @@ class Statements(WireCase):
 
     def test_a_schema_change_or_an_erasure_makes_an_open_transaction_retry(self):
         client, other = self.connect(), self.connect()
-        for disturb in (lambda: other.run("CREATE INDEX FOR (p:Person) ON (p.age)"),
+        ages = iter([40, 41])  # the first is that of Bob
+        for disturb in (lambda: other.run("CREATE CONSTRAINT FOR (p:Person) "
+                                          "REQUIRE p.age IS UNIQUE"),
                         lambda: self.braid("erase --node Person Bob --yes")):
             client.begin()
-            client.run("CREATE (:Person {name: 'Dan'})")
+            client.run("CREATE (:Person {name: 'Dan', age: $age})", {"age": next(ages)})
             disturb()
             with self.failure("TransientError.Transaction.Outdated"):
                 client.commit()

@@ -223,6 +223,63 @@ TEST_F(CrossModal, ThreadsThatAppendAfterTheLastPointLoseNothing) {
   EXPECT_EQ(series::range(*graph.read(), {"s"})->size(), 60U);
 }
 
+TEST_F(CrossModal, AfterAConflictItsStepsRunAgainAndCommitOnce) {
+  const std::string add = "MATCH (d:Doc) SET d.n = d.n + 1 RETURN d.k";
+  ASSERT_EQ(run(g_, "CREATE (:Doc {k: 'a', n: 0})"), "");
+  for (const bool is_replay : {false, true}) {
+    auto tx = begin(cypher("once"));
+    EXPECT_EQ(json(tx.execute(add)), R"(["a"])");
+    ASSERT_GOOD(tx.stage(kv::cas("done", {.value = "1"})));
+    run(g_, add);
+    const auto receipt = tx.commit();
+    ASSERT_GOOD(receipt);
+    EXPECT_EQ(receipt->replayed, is_replay);
+  }
+  auto in_gq = begin({});
+  ASSERT_GOOD(in_gq.execute(R"(query q() { update Doc set { u: 7 } where k = "a" })"));
+  run(g_, add);
+  ASSERT_GOOD(in_gq.commit());
+  EXPECT_EQ(run(g_, "MATCH (d) RETURN d.n, d.u"), "[4,7]");
+}
+
+TEST_F(CrossModal, TheNextAttemptOfALoserStartsFromTheLatestCommit) {
+  const std::string add = "MATCH (d:Doc) SET d.n = d.n + 1 RETURN d.n";
+  ASSERT_EQ(run(g_, "CREATE (:Doc {k: 'a', n: 0})"), "");
+  auto first = begin();
+  auto second = begin();
+  run(g_, add);
+  EXPECT_EQ(json(first.execute(add)), "[1]");
+  EXPECT_EQ(code_of(first.commit()), ErrorCode::read_set_changed);
+  EXPECT_EQ(json(second.execute(add)), "[2]");
+  EXPECT_GOOD(second.commit());
+}
+
+TEST_F(CrossModal, ThreadsThatDrawNumbersGetEachOnce) {
+  const ScratchDirectory scratch;
+  Graph graph = *Graph::init(scratch.path("g"), kDocuments);
+  ASSERT_GOOD(graph.execute("CREATE (:Doc {k: 'next', n: 0})", {}, cypher()));
+  const auto draw = [&](bool is_seen) -> Result<Receipt> {
+    const std::string text =
+        "MATCH (d:Doc {k: 'next'}) SET d.n = d.n + 1 CREATE (:Doc {k: toString(d.n)})";
+    BRAID_ASSIGN(auto tx, CrossModalTransaction::begin(graph, cypher()));
+    BRAID_TRY(tx.execute(is_seen ? text + " RETURN d.n" : text));
+    return tx.commit();
+  };
+  std::vector<std::thread> threads(6);
+  for (std::thread& thread : threads) {
+    thread = std::thread([&] {
+      for (int i = 0; i < 20; ++i) {
+        EXPECT_GOOD(draw(false));
+        for (int attempts = 0; attempts < 1000 && !draw(true); ++attempts) {
+        }
+      }
+    });
+  }
+  for (std::thread& thread : threads) thread.join();
+  EXPECT_EQ(json(graph.execute("MATCH (d) RETURN count(*), max(d.n)", {}, cypher())->returned),
+            "[241,240]");
+}
+
 struct DocumentModel {
   std::map<std::uint64_t, std::uint64_t> numbers;
   std::multiset<std::pair<std::uint64_t, std::uint64_t>> edges;

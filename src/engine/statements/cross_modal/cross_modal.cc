@@ -79,8 +79,9 @@ Result<QueryResult> engine::PlannedLoad::peek(CrossModalTransaction& transaction
 
 Result<QueryResult> CrossModalTransaction::execute(std::string_view text,
                                                    const Parameters& parameters) {
-  return while_open([&] {
+  return while_open([&]() -> Result<QueryResult> {
     const engine::QueryText query{text, open_->options().name, open_->options().language};
+    BRAID_TRY(open_->begin_statement(query, parameters));
     return open_->execute(query, open_->compile(query), parameters);
   });
 }

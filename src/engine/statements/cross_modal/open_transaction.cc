@@ -56,7 +56,7 @@ OpenTransaction::OpenTransaction(std::shared_ptr<const SnapshotCore> snapshot,
       core_(*base_->core()),
       options_(std::move(options)),
       is_replay_(is_known),
-      area_(*base_) {}
+      area_(std::make_unique<StagingArea>(*base_)) {}
 
 Result<bool> OpenTransaction::is_key_committed(const SnapshotCore& snapshot,
                                                const WriteOptions& options) {
@@ -84,6 +84,7 @@ Status OpenTransaction::admit_write() {
 }
 
 Status OpenTransaction::apply(const std::vector<GraphOperation>& operations) {
+  journal_.forget();
   BRAID_TRY(stage_write(apply_request(core_, *writer_, operations)));
   counts_.graph_operations += operations.size();
   return Unit{};
@@ -100,7 +101,7 @@ Result<QueryResult> OpenTransaction::peek(std::string_view cypher) {
   BRAID_ASSIGN(const auto compiled, compile({cypher, {}, Language::kCypher}));
   const auto returned = std::make_shared<QueryResult>();
   BRAID_ASSIGN(const auto plan, plan_statement(core_, compiled, {}, options_, returned, nullptr));
-  BRAID_TRY(area_.peek(plan.build));
+  BRAID_TRY(area_->peek(plan.build));
   return std::move(*returned);
 }
 
@@ -138,7 +139,7 @@ Result<Receipt> OpenTransaction::load(std::vector<LoadSource> sources, LoadOptio
   if (is_replay_ || is_planned) {
     BRAID_ASSIGN(unparsed, write::digest_of_load(*writer_, std::move(requested), given));
   }
-  if (!is_replay_) BRAID_TRY(area_.stage_rows(build));
+  if (!is_replay_) BRAID_TRY(area_->stage_rows(build));
   if (!given.dry_run) {
     if (is_planned) add_to_digest("plan", {});
     add_rows_to_digest(unparsed.value_or(request));
@@ -155,6 +156,23 @@ OpenTransaction::Compiled OpenTransaction::compile(const QueryText& query) const
 
 Result<QueryResult> OpenTransaction::execute(const QueryText& query, const Compiled& compiled,
                                              const Parameters& parameters) {
+  last_run_ = {};
+  Result<QueryResult> result = run_statement(query, compiled, parameters);
+  if (!result || is_replay_ || command_) {
+    journal_.forget();  // an error may tell of any row
+  } else if ((*compiled)->schema_command() == nullptr &&
+             (*compiled)->statement().mode != algebra::Statement::Mode::explain) {
+    const auto rows = std::make_shared<RowsFingerprint>();
+    rows->add(result->rows);
+    last_run_.rows = rows;
+    last_run_.counts = result->counts;
+    journal_.add(**compiled, query, parameters, options_.caller.get(), std::move(last_run_));
+  }
+  return result;
+}
+
+Result<QueryResult> OpenTransaction::run_statement(const QueryText& query, const Compiled& compiled,
+                                                   const Parameters& parameters) {
   if (!compiled && (!is_replay_ || is_branch_statement(query.text, query.language)))
     return compiled.error();
   if (command_) return command_not_alone();
@@ -249,8 +267,15 @@ Status OpenTransaction::check_owner(const series::Id& id) {
 }
 
 Status OpenTransaction::stage(const DomainRequest& operation) {
+  Status staged = stage_operation(operation);
+  if (!staged) journal_.forget();
+  journal_.add(operation);
+  return staged;
+}
+
+Status OpenTransaction::stage_operation(const DomainRequest& operation) {
   BRAID_TRY(admit_write());
-  BRAID_TRY(use_data());
+  BRAID_TRY(use_data_repeatably());
   if (operations_.size() + 1 == kTransactionOperationsMax) {  // the manifest is one more
     return Error(ErrorCode::resource_limit, "the transaction has too many domain operations")
         .with("resource", "transaction_operations")
@@ -261,7 +286,7 @@ Status OpenTransaction::stage(const DomainRequest& operation) {
   if (const auto admitted = writer_->enter(write::Method::commit, options_, {&operation, 1});
       !admitted)
     return admitted.error();
-  if (!is_replay_) BRAID_TRY(area_.stage_operation(operation));
+  if (!is_replay_) BRAID_TRY(area_->stage_operation(operation));
   operations_.push_back(operation);
   request_bytes_ += sizeof(operation) + base::memory_of(operation.arguments);
   add_to_digest(operation.domain + ' ' + operation.operation + ' ' + operation.scope,
@@ -279,7 +304,7 @@ Status OpenTransaction::stage(const DomainRequest& operation) {
 
 Result<QueryResult> OpenTransaction::read(const DomainRequest& request) {
   BRAID_TRY(use_data());
-  return snapshot_->permit().read_domain(request, [&] { return area_.read(request); });
+  return snapshot_->permit().read_domain(request, [&] { return area_->read(request); });
 }
 
 series::Cursor OpenTransaction::cursor(const series::Id& id, const series::Range& times) {
@@ -308,43 +333,12 @@ Receipt OpenTransaction::read_receipt() const {
   return receipt;
 }
 
-Result<Receipt> OpenTransaction::commit() {
-  BRAID_TRY(snapshot_->permit().core({need::change(options_.branch, "apply").only_if(!command_)}));
-  if (!has_writes() && options_.key.empty()) return read_receipt();
-  // A second call after an unknown outcome must not commit twice.
-  if (options_.key.empty())
-    options_.key = env::make_ulid(core_.env().clock, core_.env().random).to_string();
-  if (command_) return command_(core_, options_);
-  if (!schema_edits_.empty()) {
-    BRAID_ASSIGN(StatementResult done, commit_schema_edits(core_, write::Method::apply,
-                                                           schema_edits_, digest_, options_));
-    return std::move(done.receipt);
-  }
-  std::vector<DomainRequest> operations = operations_;
-  if (has_writes())
-    operations.push_back(
-        domain::manifest_request(snapshot_->branch().incarnation, counts_, digest_));
-  write::WriteRequest request;
-  request.method = write::Method::apply;
-  request.digest = digest_;
-  request.operations = operations;
-  request.snapshot = {snapshot_, &snapshot_->root()};
-  request.plan = [this](const auto& /*catalog*/) -> Result<write::WriteRequest::Plan> {
-    if (is_replay_)
-      return Error(ErrorCode::key_expired, "the receipt of this key is no longer stored");
-    auto plan = repeatable_plan(options_, write::WhenTouched::kRefused);
-    plan.build = [this](const table::Image&) { return area_.net_changes(); };
-    plan.domain_reads = area_.domain_reads();
-    plan.returned = [this] {
-      return returned_section(returned_, options_.caller.get(), *area_.domain_reads(),
-                              RowVersions::kAdjacent);
-    };
-    return plan;
-  };
-  return write::commit_request(*writer_, request, options_);
+Status OpenTransaction::use_data() {
+  journal_.forget();
+  return use_data_repeatably();
 }
 
-Status OpenTransaction::use_data() {
+Status OpenTransaction::use_data_repeatably() {
   BRAID_TRY(base_->check_not_erased());
   if (command_) return command_not_alone();
   if (needs_schema_edits_) return schema_statement_not_alone();
@@ -396,9 +390,11 @@ void OpenTransaction::add_to_digest(std::string_view kind, const Value::Object& 
 
 Status OpenTransaction::run(write::WriteRequest::Plan plan,
                             const std::shared_ptr<embedding::VectorTable>& vectors) {
-  BRAID_TRY(use_data());
-  const Status staged = area_.stage_rows(write::fetching_vectors(std::move(plan.build), vectors));
-  if (plan.domain_reads != nullptr) area_.domain_reads()->add(std::move(*plan.domain_reads));
+  BRAID_TRY(use_data_repeatably());
+  if (const runtime::Request* const request = request_of(plan))
+    last_run_ = {request->now, request->random_seed, request->first_id, vectors};
+  const Status staged = area_->stage_rows(write::fetching_vectors(std::move(plan.build), vectors));
+  if (plan.domain_reads != nullptr) area_->domain_reads()->add(std::move(*plan.domain_reads));
   if (staged) return Unit{};
   return write::with_embedding_remedy(staged.error(), snapshot_->image().schema(), *writer_);
 }
@@ -409,7 +405,7 @@ Status OpenTransaction::run(const write::WriteRequest& request) {
 }
 
 Status OpenTransaction::stage_write(const write::WriteRequest& request) {
-  BRAID_TRY(use_data());
+  BRAID_TRY(use_data_repeatably());
   if (!is_replay_) BRAID_TRY(run(request));
   add_rows_to_digest(request.digest);
   return Unit{};
@@ -417,7 +413,7 @@ Status OpenTransaction::stage_write(const write::WriteRequest& request) {
 
 Result<bool> OpenTransaction::has_row(TableId table_id, std::string_view id) {
   bool exists = false;
-  BRAID_TRY(area_.stage_rows([&](const table::Image& image) -> Result<table::BuiltChanges> {
+  BRAID_TRY(area_->stage_rows([&](const table::Image& image) -> Result<table::BuiltChanges> {
     BRAID_ASSIGN(const auto found, image.find(table_id, id));
     exists = found.has_value();
     table::MutationBuilder builder(image, {});
@@ -446,7 +442,7 @@ Status OpenTransaction::update_property(const schema::NodeType& type, const std:
         .with("field", property);
   }
   const std::vector<std::pair<std::size_t, Value>> assigned{{*index, value}};
-  return area_.stage_rows([&](const table::Image& image) -> Result<table::BuiltChanges> {
+  return area_->stage_rows([&](const table::Image& image) -> Result<table::BuiltChanges> {
     table::MutationBuilder builder(image, {writer_->hash_salt()});
     BRAID_TRY(builder.update(type.id, id, assigned));
     return std::move(builder).finish();

@@ -13,6 +13,7 @@
 
 #include "braid/cross_modal.h"
 #include "engine/core/snapshot_core.h"
+#include "engine/statements/cross_modal/journal.h"
 #include "engine/statements/cross_modal/staging_area.h"
 #include "engine/statements/procedures/command_statement.h"
 #include "engine/statements/schema_statement.h"
@@ -38,18 +39,24 @@ class OpenTransaction {
   Status admit_write();
   /// Announces a read or write of data. A transaction that changes the schema can do neither.
   Status use_data();
+  /// The same for a step that the caller adds to journal().
+  Status use_data_repeatably();
+  /// Precedes compile(). The first statement of a transaction that has lost a conflict waits for a
+  /// turn here, and then moves to a newer snapshot.
+  Status begin_statement(const QueryText& query, const Parameters& parameters);
+  Journal& journal() { return journal_; }
 
   /// As the present caller sees it, without the staged writes.
   const std::shared_ptr<const SnapshotCore>& snapshot() const { return snapshot_; }
   const MutateOptions& options() const { return options_; }
-  StagingArea& area() { return area_; }
+  StagingArea& area() { return *area_; }
   bool is_replay() const { return is_replay_; }
   bool has_writes() const;
   /// Whether the commit changes nothing but the rows in area().
   bool has_only_rows() const { return operations_.empty() && schema_edits_.empty() && !command_; }
   void set_purpose(std::string_view purpose) { options_.purpose = purpose; }
-  /// An estimate of its memory.
-  std::uint64_t bytes() const { return area_.bytes() + request_bytes_; }
+  /// An estimate of its memory, without the journal.
+  std::uint64_t bytes() const { return area_->bytes() + request_bytes_; }
 
   Compiled compile(const QueryText& query) const;
   Result<QueryResult> execute(const QueryText& query, const Compiled& compiled,
@@ -78,6 +85,14 @@ class OpenTransaction {
   Receipt read_receipt() const;
 
  private:
+  Result<QueryResult> run_statement(const QueryText& query, const Compiled& compiled,
+                                    const Parameters& parameters);
+  Status stage_operation(const DomainRequest& operation);
+  const std::string& commit_key();
+  Result<Receipt> commit_area(const std::shared_ptr<const SnapshotCore>& on,
+                              const StagingArea& staged, write::Retry& retry);
+  /// After a conflict, it runs the journal again.
+  Result<Receipt> commit_rows();
   /// Checks the statement against the snapshot's schema. The commit checks the rows.
   Result<QueryResult> stage_schema_statement(const CompiledQuery& compiled, const QueryText& query,
                                              const Parameters& parameters);
@@ -94,7 +109,7 @@ class OpenTransaction {
   Status update_property(const schema::NodeType& type, const std::string& id,
                          const std::string& property, const Value& value);
 
-  const std::shared_ptr<const SnapshotCore> base_;
+  std::shared_ptr<const SnapshotCore> base_;
   std::shared_ptr<const SnapshotCore> snapshot_;
   GraphCore& core_;
   /// Null before the first admit_write().
@@ -102,7 +117,15 @@ class OpenTransaction {
   bool may_write_ = false;
   MutateOptions options_;
   bool is_replay_;
-  StagingArea area_;
+  std::unique_ptr<StagingArea> area_;
+  Journal journal_;
+  /// Of the latest call of run().
+  Journal::Run last_run_;
+  /// Identifies the attempts of this transaction, from its first statement on.
+  std::optional<base::Digest> ticket_;
+  std::int64_t began_ns_ = 0;
+  std::string generated_key_;
+  std::unique_ptr<commit::Sequencer::Barrier> turn_;
   std::vector<DomainRequest> operations_;
   /// Keeps the sweep away from their chunks.
   std::map<std::string, blob::Staged, std::less<>> blobs_;

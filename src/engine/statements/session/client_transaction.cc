@@ -224,6 +224,7 @@ class SteppedTransaction final : public ClientTransaction {
     return staging_step(graph, [&]() -> Result<StagedChanges> {
       const SnapshotCore& seen = *open_.snapshot();
       BRAID_TRY(seen.check(Action::kRead));
+      open_.journal().forget();  // exactly these changes are to be committed
       BRAID_ASSIGN(const table::BuiltChanges net, open_.area().net_changes());
       history::TypeTotals totals;
       const auto count = [&](RowDiff row, const schema::Schema& types) -> Status {
@@ -289,6 +290,8 @@ class SteppedTransaction final : public ClientTransaction {
     if (phase_ != Phase::kStaging) return has_ended();
     auto result = step(graph, work);
     Status held = hold_memory();
+    if (!result || !held) open_.journal().forget();
+    if (!held) held = hold_memory();
     if (!held && reads_.bytes() > 0) {
       reads_.forget();
       held = hold_memory();
@@ -299,7 +302,7 @@ class SteppedTransaction final : public ClientTransaction {
   }
 
   Status hold_memory() {
-    const std::uint64_t bytes = open_.bytes() + reads_.bytes();
+    const std::uint64_t bytes = open_.bytes() + open_.journal().bytes() + reads_.bytes();
     if (bytes > bytes_max_) {
       return Error(ErrorCode::resource_limit, "the transaction is too large, and was rolled back")
           .with("resource", "transaction_bytes")
@@ -321,6 +324,7 @@ class SteppedTransaction final : public ClientTransaction {
 
   Result<std::unique_ptr<StatementRows>> execute(const QueryText& query,
                                                  const Parameters& parameters) {
+    if (!is_read_only_) BRAID_TRY(open_.begin_statement(query, parameters));
     if (uses_front_end(query.language)) return execute_front_end(query, parameters);
     const SnapshotCore& seen = *open_.snapshot();
     const OpenTransaction::Compiled compiled = open_.compile(query);
@@ -376,7 +380,7 @@ class SteppedTransaction final : public ClientTransaction {
       const QueryText& query, const std::shared_ptr<const CompiledQuery>& compiled,
       const Parameters& parameters) {
     if (compiled->statement().mode != algebra::Statement::Mode::explain)
-      BRAID_TRY(open_.use_data());
+      BRAID_TRY(open_.use_data_repeatably());
     const MutateOptions& given = open_.options();
     QueryOptions limits{
         .name = {}, .time_ms_max = given.time_ms_max, .cancellation = given.cancellation};
@@ -386,6 +390,9 @@ class SteppedTransaction final : public ClientTransaction {
       if (is_read_only_) return;
       record_domain_reads(source);
       returned = reads_.add(compiled, query.text.size(), parameters, request);
+      open_.journal().add(
+          *compiled, query, parameters, given.caller.get(),
+          {.now = request.now, .random_seed = request.random_seed, .rows = returned});
     };
     auto started =
         QueryRun::start(*open_.snapshot(), query, parameters, limits, std::cref(remember));

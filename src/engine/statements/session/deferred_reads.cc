@@ -59,6 +59,8 @@ void RowsFingerprint::add(const runtime::Rows& rows) {
     writer(row);
     sum += base::xxh3_128(writer.out);
     bytes += writer.out.size();
+    writer(chain);
+    chain = base::xxh3_128(writer.out);
   }
   count += rows.size();
   is_known = bytes <= kRepeatedBytesMax;
@@ -112,7 +114,7 @@ void DeferredReads::record_in(OpenTransaction& transaction, std::uint64_t bytes_
     if (!read.returned->is_known || !budget->poll() || transaction.bytes() > bytes_max)
       return false;
     const Result<RowsFingerprint> repeated = repeat(read, transaction);
-    return repeated && *repeated == *read.returned;
+    return repeated && repeated->has_rows_of(*read.returned);
   };
   if (is_forgotten_ || !std::ranges::all_of(reads_, is_explained))
     transaction.area().record_all_tables();

@@ -27,11 +27,15 @@ struct RowsFingerprint {
   std::uint64_t count = 0;
   std::uint64_t bytes = 0;
   base::Hash128 sum = {};
+  /// Also depends on their order.
+  base::Hash128 chain = {};
   /// False after an error, and for a result that is too large to compute again.
   bool is_known = true;
 
   void add(const runtime::Rows& rows);
-  friend bool operator==(const RowsFingerprint&, const RowsFingerprint&) = default;
+  bool has_rows_of(const RowsFingerprint& other) const {
+    return is_known && other.is_known && count == other.count && sum == other.sum;
+  }
 };
 
 class DeferredReads {
