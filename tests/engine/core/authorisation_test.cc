@@ -95,6 +95,8 @@ class Authorisation : public testing::Test {
       case Method::clear_fence:
         return unless_not_found(code_of(clear_fence(graph, {"main"}, by_ada<WriteOptions>())));
       case Method::review: return code_of(review::protect(graph, {}, by_ada<WriteOptions>()));
+      case Method::join:
+        return unless_not_found(code_of(review::join(graph, {"gone"}, by_ada<WriteOptions>())));
     }
     return ErrorCode::internal;
   }
@@ -121,7 +123,8 @@ TEST_F(Authorisation, EachMethodAsksOnceForItsPermission) {
           {"ada", Permission::kChangeTags, "t"},      {"ada", Permission::kCreateBranch, "x"},
           {"ada", Permission::kDeleteBranch, "x"},    {"ada", Permission::kOptimize, ""},
           {"ada", Permission::kCleanup, ""},          {"ada", Permission::kErase, ""},
-          {"ada", Permission::kClearFence, "main"},   {"ada", Permission::kChangeDomain, ""}}));
+          {"ada", Permission::kClearFence, "main"},   {"ada", Permission::kChangeDomain, ""},
+          {"ada", Permission::kChangeRows, "main"}}));
 }
 
 // G14

@@ -56,6 +56,7 @@ bool denies(Graph graph, Method method) {
     case Method::erase: return is_denied(erase(graph, {.actor_name = "bob"}));
     case Method::clear_fence: return is_denied(clear_fence(graph, {.branch = "main"}));
     case Method::review: return is_denied(review::open(graph, {.source = "side", .title = "t"}));
+    case Method::join: return is_denied(review::join(graph, {"side"}, {}));
   }
   return false;
 }
