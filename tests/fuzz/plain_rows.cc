@@ -14,7 +14,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   braid::tabular::csv::PlainRows rows("a.csv", braid::load::source_of(bytes), std::nullopt,
                                       [](std::uint64_t) -> braid::Status { return braid::Unit{}; });
   for (std::uint64_t line = 0;; line = rows.line()) {
-    const braid::Result<bool> has_row = rows.next();
+    const braid::Result<bool> has_row = rows.next(size % 4);
     if (!has_row || !*has_row) return 0;
     if (rows.line() <= line || rows.cells().size() != rows.row().fields) std::abort();
     for (const braid::tabular::Cell& cell : rows.cells()) {

@@ -79,7 +79,7 @@ class CsvCursor final : public runtime::ProcedureCursor {
   }
 
   Result<bool> read_row() {
-    BRAID_ASSIGN(const bool has_row, rows_->next());
+    BRAID_ASSIGN(const bool has_row, rows_->next(has_header_ ? width_ : 0));
     if (!has_row) return false;
     const tabular::csv::SplitRow& row = rows_->row();
     BRAID_TRY(context_.budget.step(std::max(row.fields, width_)));

@@ -41,20 +41,50 @@ Status PlainRows::skip_preamble() {
 
 Status PlainRows::read_chunk() {
   constexpr std::size_t kWantedBytes = std::size_t{64} << 10U;
-  chunk_line_ += base::count_line_ends(chunk_);
   for (std::size_t size = 2 * kWantedBytes; size <= load::kRecordBytesMax; size *= 2) {
-    BRAID_TRY(charge_(4 * std::max(size, in_.text().size())));
+    BRAID_TRY(charge_(4 * (rest_.size() + std::max(size, in_.text().size()))));
     BRAID_TRY(in_.fill(size));
     const std::size_t from = std::max(kWantedBytes, in_.text().size() / 2);
     if (const auto end = find_row_end(in_.text(), from, {*delimiter_}, in_.ended())) {
-      chunk_ = in_.take(*end);
-      splitter_.emplace(chunk_, Dialect{*delimiter_}, /*keeps_spaces=*/true);
+      chunk_ = std::string(rest_) + in_.take(*end);
+      rest_ = chunk_;
+      resume_at(0);
       return Unit{};
     }
   }
   return Error(ErrorCode::resource_limit, "a row is too large, or has a quote that is not closed")
       .with("file", name_)
       .with("limit", load::kRecordBytesMax);
+}
+
+void PlainRows::resume_at(std::size_t offset) {
+  chunk_line_ += base::count_line_ends(rest_.substr(0, offset));
+  rest_.remove_prefix(offset);
+  splitter_.emplace(rest_, Dialect{*delimiter_}, /*keeps_spaces=*/true);
+}
+
+bool PlainRows::fits(const SplitRow& row, const std::vector<Cell>& cells) const {
+  if (row.misquoted != 0) return false;
+  if (width_ != 0) return row.filled <= width_ && row.fields >= width_;
+  return std::ranges::none_of(cells, [](const Cell& cell) {
+    return cell.kind == Cell::Kind::kText && cell.text.ends_with('"');
+  });
+}
+
+bool PlainRows::try_backslash_dialect() {
+  Splitter splitter(rest_.substr(row_.offset), {*delimiter_, Quoting::kBackslash},
+                    /*keeps_spaces=*/true);
+  SplitRow again;
+  std::vector<Cell> cells;
+  splitter.next(again, cells);
+  if (!again.has_backslash_escapes || !fits(again, cells)) return !again.is_unclosed;
+  resumed_ = row_.offset + splitter.offset();
+  const std::uint64_t lines = row_.lines;
+  requoted_splitter_
+      .emplace(again.text, Dialect{*delimiter_, Quoting::kBackslash}, /*keeps_spaces=*/true)
+      .next(row_, cells_);
+  row_.lines = lines;
+  return true;
 }
 
 // Neo4j also reads \" as a quote. Here it does so only in a row that is otherwise malformed.
@@ -69,6 +99,7 @@ void PlainRows::accept_backslash_quotes() {
       again.misquoted != 0 || again.text.size() != requoted_.size())
     return;
   again.lines = row_.lines;
+  again.offset = row_.offset;
   row_ = again;
   cells_ = std::move(cells);
 }
@@ -82,15 +113,28 @@ bool PlainRows::may_hide_rows(std::size_t width) const {
   return csv::may_hide_rows(row_, cells_, *delimiter_, width);
 }
 
-Result<bool> PlainRows::next() {
+Result<bool> PlainRows::next(std::size_t width) {
+  width_ = width;
   if (!splitter_) BRAID_TRY(skip_preamble());
-  while (!splitter_ || !splitter_->next(row_, cells_)) {
-    if (in_.ended() && in_.text().empty()) return false;
+  if (const auto offset = std::exchange(resumed_, std::nullopt)) resume_at(*offset);
+  for (;;) {
+    const bool is_last = in_.ended() && in_.text().empty();
+    if (!splitter_ || !splitter_->next(row_, cells_)) {
+      if (is_last) return false;
+      resume_at(rest_.size());
+    } else {
+      const bool is_doubtful = row_.misquoted != 0 || row_.text.find("\\\"") != std::string::npos;
+      if (row_.misquoted != 0 || row_.has_backslash_escapes) accept_backslash_quotes();
+      constexpr std::size_t kGuessedBytesMax = std::size_t{1} << 20U;
+      if (!is_doubtful || fits(row_, cells_) || try_backslash_dialect() || is_last ||
+          rest_.size() - row_.offset > kGuessedBytesMax)
+        break;
+      resume_at(row_.offset);
+    }
     BRAID_TRY(read_chunk());
   }
   if (base::utf8_end(row_.text) != row_.text.size())
     return fault("the row is not UTF-8", "save the whole file as UTF-8");
-  if (row_.misquoted != 0 || row_.has_backslash_escapes) accept_backslash_quotes();
   if (row_.misquoted != 0) {
     return fault(
         "field " + std::to_string(row_.misquoted) + " has a quote that is misplaced or not closed",

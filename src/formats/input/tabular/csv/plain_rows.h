@@ -27,7 +27,8 @@ class PlainRows {
   ~PlainRows() = default;
 
   /// Skips the rows whose fields are all empty. Errors: `parse_error` {file, line}.
-  Result<bool> next();
+  /// `width`: the fields of the header, or 0.
+  Result<bool> next(std::size_t width);
   /// These describe the last row, until the next call.
   const std::vector<Cell>& cells() const { return cells_; }
   const SplitRow& row() const { return row_; }
@@ -37,7 +38,13 @@ class PlainRows {
 
  private:
   Status skip_preamble();
+  /// Keeps what is not yet split.
   Status read_chunk();
+  /// Splits again from this offset in `rest_`.
+  void resume_at(std::size_t offset);
+  bool fits(const SplitRow& row, const std::vector<Cell>& cells) const;
+  /// Returns false if the row may continue in the next chunk.
+  bool try_backslash_dialect();
   void accept_backslash_quotes();
   Error fault(std::string message, std::string remedy) const;
 
@@ -46,7 +53,12 @@ class PlainRows {
   std::optional<char> delimiter_;
   const Charge charge_;
   std::string chunk_;
+  /// The end of the chunk that the splitter reads, and its first line.
+  std::string_view rest_;
   std::uint64_t chunk_line_ = 1;
+  /// Where the next row starts, if the splitter has misread the last one.
+  std::optional<std::size_t> resumed_;
+  std::size_t width_ = 0;
   std::optional<Splitter> splitter_;
   std::string requoted_;
   std::optional<Splitter> requoted_splitter_;
