@@ -10,6 +10,7 @@
 #include "query/lang/cypher/declaration_text.h"
 #include "query/runtime/context.h"
 #include "storage/schema/named_syntax.h"
+#include "storage/schema/text_analyzers.h"
 
 namespace braid::engine {
 namespace {
@@ -31,7 +32,8 @@ Value shown_index_options(const schema::NamedDeclaration& index) {
   Value::Object settings;
   if (index.kind == schema::NamedDeclaration::Kind::fulltext) {
     settings = columnar::make_fields(
-        {{"fulltext.analyzer", index.analyzer}, {"fulltext.eventually_consistent", false}});
+        {{"fulltext.analyzer", std::string(schema::shown_analyzer(index.analyzer))},
+         {"fulltext.eventually_consistent", false}});
   } else if (index.kind == schema::NamedDeclaration::Kind::vector) {
     if (index.dimensions != 0)
       settings = columnar::make_fields({{"vector.dimensions", std::int64_t{index.dimensions}}});

@@ -7,12 +7,14 @@
 #include <cstdint>
 
 #include "storage/schema/schema.h"
+#include "storage/schema/text_analyzers.h"
 
 namespace braid::schema {
 
 /// Adds named declarations, default values, conversions to a typed graph, and points.
 inline constexpr std::uint32_t kOpenGraphFormat = 8;
 inline constexpr std::uint32_t kMergeRulesFormat = 11;
+inline constexpr std::uint32_t kPairsAnalyzerFormat = 11;
 
 /// Whether the text has a default value, a type in lower case or a property with a capital.
 bool has_open_graph_syntax(const Document& document);
@@ -20,6 +22,7 @@ bool has_open_graph_syntax(const Document& document);
 inline std::uint32_t required_format(const Schema& schema) {
   for (const NamedDeclaration& declaration : schema.document().named) {
     if (declaration.kind == NamedDeclaration::Kind::merge) return kMergeRulesFormat;
+    if (declaration.analyzer == kPairsAnalyzer) return kPairsAnalyzerFormat;
   }
   if (!schema.document().named.empty()) return kOpenGraphFormat;
   if (has_open_graph_syntax(schema.document())) return kOpenGraphFormat;

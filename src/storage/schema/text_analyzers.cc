@@ -25,6 +25,8 @@ std::vector<TextAnalyzer> make_text_analyzers() {
        true},
       {"simple", "Runs of letters, ignoring case", letters},
       {"stop", "Runs of letters other than stop words, ignoring case", letters, true},
+      {kPairsAnalyzer, "Pairs of Chinese, Japanese and Korean characters, and other words", pairs,
+       true},
       {"keyword", "The whole text, unchanged", whole},
       {"brazilian", kStems, words, false, true, "portuguese"}};
   for (const char* const name : {"standard", "classic", "cjk"})

@@ -16,6 +16,7 @@ struct TextAnalyzer {
     words,         ///< the same, joined as in snake_case, can't and 3.14
     addresses,     ///< words, but a URL or an email address is one token
     letters,
+    pairs,  ///< words, but each two adjacent characters of Chinese, Japanese and Korean
     whitespace,
     whole,
   };
@@ -32,6 +33,15 @@ struct TextAnalyzer {
 
   bool folds_case() const { return tokens < Tokens::whitespace; }
 };
+
+/// What Cypher stores for `cjk`. Stored indexes with that name have the analysis of `standard`.
+inline constexpr std::string_view kPairsAnalyzer = "cjk-bigrams";
+inline std::string_view stored_analyzer(std::string_view name) {
+  return name == "cjk" ? kPairsAnalyzer : name;
+}
+inline std::string_view shown_analyzer(std::string_view name) {
+  return name == kPairsAnalyzer ? "cjk" : name;
+}
 
 /// Sorted by name.
 std::span<const TextAnalyzer> text_analyzers();

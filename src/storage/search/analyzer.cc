@@ -9,6 +9,7 @@
 #include <unicode/normalizer2.h>
 #include <unicode/ubrk.h>
 #include <unicode/uchar.h>
+#include <unicode/uscript.h>
 #include <unicode/utext.h>
 
 #include "storage/schema/search_annotations.h"
@@ -130,6 +131,38 @@ std::string_view truncated_word(std::string_view token) {
   return token.substr(0, end);
 }
 
+bool is_paired_script(UChar32 code) {
+  constexpr UScriptCode kScripts[] = {USCRIPT_HAN, USCRIPT_HIRAGANA, USCRIPT_KATAKANA,
+                                      USCRIPT_HANGUL};
+  return code >= kAsciiEnd && continues_word(code, false) &&
+         std::ranges::any_of(kScripts,
+                             [code](auto each) { return uscript_hasScript(code, each) != 0; });
+}
+
+/// The end of the character of those scripts that starts at `at`, with its marks; otherwise `at`.
+std::size_t paired_character_end(std::string_view text, std::size_t at) {
+  std::size_t end = at;
+  if (at == text.size() || !is_paired_script(next_code_point(text, at))) return end;
+  for (end = at; at < text.size(); end = at) {
+    const auto kind =
+        u_getIntPropertyValue(next_code_point(text, at), UCHAR_GRAPHEME_CLUSTER_BREAK);
+    if (kind != U_GCB_EXTEND && kind != U_GCB_V && kind != U_GCB_T) break;
+  }
+  return end;
+}
+
+/// Adds the pairs of the run that starts at `at`, or its only character. Returns its end.
+std::size_t split_pairs(std::string_view text, std::size_t at,
+                        std::vector<std::string_view>& tokens) {
+  std::size_t second = paired_character_end(text, at);
+  for (bool is_first = true;; is_first = false) {
+    const std::size_t end = paired_character_end(text, second);
+    if (end > second || is_first) tokens.push_back(truncated_word(text.substr(at, end - at)));
+    if (end == second) return end;
+    at = std::exchange(second, end);
+  }
+}
+
 void decode_code_points(std::string_view text, std::u32string& out) {
   out.clear();
   for (std::size_t at = 0; at < text.size();)
@@ -168,6 +201,13 @@ Status Analyzer::split(std::string_view text, std::vector<std::string_view>& tok
   tokens.clear();
   if (rules_.tokens == TokenRule::whitespace || rules_.tokens == TokenRule::addresses)
     return split_at_spaces(text, tokens);
+  for (std::size_t at = 0; rules_.tokens == TokenRule::pairs && at < text.size();) {
+    const std::size_t begin = at;
+    if (!is_paired_script(next_code_point(text, at))) continue;
+    BRAID_TRY(split_words(text.substr(0, begin), tokens));
+    text.remove_prefix(split_pairs(text, begin, tokens));
+    at = 0;
+  }
   if (rules_.tokens != TokenRule::whole) return split_words(text, tokens);
   if (!text.empty()) tokens.push_back(text);
   return Unit{};
@@ -191,7 +231,8 @@ Status Analyzer::split_at_spaces(std::string_view text, std::vector<std::string_
 
 Status Analyzer::split_words(std::string_view text, std::vector<std::string_view>& tokens) {
   constexpr UChar32 kFirstScriptWithoutSpaces = 0x0E00;  // Thai
-  const bool joins = rules_.tokens == TokenRule::words || rules_.tokens == TokenRule::addresses;
+  const bool joins =
+      rules_.tokens != TokenRule::alphanumeric && rules_.tokens != TokenRule::letters;
   for (std::size_t at = 0; at < text.size();) {
     const std::size_t begin = at;
     std::size_t end = at;

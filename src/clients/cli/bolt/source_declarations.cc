@@ -11,6 +11,7 @@
 #include "clients/cli/bolt/bolt_client.h"
 #include "query/lang/cypher/declaration_text.h"
 #include "storage/schema/search_annotations.h"
+#include "storage/schema/text_analyzers.h"
 
 namespace braid::cli {
 namespace {
@@ -54,7 +55,7 @@ Result<std::vector<std::string>> take_index_settings(const Value::Object& row,
     const auto* const number = settings->values[i].as<std::int64_t>();
     if (name == "fulltext.analyzer") {
       if (!schema::language_of_analyzer(text)) return missing_feature("analyzer", text);
-      index.analyzer = text;
+      index.analyzer = schema::stored_analyzer(text);
     } else if (name == "vector.similarity_function") {
       if (text != "cosine" && text != "euclidean") return missing_feature("similarity", text);
       index.metric = text == "cosine" ? schema::Metric::cosine : schema::Metric::l2;

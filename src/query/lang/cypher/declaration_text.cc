@@ -7,6 +7,8 @@
 
 #include <fmt/format.h>
 
+#include "storage/schema/text_analyzers.h"
+
 namespace braid::cypher {
 namespace {
 
@@ -64,7 +66,7 @@ std::string statement_end(const schema::NamedDeclaration& declaration) {
     case Kind::lookup: return declaration.is_edge ? "ON EACH type(r)" : "ON EACH labels(n)";
     case Kind::fulltext:
       return fmt::format("ON EACH [{}] OPTIONS {{indexConfig: {{`fulltext.analyzer`: '{}'}}}}",
-                         properties, declaration.analyzer);
+                         properties, schema::shown_analyzer(declaration.analyzer));
     case Kind::vector:
       return fmt::format(
           "ON ({}) OPTIONS {{indexConfig: {{{}`vector.similarity_function`: '{}'}}}}", properties,

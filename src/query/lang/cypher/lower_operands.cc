@@ -1,8 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // What the schema of a typed graph means for the operands of a comparison.
+#include <algorithm>
 #include <utility>
 
 #include "query/lang/cypher/lowerer.h"
+#include "query/plan/analysis.h"
+#include "storage/schema/evolution.h"
 
 namespace braid::cypher {
 namespace {
@@ -55,6 +58,59 @@ Conversion conversion_of(const StaticType& value, const StaticType& other, Conve
   return {.kind = ScalarKind::date_time, .is_exact = true, .reads_text = reads_text};
 }
 
+/// It may be a property whose type was lost, as in a map or in the result of a procedure.
+bool is_untraced(const StaticType& type) {
+  return type.inferred.source == nullptr && (scalar_types(type) & kMap) != 0 &&
+         (scalar_types(type) & kInstant) != 0;
+}
+
+bool stores_times(const schema::Schema& schema) {
+  return std::ranges::any_of(schema::types_of(schema), [](schema::TypeRef type) {
+    return std::ranges::any_of(type->properties, [](const schema::Property& each) {
+      return each.type.kind == ScalarKind::date || each.type.kind == ScalarKind::date_time;
+    });
+  });
+}
+
+/// Whether a copy is small and gives the same values.
+bool can_be_copied(const Expression& value, int& parts_left) {
+  return --parts_left >= 0 && value.relation == nullptr &&
+         (value.function == nullptr || !value.function->is_volatile) &&
+         std::ranges::all_of(value.operands, [&](const Expression& operand) {
+           return can_be_copied(operand, parts_left);
+         });
+}
+
+/// The conversions of conversion_of(), chosen by the values. `member`: the type of the right side,
+/// or of its elements.
+void align_by_value(Typed& left, Typed& right, const StaticType& member, Comparison test) {
+  for (const StaticType* const type : {&std::as_const(left.type), &member}) {
+    if (stored_rank(*type) > 0 || has_instants(*type) ||
+        (scalar_types(*type) & (kInstant | kString)) == 0)
+      return;
+  }
+  int parts_left = 32;
+  const bool is_small = (!is_untraced(left.type) || can_be_copied(left.value, parts_left)) &&
+                        (!is_untraced(member) || can_be_copied(right.value, parts_left));
+  const Expression unconverted = is_small && is_untraced(left.type) ? left.value : Expression();
+  for (const bool is_left : {true, false}) {
+    Expression& value = is_left ? left.value : right.value;
+    const StaticType& type = is_left ? left.type : member;
+    const bool is_given = type.inferred.source != nullptr || algebra::slots_of(value).empty();
+    const Conversion conversion{.kind = ScalarKind::date_time,
+                                .day = bounding_day(test, !is_left),
+                                .is_exact = test > Comparison::not_equal,
+                                .reads_text = is_small && is_given};
+    if (!conversion.changes(scalar_types(type))) continue;
+    if (!is_small) {
+      value = conversion.of(std::move(value));
+    } else if (is_untraced(is_left ? member : left.type)) {
+      value = conversion.beside(std::move(value), is_left ? right.value : unconverted,
+                                is_untraced(type));
+    }
+  }
+}
+
 }  // namespace
 
 void Lowerer::align_operands(Typed& left, Typed& right, std::optional<Comparison> comparison,
@@ -89,6 +145,8 @@ void Lowerer::align_operands(Typed& left, Typed& right, std::optional<Comparison
     if (conversion.changes(scalar_types(type)))
       operand.value = conversion.of(std::move(operand.value));
   }
+  if ((is_untraced(left.type) || is_untraced(member)) && stores_times(schema_))
+    align_by_value(left, right, member, test);
 }
 
 void Lowerer::expect_texts(const Typed& left, const Typed& right, bool is_pattern,

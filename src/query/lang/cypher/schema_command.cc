@@ -12,6 +12,7 @@
 #include "query/lang/cypher/parser.h"
 #include "storage/schema/named_rules.h"
 #include "storage/schema/search_annotations.h"
+#include "storage/schema/text_analyzers.h"
 
 namespace braid::cypher {
 namespace {
@@ -72,6 +73,7 @@ Status set_index_setting(const std::string& name, const Value& value,
   }
   if (index.kind == schema::NamedDeclaration::Kind::fulltext && key == "fulltext.analyzer") {
     BRAID_ASSIGN(index.analyzer, text_setting(value, "`fulltext.analyzer`"));
+    index.analyzer = std::string(schema::stored_analyzer(index.analyzer));
     return Unit{};
   }
   if (std::ranges::any_of(kIgnored, [&](std::string_view start) { return key.starts_with(start); }))

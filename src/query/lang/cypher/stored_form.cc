@@ -35,6 +35,15 @@ datum::Datum as_instant(const datum::Datum& value, bool is_exact) {
   return is_exact ? datum::as_utc_milliseconds(instant) : algebra::as_stored_instant(instant);
 }
 
+/// Of the property that could hold the value, or the first element of a list.
+std::optional<ScalarKind> stored_time_kind(const datum::Datum& value) {
+  if (value.is(datum::Type::list) && !value.elements().empty())
+    return stored_time_kind(value.elements().front());
+  if (value.is(datum::Type::date)) return ScalarKind::date;
+  if (value.is(datum::Type::date_time) && value.is_packed()) return ScalarKind::date_time;
+  return std::nullopt;
+}
+
 /// As algebra::edge_tables() reads a name.
 datum::Datum as_declared(const datum::Datum& value, const std::vector<std::string>& words) {
   if (std::binary_search(words.begin(), words.end(), value.text())) return value;
@@ -98,6 +107,36 @@ algebra::Expression Conversion::of(algebra::Expression value) const {
       datum::Function{.name = spellings != nullptr ? "declared_name" : std::string(name_of(*kind)),
                       .apply = apply,
                       .can_fail = false});
+  return out;
+}
+
+algebra::Expression Conversion::beside(algebra::Expression value, algebra::Expression other,
+                                       bool may_be_stored) const {
+  const auto apply = [given = *this, may_be_stored](
+                         std::span<const datum::ColumnPointer> arguments, std::size_t rows,
+                         datum::CallContext& context) -> Result<datum::Column> {
+    const datum::Column& values = *arguments[0];
+    std::vector<std::optional<ScalarKind>> kinds(rows);
+    for (std::size_t row = 0; row < rows; ++row)
+      kinds[row] = stored_time_kind((*arguments[1])[row]);
+    const bool are_alike = std::ranges::count(kinds, kinds[0]) == std::ssize(kinds);
+    if (are_alike && !kinds[0]) return values;
+    Conversion conversion = given;
+    datum::Column column;
+    for (std::size_t row = 0; row < rows; ++row) {
+      const bool stays = may_be_stored && stored_time_kind(values[row]) == ScalarKind::date_time;
+      conversion.kind = stays ? std::nullopt : kinds[row];
+      datum::Datum stored = conversion.of(values[row]);
+      BRAID_TRY(stored.charge(context.budget));
+      if (are_alike && values.is_constant()) return datum::Column::constant(std::move(stored));
+      column.push_back(std::move(stored));
+    }
+    return column;
+  };
+  algebra::Expression out =
+      algebra::binary(algebra::Expression::Kind::call, std::move(value), std::move(other));
+  out.function = std::make_shared<datum::Function>(
+      datum::Function{.name = "stored_form", .apply = apply, .can_fail = false});
   return out;
 }
 

@@ -34,6 +34,10 @@ struct Conversion {
   bool changes(TypeSet types) const;
   datum::Datum of(const datum::Datum& value) const;
   algebra::Expression of(algebra::Expression value) const;
+  /// Takes the kind from each value of `other` that could be a stored date or instant. If `value`
+  /// `may_be_stored` too, an instant is not converted for a date.
+  algebra::Expression beside(algebra::Expression value, algebra::Expression other,
+                             bool may_be_stored) const;
 };
 
 }  // namespace braid::cypher

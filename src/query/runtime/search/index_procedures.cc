@@ -149,6 +149,7 @@ class FullTextCursor final : public RankedCursor {
         BRAID_ASSIGN(limit_, search_count(value, name));
       } else if (name == "analyzer") {
         if (!value.is(Type::string)) return datum::wrong_type("`analyzer`", "a String", value);
+        if (value.text() == "cjk" && language_.ends_with(schema::kPairsAnalyzer)) continue;
         BRAID_ASSIGN(language_, schema::language_of_analyzer(value.text()));
       } else {
         return bad_search_argument(
@@ -251,13 +252,14 @@ class AnalyzerListCursor final : public ProcedureCursor {
   }
   Result<bool> next(Datum::List& row) override {
     if (rest_.empty()) return false;
+    if (rest_.front().name == "cjk") rest_ = rest_.subspan(1);  // the next one stands for it
     const schema::TextAnalyzer& analyzer = rest_.front();
     rest_ = rest_.subspan(1);
     Datum::List words;
     for (const std::string_view word : search::stop_words()) {
       if (analyzer.has_stop_words) words.push_back(Datum::view(word));
     }
-    row = {Datum::view(analyzer.name), Datum::view(analyzer.description),
+    row = {Datum::view(schema::shown_analyzer(analyzer.name)), Datum::view(analyzer.description),
            Datum::list(std::move(words))};
     return true;
   }
