@@ -7,7 +7,8 @@ braid mutate g --as ada -e 'CREATE CONSTRAINT FOR (p:Person) REQUIRE p.name IS U
 braid branch create g agent --as ada
 for branch in main agent; do
   braid mutate g --branch $branch --as $branch -e "MERGE (a:Person {name: 'Ann'})
-    MERGE (b:Person {name: 'Bob'}) MERGE (a)-[:KNOWS]->(b) MERGE (b)-[:$branch]->(a) SET a.$branch = 1"
+    MERGE (b:Person {name: 'Bob'}) MERGE (a)-[:KNOWS]->(b) MERGE (b)-[:$branch]->(a)
+    SET a.$branch = 1"
 done
 braid request open g agent --title People --as agent
 tar czf graph.tar.gz g/FORMAT g/log g/names
