@@ -307,7 +307,7 @@ Result<Receipt> finish_with_request(Graph& graph, const std::string& tenant, con
   Queues queues(graph, tenant);
   BRAID_ASSIGN(const Item item, queues.show(ticket.id));
   const std::string source = attempt_branch(tenant, item.number, ticket.epoch);
-  const Finish how{.result = source, .reason = "commit_planned"};
+  const Finish how{.result = source, .reason = "merge_requested"};
   const DomainRequest operations[] = {
       {review::kDomain, "open", std::string(domain::kRequestScope),
        columnar::make_fields(

@@ -125,7 +125,7 @@ Result<GroupDecision::BoundDomains> GroupDecision::bind_domains(
       previous_ ? RecordTimes::Pending{previous_->first(), previous_->time_} : own);
   const std::string receipt = is_multi_graph_step(change) ? encode(expected_receipt(change)) : "";
   std::optional<CommitFacts> facts;
-  if (!change.operations.empty() && change.operations.back().domain == kReviewDomain) {
+  if (std::ranges::count(change.operations, kReviewDomain, &DomainRequest::domain) > 0) {
     BRAID_ASSIGN(auto hold, find_hold(domain_state().view(), last()));
     facts.emplace(CommitFacts{change.batch.context.principal, change.commit_id, change.token.branch,
                               change.revision.merge, heads_.branches, std::move(hold)});

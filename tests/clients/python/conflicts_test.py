@@ -99,7 +99,7 @@ class Conflicts(unittest.TestCase):
     def conflicts(self, graph, read, write):
         transaction = graph.transaction()
         transaction.execute(read)
-        transaction.execute("CREATE (:Log)")
+        transaction.load([{"line": 1}], "Log", infer=False)  # with a load, it does not run again
         if callable(write):
             write()
         else:

@@ -268,7 +268,7 @@ TEST_P(OperationCounts, OfBranchesAreOneWriteAndOneSync) {
             (Cost{1, 1, 0, 0, 2}));
   options.key = fresh_key();
   EXPECT_EQ(cost_of([&] { return handle_of(*core_).delete_branch("b", options); }),
-            (Cost{1, 1, 0, 0, 2}));
+            (Cost{1, 1, 0, 0, 6}));  // also a hold, a protection, and twice its requests
 }
 
 constexpr const char* kFourInserts = R"(

@@ -39,7 +39,7 @@ NO_COMMIT = {
 # These need more than one request to reach a commit. See protection_tools_test.py, and for a held
 # branch engine/multi_graph/recovery_test.py.
 ELSEWHERE = {"command_embed", "command_work_step", "cluster_deploy", "multi_graph_recover",
-             "command_transaction_settle"}
+             "command_transaction_settle", "command_branch_join"}
 MANY = 5000  # rows that are written to data files
 
 
@@ -153,6 +153,15 @@ class Protection(IdentityCase, BoltCase):
         self.assertEqual(writing - sent, set())
         self.assertEqual(writing - refused - ELSEWHERE, NO_COMMIT)
         self.verify()
+
+    def test_a_join(self) -> None:
+        self.administer("schema/apply",
+                        schema=access_cases.SCHEMA + "node Twin { name: String @unique }")
+        self.administer("branch/create", name="side")
+        for branch in ("main", "side"):
+            self.administer("mutate", query="CREATE (:Twin {name: 't'})", lang="cypher",
+                            branch=branch)
+        self.assert_refused(write("command_branch_join", source="side"))
 
     def test_every_language(self) -> None:
         self.administer("branch/create", name="side")

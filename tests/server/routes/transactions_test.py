@@ -127,7 +127,8 @@ class Isolation(TransactionCase):
         self.assertEqual(tx.run("MATCH (a:Account {id: 0}) CALL series.windows(a, 's', "
                                 "duration('PT1H')) YIELD avg RETURN avg"), [(1.0,)])
         tx.run(NOTE)
-        self.post("transaction", {"operations": [point | {"time": "2020-01-01T00:00:02Z"}]})
+        later = point | {"time": "2020-01-01T00:00:02Z", "value": 3.0}
+        self.post("transaction", {"operations": [later]})
         self.assertEqual(tx.code("commit"), "read_set_changed")
 
     def test_many_lookups_do_not_conflict_with_an_unrelated_write(self):

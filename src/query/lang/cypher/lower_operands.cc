@@ -74,7 +74,8 @@ bool stores_times(const schema::Schema& schema) {
 
 /// Whether a copy is small and gives the same values.
 bool can_be_copied(const Expression& value, int& parts_left) {
-  return --parts_left >= 0 && value.relation == nullptr &&
+  --parts_left;
+  return parts_left >= 0 && value.relation == nullptr &&
          (value.function == nullptr || !value.function->is_volatile) &&
          std::ranges::all_of(value.operands, [&](const Expression& operand) {
            return can_be_copied(operand, parts_left);
