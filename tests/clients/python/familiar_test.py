@@ -20,6 +20,9 @@ class Results(BranchesCase):
                  "x.at >= date('2024-05-02')": True, "date('2024-05-03') < x.at": False,
                  f"x.day < {at}": True, f"x.day = {at}": False, "x.day < x.at": True,
                  "x.at <= x.day": False, "x.day = $text": True, "x[$name] > $text": True,
+                 "x.at + duration('P1D') > date('2024-05-01')": True,
+                 "$text IN {mixed: [x.day, $text]}.mixed": True,
+                 "datetime('2024-05-03') IN {mixed: [x.day, datetime('2024-05-03')]}.mixed": True,
                  "x.day = datetime('2024-05-02T02:00+02:00')": True}
         for way, (test, holds) in itertools.product(ways, tests.items()):
             found = self.graph.query(f"MATCH (e:E) {way} RETURN {test}, $text, $name",

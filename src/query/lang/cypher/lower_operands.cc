@@ -60,7 +60,7 @@ Conversion conversion_of(const StaticType& value, const StaticType& other, Conve
 
 /// It may be a property whose type was lost, as in a map or in the result of a procedure.
 bool is_untraced(const StaticType& type) {
-  return type.inferred.source == nullptr && (scalar_types(type) & kMap) != 0 &&
+  return type.inferred.source == nullptr && (scalar_types(type) & kNumber) != 0 &&
          (scalar_types(type) & kInstant) != 0;
 }
 

@@ -35,10 +35,15 @@ datum::Datum as_instant(const datum::Datum& value, bool is_exact) {
   return is_exact ? datum::as_utc_milliseconds(instant) : algebra::as_stored_instant(instant);
 }
 
-/// Of the property that could hold the value, or the first element of a list.
+/// Of the property that could hold the value, or all elements of a list.
 std::optional<ScalarKind> stored_time_kind(const datum::Datum& value) {
-  if (value.is(datum::Type::list) && !value.elements().empty())
-    return stored_time_kind(value.elements().front());
+  if (value.is(datum::Type::list) && !value.elements().empty()) {
+    const auto kind = stored_time_kind(value.elements().front());
+    for (std::size_t i = 1; kind && i < value.elements().size(); ++i) {
+      if (stored_time_kind(value.elements()[i]) != kind) return std::nullopt;
+    }
+    return kind;
+  }
   if (value.is(datum::Type::date)) return ScalarKind::date;
   if (value.is(datum::Type::date_time) && value.is_packed()) return ScalarKind::date_time;
   return std::nullopt;
@@ -118,7 +123,8 @@ algebra::Expression Conversion::beside(algebra::Expression value, algebra::Expre
     const datum::Column& values = *arguments[0];
     std::vector<std::optional<ScalarKind>> kinds(rows);
     for (std::size_t row = 0; row < rows; ++row)
-      kinds[row] = stored_time_kind((*arguments[1])[row]);
+      kinds[row] = row > 0 && arguments[1]->is_constant() ? kinds[0]
+                                                          : stored_time_kind((*arguments[1])[row]);
     const bool are_alike = std::ranges::count(kinds, kinds[0]) == std::ssize(kinds);
     if (are_alike && !kinds[0]) return values;
     Conversion conversion = given;
