@@ -128,7 +128,7 @@ struct RowTracer::RowVersion {
     const schema::EdgeType& edges = *step.schema->edge_type(later.type->id);
     const std::array nodes{step.schema->from_type(edges).id, step.schema->to_type(edges).id};
     for (std::size_t i = 0; i < ends.size(); ++i) {
-      if (ends[i] != step.earlier_id(nodes[i], later.ends[i])) continue;
+      if (ends[i] != later.ends[i] && ends[i] != step.earlier_id(nodes[i], later.ends[i])) continue;
       shown_ends[i] = later.shown_ends[i];
       values[{TracedPart::kEdge, i == 0 ? kFromField : kToField}] = shown_ends[i];
     }
@@ -231,6 +231,10 @@ Result<RowTracer::RowVersion> RowTracer::in_parent(const RowVersion& later, cons
   }
   BRAID_TRY(store_.step_row());
   BRAID_TRY(version.read(view->image));
+  if (!version.exists && version.id != later.id) {  // one parent of a merge has the new id
+    version.id = later.id;
+    BRAID_TRY(version.read(view->image));
+  }
   if (version.exists && version.type.is_edge) version.follow_ends(later, step);
   if (version.exists && step.commit != nullptr && version.written >= later.written) {
     return Error(ErrorCode::corrupt, "a row is newer than the commit that holds it")

@@ -65,6 +65,7 @@ class RenamedInput final : public MergeInput {
         row->id = key.value_or(new_id(type->id, id));
         BRAID_TRY(memory_.grow(2 * memory_of(*row)));
         if (type.is_edge) leaving_[{type->id, row->src}].push_back(row->id);
+        if (row->id != id) renamed_.push_back({type->id, row->id, id});
         rows_.try_emplace({type->id, id});
         rows_[{type->id, row->id}] = row;
       }
@@ -73,6 +74,7 @@ class RenamedInput final : public MergeInput {
   }
 
   const std::map<TableRow, MaybeRow>& replaced() const { return rows_; }
+  const std::vector<commit::JoinedRow>& renamed() const { return renamed_; }
 
   const std::shared_ptr<const schema::Catalog>& catalog() const override {
     return original_.catalog();
@@ -97,6 +99,7 @@ class RenamedInput final : public MergeInput {
   const MergeInput& original_;
   history::Charge memory_;
   std::map<TableRow, MaybeRow> rows_;
+  std::vector<commit::JoinedRow> renamed_;
   std::map<TableRow, std::vector<std::string>> leaving_;
 };
 
@@ -160,6 +163,7 @@ class JoinFollower {
       if (row.first == nullptr || !row.first->types[kBase]) continue;
       BRAID_TRY(memory_.grow(2 * commit::moved_edge_memory(entry.id, entry.earlier_id)));
       later_ids_[side].emplace(row, entry.id);
+      has_named_pairs_ = has_named_pairs_ || entry.is_named;
       joined_.insert(row);
     }
     return Unit{};
@@ -256,6 +260,9 @@ class JoinFollower {
     auto renamed = std::make_unique<RenamedInput>(store_, *input);
     BRAID_TRY(renamed->rename(ids));
     for (const auto& [row, image] : renamed->replaced()) out.affected[row.first].insert(row.second);
+    for (const commit::JoinedRow& row : renamed->renamed()) {
+      if (side != kBase) out.renamed.insert({row.table, row.id, row.earlier_id, has_named_pairs_});
+    }
     input = out.owned.emplace_back(std::move(renamed)).get();
     return Unit{};
   }
@@ -266,6 +273,7 @@ class JoinFollower {
   std::vector<TypeSlot> slots_;
   std::set<Row> joined_;
   std::set<Row> taken_;
+  bool has_named_pairs_ = false;
   Sides<std::multimap<Row, std::string>> later_ids_;
   Sides<std::map<Row, std::string>> renamed_;
 };

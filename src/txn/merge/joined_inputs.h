@@ -10,6 +10,7 @@
 #include <string>
 #include <vector>
 
+#include "txn/commit/revision_change.h"
 #include "txn/merge/merge_input.h"
 #include "txn/merge/type_definition.h"
 
@@ -19,6 +20,8 @@ struct JoinedInputs {
   MergeInputs inputs;
   /// By the table of any input: the old and new ids of those rows and of their edges.
   std::map<TableId, std::set<std::string>> affected = {};
+  /// The rows of ours or theirs that got another id, by the table of that side.
+  std::set<commit::JoinedRow> renamed = {};
   /// What `inputs` points to, where it differs from the original.
   std::vector<std::unique_ptr<MergeInput>> owned = {};
 };

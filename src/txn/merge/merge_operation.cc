@@ -193,7 +193,7 @@ Result<MergeResult> with_receipt(const history::Store& store, MergeResult result
   const auto root = store.roots.get();
   result.changes = history::to_info(store, *root, read).changes;
   result.schema = schema_changes_at(*root, position);
-  if (read.commit.transaction) {
+  if (read.commit.transaction && !read.commit.transaction->revision.merge) {
     const schema::Schema& types = root->catalogs->schema_at(links.meta.catalog);
     for (const commit::JoinedRow& row : read.commit.transaction->revision.joined) {
       const schema::RecordType* const type = table::type_of(types, row.table);

@@ -72,6 +72,7 @@ class ThreeWay {
       result.commit =
           PlannedCommit{std::move(draft).finish(),
                         catalog == ours_.version().catalog ? nullptr : catalog, std::move(bulk)};
+      if (!context_.is_replay) result.commit->joined = renamed_rows(tables);
     }
     result.combined = conflicts.take_combined();
     result.conflicts = std::move(conflicts).take();
@@ -98,6 +99,19 @@ class ThreeWay {
     }
     BRAID_TRY(resolve_hidden_changes(inputs_, tables, draft, conflicts));
     return resolve_violations(draft, tables, conflicts);
+  }
+
+  /// Blame needs them to find the rows in the parent that has the earlier ids.
+  std::vector<commit::JoinedRow> renamed_rows(const MergedTables& tables) const {
+    std::set<commit::JoinedRow> rows;
+    for (const commit::JoinedRow& row : joined_.renamed) {
+      const auto is_its_type = [&](schema::TypeRef type) { return type && type->id == row.table; };
+      for (const auto& [id, table] : tables) {
+        if (std::ranges::any_of(table.slot().types, is_its_type))
+          rows.insert({id, row.id, row.earlier_id, row.is_named});
+      }
+    }
+    return {rows.begin(), rows.end()};
   }
 
   /// Returns their ids.

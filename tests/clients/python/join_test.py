@@ -197,8 +197,9 @@ class EarlierForks(JoinCase):
         for schema, way in itertools.product((None, TYPED), ("up", "down", "both", "expired")):
             with self.subTest(typed=bool(schema), way=way):
                 fork = self.fork(schema)
-                fork.execute(self.ANN + "MATCH (p)-[k:K]->(b)-[r:R]->(p) DELETE r REMOVE p.note "
-                             "SET p.a = p.a + 100, k.b = 2 CREATE (b)-[:K]->(p)")
+                made = fork.execute(
+                    self.ANN + "MATCH (p)-[k:K]->(b)-[r:R]->(p) DELETE r REMOVE p.note "
+                    "SET p.a = p.a + 100, p.b = 2, k.b = 2 CREATE (b)-[:K]->(p)").receipt.commit
                 self.join()
                 if way == "both":
                     self.join("fork")
@@ -214,6 +215,12 @@ class EarlierForks(JoinCase):
                     fork.execute(self.ANN + "SET p.a = p.a + 1000")
                 self.assertCountEqual(self.rows("MATCH (x)-[r]->() RETURN x.name, type(r), r.b"),
                                       [("Ann", "K", 2), ("Bob", "K", None)])
+                for pattern in ("(x)", "()-[x]->()"):
+                    self.assertEqual(
+                        self.rows(f"MATCH {pattern} CALL history.blame(x) YIELD property, commit "
+                                  "WHERE property = 'b' RETURN commit"), [(made,)])
+                self.graph.command("erase", node=["P", self.id_of(self.graph)], yes=True)
+                self.assertEqual([self.size(), self.size(fork)], [(1, 0), (1, 0)])
 
     def test_a_deletion_conflicts_and_a_revert_applies(self):
         for schema in (None, TYPED):

@@ -62,8 +62,8 @@ TEST(CypherConflicts, OnlyACommitThatChangesWhatWasReadConflicts) {
                 "");
 
       auto transaction = CrossModalTransaction::begin(*graph, in_cypher<MutateOptions>());
-      ASSERT_TRUE(transaction->get_key("k").ok());  // so that it does not run again
       ASSERT_GOOD(transaction);
+      ASSERT_TRUE(transaction->get_key("k").ok());  // so that it does not run again
       const auto rows = transaction->execute(fmt::format("{} RETURN a.balance", race.statement));
       ASSERT_GOOD(rows);
       ASSERT_EQ(run(*graph, race.rival), "");
