@@ -19,9 +19,11 @@ class Expansion {
 
   Status begin(const Datum& config, bool visits_nodes_once) {
     BRAID_TRY(check_options(
-        config, {"minLevel", "maxLevel", "relationshipFilter", "labelFilter", "uniqueness", "bfs",
-                 "filterStartNode", "limit", "optional", "endNodes", "terminatorNodes",
-                 "allowlistNodes", "denylistNodes", "whitelistNodes", "blacklistNodes"}));
+        config,
+        {"minLevel", "maxLevel", "relationshipFilter", "labelFilter", "uniqueness", "bfs",
+         "filterStartNode", "limit", "optional", "endNodes", "terminatorNodes", "allowlistNodes",
+         "denylistNodes", "whitelistNodes", "blacklistNodes", "sequence", "beginSequenceAtStart"}));
+    BRAID_TRY(read_sequences(config));
     BRAID_TRY(read_filters(config));
     BRAID_TRY(read_uniqueness(config, visits_nodes_once));
     for (const auto& [name, number] :
@@ -78,11 +80,51 @@ class Expansion {
     std::int64_t depth = 0;
   };
 
-  Status read_filters(const Datum& config) {
+  static Result<std::vector<std::string_view>> steps_of(const Datum& text) {
+    return split_sequence(text.is_null() ? "" : text.text());
+  }
+
+  Status read_sequences(const Datum& config) {
+    BRAID_ASSIGN(const bool begins_at_start, flag(config, "beginSequenceAtStart", true));
+    lead_ = begins_at_start ? 0 : 1;
     BRAID_ASSIGN(const Datum edges, option(config, "relationshipFilter", Type::string));
     BRAID_ASSIGN(const Datum labels, option(config, "labelFilter", Type::string));
-    BRAID_ASSIGN(edge_filters_, parse_edge_filters(edges.is_null() ? "" : edges.text()));
-    BRAID_ASSIGN(label_filters_, parse_label_filters(labels.is_null() ? "" : labels.text()));
+    BRAID_ASSIGN(const Datum both, option(config, "sequence", Type::string));
+    BRAID_ASSIGN(auto edge_steps, steps_of(edges));
+    BRAID_ASSIGN(auto label_steps, steps_of(labels));
+    BRAID_ASSIGN(const auto steps, steps_of(both));
+    if (steps.size() > 1) {
+      edge_steps.clear();
+      label_steps.clear();
+      for (std::size_t i = 0; i < steps.size(); ++i)
+        (i % 2 == lead_ ? label_steps : edge_steps).push_back(steps[i]);
+    } else if (!steps[0].empty()) {
+      return invalid_argument("`sequence` must alternate label and relationship filters");
+    }
+    for (const std::string_view text : edge_steps) {
+      BRAID_ASSIGN(edge_filters_.emplace_back(), parse_edge_filters(text));
+    }
+    for (const std::string_view text : label_steps) {
+      BRAID_ASSIGN(label_filters_.emplace_back(), parse_label_filters(text));
+      for (const LabelFilter& filter : label_filters_.back())
+        needs_end_label_ |= filter.role == '>' || filter.role == '/';
+    }
+    return Unit{};
+  }
+
+  /// For the edges that continue a path of this length.
+  const std::vector<EdgeFilter>& edge_filters_at(std::size_t depth) const {
+    if (depth < lead_ || edge_filters_.size() == 1) return edge_filters_[0];
+    return edge_filters_[lead_ + (depth - lead_) % (edge_filters_.size() - lead_)];
+  }
+
+  /// For the node that ends a path of this length.
+  std::span<const LabelFilter> label_filters_at(std::size_t depth) const {
+    if (depth < lead_) return {};
+    return label_filters_[(depth - lead_) % label_filters_.size()];
+  }
+
+  Status read_filters(const Datum& config) {
     BRAID_ASSIGN(filters_start_, flag(config, "filterStartNode", false));
     for (const auto& [name, set] : {std::pair("endNodes", &ends_),
                                     {"terminatorNodes", &terminators_},
@@ -126,7 +168,7 @@ class Expansion {
   Status extend() {
     const Step last = steps_[current_];
     std::vector<Hop> hops;
-    for (const EdgeFilter& filter : edge_filters_)
+    for (const EdgeFilter& filter : edge_filters_at(static_cast<std::size_t>(last.depth)))
       BRAID_TRY(call_.append_hops(last.hop.node, filter.type, filter.direction, hops));
     if (scope_ == Scope::path) {
       seen_ = {unique_part(last.hop)};
@@ -140,9 +182,9 @@ class Expansion {
   }
 
   /// Of the label filters that the node matches.
-  Result<std::string> roles_of(Element node) {
+  Result<std::string> roles_of(Element node, std::span<const LabelFilter> filters) {
     std::string roles;
-    for (const LabelFilter& filter : label_filters_) {
+    for (const LabelFilter& filter : filters) {
       bool matches = true;
       for (std::size_t i = 0; matches && i < filter.labels.size(); ++i) {
         BRAID_ASSIGN(matches, call_.graph.has_label(node, filter.labels[i]));
@@ -154,33 +196,35 @@ class Expansion {
 
   /// Whether the path is a result. Also decides whether it continues.
   Result<bool> judge(const Step& step) {
-    BRAID_TRY(call_.budget.step(1 + label_filters_.size()));
-    const auto uses = [this](char role) {
-      return std::ranges::count(label_filters_, role, &LabelFilter::role) > 0;
-    };
-    const bool needs_end_label = uses('>') || uses('/');
+    const auto filters = label_filters_at(static_cast<std::size_t>(step.depth));
+    BRAID_TRY(call_.budget.step(1 + filters.size()));
+    const bool needs_label = std::ranges::count(filters, '+', &LabelFilter::role) > 0;
     const bool needs_end_node = !ends_.empty() || !terminators_.empty();
     const bool is_long_enough = step.depth >= depth_min_;
     const Element node = step.hop.node;
     if (step.depth == 0 && !filters_start_) {
       continues_ = depth_max_ > 0;
-      return is_long_enough && !needs_end_label && !needs_end_node;
+      return is_long_enough && !needs_end_label_ && !needs_end_node;
     }
-    BRAID_ASSIGN(const std::string roles, roles_of(node));
+    BRAID_ASSIGN(const std::string roles, roles_of(node, filters));
     const auto has = [&roles](char role) { return roles.find(role) != std::string::npos; };
     const bool is_end_node = ends_.contains(node) || terminators_.contains(node);
-    if (has('-') || (uses('+') && roles.empty()) || denied_.contains(node) ||
+    if (has('-') || (needs_label && roles.empty()) || denied_.contains(node) ||
         (!allowed_.empty() && !allowed_.contains(node) && !is_end_node))
       return false;
     continues_ =
         step.depth < depth_max_ && !(is_long_enough && (has('/') || terminators_.contains(node)));
-    return is_long_enough && (!needs_end_label || has('>') || has('/')) &&
+    return is_long_enough && (!needs_end_label_ || has('>') || has('/')) &&
            (!needs_end_node || is_end_node);
   }
 
   Routine& call_;
-  std::vector<EdgeFilter> edge_filters_;
-  std::vector<LabelFilter> label_filters_;
+  // For each step of a sequence that repeats.
+  std::vector<std::vector<EdgeFilter>> edge_filters_;
+  std::vector<std::vector<LabelFilter>> label_filters_;
+  /// The number of edges before the sequences begin: 0 or 1.
+  std::size_t lead_ = 0;
+  bool needs_end_label_ = false;
   ElementSet ends_, terminators_, allowed_, denied_;
   std::int64_t depth_min_ = 0;
   std::int64_t depth_max_ = INT64_MAX;
@@ -229,7 +273,9 @@ Status expand_by_arguments(Routine& call) {
 template <bool IsExact>
 Status find_neighbors(Routine& call) {
   const Datum distance = call[2].is_null() ? Datum::integer(1) : call[2];
-  if (distance.bits() < 1 || call[1].is_null() || call[1].text().empty()) return Unit{};
+  if (distance.as_real() < 1 || call[1].is_null() || call[1].text().empty()) return Unit{};
+  if (call[1].text().find(',') != std::string_view::npos)
+    return Error(ErrorCode::unsupported, "only apoc.path.* takes a sequence; join types with |");
   const Datum config = Datum::map({{"relationshipFilter", call[1]},
                                    {"minLevel", IsExact ? distance : Datum::integer(1)},
                                    {"maxLevel", distance}});
@@ -263,13 +309,13 @@ Status collect_subgraph(Routine& call) {
 Procedures expand_procedures() {
   using Fields = std::vector<algebra::ProcedureSignature::Field>;
   const Fields configured = {{"startNode"}, {"config", Type::map}};
+  // Type::real admits any number, and JavaScript sends floats.
   const Fields listed = {{"startNode"},
                          {"relFilter", Type::string},
                          {"labelFilter", Type::string},
-                         {"minDepth", Type::integer},
-                         {"maxDepth", Type::integer}};
-  const Fields hops = {
-      {"node", Type::node}, {"relTypes", Type::string}, {"distance", Type::integer}};
+                         {"minDepth", Type::real},
+                         {"maxDepth", Type::real}};
+  const Fields hops = {{"node", Type::node}, {"relTypes", Type::string}, {"distance", Type::real}};
   const Fields path = {{"path", Type::path}};
   const Fields node = {{"node", Type::node}};
   const Fields subgraph = {{"nodes", Type::list}, {"relationships", Type::list}};

@@ -298,7 +298,7 @@ Status edge_type_properties(Routine& call) {
 }
 
 Status connection_properties(Routine& call) {
-  BRAID_ASSIGN(const Survey survey, Survey::take(call, call[0], true));
+  BRAID_ASSIGN(const Survey survey, Survey::take(call, call[0], true, /*filters_targets=*/false));
   const Declarations declarations = all_declarations(call.graph.schema());
   for (const auto& [key, group] : survey.connections) {
     const auto& [type, sources, targets] = key;

@@ -8,14 +8,16 @@
 namespace braid::apoc {
 namespace {
 
+constexpr std::string_view kFilterSpaces = " \t\r\n";
+
 /// Without surrounding spaces, and without empty parts.
 std::vector<std::string_view> filter_parts(std::string_view text, char separator) {
   std::vector<std::string_view> out;
   while (!text.empty()) {
     std::string_view part = text.substr(0, text.find(separator));
     text.remove_prefix(std::min(part.size() + 1, text.size()));
-    part = part.substr(0, part.find_last_not_of(' ') + 1);
-    if (!part.empty()) out.push_back(part.substr(part.find_first_not_of(' ')));
+    part = part.substr(0, part.find_last_not_of(kFilterSpaces) + 1);
+    if (!part.empty()) out.push_back(part.substr(part.find_first_not_of(kFilterSpaces)));
   }
   return out;
 }
@@ -23,9 +25,9 @@ std::vector<std::string_view> filter_parts(std::string_view text, char separator
 Status check_filter(std::string_view text) {
   constexpr std::int64_t kBytesMax = 65'536;
   BRAID_TRY(temporal::check_range("the length of a filter", std::ssize(text), 0, kBytesMax));
-  if (text.find_first_of(",\\`") == std::string_view::npos) return Unit{};
-  return Error(ErrorCode::unsupported, "sequences and escapes in a filter are not supported")
-      .with("remedy", "separate alternatives with |, or use a quantified path pattern");
+  if (text.find_first_of("\\`") == std::string_view::npos) return Unit{};
+  return Error(ErrorCode::unsupported, "escapes in a filter are not supported")
+      .with("remedy", "write the names without quotes, or use a quantified path pattern");
 }
 
 }  // namespace
@@ -61,6 +63,17 @@ Result<std::vector<LabelFilter>> parse_label_filters(std::string_view text) {
     out.push_back(std::move(filter));
   }
   return out;
+}
+
+Result<std::vector<std::string_view>> split_sequence(std::string_view text) {
+  BRAID_TRY(check_filter(text));
+  text = text.substr(0, text.find_last_not_of(", ") + 1);
+  std::vector<std::string_view> out;
+  while (true) {
+    out.push_back(text.substr(0, text.find(',')));
+    if (out.back().size() == text.size()) return out;
+    text.remove_prefix(out.back().size() + 1);
+  }
 }
 
 }  // namespace braid::apoc

@@ -28,4 +28,7 @@ struct LabelFilter {
 /// `+Person|-Robot|/City:Capital`.
 Result<std::vector<LabelFilter>> parse_label_filters(std::string_view text);
 
+/// The filters for successive steps, which commas separate. There is at least one.
+Result<std::vector<std::string_view>> split_sequence(std::string_view text);
+
 }  // namespace braid::apoc

@@ -52,8 +52,9 @@ Result<Datum> option(const Datum& config, std::string_view name, Type type) {
   if (found == nullptr || found->is_null()) return Datum();
   if (type == Type::null || found->is(type)) return *found;
   // JavaScript's driver sends every plain number as a float.
-  if (type == Type::integer && found->is(Type::real) && std::abs(found->as_real()) < 0x1p63)
-    return Datum::integer(static_cast<std::int64_t>(found->as_real()));
+  if (type == Type::integer && found->is(Type::real) && !std::isnan(found->as_real())) {
+    return Datum::integer(static_cast<std::int64_t>(std::clamp(found->as_real(), -0x1p62, 0x1p62)));
+  }
   return wrong_type(fmt::format("the option `{}`", name), fmt::format("the type {}", name_of(type)),
                     *found);
 }

@@ -22,19 +22,23 @@ struct NameFilter {
 
 class Surveyor {
  public:
-  Surveyor(Routine& call, bool reads_properties)
-      : call_(call), reads_properties_(reads_properties) {}
+  Surveyor(Routine& call, bool reads_properties, bool filters_targets)
+      : call_(call), reads_properties_(reads_properties), filters_targets_(filters_targets) {}
 
   Result<Survey> run(const Datum& config) && {
     BRAID_TRY(check_options(config, {"sample", "maxRels", "includeLabels", "excludeLabels",
-                                     "includeRels", "excludeRels"}));
+                                     "includeRels", "excludeRels", "labels", "rels", "excludes"}));
+    // The three older names take precedence.
     for (const auto& [name, set] : {std::pair("includeLabels", &labels_.included),
                                     {"excludeLabels", &labels_.excluded},
                                     {"includeRels", &types_.included},
-                                    {"excludeRels", &types_.excluded}}) {
+                                    {"excludeRels", &types_.excluded},
+                                    {"labels", &labels_.included},
+                                    {"excludes", &labels_.excluded},
+                                    {"rels", &types_.included}}) {
       BRAID_ASSIGN(const Datum given, option(config, name));
       BRAID_ASSIGN(const Names names, names_in(given));
-      set->insert(names.begin(), names.end());
+      if (!names.empty()) *set = std::set<std::string>(names.begin(), names.end());
     }
     if (auto& reads = call_.graph.context().reads) {
       for (const schema::EdgeType& type : call_.graph.schema().edge_types())
@@ -120,7 +124,7 @@ class Surveyor {
     for (const Hop& hop : hops) {
       BRAID_ASSIGN(const Names type, call_.labels(hop.edge));
       BRAID_ASSIGN(const Names targets, sorted_labels(hop.node));
-      if (!types_.admits(type) || !labels_.admits(targets)) continue;
+      if (!types_.admits(type) || (filters_targets_ && !labels_.admits(targets))) continue;
       ++degrees[type[0]];
       Population& edges = out_.connections[{type[0], labels, targets}];
       if (edges.count == 0) {
@@ -143,6 +147,7 @@ class Surveyor {
 
   Routine& call_;
   bool reads_properties_;
+  bool filters_targets_;
   NameFilter labels_;
   NameFilter types_;
   Survey out_;
@@ -150,8 +155,9 @@ class Surveyor {
 
 }  // namespace
 
-Result<Survey> Survey::take(Routine& call, const Datum& config, bool reads_properties) {
-  return Surveyor(call, reads_properties).run(config);
+Result<Survey> Survey::take(Routine& call, const Datum& config, bool reads_properties,
+                            bool filters_targets) {
+  return Surveyor(call, reads_properties, filters_targets).run(config);
 }
 
 }  // namespace braid::apoc

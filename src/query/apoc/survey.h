@@ -37,7 +37,9 @@ struct Incidence {
 
 struct Survey {
   /// `config` may be null, or have the options that select labels and edge types.
-  static Result<Survey> take(Routine& call, const Datum& config, bool reads_properties);
+  /// Without `filters_targets`, an edge counts whatever the labels of its target.
+  static Result<Survey> take(Routine& call, const Datum& config, bool reads_properties,
+                             bool filters_targets = true);
 
   std::map<Names, Population> label_sets;
   std::map<std::string, Population> labels;

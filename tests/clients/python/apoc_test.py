@@ -200,6 +200,35 @@ class Schemaless(FolderCase):
         self.graph.mutate(SAMPLE)
         self.assertEqual(self.rows("MATCH (p:P {k: 3}) CALL apoc.path.subgraphNodes(p, {maxLevel: "
                                    "1.0, limit: 9.0}) YIELD node RETURN node.k"), [(3,), (2,)])
+        for call, count in {"path.expand(p, 'R', '', 1.0, -1.0) YIELD path": 2,
+                            "path.expand(p, 'R', '', 0, 9223372036854775807) YIELD path": 3,
+                            "neighbors.tohop(p, 'R', 2.0) YIELD node": 2,
+                            "neighbors.athop(p, 'R', 0.5) YIELD node": 0}.items():
+            self.assertEqual(self.rows(f"MATCH (p:P {{k: 3}}) CALL apoc.{call} RETURN count(*)"),
+                             [(count,)], call)
+
+    def test_sequences_of_filters_repeat(self):
+        self.graph.mutate(SAMPLE)
+        late = ", beginSequenceAtStart: false"
+        text = ("MATCH (c:C) CALL apoc.path.expandConfig(c, {%s}) YIELD path "
+                "RETURN last(nodes(path)).k")
+        for config, expected in {
+            "relationshipFilter: '<AT, R>'": [9, 1, 2],
+            "relationshipFilter: '<AT, R>'" + late: [9, 1, 2, 3],
+            "labelFilter: 'C, P'": [9, 1], "labelFilter: '*, >P'": [1, 3],
+            "labelFilter: 'P, >P', filterStartNode: true" + late: [2],
+            "sequence: '*, AT, P, R>', labelFilter: '-P'": [9, 1, 2],
+            "sequence: 'AT, >P, R>, P, R>'" + late: [1, 3],
+        }.items():
+            self.assertEqual(self.rows(text % config), [(k,) for k in expected], config)
+        self.fails(braid.TypeCheckError, self.rows, text % "sequence: 'C'")
+
+    def test_discovery_selects_relationships_by_their_source(self):
+        self.graph.mutate(SAMPLE)
+        for config, types in {"includeLabels: ['P']": ["AT", "R"], "labels: ['C']": [],
+                              "excludes: ['P']": [], "rels: ['R']": ["R"]}.items():
+            found = self.rows(f"CALL apoc.meta.relTypeProperties({{{config}}}) YIELD relType")
+            self.assertEqual(found, [(f":`{name}`",) for name in types], config)
 
     def test_only_a_constraint_makes_a_property_mandatory(self):
         self.graph.mutate("CREATE (p:P {k: 1, v: 1})-[:R {w: 1}]->(p)")
