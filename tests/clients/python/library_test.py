@@ -54,8 +54,33 @@ RESULTS = {
     "[apoc.date.toISO8601(-1), apoc.date.add(1, 'h', 1, 'days'), apoc.date.field(0, 'w')]":
         ["1969-12-31T23:59:59.999Z", 25, 4],
     "apoc.date.parse('1970-1-2', 'h', 'yyyy-MM-dd', 'Asia/Tokyo')": 15,
+    "[apoc.coll.set([1], 0.0, 2.5), apoc.coll.insert([1], 1.0, 2.0)]": [[2.5], [1, 2.0]],
+    "apoc.coll.remove(apoc.coll.insertAll([1, 4], 1.0, [2, 3]), 0.0, 2.0)": [3, 4],
+    "apoc.coll.partition(apoc.text.split('a,b,c', ',', 2.0), 1.0)": [["a"], ["b,c"]],
+    "[apoc.date.format(61.9, 's'), apoc.date.toISO8601(1.0), apoc.date.field(0.0, 'year')]":
+        ["1970-01-01 00:01:01", "1970-01-01T00:00:00.001Z", 1970],
+    "[apoc.date.add(1.0, 'h', -1.0, 'd'), apoc.date.convert(2.0, 'h', 'm')]": [-23, 120],
+    "apoc.map.removeKeys({x: 1, a: {x: 1}, b: [{x: 1}, {x: 1, y: 2}, 3], c: [{x: 1}]}, ['x'],"
+    " {recursive: true})": {"b": [{"y": 2}, 3]},
+    "apoc.convert.toJson([{p: point({x: 1, y: 2})}, datetime('2024-07-01T10:00Z')])":
+        '[{"p":{"crs":"cartesian","x":1.0,"y":2.0,"z":null}},"2024-07-01T10:00Z"]',
+    "[apoc.convert.fromJsonMap(''), apoc.convert.fromJsonMap(null),"
+    " apoc.convert.fromJsonList('[1]', null, null)]": [None, None, [1]],
+    "[p IN ['mm:ss.SSS', 'iso_date_time', 'hour'] |"
+    " apoc.temporal.format(duration('P14M9DT61M1.05S'), p)]":
+        ["01:01.050", "0001-02-09T01:01:01.05", "01"],
+    "[p IN ['iso_instant', 'rfc_1123_date_time', 'basic_ordinal_date', 't_time_no_millis'] |"
+    " apoc.temporal.format(datetime('2024-02-01T10:00:00.5+02:00'), p)]":
+        ["2024-02-01T08:00:00.500Z", "Thu, 1 Feb 2024 10:00:00 +0200", "2024032", "T10:00:00+0200"],
+    "apoc.date.convertFormat('2024-02-01T08:00:00Z', 'iso_instant', 'rfc_1123_date_time')":
+        "Thu, 1 Feb 2024 08:00:00 GMT",
+    "apoc.date.convertFormat('1 Feb 2024 08:30 GMT', 'rfc_1123_date_time', 'date_hour')":
+        "2024-02-01T08",
 }
-INVALID = ["vector([128], 1, INT8)", "vector([1], 2, FLOAT)", "vector([null], 1, FLOAT)",
+INVALID = ["apoc.date.format(1e30)", "apoc.coll.remove([1], 0.0 / 0.0)",
+           "apoc.convert.fromJsonMap('{}', '$.a', [])",
+           "apoc.temporal.format(duration('P1D'), 'E')",
+           "vector([128], 1, INT8)", "vector([1], 2, FLOAT)", "vector([null], 1, FLOAT)",
            "vector_distance([1], [1, 2], DOT)", "coll.remove([], 0)", "apoc.coll.sum(['1'])",
            "apoc.coll.partition([1], 0)", "apoc.map.get({}, 'a')", "apoc.convert.fromJsonMap('[')",
            "string.regexReplace('a', 'a', '$1')", "string.regexReplace('a\\n', 'a$', '')",
@@ -92,6 +117,20 @@ class Library(FolderCase):
             for keyword in ["CALL", "RETURN"]:
                 error = self.fails(braid.UnsupportedError, self.graph.query, f"{keyword} {name}()")
                 self.assertIn(f"`{name}`", str(error))
+
+    def test_json_paths(self):
+        text = '{"z": [{"n": [1]}, {"n": [2]}, {}], "a.b": {"y": 3, "n": 4}}'
+        call = "apoc.convert.fromJsonList($t, $p, $o)"
+        for path, options, expected in [
+            ("$.z[0].n", None, [1]), ("z[-2]['n']", None, [2]), ("$.z[3].n", None, None),
+            ("$['a.b'].*", None, [3, 4]), ("$.z[*].n", None, [[1], [2], None]),
+            ("$..n", None, [None, [1], [2], None, 4]), (".n", [], [[1], [2], 4]),
+            ("$.z[0].n", ["ALWAYS_RETURN_LIST"], [[1]]), ("$.q.r", ["SUPPRESS_EXCEPTIONS"], None),
+        ]:
+            self.check(call, expected, t=text, p=path, o=options)
+        for path in ["$.", "$z", "$...z", "$[", "$['z", "$['z'", "$.z[0:1]", "$.z[?(@.n)]"]:
+            self.fails(braid.UnsupportedError, self.graph.query, "RETURN " + call,
+                       {"t": text, "p": path, "o": None})
 
     def test_lists_agree_with_python(self):
         for size in [*range(1, 30), 5000]:

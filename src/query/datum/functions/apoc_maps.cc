@@ -28,15 +28,44 @@ Result<Datum> clean_map(const Call& call) {
   return Datum::map(std::move(out));
 }
 
-Result<Datum> remove_keys(const Call& call) {
-  const Datum* const recursive = call.has(2) ? call[2].find("recursive") : nullptr;
-  if (recursive != nullptr && recursive->is_true()) {
-    return Error(
-        ErrorCode::unsupported,
-        fmt::format("{} does not support `recursive`; call it for each nested map", call.label));
+/// Also enters maps, and the maps in lists. Those of them that end up empty are dropped.
+Result<Datum> without_nested_keys(const Datum& value, const ValueCounts& keys,
+                                  datum::Budget& budget) {
+  const auto is_empty_map = [](const Datum& each) {
+    return each.is(Type::map) && each.entries().empty();
+  };
+  Datum out = value;
+  if (value.is(Type::list)) {
+    Datum::List items;
+    for (Datum item : value.elements()) {
+      if (item.is(Type::map)) {
+        BRAID_ASSIGN(item, without_nested_keys(item, keys, budget));
+      }
+      if (!is_empty_map(item)) items.push_back(std::move(item));
+    }
+    out = Datum::list(std::move(items));
+  } else if (value.is(Type::map)) {
+    Datum::Map entries;
+    for (const auto& [key, member] : value.entries()) {
+      if (keys.count(Datum::view(key)) > 0) continue;
+      BRAID_ASSIGN(Datum rest, without_nested_keys(member, keys, budget));
+      if (is_empty_map(rest) || (rest.is(Type::list) && rest.elements().empty())) continue;
+      entries.emplace_back(key, std::move(rest));
+    }
+    out = Datum::map(std::move(entries));
   }
+  BRAID_TRY(budget.step());
+  return out;
+}
+
+Result<Datum> remove_keys(const Call& call) {
   ValueCounts keys(call.budget());
   BRAID_TRY(keys.add(call[1].is(Type::list) ? call.list(1) : std::span(&call[1], 1)));
+  const Datum* const recursive = call.has(2) ? call[2].find("recursive") : nullptr;
+  if (recursive != nullptr && recursive->is_true()) {
+    BRAID_TRY(call.budget().check_room(call[0].total_bytes()));
+    return without_nested_keys(call[0], keys, call.budget());
+  }
   Datum::Map out = call[0].entries();
   std::erase_if(out, [&](const auto& entry) { return keys.count(Datum::view(entry.first)) > 0; });
   return Datum::map(std::move(out));

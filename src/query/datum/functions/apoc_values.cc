@@ -32,14 +32,35 @@ Result<Datum> validate_predicate(const Call& call) {
   return Datum::boolean(true);
 }
 
+/// A list of options replaces the default ones.
+Result<JsonPath> json_path_argument(const Call& call) {
+  BRAID_ASSIGN(JsonPath path, JsonPath::parse(call.text(1)));
+  if (call.text(1).empty() || !call.has(2)) return path;
+  BRAID_TRY(call.check_elements(2, kString));
+  path.fills_leaves = false;
+  path.needs_match = true;
+  for (const Datum& option : call.list(2)) {
+    if (option.text() == "ALWAYS_RETURN_LIST") {
+      path.is_list = true;
+    } else if (option.text() == "DEFAULT_PATH_LEAF_TO_NULL") {
+      path.fills_leaves = true;
+    } else if (option.text() == "SUPPRESS_EXCEPTIONS") {
+      path.needs_match = false;
+    } else {
+      return Error(ErrorCode::unsupported,
+                   fmt::format("the option {} is not supported", temporal::excerpt(option.text())))
+          .with("remedy",
+                "use ALWAYS_RETURN_LIST, DEFAULT_PATH_LEAF_TO_NULL or SUPPRESS_EXCEPTIONS");
+    }
+  }
+  return path;
+}
+
 template <Type Wanted>
 Result<Datum> parse_json_as(const Call& call) {
-  if (!call.text(1).empty() && call.text(1) != "$") {
-    return Error(
-        ErrorCode::unsupported,
-        fmt::format("{} does not support a JSON path; select from its result", call.label));
-  }
-  BRAID_ASSIGN(Datum value, from_json(call.text(0), call.budget()));
+  if (call.text(0).empty()) return Datum();
+  BRAID_ASSIGN(const JsonPath path, json_path_argument(call));
+  BRAID_ASSIGN(Datum value, from_json(call.text(0), call.budget(), path));
   if (value.is(Wanted) || value.is_null()) return value;
   return wrong_type(call.label, "the JSON of " + describe(type_set(Wanted)), value);
 }
@@ -95,10 +116,10 @@ void add_apoc_values(Registry& registry) {
   registry.scalar("apoc.meta.cypher.isType", {kAnyType, kString}, kBoolean, is_type, kDeepOrNull);
   registry.scalar("apoc.meta.cypher.types", {kMap}, kMap, entry_type_names, kDeepOrNull);
   registry.scalar("apoc.convert.toJson", {kAnyType}, kString, json, kDeepOrNull);
-  registry.scalar("apoc.convert.fromJsonMap", {kString, kString}, kMap, parse_json_as<Type::map>,
-                  {.optional = 1});
-  registry.scalar("apoc.convert.fromJsonList", {kString, kString}, kList, parse_json_as<Type::list>,
-                  {.optional = 1});
+  registry.scalar("apoc.convert.fromJsonMap", {kString, kString, kList}, kMap,
+                  parse_json_as<Type::map>, kDeepOrNull.omitting(2));
+  registry.scalar("apoc.convert.fromJsonList", {kString, kString, kList}, kList,
+                  parse_json_as<Type::list>, kDeepOrNull.omitting(2));
   // Applications authorise with it. A plan evaluates a volatile condition for each complete match,
   // and for no other row.
   registry.scalar("apoc.util.validatePredicate", {kBoolean, kString, kList}, kBoolean,

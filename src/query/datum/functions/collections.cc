@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cmath>
 
+#include "query/datum/functions/apoc_integers.h"
 #include "query/datum/functions/registry.h"
 #include "query/datum/functions/value_counts.h"
 
@@ -295,11 +296,15 @@ void add_apoc_lists(Registry& registry) {
   registry.scalar("apoc.coll.zip", {kList, kList}, kList, zip, kDeep);
   registry.scalar("apoc.coll.pairs", {kList}, kList, adjacent_pairs<0>, kDeep);
   registry.scalar("apoc.coll.pairsMin", {kList}, kList, adjacent_pairs<1>, kDeep);
-  registry.scalar("apoc.coll.partition", {kList, kInteger}, kList, partition_list, kDeepOrNull);
-  registry.scalar("apoc.coll.set", {kList, kInteger, kAnyType}, kList, set, kDeepOrNull);
-  registry.scalar("apoc.coll.insert", {kList, kInteger, kAnyType}, kList, insert, kDeepOrNull);
-  registry.scalar("apoc.coll.insertAll", {kList, kInteger, kList}, kList, insert_all, kDeepOrNull);
-  registry.scalar("apoc.coll.remove", {kList, kInteger, kInteger}, kList, remove,
+  registry.scalar("apoc.coll.partition", {kList, kNumber}, kList, with_integers(partition_list),
+                  kDeepOrNull);
+  registry.scalar("apoc.coll.set", {kList, kNumber, kAnyType}, kList, with_integers(set, 2),
+                  kDeepOrNull);
+  registry.scalar("apoc.coll.insert", {kList, kNumber, kAnyType}, kList, with_integers(insert, 2),
+                  kDeepOrNull);
+  registry.scalar("apoc.coll.insertAll", {kList, kNumber, kList}, kList, with_integers(insert_all),
+                  kDeepOrNull);
+  registry.scalar("apoc.coll.remove", {kList, kNumber, kNumber}, kList, with_integers(remove),
                   kDeepOrNull.omitting(1));
 }
 

@@ -6,10 +6,12 @@
 #include <string_view>
 
 #include "query/datum/datum.h"
+#include "query/datum/functions/json_path.h"
 
 namespace braid::functions {
 
-Result<datum::Datum> from_json(std::string_view text, datum::Budget& budget);
+Result<datum::Datum> from_json(std::string_view text, datum::Budget& budget,
+                               const JsonPath& path = {});
 /// A String. `type_error` if the value contains a node or edge.
 Result<datum::Datum> to_json(const datum::Datum& value, datum::Budget& budget);
 

@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "base/util/utf8.h"
+#include "query/datum/functions/apoc_integers.h"
 #include "query/datum/functions/java_pattern.h"
 #include "query/datum/functions/registry.h"
 #include "query/datum/functions/unicode.h"
@@ -180,8 +181,8 @@ void add_text_functions(Registry& registry) {
   registry.scalar("apoc.text.join", {kList, kString}, kString, join_texts<false>, kDeep);
   for (const char* name : {"string.regexReplace", "apoc.text.replace", "apoc.text.regreplace"})
     registry.scalar(name, {kString, kString, kString}, kString, replace_matches);
-  registry.scalar("apoc.text.split", {kString, kString, kInteger}, kList, split_at_matches,
-                  {.optional = 1});
+  registry.scalar("apoc.text.split", {kString, kString, kNumber}, kList,
+                  with_integers(split_at_matches), {.optional = 1});
   registry.scalar("apoc.text.regexGroups", {kString, kString}, kList, groups_of_matches,
                   {.takes_null = true});
   for (const char* name : {"apoc.text.distance", "apoc.text.levenshteinDistance"})

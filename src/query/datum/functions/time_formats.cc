@@ -5,6 +5,7 @@
 #include "base/temporal/fields.h"
 #include "base/temporal/iso.h"
 #include "base/util/ascii.h"
+#include "query/datum/functions/apoc_integers.h"
 #include "query/datum/functions/registry.h"
 #include "query/datum/functions/time_pattern.h"
 #include "query/datum/temporal.h"
@@ -30,11 +31,65 @@ Result<Datum> format_temporal(const Call& call) {
   return formatted(moment_of(call[0]), call.text(1), Dialect::formatter);
 }
 
+/// `source` is a pattern or its name. For two names, the pattern depends on the value.
+Result<Datum> format_by_name(temporal::Moment value, std::string_view source) {
+  const bool is_instant = value.kind == temporal::Kind::date_time;
+  if (is_instant && temporal::same_name(source, "iso_instant")) {
+    BRAID_ASSIGN(value, temporal::at_instant(value.epoch_ns(), {}));
+    std::string fraction;
+    for (std::int64_t unit = temporal::kSecondNs; value.nanos % unit != 0; unit /= 1000)
+      fraction += fraction.empty() ? ".SSS" : "SSS";
+    return formatted(value, "uuuu-MM-dd'T'HH:mm:ss" + fraction + "X", Dialect::formatter);
+  }
+  if (is_instant && value.zone.offset == 0 && temporal::same_name(source, "rfc_1123_date_time"))
+    source = "EEE, d MMM yyyy HH:mm:ss O";
+  return formatted(value, source, Dialect::named);
+}
+
+Result<std::string> component_text(const temporal::Duration& value, const TimePattern::Part& part) {
+  constexpr std::pair<std::string_view, std::string_view> kComponents[] = {
+      {"yYu", "years"},       {"qQ", "quartersOfYear"}, {"ML", "monthsOfYear"},
+      {"wW", "weeks"},        {"dD", "days"},           {"hHkK", "hours"},
+      {"m", "minutesOfHour"}, {"s", "secondsOfMinute"}, {"A", "milliseconds"},
+      {"N", "nanoseconds"}};
+  for (const auto& [letters, name] : kComponents) {
+    if (letters.find(part.letter) != std::string_view::npos)
+      return fmt::format("{:0{}}", *number_field(value, name), part.count);
+  }
+  const std::string fraction = fmt::format(".{:09}", value.nanos);
+  switch (part.letter) {
+    case '[':
+    case ']':
+    case TimePattern::kLiteral: return part.literal;
+    case 'S':
+    case 'n': return fraction.substr(1, part.count);
+    case TimePattern::kShortestFraction:
+      return fraction.substr(0, fraction.find_last_not_of(".0") + 1);
+    default: return TimePattern::duration_unit(part.letter).error();
+  }
+}
+
+/// Unlike in format(), a letter stands for the same component whatever else the pattern has.
+Result<Datum> format_components(const temporal::Duration& value, std::string_view source) {
+  BRAID_ASSIGN(const TimePattern pattern, TimePattern::compile(source, Dialect::named));
+  std::string out;
+  for (std::size_t i = 0; i < pattern.parts.size(); ++i) {
+    // The ISO patterns end in an optional offset.
+    if (i > 0 && pattern.parts[i - 1].letter == '[' && pattern.parts[i].letter == 'X') {
+      i = pattern.section_end(i - 1);
+      continue;
+    }
+    BRAID_ASSIGN(const std::string text, component_text(value, pattern.parts[i]));
+    out += text;
+  }
+  return Datum::string(std::move(out));
+}
+
 Result<Datum> convert_format(const Call& call) {
   if (call.text(0).empty()) return Datum();
   BRAID_ASSIGN(const TimePattern pattern, TimePattern::compile(call.text(1), Dialect::named));
   BRAID_ASSIGN(const temporal::Moment value, pattern.parse_moment(call.text(0)));
-  return formatted(value, call.text(2, kDefaultDatePattern), Dialect::named);
+  return format_by_name(value, call.text(2, kDefaultDatePattern));
 }
 
 struct ClockUnit {
@@ -141,7 +196,9 @@ void add_time_formats(Registry& registry) {
     return format_epoch(call, "yyyy-MM-dd'T'HH:mm:ss.SSSX");
   };
   const auto format_named = [](const Call& call) {
-    return formatted(moment_of(call[0]), call.text(1, kDefaultDatePattern), Dialect::named);
+    const std::string_view source = call.text(1, kDefaultDatePattern);
+    return call[0].is(Type::duration) ? format_components(duration_of(call[0]), source)
+                                      : format_by_name(moment_of(call[0]), source);
   };
   const auto convert = [](const Call& call) {
     return in_unit(call, wide_of(call[0]), call.text(1), call.text(2));
@@ -154,20 +211,23 @@ void add_time_formats(Registry& registry) {
   };
   registry.scalar("format", {kMoment | kDuration, kString}, kString, format_temporal,
                   {.optional = 1});
-  registry.scalar("apoc.temporal.format", {kMoment, kString}, kString, format_named,
+  registry.scalar("apoc.temporal.format", {kMoment | kDuration, kString}, kString, format_named,
                   {.optional = 1});
   registry.scalar("apoc.date.convertFormat", {kString, kString, kString}, kString, convert_format,
                   {.optional = 1});
-  registry.scalar("apoc.date.format", {kInteger, kString, kString, kString}, kString, format,
-                  {.optional = 3, .takes_null = true});
+  registry.scalar("apoc.date.format", {kNumber, kString, kString, kString}, kString,
+                  with_integers(format), {.optional = 3, .takes_null = true});
   registry.scalar("apoc.date.parse", {kString, kString, kString, kString}, kInteger, parse_epoch,
                   {.optional = 3, .takes_null = true});
-  registry.scalar("apoc.date.toISO8601", {kInteger, kString}, kString, format_iso, {.optional = 1});
+  registry.scalar("apoc.date.toISO8601", {kNumber, kString}, kString, with_integers(format_iso),
+                  {.optional = 1});
   registry.scalar("apoc.date.fromISO8601", {kString}, kInteger, parse_iso_epoch);
-  registry.scalar("apoc.date.field", {kInteger, kString, kString}, kInteger, epoch_field,
-                  {.optional = 2});
-  registry.scalar("apoc.date.convert", {kInteger, kString, kString}, kInteger, convert);
-  registry.scalar("apoc.date.add", {kInteger, kString, kInteger, kString}, kInteger, add);
+  registry.scalar("apoc.date.field", {kNumber, kString, kString}, kInteger,
+                  with_integers(epoch_field), {.optional = 2});
+  registry.scalar("apoc.date.convert", {kNumber, kString, kString}, kInteger,
+                  with_integers(convert));
+  registry.scalar("apoc.date.add", {kNumber, kString, kNumber, kString}, kInteger,
+                  with_integers(add));
   registry.scalar("apoc.date.currentTimestamp", {}, kInteger, now, {.is_volatile = true});
   registry.scalar("apoc.date.systemTimezone", {}, kString,
                   [](const Call&) { return Datum::view("UTC"); });
