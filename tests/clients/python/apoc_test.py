@@ -207,6 +207,18 @@ class Schemaless(FolderCase):
             self.assertEqual(self.rows(f"MATCH (p:P {{k: 3}}) CALL apoc.{call} RETURN count(*)"),
                              [(count,)], call)
 
+    def test_elements_become_json(self):
+        self.graph.mutate(SAMPLE)
+        [(text, ids)] = self.rows("MATCH p = (a)-[r:AT]->(c) RETURN apoc.convert.toJson("
+                                  "{p: p, all: [[c], 1, r]}), [e IN [a, r, c] | elementId(e)]")
+        a = {"id": ids[0], "type": "node", "labels": ["P"], "properties": {"k": 1, "v": 1}}
+        c = {"id": ids[2], "type": "node", "labels": ["C"], "properties": {"k": 9}}
+        r = {"id": ids[1], "type": "relationship", "label": "AT", "start": a, "end": c}
+        self.assertEqual(json.loads(text), {"p": [a, r, c], "all": [[c], 1, r]})
+        [texts] = self.rows("MATCH (c:C) RETURN apoc.convert.toJson(collect(c)), "
+                            "apoc.convert.toJson(null)")
+        self.assertEqual([json.loads(each) for each in texts], [[c], None])
+
     def test_sequences_of_filters_repeat(self):
         self.graph.mutate(SAMPLE)
         late = ", beginSequenceAtStart: false"

@@ -7,6 +7,7 @@
 
 #include "base/util/similar_name.h"
 #include "query/lang/cypher/inference.h"
+#include "query/lang/cypher/lower_apoc_json.h"
 #include "query/lang/cypher/lowerer.h"
 #include "query/lang/cypher/missing_routines.h"
 
@@ -64,6 +65,8 @@ Typed Lowerer::lower_call(const Term& term, const Scope& scope) {
                                     : Typed{algebra::call(definition->scalar, {})};
   if (definition != nullptr)
     out.type = lower_arguments(term, *definition, scope, out.value.operands);
+  if (term.name == "apoc.convert.tojson" && !error_)
+    out.value.operands[0] = with_described_elements(std::move(out.value.operands[0]), statement_);
   if (term.is_distinct) {
     fail("InvalidAggregation", "DISTINCT is only allowed in an aggregate function", term.span);
   }
