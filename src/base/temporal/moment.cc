@@ -6,6 +6,8 @@
 
 #include <cctz/time_zone.h>
 
+#include "base/temporal/zone_abbreviation.h"
+
 namespace braid::temporal {
 namespace {
 
@@ -42,6 +44,12 @@ bool is_zone_name(std::string_view name) {
     starts_part = c == '/';
   }
   return !starts_part;
+}
+
+Result<std::string> zone_abbreviation(const Moment& value) {
+  BRAID_ASSIGN(const auto rules, rules_of(value.zone.name));
+  const cctz::seconds seconds(value.epoch_seconds());
+  return std::string(rules.lookup(cctz::time_point<cctz::seconds>(seconds)).abbr);
 }
 
 std::strong_ordering order(const Moment& left, const Moment& right) {

@@ -76,6 +76,8 @@ RESULTS = {
         "Thu, 1 Feb 2024 08:00:00 GMT",
     "apoc.date.convertFormat('1 Feb 2024 08:30 GMT', 'rfc_1123_date_time', 'date_hour')":
         "2024-02-01T08",
+    "[z IN ['Europe/Oslo', 'Asia/Kathmandu'] | apoc.date.format(19900, 'd', 'HH z', z)]":
+        ["02 CEST", "05 GMT+05:45"],
 }
 INVALID = ["apoc.date.format(1e30)", "apoc.coll.remove([1], 0.0 / 0.0)",
            "apoc.convert.fromJsonMap('{}', '$.a', [])",

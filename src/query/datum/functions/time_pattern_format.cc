@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "base/temporal/iso.h"
+#include "base/temporal/zone_abbreviation.h"
 #include "base/util/ascii.h"
 #include "query/datum/functions/time_pattern.h"
 
@@ -38,7 +39,10 @@ class MomentPrinter {
         BRAID_ASSIGN(text, print(open + 1, at));
         text = text.value_or("");
       } else if (part.letter == 'z' && !value_.zone.name.empty()) {
-        return temporal::invalid("`z` is not supported for a named time zone; use xxx or VV");
+        if (part.count > 3)
+          return temporal::invalid("`zzzz` is not supported for a named time zone; use z or VV");
+        BRAID_ASSIGN(text, temporal::zone_abbreviation(value_));
+        if (text->find_first_of("+-") == 0) text = zone_part({'O', 4});
       } else if (part.letter != TimePattern::kLiteral && part.letter != 'p') {
         text = component(part);
       }
