@@ -123,6 +123,17 @@ struct ServerDescription {
   std::vector<std::string> groups = {};
 };
 
+/// An open transaction, or a running request outside of one.
+struct ServerTransaction {
+  std::string id;
+  std::string actor;
+  std::int64_t age_ms = 0;
+  /// These describe its running request, and are empty between requests.
+  std::string request_id = {};
+  std::string statement = {};
+  bool may_change_domains = false;
+};
+
 struct Caller {
   /// Replaces the actor of every write. Empty: the actor in the write's options is kept.
   std::string actor = {};
@@ -157,6 +168,13 @@ struct Caller {
   std::function<Result<bool>(std::string_view actor, std::string_view identity,
                              const ActionRequest&)>
       may_review = {};
+  /// `check_schema` need not be asked if only named indexes and constraints change.
+  bool checks_only_types = false;
+  /// For SHOW TRANSACTIONS and TERMINATE TRANSACTION, which are refused without them. They check
+  /// the caller's permission themselves. The second returns false if the id is not in the list, or
+  /// if its commit has been sent.
+  std::function<Result<std::vector<ServerTransaction>>()> list_transactions = {};
+  std::function<Result<bool>(std::string_view id)> terminate_transaction = {};
 };
 
 }  // namespace braid

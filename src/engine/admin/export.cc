@@ -28,8 +28,8 @@ std::pair<std::string_view, std::string_view> export_order(const schema::EdgeTyp
 }
 
 // The wanted types by name: identities depend on the history of a schema, names do not.
-template <class Type>
-std::vector<const Type*> sorted(const std::vector<Type>& types, const ExportOptions& options) {
+template <class Types, class Type = typename Types::value_type>
+std::vector<const Type*> sorted(const Types& types, const ExportOptions& options) {
   std::vector<const Type*> out;
   for (const Type& type : types) {
     if (type.is_schemaless || is_wanted(options, type.name)) out.push_back(&type);

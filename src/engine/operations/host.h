@@ -30,6 +30,8 @@ struct RunningRequest {
   std::string statement = {};
   /// Whether the statement may contain the values of a domain, such as those of keys.
   bool may_change_domains = false;
+  /// Identifies the open transaction that it uses, but gives no access to it. 0: none.
+  std::uint64_t transaction = 0;
 };
 
 /// An open transaction that takes the loads of a request.

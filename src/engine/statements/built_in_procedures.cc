@@ -23,7 +23,7 @@ algebra::ProcedureSignatures built_in_procedures() {
       history_readers(),         request_readers(),
   };
   static const std::vector<std::vector<CommandProcedure>> kCommandFamilies = {
-      branch_commands(), request_commands(), schema_commands()};
+      branch_commands(), periodic_commands(), request_commands(), schema_commands()};
   static const auto kSignatures = [] {
     std::vector<const algebra::ProcedureSignature*> signatures;
     for (const auto& family : kFamilies) {

@@ -132,7 +132,7 @@ std::vector<runtime::BuiltInProcedure> declaration_procedures() {
                      {"failureMessage", Type::string},
                      {"createStatement", Type::string}};
   indexes.open = [](runtime::Context& context) {
-    return std::make_unique<DeclarationCursor>(context.source.image.schema(), false);
+    return std::make_unique<DeclarationCursor>(context.graph.context().declarations(), false);
   };
 
   runtime::BuiltInProcedure constraints;
@@ -143,7 +143,7 @@ std::vector<runtime::BuiltInProcedure> declaration_procedures() {
                          {"ownedIndex", Type::string},  {"propertyType", Type::string},
                          {"options", Type::map},        {"createStatement", Type::string}};
   constraints.open = [](runtime::Context& context) {
-    return std::make_unique<DeclarationCursor>(context.source.image.schema(), true);
+    return std::make_unique<DeclarationCursor>(context.graph.context().declarations(), true);
   };
   return {indexes, constraints};
 }

@@ -66,7 +66,8 @@ std::string skipped_index_warning(const Error& cause) {
 
 Error schema_statement_not_alone() {
   return Error(ErrorCode::unsupported,
-               "a transaction that creates or drops indexes or constraints can do nothing else")
+               "a transaction that creates or drops indexes or constraints can otherwise only "
+               "query the graph")
       .with("reason", "ForbiddenDueToTransactionType")
       .with("remedy", "run these statements in a transaction of their own");
 }
@@ -89,16 +90,28 @@ Result<BoundSchemaStatement> bind_schema_statement(GraphCore& core, const Compil
   return BoundSchemaStatement{*std::move(edit), {}};
 }
 
+Result<QueryResult> preview_edit(std::shared_ptr<const schema::Catalog>& catalog,
+                                 const schema::NamedEdit& edit) {
+  schema::Document document = catalog->schema().document();
+  QueryResult result;
+  BRAID_ASSIGN(result.warnings, schema::apply_edits(document, {&edit, 1}));
+  result.counts = merge::count_named_changes(catalog->schema().document(), document);
+  BRAID_ASSIGN(schema::Catalog edited, catalog->with_named(document.named, catalog->next_id()));
+  catalog = std::make_shared<const schema::Catalog>(std::move(edited));
+  return result;
+}
+
 Result<StatementResult> commit_schema_edits(GraphCore& core, write::Method method,
                                             std::span<const schema::NamedEdit> edits,
                                             const base::Digest& request,
-                                            const MutateOptions& options) {
+                                            const MutateOptions& options,
+                                            const merge::ReadsCheck& check_reads) {
   history::Store store = core.store();
   store.budget =
       std::make_shared<base::Budget>(core.env().clock, request_for_write(core, options).limits);
   return run_schema_change(core, options.branch, [&]() -> Result<StatementResult> {
     BRAID_ASSIGN(const write::Gateway gateway, core.enter(method, options));
-    return merge::commit_named_edits(gateway, store, edits, request, options);
+    return merge::commit_named_edits(gateway, store, edits, request, options, check_reads);
   });
 }
 

@@ -12,6 +12,7 @@
 
 #include "engine/statements/compiled_query.h"
 #include "storage/schema/named_edit.h"
+#include "txn/merge/named_operation.h"
 #include "txn/write/gateway.h"
 
 namespace braid::engine {
@@ -39,11 +40,16 @@ Result<BoundSchemaStatement> bind_schema_statement(GraphCore& core, const Compil
                                                    const Parameters& parameters,
                                                    const MutateOptions& options);
 
+/// Replaces the catalog by the edited one. The result has warnings and counts.
+Result<QueryResult> preview_edit(std::shared_ptr<const schema::Catalog>& catalog,
+                                 const schema::NamedEdit& edit);
+
 /// Waits for earlier schema changes and merges, and commits the edits together.
 Result<StatementResult> commit_schema_edits(GraphCore& core, write::Method method,
                                             std::span<const schema::NamedEdit> edits,
                                             const base::Digest& request,
-                                            const MutateOptions& options);
+                                            const MutateOptions& options,
+                                            const merge::ReadsCheck& check_reads = {});
 
 /// Binds and commits one statement. Requires: the caller may change the branch.
 Result<StatementResult> execute_schema_statement(GraphCore& core, const CompiledQuery& compiled,

@@ -55,7 +55,7 @@ Result<Declarations> selected_declarations(Routine& call, bool is_edge) {
   BRAID_TRY(check_options(call[0], {include, exclude}));
   BRAID_ASSIGN(const Names included, names_in(*option(call[0], include)));
   BRAID_ASSIGN(const Names excluded, names_in(*option(call[0], exclude)));
-  Declarations out = all_declarations(call.graph.schema());
+  Declarations out = all_declarations(call.graph.context().declarations());
   std::erase_if(out, [&](const NamedDeclaration& each) {
     return each.is_edge != is_edge || shares_name(each.labels, excluded) ||
            (!included.empty() && !shares_name(each.labels, included));

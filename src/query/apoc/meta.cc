@@ -57,7 +57,7 @@ auto ranked_entries(const Map& map, const Rank& rank) {
 /// keys, so its names stay sorted.
 Status meta_data(Routine& call) {
   BRAID_ASSIGN(const Survey survey, Survey::take(call, call[0], true));
-  const Declarations declarations = all_declarations(call.graph.schema());
+  const Declarations declarations = all_declarations(call.graph.context().declarations());
   const auto age = [&call](const Population& group) {
     return call.graph.schema().is_schemaless() ? std::string_view(group.first_id)
                                                : std::string_view();
@@ -110,7 +110,7 @@ Datum property_schema(const Declarations& declarations, bool is_edge, const std:
 
 Status meta_schema(Routine& call) {
   BRAID_ASSIGN(const Survey survey, Survey::take(call, call[0], true));
-  const Declarations declarations = all_declarations(call.graph.schema());
+  const Declarations declarations = all_declarations(call.graph.context().declarations());
   Datum::Map out;
   std::map<std::string, Datum> edge_properties;
   for (const auto& [type, group] : survey.edge_types) {
@@ -161,7 +161,7 @@ Datum label_entry(const Declarations& declarations, const std::string& label, st
 template <bool HasConfig>
 Status meta_graph(Routine& call) {
   BRAID_ASSIGN(const Survey survey, Survey::take(call, HasConfig ? call[0] : Datum(), false));
-  const Declarations declarations = all_declarations(call.graph.schema());
+  const Declarations declarations = all_declarations(call.graph.context().declarations());
   Datum::List nodes;
   for (const auto& [label, group] : survey.labels)
     nodes.push_back(label_entry(declarations, label, group.count));
@@ -281,7 +281,7 @@ Datum quoted_labels(const Names& labels) {
 template <bool HasConfig>
 Status node_type_properties(Routine& call) {
   BRAID_ASSIGN(const Survey survey, Survey::take(call, HasConfig ? call[0] : Datum(), true));
-  const Declarations declarations = all_declarations(call.graph.schema());
+  const Declarations declarations = all_declarations(call.graph.context().declarations());
   for (const auto& [labels, group] : survey.label_sets) {
     const DeclaredRows declared{declarations, false, labels};
     BRAID_TRY(emit_property_types(call, {quoted_labels(labels), text_list(labels)}, group,
@@ -299,7 +299,7 @@ Status edge_type_properties(Routine& call) {
 
 Status connection_properties(Routine& call) {
   BRAID_ASSIGN(const Survey survey, Survey::take(call, call[0], true, /*filters_targets=*/false));
-  const Declarations declarations = all_declarations(call.graph.schema());
+  const Declarations declarations = all_declarations(call.graph.context().declarations());
   for (const auto& [key, group] : survey.connections) {
     const auto& [type, sources, targets] = key;
     const DeclaredRows declared{declarations, true, {type}};

@@ -25,7 +25,7 @@ Status validate(Routine& call) {
 /// An index gives exact results from the commit that declares it, so there is nothing to wait for.
 Status check_index(Routine& call) {
   const std::string_view name = call[0].is_null() ? "" : call[0].text();
-  const schema::NamedDeclaration* const found = call.graph.schema().named(name);
+  const schema::NamedDeclaration* const found = call.graph.context().declarations().named(name);
   if (found != nullptr && (found->is_unique() || !found->is_constraint())) return Unit{};
   return Error(ErrorCode::not_found, "there is no index " + temporal::excerpt(name))
       .with("remedy", "list the indexes with SHOW INDEXES");

@@ -174,6 +174,24 @@ bool has_call(const Relation& relation, FunctionFlag flag) {
                      [flag](const Operator& op) { return has_call(op, flag); });
 }
 
+/// Whether an expression over dynamically typed values can fail for some rows and not for others.
+bool fails_for_some_rows(const Expression& expression) {
+  if (slots_of(expression).empty()) return false;
+  if (expression.function && expression.function->can_fail) return true;
+  if (expression.kind == Expression::Kind::recheck) return true;
+  if (expression.relation) return can_fail(*expression.relation);
+  using Kind = Expression::Kind;
+  const Kind kind = expression.kind;
+  if (kind == Kind::subscript || (kind >= Kind::comprehension && kind <= Kind::reduce)) return true;
+  const bool checks_operand_types = kind == Kind::property || kind == Kind::negation ||
+                                    kind == Kind::all_of || kind == Kind::any_of;
+  for (const Expression& operand : expression.operands) {
+    if (checks_operand_types && operand.kind == Kind::property) return true;
+    if (fails_for_some_rows(operand)) return true;
+  }
+  return kind == Kind::in_list && expression.operands[1].kind == Kind::property;
+}
+
 }  // namespace
 
 Parts<Expression, Relation> parts_of(Operator& op) {
@@ -209,6 +227,9 @@ bool can_fail(const Expression& expression) {
   return has_call(expression, &datum::Function::can_fail);
 }
 bool can_fail(const Relation& relation) { return has_call(relation, &datum::Function::can_fail); }
+bool can_fail_on_a_row(const Expression& condition) {
+  return condition.kind == Expression::Kind::property || fails_for_some_rows(condition);
+}
 bool is_volatile(const Expression& expression) {
   return has_call(expression, &datum::Function::is_volatile);
 }

@@ -66,6 +66,8 @@ Direction reverse(Direction direction);
 /// Whether a function in it can fail.
 bool can_fail(const Expression& expression);
 bool can_fail(const Relation& relation);
+/// Whether the values of a row can make the condition fail, also by their types.
+bool can_fail_on_a_row(const Expression& condition);
 bool is_volatile(const Expression& expression);
 bool is_volatile(const Operator& op);
 

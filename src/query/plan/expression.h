@@ -66,6 +66,10 @@ struct Expression {
     /// True. Fails if another node has the integer id of this node, or another edge that of this
     /// edge. If the second operand is true, only the rows of its own table count.
     one_row_per_id,
+    /// The operand, or true for a row in which that has a `type_error`.
+    tentative,
+    /// True until a tentative condition has had an error; from then on, the operand.
+    recheck,
 
     // These search the property `names[0]` of the first operand. Null selects a default option.
     text_match,       ///< element, text, mode, edits; false if either text is null

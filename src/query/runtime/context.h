@@ -51,6 +51,8 @@ struct Request {
   bool has_bolt_results = false;
   /// Set if the graph has several branches: see GraphWriter::derive_ids().
   std::optional<IdBasis> id_basis = {};
+  /// If set, it has the indexes and constraints to list: a transaction has edited them.
+  std::shared_ptr<const schema::Catalog> declared = {};
 };
 
 /// What one operator has returned.
@@ -86,6 +88,7 @@ struct Context {
     spilling.plan = plan.relation;
     if (!request.first_id) return;
     graph.context().reads.emplace();
+    graph.context().declared = request.declared.get();
     writer.emplace(graph, *request.first_id);
     if (request.id_basis) writer->derive_ids(*request.id_basis);
   }

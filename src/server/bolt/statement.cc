@@ -35,6 +35,7 @@ bool calls_schema_graph(std::span<const cypher::Token> tokens) {
 }
 
 bool may_name_guard(const cypher::Token& token) {
+  if (token.is("TERMINATE")) return true;
   return token.is_name() && net::lower_case(token.text).find("validate") != std::string::npos;
 }
 

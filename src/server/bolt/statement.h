@@ -32,7 +32,7 @@ struct Statement {
   bool has_batches = false;
   /// It calls one of the procedures of schema_graph.h.
   bool has_schema_graph = false;
-  /// It may call apoc.util.validate or validatePredicate, which must see every row.
+  /// It may have apoc.util.validate, validatePredicate or TERMINATE, which must see every row.
   bool has_guard = false;
 };
 

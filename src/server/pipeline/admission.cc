@@ -60,9 +60,8 @@ void Admission::Ticket::show_statement(std::string_view text) {
   has_statement_.store(true, std::memory_order_release);
 }
 
-bool Admission::Ticket::is_peer(const Ticket& other) const {
-  return &other != this && !label_.graph.empty() && other.label_.graph == label_.graph &&
-         other.label_.tenant == label_.tenant;
+bool Admission::Ticket::is_on(std::string_view tenant, std::string_view graph) const {
+  return !graph.empty() && label_.graph == graph && label_.tenant == tenant;
 }
 
 std::string Admission::Ticket::public_id() const {
@@ -70,26 +69,28 @@ std::string Admission::Ticket::public_id() const {
   return base::hex_of(base::sha256(seed)).substr(0, 16);
 }
 
-std::vector<ops::RunningRequest> Admission::Ticket::list(std::int64_t now_ns) const {
+std::vector<ops::RunningRequest> Admission::list(std::string_view tenant, std::string_view graph,
+                                                 std::int64_t now_ns, const Ticket* own) const {
   std::vector<ops::RunningRequest> found;
-  const env::Lock lock(admission_.mutex_);
-  for (const Ticket* const other : admission_.tickets_) {
-    if (!is_peer(*other)) continue;
+  const env::Lock lock(mutex_);
+  for (const Ticket* const other : tickets_) {
+    if (other == own || !other->is_on(tenant, graph)) continue;
     const Label& label = other->label_;
-    found.push_back({other->public_id(), label.actor, label.tenant, label.graph, label.route->name,
-                     std::max<std::int64_t>(now_ns - label.began_ns, 0) / 1'000'000,
-                     base::share_bytes(label.memory),
-                     other->has_statement_ ? other->statement_ : std::string(),
-                     std::ranges::count(label.route->actions, Action::kDomainChange) > 0});
+    found.push_back(
+        {other->public_id(), label.actor, label.tenant, label.graph, label.route->name,
+         std::max<std::int64_t>(now_ns - label.began_ns, 0) / 1'000'000,
+         base::share_bytes(label.memory), other->has_statement_ ? other->statement_ : std::string(),
+         std::ranges::count(label.route->actions, Action::kDomainChange) > 0, other->transaction_});
   }
   std::ranges::sort(found, std::greater(), &ops::RunningRequest::age_ms);
   return found;
 }
 
-bool Admission::Ticket::cancel(std::string_view id) const {
-  const env::Lock lock(admission_.mutex_);
-  for (Ticket* const other : admission_.tickets_) {
-    if (!is_peer(*other) || other->public_id() != id) continue;
+bool Admission::cancel(std::string_view tenant, std::string_view graph, std::string_view id,
+                       const Ticket* own) const {
+  const env::Lock lock(mutex_);
+  for (Ticket* const other : tickets_) {
+    if (other == own || !other->is_on(tenant, graph) || other->public_id() != id) continue;
     other->is_cancelled_ = true;
     other->transport_.interrupt();
     return true;

@@ -82,11 +82,18 @@ class Admission {
     void release();
     bool is_cancelled() const { return is_cancelled_; }
     /// These two concern the other requests with the same tenant and graph, as in ops::Host.
-    std::vector<ops::RunningRequest> list(std::int64_t now_ns) const;
-    bool cancel(std::string_view id) const;
+    std::vector<ops::RunningRequest> list(std::int64_t now_ns) const {
+      return admission_.list(label_.tenant, label_.graph, now_ns, this);
+    }
+    bool cancel(std::string_view id) const {
+      return admission_.cancel(label_.tenant, label_.graph, id, this);
+    }
+    /// As in ops::RunningRequest.
+    void show_transaction(std::uint64_t number) { transaction_ = number; }
 
    private:
-    bool is_peer(const Ticket& other) const;
+    friend class Admission;
+    bool is_on(std::string_view tenant, std::string_view graph) const;
     std::string public_id() const;
 
     Admission& admission_;
@@ -98,6 +105,7 @@ class Admission {
     std::string statement_;
     std::atomic<bool> has_statement_ = false;
     std::atomic<bool> is_cancelled_ = false;
+    std::atomic<std::uint64_t> transaction_ = 0;
     /// These two are guarded by the mutex. `index_` is the position in `tickets_`.
     std::uint64_t number_ = 0;
     std::size_t index_ = 0;
@@ -105,6 +113,11 @@ class Admission {
 
   explicit Admission(const Limits& limits);
   LaneCounts running() const;
+  /// The requests on a graph, other than `own`.
+  std::vector<ops::RunningRequest> list(std::string_view tenant, std::string_view graph,
+                                        std::int64_t now_ns, const Ticket* own = nullptr) const;
+  bool cancel(std::string_view tenant, std::string_view graph, std::string_view id,
+              const Ticket* own = nullptr) const;
 
  private:
   const Limits limits_;

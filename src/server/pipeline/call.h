@@ -55,6 +55,8 @@ class Call : public api::Call {
   /// branch or scope.
   virtual Status authorise_any() = 0;
   virtual Transactions& transactions() = 0;
+  /// As in ops::RunningRequest.
+  virtual void show_transaction(std::uint64_t /*number*/) {}
   virtual const Routes& routes() const = 0;
   /// Runs another route as the same identity, with that route's admission and permissions.
   virtual InnerResponse dispatch(InnerRequest request) = 0;

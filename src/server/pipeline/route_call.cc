@@ -16,6 +16,7 @@
 #include "server/pipeline/header_checks.h"
 #include "server/pipeline/resource_metadata.h"
 #include "server/pipeline/reviewers.h"
+#include "server/pipeline/shown_transactions.h"
 #include "server/policy/names.h"
 
 namespace braid::server {
@@ -383,6 +384,8 @@ Result<Graph> RouteCall::handle_under(const std::shared_ptr<Permissions>& permis
   caller->check_schema = [permissions](const SchemaTransition& transition) {
     return permissions->check_schema(transition);
   };
+  caller->checks_only_types = true;
+  if (!is_inner_) offer_transactions(*caller, permissions, pipeline_);
   watch_reviewers(*caller, permissions, pipeline_.options().authenticator);
   if (permissions == permissions_) caller->nonce = identity().nonce;
   caller->may_import = true;  // only `serve --import-dir` opens a served graph with one

@@ -60,6 +60,7 @@ class RouteCall : public Call, private ResponseChecks {
   Status hold(std::uint64_t bytes) override;
   void show_statement(std::string_view statement) override { ticket_.show_statement(statement); }
   std::vector<ops::RunningRequest> running_requests() override { return ticket_.list(now_ns()); }
+  void show_transaction(std::uint64_t number) override { ticket_.show_transaction(number); }
   bool cancel_request(std::string_view id) override { return ticket_.cancel(id); }
 
   const std::string* header(std::string_view name) const override {

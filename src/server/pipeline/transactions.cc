@@ -67,6 +67,7 @@ Error transaction_not_open(const Result<Receipt>* outcome) {
 
 struct Transactions::Entry {
   std::string id;
+  std::uint64_t number = 0;
   std::string owner;
   identity::Identity who;
   std::string policy_version;
@@ -84,6 +85,10 @@ struct Transactions::Entry {
   /// Transactions::commit() is running, or has returned `outcome_unknown`.
   bool may_have_committed = false;
 
+  std::string listed_id() const { return fmt::format("{:016x}", number); }
+  bool is_on(std::string_view tenant, std::string_view name) const {
+    return who.tenant == tenant && graph_name == name;
+  }
   Status check_unchanged(const Call& call) const {
     if (&call.served() != graph) return graph_was_replaced();
     if (call.policy_version() != policy_version)
@@ -129,6 +134,7 @@ Result<std::string> Transactions::begin(Call& call, engine::ClientTransactionOpt
   std::array<char, 16> random{};
   env::real_env().random.fill(random.data(), random.size());
   entry->id = base::hex({random.data(), random.size()});
+  entry->number = env::real_env().random.u64() | 1U;
   entry->owner = transaction_owner(call);
   entry->who = call.identity();
   entry->policy_version = call.policy_version();
@@ -226,6 +232,7 @@ Result<Transactions::Use> Transactions::use(Call& call, std::string_view id) {
       retire(*entry, usable.error());
     }
   }
+  call.show_transaction(entry->number);
   if (usable) return Use(*this, std::move(entry));
   entry->transaction->interrupt(usable.error());
   return usable.error();
@@ -292,6 +299,37 @@ Status Transactions::roll_back(Call& call, std::string_view id) {
   return Unit{};
 }
 
+std::map<std::uint64_t, ServerTransaction> Transactions::list(std::string_view tenant,
+                                                              std::string_view graph) const {
+  std::map<std::uint64_t, ServerTransaction> found;
+  const env::Lock lock(mutex_);
+  const std::int64_t now_ns = clock_.steady_ns();
+  for (const auto& [id, entry] : open_) {
+    if (entry->is_on(tenant, graph))
+      found[entry->number] = {entry->listed_id(), entry->who.actor,
+                              (now_ns - entry->began_ns) / 1'000'000};
+  }
+  return found;
+}
+
+bool Transactions::end_listed(std::string_view tenant, std::string_view graph,
+                              std::string_view id) {
+  const Error reason(ErrorCode::cancelled, "an operator has terminated the transaction");
+  EntryPointer entry;
+  {
+    const env::Lock lock(mutex_);
+    for (const auto& [secret, each] : open_) {
+      if (each->is_on(tenant, graph) && each->listed_id() == id) entry = each;
+    }
+    if (entry == nullptr || entry->may_have_committed) return false;
+    retire(*entry, reason);
+    // The caller may be a cursor of this very transaction, and interrupt() waits for its cursors.
+    terminated_.emplace_back(entry, reason);
+    job_->wake();
+  }
+  return true;
+}
+
 env::NextStep Transactions::sweep() {
   const std::int64_t listed_ns = clock_.steady_ns();
   auto served = cluster_.graphs();
@@ -304,8 +342,9 @@ env::NextStep Transactions::sweep() {
   std::vector<std::pair<EntryPointer, Error>> due;
   {
     const env::Lock lock(mutex_);
+    due.swap(terminated_);
     // Short transactions would otherwise wake the job each time.
-    is_sweeping_ = std::exchange(has_begun_any_, false) || !open_.empty();
+    is_sweeping_ = std::exchange(has_begun_any_, false) || !open_.empty() || !due.empty();
     if (!is_sweeping_) return env::NextStep::when_woken();
     for (const auto& [id, entry] : open_) {
       if (entry->is_in_use && entry->may_have_committed) continue;
@@ -331,6 +370,8 @@ void Transactions::close() {
     const env::Lock lock(mutex_);
     is_closed_ = true;
     open.swap(open_);
+    for (const auto& [entry, reason] : std::exchange(terminated_, {}))
+      open.emplace(entry->id, entry);
     job.swap(job_);
   }
   for (const auto& [id, entry] : open)

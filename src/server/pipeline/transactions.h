@@ -67,6 +67,12 @@ class Transactions {
   /// Also stops a running statement. Fails if the transaction has committed, or may have.
   Status roll_back(Call& call, std::string_view id);
 
+  /// Those of a graph, by their numbers in ops::RunningRequest. The ids give no access to them.
+  std::map<std::uint64_t, ServerTransaction> list(std::string_view tenant,
+                                                  std::string_view graph) const;
+  /// Rolls back the one with this id in list(). False if there is none, or it may have committed.
+  bool end_listed(std::string_view tenant, std::string_view graph, std::string_view id);
+
   std::size_t open_count() const;
   /// Rolls back all of them, and refuses new ones.
   void close();
@@ -102,6 +108,8 @@ class Transactions {
   /// Their ids and sizes, the oldest first.
   std::deque<std::pair<std::string, std::uint64_t>> ended_order_ BRAID_GUARDED_BY(mutex_);
   std::uint64_t ended_bytes_ BRAID_GUARDED_BY(mutex_) = 0;
+  /// Retired, but not yet interrupted.
+  std::vector<std::pair<EntryPointer, Error>> terminated_ BRAID_GUARDED_BY(mutex_);
   bool is_sweeping_ BRAID_GUARDED_BY(mutex_) = false;
   /// Since the last sweep.
   bool has_begun_any_ BRAID_GUARDED_BY(mutex_) = false;

@@ -281,18 +281,8 @@ class FragmentEntries final : public SkippingSource {
 // The last position at which a commit may have written rows without state store entries.
 Position unindexed_up_to(const IndexRead& read) {
   if (!read.definition.is_in_state()) return table::kNoLimit;
-  const auto is_same = [&](const table::IndexDefinition& other) {
-    return other.id == read.definition.id && other.is_in_state();
-  };
-  for (const table::SchemaVersion* version = read.image.schema_version();
-       version != nullptr && version->previous != nullptr; version = version->previous.get()) {
-    const auto* const earlier = table::type_of(version->previous->catalog->schema(), read.type.id);
-    if (earlier == nullptr) break;
-    const std::vector<table::IndexDefinition> indexes = table::indexes_of(*earlier);
-    if (std::none_of(indexes.begin(), indexes.end(), is_same))
-      return Position{version->position.value - 1};
-  }
-  return {};
+  const table::SchemaVersion* const version = read.image.schema_version();
+  return version == nullptr ? Position{} : version->unindexed_up_to(read.definition.id);
 }
 
 Status open_unflushed(const IndexRead& read, const LogWindow& window, const KeyRange& range,

@@ -11,16 +11,21 @@
 namespace braid::manifest {
 
 Catalogs::Catalogs(schema::Catalog first) : next_id_(first.next_id()) {
-  versions_[kFirstCatalog] = std::make_shared<const table::SchemaVersion>(table::SchemaVersion{
-      kFirstCatalog, std::make_shared<const schema::Catalog>(std::move(first)), nullptr});
+  auto catalog = std::make_shared<const schema::Catalog>(std::move(first));
+  versions_.emplace_back(kFirstCatalog, std::make_shared<const table::SchemaVersion>(
+                                            kFirstCatalog, std::move(catalog), nullptr));
 }
 
 void Catalogs::add(Position position, std::shared_ptr<const schema::Catalog> catalog,
                    Position previous) {
   BRAID_ASSERT(position > newest());
   next_id_ = std::max(next_id_, catalog->next_id());
+  const auto version =
+      std::make_shared<const table::SchemaVersion>(position, std::move(catalog), at(previous));
+  versions_.emplace_back(position, version);
+  if (version->keeps_types()) return;
   Names renamed;
-  for (const schema::TypeRef type : schema::types_of(catalog->schema())) {
+  for (const schema::TypeRef type : schema::types_of(version->catalog->schema())) {
     const schema::RecordType* const was = table::type_of(schema_at(previous), type->id);
     if (was == nullptr) continue;
     if (was->name != type->name) renamed[was->id.value] = was->name;
@@ -35,14 +40,20 @@ void Catalogs::add(Position position, std::shared_ptr<const schema::Catalog> cat
     all.merge(renamed);
     first_names_ = std::make_shared<const Names>(std::move(all));
   }
-  versions_[position] = std::make_shared<const table::SchemaVersion>(
-      table::SchemaVersion{position, std::move(catalog), at(previous)});
 }
 
+const Catalogs::Entry& Catalogs::entry_from(Position position) const {
+  if (position >= newest()) return versions_.back();
+  return versions_[versions_.partition_point(
+      [position](const Entry& each) { return each.first < position; })];
+}
+
+bool Catalogs::has(Position position) const { return entry_from(position).first == position; }
+
 const std::shared_ptr<const table::SchemaVersion>& Catalogs::at(Position position) const {
-  const auto found = versions_.find(position);
-  BRAID_ASSERT(found != versions_.end());
-  return found->second;
+  const Entry& found = entry_from(position);
+  BRAID_ASSERT(found.first == position);
+  return found.second;
 }
 
 }  // namespace braid::manifest

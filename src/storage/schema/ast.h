@@ -13,6 +13,7 @@
 #include <variant>
 #include <vector>
 
+#include "base/util/persistent_list.h"
 #include "base/value/type.h"
 #include "braid/error.h"
 #include "storage/schema/named_declaration.h"
@@ -172,12 +173,14 @@ struct EdgeDeclaration {
 
 using Declaration = std::variant<InterfaceDeclaration, NodeDeclaration, EdgeDeclaration>;
 
+using NamedList = base::PersistentList<NamedDeclaration>;
+
 /// A whole `.pg` text, in the order it declares.
 struct Document {
-  std::vector<Declaration> declarations;
+  base::PersistentList<Declaration> declarations;
   /// The text begins with the word `schemaless`, and `declarations` is empty.
   bool is_schemaless = false;
-  std::vector<NamedDeclaration> named = {};
+  NamedList named = {};
   friend bool operator==(const Document&, const Document&) = default;
 };
 

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <limits>
+#include <mutex>
 #include <unordered_map>
 #include <unordered_set>
 #include <utility>
@@ -12,6 +13,7 @@
 #include "base/util/coding.h"
 #include "base/util/hash.h"
 #include "storage/schema/lexer.h"
+#include "storage/schema/named_syntax.h"
 #include "storage/schema/parser.h"
 #include "storage/schema/printer.h"
 
@@ -19,6 +21,7 @@ namespace braid::schema {
 namespace {
 
 constexpr std::uint16_t kFormatVersion = 1;
+constexpr std::uint16_t kEditVersion = 2;
 /// One id is left over, so that next_id() itself never wraps.
 constexpr std::uint64_t kNextIdMax = std::numeric_limits<std::uint64_t>::max();
 
@@ -162,31 +165,109 @@ std::vector<StableIds::OfType> read_ids(base::ByteReader& reader) {
   return out;
 }
 
+Status check_text_size(std::size_t bytes) {
+  if (bytes <= kSourceBytesMax) return Unit{};
+  return Error(ErrorCode::resource_limit,
+               fmt::format("the canonical schema text has {} bytes; at most {} are stored", bytes,
+                           kSourceBytesMax));
+}
+
+bool differs_only_in_named(const Catalog& catalog, const Catalog& previous) {
+  if (catalog.next_id() < previous.next_id()) return false;
+  const Schema& now = catalog.schema();
+  if (now.shares_types_with(previous.schema())) return true;
+  StableIds ids = previous.ids();
+  ids.next_id = catalog.next_id();
+  return ids == catalog.ids() && print(Document{now.document().declarations}) ==
+                                     print(Document{previous.schema().document().declarations});
+}
+
+NamedList named_from(const NamedList& all, std::size_t first) {
+  NamedList rest;
+  for (; first < all.size(); ++first) rest.push_back(all[first]);
+  return rest;
+}
+
+Error damaged_text(const Error& cause) {
+  return {ErrorCode::corrupt, "the schema text of a catalog: " + cause.message()};
+}
+
+Error not_canonical() {
+  return {ErrorCode::corrupt, "the schema text of a catalog is not in canonical form"};
+}
+
+Result<Catalog> decode_edit(base::ByteReader& reader, const Catalog& previous) {
+  const std::uint64_t next_id = reader.u64();
+  const std::string_view text = reader.bytes();
+  std::vector<std::size_t> dropped;
+  for (std::uint64_t left = reader.varint(); left > 0 && !reader.failed(); --left) {
+    const std::uint64_t position = reader.varint();
+    if (position >= previous.schema().document().named.size() ||
+        (!dropped.empty() && position <= dropped.back()))
+      reader.fail();
+    dropped.push_back(position);
+  }
+  if (next_id < previous.next_id()) reader.fail();
+  BRAID_TRY(reader.finish("catalog"));
+  const Result<Document> added = parse(text);
+  if (!added) return damaged_text(added.error());
+  if (print(Document{{}, false, added->named}) != text) return not_canonical();
+  Result<Catalog> edited = previous.with_named(dropped, added->named, next_id);
+  if (!edited) return damaged_text(edited.error());
+  return edited;
+}
+
 }  // namespace
 
+struct Catalog::Text {
+  std::once_flag once;
+  std::string printed;
+};
+
+Catalog::Catalog(Schema schema, std::uint64_t next_id, std::size_t text_bytes)
+    : schema_(std::move(schema)),
+      next_id_(next_id),
+      text_bytes_(text_bytes),
+      text_(std::make_shared<Text>()) {}
+
+const std::string& Catalog::text() const {
+  std::call_once(text_->once, [this] { text_->printed = print(schema_.document()); });
+  return text_->printed;
+}
+
+Result<Catalog> Catalog::with_named(std::span<const std::size_t> dropped, const NamedList& added,
+                                    std::uint64_t next_id) const {
+  BRAID_ASSIGN(Schema edited, schema_.with_named(dropped, added));
+  std::size_t bytes = text_bytes_;
+  for (const NamedDeclaration& each : added) bytes += print(each).size() + 1;
+  for (const std::size_t at : dropped) bytes -= print(schema_.document().named[at]).size() + 1;
+  if (!added.empty()) BRAID_TRY(check_text_size(bytes));
+  return Catalog(std::move(edited), next_id, bytes);
+}
+
+Result<Catalog> Catalog::with_named(const NamedList& all, std::uint64_t next_id) const {
+  const auto difference = schema_.document().named.difference_to(all);
+  return with_named(difference.erased, named_from(all, difference.kept), next_id);
+}
+
 Result<Catalog> Catalog::make(Schema schema, const StableIds& ids) {
-  Catalog out;
-  out.text_ = print(schema.document());
-  if (out.text_.size() > kSourceBytesMax) {
-    return Error(ErrorCode::resource_limit,
-                 fmt::format("the canonical schema text has {} bytes; at most {} are stored",
-                             out.text_.size(), kSourceBytesMax));
-  }
   if (ids.nodes.size() != schema.node_types_.size() ||
-      ids.edges.size() != schema.edge_types_.size()) {
+      ids.edges.size() != schema.edge_types_->size()) {
     return mismatch("do not match the types of its schema");
   }
   IdCheck check(ids.next_id);
   for (std::size_t i = 0; i < ids.nodes.size(); ++i) {
-    BRAID_TRY(set_ids(schema.node_types_[i], ids.nodes[i], check));
+    BRAID_TRY(set_ids(schema.own_table(false, i), ids.nodes[i], check));
   }
   for (std::size_t i = 0; i < ids.edges.size(); ++i) {
-    BRAID_TRY(set_ids(schema.edge_types_[i], ids.edges[i], check));
+    BRAID_TRY(set_ids(schema.own_table(true, i), ids.edges[i], check));
   }
   if (ids.next_id == 0) return mismatch("have no next id");
   schema.rebuild_lookups();
-  out.schema_ = std::move(schema);
-  out.next_id_ = ids.next_id;
+  const std::size_t blank_line = schema.document().named.empty() ? 1 : 0;
+  Catalog out(std::move(schema), ids.next_id, blank_line);
+  BRAID_TRY(check_text_size(out.text().size()));
+  out.text_bytes_ += out.text().size();
   return out;
 }
 
@@ -235,9 +316,30 @@ std::string encode(const Catalog& catalog) {
   return std::move(writer).take();
 }
 
-Result<Catalog> decode_catalog(std::string_view bytes) {
+std::string encode(const Catalog& catalog, const Catalog& previous) {
+  // A small schema does not raise the format of its graph.
+  constexpr std::size_t kSmallTextBytes = 4096;
+  if (previous.text_bytes() <= kSmallTextBytes || !differs_only_in_named(catalog, previous))
+    return encode(catalog);
+  const NamedList& all = catalog.schema().document().named;
+  const auto difference = previous.schema().document().named.difference_to(all);
+  base::ByteWriter writer;
+  writer.u16(kEditVersion);
+  writer.u64(catalog.next_id());
+  writer.bytes(print(Document{{}, false, named_from(all, difference.kept)}));
+  writer.varint(difference.erased.size());
+  for (const std::size_t position : difference.erased) writer.varint(position);
+  return std::move(writer).take();
+}
+
+bool is_stored_as_edit(std::string_view bytes) {
+  return base::ByteReader(bytes).u16() == kEditVersion;
+}
+
+Result<Catalog> decode_catalog(std::string_view bytes, const Catalog* previous) {
   base::ByteReader reader(bytes);
   const std::uint16_t version = reader.u16();
+  if (version == kEditVersion && previous != nullptr) return decode_edit(reader, *previous);
   if (!reader.failed() && version != kFormatVersion) {
     return Error(ErrorCode::format_mismatch,
                  fmt::format("this catalog has format version {}; this Braid reads {}", version,
@@ -250,18 +352,15 @@ Result<Catalog> decode_catalog(std::string_view bytes) {
   ids.edges = read_ids(reader);
   BRAID_TRY(reader.finish("catalog"));
 
-  const auto damaged = [](const Error& cause) {
-    return Error(ErrorCode::corrupt, "the schema text of a catalog: " + cause.message());
-  };
   Result<Document> document = parse(text);
-  if (!document) return damaged(document.error());
+  if (!document) return damaged_text(document.error());
   Result<Schema> schema = resolve_stored(*std::move(document));
-  if (!schema) return damaged(schema.error());
+  if (!schema) return damaged_text(schema.error());
   Result<Catalog> catalog = Catalog::make(*std::move(schema), ids);
   const bool is_too_long = !catalog && catalog.error().code() == ErrorCode::resource_limit;
-  if (is_too_long || (catalog && catalog->text() != text)) {  // (P5)
-    return Error(ErrorCode::corrupt, "the schema text of a catalog is not in canonical form");
-  }
+  if (is_too_long || (catalog && catalog->text() != text)) return not_canonical();  // (P5)
+  if (catalog && previous != nullptr && differs_only_in_named(*catalog, *previous))
+    return previous->with_named(catalog->schema().document().named, catalog->next_id());
   return catalog;
 }
 

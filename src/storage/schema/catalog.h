@@ -8,13 +8,15 @@
 //   P3  The ids of a catalog are distinct, not zero and below next_id().
 //   P4  An id names one lifetime: the counter only grows, and an id goes on only under its exact
 //       name or an explicit @rename_from.
-//   P5  A catalog has exactly one encoding: decode_catalog() refuses all other bytes.
+//   P5  A whole catalog has exactly one encoding: decode_catalog() refuses all other bytes.
 // Layer: schema.
 // Threads: immutable; any thread may read.
 #pragma once
 
 #include <array>
 #include <cstdint>
+#include <memory>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -46,20 +48,29 @@ class Catalog {
   /// Errors: corrupt when they do not match the schema one to one or break P3; resource_limit when
   /// the canonical text is over kSourceBytesMax.
   static Result<Catalog> make(Schema schema, const StableIds& ids);
+  /// As Schema::with_named(). Requires: `next_id` is not below next_id().
+  Result<Catalog> with_named(std::span<const std::size_t> dropped, const NamedList& added,
+                             std::uint64_t next_id) const;
+  /// The same, given all named declarations of the result.
+  Result<Catalog> with_named(const NamedList& all, std::uint64_t next_id) const;
 
   /// Identities are set throughout, and key members are in their final order.
   const Schema& schema() const { return schema_; }
   std::uint64_t next_id() const { return next_id_; }
-  /// The canonical `.pg` text.
-  const std::string& text() const { return text_; }
+  /// The canonical `.pg` text. After with_named(), it is printed on first use.
+  const std::string& text() const;
+  /// At least the size of text().
+  std::size_t text_bytes() const { return text_bytes_; }
   StableIds ids() const;
 
  private:
-  Catalog() = default;
+  struct Text;
+  Catalog(Schema schema, std::uint64_t next_id, std::size_t text_bytes);
 
   Schema schema_;
   std::uint64_t next_id_ = 1;
-  std::string text_;
+  std::size_t text_bytes_ = 0;
+  std::shared_ptr<Text> text_;
 };
 
 /// Where new identities come from.
@@ -82,7 +93,12 @@ Result<Catalog> make_catalog(std::string_view source, const IdentityOptions& opt
 
 /// The stored form; see docs/formats/schema.md.
 std::string encode(const Catalog& catalog);
+/// For the catalog that replaces `previous`. If that is large and only named declarations differ,
+/// it stores just these.
+std::string encode(const Catalog& catalog, const Catalog& previous);
+bool is_stored_as_edit(std::string_view bytes);
+/// If only named declarations differ, the result shares the rest with `previous`.
 /// Errors: format_mismatch for another version; corrupt for everything else.
-Result<Catalog> decode_catalog(std::string_view bytes);
+Result<Catalog> decode_catalog(std::string_view bytes, const Catalog* previous = nullptr);
 
 }  // namespace braid::schema

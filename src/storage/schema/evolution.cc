@@ -166,8 +166,9 @@ class TypeComparison {
   /// Under the later names of their members, so that a rename does not show as a change.
   Annotations tuples(TypeRef type, bool is_earlier) const {
     Annotations out;
-    for (const auto& [name, list] : {std::pair("unique", own_uniques(*type.record)),
-                                     std::pair("index", own_indexes(*type.record))}) {
+    const auto uniques = own_uniques(*type.record);
+    for (const auto& [name, list] :
+         {std::pair("unique", std::span(uniques)), std::pair("index", own_indexes(*type.record))}) {
       for (const std::vector<Member>& tuple : list) {
         std::vector<std::string> names;
         for (const Member& member : tuple) names.push_back(member_name(type, member, is_earlier));
@@ -240,7 +241,9 @@ std::string heading_text(const Schema& schema, TypeRef type) {
 void list_named_changes(const Schema& earlier, const Schema& later,
                         std::vector<SchemaChange>& out) {
   using Kind = SchemaChange::Kind;
-  for (const NamedDeclaration& was : earlier.document().named) {
+  const auto difference = earlier.document().named.difference_to(later.document().named);
+  for (const std::size_t position : difference.erased) {
+    const NamedDeclaration& was = earlier.document().named[position];
     if (later.named(was.name) != nullptr) continue;
     out.push_back({was.restricts_rows() ? Kind::kRelax : Kind::kAlter,
                    subject_of(was),
@@ -249,7 +252,8 @@ void list_named_changes(const Schema& earlier, const Schema& later,
                    print(was),
                    {}});
   }
-  for (const NamedDeclaration& is : later.document().named) {
+  for (std::size_t i = difference.kept; i < later.document().named.size(); ++i) {
+    const NamedDeclaration& is = later.document().named[i];
     const NamedDeclaration* const was = earlier.named(is.name);
     if (was != nullptr && *was == is) continue;
     const Kind otherwise = was != nullptr && was->restricts_rows() ? Kind::kRelax : Kind::kAlter;
@@ -360,7 +364,10 @@ std::string cardinality_text(const Cardinality& cardinality) {
 std::vector<SchemaChange> list_changes(const Schema& earlier, const Schema& later) {
   using Kind = SchemaChange::Kind;
   std::vector<SchemaChange> out;
-  if (&earlier == &later) return out;
+  if (earlier.shares_types_with(later)) {
+    list_named_changes(earlier, later, out);
+    return out;
+  }
   const std::vector<TypeRef> before = types_of(earlier);
   const std::vector<TypeRef> after = types_of(later);
   const Pairing pairing = pair_types(before, after);

@@ -45,11 +45,15 @@ Error already_declared(const NamedDeclaration& present, const NamedDeclaration& 
 Status create_named(Document& document, const NamedEdit& edit, std::vector<std::string>& warnings) {
   const NamedDeclaration& wanted = edit.declaration;
   BRAID_TRY(check_named(wanted));
-  std::vector<NamedDeclaration>& all = document.named;
-  auto found = std::ranges::find(all, wanted.name, &NamedDeclaration::name);
-  if (found == all.end())
-    found = std::ranges::find_if(all, [&](const auto& one) { return provides(one, wanted); });
-  if (found != all.end()) {
+  const NamedDeclaration* found = nullptr;
+  const NamedDeclaration* rival = nullptr;
+  for (const NamedDeclaration& one : document.named) {
+    if (one.name == wanted.name) found = &one;
+    if (found != nullptr || !has_same_subject(one, wanted)) continue;
+    if (provides(one, wanted)) found = &one;
+    if (rival == nullptr && excludes(one, wanted)) rival = &one;
+  }
+  if (found != nullptr) {
     // An index cannot stand in for a constraint. Creating a range index again is never an error.
     const bool is_skipped =
         edit.creates_range_index() ||
@@ -59,9 +63,8 @@ Status create_named(Document& document, const NamedEdit& edit, std::vector<std::
       warnings.push_back(fmt::format("nothing was created: `{}` already exists", print(*found)));
     return Unit{};
   }
-  found = std::ranges::find_if(all, [&](const auto& one) { return excludes(one, wanted); });
-  if (found != all.end()) return already_declared(*found, wanted);
-  all.push_back(wanted);
+  if (rival != nullptr) return already_declared(*rival, wanted);
+  document.named.push_back(wanted);
   return Unit{};
 }
 
@@ -71,7 +74,7 @@ Status drop_named(Document& document, const NamedEdit& edit) {
   const auto found = std::ranges::find(document.named, name, &NamedDeclaration::name);
   const bool exists = found != document.named.end();
   if (exists && found->is_constraint() == is_constraint) {
-    document.named.erase(found);
+    document.named.erase(found.index());
     return Unit{};
   }
   const char* const reason = is_constraint ? "ConstraintDropFailed" : "IndexDropFailed";
@@ -103,7 +106,9 @@ Result<std::vector<std::string>> apply_edits(Document& document, std::span<const
     if (edit.action == NamedEdit::Action::create) {
       BRAID_TRY(create_named(document, edit, warnings));
     } else if (edit.action == NamedEdit::Action::drop_all_indexes) {
-      std::erase_if(document.named, [](const auto& one) { return !one.is_constraint(); });
+      for (std::size_t i = document.named.size(); i-- > 0;) {
+        if (!document.named[i].is_constraint()) document.named.erase(i);
+      }
     } else {
       BRAID_TRY(drop_named(document, edit));
     }

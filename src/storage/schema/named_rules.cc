@@ -22,6 +22,7 @@ using NamedKind = NamedDeclaration::Kind;
 
 /// Bounds the work and memory that a short text can cause through interfaces and edge pairs.
 constexpr std::size_t kAttachedMembersMax = std::size_t{1} << 20;
+constexpr std::size_t kLabelTestsMax = std::size_t{1} << 24;
 
 Error named_error(const NamedDeclaration& declaration, std::string_view cause,
                   ErrorCode code = ErrorCode::type_error) {
@@ -98,21 +99,21 @@ bool is_tied(const RecordType& type, bool is_edge, std::size_t property) {
 }
 
 /// The tables that a merge rule without a label can apply to.
-std::set<const RecordType*> tables_for_any_label(const Schema& schema,
-                                                 const NamedDeclaration& rule) {
-  std::set<const RecordType*> tables;
+std::vector<const RecordType*> tables_for_any_label(const Schema& schema,
+                                                    const NamedDeclaration& rule) {
+  std::vector<const RecordType*> tables;
   for (const TypeRef type : types_of(schema)) {
     if (type.is_edge != rule.is_edge) continue;
     const auto index = type->property_index(rule.properties.front());
     if (type->is_schemaless || (index && !is_tied(*type.record, type.is_edge, *index) &&
                                 needed_type(rule, type->properties[*index].type).empty()))
-      tables.insert(type.record);
+      tables.push_back(type.record);
   }
   return tables;
 }
 
 Status check_typed_properties(const NamedDeclaration& declaration,
-                              const std::set<const RecordType*>& tables) {
+                              const std::vector<const RecordType*>& tables) {
   for (const std::string& name : declaration.properties) {
     std::size_t missing = 0;
     for (const RecordType* const table : tables) {
@@ -146,10 +147,43 @@ Status check_typed_properties(const NamedDeclaration& declaration,
   return Unit{};
 }
 
-void attach_to_table(const std::shared_ptr<const NamedDeclaration>& declaration, RecordType& type) {
+using NamedPointer = std::shared_ptr<const NamedDeclaration>;
+
+bool is_only_a_name(const NamedDeclaration& declaration, const Schema& schema) {
+  return schema.is_schemaless() && !declaration.is_constraint() && !is_search_index(declaration);
+}
+
+LabelConstraints constraints_of(const RecordType& type, const NamedDeclaration& declaration) {
+  const LabelConstraints* const found = type.by_label.find(declaration.labels.front());
+  return found == nullptr ? LabelConstraints() : *found;
+}
+
+/// Whether a serial number belongs to the tuple of this constraint.
+auto is_tuple_of(const NamedDeclaration& declaration, const RecordType& type) {
+  return [&type, members = members_of(declaration, type)](std::uint64_t serial) {
+    return std::ranges::is_permutation(members, type.uniques[unique_with_serial(type, serial)]);
+  };
+}
+
+void attach_to_label(const NamedPointer& declaration, RecordType& type) {
+  LabelConstraints own = constraints_of(type, *declaration);
+  if (declaration->constrains_values()) own.values.push_back(declaration);
+  if (declaration->is_unique() &&
+      std::ranges::none_of(own.uniques, is_tuple_of(*declaration, type))) {
+    own.uniques.push_back(type.unique_serials.empty() ? 0 : type.unique_serials.back() + 1);
+    type.unique_serials.push_back(own.uniques.back());
+    type.uniques.push_back(members_of(*declaration, type));
+    ++type.named_unique_count;
+  }
+  type.by_label.put(declaration->labels.front(), std::move(own));
+}
+
+void attach_to_table(const NamedPointer& declaration, RecordType& type) {
   type.named.push_back(declaration);
   if (declaration->constrains_values()) type.has_named_value_constraints = true;
-  if (declaration->is_unique()) {
+  if (type.is_schemaless) {
+    if (declaration->restricts_rows()) attach_to_label(declaration, type);
+  } else if (declaration->is_unique()) {
     std::vector<Member> members = members_of(*declaration, type);
     const auto is_same = [&](const std::vector<Member>& other) {
       return std::ranges::is_permutation(members, other);
@@ -157,13 +191,78 @@ void attach_to_table(const std::shared_ptr<const NamedDeclaration>& declaration,
     if (is_same(type.key) || std::ranges::any_of(type.uniques, is_same)) return;
     type.uniques.push_back(std::move(members));
     ++type.named_unique_count;
-  } else if (!type.is_schemaless &&
-             (declaration->kind == NamedKind::range || declaration->kind == NamedKind::text)) {
+  } else if (declaration->kind == NamedKind::range || declaration->kind == NamedKind::text) {
     std::vector<Member> members = members_of(*declaration, type);
     if (std::ranges::count(type.indexes, members) > 0) return;
     type.indexes.push_back(std::move(members));
     ++type.named_index_count;
   }
+}
+
+/// Leaves the table as if only the others had been attached.
+void detach_from_table(const NamedPointer& gone, RecordType& type) {
+  type.named.erase(std::ranges::find(type.named, gone).index());
+  type.has_named_value_constraints =
+      type.has_named_value_constraints &&
+      std::ranges::any_of(type.named, &NamedDeclaration::constrains_values);
+  const auto has_same_tuple = [&](const NamedPointer& other) {
+    return gone->is_unique() && other->is_unique() && other->labels == gone->labels &&
+           std::ranges::is_permutation(other->properties, gone->properties);
+  };
+  if (!type.is_schemaless || std::ranges::any_of(type.named, has_same_tuple)) {
+    for (; type.named_unique_count > 0; --type.named_unique_count)
+      type.uniques.erase(type.uniques.size() - 1);
+    type.indexes.resize(type.indexes.size() - std::exchange(type.named_index_count, 0));
+    type.unique_serials = {};
+    type.by_label = {};
+    for (const NamedPointer& each : std::exchange(type.named, {})) attach_to_table(each, type);
+    return;
+  }
+  if (!gone->restricts_rows()) return;
+  LabelConstraints own = constraints_of(type, *gone);
+  std::erase(own.values, gone);
+  if (gone->is_unique()) {
+    const auto serial = std::ranges::find_if(own.uniques, is_tuple_of(*gone, type));
+    const std::size_t position = unique_with_serial(type, *serial);
+    type.uniques.erase(position);
+    type.unique_serials.erase(position);
+    --type.named_unique_count;
+    own.uniques.erase(serial);
+  }
+  type.by_label.put(gone->labels.front(), std::move(own));
+}
+
+std::size_t label_count(const NamedDeclaration& declaration) {
+  return declaration.kind == NamedKind::merge ? 1 : declaration.labels.size();
+}
+
+/// The positions of its tables among the node types or the edge types.
+Result<std::vector<std::size_t>> checked_tables(const Schema& schema,
+                                                const NamedDeclaration& declaration) {
+  std::vector<const RecordType*> tables;
+  if (declaration.kind == NamedKind::merge && declaration.labels.empty())
+    tables = tables_for_any_label(schema, declaration);
+  std::set<const RecordType*> seen;
+  for (const std::string& label : declaration.labels) {
+    const auto found = tables_with_label(schema, declaration.is_edge, label);
+    if (found.empty()) {
+      return named_error(declaration,
+                         fmt::format("the schema has no {} type {}; add the type, or remove the "
+                                     "declaration",
+                                     declaration.is_edge ? "edge" : "node", label));
+    }
+    for (const RecordType* const table : found) {
+      if (seen.insert(table).second) tables.push_back(table);
+    }
+  }
+  if (!schema.is_schemaless()) BRAID_TRY(check_typed_properties(declaration, tables));
+  std::vector<std::size_t> positions(tables.size());
+  std::ranges::transform(tables, positions.begin(), [&](const RecordType* table) {
+    if (!declaration.is_edge) return static_cast<const NodeType*>(table)->position;
+    return static_cast<std::size_t>(static_cast<const EdgeType*>(table) -
+                                    schema.edge_types().data());
+  });
+  return positions;
 }
 
 }  // namespace
@@ -222,42 +321,51 @@ std::vector<const RecordType*> tables_with_label(const Schema& schema, bool is_e
   return tables;
 }
 
-Status attach_named(const Schema& schema,
-                    const std::function<RecordType&(const RecordType&, bool is_edge)>& writable) {
-  std::set<std::string_view> names;
-  std::size_t attached = 0;
-  const std::size_t table_count = schema.node_types().size() + schema.edge_types().size();
-  for (const NamedDeclaration& declaration : schema.document().named) {
-    BRAID_TRY(check_named(declaration));
-    if (!names.insert(declaration.name).second)
-      return named_error(declaration, "another index or constraint has this name; rename one");
-    std::set<const RecordType*> tables;
-    if (declaration.kind == NamedKind::merge && declaration.labels.empty()) {
-      tables = tables_for_any_label(schema, declaration);
-      attached += table_count;
-    }
-    for (const std::string& label : declaration.labels) {
-      const auto found = tables_with_label(schema, declaration.is_edge, label);
-      if (found.empty()) {
-        return named_error(declaration,
-                           fmt::format("the schema has no {} type {}; add the type, or remove the "
-                                       "declaration",
-                                       declaration.is_edge ? "edge" : "node", label));
-      }
-      tables.insert(found.begin(), found.end());
-    }
-    attached +=
-        tables.size() * declaration.properties.size() + table_count * declaration.labels.size();
-    if (names.size() > kNamedDeclarationsMax || attached > kAttachedMembersMax) {
-      return named_error(declaration, "the schema has too many indexes and constraints; drop some",
-                         ErrorCode::resource_limit);
-    }
-    if (!schema.is_schemaless()) BRAID_TRY(check_typed_properties(declaration, tables));
-    const auto shared = std::make_shared<const NamedDeclaration>(declaration);
-    for (const RecordType* const table : tables)
-      attach_to_table(shared, writable(*table, declaration.is_edge));
+Status Schema::add_named(const NamedDeclaration& declaration) {
+  BRAID_TRY(check_named(declaration));
+  if (named(declaration.name) != nullptr)
+    return named_error(declaration, "another index or constraint has this name; rename one");
+  BRAID_ASSIGN(const auto tables, checked_tables(*this, declaration));
+  named_labels_ += label_count(declaration);
+  named_members_ += tables.size() * declaration.properties.size();
+  if (named_.size() == kNamedDeclarationsMax || named_members_ > kAttachedMembersMax ||
+      named_labels_ * (node_types_.size() + edge_types_->size()) > kLabelTestsMax) {
+    return named_error(declaration, "the schema has too many indexes and constraints; drop some",
+                       ErrorCode::resource_limit);
   }
+  document_.named.push_back(declaration);
+  const NamedPointer added = document_.named.share(named_.size());
+  named_.put(added->name, added.get());
+  if (is_only_a_name(declaration, *this)) return Unit{};
+  for (const std::size_t table : tables) attach_to_table(added, own_table(added->is_edge, table));
   return Unit{};
+}
+
+Status Schema::drop_named(std::size_t position) {
+  const NamedPointer gone = document_.named.share(position);
+  BRAID_ASSIGN(const auto tables, checked_tables(*this, *gone));
+  named_labels_ -= label_count(*gone);
+  named_members_ -= tables.size() * gone->properties.size();
+  named_.erase(gone->name);
+  document_.named.erase(position);
+  if (is_only_a_name(*gone, *this)) return Unit{};
+  for (const std::size_t table : tables) detach_from_table(gone, own_table(gone->is_edge, table));
+  return Unit{};
+}
+
+Result<Schema> Schema::with_named(std::span<const std::size_t> dropped,
+                                  const NamedList& added) const {
+  Schema out = *this;
+  for (std::size_t i = dropped.size(); i-- > 0;) BRAID_TRY(out.drop_named(dropped[i]));
+  for (const NamedDeclaration& declaration : added) BRAID_TRY(out.add_named(declaration));
+  return out;
+}
+
+bool Schema::has_many_named() const {
+  constexpr std::size_t kEarlierLimit = 2'048;
+  return named_.size() > kEarlierLimit ||
+         named_members_ + (named_labels_ * (node_types_.size() + edge_types_->size())) >
+             kAttachedMembersMax;
 }
 
 std::vector<Member> members_of(const NamedDeclaration& declaration, const RecordType& type) {
@@ -289,8 +397,11 @@ bool has_new_value_constraint(const RecordType& before, const RecordType& after)
     const Property* const is = after.property(name);
     return after.is_schemaless || (was->id == is->id && was->type == is->type);
   };
-  return std::ranges::any_of(after.named, [&](const auto& declaration) {
-    const auto is_same = [&](const auto& other) { return *other == *declaration; };
+  if (&before == &after || !after.has_named_value_constraints) return false;
+  const std::size_t kept = before.named.difference_to(after.named).kept;
+  const auto first_new = std::next(after.named.begin(), static_cast<std::ptrdiff_t>(kept));
+  return std::any_of(first_new, after.named.end(), [&](const NamedPointer& declaration) {
+    const auto is_same = [&](const NamedPointer& other) { return *other == *declaration; };
     return declaration->constrains_values() &&
            (std::ranges::none_of(before.named, is_same) ||
             !std::ranges::all_of(declaration->properties, is_same_property));

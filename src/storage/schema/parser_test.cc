@@ -22,7 +22,7 @@ Document parsed(std::string_view source) {
 }
 
 const NodeDeclaration& node_of(const Document& document, std::size_t index = 0) {
-  return std::get<NodeDeclaration>(document.declarations.at(index));
+  return std::get<NodeDeclaration>(document.declarations[index]);
 }
 
 TEST(SchemaParser, EmptyTextThenEmptyDocument) {
@@ -67,7 +67,7 @@ TEST(SchemaParser, EdgeThenAllItsParts) {
       "edge WorksAt : Person->Company @card(1..) @description(\"d\") @odd(x, n = 1.5) {\n"
       "  since: Date? @index\n  @unique(src, @dst) @range(pay, -1..2.5) @check(note, \"^a\")\n}");
 
-  const auto& edge = std::get<EdgeDeclaration>(document.declarations.at(0));
+  const auto& edge = std::get<EdgeDeclaration>(document.declarations[0]);
   EXPECT_EQ(edge.name.text, "WorksAt");
   EXPECT_EQ(edge.endpoints.at(0).from.text, "Person");
   EXPECT_EQ(edge.endpoints.at(0).to.text, "Company");

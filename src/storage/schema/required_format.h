@@ -15,11 +15,14 @@ namespace braid::schema {
 inline constexpr std::uint32_t kOpenGraphFormat = 8;
 inline constexpr std::uint32_t kMergeRulesFormat = 11;
 inline constexpr std::uint32_t kPairsAnalyzerFormat = 11;
+/// Adds catalogs that are stored as edits, and raises the limits of named declarations.
+inline constexpr std::uint32_t kManyNamedFormat = 11;
 
 /// Whether the text has a default value, a type in lower case or a property with a capital.
 bool has_open_graph_syntax(const Document& document);
 
 inline std::uint32_t required_format(const Schema& schema) {
+  if (schema.has_many_named()) return kManyNamedFormat;
   for (const NamedDeclaration& declaration : schema.document().named) {
     if (declaration.kind == NamedDeclaration::Kind::merge) return kMergeRulesFormat;
     if (declaration.analyzer == kPairsAnalyzer) return kPairsAnalyzerFormat;

@@ -114,11 +114,8 @@ Result<Schema> Resolver::run() && {
 }
 
 Result<Schema> Resolver::with_named(Schema schema) {
-  BRAID_TRY(attach_named(schema, [&](const RecordType& table, bool is_edge) -> RecordType& {
-    if (!is_edge) return schema.node_types_[schema.nodes_by_name_.at(table.name)];
-    const auto index = static_cast<const EdgeType*>(&table) - schema.edge_types_.data();
-    return schema.edge_types_[static_cast<std::size_t>(index)];
-  }));
+  for (const NamedDeclaration& declaration : std::exchange(schema.document_.named, {}))
+    BRAID_TRY(schema.add_named(declaration));
   return schema;
 }
 
@@ -126,8 +123,8 @@ Result<Schema> Resolver::schemaless(Document document) {
   BRAID_ASSIGN(Document tables, parse(kSchemalessTables));
   BRAID_ASSIGN(Schema schema, Resolver(std::move(tables)).run());
   schema.document_ = std::move(document);
-  schema.node_types_.front().is_schemaless = true;
-  schema.edge_types_.front().is_schemaless = true;
+  schema.node_types_.edit(0).is_schemaless = true;
+  schema.own_edge_types().front().is_schemaless = true;
   return with_named(std::move(schema));
 }
 
@@ -180,6 +177,7 @@ Status Resolver::add_node(const NodeDeclaration& declaration) {
   for (const Name& name : declaration.interfaces) out.interfaces.push_back(name.text);
   BRAID_TRY(builder.finish(declaration.constraints, out, &out.embeds));
   if (has_json(out)) schema_.needs_format_3_ = true;
+  out.position = schema_.node_types_.size();
   schema_.node_types_.push_back(std::move(out));
   return Unit{};
 }
@@ -269,7 +267,7 @@ Status Resolver::add_edge(const EdgeDeclaration& declaration, std::size_t index)
 
 Status Resolver::add_tables(const EdgeDeclaration& declaration, EdgeType edge,
                             const std::vector<NodePair>& pairs) {
-  edge.first_table = schema_.edge_types_.size();
+  edge.first_table = schema_.edge_types_->size();
   edge.table_count = pairs.size();
   const std::size_t table_bytes = pairs.size() == 1 ? 0 : estimated_table_bytes(declaration);
   for (const auto& [from, to] : pairs) {
@@ -287,7 +285,7 @@ Status Resolver::add_tables(const EdgeDeclaration& declaration, EdgeType edge,
                    "smaller interfaces")
           .at(edge.span);
     }
-    schema_.edge_types_.push_back(edge);
+    schema_.edge_types_->push_back(edge);
   }
   return Unit{};
 }

@@ -80,28 +80,28 @@ const Embed* NodeType::embed_of(std::size_t property_position) const {
 }
 
 const NamedDeclaration* Schema::named(std::string_view name) const {
-  const auto found = std::ranges::find(document_.named, name, &NamedDeclaration::name);
-  return found == document_.named.end() ? nullptr : &*found;
+  const NamedDeclaration* const* const found = named_.find(name);
+  return found == nullptr ? nullptr : *found;
 }
 
 const NodeType* Schema::node_type(std::string_view name) const {
-  return find_in(node_types_, nodes_by_name_, name);
+  return find_in(node_types_, lookups_->nodes_by_name, name);
 }
 
 const EdgeType* Schema::edge_type(std::string_view name) const {
-  return find_in(edge_types_, edges_by_name_, name);
+  return find_in(*edge_types_, lookups_->edges_by_name, name);
 }
 
 const EdgeType* Schema::edge_type_folded(std::string_view spelling) const {
-  return find_in(edge_types_, edges_by_folded_name_, folded_name(spelling));
+  return find_in(*edge_types_, lookups_->edges_by_folded_name, folded_name(spelling));
 }
 
 const NodeType* Schema::node_type(TableId id) const {
-  return find_in(node_types_, nodes_by_id_, id);
+  return find_in(node_types_, lookups_->nodes_by_id, id);
 }
 
 const EdgeType* Schema::edge_type(TableId id) const {
-  return find_in(edge_types_, edges_by_id_, id);
+  return find_in(*edge_types_, lookups_->edges_by_id, id);
 }
 
 const EdgeType* Schema::table_between(const EdgeType& edge, const NodeType& from,
@@ -112,24 +112,34 @@ const EdgeType* Schema::table_between(const EdgeType& edge, const NodeType& from
   return nullptr;
 }
 
+std::vector<EdgeType>& Schema::own_edge_types() {
+  if (edge_types_.use_count() > 1)
+    edge_types_ = std::make_shared<std::vector<EdgeType>>(*edge_types_);
+  return *edge_types_;
+}
+
+RecordType& Schema::own_table(bool is_edge, std::size_t position) {
+  if (is_edge) return own_edge_types()[position];
+  return node_types_.edit(position);
+}
+
 void Schema::rebuild_lookups() {
-  nodes_by_name_.clear();
-  edges_by_name_.clear();
-  edges_by_folded_name_.clear();
-  nodes_by_id_.clear();
-  edges_by_id_.clear();
+  Lookups made;
   for (std::size_t i = 0; i < node_types_.size(); ++i) {
-    node_types_[i].rebuild_lookups();
-    nodes_by_name_.emplace(node_types_[i].name, i);
-    if (node_types_[i].id.value != 0) nodes_by_id_.emplace(node_types_[i].id, i);
+    NodeType& type = node_types_.edit(i);
+    type.rebuild_lookups();
+    made.nodes_by_name.emplace(type.name, i);
+    if (type.id.value != 0) made.nodes_by_id.emplace(type.id, i);
   }
-  for (std::size_t i = 0; i < edge_types_.size(); ++i) {
-    edge_types_[i].rebuild_lookups();
-    edges_by_name_.emplace(edge_types_[i].name, i);
-    edges_by_name_.emplace(edge_types_[i].table_name, i);
-    edges_by_folded_name_.emplace(folded_name(edge_types_[i].name), i);
-    if (edge_types_[i].id.value != 0) edges_by_id_.emplace(edge_types_[i].id, i);
+  for (std::size_t i = 0; i < edge_types_->size(); ++i) {
+    EdgeType& type = own_edge_types()[i];
+    type.rebuild_lookups();
+    made.edges_by_name.emplace(type.name, i);
+    made.edges_by_name.emplace(type.table_name, i);
+    made.edges_by_folded_name.emplace(folded_name(type.name), i);
+    if (type.id.value != 0) made.edges_by_id.emplace(type.id, i);
   }
+  lookups_ = std::make_shared<const Lookups>(std::move(made));
 }
 
 std::string folded_name(std::string_view name) {

@@ -8,6 +8,7 @@
 #pragma once
 
 #include <cstddef>
+#include <memory>
 #include <optional>
 #include <span>
 #include <string>
@@ -32,8 +33,16 @@ class Schema {
   /// interface or several pairs. Only graphs of format 3 or later may hold such a schema.
   bool needs_format_3() const { return needs_format_3_; }
   /// In the order declared.
-  const std::vector<NodeType>& node_types() const { return node_types_; }
-  const std::vector<EdgeType>& edge_types() const { return edge_types_; }
+  const base::PersistentList<NodeType>& node_types() const { return node_types_; }
+  const std::vector<EdgeType>& edge_types() const { return *edge_types_; }
+  /// True if one was made from the other, or both from a third, by with_named().
+  bool shares_types_with(const Schema& other) const { return lookups_ == other.lookups_; }
+  /// Whether it has more named declarations than formats before 11 allow.
+  bool has_many_named() const;
+
+  /// Without the named declarations at these ascending positions, and with `added` after the rest.
+  /// It shares all that stays the same. Errors: `type_error`, `unsupported`, `resource_limit`.
+  Result<Schema> with_named(std::span<const std::size_t> dropped, const NamedList& added) const;
 
   /// The constraint or index of Document::named with this name, or nullptr.
   const NamedDeclaration* named(std::string_view name) const;
@@ -50,7 +59,7 @@ class Schema {
 
   /// All tables of the edge type that `edge` belongs to.
   std::span<const EdgeType> tables_of(const EdgeType& edge) const {
-    return {edge_types_.data() + edge.first_table, edge.table_count};
+    return {edge_types_->data() + edge.first_table, edge.table_count};
   }
   /// The member of tables_of(edge) that joins these node types, or nullptr.
   const EdgeType* table_between(const EdgeType& edge, const NodeType& from,
@@ -63,6 +72,11 @@ class Schema {
   friend class Resolver;
   friend class Catalog;
   void rebuild_lookups();
+  /// These copy what another schema shares.
+  std::vector<EdgeType>& own_edge_types();
+  RecordType& own_table(bool is_edge, std::size_t position);
+  Status add_named(const NamedDeclaration& declaration);
+  Status drop_named(std::size_t position);
 
   struct Hash {
     using is_transparent = void;
@@ -71,16 +85,24 @@ class Schema {
     }
   };
   using ByName = std::unordered_map<std::string, std::size_t, Hash, std::equal_to<>>;
+  struct Lookups {
+    ByName nodes_by_name;
+    ByName edges_by_name;
+    ByName edges_by_folded_name;
+    std::unordered_map<TableId, std::size_t> nodes_by_id;
+    std::unordered_map<TableId, std::size_t> edges_by_id;
+  };
 
   Document document_;
   bool needs_format_3_ = false;
-  std::vector<NodeType> node_types_;
-  std::vector<EdgeType> edge_types_;
-  ByName nodes_by_name_;
-  ByName edges_by_name_;
-  ByName edges_by_folded_name_;
-  std::unordered_map<TableId, std::size_t> nodes_by_id_;
-  std::unordered_map<TableId, std::size_t> edges_by_id_;
+  base::PersistentList<NodeType> node_types_;
+  std::shared_ptr<std::vector<EdgeType>> edge_types_ = std::make_shared<std::vector<EdgeType>>();
+  std::shared_ptr<const Lookups> lookups_ = std::make_shared<const Lookups>();
+  /// It points into `document_`.
+  base::PersistentMap<std::string_view, const NamedDeclaration*, Hash> named_;
+  /// Of all named declarations: their labels, and their properties in each table.
+  std::size_t named_labels_ = 0;
+  std::size_t named_members_ = 0;
 };
 
 /// The form under which edge names must differ: ASCII letters in lower case.

@@ -18,6 +18,7 @@
 #include <variant>
 #include <vector>
 
+#include "base/util/persistent_map.h"
 #include "base/value/type.h"
 #include "braid/error.h"
 #include "braid/ids.h"
@@ -109,6 +110,14 @@ struct Embed {
   std::string model;
 };
 
+/// What a schemaless table requires of the rows with one label or edge type.
+struct LabelConstraints {
+  /// Members of RecordType::unique_serials.
+  std::vector<std::uint64_t> uniques;
+  /// Those that constrain values, in the order declared.
+  std::vector<std::shared_ptr<const NamedDeclaration>> values;
+};
+
 /// What node and edge types have in common.
 struct RecordType {
   /// Zero until identities are assigned.
@@ -122,7 +131,7 @@ struct RecordType {
   /// source, target, then the properties by id: the order of the parts of an identity.
   std::vector<Member> key;
   /// No tuple twice, none with a member twice.
-  std::vector<std::vector<Member>> uniques;
+  base::PersistentList<std::vector<Member>> uniques;
   /// Declared intent, and the key's implied one is not repeated here.
   std::vector<std::vector<Member>> indexes;
   /// At most one a property.
@@ -130,8 +139,13 @@ struct RecordType {
   std::vector<Check> checks;
   /// One of the two tables of a schemaless graph (schemaless.h).
   bool is_schemaless = false;
-  /// The named declarations that can apply to rows of this table, in the order declared.
-  std::vector<std::shared_ptr<const NamedDeclaration>> named;
+  /// The named declarations that can apply to rows of this table, in the order declared. A
+  /// schemaless table omits the indexes that are only names.
+  base::PersistentList<std::shared_ptr<const NamedDeclaration>> named;
+  /// Only a schemaless table has these two. Each of `uniques` has a serial number, which ascends
+  /// like its position but stays when an earlier one is dropped.
+  base::PersistentList<std::uint64_t> unique_serials;
+  base::PersistentMap<std::string, LabelConstraints, std::hash<std::string_view>> by_label;
   /// How many of `uniques` and of `indexes`, at their ends, only `named` asks for.
   std::size_t named_unique_count = 0;
   std::size_t named_index_count = 0;
@@ -169,6 +183,8 @@ struct RecordType {
 };
 
 struct NodeType : RecordType {
+  /// Index into Schema::node_types().
+  std::size_t position = 0;
   std::vector<std::string> interfaces;
   std::vector<Embed> embeds;
   /// The embed that fills a vector property, or nullptr.

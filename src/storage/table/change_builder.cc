@@ -522,7 +522,7 @@ Result<BuiltChanges> build_changes(const RowSource& rows, const BuildOptions& op
     out.changes.tables.push_back({id, std::move(table.changes)});
   }
   out.changes.hash_parts = hash.parts();
-  out.terms = written_terms(hash.labels(), out.changes, image.schema());
+  out.terms = written_terms(hash.labels(), out, image.schema());
   return out;
 }
 

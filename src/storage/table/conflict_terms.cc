@@ -4,6 +4,8 @@
 #include <bit>
 
 #include "base/util/hash.h"
+#include "storage/schema/schemaless.h"
+#include "storage/state/keys.h"
 #include "storage/table/schemaless_row.h"
 
 namespace braid::table {
@@ -28,7 +30,30 @@ Term stored_term(TableId table, std::string_view property, const Value& value) {
   return other_term(table, property);
 }
 
+void add_endpoint_terms(TableId table, const RowChange& change, std::vector<Term>& out) {
+  using state::Direction;
+  const RowImage& edge = change.row;
+  const auto* const name = change.kind != ChangeKind::insert
+                               ? nullptr
+                               : edge.values[schema::kTypeProperty].as<std::string>();
+  for (const Direction direction : {Direction::kOut, Direction::kIn}) {
+    const Term edges = key_term(state::adjacency_endpoint_prefix(
+        direction, table, {}, direction == Direction::kOut ? edge.src : edge.dst));
+    out.push_back(edges_term(edges, name ? std::optional(label_term(table, *name)) : std::nullopt));
+  }
+}
+
 }  // namespace
+
+Term key_term(std::string_view key) {
+  constexpr std::size_t kBranchOffset = state::kTablePrefixBytes - sizeof(BranchIncarnation);
+  return mixed_term(base::xxh3_128(key.substr(0, kBranchOffset)).low,
+                    base::xxh3_128(key.substr(state::kTablePrefixBytes)).low);
+}
+
+Term edges_term(Term edges, std::optional<Term> type) {
+  return mixed_term(edges, type.value_or(0));
+}
 
 Term label_term(TableId table, std::string_view label) {
   return base::xxh3_128(label).high + table.value;
@@ -47,13 +72,15 @@ Term number_term(TableId table, std::string_view property, double number) {
                     number == 0 ? 0 : std::bit_cast<std::uint64_t>(number));
 }
 
-WrittenTerms written_terms(const std::set<Term>& labels, const ChangeSet& changes,
+WrittenTerms written_terms(const std::set<Term>& labels, const BuiltChanges& built,
                            const schema::Schema& schema) {
   if (!schema.is_schemaless()) return {};
-  if (changes.row_count() > kWrittenValuesMax) return {labels};
+  const ChangeSet& changes = built.changes;
+  if (changes.row_count() > kWrittenValuesMax || !built.moved.empty()) return {labels};
   std::vector<Term> values;
   for (const TableChanges& changed : changes.tables) {
     for (const RowChange& change : changed.rows) {
+      if (!change.row.src.empty()) add_endpoint_terms(changed.table, change, values);
       const Value::Object& properties = schemaless_properties(change.row);
       if (values.size() + properties.names.size() > kWrittenValuesMax) return {labels};
       for (std::size_t i = 0; i < properties.names.size(); ++i)

@@ -14,6 +14,7 @@ inline bool is_conversion(const SchemaVersion& version) {
 
 /// The conversion among this version and those before it, or null.
 inline const SchemaVersion* conversion_of(const SchemaVersion& version) {
+  if (version.catalog->schema().is_schemaless()) return nullptr;
   const SchemaVersion* at = &version;
   while (at != nullptr && !is_conversion(*at)) at = at->previous.get();
   return at;

@@ -55,7 +55,7 @@ bool has_index_effects(const schema::RecordType& type) { return !type.uniques.em
 void append_index_effects(const RowImage& row, bool live, const schema::RecordType& type,
                           RecordPlace place, std::vector<state::StateWrite>& writes) {
   if (!live) return;
-  for (std::uint32_t ordinal = 0; ordinal < type.uniques.size(); ++ordinal) {
+  for (const std::uint32_t ordinal : uniques_for(type, row)) {
     const auto tuple = unique_tuple(type, type.uniques[ordinal], row);
     if (!tuple) continue;
     writes.push_back(

@@ -37,6 +37,9 @@ bool has_index_effects(const schema::RecordType& type);
 void append_index_effects(const RowImage& row, bool live, const schema::RecordType& type,
                           RecordPlace place, std::vector<state::StateWrite>& writes);
 
+/// The unique constraints under which the row may have a tuple, ascending. In a schemaless table,
+/// these are the ones of its labels.
+std::vector<std::uint32_t> uniques_for(const schema::RecordType& type, const RowImage& row);
 /// The tuple's bytes under a unique constraint; nullopt if a member is null (then it is exempt).
 std::optional<std::string> unique_tuple(const schema::RecordType& type,
                                         const std::vector<schema::Member>& members,

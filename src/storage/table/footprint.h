@@ -47,6 +47,16 @@ struct Predicate {
   std::vector<TermQuery> terms = {};
 };
 
+/// Says that one occurrence of a key in a footprint relies on only a part of what the key covers.
+struct PartialRead {
+  /// key_term() of the key.
+  Term key = 0;
+  /// Of the edges of a node: label_term() of the one type that was read. Absent: of a row, only
+  /// that it exists.
+  std::optional<Term> edge_type = {};
+  friend auto operator<=>(const PartialRead&, const PartialRead&) = default;
+};
+
 struct Footprint {
   /// Version prefixes of state keys (state/keys.h) read or written, each with its branch in it; for
   /// all edges of a node one way, the prefix of that node's adjacency.
@@ -54,6 +64,14 @@ struct Footprint {
   /// Tables of which more was read than keys and predicates tell.
   std::vector<TableId> tables;
   std::vector<Predicate> predicates = {};
+  /// A key that occurs more often in `keys` than here was read whole. So it is safe to omit these,
+  /// but not to omit a repeated key.
+  std::vector<PartialRead> partial = {};
+  /// The change relies on which indexes and constraints exist.
+  bool has_declarations = false;
+
+  void add(Footprint other);
+  void add_partial(std::string key, std::optional<Term> edge_type = {});
 };
 
 }  // namespace braid::table

@@ -74,9 +74,16 @@ void MutationBuilder::read_key(TableId table, std::string_view id) {
   footprint_.keys.push_back(state::row_version_prefix(table, image_.branch(), id));
 }
 
-void MutationBuilder::read_edges(TableId table, std::string_view node, Direction direction) {
-  footprint_.keys.push_back(
-      state::adjacency_endpoint_prefix(direction, table, image_.branch(), node));
+void MutationBuilder::read_existence(TableId table, std::string_view id) {
+  if (!tables_read_.contains(table))
+    footprint_.add_partial(state::row_version_prefix(table, image_.branch(), id));
+}
+
+void MutationBuilder::read_edges(TableId table, std::string_view node, Direction direction,
+                                 std::optional<Term> type) {
+  std::string key = state::adjacency_endpoint_prefix(direction, table, image_.branch(), node);
+  if (type) return footprint_.add_partial(std::move(key), type);
+  footprint_.keys.push_back(std::move(key));
 }
 
 Status MutationBuilder::step() {
@@ -465,7 +472,7 @@ Result<BuiltChanges> MutationBuilder::finish() && {
     out.changes.tables.push_back({id, std::move(table.changes)});
   }
   out.changes.hash_parts = hash_.parts();
-  out.terms = written_terms(hash_.labels(), out.changes, image_.schema());
+  out.terms = written_terms(hash_.labels(), out, image_.schema());
   out.counts = counts_;
   return out;
 }

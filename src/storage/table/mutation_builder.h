@@ -88,7 +88,12 @@ class MutationBuilder {
   /// The caller looked at this row, or saw that it is not there.
   void read_key(TableId table, std::string_view id);
   /// The caller looked for all edges of the table that leave the node (kOut) or reach it (kIn).
-  void read_edges(TableId table, std::string_view node, state::Direction direction);
+  /// In a schemaless table, `type` is the label_term() of the only ones that matter.
+  void read_edges(TableId table, std::string_view node, state::Direction direction,
+                  std::optional<Term> type = {});
+  /// The caller relies on this row being there, whatever its values.
+  void read_existence(TableId table, std::string_view id);
+  void read_declarations() { footprint_.has_declarations = true; }
 
   /// The table's type if this builder computes `@embed` vectors for it, otherwise null.
   const schema::NodeType* embedding_type(TableId table) const;

@@ -2,6 +2,7 @@
 #include "storage/table/named_constraints.h"
 
 #include <algorithm>
+#include <numeric>
 #include <optional>
 #include <utility>
 
@@ -10,8 +11,10 @@
 
 #include "base/util/error_reason.h"
 #include "base/value/document.h"
+#include "storage/schema/named_rules.h"
 #include "storage/schema/named_syntax.h"
 #include "storage/schema/schemaless.h"
+#include "storage/table/effects.h"
 #include "storage/table/row_errors.h"
 
 namespace braid::table {
@@ -114,7 +117,50 @@ Status validate_named_value(const RowRef& row, const schema::NamedDeclaration& d
       .with("expected", expected);
 }
 
+Status validate_declaration(const RowRef& row, const schema::NamedDeclaration& declaration) {
+  const std::vector<Value>& values = row.change.row.values;
+  for (const std::string& name : declaration.properties) {
+    const auto column = row.type.is_schemaless ? std::nullopt : row.type.property_index(name);
+    const Status valid = validate_named_value(row, declaration, name,
+                                              column ? values[*column] : field_named(values, name));
+    if (!valid) return with_declaration(valid.error(), row.type, &declaration).with("field", name);
+  }
+  return Unit{};
+}
+
+std::span<const Value> labels_in(const std::vector<Value>& values) {
+  const Value& column = values[schema::kLabelsProperty];
+  const auto* const labels = column.as<Value::List>();
+  return labels != nullptr ? std::span(*labels) : std::span(&column, 1);
+}
+
+const schema::LabelConstraints& constraints_for(const schema::RecordType& type,
+                                                const Value& label) {
+  static const schema::LabelConstraints kNone;
+  const auto* const name = label.as<std::string>();
+  const auto* const found = name == nullptr ? nullptr : type.by_label.find(*name);
+  return found == nullptr ? kNone : *found;
+}
+
+std::vector<std::uint32_t> uniques_with(const schema::RecordType& type,
+                                        const std::vector<Value>& values) {
+  std::vector<std::uint32_t> found(type.is_schemaless ? 0 : type.uniques.size());
+  std::iota(found.begin(), found.end(), 0U);
+  if (!type.is_schemaless || type.uniques.empty()) return found;
+  for (const Value& label : labels_in(values)) {
+    for (const std::uint64_t serial : constraints_for(type, label).uniques)
+      found.push_back(schema::unique_with_serial(type, serial));
+  }
+  std::ranges::sort(found);
+  found.erase(std::ranges::unique(found).begin(), found.end());
+  return found;
+}
+
 }  // namespace
+
+std::vector<std::uint32_t> uniques_for(const schema::RecordType& type, const RowImage& row) {
+  return uniques_with(type, row.values);
+}
 
 const Value& value_of_member(const std::vector<Value>& values, const schema::Member& member) {
   static const Value kPresent(true);
@@ -153,10 +199,9 @@ std::string member_names(const schema::RecordType& type, std::span<const schema:
 
 std::vector<Value> unique_values(const schema::RecordType& type, const std::vector<Value>& values) {
   std::vector<Value> kept(values.size());
-  for (const std::vector<schema::Member>& members : type.uniques) {
-    for (const schema::Member& member : members) {
+  for (const std::uint32_t unique : uniques_with(type, values)) {
+    for (const schema::Member& member : type.uniques[unique]) {
       if (member.kind == schema::Member::Kind::label) {
-        if (!carries_label(values, member.name)) break;
         kept[member.property] = values[member.property];
       } else if (!member.is_endpoint()) {
         assign_member(kept, member, value_of_member(values, member));
@@ -180,19 +225,15 @@ Error with_declaration(const Error& violation, const schema::RecordType& type,
 }
 
 Status validate_named(const RowRef& row) {
-  const schema::RecordType& type = row.type;
-  const std::vector<Value>& values = row.change.row.values;
-  for (const auto& declaration : type.named) {
-    if (!declaration->constrains_values() ||
-        (type.is_schemaless && !carries_label(values, declaration->labels.front())))
-      continue;
-    for (const std::string& name : declaration->properties) {
-      const auto column = type.is_schemaless ? std::nullopt : type.property_index(name);
-      const Status valid = validate_named_value(
-          row, *declaration, name, column ? values[*column] : field_named(values, name));
-      if (!valid)
-        return with_declaration(valid.error(), type, declaration.get()).with("field", name);
+  if (!row.type.is_schemaless) {
+    for (const auto& declaration : row.type.named) {
+      if (declaration->constrains_values()) BRAID_TRY(validate_declaration(row, *declaration));
     }
+    return Unit{};
+  }
+  for (const Value& label : labels_in(row.change.row.values)) {
+    for (const auto& declaration : constraints_for(row.type, label).values)
+      BRAID_TRY(validate_declaration(row, *declaration));
   }
   return Unit{};
 }

@@ -127,7 +127,7 @@ Status RowScreen::check_endpoints(const RowRef& edge) const {
 Status RowScreen::check_uniques(Provisional& row, std::vector<TupleKey>& tuples) const {
   const schema::RecordType& type = *row.type;
   const RowRef checked{type, row.change, row.ordinal};
-  for (std::uint32_t unique = 0; unique < type.uniques.size(); ++unique) {
+  for (const std::uint32_t unique : uniques_for(type, row.change.row)) {
     const auto tuple = unique_tuple(type, type.uniques[unique], row.change.row);
     if (!tuple) continue;
     const TupleKey& key = tuples.emplace_back(type.id, unique, *tuple);

@@ -52,8 +52,8 @@ bool has_only_plain_members(std::string_view document) {
 }
 
 bool is_unique_label(const schema::RecordType& type, std::string_view label) {
-  return std::ranges::any_of(type.uniques,
-                             [&](const auto& members) { return members.front().name == label; });
+  const schema::LabelConstraints* const found = type.by_label.find(label);
+  return found != nullptr && !found->uniques.empty();
 }
 
 }  // namespace
@@ -79,6 +79,7 @@ bool copy_unique_values(const schema::RecordType& type, const RowView& row, RowI
   out.id = row.id;
   out.src = row.src;
   out.dst = row.dst;
+  if (type.is_schemaless) return true;
   for (const auto& members : type.uniques) {
     for (const schema::Member& member : members) {
       if (member.kind == schema::Member::Kind::property)

@@ -105,7 +105,7 @@ Status validate_endpoint(const PendingRows& rows, const RowRef& edge,
                          std::string_view which, const RowChange* pending, Footprint& footprint) {
   bool exists = pending != nullptr && pending->kind != ChangeKind::remove;
   if (pending == nullptr) {  // else whoever wrote it has noted its key
-    footprint.keys.push_back(state::row_version_prefix(node_type.id, rows.image().branch(), id));
+    footprint.add_partial(state::row_version_prefix(node_type.id, rows.image().branch(), id));
     BRAID_ASSIGN(const auto stored, rows.find_stored(node_type.id, id));
     exists = stored.has_value();
   }
@@ -330,9 +330,7 @@ class Checks {
     });
     for (Entry& entry : all_) {
       BRAID_TRY(std::move(entry.status));
-      std::move(entry.read.keys.begin(), entry.read.keys.end(), std::back_inserter(footprint.keys));
-      std::move(entry.read.tables.begin(), entry.read.tables.end(),
-                std::back_inserter(footprint.tables));
+      footprint.add(std::move(entry.read));
     }
     return Unit{};
   }
@@ -345,6 +343,16 @@ class Checks {
   };
   std::vector<Entry> all_;
 };
+
+std::set<std::uint32_t> uniques_of_rows(const PendingRows::Table& table) {
+  std::set<std::uint32_t> all;
+  for (const RowChange& change : table.changes) {
+    if (all.size() == table.type->uniques.size()) break;
+    if (change.kind == ChangeKind::remove) continue;
+    for (const std::uint32_t ordinal : uniques_for(*table.type, change.row)) all.insert(ordinal);
+  }
+  return all;
+}
 
 bool is_before(const RowChange& change, std::string_view id) { return change.row.id < id; }
 
@@ -522,7 +530,7 @@ Status validate_image(const PendingRows& rows, Footprint& footprint, const env::
       BRAID_TRY(rows.step());
       BRAID_TRY(check_row_security(rows.image(), row_at(of, at)));
     }
-    for (std::uint32_t ordinal = 0; ordinal < of.type->uniques.size(); ++ordinal) {
+    for (const std::uint32_t ordinal : uniques_of_rows(of)) {
       checks.add([&rows, &of, ordinal](Footprint& read) {
         return validate_unique(rows, of, ordinal, read);
       });

@@ -3,8 +3,11 @@
 // Threads: pure functions.
 #pragma once
 
+#include <functional>
 #include <memory>
 
+#include "storage/log/log.h"
+#include "storage/manifest/root.h"
 #include "storage/table/layers.h"
 #include "txn/commit/record.h"
 
@@ -17,5 +20,13 @@ Result<table::ChangeSet> inline_rows_of(const log::Record& record, const schema:
 Result<std::shared_ptr<const table::Fragment>> open_pinned(
     const table::Pin& pin, const std::shared_ptr<const schema::Schema>& schema,
     const table::FragmentSource& fragments);
+
+/// Returns false to stop. A removed row has no values.
+using RowVisitor = std::function<bool(TableId, table::RowImage&&, bool is_removed)>;
+/// Visits what the branch's commits after `since` wrote to these tables. False if it was stopped.
+Result<bool> visit_rows_since(Position since, BranchIncarnation branch,
+                              const std::set<TableId>& tables, const manifest::Root& root,
+                              const log::CommitLog& log, const table::FragmentSource& fragments,
+                              const RowVisitor& visit);
 
 }  // namespace braid::commit

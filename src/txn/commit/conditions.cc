@@ -1,10 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "txn/commit/conditions.h"
 
+#include <algorithm>
 #include <utility>
 
 #include <fmt/format.h>
 
+#include "storage/schema/named_rules.h"
+#include "storage/table/conflict_terms.h"
 #include "txn/commit/fences.h"
 
 namespace braid::commit {
@@ -26,6 +29,42 @@ Status check_head(const std::optional<CommitId>& expected, const manifest::Branc
   return Error(ErrorCode::precondition_failed, "the branch's head is another commit")
       .with("expected", expected->to_string())
       .with("actual", branch.head ? branch.head->id.to_string() : "none");
+}
+
+bool writes_label(const PreparedChange& change, const schema::Schema& schema, bool is_edge,
+                  const std::string& label) {
+  const auto& labels = change.built.terms.labels;
+  return std::ranges::any_of(
+      schema::tables_with_label(schema, is_edge, label), [&](const auto* type) {
+        const auto is_table = [type](const auto& written) { return written.table == type->id; };
+        return (std::ranges::any_of(change.built.changes.tables, is_table) ||
+                std::ranges::any_of(change.staged_tables, is_table)) &&
+               (!type->is_schemaless || !labels ||
+                labels->contains(table::label_term(type->id, label)));
+      });
+}
+
+/// Whether the change would have been built in the same way under the later schema.
+bool is_unconcerned(const PreparedChange& change, const schema::Schema& earlier,
+                    const schema::Schema& later) {
+  using Kind = schema::NamedDeclaration::Kind;
+  if (!earlier.shares_types_with(later) || !change.revision.empty() ||
+      change.built.footprint.has_declarations)
+    return false;
+  const auto difference = earlier.document().named.difference_to(later.document().named);
+  for (const std::size_t position : difference.erased) {
+    // The keys of the other unique constraints move, and a search may have used the index.
+    const schema::NamedDeclaration& dropped = earlier.document().named[position];
+    if (dropped.is_unique() || dropped.kind == Kind::merge || dropped.kind >= Kind::fulltext)
+      return false;
+  }
+  for (std::size_t i = difference.kept; i < later.document().named.size(); ++i) {
+    const schema::NamedDeclaration& added = later.document().named[i];
+    if (added.kind == Kind::merge) return false;
+    if (!added.is_constraint() && (later.is_schemaless() || added.kind > Kind::text)) continue;
+    if (writes_label(change, earlier, added.is_edge, added.labels.front())) return false;
+  }
+  return true;
 }
 
 }  // namespace
@@ -74,7 +113,10 @@ bool has_stale_schema(const PreparedChange& change, const manifest::BranchMap& b
   const manifest::Branch* const branch = branches.find(change.token.branch);
   // A deleted branch may have changed its schema first.
   if (branch == nullptr) return catalogs.newest() > change.token.based_on;
-  return branch->catalog != change.token.catalog;
+  if (branch->catalog == change.token.catalog) return false;
+  return !catalogs.has(change.token.catalog) ||
+         !is_unconcerned(change, catalogs.schema_at(change.token.catalog),
+                         catalogs.schema_at(branch->catalog));
 }
 
 bool raises_fence(const MutationBatch& batch, const manifest::Branch& branch) {

@@ -35,7 +35,8 @@ Status check_conditions(const MutationBatch& batch, const std::optional<CommitId
 Status check_conditions(const PreparedChange& change, const manifest::BranchMap& branches);
 
 /// Whether the change was prepared under a schema that its branch no longer has, or assigned ids
-/// that another schema change may have taken since (C25).
+/// that another schema change may have taken since (C25). Indexes and constraints count only if
+/// they concern it.
 bool has_stale_schema(const PreparedChange& change, const manifest::BranchMap& branches,
                       const manifest::Catalogs& catalogs);
 

@@ -51,7 +51,7 @@ Status FragmentUniques::visit_row(std::uint32_t ordinal, table::RowImage& row,
     BRAID_ASSIGN(row.src, fragment_->text(place, table::IdColumn::src, scratch));
     BRAID_ASSIGN(row.dst, fragment_->text(place, table::IdColumn::dst, scratch));
   }
-  for (std::uint32_t i = 0; i < type_.uniques.size(); ++i) {
+  for (const std::uint32_t i : table::uniques_for(type_, row)) {
     const auto tuple = table::unique_tuple(type_, type_.uniques[i], row);
     if (!tuple) continue;
     BRAID_ASSIGN(std::string id, fragment_->id_at(place));

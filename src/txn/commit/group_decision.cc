@@ -309,7 +309,8 @@ Result<std::uint32_t> GroupDecision::settle(PreparedChange& change) {
   }
   if (member.empty()) return std::uint32_t{1};
   // What `build` was compiled for is the old schema.
-  if (!change.build || !change.pins.empty() || member == kSchemaMember)
+  if (!change.build || !change.pins.empty() || member == kSchemaMember ||
+      branch_of(change).catalog != change.token.catalog)
     return read_set_changed(change, member, last());
   if (change.is_build_measured && !recent_.is_little_after(change.token.based_on, last()))
     return read_set_changed(change, member, last());
@@ -379,6 +380,9 @@ GroupDecision::Verdict GroupDecision::add(Member member, log::RecordDraft draft,
   if (catalog != nullptr) require_format(schema::required_format(catalog->schema()));
   if (catalog != nullptr && heads_.catalogs->schema_at(manifest::kFirstCatalog).is_schemaless())
     require_format(schema::kOpenGraphFormat);  // it may be a conversion
+  if (const auto& stored = member.change->revision.catalog;
+      stored && schema::is_stored_as_edit(*stored))
+    require_format(schema::kManyNamedFormat);
   if (member.change->returned) require_format(kReturnedRowsFormat);
   if (!member.change->revision.joined.empty()) require_format(kJoinedRowsFormat);
   if (stores_point(*member.change)) require_format(columnar::kPointFormat);

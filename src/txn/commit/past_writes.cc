@@ -4,6 +4,7 @@
 #include <memory>
 #include <optional>
 #include <set>
+#include <unordered_set>
 #include <utility>
 #include <vector>
 
@@ -200,6 +201,56 @@ Result<std::string> touched_since(const PreparedChange& change, const log::Commi
   if (!is_told_by_own_rows(change)) return touched_keys(change, log, root, fragments);
   const Result<std::string> member = touched_own_row(change, log, root, fragments);
   return member ? member : touched_if_lost(member.error());
+}
+
+std::uint64_t size_of_change(const PreparedChange& change) {
+  const table::RowCounts& counts = change.built.counts;
+  return change.built.footprint.keys.size() + counts.nodes_inserted + counts.edges_inserted;
+}
+
+bool is_untouched(const PreparedChange& change, const RecentWrites& recent,
+                  const log::CommitLog& log, const manifest::Root& root,
+                  const table::FragmentSource& fragments) {
+  const Position since = change.token.based_on;
+  const BranchIncarnation branch = change.token.branch;
+  if (since < root.layers->erased_at() || has_stale_schema(change, root.branches, *root.catalogs))
+    return false;
+  std::set<TableId> tables;
+  std::unordered_set<std::string_view> doubtful;
+  const auto in_files = [&](std::string_view key) {
+    if (!state::table_of_row_key(key) && !state::endpoint_prefix_of(key)) return true;
+    tables.insert(state::table_of_versioned_key(key)->first);
+    doubtful.insert(key);
+    return false;
+  };
+  const auto view = [&] { return root.view(); };
+  const table::Footprint& footprint = change.built.footprint;
+  if (!touched_part(recent, footprint, branch, since, root.position, view, in_files).empty())
+    return false;
+  std::vector<const table::Predicate*> predicates;
+  for (const table::Predicate& each : footprint.predicates) {
+    const auto writes = recent.writes_to(each.table, branch, since);
+    if ((writes && writes->empty()) || !recent.may_concern(each, branch, since)) continue;
+    if (!each.may_mean) return false;
+    tables.insert(predicates.emplace_back(&each)->table);
+  }
+  if (tables.empty()) return true;
+  constexpr std::uint64_t kRowsForEachOwn = 16;
+  std::uint64_t rows_left = kLookStepsMin + (kRowsForEachOwn * size_of_change(change));
+  const auto is_apart = [&](TableId table, const table::RowImage& row, bool is_removed) {
+    const auto has_end = [&](state::Direction direction, const std::string& node) {
+      return doubtful.contains(state::adjacency_endpoint_prefix(direction, table, branch, node));
+    };
+    if (!doubtful.empty() &&
+        (doubtful.contains(state::row_version_prefix(table, branch, row.id)) ||
+         has_end(state::Direction::kOut, row.src) || has_end(state::Direction::kIn, row.dst)))
+      return false;
+    return --rows_left > 0 && std::ranges::none_of(predicates, [&](const table::Predicate* each) {
+      return !is_removed && each->table == table && each->may_mean({&row, 1});
+    });
+  };
+  const auto are_apart = visit_rows_since(since, branch, tables, root, log, fragments, is_apart);
+  return are_apart && *are_apart;
 }
 
 }  // namespace braid::commit

@@ -29,4 +29,13 @@ Result<std::string> touched_since(const PreparedChange& change, const log::Commi
                                   const manifest::Root& root,
                                   const table::FragmentSource& fragments);
 
+/// Whether nothing of the footprint was written up to the root's position. Where `recent` cannot
+/// tell, it reads the rows that others wrote, unless that costs more than to build the change
+/// again. Requires: `recent` has noted all that the root shows.
+bool is_untouched(const PreparedChange& change, const RecentWrites& recent,
+                  const log::CommitLog& log, const manifest::Root& root,
+                  const table::FragmentSource& fragments);
+/// Its keys and its written rows.
+std::uint64_t size_of_change(const PreparedChange& change);
+
 }  // namespace braid::commit

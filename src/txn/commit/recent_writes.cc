@@ -9,6 +9,8 @@
 #include "base/util/coding.h"
 #include "base/util/hash.h"
 #include "storage/state/keys.h"
+#include "storage/table/conflict_terms.h"
+#include "storage/table/effects.h"
 #include "txn/commit/written_keys.h"
 
 namespace braid::commit {
@@ -17,6 +19,37 @@ namespace {
 constexpr std::size_t kSlotsMin = 1024;
 constexpr std::size_t kTableWritesMax = 1024;
 constexpr std::size_t kTablesMax = 16'384;
+
+/// The partial reads of a footprint, by key.
+class PartialReads {
+ public:
+  explicit PartialReads(const table::Footprint& footprint) : partial_(footprint.partial) {
+    if (partial_.empty()) return;
+    std::ranges::transform(footprint.keys, std::back_inserter(keys_), table::key_term);
+    std::ranges::sort(keys_);
+    std::ranges::sort(partial_);
+  }
+
+  /// None if the key was also read whole.
+  std::span<const table::PartialRead> of(std::string_view key) const {
+    if (partial_.empty()) return {};
+    const table::Term term = table::key_term(key);
+    const auto found = std::ranges::equal_range(partial_, term, {}, &table::PartialRead::key);
+    if (found.size() != std::ranges::equal_range(keys_, term).size()) return {};
+    return found;
+  }
+
+ private:
+  std::vector<table::PartialRead> partial_;
+  std::vector<table::Term> keys_;
+};
+
+bool is_live_in_state(const state::StateView& view, std::string_view row, Position up_to) {
+  const auto newest = state::newest_at(view, row, up_to);
+  if (!newest || !*newest) return false;
+  const auto place = table::decode_row_value((*newest)->value);
+  return place && place->has_value();
+}
 
 }  // namespace
 
@@ -121,7 +154,8 @@ bool RecentWrites::may_be_staged_after(Position since, std::string_view key,
   const auto table = state::table_of_versioned_key(key);
   const auto written = table ? tables_.find(*table) : tables_.end();
   if (written == tables_.end() || written->second.last <= since) return false;
-  if (state::endpoint_prefix_of(key) == key) return true;  // whose edges they are is not remembered
+  // Whose edges they are is not remembered.
+  if (state::endpoint_prefix_of(key) == key) return !in_files || in_files(key);
   if (written->second.any_row > since && (!in_files || in_files(key))) return true;
   const std::uint64_t hash = KeySet::hash_of(key);
   return std::any_of(staged_.rbegin(), staged_.rend(), [&](const Staged& staged) {
@@ -180,10 +214,26 @@ std::string touched_part(const RecentWrites& recent, const table::Footprint& foo
                          const std::function<state::StateView()>& view,
                          const RecentWrites::Confirm& in_files) {
   std::optional<state::StateView> seen;
+  std::optional<PartialReads> partial;
+  std::set<std::string_view> spared;
   const auto may_be_written = [&](std::string_view key) {
+    if (spared.contains(key)) return false;
     if (!seen) seen = view();
     const Result<bool> is_written = was_written(*seen, key, since, up_to);
-    return !is_written || *is_written;
+    if (is_written && !*is_written) return false;
+    if (!partial) partial.emplace(footprint);
+    const auto is_changed = [&](const table::PartialRead& part) {
+      if (!part.edge_type) return !is_live_in_state(*seen, key, up_to);
+      const table::Predicate edges{state::table_of_versioned_key(key)->first,
+                                   nullptr,
+                                   {{part.edge_type, {table::edges_term(part.key, part.edge_type)}},
+                                    {part.edge_type, {table::edges_term(part.key, std::nullopt)}}}};
+      return recent.may_concern(edges, branch, since);
+    };
+    const auto parts = partial->of(key);
+    if (!is_written || parts.empty() || std::ranges::any_of(parts, is_changed)) return true;
+    spared.insert(key);
+    return false;
   };
   return recent.touched(footprint, since, may_be_written, branch, in_files);
 }

@@ -57,7 +57,9 @@ Result<ReplayedCommit> advance_over(Heads& heads, const log::Record& record, con
     if (heads.branches.find(place.branch) == nullptr)
       return does_not_follow(place.position, "branch");
     if (revision != nullptr && revision->catalog) {
-      BRAID_ASSIGN(schema::Catalog catalog, schema::decode_catalog(*revision->catalog));
+      const auto& previous = heads.catalogs->at(heads.branches.find(place.branch)->catalog);
+      BRAID_ASSIGN(schema::Catalog catalog,
+                   schema::decode_catalog(*revision->catalog, previous->catalog.get()));
       advance_catalogs(heads, std::make_shared<const schema::Catalog>(std::move(catalog)), place,
                        writes);
     }

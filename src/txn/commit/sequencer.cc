@@ -31,6 +31,8 @@ constexpr std::uint32_t kTurnsMax = 16;
 // A footprint that is worth a look outside of the mutex, and how often while others keep writing.
 constexpr std::size_t kEarlyKeysMin = 4'096;
 constexpr int kEarlyLooksMax = 3;
+constexpr std::uint64_t kLargeChangeMin = 512;
+constexpr int kLargeTriesMax = 8;
 
 // The last one is behind a barrier, however long it takes.
 constexpr int kOwnRowsLooksMax = 8;
@@ -110,10 +112,19 @@ Result<Outcome> Sequencer::commit(PreparedChange&& change) {
   if (!change.pins.empty() && change.built.footprint.keys.size() >= kEarlyKeysMin) {
     look_early(change);
   }
-  const auto submit = [&] {
-    const auto waiter = std::make_shared<Waiter>();
-    waiter->change = &change;
-    return decide_and_wait(waiter);
+  const auto submit = [&]() -> Result<Outcome> {
+    for (int tries = 1;; ++tries) {
+      const auto waiter = std::make_shared<Waiter>();
+      waiter->change = &change;
+      Result<Outcome> outcome = decide_and_wait(waiter);
+      // In line, there is no time to read the rows of a large commit, so it counts as a conflict.
+      if (outcome || outcome.error().code() != ErrorCode::read_set_changed ||
+          change.built_in_group || tries == kLargeTriesMax ||
+          size_of_change(change) < kLargeChangeMin)
+        return outcome;
+      wait_for_line();
+      if (!look_early(change)) return outcome;
+    }
   };
   std::string touched;
   for (int looks = 0;; ++looks) {
@@ -205,28 +216,22 @@ Result<Outcome> Sequencer::decide_and_wait(const std::shared_ptr<Waiter>& waiter
   return *std::move(waiter->result);
 }
 
-void Sequencer::look_early(PreparedChange& change) {
+bool Sequencer::look_early(PreparedChange& change) {
+  const Position began = change.token.based_on;
   for (int look = 0; look < kEarlyLooksMax; ++look) {
     std::optional<RecentWrites> recent;
     std::shared_ptr<const manifest::Root> root;
     {
       const env::Lock lock(mutex_);
-      recent = recent_;
       root = parts_.roots.get();  // what it shows has been noted
+      if (root->position <= change.token.based_on) break;
+      recent = recent_;
     }
-    const Position since = change.token.based_on;
-    if (root->position == since || since < root->layers->erased_at() ||
-        has_stale_schema(change, root->branches, *root->catalogs))
-      return;
-    const std::string member = touched_part(*recent, change.built.footprint, change.token.branch,
-                                            since, root->position, [&] { return root->view(); });
-    if (!member.empty()) return;  // to be told in line, after what comes before it: the key
-    const std::string met =
-        met_predicate(*recent, change.built.footprint, change.token.branch, {since, root->position},
-                      parts_.changes, root->catalogs->schema_at(change.token.catalog));
-    if (!met.empty()) return;
+    // A conflict is to be told in line, after what comes before it: the key.
+    if (!is_untouched(change, *recent, parts_.log, *root, parts_.fragments)) return false;
     note_untouched(change, root->position);
   }
+  return change.token.based_on != began;
 }
 
 Result<std::unique_ptr<Sequencer::Barrier>> Sequencer::look_at_own_rows(PreparedChange& change) {

@@ -215,7 +215,8 @@ class Sequencer {
 
   /// Looks a large footprint up before the change gets in line, where all others wait: where it
   /// still holds, only what is written later is left to ask there.
-  void look_early(PreparedChange& change) BRAID_EXCLUDES(mutex_);
+  /// Returns whether the change now rests on a later position, and no conflict was found.
+  bool look_early(PreparedChange& change) BRAID_EXCLUDES(mutex_);
   /// The same for one that its files stand for (past_writes.h). The line could tell no more than
   /// that its tables were written, so the last look is behind a barrier, which is returned.
   Result<std::unique_ptr<Barrier>> look_at_own_rows(PreparedChange& change) BRAID_EXCLUDES(mutex_);

@@ -49,7 +49,7 @@ Status ChangeCheck::check(schema::TypeRef type, const table::RowImage* before,
 
 Status ChangeCheck::check_uniques(const schema::RecordType& type, const table::RowImage* before,
                                   const table::RowImage& after) {
-  for (std::uint32_t i = 0; i < type.uniques.size(); ++i) {
+  for (const std::uint32_t i : table::uniques_for(type, after)) {
     const auto tuple = table::unique_tuple(type, type.uniques[i], after);
     const bool is_indexed =
         before != nullptr && std::ranges::count(merged_.alignment(type.id).new_indexes, i) == 0;

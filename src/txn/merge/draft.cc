@@ -87,6 +87,7 @@ bool Draft::is_index_kept(TableId table, std::uint32_t constraint) const {
 
 Status Draft::adopt_table(const schema::RecordType& before, bool is_edge, const SchemaStep& step) {
   const schema::RecordType* const after = table::type_of(schema_, before.id);
+  if (after == &before) return Unit{};
   const std::vector<std::uint32_t> new_indexes = step.new_indexes(before.id);
   const bool is_tightened = step.tightens_values(before.id);
   const bool drops = table::drops_values(before, after);
@@ -101,9 +102,11 @@ Status Draft::adopt_table(const schema::RecordType& before, bool is_edge, const 
     }
     if (after == nullptr) return Unit{};
     const table::RowImage converted = table::convert_row(stored.row, before, *after);
-    const bool is_reindexed = std::ranges::any_of(new_indexes, [&](std::uint32_t i) {
-      return table::unique_tuple(*after, after->uniques[i], converted).has_value();
-    });
+    const bool is_reindexed =
+        std::ranges::any_of(table::uniques_for(*after, converted), [&](std::uint32_t i) {
+          return std::ranges::binary_search(new_indexes, i) &&
+                 table::unique_tuple(*after, after->uniques[i], converted).has_value();
+        });
     if (is_reindexed || has_new_endpoints || (is_tightened && !check_values(*after, converted))) {
       BRAID_ASSIGN(Row* const row, enter(before.id, stored.row.id, stored));
       row->is_rechecked = true;

@@ -106,7 +106,7 @@ std::vector<DeclaredPair> declared_interface_pairs(const schema::Schema& schema,
   const auto end_of = [&](const schema::Name& name) -> DeclaredEnd {
     const schema::NodeType* const node = schema.node_type(name.text);
     if (node == nullptr) return {name.text};
-    return {"", type_slots[static_cast<std::size_t>(node - schema.node_types().data())]};
+    return {"", type_slots[node->position]};
   };
   std::vector<DeclaredPair> pairs;
   if (schema.is_schemaless()) return pairs;

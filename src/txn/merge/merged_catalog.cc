@@ -161,8 +161,7 @@ schema::TypeRef type_for(const schema::Schema& schema, const std::vector<TypeSlo
 }
 
 Result<std::shared_ptr<const schema::Catalog>> merged_catalog(
-    std::vector<TypeSlot> types, const Interfaces& interfaces,
-    std::vector<schema::NamedDeclaration> named,
+    std::vector<TypeSlot> types, const Interfaces& interfaces, schema::NamedList named,
     const Sides<std::shared_ptr<const schema::Catalog>>& catalogs, const IdSupply& supply) {
   const std::shared_ptr<const schema::Catalog>& ours = catalogs[kOurs];
   const schema::Catalog& theirs = *catalogs[kTheirs];
@@ -193,9 +192,8 @@ Result<std::shared_ptr<const schema::Catalog>> merged_catalog(
     if (!slot.merged) continue;
     const schema::TypeRef type = type_for(schema, types, slot);
     schema::StableIds::OfType& chosen =
-        type.is_edge
-            ? ids.edges[static_cast<std::size_t>(type.edge() - schema.edge_types().data())]
-            : ids.nodes[static_cast<std::size_t>(type.node() - schema.node_types().data())];
+        type.is_edge ? ids.edges[static_cast<std::size_t>(type.edge() - schema.edge_types().data())]
+                     : ids.nodes[type.node()->position];
     chosen = chooser.choose(slot, *type.record);
   }
   ids.next_id = chooser.next_id();

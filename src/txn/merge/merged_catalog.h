@@ -27,8 +27,7 @@ struct IdSupply {
 /// Returns our own catalog if nothing changes. `schema_conflict` if the definitions do not form a
 /// valid schema.
 Result<std::shared_ptr<const schema::Catalog>> merged_catalog(
-    std::vector<TypeSlot> types, const Interfaces& interfaces,
-    std::vector<schema::NamedDeclaration> named,
+    std::vector<TypeSlot> types, const Interfaces& interfaces, schema::NamedList named,
     const Sides<std::shared_ptr<const schema::Catalog>>& catalogs, const IdSupply& supply);
 
 /// The type of `schema` that a merged slot became.

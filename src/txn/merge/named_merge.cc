@@ -105,12 +105,10 @@ void report_relaxed(const Sides<MaybeNamed>& sides, Side winner, Conflicts& conf
 
 }  // namespace
 
-std::vector<schema::NamedDeclaration> merge_named(std::span<const schema::Schema* const> bases,
-                                                  const schema::Schema& ours,
-                                                  const schema::Schema& theirs,
-                                                  const std::vector<TypeSlot>& types,
-                                                  const RelaxedNames& relaxed,
-                                                  Conflicts& conflicts) {
+schema::NamedList merge_named(std::span<const schema::Schema* const> bases,
+                              const schema::Schema& ours, const schema::Schema& theirs,
+                              const std::vector<TypeSlot>& types, const RelaxedNames& relaxed,
+                              Conflicts& conflicts) {
   const auto merge_one = [&](const std::string& name) {
     std::vector<MaybeNamed> earlier(bases.size());
     for (std::size_t i = 0; i < bases.size(); ++i)
@@ -134,7 +132,7 @@ std::vector<schema::NamedDeclaration> merge_named(std::span<const schema::Schema
     return sides[winner];
   };
   // Ours come first, because a unique constraint that moves has its rows written again.
-  std::vector<schema::NamedDeclaration> merged;
+  schema::NamedList merged;
   std::set<std::string_view> seen;
   for (const schema::Schema* const side : {&ours, &theirs}) {
     for (const schema::NamedDeclaration& declaration : side->document().named) {

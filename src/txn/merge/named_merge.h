@@ -19,11 +19,9 @@ using RelaxedNames = std::map<std::string, Side>;
 
 /// `types` are merged already. A declaration follows their renames, and is dropped with the type or
 /// property that it needs.
-std::vector<schema::NamedDeclaration> merge_named(std::span<const schema::Schema* const> bases,
-                                                  const schema::Schema& ours,
-                                                  const schema::Schema& theirs,
-                                                  const std::vector<TypeSlot>& types,
-                                                  const RelaxedNames& relaxed,
-                                                  Conflicts& conflicts);
+schema::NamedList merge_named(std::span<const schema::Schema* const> bases,
+                              const schema::Schema& ours, const schema::Schema& theirs,
+                              const std::vector<TypeSlot>& types, const RelaxedNames& relaxed,
+                              Conflicts& conflicts);
 
 }  // namespace braid::merge

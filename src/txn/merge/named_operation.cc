@@ -37,16 +37,12 @@ Error creation_failed(const std::vector<Violation>& violations) {
 }
 
 Result<PlannedCommit> plan_named(const history::Store& store, const history::CommitView& target,
-                                 schema::Document document) {
+                                 const schema::Document& document) {
   const schema::Catalog& current = *target.version().catalog;
   if (document.named == current.schema().document().named) return PlannedCommit();
-  schema::StableIds ids = current.ids();
-  ids.next_id = std::max(ids.next_id, target.root->catalogs->next_id());
-  BRAID_ASSIGN(schema::Schema schema, schema::resolve_stored(std::move(document)));
-  BRAID_ASSIGN(const schema::Catalog made, schema::Catalog::make(std::move(schema), ids));
-  // The commit uses exactly the catalog that recovery will read.
-  BRAID_ASSIGN(schema::Catalog decoded, schema::decode_catalog(schema::encode(made)));
-  const auto catalog = std::make_shared<const schema::Catalog>(std::move(decoded));
+  BRAID_ASSIGN(schema::Catalog made,
+               current.with_named(document.named, target.root->catalogs->next_id()));
+  const auto catalog = std::make_shared<const schema::Catalog>(std::move(made));
   Draft draft(store, target.image, catalog->schema());
   BRAID_TRY(draft.adopt_schema());
   BRAID_ASSIGN(const std::vector<Violation> violations, find_violations(draft));
@@ -59,29 +55,35 @@ Result<PlannedCommit> plan_named(const history::Store& store, const history::Com
 
 StatementCounts count_named_changes(const schema::Document& before, const schema::Document& after) {
   StatementCounts counts;
-  for (const schema::NamedDeclaration& one : after.named) {
-    if (std::ranges::find(before.named, one) == before.named.end())
+  const auto difference = before.named.difference_to(after.named);
+  std::vector<schema::NamedDeclaration> dropped;
+  dropped.reserve(difference.erased.size());
+  for (const std::size_t position : difference.erased) dropped.push_back(before.named[position]);
+  for (std::size_t i = difference.kept; i < after.named.size(); ++i) {
+    const schema::NamedDeclaration& one = after.named[i];
+    if (std::erase(dropped, one) == 0)
       ++(one.is_constraint() ? counts.constraints_added : counts.indexes_added);
   }
-  for (const schema::NamedDeclaration& one : before.named) {
-    if (std::ranges::find(after.named, one) == after.named.end())
-      ++(one.is_constraint() ? counts.constraints_removed : counts.indexes_removed);
-  }
+  for (const schema::NamedDeclaration& one : dropped)
+    ++(one.is_constraint() ? counts.constraints_removed : counts.indexes_removed);
   return counts;
 }
 
 Result<StatementResult> commit_named_edits(const write::Gateway& gateway,
                                            const history::Store& store,
                                            std::span<const schema::NamedEdit> edits,
-                                           const base::Digest& request,
-                                           const WriteOptions& options) {
+                                           const base::Digest& request, const WriteOptions& options,
+                                           const ReadsCheck& check_reads) {
   StatementResult result;
   const Planner plan =
       [&](const history::CommitView& target) -> Result<std::optional<PlannedCommit>> {
+    BRAID_ASSIGN(table::Footprint reads,
+                 check_reads ? check_reads(target) : Result<table::Footprint>(table::Footprint()));
     schema::Document document = target.image.schema().document();
     BRAID_ASSIGN(result.returned.warnings, schema::apply_edits(document, edits));
     result.returned.counts = count_named_changes(target.image.schema().document(), document);
-    BRAID_ASSIGN(PlannedCommit planned, plan_named(store, target, std::move(document)));
+    BRAID_ASSIGN(PlannedCommit planned, plan_named(store, target, document));
+    planned.rows.built.footprint.add(std::move(reads));
     return std::optional(std::move(planned));
   };
   BRAID_ASSIGN(std::optional<Receipt> receipt, commit_revision(gateway, request, options, plan));

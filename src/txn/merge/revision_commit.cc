@@ -101,9 +101,15 @@ Result<commit::Outcome> commit_plan(const write::Gateway& gateway, commit::Prepa
   }
   planned.operations.insert(planned.operations.begin(), requested.begin(), requested.end());
   change.operations = planned.operations;
-  change.catalog = planned.catalog;
   change.newest_catalog = target.root->catalogs->newest();
-  if (planned.catalog != nullptr) change.revision.catalog = schema::encode(*planned.catalog);
+  if (planned.catalog != nullptr) {
+    const schema::Catalog& previous = *target.version().catalog;
+    change.revision.catalog = schema::encode(*planned.catalog, previous);
+    // The commit uses exactly the catalog that recovery will read.
+    BRAID_ASSIGN(schema::Catalog stored,
+                 schema::decode_catalog(*change.revision.catalog, &previous));
+    change.catalog = std::make_shared<const schema::Catalog>(std::move(stored));
+  }
   change.revision.merge = planned.merge;
   change.revision.joined = std::move(planned.joined);
   if (planned.bulk != nullptr) return commit_bulk(gateway, change, planned, target, lock);
@@ -122,6 +128,7 @@ Result<commit::Outcome> commit_plan(const write::Gateway& gateway, commit::Prepa
 Status check_callers_schema(const Caller* caller, const schema::Catalog& before,
                             const schema::Catalog& after) {
   if (caller == nullptr || !caller->check_schema) return Unit{};
+  if (caller->checks_only_types && before.schema().shares_types_with(after.schema())) return Unit{};
   const SchemaTransition transition{before.text(), after.text(),
                                     schema::list_changes(before.schema(), after.schema())};
   return write::call_out("check_schema", [&] { return caller->check_schema(transition); });

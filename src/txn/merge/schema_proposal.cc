@@ -138,12 +138,12 @@ class SchemaProposer {
 
   Result<std::string> run() {
     BRAID_TRY(survey_rows());
-    const std::vector<schema::NamedDeclaration>& named = image_.schema().document().named;
+    const schema::NamedList& named = image_.schema().document().named;
     for (const schema::NamedDeclaration& declaration : named) BRAID_TRY(make_room_for(declaration));
     name_node_types();
     BRAID_TRY(declare_nodes());
     BRAID_TRY(declare_edges());
-    std::vector<schema::NamedDeclaration> kept;
+    schema::NamedList kept;
     for (const schema::NamedDeclaration& declaration : named) {
       BRAID_TRY(store_.poll());
       document_.named = {declaration};

@@ -36,7 +36,13 @@ std::vector<std::uint32_t> SchemaStep::new_indexes(TableId table) const {
   const schema::RecordType* const was = table::type_of(before_, table);
   const schema::RecordType* const is = table::type_of(after_, table);
   std::vector<std::uint32_t> constraints;
-  for (std::uint32_t i = 0; was != nullptr && is != nullptr && i < is->uniques.size(); ++i) {
+  if (was == nullptr || is == nullptr || was == is) return constraints;
+  std::size_t unchanged = 0;
+  if (before_.shares_types_with(after_)) {
+    const auto difference = was->uniques.difference_to(is->uniques);
+    unchanged = difference.erased.empty() ? difference.kept : difference.erased.front();
+  }
+  for (auto i = static_cast<std::uint32_t>(unchanged); i < is->uniques.size(); ++i) {
     if (!keeps_unique_index(*was, *is, i)) constraints.push_back(i);
   }
   return constraints;

@@ -29,11 +29,14 @@ class TypeCheck {
       : draft_(draft), type_(type), rows_(draft.rows(type->id)), out_(out) {}
 
   Status run() {
+    std::set<std::uint32_t> uniques;
     for (const auto& [id, row] : rows_) {
       BRAID_TRY(draft_.store().step_row());
       if (needs_check(row)) check_row(*row.after);
+      if (!row.after || uniques.size() == type_->uniques.size()) continue;
+      for (const std::uint32_t i : table::uniques_for(*type_.record, *row.after)) uniques.insert(i);
     }
-    for (std::uint32_t i = 0; i < type_->uniques.size(); ++i) BRAID_TRY(check_unique(i));
+    for (const std::uint32_t i : uniques) BRAID_TRY(check_unique(i));
     if (!type_.is_edge) return Unit{};
     BRAID_TRY(check_endpoints());
     return type_.edge()->cardinality.limits() ? check_cardinality() : Status(Unit{});

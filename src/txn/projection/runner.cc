@@ -120,10 +120,16 @@ void Runner::read_schemas() {
   std::set<Position> seen;
   for (const manifest::Branch* const branch : root->branches.list()) {
     const table::SchemaVersion* version = root->catalogs->at(branch->catalog).get();
-    while (version != nullptr && seen.insert(version->position).second) {
+    while (version != nullptr && version->position > newest_schema_ &&
+           seen.insert(version->position).second) {
       for (Slot& slot : slots_) {
-        if (slot.projection->applies_to(version->catalog->schema())) slot.has_work = true;
+        if (!slot.has_work && slot.projection->applies_to(version->catalog->schema()))
+          slot.has_work = true;
       }
+      // A version that only adds declarations needs all that the one before it does.
+      while (version->only_adds() && version->position > newest_schema_ &&
+             seen.insert(version->previous->position).second)
+        version = version->previous.get();
       version = version->previous.get();
     }
   }

@@ -132,7 +132,8 @@ Result<std::shared_ptr<const manifest::Catalogs>> catalogs_of(
     BRAID_ASSIGN(const log::Record record, read(position));
     BRAID_ASSIGN(const std::string* const body,
                  commit::section_of(record, state::number_of(state::SectionTag::schema)));
-    BRAID_ASSIGN(schema::Catalog catalog, schema::decode_catalog(*body));
+    BRAID_ASSIGN(schema::Catalog catalog,
+                 schema::decode_catalog(*body, catalogs->at(previous)->catalog.get()));
     catalogs->add(position, std::make_shared<const schema::Catalog>(std::move(catalog)), previous);
   }
   return std::shared_ptr<const manifest::Catalogs>(std::move(catalogs));

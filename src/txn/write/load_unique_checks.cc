@@ -111,7 +111,7 @@ class UniqueJoin {
 
 Status UniqueChecks::Writer::add(const table::RowImage& row, std::size_t ordinal,
                                  std::string_view taker) {
-  for (std::uint32_t i = 0; i < type_.uniques.size(); ++i) {
+  for (const std::uint32_t i : table::uniques_for(type_, row)) {
     if (const auto tuple = table::unique_tuple(type_, type_.uniques[i], row))
       BRAID_TRY(records_.add(
           {state::unique_version_prefix(type_.id, branch_, i, *tuple), ordinal, taker}));

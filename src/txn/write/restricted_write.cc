@@ -33,13 +33,4 @@ commit::BuildFunction restricted_build(commit::BuildFunction build,
   };
 }
 
-Error without_conflicting_key(const Error& error) {
-  if (error.code() != ErrorCode::read_set_changed) return error;
-  std::vector<Error::Detail> details = error.details();
-  for (auto& [name, value] : details) {
-    if (name == "member" && value != commit::kSchemaMember) value = "rows";
-  }
-  return base::without_span(base::rewritten(error, error.message(), std::move(details)));
-}
-
 }  // namespace braid::write

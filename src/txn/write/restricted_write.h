@@ -21,7 +21,4 @@ Status check_restricted_write(const history::Store& store, const Caller* caller,
 commit::BuildFunction restricted_build(commit::BuildFunction build,
                                        std::shared_ptr<const table::RowFilter> filter);
 
-/// Removes the conflicting key, which may be that of a hidden row, from `read_set_changed`.
-Error without_conflicting_key(const Error& error);
-
 }  // namespace braid::write

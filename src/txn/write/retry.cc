@@ -69,8 +69,8 @@ Status Retry::check_while(std::string_view activity) const {
       .with("limit", is_callers ? caller_->time_ms_max : time_ms_max_);
 }
 
-void Retry::note_conflict(commit::PreparedChange& change) {
-  ++conflicts_;
+void Retry::note_conflict(commit::PreparedChange& change, ConflictPlace place) {
+  if (conflicts_++ == 0) first_conflict_ = std::move(place);
   if (commit::is_step_under_hold(change)) return;
   disturbed_ = std::make_unique<commit::PreparedChange>();
   disturbed_->batch.batch_id = change.batch.batch_id;

@@ -10,6 +10,7 @@
 #include <string_view>
 
 #include "braid/query_types.h"
+#include "txn/write/conflict_place.h"
 #include "txn/write/gateway.h"
 
 namespace braid::write {
@@ -47,7 +48,8 @@ class Retry final : public commit::Patience {
   std::uint64_t time_left_ms() const;
 
   /// The change was answered with `read_set_changed`. Takes its footprint.
-  void note_conflict(commit::PreparedChange& change);
+  void note_conflict(commit::PreparedChange& change, ConflictPlace place = {});
+  const ConflictPlace& first_conflict() const { return first_conflict_; }
   bool may_repeat() const { return conflicts_ < conflicts_max_; }
   /// Returns when the next attempt is to take its snapshot. A barrier stands until the next call or
   /// the end of this object. Errors: `busy`, those of check().
@@ -65,6 +67,7 @@ class Retry final : public commit::Patience {
   std::uint64_t time_ms_max_ = 0;
   std::optional<Cancellation> cancellation_;
   int conflicts_ = 0;
+  ConflictPlace first_conflict_;
   /// Of the latest conflict, as much as a barrier needs. Null if it must not wait for one.
   std::unique_ptr<commit::PreparedChange> disturbed_;
   std::unique_ptr<commit::Sequencer::Barrier> barrier_;

@@ -54,7 +54,8 @@ Result<commit::Outcome> StagedWrite::commit(commit::PreparedChange& change) {
   // or returned rows, so a write with one of these stays unconfirmed and is rolled back after a
   // crash.
   if (bytes >= writer_.options().confirm_bytes_min && change.operations.empty() &&
-      change.revision.empty() && !change.has_domain_reads() && !change.returned)
+      change.revision.empty() && !change.has_domain_reads() && !change.returned &&
+      !change.built.footprint.has_declarations)
     confirmed = confirm(change);
   auto outcome = confirmed ? publish(change) : Result<commit::Outcome>(confirmed.error());
   if (outcome) writer_.adjust_reserve();

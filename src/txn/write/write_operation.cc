@@ -65,6 +65,23 @@ Status remember_actor(const Writer& writer, std::string_view principal, std::str
   return loan == nullptr ? stored : writer.store().names.remember(principal, actor);
 }
 
+bool is_schema_conflict(const Error& error) {
+  const std::string* const member = error.detail("member");
+  return member != nullptr && *member == commit::kSchemaMember;
+}
+
+/// A load cannot read its input again, so it keeps the catalog that it began with. The sequencer
+/// tells whether the declarations since then concern it. False if more than those has changed.
+bool adopt_catalog(commit::PreparedChange& change, const manifest::Root& root,
+                   const schema::Catalog* catalog) {
+  const table::SchemaVersion* version = root.catalogs->at(change.token.catalog).get();
+  while (version->catalog.get() != catalog && version->keeps_types())
+    version = version->previous.get();
+  change.token.catalog = version->position;
+  return version->catalog.get() == catalog &&
+         !commit::has_stale_schema(change, root.branches, *root.catalogs);
+}
+
 Status check_without_branch(std::span<const DomainRequest> operations,
                             const WriteOptions& options) {
   if (operations.empty()) {
@@ -165,18 +182,26 @@ Result<commit::Outcome> commit_attempts(const Gateway& gateway, commit::Mutation
     commit::PreparedChange change =
         begin_change(std::move(batch), commit, options, *root, *branch, attempt);
     change.patience = &retry;
+    std::optional<manifest::Branch> earlier;
     if (root->catalogs->at(branch->catalog)->catalog.get() != attempts.catalog) {
-      batch = std::move(change.batch);
-      return commit::read_set_changed(change, commit::kSchemaMember, root->position);
+      if (attempts.retry != nullptr || !adopt_catalog(change, *root, attempts.catalog)) {
+        batch = std::move(change.batch);
+        return commit::read_set_changed(change, commit::kSchemaMember, root->position);
+      }
+      branch = &earlier.emplace(*branch);
+      earlier->catalog = change.token.catalog;
     }
     const table::Image image =
         history::image_seen_by(writer.store(), options.caller.get(), root, *branch);
     auto outcome = attempts.commit(change, image);
-    if (!outcome && image.is_restricted()) outcome = without_conflicting_key(outcome.error());
     const bool is_conflict = !outcome && outcome.error().code() == ErrorCode::read_set_changed;
-    if (is_conflict) retry.note_conflict(change);
+    if (is_conflict) {
+      retry.note_conflict(change, conflict_place(outcome.error()));
+      outcome = with_conflicting_type(outcome.error(), image);
+    }
     batch = std::move(change.batch);
-    if (!is_conflict || attempts.when_touched == WhenTouched::kRefused || !retry.may_repeat())
+    if (!is_conflict || (attempts.retry == nullptr && is_schema_conflict(outcome.error())) ||
+        attempts.when_touched == WhenTouched::kRefused || !retry.may_repeat())
       return outcome;
     BRAID_TRY(retry.wait());
     BRAID_ASSIGN(root, writer.root());
@@ -278,8 +303,7 @@ Result<Receipt> commit_request(const Writer& writer, const WriteRequest& request
   for (int attempt = 1;; ++attempt) {
     auto outcome = commit_planned(gateway, request, options, batch, std::move(root), retry);
     if (outcome) return to_receipt(*outcome, batch.idempotency_key);
-    const std::string* const member = outcome.error().detail("member");
-    if (member == nullptr || *member != commit::kSchemaMember || attempt == kSchemaAttemptsMax ||
+    if (!is_schema_conflict(outcome.error()) || attempt == kSchemaAttemptsMax ||
         request.snapshot != nullptr)
       return std::move(outcome).error();
     BRAID_ASSIGN(root, writer.root());

@@ -50,7 +50,8 @@ struct Attempts {
   WhenTouched when_touched = WhenTouched::kRefused;
   /// Builds the change on the image and commits it, once. It leaves the change its batch.
   std::function<Result<commit::Outcome>(commit::PreparedChange&, const table::Image&)> commit;
-  /// The catalog that `commit` was made for. If the branch has another: `read_set_changed`.
+  /// The catalog that `commit` was made for. If the branch has another: `read_set_changed`, but
+  /// without `retry` only if the difference concerns the change.
   const schema::Catalog* catalog = nullptr;
   /// Null: the attempts have one of their own.
   Retry* retry = nullptr;

@@ -135,6 +135,59 @@ class Conflicts(unittest.TestCase):
             self.assertEqual(self.conflicts(graph, "MATCH (c:C {u: 5}) RETURN c", load),
                              label == "C")
 
+    def test_edges_conflict_by_type_and_endpoint(self):
+        graph = self.enterContext(braid.init(":memory:", SCHEMA))
+        graph.mutate("CREATE (:A {k: 1})-[:R]->(:A {k: 2}), (:A {k: 3})")
+        read = "MATCH (:A {k: 1})-[r:R]->() RETURN count(*)"
+        both = "MATCH (a:A {k: 1}), (b:A {k: 3}) "
+        self.assertFalse(self.conflicts(graph, read, both + "CREATE (a)-[:S]->(b), (b)-[:R]->(a)"))
+        self.assertTrue(self.conflicts(graph, read, both + "CREATE (a)-[:R]->(b)"))
+        self.assertTrue(self.conflicts(graph, read, both + "MATCH (a)-[r:R]->(b) DELETE r"))
+        self.assertTrue(self.conflicts(graph, read + " UNION " + read.replace(":R", ""),
+                                       both + "CREATE (a)-[:S]->(b)"))
+
+    def test_an_edge_needs_only_the_existence_of_its_ends(self):
+        for schema in SCHEMA, "node A { id: I64 @key  n: I64? }  edge R: A -> A":
+            graph = self.enterContext(braid.init(":memory:", schema))
+            graph.load([{"id": 1}, {"id": 2}], "A", infer=False)
+            first, second, third = (graph.transaction() for _ in range(3))
+            second.execute("MATCH (a:A {id: 1}) RETURN a.n")
+            for transaction in first, second, third:
+                transaction.load([{"from": 1, "to": 2}], "R", infer=False)
+            graph.mutate("MATCH (a:A) SET a.n = 1")
+            first.commit()
+            self.assertRaisesRegex(braid.ReadSetChangedError, r"\(:A {id: 1}\)", second.commit)
+            graph.mutate("MATCH (a:A {id: 2}) DETACH DELETE a")
+            self.assertRaisesRegex(braid.ReadSetChangedError, r"\(:A {id: 2}\)", third.commit)
+
+    def test_disjoint_batches_do_not_conflict(self):
+        def batch(first, size):
+            return (f"UNWIND range({first}, {first + size - 1}) AS k MERGE (a:A {{k: k}}) "
+                    "SET a.n = rand() MERGE (a)-[:R]->(a)")
+        for schema in SCHEMA, "node A { k: I64 @key  n: F64? }  node Log { line: I64 }  " \
+                              "edge R: A -> A":
+            for size in 1000, 9000:
+                graph = self.enterContext(braid.init(":memory:", schema))
+                self.assertTrue(self.conflicts(graph, batch(-size, size), batch(1 - 2 * size, size)))
+                for _ in "inserts", "updates":
+                    self.assertFalse(self.conflicts(graph, batch(0, size), batch(size, size)))
+                self.assertTrue(self.conflicts(graph, batch(0, size), batch(size - 1, size)))
+
+    def test_a_conflict_names_the_row(self):
+        graph = self.enterContext(braid.init(":memory:", SCHEMA))
+        graph.mutate("CREATE CONSTRAINT FOR (c:C) REQUIRE c.k IS UNIQUE")
+        for read, write, row in (
+                ("MATCH (a:A) RETURN count(*)", "CREATE (:B), (:A {k: 1})", "(:A {k: 1})"),
+                ("MERGE (:A {k: 2})", "CREATE (:A {k: 3}), (:A {k: 2})", "(:A {k: 2})"),
+                ("CREATE (:C {k: 1})", "CREATE (:C {k: 1})", "(:C {k: 1})"),
+                ("MATCH (:A {k: 1})-[r]->() RETURN r", "MATCH (a:A {k: 1}) CREATE (a)-[:R]->(a)",
+                 "(:A {k: 1})-[:R]->(:A {k: 1})")):
+            with self.assertRaises(braid.ReadSetChangedError) as caught, graph.transaction() as own:
+                own.execute(read)
+                own.execute("CREATE (:Log)")
+                graph.mutate(write)
+            self.assertIn(row, caught.exception.message)
+
 
 if __name__ == "__main__":
     unittest.main()

@@ -95,6 +95,11 @@ class RowRules(ContentionCase):
         self.assert_fails(OUTDATED, self.overtaken(
             add, other="MATCH (x) SET x.owner = 'ada'", session=bob).commit)
         self.assertEqual(rows(self.session, "MATCH (x) RETURN x.n ORDER BY x.n"), [[1], [2]])
+        rows(self.session, "CREATE CONSTRAINT FOR (x:Note) REQUIRE x.k IS UNIQUE")
+        error = self.assert_fails(OUTDATED, self.overtaken(
+            "CREATE (:Note {owner: 'bob', k: 1})", session=bob,
+            other="CREATE (:Note {owner: 'ada', k: 1, name: 'secret'})").commit)
+        self.assertNotRegex(error.message, "secret|Note")
 
 
 if __name__ == "__main__":

@@ -77,6 +77,48 @@ class Procedures(BoltCase):
                 self.ada.run(second, {"age": 1})
         self.assertEqual((self.names(), self.other.run(AGE).rows), ({"main", "b"}, [[40]]))
 
+    def test_a_migration_reads_declares_and_waits(self):
+        self.ada.begin()
+        for text in ("SHOW CONSTRAINTS", AGE, "CREATE INDEX age FOR (p:Person) ON (p.age)",
+                     "CALL db.awaitIndexes()"):
+            self.ada.run(text)
+        self.ada.commit()
+        self.assertEqual(self.other.run("SHOW INDEXES YIELD name").rows, [["age"]])
+        self.ada.begin()
+        self.ada.run(SET_AGE, {"age": 1})
+        self.ada.run("CALL db.awaitIndexes()")
+        self.ada.commit()
+
+    def test_batches_commit_at_once(self):
+        text = ("CALL apoc.periodic.iterate('MATCH (p:Person {name: \"Bob\"}) RETURN id(p) AS i', "
+                "'MATCH (p:Person) WHERE id(p) = i SET p.age = 7', {}) YIELD total")
+        with self.failure("ClientError.Security.Forbidden"):
+            self.bot.run(text)
+        self.ada.begin()
+        self.assertEqual((self.ada.run(text).rows, self.other.run(AGE).rows), ([[1]], [[7]]))
+        self.ada.commit()
+
+    def test_an_administrator_lists_and_terminates_transactions(self):
+        for text in "SHOW TRANSACTIONS", "TERMINATE TRANSACTION 'a'":
+            with self.failure("ClientError.Security.Forbidden"):
+                self.bot.run(text)
+        self.other.begin()
+        self.other.run(SET_AGE, {"age": 1})
+        show = "SHOW TRANSACTIONS YIELD transactionId AS id, currentQuery AS text"
+        self.ada.begin()
+        ids = {text: name for name, text in self.ada.run(show).rows}
+        self.assertEqual(ids.keys(), {"", show})
+        self.assertEqual(self.ada.run("TERMINATE TRANSACTIONS $id, 'x'", {"id": ids[""]}).rows,
+                         [[ids[""], "ada", "Transaction terminated."],
+                          ["x", None, "Transaction not found."]])
+        self.ada.commit()
+        with self.failure("ClientError.Transaction.Terminated"):
+            self.other.commit()
+        self.assertEqual(self.ada.run(AGE).rows, [[40]])
+        self.bot.begin()
+        self.assertEqual(self.ada.run(show + " WHERE text = '' TERMINATE TRANSACTION id "
+                                      "YIELD username RETURN username").rows, [["bot"]])
+
     def test_a_call_is_checked_when_it_runs(self):
         self.bot.begin()
         with self.failure("ClientError.Security.Forbidden"):

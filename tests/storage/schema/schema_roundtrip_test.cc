@@ -65,9 +65,10 @@ class Generator {
     }
     for (std::uint64_t i = 0; i < edges; ++i) out.declarations.emplace_back(edge(i, nodes));
     // Any order is allowed: rotate.
-    const auto middle = out.declarations.begin() +
-                        static_cast<std::ptrdiff_t>(chance_.below(out.declarations.size()));
-    std::rotate(out.declarations.begin(), middle, out.declarations.end());
+    for (std::uint64_t left = chance_.below(out.declarations.size()); left > 0; --left) {
+      out.declarations.push_back(out.declarations.front());
+      out.declarations.erase(0);
+    }
     return out;
   }
 

@@ -21,6 +21,7 @@ std::set<TableId> tables_ever_named(std::set<std::string>& names,
   for (bool has_grown = true; has_grown;) {
     const std::size_t known = names.size() + tables.size();
     for (const auto& [position, version] : catalogs.versions()) {
+      if (version->keeps_types()) continue;
       for (const schema::TypeRef type : schema::types_of(version->catalog->schema())) {
         if (type->is_schemaless || (!names.contains(type->name) && !tables.contains(type->id)))
           continue;
@@ -38,6 +39,7 @@ std::set<TableId> tables_ever_implementing(const std::string& name,
                                            const manifest::Catalogs& catalogs) {
   std::set<std::string> names;
   for (const auto& [position, version] : catalogs.versions()) {
+    if (version->keeps_types()) continue;
     for (const schema::NodeType& type : version->catalog->schema().node_types()) {
       if (std::ranges::count(type.interfaces, name) > 0) names.insert(type.name);
     }
@@ -99,8 +101,9 @@ Result<std::vector<std::shared_ptr<const schema::Catalog>>> all_catalogs(const G
   BRAID_ASSIGN(GraphCore* const core, Permit(graph).core({need::all_branches()}));
   BRAID_ASSIGN(const auto present, core->root());
   std::vector<std::shared_ptr<const schema::Catalog>> all;
-  for (const auto& [position, version] : present->catalogs->versions())
-    all.push_back(version->catalog);
+  for (const auto& [position, version] : present->catalogs->versions()) {
+    if (!version->keeps_types()) all.push_back(version->catalog);
+  }
   return all;
 }
 

@@ -45,9 +45,10 @@ Status check_job_names(const std::vector<std::string>& names) {
   return Unit{};
 }
 
-template <class Type>
-Status check_job_types(const std::vector<std::string>& names, const std::vector<Type>& declared,
+template <class Types>
+Status check_job_types(const std::vector<std::string>& names, const Types& declared,
                        std::string_view kind) {
+  using Type = std::ranges::range_value_t<Types>;
   const auto name_of_type = [](const Type& type) { return std::string_view(type.name); };
   for (const std::string& name : names) {
     if (std::ranges::count(declared, name, &Type::name) > 0) continue;

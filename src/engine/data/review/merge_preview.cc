@@ -64,8 +64,7 @@ Status MergePreview::stage(const merge::PlannedCommit& planned) {
   const schema::Schema& schema = merged->schema();
   const table::RecordPlace place = fork_.add_record(planned.rows.built.changes, schema);
   if (planned.catalog != nullptr) {
-    version_ = std::make_shared<const table::SchemaVersion>(
-        table::SchemaVersion{place.position, merged, version_});
+    version_ = std::make_shared<const table::SchemaVersion>(place.position, merged, version_);
   }
   std::vector<state::StateWrite> moves;
   commit::append_moved_edges(planned.rows.moved_edges, place, moves);

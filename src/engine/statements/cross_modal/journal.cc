@@ -6,6 +6,7 @@
 #include "engine/core/graph_core.h"
 #include "engine/core/snapshot_core.h"
 #include "engine/statements/request_vectors.h"
+#include "engine/statements/schema_statement.h"
 #include "engine/statements/statement_write.h"
 #include "txn/write/embedded_write.h"
 
@@ -38,8 +39,13 @@ void Journal::add(const DomainRequest& operation) {
   if (make_room(base::memory_of(operation.arguments))) steps_.emplace_back(operation);
 }
 
+void Journal::add(const schema::NamedEdit& edit) {
+  if (make_room(0)) steps_.emplace_back(edit);
+}
+
 Result<bool> Journal::repeat(Statement& step, const SnapshotCore& snapshot, StagingArea& area,
-                             MutateOptions options) {
+                             MutateOptions options,
+                             const std::shared_ptr<const schema::Catalog>& edited) {
   Run& first = step.run;
   if (!first.rows->is_known) return false;
   if (options.caller != nullptr) {
@@ -63,6 +69,7 @@ Result<bool> Journal::repeat(Statement& step, const SnapshotCore& snapshot, Stag
     BRAID_ASSIGN(plan, plan_statement(core, compiled, step.parameters, options, result,
                                       first.vectors, first.first_id ? &*first.first_id : nullptr));
     runtime::Request& request = *request_of(plan);
+    if (first.sees_edits) request.declared = edited;
     request.now = first.now;
     request.random_seed = first.random_seed;
     if (compiled->is_query()) request.rows_max = first.rows->count + 1;
@@ -76,11 +83,14 @@ Result<bool> Journal::repeat(Statement& step, const SnapshotCore& snapshot, Stag
 
 bool Journal::repeat(const SnapshotCore& snapshot, StagingArea& area, const MutateOptions& options,
                      const commit::Patience& patience) {
+  std::shared_ptr<const schema::Catalog> edited = snapshot.catalog();
   for (auto& step : steps_) {
     if (!patience.check()) return false;
     if (auto* const statement = std::get_if<Statement>(&step)) {
-      const Result<bool> is_same = repeat(*statement, snapshot, area, options);
+      const Result<bool> is_same = repeat(*statement, snapshot, area, options, edited);
       if (!is_same || !*is_same) return false;
+    } else if (const auto* const edit = std::get_if<schema::NamedEdit>(&step)) {
+      if (!preview_edit(edited, *edit)) return false;
     } else if (!area.stage_operation(std::get<DomainRequest>(step))) {
       return false;
     }

@@ -14,6 +14,7 @@
 #include "braid/caller.h"
 #include "engine/statements/cross_modal/staging_area.h"
 #include "engine/statements/session/deferred_reads.h"
+#include "storage/schema/named_edit.h"
 #include "txn/write/write_operation.h"
 
 namespace braid::engine {
@@ -30,12 +31,15 @@ class Journal {
     /// A streamed result adds to it later. Null if it is unknown.
     std::shared_ptr<const RowsFingerprint> rows = {};
     StatementCounts counts = {};
+    /// Whether it saw the declarations that the transaction had edited.
+    bool sees_edits = false;
   };
 
   /// `caller` may be null.
   void add(const CompiledQuery& compiled, const QueryText& query, const Parameters& parameters,
            const Caller* caller, Run run);
   void add(const DomainRequest& operation);
+  void add(const schema::NamedEdit& edit);
   /// For a step that cannot run again, or to free the memory.
   void forget();
   bool is_complete() const { return !is_forgotten_; }
@@ -60,9 +64,10 @@ class Journal {
   /// False if the journal is forgotten, or too large.
   bool make_room(std::uint64_t more);
   static Result<bool> repeat(Statement& step, const SnapshotCore& snapshot, StagingArea& area,
-                             MutateOptions options);
+                             MutateOptions options,
+                             const std::shared_ptr<const schema::Catalog>& edited);
 
-  std::vector<std::variant<Statement, DomainRequest>> steps_;
+  std::vector<std::variant<Statement, DomainRequest, schema::NamedEdit>> steps_;
   std::uint64_t bytes_ = 0;
   bool is_forgotten_ = false;
 };

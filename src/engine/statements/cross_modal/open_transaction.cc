@@ -184,17 +184,24 @@ Result<QueryResult> OpenTransaction::run_statement(const QueryText& query, const
     return std::move(staged.preview);
   }
   const auto returned = std::make_shared<QueryResult>();
+  // Such as CALL db.awaitIndexes(). Its request need not be one that may write.
+  const bool only_reads =
+      compiled && !(*compiled)->writes() && (*compiled)->schema_command() == nullptr;
   // A replayed statement need not compile under the present schema.
-  if (!compiled || !(*compiled)->is_query()) {
-    BRAID_TRY(admit_write());
+  if (!compiled || (!(*compiled)->is_query() && (!only_reads || schema_edits_.empty()))) {
+    if (!only_reads || writer_ == nullptr) BRAID_TRY(admit_write());
     if (compiled && (*compiled)->schema_command() != nullptr)
       return stage_schema_statement(**compiled, query, parameters);
+    const bool skips_index = !schema_edits_.empty();
     BRAID_TRY(stage_write(core_.mutation_request(query, parameters, options_, returned)));
+    if (skips_index)
+      returned->warnings.push_back(skipped_index_warning(schema_statement_not_alone()));
     ++counts_.statements;
     return rows_of_write(query, std::move(*returned));
   }
   if ((*compiled)->statement().mode == algebra::Statement::Mode::explain)
     return snapshot_->run(query, parameters, {});
+  BRAID_TRY(snapshot_->check(Action::kRead));
   // Planned like a write, so that it records what it reads.
   const auto vectors = make_vector_table(core_, request_for_write(core_, options_).limits);
   BRAID_ASSIGN(auto plan,
@@ -338,12 +345,19 @@ Status OpenTransaction::use_data() {
   return use_data_repeatably();
 }
 
-Status OpenTransaction::use_data_repeatably() {
+Status OpenTransaction::begin_query() {
   BRAID_TRY(base_->check_not_erased());
   if (command_) return command_not_alone();
+  uses_data_ = true;
+  return Unit{};
+}
+
+Status OpenTransaction::use_data_repeatably() {
+  BRAID_TRY(begin_query());
   if (needs_schema_edits_) return schema_statement_not_alone();
   schema_edits_.clear();
-  uses_data_ = true;
+  edited_.reset();
+  excludes_schema_edits_ = true;
   return Unit{};
 }
 
@@ -351,29 +365,25 @@ Result<QueryResult> OpenTransaction::stage_schema_statement(const CompiledQuery&
                                                             const QueryText& query,
                                                             const Parameters& parameters) {
   const bool is_optional = is_optional_schema_statement(compiled);
-  if (uses_data_ && !is_optional) return schema_statement_not_alone();
+  if (excludes_schema_edits_ && !is_optional) return schema_statement_not_alone();
   BoundSchemaStatement bound;
-  if (uses_data_) {
+  if (excludes_schema_edits_) {
     bound.warnings = {skipped_index_warning(schema_statement_not_alone())};
   } else {
     BRAID_ASSIGN(bound, bind_schema_statement(core_, compiled, parameters, options_));
   }
-  StatementCounts changed;
+  QueryResult result{{}, {}, std::move(bound.warnings)};
   if (bound.edit && !is_replay_) {
-    const schema::Document& before =
-        edited_schema_ ? *edited_schema_ : snapshot_->image().schema().document();
-    schema::Document edited = before;
-    BRAID_ASSIGN(bound.warnings, schema::apply_edits(edited, {&*bound.edit, 1}));
-    BRAID_TRY(schema::resolve_stored(edited));
-    changed = merge::count_named_changes(before, edited);
-    edited_schema_ = std::move(edited);
+    if (edited_ == nullptr) edited_ = snapshot_->catalog();
+    BRAID_ASSIGN(result, preview_edit(edited_, *bound.edit));
+    journal_.add(*bound.edit);
   }
   if (bound.edit) schema_edits_.push_back(*std::move(bound.edit));
   request_bytes_ += sizeof(schema::NamedEdit) + query.text.size();
   needs_schema_edits_ = needs_schema_edits_ || !is_optional;
   add_rows_to_digest(statement_digest(query, parameters));
   ++counts_.statements;
-  return QueryResult{{}, {}, std::move(bound.warnings), changed};
+  return result;
 }
 
 void OpenTransaction::add_rows_to_digest(const base::Digest& step) {
@@ -390,9 +400,12 @@ void OpenTransaction::add_to_digest(std::string_view kind, const Value::Object& 
 
 Status OpenTransaction::run(write::WriteRequest::Plan plan,
                             const std::shared_ptr<embedding::VectorTable>& vectors) {
-  BRAID_TRY(use_data_repeatably());
-  if (const runtime::Request* const request = request_of(plan))
+  BRAID_TRY(begin_query());
+  if (runtime::Request* const request = request_of(plan)) {
+    request->declared = edited_;
     last_run_ = {request->now, request->random_seed, request->first_id, vectors};
+    last_run_.sees_edits = edited_ != nullptr;
+  }
   const Status staged = area_->stage_rows(write::fetching_vectors(std::move(plan.build), vectors));
   if (plan.domain_reads != nullptr) area_->domain_reads()->add(std::move(*plan.domain_reads));
   if (staged) return Unit{};
@@ -401,6 +414,7 @@ Status OpenTransaction::run(write::WriteRequest::Plan plan,
 
 Status OpenTransaction::run(const write::WriteRequest& request) {
   BRAID_ASSIGN(auto plan, request.plan(snapshot_->catalog()));
+  BRAID_TRY(use_data_repeatably());
   return run(std::move(plan), request.vectors);
 }
 

@@ -37,10 +37,10 @@ class OpenTransaction {
   void set_caller(const CallerPointer& caller);
   /// Checks that the caller may write. Only execute(), load() and stage() call it themselves.
   Status admit_write();
-  /// Announces a read or write of data. A transaction that changes the schema can do neither.
+  /// Announces a step that cannot run again, or share a transaction with a change of the schema.
   Status use_data();
-  /// The same for a step that the caller adds to journal().
-  Status use_data_repeatably();
+  /// Announces a query, which the caller adds to journal().
+  Status begin_query();
   /// Precedes compile(). The first statement of a transaction that has lost a conflict waits for a
   /// turn here, and then moves to a newer snapshot.
   Status begin_statement(const QueryText& query, const Parameters& parameters);
@@ -93,6 +93,9 @@ class OpenTransaction {
                               const StagingArea& staged, write::Retry& retry);
   /// After a conflict, it runs the journal again.
   Result<Receipt> commit_rows();
+  Result<Receipt> commit_schema();
+  /// As use_data(), for a step that is added to the journal.
+  Status use_data_repeatably();
   /// Checks the statement against the snapshot's schema. The commit checks the rows.
   Result<QueryResult> stage_schema_statement(const CompiledQuery& compiled, const QueryText& query,
                                              const Parameters& parameters);
@@ -134,10 +137,12 @@ class OpenTransaction {
   std::uint64_t request_bytes_ = 0;
   domain::ModalityCounts counts_;
   std::vector<schema::NamedEdit> schema_edits_;
-  std::optional<schema::Document> edited_schema_;
+  /// With the edits so far. Null without any.
+  std::shared_ptr<const schema::Catalog> edited_;
   /// Whether one of the edits is not optional.
   bool needs_schema_edits_ = false;
   bool uses_data_ = false;
+  bool excludes_schema_edits_ = false;
   commit::ReturnedRowsWriter returned_;
   /// In a replay, from the first write that returns rows.
   std::optional<StoredRows> stored_;

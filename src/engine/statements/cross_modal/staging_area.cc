@@ -4,11 +4,13 @@
 #include <algorithm>
 #include <atomic>
 #include <tuple>
+#include <unordered_map>
 
 #include "base/util/assert.h"
 #include "base/value/derived_id.h"
 #include "engine/core/graph_core.h"
 #include "engine/core/snapshot_core.h"
+#include "storage/state/keys.h"
 #include "storage/table/conflict_terms.h"
 #include "storage/table/effects.h"
 #include "storage/table/row_hash.h"
@@ -155,11 +157,32 @@ table::Image StagingArea::image() const {
 void StagingArea::add_footprint(table::Footprint footprint, BranchIncarnation read_on) {
   const std::string fork = branch_bytes(read_on);
   const std::string branch = branch_bytes(snapshot_.branch().incarnation);
+  // The keys of many large statements would use up the memory of the transaction.
+  constexpr std::size_t kLargeStatementKeys = 8'192;
+  constexpr std::size_t kKeysMax = std::size_t{1} << 18U;
+  const bool is_full = footprint.keys.size() > kLargeStatementKeys && keys_read_.size() > kKeysMax;
+  std::unordered_multimap<table::Term, std::optional<table::Term>> parts;
+  for (const table::PartialRead& each : footprint.partial) parts.emplace(each.key, each.edge_type);
   for (std::string& key : footprint.keys) {
     BRAID_ASSERT(key.compare(kBranchOffset, fork.size(), fork) == 0);
-    if (keys_read_.insert(key.replace(kBranchOffset, fork.size(), branch)).second)
-      bytes_ += kStagedItemBytes + key.size();
+    if (is_full) {
+      tables_read_.insert(state::table_of_versioned_key(key)->first);
+      continue;
+    }
+    const auto [entry, is_new] =
+        keys_read_.try_emplace(key.replace(kBranchOffset, fork.size(), branch));
+    if (is_new) bytes_ += kStagedItemBytes + key.size();
+    auto& known = entry->second;
+    const auto part = parts.empty() ? parts.end() : parts.find(table::key_term(key));
+    if (part == parts.end()) {
+      known.clear();
+      continue;
+    }
+    if ((is_new || !known.empty()) && std::ranges::count(known, part->second) == 0)
+      known.push_back(part->second);
+    parts.erase(part);
   }
+  has_read_declarations_ = has_read_declarations_ || footprint.has_declarations;
   tables_read_.insert(footprint.tables.begin(), footprint.tables.end());
   for (table::Predicate& predicate : footprint.predicates) {
     if (tables_read_.contains(predicate.table)) continue;
@@ -176,6 +199,7 @@ std::uint64_t StagingArea::bytes() const {
 }
 
 void StagingArea::record_all_tables() {
+  has_read_declarations_ = true;
   for (const schema::RecordType* type : write::all_tables(snapshot_.image().schema()))
     tables_read_.insert(type->id);
 }
@@ -312,8 +336,12 @@ Result<table::BuiltChanges> StagingArea::net_changes() const {
     if (!rows.empty()) out.changes.tables.push_back({table_id, std::move(rows)});
   }
   out.changes.hash_parts = hash.parts();
-  out.terms = table::written_terms(hash.labels(), out.changes, staged.schema());
-  out.footprint.keys.assign(keys_read_.begin(), keys_read_.end());
+  out.terms = table::written_terms(hash.labels(), out, staged.schema());
+  for (const auto& [key, parts] : keys_read_) {
+    if (parts.empty()) out.footprint.keys.push_back(key);
+    for (const auto& part : parts) out.footprint.add_partial(key, part);
+  }
+  out.footprint.has_declarations = has_read_declarations_;
   out.footprint.tables.assign(tables_read_.begin(), tables_read_.end());
   out.footprint.predicates = joined_predicates(predicates_);
   return out;

@@ -110,7 +110,9 @@ class StagingArea {
   PrivateFork fork_;
   std::map<TableId, std::set<std::string>> written_;
 
-  std::set<std::string> keys_read_;
+  /// With the parts that were read, as in table::PartialRead; none if it was read whole.
+  std::map<std::string, std::vector<std::optional<table::Term>>> keys_read_;
+  bool has_read_declarations_ = false;
   std::set<TableId> tables_read_;
   std::vector<table::Predicate> predicates_;
   std::shared_ptr<commit::DomainReads> domain_reads_;

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "engine/core/graph_core.h"
+#include "engine/statements/cross_modal/conflict_row.h"
 #include "engine/statements/cross_modal/open_transaction.h"
 #include "engine/statements/front_end.h"
 #include "engine/statements/statement_write.h"
@@ -95,7 +96,35 @@ Result<Receipt> OpenTransaction::commit_rows() {
     receipt = commit_area(latest, again, retry);
   }
   if (has_lost() && ticket_ && fits_a_turn) core_.turn_tickets().grant(*ticket_, clock.steady_ns());
-  return receipt;
+  if (!has_lost()) return receipt;
+  return with_conflicting_row(receipt.error(), retry.first_conflict(), *snapshot_, *area_);
+}
+
+Result<Receipt> OpenTransaction::commit_schema() {
+  BRAID_ASSIGN(const table::BuiltChanges first, area_->net_changes());
+  if (!area_->domain_reads()->domains.empty()) return schema_statement_not_alone();
+  BRAID_ASSIGN(const write::Gateway gateway, core_.enter(write::Method::apply, options_));
+  const write::Retry patience(gateway, options_);
+  std::shared_ptr<const SnapshotCore> latest;
+  std::unique_ptr<StagingArea> again;
+  const auto check_reads = [&](const history::CommitView& head) -> Result<table::Footprint> {
+    if (!uses_data_ || head.branch.head == base_->branch().head) return first.footprint;
+    again.reset();
+    latest = std::make_shared<const SnapshotCore>(base_->core(), head.root, head.branch,
+                                                  SnapshotCore::Age::kLatest, options_.caller);
+    again = std::make_unique<StagingArea>(*latest);
+    if (journal_.is_complete() && journal_.repeat(*latest, *again, options_, patience)) {
+      BRAID_ASSIGN(table::BuiltChanges read, again->net_changes());
+      return std::move(read.footprint);
+    }
+    BRAID_TRY(patience.check());
+    return Error(ErrorCode::read_set_changed,
+                 "others changed what this transaction has read; retry it");
+  };
+  turn_.reset();
+  BRAID_ASSIGN(StatementResult done, commit_schema_edits(core_, write::Method::apply, schema_edits_,
+                                                         digest_, options_, check_reads));
+  return std::move(done.receipt);
 }
 
 Result<Receipt> OpenTransaction::commit() {
@@ -103,10 +132,7 @@ Result<Receipt> OpenTransaction::commit() {
   if (!has_writes() && options_.key.empty()) return read_receipt();
   options_.key = commit_key();
   if (command_) return command_(core_, options_);
-  if (schema_edits_.empty()) return commit_rows();
-  BRAID_ASSIGN(StatementResult done,
-               commit_schema_edits(core_, write::Method::apply, schema_edits_, digest_, options_));
-  return std::move(done.receipt);
+  return schema_edits_.empty() ? commit_rows() : commit_schema();
 }
 
 }  // namespace braid::engine

@@ -131,6 +131,7 @@ Status Draft::prepare(const multi_graph::Entry& entry, std::string images) const
   const auto build = [this](const table::Image&) -> Result<table::BuiltChanges> {
     table::BuiltChanges reads;
     reads.footprint = footprint_;
+    reads.footprint.has_declarations = true;  // the sequencer does not see the rows yet
     return reads;
   };
   request.plan = [&](const auto& /*catalog*/) -> Result<write::WriteRequest::Plan> {
@@ -150,7 +151,7 @@ Status Draft::prepare(const multi_graph::Entry& entry, std::string images) const
         Caller{.authorise = own.caller->authorise, .nonce = own.caller->nonce});
   const Result<Receipt> prepared = core().write(request, own);
   if (prepared) return Unit{};
-  return write::without_conflicting_key(prepared.error()).with("graph", name_);
+  return write::with_conflicting_type(prepared.error(), snapshot_->image()).with("graph", name_);
 }
 
 }  // namespace braid::engine

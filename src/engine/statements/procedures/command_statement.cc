@@ -53,7 +53,8 @@ class CommandRun {
     BRAID_TRY(Permit(graph_).check(need::read(options_.branch)));
     BRAID_TRY(core_.writer());
     BRAID_ASSIGN(head_, core_.snapshot(options_.branch, options_.caller));
-    if (head_->catalog().get() != compiled_.catalog()) {
+    if (head_->catalog().get() != compiled_.catalog() &&
+        !head_->catalog()->schema().shares_types_with(compiled_.catalog()->schema())) {
       return Error(ErrorCode::read_set_changed,
                    "a concurrent commit changed the schema; run the statement again");
     }
@@ -85,7 +86,7 @@ class CommandRun {
   }
 
   Result<StatementResult> execute(const BoundCommand& command) {
-    if (index_ + 1 < relation().size()) BRAID_TRY(preview(command));
+    if (command.preview && index_ + 1 < relation().size()) BRAID_TRY(preview(command));
     Result<StatementResult> done = command.commit(graph_, options_);
     if (!done) return done.error().at(call().span);
     if (done->receipt.replayed) {
@@ -94,6 +95,8 @@ class CommandRun {
     }
     // An error would tell the client that nothing was committed.
     Result<QueryResult> result = result_of(done->returned.rows);
+    if (!result && !command.preview)  // such as a guard on the number of failed batches
+      return result.error().with("remedy", "the batches before this error are committed");
     if (result) store_command_rows(core_, options_, done->receipt, section_of(*result), read_at());
     done->returned.columns = compiled_.columns();
     done->returned.rows = result ? std::move(result->rows) : runtime::Rows();
@@ -194,6 +197,20 @@ Result<StagedCommand> stage_command(GraphCore& core, const CompiledQuery& compil
   CommandRun run(core, compiled, options);
   BRAID_ASSIGN(BoundCommand command, run.bind(query, parameters));
   StagedCommand staged;
+  if (!command.preview) {
+    // Drivers wrap every statement in a transaction, and Neo4j commits these batches at once too.
+    if (options.caller == nullptr || !options.caller->has_bolt_results) {
+      return Error(ErrorCode::unsupported,
+                   "a procedure that commits batches cannot run in a transaction")
+          .with("remedy", "run its statement on its own");
+    }
+    BRAID_ASSIGN(StatementResult done, run.execute(command));
+    staged.preview = std::move(done.returned);
+    staged.commit = [receipt = done.receipt](GraphCore&, const MutateOptions&) {
+      return Result<Receipt>(receipt);
+    };
+    return staged;
+  }
   BRAID_ASSIGN(staged.preview, run.preview(command));
   staged.commit = [apply = std::move(command.commit), section = run.section_of(staged.preview),
                    read_at = run.read_at()](GraphCore& owner,

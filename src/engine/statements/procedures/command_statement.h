@@ -31,7 +31,7 @@ struct StagedCommand {
 
 // Both authorise themselves: `read` on the branch, and what the command needs.
 
-/// Changes nothing.
+/// Changes nothing, unless the command has no preview.
 Result<StagedCommand> stage_command(GraphCore& core, const CompiledQuery& compiled,
                                     const QueryText& query, const Parameters& parameters,
                                     const MutateOptions& options);

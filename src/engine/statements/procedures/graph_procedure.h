@@ -23,7 +23,8 @@ Result<CommitId> commit_id_argument(const datum::Datum& given, std::string_view 
 
 /// A command with its arguments. Both functions authorise the handle's caller.
 struct BoundCommand {
-  /// The rows that a commit would give now, or its error.
+  /// The rows that a commit would give now, or its error. Empty for a command that commits in
+  /// several steps, which cannot be foreseen or rolled back.
   std::function<Result<runtime::Rows>(const Graph&, const MutateOptions&)> preview;
   std::function<Result<StatementResult>(Graph&, const MutateOptions&)> commit;
 };
@@ -41,6 +42,7 @@ apoc::Procedures history_readers();
 apoc::Procedures request_readers();
 apoc::Procedures server_readers();
 std::vector<CommandProcedure> branch_commands();
+std::vector<CommandProcedure> periodic_commands();
 std::vector<CommandProcedure> request_commands();
 std::vector<CommandProcedure> schema_commands();
 

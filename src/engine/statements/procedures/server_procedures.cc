@@ -7,7 +7,9 @@
 
 #include "base/value/fields.h"
 #include "base/value/value_text.h"
+#include "engine/core/graph_core.h"
 #include "engine/statements/procedures/graph_procedure.h"
+#include "query/datum/temporal.h"
 #include "query/lang/cypher/errors.h"
 
 namespace braid::engine {
@@ -156,6 +158,62 @@ Status yield_client_settings(apoc::Routine& call, const StatementOrigin& origin)
   return Unit{};
 }
 
+Error without_transactions(const char* clause) {
+  return Error(ErrorCode::unsupported,
+               std::string(clause) + " needs a connection to a graph of a server, by Bolt or HTTP")
+      .with("reason", "UnsupportedAdministrationCommand")
+      .with("remedy", "name a graph as the database, or use `braid requests`");
+}
+
+Status yield_transactions(apoc::Routine& call, const StatementOrigin& origin) {
+  using apoc::text_value;
+  using datum::Datum;
+  const Permit permit(origin.graph);
+  const CallerPointer& caller = permit.caller();
+  if (caller == nullptr || !caller->list_transactions)
+    return without_transactions("SHOW TRANSACTIONS");
+  BRAID_ASSIGN(const apoc::Names wanted, apoc::names_in(call[0]));
+  BRAID_ASSIGN(const auto all, caller->list_transactions());
+  // The literals of a statement may be data of any branch or scope.
+  BRAID_ASSIGN(const bool reads_branches, permit.allows(need::all_branches()));
+  BRAID_ASSIGN(const bool reads_domains, permit.allows(need::domain_read("", "")));
+  BRAID_ASSIGN(GraphCore* const core, permit.core({need::checked_by("list_transactions")}));
+  const Datum database = text_value(described_server(origin).database);
+  for (const ServerTransaction& each : all) {
+    if (!call[0].is_null() && std::ranges::count(wanted, each.id) == 0) continue;
+    const bool is_shown = reads_branches && (reads_domains || !each.may_change_domains);
+    const DateTime began{core->env().clock.now_ms() - each.age_ms};
+    const temporal::Duration age{.seconds = each.age_ms / 1000,
+                                 .nanos = each.age_ms % 1000 * 1'000'000};
+    BRAID_TRY(call.emit(
+        {database, text_value(each.id), text_value(each.request_id), Datum(), Datum(),
+         text_value(each.actor), is_shown ? text_value(each.statement) : Datum(),
+         text_value(columnar::to_text(began)), text_value("Running"), datum::from_temporal(age)}));
+  }
+  return Unit{};
+}
+
+Status terminate_transactions(apoc::Routine& call, const StatementOrigin& origin) {
+  const CallerPointer caller = Permit(origin.graph).caller();
+  if (caller == nullptr || !caller->terminate_transaction || !caller->list_transactions)
+    return without_transactions("TERMINATE TRANSACTION");
+  if (origin.root == nullptr || origin.merged) {  // a write or a check may run several times
+    return Error(ErrorCode::unsupported, "TERMINATE TRANSACTION cannot be part of a write")
+        .with("remedy", "run it on its own");
+  }
+  BRAID_ASSIGN(const apoc::Names ids, apoc::names_in(call[0]));
+  BRAID_ASSIGN(const auto all, caller->list_transactions());
+  for (const std::string& id : ids) {
+    const auto found = std::ranges::find(all, id, &ServerTransaction::id);
+    BRAID_ASSIGN(const bool is_ended,
+                 found == all.end() ? Result<bool>(false) : caller->terminate_transaction(id));
+    BRAID_TRY(
+        emit_one_row(call, {id, is_ended ? Value(found->actor) : Value(),
+                            is_ended ? "Transaction terminated." : "Transaction not found."}));
+  }
+  return Unit{};
+}
+
 }  // namespace
 
 apoc::Procedures server_readers() {
@@ -177,7 +235,18 @@ apoc::Procedures server_readers() {
                             {"description", Type::string},
                             {"value", Type::string},
                             {"dynamic", Type::boolean}};
-  return {define_reader({"SHOW DATABASES", {}, 0, databases}, yield_databases),
+  Results transactions;
+  for (const char* const name :
+       {"database", "transactionId", "currentQueryId", "connectionId", "clientAddress", "username",
+        "currentQuery", "startTime", "status"})
+    transactions.push_back({name, Type::string});
+  transactions.push_back({"elapsedTime", Type::duration});
+  const Results terminated = {
+      {"transactionId", Type::string}, {"username", Type::string}, {"message", Type::string}};
+  const Results ids = {{"ids", Type::null}};
+  return {define_reader({"SHOW TRANSACTIONS", ids, 0, transactions}, yield_transactions),
+          define_reader({"TERMINATE TRANSACTIONS", ids, 1, terminated}, terminate_transactions),
+          define_reader({"SHOW DATABASES", {}, 0, databases}, yield_databases),
           define_reader({"SHOW CURRENT USER", {}, 0, user}, yield_shown_user),
           define_reader({"USE", {{"name", Type::string}}, 1, {}}, check_used_database),
           define_reader({"db.info", {}, 0, info}, yield_database_info),

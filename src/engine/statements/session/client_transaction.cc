@@ -380,7 +380,7 @@ class SteppedTransaction final : public ClientTransaction {
       const QueryText& query, const std::shared_ptr<const CompiledQuery>& compiled,
       const Parameters& parameters) {
     if (compiled->statement().mode != algebra::Statement::Mode::explain)
-      BRAID_TRY(open_.use_data_repeatably());
+      BRAID_TRY(open_.begin_query());
     const MutateOptions& given = open_.options();
     QueryOptions limits{
         .name = {}, .time_ms_max = given.time_ms_max, .cancellation = given.cancellation};

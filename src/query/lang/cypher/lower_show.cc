@@ -169,7 +169,7 @@ ResultColumns Lowerer::list_routines(const Clause& clause, Relation& out) {
     for (const std::string_view name : intrinsic_procedure_names()) routines[name] = {};
     add_shown_procedures(built_ins_, routines);
     std::erase_if(routines, [](const auto& each) {
-      return each.first == "USE" || each.first.starts_with("SHOW ");
+      return each.first == "USE" || each.first.find(' ') != std::string_view::npos;
     });
     add_shown_procedures(procedures_, routines);
   }
@@ -191,12 +191,15 @@ ResultColumns Lowerer::lower_show(const Clause& clause, Scope& scope, Relation& 
   Clause call;
   call.name = clause.name;
   call.span = clause.span;
+  call.has_parentheses = true;
+  if (clause.has_parentheses) call.terms = clause.terms;
   ResultColumns columns = clause.name == "functions" || clause.name == "procedures"
                               ? list_routines(clause, out)
                               : call_built_in(call, scope, out);
   Scope listed{&scope};
   for (const ResultColumn& column : columns) listed.variables[column.name] = column.variable;
-  for (const Term* test : clause.terms) lower_where(test, listed, out);
+  for (const Term* test : clause.has_parentheses ? Terms() : clause.terms)
+    lower_where(test, listed, out);
   for (const Item& item : clause.items) {
     if (listed.variables.contains(item.term->name)) continue;
     check(base::suggesting(

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// USE, SHOW DATABASES, and the refusal of Neo4j's other administration commands.
+// USE, SHOW DATABASES, the clauses on transactions, and the refusal of Neo4j's other administration
+// commands.
 #include <string>
 #include <utility>
 
@@ -17,7 +18,7 @@ void Parser::reject_administration() {
   if (at_any({"GRANT", "DENY", "REVOKE"})) {
     remedy = kAccess;
   } else if (at_any({"CREATE", "DROP", "ALTER", "RENAME", "START", "STOP", "SHOW", "ENABLE",
-                     "TERMINATE", "DEALLOCATE", "REALLOCATE", "DRYRUN"}) &&
+                     "DEALLOCATE", "REALLOCATE", "DRYRUN"}) &&
              !at("=", 2)) {
     constexpr std::size_t kModifiersMax = 3;
     last = 1;
@@ -30,8 +31,7 @@ void Parser::reject_administration() {
     if (at_any({"DATABASE", "DATABASES", "ALIAS", "ALIASES"}, last)) remedy = kGraphs;
     if (at_any({"USER", "USERS", "ROLE", "ROLES", "PRIVILEGE", "PRIVILEGES", "AUTH"}, last))
       remedy = kAccess;
-    if (at_any({"SERVER", "SERVERS", "SETTING", "SETTINGS", "TRANSACTION", "TRANSACTIONS"}, last))
-      remedy = kServer;
+    if (at_any({"SERVER", "SERVERS", "SETTING", "SETTINGS"}, last)) remedy = kServer;
   }
   if (remedy.empty()) return;
   std::string construct(peek().text);
@@ -76,6 +76,17 @@ bool Parser::parse_shown_databases(Clause& clause) {
   }
   clause.name = "SHOW DATABASES";
   return true;
+}
+
+void Parser::parse_transaction_ids(Clause& clause) {
+  const SourceSpan start = peek().span;
+  if (clause.name.starts_with("SHOW") &&
+      (at_end() || at_any({";", "}", "YIELD", "WHERE", "RETURN", "SHOW", "TERMINATE"})))
+    return;
+  Terms ids{parse_expression()};
+  while (accept(",")) ids.push_back(parse_expression());
+  clause.terms = {ids.size() == 1 ? ids.front() : finish(start_term(Term::Kind::list, ids), start)};
+  clause.has_parentheses = true;
 }
 
 }  // namespace braid::cypher

@@ -118,6 +118,8 @@ bool Parser::parse_reading_clause(Clause& clause) {
     clause.kind = Clause::Kind::finish;
   } else if (take_if("SHOW")) {
     parse_show(clause);
+  } else if (take_if("TERMINATE")) {
+    parse_terminate(clause);
   } else {
     return parse_let(clause);
   }

@@ -25,6 +25,9 @@ void Parser::parse_show(Clause& clause) {
     clause.name = "db.indexes";
   } else if (take_words("CURRENT USER")) {
     clause.name = "SHOW CURRENT USER";
+  } else if (take_if("TRANSACTIONS") || take_if("TRANSACTION")) {
+    clause.name = "SHOW TRANSACTIONS";
+    parse_transaction_ids(clause);
   } else if (!parse_shown_databases(clause)) {
     parse_shown_constraints(clause);
   }
@@ -32,6 +35,18 @@ void Parser::parse_show(Clause& clause) {
       take_if("BY") && !take_words("CURRENT USER")) {
     fail(unsupported("EXECUTABLE BY another user", "run the statement as that user", peek().span));
   }
+  parse_shown_columns(clause);
+}
+
+void Parser::parse_terminate(Clause& clause) {
+  clause.kind = Clause::Kind::show;
+  clause.name = "TERMINATE TRANSACTIONS";
+  expect_one_of({"TRANSACTION", "TRANSACTIONS"});
+  parse_transaction_ids(clause);
+  parse_shown_columns(clause);
+}
+
+void Parser::parse_shown_columns(Clause& clause) {
   if (accept("YIELD")) {
     parse_yield_items(clause);
     parse_order_and_page(clause);
@@ -60,10 +75,10 @@ void Parser::parse_shown_constraints(Clause& clause) {
   }
   if (accept("CONSTRAINTS") || take_if("CONSTRAINT")) return;
   if (clause.terms.empty() && peek().is_name()) {
-    fail(unsupported(
-        "this SHOW command",
-        "use SHOW INDEXES, CONSTRAINTS, FUNCTIONS, PROCEDURES, DATABASES or CURRENT USER",
-        clause.span));
+    fail(unsupported("this SHOW command",
+                     "use SHOW INDEXES, CONSTRAINTS, FUNCTIONS, PROCEDURES, DATABASES, "
+                     "TRANSACTIONS or CURRENT USER",
+                     clause.span));
   }
   fail_expecting();
 }

@@ -50,6 +50,9 @@ class Parser : private TokenCursor {
   const Term* parse_database_name();
   void parse_use();
   bool parse_shown_databases(Clause& clause);
+  void parse_transaction_ids(Clause& clause);
+  void parse_terminate(Clause& clause);
+  void parse_shown_columns(Clause& clause);
 
   // parse_show.cc
   void parse_show(Clause& clause);

@@ -23,6 +23,13 @@ bool is_shortest_search(const algebra::EdgePattern& edge) {
          edge.traversal == algebra::Traversal::all_shortest;
 }
 
+void rename_slots(Expression& value, const std::map<Slot, Slot>& names) {
+  if (value.kind == Expression::Kind::slot || value.kind == Expression::Kind::let) {
+    if (const auto found = names.find(value.slot); found != names.end()) value.slot = found->second;
+  }
+  for (Expression& operand : value.operands) rename_slots(operand, names);
+}
+
 }  // namespace
 
 Expression has_all_labels(Slot element, std::vector<std::string> labels) {
@@ -122,13 +129,55 @@ bool PendingMatch::add_quantifier(const Expression& condition) {
       std::ranges::none_of(match.edges, is_shortest_search))
     return false;
   const Expression& list = quantifier.operands[0];
+  // An element that ends up on no match must not fail the statement.
+  std::optional<Expression> recheck;
+  if (selector == Selector::none && algebra::can_fail_on_a_row(test.value) &&
+      !algebra::is_volatile(test.value)) {
+    recheck = for_each_element(list, test.slot, test.value);
+    test.value = algebra::unary(Kind::tentative, std::move(test.value));
+  }
   const auto group = list.kind == Kind::slot ? groups.find(list.slot) : groups.end();
-  if (group == groups.end()) return add_step_condition(list, test);
-  algebra::PathSegment& segment = match.edges[group->second.edge].path->segments.front();
-  segment.conditions.push_back(let(test.slot,
-                                   algebra::slot_value(segment.slots[group->second.position]),
-                                   std::move(test.value)));
+  if (group != groups.end()) {
+    algebra::PathSegment& segment = match.edges[group->second.edge].path->segments.front();
+    segment.conditions.push_back(let(test.slot,
+                                     algebra::slot_value(segment.slots[group->second.position]),
+                                     std::move(test.value)));
+  } else if (!add_step_condition(list, test)) {
+    return false;
+  }
+  if (recheck) rechecks_.push_back(*std::move(recheck));
   return true;
+}
+
+// A search is much faster if nothing reads its paths. So where no other condition does, the check
+// finds the paths between the nodes of each match anew.
+void PendingMatch::add_rechecks() {
+  using Kind = Expression::Kind;
+  Expression all{.kind = Kind::all_of, .operands = std::move(rechecks_)};
+  algebra::SlotSet used;
+  for (const Expression& condition : match.conditions) algebra::add_slots(condition, used);
+  const auto lists_paths = [&](const algebra::EdgePattern& edge) {
+    return edge.path || is_shortest_search(edge) || edge.slot < first ||
+           (edge.traversal != algebra::Traversal::edge && used.contains(edge.slot));
+  };
+  if (!later_conditions_.empty() || std::ranges::any_of(match.edges, lists_paths))
+    return later_conditions_.push_back(algebra::unary(Kind::recheck, std::move(all)));
+  algebra::Match again = match;
+  again.conditions.clear();
+  std::map<Slot, Slot> names;
+  for (const algebra::Binding& each : derived) names[each.slot] = statement_.add_slot();
+  for (algebra::EdgePattern& edge : again.edges) {
+    if (edge.traversal != algebra::Traversal::edge)
+      edge.slot = names.emplace(edge.slot, statement_.add_slot()).first->second;
+  }
+  again.conditions.push_back(algebra::unary(Kind::negation, without_derived(std::move(all))));
+  rename_slots(again.conditions.back(), names);
+  Relation failing;
+  emit(failing, std::move(again));
+  Expression exists{.kind = Kind::exists,
+                    .relation = std::make_shared<const Relation>(std::move(failing))};
+  match.conditions.push_back(
+      algebra::unary(Kind::recheck, algebra::unary(Kind::negation, std::move(exists))));
 }
 
 bool PendingMatch::add_step_condition(const Expression& list, const algebra::Binding& test) {
@@ -261,6 +310,7 @@ Relation PendingMatch::finish() {
   for (algebra::EdgePattern& edge : match.edges) {
     if (edge.path) finish_path(edge);
   }
+  if (!rechecks_.empty()) add_rechecks();
   Relation out;
   emit(out, std::move(match));
   // One operator each, so that the optimizer can remove those that nothing reads.

@@ -75,6 +75,7 @@ class PendingMatch {
   bool add_step_condition(const Expression& list, const algebra::Binding& test);
   bool add_hop_bounds(const Expression& condition);
   bool add_to_shortest_path(const Expression& condition);
+  void add_rechecks();
 
   // path_selection.cc
   /// Copies the hops and the conditions on each step to the edge's only segment.
@@ -88,6 +89,8 @@ class PendingMatch {
   algebra::Statement& statement_;
   /// Those that read derived variables.
   std::vector<Expression> later_conditions_;
+  /// The conditions that the searches test tentatively.
+  std::vector<Expression> rechecks_;
 };
 
 }  // namespace braid::cypher

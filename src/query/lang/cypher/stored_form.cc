@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "base/value/number.h"
+#include "query/datum/compare.h"
 #include "query/datum/temporal.h"
 #include "query/plan/names.h"
 #include "query/plan/stored_time.h"
@@ -47,6 +48,22 @@ std::optional<ScalarKind> stored_time_kind(const datum::Datum& value) {
   if (value.is(datum::Type::date)) return ScalarKind::date;
   if (value.is(datum::Type::date_time) && value.is_packed()) return ScalarKind::date_time;
   return std::nullopt;
+}
+
+bool has_stored_time(const datum::Datum& list) {
+  return list.is(datum::Type::list) && std::ranges::any_of(list.elements(), [](const auto& each) {
+           return stored_time_kind(each).has_value();
+         });
+}
+
+/// The element of a mixed list that equals the value in that element's form, or else the value.
+datum::Datum as_element_of(const datum::Datum& list, const datum::Datum& value,
+                           Conversion conversion) {
+  for (const datum::Datum& element : list.elements()) {
+    conversion.kind = stored_time_kind(element);
+    if (conversion.kind && std::is_eq(datum::order(conversion.of(value), element))) return element;
+  }
+  return value;
 }
 
 /// As algebra::edge_tables() reads a name.
@@ -122,10 +139,13 @@ algebra::Expression Conversion::beside(algebra::Expression value, algebra::Expre
                          datum::CallContext& context) -> Result<datum::Column> {
     const datum::Column& values = *arguments[0];
     std::vector<std::optional<ScalarKind>> kinds(rows);
-    for (std::size_t row = 0; row < rows; ++row)
-      kinds[row] = row > 0 && arguments[1]->is_constant() ? kinds[0]
-                                                          : stored_time_kind((*arguments[1])[row]);
-    const bool are_alike = std::ranges::count(kinds, kinds[0]) == std::ssize(kinds);
+    bool is_mixed = false;
+    for (std::size_t row = 0; row < rows; ++row) {
+      const bool is_repeated = row > 0 && arguments[1]->is_constant();
+      kinds[row] = is_repeated ? kinds[0] : stored_time_kind((*arguments[1])[row]);
+      is_mixed = is_mixed || (!is_repeated && !kinds[row] && has_stored_time((*arguments[1])[row]));
+    }
+    const bool are_alike = !is_mixed && std::ranges::count(kinds, kinds[0]) == std::ssize(kinds);
     if (are_alike && !kinds[0]) return values;
     Conversion conversion = given;
     datum::Column column;
@@ -133,6 +153,8 @@ algebra::Expression Conversion::beside(algebra::Expression value, algebra::Expre
       const bool stays = may_be_stored && stored_time_kind(values[row]) == ScalarKind::date_time;
       conversion.kind = stays ? std::nullopt : kinds[row];
       datum::Datum stored = conversion.of(values[row]);
+      if (is_mixed && !kinds[row] && is_instant(stored) && has_stored_time((*arguments[1])[row]))
+        stored = as_element_of((*arguments[1])[row], stored, given);
       BRAID_TRY(stored.charge(context.budget));
       if (are_alike && values.is_constant()) return datum::Column::constant(std::move(stored));
       column.push_back(std::move(stored));

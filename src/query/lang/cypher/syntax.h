@@ -196,8 +196,10 @@ struct Clause {
     procedure,  ///< `name`(`terms`) YIELD `items`, `where`
     subquery,   ///< CALL (`terms`) { `body` }
     let,        ///< LET, FILTER, ORDER BY, SKIP or LIMIT, in the form of `WITH *`
-    show,       ///< the rows of `name` that pass all `terms`; YIELD in the form of WITH
-    load_csv,   ///< `terms`: the URL, whether it has a header, and the delimiter; AS `name`
+    /// The rows of `name` that pass all `terms`; with `has_parentheses`, these are its arguments.
+    /// YIELD is in the form of WITH.
+    show,
+    load_csv,  ///< `terms`: the URL, whether it has a header, and the delimiter; AS `name`
     finish,
     // These two are the only clause of their branch.
     block,        ///< one of `parts` in braces, or several joined by NEXT

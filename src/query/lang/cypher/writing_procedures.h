@@ -18,7 +18,8 @@ inline constexpr std::string_view kCommandProcedures[] = {
     "apoc.schema.assert",          "braid.branch.create",   "braid.branch.delete",
     "braid.branch.merge",          "braid.request.open",    "braid.request.comment",
     "braid.request.deleteComment", "braid.request.approve", "braid.request.reject",
-    "braid.request.withdraw",      "braid.request.merge",   "braid.request.close"};
+    "braid.request.withdraw",      "braid.request.merge",   "braid.request.close",
+    "apoc.periodic.iterate"};
 
 inline bool is_command_procedure(std::string_view name) {
   return std::ranges::count(kCommandProcedures, name) > 0;

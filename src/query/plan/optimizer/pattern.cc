@@ -39,22 +39,6 @@ void flatten(Expression condition, std::vector<Expression>& out, bool may_skip_e
   for (Expression& operand : condition.operands) flatten(std::move(operand), out, may_skip_errors);
 }
 
-/// Whether an expression over dynamically typed values can fail for some rows and not for others.
-bool fails_for_some_rows(const Expression& expression) {
-  if (algebra::slots_of(expression).empty()) return false;
-  if (expression.function && expression.function->can_fail) return true;
-  if (expression.relation) return algebra::can_fail(*expression.relation);
-  const Kind kind = expression.kind;
-  if (kind == Kind::subscript || (kind >= Kind::comprehension && kind <= Kind::reduce)) return true;
-  const bool checks_operand_types = kind == Kind::property || kind == Kind::negation ||
-                                    kind == Kind::all_of || kind == Kind::any_of;
-  for (const Expression& operand : expression.operands) {
-    if (checks_operand_types && operand.kind == Kind::property) return true;
-    if (fails_for_some_rows(operand)) return true;
-  }
-  return kind == Kind::in_list && expression.operands[1].kind == Kind::property;
-}
-
 void resolve_node(PatternNode& node, const SlotFacts* facts, const schema::Schema& schema) {
   for (const schema::NodeType& type : schema.node_types()) {
     const auto has = [&](const std::string& label) { return algebra::has_label(type, label); };
@@ -187,8 +171,7 @@ Condition::Placement placement_of(const Expression& condition, const Context& co
   if (!context.statement.may_skip_errors) {
     return algebra::can_fail(condition) ? Placement::last : Placement::early;
   }
-  const bool may_fail = condition.kind == Kind::property || fails_for_some_rows(condition);
-  return may_fail ? Placement::tentative : Placement::early;
+  return algebra::can_fail_on_a_row(condition) ? Placement::tentative : Placement::early;
 }
 
 bool runs_subquery(const Expression& expression) {

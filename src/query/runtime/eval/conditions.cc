@@ -201,4 +201,16 @@ Result<ColumnPointer> Evaluator::first_applicable(const Expression& expression,
   return datum::share(interleave(parts, batch.size));
 }
 
+Result<ColumnPointer> Evaluator::tentative(const Expression& condition, const Batch& batch) {
+  Result<ColumnPointer> all = truth(condition, batch);
+  if (all || all.error().code() != ErrorCode::type_error) return all;
+  context_.root.has_deferred_error = true;
+  return shared(build_column(batch.size, context_.budget, [&](std::size_t row) -> Result<Datum> {
+    const Result<ColumnPointer> one = truth(condition, batch.row(static_cast<std::uint32_t>(row)));
+    if (one) return (**one)[0];
+    if (one.error().code() != ErrorCode::type_error) return one.error();
+    return Datum::boolean(true);
+  }));
+}
+
 }  // namespace braid::runtime

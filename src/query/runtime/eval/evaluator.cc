@@ -85,6 +85,10 @@ Result<ColumnPointer> Evaluator::compute(const Expression& expression, const Bat
     case Kind::negation: return negation(expression, batch);
     case Kind::coalesce:
     case Kind::choice: return first_applicable(expression, batch);
+    case Kind::tentative: return tentative(expression.operands[0], batch);
+    case Kind::recheck:
+      if (context_.root.has_deferred_error) return evaluate(expression.operands[0], batch);
+      return datum::share(Column::constant(Datum::boolean(true)));
     case Kind::let: {
       Batch inner = batch;
       BRAID_ASSIGN(ColumnPointer value, evaluate(expression.operands[0], batch));

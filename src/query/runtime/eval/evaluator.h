@@ -53,6 +53,7 @@ class Evaluator {
   /// A packed column of booleans and nulls.
   Result<ColumnPointer> truth(const Expression& condition, const Batch& batch);
   Result<Selection> select_in_order(std::span<const Expression> conditions, const Batch& batch);
+  Result<ColumnPointer> tentative(const Expression& condition, const Batch& batch);
   Result<ColumnPointer> negation(const Expression& expression, const Batch& batch);
   Result<ColumnPointer> connective(const Expression& expression, const Batch& batch);
   Result<ColumnPointer> first_applicable(const Expression& expression, const Batch& batch);

@@ -12,7 +12,7 @@ void add_inputs(const algebra::Expression& expression, ExpressionInputs& out) {
   using enum algebra::Expression::Kind;
   const auto kind = expression.kind;
   if (kind == slot) out.slots.push_back(expression.slot);
-  if (kind == row_number || kind == one_type_per_id ||
+  if (kind == row_number || kind == recheck || kind == one_type_per_id ||
       (expression.function && expression.function->is_volatile)) {
     out.is_pure = false;
   }

@@ -19,7 +19,7 @@ GraphView::GraphView(ReadContext context)
 
 TableReader& GraphView::table(TableId id) {
   if (const schema::NodeType* const node = schema().node_type(id)) {
-    return table_at(static_cast<std::size_t>(node - schema().node_types().data()));
+    return table_at(node->position);
   }
   return table_at(schema().node_types().size() +
                   static_cast<std::size_t>(schema().edge_type(id) - schema().edge_types().data()));

@@ -83,7 +83,7 @@ Result<Element> GraphWriter::create_node(NewRows& kind) {
     };
     return std::ranges::any_of(kind.labels, lacks) ? SIZE_MAX : candidate.interfaces.size();
   };
-  const schema::NodeType* type = schema.is_schemaless() ? schema.node_types().data() : nullptr;
+  const schema::NodeType* type = schema.is_schemaless() ? &schema.node_types().front() : nullptr;
   for (const std::string& label : kind.labels) {
     const schema::NodeType* const named =
         schema.is_schemaless() ? nullptr : schema.node_type(label);

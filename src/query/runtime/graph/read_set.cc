@@ -11,8 +11,8 @@
 namespace braid::runtime {
 namespace {
 
-/// Beyond so many reads of one kind, their label or the whole table counts as read.
-constexpr std::size_t kSingleReadsMax = 4096;
+/// The sequencer tests each term while other commits wait.
+constexpr std::size_t kSearchTermsMax = 4096;
 
 table::Term looked_up_term(TableId table, std::string_view property, const Datum& value) {
   if (value.is(Type::string)) return table::text_term(table, property, value.text());
@@ -21,8 +21,8 @@ table::Term looked_up_term(TableId table, std::string_view property, const Datum
 }
 
 bool may_be_found(const StoredRow& row, const schema::RecordType& type,
-                  const std::vector<std::string>& properties, const std::set<std::uint64_t>& hashes,
-                  datum::F32As f32_as) {
+                  const std::vector<std::string>& properties,
+                  const std::unordered_set<std::uint64_t>& hashes, datum::F32As f32_as) {
   std::vector<Datum> values;
   for (const std::string& name : properties) {
     auto value = row.property(type, name, f32_as);
@@ -40,6 +40,13 @@ std::uint64_t hash_values(std::span<const Datum> values) {
   return hash;
 }
 
+// A batch of lookups keeps its keys, while a scan or a wide traversal soon gives them up.
+std::size_t ReadSet::reads_max() const {
+  constexpr std::size_t kLeast = 4096;
+  constexpr std::size_t kMost = std::size_t{1} << 17U;
+  return std::min(kLeast + (2 * lookups_), kMost);
+}
+
 void ReadSet::add_table(TableId table) { tables_[table] = {true}; }
 
 bool ReadSet::covers(TableId table, std::string_view label) const {
@@ -49,7 +56,7 @@ bool ReadSet::covers(TableId table, std::string_view label) const {
 
 ReadSet::Reads* ReadSet::partial(TableId table) {
   Reads& reads = tables_[table];
-  if (reads.unlabelled + reads.labels.size() > kSingleReadsMax) reads = {true};
+  if (reads.unlabelled + reads.labels.size() > reads_max()) reads = {true};
   return reads.is_whole ? nullptr : &reads;
 }
 
@@ -59,7 +66,10 @@ void ReadSet::add_label(TableId table, std::string_view label) {
     reads->labels.emplace(label);
 }
 
-void ReadSet::add_row(TableId table, std::string_view id) { add_row(table, id, {}); }
+void ReadSet::add_row(TableId table, std::string_view id) {
+  ++lookups_;
+  add_row(table, id, {});
+}
 
 void ReadSet::add_row(TableId table, std::string_view id,
                       std::span<const std::string_view> labels) {
@@ -67,7 +77,7 @@ void ReadSet::add_row(TableId table, std::string_view id,
   if (reads == nullptr) return;
   const auto is_read = [&](std::string_view label) { return reads->labels.contains(label); };
   if (std::ranges::any_of(labels, is_read) || reads->rows.contains(id)) return;
-  if (!labels.empty() && reads->rows.size() > kSingleReadsMax) return add_label(table, labels[0]);
+  if (!labels.empty() && reads->rows.size() > reads_max()) return add_label(table, labels[0]);
   reads->rows.emplace(id);
   if (labels.empty()) ++reads->unlabelled;
 }
@@ -78,11 +88,12 @@ void ReadSet::add_edges(TableId table, std::string_view node, state::Direction d
   if (reads == nullptr) return;
   const auto is_read = [&](const std::string& type) { return reads->labels.contains(type); };
   if (types.empty()) {
-    if (reads->edges.emplace(node, direction).second) ++reads->unlabelled;
-  } else if (reads->edges.size() > kSingleReadsMax) {
+    if (reads->edges.emplace(node, direction, std::nullopt).second) ++reads->unlabelled;
+  } else if (reads->edges.size() > reads_max()) {
     reads->labels.insert(types.begin(), types.end());
   } else if (!std::ranges::all_of(types, is_read)) {
-    reads->edges.emplace(node, direction);
+    for (const std::string& type : types)
+      reads->edges.emplace(node, direction, table::label_term(table, type));
   }
 }
 
@@ -93,24 +104,27 @@ void ReadSet::add_search(const schema::RecordType& type, std::string_view label,
   if (properties.empty()) return add_label(type.id, label);
   Reads* const reads = partial(type.id);
   if (reads == nullptr || reads->labels.contains(label)) return;
-  std::set<std::uint64_t>& hashes = reads->searches[{std::string(label), properties}];
+  ++lookups_;
+  auto& hashes = reads->searches[{std::string(label), properties}];
   hashes.insert(hash_values(values));
   if (type.is_schemaless) {
     table::TermQuery query;
     if (!label.empty()) query.label = table::label_term(type.id, label);
-    for (std::size_t i = 0; i < properties.size(); ++i)
+    for (std::size_t i = 0; i < properties.size() && reads->terms.size() < kSearchTermsMax; ++i)
       query.values.push_back(looked_up_term(type.id, properties[i], values[i]));
     reads->terms.insert(std::move(query));
   }
-  if (hashes.size() > kSingleReadsMax) add_label(type.id, label);
+  if (hashes.size() > reads_max()) add_label(type.id, label);
 }
 
 void ReadSet::report(table::MutationBuilder& builder, const schema::Schema& schema,
                      datum::F32As f32_as) const {
+  if (has_declarations_) builder.read_declarations();
   for (const auto& [id, reads] : tables_) {
     if (reads.is_whole) builder.read_table(id);
     for (const std::string& row : reads.rows) builder.read_key(id, row);
-    for (const auto& [node, direction] : reads.edges) builder.read_edges(id, node, direction);
+    for (const auto& [node, direction, type] : reads.edges)
+      builder.read_edges(id, node, direction, type);
     if (!reads.labels.empty()) {
       table::Predicate labelled{id, nullptr};
       for (const std::string& label : reads.labels)

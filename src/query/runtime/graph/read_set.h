@@ -7,6 +7,8 @@
 #include <set>
 #include <span>
 #include <string>
+#include <tuple>
+#include <unordered_set>
 #include <vector>
 
 #include "query/datum/convert.h"
@@ -21,8 +23,9 @@ std::uint64_t hash_values(std::span<const Datum> values);
 class ReadSet {
  public:
   void add_table(TableId table);
-  /// A row, or the fact that it does not exist.
+  /// A lookup by id. It has read the row, or the fact that it does not exist.
   void add_row(TableId table, std::string_view id);
+  void add_declarations() { has_declarations_ = true; }
   /// A row of a schemaless table with its stored labels or type. One of those may stand for it.
   void add_row(TableId table, std::string_view id, std::span<const std::string_view> labels);
   /// All rows of a schemaless table that have, gain or lose this label or edge type. The empty
@@ -46,20 +49,24 @@ class ReadSet {
   struct Reads {
     bool is_whole = false;
     std::set<std::string, std::less<>> rows = {};
-    std::set<std::pair<std::string, state::Direction>> edges = {};
+    std::set<std::tuple<std::string, state::Direction, std::optional<table::Term>>> edges = {};
     /// How many of the rows and edges have no label that could stand for them.
     std::size_t unlabelled = 0;
     std::set<std::string, std::less<>> labels = {};
     /// By label and properties.
-    std::map<std::pair<std::string, std::vector<std::string>>, std::set<std::uint64_t>> searches =
-        {};
+    std::map<std::pair<std::string, std::vector<std::string>>, std::unordered_set<std::uint64_t>>
+        searches = {};
     /// The same searches, in a schemaless table.
     std::set<table::TermQuery> terms = {};
   };
   /// nullptr if the whole table counts as read.
   Reads* partial(TableId table);
+  /// Beyond so many reads of one kind, their label or the whole table counts as read.
+  std::size_t reads_max() const;
 
   std::map<TableId, Reads> tables_;
+  std::size_t lookups_ = 0;
+  bool has_declarations_ = false;
 };
 
 }  // namespace braid::runtime

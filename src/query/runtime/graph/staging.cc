@@ -127,7 +127,7 @@ class Stager {
       return draft->id;
     const TableReader& table = graph_.table_of(node);
     const std::string_view id = table.id(node);
-    builder_.read_key(table.type().id, id);
+    builder_.read_existence(table.type().id, id);
     return id;
   }
 

@@ -31,6 +31,14 @@ struct ReadContext {
   Counters counters = {};
   /// Whether building a view has failed, for example because the time was over.
   bool has_unfinished_view = false;
+  /// Request::declared.
+  const schema::Catalog* declared = nullptr;
+
+  /// The schema, for a caller that lists its indexes and constraints.
+  const schema::Schema& declarations() {
+    if (reads) reads->add_declarations();
+    return declared != nullptr ? declared->schema() : source.image.schema();
+  }
 };
 
 /// Decides when single lookups in a table should give way to its view.

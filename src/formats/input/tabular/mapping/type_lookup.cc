@@ -12,8 +12,8 @@
 namespace braid::tabular {
 namespace {
 
-template <class Type>
-const Type* loosely_named_type(const std::vector<Type>& types, std::string_view name) {
+template <class Types, class Type = typename Types::value_type>
+const Type* loosely_named_type(const Types& types, std::string_view name) {
   if (name.empty()) return nullptr;
   const std::string key = match_key(name);
   const Type* best = nullptr;

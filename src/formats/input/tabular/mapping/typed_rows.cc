@@ -332,8 +332,7 @@ class TypedRows {
     constexpr std::size_t kEntryBytes = 96;
     const std::string_view given = cell_id(row_.cells[header_.id], buffer_);
     if (given.empty()) return std::nullopt;
-    if (ids_.is_read_as_key[static_cast<std::size_t>(out_.node_type -
-                                                     schema_.node_types().data())]) {
+    if (ids_.is_read_as_key[out_.node_type->position]) {
       return fatal(column_error(ErrorCode::bad_request,
                                 "the id column is not the key of " + out_.type().name +
                                     ", and edges to this type were read before it",
