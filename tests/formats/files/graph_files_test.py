@@ -24,6 +24,26 @@ def graphml(body, keys=""):
     return f"<graphml>{keys}<graph>\n{body}</graph></graphml>"
 
 
+def graph_text(form, ids, pairs):
+    """Each node has its id as the attribute `name`."""
+    nodes = [{"id": id, "name": id} for id in ids]
+    links = [{"source": a, "target": b} for a, b in pairs]
+    if form == "json":
+        parts = {"nodes": nodes, "links": links}
+        return json.dumps({name: rows for name, rows in parts.items() if rows})
+    if form == "cyjs":
+        return json.dumps([{"data": row, "group": "nodes" if "id" in row else "edges"}
+                           for row in nodes + links])
+    if form == "gml":
+        return ("graph [\n" + "".join(f'node [ id "{id}" name "{id}" ]\n' for id in ids)
+                + "".join(f'edge [ source "{a}" target "{b}" ]\n' for a, b in pairs) + "]")
+    is_labelled = form == "xml"
+    body = [f'<node id="{id}" name="{id}"' + f' labels=":{id.upper()}"' * is_labelled for id in ids]
+    body += [f'<edge source="{a}" target="{b}"' + ' label="Likes"' * is_labelled for a, b in pairs]
+    text = graphml("".join(tag + "/>" for tag in body))
+    return text.replace("graphml", "gexf") if form == "gexf" else text
+
+
 class GraphFileCase(GraphCase):
     maxDiff = None
 
@@ -92,7 +112,14 @@ class Formats(GraphFileCase):
                       "spells": [{"start": 4}]}})
             self.assertCountEqual(self.links, [
                 ("a", "b", {"weight": 2.5, "label": "pipe", "open": True, "directed": True}),
-                ("b", "a", {"directed": False})])
+                ("b", "a", {"weight": 1, "directed": False})])
+
+    def test_gexf_edges_weigh_one_unless_the_schema_has_no_weight(self):
+        typed = "node Node { id: String @key  name: String? }  edge Edge: Node -> Node"
+        for schema, data in [("schemaless", {"weight": 1}), (None, {"weight": 1}), (typed, {}),
+                             (typed + " { weight: F64 }", {"weight": 1})]:
+            self.read(graph_text("gexf", "ab", ["ab"]), schema=schema)
+            self.assertEqual(self.links, [("a", "b", data)])
 
     def test_gml(self):
         for encoding, schema in (("utf-8-sig", None), ("latin-1", "schemaless")):
@@ -181,6 +208,66 @@ json.dump(nx.cytoscape_data(graph), open("cytoscape", "w"))
                                   [("0", "1", 0.1), ("0", "1", 2.5), ("1", "1", 1e-9)])
 
 
+class SeveralFiles(GraphFileCase):
+    PLAIN = """node Node { id: String @key  name: String?  group: String? }
+               edge Edge: Node -> Node { group: String? }"""
+    LABELLED = """node A { id: String @key  name: String? }  edge Likes: A -> B
+                  node B { id: String @key  name: String? }"""
+
+    def run_loads(self, schema, *commands):
+        if schema:
+            self.create(schema, rows=None)
+        else:
+            self.graph_count += 1
+            self.graph = self.folder / f"g{self.graph_count}"
+        for command in commands:
+            done = self.start(command)
+            self.assertEqual(done.returncode, 0, done.stderr)
+        return self.query("MATCH (a) OPTIONAL MATCH (a)-->(b) RETURN a.name, b.name")
+
+    def file(self, name, ids, *pairs):
+        (self.folder / name).write_text(graph_text(name.partition(".")[2], ids, pairs))
+        return name
+
+    def check(self, form, first="ab", second=""):
+        nodes, edges = self.file(f"one.{form}", first), self.file(f"two.{form}", second, "ab")
+        orders = [f"{nodes} {edges}", f"{edges} {nodes}"]
+        runs = [(None, f"init --infer {files}") for files in orders]
+        for schema in ("schemaless", self.LABELLED if form == "xml" else self.PLAIN):
+            for load in ("load --data", "load --infer --data"):
+                runs.append((schema, f"{load} {nodes}", f"{load} {edges}"))
+                # Inference names the types of two files of unlabelled nodes after these files.
+                if not (second and schema == self.PLAIN and "infer" in load):
+                    runs += [(schema, f"{load} {files}") for files in orders]
+        for run in runs:
+            with self.subTest(run=run):
+                self.assertCountEqual(map(tuple, self.run_loads(*run)), [("a", "b"), ("b", None)])
+
+    def test_edges_find_the_nodes_of_another_file(self):
+        self.check("xml")
+        self.check("json")
+
+    @extended
+    def test_in_every_format_and_beside_nodes_of_their_own(self):
+        for form in ("graphml", "gexf", "gml", "cyjs"):
+            self.check(form)
+        for form in ("xml", "gml", "json"):
+            self.check(form, "a", "b")
+
+    def test_a_newer_part_keeps_the_attributes_of_other_nodes(self):
+        rows = self.run_loads(self.PLAIN, "load --data " + self.file("one.gml", "ab"),
+                              "load --mode merge --data " + self.file("two.gml", "a", "ab"))
+        self.assertCountEqual(map(tuple, rows), [("a", "b"), ("b", None)])
+
+    def test_nodes_that_no_related_file_has_are_added(self):
+        one, two = self.file("one.gml", "ab", "ab"), self.file("two.gml", "a", "ab")
+        self.assertEqual(len(self.run_loads(None, f"init --infer {one} {two}")), 4)
+        self.assertEqual(len(self.run_loads(self.PLAIN, f"load --data {one}",
+                                            f"load --mode overwrite --yes --data {two}")), 2)
+        self.assertIn("does not declare", self.read(graph_text("gml", "", ["ab"]), schema=None))
+        self.assertEqual(self.nodes, {"a": {"id": "a"}, "b": {"id": "b"}})
+
+
 class NodeLink(GraphFileCase):
     def test_dialects(self):
         nodes = [{"id": "a"}, {"id": "b", "type": "tank"}]
@@ -193,12 +280,20 @@ class NodeLink(GraphFileCase):
                 {"nodes": nodes, "edges": [{"from": "b", "to": "a", "w": 2}]},
                 {"nodes": [{"name": "a"}, {"name": "b", "type": "tank"}], "links": [link]},
                 {"elements": [{"data": row} for row in (link, *nodes)]},
+                json.dumps([{"data": row} for row in (*nodes, link)]),
                 {"nodes": [{"key": "a"}, {"key": "b", "attributes": {"type": "tank"}}],
                  "edges": [{"source": "b", "target": "a", "attributes": {"w": 2}}]}]:
             self.read(document, schema=None)
             self.assertEqual({key: data.get("type") for key, data in self.nodes.items()},
                              {"a": None, "b": "tank"})
             self.assertEqual(self.links, [("b", "a", {"w": 2})])
+
+    def test_cytoscape_groups_decide_and_records_stay_records(self):
+        data = {"id": "a", "source": "web", "target": "print"}
+        self.read(json.dumps([{"group": "nodes", "data": data}]))
+        self.assertEqual((self.nodes, self.links), ({"a": data | {"group": "nodes"}}, []))
+        self.read(json.dumps([{"data": {"id": "a", "from": "x", "to": "y"}}]))
+        self.assertEqual((self.types, self.links), ([""], []))
 
     def test_ambiguous_endpoints_name_the_option(self):
         document = {"nodes": [{"id": 1}, {"id": 0}], "links": [{"source": 0, "target": 1}]}

@@ -243,6 +243,74 @@ void InputOpener::announce(std::span<const LoadSource> sources) {
   }
 }
 
+Result<Input> InputOpener::reopen(LoadSource file, const Input& current) const {
+  BRAID_ASSIGN(auto opened, env_.files.open(file.path, env::OpenMode::kRead));
+  file.read = [handle = std::shared_ptr(std::move(opened)), offset = std::uint64_t{0}](
+                  char* out, std::size_t size) mutable {
+    Result<std::size_t> got = handle->read_at(offset, out, size);
+    if (got) offset += *got;
+    return got;
+  };
+  BRAID_ASSIGN(Input input, input_of(std::move(file)));
+  input.record_bytes_max = current.record_bytes_max;
+  input.memory_bytes = current.memory_bytes;
+  input.elements_max = current.elements_max;
+  input.poll = current.poll;
+  return input;
+}
+
+Status InputOpener::read_node_hashes(const LoadSource& file, const Input& current) {
+  const auto [entry, is_new] = node_hashes_.try_emplace(file.name);
+  if (!is_new) return Unit{};
+  load::Warnings ignored;  // they recur when the file is loaded
+  BRAID_ASSIGN(Input input, reopen(file, current));
+  input.node_hashes = &entry->second;
+  input.is_inferred_with_others = current.is_inferred_with_others;
+  BRAID_ASSIGN(const InputFormat format, detect_and_decode(input, ignored));
+  if (format == InputFormat::kJson) {
+    BRAID_TRY(open_json(std::move(input), &ignored));
+  } else if (is_graph_format(format)) {
+    BRAID_TRY(open_graph_file(env_, std::move(input), format, ignored));
+  }
+  return Unit{};
+}
+
+Result<InputOpener::NodeSets> InputOpener::other_nodes(const Input& input, bool is_unlabelled) {
+  for (const LoadSource& file : files_) {
+    const Status read = read_node_hashes(file, input);
+    if (!read) return in_input(read.error(), file.name);
+  }
+  // Files whose nodes get different types, but have ids in common, are unrelated graphs.
+  const bool has_own_type =
+      is_unlabelled && (input.is_inferred_with_others || !input.options.type.empty());
+  const auto is_own = [&](std::size_t hash) {
+    return std::ranges::binary_search(*input.node_hashes, hash);
+  };
+  NodeSets sets;
+  for (const auto& [name, hashes] : node_hashes_) {
+    if (!has_own_type || std::ranges::none_of(hashes, is_own)) sets.push_back(&hashes);
+  }
+  return sets;
+}
+
+void InputOpener::share_nodes(Input& input) {
+  input.node_hashes = &node_hashes_[input.name];
+  input.is_inferred_with_others = !input.is_schemaless.has_value() && files_.size() > 1;
+  load::ByteSource bytes = std::exchange(input.bytes, {});  // the copy below needs none
+  input.has_node = [this, own = input, others = std::optional<NodeSets>()](
+                       const std::string& id, bool is_unlabelled) mutable -> Result<bool> {
+    if (!others) {  // the later files are read ahead only once an endpoint is missing
+      BRAID_ASSIGN(others, other_nodes(own, is_unlabelled));
+    }
+    const std::size_t hash = std::hash<std::string>()(id);
+    for (const auto* hashes : *others) {
+      if (std::ranges::binary_search(*hashes, hash)) return true;
+    }
+    return own.has_node(id, is_unlabelled);
+  };
+  input.bytes = std::move(bytes);
+}
+
 Status InputOpener::read_later_header(const Input& input) {
   if (csv::find_series(series_, input.name, input.options.type) != nullptr) return Unit{};
   const auto self = std::find_if(files_.begin(), files_.end(),
@@ -251,17 +319,8 @@ Status InputOpener::read_later_header(const Input& input) {
     return csv::may_have_header_of(file.name, input.name);
   });
   if (later == files_.end()) return Unit{};
-  BRAID_ASSIGN(const auto handle, env_.files.open(later->path, env::OpenMode::kRead));
-  LoadSource source = *later;
-  std::uint64_t offset = 0;
-  source.read = [&](char* out, std::size_t size) {
-    Result<std::size_t> got = handle->read_at(offset, out, size);
-    if (got) offset += *got;
-    return got;
-  };
-  BRAID_ASSIGN(Input header, input_of(std::move(source)));
+  BRAID_ASSIGN(Input header, reopen(*later, input));
   header.known_columns = input.known_columns;
-  header.record_bytes_max = input.record_bytes_max;
   load::Warnings ignored;  // they recur when the file is loaded
   BRAID_ASSIGN(const InputFormat format, detect_and_decode(header, ignored));
   if (format == InputFormat::kCsv) BRAID_TRY(csv::open_csv(std::move(header), series_, ignored));
@@ -273,6 +332,7 @@ Result<OpenedInput> InputOpener::open_reader(Input input, load::Warnings& warnin
   const std::vector<Partition> partitions = partitions_of(input.name);
   const ValueOptions values = input.options.values;
   const bool names_table = !input.options.table.empty();
+  if (format == InputFormat::kJson || is_graph_format(format)) share_nodes(input);
   OpenedInput opened;
   if (format == InputFormat::kJson) {
     BRAID_ASSIGN(opened, open_json(std::move(input), &warnings));

@@ -7,6 +7,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <memory>
 #include <optional>
 #include <span>
@@ -45,6 +46,15 @@ struct Input {
   std::function<void(std::uint64_t)> count_chunk_bytes = [](std::uint64_t) {};
   /// Of the graph that is being loaded. Not set during inference.
   std::optional<bool> is_schemaless = {};
+  /// Whether a node with this id exists outside this graph file. The caller answers for the stored
+  /// nodes, and InputOpener adds those of the other graph files. `is_unlabelled`: this file has
+  /// nodes, and none has a label.
+  std::function<Result<bool>(const std::string& id, bool is_unlabelled)> has_node =
+      [](const std::string&, bool) { return false; };
+  /// If set, it gets the sorted hashes of the node ids that a graph file declares.
+  std::vector<std::size_t>* node_hashes = nullptr;
+  /// The input is one of several from which a plan is being inferred.
+  bool is_inferred_with_others = false;
 };
 
 /// Reads the first bytes, to recognise compression whatever the name.
@@ -90,11 +100,18 @@ class InputOpener {
  private:
   Result<OpenedInput> open_reader(Input input, load::Warnings& warnings);
   Status read_later_header(const Input& input);
+  Result<Input> reopen(LoadSource file, const Input& current) const;
+  Status read_node_hashes(const LoadSource& file, const Input& current);
+  using NodeSets = std::vector<const std::vector<std::size_t>*>;
+  Result<NodeSets> other_nodes(const Input& input, bool is_unlabelled);
+  void share_nodes(Input& input);
 
   env::Env& env_;
   /// The announced sources that have a path, without their `read`.
   std::vector<LoadSource> files_;
   std::vector<csv::Series> series_;
+  /// Input::node_hashes, by the name of the input.
+  std::map<std::string, std::vector<std::size_t>> node_hashes_;
 };
 
 }  // namespace braid::tabular

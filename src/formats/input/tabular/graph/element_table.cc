@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "formats/input/tabular/graph/element_table.h"
 
+#include <algorithm>
 #include <cmath>
 #include <utility>
 
@@ -102,10 +103,18 @@ class ElementSource final : public TableSource {
       : layout_(std::move(layout)),
         spool_(std::move(spool)),
         bounds_(std::move(bounds)),
-        count_chunk_bytes_(input.count_chunk_bytes) {}
+        count_chunk_bytes_(input.count_chunk_bytes),
+        known_columns_(input.known_columns) {}
 
   Result<std::unique_ptr<Chunk>> next() override {
     if (next_ + 1 == bounds_.size()) return std::unique_ptr<Chunk>();
+    // The type is known only once the table has been opened.
+    if (next_ == 0 && layout_.slots.back().is_optional &&
+        std::ranges::count(known_columns_(), layout_.columns.back().name) == 0) {
+      layout_.column_of_slot[layout_.slots.back().slot].reset();
+      layout_.slots.pop_back();
+      layout_.columns.pop_back();
+    }
     const std::uint64_t begin = bounds_[next_++];
     BRAID_ASSIGN(std::string bytes, spool_.read_at(begin, bounds_[next_] - begin));
     count_chunk_bytes_(bytes.size());
@@ -117,6 +126,7 @@ class ElementSource final : public TableSource {
   Spool spool_;
   std::vector<std::uint64_t> bounds_;
   std::function<void(std::uint64_t)> count_chunk_bytes_;
+  std::function<std::vector<std::string>()> known_columns_;
   std::size_t next_ = 0;
 };
 

@@ -30,6 +30,8 @@ struct SlotColumn {
   Value fallback = {};
   /// Strings are given as values, so that a Json property does not parse them.
   bool has_documents = false;
+  /// Left out unless the type of the rows has this property. Only the last column can be.
+  bool is_optional = false;
 };
 
 class ElementTable {

@@ -18,10 +18,12 @@ class GexfReader {
       : file_(std::move(text), "gexf", out), out_(out) {}
 
   Status run() {
-    return file_.read_document([&](const XmlEvent& child) -> Status {
+    BRAID_TRY(file_.read_document([&](const XmlEvent& child) -> Status {
       if (child.name == "meta") return Unit{};
       return child.name == "graph" ? read_graph(child) : file_.leave_out(child);
-    });
+    }));
+    out_.traits().weight_name = file_.own_name({.is_edge = true}, "weight");
+    return Unit{};
   }
 
  private:

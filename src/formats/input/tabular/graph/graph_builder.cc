@@ -22,10 +22,10 @@ using columnar::ScalarKind;
 
 class GraphTables final : public TableSet {
  public:
-  GraphTables(const std::string& file, std::unique_ptr<TableSource> nodes,
-              std::unique_ptr<TableSource> edges)
-      : tables_{{"nodes", file + "/nodes"}, {"edges", file + "/edges"}},
-        sources_{std::move(nodes), std::move(edges)} {}
+  void add(const std::string& file, const std::string& name, std::unique_ptr<TableSource> rows) {
+    tables_.push_back({name, file + '/' + name});
+    sources_.push_back(std::move(rows));
+  }
 
   const std::vector<TableInfo>& tables() const override { return tables_; }
   Result<std::unique_ptr<TableSource>> open(std::size_t index) override {
@@ -34,7 +34,7 @@ class GraphTables final : public TableSet {
 
  private:
   std::vector<TableInfo> tables_;
-  std::array<std::unique_ptr<TableSource>, 2> sources_;
+  std::vector<std::unique_ptr<TableSource>> sources_;
 };
 
 /// Whether a header with this text gives a property of this name.
@@ -273,15 +273,27 @@ Status GraphBuilder::add(Element element) {
 }
 
 Status GraphBuilder::add_missing_nodes() {
+  std::vector<std::size_t> declared;
+  for (const auto& [id, known] : node_ids_) {
+    if (known.is_declared) declared.push_back(std::hash<std::string>()(id));
+  }
+  const bool is_unlabelled = !declared.empty() && !parts_[0].has_labels;
+  std::ranges::sort(declared);
+  if (input_.node_hashes != nullptr) *input_.node_hashes = std::move(declared);
+  if (input_.options.table == "edges") return Unit{};
   std::vector<std::pair<std::uint64_t, std::string_view>> missing;
   for (const auto& [id, known] : node_ids_) {
-    if (!known.is_declared) missing.emplace_back(known.place.byte, id);
+    if (known.is_declared) continue;
+    BRAID_TRY(input_.poll());
+    BRAID_ASSIGN(const bool exists, input_.has_node(id, is_unlabelled));
+    if (!exists) missing.emplace_back(known.place.byte, id);
   }
   if (missing.empty()) return Unit{};
   std::ranges::sort(missing);
   warn("missing_nodes",
        fmt::format("edges refer to nodes that the file does not declare, such as \"{}\"; they "
-                   "were added without attributes ({} in all)",
+                   "were added without attributes ({} in all); if another graph file has them, "
+                   "load both files together",
                    excerpt_of(missing.front().second), missing.size()),
        node_ids_.at(std::string(missing.front().second)).place.line);
   for (const auto& [byte, text] : missing) {
@@ -351,14 +363,17 @@ std::vector<SlotColumn> GraphBuilder::edge_columns() {
   if (undirected > 0) {
     warn("undirected_edges",
          fmt::format("each undirected edge was stored once, from its source to its target ({} of "
-                     "{} edges); match them without a direction, as in (a)--(b)",
+                     "{} edges); match them without a direction, as in (a)--(b), and give "
+                     "algorithms the option direction: 'both'",
                      undirected, count));
   }
   if (traits_.layout == GraphTraits::Layout::kSchemalessExport)
     return {column_for(kId, "id"), column_for(kFrom, "src"), column_for(kTo, "dst"),
             column_for(kLabels, "type"), column_for(kAttributes, "properties")};
   std::vector<SlotColumn> columns = {column_for(kFrom, ":START_ID"), column_for(kTo, ":END_ID")};
-  if (part.has_labels) columns.emplace_back(column_for(kLabels, ":TYPE")).fallback = "Edge";
+  // With this column, a schema needs no type for a table without rows.
+  if (part.has_labels || (count == 0 && input_.is_schemaless == false))
+    columns.emplace_back(column_for(kLabels, ":TYPE")).fallback = "Edge";
   if (traits_.layout == GraphTraits::Layout::kTypedExport && count > 0) {
     columns.push_back(column_for(kFromType, "@from_type"));
     columns.push_back(column_for(kToType, "@to_type"));
@@ -386,6 +401,22 @@ std::vector<SlotColumn> GraphBuilder::edge_columns() {
   return columns;
 }
 
+void GraphBuilder::apply_default_weight(std::vector<SlotColumn>& columns) const {
+  const Part& part = parts_[1];
+  for (SlotColumn& each : columns) {
+    if (each.column.name == traits_.weight_name) each.fallback = 1.0;
+  }
+  const auto is_weight = [](const auto& names) {
+    return match_key(parse_header_field(names.second).name) == "weight";
+  };
+  if (traits_.weight_name != "weight" || has_attribute_like(part, "weight") ||
+      std::ranges::any_of(input_.options.rename, is_weight))
+    return;
+  columns.push_back(column_for(kAttributes + part.columns.size(), "weight", ScalarKind::f64));
+  columns.back().fallback = 1.0;
+  columns.back().is_optional = input_.is_schemaless == false;
+}
+
 Result<std::unique_ptr<TableSet>> GraphBuilder::finish(const char* suffix) {
   BRAID_TRY(add_missing_nodes());
   std::vector<std::string> items;
@@ -394,10 +425,18 @@ Result<std::unique_ptr<TableSet>> GraphBuilder::finish(const char* suffix) {
   if (!items.empty()) warn("left_out", "not loaded: " + join_words(items, ", "), left_out_line_);
   std::vector<SlotColumn> nodes = node_columns();
   std::vector<SlotColumn> edges = edge_columns();
+  apply_default_weight(edges);
   const std::string file = input_.name + (is_graph_table(input_.name + "/nodes") ? "" : suffix);
-  return std::unique_ptr<TableSet>(std::make_unique<GraphTables>(
-      file, std::move(parts_[0].rows).into_source(std::move(nodes), input_),
-      std::move(parts_[1].rows).into_source(std::move(edges), input_)));
+  // An empty table would stand for a type beside that of the file which has the rows.
+  const bool has_all = is_empty() || !input_.options.table.empty();
+  const bool is_type_unwanted =
+      input_.is_inferred_with_others || (parts_[0].has_labels && !input_.is_schemaless.has_value());
+  auto tables = std::make_unique<GraphTables>();
+  if (has_all || parts_[0].rows.row_count() > 0)
+    tables->add(file, "nodes", std::move(parts_[0].rows).into_source(std::move(nodes), input_));
+  if (has_all || parts_[1].rows.row_count() > 0 || !is_type_unwanted)
+    tables->add(file, "edges", std::move(parts_[1].rows).into_source(std::move(edges), input_));
+  return std::unique_ptr<TableSet>(std::move(tables));
 }
 
 }  // namespace braid::tabular::graph

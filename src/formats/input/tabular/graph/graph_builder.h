@@ -59,6 +59,8 @@ struct GraphTraits {
   /// The property that holds a node's id; empty for none.
   std::string id_name = "id";
   bool is_directed = true;
+  /// The attribute that is 1.0 for an edge that lacks it; empty for none.
+  std::string weight_name;
   /// False leaves repeated ids and missing nodes to the load, and keeps no id in memory.
   bool checks_ids = true;
 };
@@ -97,6 +99,7 @@ class GraphBuilder {
   void warn(std::string kind, std::string message, std::uint64_t line = 0, std::string column = {});
   /// One warning lists all that is left out.
   void leave_out(std::string_view what, std::uint64_t line);
+  bool has_left_out() const { return !left_out_.empty(); }
 
   /// `suffix`, such as ".gml", completes a file name by which the mappers would not know a graph.
   Result<std::unique_ptr<TableSet>> finish(const char* suffix);
@@ -137,6 +140,7 @@ class GraphBuilder {
   Result<std::size_t> column_named(Part& part, const std::string& name, Place place);
   Status put_attributes(Part& part, const Element& element);
   Status add_missing_nodes();
+  void apply_default_weight(std::vector<SlotColumn>& columns) const;
   SlotColumn column_for(std::size_t slot, std::string name,
                         columnar::ScalarKind kind = columnar::ScalarKind::string) const;
   std::vector<SlotColumn> node_columns();

@@ -84,6 +84,7 @@ class NodeLinkReader {
         {"source", "target"}, {"from", "to"}, {"src", "dst"}, {"sourceid", "targetid"}};
     BRAID_TRY(read_node_link_rows(text_, array, out_, [&](Element& row) -> Result<bool> {
       is_empty = false;
+      if (is_mixed_ && group_of(row) == "nodes") return true;
       for (const auto& [from, to] : kPairs) {
         endpoints_ = {name_like(row, from), name_like(row, to)};
         if (!endpoints_[0].empty() && !endpoints_[1].empty()) return false;
@@ -102,6 +103,56 @@ class NodeLinkReader {
     return {};
   }
 
+  /// Cytoscape's "nodes" or "edges"; otherwise empty.
+  static std::string group_of(const Element& row) {
+    const auto found = std::ranges::find(row.attributes, "group", &Attribute::name);
+    const std::string group = found == row.attributes.end() ? "" : id_text(found->value);
+    return is_one_of(group, {"nodes", "edges"}) ? group : "";
+  }
+
+  Result<Element> first_row(Place array) {
+    Element first;
+    BRAID_TRY(read_node_link_rows(text_, array, out_, [&](Element& row) -> Result<bool> {
+      first = std::move(row);
+      return false;
+    }));
+    return first;
+  }
+
+  /// One array has the nodes and the edges.
+  Result<bool> find_elements(Place array, bool is_whole_text) {
+    arrays_ = {array, array};
+    bool is_empty = true;
+    BRAID_ASSIGN(const bool has_edges, find_endpoints(array, is_empty));
+    if (has_edges && !is_whole_text) return true;
+    const bool has_source = endpoints_[0] == "source";
+    if (!has_source) endpoints_ = {"source", "target"};
+    BRAID_ASSIGN(const Element first, first_row(array));
+    const Input& input = out_.input();
+    return has_source || (!group_of(first).empty() && input.options.table != "elements") ||
+           (is_whole_text && !has_edges &&
+            (input.is_inferred_with_others || !input.options.table.empty()));
+  }
+
+  /// An object with nothing but nodes, or nothing but edges, unless options describe a plain table.
+  Result<bool> find_half(const NodeLinkOutline& outline) {
+    const InputOptions& options = out_.input().options;
+    if (out_.has_left_out() || outline.elements || outline.edges.size() > 1 || !option_.empty() ||
+        options.table == "links" || !is_one_of(options.from_column, {"", ":START_ID"}))
+      return false;
+    if (outline.nodes) {
+      arrays_[0] = *outline.nodes;
+      has_array_[1] = false;
+      BRAID_ASSIGN(const Element first, first_row(arrays_[0]));
+      return has(first, "id");
+    }
+    if (outline.edges.empty()) return false;
+    arrays_[1] = outline.edges.front();
+    has_array_[0] = false;
+    bool is_empty = true;
+    return find_endpoints(arrays_[1], is_empty);
+  }
+
   Result<bool> find_arrays() {
     NodeLinkOutline outline;
     const Result<bool> is_single = outline_node_link(text_, out_, outline);
@@ -109,8 +160,8 @@ class NodeLinkReader {
     if (!is_single && is_single.error().detail("line") == nullptr) return is_single.error();
     if (!is_single || !*is_single) return false;
     is_mixed_ = outline.elements && !outline.nodes && outline.edges.empty();
-    if (is_mixed_) outline = {outline.elements, {*outline.elements}, {}};
-    if (!outline.nodes || outline.edges.empty()) return false;
+    if (is_mixed_) return find_elements(*outline.elements, outline.is_array);
+    if (!outline.nodes || outline.edges.empty()) return find_half(outline);
     if (outline.elements) out_.leave_out("the graph's elements", outline.elements->line);
     arrays_ = {*outline.nodes, outline.edges.front()};
     bool is_empty = true;
@@ -123,13 +174,15 @@ class NodeLinkReader {
       }
       out_.leave_out("another array of links or edges", array.line);
     }
-    return is_found || (is_empty && !is_mixed_);
+    return is_found || is_empty;
   }
 
   Status for_each(bool is_edge, Status (NodeLinkReader::*visit)(Element&)) {
+    if (!has_array_[is_edge ? 1 : 0]) return Unit{};
     return read_node_link_rows(
         text_, arrays_[is_edge ? 1 : 0], out_, [&](Element& row) -> Result<bool> {
           row.is_edge = is_mixed_ ? has(row, endpoints_[0]) && has(row, endpoints_[1]) : is_edge;
+          if (is_mixed_ && !group_of(row).empty()) row.is_edge = group_of(row) == "edges";
           if (row.is_edge == is_edge) BRAID_TRY((this->*visit)(row));
           return true;
         });
@@ -262,6 +315,7 @@ class NodeLinkReader {
   std::string option_;
   /// Of the nodes and of the edges.
   std::array<Place, 2> arrays_;
+  std::array<bool, 2> has_array_ = {true, true};
   bool is_mixed_ = false;
   std::array<std::string, 2> endpoints_;
   /// Owns the memory that is reserved for `keys_` and `ids_`.

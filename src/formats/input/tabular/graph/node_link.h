@@ -12,7 +12,7 @@
 namespace braid::tabular {
 
 /// Returns null if the text is something else.
-/// Requires: the text begins with an object.
+/// Requires: the text begins with an object, or with an array of Cytoscape's elements.
 Result<std::unique_ptr<TableSet>> open_node_link(const std::shared_ptr<const graph::Spool>& text,
                                                  const Input& input, load::Warnings& warnings);
 

@@ -137,7 +137,7 @@ Status outline_members(JsonWalker& json, const std::string& owner, GraphBuilder&
       NodeLinkOutline inner;
       BRAID_TRY(outline_members(json, name, out, inner));
       if (!inner.nodes && inner.edges.empty()) return true;
-      if (outline.nodes || !outline.edges.empty() || !inner.nodes) {
+      if (outline.nodes || !outline.edges.empty() || (!inner.nodes && name != "elements")) {
         out.leave_out("the graph's " + name, place.line);
       } else {
         outline = std::move(inner);
@@ -307,7 +307,14 @@ load::ByteSource bytes_of_spool(std::shared_ptr<const Spool> spool, const Input&
 Result<bool> outline_node_link(const std::shared_ptr<const Spool>& text, GraphBuilder& out,
                                NodeLinkOutline& outline) {
   JsonWalker json(text, {}, out);
-  BRAID_TRY(outline_members(json, {}, out, outline));
+  BRAID_TRY(json.is_at_end());
+  outline.is_array = json.is_at('[');
+  if (outline.is_array) {
+    outline.elements = json.place();
+    BRAID_TRY(json.skip_value());
+  } else {
+    BRAID_TRY(outline_members(json, {}, out, outline));
+  }
   return json.is_at_end();
 }
 

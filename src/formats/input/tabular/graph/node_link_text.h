@@ -20,6 +20,8 @@ struct NodeLinkOutline {
   std::optional<Place> nodes;
   std::vector<Place> edges;
   std::optional<Place> elements;
+  /// The whole text is `elements`.
+  bool is_array = false;
 };
 
 /// The names of the members of an object.

@@ -278,6 +278,7 @@ class FirstObject {
  public:
   explicit FirstObject(std::string_view text) {
     if (text.starts_with(kUtf8Bom)) text.remove_prefix(kUtf8Bom.size());
+    is_in_array_ = text.find('[') < text.find('{');
     text.remove_prefix(std::min(text.find_first_not_of(" \t\r\n["), text.size()));
     is_cut_ = text.empty();
     load::JsonCursor cursor(text);
@@ -323,6 +324,18 @@ class FirstObject {
              member.second.find_first_of("[{") == 0 &&
              std::ranges::count(input.known_columns(), member.first) == 0;
     });
+  }
+
+  bool may_be_cytoscape_array(const Input& input) const {
+    if (!is_in_array_ || !value_of("data").starts_with('{') ||
+        !has_only({"data", "group", "position", "renderedPosition", "classes", "style", "css",
+                   "scratch", "removed", "selected", "selectable", "locked", "grabbed", "grabbable",
+                   "pannable"}))
+      return false;
+    const FirstObject data(value_of("data"));
+    if (!data.has("id") && !data.has("source")) return false;
+    return !input.options.table.empty() ||
+           (input.options.type.empty() && std::ranges::count(input.known_columns(), "data") == 0);
   }
 
   /// The paths of the members that are arrays of objects, at most `depth` objects further down.
@@ -394,6 +407,7 @@ class FirstObject {
 
   std::map<std::string, std::string_view> members_;
   bool is_cut_ = false;
+  bool is_in_array_ = false;
 };
 
 /// Whether the text is one object, or the beginning of one.
@@ -489,12 +503,18 @@ Result<OpenedInput> open_json(Input input, load::Warnings* warnings) {
   const bool is_record = !is_apoc && first.is_record(input);
   const std::string remedy = is_record || is_apoc ? "" : first.unwrapping_remedy();
   const bool may_be_graph = !is_record && first.may_be_node_link(input);
+  const bool may_be_elements = warnings != nullptr && first.may_be_cytoscape_array(input);
   bool is_single = false;
   if (warnings != nullptr && (may_be_graph || !remedy.empty())) {
     BRAID_TRY(head.fill(size * 2));
     is_single = is_single_object(head.text());
   }
   input.bytes = std::move(head).into_source();
+  if (may_be_elements) {
+    BRAID_ASSIGN(const auto text, graph::spool_input(input));
+    BRAID_ASSIGN(std::unique_ptr<TableSet> tables, open_node_link(text, input, *warnings));
+    if (tables != nullptr) return OpenedInput{.tables = std::move(tables)};
+  }
   if (is_single && (may_be_graph || wants_json_tables(input))) {
     BRAID_ASSIGN(std::unique_ptr<TableSet> tables,
                  open_json_object(input, may_be_graph, *warnings));
