@@ -34,12 +34,14 @@ _METHODS = {
     "branch resolve": "resolve", "branch abort": "abort_merge", "branch conflicts": "conflicts",
     "branch protect": "protect", "branch unprotect": "unprotect",
     "branch protections": "protections", "request open": "open_request", "request list": "requests",
-    "request show": "request", "request check": "check", "request approve": "approve"}
+    "request show": "request", "request check": "check", "request approve": "approve",
+    "revert": "revert"}
 _METHOD_FIELDS = {
     "--rejects": _Field("skip_bad_rows", True), "--key": _Field("key"), "--output": _Field("path"),
     "--schemaless": _Field("schemaless", True), "--if-not-exists": _Field("exist_ok", True),
     "--skip-column": _Field("skip_column")}
 _ONLY_ON_THE_COMMAND_LINE = ("--accept-clock", "--up-to")
+_ADVICE = ("remedy", "note", "warning")
 _PHRASES = {
     "to drop the data, add --yes": "to drop the data, call apply_schema(allow_drop=True)",
     '"--mode merge" updates': 'mode="merge" updates',
@@ -191,7 +193,7 @@ def reword(error: "Error", caller: str = "") -> None:
     if not error.response:
         return
     message, details = error.response["error"], error.response.get("details") or {}
-    keep = [own for name, value in details.items() if name not in ("remedy", "option")
+    keep = [own for name, value in details.items() if name not in (*_ADVICE, "option")
             for own in (value if isinstance(value, list) else [value])]
     option = details.get("option")
     if isinstance(option, str) and message.startswith(f"{option}:"):
@@ -200,11 +202,10 @@ def reword(error: "Error", caller: str = "") -> None:
     if caller not in (STATEMENT, "query", "mutate") or error.code == "unsupported":
         message = in_python(message, keep, caller)
     error.message, error.args = message, (message,)
-    remedy = details.get("remedy")
-    if isinstance(remedy, list):
-        error.details["remedy"] = [in_python(one, keep, caller, is_remedy=True) for one in remedy]
-    elif remedy is not None:
-        error.details["remedy"] = in_python(remedy, keep, caller, is_remedy=True)
+    for name in details.keys() & _ADVICE:
+        said = functools.partial(in_python, keep=keep, caller=caller, is_remedy=name == "remedy")
+        advice = details[name]
+        error.details[name] = list(map(said, advice)) if isinstance(advice, list) else said(advice)
 
 
 def reworded_row(row: dict[str, Any]) -> dict[str, Any]:

@@ -26,7 +26,9 @@ class Error(Exception):
     def __str__(self) -> str:
         place = "" if self.line is None else f" (line {self.line}, column {self.column})"
         details = "".join(f"\n  {name}: {option_name(str(value)) if name == 'option' else value}"
-                          for name, value in self.details.items())
+                          for name, own in self.details.items()
+                          for value in (own if name == "warning" and isinstance(own, list)
+                                        else [own]))
         return self.message + place + details
 
 

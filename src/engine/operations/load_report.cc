@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "engine/operations/load_report.h"
 
+#include <algorithm>
 #include <cstdint>
 #include <optional>
 #include <string_view>
@@ -34,6 +35,17 @@ std::optional<std::uint64_t> total_input_bytes(const std::vector<LoadSource>& so
   return bytes;
 }
 
+/// Adds a detail `warning` for each of the first few. One of them often names the remedy.
+Error with_warnings(Error error, std::span<const LoadWarning> warnings) {
+  constexpr std::size_t kWarningsMax = 20;
+  for (const LoadWarning& each : warnings.first(std::min(warnings.size(), kWarningsMax))) {
+    std::string text = each.file.empty() ? "" : fmt::format("\"{}\": ", each.file);
+    if (!each.column.empty()) text += fmt::format("column \"{}\": ", each.column);
+    error = error.with("warning", well_formed(text + each.message));
+  }
+  return error;
+}
+
 }  // namespace
 
 Result<Receipt> load_and_report(Call& call, Graph& graph, std::vector<LoadSource> sources,
@@ -58,7 +70,7 @@ Result<Receipt> load_and_report(Call& call, Graph& graph, std::vector<LoadSource
     if (also) also(progress);
   };
   // With --json, the standard error of a failed operation is one object, so warnings wait for
-  // success.
+  // the outcome.
   std::vector<LoadWarning> deferred;
   load.warn = [&](const LoadWarning& warning) {
     for (const LoadWarning& known : reported) {
@@ -84,7 +96,8 @@ Result<Receipt> load_and_report(Call& call, Graph& graph, std::vector<LoadSource
       call.host().load(graph, std::move(sources), load, stages, std::move(requested));
   meter.clear();
   call.set_bad_rows(std::move(bad_rows));
-  if (!receipt) return receipt;
+  if (!receipt && wants_json(call.arguments()))
+    return with_warnings(with_warnings(receipt.error(), reported), deferred);
   for (const LoadWarning& warning : deferred) warn_of_input(call, warning);
   return receipt;
 }
