@@ -30,7 +30,7 @@ knows.csv: 2 edges Knows, from Person (from) to Person (to)
 'designer'
 
 # Review the branch.
->>> for change in graph.diff("main", "draft"):
+>>> for change in graph.changes("draft"):
 ...     print(change.after["name"], change.before["role"], "->", change.after["role"])
 Bob Ray designer -> engineer
 

@@ -375,6 +375,18 @@ class Graph:
             "diff", None, a=before, b=after or self._revision(), merge_base=merge_base,
             type=None if types is None else list(types), branch=self.branch, typed_values=True))
 
+    def changes(self, source: "str | Graph", *, types: Iterable[str] | None = None) -> Diff:
+        """What `source` has changed since its merge base with this view."""
+        revision = source._revision() if isinstance(source, Graph) else source
+        return self.diff(self._revision(), revision, merge_base=True, types=types)
+
+    def revert(self, commit: str | Commit, *, strategy: Literal["ours", "theirs"] | None = None,
+               **write: str | int | None) -> MergeResult:
+        """Undoes a commit, such as "HEAD", with a new one, or raises MergeConflictsError."""
+        return _records.command_merge(lambda: self._command(
+            "revert", self._write(write), commit=getattr(commit, "id", commit), strategy=strategy,
+            branch=self.branch, typed_values=True))
+
     def merge(self, source: "str | Graph", *,
               strategy: Literal["ours", "theirs", "manual"] | None = None,
               resolve: Callable[[Conflict], Any] | None = None, delete_source: bool = False,

@@ -4,11 +4,12 @@
 import dataclasses
 import datetime as dt
 import enum
+from collections.abc import Callable
 from dataclasses import dataclass, field
 from typing import Any, ClassVar
 
-from . import _html
-from ._braid import parse_rows
+from . import _html, errors
+from ._braid import parse_rows, to_json
 from ._rows import Rows
 
 Json = dict[str, Any]
@@ -137,6 +138,35 @@ class Diff(list[Change]):
     def _repr_html_(self) -> str:
         return _html.of_diff(self)
 
+    def _rows(self) -> Rows:
+        rows: list[Json] = []
+        names: Json = {}
+        for change in self:
+            sides = {"before": dict(change.before or {}), "after": dict(change.after or {})}
+            others = getattr(self, "_other_updates", {}).get((change.type, change.id), ())
+            for name, before, after in others:
+                sides["before"][name], sides["after"][name] = before, after
+            names |= sides["before"] | sides["after"]
+            rows.append(vars(change) | {f"{side}.{name}": value for side, own in sides.items()
+                                        for name, value in own.items()})
+        columns = ["kind", "type", "id", "source", "target", "changed",
+                   *(f"{side}.{name}" for name in names for side in ("before", "after"))]
+        cells = (to_json({"values": list(map(row.get, columns))}, True) for row in rows)
+        return Rows(parse_rows(
+            b'{"columns":%b,"rows":[%b]}' % (to_json(columns, False), b",".join(cells))))
+
+    def df(self) -> Any:
+        """A pandas.DataFrame of the changes. A property `p` gives `before.p` and `after.p`."""
+        return self._rows().to_pandas()
+
+    def pl(self) -> Any:
+        """A polars.DataFrame with the columns of `df`."""
+        return self._rows().to_polars()
+
+    def arrow(self) -> Any:
+        """A pyarrow.Table with the columns of `df`."""
+        return self._rows().to_arrow()
+
 
 @dataclass(frozen=True)
 class Conflict:
@@ -175,6 +205,8 @@ class MergeResult:
     """Numbers without a rule that both sides set to one value. A counter has lost increments."""
     duplicates: Json | None = field(default=None, repr=False)
     """Of a dry run: the `count` and the first `pairs` of rows that may be one entity."""
+    changes: list[Json] = field(default_factory=list, repr=False)
+    """The totals by type. `receipt` has their sums, also in a dry run without open conflicts."""
 
     @property
     def commit(self) -> str | None:
@@ -236,10 +268,28 @@ def conflicts(body: Json) -> list[Conflict]:
             for row in body["conflicts"]]
 
 
+def command_merge(run: Callable[[], Any]) -> MergeResult:
+    """Runs a command that merges, whose result differs from that of the route."""
+    try:
+        body = run()
+    except errors.MergeConflictsError as error:
+        error.conflicts = tuple(conflicts(error._values["result"]))
+        del error._values
+        raise
+    return MergeResult(body["outcome"], receipt(body), conflicts(body), body["source"],
+                       body.get("combined", []), body.get("equal_updates", []),
+                       changes=body["changes"])
+
+
 def merge_result(body: Json) -> MergeResult:
+    changes = body.get("changes", [])
+    if "receipt" not in body:  # nothing was written
+        body = body | {f"{noun}_{verb}": sum(each[verb] for each in changes if member in each)
+                       for noun, member in (("nodes", "type"), ("edges", "edge"))
+                       for verb in ("inserted", "updated", "deleted")}
     return MergeResult(body["outcome"], receipt(body), [
         Conflict(row["conflict"], row["kind"], row["type_name"], row["entity_id"], row["property"],
                  row["base"], row["ours"], row["theirs"], row["message"], row["resolved"],
                  **_description(row))
         for row in body["merge_conflicts"]], body.get("source_commit_id"),
-        body.get("combined", []), body.get("equal_updates", []), body.get("duplicates"))
+        body.get("combined", []), body.get("equal_updates", []), body.get("duplicates"), changes)

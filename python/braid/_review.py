@@ -196,14 +196,7 @@ class MergeRequest(RequestSummary):
         return self._merge("update", write, commit=self.commit, strategy=strategy)
 
     def _merge(self, step: str, write: Options, **fields: Any) -> MergeResult:
-        try:
-            body = self._write(step, write, typed_values=True, **fields)
-        except errors.MergeConflictsError as error:
-            error.conflicts = tuple(_records.conflicts(error._values["result"]))
-            del error._values
-            raise
-        return MergeResult(body["outcome"], _records.receipt(body), [], body["source"],
-                           body.get("combined", []), body.get("equal_updates", []))
+        return _records.command_merge(lambda: self._write(step, write, typed_values=True, **fields))
 
     def close(self, **write: str | int | None) -> None:
         """Ends the request without merging it."""

@@ -105,6 +105,7 @@ Status handle_merge(Call& call) {
   if (is_dry_run) json::set(body, "dry_run", true);
   json::set(body, "branch_deleted", result.source_deleted && !is_dry_run);
   json::set(body, "merge_conflicts", conflict_list(result));
+  json::set(body, "changes", ops::changes_value(result.changes));
   ops::append_combined(body, result, true);
   return call.reply(std::move(body));
 }
@@ -146,6 +147,7 @@ void add_merge_routes(Routes& routes) {
       flag("branch_deleted"),
       object("branch_delete_error_details"),
       list(object("merge_conflicts", {}, "The conflicts that were resolved")),
+      list(object("changes", {}, "The totals by type")),
       list(object("combined", {}, "The properties that a merge rule combined")),
       list(object("equal_updates", {}, "Numbers without a rule that both sides set alike")),
       object("duplicates", {}, "Of a dry run: rows that are likely to be one entity")};

@@ -336,7 +336,7 @@ class OmnigraphCall final : public server::RouteCall {
 
   /// In OmniGraph, a merge succeeds even if its source cannot be deleted.
   void translate_merge(Value::Object& body) {
-    erase_members(body, {"branch_deleted", "merge_conflicts", "source_commit_id"});
+    erase_members(body, {"branch_deleted", "merge_conflicts", "source_commit_id", "changes"});
     const Result<WriteOptions> merge = write_options();
     if (!deletes_source_ || !merge) return;
     const BranchOptions options{.actor = merge->actor,

@@ -193,6 +193,34 @@ class GraphTest(LocalCase):
         self.assertIn("City", self.graph.schema())
         self.assertEqual([each.name for each in self.graph.branches()], ["main"])
 
+    def test_a_branch_is_reviewed_merged_and_reverted(self):
+        graph, draft = self.graph, self.graph.create_branch("draft")
+        draft.mutate("MATCH (p:Person) DETACH DELETE p")
+        graph.mutate("CREATE (:Item {n: 1})")
+        self.assertCountEqual([(each.kind, each.type) for each in graph.changes("draft")],
+                              [("deleted", name) for name in ("Person", "Person", "Knows")])
+        self.assertEqual(len(graph.changes(draft, types=["Knows"])), 1)
+        for dry_run in (True, False):
+            done = graph.merge(draft, dry_run=dry_run)
+            self.assertEqual((done.receipt.nodes_deleted, done.receipt.edges_deleted), (2, 1))
+            self.assertIn({"edge": "Knows", "inserted": 0, "updated": 0, "deleted": 1},
+                          done.changes)
+        self.assertEqual(graph.changes(draft), [])
+        for is_replay in (False, True):
+            receipt = graph.revert(done.commit, key="undo").receipt
+            self.assertEqual((receipt.nodes_inserted, receipt.replayed), (2, is_replay))
+        self.assertEqual((names(graph), names(draft)), (["Ada", "Bob"], []))
+
+    def test_conflicts_stop_a_revert(self):
+        self.diverge()
+        draft = self.graph.on("draft")
+        draft.mutate("MATCH (p:Person {name: 'Ada'}) SET p.age = 3")
+        error = self.fails(braid.MergeConflictsError, draft.revert, "HEAD~1")
+        self.assertEqual([(each.ours, each.theirs) for each in error.conflicts], [(3, 36)])
+        self.assertIn('strategy="ours"', str(error))
+        draft.revert(draft.log()[1], strategy="theirs")
+        self.assertEqual(draft.query(AGES).column(), [36, 41])
+
     def diverge(self):
         self.graph.create_branch("draft").mutate("MATCH (p:Person) SET p.age = 1")
         self.graph.mutate("MATCH (p:Person) SET p.age = 2")

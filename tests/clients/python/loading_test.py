@@ -74,6 +74,36 @@ class PlacesTest(LoadCase):
         graph.load(SHOP, infer=True)
         self.assertEqual(list(graph.query(ORDERS)), ORDERED)
 
+    def test_a_failed_load_keeps_its_warnings(self):
+        graph = self.create()
+        data = self.write(FILES | {"knows.csv": "source,target\n1,2\n2,1\n1,9\n"})
+        error = self.fails(braid.InvalidError, graph.load, data)
+        self.assertRegex(str(error), "warning: .*knows.csv.*create_nodes=True")
+        self.write({"people.csv": "id,name\n1,Ann\n2,Bob,Ray\n3,Cat\n4,Dan\n"})
+        self.assertIn("skip_bad_rows=True", str(self.fails(braid.ParseError, graph.load, data)))
+
+    def test_the_edges_of_a_graph_file_may_precede_its_nodes(self):
+        graph = self.create()
+        data = self.write({"a.gml": "graph [ edge [ source 1 target 1 ] ]",
+                           "b.gml": "graph [ node [ id 1 size 5 ] ]"})
+        for infer in (False, True):
+            (branch := graph.create_branch(str(infer))).load(data, infer=infer)
+            self.assertEqual(branch.query("MATCH (a)-->() RETURN a.size").column(), [5])
+
+    def test_a_diff_is_a_frame(self):
+        graph = self.create()
+        graph.load([{"id": 1, "day": DAY, "doc": {"x": [1]}}], "A")
+        draft = graph.create_branch("draft")
+        self.assertEqual(graph.changes(draft).df().shape, (0, 6))
+        draft.mutate("MATCH (a) SET a:B, a.id = $n CREATE (a)-[:R]->(a)", {"n": 2**60 + 1})
+        diff = graph.changes(draft)
+        for rows in (diff.pl().to_dicts(), diff.arrow().to_pylist(), diff.df().to_dict("records")):
+            new, old = sorted(rows, key=lambda row: row["kind"])
+            self.assertEqual((new["type"], new["source"]), ("R", old["id"]))
+            self.assertEqual((old["before.id"], old["after.id"], old["after.@labels"]),
+                             (1, 2**60 + 1, ["A", "B"]))
+        self.assertEqual((old["after.day"].date(), old["after.doc"]), (DAY, {"x": [1]}))
+
     def test_each_input_has_its_own_options(self):
         graph = self.create(SCHEMA)
         file = self.write({"staff.txt": "title\nAda|?|Bob\nBob|41|\nCy|old|\n"}) / "staff.txt"
@@ -309,6 +339,14 @@ class NetworksTest(LoadCase):
                                  {"[0,1]": None, "a": [1.5], "7": "1", "alone": 1})
                 self.assertEqual((back.size(), list(back.edges("7", "on"))),
                                  (edges, [("7", "7", DAY)]))
+
+    def test_an_undirected_graph_names_the_option_for_algorithms(self):
+        self.create().load(nx.DiGraph([(0, 1)]))
+        self.assertEqual(self.take_warnings(), "")
+        (graph := self.create()).load(nx.star_graph(3))
+        self.assertIn("direction: 'both'", self.take_warnings())
+        self.assertEqual(graph.query("CALL algo.betweenness({direction: 'both'}) YIELD score "
+                                     "RETURN max(score)").scalar(), 3)
 
     def test_round_trips(self):
         for schema, text in [

@@ -18,7 +18,7 @@ from places import RECORDS, data_tools
 from recorded_case import Place, RecordedCase, Variant
 
 CONVERSIONS = {"Rows.to_arrow", "Rows.to_pandas", "Rows.to_polars", "Rows.to_networkx",
-               "Rows.arrow", "Rows.df", "Rows.pl"}
+               "Rows.arrow", "Rows.df", "Rows.pl", "Diff.arrow", "Diff.df", "Diff.pl"}
 
 
 def public_members() -> Iterator[tuple[str, Any]]:
@@ -83,7 +83,7 @@ class Package(PythonCase):
             if isinstance(function, types.FunctionType) and function.__code__ not in called})
         frames = (RECORDS / "python/frames.txt").read_text("utf-8")
         for name in CONVERSIONS:
-            self.assertIn(name.removeprefix("Rows") + "(", frames)
+            self.assertIn(name[name.index("."):] + "(", frames)
 
 
 class Frames(PythonCase):
