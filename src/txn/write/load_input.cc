@@ -2,6 +2,7 @@
 #include "txn/write/load_input.h"
 
 #include <algorithm>
+#include <functional>
 #include <optional>
 #include <string>
 #include <utility>
@@ -172,6 +173,7 @@ class SourceReader {
       return target_.progress.poll();
     };
     input.count_chunk_bytes = [this](std::uint64_t size) { chunk_bytes_ += size; };
+    input.has_node = std::bind_front(&SourceReader::has_stored_node, this);
     BRAID_TRY(mapper_.begin(input));
     load::Warnings warnings;
     const auto visit = [&](tabular::InputTable& each) -> Status {
@@ -224,6 +226,17 @@ class SourceReader {
     tabular::Input renamed = input;
     renamed.name = name_;
     return mapper_.begin(renamed);
+  }
+
+  Result<bool> has_stored_node(const std::string& id, bool is_unlabelled) const {
+    // The nodes of the file then replace the stored ones.
+    if (is_unlabelled && target_.options.mode == LoadMode::kOverwrite) return false;
+    const table::Image image = target_.image();
+    for (const schema::NodeType& type : target_.schema.node_types()) {
+      BRAID_ASSIGN(const auto stored, image.find(type.id, id));
+      if (stored) return true;
+    }
+    return false;
   }
 
   std::uint64_t elements_max() const {

@@ -54,6 +54,14 @@ class SourceSurveyor {
       BRAID_TRY(report());
       return count;
     };
+    input.has_node = [this](const std::string& id, bool /*is_unlabelled*/) {
+      ValueSet one;
+      one.add(id);
+      one.compact();
+      return std::ranges::any_of(survey_.context.stored.by_label, [&](const auto& each) {
+        return one.share_in(each.second.ids) > 0;
+      });
+    };
     load::Warnings warnings;
     return opener_.for_each_table(std::move(input), warnings, [&](InputTable& table) {
       const Status done = read_table(index, table, warnings);
