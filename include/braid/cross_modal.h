@@ -38,6 +38,8 @@ class CrossModalTransaction {
   /// Whether the key had already been committed at begin(). Writes are then not executed, and
   /// commit() returns the stored receipt if they are the same as the first time.
   bool is_replay() const;
+  /// Whether commit() would write to the log.
+  bool has_writes() const;
 
   /// As Graph::apply(). Constraints are checked at the end of each call.
   Status apply(const std::vector<GraphOperation>& operations);

@@ -590,9 +590,9 @@ struct OptimizeReport {
 
 /// What an export takes, and where it goes.
 struct ExportOptions {
-  /// Names of node and edge types; empty: all. A name that both kinds have means both.
-  /// In a schemaless graph: labels and edge types.
+  /// Names of node types or labels, and of edge types; empty: all. A name may mean both kinds.
   std::vector<std::string> types;
+  bool columns = false;  ///< A schemaless graph has a table per label and a column per property.
 };
 /// Takes the next piece, of JSON Lines whole lines; an error ends the export and is passed on.
 using ExportSink = std::function<Status(std::string_view piece)>;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // What is probably a mistake in a statement that nevertheless runs, such as a comparison that the
-// schema shows can never be true. Cypher on a typed graph and SPARQL queries have warnings.
+// schema shows can never be true, or a name that no row of a schemaless graph has. Cypher and
+// SPARQL have warnings.
 //
 // Layer: engine.
 #pragma once
@@ -13,8 +14,8 @@
 
 namespace braid {
 
-// A warning of Cypher begins with its line and column. There are none for a statement that does not
-// compile, or that the caller may not run. Neither function runs the statement.
+// A warning of a comparison begins with its line and column. There are none for a statement that
+// does not compile, or that the caller may not run. Neither function runs the statement.
 
 std::vector<std::string> query_warnings(const Snapshot& snapshot, std::string_view text,
                                         const Parameters& parameters, Language language);

@@ -279,7 +279,7 @@ class Graph:
 
     def export(self, path: str | os.PathLike[str], *, format: str | None = None,
                type: str | Iterable[str] | None = None,
-               rdf_graph: str | None = None) -> list[pathlib.Path]:
+               rdf_graph: str | None = None, columns: bool = False) -> list[pathlib.Path]:
         """Writes a file, or a directory with one file for each type, and returns the files.
 
         The format is that of the path's extension by default, or else "jsonl".
@@ -288,7 +288,8 @@ class Graph:
         if types == []:
             raise errors.InvalidError("type is empty", remedy="omit it to export all types")
         paths, notes = self._backend.export(Export(os.fsencode(os.path.expanduser(path)), given(
-            format=format, type=types, rdf_graph=rdf_graph, branch=self.branch, at=self._at)))
+            format=format, type=types, rdf_graph=rdf_graph, columns=columns or None,
+            branch=self.branch, at=self._at)))
         for note in notes:
             _wording.warn(note, errors.ExportWarning)
         return [pathlib.Path(os.fsdecode(written)) for written in paths]

@@ -327,6 +327,8 @@ Result<Table> query_columns(const Snapshot& snapshot, const engine::QueryText& q
     return collect_chunks(plan, context, pipeline, table);
   }));
   if (const auto& find = compiled->statement().warnings) table.warnings = find(parameters);
+  if (core->catalog()->schema().is_schemaless())
+    table.warnings = query_warnings(snapshot, query.text, parameters, query.language);
   table.warnings.insert(table.warnings.end(), run->warnings().begin(), run->warnings().end());
   return table;
 }

@@ -278,10 +278,11 @@ Result<Written> Connection::execute(const Statement& statement, const Parameters
     Graph graph = graph_for(script.language(), shared.graph, options);
     BRAID_ASSIGN(StatementResult done,
                  script.execute(graph, parameters, options.statement, {.runs_gq_reads = true}));
+    const engine::Wrote what = engine::wrote(done.receipt);
     return Written{std::move(done.receipt),
                    Table::of(engine::with_types(std::move(done.returned), graph,
                                                 script.statement(script.size() - 1), parameters,
-                                                options.statement.branch))};
+                                                options.statement.branch, what))};
   });
 }
 
@@ -328,8 +329,8 @@ Result<Table> Connection::execute(TransactionId id, std::string_view text,
         BRAID_ASSIGN(const engine::QueryText query, script.only());
         auto rows = staged.execute(query.text, parameters);
         if (!rows) return script.placed(rows.error(), 0);
-        return Table::of(
-            engine::with_types(*std::move(rows), graph, query, parameters, open.branch));
+        return Table::of(engine::with_types(*std::move(rows), graph, query, parameters, open.branch,
+                                            engine::staged_if(staged.has_writes())));
       });
 }
 

@@ -10,10 +10,12 @@
 #include "engine/core/access/permit.h"
 #include "engine/core/guarded.h"
 #include "engine/core/snapshot_core.h"
+#include "engine/statements/label_table.h"
 #include "engine/statements/query_run.h"
 #include "engine/statements/result_types.h"
 #include "formats/input/tabular/parquet/parquet_writer.h"
 #include "formats/output/writers.h"
+#include "storage/table/schemaless_row.h"
 #include "txn/write/callers_function.h"
 
 namespace braid::engine {
@@ -46,9 +48,14 @@ class ExportRun {
     const std::string extension(kExportExtensions[static_cast<std::size_t>(format_)]);
     BRAID_TRY(files.create_directory(directory));
     if (!is_table_format(format_)) return to_file(files, env::join(directory, "graph" + extension));
-    BRAID_ASSIGN(const auto tables, output::ExportTable::select(snapshot_.image(), options_));
+    BRAID_ASSIGN(const auto tables, is_spread()
+                                        ? spread_tables()
+                                        : output::ExportTable::select(snapshot_.image(), options_));
     for (const output::ExportTable& rows : tables) {
-      report_.files.push_back(env::join(directory, rows.file_stem() + extension));
+      std::string stem = rows.file_stem();
+      if (is_spread() && std::ranges::count(tables, stem, &output::ExportTable::file_stem) > 1)
+        stem += rows.is_edge() ? ".edges" : ".nodes";
+      report_.files.push_back(env::join(directory, stem + extension));
       BRAID_TRY(files.write(report_.files.back(),
                             [&](const ExportSink& sink) { return write_table(rows, sink); }));
     }
@@ -58,6 +65,37 @@ class ExportRun {
   }
 
  private:
+  bool is_spread() const { return options_.columns && snapshot_.image().schema().is_schemaless(); }
+
+  Result<std::vector<output::ExportTable>> spread_tables() {
+    const table::Image& image = snapshot_.image();
+    const auto is_wanted = [this](const std::string& name) {
+      return options_.types.empty() || std::ranges::count(options_.types, name) > 0;
+    };
+    table::MayGoOn may_go_on = snapshot_.permit().interruption();
+    if (!may_go_on) may_go_on = table::go_on;
+    BRAID_ASSIGN(const auto found, label_tables(snapshot_.source(), is_wanted, may_go_on));
+    for (const std::string& name : options_.types) {
+      if (std::ranges::count(found, name, &LabelTable::name) == 0)
+        return Error(ErrorCode::bad_request, "no row has this label or type").with("type", name);
+    }
+    std::vector<output::ExportTable> tables;
+    for (const LabelTable& rows : found) {
+      std::vector<output::ExportTable::Column> columns;
+      columns.reserve(rows.columns.size());
+      for (const LabelTable::Column& each : rows.columns)
+        columns.push_back({each.name, each.type, std::bind_front(&LabelTable::Column::cell, each)});
+      tables.emplace_back(image, *rows.type, std::vector{rows.name}).spread(std::move(columns));
+    }
+    if (!options_.types.empty()) return tables;
+    BRAID_TRY(image.uncached().scan(image.schema().node_types()[0].id, [&](const auto& stored) {
+      if (report_.warnings.empty() && table::labels_or_type(stored.row).empty())
+        report_.warnings.emplace_back("nodes without a label are in none of the files");
+      return may_go_on();
+    }));
+    return tables;
+  }
+
   Status write_single_file(const ExportSink& sink) {
     if (format_ == ExportFormat::kJsonl) return snapshot_.export_jsonl(options_, sink);
     if (format_ == ExportFormat::kGraphml)
@@ -66,6 +104,10 @@ class ExportRun {
     if (options_.types.size() != 1) {
       return Error(ErrorCode::bad_request, "a file of this format holds exactly one type")
           .with("remedy", "name one type, or export to a directory");
+    }
+    if (is_spread()) {
+      BRAID_ASSIGN(const auto tables, spread_tables());
+      if (tables.size() == 1) return write_table(tables.front(), sink);  // else named() fails
     }
     BRAID_ASSIGN(const auto rows,
                  output::ExportTable::named(snapshot_.image(), options_.types.front()));

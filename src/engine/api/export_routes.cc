@@ -32,7 +32,7 @@ std::string records_of_kind(std::string_view lines, bool wants_edges) {
 
 Status handle_export(Call& call) {
   BRAID_ASSIGN(const Snapshot snapshot, call.snapshot());
-  const ExportOptions options{call.texts("type_names")};
+  const ExportOptions options{call.texts("type_names"), call.flag("columns")};
   const std::string_view media = preferred_media(call.header("accept"), kExportMedia);
   BodyStream body(call, media, snapshot_headers(snapshot));
   const ExportFormat format = kExportFormats[ops::enum_named<std::size_t>(kExportMedia, media)];
@@ -68,7 +68,8 @@ void add_export_routes(Routes& routes) {
        .body = Route::Body::kJson,
        .request = {branch(), snapshot(),
                    list(text("type_names",
-                             "Only these types; exactly one for CSV, Arrow and Parquet"))},
+                             "Only these types; exactly one for CSV, Arrow and Parquet")),
+                   shape::flag("columns", "In those formats, a column per schemaless property")},
        .response_types = {std::begin(kExportMedia), std::end(kExportMedia)},
        .operation = "export",
        .handle = handle_export});

@@ -56,9 +56,10 @@ Status reply_with_written(Call& call, const StatementText& statement, const Muta
        {"affected_nodes", receipt.nodes_inserted + receipt.nodes_updated + receipt.nodes_deleted},
        {"affected_edges", receipt.edges_inserted + receipt.edges_updated + receipt.edges_deleted}});
   add_receipt(body, receipt, options);
-  engine::TypedResult rows = engine::with_types(
-      std::move(result.returned), call.graph(),
-      {statement.text, statement.name, statement.language}, statement.parameters, options.branch);
+  engine::TypedResult rows =
+      engine::with_types(std::move(result.returned), call.graph(),
+                         {statement.text, statement.name, statement.language}, statement.parameters,
+                         options.branch, engine::wrote(receipt));
   if (!rows.warnings.empty()) json::set(body, "warnings", text_list(rows.warnings));
   QueryResult& returned = rows.result;
   if (returned.rows_unavailable) json::set(body, "rows_unavailable", true);

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "braid/graph_types.h"
+#include "engine/statements/name_probes.h"
 #include "engine/statements/query_cache.h"
 #include "query/lang/gq/compile.h"
 #include "query/plan/table_write.h"
@@ -52,6 +53,7 @@ class CompiledQuery {
   }
   bool is_volatile() const { return is_volatile_; }
   std::vector<std::string> columns() const;
+  MissingNames& missing_names() const { return missing_names_; }
 
   /// One value for each parameter of the statement. `bad_request` {parameter}.
   Result<std::vector<datum::Datum>> bind(const Parameters& parameters) const;
@@ -87,6 +89,7 @@ class CompiledQuery {
   mutable env::Mutex mutex_;
   /// The second is for callers under row rules, whose plans use fewer statistics.
   mutable std::array<CachedPlan, 2> plans_ BRAID_GUARDED_BY(mutex_);
+  mutable MissingNames missing_names_;
 };
 
 }  // namespace braid::engine

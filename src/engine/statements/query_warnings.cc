@@ -6,6 +6,7 @@
 #include "engine/core/snapshot_core.h"
 #include "engine/statements/compiled_query.h"
 #include "engine/statements/rdf/sparql_context.h"
+#include "engine/statements/result_types.h"
 #include "engine/statements/statement_write.h"
 
 namespace braid {
@@ -17,10 +18,18 @@ using WarningTexts = std::vector<std::string>;
 Result<WarningTexts> cypher_warnings(engine::GraphCore& core,
                                      const std::shared_ptr<const schema::Catalog>& catalog,
                                      std::string_view text, const Parameters& parameters) {
-  if (catalog->schema().is_schemaless()) return WarningTexts();
   BRAID_ASSIGN(const auto compiled, core.queries().compile({text, {}, Language::kCypher}, catalog));
   const auto& find = compiled->statement().warnings;
   return find ? find(parameters) : WarningTexts();
+}
+
+Result<WarningTexts> name_warnings(const engine::SnapshotCore& snapshot, std::string_view text,
+                                   engine::Wrote what = engine::Wrote::kNothing) {
+  BRAID_ASSIGN(const auto compiled, snapshot.core()->queries().compile(
+                                        {text, {}, Language::kCypher}, snapshot.catalog()));
+  if (what == engine::Wrote::kCommit && engine::may_remove_names(compiled->statement()))
+    return WarningTexts();
+  return compiled->missing_names().warnings(compiled->statement(), snapshot.source());
 }
 
 Result<WarningTexts> sparql_warnings(std::string_view text, const Parameters& parameters) {
@@ -40,6 +49,7 @@ std::vector<std::string> query_warnings(const Snapshot& snapshot, std::string_vi
   const auto found = engine::guarded([&]() -> Result<WarningTexts> {
     BRAID_ASSIGN(const auto* const core, engine::authorised_core(snapshot, Action::kRead));
     if (language == Language::kSparql) return sparql_warnings(text, parameters);
+    if (core->catalog()->schema().is_schemaless()) return name_warnings(*core, text);
     return cypher_warnings(*core->core(), core->catalog(), text, parameters);
   });
   return found ? *found : WarningTexts();
@@ -48,10 +58,25 @@ std::vector<std::string> query_warnings(const Snapshot& snapshot, std::string_vi
 std::vector<std::string> mutation_warnings(const Graph& graph, std::string_view text,
                                            const Parameters& parameters,
                                            const MutateOptions& options) {
+  return engine::write_warnings(graph, text, parameters, options, engine::Wrote::kCommit);
+}
+
+std::vector<std::string> engine::write_warnings(const Graph& graph, std::string_view text,
+                                                const Parameters& parameters,
+                                                const MutateOptions& options, Wrote what) {
   if (options.language != Language::kCypher) return {};
   const engine::Permit permit(graph);
   const auto work = [&](engine::GraphCore& core) -> Result<WarningTexts> {
     BRAID_ASSIGN(const auto catalog, engine::head_catalog(core, options.branch));
+    if (catalog->schema().is_schemaless()) {
+      // A long text, which usually holds rows to create, would be compiled again.
+      const bool is_long = text.size() > QueryCache::kTextBytesMax;
+      if (what == Wrote::kStaged || (what == Wrote::kCommit && is_long)) return WarningTexts();
+      BRAID_ASSIGN(const auto head, core.snapshot(options.branch, permit.caller()));
+      BRAID_ASSIGN(WarningTexts texts, name_warnings(*head, text, what));
+      if (!texts.empty()) BRAID_TRY(head->check(Action::kRead));
+      return texts;
+    }
     BRAID_ASSIGN(WarningTexts texts, cypher_warnings(core, catalog, text, parameters));
     if (!texts.empty() && !permit.check(engine::need::change(options.branch, "mutate")))
       BRAID_TRY(permit.check(engine::need::read(options.branch)));

@@ -116,7 +116,7 @@ Result<TypedResult> query_with_types(const Snapshot& snapshot, const QueryText& 
 }
 
 TypedResult with_types(QueryResult rows, const Graph& graph, const QueryText& query,
-                       const Parameters& parameters, std::string_view branch) {
+                       const Parameters& parameters, std::string_view branch, Wrote what) {
   TypedResult out{std::move(rows)};
   if (query.language != Language::kCypher) {
     if (out.result.rows_unavailable) out.warnings = out.result.warnings;
@@ -125,7 +125,7 @@ TypedResult with_types(QueryResult rows, const Graph& graph, const QueryText& qu
   MutateOptions options;
   options.branch = branch;
   options.language = query.language;
-  out.warnings = mutation_warnings(graph, query.text, parameters, options);
+  out.warnings = write_warnings(graph, query.text, parameters, options, what);
   out.warnings.insert(out.warnings.end(), out.result.warnings.begin(), out.result.warnings.end());
   if (out.result.columns.empty()) return out;
   const Result<Snapshot> snapshot = graph.read(branch);

@@ -31,9 +31,20 @@ struct TypedResult {
 /// As Snapshot::query(). Ignores the name and language of the options.
 Result<TypedResult> query_with_types(const Snapshot& snapshot, const QueryText& query,
                                      const Parameters& parameters, const QueryOptions& options);
+/// What a statement or its transaction has written. The head of the branch lacks staged names, and
+/// those that a commit has removed.
+enum class Wrote : std::uint8_t { kNothing, kCommit, kStaged };
+inline Wrote wrote(const Receipt& receipt) {
+  return receipt.commit ? Wrote::kCommit : Wrote::kNothing;
+}
+inline Wrote staged_if(bool has_writes) { return has_writes ? Wrote::kStaged : Wrote::kNothing; }
+/// As mutation_warnings(), after the statement has run.
+std::vector<std::string> write_warnings(const Graph& graph, std::string_view text,
+                                        const Parameters& parameters, const MutateOptions& options,
+                                        Wrote what);
 /// Completes the rows that a write, or a statement of a transaction, has returned.
 TypedResult with_types(QueryResult rows, const Graph& graph, const QueryText& query,
-                       const Parameters& parameters, std::string_view branch);
+                       const Parameters& parameters, std::string_view branch, Wrote what);
 
 /// Chooses a column's type: the static one if all values fit it, and otherwise the narrowest that
 /// holds them exactly. Json stands for JSON text.

@@ -12,10 +12,15 @@ ArrowBatches::ArrowBatches(const ExportTable& rows,
                            const std::vector<columnar::arrow::Field>& extra)
     : rows_(rows), columns_(rows.columns()) {
   auto fields = table::fragment_schema(rows.type(), rows.is_edge(), {});
+  if (rows.is_spread()) {
+    fields = {};
+    is_stored_form_ = false;
+  }
   for (std::size_t i = 0; i < columns_.size(); ++i) {
+    const columnar::PropertyType& type = columns_[i].type;
     if (i == fields.fields.size())
       fields.fields.push_back(
-          {.name = {}, .type = columnar::arrow::TypeId::utf8, .nullable = false});
+          {.name = {}, .type = columnar::arrow::data_type_of(type), .nullable = type.nullable});
     auto& field = fields.fields[i];
     const bool is_json = columns_[i].type.kind == columnar::ScalarKind::json;
     if (field.name != columns_[i].name || is_json) is_stored_form_ = false;

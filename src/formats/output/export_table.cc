@@ -4,7 +4,10 @@
 #include <algorithm>
 #include <utility>
 
+#include <fmt/format.h>
+
 #include "base/util/similar_name.h"
+#include "base/value/document.h"
 #include "base/value/document_text.h"
 #include "storage/table/schemaless_row.h"
 
@@ -81,6 +84,14 @@ Result<bool> ExportTable::has_rows() const {
 
 std::string ExportTable::file_stem() const {
   const char* const kind = is_edge() ? "edges" : "nodes";
+  if (spread_) {
+    std::string stem;
+    for (const char c : labels_.front()) {
+      const bool is_special = c == '\0' || c == '/' || c == '.' || c == '%';
+      stem += is_special ? fmt::format("%{:02X}", int{c}) : std::string(1, c);
+    }
+    return stem;
+  }
   if (type_->is_schemaless) return kind;
   const schema::Schema& schema = image_.schema();
   const bool is_shared =
@@ -90,13 +101,21 @@ std::string ExportTable::file_stem() const {
 
 std::vector<ExportTable::Column> ExportTable::columns() const {
   std::vector<Column> list;
-  const auto add_system = [&](const std::string& name) {
+  const auto add_system = [&](std::string name) {
+    while (spread_ && std::ranges::any_of(*spread_, [&](const Column& column) {
+             return schema::folded_name(column.name) == name;
+           }))
+      name.insert(0, 1, '@');
     list.push_back({type_->property_index(name) ? "@" + name : name});
   };
   add_system("id");
   if (is_edge()) {
     add_system("src");
     add_system("dst");
+  }
+  if (spread_) {
+    list.insert(list.end(), spread_->begin(), spread_->end());
+    return list;
   }
   for (const schema::Property& property : type_->properties)
     list.push_back({property.name, property.type});
@@ -141,7 +160,15 @@ Status ExportTable::scan_from(
       values.emplace_back(row.src);
       values.emplace_back(row.dst);
     }
-    values.insert(values.end(), row.values.begin(), row.values.end());
+    if (spread_) {
+      for (const Column& column : *spread_) {
+        const Value* const member =
+            columnar::find_member(table::schemaless_properties(row), column.name);
+        values.push_back(member != nullptr ? column.cell(*member) : Value());
+      }
+    } else {
+      values.insert(values.end(), row.values.begin(), row.values.end());
+    }
     if (edge != nullptr && edge->table_count > 1) {
       values.emplace_back(image_.schema().from_type(*edge).name);
       values.emplace_back(image_.schema().to_type(*edge).name);

@@ -4,6 +4,7 @@
 #pragma once
 
 #include <functional>
+#include <optional>
 #include <span>
 #include <string>
 #include <vector>
@@ -21,6 +22,8 @@ class ExportTable {
   struct Column {
     std::string name;
     columnar::PropertyType type = {};
+    /// For spread(): converts a value of the property to the type.
+    std::function<Value(const Value&)> cell = {};
   };
   /// Where a scan begins: one of the type's tables, counted from 0, and the first id in it.
   struct Start {
@@ -37,6 +40,10 @@ class ExportTable {
   /// `labels`: in a schemaless graph, the labels or edge types to export; empty for all.
   ExportTable(const table::Image& image, const schema::RecordType& type,
               std::vector<std::string> labels);
+
+  /// Gives the rows of one label these properties as columns, in place of the stored columns.
+  void spread(std::vector<Column> properties) { spread_ = std::move(properties); }
+  bool is_spread() const { return spread_.has_value(); }
 
   const schema::RecordType& type() const { return *type_; }
   bool is_edge() const { return edge_ != nullptr; }
@@ -63,6 +70,7 @@ class ExportTable {
   const schema::RecordType* type_;
   const schema::EdgeType* edge_;
   std::vector<std::string> labels_;
+  std::optional<std::vector<Column>> spread_;
 };
 
 }  // namespace braid::output

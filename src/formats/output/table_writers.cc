@@ -90,8 +90,8 @@ Status write_csv(const ExportTable& rows, bool for_excel, const ExportSink& sink
   std::string line = for_excel ? "\xEF\xBB\xBF" : "";  // Excel needs it to read UTF-8
   for (const ExportTable::Column& column : columns) {
     if (&column != columns.data()) line += ',';
-    if (for_excel && looks_like_formula(column.name)) line += '\'';
-    line += column.name;
+    const bool is_escaped = for_excel && looks_like_formula(column.name);
+    append_csv_field(line, is_escaped ? "'" + column.name : column.name, kSpecial);
   }
   BRAID_TRY(out.append(line += "\r\n"));
   // A load skips a row that repeats the header, unless it is quoted differently.

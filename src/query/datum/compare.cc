@@ -287,6 +287,7 @@ std::uint64_t hash_of(const Datum& value) {
       const PointValue& point = point_of(value);
       return mix_hash(mix_hash(hash_real(point.x), hash_real(point.y)), hash_real(point.z));
     }
+    case Type::local_date_time: return hash_of(assuming_utc(value));
     case Type::duration: {
       const temporal::Duration& amount = duration_of(value);
       return hash_words(value.type(), {amount.months, amount.days, amount.seconds, amount.nanos});

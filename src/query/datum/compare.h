@@ -22,7 +22,7 @@ Column compare(Comparison comparison, const Column& left, const Column& right, s
 /// The total order of ORDER BY: NaN follows all numbers, and null follows everything. Values that
 /// are equivalent in it are duplicates for grouping and DISTINCT.
 std::weak_ordering order(const Datum& left, const Datum& right);
-/// Equal for values that are equivalent in order().
+/// Equal for values that are equivalent in order(), also after assuming_utc().
 std::uint64_t hash_of(const Datum& value);
 /// Combines each element of `hashes` with the hash of the same row.
 void add_hashes(const Column& column, std::span<std::uint32_t> hashes);

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "query/datum/temporal.h"
 
+#include <algorithm>
+
 #include <fmt/format.h>
 
 #include "base/temporal/fields.h"
@@ -58,6 +60,27 @@ Datum as_utc_milliseconds(const Datum& value) {
   const temporal::Wide ns = moment_of(value).epoch_ns();
   const auto ms = static_cast<std::int64_t>(ns / 1'000'000);
   return temporal::Wide{ms} * 1'000'000 == ns ? Datum::packed(Type::date_time, ms) : value;
+}
+
+Datum assuming_utc(const Datum& value, Type wanted) {
+  const bool adds_zone = wanted == Type::date_time;
+  if (!value.is(adds_zone ? Type::local_date_time : Type::date_time)) return value;
+  temporal::Moment moment = moment_of(value);
+  if (moment.zone != temporal::Zone{}) return value;
+  moment.kind = adds_zone ? temporal::Kind::date_time : temporal::Kind::local_date_time;
+  return from_temporal(std::move(moment));
+}
+
+ColumnPointer assuming_utc(const ColumnPointer& values, Type wanted) {
+  const Type other = wanted == Type::date_time ? Type::local_date_time : Type::date_time;
+  const auto is_other = [other](const Datum& value) { return value.is(other); };
+  if (values->packed_type() != other && std::ranges::none_of(values->datums(), is_other))
+    return values;
+  if (values->is_constant()) return share(Column::constant(assuming_utc((*values)[0], wanted)));
+  Column out;
+  for (std::size_t row = 0; row < values->size(); ++row)
+    out.push_back(assuming_utc((*values)[row], wanted));
+  return share(std::move(out));
 }
 
 }  // namespace braid::datum

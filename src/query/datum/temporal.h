@@ -6,7 +6,7 @@
 #include <string>
 
 #include "base/temporal/duration.h"
-#include "query/datum/datum.h"
+#include "query/datum/column.h"
 
 namespace braid::datum {
 
@@ -28,6 +28,11 @@ Result<Datum> from_temporal(Result<T> value) {
 
 /// A date_time as the same instant in UTC, if that is a whole millisecond. Otherwise the value.
 Datum as_utc_milliseconds(const Datum& value);
+/// A local_date_time as a date_time in UTC, or the reverse if `wanted` is local_date_time. Other
+/// values stay.
+Datum assuming_utc(const Datum& value, Type wanted = Type::date_time);
+/// The same for each row. Returns `values` itself if none has the other type.
+ColumnPointer assuming_utc(const ColumnPointer& values, Type wanted = Type::date_time);
 
 // Each requires a datum of a fitting type.
 temporal::Moment moment_of(const Datum& value);

@@ -101,6 +101,9 @@ struct Expression {
   std::shared_ptr<const Relation> relation = {};
   /// Added to errors that have no position yet, unless its length is 0.
   SourceSpan span = {};
+
+  /// Whether a `compare` or `in_list` takes a datetime without a zone as UTC: `value` is then true.
+  bool assumes_utc() const { return !value.is_null(); }
 };
 
 Expression literal(datum::Datum value);

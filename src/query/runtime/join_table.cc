@@ -1,10 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "query/runtime/join_table.h"
 
+#include "query/datum/temporal.h"
+
 namespace braid::runtime {
 
+std::vector<ColumnPointer> zoned_keys(std::span<const ColumnPointer> keys) {
+  std::vector<ColumnPointer> out(keys.begin(), keys.end());
+  for (ColumnPointer& key : out) key = datum::assuming_utc(key);
+  return out;
+}
+
 Status JoinTable::add(const Batch& batch, std::span<const ColumnPointer> keys) {
-  BRAID_ASSIGN(const Selection groups, groups_.insert(keys, batch.size));
+  BRAID_ASSIGN(const Selection groups, groups_.insert(zoned_keys(keys), batch.size));
   next_row_.insert(next_row_.end(), groups.begin(), groups.end());
   return rows_.append(batch);
 }
@@ -22,7 +30,7 @@ void JoinTable::seal() {
 }
 
 Selection JoinTable::first_matches(std::span<const ColumnPointer> keys, std::size_t size) const {
-  Selection out = groups_.find(keys, size);
+  Selection out = groups_.find(zoned_keys(keys), size);
   for (std::uint32_t& each : out) each = each == GroupTable::kAbsent ? each : first_row_[each];
   return out;
 }

@@ -10,6 +10,9 @@
 
 namespace braid::runtime {
 
+/// Keys under which a datetime without a zone meets that in UTC. A filter checks each match.
+std::vector<ColumnPointer> zoned_keys(std::span<const ColumnPointer> keys);
+
 class JoinTable {
  public:
   explicit JoinTable(datum::Budget& budget) : rows_(budget), groups_(budget) {}

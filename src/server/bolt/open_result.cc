@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 
 #include "braid/query_warnings.h"
+#include "engine/statements/result_types.h"
 #include "engine/statements/script.h"
 #include "formats/json/json.h"
 #include "server/bolt/failure.h"
@@ -93,7 +94,8 @@ Status OpenResult::start_write(const Parameters& parameters) {
     if (const auto head = graph.read(settings_.write.branch)) bookmark_ = head->commit();
   }
   if (settings_.wants_warnings)
-    warnings_ = mutation_warnings(graph, statement_->text, parameters, settings_.write);
+    warnings_ = engine::write_warnings(graph, statement_->text, parameters, settings_.write,
+                                       engine::wrote(done->receipt));
   if (done->receipt.replayed) warnings_.emplace_back(kReplayWarning);
   // The report of a commit is counted, but never refused.
   std::ignore = request_.hold(engine::memory_of_rows(done->returned.rows));
@@ -110,8 +112,12 @@ Status OpenResult::start_in(engine::ClientTransaction& transaction, const Parame
   Graph& graph = request_.graph();
   BRAID_ASSIGN(rows_, transaction.run(graph, statement_->text, Language::kCypher, parameters));
   if (!settings_.wants_warnings) return Unit{};
-  if (const auto snapshot = transaction.snapshot(graph))
+  if (transaction.has_writes()) {
+    warnings_ = engine::write_warnings(graph, statement_->text, parameters, settings_.write,
+                                       engine::Wrote::kStaged);
+  } else if (const auto snapshot = transaction.snapshot(graph)) {
     warnings_ = query_warnings(*snapshot, statement_->text, parameters, Language::kCypher);
+  }
   if (statement_->writes && transaction.is_replay()) warnings_.emplace_back(kReplayWarning);
   return Unit{};
 }

@@ -110,7 +110,7 @@ Status run_in_transaction(server::Call& call) {
     auto result = collect_statement_rows(call, **rows, transaction->has_writes());
     if (!result) return script.placed(result.error(), 0);
     typed = engine::with_types(*std::move(result), call.graph(), query, sent.parameters,
-                               transaction->branch());
+                               transaction->branch(), engine::staged_if(transaction->has_writes()));
     json::set(body, "has_writes", transaction->has_writes());
     return Unit{};
   };

@@ -68,6 +68,29 @@ KeyRange bounded_by(const std::string& head, Value value, Bound bound, bool is_f
   return range;
 }
 
+// The datetimes with and without a zone. Empty unless all values of the lookup are datetimes.
+std::vector<KeyRange> instant_ranges(const std::string& head, const Lookup& lookup) {
+  const auto is_instant = [](const Value& value) {
+    return value.is<DateTime>() || value.tag() == Value::Tag::kZonedDateTime ||
+           value.tag() == Value::Tag::kLocalDateTime;
+  };
+  const bool is_equality = !lookup.equal.empty() && is_instant(lookup.equal[0]);
+  const std::optional<Value> low = is_equality ? std::optional(lookup.equal[0]) : lookup.low;
+  const std::optional<Value> high = is_equality ? low : lookup.high;
+  if ((!low && !high) || (low && !is_instant(*low)) || (high && !is_instant(*high))) return {};
+  std::vector<KeyRange> ranges;
+  for (const char type : table::kDateTimeKeyTypes) {
+    const auto key_of = [&](const std::optional<Value>& bound) {
+      std::string key;
+      if (bound) table::append_sort_key(key, *bound);
+      return head + key.replace(0, 1, 1, type).substr(0, kInstantKeyBytes);
+    };
+    ranges.push_back({key_of(low), starting_with(key_of(high)).end});
+  }
+  if (lookup.descending) std::ranges::reverse(ranges);
+  return ranges;
+}
+
 std::vector<KeyRange> id_ranges(const Lookup& lookup) {
   const bool is_equality = !lookup.equal.empty();
   const std::optional<Value> low = is_equality ? std::optional(lookup.equal[0]) : lookup.low;
@@ -91,6 +114,9 @@ std::vector<KeyRange> value_ranges(const schema::RecordType& type,
     return type.properties[index.properties[member]].type.kind == columnar::ScalarKind::f32;
   };
   std::string head = type.is_schemaless ? table::property_key_prefix(lookup.properties[0]) : "";
+  if (type.is_schemaless) {
+    if (auto ranges = instant_ranges(head, lookup); !ranges.empty()) return ranges;
+  }
   const std::size_t next = lookup.equal.size();
   for (std::size_t i = 0; i < next; ++i)
     table::append_sort_key(head, is_f32(i) ? nearest_f32(lookup.equal[i]) : lookup.equal[i]);

@@ -9,6 +9,8 @@
 #include "storage/index/entry_source.h"
 #include "storage/index/key_range.h"
 #include "storage/index/unique_lookup.h"
+#include "storage/state/range.h"
+#include "storage/table/schemaless_row.h"
 
 namespace braid::index {
 namespace {
@@ -154,6 +156,12 @@ Result<IndexRead> begin_read(const table::Image& image, const Lookup& lookup, In
                    lookup.descending};
 }
 
+KeyRange range_of_name(NameSet set, std::string_view name) {
+  const std::string key =
+      set.of_properties ? table::property_key_prefix(name) : table::label_key(name);
+  return {key, *state::range_end(key)};
+}
+
 }  // namespace
 
 std::vector<std::vector<std::size_t>> indexed_tuples(const schema::RecordType& type) {
@@ -193,6 +201,41 @@ Result<std::uint64_t> estimate(const table::Image& image, const Lookup& lookup, 
     }
   }
   return total;
+}
+
+Result<bool> has_name(const table::Image& image, NameSet set, const std::string& name,
+                      IndexStore& store) {
+  BRAID_ASSIGN(IndexRead read, begin_read(image, {set.table, false, {name}}, store));
+  // A cursor would sort all rows that share a truncated key.
+  BRAID_ASSIGN(const EntrySources sources,
+               open_sources(read, stored_range(read.definition, range_of_name(set, name))));
+  for (const auto& source : sources) {
+    while (true) {
+      BRAID_ASSIGN(const bool has_entry, source->advance());
+      if (!has_entry) break;
+      BRAID_ASSIGN(const auto row, source->live_row());
+      if (row) return true;
+    }
+  }
+  return false;
+}
+
+Result<std::vector<std::string>> names_in_use(const table::Image& image, NameSet set,
+                                              IndexStore& store, std::size_t count_max) {
+  BRAID_ASSIGN(const IndexRead read, begin_read(image, {set.table, false, {""}}, store));
+  std::vector<std::string> names;
+  KeyRange rest{range_of_name(set, "").begin, range_of_name(set, "\xFF").end};
+  while (names.size() < count_max) {
+    BRAID_ASSIGN(const auto match, MergingCursor(read, {rest}).next());
+    if (!match) break;
+    BRAID_ASSIGN(const table::StoredRow stored, read.image.read(set.table, match->pointer));
+    const auto own = set.of_properties ? table::schemaless_properties(stored.row).names
+                                       : table::labels_or_type(stored.row);
+    const auto next = names.empty() ? own.begin() : std::ranges::upper_bound(own, names.back());
+    if (next == own.end()) break;
+    rest.begin = range_of_name(set, names.emplace_back(*next)).end;
+  }
+  return names;
 }
 
 }  // namespace braid::index

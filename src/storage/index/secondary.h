@@ -23,7 +23,8 @@ namespace braid::index {
 /// The open indexes of a graph (index_store.h); see FragmentStore::indexes().
 class IndexStore;
 
-/// Values may have any type. Numbers of different types compare by value.
+/// Values may have any type. Numbers of different types compare by value. In a schemaless graph,
+/// datetimes compare by instant, and one without a zone is in UTC.
 struct Lookup {
   TableId table;
   /// Schemaless only: finds the nodes with the label, or the edges with the type, in `equal[0]`.
@@ -67,5 +68,17 @@ Result<std::unique_ptr<Cursor>> open(const table::Image& image, const Lookup& lo
 
 /// The approximate number of rows that the lookup returns. The cost does not depend on it.
 Result<std::uint64_t> estimate(const table::Image& image, const Lookup& lookup, IndexStore& store);
+
+/// The labels or edge types of a schemaless table, or its property names.
+struct NameSet {
+  TableId table;
+  bool of_properties = false;
+};
+// These two include hidden rows, and read about one row for each name.
+Result<bool> has_name(const table::Image& image, NameSet set, const std::string& name,
+                      IndexStore& store);
+/// Ascending.
+Result<std::vector<std::string>> names_in_use(const table::Image& image, NameSet set,
+                                              IndexStore& store, std::size_t count_max = SIZE_MAX);
 
 }  // namespace braid::index

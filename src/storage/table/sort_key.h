@@ -14,6 +14,9 @@
 
 namespace braid::table {
 
+/// The first bytes of the keys of datetimes with and without a zone. In both, the instant follows.
+inline constexpr char kDateTimeKeyTypes[] = {0x30, 0x31};
+
 /// Only the first `size_max` bytes of `out` are valid afterwards; the rest may be incomplete.
 void append_sort_key(std::string& out, const Value& value,
                      std::size_t size_max = std::string::npos);

@@ -4,12 +4,13 @@
 
 import datetime as dt
 import json
+import operator
 import sys
 import unittest
 from unittest import mock
 
 import braid
-from python_case import LocalCase, Served, names
+from python_case import FolderCase, LocalCase, Served, names
 from graph_test import ITEM
 from tiers import extended
 import data_tools
@@ -163,6 +164,85 @@ class LocalFramesTest(LocalCase):
             self.assertEqual(rows.to_pandas()["n"][0], 2**53 + 1)
             self.graph.load(pd.DataFrame({"name": ["Cy", "Di"], "age": [1, None]}), "Person")
         self.assertEqual(names(self.graph), ["Ada", "Bob", "Cy", "Di"])
+
+
+class SchemalessTest(FolderCase):
+    TIMES = tuple(dt.datetime(2024, 3, 5) + dt.timedelta(hours=n) for n in range(300))
+
+    def graphs(self):
+        """The same rows from a file and a frame: unflushed, then flushed and on a server."""
+        frame = pd.DataFrame({"n": range(len(self.TIMES)), "seen": self.TIMES})
+        frame.to_csv(self.folder / "files.csv", index=False)
+        with braid.connect(self.path) as graph:
+            graph.load(self.folder / "files.csv")
+            graph.load(frame.assign(n=frame.n + 1000), "Frame")
+            yield graph
+        self.cli("optimize", self.path)
+        yield self.enterContext(braid.open(self.serve(self.path).url))
+
+    def check_filters(self, graph, label, zone):
+        given = [time.replace(tzinfo=zone) for time in self.TIMES]
+
+        def check(text, count):
+            found = graph.execute(text.replace(":L", ":" + label) + " RETURN count(*)",
+                                  {"t": given[7], "u": given[9], "all": given[:200]})
+            self.assertEqual(found.scalar(), count, (label, zone, text))
+
+        for sign, test in {"=": operator.eq, "<>": operator.ne, "<": operator.lt,
+                           "<=": operator.le, ">": operator.gt, ">=": operator.ge}.items():
+            for text in ["WHERE e.seen ? $t", "WITH e.seen AS t SKIP 0 WHERE t ? $t",
+                         "WHERE e.seen + duration('PT0S') ? $t",
+                         "WHERE e.seen ? datetime('2024-03-05T07:00')"]:
+                check("MATCH (e:L) " + text.replace("?", sign), sum(test(n, 7) for n in range(300)))
+        check("MATCH (e:L) WHERE $t <= e.seen < $u", 2)
+        check("MATCH (e:L) WHERE e.seen = $t OR e.seen = $u", 2)
+        check("MATCH (e:L) WHERE e.seen IN $all", 200)
+        check("MATCH (e:L) WHERE NOT e.seen IN $all", 100)
+        check("MATCH (e:L) WITH collect(e.seen) AS c, max(e.seen) AS m WHERE $t IN c AND m > $t", 1)
+        check("UNWIND $all AS t MATCH (e:L {seen: t})", 200)
+        check("UNWIND $all AS t MERGE (e:L {seen: t}) WITH e WHERE e.n >= 0", 200)
+        check("MATCH (a:File), (b:Frame) WHERE a.seen = b.seen", 300)
+
+    def test_times_with_and_without_a_zone_find_the_same_rows(self):
+        for graph in self.graphs():
+            for label in ("File", "Frame"):
+                self.check_filters(graph, label, None)
+                self.check_filters(graph, label, dt.UTC)
+                rows = graph.query(f"SELECT seen FROM {label} WHERE seen <= $t ORDER BY seen",
+                                   {"t": self.TIMES[1]}).to_pandas()
+                self.assertEqual(tuple(rows.seen.dt.tz_localize(None)), self.TIMES[:2])
+                path, = graph.export(self.folder / "rows.parquet", type=label, columns=True)
+                self.assertCountEqual(pd.read_parquet(path).seen.dt.tz_localize(None), self.TIMES)
+            text = ("WITH datetime('2024') AS a UNWIND [localdatetime('2024'), 1] AS b "
+                    "RETURN [a = b, a <= b]")
+            self.assertEqual(graph.query(text).column(), [[False, None]] * 2)
+
+    def test_properties_as_columns(self):
+        with braid.init(self.path) as graph:
+            graph.mutate("""CREATE (:P {id: 1, `a,b`: 1, mix: 1, tags: ['x'], day: date('2024'),
+                t: localdatetime('2024-01-01T00:00:00.000001')})-[:P {w: 2}]->
+                (:P:`../é "x"` {id: 2, `a,b`: 1.5, mix: 'a'}), ({other: 1})""")
+        for _ in range(2):
+            with braid.open(self.path) as graph:
+                for text, values in {
+                        'SELECT "a,b" FROM p ORDER BY id': [1.0, 1.5],
+                        "SELECT mix FROM main.P ORDER BY id": [1, "a"],
+                        "SELECT tags FROM P WHERE t = '2024-01-01 00:00:00.000001'": [["x"]],
+                        'SELECT w + x.id FROM _P, "../é ""x""" x WHERE dst = x._id': [4],
+                        "SHOW TABLES": ["edges", "nodes"]}.items():
+                    self.assertEqual(graph.query(text, lang="sql").column(), values, text)
+            self.cli("optimize", self.path)
+        readers = {"csv": pl.read_csv, "arrow": pl.read_ipc, "parquet": pl.read_parquet}
+        for kind, read in readers.items():
+            self.cli("export", self.path, "--columns", "--format", kind, "--output", kind)
+            self.assertCountEqual([path.stem for path in (self.folder / kind).iterdir()],
+                                  ["P.nodes", "P.edges", '%2E%2E%2Fé "x"'])
+            nodes = read(self.folder / kind / f"P.nodes.{kind}").sort("id")
+            self.assertEqual(nodes.columns, ["@id", "a,b", "day", "id", "mix", "t", "tags"])
+            self.assertEqual(nodes.select("a,b", "t").rows(),
+                             [(1.0, "2024-01-01T00:00:00.000001Z"), (1.5, None)])
+            edges = read(self.folder / kind / f"P.edges.{kind}")
+            self.assertEqual(edges.drop("id").rows(), [(*nodes["@id"], 2)])
 
 
 if __name__ == "__main__":

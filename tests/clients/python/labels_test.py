@@ -1,8 +1,9 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Dynamic labels, types and property names, on both kinds of graph."""
+"""Dynamic labels, types and property names, on both kinds of graph, and names that no row has."""
 
 import random
 import unittest
+import warnings
 from collections import Counter
 
 import braid
@@ -148,6 +149,67 @@ class Schemaless(BothKinds, FolderCase):
                              ("MATCH (a) REMOVE a:$(labels(a))", "")]:
             self.graph.mutate(text)
             self.assertEqual(self.column("MATCH (a) RETURN labels(a)"), [list(labels)])
+
+
+class MissingNames(FolderCase):
+    LABEL = "no node has the label `Persn`; did you mean `Person`?"
+    PROPERTY = "no node has the property `nmae`; did you mean `name`?"
+
+    def setUp(self):
+        super().setUp()
+        self.graph = self.enterContext(braid.init(self.path))
+        self.graph.mutate("CREATE (:Person {name: 'Ada'})-[:KNOWS {since: 1}]->(:A {k: 9})")
+
+    def check(self, target, text, *expected):
+        with warnings.catch_warnings(record=True) as caught:
+            warnings.simplefilter("always", braid.QueryWarning)
+            target.execute(text)
+        self.assertEqual(tuple(str(each.message) for each in caught), expected, text)
+
+    def check_statements(self, graph):
+        self.check(graph, "MATCH (p:Persn) RETURN p.nmae", self.LABEL, self.PROPERTY)
+        self.check(graph, "MATCH (p) WITH p AS q, count(*) AS n RETURN q.nmae", self.PROPERTY)
+        self.check(graph, "MATCH ()-[:knows {name: 1}]->() RETURN 1",
+                   "no edge has the type `knows`; did you mean `KNOWS`?",
+                   "no edge has the property `name`; check its spelling")
+        self.check(graph, "MATCH (p:Persn) DELETE p", self.LABEL)
+        self.check(graph, "MATCH (p:Person) SET p.a = p.nmae, p.b = rand()", self.PROPERTY)
+        for text in ["MATCH (p:Person)-[k:KNOWS]->() RETURN p.name, k.since, {a: 1}.other",
+                     "EXPLAIN MERGE (n:New {x: 1})", "MERGE (n:New {x: 1})",
+                     "MATCH (n:New {x: 1}) REMOVE n.x", "MATCH (n:New) DELETE n"]:
+            self.check(graph, text)
+        with graph.transaction() as transaction:
+            self.check(transaction, "MATCH (p:Persn) RETURN p", self.LABEL)
+            self.check(transaction, "CREATE (:New)")
+            self.check(transaction, "MATCH (n:New) RETURN n")
+            self.check(transaction, "MATCH (n:New) DELETE n")
+
+    def test_local_and_flushed_on_a_server(self):
+        self.check_statements(self.graph)
+        self.graph.close()
+        self.cli("optimize", self.path)
+        self.check_statements(self.enterContext(braid.open(self.serve(self.path).url)))
+
+    def test_the_warning_follows_the_rows(self):
+        text = "MATCH (p:Persn) RETURN p"
+        for _ in range(2):
+            self.check(self.graph, text, self.LABEL)
+            self.graph.mutate("CREATE (:Persn)")
+            self.check(self.graph, text)
+            self.graph.mutate("MATCH (p:Persn) DELETE p")
+
+    def test_row_rules_hide_names(self):
+        self.graph.mutate("CREATE (:A {k: 1}), (:A:Secret {k: 9, code: 1})")
+        self.graph.close()
+        token = self.cli("identity", "add-token", "ids", "--actor", "ada").strip()
+        (self.folder / "policy.yaml").write_text(POLICY)
+        server = self.serve(self.path, "--identities", "ids", "--policy", "policy.yaml")
+        graph = self.enterContext(braid.open(server.url, token=token))
+        for label in ("Secret", "Secrt"):
+            self.check(graph, f"MATCH (n:{label}) RETURN n.cod")
+            self.check(graph, f"MATCH (n:{label}) DELETE n")
+            self.fails(braid.NotFoundError, graph.query, f"SELECT * FROM {label}")
+        self.assertEqual(graph.query("SELECT * EXCLUDE (id) FROM A").to_dicts(), [{"k": 1}])
 
 
 if __name__ == "__main__":

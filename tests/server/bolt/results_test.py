@@ -49,6 +49,18 @@ class ResultsCase(BoltCase):
         self.assertEqual(counts(self.client.run(text)), expected, text)
 
 
+class Warnings(ResultsCase):
+    def test_a_missing_label_warns_until_the_transaction_creates_it(self):
+        self.open()
+        self.rows("CREATE (:Person)")
+        text = "MATCH (p:Persn) RETURN p"
+        self.assertIn("did you mean `Person`?", str(self.client.run(text).summary))
+        self.client.begin()
+        self.assertIn("did you mean `Person`?", str(self.client.run(text).summary))
+        self.rows("CREATE (:Persn)")
+        self.assertNotIn("Persn", str(self.client.run(text).summary))
+
+
 class Counters(ResultsCase):
     def test_assignments_count_and_so_do_removals_of_what_exists(self):
         self.open()

@@ -143,6 +143,7 @@ void guard_operands(algebra::Expression& expression, std::optional<bool> hiding,
                    statement);
   }
   const ClashTest test = clash_test_of(expression, is_schemaless);
+  if (test != nullptr) expression.value = {};  // a rule assumes no time zone
   const bool is_equality =
       expression.kind == Form::in_list ||
       (expression.kind == Form::compare && expression.comparison == datum::Comparison::equal);

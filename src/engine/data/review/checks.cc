@@ -7,9 +7,9 @@
 
 #include "engine/core/graph_core.h"
 #include "engine/data/review/merge_preview.h"
-#include "engine/data/review/name_probes.h"
 #include "engine/data/review/removed_names.h"
 #include "engine/statements/branch_statement.h"
+#include "engine/statements/name_probes.h"
 #include "engine/statements/query_run.h"
 #include "engine/statements/request_vectors.h"
 #include "engine/statements/script.h"
@@ -133,10 +133,10 @@ Status warn_of_unused_names(const SnapshotCore& target, const MergePreview& prev
                             review::CheckResult& result) {
   BRAID_ASSIGN(const BoundCheck bound,
                bind_check(*target.core(), check, preview.catalog(), commits));
-  for (const auto& [warning, query] : name_probes(bound.query->statement())) {
+  for (const NameProbe& name : name_probes(bound.query->statement())) {
     review::CheckResult probe{check.name};
-    BRAID_TRY(run_on_preview(target, preview, {check.name, query}, commits, probe));
-    if (probe.found.rows.empty()) result.found.warnings.push_back(warning);
+    BRAID_TRY(run_on_preview(target, preview, {check.name, name.query()}, commits, probe));
+    if (probe.found.rows.empty()) result.found.warnings.push_back(name.warning());
   }
   return Unit{};
 }

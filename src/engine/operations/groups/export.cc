@@ -36,6 +36,8 @@ constexpr Field kOutput{
     .placeholder = "PATH",
     .help = "The file to write, or a directory for one file per type (default: standard output)",
     .is_local = true};
+constexpr Field kColumns = flag_field(
+    "columns", "Give a schemaless graph a table per label or type, and a column per property");
 constexpr Field kRdfGraph{.name = "rdf_graph",
                           .placeholder = "IRI",
                           .help = "Export only the triples of this named graph, or of \"default\""};
@@ -75,6 +77,8 @@ std::string check_output(const Arguments& arguments) {
     if (arguments.text(kOutput).ends_with(extension))
       return fmt::format("export does not write {} files; see --format", extension);
   }
+  if (arguments.has(kColumns) && !is_table_format(file_format_of(arguments)))
+    return "--columns requires a table format, such as --format csv";
   if (rdf_syntax_of(arguments)) {
     if (arguments.text(kOutput).ends_with('/')) return "RDF is one file; give --output its name";
     return arguments.has(kType) ? "--type cannot be used with RDF; use a CONSTRUCT query" : "";
@@ -119,7 +123,7 @@ Result<ExportReport> write_export(Call& call, const Snapshot& snapshot) {
     return written;
   }
   const ExportFormat format = file_format_of(arguments);
-  const ExportOptions selected{arguments.texts(kType)};
+  const ExportOptions selected{arguments.texts(kType), arguments.has(kColumns)};
   if (has_path(arguments)) {
     const std::string path = arguments.text(kOutput);
     engine::OutputTarget& files = call.output_files();
@@ -157,7 +161,8 @@ void declare(Operations& table) {
        .examples = {"braid export shop.braid > shop.jsonl",
                     "braid export shop.braid --type Person --format arrow > person.arrow",
                     "braid export shop.braid --format csv --output tables"},
-       .fields = fields(kGraph, kType, kFileFormat, kOutput, kRdfGraph, kReadFields, kUpTo),
+       .fields =
+           fields(kGraph, kType, kFileFormat, kOutput, kColumns, kRdfGraph, kReadFields, kUpTo),
        .access = {{kExport, kRead}},
        .check = check_output,
        .run = run_export,

@@ -15,6 +15,7 @@
 #include "engine/operations/table.h"
 #include "engine/operations/text/text.h"
 #include "engine/operations/words.h"
+#include "engine/statements/result_types.h"
 #include "query/lang/sparql/rdf/formats.h"
 
 namespace braid::ops::query_group {
@@ -200,9 +201,9 @@ Status run_script(Call& call, Graph graph, const QueryInput& input) {
   };
   steps.done = [&](std::size_t i, const StatementResult& result) -> Status {
     BRAID_TRY(separate_results(call, i));
-    reply_query_warnings(
-        call, mutation_warnings(graph, script.statement(i).text, input.parameters, options), input,
-        i);
+    const auto warnings = engine::write_warnings(graph, script.statement(i).text, input.parameters,
+                                                 options, engine::wrote(result.receipt));
+    reply_query_warnings(call, warnings, input, i);
     reply_query_warnings(call, result.returned.warnings, input, i);
     if (!result.returned.columns.empty() || result.returned.rows_unavailable)
       return call.reply_returned(result);

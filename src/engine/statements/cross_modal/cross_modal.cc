@@ -54,6 +54,8 @@ Result<CrossModalTransaction> CrossModalTransaction::begin(Graph& graph,
 
 bool CrossModalTransaction::is_replay() const { return open_ != nullptr && open_->is_replay(); }
 
+bool CrossModalTransaction::has_writes() const { return open_ != nullptr && open_->has_writes(); }
+
 Status CrossModalTransaction::apply(const std::vector<GraphOperation>& operations) {
   return while_open([&] { return open_->apply(operations); });
 }

@@ -6,6 +6,7 @@
 #include <set>
 
 #include "storage/schema/schemaless.h"
+#include "storage/table/schemaless_row.h"
 #include "storage/table/statistics.h"
 
 namespace braid::engine::sql {
@@ -103,6 +104,7 @@ class ScanOpener {
   }
 
   Status add(const table::RowImage& stored) {
+    if (table_.label && !table::has_label_or_type(stored, {&table_.label->name, 1})) return Unit{};
     Row& row = scan_.rows.emplace_back();
     std::uint64_t bytes = 2 * sizeof(Row);
     row.reserve(scan_.request.columns.size());
@@ -242,6 +244,7 @@ Result<Scan> open_scan(const Sources& sources, ScanRequest request, datum::Budge
 
 Result<std::uint64_t> estimate_rows(const Sources& sources, const Table& counted) {
   if (counted.type == nullptr) return counted.rows_inserted;
+  if (counted.label) return counted.label->count;
   std::uint64_t rows = kCheapLookups;                         // a guess for the unflushed rows
   if (sources.image.may_hide(counted.type->id)) return rows;  // EXPLAIN shows the estimate
   BRAID_ASSIGN(const auto pinned, sources.image.fragments(counted.type->id));

@@ -4,9 +4,12 @@
 #include <charconv>
 
 #include "base/columns/arrow/property_column.h"
+#include "base/value/document.h"
 #include "base/value/document_text.h"
 #include "base/value/value_text.h"
 #include "engine/statements/sql/scan.h"
+#include "storage/schema/schemaless.h"
+#include "storage/table/schemaless_row.h"
 
 namespace braid::engine::sql {
 namespace {
@@ -31,6 +34,7 @@ std::uint64_t integer_of_id(std::string_view id) {
 }
 
 Value property_value(const Table& owner, const Column& column, Value value) {
+  if (owner.label) value = owner.label->columns[column.slot].cell(value);
   if (owner.type == nullptr || column.type != "JSON" || value.is_null()) return value;
   std::string text;
   (owner.type->is_schemaless ? columnar::append_extended_json : columnar::append_plain_json)(text,
@@ -57,10 +61,12 @@ class BlockWriter {
         out_(out) {
     const table::NumberedRows& rows = *scan.numbered;
     may_hide_ = rows.has_hidden_rows();
-    if (rows.is_plain() && !may_hide_) return;
+    const auto& label = request_.table.label;
+    if (rows.is_plain() && !may_hide_ && !label) return;
     const bool has_changes = rows.changes(block_);
     for (std::uint32_t offset = range.begin; offset < range.end; ++offset) {
       const table::RowNumber row = block_.first + offset;
+      if (label && !label->rows->contains(row)) continue;
       if (rows.is_live(row) && (!has_changes || rows.delta(row) == nullptr))
         selected_.push_back(offset);
     }
@@ -70,8 +76,11 @@ class BlockWriter {
   Status write() {
     write_number(out_, count_);
     if (count_ == 0) return Unit{};
-    for (const Column& column : request_.columns)
-      BRAID_TRY(column.role == Column::Role::kValue ? write_property(column) : write_ids(column));
+    for (const Column& column : request_.columns) {
+      const bool is_property =
+          column.role == Column::Role::kValue || column.role == Column::Role::kMember;
+      BRAID_TRY(is_property ? write_property(column) : write_ids(column));
+    }
     return Unit{};
   }
 
@@ -156,10 +165,19 @@ class BlockWriter {
     return Unit{};
   }
 
+  Result<Value> value_at(table::FragmentPlace place, std::size_t slot) const {
+    const auto& label = request_.table.label;
+    if (!label) return block_.source->value(place, slot);
+    BRAID_ASSIGN(const auto all, block_.source->bytes_at(place, schema::kPropertiesProperty));
+    BRAID_ASSIGN(const auto member,
+                 columnar::find_member(all.value_or(""), label->columns[slot].name));
+    return member ? columnar::decode_document(*member) : Value();
+  }
+
   Status write_each_value(const Column& column) {
     Row values;
     for (std::size_t i = 0; i < count_; ++i) {
-      BRAID_ASSIGN(Value value, block_.source->value({block_.batch, offset_of(i)}, column.slot));
+      BRAID_ASSIGN(Value value, value_at({block_.batch, offset_of(i)}, column.slot));
       values.push_back(property_value(request_.table, column, std::move(value)));
       BRAID_TRY(memory_.grow(2 * bytes_of(values.back())));
     }
@@ -201,7 +219,7 @@ class BlockWriter {
 }  // namespace
 
 bool is_sent_as_values(const Table& owner, const Column& column) {
-  if (owner.type == nullptr) return true;
+  if (owner.type == nullptr || column.role == Column::Role::kMember) return true;
   return column.role == Column::Role::kValue &&
          (column.type == "JSON" || column.type == "BLOB" || column.type.ends_with("[]"));
 }
@@ -211,6 +229,11 @@ Value column_value(const Table& owner, const Column& column, const table::RowIma
     case Column::Role::kId: return column.type == "BLOB" ? Value(Blob{row.id}) : Value(row.id);
     case Column::Role::kSource: return row.src;
     case Column::Role::kTarget: return row.dst;
+    case Column::Role::kMember: {
+      const Value* const member = columnar::find_member(table::schemaless_properties(row),
+                                                        owner.label->columns[column.slot].name);
+      return member != nullptr ? property_value(owner, column, *member) : Value();
+    }
     case Column::Role::kValue: break;
   }
   return property_value(owner, column, row.values[column.slot]);

@@ -76,12 +76,16 @@ Result<std::unique_ptr<StatementRun>> start_reading(const SnapshotCore& snapshot
       snapshot, catalog_scope(*snapshot.core(), has_actor ? caller->actor : WriteOptions().actor));
   sources.tables = graph_tables(snapshot.image().schema());
   BRAID_TRY(add_own_tables(snapshot, sources));
-  auto run = std::make_unique<StatementRun>(
-      std::move(sources),
-      RunLimits{snapshot.core()->env(),
-                callers_limits(
-                    caller, {options.memory_bytes_max, options.time_ms_max, options.cancellation}),
-                options.threads});
+  const RunLimits limits{
+      snapshot.core()->env(),
+      callers_limits(caller, {options.memory_bytes_max, options.time_ms_max, options.cancellation}),
+      options.threads};
+  if (snapshot.image().schema().is_schemaless() && mode != "parse") {
+    const datum::Budget budget(limits.machine.clock, limits.budget);
+    BRAID_TRY(add_label_tables(
+        snapshot.source(), query.text, [&] { return budget.poll(); }, sources.tables));
+  }
+  auto run = std::make_unique<StatementRun>(std::move(sources), limits);
   BRAID_TRY(run->start(mode, query.text, parameters));
   return run;
 }

@@ -1,9 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "engine/statements/sql/tables.h"
 
+#include <algorithm>
 #include <cmath>
 #include <limits>
 #include <utility>
+
+#include "query/lang/sql/statement_text.h"
 
 namespace braid::engine::sql {
 namespace {
@@ -39,6 +42,21 @@ Table graph_table(std::string name, const schema::RecordType& type, bool is_edge
   for (const schema::Property& property : type.properties)
     add({property.name, sql_type_of(property.type), Column::Role::kValue, made.columns.size()});
   if (is_edge || !simple_key_type(type)) add({"id", "VARCHAR", Column::Role::kId});
+  return made;
+}
+
+Table table_of_label(const LabelTable& rows) {
+  Table made{.name = rows.name, .type = rows.type, .is_edge = rows.is_edge, .label = rows};
+  std::vector<Column>& all = made.columns;
+  for (const auto& [name, type, has_instants] : rows.columns) {
+    const Column column{name.empty() ? "_" : name, has_instants ? "TIMESTAMP" : sql_type_of(type),
+                        Column::Role::kMember, all.size()};
+    all.push_back(with_free_name(column, all));
+  }
+  all.push_back(with_free_name(Column{"id", "VARCHAR", Column::Role::kId}, all));
+  if (!rows.is_edge) return made;
+  all.insert(all.begin(), {with_free_name(Column{"src", "VARCHAR", Column::Role::kSource}, all),
+                           with_free_name(Column{"dst", "VARCHAR", Column::Role::kTarget}, all)});
   return made;
 }
 
@@ -155,6 +173,24 @@ Status add_user_tables(const commit::DomainView& view, std::string_view scope,
   return Unit{};
 }
 
+Status add_label_tables(const runtime::Source& source, std::string_view query,
+                        const table::MayGoOn& may_go_on, std::vector<Table>& tables) {
+  // All labels that compete for a name are added, so that each gets the same one in every query.
+  const auto stem = [](const std::string& name) {
+    return schema::folded_name(name.substr(std::min(name.find_first_not_of('_'), name.size())));
+  };
+  std::set<std::string> stems;
+  for (const std::string& name : braid::sql::possible_tables(query)) {
+    if (find_named(tables, name) == nullptr) stems.insert(stem(name));
+  }
+  if (stems.empty()) return Unit{};
+  const auto is_named = [&](const std::string& name) { return stems.contains(stem(name)); };
+  BRAID_ASSIGN(const auto found, label_tables(source, is_named, may_go_on));
+  for (const LabelTable& rows : found)
+    tables.push_back(with_free_name(table_of_label(rows), tables));
+  return Unit{};
+}
+
 Value::List describe_tables(const std::vector<Table>& tables) {
   Value::List all;
   for (const Table& each : tables) {
@@ -163,7 +199,8 @@ Value::List describe_tables(const std::vector<Table>& tables) {
     all.emplace_back(
         make_fields({{"name", each.name},
                      {"insert_columns", given},
-                     {"is_of_graph", each.type != nullptr},
+                     // The times of a label are not cut to milliseconds.
+                     {"is_of_graph", each.type != nullptr && !each.label},
                      {"is_schemaless", each.type != nullptr && each.type->is_schemaless},
                      {"columns", describe_columns(each)}}));
   }

@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "engine/statements/label_table.h"
 #include "query/lang/sql/protocol.h"
 #include "storage/schema/schema.h"
 #include "txn/commit/domain.h"
@@ -22,12 +23,13 @@ using braid::sql::value_as;
 using Row = std::vector<Value>;
 
 struct Column {
-  enum class Role : std::uint8_t { kValue, kId, kSource, kTarget };
+  enum class Role : std::uint8_t { kValue, kId, kSource, kTarget, kMember };
   std::string name;
   /// As SQL writes it.
   std::string type;
   Role role = Role::kValue;
-  /// The position of the property, or of the value in a stored row of a user table.
+  /// The position of the property, or of the value in a stored row of a user table. That of a
+  /// kMember is in LabelTable::columns.
   std::uint64_t slot = 0;
   // Of a user table.
   bool is_required = false;
@@ -48,6 +50,8 @@ struct Table {
   std::vector<std::uint64_t> key = {};
   std::uint64_t slots = 0;
   std::uint64_t rows_inserted = 0;
+  /// Set if it has only the rows with one label or edge type.
+  std::optional<LabelTable> label = {};
 
   std::string definition_key() const;
   std::string encode_definition() const;
@@ -69,6 +73,9 @@ auto find_named(All& all, std::string_view name) -> decltype(all.data()) {
 std::vector<Table> graph_tables(const schema::Schema& schema);
 Status add_user_tables(const commit::DomainView& view, std::string_view scope,
                        std::vector<Table>& tables);
+/// Adds the labels and edge types of a schemaless graph that a query may name as tables.
+Status add_label_tables(const runtime::Source& source, std::string_view query,
+                        const table::MayGoOn& may_go_on, std::vector<Table>& tables);
 /// For the worker.
 Value::List describe_tables(const std::vector<Table>& tables);
 

@@ -228,10 +228,9 @@ Typed Lowerer::lower_predicate(Expression::Kind kind, const Term& term, const Sc
     const bool may_be_single = schema_.is_schemaless() && right.type.known() != kList &&
                                right.type.inferred.source == nullptr;
     if (may_be_single) right.value = as_list(std::move(right.value));
-    align_operands(left, right, std::nullopt, term.span);
-  } else {
-    expect_texts(left, right, /*is_pattern=*/false, term.span);
+    return {compared(std::move(left), std::move(right), std::nullopt, term.span), {kBoolean}};
   }
+  expect_texts(left, right, /*is_pattern=*/false, term.span);
   return {algebra::binary(kind, std::move(left.value), std::move(right.value)), {kBoolean}};
 }
 
@@ -248,9 +247,7 @@ Typed Lowerer::lower_comparison(const Term& term, const Scope& scope) {
     }
     Typed first = std::exchange(left, is_shared ? right : Typed());
     const datum::Comparison comparison = comparison_of(term.names[index]);
-    align_operands(first, right, comparison, term.span);
-    chain.operands.push_back(
-        algebra::compare(comparison, std::move(first.value), std::move(right.value)));
+    chain.operands.push_back(compared(std::move(first), std::move(right), comparison, term.span));
   }
   if (chain.operands.size() == 1) return {std::move(chain.operands[0]), {kBoolean}};
   for (algebra::Binding& binding : shared)

@@ -391,9 +391,8 @@ void MatchLowerer::lower_filters(const ElementSyntax& element, const Variable& v
     Typed wanted = lowerer_.lower(value, scope);
     // MERGE stores it in this property, wherever it comes from.
     wanted.type.inferred.stored.reset();
-    lowerer_.align_operands(actual, wanted, datum::Comparison::equal, value.span);
-    Expression test = algebra::compare(datum::Comparison::equal, std::move(actual.value),
-                                       std::move(wanted.value));
+    Expression test = lowerer_.compared(std::move(actual), std::move(wanted),
+                                        datum::Comparison::equal, value.span);
     test.span = value.span;
     sink(std::move(test));
   }

@@ -150,6 +150,21 @@ void Lowerer::align_operands(Typed& left, Typed& right, std::optional<Comparison
     align_by_value(left, right, member, test);
 }
 
+Expression Lowerer::compared(Typed left, Typed right, std::optional<Comparison> comparison,
+                             SourceSpan span) {
+  align_operands(left, right, comparison, span);
+  Expression out = algebra::compare(comparison.value_or(Comparison::equal), std::move(left.value),
+                                    std::move(right.value));
+  if (!comparison) out.kind = Expression::Kind::in_list;
+  // A load stores a time without a zone in UTC or as a LocalDateTime, depending on its format.
+  const auto may_be_stored = [](const StaticType& type) {
+    return is_untraced(type) && (scalar_types(type) & kTemporal) == kTemporal;
+  };
+  if (schema_.is_schemaless() && (may_be_stored(left.type) || may_be_stored(right.type)))
+    out.value = datum::Datum::boolean(true);
+  return out;
+}
+
 void Lowerer::expect_texts(const Typed& left, const Typed& right, bool is_pattern,
                            SourceSpan span) {
   if (!left.type.inferred.is_declared && !right.type.inferred.is_declared) return;

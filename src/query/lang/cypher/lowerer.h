@@ -235,6 +235,9 @@ class Lowerer {
   /// for those that cannot be. `comparison`: nothing for IN.
   void align_operands(Typed& left, Typed& right, std::optional<datum::Comparison> comparison,
                       SourceSpan span);
+  /// The comparison of the aligned operands.
+  Expression compared(Typed left, Typed right, std::optional<datum::Comparison> comparison,
+                      SourceSpan span);
   /// For STARTS WITH and its relatives.
   void expect_texts(const Typed& left, const Typed& right, bool is_pattern, SourceSpan span);
   /// `type`: that of the value, or with Expectation::is_list that of its elements.

@@ -2,6 +2,8 @@
 #include "query/lang/sql/statement_text.h"
 
 #include <algorithm>
+#include <array>
+#include <cctype>
 
 #include "base/util/line_ends.h"
 #include "base/util/utf8.h"
@@ -51,6 +53,37 @@ Result<bool> is_write(std::string_view text) {
     }
   }
   return false;
+}
+
+std::set<std::string> possible_tables(std::string_view text) {
+  constexpr std::string_view kBeforeTable[] = {"from",    "join",      "describe", "desc",
+                                               "show",    "summarize", "table",    "pivot",
+                                               "unpivot", "main",      "memory"};
+  const auto is_letter = [](unsigned char c) {
+    return c >= 0x80 || c == '_' || c == '$' || std::isalnum(c) != 0;
+  };
+  std::set<std::string> names;
+  for (bool is_due = false, has_from = false; !text.empty();) {
+    std::size_t size = first_token(text).size();
+    const bool is_quoted = text[0] == '"';
+    while (size < text.size() &&
+           (is_quoted ? text[size] == '"'
+                      : std::ranges::all_of(std::array{text[0], text[size]}, is_letter)))
+      size += first_token(text.substr(size)).size();
+    std::string token(text.substr(0, size));
+    text.remove_prefix(size);
+    if (token.find_first_of(" \t\r\n\f(.") == 0 || token.starts_with("--") ||
+        token.starts_with("/*"))
+      continue;
+    if (is_quoted) token = token.substr(1, size - 2);
+    for (auto at = token.find('"'); at != std::string::npos; at = token.find('"', at + 1))
+      token.erase(at, 1);
+    if (is_due) names.insert(token);
+    has_from = has_from || same_name(token, "from");
+    is_due = (has_from && token == ",") ||
+             std::ranges::any_of(kBeforeTable, [&](auto word) { return same_name(token, word); });
+  }
+  return names;
 }
 
 SourceSpan span_at(std::string_view text, std::size_t byte) {

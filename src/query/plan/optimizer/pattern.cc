@@ -27,8 +27,10 @@ Expression as_membership(Expression condition) {
     }
     values.operands.push_back(test.operands[1]);
   }
-  return algebra::binary(Kind::in_list, std::move(condition.operands[0].operands[0]),
-                         std::move(values));
+  Expression out = std::move(condition.operands[0]);
+  out.kind = Kind::in_list;
+  out.operands[1] = std::move(values);
+  return out;
 }
 
 void flatten(Expression condition, std::vector<Expression>& out, bool may_skip_errors) {

@@ -4,6 +4,7 @@
 
 #include "query/datum/kernel.h"
 #include "query/datum/select.h"
+#include "query/datum/temporal.h"
 #include "query/runtime/context.h"
 #include "query/runtime/eval/inputs.h"
 #include "query/runtime/eval/primitives.h"
@@ -78,6 +79,10 @@ Result<Selection> Evaluator::select(const Expression& condition, const Batch& ba
     BRAID_ASSIGN(const Datum constant, single(condition.operands[1], batch));
     if (constant.total_bytes() <= kQuickComparisonBytesMax) {
       BRAID_ASSIGN(const ColumnPointer values, evaluate(condition.operands[0], batch));
+      if (condition.assumes_utc() && constant.is_temporal()) {
+        return datum::select(condition.comparison, *datum::assuming_utc(values),
+                             datum::assuming_utc(constant), batch.size, use_simd);
+      }
       return datum::select(condition.comparison, *values, constant, batch.size, use_simd);
     }
   }

@@ -2,8 +2,10 @@
 #include "query/runtime/eval/evaluator.h"
 
 #include <algorithm>
+#include <array>
 #include <numeric>
 
+#include "query/datum/temporal.h"
 #include "query/runtime/eval/id_guard.h"
 #include "query/runtime/eval/list_index.h"
 #include "query/runtime/eval/loop_invariants.h"
@@ -173,10 +175,15 @@ Result<ColumnPointer> Evaluator::strict(const Expression& expression, const Batc
       if (guard == nullptr) guard = std::make_unique<IdGuard>(context_.graph);
       return guard->check(operands, rows);
     }
+    if (expression.kind == Kind::compare && expression.assumes_utc()) {
+      const std::array zoned{datum::assuming_utc(operands[0]), datum::assuming_utc(operands[1])};
+      return primitive(expression, zoned, rows, context_.graph);
+    }
     if (expression.kind != Kind::in_list)
       return primitive(expression, operands, rows, context_.graph);
     auto& index = list_indexes_[&expression];
     if (index == nullptr) index = std::make_unique<ListIndex>(context_.budget);
+    if (expression.assumes_utc()) return index->contains_in_utc(operands[0], *operands[1], rows);
     return index->contains(*operands[0], *operands[1], rows);
   };
   BRAID_ASSIGN(Column out, apply());

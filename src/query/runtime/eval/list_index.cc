@@ -7,6 +7,7 @@
 
 #include "query/datum/compare.h"
 #include "query/datum/kernel.h"
+#include "query/datum/temporal.h"
 #include "query/datum/text.h"
 
 namespace braid::runtime {
@@ -153,6 +154,19 @@ Result<Column> ListIndex::contains(const Column& elements, const Column& lists, 
   }
   for (auto at = tables_.begin(); at != tables_.end();)
     at = std::exchange(at->second.is_used, false) ? std::next(at) : tables_.erase(at);
+  return out;
+}
+
+Result<Column> ListIndex::contains_in_utc(const ColumnPointer& elements, const Column& lists,
+                                          std::size_t rows) {
+  const ColumnPointer zoned = datum::assuming_utc(elements);
+  const ColumnPointer local = datum::assuming_utc(elements, Type::local_date_time);
+  if (zoned == local) return contains(*elements, lists, rows);
+  BRAID_ASSIGN(const Column first, contains(*zoned, lists, rows));
+  BRAID_ASSIGN(const Column second, contains(*local, lists, rows));
+  Column out;
+  for (std::size_t row = 0; row < rows; ++row)
+    out.push_back(first[row].bits() != 0 ? first[row] : second[row]);
   return out;
 }
 

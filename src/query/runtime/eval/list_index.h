@@ -15,6 +15,9 @@ class ListIndex {
   explicit ListIndex(datum::Budget& budget) : budget_(budget) {}
 
   Result<Column> contains(const Column& elements, const Column& lists, std::size_t rows);
+  /// The same, where a datetime without a zone equals that in UTC.
+  Result<Column> contains_in_utc(const ColumnPointer& elements, const Column& lists,
+                                 std::size_t rows);
 
  private:
   /// A hash table of a list. It also serves the longer and shorter lists that start at the same

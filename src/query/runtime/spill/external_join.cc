@@ -34,6 +34,7 @@ class ExternalJoin final : public Stage {
     if (!in_memory_ && !matches_) BRAID_TRY(build());
     if (in_memory_) return in_memory_->push(std::move(batch));
     BRAID_ASSIGN(auto leading, context_.evaluator.evaluate(join_.left_keys, batch));
+    leading = zoned_keys(leading);
     leading.push_back(number_rows(rows_, batch.size));
     has_origins_ = !batch.origins.empty();
     batch.origins.resize(batch.size);
@@ -106,7 +107,7 @@ class ExternalJoin final : public Stage {
       if (batch.size == 0) return sorter.sort();
       right_rows_ += static_cast<double>(batch.size);
       BRAID_ASSIGN(auto keys, context_.evaluator.evaluate(join_.right_keys, batch));
-      BRAID_TRY(sorter.add_rows(right_layout_.columns_of(std::move(keys), batch, op_.dropped),
+      BRAID_TRY(sorter.add_rows(right_layout_.columns_of(zoned_keys(keys), batch, op_.dropped),
                                 batch.size));
     }
   }

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <limits>
 
+#include "query/datum/temporal.h"
 #include "query/plan/analysis.h"
 #include "query/plan/names.h"
 
@@ -222,7 +223,10 @@ Result<bool> MergeMatcher::accepts(const Part& part, Element element) {
   if (!part.is_edge && graph_.changes().is_deleted(element)) has_met_deleted_ = true;
   for (std::size_t i = 0; i < part.names.size(); ++i) {
     BRAID_ASSIGN(const Datum value, graph_.property(element, part.names[i]));
-    if (datum::compare(datum::Comparison::equal, value, part.values[i]) != true) return false;
+    if (datum::compare(datum::Comparison::equal, value, part.values[i]) == true) continue;
+    if (!value.is_temporal() || !graph_.schema().is_schemaless() ||
+        datum::order(datum::assuming_utc(value), datum::assuming_utc(part.values[i])) != 0)
+      return false;
   }
   return has_labels(part, element);
 }

@@ -1,0 +1,155 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "engine/statements/name_probes.h"
+
+#include <fmt/format.h>
+
+#include "base/util/similar_name.h"
+#include "query/plan/analysis.h"
+
+namespace braid::engine {
+namespace {
+
+std::string probed_name_text(std::string_view name) {
+  std::string quoted = "`";
+  for (const char c : name) quoted.append(c == '`' ? 2 : 1, c);
+  return quoted + '`';
+}
+
+std::set<std::string> names_written_by(const algebra::Statement& statement) {
+  std::set<std::string> names;
+  if (!algebra::writes(statement.relation)) return names;
+  const auto add = [&](const auto& more) { names.insert(more.begin(), more.end()); };
+  const auto in_write = [&](const algebra::Operator& op) {
+    if (const auto* const create = algebra::as<algebra::Create>(op)) {
+      for (const auto& element : create->elements) add(element.labels);
+    } else if (const auto* const update = algebra::as<algebra::Update>(op)) {
+      for (const auto& item : update->items) add(item.names);
+    }
+  };
+  const auto in_map = [&](const algebra::Expression& value) {
+    if (value.kind == algebra::Expression::Kind::map) add(value.names);
+    if (!value.value.is(datum::Type::map)) return;
+    for (const auto& entry : value.value.entries()) names.insert(entry.first);
+  };
+  algebra::visit_all(statement.relation, {in_write, in_map});
+  return names;
+}
+
+Status probe_name(const NameProbe& probe, const runtime::Source& source,
+                  std::map<NameProbe, std::string>& missing) {
+  constexpr std::size_t kMissingMax = 20;
+  constexpr std::size_t kCandidatesMax = 1000;
+  const schema::Schema& schema = source.image.schema();
+  const index::NameSet set{probe.of_edge ? schema.edge_types()[0].id : schema.node_types()[0].id,
+                           probe.is_property};
+  BRAID_ASSIGN(const bool exists, index::has_name(source.image, set, probe.name, source.indexes));
+  if (exists) missing.erase(probe);
+  if (exists || missing.contains(probe) || missing.size() == kMissingMax) return Unit{};
+  BRAID_ASSIGN(const auto names,
+               index::names_in_use(source.image, set, source.indexes, kCandidatesMax));
+  missing[probe] =
+      probe.warning(base::did_you_mean(probe.name, names, std::identity{}, probed_name_text));
+  return Unit{};
+}
+
+}  // namespace
+
+std::string NameProbe::warning(const std::string& suggestion) const {
+  const char* const label = of_edge ? "type" : "label";
+  return fmt::format("no {} has the {} {}; {}", of_edge ? "edge" : "node",
+                     is_property ? "property" : label, probed_name_text(name),
+                     suggestion.empty() ? "check its spelling" : suggestion);
+}
+
+std::string NameProbe::query() const {
+  const std::string quoted = probed_name_text(name);
+  return fmt::format("MATCH {} WHERE x{} RETURN 1 LIMIT 1", of_edge ? "()-[x]->()" : "(x)",
+                     is_property ? "." + quoted + " IS NOT NULL" : ":" + quoted);
+}
+
+std::set<NameProbe> name_probes(const algebra::Statement& statement) {
+  using Kind = algebra::Expression::Kind;
+  const std::set<std::string> written = names_written_by(statement);
+  std::set<NameProbe> probes;
+  std::map<algebra::Slot, bool> is_edge;
+  const auto add = [&](algebra::Slot owner, bool is_property, const auto& names) {
+    for (const std::string& name : names) {
+      if (!written.contains(name)) probes.insert({is_property, is_edge.at(owner), name});
+    }
+  };
+  const auto in_pattern = [&](const algebra::Operator& op) {
+    const auto* const match = algebra::as<algebra::Match>(op);
+    if (match == nullptr) return;
+    for (const algebra::NodePattern& node : match->nodes) {
+      is_edge[node.slot] = false;
+      add(node.slot, false, node.labels);
+    }
+    for (const algebra::EdgePattern& edge : match->edges) {
+      is_edge[edge.slot] = true;
+      add(edge.slot, false, edge.types);
+    }
+  };
+  algebra::visit_all(statement.relation, {.on_operator = in_pattern});
+  const auto in_projection = [&](const algebra::Operator& op) {
+    const auto* const project = algebra::as<algebra::Project>(op);
+    const auto* const groups = algebra::as<algebra::Aggregate>(op);
+    if (project == nullptr && groups == nullptr) return;
+    for (const auto& [slot, value] : project != nullptr ? project->bindings : groups->keys) {
+      if (value.kind == Kind::slot && is_edge.contains(value.slot))
+        is_edge[slot] = is_edge[value.slot];
+    }
+  };
+  algebra::visit_all(statement.relation, {.on_operator = in_projection});
+  const auto in_expression = [&](const algebra::Expression& read) {
+    if (read.kind != Kind::property && read.kind != Kind::has_labels) return;
+    // Any other owner may be a map or a date.
+    const algebra::Expression& owner = read.operands.front();
+    if (owner.kind != Kind::slot || !is_edge.contains(owner.slot)) return;
+    add(owner.slot, read.kind == Kind::property, read.names);
+  };
+  algebra::visit_all(statement.relation, {.on_expression = in_expression});
+  return probes;
+}
+
+bool may_remove_names(const algebra::Statement& statement) {
+  bool may = false;
+  const auto in_write = [&](const algebra::Operator& op) {
+    may |= algebra::is<algebra::Delete, algebra::ProcedureCall>(op);
+    if (const auto* const update = algebra::as<algebra::Update>(op)) {
+      for (const auto& item : update->items) may |= item.names.empty();
+    }
+  };
+  algebra::visit_all(statement.relation, {.on_operator = in_write});
+  return may;
+}
+
+Result<std::vector<std::string>> MissingNames::warnings(const algebra::Statement& statement,
+                                                        const runtime::Source& source) {
+  // After so many commits, names that were found are looked up only once in so many more.
+  constexpr std::uint64_t kRecheckInterval = 64;
+  std::vector<std::string> texts;
+  if (source.image.is_restricted()) return texts;
+  const table::LineageStep now = source.image.lineage().front();
+  State state;
+  {
+    const env::Lock lock(mutex_);
+    if (state_.checked && state_.checked->branch == now.branch) state = state_;
+  }
+  if (!state.checked || state.checked->up_to != now.up_to) {
+    std::set<NameProbe> due;
+    for (const auto& [probe, text] : state.missing) due.insert(probe);
+    ++state.changes;
+    if (state.changes < kRecheckInterval || state.changes % kRecheckInterval == 0) {
+      due = name_probes(statement);
+      state.missing.clear();
+    }
+    for (const NameProbe& probe : due) BRAID_TRY(probe_name(probe, source, state.missing));
+    state.checked = now;
+    const env::Lock lock(mutex_);
+    state_ = state;
+  }
+  for (auto& [probe, text] : state.missing) texts.push_back(std::move(text));
+  return texts;
+}
+
+}  // namespace braid::engine
