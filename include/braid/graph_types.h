@@ -244,6 +244,9 @@ struct LoadOptions : WriteOptions {
   bool dry_run = false;
   /// With kOverwrite, a table without rows empties its stated type instead of causing a warning.
   bool allow_empty = false;
+  /// `load` declarations, such as SchemaProposal::declarations. The load follows them, and adds
+  /// them to the plan of its branch.
+  std::string plan = {};
 };
 
 /// What a committed (or replayed) change is answered with.

@@ -61,6 +61,8 @@ struct SchemaProposal {
   bool is_provisional = false;
   /// How to load all of the data, in order.
   std::vector<LoadStep> plan = {};
+  /// What later loads must know of it, for LoadOptions::plan. A typed `schema` ends with this text.
+  std::string declarations = {};
 };
 
 /// Returns the source with this index, to be read from its beginning. Several sources of one index
@@ -77,7 +79,8 @@ Result<SchemaProposal> infer_schema(std::vector<LoadSource> sources,
 Result<SchemaProposal> infer_schema(std::size_t count, const SourceOpener& open,
                                     const InferOptions& options = {});
 
-/// The sources for Graph::load(): one for each step of the plan.
+/// The sources for Graph::load(): one for each step of the plan. The last steps have none if only
+/// `declarations` can state them: those of composite keys and of lists.
 std::vector<LoadSource> planned_sources(const SchemaProposal& proposal, const SourceOpener& open);
 
 }  // namespace braid

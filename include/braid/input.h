@@ -117,6 +117,8 @@ struct InputOptions {
   /// The table of a database, the sheet of a workbook, or "nodes" or "edges" of a graph file.
   /// Empty: all of them.
   std::string table = {};
+  /// For inference: pairs of a foreign key, with commas between its columns, and its node type.
+  std::vector<std::pair<std::string, std::string>> references = {};
 };
 
 }  // namespace braid

@@ -89,7 +89,8 @@ def create_loaded(location: str, create: Callable[[str], Graph], data: Any,
         sources = _sources(inputs, fields)
         schema = _SCHEMALESS
         if not fields.pop("schemaless", False):
-            schema = _propose(fields, sources)["schema"]
+            # The load finds the plan again, and reports its guesses.
+            schema = _propose(fields, sources)["schema"].partition("\nload ")[0]
             if schema.startswith(_SCHEMALESS):
                 sources = _sources(inputs, {"schemaless": True})
         fields["infer"] = True

@@ -96,9 +96,9 @@ def split_options(options: Options, others: Iterable[str] = ()) -> tuple[Options
     for name, value in list(settings.items()):
         if name == "header":
             settings["no_header"] = not value
-        elif name == "rename" and isinstance(value, Mapping):
+        elif name in ("rename", "reference") and isinstance(value, Mapping):
             settings[name] = [f"{column}={new}" for column, new in value.items()]
-        elif name in ("rename", "null", "skip_column"):
+        elif name in ("rename", "reference", "null", "skip_column"):
             is_one = isinstance(value, (str, int, float))
             settings[name] = list(map(str, [value] if is_one else value))
         elif name == "columns" and not isinstance(value, str):
@@ -138,6 +138,7 @@ class Inputs(contextlib.ExitStack):
     def __init__(self, infers: bool) -> None:
         super().__init__()
         self.parts: list[Part] = []
+        self.has_mapping = False
         self._infers = infers
 
     def add(self, data: Any, settings: Options, body_name: str | None = "<body>") -> None:
@@ -173,6 +174,7 @@ class Inputs(contextlib.ExitStack):
         if settings.get("type") is not None:
             raise errors.InvalidError("a dictionary maps types to their data, so it takes no type",
                                       remedy="put a single row in a list")
+        self.has_mapping = True
         for key, data in inputs.items():
             if not isinstance(key, str) or not key:
                 raise errors.InvalidError(f"{key!r} is not the name of a type")

@@ -126,6 +126,29 @@ def _is_schemaless(target: Target) -> bool:
     return False
 
 
+def _is_new_table(part: Part, target: Target) -> bool:
+    name = re.escape(str(part.settings.get("type")))
+    return (part.kind is not Kind.NETWORK
+            and not re.search(rf'^load \w+ "?{name}"? {{', target.schema(), re.MULTILINE))
+
+
+def _run_with_types(send: Send, fields: Options, inputs: Inputs, target: Target) -> Options:
+    """A dictionary of tables is examined as files are, unless the graph has a plan for each."""
+    inputs.copy_pipes()
+    infers = inputs.has_mapping and any(_is_new_table(part, target) for part in inputs.parts)
+    try:
+        return _run_planned(send, fields, inputs, target, infers)
+    except errors.Error as error:
+        if infers:  # the options may state what inference cannot find
+            may_succeed = isinstance(error, errors.InvalidError) and "line" not in error.details
+        else:  # a plan separates tables that all count from 1
+            may_succeed = bool(re.search(r'Node ".*" occurs twice', error.message))
+        if may_succeed or error.code == "idempotency_conflict":
+            with contextlib.suppress(errors.InvalidError):
+                return _run_planned(send, fields, inputs, target, not infers)
+        raise
+
+
 def _run_planned(send: Send, fields: Options, inputs: Inputs, target: Target,
                  infer: bool | None) -> Options:
     """Without `infer`, the types in the rows of a single input come before a plan."""
@@ -141,16 +164,8 @@ def _run_planned(send: Send, fields: Options, inputs: Inputs, target: Target,
                 raise
     if infer is None:
         infer = any(map(_needs_plan, parts)) and _is_schemaless(target)
-        if not infer and len(parts) > 1 and _is_schemaless(target):
-            inputs.copy_pipes()
-            try:
-                return _run_planned(send, fields, inputs, target, False)
-            except errors.Error as error:  # a plan separates tables that all count from 1
-                if (error.code == "idempotency_conflict"
-                        or re.search(r'Node ".*" occurs twice', error.message)):
-                    with contextlib.suppress(errors.InvalidError):
-                        return _run_planned(send, fields, inputs, target, True)
-                raise
+        if not infer and (len(parts) > 1 or inputs.has_mapping) and _is_schemaless(target):
+            return _run_with_types(send, fields, inputs, target)
     sources = sources_of(parts, target._replace(infers=infer))
     if target.saves_memory and not infer and (memory := _memory_for(parts, fields)):
         with contextlib.suppress(errors.ExhaustedError):  # such as one very large row

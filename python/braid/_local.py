@@ -139,7 +139,7 @@ def check_existing(backend: Backend, schema: str, exist_ok: bool) -> None:
         changes = backend.call("commands/schema/plan", {"schema": schema}).decoded()["schema"]
         # Statements may have created indexes and constraints since.
         if all(not one["after"] and one["before"].startswith(("index ", "constraint "))
-               for one in changes):
+               for one in changes if not (one["before"] or "").startswith("load ")):
             return
     raise AlreadyExistsError("the graph exists with another schema",
                              remedy="open it and call apply_schema()")

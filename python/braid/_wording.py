@@ -93,7 +93,7 @@ def _fields(caller: str) -> dict[str, _Field]:
 
 def _literal(field: _Field, value: str, caller: str) -> str:
     if caller not in _operations():  # a method
-        if field.name == "rename" and "=" in value:
+        if field.name in ("rename", "reference") and "=" in value:
             return json.dumps(dict([value.rsplit("=", 1)]), ensure_ascii=False)
         if set(field.choices) == {"yes", "no"}:
             return str(value == "yes")

@@ -26,10 +26,9 @@ bool is_answered(const Call& call, const Graph& graph, const LoadOptions& load) 
   return use && use->has_value() && !(*use)->operation;
 }
 
-/// `query` returns a label and an id.
 Result<StoredTypes> stored_types(const Call& call, Graph& graph, const Snapshot& head,
-                                 const LoadOptions& load, bool is_schemaless,
-                                 const std::string& query) {
+                                 const LoadOptions& load, bool is_schemaless) {
+  const std::string query = "MATCH (n) RETURN coalesce(labels(n)[0], 'Node'), id(n)";
   StoredTypes stored;
   const auto add = [&](const std::vector<std::vector<Value>>& rows) {
     for (const std::vector<Value>& row : rows)
@@ -55,14 +54,10 @@ void drop_undeclared_foreign_keys(const schema::Schema& schema, const std::vecto
                                   SchemaProposal& proposal) {
   std::erase_if(proposal.plan, [&](const LoadStep& step) {
     const InputOptions& options = step.options;
-    if (!options.foreign_key || files[step.source].options.foreign_key) return false;
-    if (const schema::EdgeType* const edge = tabular::find_edge_type(schema, options.type)) {
-      for (const schema::EdgeType& pair : schema.tables_of(*edge)) {
-        if (&schema.from_type(pair) == tabular::find_node_type(schema, options.from_type) &&
-            &schema.to_type(pair) == tabular::find_node_type(schema, options.to_type))
-          return false;
-      }
-    }
+    if (step.role != LoadStep::Role::kForeignKey || files[step.source].options.foreign_key ||
+        tabular::find_edge_table(schema, options.type, options.from_type, options.to_type) !=
+            nullptr)
+      return false;
     proposal.warnings.push_back({"not_a_foreign_key",
                                  "the column gives no edges, because the schema lacks \"edge " +
                                      options.type + ": " + options.from_type + " -> " +
@@ -137,33 +132,14 @@ Result<Inference> Inference::for_graph(Call& call, const std::vector<InputFile>&
   BRAID_ASSIGN(const auto catalog, schema::make_catalog(head->schema()));
   const bool is_schemaless = catalog.schema().is_schemaless();
   tabular::infer::Context context;
-  BRAID_ASSIGN(context.stored,
-               stored_types(call, graph, *head, load, is_schemaless,
-                            "MATCH (n) RETURN coalesce(labels(n)[0], 'Node'), id(n)"));
-  if (load.mode == LoadMode::kMerge || load.mode == LoadMode::kReplace) {
-    context.sources_of = [&](const std::string& edge) -> Result<StoredTypes> {
-      const schema::EdgeType* const declared = tabular::find_edge_type(catalog.schema(), edge);
-      if (!is_schemaless && declared == nullptr) return StoredTypes();
-      // Both names are identifiers.
-      return stored_types(call, graph, *head, load, is_schemaless,
-                          "MATCH (n)-[:`" + (is_schemaless ? edge : declared->name) +
-                              "`]->() RETURN coalesce(labels(n)[0], 'Node'), id(n)");
-    };
-  }
+  BRAID_ASSIGN(context.stored, stored_types(call, graph, *head, load, is_schemaless));
+  context.plan = {&catalog.schema(), schema::plan_of(catalog.schema())};
   BRAID_ASSIGN(Inference inference, of_files(call, files, is_schemaless, std::move(context)));
   std::erase_if(inference.proposal_.warnings,
                 [](const LoadWarning& each) { return each.kind == "schemaless"; });
   if (!is_schemaless) drop_undeclared_foreign_keys(catalog.schema(), files, inference.proposal_);
   for (const LoadStep& step : inference.proposal_.plan) {
     const std::string& type = step.options.type;
-    // Several tables can share the edge type, and an overwrite replaces all of its rows.
-    if (load.mode == LoadMode::kOverwrite && step.options.foreign_key &&
-        !files[step.source].options.foreign_key) {
-      return Error(ErrorCode::unsupported, "--mode overwrite cannot replace the " + type +
-                                               " edges of an inferred foreign key")
-          .with("file", step.name)
-          .with("remedy", "delete the old rows and their edges first, and use --mode append");
-    }
     if (is_schemaless || type.empty() || !tabular::find_types(catalog.schema(), type).empty())
       continue;
     return Error(ErrorCode::type_error, "the schema has no type " + type + " for these rows")
@@ -217,13 +193,23 @@ Result<Receipt> Inference::load(Call& call, Graph& graph, LoadOptions options) c
   const bool reports_first = !wants_json(call.arguments());
   if (reports_first) report(call);
   std::vector<std::string> paths;
-  for (const LoadStep& step : proposal_.plan) paths.push_back(paths_[step.source]);
+  std::vector<LoadSource> sources;
+  for (const LoadStep& step : proposal_.plan) {
+    const LoadSource source = open_(step.source);
+    // The declarations give the edges of inferred foreign keys.
+    if (step.role == LoadStep::Role::kForeignKey && !source.options->foreign_key) continue;
+    paths.push_back(paths_[step.source]);
+    InputOptions input = step.options;
+    // The plan asks for it, in the modes that allow it.
+    if (options.mode > LoadMode::kMerge) input.create_nodes = source.options->create_nodes;
+    sources.push_back(source.with(std::move(input)));
+  }
+  options.plan = proposal_.declarations;
   BRAID_ASSIGN(const std::unique_ptr<Rejects> rejects, open_rejects(call, paths, options));
   std::vector<LoadSource> requested;
   for (std::size_t i = 0; i < paths_.size(); ++i) requested.push_back(open_(i));
-  BRAID_ASSIGN(Receipt receipt,
-               load_and_report(call, graph, planned_sources(proposal_, open_), std::move(options),
-                               proposal_.warnings, std::move(requested)));
+  BRAID_ASSIGN(Receipt receipt, load_and_report(call, graph, std::move(sources), std::move(options),
+                                                proposal_.warnings, std::move(requested)));
   if (!reports_first) report(call);
   if (rejects != nullptr && !receipt.replayed) rejects->finish(call);
   return receipt;

@@ -15,6 +15,7 @@
 #include "formats/input/ascii.h"
 #include "formats/json/json.h"
 #include "query/lang/sparql/rdf/formats.h"
+#include "storage/schema/load_declaration.h"
 
 namespace braid::ops {
 namespace {
@@ -30,8 +31,6 @@ constexpr InputFormat kInputFormats[] = {
 constexpr std::string_view kQuotesNames[] = {"yes", "no"};
 constexpr std::string_view kIdStyleNames[] = {"braid", "omnigraph"};
 constexpr std::string_view kOuterSpacesNames[] = {"trim", "keep"};
-constexpr std::string_view kDateOrderNames[] = {"dmy", "mdy"};
-constexpr std::string_view kTimeUnitNames[] = {"days", "s", "ms", "us", "ns", "digits"};
 constexpr TimeUnit kTimeUnits[] = {TimeUnit::kDays,         TimeUnit::kSeconds,
                                    TimeUnit::kMilliseconds, TimeUnit::kMicroseconds,
                                    TimeUnit::kNanoseconds,  TimeUnit::kDigits};
@@ -69,6 +68,12 @@ std::string check_decimal_mark(std::string_view text) {
 std::string check_rename(std::string_view text) {
   const bool is_valid = text.find('=') != std::string_view::npos && text.back() != '=';
   return is_valid ? "" : fmt::format("\"{}\" does not have the form COLUMN=PROPERTY", text);
+}
+
+std::string check_reference(std::string_view text) {
+  return check_rename(text).empty()
+             ? ""
+             : fmt::format("\"{}\" does not have the form COLUMN=TYPE", text);
 }
 
 std::string check_line_count(std::string_view text) {
@@ -128,6 +133,15 @@ constexpr InputSetting kInputSettings[] = {
       .type = FieldType::kFlag,
       .help = "With --foreign-key: also skip the rows whose endpoint does not exist"},
      [](InputOptions& in, const std::string&) { in.skip_dangling = true; }},
+    {{.name = "reference",
+      .placeholder = "COLUMN=TYPE",
+      .help = "The column holds keys of this node type; implies inference; repeatable",
+      .check = check_reference,
+      .repeats = true},
+     [](InputOptions& in, const std::string& text) {
+       const std::size_t equals = text.rfind('=');
+       in.references.emplace_back(text.substr(0, equals), text.substr(equals + 1));
+     }},
     {{.name = "id_column", .placeholder = "COLUMN", .help = "The column that identifies a row"},
      [](InputOptions& in, const std::string& text) { in.id_column = text; }},
     {{.name = "ids",
@@ -213,16 +227,16 @@ constexpr InputSetting kInputSettings[] = {
     {{.name = "date_order",
       .placeholder = "ORDER",
       .help = "Whether the day or the month is first in a date such as 01/02/2026",
-      .choices = kDateOrderNames},
+      .choices = schema::kDateOrderWords},
      [](InputOptions& in, const std::string& text) {
-       in.values.date_order = chosen(kDateOrderNames, kDateOrders, text);
+       in.values.date_order = chosen(schema::kDateOrderWords, kDateOrders, text);
      }},
     {{.name = "time_unit",
       .placeholder = "UNIT",
       .help = "The unit of an integer in a Date or DateTime; digits means YYYYMMDD",
-      .choices = kTimeUnitNames},
+      .choices = schema::kTimeUnitWords},
      [](InputOptions& in, const std::string& text) {
-       in.values.time_unit = chosen(kTimeUnitNames, kTimeUnits, text);
+       in.values.time_unit = chosen(schema::kTimeUnitWords, kTimeUnits, text);
      }},
     {{.name = "truncate_times",
       .type = FieldType::kFlag,

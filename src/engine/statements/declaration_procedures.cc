@@ -83,6 +83,7 @@ class DeclarationCursor final : public runtime::ProcedureCursor {
   DeclarationCursor(const schema::Schema& schema, bool lists_constraints)
       : lists_constraints_(lists_constraints) {
     for (const schema::NamedDeclaration& one : schema.document().named) {
+      if (one.is_plan()) continue;
       if (one.is_unique() || one.is_constraint() == lists_constraints) listed_.push_back(&one);
     }
     std::ranges::sort(listed_, {}, &schema::NamedDeclaration::name);

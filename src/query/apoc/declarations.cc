@@ -153,7 +153,7 @@ Status list_distinct_values(Routine& call) {
 Declarations all_declarations(const schema::Schema& schema) {
   Declarations out;
   for (NamedDeclaration each : schema.document().named) {
-    if (each.kind == NamedDeclaration::Kind::merge) continue;
+    if (each.kind == NamedDeclaration::Kind::merge || each.is_plan()) continue;
     for (std::string& label : each.labels) {
       if (!each.is_edge || schema.is_schemaless()) break;
       const auto tables = algebra::edge_tables(schema, label);

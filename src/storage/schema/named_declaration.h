@@ -49,6 +49,13 @@ struct ValueType {
   friend auto operator<=>(const ValueType&, const ValueType&) = default;
 };
 
+/// One line of a `load` declaration (load_declaration.h).
+struct LoadClause {
+  std::string word;
+  std::vector<std::string> arguments = {};
+  friend bool operator==(const LoadClause&, const LoadClause&) = default;
+};
+
 struct NamedDeclaration {
   enum class Kind : std::uint8_t {
     // Constraints.
@@ -64,6 +71,8 @@ struct NamedDeclaration {
     lookup,
     fulltext,
     vector,
+    // Neither: how tables become the rows of one label.
+    load,
   };
 
   /// Constraints and indexes share one set of names.
@@ -83,10 +92,13 @@ struct NamedDeclaration {
   std::uint32_t dimensions = 0;
   /// Of Kind::merge.
   MergeRule rule = MergeRule::greatest;
+  /// Of Kind::load.
+  std::vector<LoadClause> clauses;
   /// Not compared.
   SourceSpan span;
 
   bool is_constraint() const { return kind <= Kind::merge; }
+  bool is_plan() const { return kind == Kind::load; }
   bool restricts_rows() const { return kind <= Kind::type; }
   bool is_unique() const { return kind == Kind::unique || kind == Kind::key; }
   /// Whether table::validate_row() checks it.
@@ -95,7 +107,8 @@ struct NamedDeclaration {
   friend bool operator==(const NamedDeclaration& a, const NamedDeclaration& b) {
     return a.name == b.name && a.kind == b.kind && a.is_edge == b.is_edge && a.labels == b.labels &&
            a.properties == b.properties && a.types == b.types && a.analyzer == b.analyzer &&
-           a.metric == b.metric && a.dimensions == b.dimensions && a.rule == b.rule;
+           a.metric == b.metric && a.dimensions == b.dimensions && a.rule == b.rule &&
+           a.clauses == b.clauses;
   }
 };
 

@@ -72,7 +72,7 @@ Status drop_named(Document& document, const NamedEdit& edit) {
   const bool is_constraint = edit.action == NamedEdit::Action::drop_constraint;
   const std::string& name = edit.declaration.name;
   const auto found = std::ranges::find(document.named, name, &NamedDeclaration::name);
-  const bool exists = found != document.named.end();
+  const bool exists = found != document.named.end() && !found->is_plan();
   if (exists && found->is_constraint() == is_constraint) {
     document.named.erase(found.index());
     return Unit{};
@@ -107,7 +107,8 @@ Result<std::vector<std::string>> apply_edits(Document& document, std::span<const
       BRAID_TRY(create_named(document, edit, warnings));
     } else if (edit.action == NamedEdit::Action::drop_all_indexes) {
       for (std::size_t i = document.named.size(); i-- > 0;) {
-        if (!document.named[i].is_constraint()) document.named.erase(i);
+        if (!document.named[i].is_constraint() && !document.named[i].is_plan())
+          document.named.erase(i);
       }
     } else {
       BRAID_TRY(drop_named(document, edit));

@@ -239,6 +239,7 @@ std::size_t label_count(const NamedDeclaration& declaration) {
 /// The positions of its tables among the node types or the edge types.
 Result<std::vector<std::size_t>> checked_tables(const Schema& schema,
                                                 const NamedDeclaration& declaration) {
+  if (declaration.is_plan()) return std::vector<std::size_t>();
   std::vector<const RecordType*> tables;
   if (declaration.kind == NamedKind::merge && declaration.labels.empty())
     tables = tables_for_any_label(schema, declaration);
@@ -273,6 +274,7 @@ Status check_named(const NamedDeclaration& declaration) {
                  "the name of an index or constraint must be UTF-8 without NUL, and not empty")
         .at(declaration.span);
   }
+  if (declaration.is_plan()) return check_name_list(declaration, declaration.labels, "type", false);
   if (declaration.kind == NamedKind::lookup) {
     if (declaration.labels.empty() && declaration.properties.empty()) return Unit{};
     return named_error(declaration, "a lookup index has no labels or properties; remove them");
@@ -324,7 +326,9 @@ std::vector<const RecordType*> tables_with_label(const Schema& schema, bool is_e
 Status Schema::add_named(const NamedDeclaration& declaration) {
   BRAID_TRY(check_named(declaration));
   if (named(declaration.name) != nullptr)
-    return named_error(declaration, "another index or constraint has this name; rename one");
+    return named_error(declaration, declaration.is_plan()
+                                        ? "it is declared twice; keep one"
+                                        : "another index or constraint has this name; rename one");
   BRAID_ASSIGN(const auto tables, checked_tables(*this, declaration));
   named_labels_ += label_count(declaration);
   named_members_ += tables.size() * declaration.properties.size();

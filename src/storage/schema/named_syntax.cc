@@ -10,6 +10,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "storage/schema/load_declaration.h"
 #include "storage/schema/printer.h"
 #include "storage/schema/search_annotations.h"
 #include "storage/schema/token_reader.h"
@@ -153,7 +154,39 @@ Result<NamedDeclaration> parse_named(TokenReader& tokens, bool is_constraint) {
   return out;
 }
 
+Result<NamedDeclaration> parse_load(TokenReader& tokens) {
+  constexpr std::size_t kClausesMax = 8'192;
+  BRAID_ASSIGN(const std::size_t element, read_choice(tokens, kElementWords));
+  BRAID_ASSIGN(const Token label, read_quotable(tokens, "a label or edge type"));
+  NamedDeclaration out = load_declaration(element == 1, label.text);
+  out.span = label.span;
+  BRAID_TRY(tokens.expect_symbol("{", "\"{\""));
+  for (;;) {
+    BRAID_ASSIGN(const bool is_complete, tokens.take_symbol("}"));
+    if (is_complete) return out;
+    BRAID_ASSIGN(const Token word, read_quotable(tokens, "a clause such as key(id), or \"}\""));
+    LoadClause clause{word.text};
+    BRAID_ASSIGN(const bool has_arguments, tokens.take_symbol("("));
+    if (has_arguments) {
+      BRAID_ASSIGN(clause.arguments, read_quotables(tokens, ",", "a name, or text in quotes"));
+      BRAID_TRY(tokens.expect_symbol(")", "\",\" or \")\""));
+    }
+    std::string problem = problem_of(clause, out.is_edge);
+    if (out.clauses.size() == kClausesMax) problem = "too many clauses; remove some";
+    if (problem.empty() && !add_clause(out, std::move(clause)))
+      problem = "an earlier clause decides the same; keep one";
+    if (!problem.empty()) return Error(ErrorCode::parse_error, problem).at(word.span);
+  }
+}
+
 std::string print(const NamedDeclaration& declaration) {
+  if (declaration.is_plan()) {
+    std::string text = heading_of(declaration) + " {";
+    for (const auto& [word, arguments] : declaration.clauses)
+      text +=
+          "\n  " + word + (arguments.empty() ? "" : '(' + quotables_text(arguments, ", ") + ')');
+    return text + "\n}";
+  }
   using Kind = NamedDeclaration::Kind;
   std::string out = heading_of(declaration) + (declaration.is_edge ? " on edge " : " on node ");
   if (!declaration.labels.empty() || !declaration.properties.empty()) {
@@ -173,6 +206,8 @@ std::string print(const NamedDeclaration& declaration) {
 }
 
 std::string heading_of(const NamedDeclaration& declaration) {
+  if (declaration.is_plan())
+    return load_declaration(declaration.is_edge, quoted_if_needed(declaration.labels.front())).name;
   return (declaration.is_constraint() ? "constraint " : "index ") +
          quoted_if_needed(declaration.name);
 }
@@ -193,6 +228,7 @@ std::string types_text(std::span<const ValueType> types) {
 }
 
 std::string_view name_of(NamedDeclaration::Kind kind) {
+  if (kind == NamedDeclaration::Kind::load) return "load";
   return kNamedKindWords[static_cast<std::size_t>(kind)];
 }
 

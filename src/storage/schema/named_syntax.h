@@ -17,8 +17,10 @@ class TokenReader;
 
 /// Reads what follows the word `constraint` or `index`. Errors: `parse_error`.
 Result<NamedDeclaration> parse_named(TokenReader& tokens, bool is_constraint);
+/// The same after `load`.
+Result<NamedDeclaration> parse_load(TokenReader& tokens);
 
-/// One line, without its line break.
+/// Without the last line break.
 std::string print(const NamedDeclaration& declaration);
 /// "constraint person_name"
 std::string heading_of(const NamedDeclaration& declaration);

@@ -106,6 +106,10 @@ Result<Document> Parser::document() {
       BRAID_ASSIGN(out.named.emplace_back(), parse_named(tokens_, word == "constraint"));
       continue;
     }
+    if (word == "load") {
+      BRAID_ASSIGN(out.named.emplace_back(), parse_load(tokens_));
+      continue;
+    }
     if (out.is_schemaless || (word == kSchemaless && !out.declarations.empty())) {
       return Error(ErrorCode::parse_error,
                    "a schemaless graph declares only constraints and indexes; remove this or the "

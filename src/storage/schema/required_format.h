@@ -14,6 +14,7 @@ namespace braid::schema {
 /// Adds named declarations, default values, conversions to a typed graph, and points.
 inline constexpr std::uint32_t kOpenGraphFormat = 8;
 inline constexpr std::uint32_t kMergeRulesFormat = 11;
+inline constexpr std::uint32_t kLoadPlanFormat = 11;
 inline constexpr std::uint32_t kPairsAnalyzerFormat = 11;
 /// Adds catalogs that are stored as edits, and raises the limits of named declarations.
 inline constexpr std::uint32_t kManyNamedFormat = 11;
@@ -25,6 +26,7 @@ inline std::uint32_t required_format(const Schema& schema) {
   if (schema.has_many_named()) return kManyNamedFormat;
   for (const NamedDeclaration& declaration : schema.document().named) {
     if (declaration.kind == NamedDeclaration::Kind::merge) return kMergeRulesFormat;
+    if (declaration.is_plan()) return kLoadPlanFormat;
     if (declaration.analyzer == kPairsAnalyzer) return kPairsAnalyzerFormat;
   }
   if (!schema.document().named.empty()) return kOpenGraphFormat;

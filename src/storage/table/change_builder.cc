@@ -90,7 +90,7 @@ class alignas(kCacheLineBytes) Part {
  public:
   Part(const BuildOptions& options, const PendingRows& stored, const RowSource& rows,
        std::size_t begin, std::size_t end)
-      : mode_(options.mode),
+      : options_(&options),
         stored_(&stored),
         rows_(&rows),
         begin_(begin),
@@ -163,9 +163,10 @@ class alignas(kCacheLineBytes) Part {
       count(write, nullptr, change);
       return true;
     }
-    if (mode_ == WriteMode::append) return exists_already(write, change.row.id);
+    const WriteMode mode = options_->mode_of(write.ordinal);
+    if (mode == WriteMode::append) return exists_already(write, change.row.id);
     BRAID_ASSIGN(const StoredRow stored, stored_->image().read(table, *pointer));
-    BRAID_ASSIGN(const bool changes, lay_over(write, mode_, stored, change));
+    BRAID_ASSIGN(const bool changes, lay_over(write, mode, stored, change));
     BRAID_TRY(validate_row({*write.type, change, write.ordinal}));
     if (changes) {
       count(write, &stored.row, change);
@@ -201,7 +202,7 @@ class alignas(kCacheLineBytes) Part {
     }
   }
 
-  WriteMode mode_;
+  const BuildOptions* options_;
   const PendingRows* stored_;
   const RowSource* rows_;
   std::size_t begin_;
@@ -271,15 +272,6 @@ Status check_plain_json(const Value& value) {
       .with("remedy", "convert it to a string");
 }
 
-/// An overwrite replaces an edge type in all of its tables.
-void add_other_tables_of_edge_types(const schema::Schema& schema, Tables& tables) {
-  for (const schema::EdgeType& edge : schema.edge_types()) {
-    if (edge.table_count == 1 || !tables.contains(edge.id)) continue;
-    for (const schema::EdgeType& other : schema.tables_of(edge))
-      tables.try_emplace(other.id, other, true);
-  }
-}
-
 std::vector<std::string> overwrite_labels_of(const RowImage& row) {
   std::vector<std::string> names = labels_or_type(row);
   if (names.empty()) names.emplace_back();
@@ -296,12 +288,45 @@ std::function<bool(const RowImage&)> overwritten_rows(const RowSource& rows,
     if (emptied.type->id == type.id) loaded.add(emptied);
   }
   RowWrite write;
-  for (std::size_t i = 0; i < rows.size(); ++i) {
+  for (std::size_t i = 0; i < rows.size() && !options.is_derived(i); ++i) {
     if (rows.type(i).id != type.id) continue;
     rows.read(i, write);
     loaded.add(write);
   }
   return [labels = std::move(loaded)](const RowImage& row) { return labels.matches(row); };
+}
+
+Status remove_overwritten(const RowSource& rows, const BuildOptions& options, const Image& image,
+                          Tables& tables, RowHash& hash, BuiltChanges& out) {
+  const schema::Schema& schema = image.schema();
+  std::set<TableId> ids;
+  for (const EmptiedType& emptied : options.emptied) ids.insert(emptied.type->id);
+  for (std::size_t i = 0; i < rows.size() && !options.is_derived(i); ++i)
+    ids.insert(rows.type(i).id);
+  for (const schema::EdgeType& edge : schema.edge_types()) {
+    if (!ids.contains(edge.id)) continue;
+    for (const schema::EdgeType& other : schema.tables_of(edge)) ids.insert(other.id);
+  }
+  for (const TableId id : ids) {
+    const schema::RecordType& type = *type_of(schema, id);
+    BuiltTable& table = tables.try_emplace(id, type, schema.edge_type(id) != nullptr).first->second;
+    out.footprint.tables.push_back(id);
+    BRAID_TRY(table.remove_others(image, hash, out.counts, overwritten_rows(rows, options, type)));
+  }
+  return Unit{};
+}
+
+Status remove_edges(const std::map<TableId, std::set<std::string>>& leaving, const Image& image,
+                    Tables& tables, RowHash& hash, BuiltChanges& out) {
+  for (const auto& entry : leaving) {
+    const schema::EdgeType& type = *image.schema().edge_type(entry.first);
+    BuiltTable& table = tables.try_emplace(type.id, type, true).first->second;
+    for (const std::string& id : entry.second)
+      out.footprint.keys.push_back(state::row_version_prefix(type.id, image.branch(), id));
+    const auto leaves = [&](const RowImage& row) { return entry.second.contains(row.id); };
+    BRAID_TRY(table.remove_others(image, hash, out.counts, leaves));
+  }
+  return Unit{};
 }
 
 /// Removes the edges that a replace has inserted into another table of their type.
@@ -322,13 +347,7 @@ Status remove_from_old_tables(const Image& image, Tables& tables, RowHash& hash,
       }
     }
   }
-  for (const auto& entry : leaving) {
-    const schema::EdgeType& type = *image.schema().edge_type(entry.first);
-    BuiltTable& table = tables.try_emplace(type.id, type, true).first->second;
-    const auto leaves = [&](const RowImage& row) { return entry.second.contains(row.id); };
-    BRAID_TRY(table.remove_others(image, hash, out.counts, leaves));
-  }
-  return Unit{};
+  return remove_edges(leaving, image, tables, hash, out);
 }
 
 }  // namespace
@@ -502,17 +521,11 @@ Result<BuiltChanges> build_changes(const RowSource& rows, const BuildOptions& op
   for (const EdgeMove& move : out.moved) {
     if (!move.old_src.empty()) pending.note_old_source(move.table, move.id, move.old_src);
   }
-  for (const EmptiedType& emptied : options.emptied) {
-    const TableId id = emptied.type->id;
-    tables.try_emplace(id, *emptied.type, image.schema().edge_type(id) != nullptr);
-  }
-  if (options.mode == WriteMode::overwrite) add_other_tables_of_edge_types(image.schema(), tables);
+  if (options.derived != nullptr)
+    BRAID_TRY(remove_edges(options.derived->removed, image, tables, hash, out));
+  if (options.mode == WriteMode::overwrite)
+    BRAID_TRY(remove_overwritten(rows, options, image, tables, hash, out));
   for (auto& [id, table] : tables) {
-    if (options.mode == WriteMode::overwrite) {
-      out.footprint.tables.push_back(id);
-      BRAID_TRY(table.remove_others(image, hash, out.counts,
-                                    overwritten_rows(rows, options, *type_of(image.schema(), id))));
-    }
     if (!table.rows().changes.empty()) pending.add_table(id, std::move(table.rows()));
   }
   pending.index(crew);

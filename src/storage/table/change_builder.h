@@ -11,6 +11,8 @@
 #pragma once
 
 #include <cstddef>
+#include <map>
+#include <memory>
 #include <optional>
 #include <set>
 #include <string>
@@ -74,6 +76,15 @@ struct EmptiedType {
   friend bool operator==(const EmptiedType&, const EmptiedType&) = default;
 };
 
+/// The edges that a load makes of foreign keys. Whatever its mode, they replace the edges with
+/// their ids and no others.
+struct DerivedEdges {
+  /// They follow all other rows.
+  std::size_t first_ordinal = SIZE_MAX;
+  /// The ids of stored edges to delete.
+  std::map<TableId, std::set<std::string>> removed = {};
+};
+
 struct BuildOptions {
   WriteMode mode = WriteMode::append;
   /// content_hash_salt() of the graph.
@@ -82,6 +93,14 @@ struct BuildOptions {
   env::Crew crew = {};
   /// Only with WriteMode::overwrite.
   std::vector<EmptiedType> emptied = {};
+  std::shared_ptr<const DerivedEdges> derived = {};
+
+  bool is_derived(std::size_t ordinal) const {
+    return derived != nullptr && ordinal >= derived->first_ordinal;
+  }
+  WriteMode mode_of(std::size_t ordinal) const {
+    return is_derived(ordinal) ? WriteMode::replace : mode;
+  }
 };
 
 /// Selects the rows of a schemaless table that an overwrite replaces: those that share a label or

@@ -48,20 +48,22 @@ bool writes_label(const PreparedChange& change, const schema::Schema& schema, bo
 bool is_unconcerned(const PreparedChange& change, const schema::Schema& earlier,
                     const schema::Schema& later) {
   using Kind = schema::NamedDeclaration::Kind;
-  if (!earlier.shares_types_with(later) || !change.revision.empty() ||
-      change.built.footprint.has_declarations)
+  if (!earlier.shares_types_with(later) || change.revision.catalog || change.revision.merge ||
+      !change.revision.joined.empty() || change.built.footprint.has_declarations)
     return false;
   const auto difference = earlier.document().named.difference_to(later.document().named);
   for (const std::size_t position : difference.erased) {
     // The keys of the other unique constraints move, and a search may have used the index.
     const schema::NamedDeclaration& dropped = earlier.document().named[position];
+    if (dropped.is_plan()) continue;
     if (dropped.is_unique() || dropped.kind == Kind::merge || dropped.kind >= Kind::fulltext)
       return false;
   }
   for (std::size_t i = difference.kept; i < later.document().named.size(); ++i) {
     const schema::NamedDeclaration& added = later.document().named[i];
     if (added.kind == Kind::merge) return false;
-    if (!added.is_constraint() && (later.is_schemaless() || added.kind > Kind::text)) continue;
+    const bool is_index = !added.is_constraint() && !added.is_plan();
+    if (is_index && (later.is_schemaless() || added.kind > Kind::text)) continue;
     if (writes_label(change, earlier, added.is_edge, added.labels.front())) return false;
   }
   return true;

@@ -8,6 +8,7 @@
 #include "base/value/convert.h"
 #include "base/value/value_codec.h"
 #include "storage/schema/default_value.h"
+#include "storage/schema/load_declaration.h"
 #include "storage/schema/schemaless.h"
 #include "storage/table/named_constraints.h"
 #include "storage/table/schemaless_row.h"
@@ -173,6 +174,11 @@ std::string MergedTable::type_name(const Sides<std::optional<table::RowImage>>& 
     if (row) return table::shown_type_name(*type_.record, *row);
   }
   return type_->name;
+}
+
+bool MergedTable::has_planned_key(Side side, const std::string& label) const {
+  const schema::NamedList& named = inputs_.of(side).schema().document().named;
+  return schema::find_clause(schema::find_plan(named, false, label), "key") != nullptr;
 }
 
 std::string MergedTable::pair_note() const {

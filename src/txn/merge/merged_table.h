@@ -51,6 +51,8 @@ class MergedTable {
   /// The ids of the edges that leave a node on one side.
   Result<std::vector<std::string>> edges_from(Side side, const std::string& node) const;
 
+  /// Whether the plan of a side gives the nodes of this label the ids of their keys.
+  bool has_planned_key(Side side, const std::string& label) const;
   /// For a conflict: the type's name, or the labels or edge type of the first side with the row.
   std::string type_name(const Sides<std::optional<table::RowImage>>& rows) const;
   /// " (Person -> Post)" if the edge type has several tables, in which an id may repeat.

@@ -6,6 +6,7 @@
 #include <set>
 #include <utility>
 
+#include "storage/schema/load_declaration.h"
 #include "storage/schema/named_rules.h"
 #include "storage/schema/named_syntax.h"
 
@@ -26,7 +27,7 @@ class RenamedDeclarations {
   MaybeNamed find(const std::string& name) const {
     const schema::NamedDeclaration* const own = schema_.named(name);
     if (own == nullptr) return std::nullopt;
-    if (schema_.is_schemaless() || own->labels.empty()) return *own;
+    if (schema_.is_schemaless() || own->labels.empty() || own->is_plan()) return *own;
     schema::NamedDeclaration out = *own;
     out.labels.clear();
     out.properties.clear();
@@ -122,6 +123,12 @@ schema::NamedList merge_named(std::span<const schema::Schema* const> bases,
     };
     Side winner = is_unchanged(kOurs) ? kTheirs : kOurs;
     if (winner == kOurs && !is_unchanged(kTheirs)) {
+      const MaybeNamed& base = sides[kBase];
+      const MaybeNamed& own = sides[kOurs];
+      if (const MaybeNamed& other = sides[kTheirs]; own && other) {
+        if (MaybeNamed both = schema::merge_plans(base ? &*base : nullptr, *own, *other))
+          return both;
+      }
       winner = winner_of(conflicts.report(
           named_conflict(sides, "both sides changed the declaration differently")));
     }

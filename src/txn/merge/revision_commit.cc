@@ -5,6 +5,7 @@
 
 #include "braid/caller.h"
 #include "storage/schema/evolution.h"
+#include "storage/schema/load_declaration.h"
 #include "txn/commit/conditions.h"
 #include "txn/merge/bulk_writer.h"
 #include "txn/merge/request_endings.h"
@@ -102,14 +103,8 @@ Result<commit::Outcome> commit_plan(const write::Gateway& gateway, commit::Prepa
   planned.operations.insert(planned.operations.begin(), requested.begin(), requested.end());
   change.operations = planned.operations;
   change.newest_catalog = target.root->catalogs->newest();
-  if (planned.catalog != nullptr) {
-    const schema::Catalog& previous = *target.version().catalog;
-    change.revision.catalog = schema::encode(*planned.catalog, previous);
-    // The commit uses exactly the catalog that recovery will read.
-    BRAID_ASSIGN(schema::Catalog stored,
-                 schema::decode_catalog(*change.revision.catalog, &previous));
-    change.catalog = std::make_shared<const schema::Catalog>(std::move(stored));
-  }
+  if (planned.catalog != nullptr)
+    BRAID_TRY(write::set_catalog(change, *planned.catalog, *target.version().catalog));
   change.revision.merge = planned.merge;
   change.revision.joined = std::move(planned.joined);
   if (planned.bulk != nullptr) return commit_bulk(gateway, change, planned, target, lock);
@@ -175,7 +170,8 @@ Result<std::optional<Receipt>> commit_revision(const write::Gateway& gateway,
     BRAID_ASSIGN(std::optional<PlannedCommit> planned, std::move(made));
     if (!planned) return std::optional<Receipt>();
     if (planned->catalog != nullptr && !planned->inherits_schema &&
-        gateway.method() != write::Method::apply_schema)
+        gateway.method() != write::Method::apply_schema &&
+        !schema::differ_only_in_plans(target.image.schema(), planned->catalog->schema()))
       BRAID_TRY(writer.authorise(write::Method::apply_schema, options));
     if (planned->catalog != nullptr) {
       BRAID_TRY(

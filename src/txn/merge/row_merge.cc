@@ -57,7 +57,23 @@ class RowMerger {
                                       is_number);
   }
 
+  /// Rows of two tables that only happen to have the same key.
+  bool are_different_nodes() const {
+    if (rows_[kBase] || table_.type().is_edge) return false;
+    const std::vector<std::string> ours = table::labels_or_type(*rows_[kOurs]);
+    const std::vector<std::string> theirs = table::labels_or_type(*rows_[kTheirs]);
+    return !ours.empty() && !theirs.empty() && !table::has_label_or_type(*rows_[kTheirs], ours) &&
+           table_.has_planned_key(kOurs, ours.front()) &&
+           table_.has_planned_key(kTheirs, theirs.front());
+  }
+
   Result<MaybeRow> merge_schemaless() {
+    if (are_different_nodes()) {
+      return std::move(
+          rows_[winner_of(report(MergeConflict::Kind::kDivergentInsert, nullptr,
+                                 "the sides loaded nodes of different labels with this id; to keep "
+                                 "both, load the files of one side into the other"))]);
+    }
     for (const Side side : {kOurs, kTheirs})
       std::ranges::move(table::labels_or_type(*rows_[side]), std::back_inserter(labels_));
     std::vector<MaybeRow*> versions{&rows_[kBase], &rows_[kOurs], &rows_[kTheirs]};

@@ -9,6 +9,7 @@
 #include <fmt/ranges.h>
 
 #include "base/value/convert.h"
+#include "storage/schema/load_declaration.h"
 #include "storage/schema/named_syntax.h"
 #include "storage/schema/parser.h"
 #include "txn/merge/conversion.h"
@@ -74,8 +75,11 @@ Result<std::shared_ptr<const schema::Catalog>> next_catalog(const history::Commi
   const std::shared_ptr<const schema::Catalog>& current = target.version().catalog;
   // No type continues a schemaless table, whatever its name.
   const schema::Catalog* const previous = converts(target, text) ? nullptr : current.get();
-  BRAID_ASSIGN(const schema::Catalog catalog,
+  BRAID_ASSIGN(const schema::Catalog given,
                schema::make_catalog(text, {previous, target.root->catalogs->next_id()}));
+  BRAID_ASSIGN(const schema::Catalog catalog,
+               given.with_named(schema::with_inherited_plan(current->schema(), given.schema()),
+                                given.next_id()));
   if (catalog.text() == current->text()) return current;
   if (!current->schema().is_schemaless() && catalog.schema().is_schemaless()) {
     return Error(ErrorCode::unsupported, "a typed graph cannot become schemaless")
@@ -104,7 +108,7 @@ Result<std::shared_ptr<const schema::Catalog>> next_catalog(const history::Commi
 std::vector<std::string> dropped_named(const schema::Schema& before, const schema::Schema& after) {
   std::vector<std::string> headings;
   for (const schema::NamedDeclaration& declaration : before.document().named) {
-    if (after.named(declaration.name) == nullptr)
+    if (after.named(declaration.name) == nullptr && !declaration.is_plan())
       headings.push_back(schema::heading_of(declaration));
   }
   return headings;

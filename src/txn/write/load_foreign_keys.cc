@@ -166,16 +166,21 @@ std::vector<LoadWarning> ForeignKeys::warnings() const {
   std::vector<LoadWarning> all;
   for (const auto& [file, input] : tables_) {
     if (!input.first_dangling) continue;
-    const DanglingKey& key = *input.first_dangling;
-    const std::string edge = input.options.type.empty() ? "edge" : input.options.type + " edge";
-    std::string message =
-        input.dangling_rows == 1
-            ? fmt::format("1 row gives no {}, because there is no node \"{}\"", edge, key.value)
-            : fmt::format("{} rows give no {}, because they refer to missing nodes, such as \"{}\"",
-                          input.dangling_rows, edge, key.value);
-    all.push_back({"dangling", std::move(message), input.name, key.place.line, key.column});
+    all.push_back(dangling_warning(input.options.type, input.dangling_rows, input.name,
+                                   *input.first_dangling));
   }
   return all;
+}
+
+LoadWarning dangling_warning(const std::string& type, std::uint64_t rows, const std::string& file,
+                             const DanglingKey& first) {
+  const std::string edge = type.empty() ? "edge" : type + " edge";
+  std::string message =
+      rows == 1
+          ? fmt::format("1 row gives no {}, because there is no node \"{}\"", edge, first.value)
+          : fmt::format("{} rows give no {}, because they refer to missing nodes, such as \"{}\"",
+                        rows, edge, first.value);
+  return {"dangling", std::move(message), file, first.place.line, first.column};
 }
 
 }  // namespace braid::write

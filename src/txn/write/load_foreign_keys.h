@@ -28,6 +28,9 @@ struct DanglingKey {
   std::string value;
 };
 
+LoadWarning dangling_warning(const std::string& type, std::uint64_t rows, const std::string& file,
+                             const DanglingKey& first);
+
 class ForeignKeys {
  public:
   /// `limits` outlives this.

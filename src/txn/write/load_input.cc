@@ -144,9 +144,12 @@ class SourceReader {
   explicit SourceReader(const LoadTarget& target)
       : target_(target),
         opener_(target.env),
-        mapper_(target.schema, [&target](const std::string& prefix) {
-          return has_node_with_prefix(target.image(), prefix);
-        }) {}
+        mapper_(
+            target.schema,
+            [&target](const std::string& prefix) {
+              return has_node_with_prefix(target.image(), prefix);
+            },
+            target.planned.plan) {}
 
   /// Returns the digest of the source's bytes.
   Result<base::Digest> read(std::size_t index, LoadSource source) {
@@ -186,6 +189,9 @@ class SourceReader {
                             !tabular::partitions_of(input.name).empty();
         BRAID_TRY(read_table(*each.table, bytes, input.options));
         if (mapper_.has_implied_label()) with_implied_label_.insert(index_);
+        const InputOptions& planned = mapper_.planned().options;
+        target_.planned.tables[index_] = {name_, planned};
+        if (planned.create_nodes && mode <= LoadMode::kMerge) creating_nodes_[index_] = planned;
       } else {
         BRAID_TRY(read_records(std::move(each.records), input.options));
       }
@@ -203,6 +209,7 @@ class SourceReader {
   /// Call it after the last source.
   Status finish() const {
     BRAID_TRY(settle_empty_tables(target_, stated_));
+    if (!target_.planned.plan.empty()) BRAID_TRY(apply_keys(target_.planned, target_.image()));
     const bool may_update = target_.options.mode != LoadMode::kAppend;
     if (may_update && !with_implied_label_.empty())
       BRAID_TRY(check_implied_labels(target_.rows, target_.image(), with_implied_label_));

@@ -18,6 +18,7 @@
 #include "storage/schema/schema.h"
 #include "txn/write/load_bad_rows.h"
 #include "txn/write/load_rows.h"
+#include "txn/write/planned_rows.h"
 
 namespace braid::write {
 
@@ -55,6 +56,7 @@ struct LoadTarget {
   ProgressTeller& progress;
   LoadRows& rows;
   BadRows& bad_rows;
+  PlannedRows& planned;
   const StepLimits& limits;
   /// Grows with the rows, up to `options.memory_bytes`.
   base::Reservation& memory;

@@ -113,8 +113,8 @@ class NodeCreator {
     return Unit{};
   }
 
-  static Status assign_values(const std::string& id, const std::string& label,
-                              const InputOptions& options, load::LoadRow& node) {
+  Status assign_values(const std::string& id, const std::string& label, const InputOptions& options,
+                       load::LoadRow& node) {
     const schema::RecordType& type = node.type();
     if (type.is_schemaless) {
       // An ID space is a prefix of the id, but not of the property.
@@ -135,8 +135,12 @@ class NodeCreator {
       return cannot_create(id, type.name + " has a composite key", "load the nodes from a file");
     for (std::size_t i = 0; i < type.properties.size(); ++i) {
       const schema::Property& property = type.properties[i];
-      if (type.is_keyed() && type.key.front().property == i) {
-        std::optional<Value> key = value_of_id(id, property.type);
+      const NodeKind* const kind = kinds_.find(type.name);
+      const bool is_planned = kind != nullptr && kind->key == std::vector{property.name};
+      if (is_planned || (type.is_keyed() && type.key.front().property == i)) {
+        const std::size_t begin =
+            is_planned && id.starts_with(kind->prefix) ? kind->prefix.size() : 0;
+        std::optional<Value> key = value_of_id(id.substr(begin), property.type);
         if (!key)
           return cannot_create(id, "it is not a valid key of " + type.name, "correct the endpoint");
         node.assigned.emplace_back(i, *std::move(key));
@@ -150,6 +154,7 @@ class NodeCreator {
 
   const LoadTarget& target_;
   const table::Image& image_;
+  NodeKinds kinds_{target_.schema, target_.planned.plan};
   /// Includes the new nodes.
   table::SpillMap loaded_;
   /// New nodes that are not yet among the rows, and the source that first names them.

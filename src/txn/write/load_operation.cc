@@ -23,6 +23,7 @@
 #include "txn/write/load_request.h"
 #include "txn/write/load_vectors.h"
 #include "txn/write/operation_rows.h"
+#include "txn/write/planned_load.h"
 #include "txn/write/staged_write.h"
 #include "txn/write/write_operation.h"
 #include "txn/write/writer.h"
@@ -81,13 +82,14 @@ StepLimits step_limits(const Writer& writer, const LoadOptions& options, const b
 class LoadAttempts {
  public:
   /// The rows point into `catalog`.
-  LoadAttempts(const Gateway& gateway, const LoadOptions& options, LoadRows& rows,
+  LoadAttempts(const Gateway& gateway, const LoadOptions& options, PlannedRows& planned,
                std::shared_ptr<const schema::Catalog> catalog, const table::BuildOptions& build,
                const base::Budget& budget, const StepLimits& limits)
       : writer_(gateway.writer()),
         gateway_(gateway),
         options_(options),
-        rows_(rows),
+        rows_(planned.rows),
+        planned_(planned),
         catalog_(std::move(catalog)),
         build_(build),
         budget_(budget),
@@ -97,7 +99,7 @@ class LoadAttempts {
                               std::shared_ptr<const manifest::Root> root) {
     const auto commit = [this](commit::PreparedChange& change,
                                const table::Image& image) -> Result<commit::Outcome> {
-      BRAID_TRY(resolve_endpoints(image));
+      BRAID_TRY(complete_rows(image));
       BRAID_TRY(budget_.poll());
       change.reliance = reliance(image);
       if (is_one_piece(image)) return commit_whole(change, image);
@@ -110,7 +112,7 @@ class LoadAttempts {
 
   /// Builds the rows as run() does, and writes nothing.
   Result<commit::Outcome> dry_run(const table::Image& image, const manifest::Branch& branch) {
-    BRAID_TRY(resolve_endpoints(image));
+    BRAID_TRY(complete_rows(image));
     commit::Outcome outcome;
     outcome.receipt.version = branch.version;
     if (is_one_piece(image)) {
@@ -125,14 +127,23 @@ class LoadAttempts {
 
   /// Builds all rows at once, in memory.
   Result<table::BuiltChanges> build_in_memory(const table::Image& image) {
-    BRAID_TRY(resolve_endpoints(image));
     BRAID_ASSIGN(const table::PackedRows all, rows_.all());
     return table::build_changes(all, build_, image);
+  }
+
+  /// Adds what depends on the image: the tables of edges, and the edges of foreign keys.
+  Status complete_rows(const table::Image& image) {
+    if (rows_.has_unknown_endpoints())
+      BRAID_TRY(resolve_endpoint_types(rows_, image, build_, limits_));
+    BRAID_ASSIGN(build_.derived, planned_.derive(image));
+    if (planned_.is_active()) all_ = nullptr;
+    return Unit{};
   }
 
   /// Removes the rows that the load skips, and adds the `@embed` vectors.
   Status prepare_rows(const table::Image& image, BadRows& bad_rows) {
     if (bad_rows.failure() != nullptr) return fail(*bad_rows.failure(), image, bad_rows);
+    BRAID_TRY(planned_.identify(image, options_.warn != nullptr));
     if (!options_.skip_bad_rows && !needs_vectors()) {
       if (!bad_rows.foreign_keys().skips_dangling()) return Unit{};
       BRAID_TRY(bad_rows.match_foreign_keys(rows_, image, build_.mode));
@@ -151,7 +162,7 @@ class LoadAttempts {
   /// Reports the bad rows of a load that has failed with `error`, and returns the error.
   Error fail(Error error, const table::Image& image, BadRows& bad_rows) {
     error = with_embedding_remedy(error, image.schema(), writer_);
-    if (!options_.bad_row || options_.skip_bad_rows) return error;
+    if (!options_.bad_row || options_.skip_bad_rows || !planned_.drop_derived()) return error;
     std::optional<LoadVectors> vectors = make_vectors(image);
     static_cast<void>(screen(image, bad_rows, vectors).ok());  // an error only ends the search
     bad_rows.report();
@@ -178,11 +189,6 @@ class LoadAttempts {
     if (!vectors->has_refusals() || !options_.skip_bad_rows) return Unit{};
     // Other rows may depend on the refused ones, as their edges do.
     return bad_rows.screen(rows_, image, build_.mode, nullptr);
-  }
-
-  Status resolve_endpoints(const table::Image& image) {
-    if (!rows_.has_unknown_endpoints()) return Unit{};
-    return resolve_endpoint_types(rows_, image, build_, limits_);
   }
 
   /// Each thread needs some memory. With plenty of it, further threads work while others sync.
@@ -275,11 +281,16 @@ class LoadAttempts {
     }
     if (std::ranges::any_of(rows_.types(), [](const auto* type) { return !type->uniques.empty(); }))
       change.reliance = commit::Reliance::kAnyRow;
-    change.build = [rows = all_, build = build_, kept_alive = catalog_](const table::Image& of) {
-      return table::build_changes(*rows, build, of);
+    BRAID_TRY(planned_.store(writer_, image, change));
+    change.build = [rows = all_, build = build_, reads = planned_.reads(),
+                    kept_alive = catalog_](const table::Image& of) {
+      Result<table::BuiltChanges> built = table::build_changes(*rows, build, of);
+      if (built) built->footprint.add(reads);
+      return built;
     };
+    const bool needs_image = may_move_edges() || planned_.is_active();
     return commit_built(gateway_, change, image,
-                        may_move_edges() ? WhenTouched::kRefused : when_touched(), build_.crew);
+                        needs_image ? WhenTouched::kRefused : when_touched(), build_.crew);
   }
 
   Result<commit::Outcome> commit_pieces(commit::PreparedChange& change, const table::Image& image) {
@@ -297,7 +308,15 @@ class LoadAttempts {
     for (const table::Pin& pin : staged.pins) written += pin.summary.rows;
     if (written == rows_.size() && change.reliance == commit::Reliance::kOwnAndPresentRows)
       change.reliance = commit::Reliance::kOwnRows;
-    if (!staged.pins.empty()) {
+    change.built.footprint.add(planned_.reads());
+    BRAID_TRY(planned_.store(writer_, image, change));
+    if (staged.pins.empty() && change.catalog != nullptr) {
+      change.build = [built = change.built](const table::Image&) -> Result<table::BuiltChanges> {
+        return built;
+      };
+      BRAID_TRY(commit::prepare_inline(change, image, writer_.env().random));
+      change.build = nullptr;
+    } else if (!staged.pins.empty()) {
       commit::prepare_staged(change, std::move(staged.pins), std::move(staged.tables),
                              std::move(staged.rows), image.schema(), writer_.env().random);
     }
@@ -308,8 +327,9 @@ class LoadAttempts {
   const Gateway gateway_;
   const LoadOptions& options_;
   LoadRows& rows_;
+  PlannedAttempts planned_;
   const std::shared_ptr<const schema::Catalog> catalog_;
-  const table::BuildOptions build_;
+  table::BuildOptions build_;
   const base::Budget& budget_;
   const StepLimits& limits_;
   /// Once they are wanted in one piece; whoever builds again may outlive this.
@@ -488,6 +508,10 @@ Result<Receipt> commit_load(const Writer& writer, std::vector<LoadSource> source
   ProgressCounter counter(stages);
   const StepLimits limits = step_limits(writer, options, budget, counter);
   BadRows bad_rows(options, limits);
+  PlannedRows planned{
+      rows, bad_rows, limits, write_mode_of(options.mode), root->branches.size() == 1 && !forking,
+      true};
+  BRAID_TRY(read_plan(options, catalog->schema(), planned));
   const auto image = [&] {
     return history::image_seen_by(writer.store(), options.caller.get(), root, branch);
   };
@@ -495,14 +519,13 @@ Result<Receipt> commit_load(const Writer& writer, std::vector<LoadSource> source
       batch.request_digest,
       read_or_report(std::move(sources),
                      {writer.env(), catalog->schema(), options, crew, progress, rows, bad_rows,
-                      limits, memory, [&writer] { return writer.check_open(); }, image}));
+                      planned, limits, memory, [&writer] { return writer.check_open(); }, image}));
   if (!requested.empty()) {
     BRAID_ASSIGN(const LoadRequest request, unparsed_request(requested, options, progress));
     batch.request_digest = planned_digest(request);
   }
-  LoadAttempts load(gateway, options, rows, catalog,
-                    {write_mode_of(options.mode), writer.hash_salt(), crew, rows.emptied()}, budget,
-                    limits);
+  LoadAttempts load(gateway, options, planned, catalog,
+                    {planned.mode, writer.hash_salt(), crew, rows.emptied()}, budget, limits);
   BRAID_TRY(load.prepare_rows(image(), bad_rows));
   // Lets the caller sync the skipped rows before the commit.
   if (options.skip_bad_rows) BRAID_TRY(progress.parsed_rows(0));
@@ -531,23 +554,26 @@ Result<table::BuiltChanges> build_load(const Writer& writer, std::vector<LoadSou
   LoadRows rows(writer.env(), writer.fragments(), UINT64_MAX);
   rows.limit([&] { return check_fits_transaction(rows, options, transaction.bytes_max); });
   BadRows bad_rows(options, limits);
+  PlannedRows planned{rows, bad_rows, limits, write_mode_of(options.mode)};
+  BRAID_TRY(read_plan(options, image.schema(), planned));
   BRAID_ASSIGN(request, read_or_report(std::move(sources),
                                        {writer.env(), image.schema(), options, crew, progress, rows,
-                                        bad_rows, limits, memory, transaction.go_on,
+                                        bad_rows, planned, limits, memory, transaction.go_on,
                                         [&image] { return image; }, /*counts_file_names=*/true}));
-  LoadAttempts load(gateway, options, rows, transaction.catalog,
-                    {write_mode_of(options.mode), writer.hash_salt(), crew, rows.emptied()}, budget,
-                    limits);
+  LoadAttempts load(gateway, options, planned, transaction.catalog,
+                    {planned.mode, writer.hash_salt(), crew, rows.emptied()}, budget, limits);
   const std::size_t parsed_rows = rows.size();
   BRAID_TRY(load.prepare_rows(image, bad_rows));
-  // The footprint explains neither why a row was left out, nor the types of endpoints.
+  // The footprint explains neither why a row was left out, nor what a plan or the types of
+  // endpoints depend on.
   const bool has_other_reads = rows.size() < parsed_rows || rows.has_unknown_endpoints();
-  Result<table::BuiltChanges> built = load.build_in_memory(image);
+  const Status completed = load.complete_rows(image);
+  Result<table::BuiltChanges> built = completed ? load.build_in_memory(image) : completed.error();
   if (!built && built.error().detail("row") == nullptr) return built;
   if (!built) return load.fail(rows.locate(built.error()), image, bad_rows);
   BRAID_TRY(budget.poll());
   BRAID_TRY(transaction.go_on());
-  if (has_other_reads) {
+  if (has_other_reads || (!planned.plan.empty() && !planned.tables.empty())) {
     for (const schema::RecordType* type : all_tables(image.schema()))
       built->footprint.tables.push_back(type->id);
   }

@@ -99,7 +99,8 @@ Status PieceBuilder::add_departure(std::string_view id) {
   if (plan_.has_keys)
     out_.keys.push_back(state::row_version_prefix(type_.id, plan_.image.branch(), id));
   BRAID_ASSIGN(table::StoredRow stored, plan_.image.read(type_.id, *pointer));
-  return remove(std::move(stored));
+  BRAID_TRY(remove(std::move(stored)));
+  return stored_.next();
 }
 
 Result<const table::RowPointer*> PieceBuilder::find_stored(std::string_view id) {
@@ -114,7 +115,7 @@ Status PieceBuilder::remove_before(std::optional<std::string_view> end_id) {
   while (stored_.valid() && (!end_id || stored_.id() < *end_id)) {
     BRAID_TRY(next_row());
     BRAID_ASSIGN(table::StoredRow stored, plan_.image.read(type_.id, stored_.pointer()));
-    if (!type_.is_schemaless || table_.overwritten_labels.matches(stored.row)) {
+    if (type_.is_schemaless ? table_.overwritten_labels.matches(stored.row) : !table_.keeps_rows) {
       BRAID_TRY(remove(std::move(stored)));
     } else if (is_edge_) {
       BRAID_TRY(checks_.keep_edge(*table_.edge, stored.row, origin_.sequence));
@@ -151,7 +152,7 @@ Status PieceBuilder::add_new(std::string_view id, const table::PackedRow& packed
 }
 
 Result<bool> PieceBuilder::make_change(const table::StoredRow* stored) {
-  const table::WriteMode mode = plan_.options.build.mode;
+  const table::WriteMode mode = plan_.options.build.mode_of(write_.ordinal);
   change_.kind = table::ChangeKind::insert;
   change_.previous = {};
   change_.row.values.clear();
@@ -262,7 +263,8 @@ Status PieceBuilder::prepare_file(std::size_t packed_bytes) {
   if (file_ != nullptr) return Unit{};
   table::FragmentOptions format;
   format.batch_bytes = std::min<std::uint64_t>(format.batch_bytes, options.piece_bytes / 3);
-  format.with_previous = stored_.valid() && options.build.mode != table::WriteMode::append;
+  format.with_previous = stored_.valid() && (options.build.mode != table::WriteMode::append ||
+                                             (is_edge_ && options.build.derived != nullptr));
   format.with_removed = stored_.valid() && (table_.is_overwritten || table_.may_lose_edges);
   // The schema of the image outlives the file.
   BRAID_ASSIGN(file_,

@@ -126,6 +126,17 @@ class Stager {
       BRAID_TRY(departures.flush());
       return writer.flush();
     }));
+    if (of_edges && options_.build.derived != nullptr) {
+      RecordSorter::Writer departures(sorted);
+      std::string key;
+      for (const auto& [table, ids] : options_.build.derived->removed) {
+        for (const std::string& id : ids) {
+          plan_.find(table)->make_key(id, key);
+          BRAID_TRY(departures.add({key, kDepartureOrder, {}}));
+        }
+      }
+      BRAID_TRY(departures.flush());
+    }
     return sorted.finish(options_.go_on);
   }
 

@@ -27,6 +27,7 @@ void plan_loaded_rows(LoadPlan& plan) {
   // A table whose rows are spread more thinly is sorted, so that few tables read each block.
   constexpr std::uint64_t kReadsPerRowMax = 8;
   std::map<TableId, std::uint64_t> rows_read;
+  std::size_t ordinal = 0;
   for (std::size_t block = 0; block < plan.rows.block_count(); ++block) {
     std::uint64_t block_rows = 0;
     for (const LoadRows::TypeRows& part : plan.rows.types_in(block)) block_rows += part.rows;
@@ -34,6 +35,8 @@ void plan_loaded_rows(LoadPlan& plan) {
       TablePlan& table = planned_table(plan, *part.type);
       table.blocks.push_back({block, part.rows});
       table.rows += part.rows;
+      if (!plan.options.build.is_derived(ordinal)) table.keeps_rows = false;
+      ordinal += part.rows;
       table.named_rows += part.named;
       table.packed_bytes += part.bytes;
       rows_read[part.type->id] += block_rows;
@@ -52,17 +55,21 @@ Status plan_overwrite(LoadPlan& plan) {
   for (const table::EmptiedType& emptied : plan.rows.emptied()) {
     TablePlan& table = planned_table(plan, *emptied.type);
     table.is_overwritten = true;
+    table.keeps_rows = false;
     table.overwritten_labels.add(emptied);
   }
   for (auto& [id, table] : plan.tables) {
-    if (table.rows == 0 && !table.is_overwritten) continue;
+    if (table.rows == 0 && !table.is_overwritten && !table.may_lose_edges) continue;
     table.is_overwritten = true;
-    if (table.edge == nullptr) continue;
-    for (const schema::EdgeType& other : schema.tables_of(*table.edge))
+    if (table.edge == nullptr || table.keeps_rows) continue;
+    for (const schema::EdgeType& other : schema.tables_of(*table.edge)) {
       planned_table(plan, other).is_overwritten = true;
+      planned_table(plan, other).keeps_rows = false;
+    }
   }
   if (!schema.is_schemaless()) return Unit{};
   const auto add_labels = [&](table::RowWrite& row, table::UnknownEndpoints) -> Status {
+    if (plan.options.build.is_derived(row.ordinal)) return Unit{};
     plan.tables.at(row.type->id).overwritten_labels.add(row);
     return Unit{};
   };
@@ -116,6 +123,10 @@ void TablePlan::make_key(std::string_view id, std::string& key) const {
 Status LoadPlan::make() {
   const bool overwrites = options.build.mode == table::WriteMode::overwrite;
   plan_loaded_rows(*this);
+  if (options.build.derived != nullptr) {
+    for (const auto& [id, edges] : options.build.derived->removed)
+      planned_table(*this, *image.schema().edge_type(id)).may_lose_edges = true;
+  }
   if (overwrites) BRAID_TRY(plan_overwrite(*this));
   if (options.build.mode == table::WriteMode::replace) plan_moves(*this);
   plan_cardinalities(*this);

@@ -49,6 +49,8 @@ struct TablePlan {
 
   /// A replace may move stored edges from this table to another one of their type.
   bool may_lose_edges = false;
+  /// All rows of the load are table::DerivedEdges, so an overwrite only checks the stored ones.
+  bool keeps_rows = true;
 
   /// Null for nodes.
   const schema::EdgeType* edge = nullptr;

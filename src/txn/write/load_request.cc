@@ -37,8 +37,8 @@ std::string encode_input_options(const InputOptions& input) {
         input.values.truncate_times, input.values.list_delimiter, input.values.ids);
   out.u32(input.csv.skip_lines.value_or(0));
   // Later options are left out unless they are set, so that stored digests still match.
-  const bool has_third_part =
-      input.skip_dangling || !input.table.empty() || input.csv.has_quotes.has_value();
+  const bool has_third_part = input.skip_dangling || !input.table.empty() ||
+                              !input.references.empty() || input.csv.has_quotes.has_value();
   if (has_third_part || input.create_nodes || input.foreign_key || !input.json_rows.empty() ||
       input.values.spaces != OuterSpaces::kDefault) {
     bytes(input.create_nodes, input.foreign_key, input.values.spaces);
@@ -48,6 +48,10 @@ std::string encode_input_options(const InputOptions& input) {
     bytes(input.skip_dangling, input.csv.has_quotes.has_value(),
           input.csv.has_quotes.value_or(false));
     out.bytes(input.table);
+  }
+  for (const auto& [columns, type] : input.references) {
+    out.bytes(columns);
+    out.bytes(type);
   }
   return std::move(out).take();
 }

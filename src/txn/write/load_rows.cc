@@ -268,7 +268,10 @@ Status LoadRows::rewrite(std::size_t group_rows, const GroupEditor& edit) {
     file_ = block.file;
     for (std::size_t begin = 0; begin < block.rows; begin += group.size()) {
       group.resize(std::min(group_rows, block.rows - begin));
-      for (std::size_t i = 0; i < group.size(); ++i) rows->read(begin + i, group[i]);
+      for (std::size_t i = 0; i < group.size(); ++i) {
+        rows->read(begin + i, group[i]);
+        group[i].ordinal = block.first_row + begin + i;
+      }
       BRAID_TRY(edit(group));
       std::vector<load::RowBlock> blocks(1);
       load::RowBlock& edited = blocks.front();

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "storage/schema/evolution.h"
 #include "storage/table/effects.h"
 #include "txn/commit/conditions.h"
 #include "txn/history/branches.h"
@@ -164,6 +165,25 @@ Result<commit::Outcome> commit_built(const Gateway& gateway, commit::PreparedCha
   return staged.commit(change);
 }
 
+Status set_catalog(commit::PreparedChange& change, const schema::Catalog& catalog,
+                   const schema::Catalog& previous) {
+  change.revision.catalog = schema::encode(catalog, previous);
+  // The commit uses exactly the catalog that recovery will read.
+  BRAID_ASSIGN(schema::Catalog stored, schema::decode_catalog(*change.revision.catalog, &previous));
+  change.catalog = std::make_shared<const schema::Catalog>(std::move(stored));
+  return Unit{};
+}
+
+bool has_same_tables(const manifest::Root& root, BranchIncarnation branch,
+                     const schema::Catalog& catalog) {
+  const manifest::Branch* const found = root.branch(branch);
+  if (found == nullptr) return false;
+  const schema::Schema& present = root.catalogs->schema_at(found->catalog);
+  constexpr auto kTable = &schema::TypeRef::record;
+  return std::ranges::equal(schema::types_of(present), schema::types_of(catalog.schema()), {},
+                            kTable, kTable);
+}
+
 Result<commit::Outcome> commit_attempts(const Gateway& gateway, commit::MutationBatch& batch,
                                         const WriteOptions& options,
                                         std::shared_ptr<const manifest::Root> root,
@@ -183,7 +203,9 @@ Result<commit::Outcome> commit_attempts(const Gateway& gateway, commit::Mutation
         begin_change(std::move(batch), commit, options, *root, *branch, attempt);
     change.patience = &retry;
     std::optional<manifest::Branch> earlier;
-    if (root->catalogs->at(branch->catalog)->catalog.get() != attempts.catalog) {
+    if (root->catalogs->at(branch->catalog)->catalog.get() != attempts.catalog &&
+        (attempts.retry != nullptr ||
+         !has_same_tables(*root, branch->incarnation, *attempts.catalog))) {
       if (attempts.retry != nullptr || !adopt_catalog(change, *root, attempts.catalog)) {
         batch = std::move(change.batch);
         return commit::read_set_changed(change, commit::kSchemaMember, root->position);
@@ -200,8 +222,10 @@ Result<commit::Outcome> commit_attempts(const Gateway& gateway, commit::Mutation
       outcome = with_conflicting_type(outcome.error(), image);
     }
     batch = std::move(change.batch);
-    if (!is_conflict || (attempts.retry == nullptr && is_schema_conflict(outcome.error())) ||
-        attempts.when_touched == WhenTouched::kRefused || !retry.may_repeat())
+    if (!is_conflict || attempts.when_touched == WhenTouched::kRefused || !retry.may_repeat())
+      return outcome;
+    if (attempts.retry == nullptr && is_schema_conflict(outcome.error()) &&
+        !has_same_tables(*writer.store().roots.get(), batch.scope.branch, *attempts.catalog))
       return outcome;
     BRAID_TRY(retry.wait());
     BRAID_ASSIGN(root, writer.root());

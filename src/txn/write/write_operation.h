@@ -46,6 +46,14 @@ Result<commit::Outcome> commit_built(const Gateway& gateway, commit::PreparedCha
                                      const table::Image& image, WhenTouched when_touched,
                                      const env::Crew& crew, const Retry* statement = nullptr);
 
+/// Lets the change replace `previous`, the catalog of its branch.
+Status set_catalog(commit::PreparedChange& change, const schema::Catalog& catalog,
+                   const schema::Catalog& previous);
+/// Whether rows that were read for `catalog` are valid under the branch's, which may have another
+/// plan.
+bool has_same_tables(const manifest::Root& root, BranchIncarnation branch,
+                     const schema::Catalog& catalog);
+
 struct Attempts {
   WhenTouched when_touched = WhenTouched::kRefused;
   /// Builds the change on the image and commits it, once. It leaves the change its batch.

@@ -168,7 +168,8 @@ class Conflicts(unittest.TestCase):
                               "edge R: A -> A":
             for size in 1000, 9000:
                 graph = self.enterContext(braid.init(":memory:", schema))
-                self.assertTrue(self.conflicts(graph, batch(-size, size), batch(1 - 2 * size, size)))
+                self.assertTrue(
+                    self.conflicts(graph, batch(-size, size), batch(1 - 2 * size, size)))
                 for _ in "inserts", "updates":
                     self.assertFalse(self.conflicts(graph, batch(0, size), batch(size, size)))
                 self.assertTrue(self.conflicts(graph, batch(0, size), batch(size - 1, size)))

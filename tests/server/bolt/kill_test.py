@@ -163,6 +163,36 @@ class FailoverTest(OrdersCase):
             self.await_commits()
         self.new_session("shop", driver).execute_read(self.check_orders)
 
+    def test_transactions_that_ran_again_are_serial_across_a_failover(self):
+        driver = self.new_driver("neo4j", self.writer())
+        first = self.new_session("shop", driver)
+        rows(first, "CREATE FULLTEXT INDEX t FOR (c:C) ON EACH [c.text]")
+        rows(first, "CREATE (:C {n: 0, text: 'even', log: []})")
+        seen = {}
+
+        def step(transaction, number):
+            seen[number] = scalar(transaction, "CALL db.index.fulltext.queryNodes('t', 'odd') "
+                                               "YIELD node RETURN count(*)")
+            rows(transaction, "MATCH (c:C) WITH c, (c.n * 3 + $odd + $i) % 1009 AS n SET c.n = n, "
+                 "c.text = ['even', 'odd'][n % 2], c.log = c.log + $i", odd=seen[number], i=number)
+
+        def write(session, _client, number):
+            session.execute_write(step, number)
+            self.acknowledged.add(number)
+            return True
+
+        with self.writers(driver, write):
+            self.await_commits()
+            self.writer().kill()
+            self.await_commits()
+        [(last, log)] = first.execute_write(rows, "MATCH (c:C) RETURN c.n, c.log")
+        self.assertCountEqual([one for one in log if one not in self.in_doubt], self.acknowledged)
+        value = 0
+        for number in log:
+            self.assertEqual(seen[number], value % 2)
+            value = (value * 3 + value % 2 + number) % 1009
+        self.assertEqual(last, value)
+
 
 if __name__ == "__main__":
     unittest.main()

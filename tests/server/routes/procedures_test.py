@@ -258,7 +258,7 @@ class Http(ServerCase):
                      "CREATE USER a SET PASSWORD 'b'", "GRANT ROLE a TO b", "SHOW USERS",
                      "DENY READ {*} ON GRAPH * TO a", "SHOW ALL ROLES", "SHOW USER a PRIVILEGES",
                      "SHOW ALIASES FOR DATABASE", "SHOW SERVERS", "SHOW SETTINGS",
-                     "TERMINATE TRANSACTION 't'", "DRYRUN REALLOCATE DATABASES"):
+                     "DRYRUN REALLOCATE DATABASES"):
             self.assertEqual(self.fails("unsupported", text)["details"]["reason"],
                              "UnsupportedAdministrationCommand")
         self.assertEqual(self.rows("CREATE user = (:Person {name: 'U'}) RETURN length(user)"),

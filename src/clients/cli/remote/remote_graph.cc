@@ -12,6 +12,8 @@
 #include "engine/operations/load_report.h"
 #include "engine/operations/query_input.h"
 #include "formats/json/json.h"
+#include "storage/schema/catalog.h"
+#include "storage/schema/load_declaration.h"
 
 namespace braid::cli::remote {
 namespace {
@@ -77,7 +79,10 @@ Result<Value::Object> create_graph(const Context& context, const std::string& sc
   if (!if_not_exists) return created.error();
   BRAID_ASSIGN(const Snapshot wanted, model.read());
   const Result<std::string> present = read_schema(context, std::string(ops::kBranch.default_value));
-  if (!present || *present != wanted.schema()) return created.error();
+  if (!present) return created.error();
+  BRAID_ASSIGN(const auto stored, schema::make_catalog(*present));
+  BRAID_ASSIGN(const auto given, schema::make_catalog(wanted.schema()));
+  if (!schema::differ_only_in_plans(stored.schema(), given.schema())) return created.error();
   Arguments newest = arguments_for(context, {"log"});
   newest.set({.name = "limit"}, {"1"});
   BRAID_ASSIGN(const Value::Object commits, capture_json(context, std::move(newest)));

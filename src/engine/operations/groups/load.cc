@@ -173,7 +173,10 @@ Status run_load(Call& call) {
                : "rows of the loaded types that are not in the files will be deleted"));
   }
   if (is_rdf) return load_rdf_files(call, files, load);
-  if (call.arguments().has(kInfer))
+  const auto has_references = [](const InputFile& file) {
+    return !file.options.references.empty();
+  };
+  if (call.arguments().has(kInfer) || std::ranges::any_of(files, has_references))
     return call.write_graph([&](Graph& graph) { return load_inferred(call, graph, files, load); });
   BRAID_ASSIGN(const std::unique_ptr<Rejects> rejects, open_rejects(call, paths_of(files), load));
   return call.write_graph([&](Graph& graph) -> Status {

@@ -45,6 +45,9 @@ constexpr Field kDataFiles{
     .is_file_list = true,
     .is_positional = true};
 
+constexpr Field kPlanOnly =
+    flag_field("schemaless", "Propose only the plan, for a schemaless graph");
+
 std::string check_infer(const Arguments& arguments) {
   return check_input_fields(arguments, kDataFiles);
 }
@@ -53,15 +56,18 @@ Status run_infer(Call& call) {
   BRAID_ASSIGN(const std::vector<InputFile> files, input_files(call, kDataFiles));
   LoadOptions load;
   BRAID_ASSIGN(const std::unique_ptr<Rejects> rejects, open_rejects(call, paths_of(files), load));
-  BRAID_ASSIGN(const Inference inference,
-               Inference::of_files(call, files, false, {.bad_row = load.bad_row}));
+  BRAID_ASSIGN(
+      const Inference inference,
+      Inference::of_files(call, files, call.arguments().has(kPlanOnly), {.bad_row = load.bad_row}));
   const SchemaProposal& proposal = inference.proposal();
   inference.report(call);
   for (const LoadWarning& warning : proposal.input_warnings) warn_of_input(call, warning);
   if (rejects != nullptr) rejects->finish(call);
-  Value::Object result{{"schema"}, {proposal.schema}};
+  const std::string text =
+      proposal.schema + (call.arguments().has(kPlanOnly) ? '\n' + proposal.declarations : "");
+  Value::Object result{{"schema"}, {text}};
   inference.add_plan(call, result);
-  return call.reply(std::move(result), proposal.schema);
+  return call.reply(std::move(result), text);
 }
 
 Status run_show(Call& call) {
@@ -205,7 +211,7 @@ void declare(Operations& table) {
       {.name = "schema infer",
        .summary = "Propose a schema for data files",
        .examples = {"braid schema infer people.csv knows.csv > social.pg"},
-       .fields = fields(kDataFiles, input_fields(),
+       .fields = fields(kDataFiles, kPlanOnly, input_fields(),
                         kRejects.with_help("Pass over malformed rows, and save them in FILE"),
                         kInferMemory),
        .check = check_infer,

@@ -96,8 +96,10 @@ Result<bool> CommitSeries::replay_finished() {
     BRAID_ASSIGN(const auto use,
                  graph.find_key(fmt::format("{}/{}", key_, step_ + 1), options_.actor));
     if (!use || use->position > end->position || use->position < total_->position) break;
-    BRAID_ASSIGN(const auto read, history::read_commit(store, use->position));
-    add(write::to_receipt({read.commit.receipt, true, 1}, key_));
+    // A step that changed nothing has a receipt, but no commit.
+    BRAID_ASSIGN(const log::Record record, log::read_one(store.log, use->position));
+    BRAID_ASSIGN(const commit::CommitRecord step, commit::decode_commit(record, store.graph));
+    add(write::to_receipt({step.receipt, true, 1}, key_));
   }
   BRAID_TRY(finish());
   return true;

@@ -45,7 +45,8 @@ class SchemaAssertion {
     using Edit = schema::NamedEdit::Action;
     request_ += drops_others ? "drop" : "keep";
     for (const Named& present : document.named) {
-      if (present.labels.size() != 1 || present.kind == Named::Kind::merge) continue;
+      if (present.labels.size() != 1 || present.kind == Named::Kind::merge || present.is_plan())
+        continue;
       const auto is_same = [&present](const Named& one) {
         return !present.is_edge && one.kind == present.kind && one.labels == present.labels &&
                one.properties == present.properties;

@@ -162,7 +162,7 @@ Error without_transactions(const char* clause) {
   return Error(ErrorCode::unsupported,
                std::string(clause) + " needs a connection to a graph of a server, by Bolt or HTTP")
       .with("reason", "UnsupportedAdministrationCommand")
-      .with("remedy", "name a graph as the database, or use `braid requests`");
+      .with("remedy", "connect to a server, and name a graph as the database");
 }
 
 Status yield_transactions(apoc::Routine& call, const StatementOrigin& origin) {

@@ -20,6 +20,7 @@
 #include "formats/input/tabular/table_set.h"
 #include "formats/input/tabular/table_source.h"
 #include "formats/input/warnings.h"
+#include "storage/schema/named_declaration.h"
 
 namespace braid::tabular {
 
@@ -46,6 +47,8 @@ struct Input {
   std::function<void(std::uint64_t)> count_chunk_bytes = [](std::uint64_t) {};
   /// Of the graph that is being loaded. Not set during inference.
   std::optional<bool> is_schemaless = {};
+  /// The `load` declaration that the table follows. Only RowMapper sets it.
+  const schema::NamedDeclaration* plan = nullptr;
   /// Whether a node with this id exists outside this graph file. The caller answers for the stored
   /// nodes, and InputOpener adds those of the other graph files. `is_unlabelled`: this file has
   /// nodes, and none has a label.

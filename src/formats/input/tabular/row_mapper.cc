@@ -12,10 +12,13 @@ struct RowMapper::State {
   std::unique_ptr<InputMapper> mapper;
   std::string file;
   bool is_schemaless = false;
+  InputPlan plan;
+  Input planned;
 };
 
-RowMapper::RowMapper(const schema::Schema& schema, IdPrefixTest has_ids)
+RowMapper::RowMapper(const schema::Schema& schema, IdPrefixTest has_ids, schema::NamedList plan)
     : state_(std::make_unique<State>()) {
+  state_->plan = {&schema, std::move(plan)};
   state_->is_schemaless = schema.is_schemaless();
   state_->mapper = schema.is_schemaless() ? make_schemaless_mapper(schema, std::move(has_ids))
                                           : make_typed_mapper(schema);
@@ -26,11 +29,23 @@ RowMapper::~RowMapper() = default;
 Status RowMapper::begin(Input& input) {
   state_->file = input.name;
   input.is_schemaless = state_->is_schemaless;
+  state_->plan.add_value_options(input.name, input.options);
+  state_->planned = {.name = input.name,
+                     .bytes = {},
+                     .options = input.options,
+                     .memory_bytes = input.memory_bytes};
   const Status begun = state_->mapper->begin(input);
   return begun ? begun : naming_file(begun.error(), state_->file);
 }
 
+const Input& RowMapper::planned() const { return state_->planned; }
+
 Result<bool> RowMapper::prepare(Chunk& first, load::Warnings& warnings) {
+  Input& input = state_->planned;
+  const auto plan = state_->plan.add_column_options(input.name, first, input.options);
+  if (!plan) return naming_file(plan.error(), input.name);
+  input.plan = *plan;
+  if (input.plan != nullptr) BRAID_TRY(state_->mapper->begin(input));
   const Result<bool> is_parallel = state_->mapper->prepare(first, warnings);
   if (is_parallel) return *is_parallel;
   Error error = naming_file(is_parallel.error(), state_->file);

@@ -11,6 +11,7 @@
 
 #include "formats/input/load_row.h"
 #include "formats/input/tabular/bad_node.h"
+#include "formats/input/tabular/mapping/planned_input.h"
 #include "formats/input/tabular/open_input.h"
 #include "storage/schema/schema.h"
 #include "storage/table/change_builder.h"
@@ -35,7 +36,8 @@ using IdPrefixTest = std::function<Result<bool>(const std::string& prefix)>;
 class RowMapper {
  public:
   /// `schema` outlives the mapper and its rows.
-  explicit RowMapper(const schema::Schema& schema, IdPrefixTest has_ids = {});
+  explicit RowMapper(const schema::Schema& schema, IdPrefixTest has_ids = {},
+                     schema::NamedList plan = {});
   ~RowMapper();
 
   /// Call it before the input is opened; it sets Input::known_columns.
@@ -45,6 +47,8 @@ class RowMapper {
   Result<bool> prepare(Chunk& first, load::Warnings& warnings);
   /// An error concerns the whole input, such as a column that matches no property.
   Status map(Chunk& chunk, const MappedRows& out, load::Warnings& warnings);
+  /// After prepare(): the name of the input, its plan, and its options with those of the plan.
+  const Input& planned() const;
   /// After prepare(): whether the rows are schemaless nodes with ids, labelled by --type or the
   /// file name.
   bool has_implied_label() const;

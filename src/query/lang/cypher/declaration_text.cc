@@ -63,6 +63,7 @@ std::string statement_end(const schema::NamedDeclaration& declaration) {
     case Kind::merge:
       return fmt::format("REQUIRE ({}) MERGES BY {}", properties,
                          kMergeRuleKeywords[static_cast<std::size_t>(declaration.rule)]);
+    case Kind::load: return {};  // Cypher does not list these
     case Kind::lookup: return declaration.is_edge ? "ON EACH type(r)" : "ON EACH labels(n)";
     case Kind::fulltext:
       return fmt::format("ON EACH [{}] OPTIONS {{indexConfig: {{`fulltext.analyzer`: '{}'}}}}",

@@ -124,6 +124,13 @@ void Lowerer::align_operands(Typed& left, Typed& right, std::optional<Comparison
     member.inferred.source = right.type.inferred.source;
   }
   const Comparison test = comparison.value_or(Comparison::equal);
+  // A list of properties of both types has no one form.
+  if (int parts_left = 32; !comparison && has_instants(member) && stored_rank(member) == 0 &&
+                           stored_rank(left.type) == 0 &&
+                           scalar_types(member) == (kDate | kDateTime) &&
+                           can_be_copied(right.value, parts_left))
+    left.value =
+        Conversion{.kind = ScalarKind::date_time}.beside(std::move(left.value), right.value, true);
   for (const bool is_left : {true, false}) {
     Typed& operand = is_left ? left : right;
     const StaticType& type = is_left ? left.type : member;

@@ -132,6 +132,12 @@ class Classifier {
 
   void check_declarations(TypeSurvey& type) {
     const TableSurvey& own = survey_.table_of(type);
+    for (const auto& [names, target] : own.options.references) {
+      for (const ColumnSurvey& column : type.columns) {
+        if (std::ranges::count(split_keys(names, ','), column.field.column) > 0)
+          type.is_undecided = false;
+      }
+    }
     if (own.role == FileRole::kNodes && type.key != nullptr) type.is_undecided = false;
     for (const TableSurvey& table : survey_.tables) {
       for (const ForeignKey& key : table.info.foreign_keys) {
@@ -139,6 +145,10 @@ class Classifier {
       }
     }
     if (type.is_undecided && !own.info.foreign_keys.empty()) try_foreign_keys(type);
+    // An endpoint is one column.
+    for (const ForeignKey& key : own.info.foreign_keys) {
+      if (key.columns.size() > 1) type.is_undecided = false;
+    }
   }
 
   void try_usual_names(TypeSurvey& type) {
@@ -243,7 +253,8 @@ class Classifier {
   std::vector<Reference> likely_references(TypeSurvey& type) const {
     std::vector<Reference> found = find_references(survey_, type, /*is_for_edges=*/true);
     std::erase_if(found, [&](const Reference& each) {
-      return each.evidence == Reference::Evidence::kChance || &types_[each.type] == &type;
+      return each.evidence == Reference::Evidence::kChance || each.is_list ||
+             &types_[each.type] == &type;
     });
     return found;
   }

@@ -219,16 +219,25 @@ class TypeConnector {
              std::ranges::any_of(edge.pairs,
                                  [&](const auto& pair) { return &types_[pair.first] == &type; });
     });
-    if (is_given || has_own_table) return false;
+    const bool is_stated = std::ranges::any_of(
+        survey_.table_of(type).options.references,
+        [&](const auto& given) { return match_key(given.first) == column.field.key; });
+    // The plan was made from the same types, and a few more rows are no reason to change it.
+    constexpr std::uint64_t kTellingRows = 20;
+    const bool is_settled =
+        type.plan != nullptr && target.is_stored &&
+        reference.evidence <
+            (type.rows < kTellingRows ? Reference::Evidence::kName : Reference::Evidence::kValues);
+    if (is_given || has_own_table || is_stated || is_settled) return false;
     const std::string name = excerpt_of(target.source_name);
     std::string problem;
     if (reference.evidence == Reference::Evidence::kChance) {
       if (type.is_edge || target.tables.empty() ||
           (column.is_text() && !is_id_name(column.field.name)))
         return false;
-      problem = "its values occur in " + name +
-                ", perhaps by chance; to make edges of them, name "
-                "the file again with --foreign-key, --type, --from-column and --to-column";
+      problem = fmt::format(
+          "its values occur in {0}, perhaps by chance; --reference '{1}={0}' makes edges of them",
+          name, excerpt_of(column.field.column));
     } else if (type.is_edge) {
       problem = "it refers to " + name +
                 ", but the rows are edges; --id-column @row makes them "
@@ -259,7 +268,8 @@ class TypeConnector {
     for (const ForeignKey& key : table.info.foreign_keys) {
       const std::string name = join_words(key.columns, ", ");
       const auto is_it = [&](const Reference& each) { return each.column->field.column == name; };
-      if (std::ranges::any_of(type.references, is_it) ||
+      if (key.columns.size() > 1 || is_planned_column(type.plan, name) ||
+          std::ranges::any_of(type.references, is_it) ||
           std::ranges::count(table.endpoint_columns, name) > 0)
         continue;
       survey_.warn(
@@ -282,8 +292,8 @@ class TypeConnector {
         if (column.field.name == "id" && column.is_tracked && !column.values.has_duplicates() &&
             (!type.has_records || column.is_text()))
           column.is_property = false;
-      } else if (key_name_rank(type, column.field) > kCertainKeyRank && &column != type.key &&
-                 !can_be_key(type, column)) {
+      } else if (type.plan == nullptr && key_name_rank(type, column.field) > kCertainKeyRank &&
+                 &column != type.key && !can_be_key(type, column)) {
         survey_.warn(
             "not_a_key",
             column.values.has_duplicates()

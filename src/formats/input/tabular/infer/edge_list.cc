@@ -149,6 +149,14 @@ std::vector<ColumnPair> column_pairs(TypeSurvey& type) {
     }
   }
   add_leading_pairs(type, pairs);
+  const auto numbers_rows = [](const ColumnSurvey* column) {
+    const HeaderField& field = column->field;
+    return column->values.has_only_integers() && names_a_row_number(field.name) &&
+           (!column->values.has_duplicates() || !field.key.ends_with("id"));
+  };
+  std::erase_if(pairs, [&](const ColumnPair& pair) {
+    return pair.names == Names::kAny && (numbers_rows(pair.from) || numbers_rows(pair.to));
+  });
   for (ColumnPair& pair : pairs) pair.relation = relation_of(type, pair);
   return pairs;
 }

@@ -121,6 +121,20 @@ bool names_a_link(std::string_view name) {
          (first.starts_with("has") && !first.starts_with("hash"));
 }
 
+bool names_a_row_number(std::string_view name) {
+  return is_one_of(stem_of(name),
+                   {"key",    "row",      "rec",    "record",  "index", "idx",       "line",
+                    "seq",    "sequence", "serial", "s",       "sl",    "sr",        "obs",
+                    "object", "auto",     "unique", "primary", "pk",    "surrogate", "internal"});
+}
+
+std::string singular_name(std::string_view name) {
+  std::vector<std::string> words = lower_words(name);
+  if (words.size() > 1 && words.back() == "list") words.pop_back();
+  if (!words.empty()) words.back() = words.back() == "ids" ? "id" : singular_of(words.back());
+  return join_words(words);
+}
+
 bool names_a_relation(std::string_view name) {
   return is_one_of(match_key(name),
                    {"predicate", "pred", "relation", "rel", "relationship", "relationtype",

@@ -23,6 +23,10 @@ bool names_own_table(std::string_view name);
 bool names_a_person_of(std::string_view name, std::string_view type);
 /// Like "created_by" and "ispartof_country": a phrase with a verb or a preposition.
 bool names_a_link(std::string_view name);
+/// Like "row_id" and "key_id", which say nothing about the table.
+bool names_a_row_number(std::string_view name);
+/// "tagIds" gives "tag_id".
+std::string singular_name(std::string_view name);
 /// Like "predicate".
 bool names_a_relation(std::string_view name);
 /// Like "age", "start_year" and "last_name": a value that identifies no node.

@@ -12,6 +12,8 @@
 #include "base/env/upload_space.h"
 #include "formats/input/tabular/infer/keys.h"
 #include "formats/input/tabular/input_file.h"
+#include "formats/input/tabular/mapping/binding.h"
+#include "formats/input/tabular/mapping/type_lookup.h"
 #include "formats/input/tabular/row_mapper.h"
 
 namespace braid::tabular::infer {
@@ -103,7 +105,8 @@ void add_stored_types(Survey& survey, const StoredTypes& stored) {
           (column.is_text() || &column == &type.columns.front()))
         type.key = &column;
     }
-    if (survey.context.sources_of) type.loaded_ids = type.id_values();
+    type.has_stored_keys = type.id_values().count_shared(nodes.ids) > 0 || !nodes.space.empty() ||
+                           nodes.ids.has_only_integers();
     for (ColumnSurvey& column : type.columns) {
       if (&column == type.key) column.values.unite(nodes.ids);
     }
@@ -115,28 +118,32 @@ void add_stored_types(Survey& survey, const StoredTypes& stored) {
   }
 }
 
-/// A load cannot remove edges, so an updated row would keep those of its earlier foreign keys.
-Status check_updated_references(const Survey& survey) {
-  for (const TypeSurvey& type : survey.types) {
-    for (const Reference& reference : type.references) {
-      if (!type.is_stored) break;
-      BRAID_ASSIGN(StoredTypes linked, survey.context.sources_of(reference.name));
-      ValueSet& ids = linked.by_label[type.source_name].ids;
-      ids.compact();
-      const bool is_exact =
-          type.key != nullptr && !ids.is_sampled() && !type.loaded_ids.is_sampled();
-      if (ids.count() == 0 || (is_exact && ids.count_shared(type.loaded_ids) == 0)) continue;
-      return Error(ErrorCode::unsupported, fmt::format("rows of {} already have {} edges, which "
-                                                       "this load would repeat and not update",
-                                                       type.name, reference.name))
-          .with("file", type.file)
-          .with("field", reference.column->field.column)
-          .with("remedy",
-                "delete those edges of the rows first, or load only the properties: without "
-                "--infer, and with --type and --id-column");
+/// A few rows may suggest another key than the graph has.
+void follow_planned_key(const schema::Schema& graph, TypeSurvey& type) {
+  const schema::NodeType* const declared =
+      graph.is_schemaless() ? nullptr : find_node_type(graph, type.source_name);
+  const bool is_keyed = declared != nullptr && declared->is_keyed();
+  if ((type.plan == nullptr && !is_keyed) || type.has_records ||
+      (type.is_key_fixed && type.key != nullptr) ||
+      (type.plan != nullptr
+           ? type.plan->is_edge
+           : type.is_key_fixed || find_edge_type(graph, type.source_name) != nullptr))
+    return;
+  const auto planned = schema::arguments_of(type.plan, "key");
+  std::vector<const ColumnSurvey*> key(is_keyed ? declared->key.size() : planned.size());
+  for (std::size_t i = 0; i < key.size(); ++i) {
+    for (const ColumnSurvey& column : type.columns) {
+      if (is_keyed ? property_of_column(*declared, column.field.name) == declared->key[i].property
+                   : column.field.key == match_key(planned[i]))
+        key[i] = &column;
     }
   }
-  return Unit{};
+  type.is_undecided = false;
+  if (std::ranges::count(key, nullptr) > 0 && is_keyed) return;  // the load says what is missing
+  type.is_key_fixed = true;
+  type.key = key.size() == 1 ? key.front() : nullptr;
+  type.has_composite_key = key.size() > 1 && std::ranges::count(key, nullptr) == 0;
+  if (type.has_composite_key) type.identity = std::move(key);
 }
 
 /// Returns early if the sources must be read again.
@@ -146,7 +153,9 @@ Status decide(Survey& survey, const StoredTypes& stored) {
   separate_names(survey);
   shorten_names(survey);
   for (TypeSurvey& type : survey.types) {
-    if (!type.is_edge) choose_key(survey, type);
+    if (type.is_edge) continue;
+    choose_key(survey, type);
+    if (survey.context.plan.graph != nullptr) follow_planned_key(*survey.context.plan.graph, type);
   }
   add_stored_types(survey, stored);
   BRAID_TRY(classify_types(survey));
@@ -159,10 +168,13 @@ Status decide(Survey& survey, const StoredTypes& stored) {
   if (std::ranges::none_of(survey.tables, &TableSurvey::is_opaque))
     BRAID_TRY(connect_types(survey));
   if (survey.revisions.is_pending) return Unit{};
+  find_composites(survey);
+  if (survey.revisions.is_pending) return Unit{};
+  BRAID_TRY(add_given_references(survey));
   name_types(survey);
-  if (survey.context.sources_of) BRAID_TRY(check_updated_references(survey));
   BRAID_TRY(write_schema(survey));
   write_plan(survey);
+  write_declarations(survey);
   return Unit{};
 }
 
@@ -179,7 +191,7 @@ Result<SchemaProposal> run_passes(std::size_t count, const SourceOpener& open,
                                   const InferOptions& options, Context& context) {
   for (auto& [label, nodes] : context.stored.by_label) nodes.ids.compact();
   // Each kind of revision applies to a table once, and to all tables in the same pass.
-  constexpr int kPassesMax = 8;
+  constexpr int kPassesMax = 12;
   Revisions revisions;
   for (int pass = 0; pass < kPassesMax; ++pass) {
     std::vector<LoadSource> sources;
@@ -227,9 +239,14 @@ load::ByteSource bytes_at(std::string path, std::shared_ptr<OpenFile> copy) {
 void StoredTypes::add(const std::string& label, std::string_view id, bool is_schemaless) {
   StoredType& nodes = by_label[label];
   std::string space = id.starts_with('~') ? inferred_space(label) : label;
-  if (!is_schemaless || !id.starts_with(space + ':')) space.clear();
-  if (space.size() > nodes.space.size()) nodes = {.ids = {}, .space = space};
-  if (space == nodes.space) nodes.ids.add(id.substr(space.empty() ? 0 : space.size() + 1));
+  // A converted graph keeps its ids. With an inferred space, some may have no prefix.
+  if (!(is_schemaless || id.starts_with('~')) || !id.starts_with(space + ':')) space.clear();
+  if (space.size() > nodes.space.size()) {
+    if (!space.starts_with('~')) nodes.ids = {};
+    nodes.space = space;
+  }
+  if (space == nodes.space || nodes.space.starts_with('~'))
+    nodes.ids.add(id.substr(space.empty() ? 0 : space.size() + 1));
 }
 
 void StoredTypes::limit(std::uint64_t bytes_max) {
@@ -288,8 +305,10 @@ Result<SchemaProposal> infer_schema(std::size_t count, const SourceOpener& open,
 std::vector<LoadSource> planned_sources(const SchemaProposal& proposal, const SourceOpener& open) {
   std::vector<LoadSource> sources;
   sources.reserve(proposal.plan.size());
-  for (const LoadStep& step : proposal.plan)
-    sources.push_back(open(step.source).with(step.options));
+  for (const LoadStep& step : proposal.plan) {
+    if (step.role != LoadStep::Role::kForeignKey || step.options.foreign_key)
+      sources.push_back(open(step.source).with(step.options));
+  }
   return sources;
 }
 

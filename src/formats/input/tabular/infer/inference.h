@@ -11,6 +11,7 @@
 
 #include "braid/infer.h"
 #include "formats/input/tabular/infer/value_set.h"
+#include "formats/input/tabular/mapping/planned_input.h"
 
 namespace braid::tabular::infer {
 
@@ -33,8 +34,8 @@ struct StoredTypes {
 struct Context {
   /// The nodes that the files may refer to. With any, only the plan is of use, not the schema.
   StoredTypes stored = {};
-  /// Set if the load may update nodes. Returns those that an edge of this type leaves.
-  std::function<Result<StoredTypes>(const std::string& edge)> sources_of = {};
+  /// Of the graph, if there is one.
+  InputPlan plan = {};
   /// Counts further memory.
   std::function<Status(std::uint64_t)> hold = [](std::uint64_t) -> Status { return Unit{}; };
   /// Optional. Receives each row that InferOptions::skip_bad_rows passes over, once.

@@ -39,7 +39,7 @@ void choose_id_prefixes(Survey& survey) {
   for (std::size_t i = 0; i < survey.types.size(); ++i) {
     TypeSurvey& type = survey.types[i];
     const bool has_space = !type.spaces.empty() && !type.spaces.rbegin()->empty();
-    if (type.is_edge || type.is_stored || mixed.contains(i) || has_space ||
+    if (type.is_edge || type.is_stored || type.plan != nullptr || mixed.contains(i) || has_space ||
         (!type.tables.empty() && survey.table_of(type).has_row_types))
       continue;
     const bool clashes = std::ranges::any_of(survey.types, [&](const TypeSurvey& other) {
@@ -85,6 +85,16 @@ class TablePlanner {
     for (const Reference& reference : type.references) {
       if (reference.column->spellings.contains(index_)) plan.push_back(step_of(type, reference));
     }
+    if (type.plan == nullptr) return;
+    for (const auto& [word, arguments] : type.plan->clauses) {
+      if (word != "reference") continue;
+      LoadStep& planned = plan.emplace_back(
+          declared_step(type, arguments[0], arguments[1], std::span(arguments).subspan(2)));
+      planned.summary += ", a foreign key of the plan";
+      if (schema::find_clause(type.plan, "reverse", arguments[0]) == nullptr) continue;
+      std::swap(planned.options.from_type, planned.options.to_type);
+      planned.summary += ", in reverse";
+    }
   }
 
  private:
@@ -114,6 +124,10 @@ class TablePlanner {
         continue;
       const std::string declared =
           table_.header.empty() || table_.has_row_types ? "" : column.profile.declaration();
+      const schema::LoadClause* const planned =
+          schema::find_clause(type.plan, "column", column.field.name);
+      if (planned != nullptr && planned->arguments[1] != "any" && planned->arguments[1] != declared)
+        continue;
       if (!declared.empty() || column.field.is_unnamed)
         options.rename.emplace_back(spelling,
                                     column.field.name + (declared.empty() ? "" : ':' + declared));
@@ -137,14 +151,20 @@ class TablePlanner {
     const bool needs_id = type.key != nullptr
                               ? survey_.is_schemaless
                               : !type.references.empty() || (survey_.is_schemaless && may_mislead);
-    if (needs_id && table_.id_column.empty()) step.options.id_column = id;
-    if (!type.space.empty() && id != kRowIdColumn) {
+    if (needs_id && table_.id_column.empty() && (survey_.is_schemaless || !type.has_composite_key))
+      step.options.id_column = id;
+    if (survey_.is_schemaless && !type.space.empty() && id != kRowIdColumn) {
       const bool is_property = type.key != nullptr && spelling_of(*type.key) == id;
       step.options.rename.emplace_back(
           id, fmt::format("{}:ID({})", is_property ? type.key->field.name : "", type.space));
     }
+    std::vector<std::string> key;
+    if (type.key != nullptr) key.push_back(type.key->field.name);
+    if (type.has_composite_key && type.identity) {
+      for (const ColumnSurvey* column : *type.identity) key.push_back(column->field.name);
+    }
     step.summary += fmt::format("{} {}, {}", counted(step.rows, "node"), listed(step.types),
-                                type.key != nullptr  ? "key " + type.key->field.name
+                                !key.empty()         ? "key " + join_words(key, ", ")
                                 : id == kRowIdColumn ? "no key"
                                                      : "with the ids of the file");
   }
@@ -157,7 +177,7 @@ class TablePlanner {
     if (names.size() == 1) {
       (side == 0 ? options.from_type : options.to_type) = names.front();
       const TypeSurvey& type = survey_.types[*found.begin()];
-      if (!type.space.empty() && column != kRowIdColumn)
+      if (survey_.is_schemaless && !type.space.empty() && column != kRowIdColumn)
         options.rename.emplace_back(
             column, fmt::format(":{}_ID({})", side == 0 ? "START" : "END", type.space));
     }
@@ -196,7 +216,36 @@ class TablePlanner {
     }
   }
 
+  /// A foreign key that input options cannot state. The options only describe it.
+  LoadStep declared_step(const TypeSurvey& type, const std::string& edge, const std::string& target,
+                         std::span<const std::string> columns) const {
+    LoadStep step = new_step();
+    step.role = LoadStep::Role::kForeignKey;
+    step.types = {edge};
+    step.rows = table_.rows;
+    step.options = {.type = edge,
+                    .to_column = join_words(columns, ", "),
+                    .from_type = type.name,
+                    .to_type = target};
+    step.summary += fmt::format("edges {}, from {} to {} ({})", edge, type.name, target,
+                                step.options.to_column);
+    return step;
+  }
+
   LoadStep step_of(const TypeSurvey& type, const Reference& reference) const {
+    const char* const evidence = reference.evidence == Reference::Evidence::kDeclared
+                                     ? ", a declared foreign key"
+                                 : reference.evidence == Reference::Evidence::kName
+                                     ? ", a foreign key by its name and values"
+                                     : ", a foreign key guessed from its values";
+    if (reference.is_list || !reference.further.empty() || type.has_composite_key) {
+      std::vector<std::string> columns = {reference.column->field.column};
+      for (const ColumnSurvey* each : reference.further) columns.push_back(each->field.column);
+      LoadStep declared =
+          declared_step(type, reference.name, survey_.types[reference.type].name, columns);
+      declared.summary += evidence;
+      return declared;
+    }
     LoadStep step = new_step();
     step.role = LoadStep::Role::kForeignKey;
     step.types = {reference.name};
@@ -218,11 +267,7 @@ class TablePlanner {
     while (&survey_.types[own] != &type) ++own;
     step.summary += plan_endpoint(0, id_column_of(type), {own}, options);
     step.summary += plan_endpoint(1, spelling_of(*reference.column), {reference.type}, options);
-    step.summary += reference.evidence == Reference::Evidence::kDeclared
-                        ? ", a declared foreign key"
-                    : reference.evidence == Reference::Evidence::kName
-                        ? ", a foreign key by its name and values"
-                        : ", a foreign key guessed from its values";
+    step.summary += evidence;
     return step;
   }
 
@@ -246,7 +291,8 @@ void write_plan(Survey& survey) {
   }
   // An id that is not a key is known only after its node.
   std::ranges::stable_sort(plan, {}, [](const LoadStep& step) {
-    return step.role == LoadStep::Role::kForeignKey ? 2 : int{step.role == LoadStep::Role::kEdges};
+    if (step.role == LoadStep::Role::kForeignKey) return step.options.foreign_key ? 2 : 3;
+    return int{step.role == LoadStep::Role::kEdges};
   });
 }
 

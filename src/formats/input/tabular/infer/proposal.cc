@@ -38,10 +38,16 @@ void name_references(Survey& survey) {
     std::set<std::string> taken = of_tables;
     for (Reference& reference : type.references) {
       const HeaderField& field = reference.column->field;
-      const std::string wanted =
-          edge_name_of(field.is_unnamed ? "" : field.name, survey.types[reference.type].name);
+      std::string column = field.is_unnamed || !reference.further.empty() ? "" : field.name;
+      // A list whose single values suffice as evidence has the name of such a foreign key.
+      const TypeSurvey& target = survey.types[reference.type];
+      if (reference.is_list && reference.column->values.share_in(target.id_values()) < 0.9)
+        column = singular_name(column);
+      const std::string wanted = edge_name_of(column, target.name);
       std::string name = wanted;
-      for (int number = 2; !taken.insert(match_key(name)).second; ++number)
+      for (int number = 2; !taken.insert(match_key(name)).second ||
+                           schema::find_clause(type.plan, "reference", name) != nullptr;
+           ++number)
         name = wanted + std::to_string(number);
       reference.name = spellings.try_emplace(match_key(name), name).first->second;
     }
@@ -103,6 +109,9 @@ class ProposalWriter {
       if (property_name_of(name) == name && taken.insert(name).second) unchanged.insert(name);
     }
     std::string body;
+    std::vector<const ColumnSurvey*> members;
+    if (type.has_composite_key && type.identity) members = *type.identity;
+    std::vector<std::string> key(members.size());
     for (std::size_t i = 0; i < type.columns.size(); ++i) {
       const ColumnSurvey& column = type.columns[i];
       if (!column.is_property) continue;
@@ -115,10 +124,13 @@ class ProposalWriter {
           annotations += description(column.field.name);
       }
       columnar::PropertyType held = column.profile.type();
-      held.nullable = &column != type.key;
+      const auto member = std::ranges::find(members, &column);
+      if (member != members.end()) key[static_cast<std::size_t>(member - members.begin())] = name;
+      held.nullable = &column != type.key && member == members.end();
       body += fmt::format("  {}: {}{}\n", name, columnar::to_string(held), annotations);
       report(column);
     }
+    if (!key.empty()) body += "  @key(" + join_words(key, ", ") + ")\n";
     if (type.labelled_rows == 0) return body;
     const bool is_single = type.labels_max == 1 && type.labelled_rows == type.rows;
     const bool is_taken = keys.contains("label") || keys.contains("labels");

@@ -31,6 +31,10 @@ class InputSurveyor {
 
   Status read(Chunk& chunk, const TableSource& source) {
     columns_ = &chunk.columns();
+    if (header_.fields.empty() && !has_records_) {
+      BRAID_ASSIGN(plan_, survey_.context.plan.add_column_options(file_, chunk, options_));
+      if (plan_ != nullptr) table_.options = options_;
+    }
     if (!table_.is_opaque && (header_.fields.empty() || chunk.is_json()))
       BRAID_TRY(read_header(chunk));
     for (;;) {
@@ -244,6 +248,13 @@ class InputSurveyor {
       type.is_edge = is_edge;
     }
     if (is_edge || header_.has_row_types() || header_.id != kNoColumn) type.is_undecided = false;
+    if (plan_ != nullptr) type.plan = plan_;
+    if (is_new) {
+      for (const Tuple& tuple : survey_.revisions.tuples[types.size() - 1]) type.tuples[tuple];
+      // The likeliest one, which may save reading the files again.
+      if (header_.fields.size() > 2 && header_.find("id") == kNoColumn)
+        type.tuples[is_edge ? Tuple() : Tuple{0, 1}];
+    }
     type.has_records = type.has_records || has_records_;
     if (header_.id != kNoColumn) type.spaces.emplace(header_.space_of(header_.id));
     type.tables.insert(index_);
@@ -313,6 +324,23 @@ class InputSurveyor {
       set.add(cell_id(row_.cells[column], buffer_));
   }
 
+  static void add_tuple(std::span<const std::uint64_t> hashes, ValueSet& set) {
+    set.add({reinterpret_cast<const char*>(hashes.data()), hashes.size_bytes()});
+  }
+
+  /// A sample is enough, and a column of vectors has very many.
+  static void add_elements(std::string_view text, ColumnSurvey& column) {
+    constexpr std::uint64_t kElementsMax = 16'384;
+    if (column.elements.count() >= kElementsMax) return;
+    const auto* const mark =
+        std::ranges::find_if(text, [](char c) { return c == ';' || c == '|'; });
+    const bool has_commas = text.starts_with('[') || text.find(',') != std::string_view::npos;
+    if (mark == text.end() && !has_commas) return;
+    const char own = mark == text.end() || text.starts_with('[') ? ',' : *mark;
+    if (column.separator == 0 || (column.separator == ',' && own != ',')) column.separator = own;
+    for (const std::string_view key : split_keys(text, column.separator)) column.elements.add(key);
+  }
+
   Status select_by_row() {
     const bool is_edge = header_.is_edge_row(row_);
     header_.names_of(row_, is_edge, names_);
@@ -361,6 +389,8 @@ class InputSurveyor {
       LinkSurvey& link = link_for(types);
       add_id(header_.from, link[0].values);
       add_id(header_.to, link[1].values);
+      if (const auto pairs = type.tuples.find({}); pairs != type.tuples.end())
+        add_tuple(std::array{link[0].values.last(), link[1].values.last()}, pairs->second);
     }
     for (std::size_t i = 0; i < header_.fields.size(); ++i) {
       const Cell& cell = row_.cells[i];
@@ -375,11 +405,21 @@ class InputSurveyor {
       const std::string_view id = cell_id(cell, buffer_);
       if (cell.kind == Cell::Kind::kValue && cell.value.is<double>() && id == "NaN") continue;
       column.values.add(id);
+      column.last_row = type.rows;
+      add_elements(id, column);
       if (&column == &type.columns.front()) {
         first_value_ = id;
       } else if (id == first_value_) {
         ++column.copies;
       }
+    }
+    for (auto& [tuple, values] : type.tuples) {
+      hashes_.clear();
+      for (const std::size_t i : tuple) {
+        if (i < type.columns.size() && type.columns[i].last_row == type.rows)
+          hashes_.push_back(type.columns[i].values.last());
+      }
+      if (!tuple.empty() && hashes_.size() == tuple.size()) add_tuple(hashes_, values);
     }
     return Unit{};
   }
@@ -394,6 +434,7 @@ class InputSurveyor {
   bool skips_bad_rows_;
   std::vector<std::string> known_names_;
   load::Warnings& warnings_;
+  const schema::NamedDeclaration* plan_ = nullptr;
   TableHeader header_;
   const Columns* columns_ = nullptr;
   /// The type of rows that name none, or of all rows if `is_forced_`.
@@ -405,6 +446,7 @@ class InputSurveyor {
   Row row_;
   std::vector<std::string> names_;
   std::string buffer_;
+  std::vector<std::uint64_t> hashes_;
   std::string first_value_;
 };
 

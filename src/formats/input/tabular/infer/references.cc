@@ -64,7 +64,43 @@ class ReferenceFinder {
     return std::nullopt;
   }
 
+  /// The elements of a list need a name too, unless they are words.
+  std::optional<Reference> listed() const {
+    const ValueSet& elements = column_.elements;
+    const columnar::PropertyType held = column_.profile.type();
+    const bool is_array = held.shape == columnar::Shape::list;
+    if (elements.size() == 0 || &column_ == type_.key || !(is_array || column_.is_text()))
+      return std::nullopt;
+    const std::string name = singular_name(name_);
+    std::optional<Reference> found;
+    for (std::size_t i = 0; i < survey_.types.size(); ++i) {
+      const TypeSurvey& other = survey_.types[i];
+      const ValueSet& ids = other.id_values();
+      if (other.is_edge || elements.count_shared(ids) == 0 || column_.values.share_in(ids) >= 1)
+        continue;
+      const double share = elements.share_in(ids);
+      const bool is_named = ends_with_type(stem_of(name), other, true) ||
+                            names_a_person_of(name, other.source_name) ||
+                            (&other == &type_ && are_of_one_kind("", name));
+      if (is_named && (share >= kNamedShare || is_id_name(name)))
+        return Reference{.column = &column_,
+                         .type = i,
+                         .key = other.key,
+                         .evidence = Evidence::kName,
+                         .is_list = true};
+      if (share >= kUnnamedShare && !ids.has_only_integers() && &other != &type_ &&
+          (is_array || column_.separator != ','))
+        found = Reference{.column = &column_,
+                          .type = i,
+                          .key = other.key,
+                          .evidence = Evidence::kValues,
+                          .is_list = true};
+    }
+    return found;
+  }
+
   std::optional<Reference> guessed() {
+    if (std::optional<Reference> list = listed()) return list;
     if (!may_hold_ids(column_) || column_.values.size() == 0) return std::nullopt;
     if (&column_ == type_.key && key_name_rank(type_, column_.field) >= kCertainKeyRank)
       return std::nullopt;
@@ -97,6 +133,12 @@ class ReferenceFinder {
     return is_main && !is_generic &&
            (is_id_name(key->field.name) || key->is_text() || wanted.ends_with("no")) &&
            (own.ends_with(wanted) || unprefixed_key(column_.field) == unprefixed_key(key->field));
+  }
+
+  bool counts_rows() const {
+    const ValueSet& values = column_.values;
+    return values.has_only_integers() && !values.has_duplicates() && values.count() == type_.rows &&
+           !values.has_gaps();
   }
 
   /// Of two tables that share a key, only one refers to the other.
@@ -146,9 +188,19 @@ class ReferenceFinder {
     if (!is_owned_by(other, key) || (is_self && column_.copies * 2 > column_.values.count()) ||
         (is_self && column_.values.is_same_sequence(ids)))
       return std::nullopt;
+    if (counts_rows() && !ends_with_type(stem_of(name_), other, true)) {
+      if (names_a_row_number(name_)) return std::nullopt;
+      // Tables that each have a key of their own, and number their rows under one name.
+      if (key != nullptr && key->field.key == column_.field.key && !key->values.has_gaps() &&
+          other.rows != type_.rows && type_.key != nullptr && type_.key != &column_ &&
+          &column_ == &type_.columns.front())
+        return Evidence::kChance;
+    }
     if (is_named(other, key, is_main)) return Evidence::kName;
+    if (is_main && !is_self && is_id_name(name_) && names_a_person_of(name_, other.source_name))
+      return Evidence::kValues;
     if (share < kUnnamedShare || column_.values.count_shared(ids) == 0) return std::nullopt;
-    if (!column_.values.has_only_integers() && column_.is_text()) {
+    if (!column_.values.has_only_integers() && column_.is_text() && !ids.has_only_integers()) {
       if (is_main || (!is_self && is_id_name(key->field.name))) return Evidence::kValues;
       if (is_self) return std::nullopt;
       return Evidence::kChance;
@@ -207,7 +259,7 @@ std::vector<Reference> find_references(const Survey& survey, TypeSurvey& type, b
     return table.source == survey.table_of(type).source && !table.info.foreign_keys.empty();
   });
   for (ColumnSurvey& column : type.columns) {
-    if (!column.is_property) continue;
+    if (!column.is_property || is_planned_column(type.plan, column.field.name)) continue;
     ReferenceFinder finder(survey, type, column, is_for_edges);
     if (auto reference = is_declared ? finder.declared() : finder.guessed())
       found.push_back(*std::move(reference));

@@ -19,7 +19,9 @@ std::vector<ValueSet*> value_sets_of(Survey& survey) {
   std::vector<ValueSet*> sets;
   for (TypeSurvey& type : survey.types) {
     sets.push_back(&type.ids);
-    for (ColumnSurvey& column : type.columns) sets.push_back(&column.values);
+    for (ColumnSurvey& column : type.columns)
+      sets.insert(sets.end(), {&column.values, &column.elements});
+    for (auto& [tuple, values] : type.tuples) sets.push_back(&values);
     for (auto& [name, link] : type.links)
       sets.insert(sets.end(), {&link[0].values, &link[1].values});
   }
@@ -41,6 +43,8 @@ class SourceSurveyor {
   Status read(std::size_t index, LoadSource source) {
     if (!source.read) return Error(ErrorCode::bad_request, "the source has no read function");
     BRAID_ASSIGN(Input input, input_of(std::move(source)));
+    survey_.context.plan.add_value_options(input.name, input.options);
+    survey_.proposal.options[index].values = input.options.values;
     input.elements_max = options_.memory_bytes / load::kElementPeakBytes;
     input.memory_bytes = set_bytes_max();
     input.record_bytes_max = std::clamp<std::uint64_t>(
@@ -120,12 +124,6 @@ class SourceSurveyor {
 };
 
 }  // namespace
-
-bool is_same_type_name(std::string_view left, std::string_view right) {
-  const std::string one = match_key(left);
-  const std::string other = match_key(right);
-  return !one.empty() && (one == other || is_plural_of(one, other) || is_plural_of(other, one));
-}
 
 std::string TypeSurvey::valid_name() const {
   return is_named_by_file && !is_edge ? node_type_name_of(source_name) : type_name_of(source_name);

@@ -9,6 +9,7 @@
 #include <cstdint>
 #include <deque>
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <utility>
@@ -21,9 +22,6 @@
 #include "formats/input/tabular/table_set.h"
 
 namespace braid::tabular::infer {
-
-/// Ignores case, punctuation and a plural.
-bool is_same_type_name(std::string_view left, std::string_view right);
 
 /// A file, or one table of a file.
 struct TableSurvey {
@@ -62,6 +60,11 @@ struct ColumnSurvey {
   /// Only of a column that may be a key, or refer to one.
   ValueSet values;
   bool is_tracked = false;
+  /// Those in the cells that look like lists, and what separates them there.
+  ValueSet elements;
+  char separator = 0;
+  /// TypeSurvey::rows when it last had a value.
+  std::uint64_t last_row = 0;
   /// The rows in which it repeats the value of the first column.
   std::uint64_t copies = 0;
   /// False for an endpoint or a row's id.
@@ -92,7 +95,13 @@ struct Reference {
   Evidence evidence = Evidence::kChance;
   /// The name of its edge type.
   std::string name = {};
+  /// Of a composite key: the columns after `column`.
+  std::vector<const ColumnSurvey*> further = {};
+  bool is_list = false;
 };
+
+/// Indexes into TypeSurvey::columns. None: the endpoints that a header or an option states.
+using Tuple = std::vector<std::size_t>;
 
 /// The rows of one or more tables that have the same name and similar columns.
 struct TypeSurvey {
@@ -126,8 +135,16 @@ struct TypeSurvey {
   bool is_key_fixed = false;
   /// The graph has nodes of this type. Their ids are among id_values().
   bool is_stored = false;
-  /// Those in the files alone. Only for Context::sources_of.
-  ValueSet loaded_ids;
+  /// Those ids are values of a key, and were not generated.
+  bool has_stored_keys = false;
+  /// The declaration of the graph that its tables follow.
+  const schema::NamedDeclaration* plan = nullptr;
+  /// The combinations of values, of the rows that have all of them.
+  std::map<Tuple, ValueSet> tuples;
+  /// Without `key`: the columns that identify a row, of an edge together with its endpoints. Only a
+  /// composite key must be unique. Nothing: all of them.
+  std::optional<std::vector<const ColumnSurvey*>> identity;
+  bool has_composite_key = false;
   /// In a schemaless graph, the ID space that the plan gives it.
   std::string space;
   /// Of edges: they need no table of their nodes.
@@ -151,6 +168,8 @@ struct Revisions {
   /// By source and TableInfo::name. Only those of a whole file reach its reader.
   std::map<std::pair<std::size_t, std::string>, InputOptions> options;
   std::vector<LoadWarning> warnings;
+  /// The TypeSurvey::tuples to collect, by the index of the type.
+  std::map<std::size_t, std::set<Tuple>> tuples;
   /// The sources must be read again.
   bool is_pending = false;
 };
@@ -186,7 +205,15 @@ Status survey_table(TableSource& table, const InferOptions& options, std::vector
 Status classify_types(Survey& survey);
 /// Finds the endpoint types of the edges, and the foreign keys of the nodes.
 Status connect_types(Survey& survey);
+/// Sets TypeSurvey::identity, and adds the foreign keys of several columns.
+void find_composites(Survey& survey);
+/// Adds those of InputOptions::references. Errors: `bad_request`.
+Status add_given_references(Survey& survey);
+/// Whether the graph's plan says what the column refers to, or that it refers to nothing.
+bool is_planned_column(const schema::NamedDeclaration* plan, const std::string& column);
 void name_types(Survey& survey);
+/// Sets SchemaProposal::declarations. Requires: write_plan().
+void write_declarations(Survey& survey);
 /// Sets the text of the proposal.
 Status write_schema(Survey& survey);
 /// Sets its steps.

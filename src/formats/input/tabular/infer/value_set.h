@@ -18,6 +18,8 @@ namespace braid::tabular::infer {
 class ValueSet {
  public:
   void add(std::string_view text);
+  /// The hash of the value that was added last.
+  std::uint64_t last() const { return last_; }
   /// Keeps about half of the values.
   void halve();
   std::size_t memory_bytes() const { return hashes_.capacity() * sizeof(std::uint64_t); }
@@ -59,6 +61,7 @@ class ValueSet {
   std::uint64_t limit_ = UINT64_MAX;
   std::uint64_t count_ = 0;
   std::uint64_t sequence_ = 0;
+  std::uint64_t last_ = 0;
   double least_ = std::numeric_limits<double>::max();
   double greatest_ = 0;
   bool has_duplicates_ = false;

@@ -208,4 +208,9 @@ Status bind_endpoints(TableHeader& header, const schema::Schema& schema,
   return Unit{};
 }
 
+std::optional<std::size_t> property_of_column(const schema::RecordType& type,
+                                              const std::string& name) {
+  return PropertyFinder(type).find(name);
+}
+
 }  // namespace braid::tabular

@@ -48,4 +48,8 @@ Status name_by_position(TableHeader& header, const schema::RecordType& type, boo
 Status bind_endpoints(TableHeader& header, const schema::Schema& schema,
                       const schema::EdgeType& edge, load::Warnings& warnings);
 
+/// The property that a column with this name fills.
+std::optional<std::size_t> property_of_column(const schema::RecordType& type,
+                                              const std::string& name);
+
 }  // namespace braid::tabular

@@ -253,4 +253,10 @@ std::string node_type_name_of(std::string_view text) {
   return name == text ? name : singular_of(name);
 }
 
+bool is_same_type_name(std::string_view left, std::string_view right) {
+  const std::string one = match_key(left);
+  const std::string other = match_key(right);
+  return !one.empty() && (one == other || is_plural_of(one, other) || is_plural_of(other, one));
+}
+
 }  // namespace braid::tabular

@@ -25,6 +25,8 @@ bool is_one_of(std::string_view name, std::initializer_list<std::string_view> na
 
 /// Whether `key` is an English plural of `singular`. Both are match keys.
 bool is_plural_of(std::string_view key, std::string_view singular);
+/// Ignores case, punctuation and a plural.
+bool is_same_type_name(std::string_view left, std::string_view right);
 /// Returns the word itself unless it looks like an English plural.
 std::string singular_of(std::string word);
 

@@ -2,6 +2,7 @@
 // Converts the rows of tables for a schemaless graph.
 #include <algorithm>
 #include <array>
+#include <cmath>
 #include <optional>
 #include <set>
 #include <string>
@@ -20,6 +21,7 @@
 #include "formats/input/tabular/mapping/input_mapper.h"
 #include "formats/input/tabular/mapping/names.h"
 #include "formats/input/tabular/row_ids.h"
+#include "storage/schema/load_declaration.h"
 #include "storage/schema/schemaless.h"
 
 namespace braid::tabular {
@@ -44,6 +46,17 @@ struct SchemalessTable {
   /// For each column: the type of its text cells, unless the sample had none.
   std::vector<std::optional<columnar::PropertyType>> types;
 };
+
+/// In pandas, integers become floats when one of them is missing.
+Value in_planned_type(const Value& number, const std::optional<columnar::PropertyType>& type) {
+  constexpr double kExactMax = 9e15;
+  if (!type) return number;
+  const double real =
+      number.is<double>() ? *number.as<double>() : static_cast<double>(*number.as<std::int64_t>());
+  if (std::abs(real) > kExactMax || std::trunc(real) != real) return number;
+  if (type->kind == columnar::ScalarKind::i64) return static_cast<std::int64_t>(real);
+  return type->kind == columnar::ScalarKind::f64 ? Value(real) : number;
+}
 
 class SchemalessRows {
  public:
@@ -139,7 +152,7 @@ class SchemalessRows {
       values.emplace_back(std::string(cell.text));
     } else if (cell.kind == Cell::Kind::kValue &&
                (cell.value.is<std::int64_t>() || cell.value.is<double>())) {
-      values.push_back(cell.value);
+      values.push_back(in_planned_type(cell.value, table_.types[column]));
     } else {
       return false;
     }
@@ -282,6 +295,7 @@ class SchemalessMapper final : public InputMapper {
   Status begin(Input& input) override {
     options_ = input.options;
     file_ = input.name;
+    plan_ = input.plan;
     table_ = {};
     return Unit{};
   }
@@ -292,6 +306,7 @@ class SchemalessMapper final : public InputMapper {
     BRAID_TRY(find_inferred_spaces());
     use_inferred_spaces(table_);
     if (!first.is_json() && first.rewind()) BRAID_TRY(sample(first, warnings));
+    use_planned_types(first.columns(), warnings);
     return true;
   }
 
@@ -339,6 +354,39 @@ class SchemalessMapper final : public InputMapper {
   }
 
  private:
+  /// Text is read as the type of the plan where it can be. Other values keep their types.
+  void use_planned_types(const Columns& columns, load::Warnings& warnings) {
+    for (const std::size_t i : table_.properties) {
+      const HeaderField& field = table_.header.fields[i];
+      const schema::LoadClause* const clause = schema::find_clause(plan_, "column", field.name);
+      if (clause == nullptr || clause->arguments[1] == "any" || !field.declared.empty()) continue;
+      const HeaderField stated = parse_header_field("x:" + clause->arguments[1]);
+      ColumnProfile profile;
+      profile.declare(stated, {});
+      const columnar::PropertyType wanted = profile.type();
+      const auto own = columns[i].type ? columns[i].type : table_.types[i];
+      const bool fits =
+          !own || own->kind == wanted.kind ||
+          (columnar::is_numeric(own->kind) && columnar::is_numeric(wanted.kind)) ||
+          (!columns[i].type && (wanted.kind == columnar::ScalarKind::string || stated.is_list));
+      if (!fits) {
+        warnings.add(
+            {.kind = "planned_type",
+             .message = fmt::format("the plan has this column as {}, but it holds {}; values "
+                                    "that do not fit keep their own type",
+                                    columnar::to_string(wanted), columnar::to_string(*own)),
+             .column = field.column});
+      }
+      table_.types[i] = wanted;
+      if (columns[i].type || table_.header.is_json) continue;
+      // Only a declared column keeps the zones of its times, and is split at the list delimiter.
+      if (fits && own && (stated.is_list || stated.declared == "datetime")) {
+        table_.header.fields[i].declared = stated.declared;
+        table_.header.fields[i].is_list = stated.is_list;
+      }
+    }
+  }
+
   Status find_inferred_spaces() {
     const std::string& label = table_.given_name.empty() ? table_.default_name : table_.given_name;
     spaces_ = {table_.header.has_endpoints() ? "" : label, options_.from_type, options_.to_type};
@@ -379,10 +427,12 @@ class SchemalessMapper final : public InputMapper {
       header.assign(0, ColumnRole::kFrom);
       header.assign(1, ColumnRole::kTo);
     }
-    if ((is_edge || header.id == kNoColumn) && !header.find_endpoints() && is_edge)
+    const bool is_node = header.id != kNoColumn || (plan_ != nullptr && !plan_->is_edge);
+    if ((is_edge || !is_node) && !header.find_endpoints() && is_edge)
       return missing_endpoints_error();
     table.id = header.identity != kNoColumn ? header.identity : header.id;
-    if (table.id == kNoColumn) table.id = header.find("id");
+    if (table.id == kNoColumn && schema::find_clause(plan_, "column", "id") == nullptr)
+      table.id = header.find("id");
     if (!options_.type.empty() || header.has_row_types() || header.fields.empty()) return Unit{};
     if (file_ == kUnnamedInput) return missing_type_error();
     if (is_generic_file_name(file_) && header.find("type") != kNoColumn &&
@@ -457,6 +507,7 @@ class SchemalessMapper final : public InputMapper {
     for (const std::size_t i : table_.properties) {
       if (profiles[i].is_blank()) continue;
       table_.types[i] = profiles[i].type();
+      if (schema::find_clause(plan_, "column", header.fields[i].name) != nullptr) continue;
       for (LoadWarning& warning : profiles[i].warnings()) {
         warning.column = header.fields[i].column;
         warnings.add(std::move(warning));
@@ -471,6 +522,7 @@ class SchemalessMapper final : public InputMapper {
   std::array<std::string, 3> spaces_;
   InputOptions options_;
   std::string file_;
+  const schema::NamedDeclaration* plan_ = nullptr;
   /// Of the first chunk.
   SchemalessTable table_;
 };

@@ -96,4 +96,16 @@ std::string suggest_type(const schema::Schema& schema, std::string_view name) {
   return similar.empty() ? "the types are " + excerpt_of(join_words(names, ", ")) : similar;
 }
 
+const schema::EdgeType* find_edge_table(const schema::Schema& schema, std::string_view name,
+                                        std::string_view from, std::string_view to) {
+  const schema::EdgeType* const edge = find_edge_type(schema, name);
+  if (edge == nullptr) return nullptr;
+  for (const schema::EdgeType& pair : schema.tables_of(*edge)) {
+    if (&schema.from_type(pair) == find_node_type(schema, from) &&
+        &schema.to_type(pair) == find_node_type(schema, to))
+      return &pair;
+  }
+  return nullptr;
+}
+
 }  // namespace braid::tabular

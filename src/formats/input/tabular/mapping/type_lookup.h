@@ -15,6 +15,8 @@ namespace braid::tabular {
 /// type or more than one fits.
 const schema::NodeType* find_node_type(const schema::Schema& schema, std::string_view name);
 const schema::EdgeType* find_edge_type(const schema::Schema& schema, std::string_view name);
+const schema::EdgeType* find_edge_table(const schema::Schema& schema, std::string_view name,
+                                        std::string_view from, std::string_view to);
 /// Also accepts "Person-ID" and "person_id".
 const schema::NodeType* find_type_of_ids(const schema::Schema& schema, std::string_view name);
 

@@ -1,0 +1,309 @@
+// SPDX-License-Identifier: Apache-2.0
+// Finds what identifies the rows that have no key of one column, and the foreign keys to them.
+#include <algorithm>
+
+#include <fmt/format.h>
+
+#include "formats/input/tabular/infer/hints.h"
+#include "formats/input/tabular/infer/keys.h"
+#include "formats/input/tabular/mapping/cells.h"
+
+namespace braid::tabular::infer {
+namespace {
+
+using ColumnList = std::vector<const ColumnSurvey*>;
+
+/// Empty unless the type has all of them.
+template <class Names>
+Tuple tuple_named(const TypeSurvey& type, const Names& names) {
+  Tuple tuple;
+  for (const auto& name : names) {
+    const auto found = std::ranges::find_if(type.columns, [&](const ColumnSurvey& column) {
+      return column.field.column == name ||
+             (!column.field.key.empty() && column.field.key == match_key(name));
+    });
+    if (found == type.columns.end()) return {};
+    tuple.push_back(static_cast<std::size_t>(found - type.columns.begin()));
+  }
+  return tuple;
+}
+
+ColumnList columns_in(const TypeSurvey& type, const Tuple& tuple) {
+  ColumnList columns;
+  for (const std::size_t i : tuple) columns.push_back(&type.columns[i]);
+  return columns;
+}
+
+std::vector<std::string> identity_names(const TypeSurvey& type) {
+  std::vector<std::string> names;
+  for (const ColumnSurvey* column : type.identity.value_or(ColumnList()))
+    names.push_back(column->field.column);
+  return names;
+}
+
+Reference& add_reference(TypeSurvey& type, const Tuple& tuple, std::size_t target,
+                         Reference::Evidence evidence) {
+  return type.references.emplace_back(
+      Reference{.column = &type.columns[tuple.front()],
+                .type = target,
+                .evidence = evidence,
+                .further = columns_in(type, {tuple.begin() + 1, tuple.end()})});
+}
+
+/// When something happened, as opposed to how long it holds or when its row was written.
+bool is_time_of_event(const ColumnSurvey& column) {
+  const columnar::ScalarKind kind = column.profile.type().kind;
+  return (kind == columnar::ScalarKind::date || kind == columnar::ScalarKind::date_time) &&
+         std::ranges::none_of(lower_words(column.field.name), [](const std::string& word) {
+           return is_one_of(word, {"since", "until", "to", "end", "last", "update", "updated",
+                                   "modified", "changed"});
+         });
+}
+
+class CompositeFinder {
+ public:
+  explicit CompositeFinder(Survey& survey) : survey_(survey), types_(survey.types) {}
+
+  void run() {
+    for (std::size_t i = 0; i < types_.size(); ++i) {
+      const TypeSurvey& type = types_[i];
+      if (type.tables.empty() || type.has_records || type.plan != nullptr) continue;
+      if (type.is_edge) {
+        identify_edges(i);
+      } else if (type.key == nullptr && !type.has_composite_key &&
+                 !survey_.table_of(type).states_ids) {
+        identify_nodes(i);
+      }
+    }
+    for (std::size_t i = 0; i < types_.size(); ++i) {
+      if (types_[i].tables.empty()) continue;
+      const TableSurvey& table = survey_.table_of(types_[i]);
+      for (const ForeignKey& key : table.info.foreign_keys) {
+        if (key.columns.size() > 1) add_declared(types_[i], key);
+      }
+      if (types_[i].is_edge || !table.info.foreign_keys.empty() || types_[i].has_records ||
+          table.has_row_types)
+        continue;
+      for (std::size_t target = 0; target < types_.size(); ++target) add_guessed(i, target);
+    }
+  }
+
+ private:
+  /// Null if the sources must be read again for it.
+  const ValueSet* values_of(std::size_t type, const Tuple& tuple) {
+    if (const auto found = types_[type].tuples.find(tuple); found != types_[type].tuples.end())
+      return &found->second;
+    if (survey_.revisions.tuples[type].insert(tuple).second) survey_.revisions.is_pending = true;
+    return nullptr;
+  }
+
+  static bool can_be_member(const TypeSurvey& type, const ColumnSurvey& column) {
+    return column.profile.value_count() == type.rows &&
+           (may_hold_ids(column) || is_time_of_event(column));
+  }
+
+  void identify_edges(std::size_t index) {
+    TypeSurvey& type = types_[index];
+    const TableSurvey& table = survey_.table_of(type);
+    ColumnList members = columns_in(type, tuple_named(type, table.info.primary_key));
+    if (members.empty() && std::ranges::any_of(type.columns, &ColumnSurvey::is_property)) {
+      Tuple endpoints;
+      if (type.links.begin()->first.first == TypeSurvey::kAllTables)
+        endpoints = tuple_named(type, table.endpoint_columns);
+      std::ranges::sort(endpoints);
+      const ValueSet* const pairs = values_of(index, endpoints);
+      if (pairs == nullptr || pairs->has_duplicates()) return;
+      for (const ColumnSurvey& column : type.columns) {
+        if (is_time_of_event(column)) members.push_back(&column);
+      }
+    }
+    std::erase_if(members, [](const ColumnSurvey* column) { return !column->is_property; });
+    type.identity = std::move(members);
+  }
+
+  bool suggests_identity(const TypeSurvey& type, const ColumnSurvey& column) const {
+    const auto has_it = [&](const TypeSurvey& other) {
+      return &other != &type && !tuple_named(other, std::array{column.field.name}).empty();
+    };
+    return is_id_name(column.field.name) || is_time_of_event(column) ||
+           is_one_of(column.field.key,
+                     {"line", "seq", "position", "version", "year", "month", "day", "season"}) ||
+           std::ranges::count(type.references, &column, &Reference::column) > 0 ||
+           (!names_an_attribute(column.field.name) && !column.field.is_unnamed &&
+            std::ranges::any_of(types_, has_it));
+  }
+
+  void identify_nodes(std::size_t index) {
+    constexpr std::size_t kMembersMax = 4;
+    TypeSurvey& type = types_[index];
+    const ColumnList declared =
+        columns_in(type, tuple_named(type, survey_.table_of(type).info.primary_key));
+    if (declared.size() > 1) {
+      type.identity = declared;
+      type.has_composite_key = !type.is_key_fixed && type.tables.size() == 1 &&
+                               std::ranges::all_of(declared, [&](const auto* each) {
+                                 return can_be_member(type, *each);
+                               });
+      return;
+    }
+    // All leading columns that may identify a row: fewer of them could be unique by chance.
+    Tuple tuple;
+    for (const ColumnSurvey& column : type.columns) {
+      if (tuple.size() == kMembersMax || !can_be_member(type, column) ||
+          !suggests_identity(type, column))
+        break;
+      tuple.push_back(tuple.size());
+      if (tuple.size() > 1 && numbers_parts(column.field.name)) break;
+    }
+    const ValueSet* const values = tuple.size() > 1 ? values_of(index, tuple) : nullptr;
+    if (values != nullptr && !values->has_duplicates()) type.identity = columns_in(type, tuple);
+  }
+
+  /// Like "line_no", which completes a key.
+  static bool numbers_parts(const std::string& name) {
+    return std::ranges::any_of(lower_words(name), [](const std::string& word) {
+      return is_one_of(word, {"line", "seq", "no", "num", "number", "position", "version"});
+    });
+  }
+
+  static bool has_planned_reference(const TypeSurvey& type,
+                                    const std::vector<std::string>& columns) {
+    return type.plan != nullptr &&
+           std::ranges::any_of(type.plan->clauses, [&](const schema::LoadClause& each) {
+             return each.word == "reference" &&
+                    std::ranges::is_permutation(std::span(each.arguments).subspan(2), columns);
+           });
+  }
+
+  void add_declared(TypeSurvey& type, const ForeignKey& key) {
+    if (has_planned_reference(type, key.columns)) return;
+    for (std::size_t i = 0; i < types_.size() && !type.is_edge; ++i) {
+      const TypeSurvey& other = types_[i];
+      if (!other.has_composite_key || survey_.table_of(other).info.name != key.table) continue;
+      std::vector<std::string> names = identity_names(other);
+      if (!std::ranges::is_permutation(names, key.referenced)) continue;
+      for (std::string& name : names)
+        name = key.columns[static_cast<std::size_t>(std::ranges::find(key.referenced, name) -
+                                                    key.referenced.begin())];
+      const Tuple tuple = tuple_named(type, names);
+      if (tuple.empty()) continue;
+      add_reference(type, tuple, i, Reference::Evidence::kDeclared);
+      return;
+    }
+    survey_.warn("not_a_foreign_key",
+                 fmt::format("the foreign key gives no edges: it must lead from nodes to the "
+                             "primary key of {}; create the edges with MATCH and CREATE",
+                             excerpt_of(key.table)),
+                 survey_.table_of(type).name, join_words(key.columns, ", "));
+  }
+
+  /// Another table has the columns of the key under the same names, and nearly all its values.
+  void add_guessed(std::size_t index, std::size_t target) {
+    constexpr double kShare = 0.9;
+    TypeSurvey& type = types_[index];
+    TypeSurvey& other = types_[target];
+    if (other.is_edge || (other.is_key_fixed && !other.has_composite_key)) return;
+    const std::vector<std::string> names = identity_names(other);
+    const Tuple tuple = tuple_named(type, names);
+    if (index == target || tuple.empty() || has_planned_reference(type, names) ||
+        std::ranges::is_permutation(names, identity_names(type)) ||
+        (type.plan != nullptr && other.is_stored))
+      return;
+    // Two tables of facts about the same things share their foreign keys, and no more.
+    const auto refers_elsewhere = [&](const ColumnSurvey* column) {
+      return is_time_of_event(*column) || names_an_attribute(column->field.name) ||
+             std::ranges::any_of(other.references,
+                                 [&](const Reference& each) { return each.column == column; });
+    };
+    if (std::ranges::all_of(columns_in(other, tuple_named(other, names)), refers_elsewhere)) return;
+    const ValueSet* const values = values_of(index, tuple);
+    const ValueSet* const keys = values_of(target, tuple_named(other, names));
+    if (values == nullptr || keys == nullptr || keys->has_duplicates() || values->size() == 0 ||
+        values->share_in(*keys) < kShare)
+      return;
+    other.has_composite_key = true;
+    add_reference(type, tuple, target, Reference::Evidence::kName);
+  }
+
+  Survey& survey_;
+  std::deque<TypeSurvey>& types_;
+};
+
+/// Makes the columns that fit the values the key of `target`, if it has none that must stay.
+bool give_key(const TypeSurvey& type, const Tuple& tuple, TypeSurvey& target) {
+  if (target.is_stored) return true;
+  if (tuple.size() > 1) {
+    std::vector<std::string> names;
+    for (const std::size_t i : tuple) names.push_back(type.columns[i].field.name);
+    const Tuple same = tuple_named(target, names);
+    if (!same.empty() && !target.is_key_fixed && !target.has_composite_key)
+      target.identity = columns_in(target, same);
+    if (identity_names(target).size() != tuple.size()) return false;
+    target.key = nullptr;
+    return target.has_composite_key = true;
+  }
+  const ValueSet& values = type.columns[tuple.front()].values;
+  for (const ColumnSurvey& column : target.columns) {
+    if (!target.is_key_fixed && !target.has_composite_key && &column.values != &values &&
+        can_be_key(target, column) && values.count_shared(target.id_values()) == 0 &&
+        values.count_shared(column.values) > 0)
+      target.key = &column;
+  }
+  return target.is_key_fixed = target.key != nullptr || target.ids.count() > 0;
+}
+
+Status add_given_reference(Survey& survey, TypeSurvey& type, const Tuple& tuple,
+                           const std::string& name) {
+  const ColumnSurvey& column = type.columns[tuple.front()];
+  const auto target = std::ranges::find_if(
+      survey.types, [&](const TypeSurvey& each) { return !each.is_edge && each.is_called(name); });
+  if (target == survey.types.end() || !give_key(type, tuple, *target)) {
+    return column_error(
+               ErrorCode::bad_request,
+               "--reference names " + excerpt_of(name) + ", which is no node type with such a key",
+               column.field.column,
+               "add the file of these nodes, and name its key with --id-column")
+        .with("file", column.file);
+  }
+  const auto index = static_cast<std::size_t>(target - survey.types.begin());
+  if (tuple.size() == 1 &&
+      (target->key == &column || is_planned_column(type.plan, column.field.name)))
+    return Unit{};
+  if (tuple.size() > 1 && &*target == &type && type.identity == columns_in(type, tuple))
+    return Unit{};
+  std::erase_if(type.references, [&](const Reference& each) {
+    return each.column == &column && each.type == index;
+  });
+  Reference& added = add_reference(type, tuple, index, Reference::Evidence::kDeclared);
+  added.is_list = tuple.size() == 1 && column.elements.count_shared(target->id_values()) > 0 &&
+                  column.values.share_in(target->id_values()) < 1;
+  return Unit{};
+}
+
+}  // namespace
+
+void find_composites(Survey& survey) { CompositeFinder(survey).run(); }
+
+Status add_given_references(Survey& survey) {
+  std::map<std::string, bool> is_used;  // the option may apply to several files
+  for (TypeSurvey& type : survey.types) {
+    for (const std::size_t table : type.tables) {
+      for (const auto& [columns, target] : survey.tables[table].options.references) {
+        Tuple tuple = tuple_named(type, std::array{columns});
+        if (tuple.empty()) tuple = tuple_named(type, split_keys(columns, ','));
+        const bool applies = !tuple.empty() && !type.is_edge;
+        is_used[columns] = is_used[columns] || applies;
+        if (applies) BRAID_TRY(add_given_reference(survey, type, tuple, target));
+      }
+    }
+  }
+  for (const auto& [columns, is_found] : is_used) {
+    if (is_found) continue;
+    return column_error(ErrorCode::bad_request,
+                        "--reference names a column that no table of nodes has", columns,
+                        "write the option after its file, with the name in the header");
+  }
+  return Unit{};
+}
+
+}  // namespace braid::tabular::infer

@@ -1,0 +1,312 @@
+// SPDX-License-Identifier: Apache-2.0
+// Writes what later loads must know of a survey as `load` declarations. Those that the graph has
+// only gain columns and references.
+#include <algorithm>
+
+#include <fmt/format.h>
+
+#include "base/util/utf8.h"
+#include "formats/input/tabular/infer/hints.h"
+#include "formats/input/tabular/infer/survey.h"
+#include "formats/input/tabular/mapping/type_lookup.h"
+#include "formats/input/tabular/row_ids.h"
+#include "storage/schema/named_syntax.h"
+
+namespace braid::tabular::infer {
+namespace {
+
+using Declaration = schema::NamedDeclaration;
+
+bool is_declarable(const std::string& text) {
+  return !text.empty() && text.find('\0') == std::string::npos &&
+         base::utf8_end(text) == text.size();
+}
+
+void declare_clause(Declaration& plan, std::string word, std::vector<std::string> arguments = {}) {
+  schema::LoadClause clause{std::move(word), std::move(arguments)};
+  if (std::ranges::all_of(clause.arguments, is_declarable) &&
+      schema::problem_of(clause, plan.is_edge).empty())
+    schema::add_clause(plan, std::move(clause));
+}
+
+std::string type_word_of(const ColumnSurvey& column) {
+  const columnar::PropertyType type = column.profile.type();
+  const std::string word = column.profile.declaration();
+  if (!word.empty()) return word;
+  if (column.profile.is_blank() || type.shape != columnar::Shape::scalar) return "any";
+  if (columnar::is_numeric(type.kind)) return columnar::is_integer(type.kind) ? "long" : "double";
+  return column.is_text() ? "string" : "any";
+}
+
+class DeclarationWriter {
+ public:
+  explicit DeclarationWriter(Survey& survey)
+      : survey_(survey),
+        stored_(survey.context.plan),
+        typed_(stored_.graph != nullptr && !stored_.graph->is_schemaless() ? stored_.graph
+                                                                           : nullptr) {}
+
+  void run() {
+    for (const TypeSurvey& type : survey_.types) {
+      if (!is_declarable(label_of(type)) || type.has_records ||
+          (type.is_stored && type.tables.empty()))
+        continue;
+      if (type.is_edge && add_stated_reference(type)) continue;
+      Declaration& plan = plan_of(type.is_edge, label_of(type));
+      if (schema::find_plan(stored_.declarations, type.is_edge, label_of(type)) == nullptr) {
+        type.is_edge ? describe_edges(type, plan) : describe_nodes(type, plan);
+        if (!type.tables.empty() && !survey_.table_of(type).has_row_types)
+          describe_input(type, plan);
+      }
+      if (type.tables.empty()) continue;
+      for (const Reference& each : type.references) add_reference(each, plan);
+      if (!survey_.is_schemaless || survey_.table_of(type).has_row_types ||
+          survey_.table_of(type).states_ids)
+        continue;
+      for (const ColumnSurvey& column : type.columns) {
+        if (column.is_property || is_edge_id(type, column))
+          declare_clause(plan, "column", {column.field.name, type_word_of(column)});
+      }
+    }
+    for (const TypeSurvey& type : survey_.types) {
+      if (type.is_stored || type.tables.empty() || type.plan != nullptr) continue;
+      if (type.is_named_by_file) compare_columns(type);
+      if (survey_.is_schemaless && type.key != nullptr) add_stored_references(type);
+    }
+    SchemaProposal& proposal = survey_.proposal;
+    for (const Declaration& plan : plans_) {
+      if (!plan.clauses.empty()) proposal.declarations += schema::print(plan) + '\n';
+    }
+    if (!survey_.is_schemaless && !proposal.declarations.empty())
+      proposal.schema += '\n' + proposal.declarations;
+  }
+
+ private:
+  /// Empty if the graph has no such type.
+  std::string label_of(const TypeSurvey& type) const {
+    if (typed_ == nullptr) return type.name;
+    const schema::RecordType* found = find_node_type(*typed_, type.name);
+    if (type.is_edge) found = find_edge_type(*typed_, type.name);
+    return found == nullptr ? "" : found->name;
+  }
+
+  Declaration& plan_of(bool is_edge, const std::string& label) {
+    for (Declaration& plan : plans_) {
+      if (plan.is_edge == is_edge && plan.labels.front() == label) return plan;
+    }
+    const Declaration* const stored = schema::find_plan(stored_.declarations, is_edge, label);
+    return plans_.emplace_back(stored != nullptr ? *stored
+                                                 : schema::load_declaration(is_edge, label));
+  }
+
+  bool is_edge_id(const TypeSurvey& type, const ColumnSurvey& column) const {
+    return type.is_edge && !column.is_property && column.field.name == "id" &&
+           std::ranges::count(survey_.table_of(type).endpoint_columns, column.field.column) == 0;
+  }
+
+  static std::vector<std::string> identity_of(const TypeSurvey& type) {
+    if (type.key != nullptr) return {type.key->field.name};
+    std::vector<std::string> names;
+    if (type.is_edge)
+      names.assign(std::begin(schema::kPlanEndpoints), std::end(schema::kPlanEndpoints));
+    if (type.identity) {
+      for (const ColumnSurvey* column : *type.identity) names.push_back(column->field.name);
+      return names;
+    }
+    for (const ColumnSurvey& column : type.columns) {
+      if (column.is_property) names.push_back(column.field.name);
+    }
+    return names;
+  }
+
+  void describe_nodes(const TypeSurvey& type, Declaration& plan) const {
+    const bool has_key = type.key != nullptr || type.has_composite_key;
+    if (typed_ != nullptr ? typed_->node_type(label_of(type))->is_keyed()
+                          : has_key && !survey_.is_schemaless)
+      return;
+    std::string space = type.space;
+    if (space.empty() && survey_.is_schemaless && type.spaces.size() == 1)
+      space = *type.spaces.begin();
+    if (space.empty() && survey_.is_schemaless && type.has_composite_key) space = '~' + type.name;
+    declare_clause(plan, "id_space", {space});
+    if (!type.tables.empty() &&
+        (survey_.table_of(type).states_ids || survey_.table_of(type).has_row_types))
+      return;
+    const bool gives_ids = survey_.is_schemaless || type.has_stored_keys;
+    declare_clause(plan, has_key && gives_ids ? "key" : "match", identity_of(type));
+    // Tables that count their rows will reach each other's numbers. One of them needs no prefix.
+    const auto counts = [](const TypeSurvey& each) {
+      return !each.is_edge && each.space.empty() && each.id_values().count() > 0 &&
+             each.id_values().has_only_integers();
+    };
+    const auto precedes = [&](const TypeSurvey& other) {
+      return counts(other) &&
+             std::pair(!other.is_stored, other.name) < std::pair(!type.is_stored, type.name);
+    };
+    if (survey_.is_schemaless && space.empty() && counts(type) &&
+        std::ranges::any_of(survey_.types, precedes))
+      declare_clause(plan, "branch_prefix");
+  }
+
+  void describe_edges(const TypeSurvey& type, Declaration& plan) const {
+    const TableSurvey& table = survey_.table_of(type);
+    if (std::ranges::any_of(type.columns,
+                            [&](const ColumnSurvey& each) { return is_edge_id(type, each); })) {
+      if (survey_.is_schemaless) declare_clause(plan, "match", {"id"});
+    } else if (!table.states_ids) {
+      declare_clause(plan, "match", identity_of(type));
+    }
+    const auto has_same_endpoints = [&](std::size_t other) {
+      return survey_.tables[other].endpoint_columns == table.endpoint_columns;
+    };
+    if (table.has_row_types || is_graph_table(table.name) || type.pairs.empty() ||
+        !std::ranges::all_of(type.tables, has_same_endpoints) ||
+        parse_header_field(table.endpoint_columns[0]).role != ColumnRole::kProperty)
+      return;
+    std::array<std::set<std::string>, 2> labels;
+    for (const auto& [from, to] : type.pairs) {
+      labels[0].insert(label_of(survey_.types[from]));
+      labels[1].insert(label_of(survey_.types[to]));
+    }
+    for (std::size_t side = 0; side < 2; ++side)
+      declare_clause(
+          plan, side == 0 ? "from" : "to",
+          {table.endpoint_columns[side], labels[side].size() == 1 ? *labels[side].begin() : "*"});
+    if (table.options.create_nodes) declare_clause(plan, "create_nodes");
+  }
+
+  /// What belongs to the data, and not to how one copy of it was saved.
+  void describe_input(const TypeSurvey& type, Declaration& plan) const {
+    constexpr std::size_t kFilesMax = 4;
+    for (const std::size_t index : type.tables) {
+      const std::string& file = survey_.tables[index].name;
+      const bool is_shared = std::ranges::any_of(survey_.tables, [&](const TableSurvey& other) {
+        return &other != &survey_.tables[index] && !other.options.foreign_key &&
+               file_stem(other.name) == file_stem(file);
+      });
+      if (type.tables.size() > kFilesMax) break;
+      if (!is_shared && !is_graph_table(file) && !is_placeholder_name(file) &&
+          !file.starts_with("/dev/") &&
+          !is_same_type_name(join_words(file_words(file)), plan.labels.front()))
+        declare_clause(plan, "file", {file_stem(file)});
+    }
+    const InputOptions& options = survey_.table_of(type).options;
+    for (const auto& [column, property] : options.rename)
+      declare_clause(plan, "rename", {column, property});
+    for (const std::string& column : options.skip) declare_clause(plan, "skip", {column});
+    const ValueOptions& values = options.values;
+    for (const std::string& word : values.null_values) declare_clause(plan, "null", {word});
+    if (values.list_delimiter != ValueOptions().list_delimiter)
+      declare_clause(plan, "list_delimiter", {std::string(1, values.list_delimiter)});
+    if (const auto unit = static_cast<std::size_t>(values.time_unit))
+      declare_clause(plan, "time_unit", {std::string(schema::kTimeUnitWords[unit - 1])});
+    if (const auto order = static_cast<std::size_t>(values.date_order))
+      declare_clause(plan, "date_order", {std::string(schema::kDateOrderWords[order - 1])});
+  }
+
+  void add_reference(const Reference& reference, Declaration& plan) const {
+    const std::string target = label_of(survey_.types[reference.type]);
+    if (typed_ != nullptr &&
+        find_edge_table(*typed_, reference.name, plan.labels.front(), target) == nullptr)
+      return;
+    const ColumnSurvey& column = *reference.column;
+    std::vector<std::string> arguments = {reference.name, target, column.field.name};
+    for (const ColumnSurvey* each : reference.further) arguments.push_back(each->field.name);
+    declare_clause(plan, "reference", std::move(arguments));
+    if (reference.is_list && column.is_text())
+      declare_clause(plan, "split", {column.field.name, std::string(1, column.separator)});
+  }
+
+  /// A file of nodes that was named again with --foreign-key.
+  bool add_stated_reference(const TypeSurvey& edge) {
+    const TableSurvey& table = survey_.table_of(edge);
+    if (!table.options.foreign_key || !edge.columns.empty() || edge.pairs.size() != 1) return false;
+    const std::array ends = {edge.pairs.begin()->first, edge.pairs.begin()->second};
+    for (std::size_t side = 0; side < 2; ++side) {
+      const TypeSurvey& owner = survey_.types[ends[side]];
+      if (owner.tables.empty() || survey_.table_of(owner).name != table.name ||
+          !is_declarable(label_of(owner)) ||
+          table.endpoint_columns[side] !=
+              (owner.key != nullptr ? owner.key->field.column : std::string(kRowIdColumn)))
+        continue;
+      for (const ColumnSurvey& column : owner.columns) {
+        if (column.field.column != table.endpoint_columns[1 - side]) continue;
+        Declaration& plan = plan_of(false, label_of(owner));
+        declare_clause(
+            plan, "reference",
+            {label_of(edge), label_of(survey_.types[ends[1 - side]]), column.field.name});
+        if (side == 1) declare_clause(plan, "reverse", {label_of(edge)});
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /// The orders were loaded before their customers. Only the plainest name counts, as the values
+  /// are not known here.
+  void add_stored_references(const TypeSurvey& target) {
+    for (const Declaration& stored : stored_.declarations) {
+      for (const auto& [word, arguments] : stored.clauses) {
+        if (stored.is_edge || word != "column" || !is_id_name(arguments[0]) ||
+            !target.is_called(stem_of(arguments[0])))
+          continue;
+        Declaration& plan = plan_of(false, stored.labels.front());
+        if (is_planned_column(&plan, arguments[0])) continue;
+        const std::string name = edge_name_of(arguments[0], target.name);
+        declare_clause(plan, "reference", {name, target.name, arguments[0]});
+        const TableSurvey& table = survey_.table_of(target);
+        survey_.proposal.plan.push_back(
+            {table.source,
+             {},
+             table.name,
+             LoadStep::Role::kForeignKey,
+             {name},
+             0,
+             fmt::format("{}: edges {}, from the stored {} ({}), a foreign key by its name",
+                         table.name, name, stored.labels.front(), arguments[0])});
+      }
+    }
+  }
+
+  void compare_columns(const TypeSurvey& type) {
+    const auto names_of = [](const TypeSurvey& each) {
+      std::vector<std::string> names;
+      names.reserve(each.columns.size());
+      for (const ColumnSurvey& column : each.columns) names.push_back(column.field.name);
+      return names;
+    };
+    std::string other;
+    for (const TypeSurvey& earlier : survey_.types) {
+      if (&earlier == &type || !other.empty()) break;
+      if (may_be_parts(type.name, earlier.name) &&
+          std::ranges::is_permutation(names_of(type), names_of(earlier)))
+        other = earlier.name;
+    }
+    for (const Declaration& stored : stored_.declarations) {
+      if (may_be_parts(type.name, stored.labels.front()) && has_columns_of(stored, names_of(type)))
+        other = stored.labels.front();
+    }
+    if (!other.empty())
+      survey_.proposal.warnings.push_back(same_columns_warning(type.name, other, type.file));
+  }
+
+  Survey& survey_;
+  const InputPlan& stored_;
+  /// Null unless the rows are for a typed graph that exists.
+  const schema::Schema* typed_;
+  std::deque<Declaration> plans_;
+};
+
+}  // namespace
+
+bool is_planned_column(const schema::NamedDeclaration* plan, const std::string& column) {
+  return plan != nullptr && std::ranges::any_of(plan->clauses, [&](const schema::LoadClause& each) {
+           return (each.word == "plain" ||
+                   (each.word == "reference" && each.arguments.size() == 3)) &&
+                  match_key(each.arguments.back()) == match_key(column);
+         });
+}
+
+void write_declarations(Survey& survey) { DeclarationWriter(survey).run(); }
+
+}  // namespace braid::tabular::infer

@@ -1,0 +1,40 @@
+// SPDX-License-Identifier: Apache-2.0
+// Finds the `load` declaration of a table, and turns it into input options.
+// Layer: input.
+// Threads: the const methods from any.
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "braid/graph_types.h"
+#include "formats/input/tabular/table_source.h"
+#include "storage/schema/load_declaration.h"
+
+namespace braid::tabular {
+
+/// The options that the caller gave always take precedence.
+struct InputPlan {
+  /// Null only if there are no declarations.
+  const schema::Schema* graph = nullptr;
+  schema::NamedList declarations = {};
+
+  /// Adds the options that the reader of the file needs.
+  void add_value_options(const std::string& file, InputOptions& options) const;
+  /// Adds those that name the type and the columns. Returns the declaration, or null if none
+  /// applies. Errors: `type_error` if the edges lack their endpoints.
+  Result<const schema::NamedDeclaration*> add_column_options(const std::string& file, Chunk& first,
+                                                             InputOptions& options) const;
+};
+
+/// Whether the names differ only in a word such as a month, as OrdersJan and Order do.
+bool may_be_parts(std::string_view type, std::string_view other);
+bool has_columns_of(const schema::NamedDeclaration& plan, const std::vector<std::string>& columns);
+LoadWarning same_columns_warning(const std::string& type, const std::string& other,
+                                 const std::string& file);
+
+/// The keys in a list that is written as text, without blanks, brackets and quotes.
+std::vector<std::string_view> split_keys(std::string_view text, char separator);
+
+}  // namespace braid::tabular

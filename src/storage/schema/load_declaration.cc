@@ -1,0 +1,236 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "storage/schema/load_declaration.h"
+
+#include <algorithm>
+#include <array>
+#include <utility>
+#include <vector>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "storage/schema/evolution.h"
+#include "storage/schema/printer.h"
+
+namespace braid::schema {
+namespace {
+
+struct ClauseForm {
+  std::string_view word;
+  /// As the manual shows them. "..." repeats the last.
+  std::string_view arguments;
+  /// It may occur once for each first argument.
+  bool repeats = false;
+  std::optional<bool> is_of_edges = {};
+  /// Of the last argument; empty if it is free.
+  std::span<const std::string_view> choices = {};
+};
+
+constexpr std::string_view kColumnTypeWords[] = {"string",   "long",      "double",   "boolean",
+                                                 "date",     "datetime",  "string[]", "long[]",
+                                                 "double[]", "boolean[]", "date[]",   "any"};
+
+// In the order of printing. These words are stored.
+constexpr ClauseForm kClauseForms[] = {{"file", "PATTERN", true},
+                                       {"key", "COLUMN...", false, false},
+                                       {"id_space", "NAME", false, false},
+                                       {"branch_prefix", "", false, false},
+                                       {"from", "COLUMN, TYPE", false, true},
+                                       {"to", "COLUMN, TYPE", false, true},
+                                       {"create_nodes", "", false, true},
+                                       {"match", "COLUMN..."},
+                                       {"reference", "EDGE, TYPE, COLUMN...", true, false},
+                                       {"reverse", "EDGE", true, false},
+                                       {"split", "COLUMN, CHARACTER", true, false},
+                                       {"plain", "COLUMN", true, false},
+                                       {"rename", "COLUMN, PROPERTY", true},
+                                       {"skip", "COLUMN", true},
+                                       {"null", "TEXT", true},
+                                       {"list_delimiter", "CHARACTER"},
+                                       {"time_unit", "UNIT", false, {}, kTimeUnitWords},
+                                       {"date_order", "ORDER", false, {}, kDateOrderWords},
+                                       {"column", "COLUMN, TYPE", true, {}, kColumnTypeWords}};
+
+const ClauseForm* form_of(const LoadClause& clause) {
+  return std::ranges::find(kClauseForms, clause.word, &ClauseForm::word);
+}
+
+/// The clause that decides the same matter.
+const LoadClause* rival_of(const LoadClause& clause, const NamedDeclaration* plan) {
+  if (!form_of(clause)->repeats) return find_clause(plan, clause.word);
+  return find_clause(plan, clause.word, clause.arguments.front());
+}
+
+bool are_same_clause(const LoadClause* one, const LoadClause* other) {
+  return one == nullptr || other == nullptr ? one == other : *one == *other;
+}
+
+/// Whether both give a row the same id.
+bool have_same_ids(const NamedDeclaration& one, const NamedDeclaration& other) {
+  return std::ranges::all_of(
+      std::array{"key", "id_space", "branch_prefix"}, [&](std::string_view word) {
+        return are_same_clause(find_clause(&one, word), find_clause(&other, word));
+      });
+}
+
+}  // namespace
+
+NamedDeclaration load_declaration(bool is_edge, const std::string& label) {
+  NamedDeclaration out;
+  out.name = (is_edge ? "load edge " : "load node ") + label;
+  out.kind = NamedDeclaration::Kind::load;
+  out.is_edge = is_edge;
+  out.labels = {label};
+  return out;
+}
+
+const NamedDeclaration* find_plan(const NamedList& list, bool is_edge, std::string_view label) {
+  for (const NamedDeclaration& each : list) {
+    if (each.is_plan() && each.is_edge == is_edge && each.labels.front() == label) return &each;
+  }
+  return nullptr;
+}
+
+NamedList plan_of(const Schema& schema) {
+  NamedList plan;
+  for (const NamedDeclaration& each : schema.document().named) {
+    if (each.is_plan()) plan.push_back(each);
+  }
+  return plan;
+}
+
+std::string problem_of(const LoadClause& clause, bool is_edge) {
+  const auto applies = [&](const ClauseForm& form) {
+    return form.is_of_edges.value_or(is_edge) == is_edge;
+  };
+  const ClauseForm* const form = form_of(clause);
+  if (form == std::end(kClauseForms) || !applies(*form)) {
+    std::vector<std::string_view> words;
+    for (const ClauseForm& each : kClauseForms) {
+      if (applies(each)) words.push_back(each.word);
+    }
+    return fmt::format("expected one of {}", fmt::join(words, ", "));
+  }
+  const std::vector<std::string>& given = clause.arguments;
+  const auto least = form->arguments.empty() ? 0 : std::ranges::count(form->arguments, ',') + 1;
+  if (std::ssize(given) < least ||
+      (std::ssize(given) > least && !form->arguments.ends_with("...")) ||
+      std::ranges::count(given, "") > 0 ||
+      (form->arguments.ends_with("CHARACTER") && given.back().size() != 1))
+    return least == 0 ? clause.word + " takes no arguments"
+                      : fmt::format("write {}({})", form->word, form->arguments);
+  if (form->choices.empty() || std::ranges::count(form->choices, given.back()) > 0) return {};
+  return fmt::format("{} takes one of {}", form->word, fmt::join(form->choices, ", "));
+}
+
+const LoadClause* find_clause(const NamedDeclaration* plan, std::string_view word,
+                              std::optional<std::string_view> subject) {
+  if (plan == nullptr) return nullptr;
+  for (const LoadClause& each : plan->clauses) {
+    if (each.word == word && (!subject || each.arguments.front() == *subject)) return &each;
+  }
+  return nullptr;
+}
+
+std::span<const std::string> arguments_of(const NamedDeclaration* plan, std::string_view word) {
+  const LoadClause* const clause = find_clause(plan, word);
+  return clause == nullptr ? std::span<const std::string>() : clause->arguments;
+}
+
+bool add_clause(NamedDeclaration& plan, LoadClause clause) {
+  if (rival_of(clause, &plan) != nullptr) return false;
+  const auto place = std::ranges::upper_bound(plan.clauses, form_of(clause), {}, form_of);
+  plan.clauses.insert(place, std::move(clause));
+  return true;
+}
+
+std::optional<NamedDeclaration> merge_plans(const NamedDeclaration* base,
+                                            const NamedDeclaration& ours,
+                                            const NamedDeclaration& theirs) {
+  if (!ours.is_plan() || !theirs.is_plan() || (base == nullptr && !have_same_ids(ours, theirs)))
+    return std::nullopt;
+  NamedDeclaration merged = load_declaration(ours.is_edge, ours.labels.front());
+  for (const NamedDeclaration* const side : {&ours, &theirs}) {
+    for (const LoadClause& clause : side->clauses) {
+      const LoadClause* const was = rival_of(clause, base);
+      const LoadClause* const other = rival_of(clause, side == &ours ? &theirs : &ours);
+      if (are_same_clause(&clause, was) && !are_same_clause(other, was)) continue;
+      // The type of a column is only a preference, so ours stays.
+      if (!are_same_clause(&clause, other) && !are_same_clause(other, was) &&
+          clause.word != "column")
+        return std::nullopt;
+      add_clause(merged, clause);
+    }
+  }
+  return merged;
+}
+
+Result<NamedList> with_plan(NamedList list, const NamedList& more) {
+  for (const NamedDeclaration& each : more) {
+    const auto found = std::ranges::find(list, each.name, &NamedDeclaration::name);
+    std::optional<NamedDeclaration> merged =
+        found == list.end() ? each : merge_plans(nullptr, *found, each);
+    if (!merged) {
+      return Error(ErrorCode::read_set_changed,
+                   "the branch now has another plan for " + each.labels.front())
+          .with("remedy", "load the files again; they will follow that plan");
+    }
+    if (found != list.end() && *found == *merged) continue;
+    if (found != list.end()) list.erase(found.index());
+    list.push_back(*std::move(merged));
+  }
+  return list;
+}
+
+NamedList with_inherited_plan(const Schema& before, const Schema& after) {
+  const auto rename = [&](bool is_edge, std::string& name) {
+    const auto find = [is_edge](const Schema& schema, const auto& wanted) -> const RecordType* {
+      if (is_edge) return schema.edge_type(wanted);
+      return schema.node_type(wanted);
+    };
+    const RecordType* const was = find(after, name) == nullptr ? find(before, name) : nullptr;
+    if (const RecordType* const is = was == nullptr ? nullptr : find(after, was->id))
+      name = is->name;
+  };
+  NamedList given = after.document().named;
+  if (plan_of(after).empty()) {
+    for (const NamedDeclaration& each : plan_of(before)) given.push_back(each);
+  }
+  NamedList out;
+  for (NamedDeclaration each : given) {
+    if (each.is_plan()) {
+      const std::string label = each.labels.front();
+      rename(each.is_edge, each.labels.front());
+      if (each.labels.front() != label) add_clause(each, {"file", {label}});
+      each.name = load_declaration(each.is_edge, each.labels.front()).name;
+    }
+    for (auto& [word, arguments] : each.clauses) {
+      if (word == "reference" || word == "reverse") rename(true, arguments[0]);
+      if (word == "reference" || word == "from" || word == "to") rename(false, arguments[1]);
+    }
+    out.push_back(std::move(each));
+  }
+  return out;
+}
+
+bool differ_only_in_plans(const Schema& one, const Schema& other) {
+  const auto rest_of = [](const Schema& schema) {
+    Document document = schema.document();
+    for (std::size_t i = document.named.size(); i-- > 0;) {
+      if (document.named[i].is_plan()) document.named.erase(i);
+    }
+    return document;
+  };
+  const Document first = rest_of(one);
+  const Document second = rest_of(other);
+  if (first.named != second.named) return false;
+  // Equal texts do not show that a type was dropped and added again.
+  const auto is_of_plan = [](const SchemaChange& change) {
+    return change.before.starts_with("load ") || change.after.starts_with("load ");
+  };
+  return one.shares_types_with(other) ||
+         (print(first) == print(second) &&
+          std::ranges::all_of(list_changes(one, other), is_of_plan));
+}
+
+}  // namespace braid::schema

@@ -1,0 +1,49 @@
+// SPDX-License-Identifier: Apache-2.0
+// The `load` declarations of a schema, which together are the plan of its loads
+// (docs/user/data/loading.md). They restrict no row, and their names are resolved only by a load.
+// Layer: schema.
+// Threads: pure functions.
+#pragma once
+
+#include <optional>
+#include <span>
+#include <string>
+#include <string_view>
+
+#include "storage/schema/schema.h"
+
+namespace braid::schema {
+
+/// In `match`, the endpoints of an edge.
+inline constexpr std::string_view kPlanEndpoints[] = {"@src", "@dst"};
+/// The arguments of `time_unit` and `date_order`, in the order of their enumerations from 1.
+inline constexpr std::string_view kTimeUnitWords[] = {"days", "s", "ms", "us", "ns", "digits"};
+inline constexpr std::string_view kDateOrderWords[] = {"dmy", "mdy"};
+
+/// Without clauses.
+NamedDeclaration load_declaration(bool is_edge, const std::string& label);
+const NamedDeclaration* find_plan(const NamedList& list, bool is_edge, std::string_view label);
+NamedList plan_of(const Schema& schema);
+
+/// Why the clause is not valid for nodes or edges; empty if it is.
+std::string problem_of(const LoadClause& clause, bool is_edge);
+/// `subject` is the first argument of a clause that may occur several times. `plan` may be null.
+const LoadClause* find_clause(const NamedDeclaration* plan, std::string_view word,
+                              std::optional<std::string_view> subject = {});
+/// Empty if there is no such clause.
+std::span<const std::string> arguments_of(const NamedDeclaration* plan, std::string_view word);
+/// Returns false, and adds nothing, if the plan already decides this matter.
+bool add_clause(NamedDeclaration& plan, LoadClause clause);
+
+/// Clause by clause. Nothing if the sides contradict each other. `base` may be null.
+std::optional<NamedDeclaration> merge_plans(const NamedDeclaration* base,
+                                            const NamedDeclaration& ours,
+                                            const NamedDeclaration& theirs);
+/// `list` with the clauses of `more`. Errors: `read_set_changed` if they contradict it.
+Result<NamedList> with_plan(NamedList list, const NamedList& more);
+/// The declarations of `after`. It inherits the plan if it has none, and the plan follows the types
+/// that were renamed.
+NamedList with_inherited_plan(const Schema& before, const Schema& after);
+bool differ_only_in_plans(const Schema& one, const Schema& other);
+
+}  // namespace braid::schema

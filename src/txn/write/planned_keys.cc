@@ -1,0 +1,154 @@
+// SPDX-License-Identifier: Apache-2.0
+// All labels of a schemaless graph share one set of ids. A new node therefore gets the prefix of
+// its label if another label has its key as an id, and a converted graph keeps these ids.
+#include <algorithm>
+#include <utility>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "txn/write/planned_rows.h"
+
+namespace braid::write {
+namespace {
+
+class KeyedIds {
+ public:
+  KeyedIds(PlannedRows& load, const table::Image& image)
+      : load_(load),
+        image_(image),
+        kinds_(image.schema(), load.plan),
+        owners_(load.limits.seed, load.limits.map_bytes) {}
+
+  Status run() {
+    std::size_t members_max = 0;
+    for (const auto& [label, kind] : kinds_.all())
+      members_max = std::max(members_max, kind.key.size());
+    if (members_max == 0 || load_.tables.empty()) return Unit{};
+    if (members_max == 1 && load_.is_only_branch && image_.schema().is_schemaless() &&
+        !load_.given.empty() && schema::plan_of(image_.schema()).empty()) {
+      // Inference has compared all keys, and the readers have applied its choice.
+      BRAID_ASSIGN(const bool is_empty,
+                   image_.never_written(image_.schema().node_types().front().id));
+      if (is_empty) return Unit{};
+    }
+    LoadRows& rows = load_.rows;
+    BRAID_TRY(load_.limits.progress.begin("finding keys", rows.size()));
+    for (const bool of_edges : {false, true}) {
+      BRAID_TRY(rows.for_each(of_edges, [&](table::RowWrite& row, table::UnknownEndpoints) {
+        return correct(row, load_.table_in(rows.file_of(row.ordinal)));
+      }));
+    }
+    if (!has_changes_) return Unit{};
+    return rows.rewrite(SIZE_MAX, [&](std::span<table::RowWrite> group) -> Status {
+      for (table::RowWrite& row : group)
+        BRAID_TRY(correct(row, load_.table_in(rows.current_file())));
+      return Unit{};
+    });
+  }
+
+ private:
+  Result<std::string> id_for(const NodeKind& kind, const std::string& key) {
+    const TableId table = kind.type->id;
+    const std::vector<std::string> ids = ids_of_key(kind, key);
+    for (const std::string& id : ids) {
+      BRAID_ASSIGN(const std::uint64_t owner, owners_.get({table, id}));
+      if (owner == kind.number) return id;
+    }
+    for (const std::string& id : ids) {
+      BRAID_ASSIGN(const bool is_stored, is_stored_as(image_, kind, id));
+      if (is_stored) return take(kind, id);
+    }
+    if (kind.is_prefixed || (kind.has_branch_prefix && !load_.is_only_branch))
+      return take(kind, kind.prefix + key);
+    BRAID_ASSIGN(const bool is_loaded, owners_.contains({table, key}));
+    BRAID_ASSIGN(const auto other, image_.find(table, key));
+    return take(kind, is_loaded || other ? ids.back() : key);
+  }
+
+  Result<std::string> take(const NodeKind& kind, const std::string& id) {
+    BRAID_TRY(owners_.set({kind.type->id, id}, kind.number));
+    return id;
+  }
+
+  /// An endpoint without a type may be the key of a node that got a prefix in a later load.
+  Status find_prefix(TableId table, std::string& id) {
+    std::vector<std::string> ids = {id};
+    for (const auto& [label, kind] : kinds_.all()) {
+      if (!kind.is_prefixed) ids.push_back(kind.prefix + id);
+    }
+    std::vector<std::string> found;
+    for (std::string& each : ids) {
+      BRAID_ASSIGN(const bool is_loaded, owners_.contains({table, each}));
+      BRAID_ASSIGN(const auto stored, image_.find(table, each));
+      if (is_loaded || stored) found.push_back(std::move(each));
+      if (!found.empty() && found.front() == id) return Unit{};
+    }
+    if (found.size() != 1) return Unit{};
+    has_changes_ = true;
+    id = std::move(found.front());
+    return Unit{};
+  }
+
+  Status correct_endpoint(const schema::NodeType& type, const std::string& label, std::string& id) {
+    if (type.is_schemaless && label.empty()) return find_prefix(type.id, id);
+    const NodeKind* const kind = kinds_.find(type.is_schemaless ? label : type.name);
+    if (kind == nullptr || kind->key.empty()) return Unit{};
+    BRAID_ASSIGN(std::string found,
+                 id_for(*kind, id.substr(id.starts_with(kind->prefix) ? kind->prefix.size() : 0)));
+    has_changes_ = has_changes_ || found != id;
+    id = std::move(found);
+    return Unit{};
+  }
+
+  Status correct(table::RowWrite& row, const PlannedTable* table) {
+    BRAID_TRY(load_.limits.poll(row.ordinal));
+    if (table == nullptr) return Unit{};
+    if (row.is_edge) {
+      const schema::Schema& schema = image_.schema();
+      const schema::EdgeType& edge = *schema.edge_type(row.type->id);
+      if (edge.table_count > 1 && has_unknown_endpoints_) return Unit{};
+      BRAID_TRY(correct_endpoint(schema.from_type(edge), table->options.from_type, row.src));
+      return correct_endpoint(schema.to_type(edge), table->options.to_type, row.dst);
+    }
+    const RowFields node(row);
+    const NodeKind* const kind = kinds_.of(node);
+    if (kind == nullptr || kind->key.empty()) return Unit{};
+    members_.clear();
+    for (const std::string& name : kind->key) members_.push_back(key_text_of(node.find(name)));
+    const std::string key = joined_key(members_);
+    // The table states other ids, or rows of several labels whose edges name no types.
+    if (row.id && !load_.has_placeholder_ids(*table) &&
+        (table->options.type.empty() || (*row.id != key && *row.id != kind->prefix + key)))
+      return Unit{};
+    if (key.empty()) {
+      return load_.warn(
+          {"planned_key",
+           fmt::format("some rows lack the key of {}, so each load adds them again; --rename "
+                       "takes the key from another column",
+                       kind->label),
+           table->name, 0, fmt::format("{}", fmt::join(kind->key, ", "))});
+    }
+    BRAID_ASSIGN(std::string id, id_for(*kind, key));
+    has_changes_ = has_changes_ || row.id != id;
+    row.id = std::move(id);
+    return Unit{};
+  }
+
+  PlannedRows& load_;
+  const table::Image& image_;
+  NodeKinds kinds_;
+  /// NodeKind::number by id.
+  table::SpillMap owners_;
+  std::vector<std::string> members_;
+  const bool has_unknown_endpoints_ = load_.rows.has_unknown_endpoints();
+  bool has_changes_ = false;
+};
+
+}  // namespace
+
+Status apply_keys(PlannedRows& load, const table::Image& image) {
+  return KeyedIds(load, image).run();
+}
+
+}  // namespace braid::write

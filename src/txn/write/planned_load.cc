@@ -1,0 +1,70 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "txn/write/planned_load.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "storage/schema/parser.h"
+#include "txn/write/writer.h"
+
+namespace braid::write {
+
+Status read_plan(const LoadOptions& options, const schema::Schema& schema, PlannedRows& rows) {
+  if (!options.plan.empty()) {
+    BRAID_ASSIGN(const schema::Document given, schema::parse(options.plan));
+    if (!given.declarations.empty() ||
+        !std::ranges::all_of(given.named, &schema::NamedDeclaration::is_plan))
+      return Error(ErrorCode::bad_request, "a plan has only load declarations")
+          .with("field", "plan");
+    rows.given = given.named;
+  }
+  return rows.follow(schema);
+}
+
+Status PlannedAttempts::identify(const table::Image& image, bool warns) {
+  if (warns && !(rows_.plan.empty() && rows_.tables.empty()))
+    BRAID_TRY(warn_of_unplanned(rows_, image));
+  return is_active() ? match_rows(rows_, image) : Unit{};
+}
+
+Status PlannedAttempts::drop_derived() {
+  const std::shared_ptr<table::DerivedEdges> earlier = std::exchange(derived_, nullptr);
+  if (earlier == nullptr || earlier->first_ordinal >= rows_.rows.size()) return Unit{};
+  std::vector<bool> is_derived(earlier->first_ordinal);
+  is_derived.resize(rows_.rows.size(), true);
+  return rows_.rows.remove(is_derived);
+}
+
+Result<std::shared_ptr<const table::DerivedEdges>> PlannedAttempts::derive(
+    const table::Image& image) {
+  if (std::exchange(is_repeated_, true) && !rows_.tables.empty()) {
+    BRAID_TRY(drop_derived());
+    BRAID_TRY(rows_.follow(image.schema()));
+    BRAID_TRY(apply_keys(rows_, image));
+    BRAID_TRY(match_rows(rows_, image));
+  }
+  reads_ = {};
+  if (is_active()) {
+    derived_ = std::make_shared<table::DerivedEdges>();
+    BRAID_TRY(add_reference_edges(rows_, image, *derived_, reads_));
+  }
+  return std::shared_ptr<const table::DerivedEdges>(derived_);
+}
+
+Status PlannedAttempts::store(const Writer& writer, const table::Image& image,
+                              commit::PreparedChange& change) const {
+  if (!reads_.predicates.empty() || (derived_ != nullptr && !derived_->removed.empty()))
+    change.reliance = commit::Reliance::kAnyRow;
+  if (rows_.given.empty() || image.is_restricted()) return Unit{};
+  BRAID_ASSIGN(const auto root, writer.root());
+  if (!root->catalogs->has(change.token.catalog)) return Unit{};  // the commit will fail
+  const schema::Catalog& previous = *root->catalogs->at(change.token.catalog)->catalog;
+  const schema::NamedList& stored = previous.schema().document().named;
+  BRAID_ASSIGN(const schema::NamedList all, schema::with_plan(stored, rows_.given));
+  if (all == stored) return Unit{};
+  BRAID_ASSIGN(const schema::Catalog next, previous.with_named(all, root->catalogs->next_id()));
+  change.newest_catalog = root->catalogs->newest();
+  return set_catalog(change, next, previous);
+}
+
+}  // namespace braid::write

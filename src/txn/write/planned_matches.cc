@@ -1,0 +1,263 @@
+// SPDX-License-Identifier: Apache-2.0
+// Rows without a key may repeat, so each stored row stands for one loaded row at most. Rows with
+// all values equal are paired first, and then those that agree in the columns of `match`.
+#include <algorithm>
+#include <set>
+#include <utility>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "txn/write/planned_rows.h"
+
+namespace braid::write {
+namespace {
+
+class RowMatcher {
+ public:
+  RowMatcher(PlannedRows& load, const table::Image& image)
+      : load_(load),
+        image_(image),
+        map_(load.limits.seed, load.limits.map_bytes),
+        knows_tables_(!load.rows.has_unknown_endpoints()) {}
+
+  Status run() {
+    BRAID_ASSIGN(const bool is_needed, find_types());
+    if (!is_needed) return Unit{};
+    BRAID_TRY(load_.limits.progress.begin("matching rows"));
+    BRAID_TRY(for_each_row(&RowMatcher::survey));
+    if (row_count_ == 0) return Unit{};
+    if (load_.mode != table::WriteMode::append) {
+      for (const schema::RecordType* const table : scanned_) {
+        BRAID_TRY(image_.scan(table->id, [&](const table::StoredRow& stored) {
+          return add_stored(*table, stored.row);
+        }));
+      }
+      BRAID_TRY(for_each_row(&RowMatcher::pair_equal));
+    }
+    BRAID_TRY(load_.rows.rewrite(SIZE_MAX, [&](std::span<table::RowWrite> group) -> Status {
+      for (table::RowWrite& row : group)
+        BRAID_TRY(visit(row, load_.rows.current_file(), &RowMatcher::identify));
+      return Unit{};
+    }));
+    for (const auto& [name, type] : types_) BRAID_TRY(report(type));
+    return Unit{};
+  }
+
+ private:
+  /// For more rows, one scan is faster than reading the edges of each source.
+  static constexpr std::uint64_t kLookupsMax = 16'384;
+  /// The uses of the map. A queue has the ids of the stored rows with one text.
+  enum Space : std::uint8_t {
+    kQueueSize,
+    kQueueNext,
+    kQueueItem,
+    kTaken,
+    kPaired,
+    kSource,
+    kNumber
+  };
+
+  struct Type {
+    std::string label;
+    std::vector<std::string> match;
+    /// All that its loaded rows state. Empty if it has none.
+    std::vector<std::string> columns = {};
+    std::string file = {};
+    std::uint64_t stored = 0, equal = 0, updated = 0, added = 0;
+  };
+  using Step = Status (RowMatcher::*)(table::RowWrite&, Type&);
+
+  Result<bool> find_types() {
+    bool is_needed = false;
+    for (const schema::RecordType* const table : load_.rows.types()) {
+      const bool is_edge = image_.schema().edge_type(table->id) != nullptr;
+      for (const schema::NamedDeclaration& plan : load_.plan) {
+        const std::string& label = plan.labels.front();
+        const auto columns = schema::arguments_of(&plan, "match");
+        if (columns.empty() || plan.is_edge != is_edge || table->is_keyed() ||
+            schema::find_clause(&plan, "key") != nullptr ||
+            (!table->is_schemaless && table->name != label))
+          continue;
+        types_.try_emplace({is_edge, label}, Type{label, properties_of(*table, columns)});
+        BRAID_ASSIGN(const bool is_first, load_.is_first_load(image_, table->id));
+        is_needed = is_needed || !is_first;
+      }
+    }
+    return is_needed && !load_.tables.empty();
+  }
+
+  Type* type_of(const RowFields& row, bool is_edge) {
+    if (const auto found = types_.find({is_edge, row.label()}); found != types_.end())
+      return &found->second;
+    for (auto& [name, type] : types_) {
+      if (!is_edge && !name.first && row.has_label(type.label)) return &type;
+    }
+    return nullptr;
+  }
+
+  Status visit(table::RowWrite& row, std::size_t file, Step step) {
+    BRAID_TRY(load_.limits.poll(row.ordinal));
+    PlannedTable* const table = load_.table_in(file);
+    Type* const type = table == nullptr ? nullptr : type_of(RowFields(row), row.is_edge);
+    if (type == nullptr) return Unit{};
+    // On a later attempt, the ids are those of the earlier one.
+    if (!table->has_matched_ids && row.id && !load_.has_placeholder_ids(*table))
+      table->has_own_ids = true;
+    if (table->has_own_ids && row.id) return Unit{};
+    if (step == &RowMatcher::identify) table->has_matched_ids = true;
+    if (type->file.empty()) type->file = table->name;
+    return (this->*step)(row, *type);
+  }
+
+  Status for_each_row(Step step) {
+    const auto each = [&](table::RowWrite& row, table::UnknownEndpoints) {
+      return visit(row, load_.rows.file_of(row.ordinal), step);
+    };
+    BRAID_TRY(load_.rows.for_each(false, each));
+    return load_.rows.for_each(true, each);
+  }
+
+  std::span<const schema::EdgeType> tables_of(const table::RowWrite& edge) const {
+    return image_.schema().tables_of(*image_.schema().edge_type(edge.type->id));
+  }
+
+  Status survey(table::RowWrite& row, Type& type) {
+    if (type.columns.empty() && row.is_edge)
+      type.columns.assign(std::begin(schema::kPlanEndpoints), std::end(schema::kPlanEndpoints));
+    for (std::string& name : RowFields(row).names()) {
+      if (std::ranges::count(type.columns, name) == 0) type.columns.push_back(std::move(name));
+    }
+    ++row_count_;
+    if (!row.is_edge) {
+      scanned_.insert(row.type);
+    } else if (row_count_ > kLookupsMax || type.match.front() != schema::kPlanEndpoints[0]) {
+      for (const schema::EdgeType& table : tables_of(row)) scanned_.insert(&table);
+    }
+    return Unit{};
+  }
+
+  std::string text_of(const RowFields& row, const Type& type, bool is_whole) const {
+    std::string text = (is_whole ? "=" : "~") + type.label + '\n';
+    const schema::Schema& schema = image_.schema();
+    const schema::EdgeType* const edge = schema.edge_type(row.type().id);
+    if (edge != nullptr && edge->table_count > 1 && knows_tables_)
+      text += schema.from_type(*edge).name + '>' + schema.to_type(*edge).name;
+    return text + (edge == nullptr ? "\n" : ">") +
+           row.text_of(is_whole ? type.columns : type.match);
+  }
+
+  Status add_stored(const schema::RecordType& table, const table::RowImage& stored) {
+    BRAID_TRY(load_.limits.poll(++stored_count_));
+    const RowFields row(table, stored);
+    Type* const type = type_of(row, !stored.src.empty());
+    if (type == nullptr || type->columns.empty()) return Unit{};
+    ++type->stored;
+    for (const bool is_whole : {true, false}) {
+      const std::string text = text_of(row, *type, is_whole);
+      BRAID_ASSIGN(const std::uint64_t size, map_.get({{}, text, kQueueSize}));
+      BRAID_TRY(map_.set({{}, text, kQueueSize}, size + 1));
+      BRAID_TRY(map_.set_text({{}, std::to_string(size) + text, kQueueItem}, stored.id));
+    }
+    return Unit{};
+  }
+
+  /// The id of a stored row that no other loaded row has taken.
+  Result<std::optional<std::string>> take(const table::RowWrite& row, const std::string& text) {
+    BRAID_ASSIGN(std::uint64_t next, map_.get({{}, text, kQueueNext}));
+    for (;;) {
+      BRAID_ASSIGN(auto id, map_.get_text({{}, std::to_string(next) + text, kQueueItem}));
+      if (!id) return id;
+      BRAID_TRY(map_.set({{}, text, kQueueNext}, ++next));
+      BRAID_ASSIGN(const bool is_taken, map_.contains({row.type->id, *id, kTaken}));
+      if (is_taken) continue;
+      BRAID_TRY(map_.set({row.type->id, *id, kTaken}));
+      return id;
+    }
+  }
+
+  Status add_edges_of_source(const table::RowWrite& row) {
+    for (const schema::EdgeType& table : tables_of(row)) {
+      if (scanned_.contains(&table)) continue;
+      BRAID_ASSIGN(const bool is_known, map_.contains({table.id, row.src, kSource}));
+      if (is_known) continue;
+      BRAID_TRY(map_.set({table.id, row.src, kSource}));
+      const auto add = [&](const table::AdjacentEdge& edge) -> Status {
+        BRAID_ASSIGN(const table::StoredRow stored, image_.read(table.id, edge.pointer));
+        return add_stored(table, stored.row);
+      };
+      BRAID_TRY(image_.edges(table.id, row.src, state::Direction::kOut, add));
+    }
+    return Unit{};
+  }
+
+  Status pair_equal(table::RowWrite& row, Type& type) {
+    if (row.is_edge) BRAID_TRY(add_edges_of_source(row));
+    BRAID_ASSIGN(const auto id, take(row, text_of(RowFields(row), type, true)));
+    if (!id) return Unit{};
+    ++type.equal;
+    return map_.set_text({{}, std::to_string(row.ordinal), kPaired}, *id);
+  }
+
+  Status identify(table::RowWrite& row, Type& type) {
+    BRAID_ASSIGN(row.id, map_.get_text({{}, std::to_string(row.ordinal), kPaired}));
+    if (row.id) return Unit{};
+    const std::string text = text_of(RowFields(row), type, false);
+    // Columns that no row has would make all rows match each other.
+    if (!missing_column(type)) {
+      BRAID_ASSIGN(row.id, take(row, text));
+    }
+    ++(row.id ? type.updated : type.added);
+    if (row.id) return Unit{};
+    BRAID_ASSIGN(std::uint64_t number, map_.get({{}, text, kNumber}));
+    BRAID_ASSIGN(row.id, unused_id(image_, row.type->id, text, number));
+    return map_.set({{}, text, kNumber}, number);
+  }
+
+  static std::optional<std::string> missing_column(const Type& type) {
+    for (const std::string& name : type.match) {
+      if (std::ranges::count(type.columns, name) == 0) return name;
+    }
+    return std::nullopt;
+  }
+
+  Status report(const Type& type) {
+    if (load_.mode == table::WriteMode::overwrite) return Unit{};
+    if (type.updated > 0 && type.added >= type.equal) {
+      return load_.warn(
+          {"matched_rows",
+           fmt::format("{} of the rows updated a stored {} with the same {}; if they are "
+                       "further rows, revert this and use --mode append",
+                       type.updated, type.label, fmt::join(type.match, ", ")),
+           type.file});
+    }
+    const bool has_values = type.match.back() != schema::kPlanEndpoints[1];
+    if (!has_values || (type.columns.size() > type.match.size() && !missing_column(type)) ||
+        type.added == 0 || type.equal == 0 || type.stored == type.equal)
+      return Unit{};
+    return load_.warn(
+        {"matched_rows",
+         fmt::format("{} has no key, so a changed row is added beside its earlier version; "
+                     "--mode overwrite replaces the table",
+                     type.label),
+         type.file});
+  }
+
+  PlannedRows& load_;
+  const table::Image& image_;
+  table::SpillMap map_;
+  const bool knows_tables_;
+  /// By whether they are edges, and by label.
+  std::map<std::pair<bool, std::string_view>, Type> types_;
+  std::set<const schema::RecordType*> scanned_;
+  std::uint64_t row_count_ = 0;
+  std::uint64_t stored_count_ = 0;
+};
+
+}  // namespace
+
+Status match_rows(PlannedRows& load, const table::Image& image) {
+  return RowMatcher(load, image).run();
+}
+
+}  // namespace braid::write

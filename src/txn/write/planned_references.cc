@@ -1,0 +1,459 @@
+// SPDX-License-Identifier: Apache-2.0
+// The edges of a foreign key follow from the property that holds it. A load settles them for its
+// own nodes, and for the stored nodes that refer to a node that it adds or deletes.
+#include <algorithm>
+#include <set>
+#include <utility>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "formats/input/tabular/mapping/cells.h"
+#include "formats/input/tabular/mapping/planned_input.h"
+#include "formats/input/tabular/mapping/type_lookup.h"
+#include "storage/schema/schemaless.h"
+#include "storage/table/conflict_terms.h"
+#include "txn/write/planned_rows.h"
+
+namespace braid::write {
+namespace {
+
+struct PlannedReference {
+  std::string name;
+  const NodeKind* owner = nullptr;
+  const NodeKind* target = nullptr;
+  /// Null if the schema has no such edges.
+  const schema::EdgeType* table = nullptr;
+  std::vector<std::string> properties = {};
+  char separator = 0;
+  /// Its edges lead from the target to the owner.
+  bool is_reversed = false;
+  /// The stored nodes were loaded without it.
+  bool is_new = false;
+  bool is_first_load = false;
+  /// The load has edges of this type, or even states all of them.
+  bool has_loaded_edges = false;
+  bool is_stated = false;
+  std::uint64_t dangling_rows = 0;
+  DanglingKey first_dangling = {};
+  std::string dangling_file = {};
+
+  /// `fallback` has the values that `node` does not state.
+  std::vector<std::string> keys_in(const RowFields& node, const RowFields* fallback) const {
+    std::vector<std::string> keys;
+    const Value* value = nullptr;
+    for (const std::string& property : properties) {
+      value = node.find(property);
+      if (value == nullptr && fallback != nullptr) value = fallback->find(property);
+      keys.push_back(key_text_of(value));
+    }
+    if (keys.size() > 1) {
+      keys = {joined_key(keys)};
+    } else if (value != nullptr && value->is<Value::List>()) {
+      keys.clear();
+      for (const Value& each : *value->as<Value::List>()) keys.push_back(key_text_of(&each));
+    } else if (separator != 0) {
+      const std::vector<std::string_view> parts = tabular::split_keys(keys.front(), separator);
+      keys = std::vector<std::string>(parts.begin(), parts.end());
+    }
+    std::erase(keys, "");
+    return keys;
+  }
+
+  bool is_list(const RowFields& node) const {
+    const Value* const value = node.find(properties.front());
+    return separator != 0 || (value != nullptr && value->is<Value::List>());
+  }
+};
+
+const schema::EdgeType* table_of_reference(const schema::Schema& schema,
+                                           const PlannedReference& reference) {
+  if (schema.is_schemaless()) return &schema.edge_types().front();
+  const auto is_missing = [&](const std::string& name) {
+    return !reference.owner->type->property_index(name);
+  };
+  if (reference.target == nullptr || std::ranges::any_of(reference.properties, is_missing))
+    return nullptr;
+  std::pair ends(reference.owner->type, reference.target->type);
+  if (reference.is_reversed) std::swap(ends.first, ends.second);
+  return tabular::find_edge_table(schema, reference.name, ends.first->name, ends.second->name);
+}
+
+/// The builders assume that no edge refers to a generated id.
+Status state_node_ids(std::span<table::RowWrite> rows) {
+  for (table::RowWrite& row : rows) {
+    if (!row.is_edge && !row.id && !row.type->is_keyed()) row.id = row.fresh_id;
+  }
+  return Unit{};
+}
+
+class ReferenceEdges {
+ public:
+  ReferenceEdges(PlannedRows& load, const table::Image& image, table::DerivedEdges& derived)
+      : load_(load),
+        rows_(load.rows),
+        image_(image),
+        derived_(derived),
+        kinds_(image.schema(), load.plan),
+        map_(load.limits.seed, load.limits.map_bytes) {}
+
+  Status run(table::Footprint& reads) {
+    for (const schema::NamedDeclaration& plan : load_.plan) BRAID_TRY(add_references(plan));
+    if (references_.empty()) return Unit{};
+    BRAID_TRY(load_.limits.progress.begin("matching foreign keys"));
+    BRAID_TRY(note_loaded_edges());
+    derived_.first_ordinal = rows_.size();
+    for (const table::EmptiedType& emptied : rows_.emptied()) {
+      const NodeKind* const kind =
+          kinds_.find(emptied.label.empty() ? emptied.type->name : emptied.label);
+      if (kind != nullptr && kind->type == emptied.type) overwritten_.insert(kind);
+    }
+    BRAID_TRY(for_each_node(&ReferenceEdges::note_loaded_node));
+    if (has_generated_ids_) BRAID_TRY(rows_.rewrite(SIZE_MAX, state_node_ids));
+    BRAID_TRY(for_each_node(&ReferenceEdges::settle_loaded));
+    std::set<const schema::NodeType*> scanned;
+    for (const PlannedReference& each : references_) {
+      if (!concerns_stored(each)) continue;
+      scanned.insert(each.owner->type);
+      rely_on(*each.owner, reads);
+    }
+    for (const schema::NodeType* const type : scanned) {
+      BRAID_TRY(image_.scan(
+          type->id, [&](const table::StoredRow& node) { return settle_stored(*type, node.row); }));
+    }
+    for (const PlannedReference& each : references_) {
+      if (each.dangling_rows == 0) continue;
+      rely_on(*each.target, reads);
+      BRAID_TRY(load_.warn(dangling_warning(each.name, each.dangling_rows, each.dangling_file,
+                                            each.first_dangling)));
+    }
+    return flush();
+  }
+
+ private:
+  static constexpr std::size_t kBlockBytes = std::size_t{1} << 20U;
+  /// What the map says of a node, in the space NodeKind::number. Space 0 has the loaded edges.
+  enum State : std::uint8_t { kUnknown, kAbsent, kStored, kLoaded, kAdded };
+  using Ids = std::set<std::string>;
+  using NodeStep = Status (ReferenceEdges::*)(const table::RowWrite&, const NodeKind&,
+                                              const std::string&);
+
+  Status add_references(const schema::NamedDeclaration& plan) {
+    const schema::Schema& schema = image_.schema();
+    for (const auto& [word, arguments] : plan.clauses) {
+      if (word != "reference") continue;
+      PlannedReference each{arguments[0], kinds_.find(plan.labels.front()),
+                            kinds_.find(arguments[1])};
+      if (each.owner == nullptr) continue;
+      each.properties = properties_of(*each.owner->type, std::span(arguments).subspan(2));
+      if (const auto* const split = schema::find_clause(&plan, "split", arguments[2]))
+        each.separator = split->arguments[1].front();
+      each.is_reversed = schema::find_clause(&plan, "reverse", each.name) != nullptr;
+      each.is_new = schema::find_clause(schema.named(plan.name), word, each.name) == nullptr;
+      each.table = table_of_reference(schema, each);
+      if (each.table != nullptr) {
+        if (!schema.is_schemaless()) each.name = each.table->name;
+        BRAID_ASSIGN(each.is_first_load, load_.is_first_load(image_, each.table->id));
+        references_.push_back(std::move(each));
+      } else if (rows_.types().contains(each.owner->type) && load_.given.empty()) {
+        BRAID_TRY(
+            load_.warn({"not_a_foreign_key",
+                        fmt::format("the column gives no edges, because the schema lacks it or "
+                                    "\"edge {}: {} -> {}\"; correct the reference in \"{}\"",
+                                    each.name, each.owner->label, arguments[1], plan.name),
+                        "", 0, arguments[2]}));
+      }
+    }
+    return Unit{};
+  }
+
+  static void rely_on(const NodeKind& kind, table::Footprint& reads) {
+    table::Predicate& all = reads.predicates.emplace_back(table::Predicate{kind.type->id, nullptr});
+    if (kind.type->is_schemaless) all.terms.push_back({table::label_term(all.table, kind.label)});
+  }
+
+  static std::string edge_text(const PlannedReference& reference, const std::string& node,
+                               const std::string& target) {
+    return fmt::format("{}\n{}\n{}\n{}{}", reference.name, reference.owner->label, node.size(),
+                       node, target);
+  }
+
+  /// The stored edges of the reference, by their other ends.
+  Result<std::multimap<std::string, table::RowImage>> edges_of(const PlannedReference& reference,
+                                                               const std::string& node) const {
+    std::multimap<std::string, table::RowImage> found;
+    const auto add = [&](const table::AdjacentEdge& edge) -> Status {
+      BRAID_ASSIGN(table::StoredRow stored, image_.read(reference.table->id, edge.pointer));
+      std::string other = reference.is_reversed ? stored.row.src : stored.row.dst;
+      if (RowFields(*reference.table, stored.row).has_label(reference.name))
+        found.emplace(std::move(other), std::move(stored.row));
+      return Unit{};
+    };
+    BRAID_TRY(image_.edges(reference.table->id, node,
+                           reference.is_reversed ? state::Direction::kIn : state::Direction::kOut,
+                           add));
+    return found;
+  }
+
+  /// A pipeline may state the same edges itself, in this load or in the next.
+  Status note_loaded_edges() {
+    std::vector<bool> is_repeated;
+    BRAID_TRY(
+        rows_.for_each(true, [&](table::RowWrite& edge, table::UnknownEndpoints unknown) -> Status {
+          BRAID_TRY(load_.limits.poll(edge.ordinal));
+          const PlannedTable* const table = load_.table_in(rows_.file_of(edge.ordinal));
+          const RowFields row(edge);
+          for (PlannedReference& each : references_) {
+            if (row.label() != each.name || (edge.type != each.table && !unknown.any())) continue;
+            each.has_loaded_edges = true;
+            if (table == nullptr || (edge.id && !table->has_matched_ids) ||
+                load_.mode == table::WriteMode::overwrite)
+              each.is_stated = true;
+            if (table == nullptr || load_.mode == table::WriteMode::overwrite) continue;
+            const std::string& node = each.is_reversed ? edge.dst : edge.src;
+            const std::string& target = each.is_reversed ? edge.src : edge.dst;
+            BRAID_TRY(map_.set({each.table->id, edge_text(each, node, target)}));
+            BRAID_ASSIGN(const auto stored, edges_of(each, node));
+            if (!stored.contains(target) || !row.names().empty()) continue;
+            is_repeated.resize(rows_.size());
+            is_repeated[edge.ordinal] = true;
+          }
+          return Unit{};
+        }));
+    return is_repeated.empty() ? Unit{} : rows_.remove(is_repeated);
+  }
+
+  Status for_each_node(NodeStep step) {
+    return rows_.for_each(false, [&](table::RowWrite& node, table::UnknownEndpoints) -> Status {
+      BRAID_TRY(load_.limits.poll(node.ordinal));
+      const NodeKind* const kind = kinds_.of(RowFields(node));
+      if (kind == nullptr) return Unit{};
+      if (!node.type->is_keyed())
+        return (this->*step)(node, *kind, node.id ? *node.id : node.fresh_id);
+      const Result<std::string> id = table::id_of(node);
+      return id ? (this->*step)(node, *kind, *id) : Unit{};  // building the row reports the error
+    });
+  }
+
+  Status note_loaded_node(const table::RowWrite& node, const NodeKind& kind,
+                          const std::string& id) {
+    has_generated_ids_ = has_generated_ids_ || (!node.id && !node.type->is_keyed());
+    if (load_.mode == table::WriteMode::overwrite) overwritten_.insert(&kind);
+    bool is_stored = false;
+    if (load_.mode != table::WriteMode::append) {
+      BRAID_ASSIGN(const auto pointer, image_.find(kind.type->id, id));
+      is_stored = pointer.has_value();
+    }
+    if (!is_stored) extended_.insert(&kind);
+    return map_.set({{}, id, kind.number}, is_stored ? kLoaded : kAdded);
+  }
+
+  /// The id of the node that has this key after the load, or none, and whether it is new.
+  Result<std::pair<std::string, bool>> find_target(const NodeKind& kind, const std::string& key) {
+    for (std::string& id : ids_of_key(kind, key)) {
+      BRAID_ASSIGN(std::uint64_t state, map_.get({{}, id, kind.number}));
+      if (state == kUnknown && !overwritten_.contains(&kind)) {
+        BRAID_ASSIGN(const bool is_stored, is_stored_as(image_, kind, id));
+        state = is_stored ? kStored : kAbsent;
+        BRAID_TRY(map_.set({{}, id, kind.number}, state));
+      }
+      if (state >= kStored) return std::pair(std::move(id), state == kAdded);
+    }
+    return std::pair(std::string(), false);
+  }
+
+  Status settle_loaded(const table::RowWrite& row, const NodeKind& kind, const std::string& id) {
+    const std::size_t file = rows_.file_of(row.ordinal);
+    const PlannedTable* const table = load_.table_in(file);
+    if (table == nullptr || std::ranges::count(references_, &kind, &PlannedReference::owner) == 0)
+      return Unit{};
+    if (file != file_) BRAID_TRY(flush());
+    file_ = file;
+    std::optional<table::StoredRow> stored;
+    if (load_.mode != table::WriteMode::append) {
+      BRAID_ASSIGN(stored, image_.row(kind.type->id, id));
+    }
+    const RowFields node(row);
+    const RowFields earlier = stored ? RowFields(*kind.type, stored->row) : node;
+    for (PlannedReference& each : references_) {
+      if (each.owner != &kind || each.is_stated) continue;
+      Ids wanted;
+      bool dangles = false;
+      const auto keys =
+          each.keys_in(node, load_.mode == table::WriteMode::merge ? &earlier : nullptr);
+      if (stored && image_.may_hide(each.target->type->id))
+        BRAID_TRY(check_visible(each, earlier, keys));
+      for (const std::string& key : keys) {
+        BRAID_ASSIGN(auto target, find_target(*each.target, key));
+        if (!target.first.empty()) {
+          wanted.insert(std::move(target.first));
+        } else if (!std::exchange(dangles, true) && each.dangling_rows++ == 0) {
+          BRAID_ASSIGN(const load::RowPlace place, rows_.place_of(row.ordinal));
+          each.first_dangling = {place, fmt::format("{}", fmt::join(each.properties, ", ")),
+                                 tabular::excerpt_of(key)};
+          each.dangling_file = table->name;
+        }
+      }
+      BRAID_TRY(settle(each, id, std::move(wanted), stored ? &earlier : nullptr,
+                       each.is_list(node) || each.is_list(earlier)));
+    }
+    return Unit{};
+  }
+
+  bool concerns_stored(const PlannedReference& reference) const {
+    return !reference.is_stated &&
+           (reference.is_new || extended_.contains(reference.target) ||
+            overwritten_.contains(reference.target) || overwritten_.contains(reference.owner));
+  }
+
+  Status settle_stored(const schema::NodeType& type, const table::RowImage& stored) {
+    BRAID_TRY(load_.limits.poll(++scanned_rows_));
+    const RowFields node(type, stored);
+    for (PlannedReference& each : references_) {
+      if (!node.has_label(each.owner->label) || !concerns_stored(each)) continue;
+      BRAID_ASSIGN(const std::uint64_t state, map_.get({{}, stored.id, each.owner->number}));
+      if (state >= kLoaded) continue;
+      const bool is_deleted = overwritten_.contains(each.owner);
+      bool is_concerned = each.is_new || is_deleted;
+      Ids wanted;
+      for (const std::string& key : each.keys_in(node, nullptr)) {
+        if (is_deleted) break;
+        BRAID_ASSIGN(auto target, find_target(*each.target, key));
+        const bool is_lost = target.first.empty() && overwritten_.contains(each.target);
+        is_concerned = is_concerned || target.second || is_lost;
+        if (is_lost && each.dangling_rows++ == 0)
+          each.first_dangling = {{0, 0}, each.properties.front(), tabular::excerpt_of(key)};
+        if (!target.first.empty()) wanted.insert(std::move(target.first));
+      }
+      if (is_concerned)
+        BRAID_TRY(settle(each, stored.id, std::move(wanted), &node, each.is_list(node)));
+    }
+    return Unit{};
+  }
+
+  /// Removes from `wanted` the targets that have their edge. Returns the edges of earlier values;
+  /// other edges of the type stay, unless one must give way to the only target.
+  Result<std::vector<table::RowImage>> outdated_edges(const PlannedReference& reference,
+                                                      const std::string& node,
+                                                      const RowFields& earlier, bool is_list,
+                                                      Ids& wanted) const {
+    BRAID_ASSIGN(auto edges, edges_of(reference, node));
+    std::erase_if(wanted, [&](const std::string& id) { return edges.erase(id) > 0; });
+    std::vector<table::RowImage> outdated;
+    if (edges.empty()) return outdated;
+    for (const std::string& key : reference.keys_in(earlier, nullptr)) {
+      for (const std::string& id : ids_of_key(*reference.target, key)) {
+        while (auto entry = edges.extract(id)) outdated.push_back(std::move(entry.mapped()));
+      }
+    }
+    for (auto& [id, edge] : edges) {
+      if (is_list || wanted.empty() || !outdated.empty()) break;
+      BRAID_ASSIGN(const bool is_target, is_stored_as(image_, *reference.target, id));
+      if (is_target) outdated.push_back(std::move(edge));
+    }
+    return outdated;
+  }
+
+  /// `earlier` is null for a new node.
+  Status settle(const PlannedReference& reference, const std::string& node, Ids wanted,
+                const RowFields* earlier, bool is_list) {
+    std::vector<table::RowImage> outdated;
+    if (earlier != nullptr) {
+      BRAID_ASSIGN(outdated, outdated_edges(reference, node, *earlier, is_list, wanted));
+    }
+    const schema::EdgeType& type = *reference.table;
+    for (const std::string& target : wanted) {
+      if (reference.has_loaded_edges) {
+        BRAID_ASSIGN(const bool is_loaded,
+                     map_.contains({type.id, edge_text(reference, node, target)}));
+        if (is_loaded) continue;
+      }
+      load::LoadRow edge;
+      edge.is_edge = true;
+      edge.edge_type = &type;
+      edge.from = reference.is_reversed ? target : node;
+      edge.to = reference.is_reversed ? node : target;
+      if (!is_list && !outdated.empty()) {
+        for (Value& value : outdated.back().values)
+          edge.assigned.emplace_back(edge.assigned.size(), std::move(value));
+      }
+      if (!is_list && !outdated.empty() && !type.is_keyed() && load_.can_move_edges) {
+        edge.id = std::move(outdated.back().id);
+        outdated.pop_back();
+      } else if (!reference.is_first_load) {
+        // Without the target in the id, two branches that give one row different keys conflict.
+        std::uint64_t number = 0;
+        BRAID_ASSIGN(edge.id, unused_id(image_, type.id,
+                                        edge_text(reference, node, is_list ? target : ""), number));
+      }
+      if (type.is_schemaless && edge.assigned.empty()) {
+        edge.assigned.emplace_back(schema::kTypeProperty, reference.name);
+        edge.assigned.emplace_back(schema::kPropertiesProperty, Value::Object());
+      }
+      added_.add(edge, std::nullopt);
+    }
+    for (table::RowImage& edge : outdated) BRAID_TRY(remove(type, std::move(edge.id)));
+    return added_.size_bytes() < kBlockBytes ? Unit{} : flush();
+  }
+
+  Status remove(const schema::EdgeType& type, std::string id) {
+    constexpr std::uint64_t kEntryBytes = 96;
+    removed_bytes_ += kEntryBytes + id.size();
+    derived_.removed[type.id].insert(std::move(id));
+    if (removed_bytes_ <= load_.limits.memory_bytes / 4) return Unit{};
+    return Error(ErrorCode::resource_limit,
+                 "the list of edges to delete does not fit in the memory of the load")
+        .with("resource", "memory_bytes")
+        .with("remedy", "raise --memory, or change fewer foreign keys in one load");
+  }
+
+  /// Under row rules, the edge to a hidden node could not follow its key.
+  Status check_visible(const PlannedReference& reference, const RowFields& earlier,
+                       const std::vector<std::string>& keys) const {
+    for (const std::string& key : reference.keys_in(earlier, nullptr)) {
+      if (std::ranges::count(keys, key) > 0) continue;
+      // A missing node gives the same answer, which so reveals nothing.
+      bool is_visible = false;
+      for (const std::string& id : ids_of_key(*reference.target, key)) {
+        BRAID_ASSIGN(const bool is_stored, is_stored_as(image_, *reference.target, id));
+        is_visible = is_visible || is_stored;
+      }
+      if (is_visible) continue;
+      return Error(ErrorCode::denied,
+                   fmt::format("{}.{} cannot change, because it refers to no node that you may see",
+                               reference.owner->label, reference.properties.front()))
+          .with("remedy", "load this row as an actor without row rules");
+    }
+    return Unit{};
+  }
+
+  Status flush() {
+    rows_.resume_file(file_);
+    return rows_.add(std::exchange(added_, {}).take(), env::Crew());
+  }
+
+  PlannedRows& load_;
+  LoadRows& rows_;
+  const table::Image& image_;
+  table::DerivedEdges& derived_;
+  NodeKinds kinds_;
+  table::SpillMap map_;
+  std::vector<PlannedReference> references_;
+  /// The kinds that gain nodes, and those that keep only the loaded ones.
+  std::set<const NodeKind*> extended_;
+  std::set<const NodeKind*> overwritten_;
+  load::BlockBuilder added_;
+  bool has_generated_ids_ = false;
+  std::size_t file_ = 0;
+  std::uint64_t scanned_rows_ = 0;
+  std::uint64_t removed_bytes_ = 0;
+};
+
+}  // namespace
+
+Status add_reference_edges(PlannedRows& load, const table::Image& image,
+                           table::DerivedEdges& derived, table::Footprint& reads) {
+  return load.tables.empty() ? Unit{} : ReferenceEdges(load, image, derived).run(reads);
+}
+
+}  // namespace braid::write

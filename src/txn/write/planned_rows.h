@@ -1,0 +1,143 @@
+// SPDX-License-Identifier: Apache-2.0
+// Applies the `load` declarations of a branch to the rows that a load has read from tables: it
+// gives them the ids of the stored rows that they stand for, and makes edges of their foreign keys.
+//
+// Each step is a function of the rows and an image, and is repeated on a newer image.
+// Layer: write.
+// Threads: the caller of the load.
+#pragma once
+
+#include <map>
+#include <optional>
+#include <set>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "storage/schema/load_declaration.h"
+#include "txn/write/load_bad_rows.h"
+
+namespace braid::write {
+
+/// A file of a load that is not in Braid's own format.
+struct PlannedTable {
+  std::string name;
+  /// With those of the plan.
+  InputOptions options;
+  /// Set by match_rows().
+  bool has_own_ids = false;
+  bool has_matched_ids = false;
+};
+
+struct PlannedRows {
+  LoadRows& rows;
+  BadRows& bad_rows;
+  const StepLimits& limits;
+  table::WriteMode mode = table::WriteMode::append;
+  /// The graph has no other branch that could load the same rows.
+  bool is_only_branch = false;
+  /// Otherwise an edge is deleted and inserted again, as it must be in a transaction.
+  bool can_move_edges = false;
+  /// LoadOptions::plan, and that together with the branch's.
+  schema::NamedList given = {};
+  schema::NamedList plan = {};
+  /// By LoadRows::file_of().
+  std::map<std::size_t, PlannedTable> tables = {};
+  /// Those that were reported.
+  std::set<std::string> warnings = {};
+
+  /// Sets `plan`.
+  Status follow(const schema::Schema& schema);
+  /// Null for records.
+  PlannedTable* table_in(std::size_t file);
+  /// Whether the ids of the table only stand for the places of its rows, and nothing needs them.
+  bool has_placeholder_ids(const PlannedTable& table) const;
+  /// Whether new rows may keep generated ids, which are smaller and faster to write than hashes.
+  Result<bool> is_first_load(const table::Image& image, TableId table) const;
+  /// Reports it once, however often the step is repeated.
+  Status warn(const LoadWarning& warning);
+};
+
+/// Gives nodes the ids of their `key`, also where they are endpoints.
+Status apply_keys(PlannedRows& load, const table::Image& image);
+/// Gives rows without a key the ids of the stored rows that they `match`, or ids that every branch
+/// would give them.
+Status match_rows(PlannedRows& load, const table::Image& image);
+/// Adds the edges of each `reference` to the rows, and fills `derived`. `reads` receives what they
+/// depend on besides their own rows.
+Status add_reference_edges(PlannedRows& load, const table::Image& image,
+                           table::DerivedEdges& derived, table::Footprint& reads);
+/// Compares a sample of the rows with the graph, and warns of those that no plan keeps from being
+/// doubled or left unconnected.
+Status warn_of_unplanned(PlannedRows& load, const table::Image& image);
+
+// What the steps share.
+
+/// Reads a loaded or a stored row, typed or schemaless. It borrows the row.
+class RowFields {
+ public:
+  explicit RowFields(const table::RowWrite& row) : type_(*row.type), loaded_(&row) {}
+  RowFields(const schema::RecordType& type, const table::RowImage& row)
+      : type_(type), stored_(&row) {}
+
+  const schema::RecordType& type() const { return type_; }
+  bool has_label(const std::string& wanted) const;
+  /// The first of them, the edge type, or the name of the type.
+  std::string_view label() const;
+  /// Null if the row does not state the property.
+  const Value* find(const std::string& property) const;
+  /// Requires: it is a loaded row.
+  std::vector<std::string> names() const;
+  /// Equal for rows that have equal values. schema::kPlanEndpoints name the endpoints.
+  std::string text_of(std::span<const std::string> properties) const;
+
+ private:
+  const Value* at(std::size_t index) const;
+
+  const schema::RecordType& type_;
+  const table::RowWrite* loaded_ = nullptr;
+  const table::RowImage* stored_ = nullptr;
+};
+
+/// As in an id, where 7, 7.0 and "7" are the same. Empty for a missing value.
+std::string key_text_of(const Value* value);
+/// The text of one member, or a JSON array of several. Empty if one is missing.
+std::string joined_key(std::span<const std::string> members);
+/// The first of the ids for `seed` from `number` on that no stored row has. Advances `number`.
+Result<std::string> unused_id(const table::Image& image, TableId table, std::string_view seed,
+                              std::uint64_t& number);
+/// The properties that these columns fill. Those that fill none keep their names.
+std::vector<std::string> properties_of(const schema::RecordType& type,
+                                       std::span<const std::string> columns);
+
+/// The nodes of one type or label.
+struct NodeKind {
+  std::string label;
+  const schema::NodeType* type = nullptr;
+  /// Empty unless the plan determines the ids.
+  std::vector<std::string> key = {};
+  bool is_prefixed = false;
+  /// Another branch could give the same id to another label, and a merge would join the nodes.
+  bool has_branch_prefix = false;
+  /// An id is the key, or this and the key.
+  std::string prefix = {};
+  /// From 1.
+  std::uint32_t number = 0;
+};
+
+class NodeKinds {
+ public:
+  NodeKinds(const schema::Schema& schema, const schema::NamedList& plan);
+  NodeKind* find(std::string_view label);
+  NodeKind* of(const RowFields& node);
+  const std::map<std::string, NodeKind, std::less<>>& all() const { return kinds_; }
+
+ private:
+  std::map<std::string, NodeKind, std::less<>> kinds_;
+};
+
+/// The ids that the node with this key may have, the likelier first.
+std::vector<std::string> ids_of_key(const NodeKind& kind, const std::string& key);
+Result<bool> is_stored_as(const table::Image& image, const NodeKind& kind, const std::string& id);
+
+}  // namespace braid::write
