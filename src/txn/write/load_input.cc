@@ -162,7 +162,8 @@ class SourceReader {
     BRAID_ASSIGN(tabular::Input input, guarded_input(std::move(source)));
     const LoadMode mode = target_.options.mode;
     if (input.options.create_nodes && mode != LoadMode::kAppend && mode != LoadMode::kMerge)
-      return Error(ErrorCode::bad_request, "--create-nodes requires --mode append or merge");
+      return Error(ErrorCode::bad_request, "--create-nodes requires --mode append or merge")
+          .with("remedy", "load the files with --mode merge first");
     const env::Clock& clock = target_.env.clock;
     base::Budget decoder(clock, base::request_limits(clock, target_.options.caller.get()));
     load::count_decoder_memory(input.bytes, [&](std::uint64_t size) { return decoder.hold(size); });
@@ -191,7 +192,7 @@ class SourceReader {
         if (mapper_.has_implied_label()) with_implied_label_.insert(index_);
         const InputOptions& planned = mapper_.planned().options;
         target_.planned.tables[index_] = {name_, planned};
-        if (planned.create_nodes && mode <= LoadMode::kMerge) creating_nodes_[index_] = planned;
+        if (planned.create_nodes && mode != LoadMode::kOverwrite) creating_nodes_[index_] = planned;
       } else {
         BRAID_TRY(read_records(std::move(each.records), input.options));
       }

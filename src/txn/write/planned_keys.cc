@@ -50,7 +50,7 @@ class KeyedIds {
  private:
   Result<std::string> id_for(const NodeKind& kind, const std::string& key) {
     const TableId table = kind.type->id;
-    const std::vector<std::string> ids = ids_of_key(kind, key);
+    BRAID_ASSIGN(const std::vector<std::string> ids, lookup_.ids_of(kind, key));
     for (const std::string& id : ids) {
       BRAID_ASSIGN(const std::uint64_t owner, owners_.get({table, id}));
       if (owner == kind.number) return id;
@@ -63,7 +63,7 @@ class KeyedIds {
       return take(kind, kind.prefix + key);
     BRAID_ASSIGN(const bool is_loaded, owners_.contains({table, key}));
     BRAID_ASSIGN(const auto other, image_.find(table, key));
-    return take(kind, is_loaded || other ? ids.back() : key);
+    return take(kind, is_loaded || other ? kind.prefix + key : key);
   }
 
   Result<std::string> take(const NodeKind& kind, const std::string& id) {
@@ -101,6 +101,18 @@ class KeyedIds {
     return Unit{};
   }
 
+  /// Those of the options, or of the one reference whose edges the table states.
+  std::pair<std::string, std::string> endpoint_labels(const InputOptions& options) const {
+    std::vector<std::pair<std::string, std::string>> found;
+    for (const schema::NamedDeclaration& plan : load_.plan) {
+      if (!options.foreign_key || !options.from_type.empty() || !options.to_type.empty()) break;
+      const auto* const clause = schema::find_clause(&plan, "reference", options.type);
+      if (clause != nullptr && clause->arguments.back() == options.to_column)
+        found.emplace_back(plan.labels.front(), clause->arguments[1]);
+    }
+    return found.size() == 1 ? found.front() : std::pair(options.from_type, options.to_type);
+  }
+
   Status correct(table::RowWrite& row, const PlannedTable* table) {
     BRAID_TRY(load_.limits.poll(row.ordinal));
     if (table == nullptr) return Unit{};
@@ -108,15 +120,14 @@ class KeyedIds {
       const schema::Schema& schema = image_.schema();
       const schema::EdgeType& edge = *schema.edge_type(row.type->id);
       if (edge.table_count > 1 && has_unknown_endpoints_) return Unit{};
-      BRAID_TRY(correct_endpoint(schema.from_type(edge), table->options.from_type, row.src));
-      return correct_endpoint(schema.to_type(edge), table->options.to_type, row.dst);
+      const auto [from, to] = endpoint_labels(table->options);
+      BRAID_TRY(correct_endpoint(schema.from_type(edge), from, row.src));
+      return correct_endpoint(schema.to_type(edge), to, row.dst);
     }
     const RowFields node(row);
     const NodeKind* const kind = kinds_.of(node);
     if (kind == nullptr || kind->key.empty()) return Unit{};
-    members_.clear();
-    for (const std::string& name : kind->key) members_.push_back(key_text_of(node.find(name)));
-    const std::string key = joined_key(members_);
+    const std::string key = kind->key_of(node);
     // The table states other ids, or rows of several labels whose edges name no types.
     if (row.id && !load_.has_placeholder_ids(*table) &&
         (table->options.type.empty() || (*row.id != key && *row.id != kind->prefix + key)))
@@ -140,7 +151,7 @@ class KeyedIds {
   NodeKinds kinds_;
   /// NodeKind::number by id.
   table::SpillMap owners_;
-  std::vector<std::string> members_;
+  KeyLookup lookup_{image_, load_.limits};
   const bool has_unknown_endpoints_ = load_.rows.has_unknown_endpoints();
   bool has_changes_ = false;
 };

@@ -224,12 +224,11 @@ class RowMatcher {
   Status report(const Type& type) {
     if (load_.mode == table::WriteMode::overwrite) return Unit{};
     if (type.updated > 0 && type.added >= type.equal) {
-      return load_.warn(
-          {"matched_rows",
-           fmt::format("{} of the rows updated a stored {} with the same {}; if they are "
-                       "further rows, revert this and use --mode append",
-                       type.updated, type.label, fmt::join(type.match, ", ")),
-           type.file});
+      return load_.warn({"matched_rows",
+                         fmt::format("{} of the rows update a stored {} with the same {}; if they "
+                                     "are further rows, they need --mode append",
+                                     type.updated, type.label, fmt::join(type.match, ", ")),
+                         type.file});
     }
     const bool has_values = type.match.back() != schema::kPlanEndpoints[1];
     if (!has_values || (type.columns.size() > type.match.size() && !missing_column(type)) ||

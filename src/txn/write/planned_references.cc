@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "base/util/hash.h"
 #include "formats/input/tabular/mapping/cells.h"
 #include "formats/input/tabular/mapping/planned_input.h"
 #include "formats/input/tabular/mapping/type_lookup.h"
@@ -110,6 +111,7 @@ class ReferenceEdges {
     }
     BRAID_TRY(for_each_node(&ReferenceEdges::note_loaded_node));
     if (has_generated_ids_) BRAID_TRY(rows_.rewrite(SIZE_MAX, state_node_ids));
+    if (updated_rows_ > kLookupsMax && !image_.is_restricted()) BRAID_TRY(sum_stored_edges());
     BRAID_TRY(for_each_node(&ReferenceEdges::settle_loaded));
     std::set<const schema::NodeType*> scanned;
     for (const PlannedReference& each : references_) {
@@ -132,6 +134,8 @@ class ReferenceEdges {
 
  private:
   static constexpr std::size_t kBlockBytes = std::size_t{1} << 20U;
+  /// For more updated nodes, one scan is faster than reading the edges of each.
+  static constexpr std::uint64_t kLookupsMax = 16'384;
   /// What the map says of a node, in the space NodeKind::number. Space 0 has the loaded edges.
   enum State : std::uint8_t { kUnknown, kAbsent, kStored, kLoaded, kAdded };
   using Ids = std::set<std::string>;
@@ -160,7 +164,8 @@ class ReferenceEdges {
             load_.warn({"not_a_foreign_key",
                         fmt::format("the column gives no edges, because the schema lacks it or "
                                     "\"edge {}: {} -> {}\"; correct the reference in \"{}\"",
-                                    each.name, each.owner->label, arguments[1], plan.name),
+                                    each.name, each.is_reversed ? arguments[1] : each.owner->label,
+                                    each.is_reversed ? each.owner->label : arguments[1], plan.name),
                         "", 0, arguments[2]}));
       }
     }
@@ -245,12 +250,14 @@ class ReferenceEdges {
       is_stored = pointer.has_value();
     }
     if (!is_stored) extended_.insert(&kind);
+    if (is_stored) ++updated_rows_;
     return map_.set({{}, id, kind.number}, is_stored ? kLoaded : kAdded);
   }
 
   /// The id of the node that has this key after the load, or none, and whether it is new.
   Result<std::pair<std::string, bool>> find_target(const NodeKind& kind, const std::string& key) {
-    for (std::string& id : ids_of_key(kind, key)) {
+    BRAID_ASSIGN(std::vector<std::string> ids, lookup_.ids_of(kind, key));
+    for (std::string& id : ids) {
       BRAID_ASSIGN(std::uint64_t state, map_.get({{}, id, kind.number}));
       if (state == kUnknown && !overwritten_.contains(&kind)) {
         BRAID_ASSIGN(const bool is_stored, is_stored_as(image_, kind, id));
@@ -262,11 +269,59 @@ class ReferenceEdges {
     return std::pair(std::string(), false);
   }
 
+  table::SpillMap::Key sum_key(const PlannedReference& reference, std::string_view node) const {
+    return {reference.table->id, node,
+            UINT32_MAX - static_cast<std::uint32_t>(&reference - references_.data())};
+  }
+
+  /// Adds up the hashes of each node's targets, which shows the nodes that need nothing.
+  Status sum_stored_edges() {
+    std::set<const schema::EdgeType*> tables;
+    for (const PlannedReference& each : references_) {
+      if (rows_.types().contains(each.owner->type)) tables.insert(each.table);
+    }
+    for (const schema::EdgeType* const table : tables) {
+      const auto add = [&](const table::StoredRow& stored) -> Status {
+        const table::RowImage& edge = stored.row;
+        for (const PlannedReference& each : references_) {
+          if (each.table != table || !RowFields(*table, edge).has_label(each.name)) continue;
+          const auto key = sum_key(each, each.is_reversed ? edge.dst : edge.src);
+          BRAID_ASSIGN(const std::uint64_t sum, map_.get(key));
+          BRAID_TRY(
+              map_.set(key, sum + base::xxh3_128(each.is_reversed ? edge.src : edge.dst).low));
+        }
+        return load_.limits.poll(++scanned_rows_);
+      };
+      BRAID_TRY(image_.scan(table->id, add));
+    }
+    has_sums_ = true;
+    return Unit{};
+  }
+
+  /// Whether the node has exactly the edges of its keys, and none of them dangles.
+  Result<bool> is_settled(const RowFields& node, const NodeKind& kind, const std::string& id) {
+    for (const PlannedReference& each : references_) {
+      if (each.owner != &kind) continue;
+      BRAID_ASSIGN(std::uint64_t sum, map_.get(sum_key(each, id)));
+      for (const std::string& key : each.keys_in(node, nullptr)) {
+        BRAID_ASSIGN(const auto target, find_target(*each.target, key));
+        sum -= base::xxh3_128(target.first).low;
+      }
+      const auto is_absent = [&](const std::string& name) { return node.find(name) == nullptr; };
+      if (sum != 0 || std::ranges::any_of(each.properties, is_absent)) return false;
+    }
+    return true;
+  }
+
   Status settle_loaded(const table::RowWrite& row, const NodeKind& kind, const std::string& id) {
     const std::size_t file = rows_.file_of(row.ordinal);
     const PlannedTable* const table = load_.table_in(file);
     if (table == nullptr || std::ranges::count(references_, &kind, &PlannedReference::owner) == 0)
       return Unit{};
+    if (has_sums_) {
+      BRAID_ASSIGN(const bool needs_nothing, is_settled(RowFields(row), kind, id));
+      if (needs_nothing) return Unit{};
+    }
     if (file != file_) BRAID_TRY(flush());
     file_ = file;
     std::optional<table::StoredRow> stored;
@@ -282,7 +337,7 @@ class ReferenceEdges {
       const auto keys =
           each.keys_in(node, load_.mode == table::WriteMode::merge ? &earlier : nullptr);
       if (stored && image_.may_hide(each.target->type->id))
-        BRAID_TRY(check_visible(each, earlier, keys));
+        BRAID_TRY(check_visible(each, earlier, keys, row.ordinal));
       for (const std::string& key : keys) {
         BRAID_ASSIGN(auto target, find_target(*each.target, key));
         if (!target.first.empty()) {
@@ -336,13 +391,23 @@ class ReferenceEdges {
   Result<std::vector<table::RowImage>> outdated_edges(const PlannedReference& reference,
                                                       const std::string& node,
                                                       const RowFields& earlier, bool is_list,
-                                                      Ids& wanted) const {
+                                                      Ids& wanted) {
     BRAID_ASSIGN(auto edges, edges_of(reference, node));
     std::erase_if(wanted, [&](const std::string& id) { return edges.erase(id) > 0; });
     std::vector<table::RowImage> outdated;
+    if (!wanted.empty() && reference.table->is_schemaless && reference.owner != reference.target) {
+      PlannedReference opposite = reference;  // as the plan may have been before an edit
+      opposite.is_reversed = !reference.is_reversed;
+      BRAID_ASSIGN(auto turned, edges_of(opposite, node));
+      const auto is_declared = [&](const PlannedReference& other) {
+        return other.name == reference.name && other.owner == reference.target;
+      };
+      if (std::ranges::none_of(references_, is_declared)) edges.merge(turned);
+    }
     if (edges.empty()) return outdated;
     for (const std::string& key : reference.keys_in(earlier, nullptr)) {
-      for (const std::string& id : ids_of_key(*reference.target, key)) {
+      BRAID_ASSIGN(const auto ids, lookup_.ids_of(*reference.target, key));
+      for (const std::string& id : ids) {
         while (auto entry = edges.extract(id)) outdated.push_back(std::move(entry.mapped()));
       }
     }
@@ -409,12 +474,13 @@ class ReferenceEdges {
 
   /// Under row rules, the edge to a hidden node could not follow its key.
   Status check_visible(const PlannedReference& reference, const RowFields& earlier,
-                       const std::vector<std::string>& keys) const {
+                       const std::vector<std::string>& keys, std::size_t ordinal) {
     for (const std::string& key : reference.keys_in(earlier, nullptr)) {
       if (std::ranges::count(keys, key) > 0) continue;
       // A missing node gives the same answer, which so reveals nothing.
       bool is_visible = false;
-      for (const std::string& id : ids_of_key(*reference.target, key)) {
+      BRAID_ASSIGN(const auto ids, lookup_.ids_of(*reference.target, key));
+      for (const std::string& id : ids) {
         BRAID_ASSIGN(const bool is_stored, is_stored_as(image_, *reference.target, id));
         is_visible = is_visible || is_stored;
       }
@@ -422,6 +488,7 @@ class ReferenceEdges {
       return Error(ErrorCode::denied,
                    fmt::format("{}.{} cannot change, because it refers to no node that you may see",
                                reference.owner->label, reference.properties.front()))
+          .with("row", ordinal)
           .with("remedy", "load this row as an actor without row rules");
     }
     return Unit{};
@@ -437,6 +504,7 @@ class ReferenceEdges {
   const table::Image& image_;
   table::DerivedEdges& derived_;
   NodeKinds kinds_;
+  KeyLookup lookup_{image_, load_.limits};
   table::SpillMap map_;
   std::vector<PlannedReference> references_;
   /// The kinds that gain nodes, and those that keep only the loaded ones.
@@ -445,6 +513,8 @@ class ReferenceEdges {
   load::BlockBuilder added_;
   bool has_generated_ids_ = false;
   std::size_t file_ = 0;
+  bool has_sums_ = false;
+  std::uint64_t updated_rows_ = 0;
   std::uint64_t scanned_rows_ = 0;
   std::uint64_t removed_bytes_ = 0;
 };

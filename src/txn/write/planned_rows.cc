@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 
 #include "base/util/hash.h"
+#include "base/value/derived_id.h"
 #include "base/value/value_text.h"
 #include "formats/input/tabular/mapping/binding.h"
 #include "formats/input/tabular/row_ids.h"
@@ -28,7 +29,8 @@ PlannedTable* PlannedRows::table_in(std::size_t file) {
 }
 
 bool PlannedRows::has_placeholder_ids(const PlannedTable& table) const {
-  return table.options.id_column == tabular::kRowIdColumn && !given.empty() &&
+  return table.options.id_column == tabular::kRowIdColumn &&
+         (!given.empty() || mode != table::WriteMode::append) &&
          std::ranges::none_of(tables, [](const auto& each) {
            const InputOptions& options = each.second.options;
            return options.from_column == tabular::kRowIdColumn ||
@@ -190,10 +192,41 @@ NodeKind* NodeKinds::of(const RowFields& node) {
   return nullptr;
 }
 
-std::vector<std::string> ids_of_key(const NodeKind& kind, const std::string& key) {
-  if (kind.type->is_keyed()) return {table::node_id_of_key(*kind.type, key).value_or(key)};
-  if (kind.is_prefixed) return {kind.prefix + key, key};
-  return {key, kind.prefix + key};
+std::string NodeKind::key_of(const RowFields& node) const {
+  if (key.size() == 1) return key_text_of(node.find(key.front()));
+  std::vector<std::string> members;
+  members.reserve(key.size());
+  for (const std::string& name : key) members.push_back(key_text_of(node.find(name)));
+  return joined_key(members);
+}
+
+Status KeyLookup::add_generated(const NodeKind& kind) {
+  constexpr std::string_view kUlidPrefix = "0";
+  for (const std::string_view start : {kUlidPrefix, columnar::DerivedId::kPrefix}) {
+    std::size_t count = 0;
+    bool is_done = false;
+    const auto add = [&](const table::StoredRow& stored) -> Status {
+      is_done = !stored.row.id.starts_with(start);
+      if (is_done) return Error(ErrorCode::cancelled, "no further id is generated");
+      BRAID_TRY(limits_.poll(++count));
+      const RowFields node(*kind.type, stored.row);
+      if (!node.has_label(kind.label)) return Unit{};
+      return generated_.set_text({{}, kind.key_of(node), kind.number}, stored.row.id);
+    };
+    if (const Status scanned = image_.scan(kind.type->id, add, start); !is_done) BRAID_TRY(scanned);
+  }
+  return Unit{};
+}
+
+Result<std::vector<std::string>> KeyLookup::ids_of(const NodeKind& kind, const std::string& key) {
+  if (kind.type->is_keyed())
+    return std::vector{table::node_id_of_key(*kind.type, key).value_or(key)};
+  std::vector<std::string> ids = {key, kind.prefix + key};
+  if (kind.is_prefixed) std::swap(ids[0], ids[1]);
+  if (!kind.key.empty() && scanned_.insert(&kind).second) BRAID_TRY(add_generated(kind));
+  BRAID_ASSIGN(auto generated, generated_.get_text({{}, key, kind.number}));
+  if (generated) ids.push_back(*std::move(generated));
+  return ids;
 }
 
 Result<bool> is_stored_as(const table::Image& image, const NodeKind& kind, const std::string& id) {

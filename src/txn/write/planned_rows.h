@@ -123,6 +123,9 @@ struct NodeKind {
   std::string prefix = {};
   /// From 1.
   std::uint32_t number = 0;
+
+  /// Empty if the node lacks a member.
+  std::string key_of(const RowFields& node) const;
 };
 
 class NodeKinds {
@@ -136,8 +139,24 @@ class NodeKinds {
   std::map<std::string, NodeKind, std::less<>> kinds_;
 };
 
-/// The ids that the node with this key may have, the likelier first.
-std::vector<std::string> ids_of_key(const NodeKind& kind, const std::string& key);
+/// Finds nodes by their keys.
+class KeyLookup {
+ public:
+  KeyLookup(const table::Image& image, const StepLimits& limits)
+      : image_(image), limits_(limits), generated_(limits.seed, limits.map_bytes / 8) {}
+  /// The ids that the node may have, the likelier first.
+  Result<std::vector<std::string>> ids_of(const NodeKind& kind, const std::string& key);
+
+ private:
+  /// Reads the nodes that statements have created, whose ids are not their keys.
+  Status add_generated(const NodeKind& kind);
+
+  const table::Image& image_;
+  const StepLimits& limits_;
+  std::set<const NodeKind*> scanned_;
+  table::SpillMap generated_;
+};
+
 Result<bool> is_stored_as(const table::Image& image, const NodeKind& kind, const std::string& id);
 
 }  // namespace braid::write

@@ -125,7 +125,7 @@ class LaterLoads(PlanCase):
 
     def test_a_load_in_pieces_moves_and_deletes_edges(self):
         def orders(count, shift):
-            keys = ["1", "2", "", "1"]
+            keys = ["1", "2", "", "1"]  # a shift leaves some unchanged
             return {"orders": "id,customer_id " + " ".join(
                 f"{i},{keys[(i + shift) % 4]}" for i in range(count))}
 
@@ -139,6 +139,31 @@ class LaterLoads(PlanCase):
         self.start(schema="schemaless load node Visit { reference(By, Customer, who) }")
         self.load({"customers": SHOP["customers"], "visits": "who,page" + " 1,a" * 17000})
         self.assertEqual(self.size(), (17002, 17000))
+
+    def test_a_key_finds_the_nodes_of_statements(self):
+        for graph in self.graphs(SHOP):
+            graph.create_branch("other")
+            graph.execute("CREATE (:Customer {id: 8}) MERGE (:Customer {id: 9})")
+            self.load({"orders": "id,customer_id 11,8 12,9"}, mode="merge")
+            graph.load({"customers": pd.DataFrame({"id": [8, 9], "name": list("YZ")})},
+                       mode="merge")
+            self.assertEqual((self.rows(BUYERS), self.size()), ([(11, "Y"), (12, "Z")], (6, 2)))
+
+    def test_other_shapes_are_read_as_before(self):
+        for tables, first, later in (
+                ({"facts": "subject,predicate,object a,likes,b b,likes,c a,knows,c"}, {}, {}),
+                ({"events": "kind,n a,1 a,1"}, {"id_column": "@row"}, {"id_column": "@row"}),
+                ({"air": "OSL,Oslo TRD,Tr"}, {"header": False, "columns": ["code", "city"]}, {})):
+            for _ in self.graphs(tables, **first):
+                for infer in False, True:
+                    self.assertIsNone(self.load(tables, mode="merge", infer=infer, **later).commit)
+        self.assertRaisesRegex(braid.Error, "no header", self.load, {"air": "City,Code Bodo,BOO"})
+
+    def test_a_reversed_reference_turns_its_edges(self):
+        *_, graph = self.graphs(SHOP)
+        graph.apply_schema(graph.schema().replace("reference(", "reverse(HasCustomer) reference("))
+        self.load(SHOP, mode="merge")
+        self.assertEqual(self.rows("MATCH (a)-->() RETURN a.id ORDER BY a.id"), [(1,), (2,)])
 
     def test_tables_may_come_in_any_order(self):
         self.start(branches=())

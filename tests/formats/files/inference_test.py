@@ -164,7 +164,7 @@ class Inference(FileCase):
     def test_small_integers_are_no_foreign_key(self):
         said = self.check(PEOPLE | {"rooms.csv": "id,people,floor_id\n1,2,1\n2,1,1\n"},
                           {"Person": 2, "Room": 2}, [])
-        self.assertIn("--foreign-key", said)
+        self.assertIn("--reference 'floor_id=people'", said)
 
     def test_tables_without_headers(self):
         routes = [(i, (i * 7 + 3) % 40) for i in range(40)] + [(0, 1), (0, 3)]
@@ -233,9 +233,6 @@ class Inference(FileCase):
             notes = {"notes.csv": "id,person_id\n1,1\n2,1\n"}
             self.init(*options, "--infer", *self.write(PEOPLE | notes))
             self.write({"notes.csv": "id,person_id\n1,2\n3,2\n"})
-            self.refused("unsupported", "load --infer --mode merge --data notes.csv")
-            self.refused("unsupported", "load --infer --mode overwrite --yes --data notes.csv")
-            self.braid("mutate -e", "MATCH (:Note {id: 1})-[e:HasPerson]->() DELETE e")
             self.braid("load --infer --mode merge --data notes.csv")
             self.assertEqual(self.content()[1], ["1 HasPerson b", "2 HasPerson a", "3 HasPerson b"])
 

@@ -168,12 +168,12 @@ class Mapping(FileCase):
 
 class Inference(FileCase):
     def infer(self, files, *options):
-        """Creates a graph. Returns its schema on one line and the kinds of the warnings."""
+        """Creates a graph. Returns its types on one line and the kinds of the warnings."""
         self.graph_count += 1
         self.graph = self.folder / f"g{self.graph_count}"
         done = self.start("init --json --infer", *self.write(files), *options)
         self.assertEqual(done.returncode, 0, done.stderr)
-        return (" ".join(json.loads(done.stdout)["schema"].split()),
+        return (" ".join(json.loads(done.stdout)["schema"].partition("\nload ")[0].split()),
                 [json.loads(line)["kind"] for line in done.stderr.splitlines()])
 
     def test_types_of_text_columns(self):

@@ -53,8 +53,8 @@ class Generator {
 
  private:
   bool one_in(std::size_t of) { return pick(chance_, of) == 0; }
-  template <class T>
-  const T& one_of(const std::vector<T>& values) {
+  template <class List>
+  const auto& one_of(const List& values) {
     return values[pick(chance_, values.size())];
   }
 

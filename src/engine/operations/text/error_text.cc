@@ -68,7 +68,8 @@ std::string_view hint_for(const Error& error) {
       if (error.detail("tag") != nullptr) return "\"braid tag list\" shows the names in use";
       return "choose another location; \"braid init --if-not-exists\" keeps an existing graph";
     case ErrorCode::key_conflict:
-      return "\"--mode merge\" updates existing rows, but duplicates edges without a key; to "
+      return "\"--mode merge\" updates existing rows, but duplicates edges without a key or plan; "
+             "to "
              "retry a load that had a --key, use the same key and actor";
     case ErrorCode::idempotency_conflict:
       return "to retry, send the identical request, which returns the original receipt; a new key "

@@ -55,8 +55,7 @@ class DeclarationWriter {
       Declaration& plan = plan_of(type.is_edge, label_of(type));
       if (schema::find_plan(stored_.declarations, type.is_edge, label_of(type)) == nullptr) {
         type.is_edge ? describe_edges(type, plan) : describe_nodes(type, plan);
-        if (!type.tables.empty() && !survey_.table_of(type).has_row_types)
-          describe_input(type, plan);
+        if (describes_table(type)) describe_input(type, plan);
       }
       if (type.tables.empty()) continue;
       for (const Reference& each : type.references) add_reference(each, plan);
@@ -97,6 +96,19 @@ class DeclarationWriter {
     const Declaration* const stored = schema::find_plan(stored_.declarations, is_edge, label);
     return plans_.emplace_back(stored != nullptr ? *stored
                                                  : schema::load_declaration(is_edge, label));
+  }
+
+  /// Of the types in a table of triples, the first says how to read it.
+  bool describes_table(const TypeSurvey& type) const {
+    if (type.tables.empty()) return false;
+    const TableSurvey& table = survey_.table_of(type);
+    const auto has_table = [&](const TypeSurvey& each) {
+      return each.tables.contains(*type.tables.begin());
+    };
+    const auto gives_type = [](const auto& names) { return names.second == ":TYPE"; };
+    return !table.has_row_types ||
+           (type.plan == nullptr && std::ranges::any_of(table.options.rename, gives_type) &&
+            &*std::ranges::find_if(survey_.types, has_table) == &type);
   }
 
   bool is_edge_id(const TypeSurvey& type, const ColumnSurvey& column) const {
@@ -159,14 +171,17 @@ class DeclarationWriter {
     const auto has_same_endpoints = [&](std::size_t other) {
       return survey_.tables[other].endpoint_columns == table.endpoint_columns;
     };
-    if (table.has_row_types || is_graph_table(table.name) || type.pairs.empty() ||
+    if (!describes_table(type) || is_graph_table(table.name) || type.pairs.empty() ||
         !std::ranges::all_of(type.tables, has_same_endpoints) ||
         parse_header_field(table.endpoint_columns[0]).role != ColumnRole::kProperty)
       return;
     std::array<std::set<std::string>, 2> labels;
-    for (const auto& [from, to] : type.pairs) {
-      labels[0].insert(label_of(survey_.types[from]));
-      labels[1].insert(label_of(survey_.types[to]));
+    for (const TypeSurvey& each : survey_.types) {
+      if (!each.tables.contains(*type.tables.begin())) continue;
+      for (const auto& [from, to] : each.pairs) {
+        labels[0].insert(label_of(survey_.types[from]));
+        labels[1].insert(label_of(survey_.types[to]));
+      }
     }
     for (std::size_t side = 0; side < 2; ++side)
       declare_clause(
@@ -194,6 +209,7 @@ class DeclarationWriter {
     for (const auto& [column, property] : options.rename)
       declare_clause(plan, "rename", {column, property});
     for (const std::string& column : options.skip) declare_clause(plan, "skip", {column});
+    if (options.csv.has_header == false) declare_clause(plan, "columns", options.csv.columns);
     const ValueOptions& values = options.values;
     for (const std::string& word : values.null_values) declare_clause(plan, "null", {word});
     if (values.list_delimiter != ValueOptions().list_delimiter)

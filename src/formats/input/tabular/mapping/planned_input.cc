@@ -17,7 +17,7 @@ namespace {
 
 using Declaration = schema::NamedDeclaration;
 
-/// 2 if a `file` clause names the table, 1 if its name or --type does, and otherwise 0.
+/// 2 if the plan names the table exactly, 1 if their names are alike, and otherwise 0.
 int fit_of(const Declaration& plan, const schema::Schema& graph, const std::string& file,
            const InputOptions& options) {
   const std::string& label = plan.labels.front();
@@ -34,8 +34,11 @@ int fit_of(const Declaration& plan, const schema::Schema& graph, const std::stri
   if (options.type.empty() && !is_graph_table(file) &&
       std::ranges::any_of(plan.clauses, names_file))
     return 2;
+  if (graph.is_schemaless() && options.type == label) return 2;
+  // A type in lower case, such as a key of a dictionary of frames, counts as a file name.
+  if (graph.is_schemaless() && options.type != schema::folded_name(options.type)) return 0;
   if (graph.is_schemaless())
-    return int{options.type.empty() ? is_same_type_name(words, label) : options.type == label};
+    return int{is_same_type_name(options.type.empty() ? words : options.type, label)};
   const NamedTypes types =
       options.type.empty() ? types_of_file(graph, file) : find_types(graph, options.type);
   if (types.node != nullptr && types.edge != nullptr && !has_edge_options(options)) return 0;
@@ -78,7 +81,8 @@ void add_planned_names(const Declaration& plan, const TableHeader& header, Input
         std::ranges::count(options.skip, arguments[0]) > 0)
       continue;
     if (word == "skip") options.skip.push_back(arguments[0]);
-    if (word == "rename") options.rename.emplace_back(arguments[0], arguments[1]);
+    if (word == "rename" && (arguments[1] != ":TYPE" || options.type.empty()))
+      options.rename.emplace_back(arguments[0], arguments[1]);
     // Another spelling of a header fills the same property.
     if (word == "column" && field.role == ColumnRole::kProperty &&
         (field.is_unnamed || schema::find_clause(&plan, word, field.name) == nullptr))
@@ -103,17 +107,35 @@ Status add_planned_endpoints(const Declaration& plan, const schema::Schema& grap
     return column_error(
         ErrorCode::type_error,
         fmt::format("the table lacks a column that the plan of {} has as an endpoint",
-                    options.type),
+                    plan.labels.front()),
         source == kNoColumn ? from[0] : to[0],
         "name the endpoints with --from-column and --to-column");
   }
-  const schema::EdgeType* const table = find_edge_table(graph, options.type, from[1], to[1]);
+  const schema::EdgeType* const table = find_edge_table(graph, plan.labels.front(), from[1], to[1]);
   if (graph.is_schemaless() || (table != nullptr && table->table_count == 1)) {
     if (options.from_type.empty() && from[1] != "*") options.from_type = from[1];
     if (options.to_type.empty() && to[1] != "*") options.to_type = to[1];
   }
   if (schema::find_clause(&plan, "create_nodes") != nullptr) options.create_nodes = true;
   return Unit{};
+}
+
+/// The plan is of a file without a header, and this one may have one.
+Status check_first_row(const Declaration& plan, Chunk& first) {
+  const auto names = schema::arguments_of(&plan, "columns");
+  if (names.empty() || !first.rewind()) return Unit{};
+  Row row;
+  BRAID_ASSIGN(const bool has_row, first.next(row));
+  const auto is_name = [&](const Cell& cell) {
+    return std::ranges::count(names, match_key(cell.text), match_key) > 0;
+  };
+  const bool is_header =
+      has_row && !row.fault && std::ranges::count_if(row.cells, is_name) * 2 > std::ssize(names);
+  first.rewind();
+  if (!is_header) return Unit{};
+  return Error(ErrorCode::type_error, "the plan expects no header, but the first row is one")
+      .with("line", row.line)
+      .with("remedy", "pass --header");
 }
 
 template <class Enum, std::size_t N>
@@ -129,6 +151,10 @@ void InputPlan::add_value_options(const std::string& file, InputOptions& options
   ValueOptions& values = options.values;
   const bool has_nulls = !values.null_values.empty();
   for (const auto& [word, arguments] : plan->clauses) {
+    if (word == "columns" && !options.csv.has_header.has_value() && options.csv.columns.empty()) {
+      options.csv.has_header = false;
+      options.csv.columns = arguments;
+    }
     if (word == "null" && !has_nulls) values.null_values.push_back(arguments[0]);
     if (word == "list_delimiter" && values.list_delimiter == ValueOptions().list_delimiter)
       values.list_delimiter = arguments[0].front();
@@ -147,9 +173,10 @@ Result<const Declaration*> InputPlan::add_column_options(const std::string& file
       (!plan->is_edge && header.has_endpoints()) ||
       (options.type.empty() && is_generic_file_name(file) && header.find("type") != kNoColumn))
     return nullptr;
-  options.type = plan->labels.front();
+  BRAID_TRY(check_first_row(*plan, first));
   add_planned_names(*plan, header, options);
   BRAID_ASSIGN(header, TableHeader::of(first, options, repeated_later));
+  if (!header.has_row_types()) options.type = plan->labels.front();
   if (plan->is_edge) BRAID_TRY(add_planned_endpoints(*plan, *graph, header, options));
   const auto key = schema::arguments_of(plan, "key");
   if (graph->is_schemaless() && key.size() == 1 && options.id_column.empty() &&
