@@ -226,9 +226,8 @@ struct LoadOptions : WriteOptions {
   /// does not depend on it.
   std::uint32_t threads = 0;
   /// How much memory it may take, roughly; at least kLoadMemoryBytesMin. Rows that do not fit wait
-  /// in private files of the graph's. The values of unique constraints stay in memory in addition;
-  /// docs/user/data/loading.md lists the limits. A record may take a quarter of it as text, and no
-  /// more than 256 MiB.
+  /// in private files of the graph's. Unique values stay in memory in addition (see
+  /// docs/user/data/loading.md). A record's text may take a quarter of it, and at most 256 MiB.
   std::uint64_t memory_bytes = std::uint64_t{1} << 30;
   /// Told now and then, once for each MiB of text or so; each number only grows. By one thread at a
   /// time, perhaps not the caller's, and never after load() has returned. May not use the graph.
@@ -244,9 +243,7 @@ struct LoadOptions : WriteOptions {
   bool dry_run = false;
   /// With kOverwrite, a table without rows empties its stated type instead of causing a warning.
   bool allow_empty = false;
-  /// `load` declarations, such as SchemaProposal::declarations. The load follows them, and adds
-  /// them to the plan of its branch.
-  std::string plan = {};
+  std::string plan = {};  ///< `load` declarations to follow and store; see SchemaProposal.
 };
 
 /// What a committed (or replayed) change is answered with.
