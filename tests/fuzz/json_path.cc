@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <string_view>
 
+#include "base/budget/budget.h"
 #include "base/env/env.h"
 #include "query/datum/functions/json_text.h"
 

@@ -22,7 +22,7 @@ Value instant_in_utc(const Value& value) {
   const temporal::Wide ns = datum::moment_of(*parsed).epoch_ns();
   const temporal::Moment utc{temporal::Kind::date_time,
                              static_cast<std::int64_t>(temporal::floor_div(ns, temporal::kDayNs)),
-                             static_cast<std::int64_t>(temporal::floor_mod(ns, temporal::kDayNs))};
+                             temporal::floor_mod(ns, temporal::kDayNs)};
   const datum::Datum instant = datum::from_temporal(utc);
   return instant.is_packed() ? Value(DateTime{instant.bits()})
                              : Value(datum::temporal_text(instant));

@@ -31,7 +31,7 @@ void declare_clause(Declaration& plan, std::string word, std::vector<std::string
 
 std::string type_word_of(const ColumnSurvey& column) {
   const columnar::PropertyType type = column.profile.type();
-  const std::string word = column.profile.declaration();
+  std::string word = column.profile.declaration();
   if (!word.empty()) return word;
   if (column.profile.is_blank() || type.shape != columnar::Shape::scalar) return "any";
   if (columnar::is_numeric(type.kind)) return columnar::is_integer(type.kind) ? "long" : "double";

@@ -28,7 +28,8 @@ TEST(Infer, ValuesExceedTheMemoryThenASampleFindsKeysAndEndpoints) {
   ASSERT_TRUE(proposal.ok());
   EXPECT_EQ(proposal->schema,
             "node Person {\n  id: I64 @key\n}\n\nnode Pet {\n  id: I64 @key\n}\n\n"
-            "edge Owns: Person -> Pet\n");
+            "edge Owns: Person -> Pet\n\nload edge Owns {\n  from(from, Person)\n"
+            "  to(to, Pet)\n  match(\"@src\", \"@dst\")\n}\n");
   ASSERT_EQ(proposal->warnings.size(), 1U);
   EXPECT_EQ(proposal->warnings.front().kind, "sampled");
 }

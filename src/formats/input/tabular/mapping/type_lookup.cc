@@ -12,7 +12,7 @@
 namespace braid::tabular {
 namespace {
 
-template <class Types, class Type = typename Types::value_type>
+template <class Types, class Type = std::ranges::range_value_t<Types>>
 const Type* loosely_named_type(const Types& types, std::string_view name) {
   if (name.empty()) return nullptr;
   const std::string key = match_key(name);
