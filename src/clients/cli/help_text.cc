@@ -44,11 +44,10 @@ constexpr HelpGroup kOtherCommands[] = {
 constexpr HelpGroup kOptionGroups[] = {
     {"Nodes, edges and columns",
      "type from_column to_column from_type to_type create_nodes foreign_key skip_dangling "
-     "reference "
-     "id_column ids rename skip_column"},
+     "reference id_column rename skip_column"},
     {"File layout",
      "input_format table json_rows delimiter quotes encoding header no_header skip_lines columns"},
-    {"Values", "spaces decimal_mark date_order time_unit truncate_times null list_delimiter"},
+    {"Values", "spaces decimal_mark date_order time_unit truncate_times null list_delimiter ids"},
     {"RDF", "base rdf_graph"},
     {"Commit", "branch from if_commit if_version fence idempotency_key as purpose"},
     {"Limits and storage", "memory objects wait accept_clock"}};

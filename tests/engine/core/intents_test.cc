@@ -2,6 +2,7 @@
 // Staged writes that do not come to their end: whoever opens the graph next publishes what was
 // confirmed, without its input, and leaves nothing of the rest.
 #include "base/env/file_system.h"
+#include "braid/operations.h"
 #include "storage/state/registry.h"
 #include "support/staging_graph.h"
 #include "txn/commit/intent_change.h"
@@ -288,6 +289,8 @@ TEST(Intents, PreparedAgainAfterAnotherUsedTheirKeyGetItsReceipt) {
     std::optional<Result<Receipt>> other;
     failpoints.arm(Failpoint::staging_after_files, [&] {
       failpoints.disarm(Failpoint::staging_after_files);
+      // An edge relies only on the existence of its endpoint.
+      EXPECT_GOOD(handle_of(*graph.core).apply({RemoveNode{{"first"}}}));
       EXPECT_GOOD(
           handle_of(*graph.core).load(rows_of(item("first", 2)), keyed("touch", LoadMode::kMerge)));
       return Status(Unit{});

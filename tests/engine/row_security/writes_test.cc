@@ -121,8 +121,18 @@ TEST_F(RowWrites, RevealingAnEdgeConflictsWithATransactionThatMissedIt) {
       "MATCH (d:Doc {name: 'a'}) SET d.code = COUNT { (d)-->() } RETURN d.code"));
   must(run(whole, "MATCH (d:Doc {name: 'secret'}) SET d.owner = 'ann'"));
   const auto outcome = transaction.commit();
-  ASSERT_TRUE(fails(outcome, read_set_changed));
-  EXPECT_EQ(*outcome.error().detail("member"), "rows");
+  ASSERT_FALSE(outcome.ok());
+  EXPECT_EQ(outcome.error().code(), read_set_changed);
+  EXPECT_EQ(*outcome.error().detail("id"), "secret");  // which the caller may now see
+}
+
+TEST_F(RowWrites, AConflictDoesNotNameARowThatIsStillHidden) {
+  CrossModalTransaction transaction = begin();
+  must(transaction.execute(
+      "MATCH (d:Doc {name: 'a'}) SET d.code = COUNT { (d)-->() } RETURN d.note"));
+  must(run(whole, "MATCH (d:Doc {name: 'secret'}) SET d.note = 'x'"));
+  must(run(whole, "MATCH (d:Doc {name: 'a'}) SET d.owner = 'secret', d.note = 'secret'"));
+  EXPECT_TRUE(fails(transaction.commit(), read_set_changed));
 }
 
 TEST_F(RowWrites, AnUpsertThatIsRerunCannotTakeARowHiddenMeanwhile) {

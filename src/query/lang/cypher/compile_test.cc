@@ -159,7 +159,7 @@ TEST(CypherCompile, ConditionsAndRenamesNeedOnlyTheMatch) {
       "MATCH (a {x: 1})-[r*]->() WHERE 1 < a.y < 5 AND all(e IN r WHERE e.z) WITH a AS b RETURN b");
   ASSERT_EQ(statement->relation.size(), 1U);
   const auto& match = std::get<algebra::Match>(statement->relation[0].details);
-  EXPECT_EQ(match.conditions.size(), 3U);
+  EXPECT_EQ(match.conditions.size(), 4U);  // with the test of e.z on whole matches
   EXPECT_EQ(match.edges.at(0).each_edge.size(), 1U);
   EXPECT_EQ(statement->outputs.at(0).slot, match.nodes.at(0).slot);
 }

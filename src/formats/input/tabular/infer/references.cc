@@ -135,6 +135,14 @@ class ReferenceFinder {
            (own.ends_with(wanted) || unprefixed_key(column_.field) == unprefixed_key(key->field));
   }
 
+  /// Many ids such as T-17 do not agree by chance, even if the table has only a part of them.
+  bool shares_text_ids(const TypeSurvey& other, const ColumnSurvey* key) const {
+    return key != nullptr && key == other.key && &other != &type_ && &column_ != type_.key &&
+           column_.field.key.ends_with("id") && key->field.key.ends_with("id") &&
+           !column_.values.has_integers() &&
+           column_.values.count_shared(key->values) >= kTellingIntegers;
+  }
+
   bool counts_rows() const {
     const ValueSet& values = column_.values;
     return values.has_only_integers() && !values.has_duplicates() && values.count() == type_.rows &&
@@ -199,6 +207,7 @@ class ReferenceFinder {
     if (is_named(other, key, is_main)) return Evidence::kName;
     if (is_main && !is_self && is_id_name(name_) && names_a_person_of(name_, other.source_name))
       return Evidence::kValues;
+    if (shares_text_ids(other, key)) return Evidence::kValues;
     if (share < kUnnamedShare || column_.values.count_shared(ids) == 0) return std::nullopt;
     if (!column_.values.has_only_integers() && column_.is_text() && !ids.has_only_integers()) {
       if (is_main || (!is_self && is_id_name(key->field.name))) return Evidence::kValues;
@@ -218,7 +227,7 @@ class ReferenceFinder {
     const ValueSet& ids = key != nullptr ? key->values : other.ids;
     const double share = column_.values.share_in(ids);
     // A column such as film_id refers to the films, however few of them there are.
-    if (share <= 0 || (share < kNamedShare &&
+    if (share <= 0 || (share < kNamedShare && !shares_text_ids(other, key) &&
                        !(key == other.key && is_id_name(name_) && other.is_called(stem_of(name_)))))
       return;
     const std::optional<Evidence> evidence = evidence_for(other, key, ids, share);

@@ -27,6 +27,7 @@ class ValueSet {
   std::uint64_t count() const { return count_; }
   /// Whether every value is the text of an I64.
   bool has_only_integers() const { return has_only_integers_; }
+  bool has_integers() const { return least_ <= greatest_; }
   bool is_sampled() const { return limit_ != UINT64_MAX; }
   /// Whether both received the same values in the same order.
   bool is_same_sequence(const ValueSet& other) const {
