@@ -16,7 +16,7 @@ NUMBERED = r"X\('?(\w+)'?, (\w+)"
 # list: (files, the part of each file to search, a value, whether it begins with its folder's name)
 LISTS = {
     "formats": ("src/**/*", ".+",
-                r"constexpr \S+ (k\w*(?:Format|FormatVersion|SchemaVersion|SegmentVersion))"
+                r"constexpr \S+ (k\w*(?:Format|(?:Format|Schema|Segment|Edit)Version))"
                 r""" = ["']?(\d+)""", True),
     "record_types": (REGISTRY, r"define BRAID_RECORD_TYPES.*?\n\n", NUMBERED, False),
     "section_tags": (REGISTRY, r"define BRAID_SECTION_TAGS.*?\n\n", NUMBERED, False),

@@ -16,6 +16,7 @@ FROM_FILES = {
     "rail": RAIL, "network": RAIL, "map": RAIL, "draft": RAIL,
     "neo4j": CAPITAL, "neptune": CAPITAL,
     "sales": SHOP, "shop": SHOP, "book": SHOP,
+    "months": (6, SHOP[1], [*SHOP[2], ("North", 1, 4.5)]),
     "customers": (2, "MATCH (c:Customer) RETURN c.name", [("North",), ("South",)]),
     "flights": (3, "MATCH (a:Node)-[f]->(b) RETURN a.id, b.id, f.seats",
                 [("OSL", "BGO", 180), ("OSL", "TRD", 150), ("BGO", "TRD", 90)]),

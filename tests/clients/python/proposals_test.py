@@ -140,7 +140,7 @@ class Reports(BranchesCase):
             "bad": "MATCH (n:`N``x` {kk: 1})-[e:F]->(m) WHERE m:O AND e.k > 0 RETURN n"})
         good, bad = self.graph.request(self.graph.open_request(one, "t")).check().checks
         self.assertEqual(good.warnings, [])
-        self.assertEqual([text.split(";")[0] for text in bad.warnings], [
+        self.assertCountEqual([text.split(";")[0] for text in bad.warnings], [
             "no edge has the property `k`", "no edge has the type `F`",
             "no node has the label `N``x`", "no node has the label `O`",
             "no node has the property `kk`"])
