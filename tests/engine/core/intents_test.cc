@@ -291,12 +291,12 @@ TEST(Intents, PreparedAgainAfterAnotherUsedTheirKeyGetItsReceipt) {
       failpoints.disarm(Failpoint::staging_after_files);
       // An edge relies only on the existence of its endpoint.
       EXPECT_GOOD(handle_of(*graph.core).apply({RemoveNode{{"first"}}}));
-      EXPECT_GOOD(
-          handle_of(*graph.core).load(rows_of(item("first", 2)), keyed("touch", LoadMode::kMerge)));
       return Status(Unit{});
     });
     failpoints.arm(Failpoint::rollback_after_files, [&] {
       failpoints.disarm(Failpoint::rollback_after_files);
+      EXPECT_GOOD(
+          handle_of(*graph.core).load(rows_of(item("first", 2)), keyed("touch", LoadMode::kMerge)));
       other = send();
       return Status(Unit{});
     });
