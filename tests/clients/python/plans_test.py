@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """The plan that a graph remembers of its loads: what it holds, and how later loads follow it."""
+# ruff: noqa: E402, I001
 
 import concurrent.futures
 import contextlib
@@ -9,8 +10,12 @@ import unittest
 import warnings
 
 import braid
-import pandas as pd
 from branches_case import BranchesCase
+import data_tools
+
+data_tools.restart()
+
+import pandas as pd
 
 SHOP = {"customers": "id,name 1,Ann 2,Bob", "orders": "id,customer_id 11,1 12,2"}
 BUYERS = "MATCH (o:Order)-[:HasCustomer]->(c:Customer) RETURN o.id, c.name ORDER BY o.id"

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """Random related tables, loaded in parts and as newer copies, equal a join of the final tables."""
+# ruff: noqa: E402, I001
 
 import csv
 import os
@@ -8,9 +9,13 @@ import unittest
 import warnings
 
 import braid
-import pandas as pd
 from branches_case import BranchesCase
 from tiers import sized
+import data_tools
+
+data_tools.restart()
+
+import pandas as pd
 
 SEEDS = int(os.environ.get("BRAID_REFRESH_SEEDS", sized("6", "24")))
 FILES = {"Customer": "customers", "Tag": "tags", "Order": "orders", "Line": "lines",
