@@ -118,9 +118,4 @@ std::uint64_t group_memory_bytes(FileSystem& files) {
   return least;
 }
 
-std::uint64_t within_group_limit(std::uint64_t bytes) {
-  static const std::uint64_t limit = group_memory_bytes(posix_file_system());
-  return limit == kNoGroupLimit ? bytes : std::min(bytes, limit / 4 * 3);
-}
-
 }  // namespace braid::env

@@ -92,12 +92,6 @@ Random& system_random() {
 
 std::uint64_t process_number() { return static_cast<std::uint64_t>(::getpid()); }
 
-std::uint64_t memory_bytes() {
-  const auto pages = static_cast<std::uint64_t>(std::max(1L, ::sysconf(_SC_PHYS_PAGES)));
-  const auto page_bytes = static_cast<std::uint64_t>(std::max(1L, ::sysconf(_SC_PAGESIZE)));
-  return std::min(pages * page_bytes, group_memory_bytes(posix_file_system()));
-}
-
 Env& real_env() {
   static Env env{posix_file_system(), system_clock(), system_random(), thread_workers()};
   return env;
