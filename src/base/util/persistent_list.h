@@ -127,9 +127,16 @@ class PersistentList {
   Difference difference_to(const PersistentList& later) const {
     if (parts_ == later.parts_) return {{}, size()};
     Difference out;
+    Iterator at = begin();
     Iterator other = later.begin();
-    const Iterator other_end = later.end();
-    for (Iterator at = begin(), last = end(); at != last; ++at) {
+    if (!empty() && !later.empty()) {
+      const auto unshared =
+          std::ranges::mismatch(*parts_, *later.parts_, {}, &Part::block, &Part::block);
+      at = Iterator(std::to_address(unshared.in1));
+      other = Iterator(std::to_address(unshared.in2));
+      out.kept = at == end() ? size() : at.index();
+    }
+    for (const Iterator last = end(), other_end = later.end(); at != last; ++at) {
       if (other != other_end && (&*at == &*other || *at == *other)) {
         ++other;
         ++out.kept;

@@ -18,8 +18,8 @@
 namespace braid::base {
 
 /// `Hash` gives 64 bits that are as good as random, of keys and of whatever else is compared with
-/// them by `==`.
-template <class Key, class Value, class Hash>
+/// them by `==`. Fewer `kBits` for each level make lookups slower, and kept versions smaller.
+template <class Key, class Value, class Hash, unsigned kBits = 5>
 class PersistentMap {
  public:
   PersistentMap() = default;
@@ -79,7 +79,6 @@ class PersistentMap {
   }
 
  private:
-  static constexpr unsigned kBits = 5;
   static constexpr std::size_t kWays = std::size_t{1} << kBits;
 
   struct Node {

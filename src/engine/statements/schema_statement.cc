@@ -94,7 +94,7 @@ Result<QueryResult> preview_edit(std::shared_ptr<const schema::Catalog>& catalog
                                  const schema::NamedEdit& edit) {
   schema::Document document = catalog->schema().document();
   QueryResult result;
-  BRAID_ASSIGN(result.warnings, schema::apply_edits(document, {&edit, 1}));
+  BRAID_ASSIGN(result.warnings, schema::apply_edits(catalog->schema(), document, {&edit, 1}));
   result.counts = merge::count_named_changes(catalog->schema().document(), document);
   BRAID_ASSIGN(schema::Catalog edited, catalog->with_named(document.named, catalog->next_id()));
   catalog = std::make_shared<const schema::Catalog>(std::move(edited));

@@ -215,6 +215,12 @@ NamedList with_inherited_plan(const Schema& before, const Schema& after) {
 }
 
 bool differ_only_in_plans(const Schema& one, const Schema& other) {
+  const NamedList& was = one.document().named;
+  const NamedList& is = other.document().named;
+  const auto [erased, kept] = was.difference_to(is);
+  auto lost = std::ranges::count_if(erased, [&](std::size_t at) { return !was[at].is_plan(); });
+  for (std::size_t at = kept; at < is.size(); ++at) lost -= is[at].is_plan() ? 0 : 1;
+  if (lost != 0) return false;
   const auto rest_of = [](const Schema& schema) {
     Document document = schema.document();
     for (std::size_t i = document.named.size(); i-- > 0;) {

@@ -42,12 +42,29 @@ Error already_declared(const NamedDeclaration& present, const NamedDeclaration& 
             provides(present, wanted) ? "add IF NOT EXISTS, or drop it first" : "drop it first");
 }
 
-Status create_named(Document& document, const NamedEdit& edit, std::vector<std::string>& warnings) {
+/// All declarations that have the name or the subject of `wanted`, and possibly others. `base` is
+/// null unless the document begins with its declarations.
+std::vector<const NamedDeclaration*> possible_rivals(const Schema* base, const Document& document,
+                                                     const NamedDeclaration& wanted) {
+  std::vector<const NamedDeclaration*> found;
+  std::size_t next = 0;
+  if (base != nullptr) {
+    if (const NamedDeclaration* const namesake = base->named(wanted.name)) return {namesake};
+    found = base->named_like(wanted);
+    next = base->document().named.size();
+  }
+  for (; next < document.named.size(); ++next) found.push_back(&document.named[next]);
+  return found;
+}
+
+Status create_named(const Schema* base, Document& document, const NamedEdit& edit,
+                    std::vector<std::string>& warnings) {
   const NamedDeclaration& wanted = edit.declaration;
   BRAID_TRY(check_named(wanted));
   const NamedDeclaration* found = nullptr;
   const NamedDeclaration* rival = nullptr;
-  for (const NamedDeclaration& one : document.named) {
+  for (const NamedDeclaration* const candidate : possible_rivals(base, document, wanted)) {
+    const NamedDeclaration& one = *candidate;
     if (one.name == wanted.name) found = &one;
     if (found != nullptr || !has_same_subject(one, wanted)) continue;
     if (provides(one, wanted)) found = &one;
@@ -100,11 +117,14 @@ std::string generated_name(NamedDeclaration declaration) {
                      base::xxh3_128(print(declaration)).low >> 16U);
 }
 
-Result<std::vector<std::string>> apply_edits(Document& document, std::span<const NamedEdit> edits) {
+Result<std::vector<std::string>> apply_edits(const Schema& base, Document& document,
+                                             std::span<const NamedEdit> edits) {
   std::vector<std::string> warnings;
+  bool has_dropped = false;
   for (const NamedEdit& edit : edits) {
+    has_dropped = has_dropped || edit.action != NamedEdit::Action::create;
     if (edit.action == NamedEdit::Action::create) {
-      BRAID_TRY(create_named(document, edit, warnings));
+      BRAID_TRY(create_named(has_dropped ? nullptr : &base, document, edit, warnings));
     } else if (edit.action == NamedEdit::Action::drop_all_indexes) {
       for (std::size_t i = document.named.size(); i-- > 0;) {
         if (!document.named[i].is_constraint() && !document.named[i].is_plan())

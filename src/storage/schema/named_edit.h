@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "braid/result.h"
-#include "storage/schema/ast.h"
+#include "storage/schema/schema.h"
 
 namespace braid::schema {
 
@@ -31,6 +31,8 @@ struct NamedEdit {
 std::string generated_name(NamedDeclaration declaration);
 
 /// Returns warnings. Errors: `already_exists` and `not_found` {name, reason}; `type_error`.
-Result<std::vector<std::string>> apply_edits(Document& document, std::span<const NamedEdit> edits);
+/// Requires: `document` is a copy of that of `base`.
+Result<std::vector<std::string>> apply_edits(const Schema& base, Document& document,
+                                             std::span<const NamedEdit> edits);
 
 }  // namespace braid::schema

@@ -232,6 +232,14 @@ void detach_from_table(const NamedPointer& gone, RecordType& type) {
   type.by_label.put(gone->labels.front(), std::move(own));
 }
 
+std::size_t subject_hash(const NamedDeclaration& declaration) {
+  const std::hash<std::string> hash;
+  std::size_t sum = 0;
+  for (const std::string& label : declaration.labels) sum += hash(label);
+  for (const std::string& property : declaration.properties) sum = (31 * sum) + hash(property);
+  return sum;
+}
+
 std::size_t label_count(const NamedDeclaration& declaration) {
   return declaration.kind == NamedKind::merge ? 1 : declaration.labels.size();
 }
@@ -323,6 +331,11 @@ std::vector<const RecordType*> tables_with_label(const Schema& schema, bool is_e
   return tables;
 }
 
+std::vector<const NamedDeclaration*> Schema::named_like(const NamedDeclaration& like) const {
+  const auto* const found = named_by_subject_.find(subject_hash(like));
+  return found == nullptr ? std::vector<const NamedDeclaration*>() : *found;
+}
+
 Status Schema::add_named(const NamedDeclaration& declaration) {
   BRAID_TRY(check_named(declaration));
   if (named(declaration.name) != nullptr)
@@ -340,6 +353,9 @@ Status Schema::add_named(const NamedDeclaration& declaration) {
   document_.named.push_back(declaration);
   const NamedPointer added = document_.named.share(named_.size());
   named_.put(added->name, added.get());
+  std::vector<const NamedDeclaration*> alike = named_like(*added);
+  alike.push_back(added.get());
+  named_by_subject_.put(subject_hash(*added), std::move(alike));
   if (is_only_a_name(declaration, *this)) return Unit{};
   for (const std::size_t table : tables) attach_to_table(added, own_table(added->is_edge, table));
   return Unit{};
@@ -351,6 +367,9 @@ Status Schema::drop_named(std::size_t position) {
   named_labels_ -= label_count(*gone);
   named_members_ -= tables.size() * gone->properties.size();
   named_.erase(gone->name);
+  std::vector<const NamedDeclaration*> alike = named_like(*gone);
+  std::erase(alike, gone.get());
+  named_by_subject_.put(subject_hash(*gone), std::move(alike));
   document_.named.erase(position);
   if (is_only_a_name(*gone, *this)) return Unit{};
   for (const std::size_t table : tables) detach_from_table(gone, own_table(gone->is_edge, table));

@@ -8,6 +8,7 @@
 #pragma once
 
 #include <cstddef>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <span>
@@ -46,6 +47,8 @@ class Schema {
 
   /// The constraint or index of Document::named with this name, or nullptr.
   const NamedDeclaration* named(std::string_view name) const;
+  /// Those with the labels and properties of `like`, in their order, and rarely others.
+  std::vector<const NamedDeclaration*> named_like(const NamedDeclaration& like) const;
 
   /// By exact name, or nullptr. Pointers live as long as the schema.
   const NodeType* node_type(std::string_view name) const;
@@ -98,8 +101,10 @@ class Schema {
   base::PersistentList<NodeType> node_types_;
   std::shared_ptr<std::vector<EdgeType>> edge_types_ = std::make_shared<std::vector<EdgeType>>();
   std::shared_ptr<const Lookups> lookups_ = std::make_shared<const Lookups>();
-  /// It points into `document_`.
-  base::PersistentMap<std::string_view, const NamedDeclaration*, Hash> named_;
+  /// These two point into `document_`.
+  base::PersistentMap<std::string_view, const NamedDeclaration*, Hash, 3> named_;
+  base::PersistentMap<std::size_t, std::vector<const NamedDeclaration*>, std::identity, 3>
+      named_by_subject_;
   /// Of all named declarations: their labels, and their properties in each table.
   std::size_t named_labels_ = 0;
   std::size_t named_members_ = 0;

@@ -535,7 +535,8 @@ std::optional<GroupDecision::Verdict> GroupDecision::bind_receipt(PreparedChange
 void GroupDecision::advance_heads(const PreparedChange& change, const manifest::CommitMeta& meta,
                                   std::size_t events, std::vector<state::StateWrite>& writes) {
   const table::RecordPlace place{meta.branch, last().next()};
-  if (change.catalog != nullptr) advance_catalogs(heads_, change.catalog, place, writes);
+  if (change.catalog != nullptr)
+    advance_catalogs(heads_, change.catalog, change.revision.catalog.value_or(""), place, writes);
   const Status advanced =
       advance(heads_, meta, place.position, change.built.changes, events, &change.revision);
   BRAID_ASSERT(advanced.ok());

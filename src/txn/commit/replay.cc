@@ -60,8 +60,8 @@ Result<ReplayedCommit> advance_over(Heads& heads, const log::Record& record, con
       const auto& previous = heads.catalogs->at(heads.branches.find(place.branch)->catalog);
       BRAID_ASSIGN(schema::Catalog catalog,
                    schema::decode_catalog(*revision->catalog, previous->catalog.get()));
-      advance_catalogs(heads, std::make_shared<const schema::Catalog>(std::move(catalog)), place,
-                       writes);
+      advance_catalogs(heads, std::make_shared<const schema::Catalog>(std::move(catalog)),
+                       *revision->catalog, place, writes);
     }
     if (!heads.catalogs->has(commit.meta->catalog))
       return does_not_follow(place.position, "schema");

@@ -134,12 +134,15 @@ Status check_merge(const Heads& heads, const MergeSource& source, const Mutation
 }
 
 void advance_catalogs(Heads& heads, std::shared_ptr<const schema::Catalog> catalog,
-                      table::RecordPlace place, std::vector<state::StateWrite>& writes) {
+                      std::string_view stored, table::RecordPlace place,
+                      std::vector<state::StateWrite>& writes) {
   const Position previous = heads.branches.find(place.branch)->catalog;
   auto catalogs = std::make_shared<manifest::Catalogs>(*heads.catalogs);
   catalogs->add(place.position, std::move(catalog), previous);
   heads.catalogs = std::move(catalogs);
-  writes.push_back({state::catalog_key(place.position), state::position_value(previous)});
+  std::string value = state::position_value(previous);
+  if (schema::is_stored_as_edit(stored)) value += stored;
+  writes.push_back({state::catalog_key(place.position), std::move(value)});
 }
 
 void advance_merge(Heads& heads, const MergeSource& source, Position position,

@@ -91,7 +91,8 @@ Status check_merge(const Heads& heads, const MergeSource& source, const Mutation
 
 /// Adds the catalog of the commit at `place` to the heads. Call it before advance().
 void advance_catalogs(Heads& heads, std::shared_ptr<const schema::Catalog> catalog,
-                      table::RecordPlace place, std::vector<state::StateWrite>& writes);
+                      std::string_view stored, table::RecordPlace place,
+                      std::vector<state::StateWrite>& writes);
 /// Moves the merge reference and deletes the source branch. Call it after advance(). Requires:
 /// check_merge() passed.
 void advance_merge(Heads& heads, const MergeSource& source, Position position,

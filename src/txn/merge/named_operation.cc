@@ -80,7 +80,8 @@ Result<StatementResult> commit_named_edits(const write::Gateway& gateway,
     BRAID_ASSIGN(table::Footprint reads,
                  check_reads ? check_reads(target) : Result<table::Footprint>(table::Footprint()));
     schema::Document document = target.image.schema().document();
-    BRAID_ASSIGN(result.returned.warnings, schema::apply_edits(document, edits));
+    BRAID_ASSIGN(result.returned.warnings,
+                 schema::apply_edits(target.image.schema(), document, edits));
     result.returned.counts = count_named_changes(target.image.schema().document(), document);
     BRAID_ASSIGN(PlannedCommit planned, plan_named(store, target, document));
     planned.rows.built.footprint.add(std::move(reads));

@@ -100,10 +100,17 @@ Result<commit::Heads> heads_in(const state::State& state) {
   return heads;
 }
 
-/// The records that changed a schema, each with the position of the catalog that it replaced.
-Result<std::map<Position, Position>> schema_changes_in(const state::State& state,
-                                                       const commit::Heads& heads) {
-  std::map<Position, Position> changes;
+struct StoredSchemaChange {
+  /// The catalog that it replaced.
+  Position previous;
+  /// Empty if the catalog must be read from the log.
+  std::string edit;
+};
+/// By the position of the record.
+using SchemaChanges = std::map<Position, StoredSchemaChange>;
+
+Result<SchemaChanges> schema_changes_in(const state::State& state, const commit::Heads& heads) {
+  SchemaChanges changes;
   bool is_whole = true;
   const auto is_known = [&](Position at) {
     return at == manifest::kFirstCatalog || changes.contains(at);
@@ -111,10 +118,10 @@ Result<std::map<Position, Position>> schema_changes_in(const state::State& state
   const std::string prefix = state::catalog_prefix();
   BRAID_TRY(state.scan(prefix, prefix, [&](std::string_view key, std::string_view value) {
     const auto position = state::decode_catalog_key(key);
-    const auto previous = state::decode_position_value(value);
+    const auto previous = state::decode_position_value(value.substr(0, sizeof(Position)));
     is_whole = position && previous && is_known(*previous) && *previous < *position &&
                *position <= state.applied().position;
-    if (is_whole) changes[*position] = *previous;
+    if (is_whole) changes[*position] = {*previous, std::string(value.substr(sizeof(Position)))};
     return is_whole;
   }));
   for (const manifest::Branch* const branch : heads.branches.list())
@@ -123,15 +130,20 @@ Result<std::map<Position, Position>> schema_changes_in(const state::State& state
   return Error(ErrorCode::corrupt, "the state lacks a schema that a branch has");
 }
 
-Result<std::shared_ptr<const manifest::Catalogs>> catalogs_of(
-    const std::map<Position, Position>& changes, const GraphId& graph, const RecordReader& read) {
+Result<std::shared_ptr<const manifest::Catalogs>> catalogs_of(const SchemaChanges& changes,
+                                                              const GraphId& graph,
+                                                              const RecordReader& read) {
   BRAID_ASSIGN(const log::Record first, read(manifest::kFirstCatalog));
   BRAID_ASSIGN(auto created, commit::decode_graph_created(first, graph));
   auto catalogs = std::make_shared<manifest::Catalogs>(std::move(created.catalog));
-  for (const auto& [position, previous] : changes) {
-    BRAID_ASSIGN(const log::Record record, read(position));
-    BRAID_ASSIGN(const std::string* const body,
-                 commit::section_of(record, state::number_of(state::SectionTag::schema)));
+  for (const auto& [position, change] : changes) {
+    const Position previous = change.previous;
+    const std::string* body = &change.edit;
+    log::Record record;
+    if (body->empty()) {
+      BRAID_ASSIGN(record, read(position));
+      BRAID_ASSIGN(body, commit::section_of(record, state::number_of(state::SectionTag::schema)));
+    }
     BRAID_ASSIGN(schema::Catalog catalog,
                  schema::decode_catalog(*body, catalogs->at(previous)->catalog.get()));
     catalogs->add(position, std::make_shared<const schema::Catalog>(std::move(catalog)), previous);
