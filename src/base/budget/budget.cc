@@ -5,6 +5,7 @@
 #include <string>
 
 #include "base/budget/request_memory.h"
+#include "base/env/memory_limit.h"
 #include "braid/caller.h"
 
 namespace braid::base {
@@ -49,10 +50,16 @@ Budget::Budget(Budget& parent, Cancellation stop)
 
 Status Budget::hold_shared(std::uint64_t bytes, std::uint64_t held) {
   if (parent_ != nullptr) return parent_->hold(bytes);
+  env::work_bytes() += bytes;
   const std::uint64_t pooled = limits_.pool ? limits_.pool->bytes_used += bytes : 0;
   const std::uint64_t own = add_to_share(limits_.pool, bytes);
   if (held > limits_.memory_bytes) return exhausted(held);
-  if (!limits_.pool || pooled <= limits_.pool->bytes_max) return Unit{};
+  if (!limits_.pool) {
+    const auto total_max = std::max(limits_.memory_bytes, env::bytes_for(env::MemoryShare::kWork));
+    if (env::has_room_for_work(held, total_max)) return Unit{};
+    return exhausted(env::work_bytes()).with("cause", "other work of this process holds memory");
+  }
+  if (pooled <= limits_.pool->bytes_max) return Unit{};
   if (own > limits_.pool->bytes_max) return exhausted(own);
   return Error(ErrorCode::unavailable,
                "other queries are using the available memory; try again later")
@@ -61,7 +68,8 @@ Status Budget::hold_shared(std::uint64_t bytes, std::uint64_t held) {
 }
 
 void Budget::release_shared(std::uint64_t bytes) {
-  if (parent_ != nullptr) parent_->release(bytes);
+  if (parent_ != nullptr) return parent_->release(bytes);
+  env::work_bytes() -= bytes;
   if (limits_.pool) limits_.pool->bytes_used -= bytes;
   add_to_share(limits_.pool, 0 - bytes);
 }

@@ -22,5 +22,15 @@ TEST(CacheMemory, BlocksBeyondTheLimitLeaveTheHeapAndKeepTheirBytes) {
   EXPECT_EQ(memory.heap_bytes(), 0U);
 }
 
+TEST(CacheMemory, FreeingABlockOfAFileLeavesItsNeighbours) {
+  constexpr std::size_t kBytes = 100'001;
+  CacheMemory memory(0);
+  std::vector<std::shared_ptr<char>> blocks(3);
+  for (auto& block : blocks) std::memset((block = memory.allocate(kBytes)).get(), 'x', kBytes);
+  blocks.erase(blocks.begin() + 1);
+  for (const auto& block : blocks)
+    EXPECT_EQ(std::string(block.get(), kBytes), std::string(kBytes, 'x'));
+}
+
 }  // namespace
 }  // namespace braid::env

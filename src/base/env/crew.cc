@@ -5,7 +5,6 @@
 #include <atomic>
 #include <exception>
 #include <memory>
-#include <system_error>
 #include <vector>
 
 #include "base/env/mutex.h"
@@ -43,7 +42,7 @@ void Crew::run_tasks(std::size_t count, const std::function<void(std::size_t)>& 
       }));
       helpers.back()->wake();
     }
-  } catch (const std::system_error&) {
+  } catch (const std::exception&) {
     // The system has no more threads to give: those who are there do all of it.
   }
   work();

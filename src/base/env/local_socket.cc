@@ -211,8 +211,10 @@ bool LocalListener::accept() {
     if (peer.socket.descriptor() < 0) return false;
     peer.session = begin_();
     peer.job = thread_workers().start("braid-guest", [this, &peer] {
-      if (peer.socket.write(greeting_, [] { return Status(Unit{}); }))
-        peer.session.serve(peer.socket);
+      completes([&] {
+        if (peer.socket.write(greeting_, [] { return Status(Unit{}); }))
+          peer.session.serve(peer.socket);
+      });
       peer.is_done = true;
       ::shutdown(peer.socket.descriptor(), SHUT_RDWR);  // also wakes the listener
       return NextStep::when_woken();

@@ -29,9 +29,10 @@ Random& system_random();
 Workers& thread_workers();
 /// The number by which the system and its operator know this process.
 std::uint64_t process_number();
-/// The machine's memory, or what the control groups of this process (v1 or v2) may have of it.
+/// The least of the machine's memory, BRAID_MEMORY_MIB, and what the control groups (v1 or v2) and
+/// RLIMIT_DATA leave to this process. memory_limit.h divides it.
 std::uint64_t memory_bytes();
-/// Lowers a memory budget to three quarters of the limit of the control groups, if there is one.
+/// Lowers a memory budget to three quarters of that, unless only the machine limits it.
 std::uint64_t within_group_limit(std::uint64_t bytes);
 /// Whether these are posix_file_system(), or what its hold() returned.
 bool is_real(const FileSystem& files);

@@ -16,6 +16,7 @@ namespace braid::env {
 namespace {
 
 constexpr std::size_t kThreadNameSizeMax = 15;  // pthread_setname_np
+constexpr std::int64_t kRetryDelayMs = 1000;
 
 class ThreadJob final : public Job {
  public:
@@ -49,7 +50,9 @@ class ThreadJob final : public Job {
  private:
   NextStep take_step() {
     const Activity activity(Activity::Kind::kStep);
-    return step_();
+    NextStep next = NextStep::after_ms(kRetryDelayMs);
+    completes([&] { next = step_(); });
+    return next;
   }
 
   // One thread calls the step, so it never runs twice at once (E3).

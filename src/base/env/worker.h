@@ -10,6 +10,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <exception>
 #include <functional>
 #include <limits>
 #include <memory>
@@ -29,7 +30,20 @@ struct NextStep {
   static NextStep after_ms(std::int64_t delay_ms) { return {delay_ms * 1'000'000}; }
 };
 
+/// A step that throws, for lack of memory or threads, runs again a little later. One that could not
+/// continue then must be `noexcept`, which ends the process.
 using Step = std::function<NextStep()>;
+
+/// Runs the work, and returns false if it throws.
+template <class Work>
+bool completes(const Work& work) {
+  try {
+    work();
+    return true;
+  } catch (const std::exception&) {
+    return false;
+  }
+}
 
 /// A started job. The destructor stops it.
 class Job {

@@ -42,6 +42,18 @@ class Counter {
   int count_ BRAID_GUARDED_BY(mutex_) = 0;
 };
 
+TEST(ThreadWorkers, AStepThatRunsOutOfMemoryRunsAgain) {
+  Counter steps;
+  const auto job = thread_workers().start("test", [&] {
+    steps.add();
+    if (steps.count() == 1) throw std::bad_alloc();
+    return NextStep::when_woken();
+  });
+  job->wake();
+  steps.wait_for(2);
+  EXPECT_EQ(steps.count(), 2);
+}
+
 TEST(ThreadWorkers, FirstStepRunsWhenWoken) {
   Counter steps;
   const auto job = thread_workers().start("test", [&] {

@@ -6,6 +6,7 @@
 
 #include "clients/cli/context.h"
 #include "clients/cli/groups.h"
+#include "engine/core/guarded.h"
 #include "engine/core/shared_graph.h"
 #include "engine/local/framed_call.h"
 #include "engine/operations/common_fields.h"
@@ -37,7 +38,7 @@ int report(const Usage& usage, bool json, Console& console) {
 
 int run(const Arguments& arguments, Console& console) {
   Context context(arguments, console);
-  const Result<int> done = context.run();
+  const Result<int> done = engine::guarded([&] { return context.run(); });
   if (done) {
     for (const std::string& warning : engine::take_storage_warnings()) context.note(warning);
   }

@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 
 #include "base/env/file_handle.h"
+#include "base/env/memory_limit.h"
 #include "base/env/real.h"
 #include "braid/domain_snapshot.h"
 #include "engine/core/graph_calls.h"
@@ -21,10 +22,7 @@
 
 namespace braid {
 
-std::uint64_t default_query_memory_bytes() {
-  static const std::uint64_t bytes = env::memory_bytes() / 2;
-  return bytes;
-}
+std::uint64_t default_query_memory_bytes() { return env::bytes_for(env::MemoryShare::kWork); }
 
 LoadSource LoadSource::from_text(std::string name, std::string text) {
   const auto left = std::make_shared<std::pair<std::string, std::size_t>>(std::move(text), 0);
@@ -136,6 +134,9 @@ engine::CoreOptions core_options(const OpenOptions& options) {
   engine::CoreOptions core;
   core.open = options;
   core.log.accept_clock = options.accept_clock;
+  // Queries cache the unflushed rows, which take several times their size once they are decoded.
+  core.maintenance.fold_bytes = std::min(core.maintenance.fold_bytes, env::memory_bytes() / 128);
+  core.followed_bytes_max = std::min(core.followed_bytes_max, env::memory_bytes() / 16);
   core.open.process_name =
       fmt::format("{} (process {})", options.process_name, env::process_number());
   return core;
@@ -162,6 +163,7 @@ Graph::Graph(std::shared_ptr<engine::GraphCore> core) : core_(std::move(core)) {
 
 Result<Graph> Graph::init(std::string_view path, std::string_view schema,
                           const InitOptions& init_options, const OpenOptions& options) {
+  BRAID_TRY(env::check_memory_setting());
   BRAID_ASSIGN(auto core, guarded([&] {
                  return engine::GraphCore::init(env::real_env(), path, schema, init_options,
                                                 core_options(options));
@@ -170,6 +172,7 @@ Result<Graph> Graph::init(std::string_view path, std::string_view schema,
 }
 
 Result<Graph> Graph::open(std::string_view path, const OpenOptions& options) {
+  BRAID_TRY(env::check_memory_setting());
   BRAID_ASSIGN(auto core, guarded([&] {
                  return engine::GraphCore::open(env::real_env(), path, core_options(options));
                }));
@@ -177,6 +180,7 @@ Result<Graph> Graph::open(std::string_view path, const OpenOptions& options) {
 }
 
 Result<Graph> Graph::in_memory(std::string_view schema, const OpenOptions& options) {
+  BRAID_TRY(env::check_memory_setting());
   BRAID_ASSIGN(auto core, guarded([&] {
                  return engine::GraphCore::in_memory(env::real_env(), schema,
                                                      core_options(options));

@@ -2,6 +2,7 @@
 #include "engine/core/graph_core.h"
 
 #include "base/env/memory_file_system.h"
+#include "base/env/real.h"
 #include "base/util/error_reason.h"
 #include "engine/admin/erase/eraser.h"
 #include "engine/core/row_security/row_filters.h"
@@ -179,6 +180,7 @@ Status GraphCore::start(std::shared_ptr<state::State> state) {
   commit::SequencerOptions options;
   options.queue_batches_max = options_.open.queue_batches_max;
   options.state_lag_records_max = options_.open.state_lag_records_max;
+  options.state_lag_bytes_max = std::min(options.state_lag_bytes_max, env::memory_bytes() / 8);
   sequencer_ = std::make_unique<commit::Sequencer>(
       commit::SequencerParts{env_, *log_, roots_, *changes_, *fragments_, *applier_, failpoints_,
                              options_.domains,

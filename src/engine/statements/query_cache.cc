@@ -46,27 +46,15 @@ Result<std::shared_ptr<const CompiledQuery>> QueryCache::compile(
 
 Result<std::shared_ptr<const CompiledQuery>> QueryCache::find_or_compile(
     const QueryText& query, const std::shared_ptr<const schema::Catalog>& catalog) {
-  const Key key{query.text, query.name, query.language, catalog.get()};
-  {
-    const env::Lock lock(mutex_);
-    if (const auto found = by_key_.find(key); found != by_key_.end()) {
-      entries_.splice(entries_.begin(), entries_, found->second);
-      return entries_.front().query;
-    }
-  }
+  // An estimate of the statement and its plans, which grow with the text.
+  const std::size_t bytes = 8192 + (256 * query.text.size());
+  if (const auto known = entries_.get({query.text, query.name, query.language, catalog.get()}))
+    return known->query;
   BRAID_ASSIGN(auto compiled, CompiledQuery::compile(query, catalog, procedures_));
   if (query.text.size() > kTextBytesMax) return compiled;
-  const env::Lock lock(mutex_);
-  if (by_key_.contains(key)) return compiled;  // somebody was faster
-  const auto key_of_entry = [](const Entry& entry) {
-    return Key{entry.text, entry.name, entry.language, entry.query->catalog()};
-  };
-  entries_.push_front({std::string(query.text), std::string(query.name), query.language, compiled});
-  by_key_.emplace(key_of_entry(entries_.front()), entries_.begin());
-  if (entries_.size() > kQueriesMax) {
-    by_key_.erase(key_of_entry(entries_.back()));
-    entries_.pop_back();
-  }
+  const auto entry = std::make_shared<const Entry>(
+      Entry{std::string(query.text), std::string(query.name), compiled});
+  entries_.put({entry->text, entry->name, query.language, catalog.get()}, entry, bytes);
   return compiled;
 }
 

@@ -6,8 +6,6 @@
 #pragma once
 
 #include <cstddef>
-#include <list>
-#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -16,6 +14,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/env/cache.h"
 #include "base/env/mutex.h"
 #include "braid/query_types.h"
 #include "braid/result.h"
@@ -76,7 +75,6 @@ class PreparedCore {
 
 class QueryCache {
  public:
-  static constexpr std::size_t kQueriesMax = 1024;
   /// Longer texts are compiled each time.
   static constexpr std::size_t kTextBytesMax = 16 * 1024;
 
@@ -90,21 +88,17 @@ class QueryCache {
   struct Entry {
     std::string text;
     std::string name;
-    Language language;
     std::shared_ptr<const CompiledQuery> query;
   };
   /// Views of the entry's own texts.
   using Key = std::tuple<std::string_view, std::string_view, Language, const schema::Catalog*>;
 
   Result<std::shared_ptr<const CompiledQuery>> find_or_compile(
-      const QueryText& query, const std::shared_ptr<const schema::Catalog>& catalog)
-      BRAID_EXCLUDES(mutex_);
+      const QueryText& query, const std::shared_ptr<const schema::Catalog>& catalog);
 
   Procedures procedures_;
-  env::Mutex mutex_;
-  /// The last asked first.
-  std::list<Entry> entries_ BRAID_GUARDED_BY(mutex_);
-  std::map<Key, std::list<Entry>::iterator> by_key_ BRAID_GUARDED_BY(mutex_);
+  env::Cache<Key, std::shared_ptr<const Entry>> entries_{
+      {.bytes_max = 4 * env::CachePool::of_process().stream_bytes()}};
 };
 
 }  // namespace braid::engine

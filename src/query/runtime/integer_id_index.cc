@@ -21,7 +21,8 @@ Result<IntegerIdIndex::Pointer> IntegerIdIndex::of(table::NumberedRows::Pointer 
   const auto index = std::make_shared<IntegerIdIndex>();
   table::RowNumber indexed = rows->base()->end();
   if (similar == nullptr) {
-    Stored stored{std::vector<Link>(std::size_t{indexed} + 1), std::vector<Link>(indexed)};
+    Stored stored{env::LargeVector<Link>(std::size_t{indexed} + 1),
+                  env::LargeVector<Link>(indexed)};
     for (table::RowNumber row = 0; row < indexed; ++row) {
       if (row % kRowsBetweenPolls == 0) BRAID_TRY(may_go_on());
       stored.next[row] = std::exchange(stored.heads[stored.bucket_of(id_at(row))], row + 1);

@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "base/env/cache_memory.h"
 #include "storage/table/numbered_rows.h"
 
 namespace braid::exec {
@@ -41,8 +42,8 @@ class IntegerIdIndex {
 
   /// The rows of the fragments.
   struct Stored {
-    std::vector<Link> heads;
-    std::vector<Link> next;
+    env::LargeVector<Link> heads;
+    env::LargeVector<Link> next;
 
     std::size_t bucket_of(std::int64_t id) const {
       return (static_cast<std::uint32_t>(id) * heads.size()) >> 32U;

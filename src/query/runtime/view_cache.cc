@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <iterator>
+#include <map>
 #include <set>
 
 namespace braid::exec {
@@ -25,13 +26,13 @@ std::size_t ViewCache::own_step(Lineage lineage) {
 ViewCache::Ancestor ViewCache::find(const Key& key, const base::Hash128& origin, Lineage lineage) {
   lineage = lineage.subspan(own_step(lineage));
   Ancestor found;
-  const env::Lock lock(mutex_);
+  auto branches = branches_.access();
   for (const table::LineageStep& step : lineage) {
-    const auto branch = branches_.find({step.branch, key});
-    if (branch == branches_.end()) continue;
+    const auto branch = branches.find({step.branch, key});
+    if (branch == branches.end()) continue;
     const bool is_own = &step == lineage.data();
     Entry* best = nullptr;
-    for (Entry& entry : branch->second) {
+    for (Entry& entry : branch->value) {
       found.has_later = found.has_later || (is_own && entry.lineage.front().up_to > step.up_to);
       if (entry.version.origin != origin) continue;
       const Position shared = table::shared_up_to(entry.lineage, lineage);
@@ -41,6 +42,7 @@ ViewCache::Ancestor ViewCache::find(const Key& key, const base::Hash128& origin,
       found.shared = shared;
     }
     if (best == nullptr) continue;
+    branches.use(branch);
     best->last_use = ++uses_;
     found.view = best->version.view;
     found.is_own = is_own;
@@ -50,12 +52,12 @@ ViewCache::Ancestor ViewCache::find(const Key& key, const base::Hash128& origin,
   return found;
 }
 
-std::vector<ViewCache::Version> ViewCache::versions(const Key& key) const {
-  const env::Lock lock(mutex_);
+std::vector<ViewCache::Version> ViewCache::versions(const Key& key) {
+  auto branches = branches_.access();
   std::vector<const Entry*> found;
-  for (const auto& [name, entries] : branches_) {
-    if (name.second != key) continue;
-    for (const Entry& entry : entries) found.push_back(&entry);
+  for (const auto& branch : branches) {
+    if (branch.key().second != key) continue;
+    for (const Entry& entry : branch.value) found.push_back(&entry);
   }
   std::ranges::sort(found, std::greater<>(), &Entry::last_use);
   std::vector<Version> out;
@@ -63,11 +65,31 @@ std::vector<ViewCache::Version> ViewCache::versions(const Key& key) const {
   return out;
 }
 
-bool ViewCache::add(const Key& key, Lineage lineage, Version version, const Ancestor& ancestor) {
+// Versions of one base share most of their rows, also with the branch that they come from.
+env::CacheCost ViewCache::cost_of(const Entries& entries) {
+  const auto own_bytes = [](const Entry& each) {
+    return std::pair(each.version.delta_bytes - each.inherited_bytes, &each);
+  };
+  env::CacheCost cost{kViewVersionBytes * entries.size()};
+  for (const Entry& entry : entries) {
+    const auto is_larger = [&](const Entry& other) {
+      return other.version.base == entry.version.base && own_bytes(other) > own_bytes(entry);
+    };
+    if (std::ranges::any_of(entries, is_larger)) continue;
+    cost.bytes += own_bytes(entry).first;
+    if (entry.inherited_bytes > 0)
+      cost.shared.emplace_back(entry.version.base, entry.inherited_bytes);
+  }
+  return cost;
+}
+
+void ViewCache::add(const Key& key, Lineage lineage, Version version, const Ancestor& ancestor) {
   lineage = lineage.subspan(own_step(lineage));
   Entries dropped;
-  const env::Lock lock(mutex_);
-  Entries& entries = branches_[{lineage.front().branch, key}];
+  auto branches = branches_.access();
+  auto place = branches.find({lineage.front().branch, key});
+  if (place == branches.end()) place = branches.add({lineage.front().branch, key}, {});
+  Entries& entries = branches.use(place);
   const std::size_t inherited = std::min(ancestor.inherited_bytes, version.delta_bytes);
   std::size_t counted = inherited;
   for (Entry& entry : entries) {
@@ -77,7 +99,7 @@ bool ViewCache::add(const Key& key, Lineage lineage, Version version, const Ance
     if (entry.lineage.front().up_to < lineage.front().up_to)
       entry.lineage.assign(lineage.begin(), lineage.end());
     entry.last_use = ++uses_;
-    return false;
+    return;
   }
   added_bytes_ += kViewVersionBytes + key.name.size() + version.delta_bytes - counted +
                   (ancestor.view == nullptr ? version.base_bytes : 0);
@@ -88,27 +110,31 @@ bool ViewCache::add(const Key& key, Lineage lineage, Version version, const Ance
         return std::ranges::none_of(
             entries, [&](const Entry& kept) { return kept.version.origin == old.version.origin; });
       });
-  const bool has_evicted = added_bytes_ > bytes_max_ / 16 && evict(dropped);
-  if (has_lost_origin || has_evicted) drop_orphans(dropped);
-  return has_evicted;
+  branches.set_cost(place, cost_of(entries));
+  const bool has_evicted = added_bytes_ > bytes_max_ / 16 && evict(branches, dropped);
+  if (has_lost_origin || has_evicted) drop_orphans(branches, dropped);
 }
 
 // A named view keeps the rows alive that it was derived from, but does not count their memory.
-void ViewCache::drop_orphans(Entries& dropped) {
+void ViewCache::drop_orphans(Branches::Access& branches, Entries& dropped) {
   std::set<std::uint64_t> lost;
   for (const Entry& entry : dropped) lost.insert(entry.version.origin.low);
-  for (const auto& [place, entries] : branches_) {
-    if (!place.second.name.empty()) continue;
-    for (const Entry& entry : entries) lost.erase(entry.version.origin.low);
+  for (const auto& branch : branches) {
+    if (!branch.key().second.name.empty()) continue;
+    for (const Entry& entry : branch.value) lost.erase(entry.version.origin.low);
   }
   if (lost.empty()) return;
-  for (auto& [place, entries] : branches_) {
+  for (auto next = branches.begin(); next != branches.end();) {
+    const auto at = next++;
+    Entries& entries = at->value;
     const auto orphans = std::ranges::partition(
         entries, [&](const Entry& entry) { return !lost.contains(entry.version.origin.low); });
+    if (orphans.empty()) continue;
     std::ranges::move(orphans, std::back_inserter(dropped));
     entries.erase(orphans.begin(), orphans.end());
+    branches.set_cost(at, cost_of(entries));
   }
-  std::erase_if(branches_, [](const auto& branch) { return branch.second.empty(); });
+  branches.erase_if([](const auto& branch) { return branch.value.empty(); });
 }
 
 // The version of the latest image stays, however many past commits are read.
@@ -134,11 +160,8 @@ void ViewCache::drop_old_versions(Entries& entries, Entries& dropped) {
   }
 }
 
-bool ViewCache::evict(Entries& dropped) {
+bool ViewCache::evict(Branches::Access& branches, Entries& dropped) {
   added_bytes_ = 0;
-  std::map<std::uint64_t, Branches::iterator, std::greater<>> by_use;
-  for (auto at = branches_.begin(); at != branches_.end(); ++at)
-    by_use.emplace(std::ranges::max_element(at->second, {}, &Entry::last_use)->last_use, at);
   std::map<const void*, std::size_t> shared_bytes;
   const auto count_bytes = [&shared_bytes](const Entries& entries) {
     std::size_t own = 0;
@@ -153,11 +176,11 @@ bool ViewCache::evict(Entries& dropped) {
     return own + more;
   };
   std::set<std::pair<Kind, TableId>> views;
-  std::vector<Branches::iterator> others;
+  std::vector<Branches::Place> others;
   std::size_t staying_bytes = 0;
-  for (const auto& [use, at] : by_use) {
-    if (views.emplace(at->first.second.kind, at->first.second.table).second) {
-      staying_bytes += count_bytes(at->second);
+  for (auto at = branches.begin(); at != branches.end(); ++at) {
+    if (views.emplace(at->key().second.kind, at->key().second.table).second) {
+      staying_bytes += count_bytes(at->value);
     } else {
       others.push_back(at);
     }
@@ -165,26 +188,20 @@ bool ViewCache::evict(Entries& dropped) {
   const std::size_t budget = std::max(bytes_max_, 2 * staying_bytes);
   std::size_t bytes = 0;
   for (const auto at : others) {
-    bytes += count_bytes(at->second);
+    bytes += count_bytes(at->value);
     if (bytes <= budget) continue;
-    std::ranges::move(at->second, std::back_inserter(dropped));
-    branches_.erase(at);
+    std::ranges::move(at->value, std::back_inserter(dropped));
+    branches.evict(at);
   }
   return bytes > budget;
 }
 
 void ViewCache::erase(BranchIncarnation branch) {
-  Branches dropped;
-  const env::Lock lock(mutex_);
-  auto at = branches_.lower_bound({branch, Key{Kind::kFragmentRows, {}}});
-  while (at != branches_.end() && at->first.first == branch)
-    dropped.insert(branches_.extract(at++));
+  auto branches = branches_.access();
+  auto at = branches.by_key().lower_bound(std::pair(branch, Key{Kind::kFragmentRows, {}}));
+  while (at != branches.by_key().end() && at->first.first == branch) branches.erase(at++->second);
 }
 
-void ViewCache::clear() {
-  Branches dropped;
-  const env::Lock lock(mutex_);
-  dropped.swap(branches_);
-}
+void ViewCache::clear() { branches_.clear(); }
 
 }  // namespace braid::exec

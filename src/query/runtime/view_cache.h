@@ -2,21 +2,22 @@
 // Keeps the last few versions of each view for each branch, and finds the one from which the view
 // of an image is derived with the least work.
 //
-// The most recently used branch of each view always stays. The others share a memory budget, in
-// which data that several of them refer to counts once. Views that differ only in their name count
-// as one view here. A named view is dropped with the last unnamed one of its origin. Layer: exec.
+// The pool of the caches is charged for unflushed rows. The arrays of fragments are in
+// env::CacheMemory, which overflows to disk, so those of the most recently used branch of each view
+// may have any size. The other branches share an allowance, in which common data counts once. Views
+// that differ only in their name count as one view here. A named view is dropped with the last
+// unnamed one of its origin. Layer: exec.
 // Threads: any.
 #pragma once
 
 #include <cstdint>
-#include <map>
 #include <memory>
 #include <span>
 #include <string>
 #include <utility>
 #include <vector>
 
-#include "base/env/mutex.h"
+#include "base/env/cache.h"
 #include "storage/table/table_version.h"
 
 namespace braid::exec {
@@ -73,21 +74,20 @@ class ViewCache {
     std::size_t inherited_bytes = 0;
   };
 
-  /// The budget is `bytes_max`, or twice the size of the views that always stay if that is more.
-  explicit ViewCache(std::size_t bytes_max) : bytes_max_(bytes_max) {}
+  /// The allowance is `bytes_max`, or twice the size of the most recently used views if that is
+  /// more.
+  explicit ViewCache(std::size_t bytes_max, env::CacheOptions options = {})
+      : bytes_max_(bytes_max), branches_(std::move(options)) {}
 
   /// The first step that has history of its own. An image is cached under its branch.
   static std::size_t own_step(Lineage lineage);
 
-  Ancestor find(const Key& key, const base::Hash128& origin, Lineage lineage)
-      BRAID_EXCLUDES(mutex_);
+  Ancestor find(const Key& key, const base::Hash128& origin, Lineage lineage);
   /// Of all branches, the most recently used first.
-  std::vector<Version> versions(const Key& key) const BRAID_EXCLUDES(mutex_);
-  /// Returns whether views were evicted for lack of memory.
-  bool add(const Key& key, Lineage lineage, Version version, const Ancestor& ancestor)
-      BRAID_EXCLUDES(mutex_);
-  void erase(BranchIncarnation branch) BRAID_EXCLUDES(mutex_);
-  void clear() BRAID_EXCLUDES(mutex_);
+  std::vector<Version> versions(const Key& key);
+  void add(const Key& key, Lineage lineage, Version version, const Ancestor& ancestor);
+  void erase(BranchIncarnation branch);
+  void clear();
 
  private:
   struct Entry {
@@ -98,19 +98,20 @@ class ViewCache {
   };
   /// The versions of one view on one branch. Never empty.
   using Entries = std::vector<Entry>;
-  using Branches = std::map<std::pair<BranchIncarnation, Key>, Entries>;
+  using Branches = env::Cache<std::pair<BranchIncarnation, Key>, Entries>;
 
+  static env::CacheCost cost_of(const Entries& entries);
   // These move entries to `dropped`, so that they are freed outside the lock.
   static void drop_old_versions(Entries& entries, Entries& dropped);
-  void drop_orphans(Entries& dropped) BRAID_REQUIRES(mutex_);
-  bool evict(Entries& dropped) BRAID_REQUIRES(mutex_);
+  static void drop_orphans(Branches::Access& branches, Entries& dropped);
+  bool evict(Branches::Access& branches, Entries& dropped);
 
   const std::size_t bytes_max_;
-  mutable env::Mutex mutex_;
-  Branches branches_ BRAID_GUARDED_BY(mutex_);
-  std::uint64_t uses_ BRAID_GUARDED_BY(mutex_) = 0;
+  /// Access to it also guards the members below.
+  Branches branches_;
+  std::uint64_t uses_ = 0;
   /// Since the last evict().
-  std::size_t added_bytes_ BRAID_GUARDED_BY(mutex_) = 0;
+  std::size_t added_bytes_ = 0;
 };
 
 }  // namespace braid::exec

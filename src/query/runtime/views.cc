@@ -16,9 +16,10 @@ constexpr std::size_t kPatchCandidatesMax = 4;
 
 }  // namespace
 
-Views::Views(env::Workers* workers, std::size_t cache_bytes)
-    : cache_(cache_bytes),
-      members_(std::make_shared<MemberCache>(cache_bytes)),
+Views::Views(env::Workers* workers)
+    : members_(std::make_shared<MemberCache>()),
+      cache_(16 * env::CachePool::of_process().stream_bytes(),
+             {.on_eviction = [this] { forget_images(); }}),  // they may hold the evicted views
       workers_(workers) {}
 
 // Mostly the hash table of ids.
@@ -28,9 +29,13 @@ std::size_t Views::bytes_of(const table::FragmentRows& rows) {
 
 void Views::add(const ViewCache::Key& key, const table::Image& image, ViewCache::Version version,
                 const ViewCache::Ancestor& ancestor) {
-  if (!cache_.add(key, image.lineage(), std::move(version), ancestor)) return;
+  cache_.add(key, image.lineage(), std::move(version), ancestor);
+}
+
+void Views::forget_images() {
+  decltype(images_) forgotten;
   const env::Lock lock(mutex_);
-  images_.clear();  // they may hold the evicted views
+  forgotten.swap(images_);
 }
 
 Result<std::shared_ptr<const table::FragmentRows>> Views::fragment_rows(
@@ -112,8 +117,7 @@ std::shared_ptr<ImageViews> Views::of_image(const ImageKey& key) {
 void Views::note_failure(const Error& error) {
   if (error.code() != ErrorCode::corrupt) return;
   cache_.clear();
-  const env::Lock lock(mutex_);
-  images_.clear();
+  forget_images();
 }
 
 std::uint64_t Views::made() const {
@@ -128,13 +132,16 @@ double Views::count_look_ups(TableId table, double count) {
 
 bool Views::build_beside(TableId table, std::function<void()> work) {
   const env::Lock lock(work_mutex_);
-  if (workers_ == nullptr) {
+  if (workers_ != nullptr && job_ == nullptr && !is_stopped_)
+    env::completes([this]() BRAID_NO_THREAD_ANALYSIS {
+      job_ = workers_->start("views", [this] { return step(); });
+    });
+  if (workers_ == nullptr || (job_ == nullptr && !is_stopped_)) {
     demands_.erase(table);
     return false;
   }
   if (is_stopped_ || std::exchange(demands_[table].is_queued, true)) return true;
   work_.emplace_back(table, std::move(work));
-  if (job_ == nullptr) job_ = workers_->start("views", [this] { return step(); });
   job_->wake();
   return true;
 }
@@ -154,7 +161,7 @@ env::NextStep Views::step() {
     std::tie(table, work) = std::move(work_.front());
     work_.pop_front();
   }
-  std::exchange(work, nullptr)();
+  env::completes(std::exchange(work, nullptr));  // queries go on without the view
   const env::Lock lock(work_mutex_);
   demands_.erase(table);
   return env::NextStep::now();

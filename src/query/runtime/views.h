@@ -136,14 +136,12 @@ class ImageViews : public std::enable_shared_from_this<ImageViews> {
 
 class Views {
  public:
-  /// See ViewCache.
-  static constexpr std::size_t kCacheBytes = std::size_t{256} << 20U;
   /// How many ImageViews are kept, in all and for one branch. They save searching the cache.
   static constexpr std::size_t kImagesMax = 32;
   static constexpr std::size_t kImagesPerBranchMax = 4;
 
   /// `workers`: for what is made beside the queries; nullptr: there is none of that.
-  explicit Views(env::Workers* workers = nullptr, std::size_t cache_bytes = kCacheBytes);
+  explicit Views(env::Workers* workers = nullptr);
   ~Views() { stop(); }
   Views(const Views&) = delete;
   Views& operator=(const Views&) = delete;
@@ -192,6 +190,7 @@ class Views {
   };
 
   static std::size_t bytes_of(const table::FragmentRows& rows);
+  void forget_images() BRAID_EXCLUDES(mutex_);
   void add(const ViewCache::Key& key, const table::Image& image, ViewCache::Version version,
            const ViewCache::Ancestor& ancestor = {}) BRAID_EXCLUDES(mutex_);
   Result<std::shared_ptr<const table::FragmentRows>> fragment_rows(const table::Image& image,
@@ -212,12 +211,13 @@ class Views {
   /// Does the first piece of what is to be done beside.
   env::NextStep step() BRAID_EXCLUDES(work_mutex_);
 
-  ViewCache cache_;
   const std::shared_ptr<MemberCache> members_;
   mutable env::Mutex mutex_;
   /// The last used first.
   std::list<std::pair<ImageKey, std::shared_ptr<ImageViews>>> images_ BRAID_GUARDED_BY(mutex_);
   std::uint64_t made_ BRAID_GUARDED_BY(mutex_) = 0;
+  /// Its evictions use the members above.
+  ViewCache cache_;
 
   env::Workers* const workers_;
   mutable env::Mutex work_mutex_;

@@ -92,17 +92,13 @@ Error Statement::placed(const Error& error) const {
 }
 
 Result<std::shared_ptr<const Statement>> StatementCache::find(std::string_view sent) {
-  {
-    const env::Lock lock(mutex_);
-    if (const auto found = known_.find(sent); found != known_.end()) return found->second;
-  }
+  constexpr std::size_t kEntryBytes = 512;
+  if (auto known = known_.get(sent)) return known;
   Result<Statement> inspected = Statement::inspect(sent);
   if (!inspected) return Statement{std::string(sent)}.placed(inspected.error());
   auto statement = std::make_shared<const Statement>(*std::move(inspected));
   if (sent.size() > engine::QueryCache::kTextBytesMax) return statement;
-  const env::Lock lock(mutex_);
-  if (known_.size() == engine::QueryCache::kQueriesMax) known_.clear();
-  known_.emplace(statement->sent(), statement);
+  known_.put(statement->sent(), statement, kEntryBytes + sent.size());
   return statement;
 }
 

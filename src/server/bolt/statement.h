@@ -7,9 +7,8 @@
 #include <memory>
 #include <string>
 #include <string_view>
-#include <unordered_map>
 
-#include "base/env/mutex.h"
+#include "base/env/cache.h"
 #include "braid/result.h"
 
 namespace braid::bolt {
@@ -38,13 +37,12 @@ struct Statement {
 
 class StatementCache {
  public:
-  Result<std::shared_ptr<const Statement>> find(std::string_view sent) BRAID_EXCLUDES(mutex_);
+  Result<std::shared_ptr<const Statement>> find(std::string_view sent);
 
  private:
-  env::Mutex mutex_;
   /// By Statement::sent().
-  std::unordered_map<std::string_view, std::shared_ptr<const Statement>> known_
-      BRAID_GUARDED_BY(mutex_);
+  env::Cache<std::string_view, std::shared_ptr<const Statement>> known_{
+      {.bytes_max = env::CachePool::of_process().stream_bytes()}};
 };
 
 }  // namespace braid::bolt

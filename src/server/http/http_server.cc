@@ -17,6 +17,7 @@
 #include <thread>
 #include <unistd.h>
 
+#include "base/env/worker.h"
 #include "server/http/connection.h"
 
 namespace braid::net {
@@ -44,7 +45,10 @@ class EpollServer final : public HttpServer {
   }
 
   void start() override {
-    poller_ = std::thread([this] { run_poller(); });
+    poller_ = std::thread([this] {
+      while (!env::completes([this] { run_poller(); }))
+        std::this_thread::sleep_for(std::chrono::milliseconds(kTickMs));
+    });
   }
 
   void stop(std::uint32_t grace_ms) override {
@@ -194,9 +198,9 @@ class EpollServer final : public HttpServer {
   }
 
   void enqueue(Id id, Client& client) {
+    queue_.push_back(id);
     client.is_parked = false;
     watch(EPOLL_CTL_MOD, client.connection->descriptor(), id, kDisconnect);
-    queue_.push_back(id);
   }
 
   /// Each worker calls this before it serves, so a burst starts only the threads that it needs.
@@ -206,12 +210,11 @@ class EpollServer final : public HttpServer {
       has_work_.notify_one();
       return;
     }
-    const auto self = workers_.emplace(workers_.end());
-    try {
-      *self = std::thread([this, self] { run_worker(self); });
-    } catch (const std::system_error&) {
-      workers_.erase(self);  // the poller tries again
-    }
+    env::completes([this] {  // otherwise the poller tries again
+      Threads started(1);
+      started.front() = std::thread([this, self = started.begin()] { run_worker(self); });
+      workers_.splice(workers_.end(), started);
+    });
   }
 
   void run_worker(Threads::iterator self) {

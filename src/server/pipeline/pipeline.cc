@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/env/memory_limit.h"
 #include "base/env/real.h"
 #include "base/util/ascii.h"
 #include "formats/json/json.h"
@@ -35,7 +36,7 @@ Pipeline::Pipeline(cluster::Cluster& graphs, Routes table, PipelineOptions setti
       openapi_text_(json::to_text(openapi_document(routes_)) + '\n'),
       admission_(options_.limits),
       memory_(std::make_shared<MemoryPool>(options_.limits.memory_bytes_max == 0
-                                               ? env::memory_bytes() / 2
+                                               ? env::bytes_for(env::MemoryShare::kWork)
                                                : options_.limits.memory_bytes_max)) {}
 
 std::unique_ptr<RouteCall> Pipeline::call_for(net::Exchange& exchange) {

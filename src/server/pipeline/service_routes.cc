@@ -7,6 +7,9 @@
 
 #include <fmt/format.h>
 
+#include "base/env/cache_memory.h"
+#include "base/env/cache_pool.h"
+#include "base/env/real.h"
 #include "engine/core/clock_status.h"
 #include "formats/json/json.h"
 #include "server/cluster/shared_graph.h"
@@ -169,6 +172,13 @@ Status send_metrics(Pipeline& pipeline, Call& call) {
         commit_time_ahead_seconds(call.cluster(), call.identity().tenant));
   gauge("query_memory_bytes", "Memory of running statements", pipeline.memory()->bytes_used);
   gauge("query_memory_limit_bytes", "The limit of that memory", pipeline.memory()->bytes_max);
+  const env::CachePool& caches = env::CachePool::of_process();
+  gauge("memory_limit_bytes", "The memory budget of the process", env::memory_bytes());
+  gauge("work_memory_bytes", "Memory of statements and index builds", env::work_bytes());
+  gauge("cache_memory_bytes", "Memory of all caches", caches.bytes());
+  gauge("cache_evictions_total", "Entries evicted for lack of memory", caches.evictions());
+  gauge("array_memory_bytes", "Memory of decoded columns and adjacency lists",
+        env::CacheMemory::of_process().heap_bytes());
   text += storage_metrics(pipeline, call.identity().tenant);
   return call.exchange().send(200, {{"Content-Type", "text/plain; version=0.0.4; charset=utf-8"}},
                               text);

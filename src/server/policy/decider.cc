@@ -78,32 +78,9 @@ std::string cache_key(const Identity& who, const Question& question) {
   return std::string(key.view());
 }
 
+constexpr std::size_t kCachedDecisionBytes = 256;
+
 }  // namespace
-
-std::optional<bool> DecisionCache::find(const std::string& key) {
-  const env::Lock lock(mutex_);
-  if (const auto found = recent_.find(key); found != recent_.end()) return found->second;
-  const auto old = older_.extract(key);
-  if (old.empty()) return std::nullopt;
-  insert(key, old.mapped());
-  return old.mapped();
-}
-
-void DecisionCache::add(const std::string& key, bool is_allowed) {
-  const env::Lock lock(mutex_);
-  insert(key, is_allowed);
-}
-
-void DecisionCache::insert(const std::string& key, bool is_allowed) {
-  constexpr std::size_t kGenerationBytes = std::size_t{4} << 20U;
-  constexpr std::size_t kEntryOverheadBytes = 96;
-  if (recent_bytes_ > kGenerationBytes) {
-    older_ = std::exchange(recent_, {});
-    recent_bytes_ = 0;
-  }
-  recent_.emplace(key, is_allowed);
-  recent_bytes_ += key.size() + kEntryOverheadBytes;
-}
 
 Decider::Decider(const PolicyFile& file)
     : file_(file), statements_(outline_of(file.cedar).statements) {
@@ -219,9 +196,9 @@ Result<bool> Decider::allows(const Identity& who, const Question& question) cons
   if (!found.denying.empty()) return false;
   if (found.statements.empty()) return !found.allowing.empty() || is_fence_action(question.action);
   const std::string key = cache_key(who, question);
-  if (const std::optional<bool> known = cache_.find(key)) return *known;
+  if (const std::optional<bool> known = cache_.get(key)) return *known;
   BRAID_ASSIGN(const Decision decision, conclude(who, question, found));
-  cache_.add(key, decision.is_allowed);
+  cache_.put(key, decision.is_allowed, kCachedDecisionBytes + key.size());
   return decision.is_allowed;
 }
 
@@ -244,7 +221,7 @@ bool Decider::may_allow(const Identity& who, std::string_view action,
   if (statements.empty() || is_overridden({})) return is_granted;
   // No other key has a scope that is not UTF-8.
   const std::string key = cache_key(who, {.action = action, .graph = graph, .scope = "\xFF"});
-  if (const std::optional<bool> known = cache_.find(key)) return *known;
+  if (const std::optional<bool> known = cache_.get(key)) return *known;
   std::string text;
   for (const std::size_t index : statements) text += statements_[index].widest;
   if (text.empty()) return is_granted;
@@ -254,7 +231,7 @@ bool Decider::may_allow(const Identity& who, std::string_view action,
   // An error may be that of a condition whose guard was left out.
   const bool may =
       answer->is_allowed || !answer->errors.empty() || (is_granted && answer->policies.empty());
-  cache_.add(key, may);
+  cache_.put(key, may, kCachedDecisionBytes + key.size());
   return may;
 }
 

@@ -11,25 +11,11 @@
 #include <utility>
 #include <vector>
 
+#include "base/env/cache.h"
 #include "server/policy/cedar_engine.h"
 #include "server/policy/policy_file.h"
 
 namespace braid::policy {
-
-/// Keeps two generations, so that a decision in use survives when the older one is dropped.
-class DecisionCache {
- public:
-  std::optional<bool> find(const std::string& key) BRAID_EXCLUDES(mutex_);
-  void add(const std::string& key, bool is_allowed) BRAID_EXCLUDES(mutex_);
-
- private:
-  void insert(const std::string& key, bool is_allowed) BRAID_REQUIRES(mutex_);
-
-  env::Mutex mutex_;
-  std::unordered_map<std::string, bool> recent_ BRAID_GUARDED_BY(mutex_);
-  std::unordered_map<std::string, bool> older_ BRAID_GUARDED_BY(mutex_);
-  std::size_t recent_bytes_ BRAID_GUARDED_BY(mutex_) = 0;
-};
 
 class Decider {
  public:
@@ -72,7 +58,8 @@ class Decider {
   /// One keeps all hand-written policies parsed, and the other parses a few for each request.
   mutable CedarEngine whole_;
   mutable CedarEngine slice_;
-  mutable DecisionCache cache_;
+  mutable env::Cache<std::string, std::optional<bool>> cache_{
+      {.bytes_max = env::CachePool::of_process().stream_bytes()}};
 };
 
 }  // namespace braid::policy

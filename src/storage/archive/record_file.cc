@@ -13,8 +13,6 @@ namespace {
 constexpr unsigned kErased = 1;
 constexpr unsigned kReplaced = 2;
 constexpr unsigned kReduced = 4;
-constexpr std::size_t kOpenFilesMax = 16;
-constexpr std::size_t kCachedBytesMax = std::size_t{4} << 20;
 
 void write_section(base::ByteWriter& writer, const log::Section& section) {
   unsigned flags = section.replaced ? kReplaced : 0;
@@ -123,28 +121,18 @@ Result<base::Digest> check_records(const Folder& folder, const RecordFile& part,
 }
 
 RecordCache::Records RecordCache::find(Position position) {
-  const env::Lock lock(mutex_);
-  for (auto at = blocks_.begin(); at != blocks_.end(); ++at) {
-    if (position < at->records->front().position || position > at->records->back().position)
-      continue;
-    blocks_.splice(blocks_.begin(), blocks_, at);
-    return at->records;
-  }
-  return nullptr;
+  auto blocks = blocks_.access();
+  const auto found = blocks.by_key().lower_bound(position);
+  if (found == blocks.by_key().end() || position < found->second->value->front().position)
+    return nullptr;
+  return blocks.use(found->second);
 }
 
 Result<std::shared_ptr<const BlockFile>> RecordCache::open(const Folder& folder,
                                                            const FileRef& file) {
-  {
-    const env::Lock lock(mutex_);
-    for (const auto& opened : files_) {
-      if (opened->path().ends_with(file.name)) return opened;
-    }
-  }
+  if (auto opened = files_.get(file.name)) return opened;
   BRAID_ASSIGN(auto opened, BlockFile::open(folder, file));
-  const env::Lock lock(mutex_);
-  files_.push_front(opened);
-  if (files_.size() > kOpenFilesMax) files_.pop_back();
+  files_.put(file.name, opened, opened->blocks().size() * sizeof(BlockFile::Block));
   return opened;
 }
 
@@ -158,25 +146,20 @@ Result<RecordCache::Records> RecordCache::block_at(const Folder& folder, const M
   if (after == file->blocks().begin()) return damaged(file->path(), "lacks a record");
   auto read = read_records(*file, *std::prev(after));
   if (!read) {  // an intact file may have this name by now, or can be downloaded
-    {
-      const env::Lock lock(mutex_);
-      std::erase(files_, file);
-    }
+    files_.clear();
     BRAID_ASSIGN(const auto reopened, open(folder, part->file));
     read = read_records(*reopened, *std::prev(after));
   }
   BRAID_ASSIGN(auto records, std::move(read));
   if (records.back().position < position) return damaged(file->path(), "lacks a record");
-  std::size_t bytes = 0;
+  std::size_t bytes = records.capacity() * sizeof(log::Record);
   for (const log::Record& record : records) {
     for (const log::Section& section : record.sections)
       bytes += sizeof(section) + section.body.size();
   }
-  const env::Lock lock(mutex_);
-  for (bytes_ += bytes; bytes_ > kCachedBytesMax && !blocks_.empty(); blocks_.pop_back())
-    bytes_ -= blocks_.back().bytes;
-  blocks_.push_front({std::make_shared<const std::vector<log::Record>>(std::move(records)), bytes});
-  return blocks_.front().records;
+  auto block = std::make_shared<const std::vector<log::Record>>(std::move(records));
+  blocks_.put(block->back().position, block, bytes);
+  return block;
 }
 
 }  // namespace braid::archive

@@ -3,13 +3,12 @@
 // Threads: a RecordWriter belongs to one thread; a RecordCache may be used by any.
 #pragma once
 
-#include <list>
 #include <memory>
 #include <string>
 #include <string_view>
 #include <vector>
 
-#include "base/env/mutex.h"
+#include "base/env/cache.h"
 #include "storage/archive/block_file.h"
 
 namespace braid::archive {
@@ -49,22 +48,16 @@ class RecordCache {
   using Records = std::shared_ptr<const std::vector<log::Record>>;
 
   /// The block with the position. Requires: the manifest covers it, and is the same in each call.
-  Result<Records> block_at(const Folder& folder, const Manifest& manifest, Position position)
-      BRAID_EXCLUDES(mutex_);
+  Result<Records> block_at(const Folder& folder, const Manifest& manifest, Position position);
 
  private:
-  struct Cached {
-    Records records;
-    std::size_t bytes = 0;
-  };
-  Records find(Position position) BRAID_EXCLUDES(mutex_);
-  Result<std::shared_ptr<const BlockFile>> open(const Folder& folder, const FileRef& file)
-      BRAID_EXCLUDES(mutex_);
+  Records find(Position position);
+  Result<std::shared_ptr<const BlockFile>> open(const Folder& folder, const FileRef& file);
 
-  env::Mutex mutex_;
-  std::list<std::shared_ptr<const BlockFile>> files_ BRAID_GUARDED_BY(mutex_);
-  std::list<Cached> blocks_ BRAID_GUARDED_BY(mutex_);
-  std::size_t bytes_ BRAID_GUARDED_BY(mutex_) = 0;
+  static constexpr std::size_t kOpenFilesMax = 16;
+  env::Cache<std::string, std::shared_ptr<const BlockFile>> files_{{.entries_max = kOpenFilesMax}};
+  /// By their last position.
+  env::Cache<Position, Records> blocks_{{.bytes_max = env::CachePool::of_process().stream_bytes()}};
 };
 
 }  // namespace braid::archive

@@ -124,6 +124,7 @@ Result<std::shared_ptr<const table::Fragment>> FragmentStore::fragment(
   BRAID_ASSIGN(auto fragment, uncached_fragment(pin, type, is_edge));
   const env::Lock lock(mutex_);
   if (auto found = find_open(pin.object, type->layout())) return found;
+  close_idle(pin.object);
   return open_.emplace(pin.object, std::move(fragment))->second;
 }
 
@@ -142,6 +143,7 @@ Result<std::shared_ptr<const table::Fragment>> FragmentStore::uncached_fragment(
 
 std::shared_ptr<const table::Fragment> FragmentStore::find_open(const std::string& object,
                                                                 std::uint64_t layout) const {
+  idle_.erase(object);
   for (auto [open, end] = open_.equal_range(object); open != end; ++open) {
     if (open->second->layout() != layout) continue;
     if (!open->second->is_damaged()) return open->second;

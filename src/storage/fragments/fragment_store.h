@@ -247,6 +247,7 @@ class FragmentStore : public table::FragmentSource {
   std::shared_ptr<const table::Fragment> find_open(const std::string& object,
                                                    std::uint64_t layout) const
       BRAID_REQUIRES(mutex_);
+  void close_idle(std::string_view opened) const BRAID_REQUIRES(mutex_);
   Result<std::shared_ptr<const index::Adjacency>> open_index(const table::Pin& pin) const;
   /// All rows of one table; not yet finished.
   Result<std::unique_ptr<FragmentFile>> write_rows(const Ulid& operation, std::size_t ordinal,
@@ -291,6 +292,10 @@ class FragmentStore : public table::FragmentSource {
       open_packed_ BRAID_GUARDED_BY(mutex_);
   mutable std::map<std::string, std::shared_ptr<const table::DeletionVector>, std::less<>>
       open_deletes_ BRAID_GUARDED_BY(mutex_);
+  /// Open fragments that nobody has asked for since the last close_idle().
+  mutable ObjectNames idle_ BRAID_GUARDED_BY(mutex_);
+  mutable std::string newest_operation_ BRAID_GUARDED_BY(mutex_);
+  mutable std::uint64_t operations_seen_ BRAID_GUARDED_BY(mutex_) = 0;
   /// Fragments whose digest this process has compared.
   mutable std::set<std::string, std::less<>> whole_ BRAID_GUARDED_BY(mutex_);
   std::set<std::string, std::less<>> durable_directories_ BRAID_GUARDED_BY(mutex_);

@@ -4,6 +4,7 @@
 #include <span>
 #include <unordered_map>
 
+#include "base/env/memory_limit.h"
 #include "base/util/coding.h"
 #include "base/util/error_reason.h"
 #include "storage/index/closure.h"
@@ -212,6 +213,9 @@ Result<std::string> build_closure(const table::Image& image, const schema::EdgeT
     const auto fresh = static_cast<std::uint32_t>(numbers.size());
     return numbers.try_emplace(Closure::key_of(node), fresh).first->second;
   };
+  constexpr std::size_t kNodeBytes = 160;
+  constexpr std::size_t kEdgeBytes = 24;
+  env::BuildMemory memory("a transitive closure");
   ClosurePairs edges;
   for (const schema::EdgeType& part : image.schema().tables_of(edge)) {
     BRAID_TRY(image.uncached().scan(part.id, [&](const table::StoredRow& stored) -> Status {
@@ -222,6 +226,7 @@ Result<std::string> build_closure(const table::Image& image, const schema::EdgeT
       }
       edges.emplace_back(number_of({part.from, stored.row.src}),
                          number_of({part.to, stored.row.dst}));
+      BRAID_TRY(memory.resize((kNodeBytes * numbers.size()) + (kEdgeBytes * edges.size())));
       return may_go_on();
     }));
   }

@@ -16,8 +16,7 @@ constexpr std::uint64_t kDeadRunEntriesMin = 8;
 constexpr std::size_t kDeadRangesPerRunEntry = 4;
 // Catching up with one log record costs about as much as reading this many dead entries.
 constexpr std::uint64_t kDeadEntriesPerRecord = 2;
-constexpr std::size_t kDeadRangeSetsMax = 256;
-constexpr std::size_t kDeadRangesCachedMax = 65'536;
+constexpr std::size_t kDeadRangeBytes = 128;  // without its keys
 // Concurrent statements read slightly different snapshots of a branch.
 constexpr std::size_t kDeadRangeVersionsMax = 8;
 
@@ -42,11 +41,11 @@ void DeadRanges::remove(const KeyRange& entry) {
 
 std::shared_ptr<const DeadRanges> DeadRangeCache::find(base::Hash128 source,
                                                        const table::Image& image) {
-  const env::Lock lock(mutex_);
-  auto best = cached_.end();
+  auto cached = cached_.access();
+  auto best = cached.end();
   std::uint64_t best_gain = 0;
-  for (auto at = cached_.begin(); at != cached_.end(); ++at) {
-    const DeadRanges& ranges = **at;
+  for (auto at = cached.begin(); at != cached.end(); ++at) {
+    const DeadRanges& ranges = *at->value;
     if (ranges.source != source ||
         table::shared_up_to(ranges.lineage, image.lineage()) < ranges.position())  // I9
       continue;
@@ -56,25 +55,21 @@ std::shared_ptr<const DeadRanges> DeadRangeCache::find(base::Hash128 source,
     best = at;
     best_gain = worth - records;
   }
-  if (best == cached_.end()) return nullptr;
-  cached_.splice(cached_.begin(), cached_, best);
-  return *best;
+  return best == cached.end() ? nullptr : cached.use(best);
 }
 
-void DeadRangeCache::add(std::shared_ptr<const DeadRanges> ranges) {
-  const env::Lock lock(mutex_);
+void DeadRangeCache::add(const std::shared_ptr<const DeadRanges>& ranges) {
+  std::size_t bytes = sizeof(DeadRanges);
+  for (const auto& [begin, end] : ranges->ends)
+    bytes += kDeadRangeBytes + begin.size() + end.size();
+  auto cached = cached_.access();
   std::size_t versions = 1;
-  std::size_t sets = 1;
-  std::size_t total = 0;
-  cached_.remove_if([&](const std::shared_ptr<const DeadRanges>& other) {
-    if (other->source == ranges->source &&
-        other->lineage.front().branch == ranges->lineage.front().branch &&
-        ++versions > kDeadRangeVersionsMax)
-      return true;
-    total += other->ends.size();
-    return ++sets > kDeadRangeSetsMax || total > kDeadRangesCachedMax;
+  cached.erase_if([&](const auto& other) {
+    return other.value->source == ranges->source &&
+           other.value->lineage.front().branch == ranges->lineage.front().branch &&
+           ++versions > kDeadRangeVersionsMax;
   });
-  cached_.push_front(std::move(ranges));
+  cached.add(ranges->source.low, ranges, {bytes});
 }
 
 Result<std::unique_ptr<DeadRunSkipper>> DeadRunSkipper::open(std::shared_ptr<DeadRangeCache> cache,

@@ -10,13 +10,12 @@
 
 #include <cstdint>
 #include <functional>
-#include <list>
 #include <map>
 #include <memory>
 #include <string>
 #include <vector>
 
-#include "base/env/mutex.h"
+#include "base/env/cache.h"
 #include "storage/index/key_range.h"
 
 namespace braid::index {
@@ -41,14 +40,12 @@ struct DeadRanges {
 class DeadRangeCache {
  public:
   /// The most useful ranges of this snapshot or of an ancestor. Null if there are none.
-  std::shared_ptr<const DeadRanges> find(base::Hash128 source, const table::Image& image)
-      BRAID_EXCLUDES(mutex_);
-  void add(std::shared_ptr<const DeadRanges> ranges) BRAID_EXCLUDES(mutex_);
+  std::shared_ptr<const DeadRanges> find(base::Hash128 source, const table::Image& image);
+  void add(const std::shared_ptr<const DeadRanges>& ranges);
 
  private:
-  env::Mutex mutex_;
-  /// Most recently used first.
-  std::list<std::shared_ptr<const DeadRanges>> cached_ BRAID_GUARDED_BY(mutex_);
+  /// By the low half of the source.
+  env::Cache<std::uint64_t, std::shared_ptr<const DeadRanges>> cached_{{.entries_max = 256}};
 };
 
 /// Follows one pass over a source, in either direction, and caches the runs that it finds.

@@ -8,10 +8,11 @@ namespace braid::index {
 namespace {
 
 /// The offsets of the nodes from the lowest to the highest of `nodes`, and that lowest node.
-std::pair<std::vector<std::uint32_t>, RowNumber> trimmed_offsets(std::span<const RowNumber> nodes) {
+std::pair<env::LargeVector<std::uint32_t>, RowNumber> trimmed_offsets(
+    std::span<const RowNumber> nodes) {
   if (nodes.empty()) return {{0}, 0};
   const auto [low, high] = std::ranges::minmax(nodes);
-  std::vector<std::uint32_t> offsets(std::size_t{high} - low + 2);
+  env::LargeVector<std::uint32_t> offsets(std::size_t{high} - low + 2);
   for (const RowNumber node : nodes) ++offsets[std::size_t{node} - low + 1];
   std::partial_sum(offsets.begin(), offsets.end(), offsets.begin());
   return {std::move(offsets), low};
@@ -27,7 +28,7 @@ std::shared_ptr<const FragmentTopology> complete_arrays(TopologyArrays built,
   std::tie(in[kOffsets], firsts[1]) = trimmed_offsets(out[kNodes]);
   in[kNodes].resize(sources.size());
   in[kEdges].resize(sources.size());
-  std::vector<std::uint32_t> next = in[kOffsets];
+  env::LargeVector<std::uint32_t> next = in[kOffsets];
   for (std::size_t i = 0; i < sources.size(); ++i) {
     const RowNumber target = out[kNodes][i];
     const std::uint32_t at = next[target - firsts[1]]++;
@@ -63,7 +64,7 @@ Result<std::shared_ptr<const TopologyBase>> EdgeSelection::filter(
   const std::span<const RowNumber> all_edges = lists.edges(kOut);
   const LabelledRows::Bitmap* const types = edges == nullptr ? nullptr : edges->stored().get();
   TopologyArrays built;
-  std::vector<RowNumber> starts;
+  env::LargeVector<RowNumber> starts;
   for (auto* array : {&starts, &built.arrays[kNodes], &built.arrays[kEdges]})
     array->reserve(types == nullptr ? 0 : types->ranks.back());
   std::array<std::uint32_t, table::kRowsBetweenAsking> typed{};
@@ -87,7 +88,7 @@ Result<std::shared_ptr<const TopologyBase>> EdgeSelection::filter(
     }
   }
   if (starts.size() == offsets.back()) return all;
-  for (std::vector<std::uint32_t>& array : built.arrays) array.shrink_to_fit();
+  for (env::LargeVector<std::uint32_t>& array : built.arrays) array.shrink_to_fit();
   return std::make_shared<const TopologyBase>(
       TopologyBase{complete_arrays(std::move(built), starts), all->rows});
 }

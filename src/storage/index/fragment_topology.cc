@@ -61,7 +61,7 @@ std::shared_ptr<const FragmentTopology> FragmentTopology::of(TopologyArrays arra
                                                              std::array<RowNumber, 2> first_nodes) {
   auto topology = std::make_shared<FragmentTopology>(Token{});
   for (std::size_t side = 0; side < 2; ++side) {
-    const std::vector<std::uint32_t>& begins = arrays.arrays[side * kArraysPerSide + kOffsets];
+    const env::LargeVector<std::uint32_t>& begins = arrays.arrays[side * kArraysPerSide + kOffsets];
     for (std::size_t i = 1; i < begins.size(); ++i)
       topology->nodes_with_edges_[side] += begins[i] != begins[i - 1] ? 1 : 0;
   }

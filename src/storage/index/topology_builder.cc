@@ -15,8 +15,9 @@ using table::RowNumber;
 constexpr std::size_t kKeysAhead = 16;
 
 /// Where the edges of each node begin, and behind the last where they end.
-std::vector<std::uint32_t> offsets_of(const std::vector<RowNumber>& node_of_edge, RowNumber nodes) {
-  std::vector<std::uint32_t> offsets(std::size_t{nodes} + 1);
+env::LargeVector<std::uint32_t> offsets_of(const env::LargeVector<RowNumber>& node_of_edge,
+                                           RowNumber nodes) {
+  env::LargeVector<std::uint32_t> offsets(std::size_t{nodes} + 1);
   for (const RowNumber node : node_of_edge) {
     if (node != kNoRow) ++offsets[std::size_t{node} + 1];
   }
@@ -24,14 +25,14 @@ std::vector<std::uint32_t> offsets_of(const std::vector<RowNumber>& node_of_edge
   return offsets;
 }
 
-using SideArrays = std::span<std::vector<std::uint32_t>, kArraysPerSide>;
+using SideArrays = std::span<env::LargeVector<std::uint32_t>, kArraysPerSide>;
 
 // Fills the opposite direction, whose neighbours then ascend (I5).
 void transpose(SideArrays from, SideArrays to) {
-  const std::vector<RowNumber>& others = from[kNodes];
+  const env::LargeVector<RowNumber>& others = from[kNodes];
   to[kNodes].resize(others.size());
   to[kEdges].resize(others.size());
-  std::vector<std::uint32_t> next = to[kOffsets];
+  env::LargeVector<std::uint32_t> next = to[kOffsets];
   RowNumber node = 0;
   for (std::size_t i = 0; i < others.size(); ++i) {
     if (i + 2 * kKeysAhead < others.size()) {
@@ -119,8 +120,8 @@ Status NodeResolver::resolve(const table::RowBlock& edges, table::IdColumn colum
 Result<TopologyArrays> build_topology(const table::FragmentRows& edges, const NodeResolver& sources,
                                       const NodeResolver& targets,
                                       const table::MayGoOn& may_go_on) {
-  std::vector<RowNumber> source(edges.end());
-  std::vector<RowNumber> target(edges.end());
+  env::LargeVector<RowNumber> source(edges.end());
+  env::LargeVector<RowNumber> target(edges.end());
   for (const table::RowBlock& block : edges.blocks()) {
     BRAID_TRY(may_go_on());
     BRAID_TRY(sources.resolve(block, table::IdColumn::src, &source[block.first]));
@@ -140,7 +141,7 @@ Result<TopologyArrays> build_topology(const table::FragmentRows& edges, const No
   BRAID_TRY(may_go_on());
   out[kNodes].resize(out[kOffsets].back());
   out[kEdges].resize(out[kOffsets].back());
-  std::vector<std::uint32_t> next = out[kOffsets];
+  env::LargeVector<std::uint32_t> next = out[kOffsets];
   for (RowNumber edge = 0; edge < edges.end(); ++edge) {
     if (source[edge] == kNoRow) continue;
     const std::uint32_t at = next[source[edge]]++;

@@ -34,7 +34,7 @@ class NodeResolver {
   std::size_t next_slot(std::size_t at) const { return at + 1 == slots_.size() ? 0 : at + 1; }
 
   std::shared_ptr<const table::FragmentRows> nodes_;
-  std::vector<KeySlot> slots_;
+  env::LargeVector<KeySlot> slots_;
 };
 
 /// Takes about 16 bytes for each edge.

@@ -84,7 +84,7 @@ std::string TopologyFile::encode(const TopologyArrays& topology, const TopologyK
   const std::uint32_t header_sum = base::crc32c(out.view());
   base::ByteWriter directory;
   for (std::size_t i = 0; i < kTopologyArrays; ++i) {
-    const std::vector<std::uint32_t>& values = topology.arrays[i];
+    const env::LargeVector<std::uint32_t>& values = topology.arrays[i];
     const bool is_offsets = i % kArraysPerSide == kOffsets;
     const std::string runs = pack_array(values, is_offsets);
     out.bytes(runs);

@@ -12,6 +12,7 @@
 #include <string_view>
 #include <vector>
 
+#include "base/env/cache_memory.h"
 #include "storage/table/row_numbers.h"
 
 namespace braid::index {
@@ -32,7 +33,7 @@ struct TopologyFacts {
 
 struct TopologyArrays {
   TopologyFacts facts;
-  std::array<std::vector<std::uint32_t>, kTopologyArrays> arrays;
+  std::array<env::LargeVector<std::uint32_t>, kTopologyArrays> arrays;
 };
 
 /// Identifies the files that a topology is derived from.

@@ -11,7 +11,7 @@ namespace braid::index {
 namespace {
 
 using columnar::arrow::Buffer;
-using Numbers = std::vector<std::uint32_t>;
+using Numbers = env::LargeVector<std::uint32_t>;
 
 // Random lists with one hub. Both directions get the same arrays.
 class StoredLists : public testing::Test {

@@ -13,8 +13,6 @@
 namespace braid::index {
 namespace {
 
-constexpr std::size_t kCachedWindowsMax = 256;
-constexpr std::size_t kCachedBytesMax = std::size_t{128} << 20;
 // However few the entries are, this many records or replaced entries cause no new scan.
 constexpr std::size_t kRescanSlack = 1024;
 
@@ -127,27 +125,23 @@ Result<state::StateView> UnflushedCache::entries(const table::Image& image,
 }
 
 UnflushedEntries UnflushedCache::find(const UnflushedEntries& wanted) {
-  const env::Lock lock(mutex_);
-  auto best = cached_.end();
-  for (auto at = cached_.begin(); at != cached_.end(); ++at) {
-    if (!have_same_start(*at, wanted) || at->scanned_at > wanted.window.up_to) continue;
-    if (best == cached_.end() || at->window.up_to > best->window.up_to) best = at;
+  auto cached = cached_.access();
+  auto best = cached.end();
+  for (auto at = cached.begin(); at != cached.end(); ++at) {
+    const UnflushedEntries& known = at->value;
+    if (!have_same_start(known, wanted) || known.scanned_at > wanted.window.up_to) continue;
+    if (best == cached.end() || known.window.up_to > best->value.window.up_to) best = at;
   }
-  if (best == cached_.end()) return wanted;
-  cached_.splice(cached_.begin(), cached_, best);
-  return *best;
+  return best == cached.end() ? wanted : cached.use(best);
 }
 
 void UnflushedCache::replace(const UnflushedEntries& old, const UnflushedEntries& updated) {
-  const env::Lock lock(mutex_);
-  std::size_t windows = 1;
-  std::size_t bytes = updated.entries->bytes();
-  cached_.remove_if([&](const UnflushedEntries& other) {
-    if (have_same_start(other, old) && other.scanned_at == old.scanned_at) return true;
-    bytes += other.entries->bytes();
-    return ++windows > kCachedWindowsMax || bytes > kCachedBytesMax;
+  auto cached = cached_.access();
+  cached.erase_if([&](const auto& entry) {
+    const UnflushedEntries& other = entry.value;
+    return have_same_start(other, old) && other.scanned_at == old.scanned_at;
   });
-  cached_.push_front(updated);
+  cached.add(updated.table, updated, {updated.entries->bytes()});
 }
 
 }  // namespace braid::index

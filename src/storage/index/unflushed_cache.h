@@ -10,10 +10,9 @@
 
 #include <cstddef>
 #include <cstdint>
-#include <list>
 #include <memory>
 
-#include "base/env/mutex.h"
+#include "base/env/cache.h"
 #include "braid/result.h"
 #include "storage/index/state_entries.h"
 #include "storage/state/state_view.h"
@@ -40,18 +39,16 @@ class UnflushedCache {
   /// A view with the state::index_key() of each row that is live at the end of the window, and
   /// possibly others. Requires: the window lies within a step of the image's lineage.
   Result<state::StateView> entries(const table::Image& image, const schema::RecordType& type,
-                                   const table::IndexDefinition& index, const LogWindow& window)
-      BRAID_EXCLUDES(mutex_);
+                                   const table::IndexDefinition& index, const LogWindow& window);
 
  private:
   /// The cached entries that come closest to `wanted`; otherwise `wanted` itself.
-  UnflushedEntries find(const UnflushedEntries& wanted) BRAID_EXCLUDES(mutex_);
-  void replace(const UnflushedEntries& old, const UnflushedEntries& updated) BRAID_EXCLUDES(mutex_);
+  UnflushedEntries find(const UnflushedEntries& wanted);
+  void replace(const UnflushedEntries& old, const UnflushedEntries& updated);
 
   const std::shared_ptr<const state::State> empty_state_;
-  env::Mutex mutex_;
-  /// Most recently used first.
-  std::list<UnflushedEntries> cached_ BRAID_GUARDED_BY(mutex_);
+  env::Cache<TableId, UnflushedEntries> cached_{
+      {.entries_max = 256, .bytes_max = 8 * env::CachePool::of_process().stream_bytes()}};
 };
 
 }  // namespace braid::index

@@ -51,10 +51,11 @@ LogWriter::LogWriter(env::Env& env, std::string directory, GraphId graph, const 
       options_(options),
       reader_(reader),
       maker_(env.files, directory_) {
-  maker_job_ = env_.workers.start("log-spare", [this] {
+  // Only recovery could tell how far an interrupted step has changed the files.
+  maker_job_ = env_.workers.start("log-spare", [this]() noexcept {
     return maker_.step() ? env::NextStep::now() : env::NextStep::when_woken();
   });
-  seal_job_ = env_.workers.start("log-seal", [this] { return seal_step(); });
+  seal_job_ = env_.workers.start("log-seal", [this]() noexcept { return seal_step(); });
 }
 
 LogWriter::~LogWriter() {

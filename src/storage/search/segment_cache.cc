@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "storage/search/segment_cache.h"
 
+#include "base/env/cache_memory.h"
 #include "base/util/hash.h"
 
 namespace braid::search {
@@ -26,8 +27,10 @@ Result<TextSegment> text_of_fragment(const SegmentFiles& files, const table::Fra
   const table::Pin& pin = *rows.fragments()[fragment].pin;
   BRAID_ASSIGN(const auto stored, read_if_usable(files, pin, field));
   if (stored) return TextSegment::open(*stored, pin.summary.rows);
-  BRAID_ASSIGN(std::string built, build_segment(blocks_of(rows, fragment), field, may_go_on));
-  return TextSegment::open(SegmentBytes::of(std::move(built)), pin.summary.rows);
+  BRAID_ASSIGN(const std::string built, build_segment(blocks_of(rows, fragment), field, may_go_on));
+  const std::shared_ptr<char> kept = env::CacheMemory::of_process().allocate(built.size());
+  return TextSegment::open({{kept.get(), built.copy(kept.get(), built.size())}, kept},
+                           pin.summary.rows);
 }
 
 }  // namespace

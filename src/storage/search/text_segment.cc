@@ -78,16 +78,24 @@ Result<Postings*> TextSegmentBuilder::postings_of(std::string_view token) {
   return known->second;
 }
 
+Status TextSegmentBuilder::check_limits() {
+  // These include the copies that finish() makes.
+  constexpr std::size_t kWordBytes = 320;
+  constexpr std::size_t kOccurrenceBytes = 8;
+  BRAID_TRY(memory_.resize((kWordBytes * spellings_.size()) + (kOccurrenceBytes * steps_)));
+  return may_go_on_();
+}
+
 Status TextSegmentBuilder::add_all(std::span<const std::string_view> texts) {
   constexpr std::uint32_t kPositionsBetweenTexts = 100;
   const auto row = static_cast<std::uint32_t>(lengths_.size());
-  if (steps_++ % table::kRowsBetweenAsking == 0) BRAID_TRY(may_go_on_());
+  if (steps_++ % table::kRowsBetweenAsking == 0) BRAID_TRY(check_limits());
   std::uint32_t length = 0;
   std::uint32_t next = 0;
   for (const std::string_view text : texts) {
     BRAID_TRY(analyzer_.split(text, tokens_));
     for (const std::string_view token : tokens_) {
-      if (steps_++ % table::kRowsBetweenAsking == 0) BRAID_TRY(may_go_on_());
+      if (steps_++ % table::kRowsBetweenAsking == 0) BRAID_TRY(check_limits());
       const std::uint32_t position = next++;
       BRAID_ASSIGN(Postings* const postings, postings_of(token));
       if (postings->is_stop_word && analyzer_.is_named()) continue;

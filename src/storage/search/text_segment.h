@@ -8,6 +8,7 @@
 #include <optional>
 #include <unordered_map>
 
+#include "base/env/memory_limit.h"
 #include "storage/search/analyzer.h"
 #include "storage/search/segment_bytes.h"
 #include "storage/table/row_numbers.h"
@@ -44,10 +45,12 @@ class TextSegmentBuilder {
 
  private:
   Result<Postings*> postings_of(std::string_view token);
+  Status check_limits();
 
   Analyzer analyzer_;
   table::MayGoOn may_go_on_;
   std::size_t steps_ = 0;
+  env::BuildMemory memory_{"a text index"};
   /// By the word, a zero byte and its stem.
   std::unordered_map<std::string, Postings> words_;
   std::unordered_map<std::string_view, Postings*> spellings_;

@@ -2,7 +2,6 @@
 #include "storage/search/text_view_cache.h"
 
 #include <map>
-#include <set>
 #include <utility>
 
 namespace braid::search {
@@ -12,15 +11,15 @@ TextViewCache::Nearest TextViewCache::nearest(const Rows& rows, const Field& fie
   constexpr std::size_t kDifferencesPerRow = 256;
   std::vector<View> candidates;
   {
-    const env::Lock lock(mutex_);
-    for (auto entry = entries_.begin(); entry != entries_.end(); ++entry) {
-      if (entry->field != field.identity || !rows->is_comparable_to(*entry->view->rows)) continue;
-      if (entry->rows.lock() == rows) {
-        entries_.splice(entries_.begin(), entries_, entry);
-        entry->has_successor = false;
-        return {entry->view};
+    auto entries = entries_.access();
+    for (auto at = entries.begin(); at != entries.end(); ++at) {
+      const Entry& entry = at->value;
+      if (at->key() != field.identity || !rows->is_comparable_to(*entry.view->rows)) continue;
+      if (entry.rows.lock() == rows) {
+        entries.use(at).has_successor = false;
+        return {entry.view};
       }
-      candidates.push_back(entry->view);
+      candidates.push_back(entry.view);
     }
   }
   Nearest best;
@@ -36,35 +35,26 @@ TextViewCache::Nearest TextViewCache::nearest(const Rows& rows, const Field& fie
 }
 
 void TextViewCache::add(const Rows& rows, const Field& field, View view, const View& source) {
-  // These limit the views whose rows are no longer cached or in use.
-  constexpr std::size_t kOutdatedViewsMax = 16;  // of one field
-  constexpr std::size_t kOutdatedBytesMax = std::size_t{256} << 20U;
-  std::list<Entry> evicted;  // freed after the lock is released
-  const env::Lock lock(mutex_);
-  std::map<std::uint64_t, std::size_t> views_by_field;
-  // The fields of one snapshot share its rows.
-  std::set<std::weak_ptr<const table::NumberedRows>, std::owner_less<>> counted;
-  std::size_t bytes = 0;
-  for (auto next = entries_.begin(); next != entries_.end();) {
-    const auto entry = next++;
-    if (entry->view == source) entry->has_successor = true;
-    if (!entry->rows.expired()) continue;
-    std::size_t& views = views_by_field[entry->field];
-    if (!entry->has_successor && views < kOutdatedViewsMax && bytes < kOutdatedBytesMax) {
-      views += 1;
-      if (counted.insert(entry->rows).second) bytes += entry->view->rows->memory_bytes();
-      for (const TextView::Part& part : entry->view->parts) bytes += part.segment->size_bytes();
-    } else {
-      evicted.splice(evicted.end(), entries_, entry);
-    }
+  // Of one field, whose rows are no longer cached or in use.
+  constexpr std::size_t kOutdatedViewsMax = 16;
+  constexpr std::size_t kViewBytes = 8192;
+  // Views of the same fragments share most of their unflushed rows.
+  env::CacheCost cost{kViewBytes, {{rows->base().get(), rows->memory_bytes()}}};
+  for (const TextView::Part& part : view->parts) {
+    if (part.rows != nullptr)
+      cost.shared.emplace_back(part.segment.get(), part.segment->size_bytes());
   }
-  entries_.push_front({field.identity, rows, std::move(view)});
+  std::map<std::uint64_t, std::size_t> outdated;
+  auto entries = entries_.access();
+  entries.erase_if([&](auto& each) {
+    Entry& entry = each.value;
+    if (entry.view == source) entry.has_successor = true;
+    return entry.rows.expired() &&
+           (entry.has_successor || ++outdated[each.key()] > kOutdatedViewsMax);
+  });
+  entries.add(field.identity, {rows, std::move(view)}, std::move(cost));
 }
 
-void TextViewCache::clear() {
-  std::list<Entry> evicted;
-  const env::Lock lock(mutex_);
-  evicted.swap(entries_);
-}
+void TextViewCache::clear() { entries_.clear(); }
 
 }  // namespace braid::search

@@ -5,11 +5,10 @@
 #pragma once
 
 #include <cstdint>
-#include <list>
 #include <memory>
 #include <vector>
 
-#include "base/env/mutex.h"
+#include "base/env/cache.h"
 #include "storage/search/text_view.h"
 
 namespace braid::search {
@@ -25,23 +24,20 @@ class TextViewCache {
     /// The rows that differ from it.
     std::vector<RowNumber> changed = {};
   };
-  Nearest nearest(const Rows& rows, const Field& field) BRAID_EXCLUDES(mutex_);
+  Nearest nearest(const Rows& rows, const Field& field);
   /// `source` is the view that it was derived from, or null.
-  void add(const Rows& rows, const Field& field, View view, const View& source)
-      BRAID_EXCLUDES(mutex_);
-  void clear() BRAID_EXCLUDES(mutex_);
+  void add(const Rows& rows, const Field& field, View view, const View& source);
+  void clear();
 
  private:
   struct Entry {
-    std::uint64_t field = 0;
     std::weak_ptr<const table::NumberedRows> rows;
     View view;
     bool has_successor = false;
   };
 
-  env::Mutex mutex_;
-  /// The most recently used first.
-  std::list<Entry> entries_ BRAID_GUARDED_BY(mutex_);
+  /// By Field::identity.
+  env::Cache<std::uint64_t, Entry> entries_;
 };
 
 }  // namespace braid::search

@@ -9,6 +9,7 @@
 #define NO_MANUAL_VECTORIZATION
 #include <hnswlib/hnswlib.h>
 
+#include "base/env/memory_limit.h"
 #include "storage/search/vector_segment.h"
 
 namespace braid::search {
@@ -118,6 +119,9 @@ Result<std::size_t> measure_beam(const VectorSegment& segment, const FragmentVec
 
 Result<std::string> build_vector_segment(const FragmentVectors& vectors, const MayGoOn& may_go_on) {
   if (vectors.values.size() < kGraphVectorsMin) return std::string();
+  constexpr std::size_t kNodeBytes = 512;  // in hnswlib, and in the result
+  env::BuildMemory memory("a vector index");
+  BRAID_TRY(memory.resize(kNodeBytes * vectors.values.size()));
   BRAID_ASSIGN(std::string body, link_nodes(vectors, may_go_on));
   const std::size_t beam_at = body.size();
   body.append(sizeof(std::uint32_t), '\0');

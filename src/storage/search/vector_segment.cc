@@ -24,9 +24,17 @@ void prefetch_vector(const float* values, std::size_t size) {
 Result<FragmentVectors> accepted_vectors(Blocks blocks, const Field& field,
                                          const MayGoOn& may_go_on) {
   struct Group {
-    std::vector<const float*> values;
-    std::vector<std::uint32_t> rows;
-    std::deque<std::vector<float>> copies;
+    env::LargeVector<const float*> values;
+    env::LargeVector<std::uint32_t> rows;
+    std::deque<env::LargeVector<float>> copies;
+
+    const float* copy(std::span<const float> vector) {
+      constexpr std::size_t kChunkFloats = std::size_t{1} << 18U;
+      if (copies.empty() || copies.back().capacity() - copies.back().size() < vector.size())
+        copies.emplace_back().reserve(vector.size() +
+                                      std::min(kChunkFloats, rows.size() * vector.size()));
+      return &*copies.back().insert(copies.back().end(), vector.begin(), vector.end());
+    }
   };
   std::map<std::size_t, Group> by_length{{field.dimensions, {}}};
   std::vector<float> buffer;
@@ -37,8 +45,7 @@ Result<FragmentVectors> accepted_vectors(Blocks blocks, const Field& field,
       BRAID_ASSIGN(auto vector, values.read_vector(row, buffer));
       if (vector.empty()) continue;
       Group& group = by_length[vector.size()];
-      if (vector.data() == buffer.data()) vector = group.copies.emplace_back(buffer);
-      group.values.push_back(vector.data());
+      group.values.push_back(vector.data() == buffer.data() ? group.copy(vector) : vector.data());
       group.rows.push_back(block.ordinal + row);
     }
   }
@@ -46,7 +53,7 @@ Result<FragmentVectors> accepted_vectors(Blocks blocks, const Field& field,
       by_length, {}, [](const auto& each) { return each.second.rows.size(); });
   FragmentVectors out{Distance(field.metric, length), std::move(group.values),
                       std::move(group.rows)};
-  out.owners.push_back(std::make_shared<std::deque<std::vector<float>>>(std::move(group.copies)));
+  out.owners.push_back(std::make_shared<decltype(Group::copies)>(std::move(group.copies)));
   if (!blocks.empty()) out.owners.push_back(blocks.front().source);
   return out;
 }

@@ -8,6 +8,7 @@
 #include <functional>
 #include <optional>
 
+#include "base/env/cache_memory.h"
 #include "storage/search/distance.h"
 #include "storage/search/field.h"
 #include "storage/search/segment_bytes.h"
@@ -27,9 +28,9 @@ struct FragmentVectors {
                                     const MayGoOn& may_go_on = table::go_on);
 
   Distance distance;
-  std::vector<const float*> values = {};
+  env::LargeVector<const float*> values = {};
   /// Their rows in the fragment.
-  std::vector<std::uint32_t> rows = {};
+  env::LargeVector<std::uint32_t> rows = {};
   std::vector<std::shared_ptr<const void>> owners = {};
 };
 

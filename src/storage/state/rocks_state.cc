@@ -12,6 +12,7 @@
 #include "base/util/text_order.h"
 #include "storage/state/keys.h"
 #include "storage/state/range.h"
+#include "storage/state/rocks_memory.h"
 #include "storage/state/rocks_options.h"
 #include "storage/state/rocks_purge.h"
 #include "storage/state/rocks_releases.h"
@@ -86,6 +87,7 @@ struct RocksState::Database {
   const std::uint64_t cache_bytes;
   rocksdb::Options settings;
   std::unique_ptr<rocksdb::DB> db;
+  std::unique_ptr<RocksMemory> memory;
   /// Whether the last batch had bulk entries. Only apply() uses it.
   bool follows_bulk = false;
 
@@ -153,6 +155,10 @@ struct RocksState::Database {
     if (!applied) return with_directory(applied.error(), directory);
     BRAID_TRY(check_covered(applied->position));
     return *applied;
+  }
+  /// After an exception, RocksDB would block all later writes.
+  rocksdb::Status write(rocksdb::WriteBatch& batch) const noexcept {
+    return db->Write(without_log(), &batch);
   }
   rocksdb::Status flush() const { return db->Flush(rocksdb::FlushOptions()); }
   Status copy_live_file(env::FileSystem& files, std::string_view name, std::string_view to,
@@ -374,7 +380,10 @@ RocksState::RocksState(Token, env::Env& env, std::unique_ptr<Database> database,
     : env_(env),
       database_(std::move(database)),
       filter_(database_->cache_bytes / 2),
-      applied_(applied) {}
+      applied_(applied) {
+  database_->memory =
+      std::make_unique<RocksMemory>(*database_->db, block_cache_of(database_->settings));
+}
 
 RocksState::~RocksState() { static_cast<void>(close()); }
 
@@ -416,12 +425,13 @@ Status RocksState::apply(const std::vector<StateWrite>& writes, const Applied& a
     if (!status.ok()) return database_->error(status);
   }
   charge_filter();
+  database_->memory->measure();
   if (is_bulk || database_->follows_bulk) BRAID_TRY(database_->count_bulk_batches(batch, is_bulk));
   status = batch.Put(kAppliedKey, applied_value(applied));
   const Position added{applied.position.value - before.value};
   if (status.ok()) status = batch.Merge(kCoveredKey, position_value(added));  // S13
   rocksdb::SetPerfLevel(rocksdb::kDisable);  // of this thread: nobody reads what it would count
-  if (status.ok()) status = database_->db->Write(without_log(), &batch);
+  if (status.ok()) status = database_->write(batch);
   const env::Lock lock(mutex_);
   if (!status.ok()) return remember(status);
   applied_ = applied;
@@ -449,7 +459,7 @@ Status RocksState::erase(const std::vector<std::string>& keys) {
     const rocksdb::Status status = batch.Delete(key);
     if (!status.ok()) return database_->error(status);
   }
-  const rocksdb::Status status = database_->db->Write(without_log(), &batch);
+  const rocksdb::Status status = database_->write(batch);
   if (status.ok()) return Unit{};
   const env::Lock lock(mutex_);
   return remember(status);
@@ -475,6 +485,7 @@ Result<std::optional<std::string>> RocksState::get(std::string_view key) const {
   if (filter_.is_complete() && is_filtered(key) && !filter_.may_contain_key(key)) {
     return std::optional<std::string>();
   }
+  database_->memory->note_read();
   return database_->get(key);
 }
 
@@ -482,6 +493,7 @@ Result<Found> RocksState::seek(std::string_view from, std::string_view prefix) c
   if (filter_.is_complete() && is_version_prefix(prefix) && !filter_.may_contain_prefix(prefix)) {
     return Found();
   }
+  database_->memory->note_read();
   const PrefixIterator iterator(*database_->db, from, prefix, Cache::kFill);
   if (iterator.valid()) {
     return Found({std::string(iterator.key()), std::string(iterator.value())});
@@ -510,6 +522,7 @@ Result<std::optional<std::string>> RocksState::key_before(std::string_view end,
 
 Status RocksState::scan(std::string_view from, std::string_view prefix,
                         const EntryVisitor& visit) const {
+  database_->memory->note_read();
   const auto status = PrefixIterator(*database_->db, from, prefix, Cache::kFill).visit_all(visit);
   if (!status.ok()) return database_->error(status);
   return Unit{};
@@ -557,6 +570,7 @@ Status RocksState::checkpoint(std::string_view directory) {
 Status RocksState::close() {
   if (database_->db == nullptr) return Unit{};
   if (filter_job_ != nullptr) filter_job_->stop();
+  database_->memory.reset();
   Status flushed = Unit{};
   if (database_->writable) flushed = flush();
   const rocksdb::Status status = database_->db->Close();

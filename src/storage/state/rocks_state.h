@@ -20,6 +20,7 @@
 
 #include <atomic>
 
+#include "base/env/cache_pool.h"
 #include "base/env/env.h"
 #include "base/env/mutex.h"
 #include "storage/state/key_filter.h"
@@ -33,9 +34,9 @@ namespace braid::state {
 
 struct RocksOptions {
   /// A full write buffer is flushed; at most two exist.
-  std::uint64_t write_buffer_bytes = 16ull << 20;
+  std::uint64_t write_buffer_bytes = env::CachePool::of_process().stream_bytes();
   /// Blocks, filters and indexes of files, and a writer's filter of keys, which takes up to half.
-  std::uint64_t cache_bytes = 32ull << 20;
+  std::uint64_t cache_bytes = 2 * env::CachePool::of_process().stream_bytes();
   /// Files that a writer keeps open; a reader opens all at once and keeps them.
   std::uint32_t open_files_max = 512;
 };

@@ -18,6 +18,7 @@
 #include <string_view>
 #include <vector>
 
+#include "base/env/cache_memory.h"
 #include "braid/result.h"
 #include "storage/table/image.h"
 
@@ -80,7 +81,7 @@ class RowBits {
 
  private:
   std::size_t size_ = 0;
-  std::vector<std::uint64_t> words_;
+  env::LargeVector<std::uint64_t> words_;
 };
 
 /// Finds the number of an id. Made of rows one after the other; of equal ids one stays.
@@ -112,7 +113,7 @@ class IdTable {
   }
   std::size_t next(std::size_t at) const { return at + 1 == slots_.size() ? 0 : at + 1; }
 
-  std::vector<Slot> slots_;
+  env::LargeVector<Slot> slots_;
 };
 
 class FragmentRows {

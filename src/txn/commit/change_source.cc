@@ -8,46 +8,16 @@
 
 namespace braid::commit {
 
-namespace {
-
-std::size_t cost_of(const std::string& changes) {
-  return changes.capacity() + LogChangeSource::kEntryBytes;
-}
-
-}  // namespace
-
-std::shared_ptr<const std::string> LogChangeSource::cached(Position position) const {
-  const env::Lock lock(mutex_);
-  const auto found = by_position_.find(position);
-  if (found == by_position_.end()) return nullptr;
-  entries_.splice(entries_.begin(), entries_, found->second);
-  return found->second->changes;
-}
-
 void LogChangeSource::remember(Position position,
                                std::shared_ptr<const std::string> changes) const {
-  if (cost_of(*changes) > cache_bytes_max_) return;
-  const env::Lock lock(mutex_);
-  if (by_position_.contains(position)) return;
-  bytes_ += cost_of(*changes);
-  entries_.push_front({position, std::move(changes)});
-  by_position_[position] = entries_.begin();
-  while (bytes_ > cache_bytes_max_) {
-    bytes_ -= cost_of(*entries_.back().changes);
-    by_position_.erase(entries_.back().position);
-    entries_.pop_back();
-  }
+  const std::size_t bytes = changes->capacity() + kEntryBytes;
+  cache_.put(position, std::move(changes), bytes);
 }
 
-void LogChangeSource::clear() const {
-  const env::Lock lock(mutex_);
-  by_position_.clear();
-  entries_.clear();
-  bytes_ = 0;
-}
+void LogChangeSource::clear() const { cache_.clear(); }
 
 Result<std::shared_ptr<const std::string>> LogChangeSource::changes_at(Position position) const {
-  if (auto changes = cached(position)) return changes;
+  if (auto changes = cache_.get(position)) return changes;
   BRAID_ASSIGN(const log::Record record, log::read_one(log_, position));
   BRAID_ASSIGN(const std::string* body,
                section_of(record, state::number_of(state::SectionTag::changes)));
@@ -57,7 +27,7 @@ Result<std::shared_ptr<const std::string>> LogChangeSource::changes_at(Position 
 }
 
 Result<std::shared_ptr<const std::string>> LogChangeSource::find_changes(Position position) const {
-  if (auto changes = cached(position)) return changes;
+  if (auto changes = cache_.get(position)) return changes;
   BRAID_ASSIGN(log::Record record, log::read_one(log_, position));
   for (log::Section& section : record.sections) {
     if (section.tag == state::number_of(state::SectionTag::changes) && !section.reduced)

@@ -4,13 +4,11 @@
 // Threads: LogChangeSource any thread; GroupChangeSource its leader's.
 #pragma once
 
-#include <list>
 #include <memory>
 #include <string>
-#include <unordered_map>
 #include <vector>
 
-#include "base/env/mutex.h"
+#include "base/env/cache.h"
 #include "storage/log/log.h"
 #include "storage/table/image.h"
 
@@ -22,8 +20,10 @@ class LogChangeSource : public table::ChangeSource {
   static constexpr std::size_t kEntryBytes = 256;
 
   /// Keeps recently read change sets, up to `cache_bytes_max` with all that they take.
-  explicit LogChangeSource(const log::CommitLog& log, std::size_t cache_bytes_max = 16U << 20)
-      : log_(log), cache_bytes_max_(cache_bytes_max) {}
+  explicit LogChangeSource(
+      const log::CommitLog& log,
+      std::size_t cache_bytes_max = env::CachePool::of_process().stream_bytes())
+      : log_(log), cache_({.bytes_max = cache_bytes_max}) {}
 
   Result<std::shared_ptr<const std::string>> changes_at(Position position) const override;
   Result<std::shared_ptr<const std::string>> find_changes(Position position) const override;
@@ -33,19 +33,8 @@ class LogChangeSource : public table::ChangeSource {
   void clear() const;
 
  private:
-  struct Entry {
-    Position position;
-    std::shared_ptr<const std::string> changes;
-  };
-  std::shared_ptr<const std::string> cached(Position position) const;
-
   const log::CommitLog& log_;
-  const std::size_t cache_bytes_max_;
-  mutable env::Mutex mutex_;
-  mutable std::list<Entry> entries_ BRAID_GUARDED_BY(mutex_);  // most recently used first
-  mutable std::unordered_map<Position, std::list<Entry>::iterator> by_position_
-      BRAID_GUARDED_BY(mutex_);
-  mutable std::size_t bytes_ BRAID_GUARDED_BY(mutex_) = 0;
+  mutable env::Cache<Position, std::shared_ptr<const std::string>> cache_;
 };
 
 class GroupChangeSource : public table::ChangeSource {

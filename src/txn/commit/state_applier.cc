@@ -103,9 +103,9 @@ Result<bool> StateApplier::apply_some() {
   if (!status) return std::move(status).error();  // it stays in flight, first in order (C5)
   lag_records_ -= in_flight_.records;
   lag_bytes_ -= std::exchange(in_flight_bytes_, 0);
-  roots_.applied(in_flight_.last);
-  if (told_) told_(in_flight_.writes);
-  in_flight_ = {};
+  const auto done = std::exchange(in_flight_, {});  // before anything can throw
+  roots_.applied(done.last);
+  if (told_) told_(done.writes);
   return true;
 }
 

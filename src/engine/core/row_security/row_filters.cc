@@ -7,6 +7,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/env/cache.h"
 #include "base/util/coding.h"
 #include "base/util/hash.h"
 #include "base/value/value_text.h"
@@ -18,7 +19,6 @@ namespace braid::engine {
 namespace {
 
 constexpr std::size_t kRowFilterBatchRows = 2048;
-constexpr std::size_t kRowFiltersMax = 256;
 
 /// Derived ids depend on it (docs/formats/derived-ids.md).
 std::string scope_of_rules(const TableRules& rules) {
@@ -168,24 +168,15 @@ class RowFilterCache {
     }
     std::string key(writer.view());
     columnar::append_json(key, parameters);
-    {
-      const env::Lock lock(mutex_);
-      const auto found = entries_.find(key);
-      // JSON does not tell a date from its text, so the values are compared too.
-      if (found != entries_.end() && found->second.parameters == parameters) {
-        found->second.last_use = ++uses_;
-        return found->second.filter;
-      }
-    }
+    // JSON does not tell a date from its text, so the values are compared too.
+    if (const auto known = entries_.get(key); known && known->parameters == parameters)
+      return known->filter;
     const RowPolicy policy{store.rows->rules, *parameters.as<Value::Object>()};
     auto filter = std::make_shared<const PolicyFilter>(
         store, views_, version.schema(), bind_row_rules(policy, *version.schema(), *present));
-    const env::Lock lock(mutex_);
-    entries_[key] = {parameters, filter, ++uses_};
-    if (entries_.size() > kRowFiltersMax) {
-      entries_.erase(std::ranges::min_element(
-          entries_, {}, [](const auto& entry) { return entry.second.last_use; }));
-    }
+    // An estimate of the compiled conditions, and of the bits of small tables.
+    const std::size_t bytes = (32'768 * (1 + policy.rules.size())) + (16 * key.size());
+    entries_.put(key, std::make_shared<const Entry>(Entry{parameters, filter}), bytes);
     return filter;
   }
 
@@ -193,13 +184,11 @@ class RowFilterCache {
   struct Entry {
     Value parameters;
     std::shared_ptr<const table::RowFilter> filter;
-    std::uint64_t last_use = 0;
   };
 
   exec::Views& views_;
-  env::Mutex mutex_;
-  std::map<std::string, Entry> entries_ BRAID_GUARDED_BY(mutex_);
-  std::uint64_t uses_ BRAID_GUARDED_BY(mutex_) = 0;
+  env::Cache<std::string, std::shared_ptr<const Entry>> entries_{
+      {.bytes_max = 4 * env::CachePool::of_process().stream_bytes()}};
 };
 
 }  // namespace

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "engine/statements/rdf/index_cache.h"
 
-#include <set>
 #include <tuple>
 #include <utility>
 #include <vector>
@@ -103,60 +102,43 @@ Result<rdf::FoundIndex> RdfIndexCache::get(const history::Store& store, const rd
   return found;
 }
 
-void RdfIndexCache::clear() {
-  std::list<Entry> evicted;  // freed after the lock is released
-  const env::Lock lock(mutex_);
-  evicted.swap(entries_);
-}
+void RdfIndexCache::clear() { entries_.clear(); }
 
 RdfIndexCache::Entry RdfIndexCache::nearest(const manifest::Root& root, const table::Image& image) {
   const CachedRdfIndex::Scope scope = CachedRdfIndex::scope_of(image);
-  const env::Lock lock(mutex_);
-  entries_.remove_if([&](const Entry& entry) { return entry->erased_at() < image.erased_at(); });
-  auto best = entries_.end();
+  auto entries = entries_.access();
+  entries.erase_if([&](const auto& entry) { return entry.value->erased_at() < image.erased_at(); });
+  auto best = entries.end();
   std::tuple<Position, std::uint64_t, bool> best_rank;
-  for (auto at = entries_.begin(); at != entries_.end(); ++at) {
-    const Lineage lineage = (*at)->lineage;
+  for (auto at = entries.begin(); at != entries.end(); ++at) {
+    const Lineage lineage = at->value->lineage;
     const bool is_same_branch = lineage.front().branch == image.branch();
-    if ((*at)->scope != scope || (is_staged(lineage.front()) && !is_same_branch)) continue;
+    if (at->value->scope != scope || (is_staged(lineage.front()) && !is_same_branch)) continue;
     const Position shared = table::shared_up_to(lineage, image.lineage());
     // The longest common history, and then the fewest records after it.
     const std::tuple rank(shared, UINT64_MAX - lineage.front().up_to.value, is_same_branch);
-    if (best != entries_.end() && rank <= best_rank) continue;
+    if (best != entries.end() && rank <= best_rank) continue;
     if (has_unreachable_writes(root, lineage, shared)) continue;
     best = at;
     best_rank = rank;
   }
-  if (best == entries_.end()) return nullptr;
-  entries_.splice(entries_.begin(), entries_, best);
-  return *best;
+  return best == entries.end() ? nullptr : entries.use(best);
 }
 
 void RdfIndexCache::add(const Entry& added, const Entry& source) {
-  constexpr std::size_t kIndexesMax = 64;
   constexpr std::size_t kTransactionsMax = 8;
-  constexpr std::uint64_t kCachedBytesMax = std::uint64_t{1} << 30U;
   const table::LineageStep& head = added->lineage.front();
-  std::list<Entry> candidates;  // the evicted ones are freed after the lock is released
-  const env::Lock lock(mutex_);
-  candidates.swap(entries_);
-  candidates.push_front(added);
-  std::set<const rdf::QuadRun*> counted;
-  std::uint64_t bytes = 0;
-  std::size_t transactions = 0;
-  for (const Entry& entry : candidates) {
-    const table::LineageStep& own = entry->lineage.front();
-    if (entry == source && own.branch == head.branch && own.up_to <= head.up_to) continue;
-    if (is_staged(own) && ++transactions > kTransactionsMax) continue;
-    std::uint64_t total = bytes;
-    for (const auto& run : entry->index->runs()) {
-      if (!counted.contains(run.get())) total += run->size_bytes();
-    }
-    if (total > kCachedBytesMax || entries_.size() == kIndexesMax) continue;
-    for (const auto& run : entry->index->runs()) counted.insert(run.get());
-    bytes = total;
-    entries_.push_back(entry);
-  }
+  env::CacheCost cost;
+  for (const auto& run : added->index->runs())
+    cost.shared.emplace_back(run.get(), run->size_bytes());
+  auto entries = entries_.access();
+  std::size_t transactions = is_staged(head) ? 1 : 0;
+  entries.erase_if([&](const auto& entry) {
+    const table::LineageStep& own = entry.value->lineage.front();
+    return (entry.value == source && own.branch == head.branch && own.up_to <= head.up_to) ||
+           (is_staged(own) && ++transactions > kTransactionsMax);
+  });
+  entries.add(head.branch, added, std::move(cost));
 }
 
 }  // namespace braid::engine

@@ -6,10 +6,9 @@
 
 #include <atomic>
 #include <cstdint>
-#include <list>
 #include <memory>
 
-#include "base/env/mutex.h"
+#include "base/env/cache.h"
 #include "query/lang/sparql/rdf/index_source.h"
 #include "txn/history/store.h"
 
@@ -21,9 +20,8 @@ class RdfIndexCache {
  public:
   /// An rdf::IndexSource. The image may have the staged writes of a transaction.
   Result<rdf::FoundIndex> get(const history::Store& store, const rdf::Mapping& mapping,
-                              rdf::IndexEffort effort, datum::Budget& budget)
-      BRAID_EXCLUDES(mutex_);
-  void clear() BRAID_EXCLUDES(mutex_);
+                              rdf::IndexEffort effort, datum::Budget& budget);
+  void clear();
 
   /// How many rows were scanned or found changed, for all indexes together.
   std::uint64_t rows_indexed() const { return rows_indexed_; }
@@ -32,13 +30,11 @@ class RdfIndexCache {
   using Entry = std::shared_ptr<const CachedRdfIndex>;
 
   /// Null if no entry can serve.
-  Entry nearest(const manifest::Root& root, const table::Image& image) BRAID_EXCLUDES(mutex_);
+  Entry nearest(const manifest::Root& root, const table::Image& image);
   /// Replaces `source` if that is an earlier version of the same branch.
-  void add(const Entry& added, const Entry& source) BRAID_EXCLUDES(mutex_);
+  void add(const Entry& added, const Entry& source);
 
-  env::Mutex mutex_;
-  /// The most recently used first.
-  std::list<Entry> entries_ BRAID_GUARDED_BY(mutex_);
+  env::Cache<BranchIncarnation, Entry> entries_{{.entries_max = 64}};
   std::atomic<std::uint64_t> rows_indexed_{0};
 };
 

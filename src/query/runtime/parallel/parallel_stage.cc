@@ -24,7 +24,7 @@ struct Lane {
       const Result<bool> has_more = produce(queue);
       if (has_more && *has_more) return;
       if (!has_more) outcome = has_more.error();
-    } catch (const std::bad_alloc&) {
+    } catch (const std::exception&) {
       outcome = Error(ErrorCode::resource_limit, "the system is out of memory")
                     .with("resource", "memory");
     }

@@ -10,7 +10,6 @@
 namespace braid::exec {
 namespace {
 
-constexpr std::size_t kMemberColumnsMax = 1024;
 constexpr std::uint32_t kReadsBeforeParsing = MemberChunk::kRows / 4;
 
 class MemberChunkBuilder {
@@ -75,34 +74,24 @@ table::RowNumber shared_leading_rows(const table::FragmentRows& left,
 
 std::shared_ptr<MemberColumn> MemberCache::open(
     const std::shared_ptr<const table::FragmentRows>& rows, std::string_view name) {
-  const env::Lock lock(mutex_);
-  for (auto at = columns_.begin(); at != columns_.end(); ++at) {
-    const MemberColumn& known = **at;
-    if (known.name_ != name || known.rows_.owner_before(rows) || rows.owner_before(known.rows_))
-      continue;
-    columns_.splice(columns_.begin(), columns_, at);
-    return *at;
+  auto columns = columns_.access();
+  for (auto at = columns.begin(); at != columns.end(); ++at) {
+    const MemberColumn& known = *at->value;
+    if (known.name_ == name && !known.rows_.owner_before(rows) && !rows.owner_before(known.rows_))
+      return columns.use(at);
   }
   auto column = std::make_shared<MemberColumn>(rows, name);
-  column->bytes_ = name.size() + sizeof(MemberColumn::Slot) * column->slots_.size();
-  bytes_ += column->bytes_;
-  for (auto at = columns_.begin(); at != columns_.end();) {
-    const auto other = (*at)->rows_.lock();
-    if (other == nullptr) {
-      bytes_ -= (*at)->bytes_;
-      at = columns_.erase(at);
-      continue;
+  column->bytes_ = name.size() + (sizeof(MemberColumn::Slot) * column->slots_.size());
+  columns.erase_if([](const auto& entry) { return entry.value->rows_.expired(); });
+  for (const auto& entry : columns) {
+    const auto other = entry.value->name_ == name ? entry.value->rows_.lock() : nullptr;
+    if (other == nullptr) continue;
+    const std::size_t slots = shared_leading_rows(*rows, *other) / MemberChunk::kRows;
+    for (const auto& [slot, chunk] : entry.value->chunks_) {
+      if (slot < slots) attach(*column, slot, chunk);
     }
-    if ((*at)->name_ == name) {
-      const std::size_t slots = shared_leading_rows(*rows, *other) / MemberChunk::kRows;
-      for (const auto& [slot, chunk] : (*at)->chunks_) {
-        if (slot < slots) attach(*column, slot, chunk);
-      }
-    }
-    ++at;
   }
-  columns_.push_front(column);
-  evict();
+  columns.add(column.get(), column, {column->bytes_});
   return column;
 }
 
@@ -116,10 +105,13 @@ const MemberChunk* MemberCache::chunk_if_due(MemberColumn& column, table::RowNum
     return nullptr;
   auto chunk =
       MemberChunkBuilder().build(*column.rows_.lock(), slot * MemberChunk::kRows, column.name_);
-  const env::Lock lock(mutex_);
+  auto columns = columns_.access();
+  const auto place = columns.find(&column);
+  if (place == columns.end() || column.bytes_ > env::CachePool::of_process().bytes_max() / 4)
+    column.is_closed_ = true;
   if (!chunk || column.is_closed_) return nullptr;
-  attach(column, slot, *std::move(chunk));
-  evict();
+  attach(*columns.use(place), slot, *std::move(chunk));
+  columns.set_cost(place, {column.bytes_});
   return column.chunk_of(row);
 }
 
@@ -127,22 +119,7 @@ void MemberCache::attach(MemberColumn& column, std::size_t slot,
                          std::shared_ptr<const MemberChunk> chunk) {
   if (column.slots_[slot].chunk != nullptr) return;
   column.bytes_ += chunk->memory_bytes();
-  bytes_ += chunk->memory_bytes();
   column.slots_[slot].chunk = column.chunks_.emplace_back(slot, std::move(chunk)).second.get();
-}
-
-void MemberCache::evict() {
-  while (bytes_ > bytes_max_ || columns_.size() > kMemberColumnsMax) {
-    columns_.back()->is_closed_ = true;
-    if (columns_.size() == 1) return;
-    bytes_ -= columns_.back()->bytes_;
-    columns_.pop_back();
-  }
-}
-
-std::size_t MemberCache::memory_bytes() const {
-  const env::Lock lock(mutex_);
-  return bytes_;
 }
 
 }  // namespace braid::exec

@@ -6,13 +6,12 @@
 
 #include <array>
 #include <atomic>
-#include <list>
 #include <memory>
 #include <string>
 #include <string_view>
 #include <vector>
 
-#include "base/env/mutex.h"
+#include "base/env/cache.h"
 #include "query/datum/datum.h"
 #include "storage/table/row_numbers.h"
 
@@ -54,9 +53,9 @@ class MemberColumn {
   const std::weak_ptr<const table::FragmentRows> rows_;
   const std::string name_;
   std::vector<Slot> slots_;
-  /// Once it is evicted or fills the cache alone, it gets no more chunks.
+  /// Once it is evicted or fills a good part of the pool, it gets no more chunks.
   std::atomic<bool> is_closed_{false};
-  // The mutex of the cache guards these two.
+  // Access to the cache guards these two.
   std::vector<std::pair<std::size_t, std::shared_ptr<const MemberChunk>>> chunks_;
   std::size_t bytes_ = 0;
 };
@@ -64,26 +63,17 @@ class MemberColumn {
 /// Evicts the least recently used columns.
 class MemberCache {
  public:
-  explicit MemberCache(std::size_t bytes_max) : bytes_max_(bytes_max) {}
-
   /// A new column takes over the chunks of the fragments that it shares with a cached one.
   std::shared_ptr<MemberColumn> open(const std::shared_ptr<const table::FragmentRows>& rows,
-                                     std::string_view name) BRAID_EXCLUDES(mutex_);
+                                     std::string_view name);
   /// Counts reads in the chunk of `row`, and parses it if that is due. Otherwise null.
-  const MemberChunk* chunk_if_due(MemberColumn& column, table::RowNumber row, std::uint32_t reads)
-      BRAID_EXCLUDES(mutex_);
-  std::size_t memory_bytes() const BRAID_EXCLUDES(mutex_);
+  const MemberChunk* chunk_if_due(MemberColumn& column, table::RowNumber row, std::uint32_t reads);
 
  private:
-  void attach(MemberColumn& column, std::size_t slot, std::shared_ptr<const MemberChunk> chunk)
-      BRAID_REQUIRES(mutex_);
-  void evict() BRAID_REQUIRES(mutex_);
+  static void attach(MemberColumn& column, std::size_t slot,
+                     std::shared_ptr<const MemberChunk> chunk);
 
-  const std::size_t bytes_max_;
-  mutable env::Mutex mutex_;
-  /// The most recently used first.
-  std::list<std::shared_ptr<MemberColumn>> columns_ BRAID_GUARDED_BY(mutex_);
-  std::size_t bytes_ BRAID_GUARDED_BY(mutex_) = 0;
+  env::Cache<const MemberColumn*, std::shared_ptr<MemberColumn>> columns_{{.entries_max = 1024}};
 };
 
 }  // namespace braid::exec

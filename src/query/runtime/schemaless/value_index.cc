@@ -49,7 +49,7 @@ Result<ValueIndex::Pointer> ValueIndex::of_fragments(const index::LabelledRows& 
                                                      const table::MayGoOn& may_go_on) {
   auto out = std::make_shared<ValueIndex>();
   out->rows_ = std::make_shared<const index::LabelledRows>(rows.stored(), rows.all().base());
-  std::vector<Entry> entries;
+  env::LargeVector<Entry> entries;
   entries.reserve(out->rows_->count());
   std::size_t read = 0;
   for (const table::RowBlock& block : rows.all().base()->blocks()) {
@@ -61,8 +61,8 @@ Result<ValueIndex::Pointer> ValueIndex::of_fragments(const index::LabelledRows& 
       if (hash != 0) entries.push_back({hash, row});
     }
   }
-  Stored sorted{std::string(property), std::vector<std::uint32_t>(entries.size() + 2),
-                std::vector<Entry>(entries.size())};
+  Stored sorted{std::string(property), env::LargeVector<std::uint32_t>(entries.size() + 2),
+                env::LargeVector<Entry>(entries.size())};
   for (const Entry& entry : entries) ++sorted.offsets[sorted.bucket_of(entry.hash)];
   std::partial_sum(sorted.offsets.begin(), sorted.offsets.end(), sorted.offsets.begin());
   for (auto entry = entries.rbegin(); entry != entries.rend(); ++entry)

@@ -9,6 +9,7 @@
 #include <string_view>
 #include <vector>
 
+#include "base/env/cache_memory.h"
 #include "query/datum/datum.h"
 #include "storage/index/labelled_rows.h"
 
@@ -48,8 +49,8 @@ class ValueIndex {
   struct Stored {
     std::string property;
     /// Where the entries of each bucket begin, and where the last ones end.
-    std::vector<std::uint32_t> offsets;
-    std::vector<Entry> entries;
+    env::LargeVector<std::uint32_t> offsets;
+    env::LargeVector<Entry> entries;
 
     std::size_t bucket_of(std::uint32_t hash) const { return (hash * (offsets.size() - 1)) >> 32U; }
   };

@@ -1,0 +1,71 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The graphs of a process share one memory budget, and answer correctly while caches are evicted."""
+
+import concurrent.futures
+import re
+import unittest
+
+from server_case import ServerCase
+
+MIB = 1 << 20
+TYPED = "node Doc { k: I64 @key  body: String? }  edge Link: Doc -> Doc"
+
+
+class Memory(ServerCase):
+    def metric(self, name):
+        text = self.request("GET", "/metrics").body.decode()
+        return int(re.search(rf"^braid_{name} (\d+)$", text, re.MULTILINE)[1])
+
+    def value(self, graph, query, route="query"):
+        answer = self.post(f"/graphs/{graph.name}/{route}", {"lang": "cypher", "query": query})
+        return answer["rows"][0]["v"] if route == "query" else None
+
+    def write_and_search(self, graph):
+        for turn in range(1, 13):
+            self.value(graph, f"""UNWIND range({turn}001, {turn}100) AS k
+                CREATE (:Doc {{k: k, body: 'w{turn} {"filler " * 100}'}})-[:Link]->(:Doc {{k: -k}})""",
+                       "mutate")
+            self.assertEqual(self.value(
+                graph, "MATCH (a:Doc)-[:Link]->(b) WHERE a.k = -b.k RETURN count(*) AS v"), 100 * turn)
+            self.assertEqual(self.value(graph, f"""CALL db.index.fulltext.queryNodes('t', 'w{turn}')
+                YIELD node RETURN count(*) AS v"""), 100)
+
+    def test_caches_of_several_graphs_stay_within_a_quarter(self):
+        graphs = []
+        for schema in (TYPED, "schemaless") * 2:
+            self.create(schema, rows=None)
+            self.braid("mutate -e", "CREATE FULLTEXT INDEX t FOR (d:Doc) ON EACH [d.body]")
+            graphs.append(self.graph)
+        self.environment["BRAID_MEMORY_MIB"] = "64"
+        self.serve(graphs=graphs)
+        with concurrent.futures.ThreadPoolExecutor(2) as pool:
+            list(pool.map(self.write_and_search, graphs))
+        self.assertEqual(self.metric("memory_limit_bytes"), 64 * MIB)
+        self.assertEqual(self.metric("query_memory_limit_bytes"), 32 * MIB)
+        self.assertGreater(self.metric("cache_evictions_total"), 0)
+        self.wait_until(lambda: self.metric("cache_memory_bytes") <= 16 * MIB)
+        self.wait_until(lambda: self.metric("work_memory_bytes") == 0)
+
+    def test_adjacency_beyond_its_share_is_built_in_temporary_files(self):
+        self.create(TYPED, [{"type": "Doc", "data": {"k": k}} for k in range(1000)])
+        links = self.write_file("links.csv", "from,to\n" + "".join(
+            f"{a},{b}\n" for a in range(1000) for b in range(600)))
+        self.braid(f"load --data {links} --type Link")
+        for stored in self.graph.rglob("*.csr"):
+            stored.unlink()
+        self.environment["BRAID_MEMORY_MIB"] = "64"
+        self.serve()
+        self.assertEqual(self.value(
+            self.graph, "MATCH (:Doc)-[:Link]->(b:Doc) WHERE b.k % 6 = 0 RETURN count(*) AS v"), 100_000)
+        self.wait_until(lambda: self.metric("array_memory_bytes") > MIB)
+        self.assertLessEqual(self.metric("array_memory_bytes"), 8 * MIB)
+
+    def test_an_invalid_setting_is_refused(self):
+        self.create()
+        for text in ("2G", "63", "-1", "99999999999"):
+            self.environment["BRAID_MEMORY_MIB"] = text
+            self.assertEqual(self.refused("bad_request", "log")["details"]["actual"], text)
+
+
+if __name__ == "__main__":
+    unittest.main()
