@@ -30,7 +30,8 @@ class Run:
         began, peak_kib = seconds(), 0
         words = ["prlimit", f"--data={self.options.cap_mib << 20}", self.options.braid.resolve()]
         with tempfile.TemporaryFile("w+") as output, subprocess.Popen(
-                words + shlex.split(command), cwd=self.folder, stdout=output, stderr=output) as child:
+                words + shlex.split(command), cwd=self.folder,
+                stdout=output, stderr=output) as child:
             while child.poll() is None:
                 status = pathlib.Path(f"/proc/{child.pid}/status").read_text()
                 peak_kib = max([peak_kib, *map(int, re.findall(r"RssAnon:\s*(\d+)", status))])
@@ -76,7 +77,7 @@ class Run:
         self.braid("verify g")
         self.braid("optimize g --all")
         schema.write_text(self.braid("schema propose g") if schemaless
-                          else SCHEMA.format(more="rank: I64 @default(1)"))
+                          else SCHEMA.format(more="rank: I64 = 1"))
         self.braid(f"schema apply g --schema schema.pg --yes {'--convert' * schemaless}")
         self.braid("cleanup g --keep 1 --yes")
         self.count(f"(d:Doc) WHERE d.n = d.k + {2 * nodes} * (1 + d.k % 2)", nodes)

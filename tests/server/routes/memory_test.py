@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The graphs of a process share one memory budget, and answer correctly while caches are evicted."""
+"""The graphs of a process share one memory budget, and answer correctly during evictions."""
 
 import concurrent.futures
 import re
@@ -23,10 +23,11 @@ class Memory(ServerCase):
     def write_and_search(self, graph):
         for turn in range(1, 13):
             self.value(graph, f"""UNWIND range({turn}001, {turn}100) AS k
-                CREATE (:Doc {{k: k, body: 'w{turn} {"filler " * 100}'}})-[:Link]->(:Doc {{k: -k}})""",
-                       "mutate")
+                CREATE (:Doc {{k: k, body: 'w{turn} {"filler " * 100}'}})
+                -[:Link]->(:Doc {{k: -k}})""", "mutate")
             self.assertEqual(self.value(
-                graph, "MATCH (a:Doc)-[:Link]->(b) WHERE a.k = -b.k RETURN count(*) AS v"), 100 * turn)
+                graph, "MATCH (a:Doc)-[:Link]->(b) WHERE a.k = -b.k RETURN count(*) AS v"),
+                100 * turn)
             self.assertEqual(self.value(graph, f"""CALL db.index.fulltext.queryNodes('t', 'w{turn}')
                 YIELD node RETURN count(*) AS v"""), 100)
 
@@ -56,7 +57,8 @@ class Memory(ServerCase):
         self.environment["BRAID_MEMORY_MIB"] = "64"
         self.serve()
         self.assertEqual(self.value(
-            self.graph, "MATCH (:Doc)-[:Link]->(b:Doc) WHERE b.k % 6 = 0 RETURN count(*) AS v"), 100_000)
+            self.graph, "MATCH (:Doc)-[:Link]->(b:Doc) WHERE b.k % 6 = 0 RETURN count(*) AS v"),
+            100_000)
         self.wait_until(lambda: self.metric("array_memory_bytes") > MIB)
         self.assertLessEqual(self.metric("array_memory_bytes"), 8 * MIB)
 
