@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """The sources of AWS credentials. One mock on loopback plays S3, STS, the container endpoint and
-the metadata service, and every client has all of their addresses set to it."""
+the metadata service, and every client that connects has all of their addresses set to it."""
 
 import datetime
 import http.server
@@ -17,6 +17,17 @@ from store_client import Client, StoreCase
 
 ROLE = "arn:aws:iam::1:role/braid"
 ROLES = "/metadata/latest/meta-data/iam/security-credentials/"
+KEYS = {"AWS_ACCESS_KEY_ID": "variable", "AWS_SECRET_ACCESS_KEY": "x"}
+STORED = "aws_access_key_id = stored\naws_secret_access_key = x\n"
+
+
+def sts_error(code, message=""):
+    return 400, (f"<ErrorResponse><Error><Code>{code}</Code><Message>{message}</Message>"
+                 "</Error></ErrorResponse>")
+
+
+def signer(headers):
+    return re.search("Credential=([^/]*)", headers["authorization"])[1]
 
 
 class Handler(http.server.BaseHTTPRequestHandler):
@@ -54,7 +65,7 @@ class Aws(http.server.ThreadingHTTPServer):
 
     def answer(self, request, body):
         if request.path.startswith("/bucket/"):
-            key = re.search("Credential=([^/]*)", request.headers["authorization"])[1]
+            key = signer(request.headers)
             if key in self.revoked:
                 return 400, "<Error><Code>ExpiredToken</Code></Error>"
             return 200, f"{key} {request.headers['x-amz-security-token']}"
@@ -111,13 +122,11 @@ class Credentials(StoreCase):
         return f'credential_process = cat "{self.folder}/the output"\n'
 
     def test_first_configured_source_is_used(self):
-        keys = {"AWS_ACCESS_KEY_ID": "variable", "AWS_SECRET_ACCESS_KEY": "x"}
-        stored = "aws_access_key_id = stored\naws_secret_access_key = x\n"
         role = f"role_arn = {ROLE}\nweb_identity_token_file = {self.token}"
         machine = self.container | self.instance
         for expected, profile, env in [
-                ("variable None", stored + self.process(), keys | self.web | machine),
-                ("stored None", stored + self.process(), self.web | machine),
+                ("variable None", STORED + self.process(), KEYS | self.web | machine),
+                ("stored None", STORED + self.process(), self.web | machine),
                 ("sts1 session", self.process(), self.web | machine),
                 ("sts2 session", role, machine),
                 ("process session", self.process(), machine),
@@ -166,18 +175,82 @@ class Credentials(StoreCase):
         self.assertEqual(self.aws.issued_count, 2)
 
     def test_transient_failure_of_a_source_is_retried(self):
-        self.aws.faults = [(500, ""), (400, "<ErrorResponse><Error><Code>IDPCommunicationError"
-                                            "</Code></Error></ErrorResponse>")]
-        self.assertEqual(self.used(**self.web), "sts1 session")
+        for fault in [(500, ""), (408, ""), *map(sts_error, [
+                "IDPCommunicationError", "InvalidIdentityToken", "ThrottlingException",
+                "RequestLimitExceeded"])]:
+            self.aws.faults = [fault] * 2
+            self.assertRegex(self.used(**self.web), "^sts")
+        self.aws.faults = [(200, "expired ticket")]
+        self.assertRegex(self.used(**self.instance), "^instance")
+
+    def test_token_that_stays_invalid_is_a_permission_error(self):
+        for attempts_max, count in [("", 8), ("2", 2)]:
+            self.aws.faults = [sts_error("InvalidIdentityToken")] * count
+            self.fails("permission", self.used, AWS_MAX_ATTEMPTS=attempts_max, **self.web)
+            self.assertEqual(self.aws.faults, [])
+
+    def assumed(self):
+        """Each role that STS was asked for, with the token or the key that asked."""
+        return [(form["RoleArn"], form.get("WebIdentityToken") or signer(headers))
+                for headers, form in self.aws.asked if form]
+
+    def test_role_of_the_profile_is_used_in_a_pod(self):
+        (self.folder / "own").write_text("own")
+        token = f"web_identity_token_file = {self.folder}/own"
+        via = "source_profile = b\n[profile b]\n"
+        for profile, env, expected in [
+                ("", {}, [("a", "hunter2+/=")]),
+                (token, {}, [("a", "own")]),
+                (via + STORED, {}, [("a", "stored")]),
+                (STORED + "source_profile = default", {}, [("a", "stored")]),
+                (via + self.process(), {}, [("a", "process")]),
+                (f"{via}role_arn = b\n{token}", {}, [("b", "own"), ("a", "sts1")]),
+                (f"{via}role_arn = b\nsource_profile = c\n[profile c]\n{STORED}", {},
+                 [("b", "stored"), ("a", "sts1")]),
+                ("credential_source = Environment", KEYS, [("a", "variable")]),
+                ("credential_source = EcsContainer", {}, [("a", "container1")]),
+                ("credential_source = Ec2InstanceMetadata", self.instance, [("a", "instance1")]),
+                ("[profile b]\nrole_arn = b", {"AWS_DEFAULT_PROFILE": "b"}, [("b", "hunter2+/=")])]:
+            self.aws.asked, self.aws.issued_count = [], 0
+            used = self.used(profile=f"role_arn = a\n{profile}", **self.web | self.container | env)
+            self.assertEqual(self.assumed(), expected)
+            self.assertEqual(used, f"sts{self.aws.issued_count} session")
+        self.assertEqual(self.used(profile=f"role_arn = a\n{via}{STORED}", **KEYS), "variable None")
+
+    def test_unusable_role_is_refused_in_a_pod(self):
+        for profile in ["source_profile = absent", "source_profile = default",
+                        "source_profile = b\n[profile b]\nregion = r",
+                        "source_profile = b\n[profile b]\nsso_session = s",
+                        STORED + "source_profile = default\nmfa_serial = 1",
+                        STORED + "source_profile = default\ncredential_source = Environment",
+                        *(f"credential_source = {name}" for name in [
+                            "Environment", "EcsContainer", "Ec2InstanceMetadata", "Other"])]:
+            self.fails("permission.*profile", self.used, profile=f"role_arn = a\n{profile}",
+                       **self.web)
+        self.fails("permission.*SSO", self.used, profile="sso_session = s", **self.web)
+        self.assertEqual(self.aws.asked, [])
+
+    def test_role_is_renewed_with_rotated_keys(self):
+        store = self.store(profile=f"{STORED}role_arn = a\nsource_profile = default\n"
+                           "external_id = x&y\nduration_seconds = 900\nrole_session_name = s")
+        self.aws.faults = [sts_error("AccessDenied")]
+        self.fails("permission.*role_arn", store, "get", "a")
+        self.assertEqual(store("get", "a"), ["sts1 session"])
+        config = self.folder / "config"
+        config.write_text(config.read_text().replace("stored", "rotated"))
+        self.aws.revoked.add("sts1")
+        self.assertEqual(store("get", "a"), ["sts2 session"])
+        self.assertEqual(self.assumed()[1:], [("a", "stored"), ("a", "rotated")])
+        self.assertEqual(self.aws.asked[-1][1], {
+            "Action": "AssumeRole", "Version": "2011-06-15", "RoleArn": "a", "RoleSessionName": "s",
+            "ExternalId": "x&y", "DurationSeconds": "900"})
 
     def test_failing_source_is_named_and_no_other_is_tried(self):
         def refused(pattern, **options):
             error = self.fails(f"permission(?s:.*){pattern}", self.used, **options, **self.instance)
             self.assertNotIn("hunter2", error)
 
-        self.aws.faults = [(400, "<ErrorResponse><Error><Code>InvalidIdentityToken</Code><Message>"
-                                 "hunter2+/= is too old</Message></Error></ErrorResponse>"),
-                           (200, "hunter2")]
+        self.aws.faults = [sts_error("AccessDenied", "hunter2+/= is too old"), (200, "hunter2")]
         refused("web identity(?s:.*)is too old", **self.web)
         refused("container endpoint.*JSON", **self.container)
         refused("AWS_ROLE_ARN", AWS_WEB_IDENTITY_TOKEN_FILE=self.token)
@@ -192,6 +265,37 @@ class Credentials(StoreCase):
         refused("SSO", profile="sso_session = x")
         refused("role_arn", profile=f"role_arn = {ROLE}\nsource_profile = x")
         self.assertEqual(len(self.aws.asked), 2)
+
+    def addresses(self, bucket="b", **options):
+        """Of the bucket and of STS. The driver computes them without a lookup or a connection."""
+        unset = {"AWS_ENDPOINT_URL": "", "AWS_ENDPOINT_URL_STS": ""}
+        urls = self.driver(**KEYS | unset | options)("addresses", bucket)
+        return [url.removeprefix("https://") for url in urls]
+
+    def test_host_names(self):
+        fips, dual = {"AWS_USE_FIPS_ENDPOINT": "true"}, {"AWS_USE_DUALSTACK_ENDPOINT": "TRUE"}
+        both = {"profile": "use_fips_endpoint = true\nuse_dualstack_endpoint = true"}
+        for region, options, s3, sts in [
+                ("eu-west-1", {}, "s3.*.amazonaws.com", "sts.*.amazonaws.com"),
+                ("us-east-1", fips, "s3-fips.*.amazonaws.com", "sts-fips.*.amazonaws.com"),
+                ("us-east-1", both | {"AWS_USE_FIPS_ENDPOINT": "false"},
+                 "s3.dualstack.*.amazonaws.com", "sts.*.api.aws"),
+                ("us-east-1", {"profile": "s3 =\n  use_dualstack_endpoint = true"},
+                 "s3.dualstack.*.amazonaws.com", "sts.*.amazonaws.com"),
+                ("us-gov-east-1", fips, "s3-fips.*.amazonaws.com", "sts.*.amazonaws.com"),
+                ("us-gov-east-1", both, "s3-fips.dualstack.*.amazonaws.com", "sts-fips.*.api.aws"),
+                ("cn-north-1", dual, "s3.dualstack.*.amazonaws.com.cn",
+                 "sts.*.api.amazonwebservices.com.cn"),
+                ("eusc-de-east-1", {}, "s3.*.amazonaws.eu", "sts.*.amazonaws.eu"),
+                ("us-isob-east-1", fips, "s3-fips.*.sc2s.sgov.gov", "sts-fips.*.sc2s.sgov.gov")]:
+            self.assertEqual(self.addresses(AWS_REGION=region, **options),
+                             [host.replace("*", region) for host in (f"b.{s3}", sts)])
+        self.assertEqual(self.addresses("b.1")[0], "s3.us-east-1.amazonaws.com/b.1")
+        self.assertEqual(self.addresses(AWS_ENDPOINT_URL_S3="http://h:9/base/", **both),
+                         ["http://h:9/base/b", "sts-fips.us-east-1.api.aws"])
+        for options in [{"AWS_ENDPOINT_URL": "h:9"}, {"AWS_USE_FIPS_ENDPOINT": "yes"},
+                        fips | {"AWS_REGION": "cn-north-1"}]:
+            self.fails("bad_request", self.addresses, **options)
 
     def test_container_address(self):
         driver = self.driver()  # checks the text and sends nothing

@@ -39,7 +39,6 @@ Words words(Versioning value) {
   if (value == Versioning::kUnknown) return {"unknown"};
   return {value == Versioning::kOn ? "on" : "off"};
 }
-Words words(const BucketAddress& address) { return {address.scheme + address.host + address.path}; }
 template <class T>
 Words words(const std::optional<T>& value) {
   return value ? words(*value) : Words{};
@@ -68,7 +67,11 @@ Result<Words> call(Stores& stores, const Words& in) {
     return Words{};
   }
   if (name == "printable") return words(printable(in[1]));
-  if (name == "address") return reply(bucket_address(in[1], in[2], in[3]));
+  if (name == "addresses") {
+    BRAID_ASSIGN(const AwsSettings aws, load_aws_settings());
+    BRAID_ASSIGN(const BucketAddress bucket, bucket_address(aws.endpoint, aws.aws_host, in[1]));
+    return Words{bucket.scheme + bucket.host + bucket.path, aws.sts_url};
+  }
   if (name == "container") return reply(container_url(in[1], in[2]));
   if (name == "expiration") return words(parse_expiration(in[1]));
   if (name == "count") return words(request_counts()[in[1]]);

@@ -41,6 +41,21 @@ class S3Faults(StoreCase):
         self.assertEqual(len({peer for peer, _ in self.proxy.seen}), 1)
         self.assertNotIn("expect", self.proxy.seen[0][1])
 
+    def test_transient_codes_are_retried_whatever_the_status(self):
+        store = self.proxied(create=False)
+        for code in ["RequestThrottled", "KMS.ThrottlingException", "TooManyRequestsException",
+                     "BandwidthLimitExceeded", "PriorRequestNotComplete", "InternalError",
+                     "RequestTimeoutException", "RequestExpired"]:
+            self.proxy.inject("PUT", s3_error(400, code))
+            self.assertEqual(store("create", code, "x"), ["true"])
+
+    def test_role_is_assumed_with_a_valid_signature(self):
+        config = self.service.directory / "aws-role"
+        config.write_text("[default]\nrole_arn = arn:aws:iam::1:role/a\n"
+                          "credential_source = Environment")
+        self.assertEqual(self.proxied(AWS_CONFIG_FILE=config).keys(), [])
+        self.assertTrue(all(headers["x-amz-security-token"] for _, headers in self.proxy.seen))
+
     def test_attempts_are_limited(self):
         self.proxy.inject("GET", *[s3_error(503, "SlowDown")] * 2)
         self.fails("unavailable", self.proxied(create=False, AWS_MAX_ATTEMPTS="2"), "get", "a")
@@ -99,6 +114,19 @@ class S3Faults(StoreCase):
         for body in [b"x", data[:8 * MIB], data[8 * MIB:16 * MIB], data[16 * MIB:]]:
             self.assertIn(base64.b64encode(hashlib.md5(body).digest()).decode(), sums)
         self.assertIsNotNone(sums[-1])
+
+    def test_checksums_are_sha256_without_md5(self):
+        store, data = self.proxied(create=False, WITHOUT_MD5="1"), random.randbytes(17 * MIB)
+        store("put", "a", data)
+        self.assertTrue(self.service.read(self.name, "a") == data)
+        begin, *parts, _ = [headers for _, headers in self.proxy.seen]
+        self.assertEqual(begin["x-amz-checksum-algorithm"], "SHA256")
+        digests = [hashlib.sha256(data[at * MIB:][:8 * MIB]).digest() for at in (0, 8, 16)]
+        self.assertCountEqual([base64.b64decode(part["x-amz-checksum-sha256"]) for part in parts],
+                              digests)
+        store("put", "b", "")
+        store("remove_all", "a", "b")
+        self.assertEqual(store.keys(), [])
 
     @extended
     def test_log_is_truncated_in_batches(self):
@@ -201,8 +229,9 @@ class S3Faults(StoreCase):
         for name in ["AWS_REGION", "AWS_MAX_ATTEMPTS", "AWS_PROFILE", "BRAID_STORAGE_TIMEOUT_MS"]:
             self.fails(f"bad_request.*{name}", self.connect, **{name: "wrong"})
         self.fails("permission.*instance metadata", self.connect, **NO_KEYS)
-        self.proxy.inject("PUT", s3_error(403, "RequestTimeTooSkewed"))
+        self.proxy.inject("PUT", *[s3_error(403, "RequestTimeTooSkewed")] * 3)
         self.fails("permission.*clock", self.proxied)
+        self.proxied()  # one such refusal is retried
         for url in ["s3://", "s3:///g", "s3://braid/a/../b", "s3://k:hunter2@braid/g", "gs://b/g"]:
             self.assertNotIn("hunter2", self.fails("bad_request", self.connect, url, create=False))
 
@@ -230,15 +259,6 @@ class S3Faults(StoreCase):
         url = f"https://127.0.0.1:{self.enterContext(proxy).port}"
         self.fails("bad_request.*AWS_CA_BUNDLE", self.connect, AWS_ENDPOINT_URL=url)
         self.assertEqual(self.connect(AWS_ENDPOINT_URL=url, AWS_CA_BUNDLE=certificate).keys(), [])
-
-    def test_address_style(self):
-        driver = self.driver()  # computes the addresses and sends nothing
-        for endpoint, bucket, address in [
-                ("", "b-1", "https://b-1.s3.eu-west-1.amazonaws.com"),
-                ("", "b.1", "https://s3.eu-west-1.amazonaws.com/b.1"),
-                ("http://h:9/base/", "b", "http://h:9/base/b")]:
-            self.assertEqual(driver("address", endpoint, "eu-west-1", bucket), [address])
-        self.fails("bad_request", driver, "address", "h:9", "r", "b")
 
 
 class PostgresFaults(StoreCase):

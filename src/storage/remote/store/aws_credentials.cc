@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <chrono>
 #include <cstddef>
+#include <functional>
 #include <utility>
 
 #include <fmt/format.h>
@@ -13,6 +14,8 @@
 #include "base/env/env.h"
 #include "base/env/http.h"
 #include "base/env/real.h"
+#include "base/util/coding.h"
+#include "base/util/hash.h"
 #include "base/util/utf8.h"
 #include "storage/remote/store/location.h"
 #include "storage/remote/store/s3_xml.h"
@@ -30,6 +33,8 @@ constexpr std::int64_t kStaleAheadMs = 30'000;
 /// Credentials that look expired on arrival are used this long, because the clocks may differ.
 constexpr std::int64_t kLifetimeMsMin = 1'000;
 constexpr std::int64_t kRenewalPauseMs = 5'000;
+/// The pauses between this many attempts add up to about a second.
+constexpr int kDoubtfulRefusalsMax = 8;
 
 std::int64_t wall_ms() { return env::system_clock().now_ms(); }
 
@@ -58,69 +63,108 @@ Result<std::string> token_of(const CredentialSource& source) {
   return without_final_space(std::move(token));
 }
 
-/// The body of the reply, with retries. `secret` is what the request discloses.
-Result<std::string> ask_issuer(const AwsSettings& settings, env::HttpRequest request,
-                               std::string_view secret) {
-  request.response_bytes_max = kCredentialBytesMax;
-  request.ca_file = settings.ca_file;
-  request.is_direct = settings.source.kind != SourceKind::kWebIdentity;
-  Retry retry(settings.retry, Effect::kRead);
-  std::string body;
-  BRAID_TRY(retry.run([&]() -> Status {
-    request.stall_ms = retry.attempt_ms();
+/// The requests for one set of credentials. A retry starts again with the first of them, so it has
+/// a current token and signature.
+class Issuer {
+ public:
+  using Attempt = std::function<Result<IssuedCredentials>(const AwsSettings&, Issuer&)>;
+
+  explicit Issuer(const AwsSettings& settings)
+      : settings_(settings), retry_(settings.retry, Effect::kRead) {}
+
+  Result<IssuedCredentials> run(const Attempt& attempt) {
+    Result<IssuedCredentials> issued = IssuedCredentials{};
+    int doubtful_count = 0;
+    const Status status = retry_.run([&]() -> Status {
+      is_doubtful_ = false;
+      issued = attempt(settings_, *this);
+      if (issued) return Unit{};
+      if (is_doubtful_ && ++doubtful_count < kDoubtfulRefusalsMax)
+        return Error(ErrorCode::unavailable, issued.error().message());
+      return issued.error();
+    });
+    if (status || is_doubtful_) return issued;
+    return status.error();
+  }
+
+  /// The body of the reply. `secret` is what the request discloses.
+  Result<std::string> ask(env::HttpRequest request, std::string_view secret) {
+    const bool is_sts = request.method == "POST";
+    request.response_bytes_max = kCredentialBytesMax;
+    request.ca_file = settings_.ca_file;
+    request.is_direct = !is_sts;
+    request.stall_ms = retry_.attempt_ms();
     count_request("aws.credentials");
     BRAID_ASSIGN(env::HttpResponse response, env::HttpClient().send(request));
-    if (response.status == 200) {
-      body = std::move(response.body);
-      return Unit{};
-    }
+    if (response.status == 200) return std::move(response.body);
     S3Document refusal = parse_s3_document(response.body).value_or(S3Document{});
     const std::string& name = refusal.fields["Code"];
     const bool is_transient = response.status >= 500 || response.status == 429 ||
-                              name == "Throttling" || name == "IDPCommunicationError";
+                              response.status == 408 || is_transient_aws_code(name);
+    is_doubtful_ = name == "InvalidIdentityToken" || name == "RequestExpired" ||
+                   (response.status == 401 && request.headers.contains("x-aws-ec2-metadata-token"));
     const std::string cause =
         name.empty() ? response.body : fmt::format("{}: {}", name, refusal.fields["Message"]);
     return Error(is_transient ? ErrorCode::unavailable : ErrorCode::permission,
                  fmt::format("the server returned HTTP status {}", response.status))
         .with("cause", quote_message(cause, {secret, percent_encode(secret)}));
-  }));
-  return body;
+  }
+
+ private:
+  const AwsSettings& settings_;
+  Retry retry_;
+  /// The last refusal may pass, but is a `permission` error if it lasts. For example, STS refuses a
+  /// valid token while it cannot fetch the key of the identity provider.
+  bool is_doubtful_ = false;
+};
+
+env::HttpRequest sts_request(const AwsSettings& settings, std::string_view form) {
+  return {"POST", settings.sts_url, {{"content-type", "application/x-www-form-urlencoded"}}, form};
 }
 
-Result<IssuedCredentials> from_web_identity(const AwsSettings& settings) {
-  const CredentialSource& source = settings.source;
-  BRAID_ASSIGN(const std::string token, token_of(source));
-  const std::string form = fmt::format(
-      "Action=AssumeRoleWithWebIdentity&Version=2011-06-15&RoleArn={}&RoleSessionName={}"
-      "&WebIdentityToken={}",
-      percent_encode(source.role_arn), percent_encode(source.session_name), percent_encode(token));
-  const env::HttpHeaders headers{{"content-type", "application/x-www-form-urlencoded"}};
-  BRAID_ASSIGN(const std::string reply,
-               ask_issuer(settings, {"POST", source.address, headers, form}, token));
+Result<IssuedCredentials> parse_sts_reply(std::string_view reply) {
   auto fields = parse_s3_document(reply).value_or(S3Document{}).fields;
   return issued_from({fields["AccessKeyId"], fields["SecretAccessKey"], fields["SessionToken"]},
                      fields["Expiration"]);
 }
 
-Result<IssuedCredentials> from_container(const AwsSettings& settings) {
+Result<IssuedCredentials> from_web_identity(const AwsSettings& settings, Issuer& issuer) {
+  BRAID_ASSIGN(const std::string token, token_of(settings.source));
+  const std::string form =
+      fmt::format("Action=AssumeRoleWithWebIdentity&Version=2011-06-15&{}&WebIdentityToken={}",
+                  settings.source.web_role, percent_encode(token));
+  BRAID_ASSIGN(const std::string reply, issuer.ask(sts_request(settings, form), token));
+  return parse_sts_reply(reply);
+}
+
+Result<IssuedCredentials> from_role(std::string_view role, const AwsCredentials& keys,
+                                    const AwsSettings& settings, Issuer& issuer) {
+  const std::string form = fmt::format("Action=AssumeRole&Version=2011-06-15&{}", role);
+  env::HttpRequest request = sts_request(settings, form);
+  sign_aws_request(request, base::hex_of(base::sha256(form)), keys, settings.region, "sts");
+  BRAID_ASSIGN(const std::string reply, issuer.ask(std::move(request), keys.session_token));
+  return parse_sts_reply(reply);
+}
+
+Result<IssuedCredentials> from_container(const AwsSettings& settings, Issuer& issuer) {
   BRAID_ASSIGN(const std::string token, token_of(settings.source));
   env::HttpRequest request{"GET", settings.source.address};
   if (!token.empty()) request.headers["authorization"] = token;
-  BRAID_ASSIGN(const std::string reply, ask_issuer(settings, std::move(request), token));
+  BRAID_ASSIGN(const std::string reply, issuer.ask(std::move(request), token));
   return parse_credentials_json(reply, false);
 }
 
 /// IMDSv2: a session token, the name of the role, then its credentials.
-Result<IssuedCredentials> from_instance(const AwsSettings& settings) {
+Result<IssuedCredentials> from_instance(const AwsSettings& settings, Issuer& issuer) {
   const std::string& service = settings.source.address;
   env::HttpRequest request{"PUT", service + "/latest/api/token"};
   request.headers["x-aws-ec2-metadata-token-ttl-seconds"] = "300";
-  BRAID_ASSIGN(const std::string token, ask_issuer(settings, request, ""));
+  BRAID_ASSIGN(const std::string token, issuer.ask(request, ""));
   request = {"GET", service + "/latest/meta-data/iam/security-credentials/"};
   request.headers["x-aws-ec2-metadata-token"] = without_final_space(token);
-  BRAID_ASSIGN(const std::string roles, ask_issuer(settings, request, token));
+  BRAID_ASSIGN(const std::string roles, issuer.ask(request, token));
   request.url += percent_encode(roles.substr(0, roles.find_first_of("\r\n")), "+=,@");
-  BRAID_ASSIGN(const std::string reply, ask_issuer(settings, request, token));
+  BRAID_ASSIGN(const std::string reply, issuer.ask(request, token));
   return parse_credentials_json(reply, false);
 }
 
@@ -134,29 +178,48 @@ Result<IssuedCredentials> from_process(const AwsSettings& settings) {
 /// Another program may have put new keys into the credentials file.
 Result<IssuedCredentials> from_files(const AwsSettings& settings) {
   const auto now = load_aws_settings();
-  const bool is_usable =
-      now && now->source.kind == SourceKind::kKeys && now->endpoint == settings.endpoint;
+  const bool is_usable = now && now->source.kind == SourceKind::kKeys &&
+                         now->endpoint == settings.endpoint &&
+                         now->source.roles == settings.source.roles;
   return IssuedCredentials{is_usable ? now->source.keys : settings.source.keys};
 }
 
-Result<IssuedCredentials> fetch_credentials(const AwsSettings& settings) {
-  const auto from = [](std::string_view source, Result<IssuedCredentials> issued) {
-    if (issued) return issued;
-    const Error cause = issued.error().prefixed(fmt::format("no credentials from {}", source));
-    // A missing token file must not read as an absent object.
-    const bool is_transient = cause.kind() == ErrorKind::kUnavailable;
-    return Result<IssuedCredentials>(
-        Error(is_transient ? ErrorCode::unavailable : ErrorCode::permission, cause.message(),
-              cause.details()));
-  };
+Result<IssuedCredentials> attributed_to(std::string_view source, Result<IssuedCredentials> issued) {
+  if (issued) return issued;
+  const Error cause = issued.error().prefixed(fmt::format("no credentials from {}", source));
+  // A missing token file must not read as an absent object.
+  const bool is_transient = cause.kind() == ErrorKind::kUnavailable;
+  return Error(is_transient ? ErrorCode::unavailable : ErrorCode::permission, cause.message(),
+               cause.details());
+}
+
+Result<IssuedCredentials> from_source(const AwsSettings& settings) {
+  Issuer issuer(settings);
   switch (settings.source.kind) {
-    case SourceKind::kWebIdentity: return from("web identity (STS)", from_web_identity(settings));
-    case SourceKind::kProcess: return from("credential_process", from_process(settings));
-    case SourceKind::kContainer: return from("the container endpoint", from_container(settings));
-    case SourceKind::kInstance: return from("instance metadata", from_instance(settings));
+    case SourceKind::kWebIdentity:
+      return attributed_to("web identity (STS)", issuer.run(from_web_identity));
+    case SourceKind::kProcess: return attributed_to("credential_process", from_process(settings));
+    case SourceKind::kContainer:
+      return attributed_to("the container endpoint", issuer.run(from_container));
+    case SourceKind::kInstance:
+      return attributed_to("instance metadata", issuer.run(from_instance));
     case SourceKind::kKeys: break;
   }
   return from_files(settings);
+}
+
+Result<IssuedCredentials> fetch_credentials(const AwsSettings& settings) {
+  BRAID_ASSIGN(IssuedCredentials issued, from_source(settings));
+  for (const std::string& role : settings.source.roles) {
+    const auto assume = std::bind_front(from_role, role, issued.keys);
+    BRAID_ASSIGN(issued,
+                 attributed_to("the profile's role_arn (STS)", Issuer(settings).run(assume)));
+  }
+  return issued;
+}
+
+bool is_plain_keys(const CredentialSource& source) {
+  return source.kind == SourceKind::kKeys && source.roles.empty();
 }
 
 }  // namespace
@@ -227,15 +290,16 @@ std::string quote_message(std::string message, std::initializer_list<std::string
 std::shared_ptr<CredentialProvider> CredentialProvider::of(const AwsSettings& settings) {
   auto fresh = std::make_shared<CredentialProvider>(settings);
   const CredentialSource& source = settings.source;
-  if (source.kind == SourceKind::kKeys) return fresh;
-  const std::string key = fmt::format(
-      "credentials\n{}\n{}\n{}\n{}\n{}\n{}", static_cast<int>(source.kind), source.address,
-      source.token_file, source.token, source.role_arn, source.session_name);
+  if (is_plain_keys(source)) return fresh;
+  std::string key = fmt::format(
+      "credentials\n{}\n{}\n{}\n{}\n{}\n{}\n{}", static_cast<int>(source.kind), source.address,
+      source.token_file, source.token, source.web_role, source.keys.access_key, settings.sts_url);
+  for (const std::string& role : source.roles) key.append("\n").append(role);
   return std::static_pointer_cast<CredentialProvider>(share_in_process(key, std::move(fresh)));
 }
 
 CredentialProvider::CredentialProvider(AwsSettings settings) : settings_(std::move(settings)) {
-  if (settings_.source.kind == SourceKind::kKeys)
+  if (is_plain_keys(settings_.source))
     cached_ = {settings_.source.keys, 0, env::kNever, env::kNever, env::kNever, {}};
 }
 
@@ -300,7 +364,7 @@ bool CredentialProvider::replace(const AwsCredentials& refused, bool is_token_er
   const Cached seen = cached();
   if (seen.keys != refused) return true;
   // New temporary credentials would have the same permissions.
-  if (!is_token_error && settings_.source.kind != SourceKind::kKeys) return false;
+  if (!is_token_error && !is_plain_keys(settings_.source)) return false;
   return renew(seen).keys != refused;
 }
 

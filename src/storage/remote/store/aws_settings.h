@@ -7,31 +7,28 @@
 #include <map>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "braid/result.h"
+#include "storage/remote/store/aws_protocol.h"
 #include "storage/remote/store/requests.h"
 
 namespace braid::store {
-
-struct AwsCredentials {
-  std::string access_key;
-  std::string secret_key;
-  std::string session_token;
-  friend bool operator==(const AwsCredentials&, const AwsCredentials&) = default;
-};
 
 /// Where the credentials come from.
 struct CredentialSource {
   enum class Kind : std::uint8_t { kKeys, kWebIdentity, kProcess, kContainer, kInstance };
   Kind kind = Kind::kKeys;
   AwsCredentials keys = {};
-  /// The URL of STS, of the container endpoint or of the metadata service; or the command.
+  /// The URL of the container endpoint or of the metadata service; or the command.
   std::string address = {};
   /// The web identity token or the container's authorization token. The file takes precedence.
   std::string token_file = {};
   std::string token = {};
-  std::string role_arn = {};
-  std::string session_name = {};
+  /// The role of a web identity, as encoded parameters of STS.
+  std::string web_role = {};
+  /// The roles that are then assumed, each with the credentials before it; encoded likewise.
+  std::vector<std::string> roles = {};
 };
 
 /// The URL that the two AWS_CONTAINER_CREDENTIALS_*_URI variables name. Plain HTTP is accepted only
@@ -43,9 +40,13 @@ struct AwsSettings {
   std::string region;
   /// Empty for AWS itself.
   std::string endpoint;
+  /// The host of S3 if `endpoint` is empty.
+  std::string aws_host;
+  std::string sts_url;
   std::string ca_file;
   RetryPolicy retry;
 };
+/// Sends no request.
 Result<AwsSettings> load_aws_settings();
 
 using AwsProfile = std::map<std::string, std::string, std::less<>>;

@@ -3,13 +3,12 @@
 
 #include <algorithm>
 #include <array>
-#include <chrono>
 #include <cstddef>
 #include <utility>
 
 #include <fmt/format.h>
+#include <openssl/err.h>
 #include <openssl/evp.h>
-#include <openssl/hmac.h>
 
 #include "base/env/real.h"
 #include "base/util/coding.h"
@@ -31,7 +30,8 @@ struct KnownS3Error {
 
 constexpr std::string_view kWrongRegion = "the bucket is in another region; set AWS_REGION";
 constexpr std::string_view kDamagedInTransit = "the request did not match its checksum";
-constexpr std::string_view kThrottled = "the server limits the request rate";
+constexpr std::string_view kWrongClock =
+    "this machine's clock differs too much from the server's; correct the clock";
 constexpr auto kKnownS3Errors = std::to_array<KnownS3Error>({
     {"NoSuchKey", ErrorCode::not_found, "the object does not exist"},
     {"NoSuchVersion", ErrorCode::not_found, "the version does not exist"},
@@ -48,8 +48,8 @@ constexpr auto kKnownS3Errors = std::to_array<KnownS3Error>({
     {"AccessDenied", ErrorCode::permission,
      "access denied; reading needs s3:ListBucket and s3:GetObject, and writing also s3:PutObject "
      "and s3:DeleteObject"},
-    {"RequestTimeTooSkewed", ErrorCode::permission,
-     "this machine's clock differs too much from the server's; correct the clock"},
+    {"RequestTimeTooSkewed", ErrorCode::permission, kWrongClock},
+    {"RequestExpired", ErrorCode::permission, kWrongClock},
     {"AuthorizationHeaderMalformed", ErrorCode::bad_request,
      "the region or the form of the access key is wrong; check AWS_REGION"},
     {"PermanentRedirect", ErrorCode::bad_request, kWrongRegion},
@@ -61,11 +61,7 @@ constexpr auto kKnownS3Errors = std::to_array<KnownS3Error>({
     {"IncompleteBody", ErrorCode::unavailable, "the request was cut short"},
     {"BadDigest", ErrorCode::unavailable, kDamagedInTransit},
     {"XAmzContentSHA256Mismatch", ErrorCode::unavailable, kDamagedInTransit},
-    {"SlowDown", ErrorCode::unavailable, kThrottled},
-    {"Throttling", ErrorCode::unavailable, kThrottled},
-    {"ThrottlingException", ErrorCode::unavailable, kThrottled},
-    {"KMS.ThrottlingException", ErrorCode::unavailable, kThrottled},
-    {"RequestLimitExceeded", ErrorCode::unavailable, kThrottled},
+    {"XAmzContentChecksumMismatch", ErrorCode::unavailable, kDamagedInTransit},
     {"InvalidObjectState", ErrorCode::permission,
      "the object is in an archive storage class; restore it, and exclude the prefix from the "
      "lifecycle rule"},
@@ -101,6 +97,8 @@ Error s3_error(const env::HttpResponse& response, const AwsCredentials& keys) {
               fmt::format("the server returned HTTP status {}", response.status));
   if (name.empty() && response.status < 500)
     error = error.with("remedy", "check that AWS_ENDPOINT_URL names an S3 server");
+  if (is_transient_aws_code(name))
+    error = Error(ErrorCode::unavailable, "the server is failing or limits the request rate");
   for (const KnownS3Error& known : kKnownS3Errors)
     if (known.name == name) error = Error(known.code, std::string(known.message));
   // A proxy replies in plain text or HTML.
@@ -126,29 +124,37 @@ Result<env::HttpResponse> read_response(env::HttpStream& stream) {
   return Error(ErrorCode::unavailable, "the server's reply exceeds 16 MiB");
 }
 
-std::string hmac_sha256(std::string_view key, std::string_view text) {
-  base::Digest digest{};  // stays zero if OpenSSL fails, and the server then refuses the request
-  HMAC(EVP_sha256(), key.data(), static_cast<int>(key.size()),
-       reinterpret_cast<const unsigned char*>(text.data()), text.size(), digest.data(), nullptr);
-  return std::string(base::as_view(digest));
-}
-
 std::string digest_in_base64(const base::Digest& digest, std::size_t size_bytes) {
   std::array<unsigned char, 64> text{};
   const int count = EVP_EncodeBlock(text.data(), digest.data(), static_cast<int>(size_bytes));
   return {text.begin(), text.begin() + count};
 }
 
-/// Object Lock and batch deletes require a checksum. Content-MD5 is the one that all stores accept,
-/// but OpenSSL lacks MD5 in FIPS mode.
-void add_checksum(std::string_view body, const base::Digest& sha256, env::HttpHeaders& headers) {
+/// Empty if OpenSSL lacks MD5.
+std::string md5_checksum(std::string_view body) {
   base::Digest md5{};
   unsigned size_bytes = 0;
-  if (EVP_Digest(body.data(), body.size(), md5.data(), &size_bytes, EVP_md5(), nullptr) == 1) {
-    headers["content-md5"] = digest_in_base64(md5, size_bytes);
-  } else {
+  if (EVP_Digest(body.data(), body.size(), md5.data(), &size_bytes, EVP_md5(), nullptr) == 1)
+    return digest_in_base64(md5, size_bytes);
+  ERR_clear_error();  // the next TLS call of this thread would report it
+  return {};
+}
+
+/// Object Lock and batch deletes require a checksum.
+void add_checksum(std::string_view body, const base::Digest& sha256, env::HttpHeaders& headers) {
+  if (uses_sha256_checksums()) {
+    headers["x-amz-sdk-checksum-algorithm"] = "SHA256";
     headers["x-amz-checksum-sha256"] = digest_in_base64(sha256, sha256.size());
+  } else {
+    headers["content-md5"] = md5_checksum(body);
   }
+}
+
+/// A request that was delayed succeeds with a new signature. The difference between the clocks is
+/// not compensated, because commit times and retention follow this machine's clock.
+bool is_stale_signature(const Error& error) {
+  const std::string& name = *error.detail("s3_code");
+  return name == "RequestTimeTooSkewed" || name == "RequestExpired";
 }
 
 /// Whether the store refused the credentials themselves, not the action.
@@ -157,31 +163,30 @@ bool is_token_error(const Error& error) {
   return name.find("Token") != std::string::npos || name == "InvalidAccessKeyId";
 }
 
-std::string amz_date(std::int64_t now_ms) {
-  const std::int64_t seconds = now_ms / 1000;
-  const std::chrono::year_month_day date{
-      std::chrono::sys_days(std::chrono::days(seconds / 86'400))};
-  return fmt::format("{:04}{:02}{:02}T{:02}{:02}{:02}Z", static_cast<int>(date.year()),
-                     static_cast<unsigned>(date.month()), static_cast<unsigned>(date.day()),
-                     seconds / 3600 % 24, seconds / 60 % 60, seconds % 60);
+}  // namespace
+
+bool uses_sha256_checksums() {
+  static const bool kLacksMd5 = md5_checksum("").empty();
+  return kLacksMd5;
 }
 
-}  // namespace
+std::string sha256_checksum(std::string_view body) {
+  const base::Digest digest = base::sha256(body);
+  return digest_in_base64(digest, digest.size());
+}
 
 std::string header_of(const env::HttpResponse& response, std::string_view name) {
   const auto found = response.headers.find(name);
   return found == response.headers.end() ? std::string() : found->second;
 }
 
-Result<BucketAddress> bucket_address(std::string_view endpoint, std::string_view region,
+Result<BucketAddress> bucket_address(std::string_view endpoint, const std::string& aws_host,
                                      std::string_view bucket) {
   if (endpoint.empty()) {
-    const std::string host =
-        fmt::format("s3.{}.amazonaws.com{}", region, region.starts_with("cn-") ? ".cn" : "");
     // AWS's certificate does not cover a bucket name with a dot.
     if (bucket.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789-") != std::string_view::npos)
-      return BucketAddress{"https://", host, fmt::format("/{}", bucket)};
-    return BucketAddress{"https://", fmt::format("{}.{}", bucket, host), ""};
+      return BucketAddress{"https://", aws_host, fmt::format("/{}", bucket)};
+    return BucketAddress{"https://", fmt::format("{}.{}", bucket, aws_host), ""};
   }
   while (endpoint.ends_with('/')) endpoint.remove_suffix(1);
   const std::string scheme = endpoint.starts_with("http://") ? "http://" : "https://";
@@ -210,7 +215,6 @@ Retry S3Client::retry(Effect effect) const {
 }
 
 env::HttpRequest S3Client::sign(const S3Request& request, const AwsCredentials& keys) const {
-  const std::string now = amz_date(env::system_clock().now_ms());
   const base::Digest body_digest = base::sha256(request.body);
   const std::string body_hash = base::hex_of(body_digest);
   const std::string path = fmt::format("{}/{}", address_.path, percent_encode(request.key, "/"));
@@ -225,31 +229,11 @@ env::HttpRequest S3Client::sign(const S3Request& request, const AwsCredentials& 
       .body = request.body,
       .timeout_ms = 0,
       .ca_file = settings_.ca_file};
-  http.headers["host"] = address_.host;
-  http.headers["x-amz-date"] = now;
   http.headers["x-amz-content-sha256"] = body_hash;
-  if (!keys.session_token.empty()) http.headers["x-amz-security-token"] = keys.session_token;
   if (request.method != "GET") http.headers.emplace("content-type", "application/octet-stream");
   if (request.method == "PUT" || request.query.contains("delete"))
     add_checksum(request.body, body_digest, http.headers);
-  std::string names;
-  std::string lines;
-  for (const auto& [name, value] : http.headers) {
-    names.append(names.empty() ? "" : ";").append(name);
-    lines += fmt::format("{}:{}\n", name, value);
-  }
-
-  const std::string canonical =
-      fmt::format("{}\n{}\n{}\n{}\n{}\n{}", request.method, path, query, lines, names, body_hash);
-  const std::string scope =
-      fmt::format("{}/{}/s3/aws4_request", now.substr(0, 8), settings_.region);
-  std::string key = fmt::format("AWS4{}", keys.secret_key);
-  for (const std::string_view part : split_at(scope, '/')) key = hmac_sha256(key, part);
-  const std::string text = fmt::format("AWS4-HMAC-SHA256\n{}\n{}\n{}", now, scope,
-                                       base::hex_of(base::sha256(canonical)));
-  http.headers["authorization"] =
-      fmt::format("AWS4-HMAC-SHA256 Credential={}/{}, SignedHeaders={}, Signature={}",
-                  keys.access_key, scope, names, base::hex(hmac_sha256(key, text)));
+  sign_aws_request(http, body_hash, keys, settings_.region, "s3");
   return http;
 }
 
@@ -290,8 +274,8 @@ Result<std::unique_ptr<env::HttpStream>> S3Client::open(const S3Request& request
     if (request.method != "GET" && stream->head().sent_count > 1 &&
         error.code() != ErrorCode::precondition_failed)
       return Error(ErrorCode::unavailable, error.message(), error.details());
-    if (!is_first || error.code() != ErrorCode::permission ||
-        !credentials_->replace(keys, is_token_error(error)))
+    if (!is_first || error.code() != ErrorCode::permission) return error;
+    if (!is_stale_signature(error) && !credentials_->replace(keys, is_token_error(error)))
       return error;
   }
 }

@@ -24,7 +24,7 @@ struct BucketAddress {
   /// Empty if the host names the bucket.
   std::string path;
 };
-Result<BucketAddress> bucket_address(std::string_view endpoint, std::string_view region,
+Result<BucketAddress> bucket_address(std::string_view endpoint, const std::string& aws_host,
                                      std::string_view bucket);
 
 struct S3Request {
@@ -68,6 +68,11 @@ class S3Client {
   std::atomic<std::int64_t> slow_until_ns_{0};
   std::atomic<bool> has_seen_versions_{false};
 };
+
+/// Content-MD5 is the checksum that all stores accept, but OpenSSL lacks MD5 in FIPS mode.
+bool uses_sha256_checksums();
+/// In base64.
+std::string sha256_checksum(std::string_view body);
 
 /// Empty if the header is absent.
 std::string header_of(const env::HttpResponse& response, std::string_view name);

@@ -308,7 +308,9 @@ class S3Store final : public ObjectStore {
 
   Status put_in_parts(const std::string& path, std::string_view bytes) {
     const std::string mark = std::to_string(env::system_random().u64());
-    const S3Request begin{"s3.multipart", "POST", path, {{"uploads", ""}}, {{kUploadHeader, mark}}};
+    S3Request begin{"s3.multipart", "POST", path, {{"uploads", ""}}, {{kUploadHeader, mark}}};
+    // S3 accepts the SHA-256 of a part only if it is announced here and repeated on completion.
+    if (uses_sha256_checksums()) begin.headers["x-amz-checksum-algorithm"] = "SHA256";
     BRAID_ASSIGN(S3Document begun,
                  request_document(begin, Effect::kWrite, "InitiateMultipartUploadResult"));
     const std::string id = begun.fields["UploadId"];
@@ -336,8 +338,13 @@ class S3Store final : public ObjectStore {
     std::string parts = "<CompleteMultipartUpload>";
     for (std::size_t i = 0; i < replies.size(); ++i) {
       if (!replies[i]) return replies[i].error();
-      parts += fmt::format("<Part><PartNumber>{}</PartNumber><ETag>{}</ETag></Part>", i + 1,
+      parts += fmt::format("<Part><PartNumber>{}</PartNumber><ETag>{}</ETag>", i + 1,
                            net::escape_xml(header_of(*replies[i], "etag")));
+      if (uses_sha256_checksums()) {
+        parts += fmt::format("<ChecksumSHA256>{}</ChecksumSHA256>",
+                             sha256_checksum(bytes.substr(i * part_bytes, part_bytes)));
+      }
+      parts += "</Part>";
     }
     parts += "</CompleteMultipartUpload>";
     S3Request complete{"s3.multipart", "POST", path, {{"uploadId", id}}, {}, parts};
@@ -363,7 +370,7 @@ Result<std::shared_ptr<ObjectStore>> open_s3(const env::Env& env, std::string_vi
   BRAID_ASSIGN(S3Location parsed, parse_s3_location(location));
   BRAID_ASSIGN(AwsSettings settings, load_aws_settings());
   BRAID_ASSIGN(BucketAddress address,
-               bucket_address(settings.endpoint, settings.region, parsed.bucket));
+               bucket_address(settings.endpoint, settings.aws_host, parsed.bucket));
   return std::make_shared<S3Store>(env.workers, std::move(parsed), std::move(settings),
                                    std::move(address));
 }
