@@ -148,20 +148,20 @@ class Arena:
         demand(answer.status == 0, "works", f"{family.name} again: {answer.err.strip()[:500]}")
         return checks.stored_part(family, answer.json) if family.has_key else None
 
-    def settle(self, family, landed=None):
+    def settle(self, family, landed=None, retry=None):
         """Judges the graph and what was answered. `landed`: whether the change must be there, where
-        the fault's place says so. Gives whether it was."""
+        the fault's place says so. `retry` replaces the method. Gives whether it was."""
         program, folder, branch = self.program, self.folder, family.branch
-        after = self.after(family)
+        after, retry = self.after(family), retry or self.retry
         if family.uses_keys or family.revises:
             checks.check_format(folder)
         warnings = []
         seen = self.look(family, after, warnings)
         if family.revises and not family.has_key:
             receipt, was_there = None, self.is_recovered(family, seen, warnings)
-            self.again(family)
+            retry(family)
         else:
-            receipt, was_there = self.retry(family)
+            receipt, was_there = retry(family)
         if family.name == "init":
             was_there = seen
         demand(landed is None or was_there in (None, landed), "decided", f"there: {was_there}")

@@ -14,6 +14,7 @@ import power
 import recoveries
 import scenarios
 import selftest
+import servers
 import steps
 import streams
 import takeover
@@ -68,6 +69,8 @@ PARTS = {
                        quick=["abandoned", "refused"]),
     "large": Part(list(large.SIZES), large.points, large.judge, is_sampled=False, quick=["100MB"]),
     "kills": of_families(crashes.kills, crashes.judge_kill, is_raced=True),
+    "server": Part([servers.CONCURRENT, *servers.SERVED], servers.points, servers.judge,
+                   quick=[servers.CONCURRENT, "cypher", "load_staged", "merge_delete"]),
     "errors": of_families(errors.points, errors.judge, is_raced=True),
     "power": of_families(power.points, power.judge, why_not=power.why_not, is_raced=True,
                          quick=QUICK[::4]),

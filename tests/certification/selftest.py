@@ -14,6 +14,7 @@ import crashes
 import flips
 import journal
 import matrix
+import servers
 import streams
 import takeover
 import tracing
@@ -271,6 +272,19 @@ def lie_to_the_matrix(arena, name):
         trial.program = arena.program
 
 
+def lose_served_writes(arena):
+    with servers.serving(arena) as address:
+        sent = servers.write_at_once(address)
+    arena.copy_fixture()
+    servers.settle_concurrent(arena, sent)
+
+
+def serve_half_a_write(arena):
+    increment = servers.STATEMENT.splitlines()[0]
+    arena.program.ask(["mutate", "graph", "-e", increment], arena.folder)
+    servers.settle_concurrent(arena, {servers.KEYS[0][0]: None})
+
+
 FAULTS = {
     **{f"{name}: the matrix": lambda arena, name=name: lie_to_the_matrix(arena, name)
        for name in MATRIX_LIARS},
@@ -279,6 +293,10 @@ FAULTS = {
     "answered: another file is synced": lambda arena: sync_amiss(arena, is_late=False),
     "answered: the sync comes late": lambda arena: sync_amiss(arena, is_late=True),
     "answered: a stream": lose_a_stream,
+    "answered: a server": lose_served_writes,
+    "answered: a server does not sync": lambda arena: servers.deciding_group(
+        [call for call in servers.trace(arena, FAMILY.name) if call.kind != "fdatasync"], FAMILY),
+    "state: half of a served write": serve_half_a_write,
     "decided": lose_a_write,
     "decided: maintenance": clean_nothing_up,
     "seen: what was refused": lambda arena: show_another_graph(arena, is_there=False),

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Runs a command, lists its system calls that change a disk, and strikes one of them. It knows
-// nothing of the program (docs/decisions/0028).
+// Runs a command, lists its system calls that change a disk or send to a socket, and strikes one of
+// them. It knows nothing of the program (docs/decisions/0028).
 //
 //   striker TRACE ORDER [KIND PATH WHO NUMBER EFFECT THEN] -- COMMAND...
 //
@@ -70,6 +70,8 @@ constexpr auto kKinds = std::to_array<Kind>({
     {"writev", SYS_writev},
     {"pwritev", SYS_pwritev},
     {"pwritev2", SYS_pwritev2},
+    {"sendto", SYS_sendto},
+    {"sendmsg", SYS_sendmsg},
     {"fsync", SYS_fsync},
     {"fdatasync", SYS_fdatasync},
     {"sync_file_range", SYS_sync_file_range},

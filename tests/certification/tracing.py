@@ -84,6 +84,8 @@ def literal(path):
 
 def place_of(path, graph):
     """Call.place and Call.pattern."""
+    if path.startswith("socket:"):
+        return "socket", "socket:*"
     if path in (str(graph), str(graph.parent)):
         return "." if path == str(graph) else "..", literal(path)
     if path.startswith(f"{graph}/"):
@@ -120,6 +122,10 @@ def run(command, folder, answer, aim=()):
                               check=False)
     if done.returncode != 0:
         raise RuntimeError(f"the striker ended with {done.returncode}: {errors.read_text()[-500:]}")
+    return read_trace(trace, folder)
+
+
+def read_trace(trace, folder):
     *lines, status = trace.read_text(errors="replace").splitlines()
     return int(status), read(lines, folder.resolve() / "graph")
 
@@ -133,9 +139,13 @@ def record(command, folder, answer, status=0):
     return calls
 
 
+def is_message(call):
+    return call.kind in ("sendto", "sendmsg")
+
+
 def is_change(call):
     """Whether it changes the graph or answers. Names of threads are written, too: /proc."""
-    if (call.result or 0) < 0 or call.path.startswith("/proc/"):
+    if (call.result or 0) < 0 or call.path.startswith("/proc/") or is_message(call):
         return False
     # RocksDB asks whether this call exists; of these arguments nothing can fail.
     return call.kind != "sync_file_range" or call.arguments[1:4] != [0, 0, 0]
