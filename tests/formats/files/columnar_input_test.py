@@ -268,6 +268,12 @@ class Arrow(BothFormats, GraphCase):
             write_ipc(pa.table({"k": [1], "v": column}), self.path)
             self.assertIn("`v`", self.refused("parse_error", self.command)["message"])
 
+    def test_a_repeated_long_text_is_loaded_in_several_chunks(self):
+        texts = pa.DictionaryArray.from_arrays([0, 1, 0] * 4, ["x" * 300_000, "y"])
+        column = pa.ListArray.from_arrays(range(0, 13, 2), texts)
+        write_ipc(pa.table({"k": range(6), "v": column}), self.path)
+        self.assertEqual([row["v"] for row in self.loaded("v: [String]")], column.to_pylist())
+
     def test_a_compressed_batch_beyond_the_memory_is_refused(self):
         write_ipc(pa.table({"k": pa.repeat(1, 9_000_000)}), self.path, compression="zstd")
         self.define()

@@ -162,6 +162,9 @@ class Xlsx(TableSetCase):
         self.assert_refused("parse_error", "a.xlsx", "A2")
         write_workbook(path, {"t": '<!DOCTYPE w [<!ENTITY e "x">]>' + sheet(["k"], ["&e;"])})
         self.assert_refused("parse_error", "a.xlsx", "entit")
+        self.write(["k"], *[[(' t="s"', "<v>0</v>")]] * 20_000,
+                   strings=f"<si><t>{'x' * 65_000}</t></si>")
+        self.assert_refused("resource_limit", "a.xlsx --memory 256M", "repeats")
         self.write(["k"], [1], strings=" " * 30_000_000)
         self.assert_refused("resource_limit", "a.xlsx", "expands")
         size = 30_000_011

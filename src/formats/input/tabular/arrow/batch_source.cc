@@ -322,10 +322,23 @@ class BatchChunk final : public Chunk {
   std::size_t plain_bytes_ = 0;
 };
 
+/// Whether the cells can be much larger than their buffers.
+bool may_expand(const Field& field) {
+  return field.kind == Kind::kDictionary || field.kind == Kind::kRunEnds ||
+         field.kind == Kind::kNull || field.layout == Layout::kViews ||
+         std::ranges::any_of(field.children, may_expand);
+}
+
 class BatchSource final : public TableSource {
  public:
-  BatchSource(std::unique_ptr<BatchReader> reader, Selection selection)
-      : reader_(std::move(reader)), selection_(std::move(selection)) {}
+  BatchSource(std::unique_ptr<BatchReader> reader, Selection selection, const Input& input)
+      : reader_(std::move(reader)),
+        selection_(std::move(selection)),
+        count_chunk_bytes_(input.count_chunk_bytes) {
+    for (const Selection::Origin& origin : selection_.origins) {
+      if (origin.field != nullptr && may_expand(*origin.field)) expanding_.push_back(origin);
+    }
+  }
 
   Result<std::unique_ptr<Chunk>> next() override {
     while (!batch_ || position_ == batch_->row_count) {
@@ -340,11 +353,28 @@ class BatchSource final : public TableSource {
       if (is_at_end_ && line_ == 1) return take(0);
     }
     const std::uint64_t row_bytes = 1 + (batch_->size_bytes / batch_->row_count);
-    return take(std::min(
-        {batch_->row_count - position_, kBatchChunkRowsMax, 1 + (kBatchChunkBytes / row_bytes)}));
+    const std::uint64_t count = std::min(
+        {batch_->row_count - position_, kBatchChunkRowsMax, 1 + (kBatchChunkBytes / row_bytes)});
+    return take(expanding_.empty() ? count : rows_that_fit(count));
   }
 
  private:
+  /// Ends a chunk early if its cells expand, because limits are checked only between chunks.
+  std::uint64_t rows_that_fit(std::uint64_t count) const {
+    constexpr std::uint64_t kExpandedBytesMax = 4 * kBatchChunkBytes;
+    constexpr std::uint64_t kMeasuredBytesMax = 16 * kExpandedBytesMax;
+    CellDecoder decoder(kMeasuredBytesMax);
+    for (std::uint64_t row = 0; row < count; ++row) {
+      for (const Selection::Origin& origin : expanding_)
+        decoder.measure(*origin.field, batch_->arrays[origin.array], position_ + row);
+      const std::uint64_t bytes = kMeasuredBytesMax - decoder.remaining_bytes();
+      if (bytes < kExpandedBytesMax) continue;
+      count_chunk_bytes_(bytes);
+      return row + 1;
+    }
+    return count;
+  }
+
   std::unique_ptr<Chunk> take(std::uint64_t count) {
     auto chunk =
         std::make_unique<BatchChunk>(selection_, batch_, position_, position_ + count, line_);
@@ -355,6 +385,8 @@ class BatchSource final : public TableSource {
 
   std::unique_ptr<BatchReader> reader_;
   Selection selection_;
+  std::function<void(std::uint64_t)> count_chunk_bytes_;
+  std::vector<Selection::Origin> expanding_;
   std::shared_ptr<const Batch> batch_;
   std::uint64_t position_ = 0;
   std::uint64_t line_ = 1;
@@ -398,7 +430,7 @@ Result<std::unique_ptr<TableSource>> source_of(std::unique_ptr<BatchReader> read
   add_range_index(*reader, input.options, selection);
   if (const Status started = reader->start(is_needed); !started)
     return in_file(started.error(), input.name);
-  return std::make_unique<BatchSource>(std::move(reader), std::move(selection));
+  return std::make_unique<BatchSource>(std::move(reader), std::move(selection), input);
 }
 
 Error invalid_file(std::string_view format, std::string_view cause) {

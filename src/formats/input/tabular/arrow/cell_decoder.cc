@@ -114,6 +114,21 @@ Fault CellDecoder::decode(const Field& field, const ArrayView& array, std::uint6
   return fault_;
 }
 
+void CellDecoder::measure(const Field& field, const ArrayView& array, std::uint64_t index) {
+  Slot slot = {.field = &field, .array = &array, .index = index};
+  if (!spend(1) || !resolve(slot)) return;
+  const Kind kind = slot.field->kind;
+  if (kind == Kind::kString || kind == Kind::kJson || kind == Kind::kBinary)
+    spend(bytes_of(slot).size());
+  const Range range =
+      kind == Kind::kList || kind == Kind::kMap ? range_of(slot) : Range{slot.index, 1};
+  for (std::size_t i = 0; i < slot.field->children.size(); ++i) {
+    if (kind == Kind::kStruct) spend(slot.field->children[i].name.size());
+    for (std::uint64_t at = 0; at < range.size && fault_ == Fault::kNone; ++at)
+      measure(slot.field->children[i], slot.array->children[i], range.begin + at);
+  }
+}
+
 CellDecoder::Slot CellDecoder::child(const Slot& slot, std::size_t number, std::uint64_t index) {
   return {.field = &slot.field->children[number],
           .array = &slot.array->children[number],

@@ -30,6 +30,9 @@ class CellDecoder {
   /// The cell's text may point into `scratch`. After a fault, the cell is null.
   Fault decode(const Field& field, const ArrayView& array, std::uint64_t index, Cell& cell,
                std::string& scratch);
+  /// Spends about as much of the limit as decode() would. After a fault, none of it remains.
+  void measure(const Field& field, const ArrayView& array, std::uint64_t index);
+  std::uint64_t remaining_bytes() const { return fault_ == Fault::kNone ? remaining_bytes_ : 0; }
 
  private:
   struct Slot {

@@ -239,8 +239,10 @@ Status GraphBuilder::put_attributes(Part& part, const Element& element) {
 
 Status GraphBuilder::add(Element element) {
   constexpr std::uint64_t kPolledRows = 1'024;
+  constexpr std::uint64_t kLargeElementBytes = 16'384;  // defaults can make a short tag large
   Part& part = parts_[element.is_edge ? 1 : 0];
-  if (part.rows.row_count() % kPolledRows == 0) BRAID_TRY(input_.poll());
+  if (part.rows.row_count() % kPolledRows == 0 || element.reserved_bytes > kLargeElementBytes)
+    BRAID_TRY(input_.poll());
   BRAID_TRY(check_ids(element));
   part.rows.begin_row(element.place, element.fault);
   if (!element.id.is_null()) {

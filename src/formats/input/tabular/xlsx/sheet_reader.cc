@@ -139,12 +139,25 @@ Status SheetReader::read_cell(const XmlEvent& element, std::uint32_t column, She
   }
   const auto* const text = cell.value.as<std::string>();
   if (cell.value.is_null() || (text != nullptr && text->empty())) return Unit{};
+  if (type == "s" && text != nullptr) BRAID_TRY(count_shared(text->size()));
   row.size_bytes += sizeof cell + (text != nullptr ? text->size() : 0);
   row.cells.push_back(std::move(cell));
   if (row.size_bytes <= input_.record_bytes_max) return Unit{};
   return Error(ErrorCode::resource_limit, "the row is too large")
       .with("line", row.number)
       .with("limit", input_.record_bytes_max);
+}
+
+Status SheetReader::count_shared(std::size_t bytes) {
+  constexpr std::size_t kFreeCellBytes = 4'096;
+  constexpr std::uint64_t kLongSharedBytesMax = std::uint64_t{1} << 30U;
+  if (bytes <= kFreeCellBytes) return Unit{};
+  long_shared_bytes_ += bytes - kFreeCellBytes;
+  const std::uint64_t limit = std::max<std::uint64_t>(kLongSharedBytesMax, input_.memory_bytes);
+  if (long_shared_bytes_ <= limit) return input_.poll();
+  return Error(ErrorCode::resource_limit, "the sheet repeats long texts too often")
+      .with("limit", limit)
+      .with("remedy", "raise --memory, or save each sheet as CSV");
 }
 
 Value SheetReader::value_of(std::string_view type, std::uint32_t style,

@@ -61,6 +61,8 @@ class SheetReader {
 
  private:
   Status read_merged();
+  /// For each cell that repeats a shared string.
+  Status count_shared(std::size_t bytes);
   Status read_row(const XmlEvent& element, SheetRow& row);
   Status read_cell(const XmlEvent& element, std::uint32_t column, SheetRow& row);
   /// Returns null if the text is not valid.
@@ -72,6 +74,7 @@ class SheetReader {
   std::vector<CellRange> merged_;
   std::uint32_t row_number_ = 0;
   bool is_in_rows_ = false;
+  std::uint64_t long_shared_bytes_ = 0;
 };
 
 /// Such as "B7".
