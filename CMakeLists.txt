@@ -68,7 +68,7 @@ endif()
 
 # Lowest layer first. A layer may name only those listed before it (docs/architecture.md).
 foreach(layer IN ITEMS
-    base/util base/env base/temporal base/value base/budget base/columns
+    base/util base/regex base/env base/temporal base/value base/budget base/columns
     storage/log storage/directory storage/remote storage/state storage/archive storage/schema
     storage/table storage/index storage/search storage/fragments storage/manifest
     formats/input formats/json formats/output

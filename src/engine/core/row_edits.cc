@@ -10,6 +10,7 @@
 #include <variant>
 #include <vector>
 
+#include "base/budget/budget.h"
 #include "base/util/error_reason.h"
 #include "base/value/document.h"
 #include "engine/core/access/permit.h"
@@ -99,19 +100,23 @@ Error located(const Error& error, const RowEdits& edits) {
   return edits.locate(base::without_span(base::without_detail(error, "row")), std::stoull(*row));
 }
 
-write::WriteRequest edits_request(GraphCore& core, const write::Writer& writer, RowEdits given) {
+write::WriteRequest edits_request(GraphCore& core, const write::Writer& writer, RowEdits given,
+                                  const Caller* caller) {
   write::WriteRequest request;
   request.method = given.method;
   request.digest = given.digest;
   request.vectors = make_vector_table(core, {default_query_memory_bytes()});
   request.plan = [&writer, edits = std::move(given), vectors = request.vectors,
+                  limits = base::request_limits(writer.env().clock, caller),
                   fresh_ids =
                       std::vector<Ulid>()](const std::shared_ptr<const schema::Catalog>&) mutable
       -> Result<write::WriteRequest::Plan> {
     while (fresh_ids.size() < edits.count)
       fresh_ids.push_back(env::make_ulid(writer.env().clock, writer.env().random));
     const auto build = [&](const table::Image& image) -> Result<table::BuiltChanges> {
+      const base::Budget budget(writer.env().clock, limits);
       table::MutationBuilder builder(image, {writer.hash_salt(), vectors.get()});
+      builder.watch([&budget] { return budget.poll(); });
       const Status applied = edits.apply(fresh_ids, image, builder);
       if (!applied) return located(applied.error(), edits);
       auto built = std::move(builder).finish();
@@ -142,20 +147,23 @@ Result<Receipt> replace_content(GraphCore& core, const GraphContent& content, Ve
   };
   const RowEdits edits{write::Method::replace, digest.finish(), nodes + content.edges.size(),
                        std::bind_front(write::apply_difference, std::cref(content)), locate};
-  return write::commit_request(*side, edits_request(core, *side, edits), conditional);
+  return write::commit_request(*side, edits_request(core, *side, edits, options.caller.get()),
+                               conditional);
 }
 
 }  // namespace
 
 write::WriteRequest apply_request(GraphCore& core, const write::Writer& writer,
-                                  const std::vector<GraphOperation>& operations) {
+                                  const std::vector<GraphOperation>& operations,
+                                  const Caller* caller) {
   OperationsDigest digest("apply");
   for (const GraphOperation& operation : operations) std::visit(digest, operation);
   return edits_request(
       core, writer,
       {write::Method::apply, digest.finish(), operations.size(),
        std::bind_front(write::apply_in_order, std::span(operations)),
-       [](const Error& error, std::size_t row) { return error.with("operation", row); }});
+       [](const Error& error, std::size_t row) { return error.with("operation", row); }},
+      caller);
 }
 
 }  // namespace engine
@@ -165,8 +173,9 @@ Result<Receipt> Graph::apply(const std::vector<GraphOperation>& operations,
   const engine::Permit permit(*this);
   const auto edit = [&](engine::GraphCore& core) -> Result<Receipt> {
     BRAID_ASSIGN(const write::Writer* const side, core.writer());
-    return write::commit_request(*side, engine::apply_request(core, *side, operations),
-                                 *permit.options(options));
+    return write::commit_request(
+        *side, engine::apply_request(core, *side, operations, permit.caller().get()),
+        *permit.options(options));
   };
   return permit.run({engine::need::change(options.branch, "apply")}, edit);
 }

@@ -14,6 +14,7 @@ class GraphCore;
 
 /// The arguments outlive the request, and the request outlives its plans.
 write::WriteRequest apply_request(GraphCore& core, const write::Writer& writer,
-                                  const std::vector<GraphOperation>& operations);
+                                  const std::vector<GraphOperation>& operations,
+                                  const Caller* caller);
 
 }  // namespace braid::engine

@@ -72,10 +72,11 @@ class NodeMerger {
   }
 
   Result<Clash> clash_of(std::string_view name, Clash usual) const {
+    const auto poll = [this] { return call_.budget.poll(); };
     std::optional<Clash> found;
     for (const auto& [pattern, clash] : rules_) {
       if (pattern.source() == name) return clash;
-      BRAID_ASSIGN(const bool matches, pattern.matches(name));
+      BRAID_ASSIGN(const bool matches, pattern.matches(name, poll));
       if (matches && !found) found = clash;
     }
     return found.value_or(otherwise_.value_or(usual));

@@ -14,6 +14,7 @@
 #include "base/value/value_text.h"
 #include "storage/schema/annotation_rules.h"
 #include "storage/schema/printer.h"
+#include "storage/schema/record_builder.h"
 #include "storage/schema/token_reader.h"
 
 namespace braid::schema {
@@ -97,7 +98,8 @@ Result<Annotation> parse_default(TokenReader& tokens) {
   return annotation;
 }
 
-Status set_default(RecordType& type, std::size_t position, const Annotation& annotation) {
+Status set_default(RecordType& type, std::size_t position, const Annotation& annotation,
+                   PatternCache& patterns) {
   Property& property = type.properties[position];
   const auto refusal = [&](std::string_view problem) {
     return type_error(annotation.name.place, fmt::format("{} {}", property.name, problem));
@@ -116,9 +118,12 @@ Status set_default(RecordType& type, std::size_t position, const Annotation& ann
   const Range* const range = type.range_of(position);
   if (range != nullptr && !is_default_in_range(*range, *stored))
     return refusal("needs a default within its @range");
+  constexpr std::uint64_t kUsBetweenPolls = 2'000;
+  const auto poll = [&patterns] { return patterns.spend(kUsBetweenPolls); };
   for (const Check& check : type.checks) {
-    if (check.property == position && !check.pattern.matches(*stored->as<std::string>()))
-      return refusal("needs a default that passes its @check");
+    if (check.property != position || patterns.is_stored()) continue;
+    BRAID_ASSIGN(const bool passes, check.pattern.matches(*stored->as<std::string>(), poll));
+    if (!passes) return refusal("needs a default that passes its @check");
   }
   property.default_value = *std::move(stored);
   return Unit{};

@@ -12,14 +12,17 @@
 
 namespace braid::schema {
 
+class PatternCache;
 class TokenReader;
 
 inline bool is_default(const Annotation& annotation) { return annotation.name.text == "="; }
 
 /// Reads `=` and a value. Errors: parse_error.
 Result<Annotation> parse_default(TokenReader& tokens);
-/// Gives a property its default. Requires: the type has its constraints. Errors: type_error.
-Status set_default(RecordType& type, std::size_t position, const Annotation& annotation);
+/// Gives a property its default. Requires: the type has its constraints. Errors: type_error,
+/// resource_limit.
+Status set_default(RecordType& type, std::size_t position, const Annotation& annotation,
+                   PatternCache& patterns);
 
 /// The type that a writer's value must have: with a default, it may be null. `storage` may hold it.
 inline const columnar::PropertyType& written_type(const Property& property,

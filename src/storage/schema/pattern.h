@@ -5,6 +5,8 @@
 // Threads: immutable; any thread may match; copies share the compiled form.
 #pragma once
 
+#include <cstdint>
+#include <functional>
 #include <memory>
 #include <string>
 #include <string_view>
@@ -15,7 +17,8 @@ namespace braid::schema {
 
 class Pattern {
  public:
-  /// Errors: type_error, with RE2's own words, when the pattern does not compile.
+  /// Errors: type_error, with RE2's own words, when the pattern does not compile;
+  /// resource_limit when that would take too long.
   static Result<Pattern> compile(std::string_view pattern);
   /// For a pattern that compile() has accepted before. It is compiled when it is first matched,
   /// which takes tens of milliseconds for repeated Unicode classes.
@@ -23,6 +26,10 @@ class Pattern {
 
   /// Whether the pattern is found anywhere in `text`; write ^…$ to match all of it.
   bool matches(std::string_view text) const;
+  /// The same, but an error of `poll` ends a long search.
+  Result<bool> matches(std::string_view text, const std::function<Status()>& poll) const;
+  /// An estimate. Requires: compile() made this pattern.
+  std::uint64_t compile_cost_us() const;
   const std::string& text() const;
 
  private:

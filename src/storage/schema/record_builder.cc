@@ -77,8 +77,17 @@ Result<Pattern> PatternCache::get(const std::string& pattern) {
   }
   BRAID_ASSIGN(Pattern compiled,
                is_stored_ ? Pattern::deferred(pattern) : Pattern::compile(pattern));
+  if (!is_stored_) BRAID_TRY(spend(compiled.compile_cost_us()));
   patterns_.emplace(pattern, compiled);
   return compiled;
+}
+
+Status PatternCache::spend(std::uint64_t cost_us) {
+  constexpr std::uint64_t kSpentUsMax = 10'000'000;
+  spent_us_ += cost_us;
+  if (spent_us_ <= kSpentUsMax) return Unit{};
+  return Error(ErrorCode::resource_limit,
+               "the @check patterns are too complex; use smaller counts, or shorter defaults");
 }
 
 Result<PropertyType> property_type(const TypeExpression& expression) {
@@ -191,7 +200,7 @@ Status RecordBuilder::finish(const std::vector<Constraint>& constraints, RecordT
       if (!is_default(annotation)) continue;
       if (embedded_.contains(property))
         return type_error(annotation.name.place, "@embed computes this vector; remove the default");
-      BRAID_TRY(set_default(out, property, annotation));
+      BRAID_TRY(set_default(out, property, annotation, patterns_));
     }
   }
   return Unit{};

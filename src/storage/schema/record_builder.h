@@ -28,10 +28,15 @@ class PatternCache {
   explicit PatternCache(bool is_stored) : is_stored_(is_stored) {}
   /// Errors: as Pattern::compile; resource_limit over kPatternsMax. Without a place.
   Result<Pattern> get(const std::string& pattern);
+  /// Counts the estimated time of work with patterns, because a schema is resolved without a
+  /// deadline. Errors: resource_limit.
+  Status spend(std::uint64_t cost_us);
+  bool is_stored() const { return is_stored_; }
 
  private:
   bool is_stored_;
   std::unordered_map<std::string, Pattern> patterns_;
+  std::uint64_t spent_us_ = 0;
 };
 
 /// Errors of all methods: type_error, resource_limit.

@@ -160,6 +160,8 @@ class PropertySearch {
 
   /// Each row scores 1.
   Result<IndexHits> filtered(const WordFilter& filter) {
+    constexpr std::size_t kStepsPerCostlyMatch = 4096;
+    const auto poll = [this] { return meter_(kStepsPerCostlyMatch, bytes_); };
     PostingList found;
     std::size_t distinct = table::kRowsBetweenAsking;
     for (const Part& part : parts_) {
@@ -168,7 +170,8 @@ class PropertySearch {
         const TextSegment::Entry entry = segment.entry(i);
         if (filter.is_past(entry.word)) break;
         BRAID_TRY(meter_(1 + entry.word.size(), bytes_));
-        if (filter.matches(entry.word)) BRAID_TRY(read(part, entry, false, found));
+        BRAID_ASSIGN(const bool is_match, filter.matches(entry.word, poll));
+        if (is_match) BRAID_TRY(read(part, entry, false, found));
         if (found.size() < 2 * distinct) continue;
         const std::size_t before = found.size();
         sum_by_row(found);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "storage/search/word_filter.h"
 
-#include <re2/re2.h>
+#include "base/regex/regex.h"
 
 namespace braid::search {
 
@@ -41,10 +41,11 @@ Result<WordFilter> WordFilter::of(const LuceneQuery& query, const Analyzer& anal
   } else {
     options.set_case_sensitive(!analyzer.folds_case());
   }
-  out.pattern_ = std::make_shared<const RE2>(pattern, options);
-  if (out.pattern_->ok()) return out;
+  BRAID_TRY(regex::compile_cost_us(pattern));
+  out.pattern_ = std::make_shared<const regex::Regex>(pattern, options);
+  if (out.pattern_->program().ok()) return out;
   return Error(ErrorCode::type_error,
-               "the full-text query has an invalid pattern: " + out.pattern_->error())
+               "the full-text query has an invalid pattern: " + out.pattern_->program().error())
       .with("remedy", "put a backslash before `/` to search for it");
 }
 
@@ -53,9 +54,10 @@ bool WordFilter::is_past(std::string_view word) const {
   return high_->is_inclusive ? word > high_->text : word >= high_->text;
 }
 
-bool WordFilter::matches(std::string_view word) const {
+Result<bool> WordFilter::matches(std::string_view word, const regex::Poll& poll) const {
   if (low_) return low_->is_inclusive || word != low_->text;
-  return pattern_ == nullptr || RE2::FullMatch({word.data(), word.size()}, *pattern_);
+  if (pattern_ == nullptr) return true;
+  return pattern_->matches_whole(word, poll);
 }
 
 }  // namespace braid::search

@@ -3,6 +3,7 @@
 // Layer: search. Threads: one.
 #pragma once
 
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
@@ -11,15 +12,15 @@
 #include "storage/search/analyzer.h"
 #include "storage/search/lucene_query.h"
 
-namespace re2 {
-class RE2;
-}  // namespace re2
+namespace braid::regex {
+class Regex;
+}  // namespace braid::regex
 
 namespace braid::search {
 
 class WordFilter {
  public:
-  /// `type_error` for an invalid regular expression.
+  /// `type_error` for an invalid regular expression, `resource_limit` for one too complex.
   static Result<WordFilter> of(const LuceneQuery& query, const Analyzer& analyzer);
 
   /// No earlier word matches.
@@ -27,7 +28,7 @@ class WordFilter {
   // These require a word that is not before first().
   /// Whether neither this word nor a later one matches.
   bool is_past(std::string_view word) const;
-  bool matches(std::string_view word) const;
+  Result<bool> matches(std::string_view word, const std::function<Status()>& poll) const;
 
  private:
   Result<std::string> translate_wildcards(const LuceneQuery& query, const Analyzer& analyzer);
@@ -35,7 +36,7 @@ class WordFilter {
   std::string prefix_;
   std::optional<LuceneQuery::Bound> low_;
   std::optional<LuceneQuery::Bound> high_;
-  std::shared_ptr<const re2::RE2> pattern_;
+  std::shared_ptr<const regex::Regex> pattern_;
 };
 
 }  // namespace braid::search

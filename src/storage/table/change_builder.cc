@@ -118,7 +118,8 @@ class alignas(kCacheLineBytes) Part {
       Share& share = share_of(*write.type);
       const std::size_t place = share.next++;
       if (failure_ && failure_->turn < turn) continue;
-      const auto changes = make(write, share.table->row(place));
+      const Status in_time = stored_->step(index);
+      const Result<bool> changes = in_time ? make(write, share.table->row(place)) : in_time.error();
       if (changes) {
         share.table->put(place, index, write.ordinal, !*changes);
       } else {
@@ -159,7 +160,7 @@ class alignas(kCacheLineBytes) Part {
     BRAID_ASSIGN(const auto pointer, stored_->find_stored(table, change.row.id));
     if (!pointer) {
       if (write.type->is_schemaless) complete_schemaless_row(change.row, nullptr);
-      BRAID_TRY(validate_row({*write.type, change, write.ordinal}));
+      BRAID_TRY(validate_row({*write.type, change, write.ordinal}, stored_->poll()));
       count(write, nullptr, change);
       return true;
     }
@@ -167,7 +168,7 @@ class alignas(kCacheLineBytes) Part {
     if (mode == WriteMode::append) return exists_already(write, change.row.id);
     BRAID_ASSIGN(const StoredRow stored, stored_->image().read(table, *pointer));
     BRAID_ASSIGN(const bool changes, lay_over(write, mode, stored, change));
-    BRAID_TRY(validate_row({*write.type, change, write.ordinal}));
+    BRAID_TRY(validate_row({*write.type, change, write.ordinal}, stored_->poll()));
     if (changes) {
       count(write, &stored.row, change);
       note_move(table, stored.row, change.row);
@@ -500,8 +501,9 @@ Result<std::optional<std::string>> key_id(const schema::RecordType& type, const 
 }
 
 Result<BuiltChanges> build_changes(const RowSource& rows, const BuildOptions& options,
-                                   const Image& image) {
+                                   const Image& image, const std::function<Status()>& poll) {
   PendingRows pending(image);
+  pending.watch(poll);
   if (rows.size() >= kLookRows) BRAID_TRY(pending.look_for_unwritten());
   std::vector<Part> parts = make_parts(rows, options, pending);
   // What is one part is not worth the waking of others.

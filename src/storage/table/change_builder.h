@@ -120,9 +120,9 @@ inline constexpr std::size_t kRowIdBytesMax = 16 * 1024;
 
 /// Errors, each with detail "row", "type" and where it applies "id" and "field": `type_error`,
 /// `constraint_violation` {constraint}, `key_conflict`, `resource_limit` (an id over
-/// kRowIdBytesMax).
+/// kRowIdBytesMax). Any thread of the crew calls `poll` at intervals, and its error ends the work.
 Result<BuiltChanges> build_changes(const RowSource& rows, const BuildOptions& options,
-                                   const Image& image);
+                                   const Image& image, const std::function<Status()>& poll = {});
 inline Result<BuiltChanges> build_changes(const std::vector<RowWrite>& writes,
                                           const BuildOptions& options, const Image& image) {
   return build_changes(PlainRows(writes), options, image);

@@ -431,7 +431,7 @@ Status MutationBuilder::settle(const Table& table, Row row, PendingRows::Table& 
     } else {
       (table.is_edge ? counts_.edges_inserted : counts_.nodes_inserted) += 1;
     }
-    BRAID_TRY(validate_row({type, change, before.ordinal}));
+    BRAID_TRY(validate_row({type, change, before.ordinal}, poll_));
   }
   out.changes.push_back(std::move(change));
   out.ordinals.push_back(before.ordinal);
@@ -440,7 +440,7 @@ Status MutationBuilder::settle(const Table& table, Row row, PendingRows::Table& 
 
 Result<BuiltChanges> MutationBuilder::finish() && {
   PendingRows pending(image_);
-  pending.watch([this] { return step(); });
+  pending.watch(poll_);
   bool is_searched = false;
   for (auto& [id, table] : tables_) {
     PendingRows::Table rows;

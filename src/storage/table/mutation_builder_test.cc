@@ -89,6 +89,20 @@ TEST_F(MutationTest, TheCheckOfConstraintsEndsAtTheDeadline) {
   EXPECT_EQ(built.error().code(), ErrorCode::deadline_exceeded);
 }
 
+TEST_F(MutationTest, TheBuildOfALoadAndItsChecksEndAtTheDeadline) {
+  std::vector<RowWrite> rows(640);
+  for (std::size_t i = 0; i < rows.size(); ++i)
+    rows[i] = person(std::to_string(i), {{kBadgeAt, static_cast<std::int64_t>(i)}});
+  for (int polls_left : {2, 12}) {
+    const auto built = build_changes(PlainRows(rows), {}, world_.image(), [&]() -> Status {
+      if (--polls_left >= 0) return Unit{};
+      return Error(ErrorCode::deadline_exceeded, "late");
+    });
+    ASSERT_FALSE(built.ok());
+    EXPECT_EQ(built.error().code(), ErrorCode::deadline_exceeded);
+  }
+}
+
 // T18
 TEST_F(MutationTest, NodeGoesWithItsEdgesBothWays) {
   world_.load({person("ann"), person("bob"), person("cy"), edge("Knows", "ann", "bob"),

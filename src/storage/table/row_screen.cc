@@ -72,7 +72,7 @@ Status RowScreen::accept(RowWrite& write, UnknownEndpoints unknown, Provisional&
     complete_schemaless_row(row.change.row, nullptr);
   }
   const RowRef checked{type, row.change, row.ordinal};
-  BRAID_TRY(validate_row(checked));
+  BRAID_TRY(validate_row(checked, stored_.poll()));
   BRAID_TRY(check_row_security(image_, checked));
   if (is_named) {
     BRAID_ASSIGN(const bool is_repeated, known_.contains({type.id, id, kAccepted}));

@@ -51,6 +51,8 @@ class RowScreen {
         rejected_nodes_(rejected_nodes),
         known_(options_.seed, options_.map_bytes) {}
 
+  /// An error of `poll` ends the screening.
+  void watch(std::function<Status()> poll) { stored_.watch(std::move(poll)); }
   Status begin();
   /// Consumes the values of `write`.
   Status add(RowWrite& write, UnknownEndpoints unknown);

@@ -74,7 +74,7 @@ Status validate_unique(const PendingRows& rows, const PendingRows::Table& table,
   for (std::size_t at = 0; at < table.changes.size(); ++at) {
     const RowChange& change = table.changes[at];
     if (change.kind == ChangeKind::remove) continue;
-    BRAID_TRY(rows.step());
+    BRAID_TRY(rows.step(at));
     const auto tuple = unique_tuple(type, type.uniques[ordinal], change.row);
     if (!tuple) continue;
     keys.push_back(state::unique_version_prefix(type.id, rows.image().branch(), ordinal, *tuple));
@@ -145,7 +145,7 @@ class EndpointCheck {
     for (std::size_t at = begin; at < end; ++at) {
       const RowRef edge = row_at(table_, at);
       if (edge.change.kind == ChangeKind::remove) continue;
-      BRAID_TRY(rows_.step());
+      BRAID_TRY(rows_.step(at));
       BRAID_TRY(validate_endpoint(rows_, edge, from_, edge.change.row.src, "from",
                                   sources[at - begin], footprint));
       BRAID_TRY(validate_endpoint(rows_, edge, to_, edge.change.row.dst, "to", targets[at - begin],
@@ -199,8 +199,9 @@ class CardinalityCheck {
       if (!by_source) footprint.tables.push_back(table->id);
     }
     const bool removes_nodes = rows_.removes_of(from_.id);
+    std::size_t seen = 0;
     for (const Touched& source : touched_) {
-      BRAID_TRY(rows_.step());
+      BRAID_TRY(rows_.step(seen++));
       if (removes_nodes) {
         const RowChange* node = rows_.find(from_.id, source.id);
         if (node != nullptr && node->kind == ChangeKind::remove) continue;
@@ -303,7 +304,9 @@ Status validate_removed_ends(const PendingRows& rows, const schema::EdgeType& ty
   const bool to_goes = rows.removes_of(to.id);
   if (!from_goes && !to_goes) return Unit{};
   footprint.tables.push_back(type.id);
+  std::size_t seen = 0;
   return rows.image().scan(type.id, [&](const StoredRow& edge) -> Status {
+    BRAID_TRY(rows.step(seen++));
     if (rows.find(type.id, edge.row.id) != nullptr) return Unit{};  // removed, or validated as new
     const bool loses_from = from_goes && is_removed(rows, from.id, edge.row.src);
     if (!loses_from && !(to_goes && is_removed(rows, to.id, edge.row.dst))) return Unit{};
@@ -480,7 +483,7 @@ Error row_error(ErrorCode code, std::string message, const schema::RecordType& t
   return error.with("type", type.name).with("id", beginning_of(id));
 }
 
-Status validate_row(const RowRef& row) {
+Status validate_row(const RowRef& row, const std::function<Status()>& poll) {
   const schema::RecordType& type = row.type;
   const std::vector<Value>& values = row.change.row.values;
   BRAID_ASSERT(values.size() == type.properties.size());
@@ -508,7 +511,9 @@ Status validate_row(const RowRef& row) {
   }
   for (const schema::Check& check : type.checks) {
     const auto* text = values[check.property].as<std::string>();
-    if (text == nullptr || check.pattern.matches(*text)) continue;
+    if (text == nullptr) continue;
+    BRAID_ASSIGN(const bool passes, check.pattern.matches(*text, poll));
+    if (passes) continue;
     const std::string& name = type.properties[check.property].name;
     return row_violation("check",
                          fmt::format("{} of {} does not match its @check", name, type.name), row)
@@ -527,7 +532,7 @@ Status validate_image(const PendingRows& rows, Footprint& footprint, const env::
   for (const auto& [id, table] : rows.tables()) {
     const PendingRows::Table& of = table;
     for (std::size_t at = 0; rows.image().is_restricted() && at < of.changes.size(); ++at) {
-      BRAID_TRY(rows.step());
+      BRAID_TRY(rows.step(at));
       BRAID_TRY(check_row_security(rows.image(), row_at(of, at)));
     }
     for (const std::uint32_t ordinal : uniques_of_rows(of)) {

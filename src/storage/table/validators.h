@@ -75,9 +75,14 @@ class PendingRows {
   std::map<TableId, Table> take() && { return std::move(tables_); }
   const Image& image() const { return *image_; }
 
-  /// The checks call `step` for each row, and end with its error. Requires: they run on one thread.
-  void watch(std::function<Status()> step) { step_ = std::move(step); }
-  Status step() const { return step_ ? step_() : Unit{}; }
+  /// The checks call `poll` at intervals, on any thread of their crew, and end with its error.
+  void watch(std::function<Status()> poll) { poll_ = std::move(poll); }
+  const std::function<Status()>& poll() const { return poll_; }
+  /// For each turn of a loop over rows, which `turn` counts.
+  Status step(std::size_t turn) const {
+    constexpr std::size_t kRowsBetweenPolls = 64;
+    return (turn + 1) % kRowsBetweenPolls == 0 && poll_ ? poll_() : Unit{};
+  }
 
   /// Notes tables that were never written: of those, the image need not be asked. Costs a seek for
   /// each type of the schema.
@@ -90,7 +95,7 @@ class PendingRows {
 
  private:
   const Image* image_;
-  std::function<Status()> step_;
+  std::function<Status()> poll_;
   std::map<TableId, Table> tables_;
   std::set<TableId> unwritten_;
   std::map<std::pair<TableId, std::string_view>, std::string_view> old_sources_;
@@ -107,7 +112,8 @@ struct RowRef {
 };
 
 /// `constraint_violation` (or nothing) for required, range and check of one row.
-Status validate_row(const RowRef& row);
+/// An error of `poll` ends the match of a costly pattern.
+Status validate_row(const RowRef& row, const std::function<Status()>& poll = {});
 /// Of a change that removes nodes.
 enum class EdgesOfRemoved : std::uint8_t {
   kLookedFor,   ///< one that is there and stays is a violation: reads all that may end there

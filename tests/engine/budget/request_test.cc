@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Everything that a handle does obeys the memory, time and cancellation of its caller.
+#include <random>
+
 #include "braid/caller.h"
 #include "braid/rdf.h"
 #include "braid/schemaless.h"
@@ -149,6 +151,73 @@ TEST_F(RequestBudget, TimeLimitOfEachCallThenMergesAndSchemaChangesMayTakeLonger
     EXPECT_EQ(reads().at(name)(per_call), std::nullopt) << name;
   for (const char* name : {"2 apply_schema", "3 cherry_pick", "4 revert", "5 merge"})
     EXPECT_EQ(writes().at(name)(per_call), std::nullopt) << name;
+}
+
+/// Work that looks at the clock some hundred times, although its input is small.
+class LongWork : public RequestBudget {
+ protected:
+  static constexpr const char* kPattern = "(?s).*a.{999}.{999}z";
+
+  LongWork() {
+    std::mt19937 random(1);
+    while (text_.size() < 8'000) text_ += "ab"[random() % 2];
+  }
+  static std::string checked_schema() {
+    return fmt::format(
+        "node Item {{ slug: String @key, count: I64, note: String? @check(\"{}\") }}\nedge Link: "
+        "Item -> Item",
+        kPattern);
+  }
+  Graph hurried() {
+    clock_.look_ns = 1'000'000;
+    return as({.time_ms_max = 60, .began_ns = clock_.steady_ns()});
+  }
+  Result<StatementResult> execute(const std::string& text, const Parameters& parameters = {}) {
+    MutateOptions options;
+    options.language = text.find('?') == std::string::npos ? Language::kCypher : Language::kSparql;
+    return hurried().execute(text, parameters, options);
+  }
+
+  std::string text_;
+};
+
+TEST_F(LongWork, MatchInAQueryThenItEndsAtTheDeadline) {
+  for (const char* query :
+       {"RETURN $s =~ $p", "RETURN string.regexReplace($s, $p, '')",
+        "ASK { FILTER(REGEX(?s, ?p)) }", "ASK { FILTER(REPLACE(?s, ?p, '')) }"}) {
+    const auto run = [&](const std::string& text) {
+      return code_of(execute(query, {{"s", text}, {"p", std::string(kPattern)}}));
+    };
+    EXPECT_EQ(run("ab"), std::nullopt) << query;
+    EXPECT_EQ(run(text_), ErrorCode::deadline_exceeded) << query;
+  }
+}
+
+TEST_F(LongWork, CheckOfAWrittenValueThenItEndsAtTheDeadline) {
+  ASSERT_GOOD(graph_->apply_schema(checked_schema()));
+  for (const auto& [text, code] : {std::pair(std::string("ab"), ErrorCode::constraint_violation),
+                                   std::pair(text_, ErrorCode::deadline_exceeded)}) {
+    EXPECT_EQ(code_of(execute("MATCH (i:Item) SET i.note = '" + text + "'")), code);
+    const AddNode node{{"Item"},
+                       {{"slug", std::string("x")}, {"count", std::int64_t{1}}, {"note", text}}};
+    EXPECT_EQ(code_of(hurried().apply({node})), code);
+  }
+}
+
+TEST_F(LongWork, LargeDefaultInGraphMlThenReadingEndsAtTheDeadline) {
+  std::string text = "<graphml><key id='note' for='node'><default>" + std::string(20'000, 'a') +
+                     "</default></key><graph>";
+  for (int i = 0; i < 200; ++i) text += fmt::format("<node id='{}'/>", i);
+  EXPECT_EQ(code_of(hurried().load({LoadSource::from_text("unfinished.graphml", text)})),
+            ErrorCode::deadline_exceeded);
+}
+
+TEST_F(LongWork, ComparisonsOfLongTextsInSparqlThenTheyEndAtTheDeadline) {
+  const std::string rows =
+      "SELECT * { VALUES ?a {1 2 3 4 5 6 7 8 9} VALUES ?b {1 2 3 4 5 6 7 8 9} ";
+  const Parameters parameters{{"s", std::string(300'000, 'a')}};
+  for (const char* rest : {"FILTER(?a + ?b IN (?s, ?s)) }", "} ORDER BY ?s LIMIT 1"})
+    EXPECT_EQ(code_of(execute(rows + rest, parameters)), ErrorCode::deadline_exceeded);
 }
 
 TEST_F(RequestBudget, PoolUsedByOthersThenUnavailable) {

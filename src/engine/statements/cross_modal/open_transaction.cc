@@ -85,7 +85,7 @@ Status OpenTransaction::admit_write() {
 
 Status OpenTransaction::apply(const std::vector<GraphOperation>& operations) {
   journal_.forget();
-  BRAID_TRY(stage_write(apply_request(core_, *writer_, operations)));
+  BRAID_TRY(stage_write(apply_request(core_, *writer_, operations, options_.caller.get())));
   counts_.graph_operations += operations.size();
   return Unit{};
 }
@@ -448,7 +448,8 @@ Result<const schema::NodeType*> OpenTransaction::find_node(const NodeId& node) {
 Status OpenTransaction::update_property(const schema::NodeType& type, const std::string& id,
                                         const std::string& property, const Value& value) {
   if (type.is_schemaless)
-    return run(apply_request(core_, *writer_, {AddNode{{}, {{property, value}}, id}}));
+    return run(apply_request(core_, *writer_, {AddNode{{}, {{property, value}}, id}},
+                             options_.caller.get()));
   const auto index = type.property_index(property);
   if (!index) {
     return Error(ErrorCode::type_error, "the node's type has no property with this name")

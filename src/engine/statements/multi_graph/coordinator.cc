@@ -129,7 +129,7 @@ class Coordinator {
           one.operations.empty()
               ? statement_digest({one.text, one.name, one.language.value_or(Language::kCypher)},
                                  one.parameters)
-              : apply_request(*cores_[0], gateways_[0].writer(), one.operations).digest);
+              : apply_request(*cores_[0], gateways_[0].writer(), one.operations, nullptr).digest);
       for (const auto* iris : {&one.dataset.default_graphs, &one.dataset.named_graphs}) {
         sent.varint(iris->size());
         for (const std::string& iri : *iris) sent.bytes(iri);

@@ -67,7 +67,7 @@ Status Draft::stage(const write::WriteRequest& request) {
 Result<QueryResult> Draft::run(const multi_graph::Statement& statement) {
   if (!statement.operations.empty()) {
     BRAID_ASSIGN(const write::Writer* const writer, core().writer());
-    BRAID_TRY(stage(apply_request(core(), *writer, statement.operations)));
+    BRAID_TRY(stage(apply_request(core(), *writer, statement.operations, options_.caller.get())));
     return QueryResult{};
   }
   const Language usual =

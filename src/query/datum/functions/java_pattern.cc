@@ -10,6 +10,7 @@
 #include <fmt/format.h>
 #include <re2/re2.h>
 
+#include "base/regex/regex.h"
 #include "base/temporal/calendar.h"
 #include "base/util/utf8.h"
 #include "query/datum/functions/character_class.h"
@@ -403,6 +404,13 @@ class PatternTranslator {
 }  // namespace
 
 Result<JavaPattern> JavaPattern::compile(std::string_view source) {
+  constexpr std::size_t kPatternBytesMax = 65'536;
+  if (source.size() > kPatternBytesMax) {
+    return Error(ErrorCode::resource_limit,
+                 "a regular expression is longer than 64 KiB; split it, or use IN")
+        .with("resource", "query_pattern_bytes")
+        .with("limit", kPatternBytesMax);
+  }
   const PatternTranslator nested(source, /*has_nested_classes=*/true);
   // Java rejects `[^[]`, which has only one possible meaning.
   const PatternTranslator read =
@@ -410,24 +418,25 @@ Result<JavaPattern> JavaPattern::compile(std::string_view source) {
   std::string failure = read.failure;
   JavaPattern out;
   if (failure.empty()) {
+    BRAID_TRY(regex::compile_cost_us(read.translated));
     out.source_ = source;
     out.anchors_ = read.anchors;
-    out.program_ = std::make_shared<const RE2>(read.translated, RE2::Quiet);
+    out.program_ = std::make_shared<const regex::Regex>(read.translated);
     if (read.anchors.has_inner_end || read.anchors.has_inner_line_start ||
         read.anchors.has_inner_line_end) {
       std::string unanchored = read.translated;
       RE2::GlobalReplace(&unanchored, R"(\\z|\(\?m:[$^]\))", "(?:)");
-      out.unanchored_ = std::make_shared<const RE2>(unanchored, RE2::Quiet);
+      out.unanchored_ = std::make_shared<const regex::Regex>(unanchored);
     }
-    if (out.program_->ok()) return out;
-    failure = temporal::excerpt(out.program_->error());
+    if (out.program_->program().ok()) return out;
+    failure = temporal::excerpt(out.program_->program().error());
   }
   return temporal::invalid(fmt::format("the regular expression {} cannot be used: {}",
                                        temporal::excerpt(source), failure));
 }
 
-Result<bool> JavaPattern::matches(std::string_view text) const {
-  const bool is_match = RE2::FullMatch(piece_of(text), *program_);
+Result<bool> JavaPattern::matches(std::string_view text, const regex::Poll& poll) const {
+  BRAID_ASSIGN(const bool is_match, program_->matches_whole(text, poll));
   const bool splits_line_end =
       anchors_.has_inner_line_end && text.find("\r\n") != std::string_view::npos;
   bool is_doubtful = splits_line_end;
@@ -438,7 +447,9 @@ Result<bool> JavaPattern::matches(std::string_view text) const {
     is_doubtful |= anchors_.has_inner_end && std::ranges::any_of(kLineEndTexts, is_last);
     is_doubtful |=
         (anchors_.has_inner_line_start || anchors_.has_inner_line_end) && has_rare_line_end(text);
-    is_doubtful = is_doubtful && RE2::FullMatch(piece_of(text), *unanchored_);
+    if (is_doubtful) {
+      BRAID_ASSIGN(is_doubtful, unanchored_->matches_whole(text, poll));
+    }
   }
   if (!is_doubtful) return is_match;
   return untestable_anchor();
@@ -455,20 +466,22 @@ Status JavaPattern::check_searchable(std::string_view text) const {
   if (anchors_.has_match_end) return temporal::invalid("a search cannot use \\G; use \\A");
   // The memory of a search grows with the square of this number.
   constexpr int kGroupsMax = 100;
-  const int groups = program_->NumberOfCapturingGroups();
+  const int groups = program_->program().NumberOfCapturingGroups();
   BRAID_TRY(temporal::check_range("the number of groups", groups, 0, kGroupsMax));
-  // RE2 cannot be interrupted, and its worst case takes seconds for so many steps.
+  // The worst case takes seconds for so many steps.
   constexpr std::int64_t kStepsMax = 2'000'000'000;
-  return temporal::check_range("the size in bytes of a text to search with this pattern",
-                               std::ssize(text), 0,
-                               kStepsMax / (1 + groups / 4) / (1 + program_->ProgramSize()));
+  return temporal::check_range(
+      "the size in bytes of a text to search with this pattern", std::ssize(text), 0,
+      kStepsMax / (1 + groups / 4) / (1 + program_->program().ProgramSize()));
 }
 
-std::vector<std::string_view> JavaPattern::find(std::string_view text, std::size_t from) const {
-  const int count = 1 + program_->NumberOfCapturingGroups();
+Result<std::vector<std::string_view>> JavaPattern::find(std::string_view text, std::size_t from,
+                                                        const regex::Poll& poll) const {
+  const int count = 1 + program_->program().NumberOfCapturingGroups();
   std::vector<re2::StringPiece> groups(static_cast<std::size_t>(count));
   std::vector<std::string_view> out;
-  if (program_->Match(piece_of(text), from, text.size(), RE2::UNANCHORED, groups.data(), count)) {
+  BRAID_ASSIGN(const bool is_found, program_->find(text, from, groups, poll));
+  if (is_found) {
     for (const re2::StringPiece group : groups) out.emplace_back(group.data(), group.size());
   }
   return out;

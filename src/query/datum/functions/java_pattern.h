@@ -6,6 +6,7 @@
 // Layer: datum. Threads: immutable.
 #pragma once
 
+#include <functional>
 #include <memory>
 #include <string>
 #include <string_view>
@@ -13,26 +14,28 @@
 
 #include "braid/result.h"
 
-namespace re2 {
-class RE2;
+namespace braid::regex {
+class Regex;
 }
 
 namespace braid::functions {
 
 class JavaPattern {
  public:
-  /// Requires: valid UTF-8. Errors: `type_error`.
+  /// Requires: valid UTF-8. Errors: `type_error`, `resource_limit`.
   static Result<JavaPattern> compile(std::string_view source);
 
   const std::string& source() const { return source_; }
   /// Of the whole text. `type_error` if that depends on an anchor at a line end which RE2 does not
   /// treat as Java does.
-  Result<bool> matches(std::string_view text) const;
+  /// An error of `poll` ends the match.
+  Result<bool> matches(std::string_view text, const std::function<Status()>& poll = {}) const;
   /// The same error for find().
   Status check_searchable(std::string_view text) const;
   /// The first match from this byte on, then its groups; empty if there is none. A group that took
   /// no part in the match has no data.
-  std::vector<std::string_view> find(std::string_view text, std::size_t from) const;
+  Result<std::vector<std::string_view>> find(std::string_view text, std::size_t from,
+                                             const std::function<Status()>& poll) const;
 
   /// The anchors that RE2 cannot test in every text.
   struct Anchors {
@@ -54,9 +57,9 @@ class JavaPattern {
   Error untestable_anchor() const;
 
   std::string source_;
-  std::shared_ptr<const re2::RE2> program_;
+  std::shared_ptr<const regex::Regex> program_;
   /// Set if the pattern has such anchors: it matches as if they held everywhere.
-  std::shared_ptr<const re2::RE2> unanchored_;
+  std::shared_ptr<const regex::Regex> unanchored_;
   Anchors anchors_;
 };
 

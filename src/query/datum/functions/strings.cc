@@ -310,7 +310,8 @@ std::optional<Column> text_kernel(Columns arguments, std::size_t /*rows*/, TextB
 Result<Datum> matches_pattern(const Call& call) {
   if (!call[0].is(Type::string) || !call[1].is(Type::string)) return Datum();
   BRAID_ASSIGN(const JavaPattern* pattern, compiled_pattern(call[1].text(), call.budget()));
-  BRAID_ASSIGN(const bool is_match, pattern->matches(call[0].text()));
+  const auto poll = [&call] { return call.budget().poll(); };
+  BRAID_ASSIGN(const bool is_match, pattern->matches(call[0].text(), poll));
   return Datum::boolean(is_match);
 }
 
@@ -328,17 +329,10 @@ std::size_t find_text(std::string_view text, std::string_view part) {
 }
 
 Result<const JavaPattern*> compiled_pattern(std::string_view pattern, datum::Budget& budget) {
-  constexpr std::size_t kPatternBytesMax = 65'536;
   thread_local std::array<std::unique_ptr<JavaPattern>, 8> cache;
   auto found = std::find_if(cache.begin(), cache.end(),
                             [&](const auto& entry) { return entry && entry->source() == pattern; });
   if (found == cache.end()) {
-    if (pattern.size() > kPatternBytesMax) {
-      return Error(ErrorCode::resource_limit,
-                   "a regular expression is longer than 64 KiB; split it, or use IN")
-          .with("resource", "query_pattern_bytes")
-          .with("limit", kPatternBytesMax);
-    }
     BRAID_TRY(budget.poll());
     BRAID_ASSIGN(JavaPattern compiled, JavaPattern::compile(pattern));
     *--found = std::make_unique<JavaPattern>(std::move(compiled));

@@ -48,10 +48,11 @@ Result<std::string_view> for_each_match(
   const std::string_view text = call.text(0).empty() ? "" : call.text(0);
   BRAID_ASSIGN(const JavaPattern* const pattern, compiled_pattern(call.text(1), call.budget()));
   BRAID_TRY(pattern->check_searchable(text));
+  const auto poll = [&call] { return call.budget().poll(); };
   std::size_t end = 0;
   for (std::size_t from = 0; from <= text.size();) {
     BRAID_TRY(call.budget().step(text.size() - from));
-    const std::vector<std::string_view> groups = pattern->find(text, from);
+    BRAID_ASSIGN(const std::vector<std::string_view> groups, pattern->find(text, from, poll));
     if (groups.empty()) break;
     const auto begin = static_cast<std::size_t>(groups[0].data() - text.data());
     from = begin + std::max<std::size_t>(groups[0].size(), 1);

@@ -50,6 +50,7 @@ Value Executor::evaluate_logical(const Expression& expression, Row& row) {
   bool has_error = false;
   for (const Expression& argument : std::span(expression.arguments).subspan(is_in ? 1 : 0)) {
     const Value value = evaluate(argument, row);
+    if (!runtime_.step_over(value)) return {};
     const auto truth = is_in ? equals(sought, value) : value.truth();
     if (truth == decisive) return Value::boolean(decisive);
     if (!truth) has_error = true;
@@ -58,7 +59,6 @@ Value Executor::evaluate_logical(const Expression& expression, Row& row) {
 }
 
 Value Executor::evaluate_call(const Expression& expression, Row& row) {
-  constexpr std::size_t kBytesPerStep = 64;
   const Function* function = expression.function;
   if (function == nullptr) return {};
   const std::size_t count = expression.arguments.size();
@@ -69,8 +69,7 @@ Value Executor::evaluate_call(const Expression& expression, Row& row) {
   for (std::size_t i = 0; i < count; ++i) {
     const Value& value = values[i] = evaluate(expression.arguments[i], row);
     if (!function->accepts(i, value)) return {};
-    if (value.source != nullptr && !runtime_.step(value.source->value.size() / kBytesPerStep))
-      return {};
+    if (!runtime_.step_over(value)) return {};
     if (value.owned && !runtime_.check(memory.grow(value.owned_bytes()))) return {};
   }
   return function->body({function->name, values, functions_});

@@ -12,8 +12,8 @@
 
 #include "query/lang/sparql/runtime.h"
 
-namespace re2 {
-class RE2;
+namespace braid::regex {
+class Regex;
 }
 
 namespace braid::sparql {
@@ -24,7 +24,8 @@ struct FunctionState {
   std::uint64_t blank_scope = 0;
   Value now = {};
   /// By pattern and flags.
-  std::map<std::pair<std::string, std::string>, std::shared_ptr<const re2::RE2>> expressions = {};
+  std::map<std::pair<std::string, std::string>, std::shared_ptr<const regex::Regex>> expressions =
+      {};
 };
 
 struct Call {

@@ -118,6 +118,7 @@ bool Executor::run_group(const Step& step, Row& row, Next next) {
       } else if (aggregate.argument) {
         const Value input =
             aggregate.is_distinct ? runtime_.value(id) : evaluate(*aggregate.argument, row);
+        runtime_.step_over(input);
         if (const std::size_t bytes = state.add(aggregate, input))
           runtime_.check(memory.grow(bytes));
       }
@@ -141,6 +142,7 @@ bool Executor::run_sort(const Step& step, Row& row, Next next) {
   const Query& query = *step.query;
   const auto less = [&](const SortedRow& left, const SortedRow& right) {
     for (std::size_t i = 0; i < left.keys.size(); ++i) {
+      if (!runtime_.step_over(left.keys[i])) return false;  // all rows are equal after a failure
       const auto order = sort_order(left.keys[i], right.keys[i]);
       if (std::is_neq(order)) return std::is_lt(order) != query.order[i].is_descending;
     }

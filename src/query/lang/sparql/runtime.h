@@ -56,6 +56,12 @@ class Runtime {
     return ok();
   }
   bool step(std::uint64_t steps = 1) { return check(budget().step(steps)); }
+  /// For one pass over the text of a value.
+  bool step_over(const Value& read) {
+    constexpr std::size_t kBytesPerStep = 64;
+    const std::size_t bytes = read.source == nullptr ? 0 : read.source->value.size();
+    return bytes < kBytesPerStep ? ok() : step(bytes / kBytesPerStep);
+  }
 
   Id id_of(Node node, const Row& row) const {
     if (node.is_none()) return 0;

@@ -8,6 +8,7 @@
 #include <re2/re2.h>
 #include <utf8proc.h>
 
+#include "base/regex/regex.h"
 #include "base/util/ascii.h"
 #include "base/util/utf8.h"
 #include "query/lang/sparql/functions.h"
@@ -142,7 +143,7 @@ std::string to_re2_syntax(std::string_view pattern, bool ignores_space) {
   return out;
 }
 
-const RE2* compiled_pattern(const Call& call, std::size_t flags_position) {
+const regex::Regex* compiled_pattern(const Call& call, std::size_t flags_position) {
   constexpr std::size_t kCachedMax = 32;
   constexpr std::size_t kPatternBytesMax = 65'536;
   const std::string& pattern = call[1].text();
@@ -160,16 +161,29 @@ const RE2* compiled_pattern(const Call& call, std::size_t flags_position) {
     options.set_dot_nl(has('s'));
     options.set_literal(has('q'));
     const std::string mode = has('m') ? "(?m)" : "";
-    cached = std::make_shared<const RE2>(
-        has('q') ? pattern : mode + to_re2_syntax(pattern, has('x')), options);
+    const std::string source = has('q') ? pattern : mode + to_re2_syntax(pattern, has('x'));
+    if (const auto cost = regex::compile_cost_us(source); !cost && !has('q')) {
+      call.state.runtime.check(cost.error());
+      return nullptr;
+    }
+    cached = std::make_shared<const regex::Regex>(source, options);
     call.state.runtime.check(call.state.runtime.budget().poll());
   }
-  return cached->ok() ? cached.get() : nullptr;
+  return cached->program().ok() ? cached.get() : nullptr;
+}
+
+/// Searches the first argument. A failure ends the query.
+bool find_match(const Call& call, const regex::Regex& pattern, std::size_t from,
+                regex::Groups groups) {
+  Runtime& runtime = call.state.runtime;
+  const auto poll = [&runtime] { return runtime.budget().poll(); };
+  const Result<bool> is_found = pattern.find(call[0].text(), from, groups, poll);
+  return is_found ? *is_found : runtime.check(is_found.error());
 }
 
 Value call_regex(const Call& call) {
-  const RE2* pattern = compiled_pattern(call, 2);
-  return pattern == nullptr ? Value() : Value::boolean(RE2::PartialMatch(call[0].text(), *pattern));
+  const regex::Regex* pattern = compiled_pattern(call, 2);
+  return pattern == nullptr ? Value() : Value::boolean(find_match(call, *pattern, 0, {}));
 }
 
 bool append_replacement(const Call& call, std::span<const re2::StringPiece> groups,
@@ -195,19 +209,19 @@ bool append_replacement(const Call& call, std::span<const re2::StringPiece> grou
 }
 
 Value call_replace(const Call& call) {
-  const RE2* pattern = compiled_pattern(call, 3);
-  if (pattern == nullptr || RE2::PartialMatch("", *pattern)) return {};
+  const regex::Regex* pattern = compiled_pattern(call, 3);
+  if (pattern == nullptr || RE2::PartialMatch("", pattern->program())) return {};
   const std::string& text = call[0].text();
-  const int count = pattern->NumberOfCapturingGroups() + 1;
+  const int count = pattern->program().NumberOfCapturingGroups() + 1;
   std::vector<re2::StringPiece> groups(static_cast<std::size_t>(count));
   std::string out;
   std::size_t at = 0;
-  while (pattern->Match(text, at, text.size(), RE2::UNANCHORED, groups.data(), count)) {
+  while (find_match(call, *pattern, at, groups)) {
     if (groups[0].empty() || !has_room(call, out.size() + call[2].text().size())) return {};
     const auto begin = static_cast<std::size_t>(groups[0].data() - text.data());
     out.append(text, at, begin - at);
     at = begin + groups[0].size();
-    if (pattern->options().literal()) {
+    if (pattern->program().options().literal()) {
       out += call[2].text();
     } else if (!append_replacement(call, groups, out)) {
       return {};
