@@ -20,6 +20,18 @@ constexpr std::size_t kCachedBytesMax = std::size_t{4} << 20U;
 constexpr std::size_t kEntryBytes = 128;
 constexpr std::size_t kUnset = SIZE_MAX;
 
+bool may_be_empty(const std::vector<Instruction>& code) {
+  std::vector<bool> is_reached(code.size() + 1);
+  is_reached[0] = true;
+  for (std::size_t at = 0; at < code.size(); ++at) {
+    const auto [kind, value] = code[at];
+    if (!is_reached[at] || kind == Opcode::kCharacter) continue;
+    if (kind != Opcode::kJump) is_reached[at + 1] = true;
+    if (kind >= Opcode::kJump && value > 0) is_reached[at + static_cast<std::size_t>(value)] = true;
+  }
+  return is_reached.back();
+}
+
 /// Jumps are relative, so that a part of the code can be moved and copied.
 class Assembler {
  public:
@@ -52,6 +64,7 @@ class Assembler {
   std::vector<Instruction> code;
   /// As patterns.
   std::vector<std::string> classes;
+  bool has_empty_loop = false;
 
  private:
   struct Group {
@@ -111,6 +124,7 @@ class Assembler {
     const int loops = token.count_max == kUnbounded ? 1 : 0;
     const int copies = std::max({token.count_min, token.count_max, loops});
     if (body.size() * static_cast<std::size_t>(copies) > kInstructionsMax) return false;
+    has_empty_loop = has_empty_loop || (loops != 0 && may_be_empty(body));
     const bool is_lazy = token.is_lazy != has_flag('U');
     code.resize(code.size() - body.size());
     for (int i = 0; i < copies; ++i) {
@@ -148,7 +162,9 @@ Result<std::unique_ptr<Automaton>> Automaton::of(const RE2& pattern, const Poll&
     if (classes->Add(each, nullptr) < 0) return too_complex();
   }
   if (!classes->Compile()) return too_complex();
-  return std::make_unique<Automaton>(std::move(assembler.code), std::move(classes));
+  auto made = std::make_unique<Automaton>(std::move(assembler.code), std::move(classes));
+  made->has_empty_loop_ = assembler.has_empty_loop;
+  return made;
 }
 
 Automaton::Automaton(std::vector<Instruction> code, std::unique_ptr<RE2::Set> classes)

@@ -38,6 +38,9 @@ class Automaton {
   static Result<std::unique_ptr<Automaton>> of(const RE2& pattern, const Poll& poll);
   Automaton(std::vector<Instruction> code, std::unique_ptr<RE2::Set> classes);
 
+  /// Whether a loop can match the empty text. RE2 may then prefer another extent or other groups.
+  bool has_empty_loop() const { return has_empty_loop_; }
+
   enum class Goal : std::uint8_t { kWholeText, kAnyMatch, kFirstMatch };
   /// The match ends at `end`, and begins at or after `begin`.
   struct Window {
@@ -92,6 +95,7 @@ class Automaton {
   void clear_cache();
 
   std::vector<Instruction> code_;
+  bool has_empty_loop_ = false;
   std::unique_ptr<RE2::Set> classes_;
   /// Since the last poll.
   std::size_t steps_ = 0;

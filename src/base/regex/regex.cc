@@ -81,6 +81,11 @@ Result<bool> Regex::match(std::string_view text, std::size_t from, RE2::Anchor a
   if (automaton == nullptr) {
     BRAID_ASSIGN(automaton, Automaton::of(program_, poll));
   }
+  if (!groups.empty() && automaton->has_empty_loop()) {
+    automaton.reset(spare_.exchange(automaton.release()));
+    if (steps_max > 16 * kUninterruptedStepsMax) return too_complex();
+    return match_with_re2(from, text.size());
+  }
   auto goal = groups.empty() ? Automaton::Goal::kAnyMatch : Automaton::Goal::kFirstMatch;
   if (anchor == RE2::ANCHOR_BOTH) goal = Automaton::Goal::kWholeText;
   BRAID_ASSIGN(const auto window, automaton->search(text, from, goal, poll));

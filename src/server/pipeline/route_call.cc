@@ -289,14 +289,6 @@ Status RouteCall::enter_lane() {
   return ticket_.enter(lane_of(*permissions_->route), identity());
 }
 
-Status RouteCall::check_time() const {
-  if (!pipeline_.options().limits.times_whole_request) return Unit{};
-  return base::Budget(
-             *pipeline_.options().clock,
-             {.caller_time_ms = time_ms_max_, .caller_began_ns = began_ns_, .subject = "request"})
-      .poll();
-}
-
 Status RouteCall::hold(std::uint64_t bytes) {
   if (cancellation().is_cancelled())
     return Error(ErrorCode::cancelled, "the request was cancelled");
@@ -312,20 +304,6 @@ Status RouteCall::hold(std::uint64_t bytes) {
 void RouteCall::release() {
   held_.clear();
   ticket_.release();
-}
-
-Result<std::size_t> RouteCall::receive(char* out, std::size_t size) {
-  if (ticket_.is_cancelled()) return Error(ErrorCode::cancelled, "the request was cancelled");
-  BRAID_TRY(check_time());
-  if (!is_uploading_) return transport_.read(out, size);
-  const std::int64_t before_ns = now_ns();
-  BRAID_ASSIGN(const std::size_t count, transport_.read(out, size));
-  began_ns_ += now_ns() - before_ns;
-  is_uploading_ = count > 0 || size == 0;
-  if (!is_uploading_ && graph_ && !has_used_graph_) {
-    BRAID_ASSIGN(graph_, handle_under(permissions_));
-  }
-  return count;
 }
 
 bool RouteCall::has_raw_body() {
@@ -417,11 +395,13 @@ Status RouteCall::run_handler() {
 }
 
 void RouteCall::conclude(const Status& outcome) {
+  const Status in_time = std::exchange(watchdog_, nullptr) ? check_time() : Unit{};
   exchange_.set_muted(false);
   store_nonce();
   if (!outcome) {
     // A handler may have rewrapped the failure of its exchange.
-    const Error error = exchange_.failure().value_or(outcome.error());
+    Error error = exchange_.failure().value_or(outcome.error());
+    if (!in_time && error.code() == ErrorCode::cancelled) error = in_time.error();
     error_ = error;
     if (exchange_.status() == 0 || is_inner_) static_cast<void>(reply_error(error, {}));
   }

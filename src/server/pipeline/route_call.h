@@ -8,6 +8,7 @@
 #include <string>
 
 #include "base/budget/budget.h"
+#include "base/env/worker.h"
 #include "server/pipeline/checked_exchange.h"
 #include "server/pipeline/error_response.h"
 #include "server/pipeline/permissions.h"
@@ -163,6 +164,8 @@ class RouteCall : public Call, private ResponseChecks {
   base::Budget budget_;
   base::Reservation held_{budget_};
   Admission::Ticket ticket_;
+  /// Enforces the time limit on work that began during an upload, once that has ended.
+  std::unique_ptr<env::Job> watchdog_;
   CheckedExchange exchange_;
   Value::Object fields_;
   std::optional<Graph> graph_;

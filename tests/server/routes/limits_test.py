@@ -6,6 +6,7 @@ import contextlib
 import http.client
 import json
 import lzma
+import random
 import re
 import time
 import unittest
@@ -185,6 +186,14 @@ class Limits(IdentityCase):
             connection.send(request.body[-1:])
             response = connection.getresponse()
             self.assertEqual(response.status, status, (request.target, response.read()))
+
+    def test_work_that_began_during_an_upload_ends_at_the_time_limit(self):
+        self.create('node T { s: String  @check(s, "a.{999}.{999}.{999}z") }', rows=None)
+        self.serve("--query-timeout", 1)
+        text = "".join(random.Random(1).choices("ab", k=3_000_000))
+        error = self.post("load/ndjson", json.dumps({"type": "T", "data": {"s": text}}), status=503,
+                          headers={"Content-Type": "application/x-ndjson"})
+        self.assertIn("deadline_exceeded", str(error))
 
 
 if __name__ == "__main__":
