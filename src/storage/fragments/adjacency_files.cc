@@ -98,14 +98,19 @@ Status FragmentStore::verify_index(const table::Pin& pin,
   const auto file = files_.map(path);
   if (!file && file.error().code() == ErrorCode::not_found) return verify_topologies(pin);
   if (!file) return finding(file.error());
-  BRAID_ASSIGN(const auto rows, fragment(pin, type, true));
-  if (!rows->is_packed()) {
+  BRAID_ASSIGN(const auto rows, uncached_fragment(pin, type, true));
+  bool matches = false;
+  if (rows->is_packed()) {
+    const index::PackedAdjacency stored(rows, pin.digest, {(*file)->bytes(), *file});
+    BRAID_ASSIGN(matches, stored.matches_rows());
+  } else {
     const auto index = index::Adjacency::open({(*file)->bytes(), *file}, pin);
     if (!index) return finding(index.error());
     if (const Status whole = (*index)->check(); !whole) return finding(whole.error());
+    BRAID_ASSIGN(const arrow::Buffer built, adjacency_bytes(*rows, pin));
+    matches = (*file)->bytes() == built.bytes();
   }
-  BRAID_ASSIGN(const arrow::Buffer built, adjacency_bytes(*rows, pin));
-  if ((*file)->bytes() == built.bytes()) return verify_topologies(pin);
+  if (matches) return verify_topologies(pin);
   return finding(Error(ErrorCode::corrupt, "an adjacency index is not that of its fragment"));
 }
 

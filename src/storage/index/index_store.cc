@@ -96,6 +96,50 @@ void IndexStore::backfill(const std::vector<table::Image>& images) {
   }
 }
 
+namespace {
+
+// Compares sums of hashes, because building the index again would hold all of its keys.
+Status compare_with_rows(const IndexFile& file, const FragmentIndex& target) {
+  const Error differs(ErrorCode::corrupt, "an index file does not match the rows of its data file");
+  base::Hash128 sum;
+  std::string entry;
+  const auto hash_of = [&](std::string_view head, std::string_view tail, std::uint32_t ordinal) {
+    base::put_big_endian(entry.assign(head).append(tail), ordinal);
+    return base::xxh3_128(entry);
+  };
+  IndexBlock block;
+  std::string last_key;
+  std::uint32_t ordinal = 0;
+  for (std::uint64_t i = 0; i < file.entries(); ++i) {
+    const std::size_t at = i % kBlockEntries;
+    if (at == 0) BRAID_TRY(file.read(i / kBlockEntries, block));
+    if (std::pair(block.key(at), block.ordinal(at)) <
+        std::pair(std::string_view(last_key), ordinal))
+      return differs;
+    last_key = block.key(at);
+    ordinal = block.ordinal(at);
+    sum += hash_of(last_key, {}, ordinal);
+  }
+  std::set<std::string> heads;  // two long names of one row can be equal after truncation
+  const table::KeyVisitor remove = [&](std::string_view head, std::string_view tail) {
+    if (head.empty() || heads.emplace(head).second) sum -= hash_of(head, tail, ordinal);
+  };
+  std::vector<Value> values(target.type.properties.size());
+  for (ordinal = 0; ordinal < target.rows.rows(); ++ordinal) {
+    BRAID_ASSIGN(const table::FragmentPlace place, target.rows.place_of(ordinal));
+    BRAID_ASSIGN(const bool is_removed, target.rows.is_removed(place));
+    if (is_removed) continue;
+    for (const std::size_t property : target.definition.properties) {
+      BRAID_ASSIGN(values[property], target.rows.value(place, property));
+    }
+    heads.clear();
+    table::for_each_key(target.definition, values, table::kIndexKeyBytesMax, remove);
+  }
+  return sum.is_zero() ? Status(Unit{}) : Status(differs);
+}
+
+}  // namespace
+
 Status IndexStore::verify(const table::Pin& pin, const table::Fragment& rows,
                           const schema::RecordType& type) const {
   const auto check = [&](std::uint64_t index) -> Status {
@@ -103,9 +147,7 @@ Status IndexStore::verify(const table::Pin& pin, const table::Fragment& rows,
     BRAID_TRY(stored.check());
     for (const table::IndexDefinition& definition : table::indexes_of(type)) {
       if (definition.id != index) continue;
-      BRAID_ASSIGN(const IndexFile built, build_index({pin, rows, type, definition}));
-      if (built.bytes() != stored.bytes())
-        return Error(ErrorCode::corrupt, "an index file does not match the rows of its data file");
+      BRAID_TRY(compare_with_rows(stored, {pin, rows, type, definition}));
     }
     return Unit{};
   };

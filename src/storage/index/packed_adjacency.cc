@@ -180,6 +180,31 @@ bool PackedAdjacency::is_file_intact() const {
          });
 }
 
+Result<bool> PackedAdjacency::matches_rows() const {
+  if (!is_file_intact()) return false;
+  const auto* page = reinterpret_cast<const OrdinalPage*>(file_.data() + kDirectoryOffset);
+  const std::uint64_t rows = fragment_->rows();
+  for (const IdColumn column : {IdColumn::src, IdColumn::dst}) {
+    // If the pairs of key and ordinal ascend strictly, no row is there twice.
+    std::pair<std::uint64_t, std::uint64_t> lowest;
+    for (std::uint64_t first = 0; first < rows; first += kOrdinalsPerPage, ++page) {
+      const std::size_t count = std::min<std::size_t>(kOrdinalsPerPage, rows - first);
+      base::ByteReader in(file_.bytes().substr(page->offset, page->size_bytes));
+      const columnar::packed::Integers ordinals(in, count);
+      for (std::size_t i = 0; i < count; ++i) {
+        if (in.failed() || ordinals[i] >= rows) return false;
+        const std::uint64_t ordinal = ordinals[i];
+        BRAID_ASSIGN(const auto place, fragment_->place_of(static_cast<std::uint32_t>(ordinal)));
+        BRAID_ASSIGN(const std::uint64_t key, fragment_->key(place, column));
+        if (std::pair(key, ordinal) < lowest) return false;
+        lowest = {key, ordinal + 1};
+      }
+      if (page->last_key != lowest.first) return false;
+    }
+  }
+  return true;
+}
+
 Result<std::span<const std::uint32_t>> PackedAdjacency::edges_of(
     std::string_view node, state::Direction direction, std::vector<std::uint32_t>& scratch) const {
   const EndpointSearch search{

@@ -31,6 +31,8 @@ class PackedAdjacency final : public table::FragmentEdges {
   const table::Fragment& fragment() const { return *fragment_; }
   /// Reads the whole file.
   bool is_file_intact() const;
+  /// Whether the file is intact and has every row in order. It does not build the adjacency.
+  Result<bool> matches_rows() const;
   Result<std::span<const std::uint32_t>> edges_of(
       std::string_view node, state::Direction direction,
       std::vector<std::uint32_t>& scratch) const override BRAID_EXCLUDES(mutex_);
