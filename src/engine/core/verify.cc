@@ -26,8 +26,22 @@ const Error* find_lapse(const VerifyReport& report) {
   return nullptr;
 }
 
+Status verify_blobs(GraphCore& core, const manifest::Root& root, verify::Scratch& scratch,
+                    VerifyReport& report) {
+  return domain::for_each_blob(root, [&](const table::BlobManifest& stored) {
+    if (!scratch.poll()) return;
+    const Status whole = core.fragments().chunks().verify(stored);
+    // A record after `up_to` may have removed the last reference.
+    const bool is_past = core.options().open.up_to != Position{};
+    if (!whole && !(is_past && fragments::is_missing_chunk(whole.error())))
+      verify::add_finding(report, whole.error());
+  });
+}
+
 /// Requires: no flush and no cleanup of this process runs.
-Result<VerifyReport> verify_still(GraphCore& core) {
+Result<VerifyReport> verify_still(GraphCore& core,
+                                  const std::shared_ptr<verify::Scratch>& scratch) {
+  BRAID_TRY(Status(scratch->poll()));
   BRAID_ASSIGN(const auto leased, core.root());
   std::vector<env::DamagedFile> lost;
   if (core.shared_storage() != nullptr) {
@@ -38,7 +52,7 @@ Result<VerifyReport> verify_still(GraphCore& core) {
   static_cast<void>(core.drain_state().ok());
   const auto before = core.store().roots.get();
   Result<verify::StateImage> image = verify::StateImage{};
-  const auto read = [&] { image = verify::read_state_image(*before->state); };
+  const auto read = [&] { image = verify::read_state_image(*before->state, scratch); };
   if (core.applier() != nullptr) {
     core.applier()->while_paused(read);
   } else {
@@ -47,9 +61,10 @@ Result<VerifyReport> verify_still(GraphCore& core) {
   // Not before the state, whatever was applied since.
   BRAID_ASSIGN(const auto present, core.root());
   const Status readable = image ? Status(Unit{}) : Status(image.error());
-  VerifyReport report =
-      verify::verify_graph({core.log(), *present, core.fragments(), core.options().domains},
-                           image ? *std::move(image) : verify::StateImage{});
+  VerifyReport report = verify::verify_graph(
+      {core.log(), *present, core.fragments(), core.options().domains, scratch},
+      image ? *std::move(image) : verify::StateImage{});
+  BRAID_TRY(Status(scratch->status()));
   if (!readable) {
     verify::add_finding(
         report, readable.error().with("remedy", "close the graph and delete its state directory"));
@@ -61,12 +76,7 @@ Result<VerifyReport> verify_still(GraphCore& core) {
     const Status own = backend::GraphDirectory(core.env(), core.path()).refuse_linked_folders();
     if (!own) note(own.error());
   }
-  const Status listed = domain::for_each_blob(*present, [&](const table::BlobManifest& stored) {
-    const Status whole = core.fragments().chunks().verify(stored);
-    // A record after `up_to` may have removed the last reference.
-    const bool is_past = core.options().open.up_to != Position{};
-    if (!whole && !(is_past && fragments::is_missing_chunk(whole.error()))) note(whole.error());
-  });
+  const Status listed = verify_blobs(core, *present, *scratch, report);
   if (!listed && readable) note(listed.error());
   if (!lost.empty()) {
     // Without a lease, a cleanup may have deleted some of them meanwhile.
@@ -82,7 +92,7 @@ Result<VerifyReport> verify_still(GraphCore& core) {
   core.names().verify(core.graph(), note);
   if (core.checkpoints() != nullptr) core.checkpoints()->verify(note);
   if (core.checkpoints() == nullptr) return report;  // in memory, or a part of the log
-  verify::verify_names_exist(core.store(), *present, report);
+  verify::verify_names_exist(core.store(), *present, *scratch, report);
   if (core.shared_storage() == nullptr)
     verify::verify_directory(core.store(), *present, core.path(), report);
   const auto statuses = core.projections().status(present, {});
@@ -93,9 +103,13 @@ Result<VerifyReport> verify_still(GraphCore& core) {
   return report;
 }
 
-Result<VerifyReport> run_verify(GraphCore& core) {
+Result<VerifyReport> run_verify(GraphCore& core, const Caller* caller) {
+  base::Budget::Limits limits = base::request_limits(core.env().clock, caller);
+  limits.caller_time_ms = 0;  // like other maintenance, it takes as long as the graph requires
+  const auto scratch = std::make_shared<verify::Scratch>(
+      std::make_shared<base::Budget>(core.env().clock, std::move(limits)));
   Result<VerifyReport> report = VerifyReport{};
-  const auto work = [&] { report = verify_still(core); };
+  const auto work = [&] { report = verify_still(core, scratch); };
   if (core.maintenance() != nullptr) {
     core.maintenance()->while_paused(work);
   } else {
@@ -108,6 +122,7 @@ Result<VerifyReport> run_verify(GraphCore& core) {
       work();
     if (report && find_lapse(*report) != nullptr) return *find_lapse(*report);
   }
+  BRAID_TRY(Status(scratch->status()));
   return report;
 }
 
@@ -115,8 +130,10 @@ Result<VerifyReport> run_verify(GraphCore& core) {
 }  // namespace engine
 
 Result<VerifyReport> Graph::verify() const {
-  return engine::Permit(*this).run(
-      {engine::need::action({Action::kAdmin}), engine::need::all_branches()}, engine::run_verify);
+  const engine::Permit permit(*this);
+  return permit.run(
+      {engine::need::action({Action::kAdmin}), engine::need::all_branches()},
+      [&](engine::GraphCore& core) { return engine::run_verify(core, permit.caller().get()); });
 }
 
 }  // namespace braid

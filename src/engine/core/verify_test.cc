@@ -332,13 +332,15 @@ TEST(VerifyPins, WhoseRangeOrRowsAreNotThoseOfTheFragmentAreFound) {
            [](table::FragmentSummary& pin) { pin.first_id = "c"; },
            [](table::FragmentSummary& pin) { pin.last_id = "e"; },
            [](table::FragmentSummary& pin) { pin.first_id = "a"; },
-           [](table::FragmentSummary& pin) { pin.last_id = "g"; },
-           [](table::FragmentSummary& pin) { pin.rows = 2; }}) {
+           [](table::FragmentSummary& pin) { pin.last_id = "g"; }}) {
     const VerifyReport report = verify_with_pin(change);
     ASSERT_EQ(report.findings.size(), 1U);
     EXPECT_EQ(report.findings[0].code(), ErrorCode::corrupt);
     EXPECT_EQ(*report.findings[0].detail("position"), "3");
   }
+  const VerifyReport fewer = verify_with_pin([](table::FragmentSummary& pin) { pin.rows = 2; });
+  ASSERT_EQ(fewer.findings.size(), 1U);
+  EXPECT_NE(fewer.findings[0].detail("file"), nullptr);
 }
 
 TEST(VerifyPins, OfFilesThatWereNotAnnouncedAreFound) {
@@ -373,6 +375,50 @@ TEST(VerifyPins, OfFilesThatWereNotAnnouncedAreFound) {
     const auto is_told = [](const Error& found) { return found.detail("operation_id") != nullptr; };
     EXPECT_EQ(std::count_if(report.findings.begin(), report.findings.end(), is_told), 1);
   }
+}
+
+// T15
+TEST(VerifyFolds, ThatDifferFromTheCommittedRowsAreFound) {
+  SimMachine machine;
+  const auto core = *GraphCore::in_memory(machine.env, kSchema, graph_test::manual_options());
+  Graph graph = handle_of(*core);
+  ASSERT_GOOD(graph.load(rows_of(item("a", 1) + item("b", 1) + item("c", 1)), keyed("k1")));
+  ASSERT_GOOD(graph.optimize({}));
+  ASSERT_GOOD(graph.create_branch("dev", {}));
+  LoadOptions on_branch = keyed("k2", LoadMode::kMerge);
+  on_branch.branch = "dev";
+  ASSERT_GOOD(graph.load(rows_of(item("b", 2) + item("d", 2)), on_branch));
+  ASSERT_GOOD(graph.optimize({}));
+  using Files = std::vector<table::PinnedFragment>;
+  // The ids that verify names if the branch's fold, of the old file and a new one, is changed.
+  const auto ids_with = [&](const std::function<void(Files&)>& change) {
+    log::MemoryLog log(core->graph(), machine.clock);
+    EXPECT_GOOD(core->log().read({1}, {UINT64_MAX}, [&](const log::Record& record) -> Status {
+      std::vector<log::RecordDraft> group = {{record.type, record.sections}};
+      for (log::Section& section : group.front().sections) {
+        if (section.tag != state::number_of(state::SectionTag::folds)) continue;
+        const auto fold = std::make_shared<table::Fold>(*table::decode_folds(section.body)->at(0));
+        if (fold->branch != manifest::kMainIncarnation) change(fold->fragments);
+        section = log::make_section(section.tag, table::encode_folds({fold}), machine.random);
+      }
+      EXPECT_EQ(log.append(record.position, group, record.time_ms).outcome,
+                log::AppendOutcome::kDone);
+      return Unit{};
+    }));
+    std::string ids;
+    const VerifyReport report = verify_log(log, core->fragments());
+    for (const Error& found : report.findings)
+      ids += found.detail("id") != nullptr ? *found.detail("id") : to_string(found);
+    return ids;
+  };
+
+  EXPECT_EQ(ids_with([](Files&) {}), "");
+  EXPECT_EQ(ids_with([](Files& files) { files.pop_back(); }), "bd");
+  EXPECT_EQ(ids_with([](Files& files) { files.erase(files.begin()); }), "ac");
+  EXPECT_EQ(ids_with([](Files& files) { files.front().deletes = nullptr; }), "b");
+  EXPECT_EQ(ids_with([](Files& files) { files.insert(files.begin(), files.front()); }), "ac");
+  EXPECT_EQ(ids_with([](Files& files) { files = {{files.front().position, files.front().pin}}; }),
+            "bd");
 }
 
 TEST_F(VerifyTest, RecordLeftOutThenFound) {

@@ -61,11 +61,30 @@ std::vector<Error> damaged_shared_archive(const std::string& location, const Ope
   return findings;
 }
 
+/// A reader rebuilds the state store of a directory in memory. That is unnecessary if the stored
+/// one agrees with the log, and only index files are damaged.
+std::optional<Diagnosis> diagnose_with_stored_state(const std::string& location,
+                                                    const OpenOptions& open) {
+  if (store::kind_of(location) != store::LocationKind::kDirectory) return std::nullopt;
+  const auto core = open_idle(location, open);
+  if (!core) return std::nullopt;
+  const Result<VerifyReport> verified = Handles::graph(*core).verify();
+  if (!verified) return std::nullopt;
+  Diagnosis diagnosis{verified->findings, {}, {}};
+  for (const Error& finding : verified->findings) {
+    const auto path = derived_file_of(finding, (*core)->path());
+    if (!path || !path->starts_with("objects/")) return std::nullopt;
+    diagnosis.derived.push_back(*path);
+  }
+  return diagnosis;
+}
+
 /// Ignores the content of the state store, which a repair always rebuilds.
 Result<Diagnosis> diagnose(const std::string& location, OpenOptions open) {
   open.read_only = true;
   if (const auto found = damaged_shared_archive(location, open); !found.empty())
     return Diagnosis{found, found, {}};
+  if (auto found = diagnose_with_stored_state(location, open)) return *std::move(found);
   open.renew_state = true;
   const auto core = open_idle(location, open);
   if (!core) {

@@ -15,8 +15,8 @@
 #include "storage/table/row_hash.h"
 #include "txn/commit/committed_rows.h"
 #include "txn/commit/erasure.h"
+#include "txn/commit/fragment_uniques.h"
 #include "txn/commit/replay.h"
-#include "txn/history/history.h"
 #include "txn/maintenance/verify/verify_domains.h"
 #include "txn/maintenance/verify/verify_rows.h"
 #include "txn/recovery/image.h"
@@ -48,33 +48,29 @@ Status check_publication(const log::CommitLog& log, const manifest::Intents& bef
       .with("operation_id", operation);
 }
 
-/// An idempotency key by its hash, and the record that answers it.
-struct UsedKey {
-  std::uint64_t high = 0;
-  std::uint64_t low = 0;
-  Position position;
-  friend auto operator<=>(const UsedKey&, const UsedKey&) = default;
-};
-
 class Verifier {
  public:
   Verifier(const Verified& verified, StateImage state)
       : log_(verified.log),
         root_(verified.root),
-        state_(std::move(state), verified.root, [this](const Error& error) { note(error); }),
+        state_(
+            std::move(state), verified.root, [this](const Error& error) { note(error); },
+            verified.scratch),
         verified_(verified),
         obsolete_(verified.root, verified.log, verified.fragments),
+        keys_(verified.scratch),
         rows_(table::content_hash_salt(verified.log.graph()), *verified.root.layers,
-              verified.fragments, [this](const Error& error) { note(error); }) {}
+              verified.fragments, verified.scratch, [this](const Error& error) { note(error); }),
+        domains_(verified.scratch) {}
 
   VerifyReport run() && {
     note(log_.verify());
-    note(find_forks());
     compared_ = state_.is_blank();
     if (const Status started = start(); !started) {
       note(started);
       return std::move(report_);
     }
+    note(find_folds());
     const Status read = log_.read(log_.first(), root_.position,
                                   [&](const log::Record& record) { return visit(record); });
     note(read);
@@ -84,9 +80,8 @@ class Verifier {
                .with("position", state_.applied().position.value)
                .with("remedy", "close the graph and delete its state directory"));
     }
-    if (read) finish_rows();
+    if (read) note(finish_rows());
     check_keys();
-    report_.rows = rows_.count();
     return std::move(report_);
   }
 
@@ -108,13 +103,16 @@ class Verifier {
     }
     replay_ = std::make_unique<commit::Replay>(log_.graph(), std::move(heads), verified_.fragments,
                                                verified_.domains);
+    replay_->collect_bulk_writes(bulk_);
     return Unit{};
   }
 
   Status start_at_image(const archive::Folder& folder, const archive::Manifest& manifest) {
     archived_ = manifest.up_to.last;
     for (const auto& [key, layers] : root_.layers->tables()) {
-      for (const auto& fold : layers->folds) archived_folds_.emplace(fold->up_to, fold.get());
+      for (const auto& fold : layers->folds) {
+        if (fold->up_to <= archived_) rows_.expect_fold(fold->up_to, *fold);
+      }
     }
     compared_ = state_.applied().position < archived_;  // the next open replaces such a state
     state_.start_at(archived_, [this](std::string_view key, std::string_view value) {
@@ -122,83 +120,111 @@ class Verifier {
       if (!is_obsolete) note(is_obsolete.error());
       return !is_obsolete || *is_obsolete;
     });
-    // An image has the newest version of an entry first, and expect() takes the oldest first.
-    std::vector<state::StateWrite> versions;
-    const auto flush = [&] {
-      std::ranges::reverse(versions);
-      note_keys(versions, archived_);
-      if (!compared_) state_.expect(versions);
-      versions.clear();
-    };
+    std::vector<state::StateWrite> writes(1);
     const auto add = [&](state::StateWrite& entry) -> Status {
-      const auto prefix = state::version_prefix_of(entry.key);
-      if (!versions.empty() && (!prefix || !versions.back().key.starts_with(*prefix))) flush();
-      versions.push_back(std::move(entry));
-      return Unit{};
+      writes.front() = std::move(entry);
+      note_keys(writes);
+      if (!compared_) state_.expect(writes);
+      return verified_.scratch->step();
     };
     BRAID_TRY(archive::read_entries(folder, manifest.image, add));
     for (const archive::FileRef& file : manifest.keys)
       BRAID_TRY(archive::read_entries(folder, file, add));
-    flush();
-    return Unit{};
-  }
-
-  /// The retained rows are checked against each other and against the folds that still exist.
-  Status visit_archived(const log::Record& record) {
-    report_.records += 1;
-    if (record.type != state::number_of(state::RecordType::fold))
-      BRAID_TRY(check_rows(record, *manifest::Intents::none()));
-    for (auto [at, end] = archived_folds_.equal_range(record.position); at != end; ++at) {
-      BRAID_ASSIGN(const manifest::CommitMeta meta, history::meta_at(log_, record.position));
-      rows_.fold(record.position, *at->second, root_.catalogs->at(meta.catalog)->catalog);
-    }
-    if (record.position == archived_ && state_.applied().position == archived_)
-      compare_state(record);
     return Unit{};
   }
 
   Status visit(const log::Record& record) {
-    if (record.position <= archived_) return visit_archived(record);
-    std::vector<state::StateWrite> writes;
-    const std::shared_ptr<const manifest::Intents> intents = replay_->heads().intents;
-    BRAID_TRY(replay_->apply(record, writes));
+    BRAID_TRY(Status(verified_.scratch->step()));
+    const bool is_archived = record.position <= archived_;
+    const auto intents = is_archived ? manifest::Intents::none() : replay_->heads().intents;
+    if (!is_archived) BRAID_TRY(replay(record));
     report_.records += 1;
-    note_keys(writes, record.position);
-    if (record.position <= state_.applied().position) state_.expect(writes);
     BRAID_TRY(check_rows(record, *intents));
-    const Position applied = state_.applied().position;
-    if (record.position == applied) compare_state(record);
+    if (const auto& catalogs = replay_->heads().catalogs)
+      rows_.check_folds(record.position, *catalogs);
+    if (!compared_ && record.position == state_.applied().position) compare_state(record);
     return Unit{};
   }
 
-  void note_keys(const std::vector<state::StateWrite>& writes, Position position) {
+  Status replay(const log::Record& record) {
+    std::vector<state::StateWrite> writes;
+    BRAID_TRY(replay_->apply(record, writes));
+    note_keys(writes);
+    const auto bulk = std::exchange(bulk_, {});
+    if (compared_) return Unit{};
+    state_.expect(writes);
+    for (const state::BulkWrite& entries : bulk) {
+      BRAID_TRY(entries.for_each_batch([this](const auto& batch) {
+        state_.expect(batch);
+        return verified_.scratch->status();
+      }));
+    }
+    return Unit{};
+  }
+
+  /// The archive has no folds, so it cannot be replayed. The effects of a commit do not need them.
+  void check_archived(Position position, const commit::CommitRecord& commit,
+                      const table::ChangeSet& changes, const table::SchemaVersion& version) {
+    note(rows_.check_parent(position, *commit.meta, changes));
+    if (compared_ || position < root_.layers->erased_at()) return;  // an erasure edits the image
+    const auto schema = version.schema();
+    std::vector<state::StateWrite> writes;
+    commit::append_commit_effects({commit.batch.batch_id, &*commit.meta, {}}, position, changes,
+                                  table::encode(changes, *schema), *schema, writes);
+    state_.require(writes);
+    for (const table::Pin& pin : commit.pins) {
+      const schema::RecordType* const type = table::type_of(*schema, pin.table);
+      if (type == nullptr || !table::has_index_effects(*type) || !rows_.is_live(pin.object))
+        continue;
+      const auto rows = verified_.fragments.uncached_fragment(
+          pin, {schema, type}, schema->edge_type(pin.table) != nullptr);
+      if (!rows) continue;  // the check of its rows reports it
+      const state::BulkWrite entries{
+          position, std::make_shared<commit::FragmentUniques>(*rows, *type, commit.meta->branch)};
+      note(entries.for_each_batch([this](const auto& batch) {
+        state_.require(batch);
+        return verified_.scratch->status();
+      }));
+    }
+  }
+
+  void note_keys(const std::vector<state::StateWrite>& writes) {
     for (const state::StateWrite& write : writes) {
       if (state::key_family_of(write.key.front()) != state::KeyFamily::idempotency) continue;
-      const base::Hash128 hash = base::xxh3_128(write.key);
-      keys_.push_back({hash.high, hash.low, position});
+      keys_.put(with_numbers(write.key, {++key_count_}), write.value.value_or(""));
     }
   }
 
   // C8. The committer asks the state: one that was tampered with could have let a key pass again.
   void check_keys() {
-    std::sort(keys_.begin(), keys_.end());
-    for (std::size_t i = 1; i < keys_.size(); ++i) {
-      const UsedKey& earlier = keys_[i - 1];
-      if (keys_[i].high != earlier.high || keys_[i].low != earlier.low) continue;
-      note(Error(ErrorCode::corrupt, "two records answer one idempotency key")
-               .with("position", keys_[i].position.value)
-               .with("earlier", earlier.position.value)
-               .with("remedy", "look at both, and undo by a new commit what is there twice"));
+    std::string key;
+    Position earlier;
+    for (ScratchMap::Cursor at(keys_, {}); at.valid(); at.next()) {
+      const auto position = state::decode_position_value(at.value());
+      if (!position) return note(position.error());
+      if (!key.empty() && at.starts_with(key)) {
+        note(Error(ErrorCode::corrupt, "two records answer one idempotency key")
+                 .with("position", position->value)
+                 .with("earlier", earlier.value)
+                 .with("remedy", "look at both, and undo by a new commit what is there twice"));
+      }
+      key.assign(at.key(), 0, at.key().size() - kKeyNumberBytes);
+      earlier = *position;
     }
   }
 
-  // Rows that were replaced since are needed again where a branch was forked before that.
-  Status find_forks() {
-    return log_.read(log_.first(), root_.position, [&](const log::Record& record) -> Status {
-      if (record.type != state::number_of(state::RecordType::branch_changed)) return Unit{};
-      BRAID_ASSIGN(const auto request, commit::decode_branch_changed(record, log_.graph()));
-      rows_.expect_forks(request.change.branch);
-      return Unit{};
+  // A fold is checked at the position that it represents, which precedes its record.
+  Status find_folds() {
+    const Position first = std::max(log_.first(), archived_.next());
+    if (first > root_.position) return Unit{};
+    return log_.read(first, root_.position, [&](const log::Record& record) -> Status {
+      if (record.type == state::number_of(state::RecordType::fold)) {
+        BRAID_ASSIGN(const commit::LayersChange change, commit::decode_layers_change(record));
+        for (const auto& fold : change.folds) {
+          if (fold->up_to > archived_) rows_.expect_fold(record.position, *fold);
+        }
+      }
+      return verified_.scratch->step();
     });
   }
 
@@ -214,16 +240,6 @@ class Verifier {
       BRAID_ASSIGN(const commit::Erasure erasure, commit::erasure_of(record));
       rows_.add_erased(erasure.hash_of_rows);
       if (erasure.principal.empty()) rows_.forget_erased_hash();  // a salvage wrote the record
-    }
-    if (record.type == state::number_of(state::RecordType::fold)) {
-      BRAID_ASSIGN(const commit::LayersChange change, commit::decode_layers_change(record));
-      for (const auto& fold : change.folds) {
-        if (fold->up_to <= archived_) continue;
-        const auto branch = manifest::branch_or_ancestor(heads.branches, fold->branch);
-        if (!branch) return commit::does_not_follow(record.position, "branch");
-        const auto& current = heads.catalogs->at(branch->catalog);
-        rows_.fold(record.position, *fold, current->as_of(fold->up_to).catalog);
-      }
     }
     BRAID_ASSIGN(const bool has_rows, commit::changes_rows(record));
     const bool is_transaction = record.type == state::number_of(state::RecordType::transaction);
@@ -244,16 +260,15 @@ class Verifier {
     if (record.sections[commit::kChangesSection].replaced &&
         record.position < heads.layers->erased_at())
       rows_.expect_erased_rows(record.position);
+    if (record.position <= archived_) check_archived(record.position, commit, changes, version);
     rows_.commit(record.position, commit, changes, version);
     return Unit{};
   }
 
-  void finish_rows() {
-    const auto& heads = replay_->heads();
-    if (heads.catalogs == nullptr) return;
-    for (const manifest::Branch* const branch : heads.branches.list()) {
-      rows_.finish(*branch, heads.catalogs->schema_at(branch->catalog));
-    }
+  Status finish_rows() {
+    if (replay_->heads().catalogs == nullptr) return Unit{};
+    BRAID_ASSIGN(report_.rows, rows_.finish(replay_->heads()));
+    return Unit{};
   }
 
   void compare_state(const log::Record& record) {
@@ -277,12 +292,14 @@ class Verifier {
   VerifiedState state_;
   const Verified& verified_;
   recovery::ObsoleteEntries obsolete_;
+  std::vector<state::BulkWrite> bulk_;
   std::unique_ptr<commit::Replay> replay_;
-  /// The position of the image that the replay starts from, and the folds up to it.
+  /// The position of the image that the replay starts from.
   Position archived_;
-  std::multimap<Position, const table::Fold*> archived_folds_;
   bool compared_ = false;
-  std::vector<UsedKey> keys_;
+  /// Each use of an idempotency key, in order, with its position.
+  ScratchMap keys_;
+  std::uint64_t key_count_ = 0;
   VerifyReport report_;
   VerifiedRows rows_;
   VerifiedDomains domains_;
@@ -310,7 +327,11 @@ void add_log_damage(VerifyReport& report, env::FileSystem& files, const std::str
 }
 
 VerifyReport verify_graph(const Verified& verified, StateImage state) {
-  return Verifier(verified, std::move(state)).run();
+  VerifyReport report;
+  if (verified.scratch->poll()) report = Verifier(verified, std::move(state)).run();
+  if (const Status& status = verified.scratch->status(); !status)
+    report.findings = {status.error()};
+  return report;
 }
 
 VerifyReport verify_unopened(env::FileSystem& files, const std::string& path, const Error& why) {

@@ -4,6 +4,7 @@
 // Threads: one; the graph may be written to meanwhile.
 #pragma once
 
+#include <memory>
 #include <string>
 
 #include "braid/graph_types.h"
@@ -21,12 +22,13 @@ struct Verified {
   const manifest::Root& root;
   const fragments::FragmentStore& fragments;
   commit::DomainSet domains = {};
+  std::shared_ptr<Scratch> scratch = std::make_shared<Scratch>();
 };
 
 /// Reads log, state and every file that the root's layers name. Of history that was given up, the
 /// log is checked and the rows are not: then the fold that took its place stands for them. Never
-/// fails because of what it finds: that goes into the report. Holds every live row in memory, the
-/// id of each removed one, and the image.
+/// fails because of what it finds: that goes into the report. After an error of the scratch
+/// space or its budget, that error is the only finding.
 VerifyReport verify_graph(const Verified& verified, StateImage state);
 
 /// Of a graph that damage keeps from being opened: `why`, and every damaged place of its log.

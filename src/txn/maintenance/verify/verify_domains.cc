@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <cstdint>
 
+#include "storage/state/keys.h"
 #include "txn/commit/fences.h"
 #include "txn/commit/replay.h"
 
@@ -28,10 +29,9 @@ Status VerifiedDomains::add(const commit::CommitRecord& record, Position positio
   }
   BRAID_ASSIGN(const commit::FenceClear clear, commit::fence_clear_of(part));
   for (const commit::FenceClear::Scope& scope : clear.scopes) {
-    commit::ScopeHead& head = scopes_[{scope.domain, scope.name}];
+    const commit::ScopeHead head = exchange(scope.domain, scope.name, {scope.version});
     if (head.version != scope.version || clear.fence < head.fence)
       status = commit::does_not_follow(position, "cleared fence").with("domain", scope.domain);
-    head = {scope.version};
   }
   return status;
 }
@@ -43,12 +43,24 @@ bool VerifiedDomains::add_scopes(const commit::DomainSection& section,
     steps[one.scope] |= one.effect ? 1U : 0U;
   bool follows = true;
   for (const commit::DomainEffect& one : section.operations) {
-    commit::ScopeHead& head = scopes_[{section.domain, one.scope}];
+    const commit::ScopeHead head = exchange(section.domain, one.scope, {one.scope_version, fence});
     const std::uint64_t step = std::exchange(steps[one.scope], 0);
     follows = follows && one.scope_version == head.version + step && !(fence < head.fence);  // C24
-    head = {one.scope_version, fence};
   }
   return follows;
+}
+
+commit::ScopeHead VerifiedDomains::exchange(std::string_view domain, std::string_view scope,
+                                            const commit::ScopeHead& head) {
+  const std::string key = state::scope_head_key(domain, scope);
+  const std::string previous = scopes_.get(key).value_or("");
+  base::ByteWriter out;
+  out.varint(head.version);
+  out.varint(head.fence.epoch);
+  out.bytes(head.fence.token);
+  scopes_.put(key, out.view());
+  base::ByteReader in(previous);  // it reads zeros for a new scope
+  return {in.varint(), {in.varint(), std::string(in.bytes())}};
 }
 
 }  // namespace braid::verify

@@ -74,13 +74,17 @@ std::string index_file(const table::Pin& pin, const std::string& suffix) {
   return "objects/index" + object.substr(shard, object.rfind('.') - shard) + suffix;
 }
 
+/// Fragments and the ids of their indexes.
+using SecondaryFiles = std::set<std::pair<const table::Pin*, std::uint64_t>>;
+
 void add_secondary_files(const table::Image& image, const schema::RecordType& type,
-                         std::set<std::string>& files) {
-  const auto fragments = image.fragments(type.id);
+                         SecondaryFiles& files) {
   for (const table::IndexDefinition& definition : table::indexes_of(type)) {
-    if (!fragments || !definition.has_files()) continue;
+    if (!definition.has_files()) continue;
+    const auto fragments = image.fragments(type.id);
+    if (!fragments) return;
     for (const table::PinnedFragment& fragment : *fragments)
-      files.insert(index_file(*fragment.pin, fmt::format(".{:016x}.idx", definition.id)));
+      files.insert({fragment.pin.get(), definition.id});
   }
 }
 
@@ -95,12 +99,15 @@ void verify_indexes_exist(const history::Store& store, const manifest::Root& roo
   for (const table::PinnedFragment& fragment : root.layers->all()) {
     if (edge_tables.contains(fragment.pin->table)) files.insert(index_file(*fragment.pin, ".adj"));
   }
+  SecondaryFiles indexes;
   const auto held = std::make_shared<const manifest::Root>(root);
   for (const manifest::Branch* const branch : held->branches.list()) {
     const table::Image head = history::image_of(store, held, *branch);
-    for (const auto& type : head.schema().node_types()) add_secondary_files(head, type, files);
-    for (const auto& type : head.schema().edge_types()) add_secondary_files(head, type, files);
+    for (const auto& type : head.schema().node_types()) add_secondary_files(head, type, indexes);
+    for (const auto& type : head.schema().edge_types()) add_secondary_files(head, type, indexes);
   }
+  for (const auto& [pin, id] : indexes)
+    files.insert(index_file(*pin, fmt::format(".{:016x}.idx", id)));
   for (const std::string& name : files) {
     const std::string file = env::join(path, name);
     if (store.env.files.stat(file)) continue;
@@ -147,10 +154,11 @@ void verify_directory(const history::Store& store, const manifest::Root& root,
                                 mark));
 }
 
-void verify_names_exist(const history::Store& store, const manifest::Root& root,
+void verify_names_exist(const history::Store& store, const manifest::Root& root, Scratch& scratch,
                         VerifyReport& report) {
   std::set<std::string> principals;
   const auto collect = [&](const log::Record& record) -> Status {
+    BRAID_TRY(Status(scratch.step()));
     if (record.type == state::number_of(state::RecordType::erasure)) {
       BRAID_ASSIGN(const commit::Erasure erasure, commit::erasure_of(record));
       principals.erase(erasure.erased_principal);

@@ -7,6 +7,7 @@
 
 #include "braid/graph_types.h"
 #include "txn/history/store.h"
+#include "txn/maintenance/verify/scratch.h"
 
 namespace braid::verify {
 
@@ -19,7 +20,7 @@ void verify_directory(const history::Store& store, const manifest::Root& root,
                       const std::string& path, VerifyReport& report);
 
 /// Warns of each actor whose name is missing although it was not erased.
-void verify_names_exist(const history::Store& store, const manifest::Root& root,
+void verify_names_exist(const history::Store& store, const manifest::Root& root, Scratch& scratch,
                         VerifyReport& report);
 
 }  // namespace braid::verify

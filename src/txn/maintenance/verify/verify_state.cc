@@ -1,9 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "txn/maintenance/verify/verify_state.h"
 
-#include <algorithm>
-#include <iterator>
-#include <tuple>
 #include <utility>
 
 #include "base/util/coding.h"
@@ -17,61 +14,52 @@ namespace {
 constexpr const char* kMakeStateAnew =
     "close the graph and delete its state directory, and checkpoints/ if it has one";
 
-StateImage::Entry entry_of(std::string_view key, std::string_view value) {
-  return {base::xxh3_128(key, 0), base::xxh3_128(value, 0).low};
+/// Of a long value, a digest. That of a unique entry stays, because it is the id of a row.
+std::string comparable_value(std::string_view key, std::string_view value) {
+  constexpr std::size_t kValueBytesMax = 64;
+  if (value.size() <= kValueBytesMax ||
+      key.starts_with(static_cast<char>(state::KeyFamily::unique)))
+    return std::string("=").append(value);
+  return std::string("#").append(value.substr(0, 1)).append(base::as_view(base::sha256(value)));
 }
 
-bool has_lower_key(const StateImage::Entry& a, const StateImage::Entry& b) {
-  return std::tie(a.key.high, a.key.low) < std::tie(b.key.high, b.key.low);
+void put_writes(const std::vector<state::StateWrite>& writes, ScratchMap& entries) {
+  for (const state::StateWrite& write : writes)
+    entries.put(write.key, write.value ? comparable_value(write.key, *write.value) : "");
 }
 
 }  // namespace
 
-Result<StateImage> read_state_image(const state::State& state) {
-  StateImage image{state.applied(), {}, &state};
+Result<StateImage> read_state_image(const state::State& state,
+                                    const std::shared_ptr<Scratch>& scratch) {
+  StateImage image{state.applied(), std::make_shared<ScratchMap>(scratch), &state};
   BRAID_TRY(state.scan_uncached("", "", [&](std::string_view key, std::string_view value) {
-    if (!state::is_meta_key(key)) image.entries.push_back(entry_of(key, value));
-    return true;
+    if (!state::is_meta_key(key)) image.entries->put(key, comparable_value(key, value));
+    return scratch->status().ok();
   }));
   return image;
 }
 
-VerifiedState::VerifiedState(StateImage image, const manifest::Root& root, Note note)
+VerifiedState::VerifiedState(StateImage image, const manifest::Root& root, Note note,
+                             const std::shared_ptr<Scratch>& scratch)
     : image_(std::move(image)),
       root_(root),
       readers_(manifest::readers_of(root.branches)),
       note_(std::move(note)),
-      is_expected_(image_.entries.size()) {
-  std::sort(image_.entries.begin(), image_.entries.end(), has_lower_key);  // not while paused
-}
-
-std::optional<std::size_t> VerifiedState::find(std::string_view key) const {
-  const auto& entries = image_.entries;
-  const StateImage::Entry wanted = entry_of(key, {});
-  const auto at = std::lower_bound(entries.begin(), entries.end(), wanted, has_lower_key);
-  if (at == entries.end() || at->key != wanted.key) return std::nullopt;
-  return static_cast<std::size_t>(at - entries.begin());
-}
+      expected_(std::make_unique<ScratchMap>(scratch)),
+      required_(std::make_unique<ScratchMap>(scratch)) {}
 
 void VerifiedState::expect(const std::vector<state::StateWrite>& writes) {
-  for (const state::StateWrite& write : writes) expect(write);
+  put_writes(writes, *expected_);
 }
 
-void VerifiedState::expect(const state::StateWrite& write) {
-  differences_.erase(write.key);
-  const std::optional<std::size_t> at = find(write.key);
-  if (at) is_expected_[*at] = write.value.has_value();
-  if (!write.value) return;
-  const bool is_domain_entry =
-      write.key.front() == static_cast<char>(state::KeyFamily::domain_entry);
-  const bool is_excused = is_domain_entry && excuse_domain_versions(write);
-  if (!at) {
-    if (!is_excused && !may_be_erased(write.key) &&
-        !(is_obsolete_ && is_obsolete_(write.key, *write.value)))
-      differences_[write.key] = Difference::kMissing;
-  } else if (image_.entries[*at].value != entry_of({}, *write.value).value) {
-    differences_[write.key] = Difference::kOtherValue;
-  }
+void VerifiedState::require(const std::vector<state::StateWrite>& writes) {
+  put_writes(writes, *required_);
+}
+
+bool VerifiedState::is_expected(std::string_view key) {
+  const ScratchMap::Cursor& at = expected_->seek(key);
+  return at.valid() && at.key() == key && !at.value().empty();
 }
 
 void VerifiedState::start_at(Position archived, IsObsolete is_obsolete) {
@@ -79,7 +67,7 @@ void VerifiedState::start_at(Position archived, IsObsolete is_obsolete) {
   is_obsolete_ = std::move(is_obsolete);
 }
 
-bool VerifiedState::is_left_out_of_archive(std::string_view key, std::string_view value) const {
+bool VerifiedState::is_left_out_of_archive(std::string_view key, std::string_view value) {
   if (!is_obsolete_) return false;
   const auto entry = state::decode_domain_entry_key(key);
   if (!entry) return is_obsolete_(key, value);
@@ -91,32 +79,44 @@ bool VerifiedState::is_left_out_of_archive(std::string_view key, std::string_vie
   if (!commit::is_domain_tombstone(value)) return false;
   // A tombstone must not hide a version that the image has.
   const auto hidden = image_.source->seek(std::string(key) + '\0', versions);
-  const auto at = hidden && *hidden ? find((*hidden)->first) : std::nullopt;
-  return !at || !is_expected_[*at];
+  return !hidden || !*hidden || !is_expected((*hidden)->first);
 }
 
 void VerifiedState::compare() {
-  for (const auto& [key, difference] : differences_) {
-    note_entry(key, difference == Difference::kMissing
-                        ? "the state lacks an entry that the log makes"
-                        : "the state has another value than the log makes");
-  }
-  if (std::find(is_expected_.begin(), is_expected_.end(), false) != is_expected_.end()) {
-    note_unexpected();
+  note_missing(*expected_);
+  note_missing(*std::exchange(required_, nullptr));
+  note_unexpected();
+  expected_.reset();
+  image_.entries.reset();
+}
+
+void VerifiedState::note_missing(const ScratchMap& wanted) {
+  std::string previous;
+  for (ScratchMap::Cursor at(wanted, {}); at.valid(); at.next()) {
+    if (at.value().empty()) continue;
+    const std::string_view key = at.key();
+    const std::string_view value = at.value().substr(1);
+    if (const auto& stored = image_.entries->seek(key); stored.valid() && stored.key() == key) {
+      if (stored.value() != at.value())
+        note_entry(key, "the state has another value than the log makes");
+    } else if (!is_expired_version(key, value, previous) && !may_be_erased(key) &&
+               !(is_obsolete_ && is_obsolete_(key, value))) {
+      note_entry(key, "the state lacks an entry that the log makes");
+    }
+    previous = key;
   }
 }
 
 // One that a later record has removed meanwhile is not found again, and is no fault any more.
 void VerifiedState::note_unexpected() {
-  const Status scanned =
-      image_.source->scan_uncached("", "", [&](std::string_view key, auto value) {
-        const std::optional<std::size_t> at = find(key);
-        if (at && !is_expected_[*at] && !may_be_left(key) && !is_left_out_of_archive(key, value)) {
-          note_entry(key, "the state has an entry that the log does not make");
-        }
-        return true;
-      });
-  if (!scanned) note_(scanned.error());
+  for (ScratchMap::Cursor at(*image_.entries, {}); at.valid(); at.next()) {
+    const std::string_view key = at.key();
+    if (is_expected(key) || may_be_left(key) || is_left_out_of_archive(key, at.value().substr(1)))
+      continue;
+    const auto value = image_.source->get(key);
+    if (!value) return note_(value.error());
+    if (*value) note_entry(key, "the state has an entry that the log does not make");
+  }
 }
 
 void VerifiedState::note_entry(std::string_view key, std::string message) const {
@@ -125,15 +125,14 @@ void VerifiedState::note_entry(std::string_view key, std::string message) const 
             .with("remedy", kMakeStateAnew));
 }
 
-bool VerifiedState::excuse_domain_versions(const state::StateWrite& write) {  // G17
-  const std::string_view versions = *state::version_prefix_of(write.key);
-  // Earlier versions sort after this one, and may be missing now that it supersedes them.
-  auto older = differences_.upper_bound(write.key);
-  while (older != differences_.end() && older->first.starts_with(versions)) {
-    older = older->second == Difference::kMissing ? differences_.erase(older) : std::next(older);
-  }
-  if (!commit::is_domain_tombstone(*write.value) || image_.source == nullptr) return false;
-  const auto left = image_.source->seek(write.key, versions);
+bool VerifiedState::is_expired_version(std::string_view key, std::string_view value,
+                                       std::string_view previous) const {  // G17
+  const auto versions = state::version_prefix_of(key);
+  if (!versions || !key.starts_with(static_cast<char>(state::KeyFamily::domain_entry)))
+    return false;
+  if (previous.starts_with(*versions)) return true;  // a later version sorts before it
+  if (!commit::is_domain_tombstone(value) || image_.source == nullptr) return false;
+  const auto left = image_.source->seek(key, *versions);
   if (!left) note_(left.error());
   return !left || !*left;
 }
