@@ -11,6 +11,7 @@
 #include "txn/commit/committed_rows.h"
 #include "txn/merge/hidden_changes.h"
 #include "txn/merge/row_merge.h"
+#include "txn/write/working_memory.h"
 
 namespace braid::merge {
 namespace {
@@ -27,7 +28,7 @@ constexpr std::size_t kFirstFileTag = 2;
 
 std::uint64_t holder_bytes_max(const history::Store& store) {
   constexpr std::uint64_t kBytesMax = std::uint64_t{48} << 20U;
-  return std::min(kBytesMax, store.budget ? store.budget->bytes_max() / 8 : UINT64_MAX);
+  return std::min(kBytesMax, write::working_bytes(store) / 8);
 }
 
 bool has_one_base(const MergeInputs& inputs) {
@@ -106,6 +107,12 @@ Status BulkMerge::merge_shared_rows(const MergedTable& table, Conflicts& conflic
   BRAID_TRY(writes_of(kOurs).add_ids(rows_, type->id, kOurIdsTag, ids));
   BRAID_TRY(add_their_sources(type, ids, groups));
   RowVersions versions = rows_.versions(type->id);
+  const NewTuple remember = [&](const table::SpillMap::Key& tuple,
+                                const std::string& id) -> Status {
+    alignments_.at(type->id).has_combined_tuples = true;
+    BRAID_TRY(new_holders_.set_text(tuple, id));
+    return write::grow_to(holder_memory_, new_holders_.memory_bytes());
+  };
   std::vector<std::size_t> tags;
   for (;;) {
     BRAID_ASSIGN(const auto id, ids.next_shared(store_, groups, tags));
@@ -121,7 +128,7 @@ Status BulkMerge::merge_shared_rows(const MergedTable& table, Conflicts& conflic
     if (sides[kOurs] == sides[kBase]) continue;
     BRAID_ASSIGN(const MaybeRow row, merge_row(table, *id, sides, {}, conflicts));
     BRAID_TRY(memory_.grow(conflicts.take_new_bytes()));
-    if (row) BRAID_TRY(check_combined_row(rows_, *type.record, sides, *row, draft_));
+    if (row) BRAID_TRY(check_combined_row(rows_, *type.record, sides, *row, draft_, remember));
   }
 }
 
@@ -152,8 +159,7 @@ Status BulkMerge::check_changes(const MergedTable& table, ChangeCheck& check,
     if (change.before && change.before->row == change.after && !alignment.rechecks_rows) continue;
     BRAID_TRY(check.check(table.type(), change.before ? &change.before->row : nullptr,
                           change.after ? &*change.after : nullptr));
-    if (new_holders_.memory_bytes() > holder_memory_.bytes())
-      BRAID_TRY(holder_memory_.grow(new_holders_.memory_bytes() - holder_memory_.bytes()));
+    BRAID_TRY(write::grow_to(holder_memory_, new_holders_.memory_bytes()));
   }
 }
 

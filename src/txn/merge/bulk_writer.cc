@@ -2,7 +2,6 @@
 #include "txn/merge/bulk_writer.h"
 
 #include <algorithm>
-#include <array>
 #include <atomic>
 #include <deque>
 #include <iterator>
@@ -12,18 +11,14 @@
 #include "storage/schema/schemaless.h"
 #include "storage/table/effects.h"
 #include "storage/table/schemaless_row.h"
-#include "txn/write/sorted_uniques.h"
+#include "txn/write/working_memory.h"
 
 namespace braid::merge {
 namespace {
 
-/// Building the indexes of a file takes memory for each of its rows.
-constexpr std::uint64_t kMergedFileRowsMax = std::uint64_t{1} << 19;
-constexpr std::uint64_t kRowsBetweenOpenChecks = 4'096;
 /// A table is written in at most this many ranges of ids at a time, each with its own buffers.
 constexpr std::size_t kRangesMax = 4;
-constexpr std::uint64_t kRangeBatchRows = 65'536;
-constexpr std::uint64_t kRangeBatchBytes = std::uint64_t{16} << 20;
+constexpr std::uint64_t kRangeBytesMin = std::uint64_t{12} << 20U;
 
 /// What the tables of a merge add to. Helper threads change only `next_ordinal`.
 struct MergeOutput {
@@ -74,7 +69,6 @@ class MergedTableWriter {
         out_(out),
         hash_(table::content_hash_salt(store_.graph)),
         counts_{type->id},
-        buffer_memory_(store_),
         moved_memory_(store_) {
     for (const BulkMerge::SourceFile& file : merge.files(type->id)) {
       if (file.is_adopted) adopted_.push_back(&file);
@@ -91,7 +85,9 @@ class MergedTableWriter {
   }
 
   /// The ids from `first` on and, unless `end` is null, below that.
-  Status write_range(history::IdMerge ids, std::string_view first, const std::string* end) {
+  Status write_range(history::IdMerge ids, std::string_view first, const std::string* end,
+                     std::uint64_t memory_bytes) {
+    memory_bytes_ = memory_bytes;
     BRAID_TRY(ids.skip_to(first));
     RowVersions versions = merge_.rows().versions(type_->id);
     for (std::uint64_t rows = 0;;) {
@@ -112,8 +108,7 @@ class MergedTableWriter {
                                              : write_theirs(versions));
       }
     }
-    for (OpenFile& file : files_) BRAID_TRY(finish(file));
-    return Unit{};
+    return files_ ? files_->finish(pins_) : Status(Unit{});
   }
 
   /// Call it last, on the thread of the merge.
@@ -134,11 +129,6 @@ class MergedTableWriter {
   }
 
  private:
-  struct OpenFile {
-    std::unique_ptr<table::FragmentTarget> file;
-    std::uint64_t rows = 0;
-  };
-
   /// With adopted files, the hash starts from the change of theirs, which its records have. Only
   /// the rows for which the merge makes another change are hashed.
   bool starts_from_their_hash() const { return !adopted_.empty(); }
@@ -293,43 +283,19 @@ class MergedTableWriter {
     table::RowChange change = summary_.add(type_, stored, std::move(after));
     count(change.kind, 1);
     if (out_.writer == nullptr && out_.temporary == nullptr) return Unit{};
-    table::FragmentRow row{
-        std::move(change.row), change.previous, {}, change.kind == table::ChangeKind::remove};
-    return append(row);
-  }
-
-  Status begin(OpenFile& open, bool with_removed) {
-    const table::FragmentOptions options{.batch_rows = kRangeBatchRows,
-                                         .batch_bytes = kRangeBatchBytes,
-                                         .with_previous = true,
-                                         .with_removed = with_removed};
-    if (out_.temporary != nullptr) {
-      BRAID_ASSIGN(open.file, out_.temporary->begin(shared_type_, type_.is_edge, options));
-    } else {
-      BRAID_ASSIGN(open.file, store_.fragments.begin(out_.operation, out_.next_ordinal++,
-                                                     shared_type_, type_.is_edge, options));
+    if (!files_) {
+      files_.emplace(store_, out_.writer, *type_.record, memory_bytes_,
+                     [this](const table::FragmentOptions& options) { return begin(options); });
     }
-    return Unit{};
+    return files_->append(std::move(change));
   }
 
-  Status append(const table::FragmentRow& row) {
-    OpenFile& open = files_[row.removed ? 1 : 0];
-    if (out_.writer != nullptr && open.rows % kRowsBetweenOpenChecks == 0)
-      BRAID_TRY(out_.writer->check_open());
-    if (open.file == nullptr) BRAID_TRY(begin(open, row.removed));
-    // The file buffers one batch, and the first stands for the others.
-    if (open.rows < kRangeBatchRows && buffer_memory_.bytes() < kRangeBatchBytes)
-      BRAID_TRY(buffer_memory_.grow(memory_of(row.row)));
-    BRAID_TRY(open.file->append(row));
-    return ++open.rows % kMergedFileRowsMax == 0 ? finish(open) : Status(Unit{});
-  }
-
-  Status finish(OpenFile& open) {
-    if (open.file == nullptr) return Unit{};
-    BRAID_ASSIGN(table::Pin pin, open.file->finish());
-    pins_.push_back(std::move(pin));
-    open.file.reset();
-    return Unit{};
+  Result<std::unique_ptr<table::FragmentTarget>> begin(const table::FragmentOptions& options) {
+    if (out_.temporary != nullptr)
+      return out_.temporary->begin(shared_type_, type_.is_edge, options);
+    BRAID_ASSIGN(auto file, store_.fragments.begin(out_.operation, out_.next_ordinal++,
+                                                   shared_type_, type_.is_edge, options));
+    return std::unique_ptr<table::FragmentTarget>(std::move(file));
   }
 
   BulkMerge& merge_;
@@ -342,12 +308,11 @@ class MergedTableWriter {
   std::vector<const BulkMerge::SourceFile*> adopted_;
   table::RowHash hash_;
   manifest::TableCounts counts_;
-  history::Charge buffer_memory_;
   history::Charge moved_memory_;
   ChangeSummary summary_;
   std::vector<table::Pin> pins_;
-  /// For live rows and for removed rows. The next flush drops the second kind of file.
-  std::array<OpenFile, 2> files_;
+  std::uint64_t memory_bytes_ = 0;
+  std::optional<RowFiles> files_;
 };
 
 Status produce_table(BulkMerge& merge, schema::TypeRef type, MergeOutput& out) {
@@ -356,8 +321,10 @@ Status produce_table(BulkMerge& merge, schema::TypeRef type, MergeOutput& out) {
       out.writer != nullptr ? out.writer->options().inline_budget : commit::InlineBudget{};
   BRAID_ASSIGN(const history::IdMerge ids, merge.ids_to_write(type->id));
   BRAID_ASSIGN(const auto samples, ids.sample(std::max<std::uint64_t>(small.rows_max, 1)));
-  const std::size_t ranges = std::clamp<std::size_t>(samples.size() / kSamplesPerRangeMin, 1,
-                                                     merge.is_thread_safe() ? kRangesMax : 1);
+  const std::uint64_t memory_bytes = write::working_bytes(merge.store()) / 2;
+  const std::size_t ranges = std::clamp<std::size_t>(
+      std::min<std::uint64_t>(samples.size() / kSamplesPerRangeMin, memory_bytes / kRangeBytesMin),
+      1, merge.is_thread_safe() ? kRangesMax : 1);
   std::deque<MergedTableWriter> parts;
   for (std::size_t i = 0; i <= ranges; ++i) parts.emplace_back(merge, type, out);
   BRAID_TRY(parts.back().write_adopted());
@@ -366,8 +333,9 @@ Status produce_table(BulkMerge& merge, schema::TypeRef type, MergeOutput& out) {
   };
   std::vector<Status> statuses(ranges, Unit{});
   env::Crew(merge.store().env.workers, 0).run(ranges, [&](std::size_t i) {
-    statuses[i] = parts[i].write_range(ids, i == 0 ? std::string_view() : *start_of(i),
-                                       i + 1 == ranges ? nullptr : start_of(i + 1));
+    statuses[i] =
+        parts[i].write_range(ids, i == 0 ? std::string_view() : *start_of(i),
+                             i + 1 == ranges ? nullptr : start_of(i + 1), memory_bytes / ranges);
   });
   for (Status& status : statuses) BRAID_TRY(std::move(status));
   for (MergedTableWriter& part : parts) BRAID_TRY(part.add_to_output());
@@ -422,10 +390,6 @@ Result<WrittenMerge> write_merge(BulkMerge& merge, const write::Writer& writer,
                                  const Ulid& operation) {
   BRAID_ASSIGN(WrittenMerge written, produce_merge(merge, &writer, operation));
   BRAID_TRY(merge.progress().begin("committing"));
-  BRAID_ASSIGN(written.unique_entries,
-               write::sort_unique_entries(
-                   merge.store(), written.pins, {merge.catalog(), &merge.rows().schema()},
-                   merge.rows().image(kOurs).branch(), [&writer] { return writer.check_open(); }));
   return written;
 }
 

@@ -6,18 +6,11 @@
 #include <vector>
 
 #include "txn/merge/bulk_merge.h"
+#include "txn/merge/row_files.h"
 #include "txn/merge/temporary_fragments.h"
 #include "txn/write/writer.h"
 
 namespace braid::merge {
-
-struct WrittenMerge {
-  /// Without a read set. Its change set has no rows.
-  FinishedRows rows;
-  std::vector<table::Pin> pins;
-  std::vector<manifest::TableCounts> tables;
-  std::shared_ptr<state::BulkEntries> unique_entries = nullptr;
-};
 
 /// The files are durable and named by `operation`, a bulk write that has begun.
 Result<WrittenMerge> write_merge(BulkMerge& merge, const write::Writer& writer,

@@ -85,7 +85,9 @@ class CrossCheck {
 
   Status check_uniques(const schema::RecordType& type) {
     if (type.uniques.empty()) return Unit{};
-    const SideWrites& writes = smaller_side({type.id});
+    // A later write of ours may take a combined tuple, which no row of theirs shows.
+    const bool has_combined = merged_.alignment(type.id).has_combined_tuples;
+    const SideWrites& writes = has_combined ? ours_ : smaller_side({type.id});
     const table::Image& other = merged_.image(other_than(writes).side);
     const auto check = [&](const std::string& id, const OrderedLookup&,
                            const OrderedLookup& after) -> Status {
@@ -94,7 +96,7 @@ class CrossCheck {
         const auto tuple = table::unique_tuple(type, type.uniques[i], *row);
         if (!tuple) continue;
         BRAID_ASSIGN(const auto rival, other.unique_holder(type.id, i, *tuple));
-        if (!rival || *rival == id) continue;
+        if (!has_combined && (!rival || *rival == id)) continue;
         BRAID_ASSIGN(const auto holders, merged_.holders(type.id, i, *tuple));
         if (holders.size() < 2) continue;
         for (const std::string& holder : holders) BRAID_TRY(draft_.row(type.id, holder));
@@ -197,7 +199,8 @@ Status check_later_writes(const MergedRows& merged, const SideWrites& ours,
 }
 
 Status check_combined_row(const MergedRows& merged, const schema::RecordType& type,
-                          const Sides<MaybeRow>& sides, const table::RowImage& row, Draft& draft) {
+                          const Sides<MaybeRow>& sides, const table::RowImage& row, Draft& draft,
+                          const NewTuple& remember) {
   if (row == sides[kOurs] || row == sides[kTheirs]) return Unit{};
   BRAID_ASSIGN(const bool has_tuples, check_own_values(type, row, draft));
   for (std::uint32_t i = 0; has_tuples && i < type.uniques.size(); ++i) {
@@ -206,9 +209,10 @@ Status check_combined_row(const MergedRows& merged, const schema::RecordType& ty
       return sides[side] && table::unique_tuple(type, type.uniques[i], *sides[side]) == tuple;
     };
     if (!tuple || is_indexed_on(kOurs) || is_indexed_on(kTheirs)) continue;
-    BRAID_TRY(draft.row(type.id, row.id));
     BRAID_ASSIGN(const auto holders, merged.holders(type.id, i, *tuple));
+    if (!holders.empty()) BRAID_TRY(draft.row(type.id, row.id));
     for (const std::string& holder : holders) BRAID_TRY(draft.row(type.id, holder));
+    if (remember) BRAID_TRY(remember({type.id, *tuple, i}, row.id));
   }
   return Unit{};
 }

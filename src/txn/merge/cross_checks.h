@@ -32,8 +32,11 @@ Status cross_check(const MergedRows& merged, const SideWrites& ours, const SideW
 Status check_later_writes(const MergedRows& merged, const SideWrites& ours,
                           const SideWrites& theirs, Draft& draft);
 
+/// Receives a unique tuple that neither side has, and the id of its row.
+using NewTuple = std::function<Status(const table::SpillMap::Key&, const std::string&)>;
 /// For a row of the result that may equal neither ours nor theirs.
 Status check_combined_row(const MergedRows& merged, const schema::RecordType& type,
-                          const Sides<MaybeRow>& sides, const table::RowImage& row, Draft& draft);
+                          const Sides<MaybeRow>& sides, const table::RowImage& row, Draft& draft,
+                          const NewTuple& remember = {});
 
 }  // namespace braid::merge

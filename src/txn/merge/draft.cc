@@ -96,10 +96,7 @@ Status Draft::adopt_table(const schema::RecordType& before, bool is_edge, const 
   depend_on(before.id);
   return stored_.uncached().scan(before.id, [&](const table::StoredRow& stored) -> Status {
     BRAID_TRY(store_.step_row());
-    if (drops) {
-      hash_.drop(before, is_edge, stored.row, after);
-      note_dropped(before, after, stored.row);
-    }
+    if (drops) hash_.drop(before, is_edge, stored.row, after);
     if (after == nullptr) return Unit{};
     const table::RowImage converted = table::convert_row(stored.row, before, *after);
     const bool is_reindexed =
@@ -116,24 +113,10 @@ Status Draft::adopt_table(const schema::RecordType& before, bool is_edge, const 
   });
 }
 
-void Draft::note_dropped(const schema::RecordType& before, const schema::RecordType* after,
-                         const table::RowImage& row) {
-  const auto note = [&](const std::string& name) {
-    if (std::ranges::find(dropped_data_, name) == dropped_data_.end())
-      dropped_data_.push_back(name);
-  };
-  if (after == nullptr) {
-    const schema::Schema& earlier = stored_.schema();
-    const schema::EdgeType* const edge = earlier.edge_type(before.id);
-    if (edge == nullptr || edge->table_count == 1) return note(before.name);
-    return note(before.name + " (" + earlier.from_type(*edge).name + " -> " +
-                earlier.to_type(*edge).name + ")");
-  }
-  for (std::size_t i = 0; i < row.values.size(); ++i) {
-    const schema::Property& property = before.properties[i];
-    if (!row.values[i].is_null() && after->property(property.id) == nullptr)
-      note(before.name + "." + property.name);
-  }
+Status Draft::hold(std::uint64_t bytes) {
+  BRAID_TRY(memory_.grow(bytes));
+  if (!is_full()) return Unit{};
+  return Error(ErrorCode::resource_limit, "the merged rows do not fit in memory");
 }
 
 Status Draft::note_key(TableId table, std::string key) {

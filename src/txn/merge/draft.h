@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The rows that a merge or schema change will write, on top of the branch's stored rows and under
+// The rows that a merge will write, on top of the branch's stored rows and under
 // the schema that the commit will have. Unlike table::MutationBuilder it checks nothing as it goes,
 // so that violations.h can list every broken constraint instead of the first.
 // Threads: one.
@@ -59,7 +59,10 @@ class Draft {
   /// The same for a caller that has read the row from stored() already.
   Result<Row*> enter(TableId table, const std::string& id, std::optional<table::StoredRow> stored);
   /// Counts memory that belongs to the draft against the budget.
-  Status hold(std::uint64_t bytes) { return memory_.grow(bytes); }
+  Status hold(std::uint64_t bytes);
+  /// Makes hold() fail once the draft is full.
+  void limit_memory(std::uint64_t bytes) { bytes_max_ = bytes; }
+  bool is_full() const { return memory_.bytes() > bytes_max_; }
   /// Whether the row exists in the result, without loading it.
   Result<bool> exists(TableId table, const std::string& id);
   /// The stored edges at a node, whatever the draft does to them.
@@ -89,8 +92,6 @@ class Draft {
   bool has_new_cardinality(TableId edge_table) const {
     return new_cardinalities_.contains(edge_table);
   }
-  /// "Type" or "Type.property" for each one that is dropped while it holds data.
-  const std::vector<std::string>& dropped_data() const { return dropped_data_; }
 
   /// Requires: there are no violations.
   FinishedRows finish() &&;
@@ -98,8 +99,6 @@ class Draft {
  private:
   Status adopt_table(const schema::RecordType& before, bool is_edge, const SchemaStep& step);
   bool is_index_kept(TableId table, std::uint32_t constraint) const;
-  void note_dropped(const schema::RecordType& before, const schema::RecordType* after,
-                    const table::RowImage& row);
   Status note_key(TableId table, std::string key);
 
   const history::Store& store_;
@@ -108,10 +107,10 @@ class Draft {
   const MergedRows* merged_ = nullptr;
   table::RowHash hash_;
   history::Charge memory_;
+  std::uint64_t bytes_max_ = UINT64_MAX;
   std::map<TableId, Rows> tables_;
   std::map<TableId, std::set<std::string>> rechecked_sources_;
   std::set<TableId> new_cardinalities_;
-  std::vector<std::string> dropped_data_;
   std::set<TableId> tables_read_;
   std::vector<std::string> keys_read_;
 };

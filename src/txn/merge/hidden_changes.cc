@@ -58,6 +58,8 @@ class HiddenChanges {
   }
 
  private:
+  using LeftEdges = std::multimap<std::pair<std::string, std::string>, std::vector<Value>>;
+
   const history::CommitView& head(Side side) const { return *inputs_.of(side).commits().front(); }
 
   bool is_suspect(const manifest::TableCounts& counts) const {
@@ -111,9 +113,8 @@ class HiddenChanges {
     const MergedTable& table = *watched_.at(type->id);
     history::Charge memory(draft_.store());
     // The edges that the other side has deleted too, without their deleted endpoints.
-    std::multimap<std::pair<std::string, std::string>, std::vector<Value>> left;
-    // Those that the other side has too come first: it has made the same move.
-    std::multimap<bool, table::RowImage> inserted;
+    LeftEdges left;
+    const history::IdMerge all = ids;
     for (;;) {
       BRAID_ASSIGN(const auto entry, ids.next());
       if (!entry) break;
@@ -121,8 +122,7 @@ class HiddenChanges {
       BRAID_ASSIGN(auto is, after.row(type->id, entry->first));
       BRAID_ASSIGN(const Sides<MaybeRow> rows, table.rows(entry->first));
       const bool other_lacks_it = !rows[opposite(side_)];
-      BRAID_TRY(memory.grow(sizeof(table::RowImage) + (is ? memory_of(is->row) : 0)));
-      if (is && !was) inserted.emplace(other_lacks_it, std::move(is->row));
+      BRAID_TRY(draft_.store().step_row());
       if (is || !was || !other_lacks_it ||
           (!rows[kBase] && !suspects_.contains({type->id, entry->first})))
         continue;
@@ -131,10 +131,28 @@ class HiddenChanges {
           after.find(end_table(after.schema(), type, state::Direction::kOut), was->row.src));
       BRAID_ASSIGN(const auto to, after.find(end_table(after.schema(), type, state::Direction::kIn),
                                              was->row.dst));
-      if (!from || !to)
-        left.emplace(std::pair(from ? was->row.src : "", to ? was->row.dst : ""), was->row.values);
+      if (from && to) continue;
+      BRAID_TRY(memory.grow(sizeof(LeftEdges::value_type) + memory_of(was->row)));
+      left.emplace(std::pair(from ? was->row.src : "", to ? was->row.dst : ""), was->row.values);
     }
-    for (const auto& [is_new, edge] : inserted) {
+    // The inserted edges that the other side has too come first: it has made the same move.
+    for (const bool is_new : {false, true})
+      BRAID_TRY(match_moves(before, after, type, all, is_new, left));
+    return Unit{};
+  }
+
+  Status match_moves(const table::Image& before, const table::Image& after, schema::TypeRef type,
+                     history::IdMerge ids, bool is_new, LeftEdges& left) {
+    while (!left.empty()) {
+      BRAID_TRY(draft_.store().step_row());
+      BRAID_ASSIGN(const auto entry, ids.next());
+      if (!entry) break;
+      BRAID_ASSIGN(const auto was, before.find(type->id, entry->first));
+      BRAID_ASSIGN(const auto is, after.row(type->id, entry->first));
+      if (was || !is) continue;
+      BRAID_ASSIGN(const Sides<MaybeRow> rows, watched_.at(type->id)->rows(entry->first));
+      if (rows[opposite(side_)].has_value() == is_new) continue;
+      const table::RowImage& edge = is->row;
       using Ends = std::pair<std::string, std::string>;
       for (const Ends& kept : {Ends(edge.src, ""), Ends("", edge.dst), Ends()}) {
         auto [at, end] = left.equal_range(kept);

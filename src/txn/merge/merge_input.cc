@@ -5,6 +5,7 @@
 #include <span>
 
 #include "txn/merge/schema_merge.h"
+#include "txn/write/working_memory.h"
 
 namespace braid::merge {
 namespace {
@@ -38,7 +39,7 @@ Result<bool> has_values_beyond(const history::Store& store, const MergeInput& ba
 
 std::uint64_t written_id_bytes_max(const history::Store& store) {
   constexpr std::uint64_t kBytesMax = std::uint64_t{32} << 20U;
-  return std::min(kBytesMax, store.budget ? store.budget->bytes_max() / 4 : UINT64_MAX);
+  return std::min(kBytesMax, write::working_bytes(store) / 8);
 }
 
 Result<MaybeRow> CommitInput::row(TableId table, const std::string& id) const {

@@ -100,15 +100,17 @@ Result<std::vector<std::string>> MergedRows::edges(TableId table, const std::str
 Result<std::vector<std::string>> MergedRows::holders(TableId table, std::uint32_t constraint,
                                                      const std::string& tuple) const {
   const schema::RecordType& type = *tables_.at(table).type().record;
-  std::vector<std::string> ids;
+  Sides<std::optional<std::string>> candidates;
   for (const Side side : {kOurs, kTheirs}) {
-    std::optional<std::string> id;
-    if (side == kTheirs && !is_aligned(table)) {
-      BRAID_ASSIGN(id, new_holders_.get_text({table, tuple, constraint}));
-    } else if (const schema::TypeRef own = type_on(side, table);
-               own && own->id == table && keeps_unique_index(*own.record, type, constraint)) {
-      BRAID_ASSIGN(id, image(side).unique_holder(table, constraint, tuple));
+    const schema::TypeRef own = type_on(side, table);
+    if ((side == kOurs || is_aligned(table)) && own && own->id == table &&
+        keeps_unique_index(*own.record, type, constraint)) {
+      BRAID_ASSIGN(candidates[side], image(side).unique_holder(table, constraint, tuple));
     }
+  }
+  BRAID_ASSIGN(const auto unindexed, new_holders_.get_text({table, tuple, constraint}));
+  std::vector<std::string> ids;
+  for (const auto& id : {candidates[kOurs], candidates[kTheirs], unindexed}) {
     if (!id || std::ranges::count(ids, *id) > 0) continue;
     BRAID_ASSIGN(const MaybeRow merged, row(table, *id));
     if (merged && !is_mistyped(type, *merged) &&

@@ -38,7 +38,8 @@ class RowVersions {
 class MergedRows {
  public:
   /// All but `conflicts`, whose strategy and resolutions are copied, outlive this. `new_holders`
-  /// has a row for each unique value of an unaligned table that our indexes lack.
+  /// has a row for each unique value of an unaligned table that our indexes lack, and for each
+  /// combined tuple.
   MergedRows(const history::Store& store, const Sides<const table::Image*>& images,
              const schema::Schema& schema, const MergedTables& tables,
              const TableAlignments& alignments, const table::SpillMap& new_holders,

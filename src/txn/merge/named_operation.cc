@@ -1,21 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "txn/merge/named_operation.h"
 
-#include <algorithm>
 #include <utility>
 
 #include <fmt/format.h>
 
 #include "base/util/assert.h"
 #include "storage/schema/named_syntax.h"
+#include "txn/merge/migration.h"
 #include "txn/merge/revision_commit.h"
-#include "txn/merge/violations.h"
 
 namespace braid::merge {
 namespace {
 
-Error creation_failed(const std::vector<Violation>& violations) {
-  constexpr std::size_t kListedMax = 10;
+Error creation_failed(const ViolationList& list) {
+  const std::vector<Violation>& violations = list.first;
   const Violation& first = violations.front();
   const schema::NamedDeclaration* const broken = first.declaration;
   Error error = Error(ErrorCode::constraint_violation,
@@ -26,9 +25,9 @@ Error creation_failed(const std::vector<Violation>& violations) {
                     .with("type", first.type_name())
                     .with("field", first.property())
                     .with("id", first.id)
-                    .with("violations", violations.size());
+                    .with("violations", list.count);
   if (broken != nullptr) error = error.with("name", broken->name);
-  for (std::size_t i = 0; i < std::min(violations.size(), kListedMax); ++i) {
+  for (std::size_t i = 0; i < violations.size(); ++i) {
     const Violation& one = violations[i];
     error = error.with(fmt::format("violation_{}", i + 1),
                        fmt::format("{} {}: {}", one.type_name(), one.id, one.message));
@@ -43,12 +42,12 @@ Result<PlannedCommit> plan_named(const history::Store& store, const history::Com
   BRAID_ASSIGN(schema::Catalog made,
                current.with_named(document.named, target.root->catalogs->next_id()));
   const auto catalog = std::make_shared<const schema::Catalog>(std::move(made));
-  Draft draft(store, target.image, catalog->schema());
-  BRAID_TRY(draft.adopt_schema());
-  BRAID_ASSIGN(const std::vector<Violation> violations, find_violations(draft));
-  BRAID_TRY(store.poll());
-  if (!violations.empty()) return creation_failed(violations);
-  return PlannedCommit{std::move(draft).finish(), catalog};
+  constexpr std::size_t kListedMax = 10;
+  auto migration = std::make_shared<Migration>(store, target.image, catalog);
+  SchemaPlan unused;
+  BRAID_ASSIGN(const ViolationList violations, migration->check(unused, kListedMax));
+  if (violations.count > 0) return creation_failed(violations);
+  return PlannedCommit{.catalog = catalog, .migration = std::move(migration)};
 }
 
 }  // namespace

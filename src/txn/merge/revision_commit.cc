@@ -8,8 +8,10 @@
 #include "storage/schema/load_declaration.h"
 #include "txn/commit/conditions.h"
 #include "txn/merge/bulk_writer.h"
+#include "txn/merge/migration.h"
 #include "txn/merge/request_endings.h"
 #include "txn/write/callers_function.h"
+#include "txn/write/sorted_uniques.h"
 #include "txn/write/staged_write.h"
 #include "txn/write/write_operation.h"
 
@@ -49,6 +51,35 @@ Status validate_to_head(const write::Writer& writer, commit::PreparedChange& cha
   return Unit{};
 }
 
+/// Moves the files into the change, with their unique entries.
+Status prepare_files(const write::Writer& writer, const history::Store& store,
+                     const std::shared_ptr<const schema::Catalog>& catalog, WrittenMerge& written,
+                     commit::PreparedChange& change) {
+  BRAID_ASSIGN(
+      change.unique_entries,
+      write::sort_unique_entries(store, written.pins, {catalog, &catalog->schema()},
+                                 change.token.branch, [&writer] { return writer.check_open(); }));
+  change.built = std::move(written.rows.built);
+  commit::prepare_staged(change, std::move(written.pins), std::move(written.tables), nullptr,
+                         catalog->schema(), writer.env().random);
+  return Unit{};
+}
+
+Result<commit::Outcome> commit_migration(const write::Gateway& gateway,
+                                         commit::PreparedChange& change, Migration& migration,
+                                         table::Footprint reads) {
+  const write::Writer& writer = gateway.writer();
+  BRAID_ASSIGN(const auto loan, writer.claim_space(false));
+  write::StagedWrite staged(gateway);
+  BRAID_ASSIGN(auto answered, staged.arm(change.batch));
+  if (answered) return *std::move(answered);
+  BRAID_TRY(present_head(writer, change));
+  BRAID_ASSIGN(WrittenMerge written, migration.write_files(writer, staged.id()));
+  BRAID_TRY(prepare_files(writer, migration.store(), change.catalog, written, change));
+  change.built.footprint = std::move(reads);
+  return staged.commit(change);
+}
+
 // The read set names whole tables. The sequencer finds no write to them, because the commits up to
 // the barrier are validated here, row by row, and the barrier holds back later ones.
 Result<commit::Outcome> commit_bulk(const write::Gateway& gateway, commit::PreparedChange& change,
@@ -73,10 +104,7 @@ Result<commit::Outcome> commit_bulk(const write::Gateway& gateway, commit::Prepa
     BRAID_TRY(commit::prepare_inline(change, target.image, writer.env().random));
     change.build = nullptr;
   } else {
-    change.built = std::move(written.rows.built);
-    change.unique_entries = std::move(written.unique_entries);
-    commit::prepare_staged(change, std::move(written.pins), std::move(written.tables), nullptr,
-                           change.schema(target.image), writer.env().random);
+    BRAID_TRY(prepare_files(writer, bulk.store(), bulk.catalog(), written, change));
   }
   change.built.footprint.tables = bulk.tables_read();
   history::CommitView validated = target;
@@ -109,6 +137,14 @@ Result<commit::Outcome> commit_plan(const write::Gateway& gateway, commit::Prepa
   change.revision.joined = std::move(planned.joined);
   if (planned.bulk != nullptr) return commit_bulk(gateway, change, planned, target, lock);
   BRAID_TRY(relock(gateway.writer(), lock, change, planned));
+  if (planned.migration != nullptr) {
+    table::Footprint reads{{}, planned.migration->tables_read()};
+    reads.add(std::move(planned.rows.built.footprint));
+    if (!planned.migration->fits(gateway.writer().options().inline_budget))
+      return commit_migration(gateway, change, *planned.migration, std::move(reads));
+    BRAID_ASSIGN(planned.rows, planned.migration->build());
+    planned.rows.built.footprint = std::move(reads);
+  }
   change.revision.moved_edges = std::move(planned.rows.moved_edges);
   // Called once: with kRefused the sequencer does not build again.
   change.build = [&](const table::Image&) -> Result<table::BuiltChanges> {

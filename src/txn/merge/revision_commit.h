@@ -18,6 +18,7 @@
 namespace braid::merge {
 
 class BulkMerge;
+class Migration;
 
 struct PlannedCommit {
   FinishedRows rows = {};
@@ -36,6 +37,8 @@ struct PlannedCommit {
   /// The new schema is that of main, which a new branch would get too, so it needs no permission.
   bool inherits_schema = false;
   std::vector<commit::JoinedRow> joined = {};
+  /// If set, it produces the rows at the commit, and `rows` has only further reads.
+  std::shared_ptr<Migration> migration = nullptr;
 };
 
 /// Plans on the head of the target branch. Nullopt: nothing is to be written.

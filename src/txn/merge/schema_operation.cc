@@ -13,8 +13,8 @@
 #include "storage/schema/named_syntax.h"
 #include "storage/schema/parser.h"
 #include "txn/merge/conversion.h"
+#include "txn/merge/migration.h"
 #include "txn/merge/revision_commit.h"
-#include "txn/merge/violations.h"
 
 namespace braid::merge {
 namespace {
@@ -114,37 +114,33 @@ std::vector<std::string> dropped_named(const schema::Schema& before, const schem
   return headings;
 }
 
-struct Migration {
+struct PlannedMigration {
   SchemaPlan plan;
   PlannedCommit commit;
 };
 
-Result<Migration> plan_migration(const history::Store& store, const history::CommitView& target,
-                                 std::string_view text) {
-  Migration migration;
+Result<PlannedMigration> plan_migration(const history::Store& store,
+                                        const history::CommitView& target, std::string_view text) {
+  PlannedMigration migration;
   BRAID_ASSIGN(const auto catalog, next_catalog(target, text));
   if (catalog == target.version().catalog) return migration;
   migration.plan.changes = schema::list_changes(target.image.schema(), catalog->schema());
-  Draft draft(store, target.image, catalog->schema());
-  BRAID_TRY(draft.adopt_schema());
-  const bool is_conversion = converts(target, text);
-  if (is_conversion) BRAID_TRY(convert_rows(draft, migration.plan));
-  BRAID_ASSIGN(const std::vector<Violation> violations, find_violations(draft));
-  BRAID_TRY(store.poll());
-  migration.plan.violation_count += violations.size();
-  for (const Violation& one : violations) {
-    if (migration.plan.violations.size() == (is_conversion ? kMisfitsListed : kViolationsListed))
-      break;
+  auto rows = std::make_shared<Migration>(store, target.image, catalog);
+  const std::size_t listed_max = converts(target, text) ? kMisfitsListed : kViolationsListed;
+  BRAID_ASSIGN(const ViolationList violations, rows->check(migration.plan, listed_max));
+  migration.plan.violation_count += violations.count;
+  for (const Violation& one : violations.first) {
+    if (migration.plan.violations.size() == listed_max) break;
     const bool is_of_node = one.kind == Violation::Kind::kCardinality;
     const std::string& type =
         is_of_node ? catalog->schema().from_type(*one.type.edge()).name : one.type_name();
     migration.plan.violations.push_back(
         {one.constraint, type, one.id, one.property(), one.message});
   }
-  if (!is_conversion) migration.plan.dropped_data = draft.dropped_data();
   for (std::string& heading : dropped_named(target.image.schema(), catalog->schema()))
     migration.plan.dropped_data.push_back(std::move(heading));
-  if (migration.plan.violation_count == 0) migration.commit = {std::move(draft).finish(), catalog};
+  if (migration.plan.violation_count == 0)
+    migration.commit = {.catalog = catalog, .migration = std::move(rows)};
   return migration;
 }
 
@@ -175,7 +171,7 @@ Error violated(const SchemaPlan& plan) {
 
 Result<SchemaPlan> plan_schema(const history::Store& store, const history::CommitView& target,
                                std::string_view text) {
-  BRAID_ASSIGN(Migration migration, plan_migration(store, target, text));
+  BRAID_ASSIGN(PlannedMigration migration, plan_migration(store, target, text));
   return std::move(migration.plan);
 }
 
@@ -196,7 +192,7 @@ Result<SchemaResult> apply_schema(const write::Writer& writer, std::string_view 
       return Error(ErrorCode::unsupported, "the graph is schemaless, and this schema is typed")
           .with("remedy", "to convert the graph, use \"braid schema apply --convert\"");
     }
-    BRAID_ASSIGN(Migration migration, plan_migration(store, target, text));
+    BRAID_ASSIGN(PlannedMigration migration, plan_migration(store, target, text));
     if (!migration.plan.violations.empty()) return violated(migration.plan);
     if (!migration.plan.dropped_data.empty() && !options.allow_drop) {
       const std::string& first = migration.plan.dropped_data.front();

@@ -5,16 +5,18 @@
 #include <array>
 #include <map>
 #include <set>
-#include <unordered_map>
 #include <utility>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "base/env/random.h"
 #include "storage/schema/printer.h"
 #include "storage/schema/schema.h"
 #include "storage/table/schemaless_row.h"
+#include "storage/table/spill_map.h"
 #include "txn/merge/converted_value.h"
+#include "txn/write/working_memory.h"
 
 namespace braid::merge {
 namespace {
@@ -86,6 +88,8 @@ struct TypeSurvey {
   /// Empty if no type can hold them.
   std::string name;
   std::uint64_t rows = 0;
+  /// Of nodes: counts from 1 in the order of their first rows.
+  std::size_t number = 0;
   std::map<std::string, PropertySurvey> properties;
   std::set<std::pair<const TypeSurvey*, const TypeSurvey*>> endpoints;
 };
@@ -189,18 +193,25 @@ class SchemaProposer {
   }
 
   Status survey_rows() {
-    std::unordered_map<std::string, const TypeSurvey*> type_of_node;
-    BRAID_TRY(image_.scan(image_.schema().node_types().front().id,
-                          [&](const table::StoredRow& node) -> Status {
-                            BRAID_ASSIGN(type_of_node[node.row.id], survey(nodes_, node.row));
-                            return memory_.grow(3 * sizeof(std::string) + node.row.id.size());
-                          }));
+    table::SpillMap numbers(store_.env.random.u64(), write::working_bytes(store_) / 2);
+    history::Charge number_memory(store_);
+    std::vector<const TypeSurvey*> by_number{nullptr};
+    const auto add_node = [&](const table::StoredRow& node) -> Status {
+      BRAID_ASSIGN(TypeSurvey* const type, survey(nodes_, node.row));
+      if (type->number == 0) {
+        type->number = by_number.size();
+        by_number.push_back(type);
+      }
+      BRAID_TRY(numbers.set({{}, node.row.id}, type->number));
+      return write::grow_to(number_memory, numbers.memory_bytes());
+    };
+    BRAID_TRY(image_.scan(image_.schema().node_types().front().id, add_node));
     return image_.scan(
         image_.schema().edge_types().front().id, [&](const table::StoredRow& edge) -> Status {
           BRAID_ASSIGN(TypeSurvey* const type, survey(edges_, edge.row));
-          const bool is_new =
-              type->endpoints.emplace(type_of_node[edge.row.src], type_of_node[edge.row.dst])
-                  .second;
+          BRAID_ASSIGN(const std::uint64_t from, numbers.get({{}, edge.row.src}));
+          BRAID_ASSIGN(const std::uint64_t to, numbers.get({{}, edge.row.dst}));
+          const bool is_new = type->endpoints.emplace(by_number[from], by_number[to]).second;
           return memory_.grow(is_new ? 2 * sizeof(schema::Endpoints) : 0);
         });
   }

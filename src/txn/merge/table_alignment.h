@@ -25,6 +25,8 @@ struct TableAlignment {
   bool rechecks_sources = false;
   /// The unique constraints that ours has no index for. All rows with such a value are written.
   std::vector<std::uint32_t> new_indexes = {};
+  /// Planning has found a unique tuple with values of both sides, which is in neither index.
+  bool has_combined_tuples = false;
 };
 
 using TableAlignments = std::map<TableId, TableAlignment>;

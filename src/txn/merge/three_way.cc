@@ -14,6 +14,7 @@
 #include "txn/merge/joined_inputs.h"
 #include "txn/merge/row_merge.h"
 #include "txn/merge/row_text.h"
+#include "txn/write/working_memory.h"
 
 namespace braid::merge {
 namespace {
@@ -39,7 +40,7 @@ class ThreeWay {
     return Unit{};
   }
 
-  /// Nullopt if constraints had to be relaxed; then it must run again.
+  /// Nullopt if it must run again, with relaxed constraints or as a bulk merge.
   Result<std::optional<ThreeWayResult>> run(Conflicts conflicts) {
     const IdSupply supply{ours_.root->catalogs->next_id(), ours_.version().previous.get()};
     BRAID_ASSIGN(const MergedSchema merged,
@@ -53,8 +54,15 @@ class ThreeWay {
     }
     Draft draft(store_, ours_.image, catalog->schema());
     MergedTables tables;
-    BRAID_ASSIGN(std::optional<Deadlock> deadlock,
-                 bulk ? bulk->plan(conflicts) : plan_in_memory(merged, tables, draft, conflicts));
+    // The commits do not show how wide the rows are.
+    if (!is_large_ && joined_.affected.empty())
+      draft.limit_memory(write::working_bytes(store_) / 3);
+    auto planned = bulk ? bulk->plan(conflicts) : plan_in_memory(merged, tables, draft, conflicts);
+    if (draft.is_full()) {
+      is_large_ = true;
+      return std::optional<ThreeWayResult>();
+    }
+    BRAID_ASSIGN(std::optional<Deadlock> deadlock, std::move(planned));
     if (deadlock) {
       if (deadlock->declaration != nullptr &&
           relaxed_names_.emplace(deadlock->declaration->name, deadlock->winner).second)
@@ -203,7 +211,7 @@ Result<ThreeWayResult> three_way(const history::Store& store, const BaseVersions
   if (is_large && context.lock != nullptr) context.lock->release();
   ThreeWay merge(store, bases, ours, theirs, is_large, context);
   BRAID_TRY(merge.prepare());
-  for (;;) {  // each further round relaxes one more type or named constraint
+  for (;;) {  // each further round but one relaxes one more type or named constraint
     BRAID_ASSIGN(std::optional<ThreeWayResult> result,
                  merge.run(Conflicts(strategy, resolutions, context.is_replay)));
     BRAID_TRY(store.poll());

@@ -12,6 +12,7 @@
 #include "storage/table/effects.h"
 #include "storage/table/named_constraints.h"
 #include "txn/history/written_rows.h"
+#include "txn/merge/merged_rows.h"
 
 namespace braid::merge {
 namespace {
@@ -44,39 +45,10 @@ class TypeCheck {
 
  private:
   void check_row(const table::RowImage& row) {
-    const Status valid = check_values(*type_.record, row);
-    if (valid) return;
-    const Error& error = valid.error();
-    if (const std::string* const declared = error.detail("name"))
-      return report_named(*draft_.schema().named(*declared), row, error);
-    const std::string* const constraint = error.detail("constraint");
-    const std::size_t property = *type_->property_index(*error.detail("field"));
-    const std::string& name = type_->properties[property].name;
-    // A value of another type cannot be encoded into a tuple.
-    if (constraint == nullptr) mistyped_.insert(row.id);
-    out_.push_back({Violation::Kind::kValue,
-                    constraint != nullptr ? *constraint : "type",
-                    type_,
-                    row.id,
-                    {{schema::Member::Kind::property, property}},
-                    {},
-                    constraint != nullptr
-                        ? error.message()
-                        : fmt::format("{} of {} is not a value of {}", name, type_->name,
-                                      to_string(type_->properties[property].type))});
-  }
-
-  void report_named(const schema::NamedDeclaration& declaration, const table::RowImage& row,
-                    const Error& error) {
-    schema::NamedDeclaration broken = declaration;
-    broken.properties = {*error.detail("field")};
-    out_.push_back({.kind = Violation::Kind::kValue,
-                    .constraint = *error.detail("constraint"),
-                    .type = type_,
-                    .id = row.id,
-                    .members = schema::members_of(broken, *type_.record),
-                    .message = error.message(),
-                    .declaration = &declaration});
+    std::optional<Violation> violation = value_violation(draft_.schema(), type_, row);
+    if (!violation) return;
+    if (is_mistyped(*type_.record, row)) mistyped_.insert(row.id);
+    out_.push_back(*std::move(violation));
   }
 
   Status check_unique(std::uint32_t constraint) {
@@ -104,16 +76,9 @@ class TypeCheck {
         if (stored && !rows_.contains(*stored)) holders.ids.insert(*stored);
       }
       if (holders.ids.size() < 2) continue;
-      Violation violation{
-          Violation::Kind::kUnique, "unique", type_,
-          *holders.ids.begin(),     members,  {holders.ids.begin(), holders.ids.end()}};
-      violation.declaration = schema::owner_of_unique(*type_.record, constraint);
-      violation.message = fmt::format(
-          "{} \"{}\" and \"{}\"{} have the same ({}), which must be unique", violation.type_name(),
-          violation.rows[0], violation.rows[1],
-          violation.rows.size() > 2 ? fmt::format(" and {} more", violation.rows.size() - 2) : "",
-          violation.property());
-      found.emplace(violation.rows.front(), std::move(violation));
+      found.emplace(*holders.ids.begin(),
+                    unique_violation(type_, constraint, {holders.ids.begin(), holders.ids.end()},
+                                     holders.ids.size()));
     }
     for (auto& [id, violation] : found) out_.push_back(std::move(violation));
     return Unit{};
@@ -126,14 +91,13 @@ class TypeCheck {
   }
 
   Status check_endpoints() {
-    std::map<std::string, std::string> orphans;  // edge to message
+    std::map<std::string, Violation> orphans;
     for (const Direction direction : {Direction::kOut, Direction::kIn}) {
       const schema::NodeType& nodes = end_type(direction);
       const auto end = direction == Direction::kOut ? &table::RowImage::src : &table::RowImage::dst;
       const auto report = [&](const std::string& edge, const std::string& node) {
-        orphans.try_emplace(edge, fmt::format("the {} of the edge, {} \"{}\", does not exist",
-                                              direction == Direction::kOut ? "source" : "target",
-                                              nodes.name, node));
+        orphans.try_emplace(
+            edge, endpoint_violation(draft_.schema(), *type_.edge(), edge, direction, node));
       };
       for (const auto& [id, row] : rows_) {
         if (!row.after) continue;
@@ -150,10 +114,7 @@ class TypeCheck {
         }
       }
     }
-    for (auto& [id, message] : orphans) {
-      out_.push_back(
-          {Violation::Kind::kEndpoint, "endpoint", type_, id, {}, {}, std::move(message)});
-    }
+    for (auto& [id, violation] : orphans) out_.push_back(std::move(violation));
     return Unit{};
   }
 
@@ -210,17 +171,8 @@ class TypeCheck {
       BRAID_ASSIGN(const bool exists, draft_.exists(nodes.id, source));
       if (!exists) continue;
       BRAID_TRY(draft_.hold(2 * sizeof(Violation) + edges.size() * sizeof(edges.front())));
-      std::string message =
-          fmt::format("{} \"{}\" has {} {} edges, but the type has {}", nodes.name, source,
-                      edges.size(), type_->name, schema::cardinality_text(allowed));
-      out_.push_back({Violation::Kind::kCardinality,
-                      "cardinality",
-                      type_,
-                      source,
-                      {},
-                      {},
-                      std::move(message),
-                      std::move(edges)});
+      out_.push_back(cardinality_violation(draft_.schema(), *type_.edge(), source, edges.size()));
+      out_.back().edges = std::move(edges);
     }
     return Unit{};
   }
@@ -238,6 +190,63 @@ std::string Violation::property() const { return table::member_names(*type.recor
 
 const std::string& Violation::type_name() const {
   return table::constrained_name(*type.record, declaration);
+}
+
+std::optional<Violation> value_violation(const schema::Schema& schema, schema::TypeRef type,
+                                         const table::RowImage& row) {
+  const Status valid = check_values(*type.record, row);
+  if (valid) return std::nullopt;
+  const Error& error = valid.error();
+  const std::string* const constraint = error.detail("constraint");
+  const std::string& field = *error.detail("field");
+  Violation violation{Violation::Kind::kValue, constraint != nullptr ? *constraint : "type", type,
+                      row.id};
+  violation.message = error.message();
+  if (const std::string* const declared = error.detail("name")) {
+    violation.declaration = schema.named(*declared);
+    schema::NamedDeclaration broken = *violation.declaration;
+    broken.properties = {field};
+    violation.members = schema::members_of(broken, *type.record);
+    return violation;
+  }
+  const std::size_t property = *type->property_index(field);
+  violation.members = {{schema::Member::Kind::property, property}};
+  if (constraint == nullptr) {
+    violation.message = fmt::format("{} of {} is not a value of {}", field, type->name,
+                                    to_string(type->properties[property].type));
+  }
+  return violation;
+}
+
+Violation unique_violation(schema::TypeRef type, std::uint32_t constraint,
+                           std::vector<std::string> ids, std::uint64_t count) {
+  Violation violation{Violation::Kind::kUnique, "unique", type, ids[0], type->uniques[constraint]};
+  violation.declaration = schema::owner_of_unique(*type.record, constraint);
+  violation.message =
+      fmt::format("{} \"{}\" and \"{}\"{} have the same ({}), which must be unique",
+                  violation.type_name(), ids[0], ids[1],
+                  count > 2 ? fmt::format(" and {} more", count - 2) : "", violation.property());
+  violation.rows = std::move(ids);
+  return violation;
+}
+
+Violation endpoint_violation(const schema::Schema& schema, const schema::EdgeType& type,
+                             const std::string& id, state::Direction end, const std::string& node) {
+  const bool is_source = end == Direction::kOut;
+  Violation violation{Violation::Kind::kEndpoint, "endpoint", {&type, true}, id};
+  violation.message =
+      fmt::format("the {} of the edge, {} \"{}\", does not exist", is_source ? "source" : "target",
+                  (is_source ? schema.from_type(type) : schema.to_type(type)).name, node);
+  return violation;
+}
+
+Violation cardinality_violation(const schema::Schema& schema, const schema::EdgeType& type,
+                                const std::string& node, std::uint64_t edges) {
+  Violation violation{Violation::Kind::kCardinality, "cardinality", {&type, true}, node};
+  violation.message =
+      fmt::format("{} \"{}\" has {} {} edges, but the type has {}", schema.from_type(type).name,
+                  node, edges, type.name, schema::cardinality_text(type.cardinality));
+  return violation;
 }
 
 Result<std::vector<Violation>> find_violations(Draft& draft) {

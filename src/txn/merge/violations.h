@@ -6,6 +6,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -38,6 +39,17 @@ struct Violation {
   /// The name of the type, or the label that a constraint of a schemaless graph names.
   const std::string& type_name() const;
 };
+
+/// Nullopt if the row's own values are valid.
+std::optional<Violation> value_violation(const schema::Schema& schema, schema::TypeRef type,
+                                         const table::RowImage& row);
+/// `ids` are the lowest of the `count` rows with one tuple, at least two.
+Violation unique_violation(schema::TypeRef type, std::uint32_t constraint,
+                           std::vector<std::string> ids, std::uint64_t count);
+Violation endpoint_violation(const schema::Schema& schema, const schema::EdgeType& type,
+                             const std::string& id, state::Direction end, const std::string& node);
+Violation cardinality_violation(const schema::Schema& schema, const schema::EdgeType& type,
+                                const std::string& node, std::uint64_t edges);
 
 /// By type in schema order, then by kind and row.
 Result<std::vector<Violation>> find_violations(Draft& draft);

@@ -114,9 +114,11 @@ class RecordSorter::RunReader {
                         pages_.front().first_key.size() == kPageKeyBytesMax;
     std::string().swap(buffer_);
     if (page.bytes.empty()) {
-      BRAID_ASSIGN(buffer_, sorter_.file_->read(page.offset, page.size_bytes));
+      BRAID_ASSIGN(buffer_, sorter_.temporary_
+                                ? sorter_.temporary_->read_at(page.offset, page.size_bytes)
+                                : sorter_.file_->read(page.offset, page.size_bytes));
       if (base::crc32c(buffer_) != page.checksum)
-        return Error(ErrorCode::corrupt, "a spill file of the load is damaged");
+        return Error(ErrorCode::corrupt, "a spill file is damaged");
     }
     in_ = base::ByteReader(page.bytes.empty() ? buffer_ : page.bytes);
     return Unit{};
@@ -168,6 +170,20 @@ Status RecordSorter::Writer::flush() {
   return run.finish();
 }
 
+Result<std::uint64_t> RecordSorter::spill(std::string_view bytes) {
+  if (store_ != nullptr) {
+    if (file_ == nullptr) {
+      BRAID_ASSIGN(file_, store_->begin_run(operation_->id()));
+    }
+    return file_->append(bytes);
+  }
+  if (!temporary_) {
+    BRAID_ASSIGN(temporary_, env::FileHandle::temporary());
+  }
+  BRAID_TRY(temporary_->write_at(temporary_bytes_, bytes));
+  return std::exchange(temporary_bytes_, temporary_bytes_ + bytes.size());
+}
+
 Status RecordSorter::add_page(std::string_view bytes, Run& run) {
   Page& page = run.pages.emplace_back();
   page.first_key = page_key_of(base::ByteReader(bytes).bytes());
@@ -176,10 +192,7 @@ Status RecordSorter::add_page(std::string_view bytes, Run& run) {
   {
     const env::Lock lock(mutex_);
     if (resident_bytes_ + bytes.size() > limits_.resident_bytes) {
-      if (file_ == nullptr) {
-        BRAID_ASSIGN(file_, store_.begin_run(operation_->id()));
-      }
-      BRAID_ASSIGN(page.offset, file_->append(bytes));
+      BRAID_ASSIGN(page.offset, spill(bytes));
       run.buffer_bytes = std::max(run.buffer_bytes, bytes.size());
       return Unit{};
     }

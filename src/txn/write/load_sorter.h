@@ -15,6 +15,7 @@
 #include <string_view>
 #include <vector>
 
+#include "base/env/file_handle.h"
 #include "base/env/mutex.h"
 #include "base/util/coding.h"
 #include "storage/fragments/fragment_store.h"
@@ -59,7 +60,9 @@ class RecordSorter {
 
   /// `id` names the spill file.
   RecordSorter(fragments::FragmentStore& store, const Ulid& id, const Limits& limits)
-      : store_(store), limits_(limits), operation_(std::in_place, store, id) {}
+      : store_(&store), limits_(limits), operation_(std::in_place, store, id) {}
+  /// Spills to $TMPDIR, for a caller that may not write to the graph.
+  explicit RecordSorter(const Limits& limits) : limits_(limits) {}
 
   /// Merges runs until a scan can hold one page of each. `go_on` is called for each merged page.
   Status finish(const std::function<Status()>& go_on);
@@ -88,16 +91,21 @@ class RecordSorter {
   class RunBuilder;
   class RunReader;
 
+  /// Returns their offset in the file.
+  Result<std::uint64_t> spill(std::string_view bytes);
   Status add_page(std::string_view bytes, Run& run) BRAID_EXCLUDES(mutex_);
   Status merge(std::span<const Run> runs, const Range& range, const Visitor& visit) const;
 
-  fragments::FragmentStore& store_;
+  fragments::FragmentStore* store_ = nullptr;
   const Limits limits_;
   /// Outlives the file (G4).
   std::optional<fragments::FragmentStore::Operation> operation_;
   /// Guards the following members while there are Writers.
   env::Mutex mutex_;
   std::unique_ptr<fragments::RunFile> file_;
+  /// In place of `file_` if there is no store.
+  std::optional<env::FileHandle> temporary_;
+  std::uint64_t temporary_bytes_ = 0;
   std::uint64_t resident_bytes_ = 0;
   std::vector<Run> runs_;
 };

@@ -9,6 +9,7 @@
 #include "base/env/random.h"
 #include "storage/state/range.h"
 #include "txn/commit/fragment_uniques.h"
+#include "txn/write/working_memory.h"
 
 namespace braid::write {
 namespace {
@@ -67,8 +68,7 @@ Result<std::shared_ptr<state::BulkEntries>> sort_unique_entries(
     const std::shared_ptr<const schema::Schema>& schema, BranchIncarnation branch,
     const std::function<Status()>& go_on) {
   constexpr std::uint64_t kShareBytesMax = std::uint64_t{8} << 20U;
-  const std::uint64_t share_bytes =
-      std::min(kShareBytesMax, store.budget ? store.budget->bytes_max() / 8 : UINT64_MAX);
+  const std::uint64_t share_bytes = std::min(kShareBytesMax, working_bytes(store) / 8);
   auto sorter = std::make_shared<RecordSorter>(store.fragments,
                                                env::make_ulid(store.env.clock, store.env.random),
                                                RecordSorter::Limits{share_bytes, share_bytes});

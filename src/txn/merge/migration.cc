@@ -1,0 +1,277 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "txn/merge/migration.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "storage/schema/default_value.h"
+#include "storage/table/effects.h"
+#include "storage/table/row_cursor.h"
+#include "txn/merge/conversion.h"
+#include "txn/merge/merged_rows.h"
+#include "txn/merge/schema_step.h"
+
+namespace braid::merge {
+namespace {
+
+/// Adds "Type" or "Type.property" for the data of the row that `after` drops.
+void note_dropped(const schema::Schema& earlier, schema::TypeRef before, schema::TypeRef after,
+                  const table::RowImage& row, std::vector<std::string>& names) {
+  const auto note = [&](const std::string& name) {
+    if (std::ranges::find(names, name) == names.end()) names.push_back(name);
+  };
+  if (!after) {
+    const schema::EdgeType* const edge = before.edge();
+    if (edge == nullptr || edge->table_count == 1) return note(before->name);
+    return note(before->name + " (" + earlier.from_type(*edge).name + " -> " +
+                earlier.to_type(*edge).name + ")");
+  }
+  for (std::size_t i = 0; i < row.values.size(); ++i) {
+    const schema::Property& property = before->properties[i];
+    if (!row.values[i].is_null() && after->property(property.id) == nullptr)
+      note(before->name + "." + property.name);
+  }
+}
+
+bool has_default_member(const schema::RecordType& type, std::uint32_t constraint) {
+  return std::ranges::any_of(type.uniques[constraint], [&](const schema::Member& member) {
+    return member.kind == schema::Member::Kind::property &&
+           !type.properties[member.property].default_value.is_null();
+  });
+}
+
+Result<table::StoredRow> take_row(const table::Image& image, TableId table,
+                                  table::RowCursor& cursor) {
+  if (!cursor.valid()) return Error(ErrorCode::corrupt, "a row that was checked is missing");
+  BRAID_ASSIGN(table::StoredRow stored, image.read(table, cursor.pointer()));
+  if (stored.row.id != cursor.id()) {
+    return Error(ErrorCode::corrupt, "the state names a row that the log does not hold")
+        .with("id", cursor.id())
+        .with("position", stored.stamp.value);
+  }
+  BRAID_TRY(cursor.next());
+  return stored;
+}
+
+}  // namespace
+
+/// What the new schema requires of the rows of one table.
+struct Migration::TableStep {
+  schema::TypeRef type;
+  bool tightens_values = false;
+  bool changes_endpoints = false;
+  std::vector<std::uint32_t> new_indexes = {};
+};
+
+Migration::Migration(history::Store store, const table::Image& stored,
+                     std::shared_ptr<const schema::Catalog> catalog)
+    : store_(std::move(store)),
+      stored_(stored.uncached()),
+      catalog_(std::move(catalog)),
+      schema_(catalog_->schema()),
+      is_conversion_(stored.schema().is_schemaless() && !schema_.is_schemaless()),
+      hash_(table::content_hash_salt(store_.graph)),
+      ranges_(store_) {}
+
+Result<ViolationList> Migration::check(SchemaPlan& plan, std::size_t listed_max) {
+  MigrationChecks checks(store_, schema_, listed_max);
+  BRAID_TRY(is_conversion_ ? check_conversion(checks, plan) : check_tables(checks, plan));
+  return checks.finish();
+}
+
+Status Migration::scan(TableId table, const RowCheck& visit) {
+  tables_read_.insert(table);
+  BRAID_ASSIGN(const table::TableParts parts, table::TableParts::of(stored_, table));
+  table::RowCursor cursor(stored_, parts);
+  BRAID_TRY(cursor.seek(""));
+  Range range;
+  for (std::string id; cursor.valid();) {
+    BRAID_TRY(store_.step_row());
+    id = cursor.id();
+    BRAID_ASSIGN(table::StoredRow stored, take_row(stored_, table, cursor));
+    BRAID_ASSIGN(const std::optional<TableId> target, visit(std::move(stored.row)));
+    if (target != range.table) BRAID_TRY(end_range(range));
+    if (target && range.rows++ == 0) range = {*target, id, 1};
+  }
+  return end_range(range);
+}
+
+Status Migration::end_range(Range& range) {
+  if (range.rows == 0) return Unit{};
+  written_rows_ += range.rows;
+  std::string key;
+  base::put_big_endian(key, range.table.value);
+  base::ByteWriter rows;
+  rows.varint(std::exchange(range.rows, 0));
+  return ranges_.add(key + range.first_id, rows.view());
+}
+
+Status Migration::check_conversion(MigrationChecks& checks, SchemaPlan& plan) {
+  for (const schema::EdgeType& edge : schema_.edge_types()) {
+    if (edge.cardinality.limits()) checks.count_edges(edge);
+  }
+  Conversion conversion(store_, schema_, plan);
+  for (const schema::TypeRef before : schema::types_of(stored_.schema())) {
+    BRAID_TRY(scan(before->id, [&](const table::RowImage& row) -> Result<std::optional<TableId>> {
+      hash_.drop(*before.record, before.is_edge, row, nullptr);
+      BRAID_ASSIGN(Conversion::Typed typed,
+                   before.is_edge ? conversion.add_edge(row) : conversion.add_node(row));
+      if (!typed.type) return std::optional<TableId>();
+      BRAID_TRY(check_row({typed.type, true}, typed.row, checks));
+      written_bytes_ += stored_bytes(typed.row);
+      return std::optional(typed.type->id);
+    }));
+  }
+  conversion.finish();
+  return Unit{};
+}
+
+Status Migration::check_tables(MigrationChecks& checks, SchemaPlan& plan) {
+  const SchemaStep change(stored_.schema(), schema_);
+  for (const schema::EdgeType& edge : schema_.edge_types()) {
+    if (change.tightens_cardinality(edge.id)) checks.count_edges(edge);
+  }
+  for (const schema::TypeRef before : schema::types_of(stored_.schema())) {
+    const TableId id = before->id;
+    const schema::TypeRef after{table::type_of(schema_, id), before.is_edge};
+    if (after.record == before.record && !checks.is_counted(id)) continue;
+    const TableStep step{after, change.tightens_values(id), change.changes_endpoints(id),
+                         change.new_indexes(id)};
+    const bool drops = table::drops_values(*before.record, after.record);
+    if (!drops && !step.tightens_values && !step.changes_endpoints && step.new_indexes.empty() &&
+        !checks.is_counted(id))
+      continue;
+    BRAID_TRY(scan(id, [&](table::RowImage row) -> Result<std::optional<TableId>> {
+      if (drops) {
+        hash_.drop(*before.record, before.is_edge, row, after.record);
+        note_dropped(stored_.schema(), before, after, row, plan.dropped_data);
+      }
+      if (!after) return std::optional<TableId>();
+      row = table::convert_row(std::move(row), *before.record, *after.record);
+      BRAID_ASSIGN(const bool is_written, check_row(step, row, checks));
+      if (!is_written) return std::optional<TableId>();
+      written_bytes_ += stored_bytes(row);
+      return std::optional(id);
+    }));
+  }
+  return Unit{};
+}
+
+Result<bool> Migration::check_row(const TableStep& step, table::RowImage& row,
+                                  MigrationChecks& checks) {
+  const schema::RecordType& type = *step.type.record;
+  BRAID_TRY(checks.add_to_counts(step.type, row));
+  if (step.changes_endpoints) BRAID_TRY(check_endpoints(*step.type.edge(), row, checks));
+  bool is_written = false;
+  if (step.tightens_values) {
+    const auto nulls = std::ranges::count_if(row.values, &Value::is_null);
+    schema::fill_defaults(type, row.values);
+    is_written = std::ranges::count_if(row.values, &Value::is_null) != nulls;
+    if (std::optional<Violation> violation = value_violation(schema_, step.type, row)) {
+      BRAID_TRY(checks.report(*std::move(violation)));
+      if (is_mistyped(type, row)) return false;
+    }
+  }
+  for (const std::uint32_t i : table::uniques_for(type, row)) {
+    const bool is_new = is_conversion_ || std::ranges::binary_search(step.new_indexes, i);
+    // A default can make the tuples of an existing constraint equal.
+    if (!is_new && !(step.tightens_values && has_default_member(type, i))) continue;
+    const auto tuple = table::unique_tuple(type, type.uniques[i], row);
+    if (!tuple) continue;
+    BRAID_TRY(checks.add_unique(type.id, i, *tuple, row.id));
+    is_written = is_written || is_new;  // keeps_unique_index() explains why
+  }
+  return is_written;
+}
+
+Status Migration::check_endpoints(const schema::EdgeType& type, const table::RowImage& row,
+                                  MigrationChecks& checks) {
+  for (const state::Direction end : {state::Direction::kOut, state::Direction::kIn}) {
+    const TableId nodes = end_table(schema_, {&type, true}, end);
+    const std::string& node = end == state::Direction::kOut ? row.src : row.dst;
+    if (table::type_of(stored_.schema(), nodes) != nullptr) {
+      tables_read_.insert(nodes);
+      BRAID_ASSIGN(const auto found, stored_.find(nodes, node));
+      if (found) continue;
+    }
+    return checks.report(endpoint_violation(schema_, type, row.id, end, node));
+  }
+  return Unit{};
+}
+
+Result<FinishedRows> Migration::produce(const ChangeSink& sink) {
+  ChangeSummary summary;
+  schema::TypeRef type;
+  const schema::RecordType* source = nullptr;
+  table::TableParts parts;
+  std::unique_ptr<table::RowCursor> cursor;
+  BRAID_TRY(ranges_.scan([&](const TemporarySorter::Record& range) -> Status {
+    const TableId id{base::big_endian_u64(range.key.substr(0, sizeof(TableId::value)))};
+    if (!type || type->id != id) {
+      type = {table::type_of(schema_, id), schema_.edge_type(id) != nullptr};
+      source = is_conversion_ ? schema::types_of(stored_.schema())[type.is_edge ? 1 : 0].record
+                              : table::type_of(stored_.schema(), id);
+      BRAID_ASSIGN(parts, table::TableParts::of(stored_, source->id));
+      cursor = std::make_unique<table::RowCursor>(stored_, parts);
+    }
+    BRAID_TRY(cursor->seek(range.key.substr(sizeof(TableId::value))));
+    for (std::uint64_t left = base::ByteReader(range.payload).varint(); left > 0; --left) {
+      BRAID_TRY(store_.step_row());
+      BRAID_ASSIGN(table::StoredRow stored, take_row(stored_, source->id, *cursor));
+      table::RowImage after =
+          is_conversion_ ? typed_row(*type.record, stored.row)
+                         : table::convert_row(std::move(stored.row), *source, *type.record);
+      std::optional<table::StoredRow> before;
+      if (!is_conversion_) before = table::StoredRow{stored.stamp, after};
+      schema::fill_defaults(*type.record, after.values);
+      hash_.replace(*type.record, type.is_edge, before ? &before->row : nullptr, &after);
+      BRAID_TRY(sink(type, summary.add(type, before, std::move(after))));
+    }
+    return Unit{};
+  }));
+  FinishedRows rows = std::move(summary).finish();
+  rows.built.changes.hash_parts = hash_.parts();
+  return rows;
+}
+
+Result<FinishedRows> Migration::build() {
+  std::vector<table::TableChanges> tables;
+  history::Charge memory(store_);
+  const auto keep = [&](schema::TypeRef type, table::RowChange change) {
+    if (tables.empty() || tables.back().table != type->id) tables.push_back({type->id, {}});
+    const table::RowChange& kept = tables.back().rows.emplace_back(std::move(change));
+    return memory.grow(sizeof(kept) + memory_of(kept.row));
+  };
+  BRAID_ASSIGN(FinishedRows rows, produce(keep));
+  rows.built.changes.tables = std::move(tables);
+  rows.memory = std::move(memory);
+  return rows;
+}
+
+Result<WrittenMerge> Migration::write_files(const write::Writer& writer, const Ulid& operation) {
+  WrittenMerge out;
+  std::unique_ptr<RowFiles> files;
+  std::size_t ordinal = 0;
+  const auto append = [&](schema::TypeRef type, table::RowChange change) -> Status {
+    if (out.tables.empty() || out.tables.back().table != type->id) {
+      if (files != nullptr) BRAID_TRY(files->finish(out.pins));
+      out.tables.push_back({type->id});
+      const auto begin = [&, type](const table::FragmentOptions& options)
+          -> Result<std::unique_ptr<table::FragmentTarget>> {
+        BRAID_ASSIGN(auto file,
+                     store_.fragments.begin(operation, ordinal++, {catalog_, type.record},
+                                            type.is_edge, options));
+        return std::unique_ptr<table::FragmentTarget>(std::move(file));
+      };
+      files = std::make_unique<RowFiles>(store_, &writer, *type.record,
+                                         write::working_bytes(store_) / 2, begin);
+    }
+    ++(is_conversion_ ? out.tables.back().inserted : out.tables.back().updated);
+    return files->append(std::move(change));
+  };
+  BRAID_ASSIGN(out.rows, produce(append));
+  if (files != nullptr) BRAID_TRY(files->finish(out.pins));
+  return out;
+}
+
+}  // namespace braid::merge

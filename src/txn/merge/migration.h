@@ -1,0 +1,78 @@
+// SPDX-License-Identifier: Apache-2.0
+// Takes the rows of a branch to a new schema without holding them. The first pass scans the tables
+// that lose values or get a stricter constraint, and notes the ranges of rows that must be written.
+// The second pass reads those rows again, table by table, and writes them.
+// Threads: one.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "braid/merge.h"
+#include "txn/merge/migration_checks.h"
+#include "txn/merge/row_files.h"
+
+namespace braid::merge {
+
+class Migration {
+ public:
+  /// It is a conversion if `stored` is schemaless and the catalog is not. Requires: `stored` has no
+  /// row rules.
+  Migration(history::Store store, const table::Image& stored,
+            std::shared_ptr<const schema::Catalog> catalog);
+
+  /// The first pass. The plan gets the dropped data, and the rows that a conversion cannot place.
+  Result<ViolationList> check(SchemaPlan& plan, std::size_t listed_max);
+
+  /// A concurrent write to one of these invalidates the checks.
+  std::vector<TableId> tables_read() const { return {tables_read_.begin(), tables_read_.end()}; }
+  const history::Store& store() const { return store_; }
+  bool fits(const commit::InlineBudget& budget) const {
+    return written_rows_ <= budget.rows_max && written_bytes_ <= budget.bytes_max;
+  }
+
+  // The second pass is one of these two. Requires: there are no violations.
+  Result<FinishedRows> build();
+  /// The files are durable and named by `operation`, a bulk write that has begun.
+  Result<WrittenMerge> write_files(const write::Writer& writer, const Ulid& operation);
+
+ private:
+  struct TableStep;
+  /// Consecutive stored rows that go to one table.
+  struct Range {
+    TableId table;
+    std::string first_id;
+    std::uint64_t rows = 0;
+  };
+  /// Returns the table to which the row must be written, if any.
+  using RowCheck = std::function<Result<std::optional<TableId>>(table::RowImage)>;
+  using ChangeSink = std::function<Status(schema::TypeRef, table::RowChange)>;
+
+  Status scan(TableId table, const RowCheck& visit);
+  Status end_range(Range& range);
+  Status check_conversion(MigrationChecks& checks, SchemaPlan& plan);
+  Status check_tables(MigrationChecks& checks, SchemaPlan& plan);
+  /// Fills in the defaults, and returns whether that or a new unique index requires a write.
+  Result<bool> check_row(const TableStep& step, table::RowImage& row, MigrationChecks& checks);
+  Status check_endpoints(const schema::EdgeType& type, const table::RowImage& row,
+                         MigrationChecks& checks);
+  Result<FinishedRows> produce(const ChangeSink& sink);
+
+  history::Store store_;
+  table::Image stored_;
+  std::shared_ptr<const schema::Catalog> catalog_;
+  const schema::Schema& schema_;
+  bool is_conversion_;
+  table::RowHash hash_;
+  TemporarySorter ranges_;
+  std::uint64_t written_rows_ = 0;
+  std::uint64_t written_bytes_ = 0;
+  std::set<TableId> tables_read_;
+};
+
+}  // namespace braid::merge

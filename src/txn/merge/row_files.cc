@@ -1,0 +1,83 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "txn/merge/row_files.h"
+
+#include <algorithm>
+#include <iterator>
+#include <utility>
+
+#include "txn/write/load_piece_builder.h"
+#include "txn/write/working_memory.h"
+
+namespace braid::merge {
+namespace {
+
+constexpr std::uint64_t kFileRowsMax = std::uint64_t{1} << 19U;
+constexpr std::uint64_t kFileBatchBytesMax = std::uint64_t{16} << 20U;
+
+std::uint64_t stored_bytes_of(const std::vector<Value>& values) {
+  std::uint64_t bytes = sizeof(std::uint64_t) * values.size();
+  for (const Value& value : values) {
+    if (const auto* const object = value.as<Value::Object>()) {
+      for (const std::string& name : object->names) bytes += name.size();
+      bytes += stored_bytes_of(object->values);
+    } else if (const auto* const list = value.as<Value::List>()) {
+      bytes += stored_bytes_of(*list);
+    } else {
+      bytes += base::memory_of(value) - sizeof(Value);
+    }
+  }
+  return bytes;
+}
+
+}  // namespace
+
+std::uint64_t stored_bytes(const table::RowImage& row) {
+  return row.id.size() + row.src.size() + row.dst.size() + stored_bytes_of(row.values);
+}
+
+RowFiles::RowFiles(const history::Store& store, const write::Writer* writer,
+                   const schema::RecordType& type, std::uint64_t memory_bytes, Begin begin)
+    : writer_(writer), memory_bytes_max_(memory_bytes), begin_(std::move(begin)), memory_(store) {
+  const write::FragmentCost cost(type);
+  memory_per_row_ = cost.per_row;
+  memory_per_byte_ = cost.per_packed_byte;
+}
+
+Status RowFiles::append(table::RowChange change) {
+  const bool is_removed = change.kind == table::ChangeKind::remove;
+  OpenFile& open = files_[is_removed ? 1 : 0];
+  if (writer_ != nullptr && open.rows % write::kRowsPerPoll == 0) BRAID_TRY(writer_->check_open());
+  if (open.file == nullptr) {
+    const table::FragmentOptions options{
+        .batch_bytes = std::min(kFileBatchBytesMax, memory_bytes_max_ / 4),
+        .with_previous = true,
+        .with_removed = is_removed};
+    BRAID_ASSIGN(open.file, begin_(options));
+  }
+  const table::RowImage& row = change.row;
+  open.memory_bytes += memory_per_row_ + row.id.size() + row.src.size() + row.dst.size() +
+                       memory_per_byte_ * stored_bytes_of(row.values);
+  const std::uint64_t both_bytes = files_[0].memory_bytes + files_[1].memory_bytes;
+  BRAID_TRY(write::grow_to(memory_, std::min({both_bytes, memory_bytes_max_, kFileBatchBytesMax})));
+  BRAID_TRY(open.file->append({std::move(change.row), change.previous, {}, is_removed}));
+  if (++open.rows == kFileRowsMax) return close(open);
+  if (both_bytes < memory_bytes_max_) return Unit{};
+  return close(*std::ranges::max_element(files_, {}, &OpenFile::memory_bytes));
+}
+
+Status RowFiles::close(OpenFile& open) {
+  if (open.file == nullptr) return Unit{};
+  BRAID_ASSIGN(table::Pin pin, open.file->finish());
+  pins_.push_back(std::move(pin));
+  open = {};
+  return Unit{};
+}
+
+Status RowFiles::finish(std::vector<table::Pin>& pins) {
+  for (OpenFile& open : files_) BRAID_TRY(close(open));
+  memory_.release(memory_.bytes());
+  std::ranges::move(pins_, std::back_inserter(pins));
+  return Unit{};
+}
+
+}  // namespace braid::merge

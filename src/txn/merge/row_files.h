@@ -1,0 +1,62 @@
+// SPDX-License-Identifier: Apache-2.0
+// Streams the changed rows of one table into data files, in bounded memory.
+// Threads: one.
+#pragma once
+
+#include <array>
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <vector>
+
+#include "txn/merge/change_summary.h"
+#include "txn/write/writer.h"
+
+namespace braid::merge {
+
+/// What a merge or a schema change has written to files.
+struct WrittenMerge {
+  /// Without a read set. Its change set has no rows.
+  FinishedRows rows;
+  std::vector<table::Pin> pins;
+  std::vector<manifest::TableCounts> tables;
+};
+
+/// About the size of the row in a file, before compression.
+std::uint64_t stored_bytes(const table::RowImage& row);
+
+class RowFiles {
+ public:
+  using Begin =
+      std::function<Result<std::unique_ptr<table::FragmentTarget>>(const table::FragmentOptions&)>;
+
+  /// The statistics and indexes of a file take memory for each row, so `memory_bytes` limits the
+  /// size of the files. `writer` is null if they do not belong to the graph.
+  RowFiles(const history::Store& store, const write::Writer* writer, const schema::RecordType& type,
+           std::uint64_t memory_bytes, Begin begin);
+
+  /// Requires: the ids ascend.
+  Status append(table::RowChange change);
+  /// Appends the pins of all files. Call it once, last.
+  Status finish(std::vector<table::Pin>& pins);
+
+ private:
+  struct OpenFile {
+    std::unique_ptr<table::FragmentTarget> file;
+    std::uint64_t rows = 0;
+    std::uint64_t memory_bytes = 0;
+  };
+  Status close(OpenFile& open);
+
+  const write::Writer* writer_;
+  std::uint64_t memory_bytes_max_;
+  std::uint64_t memory_per_row_ = 0;
+  std::uint64_t memory_per_byte_ = 0;
+  Begin begin_;
+  history::Charge memory_;
+  /// For live rows and for removed rows. The next flush drops the second kind of file.
+  std::array<OpenFile, 2> files_;
+  std::vector<table::Pin> pins_;
+};
+
+}  // namespace braid::merge
