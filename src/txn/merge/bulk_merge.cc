@@ -31,6 +31,17 @@ std::uint64_t holder_bytes_max(const history::Store& store) {
   return std::min(kBytesMax, write::working_bytes(store) / 8);
 }
 
+/// The result lists every conflict, which takes several times this memory after the commit.
+Status hold_conflicts(Conflicts& conflicts, history::Charge& memory) {
+  const std::uint64_t bytes = conflicts.take_new_bytes();
+  BRAID_TRY(memory.grow(bytes));
+  if (bytes == 0 || memory.bytes() <= env::memory_bytes() / 8) return Unit{};
+  return Error(ErrorCode::resource_limit, "the conflicts of the merge do not fit in memory")
+      .with("resource", "memory_bytes")
+      .with("limit", env::memory_bytes() / 8)
+      .with("remedy", "give the process more memory, or merge an earlier commit first");
+}
+
 bool has_one_base(const MergeInputs& inputs) {
   return inputs.bases.size() == 1 && inputs.of(kBase).commits().size() == 1;
 }
@@ -54,7 +65,9 @@ BulkMerge::BulkMerge(Token, history::Store store, const MergeInputs& inputs, Mer
       rows_(store_, {&view(kBase).image, &view(kOurs).image, &view(kTheirs).image},
             merged_.catalog->schema(), tables_, alignments_, new_holders_, conflicts),
       draft_(store_, rows_),
-      progress_(std::move(report)) {}
+      progress_(std::move(report)) {
+  draft_.limit_memory(env::memory_bytes() / 4);
+}
 
 Result<std::shared_ptr<BulkMerge>> BulkMerge::open(const history::Store& store,
                                                    const MergeInputs& inputs,
@@ -127,7 +140,7 @@ Status BulkMerge::merge_shared_rows(const MergedTable& table, Conflicts& conflic
     BRAID_ASSIGN(const Sides<MaybeRow> sides, versions.rows());
     if (sides[kOurs] == sides[kBase]) continue;
     BRAID_ASSIGN(const MaybeRow row, merge_row(table, *id, sides, {}, conflicts));
-    BRAID_TRY(memory_.grow(conflicts.take_new_bytes()));
+    BRAID_TRY(hold_conflicts(conflicts, memory_));
     if (row) BRAID_TRY(check_combined_row(rows_, *type.record, sides, *row, draft_, remember));
   }
 }
@@ -155,7 +168,7 @@ Status BulkMerge::check_changes(const MergedTable& table, ChangeCheck& check,
                  alignment.is_aligned
                      ? rows_.change(table.type()->id, entry->first)
                      : merge_stored_row(table, rows_.image(kOurs), entry->first, conflicts));
-    BRAID_TRY(memory_.grow(conflicts.take_new_bytes()));
+    BRAID_TRY(hold_conflicts(conflicts, memory_));
     if (change.before && change.before->row == change.after && !alignment.rechecks_rows) continue;
     BRAID_TRY(check.check(table.type(), change.before ? &change.before->row : nullptr,
                           change.after ? &*change.after : nullptr));

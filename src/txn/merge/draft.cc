@@ -116,7 +116,9 @@ Status Draft::adopt_table(const schema::RecordType& before, bool is_edge, const 
 Status Draft::hold(std::uint64_t bytes) {
   BRAID_TRY(memory_.grow(bytes));
   if (!is_full()) return Unit{};
-  return Error(ErrorCode::resource_limit, "the merged rows do not fit in memory");
+  return Error(ErrorCode::resource_limit, "the rows that the merge must hold do not fit in memory")
+      .with("resource", "memory_bytes")
+      .with("limit", bytes_max_);
 }
 
 Status Draft::note_key(TableId table, std::string key) {
