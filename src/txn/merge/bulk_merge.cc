@@ -11,6 +11,7 @@
 #include "txn/commit/committed_rows.h"
 #include "txn/merge/hidden_changes.h"
 #include "txn/merge/row_merge.h"
+#include "txn/write/working_memory.h"
 
 namespace braid::merge {
 namespace {
@@ -27,7 +28,18 @@ constexpr std::size_t kFirstFileTag = 2;
 
 std::uint64_t holder_bytes_max(const history::Store& store) {
   constexpr std::uint64_t kBytesMax = std::uint64_t{48} << 20U;
-  return std::min(kBytesMax, store.budget ? store.budget->bytes_max() / 8 : UINT64_MAX);
+  return std::min(kBytesMax, write::working_bytes(store) / 8);
+}
+
+/// The result lists every conflict, which takes several times this memory after the commit.
+Status hold_conflicts(Conflicts& conflicts, history::Charge& memory) {
+  const std::uint64_t bytes = conflicts.take_new_bytes();
+  BRAID_TRY(memory.grow(bytes));
+  if (bytes == 0 || memory.bytes() <= env::memory_bytes() / 8) return Unit{};
+  return Error(ErrorCode::resource_limit, "the conflicts of the merge do not fit in memory")
+      .with("resource", "memory_bytes")
+      .with("limit", env::memory_bytes() / 8)
+      .with("remedy", "give the process more memory, or merge an earlier commit first");
 }
 
 bool has_one_base(const MergeInputs& inputs) {
@@ -53,7 +65,9 @@ BulkMerge::BulkMerge(Token, history::Store store, const MergeInputs& inputs, Mer
       rows_(store_, {&view(kBase).image, &view(kOurs).image, &view(kTheirs).image},
             merged_.catalog->schema(), tables_, alignments_, new_holders_, conflicts),
       draft_(store_, rows_),
-      progress_(std::move(report)) {}
+      progress_(std::move(report)) {
+  draft_.limit_memory(env::memory_bytes() / 4);
+}
 
 Result<std::shared_ptr<BulkMerge>> BulkMerge::open(const history::Store& store,
                                                    const MergeInputs& inputs,
@@ -106,6 +120,12 @@ Status BulkMerge::merge_shared_rows(const MergedTable& table, Conflicts& conflic
   BRAID_TRY(writes_of(kOurs).add_ids(rows_, type->id, kOurIdsTag, ids));
   BRAID_TRY(add_their_sources(type, ids, groups));
   RowVersions versions = rows_.versions(type->id);
+  const NewTuple remember = [&](const table::SpillMap::Key& tuple,
+                                const std::string& id) -> Status {
+    alignments_.at(type->id).has_combined_tuples = true;
+    BRAID_TRY(new_holders_.set_text(tuple, id));
+    return write::grow_to(holder_memory_, new_holders_.memory_bytes());
+  };
   std::vector<std::size_t> tags;
   for (;;) {
     BRAID_ASSIGN(const auto id, ids.next_shared(store_, groups, tags));
@@ -120,8 +140,8 @@ Status BulkMerge::merge_shared_rows(const MergedTable& table, Conflicts& conflic
     BRAID_ASSIGN(const Sides<MaybeRow> sides, versions.rows());
     if (sides[kOurs] == sides[kBase]) continue;
     BRAID_ASSIGN(const MaybeRow row, merge_row(table, *id, sides, {}, conflicts));
-    BRAID_TRY(memory_.grow(conflicts.take_new_bytes()));
-    if (row) BRAID_TRY(check_combined_row(rows_, *type.record, sides, *row, draft_));
+    BRAID_TRY(hold_conflicts(conflicts, memory_));
+    if (row) BRAID_TRY(check_combined_row(rows_, *type.record, sides, *row, draft_, remember));
   }
 }
 
@@ -148,12 +168,11 @@ Status BulkMerge::check_changes(const MergedTable& table, ChangeCheck& check,
                  alignment.is_aligned
                      ? rows_.change(table.type()->id, entry->first)
                      : merge_stored_row(table, rows_.image(kOurs), entry->first, conflicts));
-    BRAID_TRY(memory_.grow(conflicts.take_new_bytes()));
+    BRAID_TRY(hold_conflicts(conflicts, memory_));
     if (change.before && change.before->row == change.after && !alignment.rechecks_rows) continue;
     BRAID_TRY(check.check(table.type(), change.before ? &change.before->row : nullptr,
                           change.after ? &*change.after : nullptr));
-    if (new_holders_.memory_bytes() > holder_memory_.bytes())
-      BRAID_TRY(holder_memory_.grow(new_holders_.memory_bytes() - holder_memory_.bytes()));
+    BRAID_TRY(write::grow_to(holder_memory_, new_holders_.memory_bytes()));
   }
 }
 
