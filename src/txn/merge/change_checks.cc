@@ -10,7 +10,7 @@ namespace braid::merge {
 
 Result<bool> check_own_values(const schema::RecordType& type, const table::RowImage& row,
                               Draft& draft) {
-  if (check_values(type, row)) return true;
+  if (check_values(type, row, draft.store())) return true;
   BRAID_ASSIGN(Draft::Row* const invalid, draft.row(type.id, row.id));
   invalid->is_rechecked = true;
   if (!is_mistyped(type, row)) return true;

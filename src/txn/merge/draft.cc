@@ -28,11 +28,12 @@ bool has_new_required(const schema::RecordType& before, const schema::RecordType
   });
 }
 
-Status check_values(const schema::RecordType& type, const table::RowImage& row) {
+Status check_values(const schema::RecordType& type, const table::RowImage& row,
+                    const history::Store& store) {
   for (std::size_t i = 0; i < row.values.size(); ++i)
     BRAID_TRY(table::check_assigned(type, i, row.values[i]));
   const table::RowChange change{table::ChangeKind::insert, {}, row};
-  return table::validate_row({type, change, table::kNoOrdinal});
+  return table::validate_row({type, change, table::kNoOrdinal}, [&store] { return store.poll(); });
 }
 
 Draft::Draft(const history::Store& store, const MergedRows& merged)
@@ -104,7 +105,8 @@ Status Draft::adopt_table(const schema::RecordType& before, bool is_edge, const 
           return std::ranges::binary_search(new_indexes, i) &&
                  table::unique_tuple(*after, after->uniques[i], converted).has_value();
         });
-    if (is_reindexed || has_new_endpoints || (is_tightened && !check_values(*after, converted))) {
+    if (is_reindexed || has_new_endpoints ||
+        (is_tightened && !check_values(*after, converted, store_))) {
       BRAID_ASSIGN(Row* const row, enter(before.id, stored.row.id, stored));
       row->is_rechecked = true;
       row->is_reindexed = is_reindexed;

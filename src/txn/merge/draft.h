@@ -125,6 +125,8 @@ std::uint64_t memory_of(const table::RowImage& row);
 
 /// `type_error` or `constraint_violation` {constraint, field} unless the row's own values are
 /// valid.
-Status check_values(const schema::RecordType& type, const table::RowImage& row);
+/// An error without the detail "field" is no violation: the check was not completed.
+Status check_values(const schema::RecordType& type, const table::RowImage& row,
+                    const history::Store& store);
 
 }  // namespace braid::merge

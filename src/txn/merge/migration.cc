@@ -167,7 +167,8 @@ Result<bool> Migration::check_row(const TableStep& step, table::RowImage& row,
     const auto nulls = std::ranges::count_if(row.values, &Value::is_null);
     schema::fill_defaults(type, row.values);
     is_written = std::ranges::count_if(row.values, &Value::is_null) != nulls;
-    if (std::optional<Violation> violation = value_violation(schema_, step.type, row)) {
+    BRAID_ASSIGN(auto violation, value_violation(schema_, step.type, row, store_));
+    if (violation) {
       BRAID_TRY(checks.report(*std::move(violation)));
       if (is_mistyped(type, row)) return false;
     }

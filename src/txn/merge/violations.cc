@@ -33,7 +33,7 @@ class TypeCheck {
     std::set<std::uint32_t> uniques;
     for (const auto& [id, row] : rows_) {
       BRAID_TRY(draft_.store().step_row());
-      if (needs_check(row)) check_row(*row.after);
+      if (needs_check(row)) BRAID_TRY(check_row(*row.after));
       if (!row.after || uniques.size() == type_->uniques.size()) continue;
       for (const std::uint32_t i : table::uniques_for(*type_.record, *row.after)) uniques.insert(i);
     }
@@ -44,11 +44,12 @@ class TypeCheck {
   }
 
  private:
-  void check_row(const table::RowImage& row) {
-    std::optional<Violation> violation = value_violation(draft_.schema(), type_, row);
-    if (!violation) return;
+  Status check_row(const table::RowImage& row) {
+    BRAID_ASSIGN(auto violation, value_violation(draft_.schema(), type_, row, draft_.store()));
+    if (!violation) return Unit{};
     if (is_mistyped(*type_.record, row)) mistyped_.insert(row.id);
     out_.push_back(*std::move(violation));
+    return Unit{};
   }
 
   Status check_unique(std::uint32_t constraint) {
@@ -192,11 +193,13 @@ const std::string& Violation::type_name() const {
   return table::constrained_name(*type.record, declaration);
 }
 
-std::optional<Violation> value_violation(const schema::Schema& schema, schema::TypeRef type,
-                                         const table::RowImage& row) {
-  const Status valid = check_values(*type.record, row);
+Result<std::optional<Violation>> value_violation(const schema::Schema& schema, schema::TypeRef type,
+                                                 const table::RowImage& row,
+                                                 const history::Store& store) {
+  const Status valid = check_values(*type.record, row, store);
   if (valid) return std::nullopt;
   const Error& error = valid.error();
+  if (error.detail("field") == nullptr) return error;  // the check was interrupted
   const std::string* const constraint = error.detail("constraint");
   const std::string& field = *error.detail("field");
   Violation violation{Violation::Kind::kValue, constraint != nullptr ? *constraint : "type", type,

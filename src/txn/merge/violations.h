@@ -41,8 +41,9 @@ struct Violation {
 };
 
 /// Nullopt if the row's own values are valid.
-std::optional<Violation> value_violation(const schema::Schema& schema, schema::TypeRef type,
-                                         const table::RowImage& row);
+Result<std::optional<Violation>> value_violation(const schema::Schema& schema, schema::TypeRef type,
+                                                 const table::RowImage& row,
+                                                 const history::Store& store);
 /// `ids` are the lowest of the `count` rows with one tuple, at least two.
 Violation unique_violation(schema::TypeRef type, std::uint32_t constraint,
                            std::vector<std::string> ids, std::uint64_t count);

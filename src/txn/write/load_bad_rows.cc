@@ -82,6 +82,7 @@ Status BadRows::screen(LoadRows& rows, const table::Image& image, table::WriteMo
     return reject(rows, ordinal, error);
   };
   table::RowScreen checks(image, std::move(options), rejected_nodes);
+  checks.watch(limits_.go_on);
   BRAID_TRY(checks.begin());
   const auto check = [&](table::RowWrite& row, table::UnknownEndpoints unknown) -> Status {
     BRAID_TRY(limits_.poll(row.ordinal));

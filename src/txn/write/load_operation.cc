@@ -128,7 +128,7 @@ class LoadAttempts {
   /// Builds all rows at once, in memory.
   Result<table::BuiltChanges> build_in_memory(const table::Image& image) {
     BRAID_ASSIGN(const table::PackedRows all, rows_.all());
-    return table::build_changes(all, build_, image);
+    return table::build_changes(all, build_, image, limits_.go_on);
   }
 
   /// Adds what depends on the image: the tables of edges, and the edges of foreign keys.
@@ -282,9 +282,10 @@ class LoadAttempts {
     if (std::ranges::any_of(rows_.types(), [](const auto* type) { return !type->uniques.empty(); }))
       change.reliance = commit::Reliance::kAnyRow;
     BRAID_TRY(planned_.store(writer_, image, change));
-    change.build = [rows = all_, build = build_, reads = planned_.reads(),
+    change.build = [rows = all_, build = build_, reads = planned_.reads(), &budget = budget_,
                     kept_alive = catalog_](const table::Image& of) {
-      Result<table::BuiltChanges> built = table::build_changes(*rows, build, of);
+      Result<table::BuiltChanges> built =
+          table::build_changes(*rows, build, of, [&budget] { return budget.poll(); });
       if (built) built->footprint.add(reads);
       return built;
     };

@@ -165,7 +165,7 @@ Result<bool> PieceBuilder::make_change(const table::StoredRow* stored) {
     table::complete_schemaless_row(change_.row, nullptr);
   }
   const table::RowRef row{type_, change_, write_.ordinal};
-  BRAID_TRY(table::validate_row(row));
+  BRAID_TRY(table::validate_row(row, plan_.options.go_on));
   if (differs) BRAID_TRY(table::check_row_security(plan_.image, row));
   return differs;
 }

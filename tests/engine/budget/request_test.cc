@@ -204,6 +204,18 @@ TEST_F(LongWork, CheckOfAWrittenValueThenItEndsAtTheDeadline) {
   }
 }
 
+TEST_F(LongWork, CheckInALoadOrSchemaChangeThenItEndsAtTheDeadline) {
+  const std::string row =
+      R"({"type":"Item","data":{"slug":"x","count":1,"note":")" + text_ + "\"}}";
+  ASSERT_GOOD(graph_->create_branch("unchecked"));
+  ASSERT_GOOD(graph_->load(rows_of(row), on<LoadOptions>("unchecked")));
+  ASSERT_GOOD(hurried().apply_schema(checked_schema()));
+  EXPECT_EQ(code_of(hurried().load(rows_of(row))), ErrorCode::deadline_exceeded);
+  EXPECT_EQ(code_of(hurried().plan_schema(checked_schema(), "unchecked")),
+            ErrorCode::deadline_exceeded);
+  EXPECT_EQ(code_of(hurried().merge("unchecked")), ErrorCode::deadline_exceeded);
+}
+
 TEST_F(LongWork, LargeDefaultInGraphMlThenReadingEndsAtTheDeadline) {
   std::string text = "<graphml><key id='note' for='node'><default>" + std::string(20'000, 'a') +
                      "</default></key><graph>";
