@@ -4,7 +4,9 @@
 #include <set>
 
 #include "braid/caller.h"
+#include "storage/index/packed_adjacency.h"
 #include "support/graph_fixture.h"
+#include "txn/commit/committed_rows.h"
 #include "txn/maintenance/verify/verify.h"
 #include "txn/maintenance/verify/verify_heads.h"
 
@@ -145,6 +147,29 @@ TEST_F(VerifyLimits, BranchesThenEachCostsWhatItChanged) {
   options.keep_commits = 1;
   ASSERT_GOOD(handle_of(*core_).cleanup(options));
   EXPECT_LT(steps_of_verify(), steps_max);
+}
+
+TEST_F(VerifyLimits, IntactAdjacencyOfOtherEdgesThenDoesNotMatch) {
+  load(item("a", 1) + item("b", 2));
+  std::string forward;
+  std::string backward;
+  for (int i = 0; i < 300; ++i) {
+    forward += link("a", "b");
+    backward += link("b", "a");
+  }
+  load(forward);
+  load(backward);
+  const auto root = *core_->root();
+  const auto open = [&](std::size_t file) {
+    return *commit::open_pinned(*root->layers->all().at(file).pin,
+                                root->catalogs->at(manifest::kFirstCatalog)->schema(),
+                                core_->fragments());
+  };
+
+  const auto file = *index::PackedAdjacency::build(*open(0), {});
+
+  EXPECT_TRUE(*index::PackedAdjacency(open(0), {}, file).matches_rows());
+  EXPECT_FALSE(*index::PackedAdjacency(open(1), {}, file).matches_rows());
 }
 
 /// Random writes and forks that ignore the constraints, with a full copy of each branch.

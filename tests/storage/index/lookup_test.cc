@@ -277,6 +277,32 @@ TEST_F(Lookups, WithADamagedBlockThenVerifyReportsItAndALookupRepairsIt) {
   EXPECT_EQ(findings_of(handle_of(*core_).verify()), "");
 }
 
+TEST_F(Lookups, WithWrongEntriesUnderValidChecksumsThenVerifyReportsThem) {
+  init(schema_with("@index"));
+  add(0, 100);
+  const std::string path = index_files().at(0);
+  const std::string bytes = *env::read_file(env::real_env().files, path, 1U << 20U);
+  base::ByteReader header(std::string_view(bytes).substr(8));
+  const index::IndexIdentity identity{header.array<base::Digest>(), header.u64(), header.u64()};
+  const index::IndexFile file = *index::IndexFile::open(bytes, nullptr, identity);
+  // A mask of 1 swaps neighbouring entries, or their rows.
+  const auto findings_with = [&](std::size_t entry_mask, std::uint32_t row_mask) {
+    index::IndexFileWriter writer(identity);
+    index::IndexBlock block;
+    for (std::uint64_t i = 0; i < file.entries(); ++i) {
+      EXPECT_GOOD(file.read(i / index::kBlockEntries, block));
+      const std::size_t at = (i % index::kBlockEntries) ^ entry_mask;
+      writer.append(block.key(at), block.ordinal(at) ^ row_mask);
+    }
+    EXPECT_GOOD(env::replace_file(env::real_env().files, path, std::move(writer).finish()));
+    return handle_of(*core_).verify()->findings.size();
+  };
+
+  EXPECT_EQ(findings_with(0, 0), 0U);
+  EXPECT_EQ(findings_with(1, 0), 1U);
+  EXPECT_EQ(findings_with(0, 1), 1U);
+}
+
 TEST_F(Lookups, AfterCleanupThenReplacedFilesAndFlushedEntriesAreGone) {
   init(schema_with("@index"));
   add(0, 100);
