@@ -70,7 +70,7 @@ Status ChangeCheck::check_edge(const schema::EdgeType& type, const table::RowIma
                                const table::RowImage* after) {
   const auto is_kept = [&](std::string table::RowImage::* end) {
     return before != nullptr && after != nullptr && before->*end == after->*end &&
-           !merged_.alignment(type.id).rechecks_rows;
+           !merged_.alignment(type.id).rechecks_endpoints;
   };
   const schema::Schema& schema = merged_.schema();
   for (const auto& [nodes, end] : {std::pair(schema.from_type(type).id, &table::RowImage::src),

@@ -54,7 +54,8 @@ TableAlignments align_tables(const MergeInputs& inputs, const schema::Schema& re
         keeps_identity(entry.second, written) &&
         std::ranges::all_of(steps, [id](const SchemaStep& step) { return step.extends(id); });
     alignment.new_indexes = from_ours.new_indexes(id);
-    alignment.rechecks_rows = from_ours.tightens_values(id) || from_ours.changes_endpoints(id) ||
+    alignment.rechecks_endpoints = from_ours.changes_endpoints(id);
+    alignment.rechecks_rows = from_ours.tightens_values(id) || alignment.rechecks_endpoints ||
                               !alignment.new_indexes.empty();
     alignment.rechecks_sources = from_ours.tightens_cardinality(id);
   }

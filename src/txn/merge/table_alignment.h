@@ -21,6 +21,8 @@ struct TableAlignment {
   bool is_aligned = false;
   /// The result is stricter than ours, so all of our rows are checked.
   bool rechecks_rows = false;
+  /// The same for the endpoints of our edges.
+  bool rechecks_endpoints = false;
   /// The same for the number of edges at each of our nodes.
   bool rechecks_sources = false;
   /// The unique constraints that ours has no index for. All rows with such a value are written.
