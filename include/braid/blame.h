@@ -21,7 +21,7 @@ struct PropertyBlame {
   CommitInfo commit;
   /// The merge that brought the value into the snapshot's branch.
   std::optional<CommitInfo> merge = std::nullopt;
-  /// If false, earlier versions have expired: `commit` or one of its ancestors set the value.
+  /// If false, earlier versions have expired, and `commit` may not have set this value.
   bool is_complete = true;
 };
 

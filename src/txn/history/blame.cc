@@ -52,6 +52,13 @@ schema::TypeRef type_in_parent(const schema::Schema& parent, const schema::Schem
   return {};
 }
 
+/// For a merge that stands for an unknown author.
+TracedCommit without_actor(CommitInfo merge) {
+  merge.actor.reset();
+  merge.principal.clear();
+  return std::make_shared<const CommitInfo>(std::move(merge));
+}
+
 /// The last commit that can have changed the row or, under row rules, its visibility.
 Result<Position> last_touched(const table::Image& image, schema::TypeRef type,
                               const table::StoredRow& stored) {
@@ -74,12 +81,14 @@ struct RowTracer::Step {
     /// Absent if there is no such parent, or it has expired.
     std::optional<CommitView> view;
     bool has_expired = false;
+    Revision revision;
   };
   TracedCommit commit;
   const schema::Schema* schema = nullptr;
   std::array<Parent, 2> parents;
   std::vector<commit::JoinedRow> joined;
   Charge memory;
+  mutable std::map<TableId, TracedCommit> merged_commits;
 
   const std::string& earlier_id(TableId table, const std::string& id) const {
     const auto at = std::ranges::lower_bound(joined, commit::JoinedRow{table, id, {}});
@@ -160,6 +169,8 @@ struct RowTracer::Trail {
   RowVersion version;
   std::map<TracedKey, BlamedValue*> open;
   bool is_merged = false;
+  /// False after a merge whose first parent has expired, and may have had the values too.
+  bool is_complete = true;
 };
 
 Result<std::shared_ptr<const RowTracer::Step>> RowTracer::step_at(Position position) {
@@ -186,6 +197,7 @@ Result<std::shared_ptr<const RowTracer::Step>> RowTracer::step_at(Position posit
     Result<CommitView> view = view_of(store_, root_, parents[i]);
     if (!view && view.error().code() != ErrorCode::history_reclaimed) return view.error();
     step->parents[i].has_expired = !view;
+    step->parents[i].revision = parents[i];
     if (view) step->parents[i].view.emplace(*std::move(view));
   }
   // The newest commits stay, because every row's history starts among them.
@@ -243,12 +255,36 @@ Result<RowTracer::RowVersion> RowTracer::in_parent(const RowVersion& later, cons
   return version;
 }
 
+// An expired commit keeps its actor and its counts for each table, but not the ids of its rows.
+Result<TracedCommit> RowTracer::merged_commit(const Step& merge, TableId table) const {
+  TracedCommit& known = merge.merged_commits[table];
+  if (known != nullptr) return known;
+  std::optional<CommitInfo> newest;
+  const auto writes_table = [table](const manifest::TableCounts& counts) {
+    return counts.table == table && counts.inserted + counts.updated > 0;
+  };
+  const auto visit = [&](Position at, const CommitLinks& links) -> Result<bool> {
+    if (links.parents.size() > 1 || std::ranges::none_of(links.meta.tables, writes_table))
+      return true;
+    BRAID_ASSIGN(const ReadCommit read, read_commit(store_, at));
+    if (!newest) {
+      newest = to_info(store_, root_, read);
+    } else if (read.commit.batch.context.principal != newest->principal || image_.may_hide(table)) {
+      newest.reset();  // under row rules, the newest may have written only hidden rows
+    }
+    return newest.has_value();
+  };
+  BRAID_TRY(visit_own_commits(store_, merge.parents[1].revision, merge.parents[0].revision, visit));
+  return known = newest ? std::make_shared<const CommitInfo>(*std::move(newest))
+                        : without_actor(*merge.commit);
+}
+
 Status RowTracer::follow(Trail trail, std::vector<Trail>& trails) {
   BRAID_ASSIGN(const auto step, step_at(trail.version.written));
-  bool is_complete = true;
-  for (std::size_t parent = 0; parent < 2 && is_complete && !trail.open.empty(); ++parent) {
-    is_complete = !step->parents[parent].has_expired;
+  const auto& [first, second] = step->parents;
+  for (std::size_t parent = 0; parent < 2 && !trail.open.empty(); ++parent) {
     Trail next;
+    next.is_complete = trail.is_complete && !first.has_expired;
     next.is_merged = trail.is_merged || parent == 1;
     BRAID_ASSIGN(next.version, in_parent(trail.version, *step, parent));
     for (const auto& [key, value] : std::exchange(next.version.values, {})) {
@@ -259,9 +295,22 @@ Status RowTracer::follow(Trail trail, std::vector<Trail>& trails) {
     }
     if (!next.open.empty()) trails.push_back(std::move(next));
   }
+  if (trail.open.empty()) return Unit{};
+  const bool has_expired = first.has_expired || second.has_expired;
+  TracedCommit author = step->commit;
+  if (author != nullptr && second.has_expired) {
+    BRAID_ASSIGN(author, merged_commit(*step, trail.version.type->id));
+  } else if (author != nullptr && second.revision && has_expired) {
+    author = without_actor(*author);
+  }
   for (const auto& [key, blamed] : trail.open) {
-    blamed->commit = step->commit;
-    blamed->is_complete = is_complete;
+    blamed->commit = author;
+    blamed->is_complete = trail.is_complete && !has_expired;
+    // The source had inherited the value from the target.
+    const bool is_inherited = !trail.is_complete && blamed->merge != nullptr &&
+                              blamed->merge->branch == step->commit->branch;
+    if (is_inherited) blamed->merge = nullptr;
+    if (second.has_expired && (is_inherited || !trail.is_merged)) blamed->merge = step->commit;
   }
   return Unit{};
 }

@@ -67,6 +67,8 @@ class RowTracer {
   Result<RowVersion> current(schema::TypeRef type, const std::string& id) const;
   /// `step` wrote `later`.
   Result<RowVersion> in_parent(const RowVersion& later, const Step& step, std::size_t parent) const;
+  /// The commit that stands for the rows of a table that a merge took from an expired source.
+  Result<TracedCommit> merged_commit(const Step& merge, TableId table) const;
   /// Attributes the values that the trail's commit set, and adds trails for the others.
   Status follow(Trail trail, std::vector<Trail>& trails);
 

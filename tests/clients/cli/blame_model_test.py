@@ -141,13 +141,16 @@ class Model(GraphCase):
         self.assertCountEqual([(row[:2], row[2]) for row in rows], self.cells[at].items())
         for name, key, _, commit, actor, merged_by, merge, is_complete in rows:
             origin = self.origins[at][name, key]
-            self.assertEqual((actor, merged_by), (self.actors[commit], self.actors.get(merge)))
-            later = origin.path[origin.path.index(commit) + 1:]
-            self.assertEqual(merge, origin.merge if origin.merge in later else None)
+            self.assertEqual(merged_by, self.actors.get(merge))
             if is_complete:
-                self.assertEqual(commit, origin.path[0])
+                self.assertEqual((commit, actor), (origin.path[0], self.actors[commit]))
+                self.assertEqual(merge, origin.merge if origin.merge in origin.path[1:] else None)
             else:
-                self.assertFalse(all(map(self.is_readable, self.parents[commit])))
+                self.assertFalse(all(self.is_readable(parent) for step in origin.path
+                                     for parent in self.parents[step]))
+                self.assertIn(actor, [self.actors[commit]] + [None] * len(self.parents[commit][1:]))
+                if all(len(self.parents[step]) == 1 for step in origin.path):
+                    self.assertIn(commit, origin.path)
             self.seen.add((is_complete, merge is not None))
 
     def run_history(self, seed):

@@ -50,6 +50,23 @@ class Blame(BlameCase):
         self.expire()
         self.assertEqual(set(self.origins().values()), {False})
         self.assertEqual(self.query(CHANGES)[0], (None, "age", None, 41, merge, False))
+        age = self.blame()["age"]  # two actors wrote to the branch
+        self.assertEqual((age["actor"], age["merged_by"]), (None, "reviewer"))
+
+    def test_the_author_is_named_after_the_source_has_expired(self):
+        for options in ("--delete-branch", ""):
+            self.create(branches=["side"])
+            written = self.json("mutate --branch side --as agent -e",
+                                BOB + "SET p.age = 41")["commit"]
+            self.mutate("side", "MATCH ()-[k:Knows]->() SET k.since = 1")
+            merge = self.merge(f"side {options} --as reviewer")["commit"]
+            self.put("main", node("Dan"))
+            self.expire()
+            age = self.blame()["age"]
+            self.assertEqual([age[key] for key in ("commit", "actor", "merged_by", "merge_commit")],
+                             [written, "agent", "reviewer", merge])
+        self.braid("erase --actor-name agent --yes")
+        self.assertIsNone(self.blame()["age"]["actor"])
 
     def test_renames_and_wider_types_change_no_value(self):
         first = self.create(branches=["side"])
