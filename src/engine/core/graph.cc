@@ -8,6 +8,7 @@
 
 #include "base/env/file_handle.h"
 #include "base/env/real.h"
+#include "base/env/terminal.h"
 #include "braid/domain_snapshot.h"
 #include "engine/core/graph_calls.h"
 #include "engine/core/guarded.h"
@@ -136,6 +137,8 @@ engine::CoreOptions core_options(const OpenOptions& options) {
   engine::CoreOptions core;
   core.open = options;
   core.log.accept_clock = options.accept_clock;
+  const std::string packs = env::environment_variable("BRAID_PACK_LOG").value_or("");
+  core.maintenance.packs_log = packs != "0" && packs != "false" && packs != "off";
   core.open.process_name =
       fmt::format("{} (process {})", options.process_name, env::process_number());
   return core;

@@ -10,7 +10,7 @@ namespace {
 
 void repair_adjacency_files(const history::Store& store, const projection::RootPointer& root) {
   std::set<std::string> done;  // branches share fragments
-  for (const manifest::Branch* const branch : root->branches.list()) {
+  for (const manifest::Branch* const branch : root->branches.branches_and_tags()) {
     const table::Image head = history::image_of(store, root, *branch);
     const auto catalog = root->catalogs->at(branch->catalog)->catalog;
     for (const schema::EdgeType& type : catalog->schema().edge_types()) {

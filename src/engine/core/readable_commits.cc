@@ -16,7 +16,7 @@ Result<ReadableCommits> ReadableCommits::of(const Permit& permit, const log::Com
   commits.interrupted_ = permit.interruption();
   BRAID_ASSIGN(commits.has_all_, permit.allows(need::all_branches()));
   if (commits.has_all_) return commits;
-  for (const manifest::Branch* const branch : root.branches.list()) {
+  for (const manifest::Branch* const branch : root.branches.branches_and_tags()) {
     if (manifest::is_hidden(branch->name) || !branch->head) continue;
     BRAID_ASSIGN(const bool is_allowed, permit.allows(need::read(branch->name)));
     if (!is_allowed) continue;

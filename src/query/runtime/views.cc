@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "query/runtime/schemaless/member_column.h"
+#include "storage/index/shared_topology.h"
 
 namespace braid::exec {
 namespace {
@@ -79,6 +80,8 @@ Result<index::Topology::Pointer> Views::new_topology(const table::Image& image,
     const auto patch = index::TopologyPatch::of(*arrays, rows, edges_max);
     if (patch && *patch) return build_on(arrays, **patch);
   }
+  BRAID_ASSIGN(const auto core, index::patch_core(image, edge, rows.edges->end() / 8, may_go_on));
+  if (core) return build_on(core->base, core->patch);
   BRAID_ASSIGN(const auto lists, index::FragmentTopology::of(image, rows.edges, rows.sources,
                                                              rows.targets, may_go_on));
   {

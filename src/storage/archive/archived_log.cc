@@ -6,6 +6,7 @@
 #include <set>
 #include <vector>
 
+#include "storage/archive/packing.h"
 #include "storage/state/registry.h"
 
 namespace braid::archive {
@@ -136,6 +137,8 @@ Result<Removed> ArchivedLog::remove_replaced() {
     // What it replaces may be the only copy.
     if (unused.erase(file.name) == 0) return damaged(folder_.path_of(file.name), "is missing");
   }
+  BRAID_ASSIGN(const auto base, replay_base(*this));
+  for (const FileRef& file : base->manifest.files()) unused.erase(file.name);
   const Position up_to = current->manifest.up_to.last;
   // Also if it has been done before: that call may have ended before it had deleted everything.
   if (up_to != Position{}) BRAID_TRY(live_->truncate_below(up_to.next()));

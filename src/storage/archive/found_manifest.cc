@@ -6,6 +6,7 @@
 #include <map>
 #include <set>
 
+#include "storage/archive/packing.h"
 #include "storage/archive/record_file.h"
 #include "storage/state/registry.h"
 
@@ -59,6 +60,7 @@ Result<Manifest> manifest_from_files(const Folder& folder) {
     manifest.image = file;
     std::from_chars(name.data(), name.data() + name.size(), images.emplace_back().value);
   }
+  if (images.size() == 2 && base_record_of(manifest)) images.erase(images.begin());
   if (images.size() == 1 && images.front() == manifest.up_to.last) return manifest;
   return damaged(folder.path, "is not one whole archive");
 }

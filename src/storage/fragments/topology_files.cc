@@ -11,10 +11,14 @@
 #include <fmt/format.h>
 
 #include "storage/fragments/fragment_store.h"
+#include "storage/index/shared_topology.h"
 #include "storage/index/topology_builder.h"
 
 namespace braid::fragments {
 namespace {
+
+// A branch that is no fork gets its own file if its readers would have to patch more edges.
+constexpr std::uint64_t kPatchedEdgesMax = 16'384;
 
 struct MissingTopology {
   TableId edges;
@@ -97,24 +101,43 @@ columnar::arrow::Buffer FragmentStore::topology_file(const table::Pin& pin,
 
 bool FragmentStore::store_topologies(const table::Image& image, const TopologyOptions& options) {
   const schema::Schema& schema = image.schema();
-  std::vector<MissingTopology> missing;
-  for (const schema::EdgeType& edge : schema.edge_types()) {
-    const auto key = index::TopologyKey::of(image, edge);
-    if (!key || key->edges + (key->sources + key->targets) / 16 > options.edges_max) continue;
+  const auto find_missing = [&](const table::Image& files,
+                                const schema::EdgeType& edge) -> std::optional<MissingTopology> {
+    const auto key = index::TopologyKey::of(files, edge);
+    if (!key || key->edges + (key->sources + key->targets) / 16 > options.edges_max) return {};
     const columnar::arrow::Buffer file = topology_file(*key->owner, key->identity.low);
-    if (options.repairs ? is_current_topology(file, *key) : !file.empty()) continue;
+    if (options.repairs ? is_current_topology(file, *key) : !file.empty()) return {};
     const MissingTopology type{edge.id, schema.from_type(edge).id, schema.to_type(edge).id, *key};
-    if (TopologyRound().add(type, options)) missing.push_back(type);
+    return TopologyRound().add(type, options) ? std::optional(type) : std::nullopt;
+  };
+  const auto write = [this](const index::TopologyKey& key, std::string_view bytes) {
+    static_cast<void>(replace_index(topology_path_of(*key.owner, key.identity.low), bytes).ok());
+  };
+  std::vector<MissingTopology> missing;
+  bool has_new_core = false;
+  for (const schema::EdgeType& edge : schema.edge_types()) {
+    const std::optional<MissingTopology> own = find_missing(image, edge);
+    if (!own) continue;
+    if (const std::optional<table::Image> core = index::core_of(image, edge)) {
+      TopologyRound round;
+      if (const auto shared = find_missing(*core, edge); shared && round.add(*shared, options)) {
+        round.run(*core, options, write);
+        has_new_core = true;
+      }
+      if (image.lineage().size() > 1) continue;
+      // One updated node can have any number of edges.
+      const auto patched = index::patch_core(image, edge, kPatchedEdgesMax, options.may_go_on);
+      if (patched && *patched) continue;
+    }
+    missing.push_back(*own);
   }
   std::ranges::stable_sort(missing, std::greater<>(), &MissingTopology::build_bytes);
   for (std::size_t next = 0; next < missing.size();) {
     TopologyRound round;
     while (next < missing.size() && round.add(missing[next], options)) ++next;
-    round.run(image, options, [this](const index::TopologyKey& key, std::string_view bytes) {
-      static_cast<void>(replace_index(topology_path_of(*key.owner, key.identity.low), bytes).ok());
-    });
+    round.run(image, options, write);
   }
-  return !missing.empty() && options.may_go_on().ok();
+  return (has_new_core || !missing.empty()) && options.may_go_on().ok();
 }
 
 void FragmentStore::prune_topologies(const std::function<std::vector<table::Image>()>& heads) {
@@ -130,7 +153,7 @@ void FragmentStore::prune_topologies(const std::function<std::vector<table::Imag
   if (stale.empty()) return;
   for (const table::Image& image : heads()) {
     for (const schema::EdgeType& edge : image.schema().edge_types()) {
-      if (const auto key = index::TopologyKey::of(image, edge))
+      if (const auto key = index::stored_topology_key(image, edge))
         stale.erase(topology_path_of(*key->owner, key->identity.low));
     }
   }

@@ -5,6 +5,7 @@
 
 #include "base/env/cache_memory.h"
 #include "base/util/assert.h"
+#include "storage/index/shared_topology.h"
 #include "storage/index/topology_builder.h"
 
 namespace braid::index {
@@ -21,7 +22,7 @@ columnar::arrow::Buffer map_topology_file(const table::Image& image, const Topol
 }  // namespace
 
 bool FragmentTopology::is_stored(const table::Image& image, const schema::EdgeType& type) {
-  const auto key = TopologyKey::of(image, type);
+  const auto key = stored_topology_key(image, type);
   return key && !map_topology_file(image, *key).empty();
 }
 

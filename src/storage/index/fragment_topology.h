@@ -41,7 +41,7 @@ class FragmentTopology {
   static std::shared_ptr<const FragmentTopology> of(TopologyArrays arrays,
                                                     std::array<RowNumber, 2> first_nodes);
 
-  /// Whether of() will find a file. Does not verify it.
+  /// Whether of() or patch_core() will find a file. Does not verify it.
   static bool is_stored(const table::Image& image, const schema::EdgeType& type);
 
   /// Edges of a node, as parallel arrays in the order of I5; none for a node beyond the fragments.

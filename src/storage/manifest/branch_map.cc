@@ -22,12 +22,30 @@ const Branch* BranchMap::find(std::string_view name) const {
 }
 
 const Branch* BranchMap::find(BranchIncarnation incarnation) const {
-  return branches_.find(incarnation);
+  const Branch* const found = branches_.find(incarnation);
+  return found != nullptr ? found : merge_references_.find(incarnation);
+}
+
+BranchMap::ByIncarnation& BranchMap::map_of(std::string_view name) {
+  return is_merge_reference(name) ? merge_references_ : branches_;
+}
+
+std::vector<const Branch*> BranchMap::unordered() const {
+  std::vector<const Branch*> out;
+  out.reserve(size());
+  for (const ByIncarnation* const map : {&branches_, &merge_references_})
+    map->for_each([&](BranchIncarnation, const Branch& branch) { out.push_back(&branch); });
+  return out;
 }
 
 std::vector<const Branch*> BranchMap::list() const {
+  std::vector<const Branch*> out = unordered();
+  std::ranges::sort(out, {}, &Branch::name);
+  return out;
+}
+
+std::vector<const Branch*> BranchMap::branches_and_tags() const {
   std::vector<const Branch*> out;
-  out.reserve(size());
   branches_.for_each([&](BranchIncarnation, const Branch& branch) { out.push_back(&branch); });
   std::ranges::sort(out, {}, &Branch::name);
   return out;
@@ -35,21 +53,22 @@ std::vector<const Branch*> BranchMap::list() const {
 
 void BranchMap::put(Branch branch) {
   const BranchIncarnation incarnation = branch.incarnation;
+  ByIncarnation& map = map_of(branch.name);
   const Branch* const same = find(incarnation);
   if (same == nullptr || same->name != branch.name) {
     const BranchIncarnation* const present = names_.find(branch.name);
-    if (present != nullptr) branches_.erase(*present);
+    if (present != nullptr) map.erase(*present);
     if (present == nullptr && !is_hidden(branch.name)) ++visible_count_;
     names_.put(branch.name, incarnation);
   }
-  branches_.put(incarnation, std::move(branch));
+  map.put(incarnation, std::move(branch));
 }
 
 void BranchMap::erase(std::string_view name) {
   const std::string kept(name);  // it may be that of a branch in here
   const BranchIncarnation* const incarnation = names_.find(kept);
   if (incarnation == nullptr) return;
-  branches_.erase(*incarnation);
+  map_of(kept).erase(*incarnation);
   names_.erase(kept);
   if (!is_hidden(kept)) --visible_count_;
 }

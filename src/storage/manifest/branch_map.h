@@ -18,8 +18,8 @@ namespace braid::manifest {
 
 class BranchMap {
  public:
-  std::size_t size() const { return branches_.size(); }
-  bool empty() const { return branches_.empty(); }
+  std::size_t size() const { return names_.size(); }
+  bool empty() const { return names_.empty(); }
   /// Without tags and merge references.
   std::size_t visible_count() const { return visible_count_; }
 
@@ -28,6 +28,9 @@ class BranchMap {
   const Branch* find(BranchIncarnation incarnation) const;
   /// All of them, in order of their names. Valid as what find() returns.
   std::vector<const Branch*> list() const;
+  /// The same without the merge references, of which there is one for each merged branch.
+  std::vector<const Branch*> branches_and_tags() const;
+  std::vector<const Branch*> unordered() const;
 
   /// Adds the branch, or replaces the one of its name.
   void put(Branch branch);
@@ -44,7 +47,12 @@ class BranchMap {
     std::uint64_t operator()(BranchIncarnation incarnation) const;
   };
 
-  base::PersistentMap<BranchIncarnation, Branch, HashOfIncarnation> branches_;
+  using ByIncarnation = base::PersistentMap<BranchIncarnation, Branch, HashOfIncarnation>;
+
+  ByIncarnation& map_of(std::string_view name);
+
+  ByIncarnation branches_;
+  ByIncarnation merge_references_;
   base::PersistentMap<std::string, BranchIncarnation, HashOfName> names_;
   std::size_t visible_count_ = 0;
 };

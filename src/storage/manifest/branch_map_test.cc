@@ -3,6 +3,8 @@
 
 #include <gtest/gtest.h>
 
+#include "storage/manifest/hidden_branch.h"
+
 namespace braid::manifest {
 namespace {
 
@@ -61,6 +63,25 @@ TEST(BranchMap, NameThatIsUsedAgainLeavesNothingOfTheOldBranch) {
   EXPECT_EQ(branches.size(), 1U);
   EXPECT_EQ(branches.find(BranchIncarnation{7}), nullptr);
   EXPECT_EQ(branches.find("b")->incarnation, BranchIncarnation{9});
+}
+
+TEST(BranchMap, MergeReferencesAreFoundButListedApart) {
+  BranchMap map;
+  Branch one;
+  one.incarnation = kMainIncarnation;
+  one.name = kMainBranch;
+  map.put(one);
+  one.name = merge_reference_name(BranchIncarnation{2});
+  for (const std::uint64_t created : {4U, 6U}) {
+    one.incarnation = BranchIncarnation{created};
+    map.put(one);
+  }
+  EXPECT_EQ(map.find(BranchIncarnation{4}), nullptr);
+  EXPECT_EQ(map.find(one.name)->incarnation, BranchIncarnation{6});
+  EXPECT_EQ(map.list().size(), 2U);
+  EXPECT_EQ(map.branches_and_tags().size(), 1U);
+  map.erase(one.name);
+  EXPECT_EQ(map.list().size(), 1U);
 }
 
 }  // namespace

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "base/util/assert.h"
+#include "storage/manifest/hidden_branch.h"
 
 namespace braid::manifest {
 
@@ -19,13 +20,19 @@ std::vector<table::LineageStep> Root::lineage(const Branch& branch) const {
 }
 
 table::Readers readers_of(const BranchMap& branches) {
-  table::Readers readers;
-  for (const Branch* const branch : branches.list()) {
-    readers[branch->incarnation] = table::kNoLimit;
+  std::vector<Fork> reads;
+  const bool has_main = branches.find(kMainIncarnation) != nullptr;
+  for (const Branch* const branch : branches.unordered()) {
+    reads.push_back({branch->incarnation, table::kNoLimit});
     for (const Fork& fork : branch->forks) {
-      Position& up_to = readers[fork.branch];
-      up_to = std::max(up_to, fork.position);
+      if (!has_main || fork.branch != kMainIncarnation) reads.push_back(fork);
     }
+  }
+  std::ranges::sort(reads, {}, [](const Fork& read) { return read.branch.value; });
+  table::Readers readers;
+  for (const Fork& read : reads) {
+    Position& up_to = readers.try_emplace(readers.end(), read.branch)->second;
+    up_to = std::max(up_to, read.position);
   }
   return readers;
 }
@@ -45,7 +52,10 @@ std::optional<Branch> fork_at(const BranchMap& branches, const CommitMeta& meta,
   };
   const Branch* const living = branches.find(meta.branch);
   if (living != nullptr) return append(living->forks.begin(), *living);
-  for (const Branch* const branch : branches.list()) {
+  const Branch* const merged = branches.find(merge_reference_name(meta.branch));
+  if (merged != nullptr && !merged->forks.empty() && merged->forks.front().position >= position)
+    return append(std::next(merged->forks.begin()), *merged);
+  for (const Branch* const branch : branches.unordered()) {
     const auto at = std::find_if(branch->forks.begin(), branch->forks.end(), [&](const Fork& of) {
       return of.branch == meta.branch && of.position >= position;
     });
@@ -58,7 +68,7 @@ std::optional<Branch> branch_or_ancestor(const BranchMap& branches, BranchIncarn
   if (const Branch* const living = branches.find(incarnation)) return *living;
   std::optional<Branch> ancestor;
   Position reach;
-  for (const Branch* const branch : branches.list()) {
+  for (const Branch* const branch : branches.unordered()) {
     const auto at = std::ranges::find(branch->forks, incarnation, &Fork::branch);
     if (at == branch->forks.end() || at->position <= reach) continue;
     reach = at->position;

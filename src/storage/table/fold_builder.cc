@@ -5,12 +5,45 @@
 #include <utility>
 #include <vector>
 
+#include "base/budget/budget.h"
+#include "base/env/real.h"
 #include "base/util/assert.h"
 
 namespace braid::table {
 namespace {
 
 constexpr std::uint64_t kRowsBetween = 4'096;
+/// A fragment that is searched often decodes its ids and keeps them until it is closed.
+constexpr std::uint64_t kRowsBetweenReopening = 4 * kRowsBetween;
+constexpr std::uint64_t kSmallWeightMax = std::uint64_t{64} << 20U;
+
+/// The indexes of a fragment are built in memory. The *weight* of a row estimates its part of that.
+std::uint64_t weight_of(const RowImage& row) {
+  std::uint64_t bytes = 64 + row.id.size() + row.src.size() + row.dst.size();
+  for (const Value& value : row.values)
+    bytes += value.as<Blob>() == nullptr ? base::memory_of(value) : 0;
+  return bytes;
+}
+
+std::uint64_t fragment_weight_max() { return env::memory_bytes() / 3; }
+
+/// From a sample of the rows.
+Result<std::uint64_t> mean_weight(const Fragment& fragment, const schema::RecordType& type) {
+  constexpr std::uint64_t kSamples = 8;
+  std::uint64_t sum = 0;
+  for (std::uint64_t i = 0; i < kSamples; ++i) {
+    BRAID_ASSIGN(const FragmentPlace place,
+                 fragment.place_of(static_cast<std::uint32_t>(fragment.rows() * i / kSamples)));
+    RowImage row;
+    BRAID_ASSIGN(row.id, fragment.id_at(place));
+    for (std::size_t property = 0; property < type.properties.size(); ++property) {
+      if (fragment.chunks_of(place, property) != nullptr) continue;
+      BRAID_ASSIGN(row.values.emplace_back(), fragment.value(place, property));
+    }
+    sum += weight_of(row);
+  }
+  return sum / kSamples;
+}
 
 /// The rows of a table, several versions of some.
 struct Source {
@@ -22,24 +55,34 @@ struct Source {
   bool is_rewritten = false;
   /// Not scanned: the ids of the other sources are looked up in it.
   bool is_probed = false;
-  /// Rows that do not count any more, found by this fold; in no order.
-  std::vector<std::uint32_t> dead;
+  /// Rows that do not count any more, found by this fold; empty if there are none.
+  std::vector<bool> dead;
+  /// Written by an ancestor, which goes on using it.
+  bool is_inherited = false;
+  bool is_small = false;
+  bool was_searched = false;
 
   std::uint64_t live_rows() const {
     return pinned.pin->summary.rows - (deletes == nullptr ? 0 : deletes->count());
   }
-  bool is_small(const FoldOptions& options) const { return live_rows() < options.small_rows; }
+  void bury(std::uint32_t ordinal) {
+    dead.resize(pinned.pin->summary.rows);
+    dead[ordinal] = true;
+  }
 };
 
+bool has_many_small(const std::vector<Source>& sources, const FoldOptions& options) {
+  return std::cmp_greater(std::ranges::count_if(sources, &Source::is_small),
+                          options.small_fragments_max);
+}
+
 void choose_rewritten(std::vector<Source>& sources, bool has_deltas, const FoldOptions& options) {
-  const auto is_small = [&](const Source& source) { return source.is_small(options); };
-  const bool many_small =
-      static_cast<std::size_t>(std::count_if(sources.begin(), sources.end(), is_small)) >
-      options.small_fragments_max;
+  const bool many_small = has_many_small(sources, options);
   for (Source& source : sources) {
     const bool is_sparse =
         source.live_rows() * 100 < source.pinned.pin->summary.rows * options.live_percent_min;
-    source.is_rewritten = options.compact_all || is_sparse || (many_small && is_small(source));
+    source.is_rewritten = options.compact_all || (is_sparse && !source.is_inherited) ||
+                          (many_small && source.is_small);
   }
   // One fragment alone with all of its rows is as compact as it gets.
   if (sources.size() == 1 && sources.front().deletes == nullptr && !has_deltas) {
@@ -80,8 +123,10 @@ class RowsOut {
     if (target_ == nullptr) {
       BRAID_ASSIGN(target_, sink_.begin_fragment(type_, is_edge_, {.with_stamps = true}));
     }
+    weight_ += weight_of(row);
     BRAID_TRY(target_->append({std::move(row), {}, stamp, false}));
-    return ++rows_ < options_.fragment_rows_max ? Status(Unit{}) : end_fragment();
+    const bool is_full = ++rows_ >= options_.fragment_rows_max || weight_ >= weight_max_;
+    return is_full ? end_fragment() : Status(Unit{});
   }
   Result<std::vector<Pin>> finish() && {
     if (target_ != nullptr) BRAID_TRY(end_fragment());
@@ -93,7 +138,7 @@ class RowsOut {
     BRAID_ASSIGN(Pin pin, target_->finish());
     pins_.push_back(std::move(pin));
     target_ = nullptr;
-    rows_ = 0;
+    rows_ = weight_ = 0;
     return Unit{};
   }
 
@@ -103,6 +148,8 @@ class RowsOut {
   const FoldOptions& options_;
   std::unique_ptr<FragmentTarget> target_;
   std::uint64_t rows_ = 0;
+  std::uint64_t weight_ = 0;
+  const std::uint64_t weight_max_ = fragment_weight_max();
   std::vector<Pin> pins_;
 };
 
@@ -111,18 +158,22 @@ class RowsOut {
 class FoldBuilder {
  public:
   FoldBuilder(const Image& image, TableId table, const FoldOptions& options, FoldSink& sink)
-      : image_(image), table_(table), options_(options), sink_(sink) {}
+      : image_(image),
+        table_(table),
+        options_(options),
+        sink_(sink),
+        type_(image.schema_, type_of(image.schema(), table)),
+        is_edge_(image.schema().edge_type(table) != nullptr) {}
 
   Result<std::optional<Fold>> build() {
     BRAID_ASSIGN(deltas_, image_.uncached().delta_versions(table_));
     BRAID_TRY(collect_sources());
+    BRAID_TRY(choose_small());
     choose_rewritten(sources_, !deltas_.empty(), options_);
     if (!is_worth_it()) return std::optional<Fold>();
     choose_probed(sources_, deltas_.size());
-    const schema::Schema& schema = image_.schema();
-    const std::shared_ptr<const schema::RecordType> type(image_.schema_, type_of(schema, table_));
-    BRAID_ASSERT(type != nullptr);
-    RowsOut out(sink_, type, schema.edge_type(table_) != nullptr, options_);
+    BRAID_ASSERT(type_ != nullptr);
+    RowsOut out(sink_, type_, is_edge_, options_);
     BRAID_TRY(merge(out));
     BRAID_ASSIGN(std::vector<Pin> pins, std::move(out).finish());
     return make_fold(std::move(pins));
@@ -158,6 +209,37 @@ class FoldBuilder {
     return Unit{};
   }
 
+  /// What a private copy decodes is freed with it.
+  Status reopen(Source& source) const {
+    BRAID_ASSIGN(source.fragment,
+                 image_.pinned_.source->uncached_fragment(*source.pinned.pin, type_, is_edge_));
+    return Unit{};
+  }
+
+  Status prepare_search(Source& source) const {
+    return std::exchange(source.was_searched, true) ? Status(Unit{}) : reopen(source);
+  }
+
+  Status choose_small() {
+    for (Source& source : sources_) {
+      source.is_inherited =
+          image_.lineage_.size() > 1 && source.pinned.position <= image_.lineage_[1].up_to;
+      source.is_small = !source.is_inherited && source.live_rows() < options_.small_rows;
+    }
+    if (!has_many_small(sources_, options_)) return Unit{};
+    // A fragment that is full of wide rows must not be rewritten by every fold.
+    const std::uint64_t weight_max = std::min(kSmallWeightMax, fragment_weight_max() / 4);
+    for (Source& source : sources_) {
+      source.is_small = source.is_small && source.pinned.pin->size_bytes < weight_max;
+      if (!source.is_small) continue;
+      Source sampled = source;
+      BRAID_TRY(reopen(sampled));
+      BRAID_ASSIGN(const std::uint64_t weight, mean_weight(*sampled.fragment, *type_));
+      source.is_small = weight * source.live_rows() < weight_max;
+    }
+    return Unit{};
+  }
+
   bool is_worth_it() const {
     const auto changes = [](const Source& source) {
       return source.is_rewritten || !source.is_folded;
@@ -171,6 +253,11 @@ class FoldBuilder {
     auto delta = deltas_.begin();
     for (std::uint64_t count = 0; delta != deltas_.end() || !heap_.empty(); ++count) {
       if (count % kRowsBetween == 0) BRAID_TRY(sink_.go_on());
+      if (count % kRowsBetweenReopening == 0) {
+        for (Source& source : sources_) {
+          if (std::exchange(source.was_searched, false)) source.fragment = nullptr;
+        }
+      }
       const bool is_delta =
           delta != deltas_.end() && (heap_.empty() || delta->first <= heap_.front()->rows.id());
       const std::string id(is_delta ? std::string_view(delta->first) : heap_.front()->rows.id());
@@ -189,6 +276,7 @@ class FoldBuilder {
       if (source.is_rewritten) {
         BRAID_TRY(image_.pinned_.source->check_whole(*source.pinned.pin));
       }
+      BRAID_TRY(reopen(source));
       auto cursor = std::make_unique<Cursor>(Cursor{&source, FragmentCursor(source.fragment)});
       BRAID_TRY(cursor->rows.seek(""));
       if (!cursor->rows.valid()) continue;
@@ -239,6 +327,7 @@ class FoldBuilder {
   Status take_fragment_rows(const std::string& id, Versions& versions) {
     for (Source* const source : probed_) {
       if (!source->pinned.pin->may_have(id)) continue;
+      BRAID_TRY(prepare_search(*source));
       BRAID_ASSIGN(const auto place, source->fragment->find(id));
       if (place) BRAID_TRY(take_row(*source, *place, versions));
     }
@@ -252,6 +341,7 @@ class FoldBuilder {
       if (cursor.rows.valid()) {
         std::push_heap(heap_.begin(), heap_.end(), is_later);
       } else {
+        cursor.source->fragment = nullptr;
         heap_.pop_back();
       }
     }
@@ -266,7 +356,7 @@ class FoldBuilder {
     BRAID_TRY(take_fragment_rows(id, versions));
     for (const Candidate& candidate : versions.candidates) {
       const bool counts = candidate.stamp == versions.newest && !versions.is_removed;
-      if (!counts) candidate.source->dead.push_back(candidate.ordinal);  // T15
+      if (!counts) candidate.source->bury(candidate.ordinal);  // T15
     }
     if (versions.may_replace) BRAID_TRY(bury_folded(id, versions.newest));
     if (versions.row != nullptr) return out.append(std::move(versions.row->row), versions.newest);
@@ -284,13 +374,14 @@ class FoldBuilder {
   Status bury_folded(const std::string& id, Position newest) {
     for (Source& source : sources_) {
       if (!source.is_folded || source.is_rewritten || !source.pinned.pin->may_have(id)) continue;
+      BRAID_TRY(prepare_search(source));
       BRAID_ASSIGN(const auto place, source.fragment->find(id));
       if (!place) continue;
       BRAID_ASSIGN(const std::uint32_t ordinal, source.fragment->ordinal_of(*place));
       if (source.deletes != nullptr && source.deletes->contains(ordinal)) continue;
       BRAID_ASSIGN(const auto stamp, source.fragment->stamp(*place));
       if (stamp.value_or(source.pinned.position) >= newest) continue;
-      source.dead.push_back(ordinal);
+      source.bury(ordinal);
     }
     return Unit{};
   }
@@ -302,13 +393,15 @@ class FoldBuilder {
       PinnedFragment kept = source.pinned;
       kept.ordinal = 0;
       if (!source.dead.empty()) {
-        if (source.dead.size() == source.live_rows()) continue;  // none is left
         if (source.deletes != nullptr) {
-          const std::vector<std::uint32_t> before = source.deletes->ordinals();
-          source.dead.insert(source.dead.end(), before.begin(), before.end());
+          for (const std::uint32_t ordinal : source.deletes->ordinals()) source.bury(ordinal);
         }
-        std::sort(source.dead.begin(), source.dead.end());
-        BRAID_ASSIGN(DeletesPin deletes, sink_.put_deletes(*DeletionVector::of(source.dead)));
+        std::vector<std::uint32_t> dead;
+        for (std::uint32_t ordinal = 0; ordinal < source.dead.size(); ++ordinal) {
+          if (source.dead[ordinal]) dead.push_back(ordinal);
+        }
+        if (dead.size() == source.dead.size()) continue;  // none is left
+        BRAID_ASSIGN(DeletesPin deletes, sink_.put_deletes(*DeletionVector::of(dead)));
         kept.deletes = std::make_shared<const DeletesPin>(std::move(deletes));
       }
       fold.fragments.push_back(std::move(kept));
@@ -323,6 +416,8 @@ class FoldBuilder {
   const TableId table_;
   const FoldOptions& options_;
   FoldSink& sink_;
+  const std::shared_ptr<const schema::RecordType> type_;
+  const bool is_edge_;
   Image::DeltaVersions deltas_;
   std::vector<Source> sources_;
   std::vector<Source*> probed_;

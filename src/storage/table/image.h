@@ -124,6 +124,12 @@ class Image {
   std::span<const LineageStep> lineage() const { return lineage_; }
   /// whole() without its first `steps` steps: the rows at a fork, read under this schema.
   Image ancestor(std::size_t steps) const;
+  /// The whole image with other data files. Only its fragments may be read.
+  Image with_layers(std::shared_ptr<const Layers> layers) const {
+    Image image = whole();
+    image.pinned_.layers = std::move(layers);
+    return image;
+  }
   /// The same rows, for who reads whole tables once: through StateView::uncached().
   Image uncached() const {
     Image image = *this;

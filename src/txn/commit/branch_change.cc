@@ -40,6 +40,32 @@ void append_forgotten(const table::Layers& before, const table::Layers& after,
   }
 }
 
+std::vector<const table::Layers::Table*> tables_of_branch(const table::Layers& layers,
+                                                          BranchIncarnation branch) {
+  std::vector<const table::Layers::Table*> found;
+  const table::Layers::Tables& all = layers.tables();
+  for (auto at = all.begin(); at != all.end();
+       at = all.upper_bound({at->first.first, BranchIncarnation{UINT64_MAX}})) {
+    if (layers.has(at->first.first, branch)) found.push_back(&layers.of(at->first.first, branch));
+  }
+  return found;
+}
+
+/// Whether the branch or its merge reference reads up to the position. If not, a fork may do so.
+bool is_read_directly(const Heads& heads, BranchIncarnation branch, Position up_to) {
+  if (heads.branches.find(branch) != nullptr) return true;
+  const auto* const merged = heads.branches.find(manifest::merge_reference_name(branch));
+  return merged != nullptr && !merged->forks.empty() && merged->forks.front().position >= up_to;
+}
+
+bool may_have_unread_files(const Heads& heads, BranchIncarnation branch) {
+  return std::ranges::any_of(tables_of_branch(*heads.layers, branch), [&](const auto* files) {
+    const Position folded = files->folds.empty() ? Position{} : files->folds.back()->up_to;
+    const Position pinned = files->pinned.empty() ? Position{} : files->pinned.back().position;
+    return !is_read_directly(heads, branch, std::max(folded, pinned));
+  });
+}
+
 }  // namespace
 
 Status check_forks(const Heads& heads, const manifest::Branch& branch) {
@@ -56,9 +82,9 @@ Status check_forks(const Heads& heads, const manifest::Branch& branch) {
 }
 
 Status check_history(const table::Layers& layers, const manifest::Branch& branch) {
-  for (const auto& [key, table] : layers.tables()) {
-    for (const manifest::Fork& fork : branch.forks) {
-      if (fork.branch != key.second || table->is_readable(fork.position)) continue;
+  for (const manifest::Fork& fork : branch.forks) {
+    for (const table::Layers::Table* const table : tables_of_branch(layers, fork.branch)) {
+      if (table->is_readable(fork.position)) continue;
       return Error(ErrorCode::history_reclaimed, "cleanup has removed this version of the graph")
           .with("floor", table->expiry_of(fork.position).value_or(table::Gap{}).until.value);
     }
@@ -113,8 +139,15 @@ Status advance_branches(Heads& heads, const BranchRequest& request, Position pos
 }
 
 void erase_branch(Heads& heads, BranchIncarnation branch, std::vector<state::StateWrite>& writes) {
-  heads.branches.erase(std::string(heads.branches.find(branch)->name));
+  const manifest::Branch erased = *heads.branches.find(branch);
+  heads.branches.erase(erased.name);
   writes.push_back({state::branch_key(branch), {}});
+  const auto may_lose_files = [&](BranchIncarnation one) {
+    return may_have_unread_files(heads, one);
+  };
+  if (!may_lose_files(branch) &&
+      std::ranges::none_of(erased.forks, may_lose_files, &manifest::Fork::branch))
+    return;
   const auto layers = heads.layers->read_by(manifest::readers_of(heads.branches));  // C12
   append_forgotten(*heads.layers, *layers, writes);
   heads.layers = layers;
@@ -132,8 +165,10 @@ Status check_layers_change(const Heads& heads, const LayersChange& change,
     return Error(ErrorCode::read_set_changed, std::string(why))
         .with("member", fmt::format("branch {}", branch.value));
   };
-  const table::Readers readers = manifest::readers_of(heads.branches);
+  table::Readers readers;
   const auto is_there = [&](BranchIncarnation branch, Position up_to) {
+    if (is_read_directly(heads, branch, includes_ancestors ? up_to : table::kNoLimit)) return true;
+    if (readers.empty()) readers = manifest::readers_of(heads.branches);
     const auto reader = readers.find(branch);
     return reader != readers.end() &&
            reader->second >= (includes_ancestors ? up_to : table::kNoLimit);

@@ -6,7 +6,6 @@
 #include <charconv>
 #include <cstdint>
 #include <map>
-#include <set>
 #include <string>
 #include <utility>
 
@@ -189,9 +188,6 @@ Error ambiguous_name(std::string_view text, const manifest::Branch& named, const
                                   kind));
 }
 
-/// A set of commits, as bits.
-using Reach = std::vector<bool>;
-
 }  // namespace
 
 Status visit_own_commits(const Store& store, const Revision& head, const Revision& other,
@@ -212,44 +208,6 @@ Status visit_own_commits(const Store& store, const Revision& head, const Revisio
     if (!goes_on) break;
   }
   return Unit{};
-}
-
-Result<std::vector<manifest::Fork>> meeting_points(const log::CommitLog& log,
-                                                   const std::set<Position>& commits) {
-  struct Node {
-    Reach reach;
-    /// Two of them meet here that met at no later commit.
-    bool is_base = false;
-  };
-  std::map<Position, Node> frontier;
-  for (const Position commit : commits) frontier[commit] = {};
-  std::size_t index = 0;
-  for (auto& [position, node] : frontier) {
-    node.reach.resize(frontier.size());
-    node.reach[index++] = true;
-  }
-  const Reach all(frontier.size(), true);
-  const auto is_settled = [&](const auto& entry) {
-    return entry.second.reach == all && !entry.second.is_base;
-  };
-  std::vector<manifest::Fork> bases;
-  while (!std::all_of(frontier.rbegin(), frontier.rend(), is_settled)) {
-    const auto newest = frontier.extract(std::prev(frontier.end()));
-    const Reach& reach = newest.mapped().reach;
-    BRAID_ASSIGN(const CommitLinks links, links_at(log, newest.key()));
-    if (newest.mapped().is_base) bases.push_back({links.meta.branch, newest.key()});
-    if (frontier.empty()) break;
-    for (const manifest::CommitRef& parent : links.parents) {
-      const auto [found, is_new] = frontier.try_emplace(parent.position, Node{reach});
-      if (is_new) continue;
-      Reach joined = found->second.reach;
-      for (std::size_t i = 0; i < joined.size(); ++i) joined[i] = joined[i] || reach[i];
-      found->second.is_base =
-          joined != reach && (found->second.is_base || joined != found->second.reach);
-      found->second.reach = std::move(joined);
-    }
-  }
-  return bases;
 }
 
 Result<CommitLinks> links_of(const log::Record& record) {

@@ -47,10 +47,6 @@ Result<std::vector<manifest::CommitRef>> merge_bases(const Store& store,
 Status visit_own_commits(const Store& store, const Revision& head, const Revision& other,
                          const std::function<Result<bool>(Position, const CommitLinks&)>& visit);
 
-/// The merge bases of all pairs of the commits, and possibly a few more commits.
-Result<std::vector<manifest::Fork>> meeting_points(const log::CommitLog& log,
-                                                   const std::set<Position>& commits);
-
 /// `bad_request` for a text that is too long to be a revision.
 Status check_revision_size(std::string_view text);
 /// The commit that a revision text names (braid/history.h). It may be one that changed only domain

@@ -41,7 +41,7 @@ Error no_branch(const manifest::Root& root, std::string_view name) {
   if (root.branch(manifest::tag_branch_name(name)) != nullptr) {
     return error.with("remedy", "this is a tag: read it with --at, or create a branch from it");
   }
-  std::vector<const manifest::Branch*> branches = root.branches.list();
+  std::vector<const manifest::Branch*> branches = root.branches.branches_and_tags();
   std::erase_if(branches,
                 [](const manifest::Branch* branch) { return manifest::is_hidden(branch->name); });
   return base::suggesting(error, name, branches, [](const manifest::Branch* branch) {

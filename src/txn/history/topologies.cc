@@ -17,7 +17,7 @@ void prune_topologies(const Store& store) {
   store.fragments.prune_topologies([&] {
     const auto root = store.roots.get();
     std::vector<table::Image> heads;
-    for (const manifest::Branch* const branch : root->branches.list())
+    for (const manifest::Branch* const branch : root->branches.branches_and_tags())
       heads.push_back(image_of(store, root, *branch));
     return heads;
   });

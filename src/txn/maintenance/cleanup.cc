@@ -7,12 +7,13 @@
 #include <utility>
 
 #include "storage/archive/archived_log.h"
-#include "storage/manifest/hidden_branch.h"
+#include "storage/archive/packing.h"
 #include "storage/state/keys.h"
 #include "storage/state/range.h"
 #include "storage/table/effects.h"
 #include "txn/history/history.h"
 #include "txn/history/topologies.h"
+#include "txn/maintenance/cleanup_cache.h"
 #include "txn/maintenance/maintenance.h"
 #include "txn/maintenance/sweeper.h"
 #include "txn/recovery/image.h"
@@ -39,7 +40,8 @@ class UnreadGaps {
   explicit UnreadGaps(const Roots& held) {
     for (const auto& root : held) {
       Reader& reader = readers_.emplace_back(Reader{root->layers, root->position, {}});
-      for (const manifest::Branch* const branch : root->branches.list()) {
+      if (root->layers == held.back()->layers) continue;  // it knows every gap
+      for (const manifest::Branch* const branch : root->branches.unordered()) {
         for (const manifest::Fork& fork : branch->forks)
           reader.forks[fork.branch].insert(fork.position);
       }
@@ -84,35 +86,21 @@ Result<Position> earliest_confirmed(const history::Store& store, const manifest:
 Result<RetentionPlan> Maintenance::plan_cleanup(const CleanupOptions& options) const {
   if (!options.keep_commits && !options.older_than_ms) return RetentionPlan{};
   const auto root = parts_.roots.get();
-  Position last_old = table::kNoLimit;
+  std::optional<Position> last_old;
   if (options.older_than_ms) {
     BRAID_ASSIGN(last_old, parts_.writer.last_older_than(*options.older_than_ms));
   }
-  CleanupOptions by_count = options;
-  by_count.older_than_ms.reset();
-  Horizons horizons;
-  Horizons merged_since;
-  for (const manifest::Branch* const branch : root->branches.list()) {
-    if (manifest::is_hidden(branch->name)) continue;
-    BRAID_ASSIGN(horizons[branch->incarnation], horizon_of(*branch, options));
-    Position counted = options.keep_commits ? horizons[branch->incarnation] : table::kNoLimit;
-    if (options.keep_commits && options.older_than_ms) {
-      BRAID_ASSIGN(counted, horizon_of(*branch, by_count));
-    }
-    merged_since[branch->incarnation] = std::min(counted, last_old);
-  }
-  // One commit is only the present.
-  const Position closed_since =
-      options.keep_commits == 1U ? last_old : merged_since[manifest::kMainIncarnation];
-  return plan_retention(parts_.log, *root, std::move(horizons), merged_since, closed_since);
+  auto cache = std::make_shared<CleanupCache>(parts_.log, parts_.writer.env().files,
+                                              parts_.sweeper->directory());
+  return plan_retention(std::move(cache), *root, options.keep_commits, last_old);
 }
 
 Result<KeptVersions> Maintenance::kept_now(const Roots& held, Confirmed confirmed) {
   Position since = held.back()->position;
-  if (confirmed == Confirmed::kKept && plan_.expires()) {
+  if (confirmed == Confirmed::kKept && plan_->expires()) {
     BRAID_ASSIGN(since, earliest_confirmed(parts_.writer.store(), *held.back()));
   }
-  return kept_versions(parts_.log, plan_, held, since);
+  return kept_versions(*plan_, held, since);
 }
 
 Result<std::vector<table::Floor>> Maintenance::floors_to_raise(Confirmed confirmed) {
@@ -140,7 +128,7 @@ Result<std::vector<table::Floor>> Maintenance::floors_to_raise(Confirmed confirm
 }
 
 Status Maintenance::prepare_floors() {
-  if (!plan_.expires()) return Unit{};
+  if (!plan_->expires()) return Unit{};
   BRAID_ASSIGN(const KeptVersions kept, kept_now(parts_.roots.held(), Confirmed::kKept));
   BRAID_TRY(fold_at_horizons(kept));
   let_readers_finish();
@@ -151,7 +139,12 @@ Status Maintenance::purge(const CleanupOptions& options, CleanupReport& report) 
   const bool expires = options.keep_commits || options.older_than_ms;
   const manifest::Root root = *parts_.roots.get();
   // The erasure that wrote the newest image may have been interrupted.
-  const bool follows_erasure = root.layers->erased_at() > archive::image_position(parts_.log);
+  bool follows_erasure = false;
+  if (const auto* const log = archive::archive_of(parts_.log);
+      log != nullptr && root.layers->erased_at() != Position{}) {
+    BRAID_ASSIGN(const auto base, archive::replay_base(*log));
+    follows_erasure = root.layers->erased_at() > base->manifest.up_to.last;
+  }
   if ((!expires && !follows_erasure) || yields()) return Unit{};
   BRAID_ASSIGN(const Position confirmed, earliest_confirmed(parts_.writer.store(), root));
   if (expires) BRAID_TRY(truncate_log(options, confirmed, report));
@@ -231,12 +224,25 @@ Status Maintenance::give_history_up(Confirmed confirmed, CleanupReport& report) 
 
 Result<CleanupReport> Maintenance::cleanup(const CleanupOptions& options, const RetentionPlan& plan,
                                            const ShouldYield& should_yield) {
-  const env::Lock lock(mutex_);
-  plan_ = plan;
-  BRAID_TRY(check_running());
-  should_yield_ = should_yield;
-  const auto forget = [](ShouldYield* callback) { *callback = nullptr; };
-  const std::unique_ptr<ShouldYield, decltype(forget)> until_return(&should_yield_, forget);
+  CleanupReport report;
+  {
+    const env::Lock archiving(archive_mutex_);
+    const env::Lock lock(mutex_);
+    BRAID_TRY(check_running());
+    plan_ = &plan;
+    should_yield_ = should_yield;
+    const auto forget = [](ShouldYield* callback) { *callback = nullptr; };
+    const std::unique_ptr<ShouldYield, decltype(forget)> until_return(&should_yield_, forget);
+    BRAID_ASSIGN(report, remove_unneeded(options));
+    // Without the file, the next cleanup reads more of the log.
+    if (plan.expires()) static_cast<void>(plan.cache->save().ok());
+    if (plan.expires() || yields()) return report;
+  }
+  BRAID_TRY(pack_log(options_.pack_records));
+  return report;
+}
+
+Result<CleanupReport> Maintenance::remove_unneeded(const CleanupOptions& options) {
   CleanupReport report;
   // Before any record is written, too: on a full disk that makes the room for the rest; a seal
   // needs none. What stops it, a log that cannot be recovered say, is told by the second one.
@@ -255,14 +261,27 @@ Result<CleanupReport> Maintenance::cleanup(const CleanupOptions& options, const 
     BRAID_TRY(give_history_up(Confirmed::kGivenUp, report));
   }
   history::prune_topologies(parts_.writer.store());
+  BRAID_TRY(erase_and_purge(options, report));
+  return report;
+}
+
+Status Maintenance::erase_and_purge(const CleanupOptions& options, CleanupReport& report) {
+  BRAID_ASSIGN(const bool is_due, is_purge_due(options));
+  if (!is_due) return Unit{};
+  Position oldest = table::kNoLimit;
+  for (const auto& root : parts_.roots.held()) oldest = std::min(oldest, root->position);
+  // If this is interrupted, the archive no longer shows that the state store has expired data.
+  if (plan_->expires()) BRAID_TRY(plan_->cache->begin_purge());
   // Before this, entries may still come that are to be erased.
   BRAID_TRY(parts_.applier.drain());
   BRAID_ASSIGN(const std::uint64_t below_floors, erase_below_floors());
   BRAID_ASSIGN(const std::uint64_t of_branches, erase_deleted_branches());
-  BRAID_ASSIGN(const std::uint64_t of_domains, erase_domain_history());
+  BRAID_ASSIGN(const std::uint64_t of_domains, erase_domain_history(oldest));
   report.entries_erased = below_floors + of_branches + of_domains;
   BRAID_TRY(unless_full(purge(options, report), report));
-  return report;
+  if (plan_->expires() && !yields() && !report.lacked_space && !report.kept_for_reader)
+    plan_->cache->end_purge(oldest);
+  return Unit{};
 }
 
 Status Maintenance::sweep(CleanupReport& report) {
@@ -332,20 +351,29 @@ Result<std::uint64_t> Maintenance::erase_deleted_branches() {
     const std::string all(1, static_cast<char>(family));
     std::optional<std::string> from = all;
     while (from) {
-      // From one table of one branch to the next. A seek would cache all that was just erased.
-      std::optional<std::string> next;
+      // To the next unread entry, or into the next long table. A seek would cache all
+      // that was just erased.
+      constexpr int kEntriesPerSeek = 32;
+      std::string here;
+      Position up_to;
+      int entries = 0;
+      bool has_stopped = false;
       BRAID_TRY(parts_.state.scan_uncached(*from, all, [&](std::string_view key, auto) {
-        next = key;
-        return false;
+        const auto table = state::table_of_versioned_key(key);
+        const auto versions = state::version_prefix_of(key);
+        if (!table || !versions) return true;
+        if (here.empty() || !key.starts_with(here)) {
+          here = key.substr(0, state::kTablePrefixBytes);
+          entries = 0;
+          // A branch is named by the position that created it (C11): later ones are not known here.
+          up_to = table->second.value > seen.value ? table::kNoLimit : readers[table->second];
+        }
+        has_stopped = ++entries == kEntriesPerSeek ||
+                      state::position_of_suffix(key.substr(versions->size())) > up_to;
+        return !has_stopped;
       }));
-      const auto table = next ? state::table_of_versioned_key(*next) : std::nullopt;
-      if (!table) break;
-      const std::string here = next->substr(0, state::kTablePrefixBytes);
+      if (!has_stopped) break;
       from = state::range_end(here);
-      // A branch is named by the position that created it (C11): later ones are not known here.
-      if (table->second.value > seen.value) continue;
-      const auto reader = readers.find(table->second);
-      const Position up_to = reader == readers.end() ? Position{} : reader->second;
       if (up_to == table::kNoLimit) continue;
       const auto is_unread = [&](std::string_view, Position position, auto) {
         return position > up_to;
@@ -357,7 +385,7 @@ Result<std::uint64_t> Maintenance::erase_deleted_branches() {
   return erased;
 }
 
-Result<std::uint64_t> Maintenance::erase_domain_history() {  // G17
+Result<std::uint64_t> Maintenance::erase_domain_history(Position& up_to) {  // G17
   // Not beyond the state: both passes must see the same versions up to the horizon.
   Position horizon = parts_.state.applied().position;
   for (const auto& root : parts_.roots.held()) horizon = std::min(horizon, root->position);
@@ -365,6 +393,7 @@ Result<std::uint64_t> Maintenance::erase_domain_history() {  // G17
   BRAID_TRY(show_what_went());
   BRAID_ASSIGN(const auto oldest, parts_.oldest_reader());
   if (oldest) horizon = std::min(horizon, *oldest);
+  up_to = std::min(up_to, horizon);
   const std::string all(1, static_cast<char>(state::KeyFamily::domain_entry));
   BRAID_ASSIGN(const std::uint64_t superseded,
                erase_versions(all, {table::Gap{{}, horizon}}, true));

@@ -5,6 +5,7 @@
 #include <set>
 #include <utility>
 
+#include "storage/table/effects.h"
 #include "storage/table/written_rows.h"
 
 namespace braid::maintenance {
@@ -19,6 +20,8 @@ constexpr std::uint64_t kFlushesPerMinimum = 16;
 constexpr std::int64_t kEarlyFlushDelayNsMax = 30'000'000'000;
 // Early flushes take at most one part in this many of a thread's time.
 constexpr std::int64_t kEarlyFlushTimeShare = 20;
+
+constexpr std::uint64_t kSmallForkBytes = std::uint64_t{32} << 10U;
 
 // A flush invalidates the topology of each edge table that is, or ends in, the flushed table.
 Result<std::uint64_t> rows_rebuilt_after_flush(const table::Image& image, TableId flushed) {
@@ -46,6 +49,38 @@ Result<bool> is_worth_flushing(const table::Image& image, TableId table, std::ui
   BRAID_ASSIGN(const std::uint64_t unmerged, table::FragmentRows::unmerged_rows(image, table));
   return unflushed.size() + unmerged / kBulkRowsPerRow >=
          rows_min + rows_min * flushes / kFlushesPerMinimum + rebuilt / kRebuiltRowsPerFlushedRow;
+}
+
+std::uint64_t row_bytes(std::string_view key, std::string_view value) {
+  const auto place = table::decode_row_value(value);
+  return key.size() + (place && *place ? (*place)->size_bytes : 0);
+}
+
+Result<std::uint64_t> SmallForks::bytes_of(TableId table, BranchIncarnation branch) {
+  if (const auto known = bytes_.find({table, branch}); known != bytes_.end()) return known->second;
+  std::uint64_t bytes = 0;
+  BRAID_ASSIGN(const table::LayersAt files, root_.layers->at(table, branch, table::kNoLimit));
+  for (const table::PinnedFragment& file : files.pinned) bytes += file.pin->size_bytes;
+  if (files.fold != nullptr) {
+    for (const table::PinnedFragment& file : files.fold->fragments) bytes += file.pin->size_bytes;
+  }
+  const std::string prefix = state::row_prefix(table, branch);
+  BRAID_TRY(root_.view().scan(prefix, prefix, [&](std::string_view key, std::string_view value) {
+    bytes += row_bytes(key, value);
+    return bytes < kSmallForkBytes;
+  }));
+  return bytes_[{table, branch}] = bytes;
+}
+
+Result<bool> SmallForks::contains(TableId table, const manifest::Branch& branch) {
+  if (root_.layers->has(table, branch.incarnation)) return false;
+  for (const manifest::Fork& fork : branch.forks) {
+    BRAID_ASSIGN(const std::uint64_t inherited, bytes_of(table, fork.branch));
+    if (inherited < kSmallForkBytes) continue;
+    BRAID_ASSIGN(const std::uint64_t own, bytes_of(table, branch.incarnation));
+    return own < kSmallForkBytes;
+  }
+  return false;
 }
 
 FlushSchedule::FlushSchedule(std::uint64_t rows_min, Position opened_at)

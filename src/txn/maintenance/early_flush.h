@@ -11,6 +11,7 @@
 #include <optional>
 #include <vector>
 
+#include "storage/manifest/root.h"
 #include "storage/table/image.h"
 
 namespace braid::maintenance {
@@ -21,6 +22,25 @@ inline constexpr std::uint64_t kEarlyFlushEdgesMax = std::uint64_t{64} << 20;
 /// `flushes`: how many earlier flushes of the table are retained.
 Result<bool> is_worth_flushing(const table::Image& image, TableId table, std::uint64_t rows_min,
                                std::size_t flushes);
+
+/// Of an unflushed row and its entry in the state store.
+std::uint64_t row_bytes(std::string_view key, std::string_view value);
+
+/// The first flush of a fork copies its ancestors' unflushed rows, file list and deletion vectors.
+class SmallForks {
+ public:
+  /// The root outlives it.
+  explicit SmallForks(const manifest::Root& root) : root_(root) {}
+  /// Whether the branch has only a few unflushed rows of its own in a table that is not small.
+  Result<bool> contains(TableId table, const manifest::Branch& branch);
+
+ private:
+  /// What the branch has written, counted up to a limit.
+  Result<std::uint64_t> bytes_of(TableId table, BranchIncarnation branch);
+
+  const manifest::Root& root_;
+  std::map<table::Layers::Key, std::uint64_t> bytes_;
+};
 
 /// Chooses the branches whose tables are tested with is_worth_flushing(), and the time.
 class FlushSchedule {

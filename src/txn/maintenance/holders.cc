@@ -30,16 +30,22 @@ Status set_oldest_commit(const history::Store& store, Position position, Cleanup
 Status add_planned_holders(const history::Store& store, const manifest::Root& root,
                            const RetentionPlan& plan, std::vector<CleanupHolder>& holders) {
   const ExpiredVersions expired = expired_versions(*root.layers);
-  const table::Readers readers = manifest::readers_of(root.branches);
+  const bool keeps_all = plan.horizons.at(manifest::kMainIncarnation) == Position{};
   std::vector<Hold> holds = plan.holds;
+  std::erase_if(holds, [&](const Hold& hold) {
+    return hold.name.empty() && (keeps_all || hold.span.last > plan.kept_after) &&
+           !plan.horizons.contains(hold.branch);
+  });
   std::ranges::stable_sort(holds, {}, [](const Hold& hold) {
     return std::pair(hold.name.empty(), hold.kind == HolderKind::kMergeBase);
   });
   std::map<BranchIncarnation, std::vector<Span>> listed;
+  table::Readers readers;
   for (const Hold& hold : holds) {
-    const auto reader = readers.find(hold.branch);
+    const bool is_deleted = root.branch(hold.branch) == nullptr;
+    if (is_deleted && readers.empty()) readers = manifest::readers_of(root.branches);
     const std::vector<Span> parts = readable_parts(expired, hold.branch, hold.span);
-    if (parts.empty() || reader == readers.end() || parts.back().last > reader->second) continue;
+    if (parts.empty() || (is_deleted && parts.back().last > readers[hold.branch])) continue;
     const Span span{parts.front().first, parts.back().last};
     const auto horizon = plan.horizons.find(hold.branch);
     if (horizon != plan.horizons.end() &&

@@ -12,19 +12,18 @@
 namespace braid::maintenance {
 namespace {
 
-void add_kept_files(const table::Layers::Table& layers, const std::vector<Span>& spans,
-                    std::set<std::string>& files) {
-  for (const Span& span : spans) {
-    const auto base = layers.fold_at(span.first);
-    const Position start = base == nullptr ? Position{} : base->up_to;
-    for (const table::PinnedFragment& pinned : layers.pinned) {
-      if (start < pinned.position && pinned.position <= span.last) files.insert(pinned.pin->object);
-    }
-    for (const auto& fold : layers.folds) {
-      if (fold->up_to < start || fold->up_to > span.last) continue;
-      for (const table::PinnedFragment& pinned : fold->fragments) files.insert(pinned.pin->object);
-    }
+bool span_has_file(const table::Layers::Table& layers, Span span, const std::string& object) {
+  const auto is_it = [&](const table::PinnedFragment& file) { return file.pin->object == object; };
+  const auto base = layers.fold_at(span.first);
+  const Position start = base == nullptr ? Position{} : base->up_to;
+  for (const table::PinnedFragment& pinned : layers.pinned) {
+    if (start < pinned.position && pinned.position <= span.last && is_it(pinned)) return true;
   }
+  for (auto fold = std::ranges::lower_bound(layers.folds, start, {}, &table::Fold::up_to);
+       fold != layers.folds.end() && (*fold)->up_to <= span.last; ++fold) {
+    if (std::ranges::any_of((*fold)->fragments, is_it)) return true;
+  }
+  return false;
 }
 
 /// Old versions share their files: a compaction for each of them would copy the same rows.
@@ -61,12 +60,18 @@ HorizonFolds::HorizonFolds(const history::Store& store, const manifest::Root& ro
       branch_(branch),
       table_(table),
       layers_(root.layers->of(table, branch.incarnation)),
+      kept_(kept),
       spans_(kept.at(branch.incarnation)),
-      sink_(sink) {
-  for (const manifest::Fork& fork : branch.forks) {
-    if (const auto spans = kept.find(fork.branch); spans != kept.end())
-      add_kept_files(root.layers->of(table, fork.branch), spans->second, settled_);
-  }
+      sink_(sink) {}
+
+bool HorizonFolds::is_kept_by_ancestor(const table::PinnedFragment& file) const {
+  return std::ranges::any_of(branch_.forks, [&](const manifest::Fork& fork) {
+    const auto spans = kept_.find(fork.branch);
+    const table::Layers::Table& layers = root_.layers->of(table_, fork.branch);
+    return spans != kept_.end() && std::ranges::any_of(spans->second, [&](const Span& span) {
+             return span.last >= file.position && span_has_file(layers, span, file.pin->object);
+           });
+  });
 }
 
 const schema::RecordType* HorizonFolds::type_at(Position position) const {
@@ -144,7 +149,7 @@ Result<HorizonFolds::Replacement> HorizonFolds::rewrite(const table::Fold& fold,
   if (type == nullptr) return Error(ErrorCode::corrupt, "a fold of a dropped table has rows");
   const bool is_edge = schema->edge_type(table_) != nullptr;
   BRAID_TRY(store_.fragments.check_whole(*file.pin));  // a copy must not give damage a digest
-  BRAID_ASSIGN(const auto rows, store_.fragments.fragment(*file.pin, type, is_edge));
+  BRAID_ASSIGN(const auto rows, store_.fragments.uncached_fragment(*file.pin, type, is_edge));
   Replacement out;
   if (file.deletes != nullptr) {
     BRAID_ASSIGN(const auto deletes, store_.fragments.deletes(file));
@@ -232,7 +237,8 @@ Result<std::vector<HorizonFolds::Folds>> HorizonFolds::build(const table::FoldOp
   for (const FoldPointer& fold : kept) {
     bool has_replaced = false;
     for (const table::PinnedFragment& file : fold->fragments) {
-      if (settled_.insert(file.pin->object).second && has_expired_data(*fold, file)) {
+      if (settled_.insert(file.pin->object).second && has_expired_data(*fold, file) &&
+          !is_kept_by_ancestor(file)) {
         BRAID_ASSIGN(Replacement replacement, rewrite(*fold, file));
         replacements_.emplace(file.pin->object, std::move(replacement));
       }

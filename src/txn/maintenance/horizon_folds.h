@@ -52,6 +52,7 @@ class HorizonFolds {
                             const table::FoldOptions& options) const;
   /// `fold` is the oldest kept fold that uses the file.
   bool has_expired_data(const table::Fold& fold, const table::PinnedFragment& file) const;
+  bool is_kept_by_ancestor(const table::PinnedFragment& file) const;
   Result<Replacement> rewrite(const table::Fold& fold, const table::PinnedFragment& file) const;
   /// The fold with the replacements in place of its old files.
   Result<FoldPointer> with_replacements(const table::Fold& fold);
@@ -61,9 +62,10 @@ class HorizonFolds {
   const manifest::Branch& branch_;
   const TableId table_;
   const table::Layers::Table& layers_;
+  const KeptVersions& kept_;
   const std::vector<Span>& spans_;
   table::FoldSink& sink_;
-  /// The files that an ancestor keeps, or that were examined already.
+  /// The files that were examined already.
   std::set<std::string> settled_;
   /// The commits that wrote rows to the log; read on first use.
   std::optional<std::set<Position>> written_;

@@ -1,8 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "txn/maintenance/image_writer.h"
 
+#include <algorithm>
+#include <span>
 #include <utility>
 
+#include "base/env/real.h"
+#include "storage/archive/packing.h"
 #include "storage/state/keys.h"
 #include "txn/commit/domain_entries.h"
 
@@ -10,7 +14,10 @@ namespace braid::maintenance {
 
 ImageWriter::ImageWriter(const archive::Folder& folder, const archive::Manifest& previous,
                          const TruncationPlan& plan)
-    : folder_(folder), plan_(plan), key_files_(previous.keys) {
+    : folder_(folder),
+      plan_(plan),
+      key_files_(previous.keys),
+      sort_bytes_(std::min(plan.sort_bytes, env::memory_bytes() / 8)) {
   if (!previous.empty()) sorted_.push_back(previous.image);
 }
 
@@ -29,7 +36,7 @@ Status ImageWriter::add(std::vector<state::StateWrite> writes) {
     }
     buffer_bytes_ += kNodeBytes + write.key.size() + (write.value ? write.value->size() : 0);
     buffer_.insert_or_assign(std::move(write.key), std::move(write.value));
-    if (buffer_bytes_ >= plan_.sort_bytes) BRAID_TRY(spill());
+    if (buffer_bytes_ >= sort_bytes_) BRAID_TRY(spill());
   }
   return Unit{};
 }
@@ -44,7 +51,8 @@ Status ImageWriter::add_key(const state::StateWrite& entry) {
 // Sizes at least halve from one small file to the next, so an entry is copied only a few times.
 Status ImageWriter::merge_small_key_files() {
   std::size_t first = key_files_.size() - 1;
-  for (std::uint64_t bytes = key_files_.back().size_bytes; first > 0; --first) {
+  const std::size_t kept = plan_.base == nullptr ? 0 : plan_.base->manifest.keys.size();
+  for (std::uint64_t bytes = key_files_.back().size_bytes; first > kept; --first) {
     const std::uint64_t older = key_files_[first - 1].size_bytes;
     if (older > 2 * bytes || older >= plan_.file_bytes / 2) break;
     bytes += older;
@@ -66,6 +74,12 @@ Status ImageWriter::spill() {
   buffer_.clear();
   buffer_bytes_ = 0;
   BRAID_ASSIGN(sorted_.emplace_back(), file.finish());
+  // Each file takes a descriptor and a decoded block during a merge.
+  constexpr std::size_t kMergedSpills = 64;
+  if (++spills_ % kMergedSpills != 0) return Unit{};
+  const std::size_t first = std::max<std::size_t>(1, sorted_.size() - kMergedSpills);
+  BRAID_ASSIGN(sorted_[first], merge(first));
+  sorted_.resize(first + 1);
   return Unit{};
 }
 
@@ -84,7 +98,7 @@ Result<bool> ImageWriter::is_kept(const state::StateWrite& entry) {
   return !is_obsolete;
 }
 
-Result<archive::FileRef> ImageWriter::merge() {
+Result<archive::FileRef> ImageWriter::merge(std::size_t first) {
   std::vector<archive::EntryReader> readers;
   // The next entry of each source, by key and then oldest source first. The buffer is the newest.
   std::map<std::pair<std::string, std::size_t>, std::optional<std::string>> fronts;
@@ -98,17 +112,19 @@ Result<archive::FileRef> ImageWriter::merge() {
     }
     return plan_.go_on();
   };
-  for (const archive::FileRef& file : sorted_) {
+  for (const archive::FileRef& file : std::span(sorted_).subspan(first)) {
     BRAID_ASSIGN(readers.emplace_back(), archive::EntryReader::open(folder_, file));
   }
   for (std::size_t source = 0; source <= readers.size(); ++source) BRAID_TRY(advance(source));
-  archive::EntryWriter image(folder_, folder_.new_name(plan_.up_to, "image"));
+  const std::string kind =
+      plan_.base == nullptr ? "image" : archive::packed_image_kind(plan_.base->record);
+  archive::EntryWriter image(folder_, folder_.new_name(plan_.up_to, first == 0 ? kind : "spill"));
   while (!fronts.empty()) {
     auto front = fronts.extract(fronts.begin());
     BRAID_TRY(advance(front.key().second));
     if (!fronts.empty() && fronts.begin()->first.first == front.key().first) continue;
     const state::StateWrite entry{std::move(front.key().first), std::move(front.mapped())};
-    BRAID_ASSIGN(const bool keeps, is_kept(entry));
+    BRAID_ASSIGN(const bool keeps, first == 0 ? is_kept(entry) : Result<bool>(true));
     if (keeps) BRAID_TRY(image.add(entry));
   }
   return image.finish();
@@ -122,7 +138,7 @@ Status ImageWriter::finish(archive::Manifest& next) {
         archive::read_entries(folder_, key_files_.back(), [this](auto&) { return plan_.go_on(); }));
   }
   next.keys = key_files_;
-  BRAID_ASSIGN(next.image, merge());
+  BRAID_ASSIGN(next.image, merge(0));
   return Unit{};
 }
 

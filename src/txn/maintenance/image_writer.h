@@ -37,7 +37,9 @@ class ImageWriter {
   Status spill();
   /// Call it in key order.
   Result<bool> is_kept(const state::StateWrite& entry);
-  Result<archive::FileRef> merge();
+  /// Merges the buffer and the sorted files from `first` on: into the image if that is 0, otherwise
+  /// into a spill file.
+  Result<archive::FileRef> merge(std::size_t first);
 
   const archive::Folder& folder_;
   const TruncationPlan& plan_;
@@ -45,6 +47,8 @@ class ImageWriter {
   std::unique_ptr<archive::EntryWriter> new_keys_;
   /// Sorted files, oldest first.
   std::vector<archive::FileRef> sorted_;
+  std::size_t spills_ = 0;
+  const std::uint64_t sort_bytes_;
   std::map<std::string, std::optional<std::string>> buffer_;
   std::uint64_t buffer_bytes_ = 0;
   /// The version prefix of the last domain entry whose oldest needed version was seen.

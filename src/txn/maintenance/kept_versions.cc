@@ -3,32 +3,31 @@
 
 #include <algorithm>
 #include <iterator>
+#include <set>
 #include <utility>
 
 #include "storage/manifest/hidden_branch.h"
 #include "txn/commit/intent_change.h"
-#include "txn/history/history.h"
+#include "txn/maintenance/cleanup_cache.h"
 
 namespace braid::maintenance {
 namespace {
 
 /// The first parent of a commit of the branch; 0 if that is no commit of the branch.
-Result<Position> previous_commit(const log::CommitLog& log, BranchIncarnation branch,
-                                 Position commit) {
-  BRAID_ASSIGN(const manifest::CommitMeta meta, history::meta_at(log, commit));
-  if (meta.parents.empty() || meta.parents.front().position.value < branch.value) return Position{};
-  return meta.parents.front().position;
+Result<Position> previous_commit(CleanupCache& cache, BranchIncarnation branch, Position commit) {
+  BRAID_ASSIGN(const CleanupCache::Commit links, cache.commit(commit));
+  return links.first_parent.value < branch.value ? Position{} : links.first_parent;
 }
 
 /// Sorts the spans, and joins those that overlap or have no commit between them.
-Result<std::vector<Span>> join_spans(const log::CommitLog& log, BranchIncarnation branch,
+Result<std::vector<Span>> join_spans(CleanupCache& cache, BranchIncarnation branch,
                                      std::vector<Span> spans) {
   std::ranges::sort(spans, {}, &Span::first);
   std::vector<Span> joined;
   for (const Span& span : spans) {
     Position before = span.first;
     if (!joined.empty() && before > joined.back().last) {
-      BRAID_ASSIGN(before, previous_commit(log, branch, before));
+      BRAID_ASSIGN(before, previous_commit(cache, branch, before));
     }
     if (joined.empty() || before > joined.back().last) {
       joined.push_back(span);
@@ -39,40 +38,63 @@ Result<std::vector<Span>> join_spans(const log::CommitLog& log, BranchIncarnatio
   return joined;
 }
 
+/// manifest::readers_of(), without the forks that were created after `whole_after` and have no
+/// files.
+table::Readers readers_to_plan(const manifest::Root& root, Position whole_after) {
+  std::set<BranchIncarnation> with_files;
+  for (const auto& [key, files] : root.layers->tables()) with_files.insert(key.second);
+  table::Readers readers{{manifest::kMainIncarnation, table::kNoLimit}};
+  const auto add = [&](BranchIncarnation branch, Position up_to) {
+    if (branch.value <= whole_after.value || with_files.contains(branch))  // C11
+      readers[branch] = std::max(readers[branch], up_to);
+  };
+  for (const manifest::Branch* const branch : root.branches.unordered()) {
+    add(branch->incarnation, table::kNoLimit);
+    for (const manifest::Fork& fork : branch->forks) add(fork.branch, fork.position);
+  }
+  return readers;
+}
+
 }  // namespace
 
-Result<KeptVersions> kept_versions(const log::CommitLog& log, const RetentionPlan& plan,
+Result<KeptVersions> kept_versions(const RetentionPlan& plan,
                                    const std::vector<std::shared_ptr<const manifest::Root>>& held,
                                    Position since) {
   KeptVersions kept;
   if (!plan.expires()) return kept;
+  CleanupCache& cache = *plan.cache;
   const manifest::Root& root = *held.back();
-  const table::Readers readers = manifest::readers_of(root.branches);
+  const Position whole_after = std::min(plan.position, plan.kept_after);
+  const table::Readers readers = readers_to_plan(root, whole_after);
   const auto keep = [&](BranchIncarnation branch, Span span) {
     const auto reader = readers.find(branch);
     if (reader == readers.end() || span.first > reader->second) return;
     if (span.first.value < branch.value) span.first = {};  // C11
-    kept[branch].push_back({span.first, std::min(span.last, reader->second)});
+    span.last = std::min(span.last, reader->second);
+    std::vector<Span>& spans = kept[branch];
+    if (spans.empty() || span.first < spans.front().first || span.last > spans.front().last)
+      spans.push_back(span);
   };
   for (const auto& [branch, horizon] : plan.horizons) keep(branch, {horizon, table::kNoLimit});
   for (const auto& [branch, up_to] : readers) {
-    if (branch.value > plan.position.value) keep(branch, {{}, up_to});
+    if (branch.value > whole_after.value) keep(branch, {{}, up_to});
   }
   for (const Hold& hold : plan.holds) keep(hold.branch, hold.span);
   for (const auto& reader : held) {
     since = std::min(since, reader->position);
-    for (const manifest::Branch* const branch : reader->branches.list()) {
+    for (const manifest::Branch* const branch : reader->branches.unordered()) {
       for (const manifest::Fork& fork : branch->forks)
         keep(fork.branch, {fork.position, fork.position});
     }
   }
   const ExpiredVersions expired = expired_versions(*root.layers);
   for (auto& [branch, spans] : kept) {
-    BRAID_ASSIGN(spans, join_spans(log, branch, std::move(spans)));
+    BRAID_ASSIGN(spans, join_spans(cache, branch, std::move(spans)));
     while (spans.back().first > since) {
-      BRAID_ASSIGN(spans.back().first, previous_commit(log, branch, spans.back().first));
+      BRAID_ASSIGN(spans.back().first, previous_commit(cache, branch, spans.back().first));
     }
-    BRAID_ASSIGN(const std::vector<Span> joined, join_spans(log, branch, std::exchange(spans, {})));
+    BRAID_ASSIGN(const std::vector<Span> joined,
+                 join_spans(cache, branch, std::exchange(spans, {})));
     for (const Span& span : joined)
       std::ranges::copy(readable_parts(expired, branch, span), std::back_inserter(spans));
   }

@@ -15,6 +15,8 @@
 
 namespace braid::maintenance {
 
+class CleanupCache;
+
 /// Consecutive commits of one branch. `first` is 0, or a commit from before the branch's own, if
 /// the span has no start. `last` is table::kNoLimit if it has no end.
 struct Span {
@@ -42,16 +44,19 @@ struct RetentionPlan {
   std::vector<Hold> holds;
   /// The merge references (storage/manifest/hidden_branch.h) that reach no kept commit.
   std::vector<manifest::Branch> unneeded_references;
+  /// The options keep every later commit, also of a deleted branch that was merged.
+  Position kept_after = table::kNoLimit;
+  /// Null unless it expires().
+  std::shared_ptr<CleanupCache> cache;
 
   bool expires() const { return !horizons.empty(); }
 };
 
-/// A deleted branch that was merged into a branch after its horizon keeps the versions that were
-/// current after that branch's position in `merged_since`. Blame reads them. A merge request that
-/// was closed after `closed_since` keeps its changes.
-Result<RetentionPlan> plan_retention(const log::CommitLog& log, const manifest::Root& root,
-                                     Horizons horizons, const Horizons& merged_since,
-                                     Position closed_since);
+/// Keeps the last `count` commits of each branch, and the versions that were current after the
+/// record `last_old`. Requires: at least one of the two.
+Result<RetentionPlan> plan_retention(std::shared_ptr<CleanupCache> cache,
+                                     const manifest::Root& root, std::optional<std::uint64_t> count,
+                                     std::optional<Position> last_old);
 
 /// For each branch, including deleted ones that others were forked from: readable spans, ascending,
 /// with at least one commit between them. A span without a start begins at 0.
@@ -59,7 +64,7 @@ using KeptVersions = std::map<BranchIncarnation, std::vector<Span>>;
 
 /// What the plan and the `held` roots need, and every version that was current at `since` or later.
 /// Empty if the plan keeps everything.
-Result<KeptVersions> kept_versions(const log::CommitLog& log, const RetentionPlan& plan,
+Result<KeptVersions> kept_versions(const RetentionPlan& plan,
                                    const std::vector<std::shared_ptr<const manifest::Root>>& held,
                                    Position since);
 

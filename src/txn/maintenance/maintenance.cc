@@ -2,17 +2,21 @@
 #include "txn/maintenance/maintenance.h"
 
 #include <algorithm>
+#include <set>
 #include <span>
 #include <string>
 #include <utility>
 
 #include "base/env/real.h"
+#include "storage/archive/archived_log.h"
 #include "storage/index/index_store.h"
+#include "storage/index/shared_topology.h"
 #include "storage/manifest/hidden_branch.h"
 #include "storage/state/keys.h"
 #include "storage/table/effects.h"
 #include "txn/commit/record.h"
 #include "txn/history/topologies.h"
+#include "txn/maintenance/cleanup_cache.h"
 #include "txn/maintenance/early_flush.h"
 #include "txn/maintenance/horizon_folds.h"
 #include "txn/write/operation_rows.h"
@@ -52,7 +56,9 @@ class StoppableFolds final : public table::FoldSink {
       const std::shared_ptr<const schema::RecordType>& type, bool is_edge,
       const table::FragmentOptions& options) override {
     BRAID_TRY(go_on());
-    return files_.begin_fragment(type, is_edge, options);
+    table::FragmentOptions bounded = options;
+    bounded.batch_bytes = std::min<std::uint64_t>(options.batch_bytes, env::memory_bytes() / 8);
+    return files_.begin_fragment(type, is_edge, bounded);
   }
   Result<table::DeletesPin> put_deletes(const table::DeletionVector& deletes) override {
     BRAID_TRY(go_on());
@@ -79,20 +85,6 @@ Result<bool> has_own_changes(const manifest::Root& root, TableId table, BranchIn
   return found;
 }
 
-// Of a delta row and its entry.
-std::uint64_t row_bytes(std::string_view key, std::string_view value) {
-  const auto place = table::decode_row_value(value);
-  return key.size() + (place && *place ? (*place)->size_bytes : 0);
-}
-
-// Whoever holds the root itself keeps all files of that time from a cleanup, also for the moment
-// that copying takes.
-manifest::Root copy_of_root(Maintenance& maintenance, const manifest::RootHolder& roots) {
-  manifest::Root copy;
-  maintenance.while_paused([&] { copy = *roots.get(); });
-  return copy;
-}
-
 // A background flush does not rebuild larger topologies, so that it keeps up with the commits.
 constexpr std::uint64_t kFlushTopologyEdgesMax = std::uint64_t{8} << 20;
 
@@ -100,10 +92,73 @@ fragments::FragmentStore::TopologyOptions topology_options(const write::Writer& 
   return {[&writer] { return writer.check_open(); }, env::memory_bytes() / 4};
 }
 
+/// With `repairs`, each file is verified for the first branch that uses it.
+void store_all_topologies(const write::Writer& writer, bool repairs) {
+  const history::Store& store = writer.store();
+  const auto root = store.roots.get();
+  auto options = topology_options(writer);
+  options.repairs = repairs;
+  std::vector<const manifest::Branch*> branches = root->branches.branches_and_tags();
+  std::ranges::sort(branches, {}, &manifest::Branch::incarnation);
+  std::set<std::uint64_t> seen;
+  for (const manifest::Branch* const branch : branches) {
+    if (manifest::is_hidden(branch->name)) continue;
+    const table::Image head = history::image_of(store, root, *branch);
+    bool has_new = false;
+    for (const schema::EdgeType& edge : head.schema().edge_types()) {
+      const auto key = index::stored_topology_key(head, edge);
+      if (key && seen.insert(key->identity.low).second) has_new = true;
+    }
+    if (has_new) store.fragments.store_topologies(head, options);
+  }
+}
+
+/// Including dropped ones.
+std::set<TableId> tables_ever(const manifest::Root& root, const manifest::Branch& branch) {
+  std::set<TableId> tables;
+  for (const auto* version = root.catalogs->at(branch.catalog).get(); version != nullptr;
+       version = version->previous.get()) {
+    for (const auto& type : version->catalog->schema().node_types()) tables.insert(type.id);
+    for (const auto& type : version->catalog->schema().edge_types()) tables.insert(type.id);
+  }
+  return tables;
+}
+
+/// The branches with a fold or with expired versions, ancestors first. Each has a branch that reads
+/// all of its kept versions, which is null if that was deleted meanwhile.
+std::map<BranchIncarnation, const manifest::Branch*> branches_to_fold(const manifest::Root& root,
+                                                                      const KeptVersions& kept) {
+  std::set<BranchIncarnation> folded;
+  for (const auto& [key, files] : root.layers->tables()) {
+    if (!files->folds.empty()) folded.insert(key.second);
+  }
+  std::map<BranchIncarnation, const manifest::Branch*> found;
+  for (const auto& [branch, spans] : kept) {
+    if (!spans.empty() && (spans.back().first != Position{} || folded.contains(branch)))
+      found[branch] = root.branch(branch);
+  }
+  for (const manifest::Branch* const reader : root.branches.unordered()) {
+    for (const manifest::Fork& fork : reader->forks) {
+      const auto at = found.find(fork.branch);
+      if (at != found.end() && at->second == nullptr &&
+          fork.position >= kept.at(fork.branch).back().last)
+        at->second = reader;
+    }
+  }
+  return found;
+}
+
+/// A flush holds the ids of its rows in memory, which takes a few times their stored size.
+MaintenanceOptions within_memory(MaintenanceOptions options) {
+  if (options.fold_bytes == MaintenanceOptions().fold_bytes)
+    options.fold_bytes = std::min(options.fold_bytes, env::memory_bytes() / 12);
+  return options;
+}
+
 void backfill_indexes(const history::Store& store) {
   const auto root = store.roots.get();
   std::vector<table::Image> heads;
-  for (const manifest::Branch* const branch : root->branches.list())
+  for (const manifest::Branch* const branch : root->branches.branches_and_tags())
     heads.push_back(history::image_of(store, root, *branch));
   store.fragments.indexes().backfill(heads);
 }
@@ -112,13 +167,15 @@ void backfill_indexes(const history::Store& store) {
 
 Maintenance::Maintenance(const Parts& parts, const MaintenanceOptions& options)
     : parts_(parts),
-      options_(options),
+      options_(within_memory(options)),
       schedule_(
           std::make_unique<FlushSchedule>(options.early_flush_rows, parts.roots.get()->position)) {
   if (parts_.checkpoints) {
     plan_checkpoint_after(
         std::max((*parts_.checkpoints)->last_attempt(), options_.shared_checkpoint));
   }
+  if (options_.packs_log && archive::archive_of(parts_.log) != nullptr)
+    pack_job_at_ = archive::image_position(parts_.log).value + options_.background_pack_records;
   job_ = parts_.writer.env().workers.start("maintenance", [this] { return step(); });
   if (options_.in_background) job_->wake();
 }
@@ -129,6 +186,8 @@ void Maintenance::stop() {
   stopped_ = true;
   is_cancelled_ = true;
   job_->stop();
+  if (pack_job_ != nullptr) pack_job_->stop();
+  const env::Lock archiving(archive_mutex_);
   const env::Lock lock(mutex_);  // a caller's work ends before the graph has another owner
 }
 
@@ -137,8 +196,14 @@ Status Maintenance::check_running() const {
 }
 
 void Maintenance::while_paused(const std::function<void()>& work) {
+  const env::Lock archiving(archive_mutex_);
   const env::Lock lock(mutex_);
   work();
+}
+
+manifest::Root Maintenance::copy_of_root() {
+  const env::Lock lock(mutex_);
+  return *parts_.roots.get();
 }
 
 // ---- folds --------------------------------------------------------------------------------------
@@ -188,14 +253,14 @@ Result<std::optional<Maintenance::Folded>> Maintenance::fold(const Table& table,
   return std::optional(Folded{before.pinned.size() + in_fold, (*built)->fragments.size()});
 }
 
-Result<bool> Maintenance::fold_at_horizon(const Table& table, const KeptVersions& kept) {
+Result<bool> Maintenance::fold_at_horizon(const Table& table, BranchIncarnation reader,
+                                          const KeptVersions& kept) {
   const auto root = parts_.roots.get();
-  const auto branch = manifest::branch_or_ancestor(root->branches, table.second);
-  const std::vector<Span>& spans = kept.at(table.second);
-  if (!branch || spans.empty()) return false;
-  const bool was_cut_short = branch->name.empty() &&
-                             spans.back().last > manifest::readers_of(root->branches)[table.second];
-  if (was_cut_short) return false;  // a branch was deleted meanwhile
+  if (root->branch(reader) == nullptr) return false;  // it was deleted meanwhile
+  manifest::BranchMap lineage;
+  lineage.put(*root->branch(reader));
+  const auto branch = manifest::branch_or_ancestor(lineage, table.second);
+  if (!branch) return false;
   fragments::FragmentStore& fragments = parts_.writer.fragments();
   const env::Env& env = parts_.writer.env();
   fragments::FragmentStore::Operation operation(fragments, env::make_ulid(env.clock, env.random));
@@ -223,29 +288,43 @@ Result<bool> Maintenance::fold_at_horizon(const Table& table, const KeptVersions
 
 Status Maintenance::fold_at_horizons(const KeptVersions& kept) {
   const manifest::Root root = *parts_.roots.get();
-  for (const auto& [incarnation, spans] : kept) {  // ancestors first
-    const auto branch = manifest::branch_or_ancestor(root.branches, incarnation);
-    if (!branch) continue;
-    std::set<TableId> tables;  // including dropped ones
-    for (const auto* version = root.catalogs->at(branch->catalog).get(); version != nullptr;
-         version = version->previous.get()) {
-      for (const auto& type : version->catalog->schema().node_types()) tables.insert(type.id);
-      for (const auto& type : version->catalog->schema().edge_types()) tables.insert(type.id);
+  SmallForks small(root);
+  bool has_folded = false;
+  for (const auto& [branch, reader] : branches_to_fold(root, kept)) {
+    if (reader == nullptr) continue;
+    CleanupCache::Commit start;
+    if (const Position first = kept.at(branch).back().first; first != Position{}) {
+      BRAID_ASSIGN(start, plan_->cache->commit(first));
     }
-    bool has_folded = false;
-    for (const TableId table : tables) {
-      if (yields()) return Unit{};
-      BRAID_ASSIGN(const bool is_folded, fold_at_horizon({table, incarnation}, kept));
+    const bool keeps_all =
+        reader->incarnation == branch && start.first_parent.value < branch.value;  // C11
+    for (const TableId table : tables_ever(root, *reader)) {
+      if (yields()) break;
+      BRAID_ASSIGN(const bool is_spared,
+                   keeps_all ? small.contains(table, *reader) : Result<bool>(false));
+      if (is_spared) continue;
+      BRAID_ASSIGN(const bool is_folded,
+                   fold_at_horizon({table, branch}, reader->incarnation, kept));
       has_folded = has_folded || is_folded;
     }
-    if (has_folded && !branch->name.empty())
-      history::store_topologies(parts_.writer.store(), branch->name,
-                                topology_options(parts_.writer));
   }
+  // A flush at a fork point also changes the files that the fork reads.
+  if (has_folded) store_all_topologies(parts_.writer, false);
   return Unit{};
 }
 
 Result<OptimizeReport> Maintenance::optimize(const OptimizeOptions& options) {
+  BRAID_ASSIGN(OptimizeReport report, fold_all(options));
+  BRAID_TRY(pack_log(options_.pack_records));  // it deletes the checkpoints
+  if (!options.checkpoint) return report;
+  const env::Lock lock(mutex_);
+  BRAID_TRY(check_running());
+  BRAID_TRY(parts_.applier.drain());
+  BRAID_ASSIGN(report.checkpoint, checkpoint());
+  return report;
+}
+
+Result<OptimizeReport> Maintenance::fold_all(const OptimizeOptions& options) {
   const env::Lock lock(mutex_);
   BRAID_TRY(check_running());
   if (options.checkpoint && !parts_.checkpoints) return parts_.checkpoints.error();
@@ -260,13 +339,16 @@ Result<OptimizeReport> Maintenance::optimize(const OptimizeOptions& options) {
     metered = delta_bytes_;
   }
   const auto root = parts_.roots.get();
-  for (const manifest::Branch* const branch : root->branches.list()) {
+  SmallForks small(*root);
+  for (const manifest::Branch* const branch : root->branches.branches_and_tags()) {
     if (manifest::is_hidden(branch->name)) continue;
     const schema::Schema& schema = root->catalogs->schema_at(branch->catalog);
     std::vector<TableId> tables;
     for (const auto& type : schema.node_types()) tables.push_back(type.id);
     for (const auto& type : schema.edge_types()) tables.push_back(type.id);
     for (const TableId table : tables) {
+      BRAID_ASSIGN(const bool is_spared, small.contains(table, *branch));
+      if (is_spared) continue;
       BRAID_ASSIGN(const auto folded,
                    fold_within_space({table, branch->incarnation}, fold_options, is_low));
       if (!folded) continue;
@@ -274,19 +356,12 @@ Result<OptimizeReport> Maintenance::optimize(const OptimizeOptions& options) {
       report.fragments_before += folded->fragments_before;
       report.fragments_after += folded->fragments_after;
     }
-    if (is_low) continue;
-    auto topologies = topology_options(parts_.writer);
-    topologies.repairs = true;
-    history::store_topologies(parts_.writer.store(), branch->name, topologies);
   }
+  if (!is_low) store_all_topologies(parts_.writer, true);
   history::prune_topologies(parts_.writer.store());
   forget_metered(metered);
   loan.reset();  // indexes and checkpoints free nothing
   backfill_indexes(parts_.writer.store());
-  if (options.checkpoint) {
-    BRAID_TRY(parts_.applier.drain());
-    BRAID_ASSIGN(report.checkpoint, checkpoint());
-  }
   return report;
 }
 
@@ -312,7 +387,7 @@ bool Maintenance::is_checkpoint_due() const {
 
 void Maintenance::note_applied(const std::vector<state::StateWrite>& writes) {
   if (!options_.in_background) return;
-  bool is_urgent = is_checkpoint_due();
+  bool is_urgent = is_checkpoint_due() || parts_.state.applied().position.value >= pack_job_at_;
   {
     const env::Lock lock(meter_mutex_);
     const bool had_work = schedule_->has_work();
@@ -333,7 +408,7 @@ void Maintenance::note_applied(const std::vector<state::StateWrite>& writes) {
 }
 
 void Maintenance::survey() {
-  const manifest::Root root = copy_of_root(*this, parts_.roots);
+  const manifest::Root root = copy_of_root();
   const auto& tables = root.layers->tables();
   std::map<Table, std::uint64_t> bytes;
   std::map<BranchIncarnation, std::uint64_t> counts;
@@ -361,7 +436,7 @@ void Maintenance::survey() {
 std::optional<Maintenance::Table> Maintenance::most_urgent() {
   const std::int64_t now_ns = parts_.writer.env().clock.steady_ns();
   std::erase_if(not_before_ns_, [&](const auto& table) { return table.second <= now_ns; });
-  const manifest::Root root = copy_of_root(*this, parts_.roots);
+  const manifest::Root root = copy_of_root();
   for (const auto& [key, layers] : root.layers->tables()) {
     if (not_before_ns_.contains(key) || root.branch(key.second) == nullptr) continue;
     const Position folded = layers->folds.empty() ? Position{} : layers->folds.back()->up_to;
@@ -395,6 +470,11 @@ env::NextStep Maintenance::step() {
   if (is_checkpoint_due() && parts_.writer.check_writable()) {
     const env::Lock lock(mutex_);
     if (is_checkpoint_due()) static_cast<void>(checkpoint().ok());  // R4: nothing depends on it
+  }
+  if (parts_.state.applied().position.value >= pack_job_at_) {
+    pack_job_at_ = UINT64_MAX;
+    pack_job_ = parts_.writer.env().workers.start("packing", [this] { return pack_step(); });
+    pack_job_->wake();
   }
   if (!std::exchange(surveyed_, true)) survey();
   const auto table = most_urgent();

@@ -60,10 +60,17 @@ struct MaintenanceOptions {
   std::uint64_t checkpoint_divisor = 2;
   /// The newest checkpoint in shared storage, which this handle may not have a copy of.
   Position shared_checkpoint = {};
+  /// OpenOptions::pack_log; the fewest records that optimize and cleanup pack, and that the
+  /// background packs.
+  bool packs_log = false;
+  std::uint64_t pack_records = 512;
+  std::uint64_t background_pack_records = 2048;
 };
 
 class FlushSchedule;
 class Sweeper;
+struct TruncationPlan;
+struct WrittenArchive;
 
 /// Asked between the steps of a cleanup. If true, the cleanup returns what it has done so far.
 /// Once true, it must stay true.
@@ -97,7 +104,7 @@ class Maintenance {
   /// What the plan keeps stays readable, as does everything that readers hold.
   Result<CleanupReport> cleanup(const CleanupOptions& options, const RetentionPlan& plan,
                                 const ShouldYield& should_yield = {}) BRAID_EXCLUDES(mutex_);
-  /// Runs `work` while nothing is folded or cleaned.
+  /// Runs `work` while nothing is folded, cleaned or packed.
   void while_paused(const std::function<void()>& work) BRAID_EXCLUDES(mutex_);
 
   /// Told of what the state has applied, in order. Threads: one.
@@ -127,16 +134,32 @@ class Maintenance {
   Status compact_file_by_file(CleanupReport& report) BRAID_REQUIRES(mutex_);
   Status publish(const table::Fold& fold, const manifest::Root& root) BRAID_REQUIRES(mutex_);
 
+  Result<OptimizeReport> fold_all(const OptimizeOptions& options) BRAID_EXCLUDES(mutex_);
+  Result<CleanupReport> remove_unneeded(const CleanupOptions& options) BRAID_REQUIRES(mutex_);
+  Status erase_and_purge(const CleanupOptions& options, CleanupReport& report)
+      BRAID_REQUIRES(mutex_);
   /// Publishes the folds that let all other versions expire (horizon_folds.h).
   Status fold_at_horizons(const KeptVersions& kept) BRAID_REQUIRES(mutex_);
-  /// Returns whether it published any.
-  Result<bool> fold_at_horizon(const Table& table, const KeptVersions& kept) BRAID_REQUIRES(mutex_);
+  /// Returns whether it published any. `reader` is the table's branch, or a fork if that is
+  /// deleted.
+  Result<bool> fold_at_horizon(const Table& table, BranchIncarnation reader,
+                               const KeptVersions& kept) BRAID_REQUIRES(mutex_);
   Status prepare_floors() BRAID_REQUIRES(mutex_);
   /// Gives short reads and writes a moment to release the roots from before this call.
   void let_readers_finish();
   /// Moves the log into the archive. No record after `whole_after` is reduced.
   Status truncate_log(const CleanupOptions& options, Position whole_after, CleanupReport& report)
       BRAID_REQUIRES(mutex_);
+  TruncationPlan truncation_plan() const;
+  /// Appends the truncation record if the files were written, and deletes the unused files.
+  Status commit_archive(const Result<WrittenArchive>& written, CleanupReport& report)
+      BRAID_REQUIRES(mutex_);
+  /// False if nothing has expired since the last purge, and the live log is short.
+  Result<bool> is_purge_due(const CleanupOptions& options) BRAID_REQUIRES(mutex_);
+  bool is_pack_due(std::uint64_t records_min) const;
+  /// Moves the log into the archive without removing data, if that is due and there is space.
+  Status pack_log(std::uint64_t records_min) BRAID_EXCLUDES(mutex_);
+  env::NextStep pack_step() BRAID_EXCLUDES(mutex_);
   Status remove_truncated(CleanupReport& report) BRAID_REQUIRES(mutex_);
   /// Truncates the log, and removes the remaining expired data from the state store's files.
   Status purge(const CleanupOptions& options, CleanupReport& report) BRAID_REQUIRES(mutex_);
@@ -148,8 +171,6 @@ class Maintenance {
                                 Confirmed confirmed) BRAID_REQUIRES(mutex_);
   /// The floors and gaps that cover the other versions, as far as folds allow (G7).
   Result<std::vector<table::Floor>> floors_to_raise(Confirmed confirmed) BRAID_REQUIRES(mutex_);
-  /// The last position of the branch's history that retention lets go, 0: none.
-  Result<Position> horizon_of(const manifest::Branch& branch, const CleanupOptions& options) const;
   /// `corrupt` {file} unless all files of the folds at these floors are what was written (G7).
   /// If it yields, it drops the floors that it has not checked.
   Status check_folds(std::vector<table::Floor>& floors) BRAID_REQUIRES(mutex_);
@@ -173,8 +194,9 @@ class Maintenance {
       BRAID_REQUIRES(mutex_);
   /// Erases what the state has of deleted branches beyond what others were forked from.
   Result<std::uint64_t> erase_deleted_branches() BRAID_REQUIRES(mutex_);
-  /// Erases the versions of domain entries that no snapshot reads (G17).
-  Result<std::uint64_t> erase_domain_history() BRAID_REQUIRES(mutex_);
+  /// Erases the versions of domain entries that no snapshot reads (G17). Lowers `up_to` to the
+  /// oldest snapshot.
+  Result<std::uint64_t> erase_domain_history(Position& up_to) BRAID_REQUIRES(mutex_);
   /// Asked about each entry, in order: its version prefix, its position and its value.
   using IsDoomed =
       std::function<bool(std::string_view versions, Position position, std::string_view value)>;
@@ -189,6 +211,8 @@ class Maintenance {
   void plan_checkpoint_after(Position last);
   bool is_checkpoint_due() const;
 
+  /// Holding the root itself would keep its files from a cleanup, even during the copy.
+  manifest::Root copy_of_root() BRAID_EXCLUDES(mutex_);
   env::NextStep step() BRAID_EXCLUDES(mutex_);
   /// Returns whether some are waiting.
   bool run_early_flushes() BRAID_EXCLUDES(mutex_);
@@ -204,9 +228,11 @@ class Maintenance {
 
   Parts parts_;
   const MaintenanceOptions options_;
+  /// Taken before `mutex_`. A packing writes its files under this one alone, so that flushes go on.
+  env::Mutex archive_mutex_;
   env::Mutex mutex_;
   /// Of the cleanup that is running.
-  RetentionPlan plan_ BRAID_GUARDED_BY(mutex_);
+  const RetentionPlan* plan_ BRAID_GUARDED_BY(mutex_) = nullptr;
   ShouldYield should_yield_ BRAID_GUARDED_BY(mutex_);
   std::atomic<bool> stopped_{false};
   /// Ends a fold. It is `stopped_`, except in flush_before_close().
@@ -224,6 +250,10 @@ class Maintenance {
   std::map<Table, std::uint64_t> delta_bytes_ BRAID_GUARDED_BY(meter_mutex_);
   std::unique_ptr<FlushSchedule> schedule_ BRAID_GUARDED_BY(meter_mutex_);
   std::unique_ptr<env::Job> job_;
+  /// Started by `job_` when the state has reached `pack_job_at_`.
+  std::unique_ptr<env::Job> pack_job_;
+  std::atomic<std::uint64_t> pack_job_at_{UINT64_MAX};
+  bool has_pack_job_waited_ = false;
 };
 
 }  // namespace braid::maintenance

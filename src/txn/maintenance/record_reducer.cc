@@ -72,15 +72,23 @@ Result<Position> oldest_kept_version(const history::Store& store, const std::str
 
 }  // namespace
 
+bool Retention::View::reads(BranchIncarnation branch, Position position) const {
+  const auto reader = readers.find(branch);
+  return reader != readers.end() && position <= reader->second;
+}
+
+const table::Gap* Retention::View::gap_of(BranchIncarnation branch, Position written) const {
+  const auto gaps = expired.find(branch);
+  return gaps == expired.end() ? nullptr : table::find_gap(gaps->second, written);
+}
+
 void Retention::keep(const commit::Heads& heads, Position position) {
   up_to = views.empty() ? position : std::min(up_to, position);
   for (const manifest::Intent& intent : heads.intents->all()) confirmed.insert(intent.confirmed);
   View view{heads.layers, manifest::readers_of(heads.branches)};
   if (!views.empty() && views.back().layers == view.layers && views.back().readers == view.readers)
     return;
-  for (const auto& [branch, gaps] : expired_versions(*heads.layers)) {
-    for (const table::Gap& gap : gaps) view.starts.emplace(branch, gap.until);
-  }
+  view.expired = expired_versions(*heads.layers);
   for (const table::PinnedFragment& fragment : heads.layers->all())
     objects.insert(fragment.pin->object);
   views.push_back(std::move(view));
@@ -118,13 +126,13 @@ Status Retention::expire_domains(const write::Writer& writer, const manifest::Ro
 bool RecordReducer::needs_rows(const manifest::CommitMeta& meta, Position position) const {
   if (position > retention_.up_to) return true;
   return std::ranges::any_of(retention_.views, [&](const Retention::View& view) {
-    const auto reader = view.readers.find(meta.branch);
-    if (reader == view.readers.end() || position > reader->second) return false;
+    if (!view.reads(meta.branch, position)) return false;
     for (const manifest::TableCounts& counts : meta.tables) {
       if (!view.layers->of(counts.table, meta.branch).expiry_of(position)) return true;
     }
     // A retained commit can still be shown.
-    return view.starts.contains({meta.branch, position});
+    const table::Gap* const gap = view.gap_of(meta.branch, position);
+    return gap != nullptr && gap->until == position;
   });
 }
 
@@ -137,7 +145,8 @@ Status RecordReducer::reduce_rows(log::Record& record, const manifest::CommitMet
                          section.tag == state::number_of(SectionTag::joined);
     if (section.reduced || meta.tables.empty() || (!has_rows && !has_ids)) continue;
     if (needs_rows(meta, record.position)) {
-      std::string& reason = out.holds.emplace_back(fmt::format("rows {}", meta.branch.value));
+      std::string& reason =
+          out.hold(Reduction::kVersion, fmt::format("rows {}", meta.branch.value));
       for (const manifest::TableCounts& counts : meta.tables) {
         // The commits on each side of a gap expire independently.
         const auto& gaps = root_.layers->of(counts.table, meta.branch).gaps;
@@ -164,7 +173,7 @@ Status RecordReducer::reduce_pins(Position position, log::Section& section, Redu
   for (table::Pin& pin : pins) {
     if (pin.summary.last_id == kAfterAllIds) continue;
     if (position > retention_.up_to || retention_.objects.contains(pin.object)) {
-      out.holds.push_back(pin.object);
+      out.hold(Reduction::kVersion, pin.object);
       continue;
     }
     pin.summary.first_id.clear();
@@ -186,7 +195,7 @@ Status RecordReducer::reduce_effects(const log::Record& record, log::Section& se
   if (limit == retention_.domains.end() ||
       record.position > std::min(retention_.up_to, limit->second.position) ||
       effects.sequence > limit->second.sequence || record.position > retention_.effects_up_to) {
-    out.holds.push_back("effects " + effects.domain);
+    out.hold(Reduction::kEffects, "effects " + effects.domain);
     return Unit{};
   }
   for (commit::DomainEffect& operation : effects.operations) {
@@ -202,7 +211,7 @@ Status RecordReducer::reduce_receipt(Position position, log::Section& section,
   if (std::ranges::none_of(receipt.results, may_hold_data)) return Unit{};
   if (position > std::min(retention_.up_to, retention_.receipts_up_to) ||
       receipt.key_valid_until_ms >= retention_.now_ms) {
-    out.holds.emplace_back("receipt");
+    out.hold(Reduction::kKey, "receipt");
     return Unit{};
   }
   for (DomainResult& result : receipt.results) result.values = {};
@@ -212,13 +221,37 @@ Status RecordReducer::reduce_receipt(Position position, log::Section& section,
 
 bool RecordReducer::keeps_versions_around(BranchIncarnation branch, Position position) const {
   return std::ranges::any_of(retention_.views, [&](const Retention::View& view) {
-    const auto reader = view.readers.find(branch);
-    if (reader == view.readers.end() || position > reader->second) return false;
-    return std::ranges::all_of(view.layers->tables(), [&](const auto& table) {
-      return table.first.second != branch ||
-             (table.second->is_readable(Position{position.value - 1}) &&
-              table.second->is_readable(position));
-    });
+    const table::Gap* const gap = view.gap_of(branch, position);
+    return view.reads(branch, position) && (gap == nullptr || gap->after.next() == gap->until);
+  });
+}
+
+bool RecordReducer::is_unexpired(BranchIncarnation branch, Position position,
+                                 std::uint8_t awaits) const {
+  if (awaits == 0 || (awaits & Reduction::kOther) != 0 ||
+      ((awaits & Reduction::kKey) != 0 && position <= retention_.receipts_up_to) ||
+      ((awaits & Reduction::kEffects) != 0 && position <= retention_.effects_up_to))
+    return false;
+  return std::ranges::any_of(retention_.views, [&](const Retention::View& view) {
+    return view.reads(branch, position) && view.gap_of(branch, position) == nullptr;
+  });
+}
+
+Result<bool> RecordReducer::needs_purge(log::Record record) const {
+  if (record.type == state::number_of(state::RecordType::erasure) ||
+      record.section(state::number_of(SectionTag::floors)) != nullptr)
+    return true;
+  if (const std::string* const body = record.section(state::number_of(SectionTag::branch))) {
+    BRAID_ASSIGN(const commit::BranchChange change, commit::decode_branch_change(*body));
+    if (change.kind == commit::BranchChange::Kind::created) return false;
+    // A branch that was merged before it was deleted releases nothing.
+    const std::optional<manifest::CommitRef>& head = change.branch.head;
+    return head && !retention_.views.back().reads(change.branch.incarnation, head->position);
+  }
+  BRAID_TRY(reduce(record));
+  return std::ranges::any_of(record.sections, [](const log::Section& section) {
+    return section.reduced && section.tag != state::number_of(SectionTag::folds) &&
+           section.tag != state::number_of(SectionTag::archive);
   });
 }
 
@@ -233,7 +266,8 @@ Status RecordReducer::reduce_returned(const log::Record& record, log::Section& s
                       stored.receipt.key_valid_until_ms < retention_.now_ms;
   if (record.position > retention_.up_to ||
       (has_known_versions && !is_old && keeps_versions_around(branch, record.position))) {
-    out.holds.push_back(fmt::format("returned {} {}", branch.value, has_known_versions));
+    out.hold(has_known_versions ? Reduction::kKey : Reduction::kOther,
+             fmt::format("returned {} {}", branch.value, has_known_versions));
   } else {
     reduce_to(std::nullopt, section, out);
   }
@@ -254,7 +288,8 @@ Result<Reduction> RecordReducer::reduce(log::Record& record) const {
     if (tag == SectionTag::folds || tag == SectionTag::archive ||
         (confirms && tag != SectionTag::intent)) {
       if (position > retention_.up_to || retention_.confirmed.contains(position)) {
-        out.holds.push_back(confirms ? fmt::format("intent {}", position.value) : "replay");
+        out.hold(Reduction::kOther,
+                 confirms ? fmt::format("intent {}", position.value) : kReplayHold);
       } else {
         reduce_to(std::nullopt, section, out);
       }

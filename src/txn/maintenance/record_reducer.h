@@ -13,6 +13,7 @@
 
 #include "braid/graph_types.h"
 #include "txn/commit/replay.h"
+#include "txn/maintenance/kept_versions.h"
 #include "txn/maintenance/truncation.h"
 #include "txn/write/writer.h"
 
@@ -26,8 +27,11 @@ struct Retention {
   struct View {
     std::shared_ptr<const table::Layers> layers;
     table::Readers readers;
-    /// The readable commits that follow expired ones.
-    std::set<std::pair<BranchIncarnation, Position>> starts = {};
+    ExpiredVersions expired = {};
+
+    bool reads(BranchIncarnation branch, Position position) const;
+    /// table::find_gap() in all tables of the branch.
+    const table::Gap* gap_of(BranchIncarnation branch, Position written) const;
   };
   std::vector<View> views;
   /// The fragments that any view names.
@@ -56,6 +60,10 @@ class RecordReducer {
       : store_(store), root_(std::move(root)), retention_(std::move(retention)) {}
 
   Result<Reduction> reduce(log::Record& record) const;
+  /// Whether nothing has happened of what the commit's record awaits (Reduction::awaits).
+  bool is_unexpired(BranchIncarnation branch, Position position, std::uint8_t awaits) const;
+  /// Whether the record has or had expired data, or lets other data expire.
+  Result<bool> needs_purge(log::Record record) const;
 
  private:
   bool needs_rows(const manifest::CommitMeta& meta, Position position) const;

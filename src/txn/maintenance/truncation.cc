@@ -9,6 +9,7 @@
 
 #include "base/env/caching_file_system.h"
 #include "base/util/assert.h"
+#include "storage/archive/packing.h"
 #include "txn/maintenance/image_writer.h"
 #include "txn/maintenance/kept_versions.h"
 #include "txn/maintenance/record_reducer.h"
@@ -20,8 +21,9 @@ namespace {
 
 Result<bool> can_reduce_file(const log::CommitLog& log, const archive::RecordFile& part,
                              const TruncationPlan& plan) {
-  if (!plan.reduce) return false;
+  if (!plan.reduce || plan.base != nullptr) return false;
   for (const Position witness : part.witnesses) {
+    if (plan.is_unexpired && plan.is_unexpired(witness)) continue;
     BRAID_ASSIGN(log::Record record, log::read_one(log, witness));
     BRAID_ASSIGN(const Reduction reduction, plan.reduce(record));
     if (reduction.is_changed) return true;
@@ -38,6 +40,7 @@ Result<std::vector<bool>> files_to_rewrite(const log::CommitLog& log,
   std::uint64_t following = plan.up_to.value - previous.up_to.last.value;
   for (std::size_t i = chosen.size(); i-- > 0;) {
     const archive::RecordFile& part = previous.records[i];
+    if (plan.base != nullptr && part.last <= plan.base->manifest.up_to.last) break;
     const std::uint64_t count = part.last.value - part.first.value + 1;
     const bool is_small = part.file.size_bytes < plan.file_bytes / 2 && count <= 2 * following;
     BRAID_ASSIGN(const bool has_expired, can_reduce_file(log, part, plan));
@@ -77,6 +80,8 @@ class RecordFiles {
     if (file_ == nullptr) return Unit{};
     BRAID_ASSIGN(archive::RecordFile part, std::exchange(file_, nullptr)->finish());
     BRAID_TRY(archive::check_records(folder_, part, hash_before_));
+    if (plan_.base != nullptr && holds_.contains(kReplayHold))  // it has the file rewritten anyway
+      std::erase_if(holds_, [](const auto& hold) { return hold.first != kReplayHold; });
     std::set<Position> witnesses;
     for (const auto& [reason, range] : std::exchange(holds_, {}))
       witnesses.insert({range.first, range.second});
@@ -108,6 +113,17 @@ Status ensure_archive_stored(const archive::Folder& folder, const archive::Manif
   return env::ensure_stored(folder.env.files, files, env::Recheck::kIfChanged);
 }
 
+/// The gaps that no truncation has applied yet. `imaged` are the layers of the newest image.
+Result<std::vector<table::Gap>> unapplied_gaps(const archive::ArchivedLog& log,
+                                               const table::Layers& imaged,
+                                               const table::Layers& now) {
+  if (!archive::base_record_of(log.generation()->manifest)) return gaps_since(imaged, now);
+  BRAID_ASSIGN(const auto base, archive::replay_base(log));
+  if (archive::base_record_of(base->manifest)) return gaps_since({}, now);
+  BRAID_ASSIGN(const auto heads, recovery::heads_of_image(log.folder(), base->manifest, log));
+  return gaps_since(*heads.layers, now);
+}
+
 Result<WrittenArchive> write_files(const history::Store& store, const archive::ArchivedLog& log,
                                    const TruncationPlan& plan) {
   const archive::Folder& folder = log.folder();
@@ -116,9 +132,11 @@ Result<WrittenArchive> write_files(const history::Store& store, const archive::A
   WrittenArchive out;
   RecordFiles records(folder, plan, out);
   BRAID_ASSIGN(commit::Heads heads, recovery::heads_of_image(folder, previous, log));
-  BRAID_ASSIGN(
-      const std::vector<bool> rewritten,
-      files_to_rewrite(log, previous, plan, gaps_since(*heads.layers, *store.roots.get()->layers)));
+  std::vector<table::Gap> gaps;
+  if (plan.base == nullptr) {
+    BRAID_ASSIGN(gaps, unapplied_gaps(log, *heads.layers, *store.roots.get()->layers));
+  }
+  BRAID_ASSIGN(const std::vector<bool> rewritten, files_to_rewrite(log, previous, plan, gaps));
   for (std::size_t i = 0; i < rewritten.size(); ++i) {
     const archive::RecordFile& part = previous.records[i];
     if (rewritten[i]) {

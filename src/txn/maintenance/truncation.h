@@ -6,7 +6,9 @@
 
 #include <cstdint>
 #include <functional>
+#include <memory>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "storage/archive/archived_log.h"
@@ -15,12 +17,24 @@
 
 namespace braid::maintenance {
 
+/// The reason for data that only a replay needs. Every cleanup that expires history removes it.
+inline constexpr const char* kReplayHold = "replay";
+
 /// What reducing one record came to.
 struct Reduction {
   bool is_changed = false;
   /// The reasons why data remains. Of the records with the same reason, the first or the last is
   /// the first to become reducible.
   std::vector<std::string> holds;
+  /// What can end these holds: the expiry of the commit's version, of its key or of its effects, or
+  /// anything else. The bits are stored (cleanup_cache.h).
+  static constexpr std::uint8_t kVersion = 1, kKey = 2, kEffects = 4, kOther = 8;
+  std::uint8_t awaits = 0;
+
+  std::string& hold(std::uint8_t until, std::string_view reason) {
+    awaits |= until;
+    return holds.emplace_back(reason);
+  }
 };
 
 struct TruncationPlan {
@@ -28,6 +42,10 @@ struct TruncationPlan {
   Position up_to;
   /// Removes expired data from a record. If empty, nothing is removed.
   std::function<Result<Reduction>(log::Record&)> reduce = {};
+  /// True if `reduce` is known to leave the record as it is, so that it need not be read.
+  std::function<bool(Position)> is_unexpired = {};
+  /// Set for a packing: archive::replay_base(). Requires: no `reduce`, `rewrite` or `amend`.
+  std::shared_ptr<const archive::Generation> base = nullptr;
   /// If set, all record files are written again, and it sees each record in order, after `reduce`.
   std::function<Status(log::Record&)> rewrite = {};
   /// Whether the image leaves the entry out.

@@ -8,7 +8,7 @@
 namespace braid::projection {
 
 std::vector<const manifest::Branch*> branch_heads(const manifest::Root& root) {
-  std::vector<const manifest::Branch*> heads = root.branches.list();
+  std::vector<const manifest::Branch*> heads = root.branches.branches_and_tags();
   std::erase_if(heads, [](const manifest::Branch* branch) {
     return !branch->head || manifest::is_hidden(branch->name);
   });

@@ -118,7 +118,7 @@ void Runner::read_schemas() {
   if (newest_schema_ == root->catalogs->newest()) return;
   // Earlier schemas count too, because a new branch can start at an earlier commit.
   std::set<Position> seen;
-  for (const manifest::Branch* const branch : root->branches.list()) {
+  for (const manifest::Branch* const branch : root->branches.unordered()) {
     const table::SchemaVersion* version = root->catalogs->at(branch->catalog).get();
     while (version != nullptr && version->position > newest_schema_ &&
            seen.insert(version->position).second) {

@@ -6,6 +6,7 @@
 #include "base/util/coding.h"
 #include "storage/archive/archived_log.h"
 #include "storage/archive/entry_file.h"
+#include "storage/archive/packing.h"
 #include "storage/state/keys.h"
 #include "storage/state/memory_state.h"
 #include "storage/state/rocks_state.h"
@@ -117,7 +118,7 @@ Result<std::map<Position, Position>> schema_changes_in(const state::State& state
     if (is_whole) changes[*position] = *previous;
     return is_whole;
   }));
-  for (const manifest::Branch* const branch : heads.branches.list())
+  for (const manifest::Branch* const branch : heads.branches.unordered())
     is_whole = is_whole && is_known(branch->catalog);
   if (is_whole) return changes;
   return Error(ErrorCode::corrupt, "the state lacks a schema that a branch has");
@@ -362,7 +363,12 @@ Result<std::shared_ptr<manifest::Root>> recover_root(const log::CommitLog& log,
   if (archived == nullptr)
     return replay_rest(log, std::move(state), into, fragments, limits, domains);
   std::shared_ptr<manifest::Root> root;
-  BRAID_TRY(archived->with_generation([&](const archive::Generation& current) -> Status {
+  BRAID_TRY(archived->with_generation([&](const archive::Generation& newest) -> Status {
+    std::shared_ptr<const archive::Generation> base;
+    if (limits.up_to != Position{} && limits.up_to < newest.manifest.up_to.last) {
+      BRAID_ASSIGN(base, archive::replay_base(*archived));
+    }
+    const archive::Generation& current = base == nullptr ? newest : *base;
     const Position image = current.manifest.up_to.last;
     const bool is_usable = limits.up_to == Position{} || limits.up_to >= image;
     if (is_usable && (state->applied().position < image || lacks_erasure(*state, current, log))) {

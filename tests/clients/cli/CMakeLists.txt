@@ -12,7 +12,7 @@ if(TARGET braid)
   set_tests_properties(cli.terminal cli.kv cli.outbox PROPERTIES LABELS process TIMEOUT 900
     ENVIRONMENT "BRAID_BINARY=$<TARGET_FILE:braid>;PYTHONDONTWRITEBYTECODE=1")
   foreach(name IN ITEMS shell_session omnigraph
-      truncation truncation_model truncation_kill retention retention_model
+      truncation truncation_model truncation_kill retention retention_model fork_files
       damage erase erase_kill erase_model algorithms packed_storage
       erase_keys job_removal conversion defaults import_kill load_csv
       work work_kill fleet languages rdf foreign_keys help
@@ -41,7 +41,7 @@ if(TARGET braid)
       PROPERTY ENVIRONMENT BRAID_STRIKER=$<TARGET_FILE:cli_striker>)
   endif()
   braid_label_tests(cli extended fleet)
-  braid_label_tests(cli storage blob damage packed_storage truncation truncation_kill)
+  braid_label_tests(cli storage blob damage fork_files packed_storage truncation truncation_kill)
   braid_label_tests(cli formats foreign_keys load_csv omnigraph rdf series)
   braid_label_tests(cli txn blame blame_model blob broker conversion damage defaults edge_pairs
     erase erase_keys erase_kill erase_model history import_kill job job_removal job_stream
@@ -73,13 +73,14 @@ add_library(nfs_locks MODULE nfs_locks.cc)
 # tools/ctest_targets finds the files in bin/ that have the name of their target.
 set_target_properties(nfs_locks PROPERTIES PREFIX "" SUFFIX "" LIBRARY_OUTPUT_DIRECTORY ${CMAKE_RUNTIME_OUTPUT_DIRECTORY})
 if(TARGET braid AND NOT BRAID_SANITIZE)  # they preload a library and measure memory
-  foreach(name IN ITEMS large_writes readers resources)
+  foreach(name IN ITEMS capped_compaction large_writes readers resources)
     add_test(NAME cli.${name} COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/${name}_test.py)
     set_tests_properties(cli.${name} PROPERTIES LABELS process TIMEOUT 900 ENVIRONMENT
       "BRAID_BINARY=$<TARGET_FILE:braid>;BRAID_NFS_LOCKS=$<TARGET_FILE:nfs_locks>;PYTHONDONTWRITEBYTECODE=1")
   endforeach()
   braid_label_tests(cli base readers)
-  braid_label_tests(cli storage large_writes readers resources)
+  braid_label_tests(cli extended capped_compaction)
+  braid_label_tests(cli storage capped_compaction large_writes readers resources)
   braid_label_tests(cli formats resources)
   braid_label_tests(cli txn large_writes readers)
 endif()

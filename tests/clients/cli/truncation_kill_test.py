@@ -49,6 +49,22 @@ class Kills(KillCase):
             self.kill_at_each_step(is_truncated)
 
     @extended
+    def test_a_packing_loses_no_version(self):
+        first = self.create(rows=[node("a")])
+        self.clean()
+        self.braid("mutate -e", "UNWIND range(1, 520) AS n CALL (n) "
+                   "{ MATCH (p:Person) SET p.age = n } IN TRANSACTIONS OF 1 ROW")
+        for kind, number, _ in self.each_kill(("sync", "rename", "unlink"), "cleanup", every=2):
+            with self.subTest(kind=kind, number=number):
+                if number % 4 == 1:
+                    self.drop_state()
+                self.braid("cleanup")
+                self.assertEqual(len(list(self.graph.glob("archive/*.image"))), 2)
+                self.assertEqual(self.values("age", "--at main~20"), {"a": 500})
+                self.assertEqual(self.people(f"--at {first}"), {"a": {}})
+                self.verify()
+
+    @extended
     def test_tagged_versions_stay_while_those_between_expire(self):
         self.create(rows=[node(KEY), *(node(name, email=name) for name in "abcdef")])
         self.braid("optimize")

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 if(TARGET braid)
   find_package(Python3 REQUIRED COMPONENTS Interpreter)
-  set(names backup damage repair back_ends scheduled)
+  set(names backup damage repair back_ends scheduled packing)
   set(environment BRAID_BINARY=$<TARGET_FILE:braid> PYTHONDONTWRITEBYTECODE=1
     PYTHONPATH=${PROJECT_SOURCE_DIR}/tests/clients/cli:${PROJECT_SOURCE_DIR}/tests/storage/remote:${PROJECT_SOURCE_DIR}/tests/server/routes)
   if(TARGET braid-sql)
@@ -19,6 +19,7 @@ if(TARGET braid)
     set_tests_properties(backup.${name} PROPERTIES LABELS process TIMEOUT 900
       ENVIRONMENT "${environment}")
   endforeach()
-  braid_label_tests(backup storage back_ends repair)
+  braid_label_tests(backup storage back_ends packing repair)
+  braid_label_tests(backup txn packing)
   braid_label_tests(backup server scheduled)
 endif()

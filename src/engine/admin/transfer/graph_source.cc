@@ -8,6 +8,7 @@
 #include "engine/core/access/permit.h"
 #include "engine/core/graph_core.h"
 #include "storage/archive/archived_log.h"
+#include "storage/archive/packing.h"
 #include "storage/directory/lock_wait.h"
 #include "storage/log/log_builder.h"
 #include "txn/commit/hold.h"
@@ -110,7 +111,13 @@ Result<bool> try_capture(GraphCore& core, OnDamage on_damage,
   BRAID_ASSIGN(const Origin origin, origin_of(core));
   if (origin.archive_record > root->position) return false;
   const auto read_log = [&](Position first, Position last, const log::RecordVisitor& visit) {
-    return live_log(core).read(first, last, visit);
+    return core.log().read(first, last, [&](const log::Record& record) -> Status {
+      const auto is_altered = [](const log::Section& one) { return one.erased || one.replaced; };
+      if (std::ranges::none_of(record.sections, is_altered) ||
+          record.position > archive::image_position(core.log()))
+        return visit(record);
+      return Error(ErrorCode::history_reclaimed, "the log was truncated while it was being copied");
+    });
   };
   Capture capture{core, GraphSource(core.env().files, core.path(), origin, read_log), root};
   capture.taken_ms = now_ms;
@@ -203,13 +210,16 @@ Result<LastCommit> last_commit_up_to(const log::CommitLog& from, Position last) 
   return LastCommit{};
 }
 
-Result<Origin> origin_of(GraphCore& core) {
+Result<Origin> origin_of(GraphCore& core, Packing packing) {
   Origin origin;
   BRAID_ASSIGN(origin.stamp, backend::GraphDirectory(core.env(), core.path()).read_format());
   const archive::ArchivedLog* const archived = archive::archive_of(core.log());
   if (archived == nullptr) return origin;
   BRAID_TRY(archived->adopt_newest());
-  const auto generation = archived->generation();
+  auto generation = archived->generation();
+  if (packing == Packing::kIgnored) {
+    BRAID_ASSIGN(generation, archive::replay_base(*archived));
+  }
   origin.archived = generation->manifest;
   origin.archive_record = generation->record;
   BRAID_ASSIGN(origin.last_commit, last_commit_up_to(core.log(), origin.start().last));

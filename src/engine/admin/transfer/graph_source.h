@@ -68,8 +68,10 @@ enum class OnDamage : std::uint8_t { kFail, kSkip };
 Status with_capture(const Graph& graph, OnDamage on_damage,
                     const std::function<Status(Capture&)>& work);
 
+/// A copy or backup ignores packings (storage/archive/packing.h), so that it has every point.
+enum class Packing : std::uint8_t { kIgnored, kCounts };
 /// As of the newest truncation.
-Result<Origin> origin_of(GraphCore& core);
+Result<Origin> origin_of(GraphCore& core, Packing packing = Packing::kIgnored);
 /// The last commit up to the position.
 Result<LastCommit> last_commit_up_to(const log::CommitLog& from, Position last);
 

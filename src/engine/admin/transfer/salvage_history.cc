@@ -16,6 +16,7 @@
 #include "engine/core/graph_core.h"
 #include "storage/archive/entry_file.h"
 #include "storage/archive/found_manifest.h"
+#include "storage/archive/packing.h"
 #include "storage/log/end_mark.h"
 #include "storage/log/salvage.h"
 #include "storage/remote/salvaged_log.h"
@@ -72,10 +73,49 @@ Result<DamagedGraph> open_damaged_url(const std::string& location, const OpenOpt
                       log->known_end(), log};
 }
 
+/// Also reads the intact records of a packed archive, from `begin` to just before `end`.
+GraphSource::ReadLog with_packed_records(const DamagedGraph& graph, const archive::Manifest& packed,
+                                         Position begin, Position end) {
+  return [graph, packed, begin, end](Position first, Position last,
+                                     const log::RecordVisitor& visit) -> Status {
+    const env::Env& machine = env::real_env();
+    env::Env own{*graph.files, machine.clock, machine.random, machine.workers};
+    const archive::Folder folder{own, env::join(graph.path, archive::kFolder)};
+    archive::RecordCache cache;
+    for (Position at = std::max(first, begin); at <= last && at < end; at = at.next()) {
+      const auto block = cache.block_at(folder, packed, at);
+      if (!block && !is_damage(block.error())) return block.error();
+      if (block) BRAID_TRY(visit((**block)[at.value - (*block)->front().position.value]));
+    }
+    return last < end ? Status(Unit{}) : graph.read_log(std::max(first, end), last, visit);
+  };
+}
+
+/// Lets a salvage start at the base of a packing. The live log begins at `live`.
+Status add_packing_base(DamagedGraph& graph, Position live, std::vector<Origin>& origins) {
+  const archive::Manifest packed = origins.front().archived;
+  const std::optional<Position> base = archive::base_record_of(packed);
+  if (!base) return Unit{};
+  const Position end = std::min(live, packed.up_to.last.next());
+  Position begin = std::max(*base, Position{1});
+  const auto add = [&](const log::Record& record) -> Status {
+    BRAID_ASSIGN(const archive::Manifest archived, archive::manifest_of(record));
+    origins.insert(origins.end() - 1, {graph.stamp, archived, record.position, {}});
+    begin = archived.up_to.last.next();
+    return Unit{};
+  };
+  if (*base != Position{})
+    BRAID_TRY(with_packed_records(graph, packed, *base, end)(*base, *base, add));
+  graph.read_log = with_packed_records(graph, packed, begin, end);
+  return Unit{};
+}
+
 /// The possible beginnings of the salvaged log, newest first. Also raises `known_end`.
 Result<std::vector<Origin>> find_origins(DamagedGraph& graph) {
   std::vector<Origin> origins{{graph.stamp, {}, {}, {}}};
+  Position live = table::kNoLimit;
   const Status read = graph.read_log({1}, table::kNoLimit, [&](const log::Record& record) {
+    live = std::min(live, record.position);
     graph.known_end = std::max(graph.known_end, record.position);
     if (record.type != state::number_of(state::RecordType::truncation)) return Status(Unit{});
     if (const auto archived = archive::manifest_of(record))
@@ -83,6 +123,8 @@ Result<std::vector<Origin>> find_origins(DamagedGraph& graph) {
     return Status(Unit{});
   });
   if (!read && !is_damage(read.error())) return read.error();
+  const Status added = add_packing_base(graph, live, origins);
+  if (!added && !is_damage(added.error())) return added.error();
   return origins;
 }
 

@@ -43,7 +43,7 @@ class StateSalvage {
 
   /// False if there is nothing that this kind of salvage mends.
   Result<bool> prepare() {
-    BRAID_ASSIGN(origin_, origin_of(core_));
+    BRAID_ASSIGN(origin_, origin_of(core_, Packing::kCounts));
     GraphSource original(files_, core_.path(), origin_, {});
     bool has_archive = true;
     for (const archive::FileRef& file : origin_.archived.files()) {

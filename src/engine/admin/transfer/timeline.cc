@@ -9,6 +9,7 @@
 
 #include "base/env/memory_file_system.h"
 #include "storage/archive/entry_file.h"
+#include "storage/archive/packing.h"
 #include "storage/fragments/fragment_store.h"
 #include "storage/state/memory_state.h"
 #include "txn/commit/record_time.h"
@@ -44,8 +45,11 @@ class Timeline {
     std::optional<std::int64_t> clock_ms;
     BRAID_TRY(source_.read_records(last, [&](const log::Record& record) -> Status {
       if (record.type == state::number_of(state::RecordType::truncation) &&
-          record.position > origin_.archive_record)
-        return commit::does_not_follow(record.position, "archive");
+          record.position > origin_.archive_record) {
+        BRAID_ASSIGN(const archive::Manifest later, archive::manifest_of(record));
+        if (!archive::base_record_of(later))
+          return commit::does_not_follow(record.position, "archive");
+      }
       std::vector<state::StateWrite> writes;
       BRAID_TRY(replay.apply(record, writes));
       for (const state::StateWrite& entry : writes) BRAID_TRY(note_blob(entry));

@@ -120,7 +120,7 @@ Status Permit::check_operations(const Need& needed) const {
 Status Permit::check_all_branches(Action what) const {
   BRAID_TRY(ask({what}));
   BRAID_ASSIGN(const auto root, core_.root());
-  for (const manifest::Branch* const branch : root->branches.list()) {
+  for (const manifest::Branch* const branch : root->branches.branches_and_tags()) {
     if (manifest::is_hidden(branch->name)) continue;
     BRAID_ASSIGN(const bool is_allowed, allows(need::action({what, branch->name})));
     if (is_allowed) continue;
@@ -142,7 +142,7 @@ Status Permit::check_commit(Action what, const std::optional<manifest::CommitRef
   std::optional<history::Store> limited;
   // First parents are tested in constant time. Merged commits need a walk of the log.
   for (const bool follows_merges : {false, true}) {
-    for (const manifest::Branch* const branch : root->branches.list()) {
+    for (const manifest::Branch* const branch : root->branches.branches_and_tags()) {
       if (manifest::is_hidden(branch->name)) continue;
       const bool is_direct = !meta || history::is_in_history(*branch, *meta, commit->position);
       if (is_direct == follows_merges) continue;
