@@ -89,8 +89,7 @@ struct OpenOptions {
   std::string process_name = "braid";
   /// Changes are dated by the machine's clock even if it is more than a day behind the graph's last
   /// change, or more than 366 days ahead of it. Otherwise they are `unavailable` {clock, last}
-  /// then: a graph's time never goes back, so one change under a wrong clock would date all later
-  /// ones.
+  /// then: a graph's time never goes back, so a wrong clock would date all later changes.
   bool accept_clock = false;
   /// Does without the state that is there, which may be damaged: it is made again from the log, by
   /// a handle that only reads for itself alone. A writer removes its checkpoints, too.
@@ -113,6 +112,7 @@ struct OpenOptions {
   /// LOAD CSV reads the files below this directory. Empty: none. "/" allows every file, including
   /// links and names relative to the working directory. See also Caller::may_import.
   std::string import_directory = {};
+  bool pack_log = true;  ///< False, or BRAID_PACK_LOG=0, turns off automatic packing of the log.
 };
 
 /// One input of a load.

@@ -138,7 +138,8 @@ engine::CoreOptions core_options(const OpenOptions& options) {
   core.open = options;
   core.log.accept_clock = options.accept_clock;
   const std::string packs = env::environment_variable("BRAID_PACK_LOG").value_or("");
-  core.maintenance.packs_log = packs != "0" && packs != "false" && packs != "off";
+  core.maintenance.packs_log =
+      options.pack_log && packs != "0" && packs != "false" && packs != "off";
   core.open.process_name =
       fmt::format("{} (process {})", options.process_name, env::process_number());
   return core;
