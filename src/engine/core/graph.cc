@@ -9,6 +9,7 @@
 #include "base/env/file_handle.h"
 #include "base/env/memory_limit.h"
 #include "base/env/real.h"
+#include "base/env/terminal.h"
 #include "braid/domain_snapshot.h"
 #include "engine/core/graph_calls.h"
 #include "engine/core/guarded.h"
@@ -137,6 +138,9 @@ engine::CoreOptions core_options(const OpenOptions& options) {
   // Queries cache the unflushed rows, which take several times their size once they are decoded.
   core.maintenance.fold_bytes = std::min(core.maintenance.fold_bytes, env::memory_bytes() / 128);
   core.followed_bytes_max = std::min(core.followed_bytes_max, env::memory_bytes() / 16);
+  const std::string packs = env::environment_variable("BRAID_PACK_LOG").value_or("");
+  core.maintenance.packs_log =
+      options.pack_log && packs != "0" && packs != "false" && packs != "off";
   core.open.process_name =
       fmt::format("{} (process {})", options.process_name, env::process_number());
   return core;
