@@ -573,7 +573,7 @@ Status FragmentStore::verify(const table::Pin& pin,
     whole_.erase(pin.object);
     return whole;
   }
-  BRAID_ASSIGN(const auto opened, fragment(pin, type, is_edge));
+  BRAID_ASSIGN(const auto opened, uncached_fragment(pin, type, is_edge));
   const Status checked = opened->check();
   return checked ? check_chunks(mapped) : Status(in_file(checked.error(), path));
 }
