@@ -148,13 +148,6 @@ std::map<BranchIncarnation, const manifest::Branch*> branches_to_fold(const mani
   return found;
 }
 
-/// A flush holds the ids of its rows in memory, which takes a few times their stored size.
-MaintenanceOptions within_memory(MaintenanceOptions options) {
-  if (options.fold_bytes == MaintenanceOptions().fold_bytes)
-    options.fold_bytes = std::min(options.fold_bytes, env::memory_bytes() / 12);
-  return options;
-}
-
 void backfill_indexes(const history::Store& store) {
   const auto root = store.roots.get();
   std::vector<table::Image> heads;
@@ -167,7 +160,7 @@ void backfill_indexes(const history::Store& store) {
 
 Maintenance::Maintenance(const Parts& parts, const MaintenanceOptions& options)
     : parts_(parts),
-      options_(within_memory(options)),
+      options_(options),
       schedule_(
           std::make_unique<FlushSchedule>(options.early_flush_rows, parts.roots.get()->position)) {
   if (parts_.checkpoints) {
