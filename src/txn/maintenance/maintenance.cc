@@ -7,6 +7,7 @@
 #include <string>
 #include <utility>
 
+#include "base/env/memory_limit.h"
 #include "base/env/real.h"
 #include "storage/archive/archived_log.h"
 #include "storage/index/index_store.h"
@@ -45,6 +46,13 @@ bool has_sparse_fragment(const table::Layers::Table& files, const table::FoldOpt
   return !files.folds.empty() && std::ranges::any_of(files.folds.back()->fragments, is_sparse);
 }
 
+/// A large compaction takes nearly all memory that the budget has for work, so it gives way.
+Status check_room_to_compact() {
+  if (env::work_bytes() <= env::bytes_for(env::MemoryShare::kWork) / 2) return Unit{};
+  return Error(ErrorCode::unavailable,
+               "loads or queries are using the memory that a compaction needs; try again later");
+}
+
 /// Hands on, until it is told to stop.
 class StoppableFolds final : public table::FoldSink {
  public:
@@ -56,6 +64,7 @@ class StoppableFolds final : public table::FoldSink {
       const std::shared_ptr<const schema::RecordType>& type, bool is_edge,
       const table::FragmentOptions& options) override {
     BRAID_TRY(go_on());
+    if (std::exchange(has_fragment_, true)) BRAID_TRY(check_room_to_compact());
     table::FragmentOptions bounded = options;
     bounded.batch_bytes = std::min<std::uint64_t>(options.batch_bytes, env::memory_bytes() / 8);
     return files_.begin_fragment(type, is_edge, bounded);
@@ -69,6 +78,7 @@ class StoppableFolds final : public table::FoldSink {
  private:
   fragments::FoldFiles files_;
   const std::atomic<bool>& stopped_;
+  bool has_fragment_ = false;
 };
 
 // T15: a fold of a fork copies what its parent has; not before the fork has something of its own.
@@ -484,7 +494,8 @@ env::NextStep Maintenance::step() {
     counted = delta_bytes_[*table];
   }
   const env::Lock lock(mutex_);
-  const auto folded = fold(*table, options_.fold);
+  const Status room = counted < options_.fold_bytes ? check_room_to_compact() : Unit{};
+  const auto folded = room ? fold(*table, options_.fold) : room.error();
   if (folded) forget_metered({{*table, counted}});
   // One that cannot be folded, or need not be, keeps no other one from it.
   if (!folded || !*folded) {
