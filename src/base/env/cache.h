@@ -38,14 +38,14 @@ template <class Key, class Value>
 class Cache final : CachePool::Member {
  public:
   struct Entry;
-  using Place = typename std::list<Entry>::iterator;
+  using Place = std::list<Entry>::iterator;
   using Index = std::multimap<Key, Place, std::less<>>;
   struct Entry {
     const Key& key() const { return indexed->first; }
     Value value;
     CacheCost cost = {};
     std::uint64_t last_use = 0;
-    typename Index::iterator indexed = {};
+    Index::iterator indexed = {};
   };
 
   /// Exclusive access to the entries, the most recently used first. Limits are enforced, and values

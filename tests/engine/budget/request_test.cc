@@ -159,7 +159,7 @@ class LongWork : public RequestBudget {
   static constexpr const char* kPattern = "(?s).*a.{999}.{999}z";
 
   LongWork() {
-    std::mt19937 random(1);
+    std::mt19937 random(1);  // NOLINT(bugprone-random-generator-seed): repeatable
     while (text_.size() < 8'000) text_ += "ab"[random() % 2];
   }
   static std::string checked_schema() {
