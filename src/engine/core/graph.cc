@@ -140,7 +140,7 @@ engine::CoreOptions core_options(const OpenOptions& options) {
   core.followed_bytes_max = std::min(core.followed_bytes_max, env::memory_bytes() / 16);
   const std::string packs = env::environment_variable("BRAID_PACK_LOG").value_or("");
   core.maintenance.packs_log =
-      options.pack_log && packs != "0" && packs != "false" && packs != "off";
+      options.pack_log && (packs.empty() || packs == "1" || packs == "true" || packs == "on");
   core.open.process_name =
       fmt::format("{} (process {})", options.process_name, env::process_number());
   return core;

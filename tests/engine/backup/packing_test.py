@@ -34,7 +34,7 @@ class Packing(BackupCase, TruncationCase):
         early = self.add(1)
         self.ask("optimize g")
         self.grow(0)
-        self.environment["BRAID_PACK_LOG"] = "0"
+        self.environment["BRAID_PACK_LOG"] = "no"
         self.ask("cleanup g")
         self.assertEqual(self.images(), [])
         del self.environment["BRAID_PACK_LOG"]
