@@ -110,7 +110,7 @@ TEST_F(VerifyLimits, StateAndImageLackWhatAnArchivedCommitMakesThenFound) {
 
 TEST_F(VerifyLimits, NoTemporarySpaceThenAnErrorAndNoFinding) {
   load_items();
-  for (const std::uint64_t bytes : {0, 10'000, 30'000}) {
+  for (const std::uint64_t bytes : {0U, 10'000U, 30'000U}) {
     const std::uint64_t before = env::spill_space().bytes_max.exchange(bytes);
     EXPECT_EQ(code_of(verify_in_little_memory()), ErrorCode::resource_limit);
     env::spill_space().bytes_max = before;
