@@ -93,7 +93,7 @@ constexpr Field kTotalTempSpace =
     ops::size_field("max_temp_space", "The temporary files of all running statements")
         .with_default("32G");
 constexpr Field kQueryTimeout =
-    ops::seconds_field("query_timeout", "The time limit of a statement; 0 for none")
+    ops::seconds_field("query_timeout", "The time limit of a request; 0 for none")
         .with_default("60");
 constexpr Field kClientTimeout =
     ops::seconds_field("client_timeout",
