@@ -10,6 +10,7 @@
 #include "storage/directory/directory_leases.h"
 #include "storage/search/segment_cache.h"
 #include "txn/maintenance/holders.h"
+#include "txn/maintenance/origin_keeper.h"
 #include "txn/projection/runner.h"
 #include "txn/write/branch_operation.h"
 
@@ -42,6 +43,38 @@ Result<OptimizeReport> run_optimize(GraphCore& core, const OptimizeOptions& opti
   return report;
 }
 
+Result<CleanupReport> preview_cleanup(GraphCore& core, const write::Gateway& gateway,
+                                      const CleanupOptions& options) {
+  const auto cache = core.maintenance()->load_cleanup_cache(options);
+  BRAID_ASSIGN(const auto plan, core.maintenance()->plan_cleanup(options, cache));
+  std::optional<Position> reader;
+  if (plan.expires()) {
+    BRAID_ASSIGN(reader, core.oldest_reader());
+  }
+  CleanupReport preview;
+  BRAID_ASSIGN(preview.held_by, maintenance::list_holders(gateway.writer(), plan, options, reader));
+  return preview;
+}
+
+/// Plans the cleanup and deletes the merge references that it does not need. Nullopt if it yields.
+Result<std::optional<maintenance::RetentionPlan>> begin_cleanup(
+    GraphCore& core, const write::Gateway& gateway, const CleanupOptions& options,
+    const maintenance::ShouldYield& should_yield) {
+  const auto cache = core.maintenance()->load_cleanup_cache(options);
+  if (cache != nullptr) {
+    BRAID_ASSIGN(const bool is_kept,
+                 maintenance::keep_origins(gateway, options, *cache, should_yield));
+    if (!is_kept) return std::optional<maintenance::RetentionPlan>();
+  }
+  const env::Lock lock(core.revision_mutex());
+  // New merges wait only while those that came meanwhile are traced.
+  if (cache != nullptr) BRAID_TRY(maintenance::keep_origins(gateway, options, *cache, {}));
+  BRAID_ASSIGN(auto plan, core.maintenance()->plan_cleanup(options, cache));
+  for (const manifest::Branch& reference : plan.unneeded_references)
+    BRAID_TRY(write::delete_if_unmoved(gateway, reference, for_whole_graph(options.actor)));
+  return std::optional(std::move(plan));
+}
+
 }  // namespace
 
 Result<CleanupReport> run_cleanup(GraphCore& core, const CleanupOptions& options,
@@ -53,28 +86,14 @@ Result<CleanupReport> run_cleanup(GraphCore& core, const CleanupOptions& options
         .with("option", options.keep_commits == 0U ? "keep_commits" : "older_than_ms")
         .with("min", options.keep_commits == 0U ? 1 : 0);
   }
-  if (options.dry_run) {
-    BRAID_ASSIGN(const maintenance::RetentionPlan plan, core.maintenance()->plan_cleanup(options));
-    std::optional<Position> reader;
-    if (plan.expires()) {
-      BRAID_ASSIGN(reader, core.oldest_reader());
-    }
-    CleanupReport preview;
-    BRAID_ASSIGN(preview.held_by,
-                 maintenance::list_holders(gateway.writer(), plan, options, reader));
-    return preview;
-  }
+  if (options.dry_run) return preview_cleanup(core, gateway, options);
   gateway.writer().record_accepted_clock(gateway, who);
   const auto loan = gateway.writer().borrow_space();
   static_cast<void>(core.intents().end_all().ok());  // what cannot be ended now keeps its files
   const env::Lock no_new_pins(core.pin_mutex());
-  maintenance::RetentionPlan plan;
-  {
-    const env::Lock lock(core.revision_mutex());
-    BRAID_ASSIGN(plan, core.maintenance()->plan_cleanup(options));
-    for (const manifest::Branch& reference : plan.unneeded_references)
-      BRAID_TRY(write::delete_if_unmoved(gateway, reference, who));
-  }
+  BRAID_ASSIGN(const auto planned, begin_cleanup(core, gateway, options, should_yield));
+  if (!planned) return CleanupReport{};
+  const maintenance::RetentionPlan& plan = *planned;
   std::optional<projection::Runner::Pause> pause(std::in_place, core.projections());
   // In an older format every reader holds all history, and overlapping readers would do so for
   // ever.

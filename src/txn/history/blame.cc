@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <utility>
 
+#include "base/util/hash.h"
 #include "base/value/convert.h"
 #include "base/value/fields.h"
 #include "base/value/number.h"
@@ -87,6 +88,8 @@ struct RowTracer::Step {
   const schema::Schema* schema = nullptr;
   std::array<Parent, 2> parents;
   std::vector<commit::JoinedRow> joined;
+  /// Empty unless a cleanup has stored them.
+  MergeOrigins origins;
   Charge memory;
   mutable std::map<TableId, TracedCommit> merged_commits;
 
@@ -108,6 +111,8 @@ struct RowTracer::RowVersion {
   /// schemaless graph, it is the property that the conversion made.
   std::vector<const schema::Property*> columns;
   bool exists = false;
+  Position stamp;
+  /// Under row rules it may be later than `stamp`.
   Position written;
   TracedValues values;
 
@@ -115,6 +120,7 @@ struct RowTracer::RowVersion {
     BRAID_ASSIGN(const auto stored, image.row(type->id, id));
     if (!stored) return Unit{};
     exists = true;
+    stamp = stored->stamp;
     BRAID_ASSIGN(written, last_touched(image, type, *stored));
     if (type.is_edge) {
       ends = shown_ends = {stored->row.src, stored->row.dst};
@@ -130,6 +136,22 @@ struct RowTracer::RowVersion {
       if (!value.is_null()) values[{TracedPart::kProperty, property.name}] = std::move(value);
     }
     return Unit{};
+  }
+
+  /// Null for a label, an endpoint, or a property that is shown without a schema.
+  const schema::Property* column_of(const TracedKey& key) const {
+    if (key.first != TracedPart::kProperty || shown->is_schemaless) return nullptr;
+    const auto found = std::ranges::find(shown->properties, key.second, &schema::Property::name);
+    return columns[static_cast<std::size_t>(found - shown->properties.begin())];
+  }
+
+  /// The same under every later schema, because declared properties go by their ids.
+  OriginKey origin_key(const TracedKey& key) const {
+    std::string name = key.second;
+    if (const schema::Property* const column = column_of(key))
+      name = type->is_schemaless ? column->name : std::to_string(column->id.value);
+    name.insert(name.begin(), static_cast<char>(key.first));
+    return {base::xxh3_128(name, type->id.value).low, base::xxh3_128(id, stamp.value).low};
   }
 
   /// An edge has not moved if only the id of its endpoint has changed.
@@ -171,6 +193,11 @@ struct RowTracer::Trail {
   bool is_merged = false;
   /// False after a merge whose first parent has expired, and may have had the values too.
   bool is_complete = true;
+
+  /// Whether the source of the value's merge had it from the target, where `commit` is.
+  bool is_inherited(const BlamedValue& blamed, const CommitInfo& commit) const {
+    return !is_complete && blamed.merge != nullptr && blamed.merge->branch == commit.branch;
+  }
 };
 
 Result<std::shared_ptr<const RowTracer::Step>> RowTracer::step_at(Position position) {
@@ -191,6 +218,10 @@ Result<std::shared_ptr<const RowTracer::Step>> RowTracer::step_at(Position posit
     parents = {links.first_parent(), std::nullopt};
     if (!links.parents.empty() && parents[0] != links.parents.back())
       parents[1] = links.parents.back();
+    if (parents[1]) {
+      BRAID_ASSIGN(step->origins, origins_of(position));
+      BRAID_TRY(step->memory.grow(step->origins.memory_bytes()));
+    }
   }
   for (std::size_t i = 0; i < parents.size(); ++i) {
     if (!parents[i]) continue;
@@ -203,6 +234,19 @@ Result<std::shared_ptr<const RowTracer::Step>> RowTracer::step_at(Position posit
   // The newest commits stay, because every row's history starts among them.
   if (steps_.size() == kTracedStepsMax) steps_.erase(steps_.begin());
   return steps_[position] = step;
+}
+
+Result<MergeOrigins> RowTracer::origins_of(Position merge) const {
+  if (assumed_ != nullptr && assumed_->contains(merge))
+    return MergeOrigins::parse(assumed_->at(merge));
+  BRAID_ASSIGN(const auto text, stored_origins(root_, merge));
+  return MergeOrigins::parse(text.value_or(""));
+}
+
+Result<TracedCommit> RowTracer::commit_at(Position position) {
+  if (position == Position{}) return TracedCommit();
+  BRAID_ASSIGN(const auto step, step_at(position));
+  return step->commit;
 }
 
 Result<RowTracer::RowVersion> RowTracer::current(schema::TypeRef type,
@@ -279,8 +323,33 @@ Result<TracedCommit> RowTracer::merged_commit(const Step& merge, TableId table) 
                         : without_actor(*merge.commit);
 }
 
+Status RowTracer::apply_origins(Trail& trail, const Step& merge) {
+  const RowVersion& version = trail.version;
+  const schema::RecordType* const written = table::type_of(*merge.schema, version.type->id);
+  // The origins were traced without row rules, and may name a commit that wrote a hidden version.
+  if (merge.origins.empty() || version.stamp != version.written || written == nullptr ||
+      image_.may_hide(version.shown->id))
+    return Unit{};
+  for (const auto& [key, blamed] : std::exchange(trail.open, {})) {
+    const schema::Property* const column = version.column_of(key);
+    if (column != nullptr && !written->is_schemaless && written->property(column->id) == nullptr) {
+      trail.open.emplace(key, blamed);
+      continue;
+    }
+    const Origin& origin = merge.origins.find(version.origin_key(key));
+    BRAID_ASSIGN(blamed->commit, commit_at(origin.commit));
+    if (!origin.has_actor) blamed->commit = without_actor(*blamed->commit);
+    blamed->is_complete = trail.is_complete && origin.is_complete;
+    if (!trail.is_merged || trail.is_inherited(*blamed, *merge.commit)) {
+      BRAID_ASSIGN(blamed->merge, commit_at(origin.merge));
+    }
+  }
+  return Unit{};
+}
+
 Status RowTracer::follow(Trail trail, std::vector<Trail>& trails) {
   BRAID_ASSIGN(const auto step, step_at(trail.version.written));
+  BRAID_TRY(apply_origins(trail, *step));
   const auto& [first, second] = step->parents;
   for (std::size_t parent = 0; parent < 2 && !trail.open.empty(); ++parent) {
     Trail next;
@@ -306,9 +375,7 @@ Status RowTracer::follow(Trail trail, std::vector<Trail>& trails) {
   for (const auto& [key, blamed] : trail.open) {
     blamed->commit = author;
     blamed->is_complete = trail.is_complete && !has_expired;
-    // The source had inherited the value from the target.
-    const bool is_inherited = !trail.is_complete && blamed->merge != nullptr &&
-                              blamed->merge->branch == step->commit->branch;
+    const bool is_inherited = step->commit != nullptr && trail.is_inherited(*blamed, *step->commit);
     if (is_inherited) blamed->merge = nullptr;
     if (second.has_expired && (is_inherited || !trail.is_merged)) blamed->merge = step->commit;
   }
@@ -316,9 +383,28 @@ Status RowTracer::follow(Trail trail, std::vector<Trail>& trails) {
 }
 
 Result<std::vector<BlamedValue>> RowTracer::blame(schema::TypeRef type, const std::string& id) {
+  BRAID_ASSIGN(RowVersion version, current(type, id));
+  return blame(std::move(version));
+}
+
+Status RowTracer::add_origins(schema::TypeRef type, const std::string& id,
+                              std::vector<MergeOrigins::Entry>& entries) {
+  BRAID_ASSIGN(RowVersion version, current(type, id));
+  std::size_t at = entries.size();
+  for (const auto& value : version.values) entries.push_back({version.origin_key(value.first), {}});
+  BRAID_ASSIGN(const std::vector<BlamedValue> values, blame(std::move(version)));
+  for (const BlamedValue& value : values) {
+    entries[at++].origin = {value.commit->position,
+                            value.merge ? value.merge->position : Position{}, value.is_complete,
+                            !value.commit->principal.empty()};
+  }
+  return Unit{};
+}
+
+Result<std::vector<BlamedValue>> RowTracer::blame(RowVersion version) {
   std::vector<Trail> trails(1);
   Trail& first = trails.front();
-  BRAID_ASSIGN(first.version, current(type, id));
+  first.version = std::move(version);
   std::vector<BlamedValue> blamed;
   if (!first.version.exists) return blamed;
   blamed.reserve(first.version.values.size());  // the trails point into it

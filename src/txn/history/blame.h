@@ -12,6 +12,7 @@
 
 #include "storage/schema/evolution.h"
 #include "txn/history/branches.h"
+#include "txn/history/merge_origins.h"
 
 namespace braid::history {
 
@@ -57,6 +58,12 @@ class RowTracer {
   /// Along first parents, newest first, back to the commit that inserted the row.
   Result<std::vector<ValueChange>> changes(schema::TypeRef type, const std::string& id);
 
+  /// Adds the blame of a row that `head` wrote, as MergeOrigins stores it.
+  Status add_origins(schema::TypeRef type, const std::string& id,
+                     std::vector<MergeOrigins::Entry>& entries);
+  /// Uses these as if they were committed. They outlive the tracer.
+  void assume_stored(const OriginTexts& texts) { assumed_ = &texts; }
+
  private:
   struct Step;
   struct RowVersion;
@@ -64,11 +71,16 @@ class RowTracer {
 
   /// Position 0 is the uncommitted merge.
   Result<std::shared_ptr<const Step>> step_at(Position position);
+  Result<MergeOrigins> origins_of(Position merge) const;
+  Result<TracedCommit> commit_at(Position position);
   Result<RowVersion> current(schema::TypeRef type, const std::string& id) const;
   /// `step` wrote `later`.
   Result<RowVersion> in_parent(const RowVersion& later, const Step& step, std::size_t parent) const;
   /// The commit that stands for the rows of a table that a merge took from an expired source.
   Result<TracedCommit> merged_commit(const Step& merge, TableId table) const;
+  Result<std::vector<BlamedValue>> blame(RowVersion version);
+  /// Attributes the values whose origins are stored with the merge that wrote the trail's version.
+  Status apply_origins(Trail& trail, const Step& merge);
   /// Attributes the values that the trail's commit set, and adds trails for the others.
   Status follow(Trail trail, std::vector<Trail>& trails);
 
@@ -78,6 +90,7 @@ class RowTracer {
   Revision head_;
   Revision merged_;
   std::map<Position, std::shared_ptr<const Step>> steps_;
+  const OriginTexts* assumed_ = nullptr;
 };
 
 }  // namespace braid::history

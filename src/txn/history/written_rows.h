@@ -111,6 +111,9 @@ class WrittenRows {
   /// any are given, may be omitted.
   Status add_candidates(schema::TypeRef from, schema::TypeRef to, std::size_t tag, IdMerge& ids,
                         std::span<const RowChange::Kind> kinds = {}) const;
+  /// Adds only the ids that the commits wrote. Requires: they are known, as for written().
+  Status add_written(TableId table, std::size_t tag, IdMerge& ids,
+                     std::span<const RowChange::Kind> kinds = {}) const;
 
   /// Whether the commits wrote more rows, or more bytes of files, than this. Reads no rows.
   static Result<bool> exceed(const Store& store, const CommitView& from, const CommitView& to,
@@ -155,8 +158,6 @@ class WrittenRows {
   Status add_commit(const manifest::Root& root, const log::Record& record, bool is_forward);
   void add_files(const manifest::Root& root, const commit::CommitRecord& commit,
                  bool is_plain_change);
-  Status add_written(TableId table, std::size_t tag, IdMerge& ids,
-                     std::span<const RowChange::Kind> kinds = {}) const;
   /// Adds the edges of the written nodes that row-level security hides in only one of the commits.
   Status add_edges_of_hidden_nodes(const schema::EdgeType& type, IdSet& edges) const;
   bool needs_scan(schema::TypeRef from, schema::TypeRef to) const;

@@ -83,15 +83,20 @@ Result<Position> earliest_confirmed(const history::Store& store, const manifest:
 
 }  // namespace
 
-Result<RetentionPlan> Maintenance::plan_cleanup(const CleanupOptions& options) const {
-  if (!options.keep_commits && !options.older_than_ms) return RetentionPlan{};
+std::shared_ptr<CleanupCache> Maintenance::load_cleanup_cache(const CleanupOptions& options) const {
+  if (!options.keep_commits && !options.older_than_ms) return nullptr;
+  return std::make_shared<CleanupCache>(parts_.log, parts_.writer.env().files,
+                                        parts_.sweeper->directory());
+}
+
+Result<RetentionPlan> Maintenance::plan_cleanup(const CleanupOptions& options,
+                                                std::shared_ptr<CleanupCache> cache) const {
+  if (cache == nullptr) return RetentionPlan{};
   const auto root = parts_.roots.get();
   std::optional<Position> last_old;
   if (options.older_than_ms) {
     BRAID_ASSIGN(last_old, parts_.writer.last_older_than(*options.older_than_ms));
   }
-  auto cache = std::make_shared<CleanupCache>(parts_.log, parts_.writer.env().files,
-                                              parts_.sweeper->directory());
   return plan_retention(std::move(cache), *root, options.keep_commits, last_old);
 }
 

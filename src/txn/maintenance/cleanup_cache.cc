@@ -14,7 +14,7 @@
 namespace braid::maintenance {
 namespace {
 
-constexpr std::uint8_t kCacheEncoding = 1;
+constexpr std::uint8_t kCacheEncoding = 2;
 constexpr std::uint64_t kCacheEntryBytes = 72;
 constexpr std::uint64_t kCacheMemoryShare = 8;
 constexpr std::size_t kSavedCommitsMin = 256;
@@ -64,6 +64,7 @@ void CleanupCache::load() {
   const auto last = log::read_one(log_, Position{in.varint()});
   if (!last || last->hash != in.array<base::Digest>()) return;
   purged_at_ = Position{in.varint()};
+  traced_up_to_ = Position{in.varint()};
   while (in.remaining() > 0 && !in.failed() && entries_.size() < entries_max_) {
     const std::uint64_t position = in.varint();
     const Commit read{{in.varint()}, {in.varint()}, {in.varint()}, in.u8()};
@@ -84,6 +85,7 @@ Status CleanupCache::save() const {
   out.varint(tail.last.value);
   out.array(tail.hash);
   out.varint(purged_at_.value);
+  out.varint(traced_up_to_.value);
   for (const auto& [position, entry] : entries_) {
     if (!entry.is_used) continue;
     const Commit& one = entry.commit;
@@ -101,6 +103,11 @@ Status CleanupCache::begin_purge() {
   if (path_.empty() || !files_.stat(path_)) return Unit{};
   BRAID_TRY(files_.remove(path_));
   return files_.sync_directory(env::parent_of(path_));
+}
+
+void CleanupCache::set_traced_up_to(Position position) {
+  is_changed_ = true;
+  traced_up_to_ = position;
 }
 
 const CleanupCache::Commit* CleanupCache::find(Position position) {

@@ -40,6 +40,9 @@ class CleanupCache {
   /// Deletes the file.
   Status begin_purge();
   void end_purge(Position position) { purged_at_ = position; }
+  /// keep_origins() has seen the merges up to this position.
+  Position traced_up_to() const { return traced_up_to_; }
+  void set_traced_up_to(Position position);
   /// Writes the commits that were used, unless the graph is small.
   Status save() const;
 
@@ -58,6 +61,7 @@ class CleanupCache {
   const std::uint64_t entries_max_;
   std::unordered_map<std::uint64_t, Entry> entries_;
   Position purged_at_;
+  Position traced_up_to_;
   bool is_changed_ = false;
 };
 

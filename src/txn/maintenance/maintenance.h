@@ -100,7 +100,10 @@ class Maintenance {
   Result<OptimizeReport> optimize(const OptimizeOptions& options) BRAID_EXCLUDES(mutex_);
   /// Decides which versions the options keep. No merge may run meanwhile, and no job may be
   /// submitted or resumed until the cleanup ends.
-  Result<RetentionPlan> plan_cleanup(const CleanupOptions& options) const;
+  Result<RetentionPlan> plan_cleanup(const CleanupOptions& options,
+                                     std::shared_ptr<CleanupCache> cache) const;
+  /// For plan_cleanup(). Null if the options expire nothing.
+  std::shared_ptr<CleanupCache> load_cleanup_cache(const CleanupOptions& options) const;
   /// What the plan keeps stays readable, as does everything that readers hold.
   Result<CleanupReport> cleanup(const CleanupOptions& options, const RetentionPlan& plan,
                                 const ShouldYield& should_yield = {}) BRAID_EXCLUDES(mutex_);

@@ -57,6 +57,12 @@ class Model(GraphCase):
                 origins[cell] = Origin((*path, commit), commit if parent in merged else merge)
         self.cells[commit], self.origins[commit], self.parents[commit] = cells, origins, parents
         self.actors[commit], self.heads[branch] = actor, commit
+        # Cleanup stores the blame of these rows while all of their history can be read.
+        is_exact = bool(merged) and not self.has_expired
+        self.exact[commit] = {
+            name for name, _ in cells
+            if (name in self.exact[parents[0]]
+                if row_of(cells, name) == row_of(self.cells[parents[0]], name) else is_exact)}
 
     def ancestors(self, commit):
         found, left = set(), [commit]
@@ -127,7 +133,7 @@ class Model(GraphCase):
 
     def step_expire(self, branch):
         self.braid(f"cleanup --keep {self.random.choice([1, 3, 8])} --yes")
-        self.doubtful = set(self.parents) - self.expired
+        self.doubtful, self.has_expired = set(self.parents) - self.expired, True
         self.step_check(branch)
 
     def step_check(self, branch):
@@ -142,7 +148,8 @@ class Model(GraphCase):
         for name, key, _, commit, actor, merged_by, merge, is_complete in rows:
             origin = self.origins[at][name, key]
             self.assertEqual(merged_by, self.actors.get(merge))
-            if is_complete:
+            if is_complete or name in self.exact[at]:
+                self.assertTrue(is_complete)
                 self.assertEqual((commit, actor), (origin.path[0], self.actors[commit]))
                 self.assertEqual(merge, origin.merge if origin.merge in origin.path[1:] else None)
             else:
@@ -158,6 +165,7 @@ class Model(GraphCase):
         self.braid("init --schemaless" if seed % 2 else "init --schema -", data=SCHEMA)
         self.cells, self.origins, self.parents, self.actors = {None: {}}, {}, {}, {}
         self.heads, self.doubtful, self.expired = {"main": None}, set(), set()
+        self.exact, self.has_expired = {None: set()}, False
         steps = [self.step_write, self.step_fork, self.step_merge, self.step_revert,
                  self.step_maintain, self.step_check]
         for _ in range(3):

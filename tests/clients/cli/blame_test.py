@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """`braid blame` and the Cypher procedures history.*."""
 
+import shutil
 import unittest
 
 from graph_case import SCHEMA, GraphCase, edge, node
@@ -26,7 +27,7 @@ class BlameCase(GraphCase):
 
 
 class Blame(BlameCase):
-    def test_a_merged_value_names_its_author_until_it_expires(self):
+    def test_a_merged_value_names_its_author(self):
         first = self.create(branches=["side"])
         written = self.json("mutate --branch side --as agent --purpose birthday -e",
                             BOB + "SET p.age = 41")["commit"]
@@ -48,10 +49,8 @@ class Blame(BlameCase):
         self.refused("not_found", f"blame --node Person Alice --at {first}")
         self.assertNotIn(("Alice",), self.query("CALL history.diff(null, 'HEAD~') YIELD id"))
         self.expire()
-        self.assertEqual(set(self.origins().values()), {False})
+        self.assertEqual(self.origins(), {"age": written, "city": moved, "name": first})
         self.assertEqual(self.query(CHANGES)[0], (None, "age", None, 41, merge, False))
-        age = self.blame()["age"]  # two actors wrote to the branch
-        self.assertEqual((age["actor"], age["merged_by"]), (None, "reviewer"))
 
     def test_the_author_is_named_after_the_source_has_expired(self):
         for options in ("--delete-branch", ""):
@@ -67,6 +66,47 @@ class Blame(BlameCase):
                              [written, "agent", "reviewer", merge])
         self.braid("erase --actor-name agent --yes")
         self.assertIsNone(self.blame()["age"]["actor"])
+
+    def test_each_of_several_authors_is_named_after_expiry(self):
+        for is_typed in True, False:
+            self.create(rows=[]) if is_typed else self.schemaless()
+            expected = {}
+            for turn in range(2):
+                self.mutate("main", f"CREATE (:Person {{name: 'A{turn}', email: 'a{turn}'}}), "
+                                    f"(:Person {{name: 'B{turn}', email: 'b{turn}'}})")
+                self.braid("branch create side")
+                for actor, name, change in (("ann", "A", "age = 1"), ("ben", "B", "age = 2"),
+                                            ("cy", "A", "city = 'Oslo'"), ("di", "B", "age = 3")):
+                    commit = self.json(f"mutate --branch side --as {actor} -e", "MATCH (p:Person "
+                                       f"{{name: '{name}{turn}'}}) SET p.{change}")["commit"]
+                    expected[f"{name}{turn}", change.split()[0]] = commit, actor, "reviewer", True
+                self.merge("side --delete-branch --as reviewer")
+                self.mutate("main", f"CREATE (:Person {{name: 'C{turn}'}})")
+                self.expire()
+                found = {row[:2]: row[2:] for row in self.query(
+                    "MATCH (p:Person) WHERE p.age > 0 CALL history.blame(p) "
+                    "YIELD property, commit, actor, merged_by, complete "
+                    "RETURN p.name, property, commit, actor, merged_by, complete")}
+                self.assertEqual({cell: found.pop(cell) for cell in expected}, expected)
+                self.assertEqual({rest[2:] for rest in found.values()}, {(None, True)})
+            self.verify()
+
+    def test_stored_origins_outlast_schema_changes_erasure_and_a_rebuild(self):
+        first = self.create(branches=["side"])
+        aged = self.mutate("side", BOB + "SET p.age = 41")
+        dated = self.mutate("side", "MATCH ()-[k:Knows]->() SET k.since = 1")
+        self.merge("side --delete-branch")
+        self.expire()
+        self.apply(SCHEMA.replace("age: I32?", 'years: I64? @rename_from("age")'))
+        self.braid("erase --node Person Alice --yes")
+        for _ in range(2):
+            self.assertEqual(self.origins(), {"years": aged, "name": first})
+            self.assertEqual(self.origins("--edge Knows bc"),
+                             {"@from": first, "@to": first, "since": dated})
+            self.expire()
+            if not self.location:
+                shutil.rmtree(self.graph / "state")
+        self.verify()
 
     def test_renames_and_wider_types_change_no_value(self):
         first = self.create(branches=["side"])
@@ -120,13 +160,13 @@ class Blame(BlameCase):
         first = self.load([*map(node, names), edge("n0", "n1", id="e")], "side")
         second = self.put("side", *(node(name, age=1) for name in names))
         merge = self.merge("side --delete-branch")["commit"]
-        for _ in range(2):
+        for command in "optimize --all", "cleanup --keep 1 --yes", "verify":
             self.assertCountEqual(
                 self.query("MATCH (p:Person) CALL history.blame(p) YIELD property, commit, "
                            "merge_commit RETURN property, commit, merge_commit, count(*)"),
                 [("name", first, merge, BULK_ROWS), ("age", second, merge, BULK_ROWS)])
             self.assertEqual(self.origins("--edge Knows e"), {"@from": first, "@to": first})
-            self.braid("optimize --all")
+            self.braid(command)
 
     def test_each_label_has_an_origin_and_values_survive_a_conversion(self):
         self.schemaless()

@@ -49,6 +49,21 @@ class Kills(KillCase):
             self.kill_at_each_step(is_truncated)
 
     @extended
+    def test_merged_values_keep_their_authors(self):
+        first = self.create(rows=[node("a")], branches=["side"])
+        aged = self.put("side", node("a", age=1))
+        moved = self.put("side", node("a", age=1, city="Oslo"))
+        self.merge("side --delete-branch")
+
+        def check():
+            rows = self.json("blame --node Person a")["rows"]
+            self.assertEqual({row["property"]: row["commit"] for row in rows},
+                             {"name": first, "age": aged, "city": moved})
+            self.refused("history_reclaimed", f"export --at {aged}")
+
+        self.check_each_kill(check, parity=0)
+
+    @extended
     def test_a_packing_loses_no_version(self):
         first = self.create(rows=[node("a")])
         self.clean()

@@ -173,6 +173,15 @@ class RowRules(ReviewCase):
             self.ask("admin", "blame", branch=branch, **row)
             self.assertEqual(self.attempt("restricted", "blame", branch=branch, **row).status, 404)
 
+    def test_stored_origins_do_not_name_the_author_of_a_hidden_version(self) -> None:
+        base = self.ask("admin", "request/show", request=1)["base"]
+        self.ask("admin", "branch/protect", name="main", approvals=0)
+        self.ask("admin", "request/merge", request=1, commit=self.head)
+        self.ask("admin", "cleanup", keep=1, yes=True)
+        for actor, is_named in ("admin", True), ("restricted", False):
+            rows = self.ask(actor, "blame", node=["Doc", "given"])["rows"]
+            self.assertEqual(base in [row["commit"] for row in rows], is_named)
+
     def test_hidden_rows_cannot_make_a_check_pass(self) -> None:
         self.ask("admin", "branch/protect", name="main", approvals=0,
                  check=[f"c=MATCH (d:Doc {{text: '{CANARY}'}}) RETURN d.name"])

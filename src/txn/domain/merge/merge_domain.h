@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The state of manual merges: named values that the merge layer stores for a target branch, so that
-// they survive a restart and are removed by the merge's own commit.
+// they survive a restart and are removed by the merge's own commit. The domain also holds the
+// origins of merged values (txn/history/merge_origins.h).
 // Threads: any.
 #pragma once
 
