@@ -329,8 +329,9 @@ def review_steps() -> typing.Iterator[Step]:
             ("open", "bulk --title t", ["open", 0, 0, ""], 2, False),
             ("approve", f"3 {verdict}", ["open", 1, 0, ""], 2, False)]:
         events = (ROWS,) * (verb == "merge") + (f"review.{verb.replace('-', '_')}",)
+        # A close first creates the hidden branch that keeps the request's changes.
         yield Step(f"request {verb} graph {words}", [["main"], request, [items]], events,
-                   is_killed=is_killed)
+                   intents=int(verb == "close"), is_killed=is_killed)
     merged = [["merged", 1, 0, ""], [5002]]
     yield Step("request merge graph 3 --commit PROPOSED", [["main"], *merged],
                (ROWS, "review.merge"), intents=1)
