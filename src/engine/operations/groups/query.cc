@@ -34,8 +34,7 @@ constexpr Field kQueryFormat = [] {
 constexpr Field kLimitRows =
     positive_field("limit_rows", "N", "Fail if the result has more than N rows");
 constexpr Field kTimeout = seconds_field("timeout", "Cancel the query after this time");
-constexpr Field kMemory =
-    size_field("memory", "Memory limit (default: half of the memory budget)");
+constexpr Field kMemory = size_field("memory", "Memory limit (default: half of the memory budget)");
 constexpr Field kTempSpace{
     .name = "temp_space",
     .placeholder = "SIZE",
