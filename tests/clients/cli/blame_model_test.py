@@ -131,8 +131,8 @@ class Model(GraphCase):
             ["optimize", "optimize --all", "cleanup", "cleanup --keep 999 --yes"]))
         self.step_check(branch)
 
-    def step_expire(self, branch):
-        self.braid(f"cleanup --keep {self.random.choice([1, 3, 8])} --yes")
+    def step_expire(self, branch, kept=(1, 3, 8)):
+        self.braid(f"cleanup --keep {self.random.choice(kept)} --yes")
         self.doubtful, self.has_expired = set(self.parents) - self.expired, True
         self.step_check(branch)
 
@@ -173,6 +173,10 @@ class Model(GraphCase):
         for _ in range(2):
             for step in [*self.random.choices(steps, [12, 3, 9, 2, 1, 2], k=45), self.step_expire]:
                 step(self.random.choice(list(self.heads)))
+        # Only merges have stored blame, so these writes end every history with incomplete values.
+        for _ in range(6):
+            self.step_write("main")
+        self.step_expire("main", kept=[1])
 
     def test_blame_names_the_commit_that_set_each_value(self):
         self.seen = set()
