@@ -168,6 +168,26 @@ class Blame(BlameCase):
             self.assertEqual(self.origins("--edge Knows e"), {"@from": first, "@to": first})
             self.braid(command)
 
+    @extended
+    def test_a_merge_too_large_to_trace_names_only_a_sole_author(self):
+        for rows, width, second, expected in ((100_001, 1, "ann", ("ann", False)),
+                                              (5_000, 101, "ben", (None, False)),
+                                              (5_000, 100, "ben", ("ann", True))):
+            names = [f"p{i}" for i in range(width - 1)]
+            self.create("node Person {\nname: String @key\n"
+                        + "".join(f"{name}: I32\n" for name in names) + "}", [], branches=["side"])
+            values = "".join(f", {name}: 1" for name in names)
+            for actor, first, last in ("ann", 1, rows - 1), (second, rows, rows):
+                self.braid(f"mutate --branch side --as {actor} -e", f"UNWIND range({first}, {last})"
+                           f" AS i CREATE (:Person {{name: 'n' + toString(i){values}}})")
+            self.merge("side --delete-branch --as reviewer")
+            self.mutate("main", f"CREATE (:Person {{name: 'last'{values}}})")
+            for _ in range(2):
+                self.expire()
+                self.assertEqual({(row["actor"], row["complete"], row["merged_by"])
+                                  for row in self.blame("--node Person n1").values()},
+                                 {(*expected, "reviewer")})
+
     def test_each_label_has_an_origin_and_values_survive_a_conversion(self):
         self.schemaless()
         first = self.mutate("main", "CREATE (p:Person {name: 'Bob', age: 40})-[:R]->(p)")
