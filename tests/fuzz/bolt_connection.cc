@@ -36,7 +36,7 @@ std::string transcript(std::string_view bytes, std::size_t step) {
     const Handshake::State state = handshake.read(input, replies);
     if (state != Handshake::State::kAgreed) return state != Handshake::State::kRefused;
     const ProtocolVersion version = handshake.version();
-    if (version < ProtocolVersion{4, 4} || version > ProtocolVersion{6, 1}) std::abort();
+    if (version < ProtocolVersion{4, 0} || version > ProtocolVersion{6, 1}) std::abort();
     replies += {static_cast<char>(version.major), static_cast<char>(version.minor)};
     return false;
   });

@@ -69,7 +69,9 @@ bool is_domain_entry_key(std::string_view key) {
 /// does not compile.
 bool is_key_of(KeyFamily family, std::string_view key) {
   switch (family) {
-    case KeyFamily::meta: return key == kStampKey || key == kAppliedKey || key == kCoveredKey;
+    case KeyFamily::meta:
+      return key == kStampKey || key == kAppliedKey || key == kCoveredKey || key == kBulkCountKey ||
+             key == kBulkSumKey;
     case KeyFamily::branch: return encodes_again(key, decode_branch_key(key), branch_key);
     case KeyFamily::commit: return encodes_again(key, decode_commit_key(key), commit_key);
     case KeyFamily::idempotency:
