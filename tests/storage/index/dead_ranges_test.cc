@@ -105,7 +105,7 @@ TEST_P(DeadEntryModel, OnBranchesAndOldSnapshotsThenNoLiveRowIsSkipped) {
     past.emplace_back(head(name), states);
     check(head(name), states);
     const auto& [image, then] =
-        past[past.size() - 1 - below(std::min<std::size_t>(8, past.size()))];
+        past[past.size() - 1 - (random_() % std::min<std::size_t>(8, past.size()))];
     check(image, then);
     if (step % 70 == 0) {
       ASSERT_GOOD(handle_of(*core_).optimize({}));

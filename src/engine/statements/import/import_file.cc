@@ -8,6 +8,7 @@
 #include "base/env/real.h"
 #include "base/util/utf8.h"
 #include "storage/schema/schema.h"
+#include "base/env/env.h"
 
 namespace braid::engine {
 namespace {
