@@ -4,11 +4,11 @@
 #include <charconv>
 #include <utility>
 
+#include "base/env/env.h"
 #include "base/env/file_below.h"
 #include "base/env/real.h"
 #include "base/util/utf8.h"
 #include "storage/schema/schema.h"
-#include "base/env/env.h"
 
 namespace braid::engine {
 namespace {
