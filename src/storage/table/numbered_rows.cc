@@ -5,6 +5,7 @@
 #include <bit>
 #include <utility>
 
+#include "base/budget/budget.h"
 #include "base/util/assert.h"
 #include "base/util/hash.h"
 #include "storage/table/written_rows.h"
@@ -80,7 +81,8 @@ Status NumberedRows::apply(const Image& image, TableId table, WrittenRow written
   if (delta->is_live) {
     BRAID_ASSIGN(StoredRow read, image.read(table, {written.stamp, *written.place}));
     delta->row = std::move(read.row);
-    delta->memory_bytes += written.place->size_bytes + sizeof(Value) * delta->row.values.size();
+    delta->memory_bytes += delta->row.id.size() + delta->row.src.size() + delta->row.dst.size();
+    for (const Value& value : delta->row.values) delta->memory_bytes += base::memory_of(value);
   } else {
     delta->row.id = std::move(written.id);
   }
