@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
-// Reads the input as a text segment and as a vector segment, and indexes it as a text, which must
-// then be found by itself.
+// Reads the input as a text segment, a vector segment and a vector graph, and indexes it as a text,
+// which must then be found by itself.
+#include <algorithm>
 #include <array>
 #include <cstdint>
 #include <cstdlib>
 
 #include "storage/search/text_search.h"
-#include "storage/search/vector_segment.h"
+#include "storage/search/vector_graph.h"
 
 namespace braid::search {
 namespace {
@@ -43,7 +44,7 @@ void check_text(std::string_view bytes) {
 void check_vectors(std::string_view bytes) {
   constexpr std::size_t kNodes = 24;
   std::array<float, kNodes> values{};
-  FragmentVectors vectors{Distance(Metric::l2, 1)};
+  VectorSegment vectors{1};
   for (std::uint32_t i = 0; i < kNodes; ++i) {
     values[i] = static_cast<float>(i);
     vectors.values.push_back(&values[i]);
@@ -51,9 +52,21 @@ void check_vectors(std::string_view bytes) {
   }
   base::ByteWriter body;
   for (const char byte : bytes) body.u32(static_cast<std::uint8_t>(byte) - 1U);
-  const auto segment = VectorSegment::open(SegmentBytes::of(body.view()), vectors);
-  const auto hits = segment ? segment->search({values.data(), 2}) : std::nullopt;
-  if (hits && (hits->size() != 2 || hits->front().row == hits->back().row)) std::abort();
+  if (const auto segment = VectorSegment::open(SegmentBytes::of(body.view()))) {
+    env::LargeVector<char> again;
+    segment->write(again);
+    if (!std::ranges::equal(again, body.view())) std::abort();
+  }
+  GraphMembers members = VectorGraph::members_in(body.view());
+  for (GraphMember& member : members) member.vectors = std::make_shared<VectorSegment>(vectors);
+  const auto graph = VectorGraph::open(SegmentBytes::of(body.view()), members, Metric::l2);
+  if (!graph) return;
+  const auto number_of = [](std::uint32_t member, std::uint32_t row) {
+    return (100 * member) + row;
+  };
+  std::size_t visits = 0;
+  const auto hits = graph->search({values.data(), 2, 4 * kNodes, number_of}, visits);
+  if (hits && (hits->size() < 2 || hits->front().row == hits->back().row)) std::abort();
 }
 
 }  // namespace

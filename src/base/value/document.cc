@@ -2,6 +2,7 @@
 #include "base/value/document.h"
 
 #include <algorithm>
+#include <array>
 #include <bit>
 #include <cmath>
 #include <functional>
@@ -13,6 +14,7 @@
 
 #include "base/util/assert.h"
 #include "base/value/document_text.h"
+#include "base/value/float_elements.h"
 #include "base/value/value_codec.h"
 
 namespace braid::columnar {
@@ -59,6 +61,10 @@ Error document_too_deep() {
                                               std::to_string(kDocumentDepthMax) + " deep");
 }
 
+bool is_plain_float(const Value& value) {
+  return value.is<double>() && value.tag() == Value::Tag::kNone;
+}
+
 Result<Value> canonical_at(const Value& value, std::size_t depth) {
   if (value.tag() > Value::Tag::kDuration && value.tag() != Value::Tag::kPoint)
     return not_a_document("a node, edge or path");
@@ -82,7 +88,11 @@ Result<Value> canonical_at(const Value& value, std::size_t depth) {
   if (depth == kDocumentDepthMax) return document_too_deep();
   children.reserve(list->size());
   for (const Value& child : *list) {
-    BRAID_ASSIGN(children.emplace_back(), canonical_at(child, depth + 1));
+    if (is_plain_float(child)) {
+      children.emplace_back(*child.as<double>());
+    } else {
+      BRAID_ASSIGN(children.emplace_back(), canonical_at(child, depth + 1));
+    }
   }
   if (object == nullptr) return Value(std::move(children));
   if (object->names.size() != children.size()) return not_a_document("a malformed object");
@@ -141,6 +151,8 @@ class DocumentCheck {
 
   Status check_children(const Value::List& children, std::size_t depth) {
     if (depth == kDocumentDepthMax) return document_too_deep();
+    if (std::ranges::all_of(children, is_plain_float))
+      return count(children.size() * sizeof(std::uint64_t));
     for (const Value& child : children) BRAID_TRY(check(child, depth + 1));
     return Unit{};
   }
@@ -173,6 +185,24 @@ void put_child(base::ByteWriter& writer, const Value& value) {
   put_document(writer, value);
 }
 
+void put_elements(base::ByteWriter& writer, const Value::List& list) {
+  std::array<char, 64 * kFloatElementBytes> floats;
+  std::size_t size = 0;
+  for (const Value& element : list) {
+    const auto* const real = element.as<double>();
+    const bool is_plain = real != nullptr && !std::isnan(*real);
+    if (!is_plain || size == floats.size()) writer.raw({floats.data(), std::exchange(size, 0)});
+    if (is_plain) {
+      size += kFloatElementHead.copy(&floats[size], kFloatElementHead.size());
+      std::memcpy(&floats[size], real, sizeof *real);
+      size += sizeof *real;
+    } else {
+      put_child(writer, element);
+    }
+  }
+  writer.raw({floats.data(), size});
+}
+
 void put_document(base::ByteWriter& writer, const Value& value) {
   if (const auto* text = value.as<std::string>()) {
     const auto temporal =
@@ -194,7 +224,7 @@ void put_document(base::ByteWriter& writer, const Value& value) {
     }
   } else if (const auto* list = value.as<Value::List>()) {
     put_marker(writer, Marker::kList);
-    for (const Value& element : *list) put_child(writer, element);
+    put_elements(writer, *list);
   } else if (const auto* large = value.as<std::uint64_t>()) {
     put_marker(writer, Marker::kUnsigned);
     writer.u64(*large);
@@ -217,7 +247,13 @@ std::optional<Value> decode_children(const DocumentView& view, std::size_t depth
   if (depth == kDocumentDepthMax) return std::nullopt;
   const bool is_object = view.kind == DocumentView::Kind::kObject;
   Value::Object out;
-  base::ByteReader reader(view.bytes);
+  std::string_view rest = view.bytes;
+  if (!is_object) {
+    out.values.reserve((rest.size() - take_floats(rest, [](double) {}).size()) /
+                       kFloatElementBytes);
+    rest = take_floats(rest, [&out](double number) { out.values.emplace_back(number); });
+  }
+  base::ByteReader reader(rest);
   while (reader.remaining() > 0) {
     if (is_object && !is_valid_text(out.names.emplace_back(reader.bytes()))) return std::nullopt;
     // A failed read gives no bytes, which encode no document.

@@ -31,7 +31,8 @@ void remove_damaged_segments(const projection::Projection& index,
     const auto status = index.status(root);
     if (status || status.error().kind() != ErrorKind::kCorrupt) return;
     const std::string* const file = status.error().detail("file");
-    if (file == nullptr || !file->ends_with(".seg") || *file == previous) return;
+    if (file == nullptr || *file == previous) return;
+    if (!file->ends_with(".seg") && !file->ends_with(".hnsw")) return;
     if (!index.folder().host().files.remove(*file)) return;
     previous = *file;
   }

@@ -18,6 +18,8 @@ struct ProcedureSignature {
     std::string name;
     /// Type::null stands for any type. Every type admits null, and Type::real converts an integer.
     datum::Type type = datum::Type::null;
+    /// Of a result: it is never null, and does not grow from one row of a call to the next.
+    bool is_descending = false;
   };
 
   std::string name;

@@ -2,7 +2,6 @@
 #include "storage/search/analyzer.h"
 
 #include <algorithm>
-#include <numeric>
 #include <utility>
 
 #include <libstemmer.h>
@@ -163,12 +162,6 @@ std::size_t split_pairs(std::string_view text, std::size_t at,
   }
 }
 
-void decode_code_points(std::string_view text, std::u32string& out) {
-  out.clear();
-  for (std::size_t at = 0; at < text.size();)
-    out.push_back(static_cast<char32_t>(next_code_point(text, at)));
-}
-
 }  // namespace
 
 std::span<const std::string_view> stop_words() { return kEnglishStopWords; }
@@ -307,38 +300,6 @@ Result<Word> Analyzer::analyze(std::string_view token) {
                       std::ranges::binary_search(kEnglishStopWords, std::string_view(lower));
   if (word.is_stop_word) word.stem = kStopMark + word.text;
   return word;
-}
-
-EditDistance::EditDistance(std::string_view word, bool allows_swaps) : allows_swaps_(allows_swaps) {
-  decode_code_points(word, word_);
-  row_.resize(word_.size() + 1);
-  previous_ = before_previous_ = row_;
-}
-
-bool EditDistance::is_within(std::string_view other, std::size_t edits) {
-  if (other.size() + edits < word_.size()) return false;
-  decode_code_points(other, other_);
-  if (other_.size() > word_.size() + edits) return false;
-  std::iota(row_.begin(), row_.end(), std::size_t{0});
-  for (std::size_t j = 0; j < other_.size(); ++j) {
-    before_previous_.swap(previous_);
-    previous_.swap(row_);
-    row_[0] = j + 1;
-    for (std::size_t i = 1; i < row_.size(); ++i) {
-      const std::size_t replaced = previous_[i - 1] + (word_[i - 1] == other_[j] ? 0 : 1);
-      row_[i] = std::min({replaced, previous_[i] + 1, row_[i - 1] + 1});
-      if (allows_swaps_ && i > 1 && j > 0 && word_[i - 1] == other_[j - 1] &&
-          word_[i - 2] == other_[j])
-        row_[i] = std::min(row_[i], before_previous_[i - 2] + 1);
-    }
-    if (std::ranges::min(row_) > edits) return false;
-  }
-  return row_.back() <= edits;
-}
-
-double EditDistance::similarity() const {
-  const std::size_t length = std::max<std::size_t>(std::min(word_.size(), other_.size()), 1);
-  return std::max(1 - (static_cast<double>(row_.back()) / static_cast<double>(length)), 0.0);
 }
 
 }  // namespace braid::search

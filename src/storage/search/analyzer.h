@@ -66,22 +66,4 @@ class Analyzer {
   std::unique_ptr<UBreakIterator, Close> breaker_;
 };
 
-/// The Levenshtein distance to one word, in code points.
-class EditDistance {
- public:
-  /// `allows_swaps`: exchanging two adjacent code points is one edit.
-  explicit EditDistance(std::string_view word, bool allows_swaps = false);
-  bool is_within(std::string_view other, std::size_t edits);
-  /// After is_within() was true: 1 minus the edits for each code point of the shorter word.
-  double similarity() const;
-
- private:
-  std::u32string word_;
-  std::u32string other_;
-  std::vector<std::size_t> row_;
-  std::vector<std::size_t> previous_;
-  std::vector<std::size_t> before_previous_;
-  bool allows_swaps_;
-};
-
 }  // namespace braid::search

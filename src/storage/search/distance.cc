@@ -42,11 +42,12 @@ struct LaneSums {
 // The order of the additions is fixed, so the result is the same with and without AVX2.
 template <Metric kMetric>
 [[gnu::always_inline]] inline float measure(const float* left, const float* right,
-                                            std::size_t size) {
+                                            const float* prefetched, std::size_t size) {
   LaneSums<kMetric> even;
   LaneSums<kMetric> odd;
   std::size_t i = 0;
   for (; i + 2 * kLanes <= size; i += 2 * kLanes) {
+    __builtin_prefetch(prefetched + i);
     even.add(left + i, right + i, kLanes);
     odd.add(left + i + kLanes, right + i + kLanes, kLanes);
   }
@@ -64,8 +65,8 @@ template <Metric kMetric>
 #ifdef __x86_64__
 template <Metric kMetric>
 [[gnu::target("avx2")]] float measure_avx2(const float* left, const float* right,
-                                           std::size_t size) {
-  return measure<kMetric>(left, right, size);
+                                           const float* prefetched, std::size_t size) {
+  return measure<kMetric>(left, right, prefetched, size);
 }
 #endif
 

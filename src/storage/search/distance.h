@@ -3,7 +3,9 @@
 // Layer: search. Threads: pure functions.
 #pragma once
 
+#include <algorithm>
 #include <cstddef>
+#include <span>
 
 #include "storage/schema/search_annotations.h"
 
@@ -12,10 +14,17 @@ namespace braid::search {
 struct Distance {
   Distance(schema::Metric metric, std::size_t size);
   float operator()(const float* left, const float* right) const {
-    return kernel(left, right, dimensions);
+    return kernel(left, right, right, dimensions);
+  }
+  /// Calls `visit(position, distance)`. Loads each vector while it computes the one before.
+  template <class Visit>
+  void to_each(const float* query, std::span<const float* const> vectors,
+               const Visit& visit) const {
+    for (std::size_t i = 0; i < vectors.size(); ++i)
+      visit(i, kernel(query, vectors[i], vectors[std::min(i + 1, vectors.size() - 1)], dimensions));
   }
 
-  float (*kernel)(const float*, const float*, std::size_t);
+  float (*kernel)(const float* left, const float* right, const float* prefetched, std::size_t size);
   std::size_t dimensions;
 };
 

@@ -13,6 +13,8 @@
 namespace braid::search {
 namespace {
 
+constexpr std::uint8_t kVectorSegmentLayout = 2;
+
 bool has_own_index(const schema::RecordType& type, std::size_t property) {
   return std::ranges::any_of(
       std::span(type.indexes).first(type.indexes.size() - type.named_index_count),
@@ -52,6 +54,7 @@ Result<Field> field_of(Kind kind, const schema::RecordType& type, std::size_t pr
     BRAID_ASSIGN(field.metric, schema::declared_metric(declared.notes.unknown_annotations));
     field.dimensions = declared.type.vector_size;
     identity.u8(static_cast<std::uint8_t>(field.metric));
+    identity.u8(kVectorSegmentLayout);
   }
   field.identity = base::xxh3_128(identity.view()).low;
   return field;
@@ -73,6 +76,7 @@ std::optional<Field> field_of(const std::shared_ptr<const schema::NamedDeclarati
     field.dimensions =
         declared.shape == columnar::Shape::vector ? declared.vector_size : index->dimensions;
     identity.u8(static_cast<std::uint8_t>(field.metric));
+    identity.u8(kVectorSegmentLayout);
     identity.u64(field.dimensions);
   } else {
     const auto language = schema::language_of_analyzer(index->analyzer);

@@ -6,6 +6,7 @@
 #include <limits>
 
 #include "base/value/document.h"
+#include "base/value/float_elements.h"
 #include "storage/schema/schemaless.h"
 #include "storage/search/distance.h"
 #include "storage/table/schemaless_row.h"
@@ -91,7 +92,7 @@ Floats read_vector(const table::RowImage& row, const Field& field, std::vector<f
   const Value* const value = field_value(row, field);
   if (value == nullptr) return {};
   if (const auto* vector = value->as<Value::Vector>())
-    return accepted_vector(*vector, field, buffer);
+    return field.index == nullptr ? Floats(*vector) : accepted_vector(*vector, field, buffer);
   const auto* const list = value->as<Value::List>();
   if (list == nullptr) return {};
   buffer.resize(list->size());
@@ -158,8 +159,12 @@ Result<Floats> BlockValues::read_vector(std::size_t row, std::vector<float>& buf
     BRAID_ASSIGN(const auto member, columnar::find_member(values_->bytes(row), *field_->member));
     if (!member || columnar::view_document(*member).kind != DocumentView::Kind::kList)
       return Floats();
-    BRAID_TRY(columnar::for_each_element(*member, [&buffer](std::string_view bytes) {
-      buffer.push_back(narrowed(coordinate_of(columnar::view_document(bytes))));
+    const auto add = [&buffer](double number) { buffer.push_back(narrowed(number)); };
+    if (columnar::take_floats(columnar::view_document(*member).bytes, add).empty())
+      return accepted_vector(buffer, *field_, buffer);
+    buffer.clear();
+    BRAID_TRY(columnar::for_each_element(*member, [&add](std::string_view bytes) {
+      add(coordinate_of(columnar::view_document(bytes)));
     }));
     return accepted_vector(buffer, *field_, buffer);
   }

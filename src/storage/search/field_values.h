@@ -21,7 +21,7 @@ bool prepare_vector(Metric metric, std::span<float> vector);
 float narrowed(double number);
 
 void read_texts(const table::RowImage& row, const Field& field, Texts& out);
-/// For a named index. Empty unless it accepts the vector. It points into the row or into `buffer`.
+/// Empty for null, and unless a named index accepts it. It points into the row or into `buffer`.
 std::span<const float> read_vector(const table::RowImage& row, const Field& field,
                                    std::vector<float>& buffer);
 

@@ -7,6 +7,7 @@
 #include <map>
 #include <utility>
 
+#include "storage/search/similar_words.h"
 #include "storage/search/text_search.h"
 #include "storage/search/word_filter.h"
 
@@ -133,15 +134,16 @@ class PropertySearch {
 
   /// All similar words count as rare as the most common one, so a misspelling does not rank first.
   Result<IndexHits> fuzzy(std::string_view word, std::size_t edits) {
-    EditDistance distance(word, true);
+    const MayGoOn poll = [this] { return meter_(table::kRowsBetweenAsking, bytes_); };
     std::map<std::string_view, std::pair<double, PostingList>> similar;
     for (const Part& part : parts_) {
-      for (std::uint32_t i = 0; i < part.segment().entry_count(); ++i) {
-        BRAID_TRY(meter_(1, bytes_));
-        const TextSegment::Entry entry = part.segment().entry(i);
-        if (!distance.is_within(entry.word, edits)) continue;
+      const auto word_at = [&part](std::uint32_t i) { return part.segment().word(i); };
+      BRAID_ASSIGN(const auto words,
+                   find_similar({word, edits, true}, part.segment().entry_count(), word_at, poll));
+      for (const SimilarWord& each : words) {
+        const TextSegment::Entry entry = part.segment().entry(each.position);
         auto& [similarity, list] = similar[entry.word];
-        similarity = distance.similarity();
+        similarity = each.similarity;
         BRAID_TRY(read(part, entry, false, list));
       }
     }

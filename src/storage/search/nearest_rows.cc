@@ -3,13 +3,10 @@
 
 #include <algorithm>
 
-#include "storage/search/field_values.h"
-
 namespace braid::search {
 
 Result<const float*> VectorReader::at(RowNumber row) {
   if (const table::RowImage* const image = rows_.is_plain() ? nullptr : rows_.delta(row)) {
-    if (field_.index != nullptr) return read_vector(*image, field_, buffer_).data();
     const auto* const vector = image->values[field_.property].as<Value::Vector>();
     return vector == nullptr ? nullptr : vector->data();
   }
@@ -22,72 +19,68 @@ Result<const float*> VectorReader::at(RowNumber row) {
 }
 
 NearestRows::NearestRows(const table::NumberedRows& rows, const Field& field,
-                         std::vector<float> query, VectorSegments segments)
+                         std::vector<float> query, VectorIndex index)
     : rows_(rows),
       vectors_(rows, field),
       metric_(field.metric),
       distance_(field.metric, field.dimensions),
       query_(std::move(query)),
-      segments_(std::move(segments)),
-      parts_(rows.base()->fragments().size()) {
-  segments_.resize(parts_.size());
+      index_(std::move(index)),
+      parts_(query_.empty() ? 0 : index_.stored->parts.size()) {}
+
+void NearestRows::add(RowNumber row, const float* vector) {
+  constexpr std::size_t kPendingMax = 256;
+  waiting_.push_back({row});
+  pending_.push_back(vector);
+  if (pending_.size() == kPendingMax) measure_pending();
 }
 
-bool NearestRows::is_in_fragment(RowNumber row) const {
-  return rows_.is_plain() || (rows_.is_live(row) && rows_.delta(row) == nullptr);
+void NearestRows::measure_pending() {
+  const auto hits = std::span(waiting_).last(pending_.size());
+  distance_.to_each(query_.data(), pending_,
+                    [&](std::size_t i, float value) { hits[i].value = value; });
+  *index_.distances += pending_.size();
+  pending_.clear();
 }
 
-Status NearestRows::add(RowNumber row) {
-  BRAID_ASSIGN(const float* const vector, vectors_.at(row));
-  if (vector != nullptr) waiting_.push_back({row, distance_(query_.data(), vector)});
-  return Unit{};
-}
-
-bool NearestRows::search_graph(std::size_t fragment) {
-  const VectorSegment* const segment = segments_[fragment].get();
-  if (segment == nullptr || segment->beam() == 0) return false;
+bool NearestRows::search_graph(const StoredVectors::Part& stored, Part& part) {
+  const std::size_t beam = stored.graph == nullptr ? 0 : stored.graph->trailer().beam;
   // The dot product is not a metric, and its graph leads reliably only to the very best rows.
-  if (metric_ == Metric::dot && rounds_ > 0) return false;
-  const RowNumber first = rows_.base()->first_of(fragment);
-  VectorSegment::Probe probe{query_.data(), std::max(segment->beam() << rounds_, 2 * depth_)};
-  if (!rows_.is_plain()) probe.counts = [&](RowNumber row) { return is_in_fragment(first + row); };
-  auto hits = segment->search(probe);
+  if (beam == 0 || (metric_ == Metric::dot && rounds_ > 0)) return false;
+  const auto number_of = [&](std::uint32_t member, std::uint32_t offset) {
+    if (stored.fragments[member] == StoredVectors::kNoFragment) return table::kNoRow;
+    const RowNumber row = rows_.base()->first_of(stored.fragments[member]) + offset;
+    return index_.view->is_stored(row) ? row : table::kNoRow;
+  };
+  std::size_t visits = 0;
+  auto hits = stored.graph->search(
+      {query_.data(), std::max(beam << rounds_, 2 * depth_), stored.size, number_of}, visits);
+  *index_.distances += visits;
   if (!hits) return false;
-  std::ranges::nth_element(*hits, hits->begin() + static_cast<std::ptrdiff_t>(depth_), {},
-                           &Hit::value);
-  hits->resize(depth_);
-  std::vector<RowNumber>& found = parts_[fragment].found;
-  std::erase_if(*hits, [&](Hit hit) { return std::ranges::binary_search(found, first + hit.row); });
-  for (const Hit& hit : *hits) waiting_.push_back({found.emplace_back(first + hit.row), hit.value});
-  std::ranges::sort(found);
+  const auto last = hits->begin() + static_cast<std::ptrdiff_t>(depth_) - 1;
+  std::ranges::nth_element(*hits, last, {}, &Hit::value);
+  std::erase_if(*hits, [&, farthest = last->value](Hit hit) {
+    return hit.value > farthest || std::ranges::binary_search(part.found, hit.row);
+  });
+  for (const Hit& hit : *hits) waiting_.push_back({part.found.emplace_back(hit.row), hit.value});
+  std::ranges::sort(part.found);
   return true;
 }
 
-Status NearestRows::scan(std::size_t fragment, const MayGoOn& may_go_on) {
-  Part& part = parts_[fragment];
+Status NearestRows::scan(const StoredVectors::Part& stored, Part& part, const MayGoOn& may_go_on) {
   part.is_scanned = true;
-  auto found = part.found.begin();
-  if (const VectorSegment* const segment = segments_[fragment].get()) {
-    const FragmentVectors& vectors = segment->vectors();
+  for (const std::size_t fragment : stored.fragments) {
+    if (fragment == StoredVectors::kNoFragment) continue;
+    const VectorSegment& vectors = *index_.stored->segments[fragment];
     const RowNumber first = rows_.base()->first_of(fragment);
+    auto found = std::ranges::lower_bound(part.found, first);
     for (std::size_t i = 0; i < vectors.rows.size(); ++i) {
       if (i % table::kRowsBetweenAsking == 0) BRAID_TRY(may_go_on());
       const RowNumber row = first + vectors.rows[i];
       if (found != part.found.end() && *found == row) {
         ++found;
-      } else if (is_in_fragment(row)) {
-        waiting_.push_back({row, distance_(query_.data(), vectors.values[i])});
-      }
-    }
-    return Unit{};
-  }
-  for (const table::RowBlock& block : blocks_of(*rows_.base(), fragment)) {
-    BRAID_TRY(may_go_on());
-    for (RowNumber row = block.first; row < block.first + block.rows; ++row) {
-      if (found != part.found.end() && *found == row) {
-        ++found;
-      } else if (is_in_fragment(row)) {
-        BRAID_TRY(add(row));
+      } else if (index_.view->is_stored(row)) {
+        add(row, vectors.values[i]);
       }
     }
   }
@@ -96,16 +89,21 @@ Status NearestRows::scan(std::size_t fragment, const MayGoOn& may_go_on) {
 
 Status NearestRows::widen(const MayGoOn& may_go_on) {
   constexpr std::size_t kFirstDepth = 16;
-  const auto changed = rounds_ == 0 ? rows_.changed() : std::vector<RowNumber>();
-  for (std::size_t i = 0; i < changed.size(); ++i) {
-    if (i % table::kRowsBetweenAsking == 0) BRAID_TRY(may_go_on());
-    if (rows_.delta(changed[i]) != nullptr) BRAID_TRY(add(changed[i]));
+  if (rounds_ == 0) {
+    const auto& unflushed = index_.view->unflushed;
+    for (const RowNumber row : unflushed.differences(decltype(VectorView::unflushed)())) {
+      if (waiting_.size() % table::kRowsBetweenAsking == 0) BRAID_TRY(may_go_on());
+      add(row, unflushed[row].get());
+    }
+    measure_pending();
   }
   depth_ = std::max(kFirstDepth, 4 * depth_);
-  for (std::size_t fragment = 0; fragment < parts_.size(); ++fragment) {
+  for (std::size_t i = 0; i < parts_.size(); ++i) {
     BRAID_TRY(may_go_on());
-    if (!parts_[fragment].is_scanned && !search_graph(fragment))
-      BRAID_TRY(scan(fragment, may_go_on));
+    const StoredVectors::Part& stored = index_.stored->parts[i];
+    if (parts_[i].is_scanned || search_graph(stored, parts_[i])) continue;
+    BRAID_TRY(scan(stored, parts_[i], may_go_on));
+    measure_pending();
   }
   ++rounds_;
   if (std::ranges::all_of(parts_, &Part::is_scanned)) depth_ = SIZE_MAX;
@@ -128,8 +126,9 @@ Result<RowNumber> NearestRows::next(const MayGoOn& may_go_on) {
   for (; next_null_ < rows_.end(); ++next_null_) {
     if (next_null_ % table::kRowsBetweenAsking == 0) BRAID_TRY(may_go_on());
     if (!rows_.is_live(next_null_)) continue;
+    if (query_.empty()) return next_null_++;
     BRAID_ASSIGN(const float* const vector, vectors_.at(next_null_));
-    if (vector == nullptr || query_.empty()) return next_null_++;
+    if (vector == nullptr) return next_null_++;
   }
   return table::kNoRow;
 }

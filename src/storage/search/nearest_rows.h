@@ -4,7 +4,7 @@
 // Layer: search. Threads: one.
 #pragma once
 
-#include "storage/search/vector_segment.h"
+#include "storage/search/vector_view.h"
 
 namespace braid::search {
 
@@ -12,7 +12,7 @@ namespace braid::search {
 class VectorReader {
  public:
   VectorReader(const table::NumberedRows& rows, const Field& field) : rows_(rows), field_(field) {}
-  /// Returns nullptr for a null vector. For a named index, the row must be unflushed.
+  /// Returns nullptr for a null vector. Requires: the field is not of a named index.
   Result<const float*> at(RowNumber row);
 
  private:
@@ -20,17 +20,20 @@ class VectorReader {
   const Field field_;
   const table::RowBlock* block_ = nullptr;
   const columnar::arrow::Array* column_ = nullptr;
-  std::vector<float> buffer_;
 };
 
-/// One for each fragment; null where the fragment must be scanned.
-using VectorSegments = std::vector<std::shared_ptr<const VectorSegment>>;
+struct VectorIndex {
+  std::shared_ptr<const StoredVectors> stored;
+  std::shared_ptr<const VectorView> view;
+  /// Counts the distances that searches compute.
+  std::atomic<std::uint64_t>* distances = nullptr;
+};
 
 class NearestRows {
  public:
-  /// An empty query is equally far from all rows. `segments` may be empty.
+  /// An empty query is equally far from all rows, and needs no index.
   NearestRows(const table::NumberedRows& rows, const Field& field, std::vector<float> query,
-              VectorSegments segments);
+              VectorIndex index);
 
   /// kNoRow after the last. Rows without a vector come after all others.
   Result<RowNumber> next(const MayGoOn& may_go_on);
@@ -44,21 +47,23 @@ class NearestRows {
     /// Sorted: the rows that its graph has given.
     std::vector<RowNumber> found = {};
   };
-  bool is_in_fragment(RowNumber row) const;
   Status widen(const MayGoOn& may_go_on);
-  bool search_graph(std::size_t fragment);
-  Status scan(std::size_t fragment, const MayGoOn& may_go_on);
-  Status add(RowNumber row);
+  bool search_graph(const StoredVectors::Part& stored, Part& part);
+  Status scan(const StoredVectors::Part& stored, Part& part, const MayGoOn& may_go_on);
+  /// Adds a row whose distance measure_pending() computes.
+  void add(RowNumber row, const float* vector);
+  void measure_pending();
 
   const table::NumberedRows& rows_;
   VectorReader vectors_;
   const Metric metric_;
   const Distance distance_;
   const std::vector<float> query_;
-  VectorSegments segments_;
+  const VectorIndex index_;
   std::vector<Part> parts_;
   /// A heap with the nearest row on top.
   std::vector<Hit> waiting_;
+  std::vector<const float*> pending_;
   std::size_t taken_ = 0;
   /// How many rows may be taken before the search widens, and how often it has.
   std::size_t depth_ = 0;

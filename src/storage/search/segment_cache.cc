@@ -14,20 +14,25 @@ Result<std::shared_ptr<const T>> shared(Result<T> value) {
 }
 
 /// A damaged file counts as missing. `verify` reports it, and `optimize` replaces it.
-Result<std::optional<SegmentBytes>> read_if_usable(const SegmentFiles& files, const table::Pin& pin,
-                                                   const Field& field) {
-  auto stored = files.read(pin, field);
+template <class T>
+Result<T> if_usable(Result<T> stored) {
   if (stored || stored.error().kind() != ErrorKind::kCorrupt) return stored;
-  return std::optional<SegmentBytes>();
+  return T();
+}
+
+bool fits_fragment(const VectorSegment& vectors, const table::Pin& pin, const Field& field) {
+  return vectors.rows.empty() ||
+         (vectors.dimensions == field.dimensions && vectors.rows.back() < pin.summary.rows);
 }
 
 Result<TextSegment> text_of_fragment(const SegmentFiles& files, const table::FragmentRows& rows,
                                      std::size_t fragment, const Field& field,
                                      const MayGoOn& may_go_on) {
   const table::Pin& pin = *rows.fragments()[fragment].pin;
-  BRAID_ASSIGN(const auto stored, read_if_usable(files, pin, field));
+  BRAID_ASSIGN(const auto stored, if_usable(files.read(pin.digest, field)));
   if (stored) return TextSegment::open(*stored, pin.summary.rows);
-  BRAID_ASSIGN(const std::string built, build_segment(blocks_of(rows, fragment), field, may_go_on));
+  BRAID_ASSIGN(const std::string built,
+               build_text_segment(blocks_of(rows, fragment), field, may_go_on));
   const std::shared_ptr<char> kept = env::CacheMemory::of_process().allocate(built.size());
   return TextSegment::open({{kept.get(), built.copy(kept.get(), built.size())}, kept},
                            pin.summary.rows);
@@ -58,13 +63,18 @@ Result<std::shared_ptr<const T>> SegmentCache::cached(const Key& key,
 Result<std::shared_ptr<const TextView>> SegmentCache::text(
     const std::shared_ptr<const table::NumberedRows>& rows, const Field& field,
     const MayGoOn& may_go_on) {
-  const auto [source, changed] = views_.nearest(rows, field);
+  const auto [source, changed] = views_.nearest(rows, field.identity);
   if (source && changed.empty()) return source;
   rows_indexed_ += source ? changed.size() : rows->changed().size();
   BRAID_ASSIGN(auto view,
                shared(source ? derive_text_view(*source, changed, *rows, field, may_go_on)
                              : build_text(*rows, field, may_go_on)));
-  views_.add(rows, field, view, source);
+  env::CacheCost cost;
+  for (const TextView::Part& part : view->parts) {
+    if (part.rows != nullptr)
+      cost.shared.emplace_back(part.segment.get(), part.segment->size_bytes());
+  }
+  views_.add(rows, field.identity, view, source, std::move(cost));
   return view;
 }
 
@@ -84,59 +94,112 @@ Result<TextView> SegmentCache::build_text(const table::NumberedRows& rows, const
 
 void SegmentCache::clear() {
   views_.clear();
+  vector_views_.clear();
   const env::Lock lock(mutex_);
   entries_.clear();
 }
 
-Result<std::shared_ptr<const VectorSegment>> SegmentCache::graph(const table::NumberedRows& rows,
-                                                                 std::size_t fragment,
-                                                                 const Field& field,
-                                                                 const VectorSegment* known) {
-  const table::Pin& pin = *rows.base()->fragments()[fragment].pin;
-  if (!field.is_indexed || pin.summary.rows < kGraphVectorsMin)
-    return std::shared_ptr<const VectorSegment>();
-  const auto open = [&]() -> Result<std::shared_ptr<const VectorSegment>> {
-    BRAID_ASSIGN(const auto stored, read_if_usable(files_, pin, field));
-    if (!stored) return std::shared_ptr<const VectorSegment>();
-    if (known != nullptr) return shared(VectorSegment::open(*stored, known->vectors()));
-    BRAID_ASSIGN(auto values, FragmentVectors::of(blocks_of(*rows.base(), fragment), field));
-    return shared(VectorSegment::open(*stored, std::move(values)));
+Result<VectorSegment::Pointer> SegmentCache::vector_file(const Base& base,
+                                                         const base::Digest& fragment,
+                                                         const Field& field) {
+  return cached<VectorSegment>(Key(base::as_view(fragment), field.identity), base,
+                               [&] { return if_usable(files_.read_vectors(fragment, field)); });
+}
+
+Result<VectorSegment::Pointer> SegmentCache::vectors_of(const Base& base, std::size_t fragment,
+                                                        const Field& field,
+                                                        const MayGoOn& may_go_on) {
+  const table::Pin& pin = *base->fragments()[fragment].pin;
+  BRAID_TRY(may_go_on());
+  BRAID_ASSIGN(auto stored, vector_file(base, pin.digest, field));
+  if (stored != nullptr && fits_fragment(*stored, pin, field)) return stored;
+  const Key key(base::as_view(pin.digest), field.identity + field.dimensions);
+  return cached<VectorSegment>(key, base, [&] {
+    vectors_read_ += pin.summary.rows;
+    return shared(VectorSegment::of(blocks_of(*base, fragment), field, may_go_on));
+  });
+}
+
+Status SegmentCache::choose_parts(const Base& base, const Field& field, StoredVectors& out,
+                                  const MayGoOn& may_go_on) {
+  std::map<base::Digest, std::size_t> positions;
+  std::set<base::Digest> all;
+  std::set<std::size_t> scanned;
+  for (std::size_t i = 0; i < out.segments.size(); ++i) {
+    all.insert(base->fragments()[i].pin->digest);
+    positions[base->fragments()[i].pin->digest] = i;
+    scanned.insert(i);
+  }
+  const auto read_member = [&](const base::Digest& fragment) -> Result<VectorSegment::Pointer> {
+    BRAID_TRY(may_go_on());
+    return vector_file(base, fragment, field);
   };
-  return cached<VectorSegment>(Key(base::as_view(pin.digest), field.identity), rows.base(), open);
+  BRAID_ASSIGN(std::vector<GraphMembers> graphs, files_.members_of(out.graph_names));
+  std::set<base::Digest> uncovered = all;
+  while (const auto chosen = choose_graph(graphs, all, uncovered)) {
+    const std::string name = graph_name(std::exchange(graphs[*chosen], {}), field);
+    const auto open = [&] { return if_usable(files_.read_graph(name, field, read_member)); };
+    StoredVectors::Part part;
+    BRAID_ASSIGN(part.graph, cached<VectorGraph>(Key(name, 0), base, open));
+    if (part.graph == nullptr || part.graph->distance().dimensions != field.dimensions) continue;
+    for (const GraphMember& member : part.graph->members()) {
+      const bool is_own = uncovered.erase(member.fragment) > 0 &&
+                          member.vectors->rows == out.segments[positions[member.fragment]]->rows;
+      part.fragments.push_back(is_own ? positions[member.fragment] : StoredVectors::kNoFragment);
+      if (scanned.erase(part.fragments.back()) > 0) part.size += member.size;
+    }
+    out.parts.push_back(std::move(part));
+  }
+  out.parts.push_back({nullptr, {scanned.begin(), scanned.end()}});
+  for (const std::size_t i : scanned) out.parts.back().size += out.segments[i]->rows.size();
+  return Unit{};
 }
 
-Result<VectorSegments> SegmentCache::vectors(const table::NumberedRows& rows, const Field& field) {
-  VectorSegments out(rows.base()->fragments().size());
-  for (std::size_t i = 0; i < out.size(); ++i) {
-    BRAID_ASSIGN(out[i], graph(rows, i, field, nullptr));
+Result<std::shared_ptr<const StoredVectors>> SegmentCache::stored_vectors(
+    const Base& base, const Field& field, const MayGoOn& may_go_on) {
+  constexpr std::uint64_t kUsesBetweenListings = 64;
+  const bool uses_graphs = field.is_indexed && base->end() >= kGraphVectorsMin;
+  Key key(uses_graphs ? "graphs" : "scan", field.identity + field.dimensions);
+  for (const auto& each : base->fragments()) key.first += base::as_view(each.pin->digest);
+  const auto make = [&]() -> Result<std::shared_ptr<const StoredVectors>> {
+    const auto out = std::make_shared<StoredVectors>();
+    if (uses_graphs) {
+      BRAID_ASSIGN(out->graph_names, files_.graph_names(field));
+    }
+    for (std::size_t i = 0; i < base->fragments().size(); ++i) {
+      BRAID_ASSIGN(out->segments.emplace_back(), vectors_of(base, i, field, may_go_on));
+    }
+    BRAID_TRY(choose_parts(base, field, *out, may_go_on));
+    return std::shared_ptr<const StoredVectors>(out);
+  };
+  BRAID_ASSIGN(auto known, cached<StoredVectors>(key, base, make));
+  // Graphs appear some time after their fragments, and a damaged one is replaced under its name.
+  const bool lacks_graph = known->parts.back().size >= kGraphVectorsMin;
+  const bool is_due = ++known->uses % kUsesBetweenListings == 0;
+  if (!uses_graphs || !(lacks_graph || (is_due && known->parts.size() > 2))) return known;
+  const auto names = files_.graph_names(field);
+  if (!names || (*names == known->graph_names && !(lacks_graph && is_due))) return known;
+  {
+    const env::Lock lock(mutex_);
+    entries_.erase(key);
   }
-  return out;
+  return cached<StoredVectors>(key, base, make);
 }
 
-Result<VectorSegments> SegmentCache::vectors(const table::NumberedRows& rows, const Field& field,
-                                             std::size_t dimensions, const MayGoOn& may_go_on) {
-  VectorSegments out(rows.base()->fragments().size());
-  for (std::size_t i = 0; i < out.size(); ++i) {
-    const auto without_graph = [&](std::size_t length) {
-      const auto read = [&]() -> Result<std::shared_ptr<const VectorSegment>> {
-        Field sized = field;
-        sized.dimensions = length;
-        BRAID_ASSIGN(auto values,
-                     FragmentVectors::of(blocks_of(*rows.base(), i), sized, may_go_on));
-        return shared(VectorSegment::open({}, std::move(values)));
-      };
-      const Key key(base::as_view(rows.base()->fragments()[i].pin->digest),
-                    field.identity + 1 + length);
-      return cached<VectorSegment>(key, rows.base(), read);
-    };
-    BRAID_ASSIGN(out[i], without_graph(field.dimensions));
-    if (out[i]->vectors().rows.empty()) continue;
-    BRAID_ASSIGN(auto better, out[i]->vectors().distance.dimensions == dimensions
-                                  ? graph(rows, i, field, out[i].get())
-                                  : without_graph(dimensions));
-    if (better != nullptr) out[i] = std::move(better);
-  }
-  return out;
+Result<VectorIndex> SegmentCache::vectors(const std::shared_ptr<const table::NumberedRows>& rows,
+                                          const Field& field, const MayGoOn& may_go_on) {
+  constexpr std::size_t kBytesPerVector = 96;  // besides its numbers
+  BRAID_ASSIGN(const auto stored, stored_vectors(rows->base(), field, may_go_on));
+  const std::uint64_t identity = field.identity + field.dimensions;
+  const auto [source, changed] = vector_views_.nearest(rows, identity);
+  if (source && changed.empty()) return VectorIndex{stored, source, &distances_};
+  vectors_read_ += source ? changed.size() : rows->changed().size();
+  const VectorView start = source ? *source : VectorView{table::NumberedRows(rows->base())};
+  BRAID_ASSIGN(const auto view, shared(start.derived(*rows, *stored, field, may_go_on)));
+  const std::size_t bytes =
+      view->unflushed_count * (kBytesPerVector + (sizeof(float) * field.dimensions));
+  vector_views_.add(rows, identity, view, source, {0, {{stored.get(), bytes}}});
+  return VectorIndex{stored, view, &distances_};
 }
 
 }  // namespace braid::search

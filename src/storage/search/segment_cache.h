@@ -9,9 +9,9 @@
 
 #include "base/env/mutex.h"
 #include "storage/search/nearest_rows.h"
+#include "storage/search/recent_views.h"
 #include "storage/search/segment_files.h"
 #include "storage/search/text_search.h"
-#include "storage/search/text_view_cache.h"
 
 namespace braid::search {
 
@@ -22,16 +22,18 @@ class SegmentCache {
   Result<std::shared_ptr<const TextView>> text(
       const std::shared_ptr<const table::NumberedRows>& rows, const Field& field,
       const MayGoOn& may_go_on);
-  Result<VectorSegments> vectors(const table::NumberedRows& rows, const Field& field);
-  /// For a named index: a segment with the vectors of this length for every fragment, also where
-  /// there is no graph.
-  Result<VectorSegments> vectors(const table::NumberedRows& rows, const Field& field,
-                                 std::size_t dimensions, const MayGoOn& may_go_on);
+  /// `field` has the length of the vectors. Uses graphs only if it is indexed.
+  Result<VectorIndex> vectors(const std::shared_ptr<const table::NumberedRows>& rows,
+                              const Field& field, const MayGoOn& may_go_on);
   /// Releases all cached text and files.
   void clear() BRAID_EXCLUDES(mutex_);
 
   /// How many unflushed rows were indexed or found changed, for all text views together.
   std::uint64_t rows_indexed() const { return rows_indexed_; }
+  /// The same for vector views, plus the vectors that were read from fragments.
+  std::uint64_t vectors_read() const { return vectors_read_; }
+  /// How many distances all vector searches have computed.
+  std::uint64_t distances() const { return distances_; }
 
  private:
   struct Entry {
@@ -39,22 +41,32 @@ class SegmentCache {
     std::weak_ptr<const void> user;
     std::shared_ptr<const void> value;
   };
-  /// A fragment's digest, and Field::identity.
+  /// A fragment's digest, a graph's name or the digests of all fragments; and a number that is
+  /// derived from Field::identity.
   using Key = std::pair<std::string, std::uint64_t>;
 
   /// Calls `make` without the lock if there is no entry. Null results are not kept.
   template <class T, class Make>
   Result<std::shared_ptr<const T>> cached(const Key& key, const std::shared_ptr<const void>& user,
                                           const Make& make) BRAID_EXCLUDES(mutex_);
-  /// Null if there is no file. `known`: a segment that has read the vectors already, or null.
-  Result<std::shared_ptr<const VectorSegment>> graph(const table::NumberedRows& rows,
-                                                     std::size_t fragment, const Field& field,
-                                                     const VectorSegment* known);
+  using Base = std::shared_ptr<const table::FragmentRows>;
+  /// Null if there is no usable file.
+  Result<VectorSegment::Pointer> vector_file(const Base& base, const base::Digest& fragment,
+                                             const Field& field);
+  Result<VectorSegment::Pointer> vectors_of(const Base& base, std::size_t fragment,
+                                            const Field& field, const MayGoOn& may_go_on);
+  Status choose_parts(const Base& base, const Field& field, StoredVectors& out,
+                      const MayGoOn& may_go_on);
+  Result<std::shared_ptr<const StoredVectors>> stored_vectors(const Base& base, const Field& field,
+                                                              const MayGoOn& may_go_on);
   Result<TextView> build_text(const table::NumberedRows& rows, const Field& field,
                               const MayGoOn& may_go_on);
 
   const SegmentFiles files_;
-  TextViewCache views_;
+  RecentViews<TextView> views_;
+  RecentViews<VectorView> vector_views_;
+  std::atomic<std::uint64_t> vectors_read_{0};
+  std::atomic<std::uint64_t> distances_{0};
   std::atomic<std::uint64_t> rows_indexed_{0};
   env::Mutex mutex_;
   std::map<Key, Entry> entries_ BRAID_GUARDED_BY(mutex_);

@@ -8,6 +8,8 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "storage/search/similar_words.h"
+
 namespace braid::search {
 namespace {
 
@@ -135,16 +137,20 @@ class TextFinder {
 
   Result<std::vector<std::uint32_t>> similar_entries(const TextSegment& segment,
                                                      const Word& word) const {
-    EditDistance text(word.text);
-    EditDistance stem(word.stem);
+    const std::uint32_t count = segment.entry_count();
+    const auto word_at = [&](std::uint32_t i) { return segment.word(i); };
+    const auto stem_at = [&](std::uint32_t i) { return segment.entry(segment.by_stem()[i]).stem; };
+    BRAID_ASSIGN(const auto words,
+                 find_similar({word.text, query_.edits}, count, word_at, may_go_on_));
+    BRAID_ASSIGN(const auto stems,
+                 find_similar({word.stem, query_.edits}, count, stem_at, may_go_on_));
     std::vector<std::uint32_t> out;
-    for (std::uint32_t i = 0; i < segment.entry_count(); ++i) {
-      if (i % table::kRowsBetweenAsking == 0) BRAID_TRY(may_go_on_());
-      const TextSegment::Entry entry = segment.entry(i);
-      if (entry.stem.starts_with(kStopMark)) continue;
-      if (text.is_within(entry.word, query_.edits) || stem.is_within(entry.stem, query_.edits))
-        out.push_back(i);
-    }
+    for (const SimilarWord& each : words) out.push_back(each.position);
+    for (const SimilarWord& each : stems) out.push_back(segment.by_stem()[each.position]);
+    std::ranges::sort(out);
+    out.erase(std::unique(out.begin(), out.end()), out.end());
+    std::erase_if(out,
+                  [&](std::uint32_t i) { return segment.entry(i).stem.starts_with(kStopMark); });
     return out;
   }
 

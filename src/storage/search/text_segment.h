@@ -76,6 +76,11 @@ class TextSegment {
   /// Entries are sorted by word.
   std::uint32_t entry_count() const { return static_cast<std::uint32_t>(by_stem_.size()); }
   Entry entry(std::uint32_t index) const;
+  std::string_view word(std::uint32_t index) const {
+    return base::ByteReader(entries_.substr(offsets_[index])).bytes();
+  }
+  /// All entries in the order of their stems.
+  std::span<const std::uint32_t> by_stem() const { return by_stem_; }
   /// The first entry whose word is not less than this one.
   std::uint32_t lower_bound(std::string_view word) const;
   std::span<const std::uint32_t> entries_with_stem(std::string_view stem) const;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The text and vector projections. Each writes one segment for every fragment and indexed property
-// that a branch head has. Fragments are immutable, so there is no cursor: a file exists or not.
+// that a branch head has, and the second also graphs (vector_graphs.h). Fragments are immutable, so
+// there is no cursor: a file exists or not.
 #pragma once
 
 #include <memory>

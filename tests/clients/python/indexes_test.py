@@ -128,7 +128,7 @@ class SearchIndexes(FolderCase):
         rows = {k: {"v": [chance.gauss(0, 1) for _ in range(3)]} for k in range(2500)}
         self.add("v", *[row["v"] for row in rows.values()])
         self.graph.command("optimize")
-        [file] = self.path.glob("projections/vector/*.seg")
+        [file] = self.path.glob("projections/vector/*.hnsw")
         self.assertGreater(file.stat().st_size, 100 * len(rows))
         self.graph.mutate("MATCH (n:A) WHERE n.k % 10 = 1 REMOVE n:A")
         scores = model.similarities(rows, "v", [1, 2, 3], True)

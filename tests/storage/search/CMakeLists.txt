@@ -1,8 +1,9 @@
 # SPDX-License-Identifier: Apache-2.0
 braid_test(search_suite LAYERS engine LABELS unit)
-braid_label_tests(search_suite threads writers)
+braid_label_tests(search_suite threads writers vector_index)
+braid_label_tests(search_suite slow vector_index)
 # hnswlib takes a lock for each vector, in any order. One thread builds its graph, so none can deadlock.
-set_property(TEST search_suite.writers PROPERTY ENVIRONMENT_MODIFICATION
+set_property(TEST search_suite.writers search_suite.vector_index PROPERTY ENVIRONMENT_MODIFICATION
   TSAN_OPTIONS=string_append::detect_deadlocks=0)
 
 foreach(name IN ITEMS calls model index_files examples)

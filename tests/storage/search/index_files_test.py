@@ -3,6 +3,7 @@
 
 import random
 import shutil
+import struct
 import subprocess
 import time
 import unittest
@@ -28,7 +29,7 @@ class IndexFiles(ref.SearchCase):
         self.expected = {"text": ref.highest(ref.bm25(texts, "cat"))[:5],
                          "vector": ref.nearest(vectors, [1, 2, 3, 4])[:5]}
         self.built = self.files()
-        self.assertEqual(len(self.built), 2)
+        self.assertEqual(len(self.built), 3)
 
     def files(self):
         return {path: path.read_bytes() for path in self.graph.glob("projections/*/*")}
@@ -72,6 +73,53 @@ class IndexFiles(ref.SearchCase):
         self.check()
         self.braid("optimize")
         self.assertEqual(self.files(), self.built)
+
+    def links(self):
+        """The number of fragments of the only graph, the links of its nodes, and its trailer."""
+        [file] = self.graph.glob("projections/vector/*.hnsw")
+        numbers = memoryview(file.read_bytes()[64:]).cast("I").tolist()
+        members = numbers[0]
+        nodes, start = numbers[1 + 9 * members], 2 + 9 * members + sum(numbers[9::9][:members])
+        end = start + 32 * nodes
+        return members, [numbers[i:i + 32] for i in range(start, end, 32)], numbers[-4:]
+
+    def change(self, statement):
+        self.braid("mutate", "-e", statement)
+        self.braid("optimize")
+
+    def test_the_graph_takes_inserts_and_survives_updates(self):
+        _, first, _ = self.links()
+        self.change("UNWIND range(1, 2100) AS k CREATE (:Doc {k: -k, body: '', "
+                    "v: [900 + sin(k), cos(k * k), sin(k * k), 0]})")
+        members, second, _ = self.links()
+        self.assertEqual((members, len(second)), (2, len(first) + 2100))
+        self.assertGreater(sum(a == b for a, b in zip(first, second, strict=False)), 2400)
+        self.change("MATCH (d:Doc) SET d.body = 'changed'")
+        self.assertTrue(self.links()[:2] == (1, second))
+        self.braid("mutate", "-e", "MATCH (d:Doc) WHERE d.k < -2000 DELETE d")
+        self.change("MATCH (d:Doc) SET d.body = 'again'")
+        _, third, (_, _, unmeasured, removed) = self.links()
+        self.assertEqual((len(third), unmeasured, removed), (len(second) - 100, 100, 100))
+        self.assert_ranking(self.ask(QUERIES["vector"]), self.expected["vector"])
+        self.assertEqual(self.projection("status", "vector")["rows"][0]["rows_pending"], 0)
+
+    def test_no_file_keeps_an_erased_or_expired_vector(self):
+        def holders(vector):
+            return [path for path, data in self.files().items()
+                    if struct.pack("<4f", *vector) in data]
+
+        erased, expired = [901, 902, 903, 904], [801, 802, 803, 804]
+        for k, vector in (-1, erased), (-2, expired):
+            self.change(f"CREATE (:Doc {{k: {k}, body: '', v: {vector}}})")
+            self.assertEqual(len(holders(vector)), 1)
+        self.projection("rebuild", "vector")
+        self.assertEqual(self.links()[0], 3)
+        self.change("MATCH (d:Doc {k: -2}) DELETE d")
+        self.assertEqual((holders(expired), self.links()[0]), ([], 2))
+        [linked] = self.graph.glob("projections/vector/*.hnsw")
+        self.braid("erase", "--node", "Doc", "-1", "--yes")
+        self.assertEqual((holders(erased), linked.exists()), ([], False))
+        self.check()
 
     def test_schema_changes_replace_and_remove_files(self):
         self.apply(SCHEMA.replace("@fulltext", "@fulltext(simple)").replace("@index", ""))

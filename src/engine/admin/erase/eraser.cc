@@ -245,11 +245,18 @@ Status Eraser::drop_projection_files(const table::Layers& kept) const {
   std::set<std::string> digests;
   for (const table::PinnedFragment& file : kept.all())
     digests.insert(base::hex_of(file.pin->digest).substr(0, kSegmentNameDigits));
+  const auto is_dropped = [&](const std::string& name) {
+    return !digests.contains(name.substr(0, kSegmentNameDigits));
+  };
   for (const char* const name : {"text", "vector"}) {
     const projection::Folder& folder = projections.find(name)->folder();
     BRAID_ASSIGN(std::vector<std::string> files, folder.list());
+    const search::SegmentFiles segments(folder.host().files, folder.host().directory);
     std::erase_if(files, [&](const std::string& file) {
-      return !digests.contains(file.substr(0, kSegmentNameDigits));
+      const auto members = segments.members_of(file);
+      if (!members || members->empty()) return is_dropped(file);
+      return std::ranges::any_of(
+          *members, [&](const auto& each) { return is_dropped(base::hex_of(each.fragment)); });
     });
     BRAID_TRY(folder.keep_only(std::move(files)));
   }

@@ -5,6 +5,11 @@ namespace braid::optimizer {
 
 namespace {
 
+bool keeps_order(const Operator& op) {
+  return algebra::is<algebra::Project, algebra::Filter, algebra::Match, algebra::Apply,
+                     algebra::Distinct>(op);
+}
+
 /// A sort reads its later keys only for the rows that its first key leaves in the running.
 void inline_later_keys(algebra::Sort& sort, const algebra::Project& project) {
   for (std::size_t i = 1; i < sort.keys.size(); ++i) {
@@ -63,6 +68,31 @@ void project_after_limits(Relation& relation) {
   });
 }
 
+void use_order_of_procedure(Relation& relation) {
+  // With several input rows, only the rows of each call are in order.
+  auto op = std::ranges::find_if_not(relation, algebra::is<algebra::Project, algebra::Filter>);
+  const auto* const call = op == relation.end() ? nullptr : as<algebra::ProcedureCall>(*op);
+  if (call == nullptr || call->built_in == nullptr) return;
+  SlotSet ordered;
+  for (std::size_t i = 0; i < std::min(call->slots.size(), call->built_in->results.size()); ++i) {
+    if (call->built_in->results[i].is_descending) ordered.insert(call->slots[i]);
+  }
+  const auto is_ordered = [&](const Expression& value) {
+    return value.kind == Expression::Kind::slot && ordered.contains(value.slot);
+  };
+  for (++op; op != relation.end() && keeps_order(*op); ++op) {
+    const auto* const project = as<algebra::Project>(*op);
+    if (project == nullptr) continue;
+    for (const algebra::Binding& each : project->bindings) {
+      if (is_ordered(each.value)) ordered.insert(each.slot);
+    }
+  }
+  auto* const sort = op == relation.end() ? nullptr : as<algebra::Sort>(*op);
+  if (sort == nullptr || sort->keys.empty()) return;
+  sort->is_presorted = sort->keys[0].descending && is_ordered(sort->keys[0].value);
+  if (sort->is_presorted && sort->keys.size() == 1) relation.erase(op);
+}
+
 std::optional<TopRows> find_top_rows(const Relation& relation) {
   std::map<Slot, const Expression*> definitions;
   for (std::size_t at = 1; at + 1 < relation.size(); ++at) {
@@ -71,8 +101,7 @@ std::optional<TopRows> find_top_rows(const Relation& relation) {
       for (const algebra::Binding& each : project->bindings) definitions[each.slot] = &each.value;
       continue;
     }
-    if (algebra::is<algebra::Filter, algebra::Match, algebra::Apply, algebra::Distinct>(op))
-      continue;
+    if (keeps_order(op)) continue;
     const auto* const sort = as<algebra::Sort>(op);
     const auto* const limit = as<algebra::Limit>(relation[at + 1]);
     if (sort == nullptr || sort->keys.empty() || limit == nullptr || !limit->count) break;

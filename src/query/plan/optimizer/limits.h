@@ -12,6 +12,9 @@ namespace braid::optimizer {
 /// Moves the bindings that neither fail nor decide the order behind the Limit that follows them.
 void project_after_limits(Relation& relation);
 
+/// Drops a Sort by a result that a procedure returns in that order, or marks it as presorted.
+void use_order_of_procedure(Relation& relation);
+
 struct TopRows {
   WantedOrder order;
   /// The position of the Sort.

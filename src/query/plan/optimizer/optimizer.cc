@@ -134,6 +134,7 @@ class Planner {
 
   Status plan(Relation& relation, Scope& scope, Need need = Need::rows) {
     if (context_.statement.may_skip_errors) fuse_matches(relation);
+    if (context_.switches.use_keys) use_order_of_procedure(relation);
     if (context_.switches.materialize_late) project_after_limits(relation);
     // The index does not have the changes of a running statement in order.
     std::optional<TopRows> top = is_read_only_ ? find_top_rows(relation) : std::nullopt;

@@ -39,7 +39,8 @@ class RankedCursor : public ProcedureCursor {
     while (limit_ > 0) {
       if (best_.empty()) BRAID_TRY(take_best());
       if (best_.empty()) break;
-      const IndexHit hit = best_.back();
+      std::ranges::pop_heap(best_, std::greater{});
+      const IndexHit hit{best_.back().second, best_score_};
       best_.pop_back();
       if (skip_ > 0) {
         --skip_;
@@ -95,27 +96,32 @@ class RankedCursor : public ProcedureCursor {
       BRAID_TRY(fetch());
       std::ranges::make_heap(hits_, {}, &IndexHit::score);
     }
-    while (!hits_.empty() && (best_.empty() || hits_.front().score == best_.front().score)) {
-      best_.push_back(hits_.front());
+    if (!hits_.empty()) best_score_ = hits_.front().score;
+    const auto take = [this](const IndexHit& hit) {
+      if (hit.score < best_score_) return false;
+      best_.emplace_back(std::string_view(), hit.key);
+      return true;
+    };
+    // One pass takes many ties faster than the heap does.
+    constexpr std::size_t kHitsPerPop = 32;
+    while (!hits_.empty() && take(hits_.front())) {
       std::ranges::pop_heap(hits_, {}, &IndexHit::score);
       hits_.pop_back();
+      if (best_.size() <= 1 + (hits_.size() / kHitsPerPop)) continue;
+      std::erase_if(hits_, take);
+      std::ranges::make_heap(hits_, {}, &IndexHit::score);
     }
-    const auto id_of = [this](const IndexHit& hit) {
-      return std::pair((*tables_)[hit.table()].rows()->id(hit.row()), hit.key);
-    };
-    BRAID_TRY(context_.budget.step(best_.size()));
-    if (best_.size() > limit_ && best_.size() - limit_ > skip_) {
-      std::ranges::nth_element(best_, best_.begin() + static_cast<std::ptrdiff_t>(skip_ + limit_),
-                               {}, id_of);
-      best_.resize(skip_ + limit_);
-    }
-    std::ranges::sort(best_, std::greater{}, id_of);
-    return Unit{};
+    if (best_.size() <= 1) return Unit{};
+    for (auto& [id, key] : best_)
+      id = (*tables_)[IndexHit{key}.table()].rows()->id(IndexHit{key}.row());
+    std::ranges::make_heap(best_, std::greater{});
+    return context_.budget.step(best_.size());
   }
 
   const Type type_;
-  /// The hits of one score, with the next one last.
-  std::vector<IndexHit> best_;
+  /// The ids and keys of the hits of one score: a heap with the next one on top.
+  std::vector<std::pair<std::string_view, std::uint64_t>> best_;
+  double best_score_ = 0;
 };
 
 class FullTextCursor final : public RankedCursor {
@@ -295,6 +301,7 @@ std::vector<BuiltInProcedure> search_index_procedures() {
           2,
           results},
          [type](Context& context) { return std::make_unique<FullTextCursor>(context, type); }});
+    out.back().results.back().is_descending = true;
     out.push_back(
         {{"db.index.vector." + call,
           {{"indexName", Type::string},

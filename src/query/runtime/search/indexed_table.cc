@@ -109,10 +109,15 @@ Result<std::unique_ptr<search::NearestRows>> IndexedTable::nearest(
   if (!field || (field->dimensions != 0 && field->dimensions != query.size()))
     return std::unique_ptr<search::NearestRows>();
   field->is_indexed = !context_.request.is_search_exact;
-  BRAID_ASSIGN(auto segments,
-               context_.source.segments->vectors(*rows_, *field, query.size(), poller()));
   field->dimensions = query.size();
-  return std::make_unique<search::NearestRows>(*rows_, *field, query, std::move(segments));
+  BRAID_ASSIGN(auto index,
+               context_.source.segments->vectors(table_.shared_rows(), *field, poller()));
+  if (!bytes_.empty()) {
+    auto& own = vector_views_.try_emplace(query.size(), index.view).first->second;
+    BRAID_ASSIGN(auto derived, own->derived(*rows_, *index.stored, *field, poller()));
+    index.view = own = std::make_shared<const search::VectorView>(std::move(derived));
+  }
+  return std::make_unique<search::NearestRows>(*rows_, *field, query, std::move(index));
 }
 
 }  // namespace braid::runtime

@@ -45,6 +45,8 @@ class IndexedTable {
   const std::shared_ptr<const schema::NamedDeclaration> index_;
   std::vector<Property> properties_;
   table::NumberedRows::Pointer rows_;
+  /// With the statement's changes, by the length of the vectors.
+  std::map<std::size_t, std::shared_ptr<const search::VectorView>> vector_views_;
   std::size_t log_size_ = 0;
   /// The rows after the committed ones, and their numbers.
   std::vector<Element> created_;

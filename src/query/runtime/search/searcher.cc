@@ -170,10 +170,13 @@ Result<std::unique_ptr<search::NearestRows>> Searcher::nearest(TableReader& tabl
                                                                const Datum::List& arguments) {
   BRAID_ASSIGN(VectorQuery query, vector_query(table, property, arguments));
   const table::NumberedRows& rows = *table.shared_rows();
-  const Source& source = context_.source;
-  BRAID_ASSIGN(auto segments, source.segments->vectors(rows, query.field));
+  search::VectorIndex index;
+  if (!query.vector.empty()) {
+    const search::MayGoOn poll = [this] { return context_.budget.poll(); };
+    BRAID_ASSIGN(index, context_.source.segments->vectors(table.shared_rows(), query.field, poll));
+  }
   return std::make_unique<search::NearestRows>(rows, query.field, std::move(query.vector),
-                                               std::move(segments));
+                                               std::move(index));
 }
 
 Result<Searcher::Scorer> Searcher::scorer(const Expression& expression, TableReader& table,
