@@ -12,6 +12,8 @@
 #include "query/lang/cypher/schema_command.h"
 #include "query/lang/gq/lower.h"
 #include "query/plan/analysis.h"
+#include "query/plan/optimizer/guards.h"
+#include "query/runtime/context.h"
 
 namespace braid::engine {
 
@@ -50,6 +52,8 @@ Result<std::shared_ptr<const CompiledQuery>> CompiledQuery::compile(
     if (out->gq_->mode == gq::Compiled::Mode::explain) statement.mode = Mode::explain;
     if (out->gq_->mode == gq::Compiled::Mode::profile) statement.mode = Mode::profile;
   }
+  if (!statement.parameters.empty())
+    out->guarded_ = optimizer::guarded_expressions(statement.relation);
   const bool has_command = std::ranges::any_of(statement.relation, is_command_call);
   out->calls_command_ = has_command && statement.mode != algebra::Statement::Mode::explain;
   out->writes_ = has_command || out->gq_mutation() != nullptr ||
@@ -66,6 +70,7 @@ std::shared_ptr<const CompiledQuery> CompiledQuery::of(
   out->catalog_ = std::move(catalog);
   out->statement_ = std::move(part);
   out->writes_ = algebra::writes(out->statement_.relation);
+  out->guarded_ = optimizer::guarded_expressions(out->statement_.relation);
   out->is_volatile_ = true;
   return out;
 }
@@ -108,9 +113,11 @@ Result<std::vector<datum::Datum>> CompiledQuery::bind(const Parameters& paramete
 
 Result<std::shared_ptr<const algebra::Statement>> CompiledQuery::plan(
     const runtime::Source& source, const std::shared_ptr<const void>& layers,
-    const runtime::Options& options, const datum::Budget& budget) const {
+    const runtime::Request& request, const datum::Budget& budget) const {
   constexpr std::uint64_t kComparisonInterval = 16;
-  const std::size_t kind = source.image.is_restricted() ? 1 : 0;
+  constexpr std::size_t kPlansMax = 8;
+  const std::pair kind(optimizer::guard_outcomes(guarded_, request.parameters),
+                       source.image.is_restricted());
   const Position position = source.image.lineage().front().up_to;
   std::shared_ptr<const SizedPlan> known;
   const auto statement_of_known = [&known] {
@@ -118,6 +125,9 @@ Result<std::shared_ptr<const algebra::Statement>> CompiledQuery::plan(
   };
   {
     const env::Lock lock(mutex_);
+    const auto runs_of = [](const auto& each) { return each.second.runs; };
+    while (plans_.size() >= kPlansMax && !plans_.contains(kind))
+      plans_.erase(std::ranges::min_element(plans_, {}, runs_of));
     CachedPlan& cached = plans_[kind];
     known = cached.plan;
     ++cached.runs;
@@ -132,8 +142,11 @@ Result<std::shared_ptr<const algebra::Statement>> CompiledQuery::plan(
   if (known != nullptr && !runtime::have_sizes_changed(known->sizes, source))
     return statement_of_known();
   const auto made = std::make_shared<SizedPlan>();
-  BRAID_ASSIGN(made->statement,
-               runtime::make_plan(statement_, source, options, budget, &made->sizes));
+  std::optional<algebra::Statement> resolved;
+  if (!guarded_.empty())
+    optimizer::resolve_guards(resolved.emplace(statement_).relation, request.parameters);
+  BRAID_ASSIGN(made->statement, runtime::make_plan(resolved ? *resolved : statement_, source,
+                                                   request.options, budget, &made->sizes));
   const env::Lock lock(mutex_);
   plans_[kind].plan = known = made;
   return statement_of_known();

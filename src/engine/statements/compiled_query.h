@@ -3,7 +3,7 @@
 // Threads: any.
 #pragma once
 
-#include <array>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -19,6 +19,10 @@
 namespace braid::cypher {
 struct SchemaCommand;
 }  // namespace braid::cypher
+
+namespace braid::runtime {
+struct Request;
+}  // namespace braid::runtime
 
 namespace braid::engine {
 
@@ -58,16 +62,18 @@ class CompiledQuery {
   /// One value for each parameter of the statement. `bad_request` {parameter}.
   Result<std::vector<datum::Datum>> bind(const Parameters& parameters) const;
   /// The plan is reused until the sizes of its tables have changed much. They are compared when
-  /// `layers` is another object, and otherwise every few runs or commits.
+  /// `layers` is another object, and otherwise every few runs or commits. It is valid for the
+  /// request's parameters, or for any if it has none.
   Result<std::shared_ptr<const algebra::Statement>> plan(const runtime::Source& source,
                                                          const std::shared_ptr<const void>& layers,
-                                                         const runtime::Options& options,
+                                                         const runtime::Request& request,
                                                          const datum::Budget& budget) const;
 
  private:
   std::shared_ptr<const schema::Catalog> catalog_;
   std::optional<gq::Compiled> gq_;
   algebra::Statement statement_;
+  std::vector<const algebra::Expression*> guarded_;
   algebra::TableWrites table_writes_;
   std::shared_ptr<const cypher::SchemaCommand> schema_command_;
   bool calls_command_ = false;
@@ -87,8 +93,9 @@ class CompiledQuery {
   };
 
   mutable env::Mutex mutex_;
-  /// The second is for callers under row rules, whose plans use fewer statistics.
-  mutable std::array<CachedPlan, 2> plans_ BRAID_GUARDED_BY(mutex_);
+  /// By the outcomes of the guards, and whether the caller is under row rules, whose plans use
+  /// fewer statistics.
+  mutable std::map<std::pair<std::string, bool>, CachedPlan> plans_ BRAID_GUARDED_BY(mutex_);
   mutable MissingNames missing_names_;
 };
 

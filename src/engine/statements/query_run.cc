@@ -68,8 +68,10 @@ Result<std::unique_ptr<QueryRun>> QueryRun::start(const SnapshotCore& snapshot,
       callers_limits(snapshot.caller(),
                      {options.memory_bytes_max, options.time_ms_max, options.cancellation}),
       options.rows_max};
+  auto bound = compiled.bind(parameters);  // EXPLAIN needs no values
+  if (bound) request.parameters.swap(*bound);
   runtime::Source source = snapshot.source();
-  BRAID_ASSIGN(run->plan_, compiled.plan(source, snapshot.root().layers, request.options,
+  BRAID_ASSIGN(run->plan_, compiled.plan(source, snapshot.root().layers, request,
                                          datum::Budget(clock, request.limits)));
   if (mode == Mode::explain) {
     const schema::Schema& types = source.image.schema();
@@ -80,7 +82,7 @@ Result<std::unique_ptr<QueryRun>> QueryRun::start(const SnapshotCore& snapshot,
                                                  : runtime::explain(*run->plan_, types));
     return run;
   }
-  BRAID_ASSIGN(request.parameters, compiled.bind(parameters));
+  if (!bound) return bound.error();
   if (compiled.schema_command() != nullptr) {
     run->result_.warnings = {skipped_index_warning(
         Error(ErrorCode::bad_request, "a query only reads, so run it as a mutation"))};

@@ -56,7 +56,7 @@ struct StatementBuild {
     runtime::Request limited = request;
     limited.limits = limits_of_run(*allowance, std::move(limited.limits));
     if (notes_reads) note_other_reads(source, limited, *domain_reads);
-    BRAID_ASSIGN(const auto plan, compiled->plan(source, layers, request.options,
+    BRAID_ASSIGN(const auto plan, compiled->plan(source, layers, request,
                                                  datum::Budget(request.clock, limited.limits)));
     runtime::Execution execution(*plan, source, std::move(limited));
     runtime::Rows rows;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Flushes that spare readers the unflushed rows, and plans that follow the sizes of tables.
 #include "engine/statements/compiled_query.h"
+#include "query/runtime/context.h"
 #include "storage/table/written_rows.h"
 #include "task_graph.h"
 
@@ -101,7 +102,7 @@ class CachedPlans : public TaskGraph {
     const auto snapshot = *core_->snapshot("main");
     const auto query =
         *core_->queries().compile({kText, {}, Language::kCypher}, snapshot->catalog());
-    return *query->plan(snapshot->source(), snapshot->root().layers, {},
+    return *query->plan(snapshot->source(), snapshot->root().layers, {machine_.clock},
                         datum::Budget(machine_.clock, {}));
   }
 };

@@ -239,8 +239,7 @@ class BatchedStatement {
     BRAID_ASSIGN(const auto part, part_for(snapshot.catalog(), false));
     runtime::Source source = snapshot.source();
     if (request.first_id) source.closure_of = nullptr;
-    BRAID_ASSIGN(const auto plan,
-                 part->plan(source, snapshot.root().layers, request.options, budget_));
+    BRAID_ASSIGN(const auto plan, part->plan(source, snapshot.root().layers, request, budget_));
     embed_search_text(core_, request);
     note_other_reads(source, request, reads_);
     runtime::Execution execution(*plan, std::move(source), std::move(request));

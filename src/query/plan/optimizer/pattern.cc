@@ -34,6 +34,7 @@ Expression as_membership(Expression condition) {
 }
 
 void flatten(Expression condition, std::vector<Expression>& out, bool may_skip_errors) {
+  if (condition.kind == Kind::literal && condition.value.is_true()) return;
   if (condition.kind != Kind::all_of || (!may_skip_errors && algebra::can_fail(condition))) {
     out.push_back(as_membership(std::move(condition)));
     return;
