@@ -10,6 +10,7 @@
 
 #include "base/columns/packed/column.h"
 #include "base/columns/packed/text_page.h"
+#include "storage/index/edges_by_type.h"
 #include "storage/index/packed_adjacency.h"
 #include "storage/index/topology_file.h"
 #include "storage/schema/catalog.h"
@@ -119,6 +120,31 @@ void read_topology(std::string_view input) {
   }
 }
 
+// The input replaces the start of a list with one type, of two edges.
+void read_edges_by_type(std::string_view input) {
+  const index::TopologyKey key{nullptr, {}, 300, 300, 300};
+  const std::string file =
+      index::TopologyFile::encode({{}, {{{0, 2}, {7, 8}, {0, 1}, {0, 1, 2}, {5, 5}, {0, 1}}}}, key);
+  base::ByteWriter entry(std::string("\1R\2"));
+  for (const std::uint32_t nodes : {1U, 2U}) {
+    for (const std::uint32_t number : {3 + (2 * nodes), nodes, nodes}) entry.u32(number);
+    entry.varint(0);
+  }
+  entry.varint(file.size());
+  const std::string list = std::move(entry).take().replace(0, input.size(), input);
+  base::ByteWriter bytes;
+  bytes.bytes(list);
+  bytes.u64(base::xxh3_128(list).low);
+  const auto types = index::EdgesByType::open(arrow::Buffer::copy_of(bytes.view() + file), key);
+  const auto* const type = types ? types->find(std::vector<std::string>{"R"}) : nullptr;
+  const auto lists = type != nullptr ? types->lists_of(*type) : nullptr;
+  std::vector<std::uint32_t> buffer;
+  for (std::uint32_t node = 0; lists != nullptr && node < 300; ++node) {
+    for (const auto direction : {state::Direction::kOut, state::Direction::kIn})
+      require(lists->read(direction, node, table::kNoRow, buffer)->nodes.size() <= 2);
+  }
+}
+
 }  // namespace
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
@@ -128,6 +154,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   read_column(input, arrow::TypeId::utf8);
   read_column(input, arrow::TypeId::u64);
   read_topology(input);
+  read_edges_by_type(input);
   static_cast<void>(table::decode_statistics(input, *edge_type(), 1).ok());
   return 0;
 }

@@ -41,7 +41,8 @@ class NeededFiles {
       : store_(store), directory_(std::move(directory)) {}
 
   Result<bool> operator()(const std::string& name) {
-    if (shared::is_replaceable(name)) return false;
+    // A topology file also has labels from other data files than the one that it is named after.
+    if (shared::is_replaceable(name) || name.ends_with(fragments::kTopologySuffix)) return false;
     if (root_ == nullptr) add_data_files();
     if (is_chunk_name(name)) {
       if (!chunks_listed_) chunks_listed_ = add_chunks();

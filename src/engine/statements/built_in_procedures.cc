@@ -20,7 +20,7 @@ algebra::ProcedureSignatures built_in_procedures() {
       apoc::expand_procedures(), apoc::meta_procedures(),   apoc::refactor_procedures(),
       apoc::system_procedures(), series_procedures(),       runtime::search_index_procedures(),
       declaration_procedures(),  branch_readers(),          server_readers(),
-      history_readers(),         request_readers(),
+      history_readers(),         request_readers(),         apoc::name_procedures(),
   };
   static const std::vector<std::vector<CommandProcedure>> kCommandFamilies = {
       branch_commands(), periodic_commands(), request_commands(), schema_commands()};

@@ -15,6 +15,8 @@ Procedures create_procedures();
 Procedures declaration_procedures();
 Procedures expand_procedures();
 Procedures meta_procedures();
+/// The compiler calls them. A space in their names keeps them out of listings.
+Procedures name_procedures();
 Procedures refactor_procedures();
 Procedures system_procedures();
 

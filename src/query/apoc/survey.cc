@@ -2,7 +2,10 @@
 #include "query/apoc/survey.h"
 
 #include <algorithm>
+#include <array>
+#include <unordered_map>
 
+#include "query/apoc/shape_reader.h"
 #include "query/datum/functions/apoc_values.h"
 
 namespace braid::apoc {
@@ -20,6 +23,15 @@ struct NameFilter {
   }
 };
 
+/// Rows that count alike: the table and shape of a row, then the name sets of an edge's ends.
+using TallyKey = std::array<std::uint32_t, 4>;
+struct TallyKeyHash {
+  std::size_t operator()(const TallyKey& key) const {
+    return (((((std::size_t{key[0]} * 8191) + key[1]) * 8191) + key[2]) * 8191) + key[3];
+  }
+};
+
+/// Reads one row of each shape, and counts the others.
 class Surveyor {
  public:
   Surveyor(Routine& call, bool reads_properties, bool filters_targets)
@@ -40,11 +52,13 @@ class Surveyor {
       BRAID_ASSIGN(const Names names, names_in(given));
       if (!names.empty()) *set = std::set<std::string>(names.begin(), names.end());
     }
-    if (auto& reads = call_.graph.context().reads) {
-      for (const schema::EdgeType& type : call_.graph.schema().edge_types())
-        reads->add_table(type.id);
-    }
-    BRAID_TRY(call_.for_each_node([this](Element node) { return add_node(node); }));
+    // Clients ask several times in a row. A statement that writes must record its reads.
+    const bool is_shared = !call_.graph.context().reads;
+    exec::ImageViews& views = call_.source().views;
+    if (const auto known = is_shared ? views.recall(question()) : nullptr)
+      return *static_cast<const Survey*>(known.get());
+    BRAID_TRY(visit_nodes());
+    BRAID_TRY(settle_tallies());
     for (const auto& [labels, nodes] : out_.label_sets) {
       for (const std::string& label : labels) BRAID_TRY(add_all(nodes, out_.labels[label]));
     }
@@ -53,14 +67,54 @@ class Surveyor {
       BRAID_TRY(add_all(edges, out_.edge_types[type]));
       BRAID_TRY(add_ends(type, sources, targets, edges.count));
     }
+    BRAID_TRY(call_.graph.damage());
+    if (is_shared) views.remember(question(), std::make_shared<const Survey>(out_), bytes_);
     return std::move(out_);
   }
 
  private:
+  /// A set of labels, or an edge type.
+  struct NameSet {
+    Names names;
+    std::uint32_t number = 0;
+    bool is_admitted = false;
+    /// Of a type: the edges of the current node.
+    std::int64_t outgoing = 0;
+    std::int64_t incoming = 0;
+    /// Of labels, by the number of a type: the entry of each label.
+    std::map<std::uint32_t, std::vector<Incidence*>> incidences = {};
+  };
+  struct Table {
+    runtime::TableReader* reader;
+    ShapeReader shapes;
+    /// For each shape, once it is known.
+    env::LargeVector<NameSet*> names;
+  };
+  struct Tally {
+    Population* group = nullptr;
+    std::int64_t count = 0;
+    table::RowNumber first = table::kNoRow;
+  };
+
+  std::string question() const {
+    base::ByteWriter out("survey");
+    out.u8(reads_properties_ ? 1 : 0);
+    out.u8(filters_targets_ ? 1 : 0);
+    for (const auto* set :
+         {&labels_.included, &labels_.excluded, &types_.included, &types_.excluded}) {
+      out.varint(set->size());
+      for (const std::string& name : *set) out.bytes(name);
+    }
+    return std::move(out).take();
+  }
+
   /// For a new entry with these names.
   Status hold(std::span<const std::string> names) {
     constexpr std::uint64_t kEntryBytes = 256;
-    for (const std::string& name : names) BRAID_TRY(call_.memory.grow(kEntryBytes + name.size()));
+    for (const std::string& name : names) {
+      bytes_ += kEntryBytes + name.size();
+      BRAID_TRY(call_.memory.grow(kEntryBytes + name.size()));
+    }
     return call_.budget.step(names.size());
   }
 
@@ -91,58 +145,137 @@ class Surveyor {
     return Unit{};
   }
 
-  Status add_member(Element element, Population& group) {
+  Status add_members(Element element, std::int64_t count, Population& group) {
+    ++call_.graph.context().counters.keys_looked_up;
     const Datum id = call_.graph.id(element);
     if (group.count == 0 || id.text() < group.first_id) group.first_id = id.text();
-    ++group.count;
+    group.count += count;
     if (!reads_properties_) return Unit{};
     BRAID_ASSIGN(const Datum::Map properties, call_.graph.properties(element));
     for (const auto& [name, value] : properties) {
       BRAID_TRY(call_.budget.step(1 + items_of(value).size()));
       const Type elements =
           value.is(Type::list) ? functions::common_element_type(value) : Type::null;
-      if (++group.properties[name][{value.type(), elements}] == 1) BRAID_TRY(hold({&name, 1}));
+      if ((group.properties[name][{value.type(), elements}] += count) == count)
+        BRAID_TRY(hold({&name, 1}));
     }
     return Unit{};
   }
 
-  Result<Names> sorted_labels(Element node) {
-    BRAID_ASSIGN(Names labels, call_.labels(node));
-    std::ranges::sort(labels);
-    return labels;
+  Result<NameSet*> names_of(Element element) {
+    Table& table = tables_[runtime::table_position(element)];
+    const std::uint32_t shape =
+        table.reader->type().is_schemaless ? table.shapes.shape_of(element) : 0;
+    if (shape != ShapeReader::kUnknown && table.names[shape] != nullptr) return table.names[shape];
+    BRAID_ASSIGN(NameSet* const names, read_names(element, table.reader->edge_type() != nullptr));
+    if (shape != ShapeReader::kUnknown) table.names[shape] = names;
+    return names;
   }
 
-  Status add_node(Element node) {
-    BRAID_ASSIGN(const Names labels, sorted_labels(node));
-    if (!labels_.admits(labels)) return Unit{};
-    Population& nodes = out_.label_sets[labels];
-    if (nodes.count == 0) BRAID_TRY(hold(labels));
-    BRAID_TRY(add_member(node, nodes));
-    std::map<std::string, std::int64_t> degrees;
-    std::vector<Hop> hops;
-    BRAID_TRY(call_.append_hops(node, {}, Direction::outgoing, hops));
-    for (const Hop& hop : hops) {
-      BRAID_ASSIGN(const Names type, call_.labels(hop.edge));
-      BRAID_ASSIGN(const Names targets, sorted_labels(hop.node));
-      if (!types_.admits(type) || (filters_targets_ && !labels_.admits(targets))) continue;
-      ++degrees[type[0]];
-      Population& edges = out_.connections[{type[0], labels, targets}];
-      if (edges.count == 0) {
-        for (const Names* names : {&type, &labels, &targets}) BRAID_TRY(hold(*names));
-      }
-      BRAID_TRY(add_member(hop.edge, edges));
+  Result<NameSet*> read_names(Element element, bool is_edge) {
+    BRAID_ASSIGN(Names names, call_.labels(element));
+    std::ranges::sort(names);
+    const auto [at, is_new] = name_sets_.try_emplace({is_edge, names});
+    if (is_new) {
+      BRAID_TRY(hold(names));
+      at->second = {names, static_cast<std::uint32_t>(name_sets_.size()),
+                    (is_edge ? types_ : labels_).admits(names)};
     }
-    for (const auto& [type, degree] : degrees) {
-      hops.clear();
-      BRAID_TRY(call_.append_hops(node, type, Direction::incoming, hops));
-      for (const std::string& label : labels) {
-        Incidence& at = out_.incidences[{label, type}];
-        ++at.starts;
-        at.incoming_at_starts += std::ssize(hops);
-        at.has_several = at.has_several || degree > 1;
-      }
-    }
+    return &at->second;
+  }
+
+  Status settle_tallies() {
+    for (const auto& [key, tally] : std::exchange(tallies_, {}))
+      BRAID_TRY(
+          add_members(tables_[key[0]].reader->element_of(tally.first), tally.count, *tally.group));
     return Unit{};
+  }
+
+  /// `source` and `target` are null for a node.
+  Result<Population*> group_of(const NameSet& own, const NameSet* source, const NameSet* target) {
+    if (source == nullptr) return &out_.label_sets[own.names];
+    const auto [at, is_new] =
+        out_.connections.try_emplace({own.names[0], source->names, target->names});
+    if (is_new) {
+      for (const NameSet* const each : {&own, source, target}) BRAID_TRY(hold(each->names));
+    }
+    return &at->second;
+  }
+
+  Status add_row(Element element, const NameSet& own, const NameSet* source,
+                 const NameSet* target) {
+    constexpr std::size_t kTalliesMax = 16'384;
+    const auto position = static_cast<std::uint32_t>(runtime::table_position(element));
+    const std::uint32_t shape = tables_[position].shapes.shape_of(element);
+    if (shape == ShapeReader::kUnknown) {
+      BRAID_ASSIGN(Population* const group, group_of(own, source, target));
+      return add_members(element, 1, *group);
+    }
+    Tally& tally =
+        tallies_[{position, shape, source ? source->number : 0, target ? target->number : 0}];
+    tally.first = std::min(tally.first, tables_[position].reader->number_of(element));
+    if (tally.count++ > 0) return Unit{};
+    BRAID_ASSIGN(tally.group, group_of(own, source, target));
+    return tallies_.size() < kTalliesMax ? Status(Unit{}) : settle_tallies();
+  }
+
+  Status read_hops(runtime::EdgeReader& edges, Element node) {
+    hops_.clear();
+    BRAID_TRY(edges.append(node, runtime::kNoElement, hops_));
+    return call_.budget.check_room(hops_.size() * sizeof(Hop));
+  }
+
+  Status add_node(Element node, runtime::EdgeReader& outgoing, runtime::EdgeReader& incoming) {
+    BRAID_ASSIGN(NameSet* const labels, names_of(node));
+    if (!labels->is_admitted) return Unit{};
+    BRAID_TRY(add_row(node, *labels, nullptr, nullptr));
+    BRAID_TRY(read_hops(outgoing, node));
+    for (const Hop& hop : hops_) {
+      BRAID_ASSIGN(NameSet* const type, names_of(hop.edge));
+      BRAID_ASSIGN(const NameSet* const targets, names_of(hop.node));
+      if (!type->is_admitted || (filters_targets_ && !targets->is_admitted)) continue;
+      if (type->outgoing++ == 0) outgoing_types_.emplace_back(type)->incoming = 0;
+      BRAID_TRY(add_row(hop.edge, *type, labels, targets));
+    }
+    if (outgoing_types_.empty()) return Unit{};
+    BRAID_TRY(read_hops(incoming, node));
+    for (const Hop& hop : hops_) {
+      BRAID_ASSIGN(NameSet* const type, names_of(hop.edge));
+      ++type->incoming;
+    }
+    for (NameSet* const type : outgoing_types_) {
+      std::vector<Incidence*>& entries = labels->incidences[type->number];
+      while (entries.size() < labels->names.size())
+        entries.push_back(&out_.incidences[{labels->names[entries.size()], type->names[0]}]);
+      for (Incidence* const at : entries) {
+        ++at->starts;
+        at->incoming_at_starts += type->incoming;
+        at->has_several = at->has_several || type->outgoing > 1;
+      }
+      type->outgoing = 0;
+    }
+    outgoing_types_.clear();
+    return Unit{};
+  }
+
+  Status visit_nodes() {
+    const schema::Schema& schema = call_.graph.schema();
+    std::vector<TableId> edges;
+    for (std::size_t i = 0; i < schema.node_types().size() + schema.edge_types().size(); ++i) {
+      runtime::TableReader& table = call_.graph.table_at(i);
+      BRAID_ASSIGN(ShapeReader shapes, ShapeReader::open(call_, table, reads_properties_));
+      env::LargeVector<NameSet*> names(std::size_t{shapes.count()} + 1);
+      tables_.push_back({&table, std::move(shapes), std::move(names)});
+      if (table.edge_type() == nullptr) continue;
+      edges.push_back(table.type().id);
+      BRAID_ASSIGN(const auto topology, runtime::topology_of(call_.graph, table));
+      BRAID_TRY(topology->stored().unpack());
+    }
+    runtime::EdgeReader outgoing(call_.graph, edges, Direction::outgoing, {});
+    runtime::EdgeReader incoming(call_.graph, edges, Direction::incoming, {});
+    for (runtime::EdgeReader* const reader : {&outgoing, &incoming})
+      BRAID_TRY(reader->expect(1, 0));
+    return call_.for_each_node([&](Element node) { return add_node(node, outgoing, incoming); });
   }
 
   Routine& call_;
@@ -150,6 +283,13 @@ class Surveyor {
   bool filters_targets_;
   NameFilter labels_;
   NameFilter types_;
+  std::vector<Table> tables_;
+  /// By whether it is a type, and the sorted names.
+  std::map<std::pair<bool, Names>, NameSet> name_sets_;
+  std::unordered_map<TallyKey, Tally, TallyKeyHash> tallies_;
+  std::vector<Hop> hops_;
+  std::vector<NameSet*> outgoing_types_;
+  std::uint64_t bytes_ = 0;
   Survey out_;
 };
 

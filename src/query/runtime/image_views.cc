@@ -144,6 +144,25 @@ Result<index::Topology::Pointer> ImageViews::topology(const table::Image& image,
   return keep(edge.id, &TableViews::topology, std::move(made));
 }
 
+void ImageViews::remember(std::string name, std::shared_ptr<const void> result,
+                          std::uint64_t bytes) {
+  constexpr std::size_t kNameBytesMax = 1024;
+  constexpr std::size_t kEntriesMax = 256;
+  {
+    const env::Lock lock(mutex_);
+    if (name.size() > kNameBytesMax || derived_.size() > kEntriesMax) return;
+    derived_[{ViewKind::kResult, {}, nullptr, std::move(name)}] = result;
+  }
+  const void* const key = result.get();
+  views_.results_.put(key, std::move(result), bytes);
+}
+
+std::shared_ptr<const void> ImageViews::recall(std::string name) {
+  const env::Lock lock(mutex_);
+  const auto found = derived_.find({ViewKind::kResult, {}, nullptr, std::move(name)});
+  return found == derived_.end() ? nullptr : found->second.lock();
+}
+
 std::optional<std::uint64_t> ImageViews::known_row_count(const table::Image& image, TableId table) {
   if (const auto own = get(table, &TableViews::all_rows)) return own->count();
   const ViewCache::Key key{ViewKind::kRows, table};

@@ -38,7 +38,10 @@ class ViewCache {
     kSelectedEdges,
     kValueIndex,
     kLabelSample,
-    kIntegerIds
+    kIntegerIds,
+    /// Of ImageViews::remember().
+    kResult,
+    kNegativeRows
   };
   struct Key {
     Kind kind = Kind::kRows;

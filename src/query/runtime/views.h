@@ -74,6 +74,11 @@ class ImageViews : public std::enable_shared_from_this<ImageViews> {
   bool make_beside(TableId table, const table::Image& image,
                    const std::shared_ptr<const void>& keeps_image) BRAID_EXCLUDES(mutex_);
 
+  /// Keeps a result that depends on the whole image, while the process's caches have room.
+  void remember(std::string name, std::shared_ptr<const void> result, std::uint64_t bytes);
+  /// Null if it is not kept.
+  std::shared_ptr<const void> recall(std::string name) BRAID_EXCLUDES(mutex_);
+
   /// The views of the same image under a row filter.
   std::shared_ptr<ImageViews> restricted(const std::shared_ptr<const table::RowFilter>& filter)
       BRAID_EXCLUDES(mutex_);
@@ -212,6 +217,8 @@ class Views {
   env::NextStep step() BRAID_EXCLUDES(work_mutex_);
 
   const std::shared_ptr<MemberCache> members_;
+  /// Owns those of ImageViews::remember().
+  env::Cache<const void*, std::shared_ptr<const void>> results_{{.entries_max = kImagesMax}};
   mutable env::Mutex mutex_;
   /// The last used first.
   std::list<std::pair<ImageKey, std::shared_ptr<ImageViews>>> images_ BRAID_GUARDED_BY(mutex_);

@@ -11,6 +11,7 @@
 #include <fmt/format.h>
 
 #include "storage/fragments/fragment_store.h"
+#include "storage/index/edges_by_type.h"
 #include "storage/index/shared_topology.h"
 #include "storage/index/topology_builder.h"
 
@@ -32,9 +33,11 @@ struct MissingTopology {
   }
 };
 
-bool is_current_topology(const columnar::arrow::Buffer& bytes, const index::TopologyKey& key) {
+bool is_current_topology(const columnar::arrow::Buffer& bytes, const index::TopologyKey& key,
+                         bool is_schemaless) {
   const auto file = index::TopologyFile::open(bytes, key);
-  return file && file->has_directory() && index::TopologyFile::is_intact(bytes.bytes());
+  return file && file->has_directory() && index::TopologyFile::is_intact(bytes.bytes()) &&
+         (!is_schemaless || !file->appendix().empty());
 }
 
 // Edge types that are built at the same time and share the hash tables of their nodes.
@@ -70,8 +73,7 @@ class TopologyRound {
       const auto edges = table::FragmentRows::of(image, type.edges, options.may_go_on);
       if (!edges || !sources || !targets) return;
       const auto built = index::build_topology(**edges, *sources, *targets, options.may_go_on);
-      if (built && options.may_go_on())
-        write(type.key, index::TopologyFile::encode(*built, type.key));
+      if (built && options.may_go_on()) write(image, type.key, *built);
     });
   }
 
@@ -106,11 +108,19 @@ bool FragmentStore::store_topologies(const table::Image& image, const TopologyOp
     const auto key = index::TopologyKey::of(files, edge);
     if (!key || key->edges + (key->sources + key->targets) / 16 > options.edges_max) return {};
     const columnar::arrow::Buffer file = topology_file(*key->owner, key->identity.low);
-    if (options.repairs ? is_current_topology(file, *key) : !file.empty()) return {};
+    if (options.repairs ? is_current_topology(file, *key, edge.is_schemaless) : !file.empty())
+      return {};
     const MissingTopology type{edge.id, schema.from_type(edge).id, schema.to_type(edge).id, *key};
     return TopologyRound().add(type, options) ? std::optional(type) : std::nullopt;
   };
-  const auto write = [this](const index::TopologyKey& key, std::string_view bytes) {
+  const auto write = [&](const table::Image& files, const index::TopologyKey& key,
+                         const index::TopologyArrays& arrays) {
+    const Result<std::string> appendix =
+        schema.is_schemaless()
+            ? index::EdgesByType::encode(files, arrays, key, indexes(), options.may_go_on)
+            : std::string();
+    if (!appendix) return;
+    const std::string bytes = index::TopologyFile::encode(arrays, key, *appendix);
     static_cast<void>(replace_index(topology_path_of(*key.owner, key.identity.low), bytes).ok());
   };
   std::vector<MissingTopology> missing;

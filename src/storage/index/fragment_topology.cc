@@ -5,6 +5,7 @@
 
 #include "base/env/cache_memory.h"
 #include "base/util/assert.h"
+#include "storage/index/edges_by_type.h"
 #include "storage/index/shared_topology.h"
 #include "storage/index/topology_builder.h"
 
@@ -46,6 +47,8 @@ Result<std::shared_ptr<const FragmentTopology>> FragmentTopology::of(
     if (key && key->edges == edges->end() && key->sources == sources->end() &&
         key->targets == targets->end())
       topology->file_ = TopologyFile::open(map_topology_file(image, *key), *key);
+    if (topology->file_ && image.schema().is_schemaless())
+      topology->by_type_ = EdgesByType::open(topology->file_->appendix(), *key);
   }
   if (topology->file_) {
     topology->facts_ = topology->file_->facts();
@@ -78,15 +81,30 @@ std::shared_ptr<const FragmentTopology> FragmentTopology::of(TopologyArrays arra
   return topology;
 }
 
+std::shared_ptr<const FragmentTopology> FragmentTopology::of(TopologyFile file,
+                                                             const NodeSpans& spans) {
+  auto topology = std::make_shared<FragmentTopology>(Token{});
+  topology->first_nodes_ = {spans[0].first, spans[1].first};
+  topology->nodes_with_edges_ = {spans[0].with_edges, spans[1].with_edges};
+  for (std::size_t i = 0; i < kTopologyArrays; ++i)
+    topology->array_bytes_ += sizeof(RowNumber) * file.size(i);
+  topology->facts_ = file.facts();
+  topology->allowance_ =
+      static_cast<std::int64_t>(file.size(kNodes) + (spans[0].size / 2) + (spans[1].size / 2));
+  topology->file_ = std::move(file);
+  return topology;
+}
+
 Status FragmentTopology::unpack() const {
   if (is_unpacked()) return Unit{};
   const env::Lock lock(mutex_);
   if (is_unpacked()) return Unit{};
   // TopologyFile::open() has verified a file that has no directory.
-  if (file_ && file_->has_directory() && !TopologyFile::is_intact(file_->bytes())) {
+  if (tables_.edges != nullptr && file_ && file_->has_directory() &&
+      !TopologyFile::is_intact(file_->bytes())) {
     BRAID_ASSIGN(built_, tables_.build(table::go_on));
   }
-  if (has_loops()) loops_.resize(tables_.sources->end());
+  if (has_loops()) loops_.resize(std::size_t{std::ranges::max(facts_.loops)} + 1);
   for (const RowNumber node : facts_.loops) loops_[node] = true;
   tables_ = {};
   is_unpacked_ = true;
@@ -110,7 +128,8 @@ Result<FragmentTopology::Range> FragmentTopology::read_in_place(
     state::Direction direction, RowNumber node, RowNumber other,
     std::vector<RowNumber>& buffer) const {
   const std::size_t side = side_of(direction);
-  std::optional<TopologyFile::Slice> slice = file_->slice_of(side + kOffsets, node);
+  std::optional<TopologyFile::Slice> slice =
+      file_->slice_of(side + kOffsets, node - first_node(direction));
   if (slice && other != table::kNoRow) slice = file_->find(side + kNodes, *slice, other);
   if (slice && charge(slice->size)) {
     buffer.resize(std::size_t{2} * slice->size);
@@ -124,12 +143,12 @@ Result<FragmentTopology::Range> FragmentTopology::read_in_place(
 }
 
 Result<std::uint32_t> FragmentTopology::degree(state::Direction direction, RowNumber node) const {
+  node -= first_node(direction);
   if (!is_unpacked() && charge(0)) {
     if (const auto slice = file_->slice_of(side_of(direction) + kOffsets, node)) return slice->size;
   }
   BRAID_TRY(unpack());
   const std::span<const std::uint32_t> begins = offsets(direction);
-  node -= first_node(direction);
   return std::size_t{node} + 1 < begins.size() ? begins[std::size_t{node} + 1] - begins[node] : 0;
 }
 

@@ -24,6 +24,8 @@ namespace braid::index {
 
 using table::RowNumber;
 
+class EdgesByType;
+
 class FragmentTopology {
   struct Token {
     explicit Token() = default;
@@ -40,6 +42,12 @@ class FragmentTopology {
   /// Of arrays whose offsets begin at these nodes, by direction.
   static std::shared_ptr<const FragmentTopology> of(TopologyArrays arrays,
                                                     std::array<RowNumber, 2> first_nodes);
+
+  /// Of a file that is verified as a whole.
+  static std::shared_ptr<const FragmentTopology> of(TopologyFile file, const NodeSpans& spans);
+
+  /// Null unless its file has the edges of each type.
+  const EdgesByType* by_type() const { return by_type_.get(); }
 
   /// Whether of() or patch_core() will find a file. Does not verify it.
   static bool is_stored(const table::Image& image, const schema::EdgeType& type);
@@ -92,7 +100,7 @@ class FragmentTopology {
   RowNumber first_node(state::Direction direction) const {
     return first_nodes_[static_cast<std::size_t>(direction)];
   }
-  // These two are 0 unless it was made of arrays.
+  // These two are 0 unless it has only selected edges.
   std::size_t nodes_with_edges(state::Direction direction) const {
     return nodes_with_edges_[static_cast<std::size_t>(direction)];
   }
@@ -135,6 +143,7 @@ class FragmentTopology {
                               std::vector<RowNumber>& buffer) const;
 
   std::optional<TopologyFile> file_;
+  std::shared_ptr<const EdgesByType> by_type_;
   TopologyFacts facts_;
   std::array<RowNumber, 2> first_nodes_{};
   std::array<std::size_t, 2> nodes_with_edges_{};

@@ -13,6 +13,7 @@
 
 #include "base/util/text_order.h"
 #include "base/value/document.h"
+#include "storage/index/row_shapes.h"
 #include "storage/schema/schemaless.h"
 #include "storage/table/sort_key.h"
 #include "storage/table/text_index.h"
@@ -179,6 +180,7 @@ Result<KeyGroups> collect_keys(const FragmentIndex& target, const KeyRange& rang
 }  // namespace
 
 Result<IndexFile> build_index(const FragmentIndex& target, const KeyRange& range) {
+  if (&target.definition == &shape_index()) return build_shape_index(target);
   BRAID_ASSIGN(KeyGroups groups, collect_keys(target, range));
   IndexFileWriter writer(target.identity());
   for (auto group = groups.begin(); group != groups.end(); group = groups.erase(group))

@@ -128,18 +128,35 @@ Result<std::uint64_t> IndexFile::rank(std::string_view key, std::uint64_t from) 
   // Finds the last block that starts below the key. Most ranges end in the block they begin in.
   std::uint64_t low = from / kBlockEntries;
   std::uint64_t high = blocks();
+  const auto is_below = [key](std::string_view block) {
+    base::ByteReader reader(block);
+    reader.varint();  // the first key shares nothing
+    return reader.bytes() < key;
+  };
   for (bool is_near = from != 0; high - low > 1; is_near = false) {
     const std::uint64_t middle = low + (is_near ? 1 : (high - low) / 2);
-    BRAID_ASSIGN(const std::string_view encoded, checked_block(middle));
-    base::ByteReader reader(encoded);
-    reader.varint();  // the first key shares nothing
-    (reader.bytes() < key ? low : high) = middle;
+    const std::uint64_t begin =
+        base::ByteReader(bytes_.substr(offsets_begin_ + middle * kWordBytes)).u64();
+    (is_below(bytes_.substr(std::min(begin, offsets_begin_))) ? low : high) = middle;
   }
-  IndexBlock block;
-  BRAID_TRY(read(low, block));
-  std::size_t at = 0;
-  while (at < block.size() && block.key(at) < key) ++at;
-  return std::max(from, low * kBlockEntries + at);
+  // I6: the result rests only on the block in which the search ends, and on the next one.
+  BRAID_ASSIGN(const std::string_view encoded, checked_block(low));
+  base::ByteReader reader(encoded);
+  const std::uint64_t end = std::min(entries_, (low + 1) * kBlockEntries);
+  std::size_t matched = 0;  // the bytes that the previous key has in common with `key`
+  for (std::uint64_t at = low * kBlockEntries; at < end; ++at) {
+    const std::uint64_t shared = reader.varint();
+    const std::string_view rest = reader.bytes();
+    reader.varint();
+    if (reader.failed()) return damaged_block(low);
+    if (shared > matched) continue;
+    const std::string_view wanted = key.substr(shared);
+    if (rest >= wanted) return std::max(from, at);
+    matched =
+        shared + static_cast<std::size_t>(std::ranges::mismatch(rest, wanted).in1 - rest.begin());
+  }
+  if (high < blocks()) BRAID_TRY(checked_block(high));
+  return end;
 }
 
 Status IndexFile::check() const {

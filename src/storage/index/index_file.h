@@ -3,7 +3,7 @@
 // (docs/formats/indexes.md). Opening reads only the header.
 //
 // Invariants
-//   I6  A block is compared with its checksum whenever it is read. The checksum depends on the
+//   I6  A block is compared with its checksum whenever it is used. The checksum depends on the
 //       fragment, the index and the block's number, so misplaced data is `corrupt` as well.
 // Threads: an IndexFile is immutable; a writer or a block belongs to one thread.
 #pragma once

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "storage/index/index_store.h"
 
+#include "storage/index/row_shapes.h"
+
 namespace braid::index {
 namespace {
 
@@ -68,7 +70,10 @@ Result<IndexFile> IndexStore::repair(const FragmentIndex& target) {
 
 Status IndexStore::create(const FragmentIndex& target) {
   BRAID_ASSIGN(const IndexFile built, build_index(target));
-  return directory_->write(target.pin, target.definition.id, built.bytes());
+  BRAID_TRY(directory_->write(target.pin, target.definition.id, built.bytes()));
+  if (&target.definition == &shape_index() || !has_shape_file(target.pin, target.type))
+    return Unit{};
+  return create({target.pin, target.rows, target.type, shape_index()});
 }
 
 Status IndexStore::backfill_table(const table::Image& image, const schema::RecordType& type,
@@ -81,6 +86,8 @@ Status IndexStore::backfill_table(const table::Image& image, const schema::Recor
       if (!is_writable()) return Unit{};  // the graph is being closed
       BRAID_ASSIGN(const auto rows, image.open(pinned));
       BRAID_TRY(repair({*pinned.pin, *rows, type, definition}));
+      if (has_shape_file(*pinned.pin, type))
+        BRAID_TRY(repair({*pinned.pin, *rows, type, shape_index()}));
     }
   }
   return Unit{};

@@ -51,6 +51,17 @@ class MergingCursor final : public Cursor {
 
   std::uint64_t entries_read() const override { return entries_read_; }
 
+  /// In place of next(), for one range. It may be truncated. Empty if there is none.
+  Result<std::string> first_live_key() {
+    BRAID_TRY(open_next_range());
+    while (!heap_.empty()) {
+      std::string key(heap_.front()->key());
+      BRAID_ASSIGN(const auto row, pop());
+      if (row) return key;
+    }
+    return std::string();
+  }
+
  private:
   struct Tie {
     std::string key;
@@ -162,6 +173,14 @@ KeyRange range_of_name(NameSet set, std::string_view name) {
   return {key, *state::range_end(key)};
 }
 
+/// Nothing if the name is truncated or has an escaped byte.
+std::optional<std::string> name_in_key(std::string_view key, NameSet set) {
+  const std::size_t begin = range_of_name(set, "").begin.find('\0');
+  std::string name(key.substr(begin, key.find('\0') - begin));
+  if (!key.starts_with(range_of_name(set, name).begin)) return std::nullopt;
+  return name;
+}
+
 }  // namespace
 
 std::vector<std::vector<std::size_t>> indexed_tuples(const schema::RecordType& type) {
@@ -226,6 +245,12 @@ Result<std::vector<std::string>> names_in_use(const table::Image& image, NameSet
   std::vector<std::string> names;
   KeyRange rest{range_of_name(set, "").begin, range_of_name(set, "\xFF").end};
   while (names.size() < count_max) {
+    BRAID_ASSIGN(const std::string key, MergingCursor(read, {rest}).first_live_key());
+    if (key.empty()) break;
+    if (auto name = name_in_key(key, set)) {
+      rest.begin = range_of_name(set, names.emplace_back(*std::move(name))).end;
+      continue;
+    }
     BRAID_ASSIGN(const auto match, MergingCursor(read, {rest}).next());
     if (!match) break;
     BRAID_ASSIGN(const table::StoredRow stored, read.image.read(set.table, match->pointer));

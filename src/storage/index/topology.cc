@@ -203,12 +203,9 @@ Result<Topology::Pointer> Topology::after(const Pointer& earlier, const Tables& 
 }
 
 Result<Topology::Pointer> Topology::selected(const EdgeSelection& selection,
-                                             const Topology& similar, bool is_wider,
+                                             const Topology& similar,
+                                             std::shared_ptr<const TopologyBase> arrays,
                                              const table::MayGoOn& may_go_on) const {
-  std::shared_ptr<const TopologyBase> arrays = similar.base_;
-  if (is_wider) {
-    BRAID_ASSIGN(arrays, selection.filter(similar.base_, may_go_on));
-  }
   Topology start = of_arrays(std::move(arrays), similar.patch_, tables_);
   start.selection_ = std::make_shared<const EdgeSelection>(selection.flushed());
   return reselect(start, *similar.patch_, selection, may_go_on);
@@ -231,9 +228,8 @@ Result<Topology::Pointer> Topology::reselect(const Topology& earlier, const Topo
   topology->tables_ = tables_;
   topology->selection_ = std::make_shared<const EdgeSelection>(selection);
   Editor editor(*topology, may_go_on);
-  for (const NumberedEdge& entry : patch.stale) {
-    if (before.contains(entry)) editor.remove(entry);
-  }
+  // Stored arrays were selected by what the numbers meant then.
+  for (const NumberedEdge& entry : patch.stale) editor.remove(entry);
   for (const RowNumber edge : patch.missing) {
     if (selection.has_type(edge)) BRAID_TRY(editor.add(edge));
   }

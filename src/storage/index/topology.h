@@ -42,10 +42,10 @@ class Topology {
   /// Requires: the same fragments.
   static Result<Pointer> after(const Pointer& earlier, const Tables& tables,
                                const table::MayGoOn& may_go_on);
-  /// The edges of this topology that are in `selection`, which is of the same image. The arrays are
-  /// those of `similar`, which has the same fragments: a selection by the same test, or, if
-  /// `is_wider`, a topology from which they are filtered.
-  Result<Pointer> selected(const EdgeSelection& selection, const Topology& similar, bool is_wider,
+  /// The edges of this topology that are in `selection`, which is of the same image. `arrays` are
+  /// the selected part of those that `similar`, which has the same fragments, is derived from.
+  Result<Pointer> selected(const EdgeSelection& selection, const Topology& similar,
+                           std::shared_ptr<const TopologyBase> arrays,
                            const table::MayGoOn& may_go_on) const;
   /// The same from an earlier selection, under the conditions of after(). It also looks at the
   /// edges of the nodes that have entered or left the selection.

@@ -70,7 +70,8 @@ std::optional<TopologyKey> TopologyKey::of(const table::Image& image,
   return key;
 }
 
-std::string TopologyFile::encode(const TopologyArrays& topology, const TopologyKey& key) {
+std::string TopologyFile::encode(const TopologyArrays& topology, const TopologyKey& key,
+                                 std::string_view appendix) {
   base::ByteWriter out;
   out.raw(kTopologyMagic);
   out.u64(key.identity.low);
@@ -100,6 +101,8 @@ std::string TopologyFile::encode(const TopologyArrays& topology, const TopologyK
                                  header_sum, directory.size() / kRunEntryBytes, first_offset));
     }
   }
+  out.reserve(out.size() + appendix.size() + directory.size() + kTopologyTrailerBytes);
+  out.raw(appendix);
   out.raw(directory.view());
   out.u32(header_sum);
   out.u32(base::crc32c(out.view()));
@@ -114,7 +117,7 @@ bool TopologyFile::is_intact(std::string_view bytes) {
 }
 
 std::optional<TopologyFile> TopologyFile::open(columnar::arrow::Buffer bytes,
-                                               const TopologyKey& key) {
+                                               const TopologyKey& key, const NodeSpans* spans) {
   const std::string_view all = bytes.bytes();
   base::ByteReader in(all);
   if (in.raw(kTopologyMagic.size()) != kTopologyMagic) return std::nullopt;
@@ -132,6 +135,8 @@ std::optional<TopologyFile> TopologyFile::open(columnar::arrow::Buffer bytes,
                      {key.targets + 1, edges},
                      {edges, key.sources - 1},
                      {edges, key.edges - 1}}};
+  for (std::size_t side = 0; spans != nullptr && side < 2; ++side)
+    file.sections_[(side * kArraysPerSide) + kOffsets].size = std::size_t{(*spans)[side].size} + 1;
   std::size_t runs = 0;
   for (PackedArray& section : file.sections_) {
     section.first_run = runs;
@@ -148,6 +153,14 @@ std::optional<TopologyFile> TopologyFile::open(columnar::arrow::Buffer bytes,
   }
   file.bytes_ = std::move(bytes);
   return file;
+}
+
+columnar::arrow::Buffer TopologyFile::appendix() const {
+  if (!has_directory()) return {};
+  base::ByteReader in({bytes().data(), directory_.data()});
+  in.raw(header_bytes_);
+  for (std::size_t i = 0; i < kTopologyArrays; ++i) in.bytes();
+  return bytes_.part(in.offset(), in.remaining());
 }
 
 struct TopologyFile::Run {

@@ -50,16 +50,28 @@ struct TopologyKey {
   std::uint64_t targets = 0;
 };
 
+/// The nodes that the offsets of one direction cover.
+struct NodeSpan {
+  table::RowNumber first = 0;
+  std::uint32_t size = 0;
+  std::uint32_t with_edges = 0;
+};
+using NodeSpans = std::array<NodeSpan, 2>;
+
 class TopologyFile {
  public:
-  static std::string encode(const TopologyArrays& topology, const TopologyKey& key);
+  static std::string encode(const TopologyArrays& topology, const TopologyKey& key,
+                            std::string_view appendix = {});
   /// Whether the checksum matches.
   static bool is_intact(std::string_view bytes);
   /// Nothing unless the file has this key. Verifies the header of a file that has a directory of
-  /// its runs, and all of any other file.
-  static std::optional<TopologyFile> open(columnar::arrow::Buffer bytes, const TopologyKey& key);
+  /// its runs, and all of any other file. Without `spans`, the offsets cover all nodes.
+  static std::optional<TopologyFile> open(columnar::arrow::Buffer bytes, const TopologyKey& key,
+                                          const NodeSpans* spans = nullptr);
 
   std::string_view bytes() const { return bytes_.bytes(); }
+  /// The part for EdgesByType, unverified. It may be empty.
+  columnar::arrow::Buffer appendix() const;
   bool has_directory() const { return !directory_.empty(); }
   const TopologyFacts& facts() const { return facts_; }
   std::size_t size(std::size_t array) const { return sections_[array].size; }

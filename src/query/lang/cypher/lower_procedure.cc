@@ -16,13 +16,12 @@ struct BuiltInProcedure {
   std::string_view name;
   std::string_view result;
   TypeSet owners;
-  Expression::Kind accessor;
 };
 
 constexpr BuiltInProcedure kBuiltInProcedures[] = {
-    {"db.labels", "label", kNode, Expression::Kind::labels},
-    {"db.relationshipTypes", "relationshipType", kEdge, Expression::Kind::type_name},
-    {"db.propertyKeys", "propertyKey", kNode | kEdge, Expression::Kind::keys}};
+    {"db.labels", "label", kNode},
+    {"db.relationshipTypes", "relationshipType", kEdge},
+    {"db.propertyKeys", "propertyKey", kNode | kEdge}};
 
 constexpr std::string_view kMergeProcedures[] = {"apoc.merge.node", "apoc.merge.node.eager",
                                                  "apoc.merge.relationship",
@@ -217,44 +216,20 @@ ResultColumns Lowerer::call_built_in(const Clause& clause, const Scope& scope, R
     return {};
   }
   check_arity(clause.name, clause.terms.size(), 0, 0, clause.span);
+  if (schema_.is_schemaless()) {
+    Clause call = clause;
+    call.name = "schemaless " + clause.name;
+    return call_built_in(call, scope, out);
+  }
   const std::string result(found->result);
   const Slot slot = statement_.add_slot(result);
-  if (schema_.is_schemaless()) {
-    algebra::Union all{{}, {slot}};
-    for (const TypeSet owner : {kNode, kEdge}) {
-      if ((found->owners & owner) != 0) all.branches.push_back(scan_names(owner, found->accessor));
-    }
-    Relation inner;
-    emit(inner, std::move(all));
-    emit(inner, algebra::Distinct{{slot}});
-    emit(inner, algebra::Sort{{algebra::Sort::Key{algebra::slot_value(slot)}}});
-    emit_apply(false, std::move(inner), out);
-  } else {
-    const NameSet names = found->accessor == Expression::Kind::keys
-                              ? declared_properties(schema_, {found->owners})
-                              : declared_labels(schema_, found->owners);
-    datum::Datum::List list;
-    for (const std::string_view name : names)
-      list.push_back(datum::Datum::string(std::string(name)));
-    emit(out, algebra::Unwind{{slot, algebra::literal(datum::Datum::list(std::move(list)))}});
-  }
+  const NameSet names = found->owners == (kNode | kEdge)
+                            ? declared_properties(schema_, {found->owners})
+                            : declared_labels(schema_, found->owners);
+  datum::Datum::List list;
+  for (const std::string_view name : names) list.push_back(datum::Datum::string(std::string(name)));
+  emit(out, algebra::Unwind{{slot, algebra::literal(datum::Datum::list(std::move(list)))}});
   return {ResultColumn{result, {slot, {kString}}}};
-}
-
-algebra::Union::Branch Lowerer::scan_names(TypeSet owner, Expression::Kind accessor) {
-  algebra::Match match;
-  Slot element = statement_.add_slot();
-  match.nodes.push_back({element});
-  if (owner == kEdge) {
-    match.nodes.push_back({statement_.add_slot()});
-    element = statement_.add_slot();
-    match.edges.push_back({element, match.nodes[0].slot, match.nodes[1].slot});
-  }
-  algebra::Union::Branch branch{{}, {statement_.add_slot()}};
-  emit(branch.relation, std::move(match));
-  emit(branch.relation,
-       algebra::Unwind{{branch.slots[0], algebra::unary(accessor, algebra::slot_value(element))}});
-  return branch;
 }
 
 }  // namespace braid::cypher

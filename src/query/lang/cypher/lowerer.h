@@ -140,7 +140,6 @@ class Lowerer {
   ResultColumns call_by_signature(const Clause& clause,
                                   const algebra::ProcedureSignature& signature, const Scope& scope,
                                   Relation& out);
-  algebra::Union::Branch scan_names(TypeSet owner, Expression::Kind accessor);
 
   // lower_apoc_merge.cc, lower_apoc_degree.cc
   ResultColumns call_apoc_merge(const Clause& clause, const Scope& scope, Relation& out);

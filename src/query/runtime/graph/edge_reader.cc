@@ -5,6 +5,7 @@
 
 #include "query/runtime/graph/changed_rows.h"
 #include "query/runtime/schemaless/label_reader.h"
+#include "storage/index/edges_by_type.h"
 
 namespace braid::runtime {
 namespace {
@@ -84,16 +85,37 @@ std::pair<const index::Topology*, EdgeReader::Selected> EdgeReader::narrowest(
     const Route& route) const {
   if (types_.empty() && far_labels_ == nullptr) return {route.topology.get(), Selected::all};
   if (const Selected level = selectable(route); level != Selected::none) {
-    if (const auto& view = route.selections[static_cast<std::size_t>(level)].view)
-      return {view.get(), level};
+    for (const Selected each : {level, Selected::types}) {
+      if (const auto& view = route.selections[static_cast<std::size_t>(each)].view)
+        return {view.get(), each};
+    }
   }
   return {route.topology.get(), Selected::none};
 }
 
 Status EdgeReader::expect_tests(Route& route, std::size_t edges) {
   constexpr double kEdgesFilteredPerTest = 32;
+  constexpr double kEdgesVerifiedPerTest = 2048;
   const Selected level = selectable(route);
-  if (level == Selected::none) return Unit{};
+  if (level == Selected::none || route.selections[static_cast<std::size_t>(level)].view)
+    return Unit{};
+  const index::EdgesByType* const stored = route.topology->stored().by_type();
+  const index::EdgesByType::Type* const type = stored != nullptr ? stored->find(types_) : nullptr;
+  double rows = route.edges->shared_rows()->base()->end();
+  if (type == nullptr) {
+    rows += route.far->shared_rows()->end();
+    return expect_selection(route, level, edges, rows / kEdgesFilteredPerTest);
+  }
+  rows = static_cast<double>(type->edges);
+  if (level == Selected::types || far_labels_ == nullptr ||
+      index::passes(*far_labels_, type->labels[route.direction == state::Direction::kIn ? 0 : 1]))
+    return expect_selection(route, level, edges, rows / kEdgesVerifiedPerTest);
+  BRAID_TRY(expect_selection(route, Selected::types, edges, rows / kEdgesVerifiedPerTest));
+  // A test is then one bit of the labels' bitmap, and costs about as much as filtering a few edges.
+  return expect_selection(route, level, edges, rows / 4);
+}
+
+Status EdgeReader::expect_selection(Route& route, Selected level, std::size_t edges, double cost) {
   LazyView<index::Topology>& selection = route.selections[static_cast<std::size_t>(level)];
   if (selection.view != nullptr) return Unit{};
   const auto key_of = [&] {
@@ -103,11 +125,7 @@ Status EdgeReader::expect_tests(Route& route, std::size_t edges) {
         level == Selected::all && far_labels_ != nullptr ? *far_labels_ : any);
   };
   const table::NumberedRows::Pointer& rows = route.edges->shared_rows();
-  const auto cost_of = [&] {
-    const double stored = rows->base()->end();
-    return 256 + (stored + route.far->shared_rows()->end()) / kEdgesFilteredPerTest +
-           (rows->end() - stored);
-  };
+  const auto cost_of = [&] { return 256 + cost + (rows->end() - rows->base()->end()); };
   BRAID_TRY(selection.expect(edges, graph_.context(), key_of, cost_of));
   if (selection.view != nullptr && rows->has_hidden_rows())
     selection.view = selection.view->restricted(rows);
@@ -127,7 +145,7 @@ Status EdgeReader::expect(std::size_t nodes, double estimated_edges) {
     BRAID_TRY(count_lookups(route, kLookupsPerNode * nodes + edges));
     if (route.topology == nullptr) continue;
     BRAID_TRY(expect_tests(route, kLookupsPerNode * nodes + edges));
-    BRAID_TRY(route.topology->stored().expect(nodes + edges / kEdgesPerNode));
+    BRAID_TRY(narrowest(route).first->stored().expect(nodes + edges / kEdgesPerNode));
   }
   return Unit{};
 }
@@ -161,7 +179,7 @@ Status EdgeReader::append_numbered(Route& route, Element node, Element end, std:
   const auto [topology, selected] = narrowest(route);
   BRAID_ASSIGN(const auto range, topology->read(route.direction, from, to, buffer_));
   appended_ = selected;
-  if (selected == Selected::none) {
+  if (selected != Selected::all) {
     BRAID_TRY(expect_tests(route, 1 + range.nodes.size()));
     if (narrowest(route).second != selected) return append_numbered(route, node, end, out);
   }
@@ -230,10 +248,16 @@ Status EdgeReader::append_stored(Route& route, Element node, Element end, std::v
   const TableId table = route.edges->type().id;
   if (context.reads && !are_types_read(route))
     context.reads->add_edges(table, route.near->id(node), route.direction, types_);
+  if (route.topology == nullptr) {
+    // Counted beforehand, so that a hub is read through the topology.
+    constexpr std::uint64_t kCountedEdgesMax = 1U << 20U;
+    BRAID_ASSIGN(const std::uint64_t degree,
+                 context.source.image.estimate_degree(table, route.near->id(node), route.direction,
+                                                      kCountedEdgesMax));
+    BRAID_TRY(count_lookups(route, 1 + degree));
+  }
   if (route.topology != nullptr) return append_numbered(route, node, end, out);
-  std::size_t lookups = 1;
   const auto visit = [&](const table::AdjacentEdge& found) -> Status {
-    ++lookups;
     BRAID_ASSIGN(const Element edge, route.edges->adopt(found.id, &found.pointer));
     BRAID_ASSIGN(const Element other,
                  found.other.empty() ? graph_.end_of(edge, route.direction == state::Direction::kIn)
@@ -241,8 +265,7 @@ Status EdgeReader::append_stored(Route& route, Element node, Element end, std::v
     out.push_back({other, edge});
     return context.budget.step(16);
   };
-  BRAID_TRY(context.source.image.edges(table, route.near->id(node), route.direction, visit));
-  return count_lookups(route, lookups);
+  return context.source.image.edges(table, route.near->id(node), route.direction, visit);
 }
 
 Status EdgeReader::append_created(const Route& route, Element node, Element end,

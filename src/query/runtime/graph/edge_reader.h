@@ -62,6 +62,7 @@ class EdgeReader {
   std::pair<const index::Topology*, Selected> narrowest(const Route& route) const;
   /// Announces that so many edges would have to be tested.
   Status expect_tests(Route& route, std::size_t edges);
+  Status expect_selection(Route& route, Selected level, std::size_t edges, double cost);
   bool are_types_read(const Route& route) const;
   /// Filters the hops from `begin` on.
   Status keep_wanted(const Route& route, Element node, std::size_t begin, Selected known,

@@ -76,9 +76,14 @@ void ReadSet::add_row(TableId table, std::string_view id,
   Reads* const reads = partial(table);
   if (reads == nullptr) return;
   const auto is_read = [&](std::string_view label) { return reads->labels.contains(label); };
-  if (std::ranges::any_of(labels, is_read) || reads->rows.contains(id)) return;
+  if (std::ranges::any_of(labels, is_read)) return;
+  const std::size_t hash = std::hash<std::string_view>()(id);
+  bool is_known = false;
+  reads->rows_by_id.for_each(hash, [&](std::size_t row) { is_known |= reads->rows[row] == id; });
+  if (is_known) return;
   if (!labels.empty() && reads->rows.size() > reads_max()) return add_label(table, labels[0]);
-  reads->rows.emplace(id);
+  reads->rows_by_id.set(static_cast<HashChains::Item>(reads->rows.size()), hash);
+  reads->rows.emplace_back(id);
   if (labels.empty()) ++reads->unlabelled;
 }
 

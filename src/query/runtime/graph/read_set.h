@@ -13,6 +13,7 @@
 
 #include "query/datum/convert.h"
 #include "query/runtime/graph/element.h"
+#include "query/runtime/graph/hash_chains.h"
 #include "storage/table/mutation_builder.h"
 
 namespace braid::runtime {
@@ -48,7 +49,8 @@ class ReadSet {
  private:
   struct Reads {
     bool is_whole = false;
-    std::set<std::string, std::less<>> rows = {};
+    std::vector<std::string> rows = {};
+    HashChains rows_by_id = {};
     std::set<std::tuple<std::string, state::Direction, std::optional<table::Term>>> edges = {};
     /// How many of the rows and edges have no label that could stand for them.
     std::size_t unlabelled = 0;

@@ -3,9 +3,11 @@
 
 #include "base/util/coding.h"
 #include "query/runtime/integer_id_index.h"
+#include "query/runtime/negative_rows.h"
 #include "query/runtime/schemaless/label_sample.h"
 #include "query/runtime/schemaless/value_index.h"
 #include "storage/index/edge_selection.h"
+#include "storage/index/edges_by_type.h"
 
 namespace braid::exec {
 namespace {
@@ -159,6 +161,16 @@ Result<ViewCache::Version> DerivedViews::make(const Key& key, const Relatives& r
     return ViewCache::Version{
         made, {}, all->written_at(), made->stored(), made->stored_bytes(), made->unflushed_bytes()};
   }
+  if (key.kind == ViewCache::Kind::kNegativeRows) {
+    BRAID_ASSIGN(const auto all, source_.views.all_rows(source_.image, key.table, may_go_on_));
+    const auto* const earlier = static_cast<const NegativeRows*>(relatives.similar.get());
+    BRAID_ASSIGN(auto made, NegativeRows::of(all, *source_.image.schema().edge_type(key.table),
+                                             key.name, earlier, may_go_on_));
+    const std::size_t bytes = sizeof(table::RowNumber) * made.rows.capacity();
+    return ViewCache::Version{.view = std::make_shared<const NegativeRows>(std::move(made)),
+                              .written_at = all->written_at(),
+                              .delta_bytes = bytes + (all->memory_bytes() / 256)};
+  }
   auto sample = std::static_pointer_cast<const LabelSample>(relatives.similar);
   if (sample == nullptr) {
     const std::string label(base::ByteReader(key.name).bytes());
@@ -212,13 +224,29 @@ Result<ViewCache::Version> DerivedViews::make_selected_edges(const Key& key,
     BRAID_ASSIGN(made, whole->selected_after(made, selection, may_go_on_));
   }
   if (made == nullptr) {
-    auto arrays = std::static_pointer_cast<const Topology>(relatives.similar);
-    const bool is_wider = arrays == nullptr;
-    // Most types lead to one label, and then both views share their arrays.
-    if (is_wider && !types.empty() && !labels.empty()) {
-      BRAID_ASSIGN(arrays, get<Topology>(selected_edges(key.table, types, {}, {})));
+    auto like = std::static_pointer_cast<const Topology>(relatives.similar);
+    std::shared_ptr<const index::TopologyBase> arrays = like != nullptr ? like->base() : nullptr;
+    const index::EdgesByType* const stored = whole->stored().by_type();
+    const index::EdgesByType::Type* const type = stored != nullptr ? stored->find(types) : nullptr;
+    if (like == nullptr) like = whole;
+    if (arrays == nullptr && !types.empty() && !labels.empty()) {
+      // Most types lead to one label, and then both views share their arrays.
+      BRAID_ASSIGN(like, get<Topology>(selected_edges(key.table, types, {}, {})));
+      if (type != nullptr && like->base()->rows == whole->base()->rows &&
+          index::passes(labels, type->labels[selection.sources != nullptr ? 0 : 1]))
+        arrays = like->base();
+    } else if (arrays == nullptr && type != nullptr) {
+      if (type->file.empty()) {
+        arrays = whole->base();
+      } else if (const auto lists = stored->lists_of(*type)) {
+        arrays = std::make_shared<const index::TopologyBase>(
+            index::TopologyBase{lists, whole->base()->rows});
+      }
     }
-    BRAID_ASSIGN(made, whole->selected(selection, arrays ? *arrays : *whole, is_wider, may_go_on_));
+    if (arrays == nullptr) {
+      BRAID_ASSIGN(arrays, selection.filter(like->base(), may_go_on_));
+    }
+    BRAID_ASSIGN(made, whole->selected(selection, *like, std::move(arrays), may_go_on_));
   }
   const Position written_at =
       std::max(whole->tables().edges->written_at(), whole->tables().sources->written_at());

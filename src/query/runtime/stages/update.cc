@@ -4,9 +4,9 @@
 #include <map>
 #include <memory_resource>
 #include <set>
-#include <unordered_map>
 
 #include "query/runtime/eval/primitives.h"
+#include "query/runtime/stages/element_map.h"
 #include "query/runtime/stages/stage.h"
 
 namespace braid::runtime {
@@ -66,7 +66,7 @@ class UpdateStage final : public Stage {
 
   void clear() {
     pending_.clear();
-    positions_ = decltype(positions_)(&arena_);
+    positions_.clear();
     arena_.release();
   }
 
@@ -125,9 +125,9 @@ class UpdateStage final : public Stage {
 
   /// The target itself until it has a pending change, and then a map.
   Result<Datum> so_far(const Datum& target, const UpdateItem& item) {
-    const auto at = target.is_element() ? positions_.find(target.bits()) : positions_.end();
-    if (at == positions_.end()) return target;
-    const PendingUpdate& update = pending_[at->second];
+    const auto at = target.is_element() ? positions_.find(target.bits()) : ElementMap::kAbsent;
+    if (at == ElementMap::kAbsent) return target;
+    const PendingUpdate& update = pending_[at];
     std::vector<std::string> names = item.so_far_names;
     if (names.empty()) {
       BRAID_ASSIGN(Datum::Map stored, entries_of(target, "SET", context_.graph));
@@ -150,12 +150,12 @@ class UpdateStage final : public Stage {
 
   Status note(const UpdateItem& item, Element element, const Datum& value) {
     BRAID_TRY(context_.budget.step());
-    const auto [at, is_first] = positions_.try_emplace(element, pending_.size());
-    if (is_first) {
+    const std::size_t at = positions_.insert(element, static_cast<std::uint32_t>(pending_.size()));
+    if (at == pending_.size()) {
       BRAID_TRY(memory_.grow(kEntryBytes));
       pending_.push_back({element, decltype(PendingUpdate::assigned)(&arena_)});
     }
-    PendingUpdate& update = pending_[at->second];
+    PendingUpdate& update = pending_[at];
     if (item.kind >= UpdateItem::Kind::add_labels) {
       std::erase(update.label_changes, &item);
       update.label_changes.push_back(&item);
@@ -236,7 +236,7 @@ class UpdateStage final : public Stage {
   const std::vector<UpdateItem>& items_;
   std::pmr::monotonic_buffer_resource arena_{kArenaBytes};
   std::vector<PendingUpdate> pending_;
-  std::pmr::unordered_map<Element, std::size_t> positions_{&arena_};
+  ElementMap positions_;
   datum::Reservation memory_;
 };
 
