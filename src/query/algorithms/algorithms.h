@@ -36,7 +36,6 @@ struct PathTree {
   /// The source is its own parent.
   std::vector<Vertex> parents;
 };
-/// Unless `target` is kNoVertex, only the entries on the path to it are valid.
-Result<PathTree> shortest_paths(const Digraph& graph, Vertex source, Vertex target, Budget& budget);
+Result<PathTree> shortest_paths(const Digraph& graph, Vertex source, Budget& budget);
 
 }  // namespace braid::algorithms

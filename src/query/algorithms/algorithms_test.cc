@@ -36,7 +36,7 @@ void expect_all_to_fail(const Budget::Limits& limits, ErrorCode code) {
   EXPECT_EQ(failure(louvain(graph, {}, budget)), code);
   EXPECT_EQ(failure(count_triangles(graph, budget)), code);
   EXPECT_EQ(failure(core_numbers(graph, budget)), code);
-  EXPECT_EQ(failure(shortest_paths(graph, 0, kNoVertex, budget)), code);
+  EXPECT_EQ(failure(shortest_paths(graph, 0, budget)), code);
   EXPECT_TRUE(budget.hold(limits.memory_bytes).ok()) << "memory was not released";
 }
 

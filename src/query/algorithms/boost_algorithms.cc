@@ -46,8 +46,7 @@ struct View {
 
   const Digraph& graph;
   Budget& budget;
-  /// The view stops when the arcs of this vertex are requested, or when the budget fails.
-  Vertex last = kNoVertex;
+  /// The view stops when the budget fails.
   mutable bool is_stopped = false;
   mutable Status status = Unit{};
 };
@@ -68,7 +67,7 @@ inline std::pair<View::out_edge_iterator, View::out_edge_iterator> out_edges(Ver
                                                                              const View& view) {
   if (!view.is_stopped) {
     view.status = view.budget.step(1 + view.graph.degree(vertex));
-    view.is_stopped = !view.status || vertex == view.last;
+    view.is_stopped = !view.status;
   }
   const std::size_t begin = view.graph.begin(vertex);
   return {View::out_edge_iterator(begin, MakeArc{vertex}),
@@ -130,12 +129,11 @@ Result<std::vector<std::uint64_t>> core_numbers(const Digraph& graph, Budget& bu
   return cores;
 }
 
-Result<PathTree> shortest_paths(const Digraph& graph, Vertex source, Vertex target,
-                                Budget& budget) {
+Result<PathTree> shortest_paths(const Digraph& graph, Vertex source, Budget& budget) {
   datum::Reservation memory(budget);
   BRAID_TRY(memory.grow(4 * sizeof(double) * graph.size()));
   PathTree tree{std::vector<double>(graph.size()), std::vector<Vertex>(graph.size())};
-  const bgl::View view{graph, budget, target};
+  const bgl::View view{graph, budget};
   const auto weights = boost::make_function_property_map<bgl::Arc>(
       [&graph](const bgl::Arc& arc) { return graph.weight(arc.position); });
   boost::dijkstra_shortest_paths_no_color_map(

@@ -11,6 +11,7 @@
 
 #include "base/util/assert.h"
 #include "query/algorithms/algorithms.h"
+#include "query/algorithms/path_search.h"
 #include "query/algorithms/subgraph.h"
 #include "query/datum/compare.h"
 #include "query/runtime/context.h"
@@ -35,14 +36,35 @@ class AlgorithmCursor : public runtime::ProcedureCursor {
  protected:
   /// Returns whether it has read the subgraph anew.
   Result<bool> refresh(const Datum& given) {
-    const std::uint64_t version = context_.graph.changes().version;
-    if (subgraph_ && version == version_ && std::is_eq(datum::order(given, given_))) return false;
+    if (!has_changed(given) && subgraph_) return false;
     subgraph_.reset();
     BRAID_ASSIGN(const Options options, parse_options(algorithm_, given));
     BRAID_ASSIGN(subgraph_, Subgraph::read(context_.graph, algorithm_.kind, options));
+    return true;
+  }
+  /// Whether the options or the graph differ from those of the last call.
+  bool has_changed(const Datum& given) {
+    const std::uint64_t version = context_.graph.changes().version;
+    const bool is_same = version == version_ && std::is_eq(datum::order(given, given_));
     given_ = given;
     version_ = version;
-    return true;
+    return !is_same;
+  }
+  /// kNoElement for null. `find` takes an element id.
+  template <class Find>
+  Result<Element> resolve(const Datum& value, std::string_view argument, const Find& find) const {
+    if (value.is_null()) return runtime::kNoElement;
+    if (value.is(Type::node)) return value.bits();
+    if (!value.is(Type::string)) {
+      return datum::wrong_type(fmt::format("`{}` of {}()", argument, algorithm_.procedure),
+                               "a Node or its element id", value);
+    }
+    BRAID_ASSIGN(const Element found, find(value.text()));
+    if (found != runtime::kNoElement) return found;
+    return argument_error(fmt::format(
+        "the {} `{}` is not among the selected nodes; pass a node or its elementId(){}", argument,
+        value.text(),
+        context_.graph.schema().is_schemaless() ? "" : ", which has the form 'Type:id'"));
   }
   Datum node(Vertex vertex) const { return Datum::packed(Type::node, subgraph_->node(vertex)); }
 
@@ -115,21 +137,20 @@ class PathCursor final : public AlgorithmCursor {
     next_ = end_ = 0;
     BRAID_ASSIGN(const bool is_fresh, refresh(arguments.back()));
     if (is_fresh) source_ = kNoVertex;
-    const bool has_target = &algorithm_ == &kOnePath;
-    BRAID_ASSIGN(const Vertex source, resolve(arguments[0], "source"));
-    BRAID_ASSIGN(const Vertex target, resolve(has_target ? arguments[1] : Datum(), "target"));
-    if (source == kNoVertex || (has_target && target == kNoVertex)) return Unit{};
+    const auto find = [this](std::string_view id) -> Result<Element> {
+      const Vertex vertex = subgraph_->find(id);
+      return vertex == kNoVertex ? runtime::kNoElement : subgraph_->node(vertex);
+    };
+    BRAID_ASSIGN(const Element given, resolve(arguments[0], "source", find));
+    const Vertex source = given == runtime::kNoElement ? kNoVertex : subgraph_->vertex_of(given);
+    if (source == kNoVertex) return Unit{};
     const Digraph& graph = subgraph_->digraph();
-    if (source != source_ || !is_complete_) {
-      // The second search from a source runs to the end, and then serves all further targets.
-      const Vertex last = source == source_ ? kNoVertex : target;
+    if (source != source_) {
       BRAID_TRY(memory_.resize((sizeof(double) + sizeof(Vertex)) * graph.size()));
-      BRAID_ASSIGN(tree_, shortest_paths(graph, source, last, context_.budget));
+      BRAID_ASSIGN(tree_, shortest_paths(graph, source, context_.budget));
       source_ = source;
-      is_complete_ = last == kNoVertex;
     }
-    next_ = has_target ? target : 0;
-    end_ = has_target ? target + 1 : graph.size();
+    end_ = graph.size();
     return Unit{};
   }
   Result<bool> next(Datum::List& row) override {
@@ -143,19 +164,6 @@ class PathCursor final : public AlgorithmCursor {
   }
 
  private:
-  Result<Vertex> resolve(const Datum& value, std::string_view argument) const {
-    if (value.is_null()) return kNoVertex;
-    if (value.is(Type::node)) return subgraph_->vertex_of(value.bits());
-    if (!value.is(Type::string)) {
-      return datum::wrong_type(fmt::format("`{}` of {}()", argument, algorithm_.procedure),
-                               "a Node or its element id", value);
-    }
-    if (const Vertex vertex = subgraph_->find(value.text()); vertex != kNoVertex) return vertex;
-    return argument_error(fmt::format(
-        "the {} `{}` is not among the selected nodes; pass a node or its elementId(){}", argument,
-        value.text(),
-        context_.graph.schema().is_schemaless() ? "" : ", which has the form 'Type:id'"));
-  }
   Datum path_to(Vertex target) const {
     Datum::List elements = {node(target)};
     for (Vertex vertex = target; vertex != source_; vertex = tree_.parents[vertex]) {
@@ -168,8 +176,36 @@ class PathCursor final : public AlgorithmCursor {
 
   PathTree tree_;
   Vertex source_ = kNoVertex;
-  bool is_complete_ = false;
   Vertex end_ = 0;
+};
+
+class OnePathCursor final : public AlgorithmCursor {
+ public:
+  using AlgorithmCursor::AlgorithmCursor;
+
+  Status start(const Datum::List& arguments) override {
+    found_.reset();
+    if (has_changed(arguments.back())) search_.reset();
+    if (search_ == nullptr) {
+      BRAID_ASSIGN(Options options, parse_options(algorithm_, arguments.back()));
+      BRAID_ASSIGN(search_, PathSearch::open(context_.graph, std::move(options)));
+    }
+    const auto find = [this](std::string_view id) { return search_->node_with_id(id); };
+    BRAID_ASSIGN(const Element source, resolve(arguments[0], "source", find));
+    BRAID_ASSIGN(const Element target, resolve(arguments[1], "target", find));
+    BRAID_ASSIGN(found_, search_->find(source, target));
+    return Unit{};
+  }
+  Result<bool> next(Datum::List& row) override {
+    if (!found_) return false;
+    row = {found_->path.elements().back(), Datum::real(found_->distance), found_->path};
+    found_.reset();
+    return true;
+  }
+
+ private:
+  std::unique_ptr<PathSearch> search_;
+  std::optional<PathSearch::Found> found_;
 };
 
 /// `algorithm` has static storage duration.
@@ -186,6 +222,7 @@ runtime::BuiltInProcedure procedure_of(const Algorithm& algorithm) {
   if (algorithm.kind == Kind::shortest_path) procedure.results.push_back({"path", Type::path});
   procedure.open =
       [&algorithm](runtime::Context& context) -> std::unique_ptr<runtime::ProcedureCursor> {
+    if (&algorithm == &kOnePath) return std::make_unique<OnePathCursor>(algorithm, context);
     if (algorithm.takes_source) return std::make_unique<PathCursor>(algorithm, context);
     return std::make_unique<NodeValueCursor>(algorithm, context);
   };

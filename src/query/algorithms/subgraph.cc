@@ -7,9 +7,52 @@
 
 #include <fmt/format.h>
 
-#include "query/algorithms/selected_tables.h"
-
 namespace braid::algorithms {
+
+Result<SelectedTables> read_tables(runtime::GraphView& view, const Options& options) {
+  BRAID_ASSIGN(SelectedTables tables, select_tables(view.schema(), options));
+  if (auto& reads = view.context().reads) {
+    for (const TableId table : tables.nodes) reads->add_table(table);
+    for (const TableId table : tables.edges) reads->add_table(table);
+  }
+  std::ranges::sort(tables.nodes, {}, [&](TableId table) {
+    return runtime::GraphView::element_id_prefix(view.table(table));
+  });
+  return tables;
+}
+
+Result<bool> is_selected(runtime::GraphView& view, const Options& options, Element element) {
+  if (view.changes().is_deleted(element)) return false;
+  if (!options.labels || !view.schema().is_schemaless()) return true;
+  BRAID_ASSIGN(const auto labels, view.labels(element));
+  return std::ranges::find_first_of(labels, *options.labels) != labels.end();
+}
+
+Result<double> weight_of(runtime::GraphView& view, Kind kind, const Options& options,
+                         Element element) {
+  if (!options.weight) return 1.0;
+  BRAID_ASSIGN(datum::Datum value, view.property(element, *options.weight));
+  if (value.is_null() && options.default_weight)
+    value = datum::Datum::real(*options.default_weight);
+  std::string problem;
+  if (value.is_null()) {
+    problem = "is null; set the property, or pass the option `defaultWeight`";
+  } else if (!value.is_number()) {
+    problem = fmt::format("has the type {}; a weight must be a number", name_of(value.type()));
+  } else if (value.as_real() == 0 && kind == Kind::betweenness) {
+    problem = "is 0; betweenness requires positive weights";
+  } else if (value.as_real() >= 0 && value.as_real() <= kWeightMax) {
+    return value.as_real();
+  } else {
+    problem = fmt::format("is {}; a weight must be from 0 to {}", value.as_real(), kWeightMax);
+  }
+  BRAID_ASSIGN(const Element source, view.end_of(element, true));
+  BRAID_ASSIGN(const Element target, view.end_of(element, false));
+  return argument_error(fmt::format("the weight `{}` of the edge from `{}` to `{}` {}",
+                                    *options.weight, view.element_id(source).text(),
+                                    view.element_id(target).text(), problem))
+      .with("edge", std::string(view.element_id(element).text()));
+}
 
 Subgraph::Subgraph(runtime::GraphView& view, Kind kind, Options options)
     : view_(view),
@@ -21,14 +64,7 @@ Subgraph::Subgraph(runtime::GraphView& view, Kind kind, Options options)
 
 Result<std::unique_ptr<const Subgraph>> Subgraph::read(runtime::GraphView& view, Kind kind,
                                                        const Options& options) {
-  BRAID_ASSIGN(SelectedTables tables, select_tables(view.schema(), options));
-  if (auto& reads = view.context().reads) {
-    for (const TableId table : tables.nodes) reads->add_table(table);
-    for (const TableId table : tables.edges) reads->add_table(table);
-  }
-  std::ranges::sort(tables.nodes, {}, [&](TableId table) {
-    return runtime::GraphView::element_id_prefix(view.table(table));
-  });
+  BRAID_ASSIGN(const SelectedTables tables, read_tables(view, options));
   auto subgraph = std::make_unique<Subgraph>(view, kind, options);
   for (const TableId table : tables.nodes) BRAID_TRY(subgraph->add_nodes(view.table(table)));
   BRAID_TRY(subgraph->add_edges(tables.edges));
@@ -59,13 +95,6 @@ Vertex Subgraph::find(std::string_view element_id) const {
   return static_cast<Vertex>(found - nodes_.begin());
 }
 
-Result<bool> Subgraph::is_selected(Element element) const {
-  if (view_.changes().is_deleted(element)) return false;
-  if (!options_.labels || !view_.schema().is_schemaless()) return true;
-  BRAID_ASSIGN(const auto labels, view_.labels(element));
-  return std::ranges::find_first_of(labels, *options_.labels) != labels.end();
-}
-
 Status Subgraph::add_nodes(runtime::TableReader& table) {
   using Entry = std::pair<std::string_view, Element>;
   datum::Budget& budget = view_.context().budget;
@@ -75,7 +104,7 @@ Status Subgraph::add_nodes(runtime::TableReader& table) {
   datum::Reservation memory(budget);
   std::vector<Entry> entries;
   const auto add = [&](Element element) -> Status {
-    BRAID_ASSIGN(const bool is_wanted, is_selected(element));
+    BRAID_ASSIGN(const bool is_wanted, is_selected(view_, options_, element));
     if (is_wanted) {
       BRAID_TRY(memory.grow(2 * sizeof(Entry)));
       entries.emplace_back(
@@ -126,7 +155,7 @@ Status Subgraph::add_edges(const std::vector<TableId>& tables) {
       if (target == kNoVertex || (hop.node == from && !sums_weights())) continue;
       candidates.push_back({target, 1, hop.edge});
       if (options_.weight) {
-        BRAID_ASSIGN(candidates.back().weight, weight_of(hop.edge));
+        BRAID_ASSIGN(candidates.back().weight, weight_of(view_, kind_, options_, hop.edge));
       }
     }
     add_arcs(candidates);
@@ -134,30 +163,6 @@ Status Subgraph::add_edges(const std::vector<TableId>& tables) {
                                   (sizeof(runtime::Hop) + sizeof(Candidate)) * hops.capacity()));
   }
   return Unit{};
-}
-
-Result<double> Subgraph::weight_of(Element element) const {
-  BRAID_ASSIGN(datum::Datum value, view_.property(element, *options_.weight));
-  if (value.is_null() && options_.default_weight)
-    value = datum::Datum::real(*options_.default_weight);
-  std::string problem;
-  if (value.is_null()) {
-    problem = "is null; set the property, or pass the option `defaultWeight`";
-  } else if (!value.is_number()) {
-    problem = fmt::format("has the type {}; a weight must be a number", name_of(value.type()));
-  } else if (value.as_real() == 0 && kind_ == Kind::betweenness) {
-    problem = "is 0; betweenness requires positive weights";
-  } else if (value.as_real() >= 0 && value.as_real() <= kWeightMax) {
-    return value.as_real();
-  } else {
-    problem = fmt::format("is {}; a weight must be from 0 to {}", value.as_real(), kWeightMax);
-  }
-  BRAID_ASSIGN(const Element source, view_.end_of(element, true));
-  BRAID_ASSIGN(const Element target, view_.end_of(element, false));
-  return argument_error(fmt::format("the weight `{}` of the edge from `{}` to `{}` {}",
-                                    *options_.weight, view_.element_id(source).text(),
-                                    view_.element_id(target).text(), problem))
-      .with("edge", std::string(view_.element_id(element).text()));
 }
 
 void Subgraph::add_arcs(std::vector<Candidate>& candidates) {

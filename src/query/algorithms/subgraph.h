@@ -11,11 +11,19 @@
 
 #include "query/algorithms/digraph.h"
 #include "query/algorithms/options.h"
+#include "query/algorithms/selected_tables.h"
 #include "query/runtime/graph/edge_reader.h"
 
 namespace braid::algorithms {
 
 using runtime::Element;
+
+/// Adds them to the read set. The node tables are in the order of their element ids.
+Result<SelectedTables> read_tables(runtime::GraphView& view, const Options& options);
+/// For a node of those tables.
+Result<bool> is_selected(runtime::GraphView& view, const Options& options, Element element);
+Result<double> weight_of(runtime::GraphView& view, Kind kind, const Options& options,
+                         Element element);
 
 class Subgraph {
  public:
@@ -44,10 +52,8 @@ class Subgraph {
     Element edge = runtime::kNoElement;
   };
 
-  Result<bool> is_selected(Element element) const;
   Status add_nodes(runtime::TableReader& table);
   Status add_edges(const std::vector<TableId>& tables);
-  Result<double> weight_of(Element element) const;
   void add_arcs(std::vector<Candidate>& candidates);
   bool sums_weights() const { return kind_ == Kind::page_rank || kind_ == Kind::louvain; }
 

@@ -205,6 +205,39 @@ TEST_F(DerivedViews, LabelsThatDifferAfterTheLengthOfAnIndexKeyStayApart) {
             "[1]");
 }
 
+TEST_F(DerivedViews, ASurveyReadsOneRowOfEachShapeAndIsKeptForItsSnapshot) {
+  open({});
+  write({}, "UNWIND range(1, 700) AS k CREATE (:Note {k: [k, 'k'][k % 2]})-[:ON {k: k}]->(:Topic)");
+  ASSERT_TRUE(graph_->optimize().ok());
+  write({}, "CREATE (:Note {other: 1})");
+  const std::string stats =
+      "CALL apoc.meta.stats() YIELD nodeCount, relCount, propertyKeyCount RETURN *";
+  const std::uint64_t before = core_->queried().keys_looked_up;
+
+  work_of(stats, "[1401,2,700]");
+
+  EXPECT_EQ(core_->queried().keys_looked_up - before, 5U);
+  EXPECT_EQ(work_of(stats, "[1401,2,700]"), 0U);
+}
+
+TEST_F(DerivedViews, UnderRowRulesAHubIsReadThroughThemAfterEachCommit) {
+  open({});
+  write({},
+        "CREATE (h:Hub {k: 0}) WITH h UNWIND range(1, 900) AS k "
+        "CREATE (h)-[:HAS]->(:Note {k: k}), (h)-[:OTHER]->(h)");
+  ASSERT_TRUE(graph_->optimize().ok());
+  Caller caller;
+  caller.rows = std::make_shared<RowPolicy>(RowPolicy{{{"Note", "row.k > 100"}}});
+  Graph restricted = *graph_->as(std::make_shared<Caller>(caller));
+  for (int i = 0; i < 3; ++i) {
+    write({}, "CREATE (:Log)");
+    const std::uint64_t before = core_->queried().edges_followed;
+    EXPECT_EQ(run(restricted, "MATCH (:Hub {k: 0})-[:HAS]->(n) RETURN min(n.k)"), "[101]");
+    // Single lookups would also meet the edges of the other type.
+    EXPECT_EQ(core_->queried().edges_followed - before, 800U);
+  }
+}
+
 TEST_F(DerivedViews, AQueryReadsNoRowsOfOtherLabelsAndTypes) {
   open({});
   write({},

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The rows, keys and edges that a statement reads do not depend on how its question is phrased.
+#include <deque>
+
 #include "base/env/env.h"
 #include "query/statements/fixture.h"
 
@@ -15,6 +17,7 @@ struct Question {
   const char* statement;
   const char* answer;
   std::uint64_t work_max = kLocalWork;
+  Parameters parameters = {};
 };
 
 /// Asks a typed and a schemaless ring, in which each item has links to the next three.
@@ -40,7 +43,7 @@ void expect_answers(const std::vector<Question>& questions) {
     for (const Question& question : questions) {
       SCOPED_TRACE(fmt::format("{}\n{}", schema, question.statement));
       const std::uint64_t before = work();
-      EXPECT_EQ(run(graph, question.statement), question.answer);
+      EXPECT_EQ(run(graph, question.statement, question.parameters), question.answer);
       EXPECT_LE(work() - before, question.work_max);
     }
   }
@@ -80,6 +83,123 @@ TEST(PlanWork, APatternStartsFromWhatItsConditionsSay) {
       {"MATCH (a:Item {k: 5})-[e:Link]->(b:Item {k: 7}) RETURN e.step", "[2]", 3},
       {"MATCH (a:Item) WHERE a.k = 5 OR a.code = -7 SET a.code = -7 RETURN count(*)", "[2]"},
   });
+}
+
+TEST(PlanWork, AnOptionalFilterUsesAnIndexWhenItsParameterIsGiven) {
+  const Value five = std::int64_t{5};
+  const std::tuple<const char*, Value, Value> filters[] = {
+      {"$x IS NULL OR a.k = $x", {}, five},
+      {"a.code = -$x OR $x IS NULL", {}, five},
+      {"a.k = coalesce($x, a.k)", {}, five},
+      {"CASE WHEN $x IS NOT NULL THEN a.k = $x ELSE true END", {}, five},
+      {"$x < 0 OR a.k = $x", std::int64_t{-1}, five},
+      {"NOT $x OR a.k = 5", false, true},
+      {"size($x) = 0 OR a.k IN $x", Value::List(), Value::List{five}},
+      {"($x.k IS NULL OR a.k = $x.k) AND ($x.m IS NULL OR a.mail = $x.m)", Value::Object(),
+       Value::Object{{"k"}, {five}}},
+      {"$x IS NULL OR (a)-[:Link {step: 1}]->(:Item {k: $x + 1})", {}, five}};
+  std::deque<std::string> texts;
+  std::vector<Question> questions;
+  for (const auto& [filter, off, on] : filters) {
+    for (const char* const write : {"", "SET a.mail = a.mail"}) {
+      texts.push_back(fmt::format("MATCH (a:Item) WHERE {} {} RETURN sum(a.k)", filter, write));
+      for (int round = 0; round < 2; ++round) {
+        questions.push_back({texts.back().c_str(), "[5]", kLocalWork, {{"x", on}}});
+        questions.push_back({texts.back().c_str(), "[499500]", kLinearWork, {{"x", off}}});
+      }
+    }
+  }
+  const char* const negated = "MATCH (a:Item) WHERE NOT ($x OR a.k = 5) RETURN count(*)";
+  for (const auto& [value, answer] : {std::pair(Value(false), "[999]"),
+                                      {Value(), "[0]"},
+                                      {Value(true), "[0]"},
+                                      {five, "type_error"}})
+    questions.push_back({negated, answer, kLinearWork, {{"x", value}}});
+  expect_answers(questions);
+}
+
+TEST(PlanWork, AWeightedPathReadsOnlyWhatIsNearerThanItsTarget) {
+  expect_answers({
+      {"MATCH (a:Item {k: 10}), (b:Item {k: 18}) CALL algo.shortestPath(a, b, {weight: 'step'}) "
+       "YIELD distance RETURN toInteger(distance)",
+       "[8]"},
+      {"MATCH (a:Item) WHERE a.k IN [10, 700] CALL algo.shortestPaths(a, {direction: 'both'}) "
+       "YIELD node, path AS listed CALL algo.shortestPath(a, elementId(node), {direction: 'both'}) "
+       "YIELD path WHERE path = listed RETURN count(*)",
+       "[2000]", 2 * kLinearWork},
+      {"MATCH (a:Item {k: 10}) CREATE (a)-[:Link {step: 2}]->(b:Item {k: -1, code: 1, mail: 1}) "
+       "WITH * CALL algo.shortestPath(a, elementId(b), {weight: 'step'}) YIELD node RETURN node.k",
+       "[-1]"},
+  });
+}
+
+TEST(PlanWork, AWeightedPathRefusesANegativeWeightBeyondItsTarget) {
+  const std::string path =
+      "MATCH (a:Item {k: 10}), (b:Item {k: 18}) CALL algo.shortestPath(a, b, "
+      "{weight: 'step', defaultWeight: 1}) YIELD distance RETURN toInteger(distance)";
+  const std::string negate = "MATCH (:Item {k: 500})-[e:Link]->() SET e.step = -e.step ";
+  const std::string both = negate + "WITH count(*) AS edges " + path;
+  expect_answers({{path.c_str(), "[8]"},
+                  {both.c_str(), "type_error", kLinearWork},
+                  {negate.c_str(), ""},
+                  {path.c_str(), "type_error", kLinearWork},
+                  {both.c_str(), "[8]"},
+                  {path.c_str(), "[8]"}});
+}
+
+TEST(PlanWork, NamesComeFromTheIndex) {
+  expect_answers({{"CALL db.labels()", R"(["Item"])", 0},
+                  {"CALL db.relationshipTypes()", R"(["Link"]["Next"])", 0},
+                  {"CALL db.propertyKeys()", R"(["code"]["k"]["mail"]["step"])", 0}});
+}
+
+TEST(PlanWork, NamesFollowChangesAndRowRules) {
+  Graph graph = *Graph::in_memory("schemaless");
+  Caller caller;
+  caller.rows = std::make_shared<RowPolicy>(RowPolicy{{{"A", "row.k >= 400"}}});
+  Graph restricted = *graph.as(std::make_shared<Caller>(caller));
+  const std::string name(300, 'n');
+  const std::string listings[][2] = {
+      {"CALL db.labels()", "MATCH (n) UNWIND labels(n)"},
+      {"CALL db.relationshipTypes()", "MATCH ()-[e]->() WITH type(e)"},
+      {"CALL db.propertyKeys()",
+       "MATCH (n) OPTIONAL MATCH (n)-[e]->() UNWIND keys(n) + coalesce(keys(e), [])"}};
+  for (const std::string& change : std::vector<std::string>{
+           "CREATE (:A:Secret {k: 1, hidden: 1})-[:R {w: 1}]->(:B {gone: null})",
+           fmt::format("CREATE (:{0}a:{0}b {{{0}a: 1, {0}b: 2}})-[:S]->(:{0} {{t: '{0}'}})", name),
+           "UNWIND range(0, 400) AS k CREATE (:A {k: k})", "MATCH (n:B) REMOVE n:B SET n:C",
+           "MATCH (n:Secret) DETACH DELETE n", "MATCH (n) REMOVE n.t, n.k"}) {
+    const std::string own =
+        run(graph, change + " WITH count(*) AS c CALL db.labels() YIELD label RETURN label");
+    EXPECT_EQ(own, run(graph, "CALL db.labels()"));
+    for (Graph* const reader : {&graph, &restricted, &graph, &restricted}) {
+      for (const auto& [call, scan] : listings)
+        EXPECT_EQ(run(*reader, call), run(*reader, scan + " AS x RETURN DISTINCT x ORDER BY x"));
+      ASSERT_TRUE(reader == &graph || graph.optimize().ok());
+    }
+  }
+}
+
+TEST(PlanWork, OrderingHitsByScoreStopsAtTheLimit) {
+  Graph graph = *Graph::in_memory("schemaless");
+  ASSERT_EQ(run(graph, "CREATE FULLTEXT INDEX t FOR (n:A) ON EACH [n.t]"), "");
+  // Shorter texts score higher, and four rows share each length.
+  ASSERT_EQ(run(graph,
+                "UNWIND range(0, 799) AS k CREATE (:A {k: k, t: "
+                "reduce(t = 'w', i IN range(1, k / 4) | t + ' x')})-[:R]->()"),
+            "");
+  const std::string hits =
+      "CALL db.index.fulltext.queryNodes('t', 'w') YIELD node, score "
+      "WHERE (node)-->() ";
+  EXPECT_EQ(run(graph, hits + "RETURN node.k / 4 ORDER BY score DESC SKIP 3 LIMIT 2"), "[0][1]");
+  EXPECT_EQ(
+      run(graph, hits + "WITH node.k AS k, score AS s RETURN k ORDER BY s DESC, k DESC LIMIT 5"),
+      "[3][2][1][0][7]");
+  EXPECT_LT(engine::Handles::core(graph)->queried().nodes_expanded, 100U);
+  EXPECT_EQ(run(graph, hits + "RETURN node.k / 4 ORDER BY score LIMIT 1"), "[199]");
+  EXPECT_EQ(run(graph, "UNWIND [1, 2] AS i " + hits +
+                           "RETURN node.k / 4 ORDER BY score DESC SKIP 7 LIMIT 2"),
+            "[0][1]");
 }
 
 TEST(PlanWork, AStartRaisesNoErrorThatAScanAvoids) {

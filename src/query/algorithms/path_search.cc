@@ -1,0 +1,227 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "query/algorithms/path_search.h"
+
+#include <algorithm>
+#include <cmath>
+#include <limits>
+
+#include <boost/graph/detail/d_ary_heap.hpp>
+#include <boost/property_map/vector_property_map.hpp>
+
+#include "query/algorithms/subgraph.h"
+#include "query/runtime/graph/changed_rows.h"
+#include "query/runtime/negative_rows.h"
+#include "query/runtime/schemaless/lazy_view.h"
+#include "query/runtime/stages/element_map.h"
+
+namespace braid::algorithms {
+namespace {
+
+class IncrementalDijkstra final : public PathSearch {
+ public:
+  IncrementalDijkstra(runtime::GraphView& view, Options options, const SelectedTables& tables)
+      : view_(view),
+        options_(std::move(options)),
+        tables_(tables.nodes),
+        types_(options_.types.value_or(std::vector<std::string>())),
+        reader_(view, tables.edges, options_.direction, types_),
+        memory_(view.context().budget) {}
+
+  Result<Element> node_with_id(std::string_view element_id) override {
+    std::vector<Element> found;
+    for (const TableId table_id : tables_) {
+      runtime::TableReader& table = view_.table(table_id);
+      const std::string prefix = runtime::GraphView::element_id_prefix(table);
+      if (!element_id.starts_with(prefix)) continue;
+      const std::string_view id = element_id.substr(prefix.size());
+      BRAID_ASSIGN(found.emplace_back(), table.find(id));
+      BRAID_TRY(find_changed_by_id(view_, runtime::table_position(table.first()), id, found));
+    }
+    for (const Element node : found) {
+      BRAID_ASSIGN(const Vertex vertex, vertex_of(node));
+      if (vertex != kNoVertex) return node;
+    }
+    return runtime::kNoElement;
+  }
+
+  Result<std::optional<Found>> find(Element source, Element target) override {
+    BRAID_ASSIGN(const Vertex from, vertex_of(source));
+    BRAID_ASSIGN(const Vertex to, vertex_of(target));
+    if (from == kNoVertex || to == kNoVertex) return std::optional<Found>();
+    if (reached_.empty() || reached_.front() != from) restart(from);
+    while (!nodes_[to].is_settled && !queue_.empty() && queue_.top() != to)
+      BRAID_TRY(settle_next());
+    if (std::isinf(distances_[to])) return std::optional<Found>();
+    datum::Datum::List path = {datum::Datum::packed(datum::Type::node, target)};
+    for (const Node* at = &nodes_[to]; at != &nodes_[from]; at = &nodes_[at->parent]) {
+      path.push_back(datum::Datum::packed(datum::Type::edge, at->edge));
+      path.push_back(datum::Datum::packed(datum::Type::node, nodes_[at->parent].element));
+    }
+    std::ranges::reverse(path);
+    return std::optional(Found{distances_[to], datum::Datum::path(std::move(path))});
+  }
+
+ private:
+  static constexpr double kUnreached = std::numeric_limits<double>::infinity();
+
+  struct Node {
+    Element element = runtime::kNoElement;
+    /// From the parent.
+    Element edge = runtime::kNoElement;
+    std::size_t first_arc = 0;
+    /// Of the table in `tables_`.
+    std::uint32_t rank = 0;
+    std::uint32_t arcs = 0;
+    Vertex parent = kNoVertex;
+    bool is_selected = false;
+    bool has_arcs = false;
+    bool is_settled = false;
+  };
+  struct Arc {
+    Vertex target = 0;
+    double weight = 1;
+    Element edge = runtime::kNoElement;
+  };
+  using Distances = boost::vector_property_map<double>;
+  using Places = boost::vector_property_map<std::size_t>;
+  /// The queue of Boost's own search, which therefore breaks ties alike.
+  using Queue = boost::d_ary_heap_indirect<Vertex, 4, Places, Distances, std::less<>>;
+
+  /// kNoVertex if it is not selected.
+  Result<Vertex> vertex_of(Element element) {
+    if (element == runtime::kNoElement) return kNoVertex;
+    const Vertex vertex = vertices_.insert(element, static_cast<Vertex>(nodes_.size()));
+    if (vertex == nodes_.size()) {
+      const auto table = std::ranges::find(tables_, view_.table_of(element).type().id);
+      nodes_.push_back(
+          {.element = element, .rank = static_cast<std::uint32_t>(table - tables_.begin())});
+      distances_[vertex] = kUnreached;
+      if (table == tables_.end()) return kNoVertex;
+      BRAID_ASSIGN(nodes_.back().is_selected, is_selected(view_, options_, element));
+    }
+    return nodes_[vertex].is_selected ? vertex : kNoVertex;
+  }
+
+  void restart(Vertex source) {
+    for (const Vertex vertex : std::exchange(reached_, {source})) {
+      distances_[vertex] = kUnreached;
+      nodes_[vertex].is_settled = false;
+    }
+    queue_ = Queue(distances_, places_);
+    distances_[source] = 0;
+    queue_.push(source);
+  }
+
+  /// In the order of a Subgraph's arcs, with the lightest of parallel edges first.
+  Status read_arcs(Vertex from) {
+    constexpr std::size_t kNodeBytes = sizeof(Node) + 64;  // with the maps and the queue
+    hops_.clear();
+    sorted_.clear();
+    BRAID_TRY(reader_.expect(1, 0));
+    BRAID_TRY(reader_.append(nodes_[from].element, runtime::kNoElement, hops_));
+    for (const runtime::Hop& hop : hops_) {
+      BRAID_ASSIGN(const Vertex target, vertex_of(hop.node));
+      if (target == kNoVertex || target == from) continue;
+      BRAID_ASSIGN(const double weight, weight_of(view_, Kind::shortest_path, options_, hop.edge));
+      sorted_.emplace_back(view_.id(hop.node), Arc{target, weight, hop.edge});
+    }
+    std::ranges::sort(sorted_, [this](const auto& left, const auto& right) {
+      const Arc& a = left.second;
+      const Arc& b = right.second;
+      if (a.target != b.target) {
+        return std::pair(nodes_[a.target].rank, left.first.text()) <
+               std::pair(nodes_[b.target].rank, right.first.text());
+      }
+      if (a.weight != b.weight) return a.weight < b.weight;
+      return view_.element_id(a.edge).text() < view_.element_id(b.edge).text();
+    });
+    nodes_[from].has_arcs = true;
+    nodes_[from].first_arc = arcs_.size();
+    nodes_[from].arcs = static_cast<std::uint32_t>(sorted_.size());
+    for (const auto& [id, arc] : sorted_) arcs_.push_back(arc);
+    return memory_.resize((kNodeBytes * (nodes_.size() + hops_.size())) +
+                          (sizeof(Arc) * arcs_.capacity()));
+  }
+
+  Status settle_next() {
+    const Vertex from = queue_.top();
+    if (!nodes_[from].has_arcs) BRAID_TRY(read_arcs(from));
+    queue_.pop();
+    nodes_[from].is_settled = true;
+    for (const Arc& arc : std::span(arcs_).subspan(nodes_[from].first_arc, nodes_[from].arcs)) {
+      const double distance = distances_[from] + arc.weight;
+      if (distance >= distances_[arc.target]) continue;
+      nodes_[arc.target].parent = from;
+      nodes_[arc.target].edge = arc.edge;
+      if (std::isinf(std::exchange(distances_[arc.target], distance))) {
+        queue_.push(reached_.emplace_back(arc.target));
+      } else {
+        queue_.update(arc.target);
+      }
+    }
+    return view_.context().budget.step(1 + nodes_[from].arcs);
+  }
+
+  runtime::GraphView& view_;
+  const Options options_;
+  const std::vector<TableId> tables_;
+  const std::vector<std::string> types_;
+  runtime::EdgeReader reader_;
+  datum::Reservation memory_;
+  runtime::ElementMap vertices_;
+  std::vector<Node> nodes_;
+  std::vector<Arc> arcs_;
+  /// The source first.
+  std::vector<Vertex> reached_;
+  Distances distances_;
+  Places places_;
+  Queue queue_{distances_, places_};
+  std::vector<runtime::Hop> hops_;
+  /// With the ids of their targets.
+  std::vector<std::pair<datum::Datum, Arc>> sorted_;
+};
+
+/// Among the edges of the selected types, whatever their ends.
+Result<bool> has_negative_weight(runtime::GraphView& view, TableId table_id,
+                                 const std::string& weight, const Options& options) {
+  runtime::TableReader& table = view.table(table_id);
+  const auto key = exec::NegativeRows::key(table_id, weight);
+  BRAID_ASSIGN(const auto stored,
+               runtime::derived_views(view.context()).get<exec::NegativeRows>(key));
+  std::vector<Element> edges;
+  for (const table::RowNumber row : stored->rows) {
+    BRAID_ASSIGN(const table::NumberedRows* const visible, table.numbered());
+    if (visible->is_live(row)) edges.push_back(table.element_of(row));
+  }
+  const auto& changes = view.changes().tables;
+  if (const auto own = changes.find(runtime::table_position(table.first())); own != changes.end()) {
+    for (const auto& [edge, draft] : own->second.rows) edges.push_back(edge);
+  }
+  for (const Element edge : edges) {
+    BRAID_TRY(view.context().budget.step());
+    BRAID_ASSIGN(const datum::Datum value, view.property(edge, weight));
+    if (!value.is_number() || value.as_real() >= 0) continue;
+    if (!options.types || !view.schema().is_schemaless()) return true;
+    BRAID_ASSIGN(const auto types, view.labels(edge));
+    if (std::ranges::find_first_of(types, *options.types) != types.end()) return true;
+  }
+  return false;
+}
+
+}  // namespace
+
+Result<std::unique_ptr<PathSearch>> PathSearch::open(runtime::GraphView& view, Options options) {
+  BRAID_ASSIGN(const SelectedTables tables, read_tables(view, options));
+  // A negative weight beyond the target could shorten the path. The copy refuses a selected one.
+  for (const TableId table : tables.edges) {
+    if (!options.weight) break;
+    BRAID_ASSIGN(const bool is_suspect, has_negative_weight(view, table, *options.weight, options));
+    if (!is_suspect) continue;
+    BRAID_TRY(Subgraph::read(view, Kind::shortest_path, options));
+    break;
+  }
+  return std::unique_ptr<PathSearch>(
+      std::make_unique<IncrementalDijkstra>(view, std::move(options), tables));
+}
+
+}  // namespace braid::algorithms
