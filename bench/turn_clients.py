@@ -162,6 +162,14 @@ class Pgvector(Client):
         for text in INDEXES, "VACUUM ANALYZE entity, relates", "CHECKPOINT":
             cursor.execute(text)
 
+    def check_plans(self, turn: Turn) -> None:
+        values = {"words": self.OR.join(turn.words), "vector": self.encoded(turn.vector),
+                  "a": turn.known}
+        for text in self.TEXT, self.VECTOR, self.HOPS:
+            plan = "\n".join(row[0] for row in self.read("EXPLAIN " + text, values))
+            if "Seq Scan" in plan:
+                print(f"\nPostgreSQL scans a table for {text}")
+
     def read(self, text: str, parameters: Parameters) -> Rows:
         return list(self.connection.execute(text, parameters).fetchall())
 

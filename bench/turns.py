@@ -131,6 +131,9 @@ class Comparison:
                     client.connection.execute(f"SET hnsw.ef_search = {width}")
                 if self.recall(clients[0], []) >= recall:
                     break
+            else:
+                print("\nNo ef_search reaches Braid's recall; the widest is used.")
+            clients[0].check_plans(self.checked[0])
             self.measure(f"PostgreSQL, ef_search {width}", clients)
 
 
