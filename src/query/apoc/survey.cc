@@ -156,8 +156,9 @@ class Surveyor {
       BRAID_TRY(call_.budget.step(1 + items_of(value).size()));
       const Type elements =
           value.is(Type::list) ? functions::common_element_type(value) : Type::null;
-      if ((group.properties[name][{value.type(), elements}] += count) == count)
-        BRAID_TRY(hold({&name, 1}));
+      auto& total = group.properties[name][{value.type(), elements}];
+      total += count;
+      if (total == count) BRAID_TRY(hold({&name, 1}));
     }
     return Unit{};
   }

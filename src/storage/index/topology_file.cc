@@ -157,7 +157,8 @@ std::optional<TopologyFile> TopologyFile::open(columnar::arrow::Buffer bytes,
 
 columnar::arrow::Buffer TopologyFile::appendix() const {
   if (!has_directory()) return {};
-  base::ByteReader in({bytes().data(), directory_.data()});
+  base::ByteReader in(
+      bytes().substr(0, static_cast<std::size_t>(directory_.data() - bytes().data())));
   in.raw(header_bytes_);
   for (std::size_t i = 0; i < kTopologyArrays; ++i) in.bytes();
   return bytes_.part(in.offset(), in.remaining());

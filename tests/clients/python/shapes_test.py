@@ -20,7 +20,7 @@ class Shapes(FolderCase):
         super().setUp()
         self.chance, self.keys = random.Random(1), itertools.count(NODES)
         self.graph = braid.init(self.path)
-        self.addCleanup(lambda: self.graph.close())
+        self.addCleanup(lambda: self.graph.close())  # noqa: PLW0108 (reopen() replaces it)
         # A node has labels and a type of value. Edges of the type R lead from A to B, at first.
         nodes = {k: ({"ABC"[k // 500]}, self.chance.choice([*VALUES])) for k in range(NODES)}
         edges = {next(self.keys): (self.chance.choice(sources), kind, self.chance.choice(targets))

@@ -51,7 +51,7 @@ class VectorIndexWork : public testing::TestWithParam<const char*> {
   }
 
   Graph graph_ = *Graph::in_memory(GetParam());
-  std::mt19937 random_{1};
+  std::mt19937 random_{1};  // NOLINT(bugprone-random-generator-seed): repeatable
 };
 
 TEST_P(VectorIndexWork, EachUnflushedVectorIsReadOnce) {
