@@ -166,8 +166,7 @@ class Pgvector(Client):
         values = {"words": self.OR.join(turn.words), "vector": self.encoded(turn.vector),
                   "a": turn.known}
         for text in self.TEXT, self.VECTOR, self.HOPS:
-            plan = "\n".join(row[0] for row in self.read("EXPLAIN " + text, values))
-            if "Seq Scan" in plan:
+            if "Seq Scan" in str(self.read("EXPLAIN " + text, values)):
                 print(f"\nPostgreSQL scans a table for {text}")
 
     def read(self, text: str, parameters: Parameters) -> Rows:
