@@ -12,9 +12,5 @@ if(SQLite3_FOUND)
   target_link_libraries(search_bench PRIVATE braid_engine SQLite::SQLite3 fmt::fmt)
 endif()
 
-add_executable(cypher_bench snb/cypher_bench.cc)
-target_include_directories(cypher_bench PRIVATE ${PROJECT_SOURCE_DIR}/src)
-target_link_libraries(cypher_bench PRIVATE braid_engine braid_json fmt::fmt)
-
 add_executable(replay_bench replay/replay.cc)
 target_link_libraries(replay_bench PRIVATE braid_options)

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Runs and times the requests of bench/snb/compare.py on Kùzu or Ladybug. bench/snb/systems.py
-// describes the input and the output. The times exclude the conversion of rows to JavaScript.
+// describes the input and the output.
 //   PEER=kuzu node kuzu_cypher.js DATABASE TIMEOUT_MS <REQUESTS
 "use strict";
 
@@ -23,17 +23,18 @@ function run({ text, parameters }) {
 function answer({ steps, repeat_ms }) {
   const times = [];
   const end = performance.now() + (repeat_ms ?? 0);
-  let last;
+  let last, objects;
   do {
     for (const step of steps) {
       last?.close();
       const began = performance.now();
       last = run(step);
+      objects = last.getAllSync();
       if (step.timed !== false) times.push(performance.now() - began);
     }
   } while (performance.now() < end);
   const names = last.getColumnNamesSync();
-  const rows = last.getAllSync().map((row) => names.map((name) => row[name]));
+  const rows = objects.map((row) => names.map((name) => row[name]));
   last.close();
   return { ms: times.sort((a, b) => a - b)[times.length >> 1] ?? 0, rows };
 }

@@ -2,7 +2,7 @@
 """Runs the same Cypher on Braid, Kùzu and Ladybug, checks the answers and prints the times.
 
 docs/user/start/speed.md describes the states and the method. The data and databases in DIRECTORY
-are made on first use. Needs the targets braid and cypher_bench, and the packages of bench/peers.
+are made on first use. Needs the targets braid and braid_python, and the packages of bench/peers.
 """
 
 import argparse

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Loads data into Braid, Kùzu and Ladybug, sends them requests, and compares their answers.
 
-A runner (cypher_bench.cc, ../peers/kuzu_cypher.js) reads one JSON request from each line:
+A runner (braid_cypher.py, ../peers/kuzu_cypher.js) reads one JSON request from each line:
 
     steps      statements, run in order
     repeat_ms  the steps repeat until this time has passed
@@ -9,6 +9,7 @@ A runner (cypher_bench.cc, ../peers/kuzu_cypher.js) reads one JSON request from 
 
 A step has `text`, and optionally `parameters`, `write`, `timed` (default true) and, for Braid,
 `branch` or `revision`. A statement is prepared on its first use, which counts towards that step.
+A step is timed until the host language has its rows.
 The answer has `ms`, the median of the timed steps, and the last step's `rows`; or it has `error`.
 """
 
@@ -29,6 +30,7 @@ from typing import Any
 import schemaless
 
 PEERS = Path(__file__).resolve().parents[1] / "peers"
+RUNNER = Path(__file__).with_name("braid_cypher.py")
 PACKAGES = {"kuzu": "kuzu", "ladybug": "@ladybugdb/core"}
 Json = dict[str, Any]
 
@@ -122,7 +124,7 @@ class System:
                 self.run("cp", "-a", path, scratch)
                 path = Path(scratch) / self.name
             if not self.is_peer:
-                return self.run(self.options.programs / "cypher_bench", path, limit,
+                return self.run(self.options.programs / "braid_python", RUNNER, path, limit,
                                 self.options.threads, given=given)
             try:  # a peer can crash, or overlook its time limit
                 return self.run("node", PEERS / "kuzu_cypher.js", path, limit, given=given,
