@@ -52,7 +52,7 @@ GraphMembers VectorGraph::members_in(std::string_view body) {
 }
 
 void VectorGraph::read_nodes(base::ByteReader& in, std::size_t count) {
-  if (count > vector_count(members_)) return in.fail();
+  if (in.failed() || count > vector_count(members_)) return in.fail();
   nodes_.resize(count);
   rows_.reserve(vector_count(members_));
   rows_.resize(count);
