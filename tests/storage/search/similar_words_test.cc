@@ -60,7 +60,9 @@ TEST(SimilarWords, AreThoseWithinTheDistance) {
 
 TEST(SimilarWords, ReadsGrowMuchMoreSlowlyThanTheDictionary) {
   const auto reads_among = [](std::uint32_t count) {
-    const std::vector<std::string> words = sorted_words(count, 26, 12);
+    std::vector<std::string> words = sorted_words(count, 26, 12);
+    words.erase(std::ranges::unique(words).begin(), words.end());
+    count = static_cast<std::uint32_t>(words.size());
     std::size_t reads = 0;
     const auto word_at = [&](std::uint32_t i) {
       ++reads;
