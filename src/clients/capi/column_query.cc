@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "clients/capi/column_query.h"
 
+#include <algorithm>
 #include <memory>
 #include <type_traits>
 #include <utility>
@@ -47,6 +48,9 @@ class PartBuilder {
     }
     return Unit{};
   }
+
+  /// Requires: it is empty.
+  void hold_values() { holds_values_ = true; }
 
   std::uint64_t bytes() const {
     std::uint64_t total = builder_ ? builder_->memory_bytes() : value_bytes_;
@@ -280,6 +284,15 @@ class PartBuilder {
   std::size_t expected_bytes_ = 0;
 };
 
+/// Whether the plan only reads the row that a key or an id names.
+bool reads_one_row(const algebra::Relation& relation) {
+  return std::ranges::all_of(relation, [](const algebra::Operator& op) {
+    const auto* const lookup = algebra::as<algebra::IndexLookup>(op);
+    if (lookup == nullptr) return algebra::is<algebra::Filter, algebra::Project>(op);
+    return lookup->by <= algebra::IndexLookup::By::key && !lookup->one_of;
+  });
+}
+
 Status collect_chunks(const algebra::Statement& plan, runtime::Context& context,
                       runtime::Pipeline& pipeline, Table& out) {
   out.chunks.clear();
@@ -288,6 +301,8 @@ Status collect_chunks(const algebra::Statement& plan, runtime::Context& context,
   for (std::size_t i = 0; i < plan.outputs.size(); ++i)
     builders.emplace_back(context, plan.outputs[i],
                           out.declared.empty() ? std::nullopt : out.declared[i]);
+  // Setting up the arrays would take longer than such a read.
+  if (reads_one_row(plan.relation)) std::ranges::for_each(builders, &PartBuilder::hold_values);
   datum::Reservation memory(context.budget);
   for (std::size_t rows = 0;;) {
     BRAID_TRY(context.budget.poll());
