@@ -33,6 +33,19 @@ struct StatementBuild {
   std::shared_ptr<const write::Allowance> allowance;
   CallerPointer caller;
   bool notes_reads = false;
+  std::string branch;
+
+  /// The image of a write ends with it, so the views are built for the head of its branch.
+  void build_in_background(const std::vector<TableId>& tables) const {
+    if (tables.empty() || allowance->is_in_sequencer) return;
+    const auto head = core.snapshot(branch, caller);
+    if (!head) return;
+    const runtime::Source source = (*head)->source();
+    for (const TableId table : tables) {
+      if (source.image.schema().edge_type(table) != nullptr)
+        source.views.make_beside(table, source.image, source.keeps_image);
+    }
+  }
 
   Result<table::BuiltChanges> operator()(const table::Image& image) const {
     auto built = run(image);
@@ -42,6 +55,7 @@ struct StatementBuild {
 
   Result<table::BuiltChanges> run(const table::Image& image) const {
     exec::ImageViews views(core.views());
+    views.defer_visibility_reads();
     runtime::Source source{image, views, core.fragments().indexes(), nullptr, &core.segments()};
     source.origin = [&] { return origin_of(core, caller, image, allowance->is_in_sequencer); };
     domain_reads->domains.clear();
@@ -66,6 +80,7 @@ struct StatementBuild {
       BRAID_ASSIGN(rows, execution.collect());
     }
     core.count(execution.counters());
+    build_in_background(views.overdue());
     if (const auto& returned = output.returned) {
       *returned = QueryResult{output_names(*plan), std::move(rows)};
       if (request.wants_profile && request.has_bolt_results) {
@@ -205,7 +220,8 @@ Result<write::WriteRequest::Plan> plan_run(GraphCore& core,
                               plan.domain_reads,
                               plan.allowance,
                               options.caller,
-                              stores_rows(options)};
+                              stores_rows(options),
+                              options.branch};
   return plan;
 }
 

@@ -10,9 +10,9 @@
 
 #include "query/algorithms/subgraph.h"
 #include "query/runtime/graph/changed_rows.h"
+#include "query/runtime/graph/element_map.h"
 #include "query/runtime/negative_rows.h"
 #include "query/runtime/schemaless/lazy_view.h"
-#include "query/runtime/stages/element_map.h"
 
 namespace braid::algorithms {
 namespace {

@@ -86,6 +86,7 @@ struct Context {
         may_skip_errors(plan.may_skip_errors),
         takes_integer_ids(plan.has_integer_ids || request.has_bolt_results) {
     spilling.plan = plan.relation;
+    graph.context().is_profiled_with_rules = request.wants_profile && source.image.is_restricted();
     if (!request.first_id) return;
     graph.context().reads.emplace();
     graph.context().declared = request.declared.get();
@@ -105,6 +106,7 @@ struct Context {
         may_skip_errors(parent.may_skip_errors),
         join_tables(parent.join_tables) {
     graph.share_numbering(parent.graph);
+    graph.context().is_profiled_with_rules = parent.graph.context().is_profiled_with_rules;
   }
 
   const optimizer::Switches& switches() const { return request.options.switches; }

@@ -177,8 +177,10 @@ bool ImageViews::is_derivable(const LookUps& look_ups, const table::Image& image
   const bool is_edge = image.schema().edge_type(look_ups.table) != nullptr;
   ViewCache::Key key{is_edge ? ViewKind::kTopology : ViewKind::kRows, look_ups.table};
   if (image.may_hide(look_ups.table)) {
-    // A write would have to add whole tables to its read set.
-    if (image.visibility_reads() != nullptr || look_ups.count < kViewLookupsMin) return false;
+    // A node that has become hidden or visible makes it a pass over the table.
+    const bool are_few = look_ups.count < kViewLookupsMin &&
+                         (!is_edge || look_ups.count * kStoredViewSpeedup < look_ups.worth);
+    if (visibility_reads(image) != nullptr || are_few) return false;
     key = {ViewKind::kVisibleRows, look_ups.table, image.filter().get()};
   }
   const auto wanted = origin(image, key);
@@ -195,7 +197,7 @@ bool ImageViews::is_quick_to_open(const LookUps& look_ups, const table::Image& i
   const schema::Schema& schema = image.schema();
   const schema::EdgeType* const edge = schema.edge_type(look_ups.table);
   if (image.may_hide(look_ups.table) &&
-      (edge == nullptr || image.visibility_reads() != nullptr || !pays(kPatchedViewSpeedup)))
+      (edge == nullptr || visibility_reads(image) != nullptr || !pays(kPatchedViewSpeedup)))
     return false;
   const auto has_few_unflushed = [&](TableId table) {
     if (known_row_count(image, table)) return true;
@@ -223,7 +225,11 @@ bool ImageViews::are_many(const LookUps& look_ups, const table::Image& image,
       (are_several && is_quick_to_open(look_ups, image)))
     return true;
   if (keeps_image == nullptr) {  // a write does not wait for a view that only others gain by
+    // Unless each edge needs a test of its ends, a write gains too little from the view.
+    const bool is_overdue = is_edge && image.may_hide(table) &&
+                            views_.count_look_ups(table, look_ups.count) >= look_ups.worth;
     const env::Lock lock(mutex_);
+    tables_[table].is_overdue = is_overdue;
     return (tables_[table].look_ups += look_ups.count) >= look_ups.worth;
   }
   const double total = views_.count_look_ups(table, look_ups.count);
@@ -232,6 +238,15 @@ bool ImageViews::are_many(const LookUps& look_ups, const table::Image& image,
       total >= look_ups.worth || (has_doubled && total >= kViewLookupsMin &&
                                   is_quick_to_open({table, total, look_ups.worth}, image));
   return is_due && !make_beside(table, image, keeps_image);
+}
+
+std::vector<TableId> ImageViews::overdue() {
+  const env::Lock lock(mutex_);
+  std::vector<TableId> out;
+  for (const auto& [table, views] : tables_) {
+    if (views.is_overdue && views.topology == nullptr) out.push_back(table);
+  }
+  return out;
 }
 
 bool ImageViews::make_beside(TableId table, const table::Image& image,

@@ -9,7 +9,13 @@ bool NodeMemo::accepts(const Batch& batch, Slot slot) {
   constexpr std::size_t kRowsMin = 128;
   constexpr std::uint64_t kTrialProbes = 32'768;
   constexpr std::uint64_t kProbesPerHitMax = 16;
-  if (is_off_ || context_.writer || !context_.switches().memoize) return false;
+  if (is_off_ || !context_.switches().memoize) return false;
+  const std::uint64_t version = context_.graph.changes().version;
+  if (std::exchange(version_, version) != version && probes_ > 0) {
+    clear();
+    is_off_ = true;
+    return false;
+  }
   if (probes_ == 0 && batch.size < std::min(kRowsMin, context_.batch_rows())) return false;
   const Column& nodes = *batch.column(slot);
   if (!holds_only(nodes, Type::node) || nodes.is_sequence() || slot_.value_or(slot) != slot)

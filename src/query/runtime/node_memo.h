@@ -40,6 +40,8 @@ class NodeMemo {
   std::uint64_t bytes_ = 0;
   std::uint64_t probes_ = 0;
   std::uint64_t hits_ = 0;
+  /// Changes::version, for which the values hold.
+  std::uint64_t version_ = 0;
   bool is_off_ = false;
   datum::Reservation memory_;
 };

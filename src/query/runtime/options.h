@@ -31,6 +31,8 @@ struct Counters {
   std::uint64_t nodes_expanded = 0;
   std::uint64_t edges_followed = 0;
   std::uint64_t batches = 0;
+  /// Rows, values and lists of edges that were read one by one, not by a loop over a view.
+  std::uint64_t single_reads = 0;
 
   Counters& operator+=(const Counters& other) {
     rows_scanned += other.rows_scanned;
@@ -38,6 +40,7 @@ struct Counters {
     nodes_expanded += other.nodes_expanded;
     edges_followed += other.edges_followed;
     batches += other.batches;
+    single_reads += other.single_reads;
     return *this;
   }
 };

@@ -122,7 +122,7 @@ class PassedRowsCursor final : public ProcedureCursor {
     const std::string_view source = in.bytes();
     const std::string_view target = in.bytes();
     if (!graph_.changes().is_new(element)) return element;
-    Draft& draft = graph_.changes().drafts.at(element);
+    Draft& draft = graph_.changes().draft_of(element);
     draft.labels = intern({std::string(type)});
     BRAID_ASSIGN(draft.source, find(graph_.table_at(table.edge_type()->from), source));
     BRAID_ASSIGN(draft.target, find(graph_.table_at(table.edge_type()->to), target));
@@ -138,13 +138,10 @@ class PassedRowsCursor final : public ProcedureCursor {
     BRAID_TRY(memory_.grow(2 * sizeof(Draft) + id.size()));
     BRAID_ASSIGN(element, table.allocate());
     Changes& changes = graph_.changes();
-    Draft& draft = changes.drafts.try_emplace(element, &changes.arena).first->second;
-    auto& changed = changes.tables[table_position(element)].rows;
+    Draft& draft = changes.draft_of(element);
     draft.is_new = draft.is_deleted = draft.is_detached = true;
     draft.id = id;
-    draft.number = static_cast<std::uint32_t>(changed.size());
     if (table.type().is_schemaless) draft.labels = intern({});
-    changed.emplace_back(element, &draft);
     ++changes.version;
     return missing_[{&table, id}] = element;
   }

@@ -62,6 +62,13 @@ class ImageViews : public std::enable_shared_from_this<ImageViews> {
   std::shared_ptr<const index::Topology> cached_topology(TableId table) BRAID_EXCLUDES(mutex_) {
     return get(table, &TableViews::topology);
   }
+  /// The same two with the hidden rows.
+  table::NumberedRows::Pointer cached_whole_rows(TableId table) BRAID_EXCLUDES(mutex_) {
+    return get(table, &TableViews::all_rows);
+  }
+  index::Topology::Pointer cached_whole_topology(TableId table) BRAID_EXCLUDES(mutex_) {
+    return get(table, &TableViews::all_edges);
+  }
   /// The number of rows in this image or its nearest cached ancestor, including hidden ones.
   std::optional<std::uint64_t> known_row_count(const table::Image& image, TableId table)
       BRAID_EXCLUDES(mutex_);
@@ -74,11 +81,17 @@ class ImageViews : public std::enable_shared_from_this<ImageViews> {
   bool make_beside(TableId table, const table::Image& image,
                    const std::shared_ptr<const void>& keeps_image) BRAID_EXCLUDES(mutex_);
 
+  /// The tables for which are_many() would have called make_beside(), but could not keep the image.
+  std::vector<TableId> overdue() BRAID_EXCLUDES(mutex_);
+
   /// Keeps a result that depends on the whole image, while the process's caches have room.
   void remember(std::string name, std::shared_ptr<const void> result, std::uint64_t bytes);
   /// Null if it is not kept.
   std::shared_ptr<const void> recall(std::string name) BRAID_EXCLUDES(mutex_);
 
+  /// By default, a write that uses the view of an edge table has read the visibility of all nodes.
+  /// After this call, the caller must record it (ReadSet::report_visibility()).
+  void defer_visibility_reads() { defers_visibility_reads_ = true; }
   /// The views of the same image under a row filter.
   std::shared_ptr<ImageViews> restricted(const std::shared_ptr<const table::RowFilter>& filter)
       BRAID_EXCLUDES(mutex_);
@@ -96,6 +109,7 @@ class ImageViews : public std::enable_shared_from_this<ImageViews> {
     index::Topology::Pointer all_edges;
     /// Of statements that cannot build in the background.
     double look_ups = 0;
+    bool is_overdue = false;
   };
 
   template <class View>
@@ -124,12 +138,17 @@ class ImageViews : public std::enable_shared_from_this<ImageViews> {
                                              const table::MayGoOn& may_go_on);
   Result<table::NumberedRows::Pointer> visible_rows(const table::Image& image, TableId table,
                                                     const table::MayGoOn& may_go_on);
+  /// Null unless using a view adds whole tables to a read set.
+  table::VisibilityReads* visibility_reads(const table::Image& image) const {
+    return defers_visibility_reads_ ? nullptr : image.visibility_reads();
+  }
   bool is_derivable(const LookUps& look_ups, const table::Image& image);
   bool is_quick_to_open(const LookUps& look_ups, const table::Image& image);
 
   Views& views_;
   /// Whether ancestor() made these views, which then does not recurse.
   bool is_fork_ = false;
+  bool defers_visibility_reads_ = false;
   env::Mutex mutex_;
   /// The most recently used first.
   std::list<std::pair<std::shared_ptr<const table::RowFilter>, std::shared_ptr<ImageViews>>>

@@ -139,7 +139,7 @@ Result<table::NumberedRows::Pointer> ImageViews::visible_rows(const table::Image
   index::Topology::Pointer edges;
   const schema::Schema& schema = image.schema();
   if (const schema::EdgeType* const edge = schema.edge_type(table)) {
-    table::VisibilityReads* const reads = image.visibility_reads();
+    table::VisibilityReads* const reads = visibility_reads(image);
     if (reads != nullptr && image.filter()->has_rules(table)) reads->add_table(table);
     for (std::size_t side = 0; side < 2; ++side) {
       const TableId nodes = (side == 0 ? schema.from_type(*edge) : schema.to_type(*edge)).id;

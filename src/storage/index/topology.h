@@ -64,8 +64,10 @@ class Topology {
   /// Including hidden edges.
   Result<std::uint32_t> degree(state::Direction direction, RowNumber node) const;
 
-  /// Whether a loop over many nodes may use stored() and edits() in place of read().
-  bool has_lists() const { return visible_ == nullptr && stored().is_unpacked(); }
+  /// Whether a loop over many nodes may use stored() and edits() in place of read(). It must then
+  /// omit the edges that are not live in visible(), unless that is null.
+  bool has_lists() const { return stored().is_unpacked(); }
+  const table::NumberedRows* visible() const { return visible_.get(); }
   const FragmentTopology& stored() const { return *base_->lists; }
   const Edits& edits(state::Direction direction) const {
     return edits_[static_cast<std::size_t>(direction)];

@@ -110,6 +110,18 @@ std::optional<std::string> unique_tuple(const schema::RecordType& type,
   return std::move(writer).take();
 }
 
+std::string all_unique_tuples(const schema::RecordType& type, const RowImage& row) {
+  if (type.uniques.empty()) return {};
+  base::ByteWriter writer;
+  for (const std::uint32_t ordinal : uniques_for(type, row)) {
+    const auto tuple = unique_tuple(type, type.uniques[ordinal], row);
+    if (!tuple) continue;
+    writer.varint(ordinal);
+    writer.bytes(*tuple);
+  }
+  return std::move(writer).take();
+}
+
 std::string row_value(std::optional<RowPlace> place) {
   base::ByteWriter writer;
   writer.u8(place ? 1 : 0);

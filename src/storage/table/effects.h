@@ -40,6 +40,8 @@ void append_index_effects(const RowImage& row, bool live, const schema::RecordTy
 /// The unique constraints under which the row may have a tuple, ascending. In a schemaless table,
 /// these are the ones of its labels.
 std::vector<std::uint32_t> uniques_for(const schema::RecordType& type, const RowImage& row);
+/// Equal for two rows if they have the same tuple, or none, under each unique constraint.
+std::string all_unique_tuples(const schema::RecordType& type, const RowImage& row);
 /// The tuple's bytes under a unique constraint; nullopt if a member is null (then it is exempt).
 std::optional<std::string> unique_tuple(const schema::RecordType& type,
                                         const std::vector<schema::Member>& members,

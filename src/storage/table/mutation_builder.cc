@@ -12,6 +12,7 @@
 #include "storage/state/keys.h"
 #include "storage/table/conflict_terms.h"
 #include "storage/table/edge_tables.h"
+#include "storage/table/effects.h"
 #include "storage/table/embedded_vectors.h"
 #include "storage/table/endpoint_ids.h"
 #include "storage/table/numbered_rows.h"
@@ -31,12 +32,6 @@ constexpr std::size_t kLookUpsMin = 1'024;
 
 const std::string& end_of(const RowImage& edge, Direction direction) {
   return direction == Direction::kOut ? edge.src : edge.dst;
-}
-
-bool is_key_member(const schema::RecordType& type, std::size_t property) {
-  return std::any_of(type.key.begin(), type.key.end(), [&](const schema::Member& member) {
-    return member.kind == schema::Member::Kind::property && member.property == property;
-  });
 }
 
 /// Returns the ends whose types are still unknown.
@@ -91,12 +86,14 @@ Status MutationBuilder::step() {
   return ++steps_ % kRowsBetweenPolls == 0 && poll_ ? poll_() : Unit{};
 }
 
-Status MutationBuilder::expect(TableId table_id, std::size_t rows,
+Status MutationBuilder::expect(TableId table_id, std::size_t rows, std::size_t edits,
                                std::shared_ptr<const NumberedRows> stored) {
   Table& table = table_of(table_id);
   table.rows.reserve(table.rows.size() + rows);
   table.before.reserve(table.rows.size() + rows);
-  if (stored == nullptr || image_.is_restricted()) return Unit{};
+  table.edited.reserve(edits);
+  // Only a lookup records the nodes that could hide an edge.
+  if (stored == nullptr || (table.is_edge && image_.is_restricted())) return Unit{};
   // Branches share the numbering of equal files, but a row's stamp is where its branch pinned it.
   BRAID_ASSIGN(const auto fragments, FragmentRows::ordered_fragments(image_, table_id));
   const auto is_same = [](const PinnedFragment& left, const PinnedFragment& right) {
@@ -249,38 +246,6 @@ Status MutationBuilder::bring_back(const Table& table, Before& before) {
   return Unit{};
 }
 
-Status MutationBuilder::update(TableId table_id, std::string_view id,
-                               const std::vector<std::pair<std::size_t, Value>>& assigned) {
-  Table& table = table_of(table_id);
-  const schema::RecordType& type = *table.type;
-  read_key(table_id, id);
-  BRAID_ASSIGN(const Row row, row_of(table, id));
-  if (!row.now) {
-    return row_error(ErrorCode::not_found, fmt::format("there is no {} \"{}\"", type.name, id),
-                     type, kNoOrdinal, id);
-  }
-  std::vector<std::pair<std::size_t, Value>> with_vectors;
-  if (const schema::NodeType* const node = embedding_type(table_id)) {
-    with_vectors = assigned;
-    BRAID_TRY(assign_embedded_vectors(*node, &*row.now, *vectors_, with_vectors));
-  }
-  for (const auto& [index, value] : with_vectors.empty() ? assigned : with_vectors) {
-    BRAID_ASSERT(index < type.properties.size());
-    BRAID_TRY(check_assigned(type, index, value));
-    Value& now = row.now->values[index];
-    if (is_key_member(type, index) && !columnar::same_value(now, value)) {
-      return row_error(ErrorCode::constraint_violation,
-                       fmt::format("{} of {} \"{}\" is part of its key and cannot change",
-                                   type.properties[index].name, type.name, id),
-                       type, kNoOrdinal, id)
-          .with("constraint", "key")
-          .with("field", type.properties[index].name);
-    }
-    now = value.is_null() ? type.properties[index].default_value : value;
-  }
-  return Unit{};
-}
-
 Status MutationBuilder::remove(TableId table, std::string_view id) {
   const std::string one(id);  // it may be the row's own, which goes
   return remove_all(table, std::span(&one, 1));
@@ -406,7 +371,7 @@ Result<bool> MutationBuilder::is_scan_less(TableId edges, std::size_t look_ups) 
   return rows <= look_ups * kRowsALookUp;
 }
 
-Status MutationBuilder::settle(const Table& table, Row row, PendingRows::Table& out) {
+Status MutationBuilder::settle(Table& table, Row row, PendingRows::Table& out) {
   BRAID_TRY(step());
   const schema::RecordType& type = *table.type;
   const auto& [position, id, now, before] = row;
@@ -424,6 +389,8 @@ Status MutationBuilder::settle(const Table& table, Row row, PendingRows::Table& 
     const bool has_moved = was_there && note_move(type.id, before.row, *now, moved_);
     if (was_there && !has_moved && same_values(*now, before.row)) return Unit{};
     hash_.replace(type, table.is_edge, was_there ? &before.row : nullptr, &*now);
+    if (was_there && all_unique_tuples(type, before.row) != all_unique_tuples(type, *now))
+      table.changes_tuples = true;
     change.row = *std::move(now);
     if (was_there) {
       change.kind = ChangeKind::update;
@@ -454,6 +421,8 @@ Result<BuiltChanges> MutationBuilder::finish() && {
     };
     for (const std::size_t position : base::order_of_texts(table.rows.size(), id_at))
       BRAID_TRY(settle(table, row_at(table, position), rows));
+    BRAID_TRY(settle_edited(table, rows));
+    rows.updates_keep_tuples = !table.changes_tuples;
     is_searched = is_searched || !table.type->uniques.empty() || rows.removes ||
                   (table.is_edge && !rows.are_endpoints_checked);
     table = {};

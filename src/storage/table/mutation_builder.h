@@ -47,9 +47,10 @@ class MutationBuilder {
 
   /// Every loop over rows calls `poll` at intervals, and ends with its error.
   void watch(std::function<Status()> poll) { poll_ = std::move(poll); }
-  /// Prepares for writes to N more rows. `stored`, unless null, is the table in this image, and
-  /// replaces the lookups there.
-  Status expect(TableId table, std::size_t rows, std::shared_ptr<const NumberedRows> stored);
+  /// Prepares for so many calls of edit(), and writes to other rows. `stored`, unless null, is the
+  /// table in this image, and replaces the lookups there.
+  Status expect(TableId table, std::size_t rows, std::size_t edits,
+                std::shared_ptr<const NumberedRows> stored);
 
   /// Adds a row, and takes the values of `row`. If a visible row has its key, it adds nothing and
   /// returns that row's id. Requires: the ends of an edge are the ids of nodes that exist, and the
@@ -67,6 +68,19 @@ class MutationBuilder {
   /// for another value of a member of the row's key, `type_error`, `not_found`.
   Status update(TableId table, std::string_view id,
                 const std::vector<std::pair<std::size_t, Value>>& assigned);
+  /// What edit() changes.
+  struct Edit {
+    /// As for update().
+    std::vector<std::pair<std::size_t, Value>> assigned;
+    /// Single properties of a schemaless row, ascending. Null removes one.
+    std::vector<std::pair<std::string_view, Value>> members;
+    /// The row in the image, if the caller has found it already.
+    std::optional<StoredRow> stored;
+  };
+  /// As update(), but in place: it takes the values, and neither copies nor compares the others.
+  /// Returns the memory that the row holds. Requires: no other call changes this row, and no node
+  /// is removed afterwards. pending() does not show it.
+  Result<std::uint64_t> edit(TableId table, std::string_view id, Edit& changes);
   /// A node goes with its edges of every type, both ways. Nothing if the row is not there.
   Status remove(TableId table, std::string_view id);
   /// As remove() of each. Of many nodes, the edges are found by going over each type of them once,
@@ -118,6 +132,10 @@ class MutationBuilder {
     Pending rows;
     /// One for each of `rows`.
     std::vector<Before> before;
+    /// The results of edit().
+    std::vector<RowChange> edited;
+    /// Whether an update gives a row other unique tuples.
+    bool changes_tuples = false;
     std::shared_ptr<const NumberedRows> stored;
     /// The positions of the edges that the image does not have, by source and by destination.
     /// They wait in `unindexed_edges` until a node is removed.
@@ -167,7 +185,16 @@ class MutationBuilder {
   /// Whether to go over all edges is less than so many look-ups of a node's.
   Result<bool> is_scan_less(TableId edges, std::size_t look_ups) const;
   /// Appends the row unless it ends as it was.
-  Status settle(const Table& table, Row row, PendingRows::Table& out);
+  Status settle(Table& table, Row row, PendingRows::Table& out);
+
+  // mutation_edits.cc
+  static Status check_update(const schema::RecordType& type, const RowImage& row, std::size_t index,
+                             const Value& value);
+  /// These two return whether the row has changed.
+  Result<bool> edit_values(const Table& table, RowImage& row, Edit& changes);
+  Result<bool> edit_members(const Table& table, RowImage& row, Edit& changes);
+  /// Merges the edited rows into the settled ones.
+  Status settle_edited(Table& table, PendingRows::Table& out);
 
   const Image& image_;
   VectorSource* vectors_;

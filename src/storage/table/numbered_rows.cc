@@ -81,6 +81,7 @@ Status NumberedRows::apply(const Image& image, TableId table, WrittenRow written
   if (delta->is_live) {
     BRAID_ASSIGN(StoredRow read, image.read(table, {written.stamp, *written.place}));
     delta->row = std::move(read.row);
+    delta->stamp = read.stamp;
     delta->memory_bytes += delta->row.id.size() + delta->row.src.size() + delta->row.dst.size();
     for (const Value& value : delta->row.values) delta->memory_bytes += base::memory_of(value);
   } else {

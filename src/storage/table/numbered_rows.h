@@ -75,6 +75,8 @@ class NumberedRows {
     const Delta* const found = deltas_[row].get();
     return found != nullptr && found->is_live ? &found->row : nullptr;
   }
+  /// Requires: delta(row), and no edit().
+  Position delta_stamp(RowNumber row) const { return deltas_[row]->stamp; }
   /// The first row in [from, until) that an unflushed write inserted, updated or removed; otherwise
   /// `until`.
   RowNumber next_changed(RowNumber from, RowNumber until) const {
@@ -110,6 +112,7 @@ class NumberedRows {
     /// Of a row beyond the base: the previous entry of its bucket.
     RowNumber next_in_bucket = 0;
     std::size_t memory_bytes = 0;
+    Position stamp = {};
   };
   using Deltas = RowMap<std::shared_ptr<const Delta>>;
 

@@ -99,12 +99,12 @@ Result<bool> Image::hides_edges_of(TableId nodes, std::string_view id) const {
   return false;
 }
 
-void VisibilityReads::add_row(TableId table, std::string_view id) {
+bool VisibilityReads::add_row(TableId table, std::string_view id) {
   const env::Lock lock(mutex_);
-  if (tables_.contains(table)) return;
+  if (tables_.contains(table)) return true;
   std::set<std::string>& ids = rows_[table];
   ids.emplace(id);
-  if (ids.size() > kVisibilityReadsMax) tables_.insert(table);
+  return ids.size() > kVisibilityReadsMax && tables_.insert(table).second;
 }
 
 void VisibilityReads::add_table(TableId table) {

@@ -46,7 +46,8 @@ class RowFilter {
 /// update of a node can reveal or hide an edge without writing that edge.
 class VisibilityReads {
  public:
-  void add_row(TableId table, std::string_view id) BRAID_EXCLUDES(mutex_);
+  /// Returns whether the whole table now counts as read.
+  bool add_row(TableId table, std::string_view id) BRAID_EXCLUDES(mutex_);
   void add_table(TableId table) BRAID_EXCLUDES(mutex_);
   void append_to(Footprint& footprint, BranchIncarnation branch) BRAID_EXCLUDES(mutex_);
 

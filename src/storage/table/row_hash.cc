@@ -66,6 +66,23 @@ void RowHash::add_cell(std::size_t property, const base::Hash128& change) {
   }
 }
 
+base::Hash128 RowHash::hash_cell(std::size_t property, const Value& value) {
+  const schema::Property& declared = type_->properties[property];
+  if (declared.type.kind != columnar::ScalarKind::json || value.is_null())
+    return cells_.hash(declared.id, value);
+  return cells_.hash_text(declared.id, columnar::encode_document(value));
+}
+
+void RowHash::note_edit(const schema::RecordType& type, bool is_edge, const RowImage& row,
+                        std::size_t property, bool is_after) {
+  if (!is_after) begin_row(type, is_edge, row.id, row.src, row.dst);
+  if (type.is_schemaless && (!is_after || property == schema::kLabelsProperty))
+    note_labels(type.id, row.values[schema::kLabelsProperty]);
+  base::Hash128 change;
+  const base::Hash128 cell = hash_cell(property, row.values[property]);
+  add_cell(property, is_after ? change += cell : change -= cell);
+}
+
 void RowHash::insert(const schema::RecordType& type, bool is_edge, const RowView& row) {
   begin_row(type, is_edge, row.id, row.src, row.dst);
   open_[0] += columnar::row_hash({salt_, type.id}, identity_);
@@ -83,10 +100,7 @@ void RowHash::insert(const schema::RecordType& type, bool is_edge, const RowView
       case CellView::Kind::kDocument: add_cell(i, cells_.hash_text(property, cell.bytes)); break;
       case CellView::Kind::kInt32:
       case CellView::Kind::kInt64: add_cell(i, cells_.hash_integer(property, cell.integer)); break;
-      case CellView::Kind::kValue:
-        add_cell(i, type.properties[i].type.kind == columnar::ScalarKind::json
-                        ? cells_.hash_text(property, columnar::encode_document(cell.value))
-                        : cells_.hash(property, cell.value));
+      case CellView::Kind::kValue: add_cell(i, hash_cell(i, cell.value));
     }
   }
 }
@@ -115,15 +129,9 @@ void RowHash::replace(const schema::RecordType& type, bool is_edge, const RowIma
     const bool same = old_value != nullptr && new_value != nullptr &&
                       columnar::same_value(*old_value, *new_value);
     if (same) continue;
-    const PropertyId property = type.properties[i].id;
-    const bool is_json = type.properties[i].type.kind == columnar::ScalarKind::json;
-    const auto hash = [&](const Value& value) {
-      if (!is_json || value.is_null()) return cells_.hash(property, value);
-      return cells_.hash_text(property, columnar::encode_document(value));
-    };
     base::Hash128 change;
-    if (new_value != nullptr) change += hash(*new_value);
-    if (old_value != nullptr) change -= hash(*old_value);
+    if (new_value != nullptr) change += hash_cell(i, *new_value);
+    if (old_value != nullptr) change -= hash_cell(i, *old_value);
     add_cell(i, change);
   }
 }

@@ -30,6 +30,9 @@ class RowHash {
   /// `before` becomes `after`; nullptr: the row is not there. Only cells that differ are hashed.
   void replace(const schema::RecordType& type, bool is_edge, const RowImage* before,
                const RowImage* after);
+  /// replace() for one value that is edited in place: call it before the edit, and after it.
+  void note_edit(const schema::RecordType& type, bool is_edge, const RowImage& row,
+                 std::size_t property, bool is_after);
   /// replace() for a new row.
   void insert(const schema::RecordType& type, bool is_edge, const RowView& row);
   /// Takes out what a schema change removes from a row: the values of dropped properties, or the
@@ -51,6 +54,7 @@ class RowHash {
   void begin_row(const schema::RecordType& type, bool is_edge, std::string_view id,
                  std::string_view src, std::string_view dst);
   void add_cell(std::size_t property, const base::Hash128& change);
+  base::Hash128 hash_cell(std::size_t property, const Value& value);
   void note_labels(TableId table, const Value& labels);
   void add_open_to(columnar::ContentHash& sums) const;
 

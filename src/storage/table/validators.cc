@@ -85,6 +85,7 @@ Status validate_unique(const PendingRows& rows, const PendingRows::Table& table,
                           [&](std::uint32_t other) { return keys[other] == keys.back(); });
     std::optional<std::string> holder;
     if (first == last) {
+      if (table.updates_keep_tuples && change.kind == ChangeKind::update) continue;
       BRAID_ASSIGN(holder, rows.unique_holder(type.id, ordinal, *tuple));
       // A holder that this change rewrites either gave the tuple up or is in `taken`.
       if (holder && rows.find(type.id, *holder) != nullptr) holder.reset();

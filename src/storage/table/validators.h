@@ -49,6 +49,8 @@ class PendingRows {
     /// The builder knows that the endpoints of these edges exist, and has added them to the read
     /// set.
     bool are_endpoints_checked = false;
+    /// Every update leaves its row with the unique tuples that it had, so no stored row has them.
+    bool updates_keep_tuples = false;
   };
 
   /// False if the row is there already.

@@ -28,6 +28,32 @@ struct BatchGraph {
 /// Hash indexes and numbered rows are built after the first lookup.
 constexpr runtime::Options kEager = {.batch_rows = 5, .rows_per_lookup = 1e9};
 
+TEST(BatchWrites, AnUpdateInPlaceKeepsOtherValuesAndUniqueness) {
+  const std::pair<const char*, const char*> steps[] = {
+      {"MATCH (t:T) SET t.v = t.a + 1", ""},
+      {"MATCH (t:T) SET t.a = 11 - t.a, t.b = null", ""},
+      {"MATCH (t:T {a: 1}) SET t.a = 2", "constraint_violation"},
+      {"MATCH (t:T {a: 1}) SET t.v = 0 CREATE (:T {a: 1})", "constraint_violation"},
+      {"MATCH (t:T {a: 1}) SET t.v = 0 CREATE (:T {a: 2})", "constraint_violation"},
+      {"MATCH (t:T) WHERE t.a < 3 SET t.v = 0, t.a = 2", "constraint_violation"},
+      // The first row comes again in a later batch.
+      {"UNWIND range(0, 12) AS i MATCH (t:T {a: i % 12}) SET t.v = t.v + 100", ""},
+      {"MATCH (t:T) WHERE t.a < 2 RETURN t.a, t.b, t.v ORDER BY t.a", "[0,null,212][1,null,111]"}};
+  for (const char* schema : kBatchSchemas) {
+    for (const int mode : {0, 1, 2, 3}) {
+      BatchGraph made(schema, mode < 2 ? kEager : runtime::Options());
+      Graph& graph = *made.graph;
+      ASSERT_EQ(run(graph, "CREATE CONSTRAINT FOR (t:T) REQUIRE t.a IS UNIQUE"), "");
+      ASSERT_EQ(run(graph, "UNWIND range(0, 11) AS a CREATE (:T {a: a, b: a})"), "");
+      for (const auto& [text, answer] : steps) {
+        ASSERT_TRUE(mode % 2 == 0 || graph.optimize().ok());
+        EXPECT_EQ(run(graph, text), answer) << schema << mode << text;
+      }
+      EXPECT_TRUE(graph.verify()->findings.empty());
+    }
+  }
+}
+
 TEST(BatchWrites, AMergeOfManyRowsDoesLinearWork) {
   constexpr std::int64_t kRows = 400;
   for (const char* schema : kBatchSchemas) {

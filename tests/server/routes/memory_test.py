@@ -62,6 +62,16 @@ class Memory(ServerCase):
         self.wait_until(lambda: self.metric("array_memory_bytes") > MIB)
         self.assertLessEqual(self.metric("array_memory_bytes"), 8 * MIB)
 
+    def test_an_update_counts_the_values_that_it_does_not_read(self):
+        self.create("schemaless", [{"type": "Doc", "data": {"list": [0] * 1000}}] * 1200)
+        self.braid("optimize")
+        self.environment["BRAID_MEMORY_MIB"] = "64"
+        error = self.refused("resource_limit", "mutate -e", "MATCH (d:Doc) SET d.rank = 1")
+        self.assertIn("IN TRANSACTIONS", str(error))
+        self.braid("mutate -e",
+                   "MATCH (d:Doc) CALL (d) { SET d.rank = 1 } IN TRANSACTIONS OF 100 ROWS")
+        self.assertIn("1200", self.braid("query -e", "MATCH (d:Doc) RETURN sum(d.rank)"))
+
     def test_an_invalid_setting_is_refused(self):
         self.create()
         for text in ("2G", "63", "-1", "99999999999"):

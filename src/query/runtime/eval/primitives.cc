@@ -268,8 +268,10 @@ Result<Column> primitive(const Expression& expression, Operands operands, std::s
   const bool has_elements = first.packed_type() == Type::node || first.packed_type() == Type::edge;
   if (kind == Primitive::property && has_elements)
     return graph.property(first, expression.names[0]);
+  const auto is_deleted = [&](Element element) { return graph.changes().is_deleted(element); };
   if (kind == Primitive::has_labels && has_elements && first.nulls().empty() &&
-      !graph.schema().is_schemaless() && graph.changes().drafts.empty()) {
+      !graph.schema().is_schemaless() &&
+      (graph.changes().empty() || std::ranges::none_of(first.bits(), is_deleted))) {
     return labels_by_table(first, expression.names, graph);
   }
   constexpr std::size_t kManyLabelTests = 16;

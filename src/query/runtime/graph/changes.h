@@ -4,17 +4,18 @@
 #pragma once
 
 #include <array>
+#include <forward_list>
 #include <map>
 #include <memory>
 #include <memory_resource>
 #include <set>
 #include <string>
 #include <string_view>
-#include <unordered_map>
 #include <vector>
 
 #include "braid/ids.h"
 #include "query/runtime/graph/element.h"
+#include "query/runtime/graph/element_map.h"
 #include "query/runtime/graph/hash_chains.h"
 
 namespace braid::runtime {
@@ -27,6 +28,10 @@ struct IdBasis {
   /// manifest::Catalogs::first_names().
   std::shared_ptr<const std::map<std::uint64_t, std::string>> first_names;
 };
+
+/// What a changed row and an assigned property take until they are committed.
+inline constexpr std::uint64_t kDraftBytes = 1024;
+inline constexpr std::uint64_t kAssignmentBytes = 256;
 
 /// A row that the statement has created, changed or deleted.
 struct Draft {
@@ -59,6 +64,9 @@ struct TableChanges {
   std::vector<Element> created;
   /// Gets the Draft::number each time a row is created or changed.
   std::vector<std::uint32_t> log;
+  /// What the statement has done to any committed row. Readers keep their fast paths without it.
+  bool has_deleted = false;
+  bool has_relabelled = false;
 
   /// Rows by a hash, as of a position in the log. changed_rows.h updates an index when it is read.
   struct Index {
@@ -71,9 +79,8 @@ struct TableChanges {
   std::map<std::vector<std::string>, Index> by_properties;
 };
 
-struct Changes {
-  std::pmr::monotonic_buffer_resource arena;
-  std::pmr::unordered_map<Element, Draft> drafts{&arena};
+class Changes {
+ public:
   // The property names and labels that the drafts refer to, other than those of the schema.
   std::set<std::string, std::less<>> names;
   std::set<std::vector<std::string>> label_sets;
@@ -84,19 +91,48 @@ struct Changes {
   /// Null unless the graph has branches that a merge could bring together.
   std::shared_ptr<DerivedIds> derived_ids;
 
+  /// The number of drafts.
+  std::size_t size() const { return drafts_.size(); }
+  bool empty() const { return drafts_.empty(); }
+  /// Null if the statement has changed no row of the table.
+  const TableChanges* of_table(std::size_t position) const {
+    const auto at = tables.find(position);
+    return at == tables.end() || at->second.rows.empty() ? nullptr : &at->second;
+  }
+  /// Adds a draft if the row has none.
+  Draft& draft_of(Element element) {
+    const std::uint32_t at = positions_.insert(element, static_cast<std::uint32_t>(size()));
+    if (at < size()) return *drafts_[at];
+    Draft& draft = *drafts_.emplace_back(&owned_.emplace_front(&arena_));
+    auto& rows = tables[table_position(element)].rows;
+    draft.number = static_cast<std::uint32_t>(rows.size());
+    rows.emplace_back(element, &draft);
+    return draft;
+  }
   const Draft* find(Element element) const {
-    if (drafts.empty()) return nullptr;
-    const auto at = drafts.find(element);
-    return at == drafts.end() ? nullptr : &at->second;
+    const std::uint32_t at = positions_.find(element);
+    return at == ElementMap::kAbsent ? nullptr : drafts_[at];
   }
   bool is_deleted(Element element) const {
     const Draft* const draft = find(element);
     return draft != nullptr && draft->is_deleted;
   }
   bool is_new(Element element) const {
-    const Draft* const draft = find(element);
+    const Draft* const draft = (element & kLocalBit) == 0 ? nullptr : find(element);
     return draft != nullptr && draft->is_new;
   }
+  /// Whether reading the property from the snapshot would be wrong.
+  bool overrides(Element element, std::string_view name) const {
+    const Draft* const draft = find(element);
+    return draft != nullptr &&
+           (draft->is_new || draft->is_deleted || draft->assigned.contains(name));
+  }
+
+ private:
+  std::pmr::monotonic_buffer_resource arena_;
+  std::pmr::forward_list<Draft> owned_{&arena_};
+  std::vector<Draft*> drafts_;
+  ElementMap positions_;
 };
 
 }  // namespace braid::runtime

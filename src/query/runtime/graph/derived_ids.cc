@@ -39,7 +39,7 @@ std::string_view DerivedIds::lasting_name(const Named& named, const Siblings& si
 }
 
 void DerivedIds::add_row(Element element, bool is_undirected) {
-  Draft& draft = graph_.changes().drafts.at(element);
+  Draft& draft = graph_.changes().draft_of(element);
   draft.pattern = static_cast<std::uint32_t>(starts_.size());
   // Between two node types, the schema has chosen the direction.
   rows_.push_back({element, &draft, draft.labels, graph_.table_of(element).type().is_keyed(),

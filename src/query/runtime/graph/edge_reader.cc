@@ -70,13 +70,14 @@ bool EdgeReader::are_types_read(const Route& route) const {
   return !reads || (types_.empty() ? is_read({}) : std::ranges::all_of(types_, is_read));
 }
 
-// A selection leaves edges out without reading them or their ends.
+// A selection leaves edges out without reading them or their ends. The type of an edge never
+// changes, so the read of the node's edges covers it.
 EdgeReader::Selected EdgeReader::selectable(const Route& route) const {
   if (types_.empty() && far_labels_ == nullptr) return Selected::none;
-  if (!graph_.context().reads) return Selected::all;
-  if (!are_types_read(route)) return Selected::none;
-  if (far_labels_ == nullptr ||
-      (graph_.changes().drafts.empty() && label_reader_ != nullptr && label_reader_->is_covered()))
+  if (!graph_.context().reads || far_labels_ == nullptr) return Selected::all;
+  const TableChanges* const ends = graph_.changes().of_table(table_position(route.far->first()));
+  if ((ends == nullptr || !(ends->has_deleted || ends->has_relabelled)) &&
+      label_reader_ != nullptr && label_reader_->is_covered())
     return Selected::all;
   return types_.empty() ? Selected::none : Selected::types;
 }
@@ -152,7 +153,6 @@ Status EdgeReader::expect(std::size_t nodes, double estimated_edges) {
 
 AdjacencyLists EdgeReader::lists(bool is_reversed) const {
   AdjacencyLists out;
-  if (!graph_.changes().drafts.empty()) return out;
   for (const Route& route : routes_) {
     const auto [topology, selected] = narrowest(route);
     if (topology == nullptr || selected != Selected::all || !topology->has_lists() ||
@@ -171,6 +171,29 @@ AdjacencyLists EdgeReader::lists(bool is_reversed) const {
     BRAID_ASSERT(!out.back().offsets.empty());
   }
   return out;
+}
+
+bool EdgeReader::has_dropped() const {
+  return std::ranges::any_of(routes_, [this](const Route& route) {
+    const auto* const changed = graph_.changes().of_table(table_position(route.edges->first()));
+    return route.topology->visible() != nullptr || (changed != nullptr && changed->has_deleted);
+  });
+}
+
+bool EdgeReader::lists_all_edges_of(std::span<const Element> nodes) {
+  const Changes& changes = graph_.changes();
+  if (changes.empty()) return true;
+  for (Route& route : routes_) {
+    if (narrowest(route).second != Selected::all) return false;
+    const TableChanges* const changed = changes.of_table(table_position(route.edges->first()));
+    for (; changed != nullptr && route.created < changed->created.size(); ++route.created) {
+      const Draft& edge = *changes.find(changed->created[route.created]);
+      if (types_.empty() || std::ranges::count(types_, edge.labels->front()) > 0)
+        linked_.insert(route.direction == state::Direction::kOut ? edge.source : edge.target, 0);
+    }
+  }
+  return linked_.size() == 0 ||
+         std::ranges::none_of(nodes, [this](Element node) { return linked_.find(node) == 0; });
 }
 
 Status EdgeReader::append_numbered(Route& route, Element node, Element end, std::vector<Hop>& out) {
@@ -284,7 +307,7 @@ Status EdgeReader::append_created(const Route& route, Element node, Element end,
 Status EdgeReader::keep_wanted(const Route& route, Element node, std::size_t begin, Selected known,
                                std::vector<Hop>& out) {
   const Changes& changes = graph_.changes();
-  if (route.skips_loops || !changes.drafts.empty()) {
+  if (route.skips_loops || !changes.empty()) {
     const auto is_dropped = [&](const Hop& hop) {
       return (route.skips_loops && hop.node == node) || changes.is_deleted(hop.edge);
     };
@@ -317,7 +340,7 @@ Status EdgeReader::keep_wanted(const Route& route, Element node, std::size_t beg
 
 Status EdgeReader::append(Element node, Element end, std::vector<Hop>& out) {
   const Changes& changes = graph_.changes();
-  const bool has_changes = !changes.drafts.empty();
+  const bool has_changes = !changes.empty();
   std::size_t followed = 0;
   for (Route& route : routes_) {
     if (table_position(node) != table_position(route.near->first())) continue;
@@ -338,6 +361,7 @@ Status EdgeReader::append(Element node, Element end, std::vector<Hop>& out) {
   }
   ReadContext& context = graph_.context();
   ++context.counters.nodes_expanded;
+  ++context.counters.single_reads;
   context.counters.edges_followed += followed;
   return context.budget.step(1 + followed);
 }

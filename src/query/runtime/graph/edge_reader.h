@@ -37,8 +37,13 @@ class EdgeReader {
   Status append(Element node, Element end, std::vector<Hop>& out);
 
   /// Empty if append() has more to do than to copy from these. `is_reversed`: from the other ends.
-  /// They record no reads, and are valid until the statement changes a row.
+  /// They record no reads, and show the snapshot with its hidden edges.
   AdjacencyLists lists(bool is_reversed = false) const;
+  // These two require that lists() has returned some.
+  /// Whether the lists may have edges that are hidden, or that the statement has deleted.
+  bool has_dropped() const;
+  /// Whether, apart from those, the lists of these nodes are still what append() finds.
+  bool lists_all_edges_of(std::span<const Element> nodes);
 
  private:
   struct Route {
@@ -52,6 +57,8 @@ class EdgeReader {
     LookupMeter meter = {};
     /// For Selected::types and Selected::all.
     std::array<LazyView<index::Topology>, 2> selections = {};
+    /// How many of the created edges `linked_` has.
+    std::size_t created = 0;
   };
   /// Which restrictions the edges of a topology are known to meet.
   enum class Selected : std::uint8_t { types, all, none };
@@ -87,6 +94,8 @@ class EdgeReader {
   std::vector<Route> routes_;
   std::vector<table::RowNumber> buffer_;
   std::vector<Element> created_;
+  /// The nodes for which the statement has created an edge that this reader finds.
+  ElementMap linked_;
 };
 
 }  // namespace braid::runtime

@@ -99,15 +99,48 @@ Result<std::optional<Column>> GraphView::read_in_bulk(const Column& elements,
   return std::optional(std::move(values));
 }
 
+Result<std::optional<Column>> GraphView::read_with_changes(const Column& elements,
+                                                           std::string_view name) {
+  const std::span<const Element> bits = elements.bits();
+  std::vector<std::size_t> changed;
+  for (std::size_t i = 0; i < bits.size(); ++i) {
+    if (elements.is_null(i)) continue;
+    if (changes_.overrides(bits[i], name)) {
+      changed.push_back(i);
+    } else {
+      table_of(bits[i]).note_read(bits[i]);
+    }
+  }
+  if (changed.empty()) return read_in_bulk(elements, name);
+  if (2 * changed.size() > bits.size()) return std::nullopt;
+  std::vector<Element> unchanged(bits.begin(), bits.end());
+  std::vector<std::uint8_t> nulls(elements.nulls().begin(), elements.nulls().end());
+  nulls.resize(bits.size());
+  for (const std::size_t i : changed) std::tie(unchanged[i], nulls[i]) = std::pair(0, 1);
+  const Column others(elements.packed_type(), std::move(unchanged), std::move(nulls));
+  BRAID_ASSIGN(const std::optional<Column> stored, read_in_bulk(others, name));
+  if (!stored) return std::nullopt;
+  Column values;
+  for (std::size_t i = 0; i < bits.size(); ++i) {
+    Datum value = (*stored)[i];
+    if (others.is_null(i) != elements.is_null(i)) {
+      BRAID_TRY(check_exists(bits[i]));
+      BRAID_ASSIGN(value, property(bits[i], name));
+      BRAID_TRY(value.charge(context_.budget));
+    }
+    values.push_back(std::move(value));
+  }
+  return std::optional(std::move(values));
+}
+
 Result<Column> GraphView::property(const Column& elements, std::string_view name) {
   const std::span<const Element> bits = elements.bits();
-  const bool is_by_position = changes_.drafts.empty() && !schema().is_schemaless();
+  const bool is_by_position = changes_.empty() && !schema().is_schemaless();
   constexpr std::size_t kManyRows = 32;
-  if (changes_.drafts.empty() && bits.size() >= std::min(kManyRows, context_.options.batch_rows)) {
-    for (std::size_t i = 0; context_.reads && i < bits.size(); ++i) {
-      if (!elements.is_null(i)) table_of(bits[i]).note_read(bits[i]);
-    }
-    BRAID_ASSIGN(std::optional<Column> values, read_in_bulk(elements, name));
+  if (bits.size() >= std::min(kManyRows, context_.options.batch_rows)) {
+    BRAID_ASSIGN(std::optional<Column> values, context_.reads || !changes_.empty()
+                                                   ? read_with_changes(elements, name)
+                                                   : read_in_bulk(elements, name));
     if (values) return *std::move(values);
   }
   TableReader* reader = nullptr;

@@ -73,6 +73,8 @@ class GraphView {
  private:
   /// Nothing if the rows must be read singly.
   Result<std::optional<Column>> read_in_bulk(const Column& elements, std::string_view name);
+  /// The same with the statement's changes. Records the reads.
+  Result<std::optional<Column>> read_with_changes(const Column& elements, std::string_view name);
 
   ReadContext context_;
   std::vector<std::unique_ptr<TableReader>> tables_;

@@ -12,10 +12,6 @@
 namespace braid::runtime {
 namespace {
 
-/// What a changed row and an assigned property take until they are committed.
-constexpr std::uint64_t kDraftBytes = 1024;
-constexpr std::uint64_t kAssignmentBytes = 256;
-
 Error schema_fault(std::string message) {
   return datum::fault("SemanticError", "SchemaViolation", std::move(message));
 }
@@ -30,13 +26,9 @@ void GraphWriter::derive_ids(const IdBasis& basis) {
 Result<Draft*> GraphWriter::change(Element element) {
   Changes& changes = graph_.changes();
   if (element != last_.element) {
-    const auto [at, is_first] = changes.drafts.try_emplace(element, &changes.arena);
-    last_ = {element, &at->second, &changes.tables[table_position(element)]};
-    if (is_first) {
-      last_.draft->number = static_cast<std::uint32_t>(last_.table->rows.size());
-      last_.table->rows.emplace_back(element, last_.draft);
-      BRAID_TRY(memory_.grow(kDraftBytes));
-    }
+    const std::size_t count = changes.size();
+    last_ = {element, &changes.draft_of(element), &changes.tables[table_position(element)]};
+    if (changes.size() > count) BRAID_TRY(memory_.grow(kDraftBytes));
   }
   std::vector<std::uint32_t>& log = last_.table->log;
   if (log.size() == log.capacity()) BRAID_TRY(memory_.grow(log.size() * sizeof(log[0])));
@@ -253,6 +245,7 @@ Status GraphWriter::set_labels(Element node, const std::vector<std::string>& lab
   }
   if (after.size() == before.size()) return Unit{};
   BRAID_ASSIGN(Draft* const draft, change(node));
+  if (!draft->is_new) last_.table->has_relabelled = true;
   BRAID_ASSIGN(draft->labels, intern_labels({after.begin(), after.end()}));
   return Unit{};
 }
@@ -271,6 +264,7 @@ Result<std::span<const Hop>> GraphWriter::edges_of(Element node) {
 Status GraphWriter::remove(Element element, bool detach) {
   BRAID_ASSIGN(Draft* const draft, change(element));
   const bool was_deleted = std::exchange(draft->is_deleted, true);
+  if (!draft->is_new) last_.table->has_deleted = true;
   const bool is_edge = graph_.table_of(element).edge_type() != nullptr;
   if (!was_deleted) ++(is_edge ? counts_.edges_deleted : counts_.nodes_deleted);
   if (is_edge) return Unit{};

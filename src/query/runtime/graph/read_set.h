@@ -18,6 +18,8 @@
 
 namespace braid::runtime {
 
+struct Source;
+
 /// Equal for lists of values that are equal.
 std::uint64_t hash_values(std::span<const Datum> values);
 
@@ -45,6 +47,9 @@ class ReadSet {
   /// The schema must outlive the change that the builder makes.
   void report(table::MutationBuilder& builder, const schema::Schema& schema,
               datum::F32As f32_as) const;
+  /// Under row rules, records the nodes that decide which of the edges read through views are
+  /// hidden. Lookups in the snapshot record them on their own.
+  Status report_visibility(const Source& source, datum::Budget& budget) const;
 
  private:
   struct Reads {
@@ -61,6 +66,8 @@ class ReadSet {
     /// The same searches, in a schemaless table.
     std::set<table::TermQuery> terms = {};
   };
+  static Status report_neighbours(const Reads& reads, const schema::EdgeType& edge,
+                                  const Source& source, datum::Budget& budget);
   /// nullptr if the whole table counts as read.
   Reads* partial(TableId table);
   /// Beyond so many reads of one kind, their label or the whole table counts as read.

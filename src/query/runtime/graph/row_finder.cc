@@ -148,12 +148,17 @@ Status RowFinder::start_scan() {
   BRAID_ASSIGN(scanned_, table_.numbered());
   next_row_ = 0;
   member_.reset();
+  if (!graph_.context().reads) return Unit{};
+  static_cast<void>(labels().is_covered());
+  BRAID_TRY(find_changed(graph_, table_position(table_.first()), {}, {}, waiting_));
+  std::ranges::reverse(waiting_);
   return Unit{};
 }
 
 std::size_t RowFinder::scan(std::size_t room, std::vector<Element>& out) {
   std::size_t made = 0;
   const table::RowNumber end = scanned_->end();
+  const Changes& changes = graph_.changes();
   while (made < room && next_row_ < end) {
     const table::RowNumber first = next_row_;
     const auto count = static_cast<table::RowNumber>(
@@ -161,11 +166,17 @@ std::size_t RowFinder::scan(std::size_t room, std::vector<Element>& out) {
     std::uint64_t bits = scanned_->live_word(first / 64);
     if (labelled_ != nullptr) bits &= labelled_->word(first / 64);
     for (bits = (bits >> (first % 64)) & (UINT64_MAX >> (64 - count)); bits != 0;
-         bits &= bits - 1, ++made)
-      out.push_back(
-          table_.element_of(first + static_cast<table::RowNumber>(std::countr_zero(bits))));
+         bits &= bits - 1) {
+      const Element row =
+          table_.element_of(first + static_cast<table::RowNumber>(std::countr_zero(bits)));
+      if (changes.find(row) != nullptr) continue;
+      out.push_back(row);
+      ++made;
+    }
     next_row_ = labelled_ == nullptr ? first + count : labelled_->next(first + count, end);
   }
+  for (; made < room && !waiting_.empty(); ++made, waiting_.pop_back())
+    out.push_back(waiting_.back());
   graph_.context().counters.rows_scanned += made;
   return made;
 }
@@ -177,8 +188,9 @@ Result<bool> RowFinder::find_in_views(const Probe& probe) {
   // A cursor over more rows lets a limit stop early.
   constexpr std::size_t kRowsMax = 1024;
   ReadContext& context = graph_.context();
-  // The order of the matches must not depend on the number of hidden rows.
-  if (probe.equal.empty() || lookup_.is_ordered || context.source.image.is_restricted())
+  if (probe.equal.empty() || lookup_.is_ordered || context.is_profiled_with_rules) return false;
+  // Only a lookup in the snapshot records the nodes that hide an edge.
+  if (context.source.image.is_restricted() && context.reads && table_.edge_type() != nullptr)
     return false;
   BRAID_TRY(table_.count_lookup());
   if (table_.shared_rows() == nullptr) return false;
@@ -235,7 +247,7 @@ Status RowFinder::start_hashed(const Probe& probe) {
   return context.budget.step(hashed_.size());
 }
 
-Status RowFinder::start(const Probe& probe) {
+Status RowFinder::start(const Probe& probe, bool may_scan) {
   stop();
   ReadContext& context = graph_.context();
   BRAID_TRY(context.budget.step(16));
@@ -253,6 +265,11 @@ Status RowFinder::start(const Probe& probe) {
   }
   if (table_.type().is_schemaless) {
     BRAID_ASSIGN(is_hashed_, find_in_views(probe));
+    if (is_hashed_ && context.source.image.is_restricted()) {
+      std::erase_if(hashed_, [this](auto row) { return !table_.shared_rows()->is_live(row); });
+      // Hidden rows decide whether there is a view, and must not decide the order of the matches.
+      is_hashed_ = hashed_.size() <= 1;
+    }
     if (is_hashed_) return start_hashed(probe);
   }
   std::optional<index::Lookup> request = to_lookup(lookup_, probe);
@@ -262,8 +279,10 @@ Status RowFinder::start(const Probe& probe) {
   }
   ++context.counters.keys_looked_up;
   BRAID_ASSIGN(cursor_, index::open(context.source.image, *request, context.source.indexes));
-  if (!context.reads) return lookup_.is_ordered ? Unit{} : scan_if_cheaper(*request);
-  return add_changed(probe);
+  if (context.reads) BRAID_TRY(add_changed(probe));
+  // A scan must not widen the read set.
+  if (!may_scan || lookup_.is_ordered || (context.reads && !labels().is_covered())) return Unit{};
+  return scan_if_cheaper(*request);
 }
 
 Status RowFinder::add_changed(const Probe& probe) {
@@ -283,15 +302,16 @@ Status RowFinder::add_changed(const Probe& probe) {
   return Unit{};
 }
 
+Result<std::optional<index::Match>> RowFinder::next_match() {
+  if (ahead_.empty()) return cursor_->next();
+  std::optional match(std::move(ahead_.back()));
+  ahead_.pop_back();
+  return match;
+}
+
 Result<Element> RowFinder::next() {
-  if (!ahead_.empty()) {
-    const index::Match match = std::move(ahead_.back());
-    ahead_.pop_back();
-    ++rows_read_;
-    return table_.adopt(match.id, &match.pointer);
-  }
-  while (cursor_ != nullptr) {
-    BRAID_ASSIGN(const auto match, cursor_->next());
+  while (cursor_ != nullptr || !ahead_.empty()) {
+    BRAID_ASSIGN(const auto match, next_match());
     if (!match) break;
     ++rows_read_;
     BRAID_TRY(graph_.context().budget.step(8));

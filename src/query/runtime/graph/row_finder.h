@@ -33,7 +33,8 @@ class RowFinder {
   Type element_type() const { return table_.edge_type() == nullptr ? Type::node : Type::edge; }
   /// For a lookup by id or key. Nothing if no row can have these values.
   std::optional<std::string> id_of(const Probe& probe) const;
-  Status start(const Probe& probe);
+  /// `may_scan`: see is_scanning().
+  Status start(const Probe& probe, bool may_scan = false);
   /// kNoElement after the last row.
   Result<Element> next();
   void stop();
@@ -51,6 +52,7 @@ class RowFinder {
   Result<bool> find_in_views(const Probe& probe);
   Status start_hashed(const Probe& probe);
   Status start_scan();
+  Result<std::optional<index::Match>> next_match();
   /// Records the search, and adds the rows that the statement has changed to `waiting_`.
   Status add_changed(const Probe& probe);
   /// A schemaless graph has one index for each property. A choice is kept while it finds few rows.

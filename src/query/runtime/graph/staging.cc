@@ -5,6 +5,7 @@
 
 #include <fmt/format.h>
 
+#include "base/env/memory_limit.h"
 #include "base/util/error_reason.h"
 #include "query/runtime/graph/derived_ids.h"
 #include "query/runtime/graph/property_values.h"
@@ -17,7 +18,7 @@ namespace {
 class Stager {
  public:
   Stager(GraphView& graph, table::MutationBuilder& builder) : graph_(graph), builder_(builder) {
-    rows_.reserve(graph.changes().drafts.size());
+    rows_.reserve(graph.changes().size());
     for (const auto& [position, changed] : graph.changes().tables) {  // nodes first
       const auto added = rows_.insert(rows_.end(), changed.rows.begin(), changed.rows.end());
       if (!std::is_sorted(added, rows_.end())) std::sort(added, rows_.end());
@@ -27,10 +28,10 @@ class Stager {
   Result<table::BuiltChanges> run() {
     ReadContext& context = graph_.context();
     if (context.reads) context.reads->report(builder_, graph_.schema(), context.f32_as);
+    if (context.reads) BRAID_TRY(context.reads->report_visibility(context.source, context.budget));
     builder_.watch([&context] { return context.budget.poll(); });
     for (const auto& [position, changed] : graph_.changes().tables) {
-      if (!changed.rows.empty())
-        BRAID_TRY(announce(graph_.table_at(position), changed.rows.size()));
+      if (!changed.rows.empty()) BRAID_TRY(announce(graph_.table_at(position), changed));
     }
     if (const auto& derived = graph_.changes().derived_ids) BRAID_TRY(derived->settle_all());
     std::map<TableId, std::vector<std::string>> removed;
@@ -61,20 +62,26 @@ class Stager {
   }
 
   /// The builder finds many rows faster in the numbered table than by a lookup for each.
-  Status announce(TableReader& table, std::size_t rows) {
+  Status announce(TableReader& table, const TableChanges& changed) {
+    const std::size_t rows = changed.rows.size();
+    const auto edits =
+        static_cast<std::size_t>(std::ranges::count_if(changed.rows, [](const auto& row) {
+          return !row.second->is_new && !row.second->is_deleted;
+        }));
     const ReadContext& context = graph_.context();
     const TableId id = table.type().id;
     const double lookups = static_cast<double>(rows) * context.options.rows_per_lookup;
     constexpr double kManyRows = 4096;
-    const bool are_many = lookups >= kManyRows && !context.source.image.is_restricted();
+    const bool are_many = lookups >= kManyRows;
     // These lookups are cheaper than those of a query, and most batches commit to a new view.
-    if (are_many && lookups > 4 * (kManyRows + flushed_rows(context.source.image, id)))
+    if (are_many && !context.source.image.is_restricted() &&
+        lookups > 4 * (kManyRows + flushed_rows(context.source.image, id)))
       BRAID_TRY(table.numbered());
-    return builder_.expect(id, rows, are_many ? table.shared_rows() : nullptr);
+    return builder_.expect(id, rows - edits, edits, are_many ? table.shared_rows() : nullptr);
   }
 
-  template <class Entries>
-  Status assign_document(const Entries& entries) {
+  Status assign_document(const Draft& draft) {
+    const auto& entries = draft.assigned;
     Value::Object document;
     document.names.reserve(entries.size());
     document.values.reserve(entries.size());
@@ -88,7 +95,7 @@ class Stager {
     return Unit{};
   }
 
-  Status assign(Element element, const Draft& draft) {
+  Status assign(const Draft& draft) {
     const schema::RecordType& type = *row_.type;
     row_.assigned.clear();
     if (!type.is_schemaless) {
@@ -107,9 +114,26 @@ class Stager {
       row_.assigned.emplace_back(schema::kLabelsProperty,
                                  Value::List(draft.labels->begin(), draft.labels->end()));
     }
-    if (draft.is_new) return assign_document(draft.assigned);
-    BRAID_ASSIGN(const Datum::Map properties, graph_.properties(element));  // sorted by name
-    return assign_document(properties);
+    return draft.is_new ? assign_document(draft) : Unit{};
+  }
+
+  Status edit(const TableReader& table, Element element, const Draft& draft) {
+    BRAID_ASSIGN(edit_.stored, table.copy_of(element));
+    edit_.assigned.swap(row_.assigned);
+    edit_.members.clear();
+    std::uint64_t counted = kDraftBytes;
+    for (const auto& [name, value] : draft.assigned) {
+      counted += kAssignmentBytes + (2 * value.total_bytes());
+      if (!row_.type->is_schemaless) continue;
+      BRAID_ASSIGN(Value member, graph_.to_value(value));
+      edit_.members.emplace_back(name, std::move(member));
+    }
+    BRAID_ASSIGN(const std::uint64_t bytes, builder_.edit(row_.type->id, table.id(element), edit_));
+    if (bytes <= counted || memory_.resize(kept_bytes_ += bytes - counted)) return Unit{};
+    return Error(ErrorCode::resource_limit, "the updated rows do not fit in the process's memory")
+        .with("resource", "memory")
+        .with("limit", env::bytes_for(env::MemoryShare::kWork))
+        .with("remedy", "update fewer rows at a time, with CALL { ... } IN TRANSACTIONS");
   }
 
   /// Of the row's next property. Most rows assign the same ones as the row before.
@@ -136,8 +160,8 @@ class Stager {
     const TableReader& table = graph_.table_of(element);
     row_.type = &table.type();
     row_.is_edge = table.edge_type() != nullptr;
-    BRAID_TRY(assign(element, *draft));
-    if (!draft->is_new) return builder_.update(row_.type->id, table.id(element), row_.assigned);
+    BRAID_TRY(assign(*draft));
+    if (!draft->is_new) return edit(table, element, *draft);
     row_.ordinal = position;
     if (draft->has_given_id) {
       row_.id = draft->id;
@@ -161,7 +185,12 @@ class Stager {
   table::MutationBuilder& builder_;
   std::vector<std::pair<Element, const Draft*>> rows_;
   table::RowWrite row_;
+  table::MutationBuilder::Edit edit_;
   std::vector<std::size_t> positions_;
+  /// The commit holds whole rows. The values that the statement did not assign count for the
+  /// process, but not against the statement's own limit.
+  std::uint64_t kept_bytes_ = 0;
+  env::BuildMemory memory_{"update"};
 };
 
 }  // namespace

@@ -10,9 +10,7 @@ Result<std::vector<StoredList>> StoredList::of(std::span<const Element> owners,
                                                std::string_view name, GraphView& graph) {
   std::vector<StoredList> out;
   for (const Element owner : owners) {
-    const Draft* const draft = graph.changes().find(owner);
-    if (draft != nullptr && (draft->is_new || draft->is_deleted || draft->assigned.contains(name)))
-      return std::vector<StoredList>();
+    if (graph.changes().overrides(owner, name)) return std::vector<StoredList>();
     TableReader& table = graph.table_of(owner);
     BRAID_ASSIGN(const StoredRow row, table.row(owner));
     BRAID_ASSIGN(const bool is_list, out.emplace_back().locate(row, table.type(), name));

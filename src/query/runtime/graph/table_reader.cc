@@ -96,6 +96,7 @@ Result<Element> TableReader::find(std::string_view id) {
 }
 
 Result<Element> TableReader::adopt(std::string_view id, const table::RowPointer* pointer) {
+  ++context_.counters.single_reads;
   if (edge_type_ == nullptr) BRAID_TRY(count_lookup());
   if (rows_ != nullptr) {
     const table::RowNumber row = locate(id, pointer);
@@ -165,9 +166,25 @@ Result<std::span<const std::string_view>> TableReader::unrecorded_labels(Element
 
 void TableReader::record_read(Element element) {
   if (std::exchange(last_recorded_, element) == element) return;
+  for (const index::LabelledRows* const rows : covered_) {
+    if (rows->contains(number_of(element))) return;
+  }
   if (type_->is_schemaless && !unrecorded_labels(element)) stored_labels_.clear();
   context_.reads->add_row(type_->id, id(element), stored_labels_);
   is_covered_ = context_.reads->covers(type_->id);
+}
+
+Result<std::optional<table::StoredRow>> TableReader::copy_of(Element element) const {
+  if (rows_ != nullptr) {
+    const table::RowNumber number = number_of(element);
+    if (rows_->delta(number) == nullptr) return std::nullopt;
+    return std::optional(table::StoredRow{rows_->delta_stamp(number), *rows_->delta(number)});
+  }
+  const std::optional<table::RowPointer>& pointer = local(element).pointer;
+  if (!pointer) return std::nullopt;
+  BRAID_ASSIGN(table::StoredRow stored, context_.source.image.read(type_->id, *pointer));
+  if (stored.row.id != id(element)) return missing_row(id(element));
+  return std::optional(std::move(stored));
 }
 
 Result<StoredRow> TableReader::row(Element element) {
@@ -176,6 +193,7 @@ Result<StoredRow> TableReader::row(Element element) {
 }
 
 Result<StoredRow> TableReader::unrecorded_row(Element element) {
+  ++context_.counters.single_reads;
   if (rows_ == nullptr) {
     Local& entry = local(element);
     if (entry.row.image == nullptr && entry.row.block == nullptr) BRAID_TRY(load(entry));

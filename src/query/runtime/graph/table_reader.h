@@ -17,6 +17,7 @@
 #include "query/runtime/graph/stored_row.h"
 #include "query/runtime/options.h"
 #include "query/runtime/source.h"
+#include "storage/index/labelled_rows.h"
 
 namespace braid::runtime {
 
@@ -31,6 +32,9 @@ struct ReadContext {
   Counters counters = {};
   /// Whether building a view has failed, for example because the time was over.
   bool has_unfinished_view = false;
+  /// Whether the caller sees how many rows each operator returns, but may not see all rows. Then no
+  /// choice between ways to read may depend on hidden rows.
+  bool is_profiled_with_rules = false;
   /// Request::declared.
   const schema::Catalog* declared = nullptr;
 
@@ -92,12 +96,16 @@ class TableReader {
 
   std::string_view id(Element element) const;
   Result<StoredRow> row(Element element);
+  /// A decoded copy with its stamp, unless only another lookup would tell that. Records no read.
+  Result<std::optional<table::StoredRow>> copy_of(Element element) const;
   /// Of a schemaless row, until the next call. The caller must cover the result in the read set.
   Result<std::span<const std::string_view>> unrecorded_labels(Element element);
   /// Adds the row to the read set, if the statement has one.
   void note_read(Element element) {
     if (context_.reads && !is_covered_) record_read(element);
   }
+  /// Says that the read set has all of these rows. Requires: numbered().
+  void note_covered(const index::LabelledRows& rows) { covered_.push_back(&rows); }
 
  private:
   struct Local {
@@ -133,6 +141,7 @@ class TableReader {
   std::vector<table::RowNumber> numbers_;
   /// Whether the read set has the whole table.
   bool is_covered_ = false;
+  std::vector<const index::LabelledRows*> covered_;
   std::vector<std::string_view> stored_labels_;
   Element last_recorded_ = kNoElement;
   LookupMeter meter_;

@@ -59,15 +59,19 @@ void LabelReader::record_all() {
     context.reads->add_table(table_.type().id);
   for (const auto& labels : test_)
     context.reads->add_label(table_.type().id, covering_label(labels));
+  static_cast<void>(is_covered());
 }
 
-bool LabelReader::is_covered() const {
+bool LabelReader::is_covered() {
   const std::optional<ReadSet>& reads = graph_.context().reads;
-  if (!reads) return true;
+  if (!reads || is_noted_) return true;
   if (test_.empty()) return reads->covers(table_.type().id);
-  return std::ranges::all_of(test_, [&](const auto& labels) {
+  const bool covers = std::ranges::all_of(test_, [&](const auto& labels) {
     return reads->covers(table_.type().id, covering_label(labels));
   });
+  is_noted_ = covers && rows() != nullptr;
+  if (is_noted_) table_.note_covered(*rows());
+  return covers;
 }
 
 }  // namespace braid::runtime

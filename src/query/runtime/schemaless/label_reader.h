@@ -32,7 +32,7 @@ class LabelReader {
   /// Adds all rows that pass, or could come to pass, to the read set if there is one.
   void record_all();
   /// Whether no read needs to be recorded.
-  bool is_covered() const;
+  bool is_covered();
 
  private:
   Result<bool> passes_singly(Element element);
@@ -41,6 +41,8 @@ class LabelReader {
   TableReader& table_;
   const index::LabelTest test_;
   LazyView<index::LabelledRows> rows_;
+  /// Whether the table knows that the read set has rows().
+  bool is_noted_ = false;
 };
 
 }  // namespace braid::runtime

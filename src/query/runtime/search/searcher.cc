@@ -91,11 +91,7 @@ Result<std::optional<search::Field>> Searcher::open(search::Kind kind, TableRead
                                                     std::string_view property) {
   if (table.type().is_schemaless || context_.source.segments == nullptr)
     return Error(ErrorCode::unsupported, "text and vector search need a graph with a schema");
-  const Changes& changes = context_.graph.changes();
-  const auto is_in_table = [&](const auto& draft) {
-    return table_position(draft.first) == table_position(table.first());
-  };
-  if (std::ranges::any_of(changes.drafts, is_in_table)) {
+  if (context_.graph.changes().of_table(table_position(table.first())) != nullptr) {
     return Error(ErrorCode::unsupported,
                  "a statement cannot search " + table.type().name + " after changing it")
         .with("remedy", "search before the change, or in the next statement");

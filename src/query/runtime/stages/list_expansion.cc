@@ -22,6 +22,11 @@ void read_stored_entries(std::span<const StoredEntries> arrays, std::span<Elemen
   }
 }
 
+bool is_edge_kept(const TableReader& edges, table::RowNumber row, const Changes& changes) {
+  return edges.shared_rows()->is_live(row) &&
+         (changes.empty() || !changes.is_deleted(edges.element_of(row)));
+}
+
 }  // namespace
 
 std::span<const Element> ListExpansion::numbered(Slot slot, Type type) {
@@ -33,6 +38,7 @@ std::span<const Element> ListExpansion::numbered(Slot slot, Type type) {
   std::vector<Element>& out = renumbered_.emplace_back(input_->size);
   for (std::size_t row = 0; row < out.size(); ++row) {
     const Element element = column.bits()[row * column.stride()];
+    if (context_.graph.changes().is_new(element)) return {};
     const TableReader& table = context_.graph.table_of(element);
     // A table that is not numbered is in none of the lists.
     out[row] = table.has_aliases() ? table.first() + table.number_of(element) : element;
@@ -72,7 +78,8 @@ bool ListExpansion::read_columns() {
 
 Status ListExpansion::prepare_constraints() {
   usable_.clear();
-  if (expand_.within.empty()) return Unit{};
+  // Hidden edges must not decide which rows the following operators get.
+  if (expand_.within.empty() || has_dropped_) return Unit{};
   std::size_t entries = 0;
   for (const AdjacencyList& list : lists_) {
     for (const Element node : starts_) entries += list.degree(node);
@@ -91,13 +98,14 @@ Status ListExpansion::prepare_constraints() {
       constraint.set.emplace(std::move(lists));
     }
     constraint.nodes = numbered(within.of, Type::node);
-    if (!constraint.nodes.empty()) usable_.push_back(&constraint);
+    if (!constraint.nodes.empty() && !constraint.reader.has_dropped() &&
+        constraint.reader.lists_all_edges_of(input_->column(within.of)->bits()))
+      usable_.push_back(&constraint);
   }
   return Unit{};
 }
 
 Result<bool> ListExpansion::start(const Batch& input) {
-  if (!context_.graph.changes().drafts.empty()) return false;
   if (lists_.empty()) {
     lists_ = reader_.lists();
     if (lists_.empty()) return false;
@@ -118,7 +126,10 @@ Result<bool> ListExpansion::start(const Batch& input) {
   input_ = &input;
   row_ = 0;
   entries_ = 0;
-  if (!read_columns()) return false;
+  has_dropped_ = reader_.has_dropped();
+  if (has_dropped_ && context_.graph.context().is_profiled_with_rules) return false;
+  if (!read_columns() || !reader_.lists_all_edges_of(input.column(expand_.pattern.from)->bits()))
+    return false;
   BRAID_TRY(prepare_constraints());
   context_.counters().nodes_expanded += input.size;
   return true;
@@ -249,7 +260,7 @@ ListExpansion::Output ListExpansion::take_runs() {
   entries_ = left;
   out.parents.resize(made);
   out.nodes.resize(made);
-  if (needs_edges_ || !excluded_edges_.empty()) {
+  if (needs_edges_ || has_dropped_ || !excluded_edges_.empty()) {
     out.edges = out.nodes;
     read_entries(true, out.edges);
   }
@@ -260,10 +271,10 @@ ListExpansion::Output ListExpansion::take_runs() {
 
 void ListExpansion::remove_excluded(Output& out) const {
   const bool has_edges = !out.edges.empty();
-  const auto remove = [&](const std::vector<Element>& tested, std::span<const Element> excluded) {
+  const auto remove = [&](const auto& keeps) {
     std::size_t kept = 0;
-    for (std::size_t i = 0, size = tested.size(); i < size; ++i) {
-      const bool is_kept = tested[i] != excluded[out.parents[i]];
+    for (std::size_t i = 0, size = out.nodes.size(); i < size; ++i) {
+      const bool is_kept = keeps(i);
       out.parents[kept] = out.parents[i];
       out.nodes[kept] = out.nodes[i];
       if (has_edges) out.edges[kept] = out.edges[i];
@@ -273,8 +284,17 @@ void ListExpansion::remove_excluded(Output& out) const {
     out.nodes.resize(kept);
     if (has_edges) out.edges.resize(kept);
   };
-  for (const auto excluded : excluded_nodes_) remove(out.nodes, excluded);
-  for (const auto excluded : excluded_edges_) remove(out.edges, excluded);
+  for (const auto excluded : excluded_nodes_)
+    remove([&](std::size_t i) { return out.nodes[i] != excluded[out.parents[i]]; });
+  for (const auto excluded : excluded_edges_)
+    remove([&](std::size_t i) { return out.edges[i] != excluded[out.parents[i]]; });
+  if (!has_dropped_) return;
+  const std::size_t listed = out.nodes.size();
+  remove([&](std::size_t i) {
+    return is_edge_kept(context_.graph.table_of(out.edges[i]), row_number(out.edges[i]),
+                        context_.graph.changes());
+  });
+  context_.counters().edges_followed -= listed - out.nodes.size();
 }
 
 Result<ListExpansion::Output> ListExpansion::next() {
@@ -303,10 +323,29 @@ Counts ListExpansion::count_between(std::span<const Element> ends) {
   return counts;
 }
 
-Result<Counts> ListExpansion::counts() {
-  if (expand_.is_closing && excluded_edges_.empty()) return count_between(ends_);
+Result<Counts> ListExpansion::count_kept() {
   Counts counts(starts_.size());
-  if (expand_.is_closing || excluded_nodes_.size() + excluded_edges_.size() > 1) {
+  for (const AdjacencyList& list : lists_) {
+    const TableReader& table = context_.graph.table_of(list.edges);
+    for (std::size_t row = 0; row < starts_.size(); ++row) {
+      const AdjacencyList::Range range = list.range(starts_[row]);
+      if (range.size > 64) BRAID_TRY(context_.budget.step(range.size / 4));
+      std::uint32_t kept = 0;
+      for (const table::RowNumber edge : std::span(list.edges_of(range) + range.begin, range.size))
+        kept += is_edge_kept(table, edge, context_.graph.changes()) ? 1 : 0;
+      counts[row] += kept;
+      context_.counters().edges_followed += kept;
+    }
+  }
+  return counts;
+}
+
+Result<Counts> ListExpansion::counts() {
+  if (has_dropped_ && !expand_.is_closing && excluded_nodes_.empty() && excluded_edges_.empty())
+    return count_kept();
+  if (expand_.is_closing && excluded_edges_.empty() && !has_dropped_) return count_between(ends_);
+  Counts counts(starts_.size());
+  if (expand_.is_closing || has_dropped_ || excluded_nodes_.size() + excluded_edges_.size() > 1) {
     while (true) {
       BRAID_ASSIGN(const Output out, next());
       if (out.parents.empty()) return counts;

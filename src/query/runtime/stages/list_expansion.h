@@ -63,6 +63,8 @@ class ListExpansion {
   void read_entries(bool of_edges, std::vector<Element>& entries) const;
   void remove_excluded(Output& out) const;
   Counts count_between(std::span<const Element> ends);
+  /// The degrees without the dropped edges.
+  Result<Counts> count_kept();
 
   Context& context_;
   const algebra::Expand& expand_;
@@ -70,6 +72,8 @@ class ListExpansion {
   const bool needs_edges_;
   AdjacencyLists lists_;
   bool has_aliases_ = false;
+  /// EdgeReader::has_dropped().
+  bool has_dropped_ = false;
   std::vector<Constraint> constraints_;
   /// For count_between().
   std::optional<NeighborSet> forward_;

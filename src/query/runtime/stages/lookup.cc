@@ -142,7 +142,7 @@ class LookupStage final : public RowExpander {
       if (!*expression) continue;
       BRAID_ASSIGN(*value, value_of(**expression, row));
     }
-    if (!lookup_.one_of) return finder_.start(probe_);
+    if (!lookup_.one_of) return finder_.start(probe_, true);
     BRAID_ASSIGN(choices_, value_of(*lookup_.one_of, row));
     if (!choices_.is_null() && !choices_.is(Type::list)) {
       return located(datum::wrong_type("IN", "a List", choices_), lookup_.one_of->span);
@@ -176,7 +176,7 @@ class LookupStage final : public RowExpander {
       if (element == kNoElement) {
         if (choices_.is_null() || choice_ == choices_.elements().size()) break;
         probe_.equal.back() = choices_.elements()[choice_++];
-        BRAID_TRY(finder_.start(probe_));
+        BRAID_TRY(finder_.start(probe_, true));
       } else if (!lookup_.one_of || seen_.insert(element).second) {
         found_.push_back(element);
         ++made;

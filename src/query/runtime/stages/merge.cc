@@ -248,7 +248,7 @@ class MergeStage final : public Stage {
     row_ = 0;
     const std::uint64_t earlier = std::exchange(rows_pushed_, rows_pushed_ + input_.size);
     // Which rows are joined depends on the size of the tables, including their hidden rows.
-    const bool would_leak = context_.request.wants_profile && context_.source.image.is_restricted();
+    const bool would_leak = context_.graph.context().is_profiled_with_rules;
     if (earlier <= 1 && rows_pushed_ > 1 && context_.switches().hash_joins && !would_leak &&
         MergeJoin::can_run(merge_))
       join_ = std::make_unique<MergeJoin>(context_, op_, on_match_);

@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <unordered_set>
 
-#include "query/runtime/stages/element_map.h"
+#include "query/runtime/graph/element_map.h"
 #include "query/runtime/stages/path_matcher.h"
 #include "query/runtime/stages/path_stage.h"
 #include "query/runtime/stages/reachability.h"

@@ -7,7 +7,7 @@
 #include <optional>
 #include <vector>
 
-#include "query/runtime/stages/element_map.h"
+#include "query/runtime/graph/element_map.h"
 #include "query/runtime/stages/path_stage.h"
 #include "query/runtime/stages/trail_ends.h"
 #include "storage/index/closure.h"

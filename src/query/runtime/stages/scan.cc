@@ -59,7 +59,8 @@ class ScanStage final : public RowExpander {
     BRAID_ASSIGN(const bool has_more, find_rows());
     const auto size = static_cast<table::RowNumber>(
         std::min<std::size_t>(context_.batch_rows(), run_end_ - next_));
-    const table::RowNumber live = has_more && !has_drafts_ && !is_skipping_ ? count_live(size) : 0;
+    const table::RowNumber live =
+        has_more && size > 0 && !has_dropped_ && !is_skipping_ ? count_live(size) : 0;
     if (live == 0 || (is_needed(scan_.slot) && (live < size || table_->has_aliases()))) {
       BRAID_ASSIGN(const std::size_t made, produce(context_.batch_rows()));
       Batch out = extend(Selection(made));
@@ -91,9 +92,10 @@ class ScanStage final : public RowExpander {
     table_ = &context_.graph.table(scan_.tables[tables_opened_++]);
     type_ = table_->edge_type() == nullptr ? Type::node : Type::edge;
     BRAID_ASSIGN(rows_, table_->numbered());
-    Changes& changes = context_.graph.changes();
-    has_drafts_ = !changes.drafts.empty();
-    if (has_drafts_) created_ = changes.tables[table_position(table_->first())].created;
+    const auto* const changed = context_.graph.changes().of_table(table_position(table_->first()));
+    has_drafts_ = changed != nullptr;
+    has_dropped_ = has_drafts_ && (changed->has_deleted || changed->has_relabelled);
+    if (has_drafts_) created_ = changed->created;
     if (!scan_.labels.empty()) return open_labelled();
     if (auto& reads = context_.graph.context().reads) reads->add_table(table_->type().id);
     const auto within = [&](std::uint64_t position) {
@@ -228,6 +230,8 @@ class ScanStage final : public RowExpander {
   const table::NumberedRows* rows_ = nullptr;
   Type type_ = Type::node;
   bool has_drafts_ = false;
+  /// Whether the statement may have taken committed rows out of the result.
+  bool has_dropped_ = false;
   /// Whether a zone map rules out the rows up to `run_end_`, except those that have changed.
   bool is_skipping_ = false;
   table::RowNumber next_ = 0;

@@ -7,7 +7,7 @@
 #include <span>
 #include <vector>
 
-#include "query/runtime/stages/element_map.h"
+#include "query/runtime/graph/element_map.h"
 #include "query/runtime/stages/stage.h"
 
 namespace braid::runtime {

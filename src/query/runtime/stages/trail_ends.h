@@ -21,7 +21,7 @@
 #include <vector>
 
 #include "query/runtime/graph/edge_reader.h"
-#include "query/runtime/stages/element_map.h"
+#include "query/runtime/graph/element_map.h"
 
 namespace braid::runtime {
 

@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 // Update. It collects the changes of all rows, so that no value sees them, and then makes them.
+// They stay columns for as long as no two of them can affect each other.
 #include <algorithm>
 #include <map>
 #include <memory_resource>
 #include <set>
 
 #include "query/runtime/eval/primitives.h"
-#include "query/runtime/stages/element_map.h"
+#include "query/runtime/graph/element_map.h"
 #include "query/runtime/stages/stage.h"
 
 namespace braid::runtime {
@@ -32,10 +33,36 @@ struct PendingUpdate {
   std::map<const UpdateItem*, std::set<std::string>> dynamic_labels = {};
 };
 
+/// Whether the items set different properties of one variable, and none reads what another sets.
+bool are_items_independent(std::span<const UpdateItem> items) {
+  for (const UpdateItem& item : items) {
+    if (item.kind != UpdateItem::Kind::set_property || item.target.kind != Expression::Kind::slot ||
+        item.target.slot != items[0].target.slot)
+      return false;
+    for (const UpdateItem& earlier : std::span(items.data(), &item)) {
+      const auto& read = item.so_far_names;
+      if (earlier.names == item.names ||
+          (item.so_far && (read.empty() || std::ranges::count(read, earlier.names[0]) > 0)))
+        return false;
+    }
+  }
+  return !items.empty();
+}
+
+/// The changes of one batch.
+struct UpdateColumns {
+  std::vector<Element> targets;
+  /// One for each item.
+  std::vector<ColumnPointer> values;
+};
+
 class UpdateStage final : public Stage {
  public:
   UpdateStage(Context& context, const Operator& op)
-      : Stage(context, op), items_(details<algebra::Update>().items), memory_(context.budget) {}
+      : Stage(context, op),
+        items_(details<algebra::Update>().items),
+        may_keep_columns_(items_.size() <= kColumnsMax && are_items_independent(items_)),
+        memory_(context.budget) {}
 
   void reset(const Batch& argument) override {
     Stage::reset(argument);
@@ -44,6 +71,11 @@ class UpdateStage final : public Stage {
   }
 
   Status push(Batch batch) override {
+    if (may_keep_columns_ && pending_.empty() && add_distinct_targets(batch)) {
+      input_ = batch;
+      return collect_columns(std::move(batch));
+    }
+    if (pending_.empty()) BRAID_TRY(turn_columns_into_rows());
     BRAID_ASSIGN(const bool is_one_step, are_rows_independent(batch));
     if (is_one_step) BRAID_TRY(collect(batch));
     for (std::size_t row = 0; row < batch.size && !is_one_step; ++row)
@@ -54,6 +86,7 @@ class UpdateStage final : public Stage {
 
   Status finish() override {
     memory_.clear();  // the writer counts what it takes over
+    BRAID_TRY(write_columns());
     for (PendingUpdate& update : pending_) BRAID_TRY(write(std::move(update)));
     clear();
     return Unit{};
@@ -63,8 +96,64 @@ class UpdateStage final : public Stage {
   /// Of a pending element, and of one of its properties.
   static constexpr std::uint64_t kEntryBytes = 128;
   static constexpr std::size_t kArenaBytes = 768;
+  static constexpr std::size_t kColumnsMax = 64;
+
+  /// False unless each row has a node or edge that no earlier row had.
+  bool add_distinct_targets(const Batch& batch) {
+    const Column& column = *batch.column(items_[0].target.slot);
+    std::vector<Element> targets(batch.size);
+    for (std::size_t row = 0; row < batch.size; ++row) {
+      const Datum target = column[row];
+      const auto next = static_cast<std::uint32_t>(positions_.size());
+      if (!target.is_element() || positions_.insert(target.bits(), next) != next) return false;
+      targets[row] = target.bits();
+    }
+    columns_.push_back({std::move(targets), {}});
+    return true;
+  }
+
+  Status collect_columns(Batch rows) {
+    for (const UpdateItem& item : items_) {
+      if (item.so_far) rows.set(*item.so_far, ColumnPointer(rows.column(item.target.slot)));
+      auto values = context_.evaluator.evaluate(item.value, rows);
+      if (!values) return located(std::move(values).error(), item.span);
+      columns_.back().values.push_back(*std::move(values));
+    }
+    return memory_.grow((kEntryBytes + (rows.size * sizeof(Datum))) * (items_.size() + 2));
+  }
+
+  /// Calls `take` with the position of an item, a target and a value, and then drops the columns.
+  template <class Take>
+  Status take_columns(const Take& take) {
+    for (const UpdateColumns& batch : std::exchange(columns_, {})) {
+      for (std::size_t row = 0; row < batch.targets.size(); ++row) {
+        for (std::size_t i = 0; i < items_.size(); ++i)
+          BRAID_TRY(located(take(i, batch.targets[row], (*batch.values[i])[row]), items_[i].span));
+      }
+    }
+    return Unit{};
+  }
+
+  Status turn_columns_into_rows() {
+    positions_.clear();
+    memory_.clear();
+    return take_columns([this](std::size_t i, Element target, const Datum& value) {
+      return note(items_[i], target, value);
+    });
+  }
+
+  Status write_columns() {
+    if (columns_.empty()) return Unit{};
+    std::vector<GraphWriter::PropertyName> names(items_.size());
+    for (std::size_t i = 0; i < names.size(); ++i) names[i].text = items_[i].names[0];
+    return take_columns([&](std::size_t i, Element target, Datum value) {
+      context_.writer->set_span(items_[i].span);
+      return context_.writer->set_property(target, names[i], std::move(value));
+    });
+  }
 
   void clear() {
+    columns_.clear();
     pending_.clear();
     positions_.clear();
     arena_.release();
@@ -234,6 +323,9 @@ class UpdateStage final : public Stage {
   }
 
   const std::vector<UpdateItem>& items_;
+  const bool may_keep_columns_;
+  /// Either this or `pending_` is empty.
+  std::vector<UpdateColumns> columns_;
   std::pmr::monotonic_buffer_resource arena_{kArenaBytes};
   std::vector<PendingUpdate> pending_;
   ElementMap positions_;

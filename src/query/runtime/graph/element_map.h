@@ -25,9 +25,9 @@ class ElementMap {
     return entry.number;
   }
 
-  std::uint32_t find(Element element) {
+  std::uint32_t find(Element element) const {
     if (size_ == 0) return kAbsent;
-    const Entry& entry = entry_of(element);
+    const Entry& entry = entries_[position_of(element)];
     return entry.generation == generation_ ? entry.number : kAbsent;
   }
   std::size_t size() const { return size_; }
@@ -45,10 +45,11 @@ class ElementMap {
     std::uint32_t generation = 0;
   };
 
-  Entry& entry_of(Element element) {
+  Entry& entry_of(Element element) { return entries_[position_of(element)]; }
+  std::size_t position_of(Element element) const {
     for (std::size_t at = static_cast<std::uint64_t>(element) * 0x9E3779B97F4A7C15U >> 32U;; ++at) {
-      Entry& entry = entries_[at & (entries_.size() - 1)];
-      if (entry.generation != generation_ || entry.element == element) return entry;
+      at &= entries_.size() - 1;
+      if (entries_[at].generation != generation_ || entries_[at].element == element) return at;
     }
   }
 

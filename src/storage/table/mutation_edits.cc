@@ -1,0 +1,162 @@
+// SPDX-License-Identifier: Apache-2.0
+// MutationBuilder: updates of single values.
+#include <algorithm>
+
+#include <fmt/format.h>
+
+#include "base/budget/budget.h"
+#include "base/util/text_order.h"
+#include "base/value/document.h"
+#include "base/value/value_codec.h"
+#include "storage/table/effects.h"
+#include "storage/table/embedded_vectors.h"
+#include "storage/table/mutation_builder.h"
+#include "storage/table/schemaless_row.h"
+
+namespace braid::table {
+namespace {
+
+Error no_row_to_update(const schema::RecordType& type, std::string_view id) {
+  return row_error(ErrorCode::not_found, fmt::format("there is no {} \"{}\"", type.name, id), type,
+                   kNoOrdinal, id);
+}
+
+/// `members` ascend by name, as do those of the object.
+void set_members(Value::Object& object, std::span<std::pair<std::string_view, Value>> members) {
+  Value::Object out;
+  out.names.reserve(object.names.size() + members.size());
+  out.values.reserve(out.names.capacity());
+  std::size_t at = 0;
+  const auto keep_next = [&] {
+    out.names.push_back(std::move(object.names[at]));
+    out.values.push_back(std::move(object.values[at++]));
+  };
+  for (auto& [name, value] : members) {
+    while (at < object.names.size() && object.names[at] < name) keep_next();
+    if (at < object.names.size() && object.names[at] == name) ++at;
+    if (value.is_null()) continue;
+    out.names.emplace_back(name);
+    out.values.push_back(std::move(value));
+  }
+  while (at < object.names.size()) keep_next();
+  object = std::move(out);
+}
+
+}  // namespace
+
+Status MutationBuilder::check_update(const schema::RecordType& type, const RowImage& row,
+                                     std::size_t index, const Value& value) {
+  BRAID_ASSERT(index < type.properties.size());
+  BRAID_TRY(check_assigned(type, index, value));
+  if (!type.is_key_member(index) || columnar::same_value(row.values[index], value)) return Unit{};
+  return row_error(ErrorCode::constraint_violation,
+                   fmt::format("{} of {} \"{}\" is part of its key and cannot change",
+                               type.properties[index].name, type.name, row.id),
+                   type, kNoOrdinal, row.id)
+      .with("constraint", "key")
+      .with("field", type.properties[index].name);
+}
+
+Status MutationBuilder::update(TableId table_id, std::string_view id,
+                               const std::vector<std::pair<std::size_t, Value>>& assigned) {
+  Table& table = table_of(table_id);
+  const schema::RecordType& type = *table.type;
+  read_key(table_id, id);
+  BRAID_ASSIGN(const Row row, row_of(table, id));
+  if (!row.now) return no_row_to_update(type, id);
+  std::vector<std::pair<std::size_t, Value>> with_vectors;
+  if (const schema::NodeType* const node = embedding_type(table_id)) {
+    with_vectors = assigned;
+    BRAID_TRY(assign_embedded_vectors(*node, &*row.now, *vectors_, with_vectors));
+  }
+  for (const auto& [index, value] : with_vectors.empty() ? assigned : with_vectors) {
+    BRAID_TRY(check_update(type, *row.now, index, value));
+    row.now->values[index] = value.is_null() ? type.properties[index].default_value : value;
+  }
+  return Unit{};
+}
+
+Result<bool> MutationBuilder::edit_values(const Table& table, RowImage& row, Edit& changes) {
+  const schema::RecordType& type = *table.type;
+  if (const schema::NodeType* const node = embedding_type(type.id))
+    BRAID_TRY(assign_embedded_vectors(*node, &row, *vectors_, changes.assigned));
+  bool is_changed = false;
+  for (auto& [index, value] : changes.assigned) {
+    BRAID_TRY(check_update(type, row, index, value));
+    if (value.is_null()) value = type.properties[index].default_value;
+    if (columnar::same_value(row.values[index], value)) continue;
+    hash_.note_edit(type, table.is_edge, row, index, false);
+    row.values[index] = std::move(value);
+    hash_.note_edit(type, table.is_edge, row, index, true);
+    is_changed = true;
+  }
+  return is_changed;
+}
+
+Result<bool> MutationBuilder::edit_members(const Table& table, RowImage& row, Edit& changes) {
+  constexpr std::size_t kColumn = schema::kPropertiesProperty;
+  std::erase_if(changes.members, [&](const auto& member) {
+    const Value* const stored = columnar::find_member(schemaless_properties(row), member.first);
+    return stored == nullptr ? member.second.is_null()
+                             : columnar::same_value(*stored, member.second);
+  });
+  if (changes.members.empty()) return false;
+  hash_.note_edit(*table.type, table.is_edge, row, kColumn, false);
+  auto* const properties = const_cast<Value::Object*>(row.values[kColumn].as<Value::Object>());
+  if (properties == nullptr) return Error(ErrorCode::corrupt, "a row has no object of properties");
+  set_members(*properties, changes.members);
+  BRAID_TRY(check_assigned(*table.type, kColumn, row.values[kColumn]));
+  hash_.note_edit(*table.type, table.is_edge, row, kColumn, true);
+  return true;
+}
+
+Result<std::uint64_t> MutationBuilder::edit(TableId table_id, std::string_view id, Edit& changes) {
+  BRAID_TRY(step());
+  Table& table = table_of(table_id);
+  read_key(table_id, id);
+  std::optional<StoredRow>& stored = changes.stored;
+  if (!stored) {
+    BRAID_ASSIGN(stored, stored_row(table, id));
+  }
+  if (!stored || known(table, id)) return no_row_to_update(*table.type, id);
+  RowImage& row = stored->row;
+  const std::string tuples = all_unique_tuples(*table.type, row);
+  BRAID_ASSIGN(const bool has_new_values, edit_values(table, row, changes));
+  BRAID_ASSIGN(const bool has_new_members, edit_members(table, row, changes));
+  std::uint64_t bytes = 0;
+  if (!has_new_values && !has_new_members) return bytes;
+  if (tuples != all_unique_tuples(*table.type, row)) table.changes_tuples = true;
+  for (const Value& value : row.values) bytes += base::memory_of(value);
+  table.edited.push_back({ChangeKind::update, stored->stamp, std::move(row)});
+  return bytes;
+}
+
+Status MutationBuilder::settle_edited(Table& table, PendingRows::Table& out) {
+  if (table.edited.empty()) return Unit{};
+  std::vector<RowChange> all = std::move(table.edited);
+  for (const RowChange& change : all) {
+    BRAID_TRY(step());
+    BRAID_TRY(validate_row({*table.type, change, kNoOrdinal}, poll_));
+  }
+  (table.is_edge ? counts_.edges_updated : counts_.nodes_updated) += all.size();
+  out.ordinals.insert(out.ordinals.begin(), all.size(), kNoOrdinal);
+  std::ranges::move(out.changes, std::back_inserter(all));
+  const auto id_of_change = [](const RowChange& change) -> std::string_view {
+    return change.row.id;
+  };
+  if (std::ranges::is_sorted(all, {}, id_of_change)) {
+    out.changes = std::move(all);
+    return Unit{};
+  }
+  const std::vector<std::size_t> ordinals = std::exchange(out.ordinals, {});
+  out.changes.clear();
+  out.changes.reserve(all.size());
+  const auto id_at = [&](std::size_t at) { return id_of_change(all[at]); };
+  for (const std::size_t at : base::order_of_texts(all.size(), id_at)) {
+    out.changes.push_back(std::move(all[at]));
+    out.ordinals.push_back(ordinals[at]);
+  }
+  return Unit{};
+}
+
+}  // namespace braid::table
