@@ -83,16 +83,18 @@ class Comparison:
         """Returns the recall before the writes."""
         written: list[Turn] = []
         recall = self.check(clients[0], written)
-        print(f"\n{name:28}{'turns/s':>10}", *(f"{step + ' ms':>12}" for step in STEPS))
+        print(f"\n{name:28}{'turns/s':>10}{'client ms':>12}",
+              *(f"{step + ' ms':>12}" for step in STEPS))
         for (title, count, writes), turns in zip(PHASES, self.turns, strict=True):
-            began = time.perf_counter()
+            began, used = time.perf_counter(), time.process_time()
             with concurrent.futures.ThreadPoolExecutor(count) as pool:
                 shares = [pool.submit(take_turns, clients[i], turns[i::count], writes)
                           for i in range(count)]
             rate = len(turns) / (time.perf_counter() - began)
             by_step = zip(*(times for share in shares for times in share.result()), strict=True)
-            print(f"{title:28}{rate:10.0f}", *(f"{statistics.median(ms):12.2f}" for ms in by_step),
-                  flush=True)
+            cpu_ms = (time.process_time() - used) * 1000 / len(turns)
+            print(f"{title:28}{rate:10.0f}{cpu_ms:12.2f}",
+                  *(f"{statistics.median(ms):12.2f}" for ms in by_step), flush=True)
             written += turns if writes else []
         print(f"recall {recall:.4f}, and {self.check(clients[0], written):.4f} after the writes")
         return recall
