@@ -161,7 +161,8 @@ class CarriedViews : public testing::TestWithParam<unsigned> {
     for (RowNumber node = 0; node < nodes.end(); ++node) {
       const auto range = *topology.read(direction, node, table::kNoRow, all);
       EXPECT_TRUE(std::ranges::is_sorted(range.nodes));
-      EXPECT_TRUE(!topology.has_lists() || *topology.degree(direction, node) == range.nodes.size());
+      EXPECT_TRUE(topology.visible() != nullptr ||
+                  *topology.degree(direction, node) == range.nodes.size());
       for (std::size_t i = 0; i < range.nodes.size(); ++i) {
         const auto between =
             std::ssize(topology.read(direction, node, range.nodes[i], some)->edges);
