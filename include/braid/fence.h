@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Lists and clears the fences of branches and of domain scopes (docs/user/versions/fences.md).
+// Lists and clears the fences of branches and of domain scopes (docs/user/versions/retries.md).
 // Each function needs the action `admin`.
 //
 // Layer: engine.

@@ -67,7 +67,7 @@ class Snapshot {
   Result<QueryCursor> stream(const PreparedStatement& statement, const Parameters& parameters = {},
                              const QueryOptions& options = {}) const;
   /// The result of a query as an Arrow IPC file, each column of the type of its values
-  /// (docs/formats/arrow.md). Whole nodes and edges are JSON texts: return their properties to have
+  /// (docs/inputs/arrow.md). Whole nodes and edges are JSON texts: return their properties to have
   /// them typed.
   Status query_arrow(std::string_view text, const Parameters& parameters,
                      const QueryOptions& options, const ExportSink& sink) const;

@@ -146,7 +146,7 @@ enum class LoadMode : std::uint8_t {
   kReplace,
 };
 
-/// Shuts out a writer that was superseded and does not know it (docs/user/versions/fences.md). A
+/// Shuts out a writer that was superseded and does not know it (docs/user/versions/retries.md). A
 /// branch keeps the highest fence of its changes, by epoch and then by token, and refuses each
 /// change with a lower one or none: `stale_fence` {branch, expected, actual}. Its forks begin
 /// without one.

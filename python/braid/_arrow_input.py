@@ -102,7 +102,7 @@ def _extended_json(value: Any, name: str, line: int) -> bytes | None:
 
 
 def _object_column(name: str, values_of: Callable[[slice], list[Any]], count: int) -> _Column:
-    """Each value keeps its own type (docs/formats/arrow.md)."""
+    """Each value keeps its own type (docs/inputs/arrow.md)."""
     pyarrow = require_pyarrow()
     types = {type(value) for rows in _slices(count, _CHECKED_ROWS) for value in values_of(rows)
              if value is not None}

@@ -30,7 +30,8 @@ BRAID = os.environ["BRAID_BINARY"]
 README = SOURCE / "README.md"
 TOUR = SOURCE / "docs/user/start/tutorial.md"
 RECIPES = SOURCE / "docs/user/data/recipes.md"
-MANUAL = [README, *sorted((SOURCE / "docs/user").rglob("*.md")), *sorted(PAGES.glob("*.md"))]
+MANUAL = [README, *sorted((SOURCE / "docs/user").rglob("*.md")), *sorted(PAGES.glob("*.md")),
+          *sorted((SOURCE / "docs/inputs").glob("*.md"))]
 NEED_DUCKDB = ("exporting.md", "kuzu.md", "sql.md")
 SEPARATOR = "=next-block="
 # The variables that the C++ examples use without declaring them.
@@ -220,7 +221,7 @@ class LanguagePages(unittest.TestCase):
     def setUpClass(cls):
         cls.folder = tempfile.TemporaryDirectory()
         schema = next(b for line, b in blocks("pg.md").items() if line.startswith("// people.pg"))
-        rows = next(b for line, b in blocks("jsonl.md").items() if line.startswith("{"))
+        rows = next(b for line, b in blocks("../inputs/jsonl.md").items() if line.startswith("{"))
         cls.queries = blocks("gq.md")
         for name, text in {"people.pg": schema, "people.jsonl": rows,
                            "people.gq": cls.queries["// people.gq"]}.items():
@@ -243,7 +244,7 @@ class LanguagePages(unittest.TestCase):
         return [self.braid(*shlex.split(line)[1:]) for line in text.splitlines()]
 
     def test_examples_work_in_the_order_of_the_pages(self):
-        load = next(b for line, b in blocks("jsonl.md").items() if line.startswith("braid load"))
+        load = next(b for line, b in blocks("../inputs/jsonl.md").items() if line.startswith("braid load"))
         self.assertIn("nodes_inserted: 3", self.run_block(load)[0])
         commands = next(b for line, b in self.queries.items() if line.startswith("braid lint"))
         self.assertIn("Bob", self.run_block(commands)[1])

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The types of a result's columns in Arrow and Parquet (docs/formats/arrow.md).
+// The types of a result's columns in Arrow and Parquet (docs/inputs/arrow.md).
 // Threads: values.
 #pragma once
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Rows as JSON Lines, in the form of an export (docs/languages/jsonl.md): JsonlReader reads
+// Rows as JSON Lines, in the form of an export (docs/inputs/jsonl.md): JsonlReader reads
 // the same row back, and a second export is byte for byte the first.
 //
 // Invariants

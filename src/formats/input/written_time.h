@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Splits a date or time, as people and programs write it, into its fields (docs/languages/csv.md).
+// Splits a date or time, as people and programs write it, into its fields (docs/inputs/csv.md).
 // Layer: input.
 // Threads: pure functions.
 #pragma once

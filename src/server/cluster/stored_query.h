@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Named queries with typed parameters (docs/user/interfaces/stored-queries.md).
+// Named queries with typed parameters (docs/user/interfaces/http.md).
 // Layer: cluster. Threads: immutable values.
 #pragma once
 

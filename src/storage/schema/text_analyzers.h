@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The analyzers of named full-text indexes, under Neo4j's names
-// (docs/user/queries/search-indexes.md). Layer: schema. Threads: immutable.
+// (docs/user/queries/search.md). Layer: schema. Threads: immutable.
 #pragma once
 
 #include <cstdint>

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Parses the classic query syntax of Lucene (docs/user/queries/search-indexes.md).
+// Parses the classic query syntax of Lucene (docs/user/queries/search.md).
 // Layer: search. Threads: pure functions.
 #pragma once
 

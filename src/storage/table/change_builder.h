@@ -150,7 +150,7 @@ Result<std::string> id_of(RowWrite write);
 /// `key_conflict`: the row's id is one of an earlier row of the same load.
 Error occurs_twice(const schema::RecordType& type, std::string_view id, std::size_t ordinal);
 
-/// The id of a row under its type's key (docs/languages/jsonl.md); nullopt for an unkeyed type.
+/// The id of a row under its type's key (docs/inputs/jsonl.md); nullopt for an unkeyed type.
 /// `constraint_violation` if a member is null, `type_error` if a float member is not finite.
 Result<std::optional<std::string>> key_id(const schema::RecordType& type, const RowImage& row);
 

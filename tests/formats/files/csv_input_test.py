@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Loads CSV files as people and programs write them (docs/languages/csv.md)."""
+"""Loads CSV files as people and programs write them (docs/inputs/csv.md)."""
 
 import bz2
 import csv

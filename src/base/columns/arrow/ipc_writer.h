@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Arrow IPC, written: the file format and the stream format (docs/formats/arrow.md).
+// Arrow IPC, written: the file format and the stream format (docs/inputs/arrow.md).
 //
 // Invariants
 //   A8  Every body and every buffer in it begins at a multiple of 64 bytes of the file; a buffer

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Which column a property has, and its values in and out of arrays. docs/formats/arrow.md has the
+// Which column a property has, and its values in and out of arrays. docs/inputs/arrow.md has the
 // table of types.
 //
 // Invariants

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Splits a list that is written in one cell, but not as JSON (docs/languages/csv.md).
+// Splits a list that is written in one cell, but not as JSON (docs/inputs/csv.md).
 // Layer: input.
 // Threads: pure functions.
 #pragma once

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Numbers as people write them (docs/languages/csv.md).
+// Numbers as people write them (docs/inputs/csv.md).
 // Layer: input.
 // Threads: pure functions.
 #pragma once

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The SEARCH subclause, and db.create.set*VectorProperty (docs/user/queries/search-indexes.md).
+// The SEARCH subclause, and db.create.set*VectorProperty (docs/user/queries/search.md).
 #include <algorithm>
 #include <utility>
 

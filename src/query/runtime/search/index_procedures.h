@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The procedures `db.index.fulltext.*` and `db.index.vector.*`
-// (docs/user/queries/search-indexes.md). Layer: runtime. Threads: any.
+// (docs/user/queries/search.md). Layer: runtime. Threads: any.
 #pragma once
 
 #include <vector>

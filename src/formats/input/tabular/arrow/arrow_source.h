@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Reads Arrow IPC files (Feather version 2) and streams (docs/formats/arrow.md).
+// Reads Arrow IPC files (Feather version 2) and streams (docs/inputs/arrow.md).
 // Layer: input.
 // Threads: as for TableSource.
 #pragma once

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Recognises edge lists as SNAP, KONECT and NetworkX write them (docs/languages/csv.md).
+// Recognises edge lists as SNAP, KONECT and NetworkX write them (docs/inputs/csv.md).
 // Layer: input.
 // Threads: pure functions.
 #pragma once

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Tells quotes that enclose fields from quotes that are part of the text (docs/languages/csv.md).
+// Tells quotes that enclose fields from quotes that are part of the text (docs/inputs/csv.md).
 // Layer: input.
 // Threads: pure functions.
 #pragma once

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The syntax of CSV: where rows and fields end (docs/languages/csv.md).
+// The syntax of CSV: where rows and fields end (docs/inputs/csv.md).
 //
 // A quote opens a quoted field only at the start of a field, and only if its closing quote is at
 // the end of a field. One stray quote therefore does not affect the following rows; quoting.h

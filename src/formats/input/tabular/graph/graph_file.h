@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Opens GraphML, GEXF, GML and Matrix Market as the tables "nodes" and "edges"
-// (docs/formats/graph-files.md).
+// (docs/inputs/graph-files.md).
 // Layer: input.
 // Threads: as TableSet.
 #pragma once

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Undoes the encodings of formats/output/graphml_writer.cc (docs/formats/graph-files.md).
+// Undoes the encodings of formats/output/graphml_writer.cc (docs/inputs/graph-files.md).
 // Layer: input.
 // Threads: one at a time.
 #pragma once

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Reads Parquet files with DuckDB (docs/formats/parquet.md).
+// Reads Parquet files with DuckDB (docs/inputs/parquet.md).
 // Layer: input.
 // Threads: as for TableSource.
 #pragma once

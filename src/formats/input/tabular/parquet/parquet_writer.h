@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Writes rows as a Parquet file (docs/formats/parquet.md). The same columns and rows give the same
+// Writes rows as a Parquet file (docs/inputs/parquet.md). The same columns and rows give the same
 // bytes. The rows pass through temporary files, so memory does not grow with their number.
 // Layer: input.
 // Threads: one at a time.

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Reads the tables of an SQLite database (docs/formats/sqlite.md).
+// Reads the tables of an SQLite database (docs/inputs/sqlite.md).
 // Layer: input.
 // Threads: as TableSet.
 #pragma once

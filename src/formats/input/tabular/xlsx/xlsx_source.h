@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Reads the sheets of an xlsx workbook as tables (docs/formats/xlsx.md).
+// Reads the sheets of an xlsx workbook as tables (docs/inputs/xlsx.md).
 // Layer: input.
 // Threads: as TableSet.
 #pragma once
