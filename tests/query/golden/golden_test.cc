@@ -21,8 +21,9 @@ namespace {
 
 namespace fs = std::filesystem;
 
-enum class Mode { memory, disk, reopened, tiny, plain };
-constexpr Mode kModes[] = {Mode::memory, Mode::disk, Mode::reopened, Mode::tiny, Mode::plain};
+enum class Mode { memory, disk, reopened, tiny, plain, flushed };
+constexpr Mode kModes[] = {Mode::memory, Mode::disk,  Mode::reopened,
+                           Mode::tiny,   Mode::plain, Mode::flushed};
 
 std::string name_of(Mode mode) {
   switch (mode) {
@@ -31,6 +32,7 @@ std::string name_of(Mode mode) {
     case Mode::reopened: return "reopened";
     case Mode::tiny: return "tiny";
     case Mode::plain: return "plain";
+    case Mode::flushed: return "flushed";
   }
   return {};
 }
@@ -45,6 +47,7 @@ engine::CoreOptions options_of(Mode mode) {
   if (mode == Mode::plain) {
     options.query.switches = {false, false, false, false};
   }
+  if (mode == Mode::flushed) options.query.rows_per_lookup = 1e9;
   return options;
 }
 
@@ -89,12 +92,27 @@ class Player {
     if (statement.verb == "schema") return begin(statement);
     ASSERT_NE(core_, nullptr) << "a script begins with its schema";
     if (statement.verb == "query") return query(statement);
-    const Result<Receipt> receipt = change(statement);
+    const Result<Receipt> receipt =
+        statement.verb == "cypher" ? cypher(statement) : change(statement);
     if (!matches_error(receipt, statement)) return;
     if (!receipt) return;
     for (const auto& [name, number] : statement.affects) {
       EXPECT_EQ(number_of(*receipt, name), number) << name;
     }
+    if (mode_ == Mode::flushed && receipt->commit) {
+      ASSERT_TRUE(handle_of(*core_).optimize().ok());
+    }
+  }
+
+  Result<Receipt> cypher(const Statement& statement) {
+    BRAID_ASSIGN(const Parameters parameters, json::parse_parameters(statement.parameters));
+    MutateOptions options;
+    options.language = Language::kCypher;
+    if (!statement.words.empty()) options.branch = statement.words[0];
+    BRAID_ASSIGN(const StatementResult result,
+                 handle_of(*core_).execute(statement.text, parameters, options));
+    expect_rows(result.returned, statement);
+    return result.receipt;
   }
 
   /// Whether it did as it should; what is wrong has been said.
@@ -151,6 +169,10 @@ class Player {
       BRAID_TRY(handle_of(*core_).create_branch(word(0, ""), options));
       return Receipt{};
     }
+    if (statement.verb == "merge") {
+      BRAID_ASSIGN(const auto merged, handle_of(*core_).merge(word(0, "")));
+      return merged.receipt.value_or(Receipt{});
+    }
     if (statement.verb == "drop") {
       BRAID_TRY(handle_of(*core_).delete_branch(word(1, ""), {}));
       return Receipt{};
@@ -183,9 +205,12 @@ class Player {
     const bool is_whole = statement.text.starts_with("query");
     const std::string text = is_whole ? statement.text : "query q() {" + statement.text + "}";
     const auto result = (*snapshot)->query(text, *parameters, QueryOptions{});
-    if (!matches_error(result, statement) || !result) return;
+    if (matches_error(result, statement) && result) expect_rows(*result, statement);
+  }
+
+  static void expect_rows(const QueryResult& result, const Statement& statement) {
     std::vector<std::string> rows;
-    for (const auto& row : result->rows) {
+    for (const auto& row : result.rows) {
       std::string line;
       for (const Value& value : row) line += (line.empty() ? "" : " | ") + cell_text(value);
       rows.push_back(std::move(line));
@@ -220,10 +245,11 @@ class Player {
     if (mode_ == Mode::reopened) {
       EXPECT_EQ(opened_, script.size());
     }
-    if (mode_ == Mode::tiny) {
+    if (mode_ == Mode::tiny || mode_ == Mode::flushed) {
       EXPECT_FALSE(fs::is_empty(folder_ / "objects"));
     }
-    if (mode_ == Mode::plain) {
+    // MERGE looks keys up in every mode.
+    if (mode_ == Mode::plain && std::ranges::count(script, "cypher", &Statement::verb) == 0) {
       EXPECT_EQ(counted().keys_looked_up, 0U);
     }
   }
@@ -246,7 +272,7 @@ TEST_P(Golden, AnswersTheSameInEveryMode) {
   std::ifstream file(GetParam());
   std::stringstream text;
   text << file.rdbuf();
-  const auto script = read_script(text.str());
+  auto script = read_script(text.str());
   ASSERT_TRUE(script.ok()) << to_string(script.error());
   const fs::path folder =
       fs::temp_directory_path() / ("braid-golden-" + GetParam().stem().string());
@@ -259,6 +285,11 @@ TEST_P(Golden, AnswersTheSameInEveryMode) {
   }
   if (!HasFailure()) {
     EXPECT_GT(counted[Mode::tiny].batches, counted[Mode::memory].batches);
+  }
+  if (!HasFailure() && script->front().words == std::vector<std::string>{"or", "none"}) {
+    SCOPED_TRACE("schemaless");
+    script->front().text = "schemaless";
+    for (const Mode mode : kModes) Player(mode, folder).play(*script);
   }
   fs::remove_all(folder);
 }

@@ -9,8 +9,8 @@
 namespace braid::golden {
 namespace {
 
-constexpr std::array<std::string_view, 7> kVerbs{"schema", "load",     "mutate", "branch",
-                                                 "drop",   "optimize", "query"};
+constexpr std::array<std::string_view, 9> kVerbs{"schema",   "load",  "mutate", "branch", "drop",
+                                                 "optimize", "query", "cypher", "merge"};
 
 std::vector<std::string> words_of(const std::string& line) {
   std::istringstream in(line);
@@ -35,7 +35,7 @@ bool read_expectation(const std::string& line, Statement& statement) {
     }
   } else if (words[0] == "error") {
     statement.error = line.substr(6);
-  } else if (words[0] == "rows" && statement.verb == "query") {
+  } else if (words[0] == "rows" && (statement.verb == "query" || statement.verb == "cypher")) {
     statement.has_rows = true;
     statement.in_any_order = words.size() > 1;
   } else {

@@ -10,7 +10,7 @@
 namespace braid::golden {
 
 struct Statement {
-  /// The first word: schema, load, mutate, branch, drop, optimize, query.
+  /// The first word: schema, load, mutate, branch, drop, optimize, query, cypher, merge.
   std::string verb;
   /// The other words of the first line.
   std::vector<std::string> words;
