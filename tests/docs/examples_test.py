@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The examples of README.md, the manual and the language pages work as shown.
+"""The examples of README.md, the manual, the language pages and the skill work as shown.
 
 CONTRIBUTING.md says what is checked for each kind of code block.
 """
@@ -30,6 +30,7 @@ BRAID = os.environ["BRAID_BINARY"]
 README = SOURCE / "README.md"
 TOUR = SOURCE / "docs/user/start/tutorial.md"
 RECIPES = SOURCE / "docs/user/data/recipes.md"
+SKILL = SOURCE / "skills/braid/SKILL.md"
 MANUAL = [README, *sorted((SOURCE / "docs/user").rglob("*.md")), *sorted(PAGES.glob("*.md")),
           *sorted((SOURCE / "docs/inputs").glob("*.md"))]
 NEED_DUCKDB = ("exporting.md", "kuzu.md", "sql.md")
@@ -126,6 +127,38 @@ class Shell(ExampleCase):
                       [("echo 12\n", "2\n")], [("echo 1\n", ""), ("echo 2\n", "1\n")]):
             with self.subTest(found), self.assertRaises(AssertionError):
                 self.run_shell(found)
+
+
+class Skill(ExampleCase):
+    """The page has one agent's commands. skill/setup.sh supplies the graph and the other actors."""
+
+    def follow_the_page(self, connect=""):
+        self.new_folder()
+        shutil.copy(SOURCE / "tests/docs/skill/setup.sh", self.folder)
+        steps = [(f"source ./setup.sh\n{connect}\n", "")]
+        for code, shown in examples(SKILL, "sh"):
+            self.assertTrue(shown, code)
+            steps.append((code, shown))
+            if "request open" in code:
+                steps.append(("review 1\n", ""))
+        birch = 'MATCH (b:Company {name: "Birch"}) RETURN b.city, b.about, COUNT { ()-->(b) }'
+        output = self.run_shell([*steps, ("braid request show 2\n", "state: open...approvals: 0"),
+                                 ("review 2\n", ""),
+                                 (f"braid query --format csv -e '{birch}'\n", "")])
+        rows = output.rpartition(SEPARATOR)[2].strip().splitlines()[1:]
+        self.assertEqual(rows, ["Lisbon,Furniture,1"])
+
+    def test_on_a_directory(self):
+        self.follow_the_page()
+
+    def test_by_url_without_permission_to_merge(self):
+        self.follow_the_page("serve")
+
+    def test_is_one_page_that_stands_alone(self):
+        text = SKILL.read_text()
+        self.assertRegex(text, r"\A---\nname: braid\ndescription: >-\n(  .+\n)+---\n")
+        self.assertLess(len(text.split()), 700)
+        self.assertNotRegex(text, r"\]\((?!https://)")
 
 
 @data_tools.required
@@ -244,7 +277,8 @@ class LanguagePages(unittest.TestCase):
         return [self.braid(*shlex.split(line)[1:]) for line in text.splitlines()]
 
     def test_examples_work_in_the_order_of_the_pages(self):
-        load = next(b for line, b in blocks("../inputs/jsonl.md").items() if line.startswith("braid load"))
+        load = next(b for line, b in blocks("../inputs/jsonl.md").items()
+                    if line.startswith("braid load"))
         self.assertIn("nodes_inserted: 3", self.run_block(load)[0])
         commands = next(b for line, b in self.queries.items() if line.startswith("braid lint"))
         self.assertIn("Bob", self.run_block(commands)[1])
