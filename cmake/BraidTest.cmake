@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-# GoogleTest programs and their ctest entries.
+# GoogleTest programs, Python tests and their ctest entries.
 if(BRAID_TESTS)
   add_library(braid_test_main OBJECT ${PROJECT_SOURCE_DIR}/tests/support/test_main.cc)
   target_link_libraries(braid_test_main PUBLIC braid_options GTest::gmock fmt::fmt)
@@ -70,6 +70,70 @@ function(braid_test name)
   if(NOT arg_OPTIMISED)
     target_compile_options(${name}_test PRIVATE -O0)
   endif()
+endfunction()
+
+# braid_python_test(ENTRY SCRIPT [ARGS …] [LABELS …] [ENVIRONMENT …] [IMPORTS …] [TIMEOUT s]
+#                   [INTERPRETER program] [PACKAGE] [MAY_SKIP] [NO_BINARY])
+#
+# Adds a ctest entry that runs SCRIPT with $BRAID_SOURCE_DIR and $BRAID_BINARY.
+#   IMPORTS    the folders of $PYTHONPATH, relative to tests/
+#   PACKAGE    the script can import the package braid, if this build has it
+#   MAY_SKIP   exit status 77 means that the test was skipped
+#   NO_BINARY  no $BRAID_BINARY, so tools/test need not build the program
+#   LABELS     default: `process`, or none with NO_BINARY
+function(braid_python_test entry script)
+  cmake_parse_arguments(arg "PACKAGE;MAY_SKIP;NO_BINARY" "TIMEOUT;INTERPRETER"
+    "ARGS;LABELS;ENVIRONMENT;IMPORTS" ${ARGN})
+  if(arg_UNPARSED_ARGUMENTS)
+    message(FATAL_ERROR "${entry}: unknown arguments: ${arg_UNPARSED_ARGUMENTS}")
+  endif()
+  if(NOT arg_TIMEOUT)
+    set(arg_TIMEOUT 900)
+  endif()
+  if(arg_PACKAGE AND TARGET braid_python)
+    set(arg_INTERPRETER ${CMAKE_RUNTIME_OUTPUT_DIRECTORY}/braid_python)
+  elseif(NOT arg_INTERPRETER)
+    set(arg_INTERPRETER Python3::Interpreter)
+  endif()
+  if(NOT arg_NO_BINARY)
+    list(PREPEND arg_ENVIRONMENT BRAID_BINARY=$<TARGET_FILE:braid>)
+    if(NOT arg_LABELS)
+      set(arg_LABELS process)
+    endif()
+  endif()
+  if(arg_IMPORTS)
+    list(TRANSFORM arg_IMPORTS PREPEND ${PROJECT_SOURCE_DIR}/tests/ REGEX "^[^/]")
+    list(JOIN arg_IMPORTS ":" path)
+    list(APPEND arg_ENVIRONMENT PYTHONPATH=${path})
+  endif()
+  cmake_path(ABSOLUTE_PATH script)
+  add_test(NAME ${entry} COMMAND ${arg_INTERPRETER} ${script} ${arg_ARGS})
+  set_property(TEST ${entry} PROPERTY LABELS ${arg_LABELS})
+  set_property(TEST ${entry} PROPERTY TIMEOUT ${arg_TIMEOUT})
+  set_property(TEST ${entry} PROPERTY ENVIRONMENT
+    BRAID_SOURCE_DIR=${PROJECT_SOURCE_DIR} PYTHONDONTWRITEBYTECODE=1 ${arg_ENVIRONMENT})
+  if(arg_MAY_SKIP)
+    set_property(TEST ${entry} PROPERTY SKIP_RETURN_CODE 77)
+  endif()
+endfunction()
+
+# braid_python_tests(NAME [x…] [options of braid_python_test])
+#
+# Each script x_test.py (default: all of the folder) becomes the ctest entry NAME.x.
+function(braid_python_tests name)
+  set(options ${ARGN})
+  set(stems)
+  while(options MATCHES "^[a-z]")
+    list(POP_FRONT options stem)
+    list(APPEND stems ${stem})
+  endwhile()
+  if(NOT stems)
+    file(GLOB stems CONFIGURE_DEPENDS *_test.py)
+    list(TRANSFORM stems REPLACE ".*/(.*)_test\\.py$" "\\1")
+  endif()
+  foreach(stem IN LISTS stems)
+    braid_python_test(${name}.${stem} ${stem}_test.py ${options})
+  endforeach()
 endfunction()
 
 # braid_label_tests(NAME LABEL [x…]): adds LABEL to the entries NAME.x, or to all entries of NAME.

@@ -3,15 +3,14 @@
 if(NOT TARGET braid)
   return()
 endif()
-set(environment BRAID_BINARY=$<TARGET_FILE:braid> BRAID_SOURCE_DIR=${PROJECT_SOURCE_DIR} CXX=${CMAKE_CXX_COMPILER}
-  PYTHONPATH=${PROJECT_SOURCE_DIR}/tests/clients/cli:${PROJECT_BINARY_DIR}/python PYTHONDONTWRITEBYTECODE=1)
+set(environment CXX=${CMAKE_CXX_COMPILER})
 if(TARGET braid-sql)
   list(APPEND environment BRAID_SQL_WORKER=$<TARGET_FILE:braid-sql>)
 endif()
 
 function(braid_docs_test name)
-  add_test(NAME docs.${name} COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/examples_test.py -v ${ARGN})
-  set_tests_properties(docs.${name} PROPERTIES LABELS "process;docs" TIMEOUT 900 ENVIRONMENT "${environment}")
+  braid_python_test(docs.${name} examples_test.py ARGS -v ${ARGN} LABELS process docs
+    IMPORTS clients/cli ${PROJECT_BINARY_DIR}/python ENVIRONMENT ${environment})
 endfunction()
 
 braid_docs_test(cpp Cpp)

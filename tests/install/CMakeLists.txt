@@ -12,18 +12,14 @@ add_test(NAME install.consumer
           ${CMAKE_CURRENT_BINARY_DIR}/scratch ${CMAKE_CXX_COMPILER} ${BRAID_DUCKDB_FOUND})
 set_tests_properties(install.consumer PROPERTIES LABELS "install;extended" TIMEOUT 900 RESOURCE_LOCK build_tree)
 
-add_test(NAME install.configure COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/configure_test.py)
-set_tests_properties(install.configure PROPERTIES LABELS install TIMEOUT 900)
-
-add_test(NAME install.deploy
-  COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/deploy_test.py $<TARGET_FILE:braid>)
-set_tests_properties(install.deploy PROPERTIES LABELS install TIMEOUT 300)
+braid_python_tests(install configure LABELS install NO_BINARY)
+braid_python_tests(install deploy ARGS $<TARGET_FILE:braid> LABELS install TIMEOUT 300
+  NO_BINARY)
 
 if(TARGET braid-sql AND EXISTS ${cedar_library} AND EXISTS ${PROJECT_SOURCE_DIR}/studio/node_modules)
-  add_test(NAME install.licenses COMMAND Python3::Interpreter
-    ${CMAKE_CURRENT_SOURCE_DIR}/licenses_test.py ${PROJECT_BINARY_DIR} $<TARGET_FILE:braid>)
-  set_tests_properties(install.licenses PROPERTIES LABELS "install;slow;extended" TIMEOUT 900
-    RESOURCE_LOCK build_tree SKIP_RETURN_CODE 77)
+  braid_python_tests(install licenses ARGS ${PROJECT_BINARY_DIR} $<TARGET_FILE:braid>
+    LABELS install slow extended MAY_SKIP NO_BINARY)
+  set_tests_properties(install.licenses PROPERTIES RESOURCE_LOCK build_tree)
 endif()
 
 if(TARGET braid-sql AND CMAKE_INSTALL_LIBDIR STREQUAL lib)

@@ -4,32 +4,15 @@ if(TARGET braid)
   braid_test(cli_program SOURCES cli_test.cc cli_errors_test.cc shell_test.cc program.cc LABELS process
     ENVIRONMENT BRAID_BINARY=$<TARGET_FILE:braid>)
   add_dependencies(cli_program_test braid)
-  find_package(Python3 REQUIRED COMPONENTS Interpreter)
-  add_test(NAME cli.terminal
-    COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/terminal_test.py)
-  add_test(NAME cli.kv COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/kv_test.py)
-  add_test(NAME cli.outbox COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/outbox_test.py)
-  set_tests_properties(cli.terminal cli.kv cli.outbox PROPERTIES LABELS process TIMEOUT 900
-    ENVIRONMENT "BRAID_BINARY=$<TARGET_FILE:braid>;PYTHONDONTWRITEBYTECODE=1")
-  foreach(name IN ITEMS shell_session omnigraph
-      truncation truncation_model truncation_kill retention retention_model fork_files
-      damage erase erase_kill erase_model algorithms packed_storage
-      erase_keys job_removal conversion defaults import_kill load_csv
-      work work_kill fleet languages rdf foreign_keys help
-      branch_statement cypher_commands cypher_functions merge schema_change history
-      blame blame_model returned_rows empty_overwrite merge_kill
-      series broker schemaless json_property projection blob edge_pairs spill)
-    add_test(NAME cli.${name}
-      COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/${name}_test.py)
-    set_tests_properties(cli.${name} PROPERTIES LABELS process TIMEOUT 900
-      ENVIRONMENT "BRAID_BINARY=$<TARGET_FILE:braid>;PYTHONDONTWRITEBYTECODE=1")
-  endforeach()
-  add_test(NAME cli.job
-    COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/job_test.py)
-  add_test(NAME cli.job_stream
-    COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/job_stream_test.py)
-  set_tests_properties(cli.job cli.job_stream PROPERTIES LABELS process TIMEOUT 900 SKIP_RETURN_CODE 77
-    ENVIRONMENT "BRAID_BINARY=$<TARGET_FILE:braid>;PYTHONDONTWRITEBYTECODE=1")
+  braid_python_tests(cli terminal kv outbox shell_session omnigraph
+    truncation truncation_model truncation_kill retention retention_model fork_files
+    damage erase erase_kill erase_model algorithms packed_storage
+    erase_keys job_removal conversion defaults import_kill load_csv
+    work work_kill fleet languages rdf foreign_keys help
+    branch_statement cypher_commands cypher_functions merge schema_change history
+    blame blame_model returned_rows empty_overwrite merge_kill
+    series broker schemaless json_property projection blob edge_pairs spill)
+  braid_python_tests(cli job job_stream MAY_SKIP)
   if(CMAKE_SYSTEM_NAME STREQUAL "Linux" AND CMAKE_SYSTEM_PROCESSOR STREQUAL "x86_64")
     if(BRAID_SANITIZE)  # the injector itself is not instrumented
       add_executable(cli_striker ${PROJECT_SOURCE_DIR}/tests/certification/striker.cc)
@@ -54,30 +37,19 @@ if(TARGET braid)
     set_tests_properties(cli.languages PROPERTIES DISABLED ON)
   endif()
   if(NOT BRAID_SANITIZE)  # half a million records: minutes under a sanitizer
-    add_test(NAME cli.merge_debian
-      COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/merge_debian_test.py)
-    set_tests_properties(cli.merge_debian PROPERTIES LABELS process TIMEOUT 900 SKIP_RETURN_CODE 77
-      ENVIRONMENT "BRAID_BINARY=$<TARGET_FILE:braid>;BRAID_SOURCE_DIR=${PROJECT_SOURCE_DIR};PYTHONDONTWRITEBYTECODE=1")
-    foreach(label IN ITEMS slow extended txn)
-      braid_label_tests(cli ${label} merge_debian)
-    endforeach()
+    braid_python_tests(cli merge_debian LABELS process slow extended txn MAY_SKIP)
   endif()
 endif()
 if(TARGET braid-sql)
-  add_test(NAME cli.sql COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/sql_test.py)
-  set_tests_properties(cli.sql PROPERTIES LABELS process TIMEOUT 900 ENVIRONMENT
-    "BRAID_BINARY=$<TARGET_FILE:braid>;BRAID_SQL_WORKER=$<TARGET_FILE:braid-sql>;PYTHONDONTWRITEBYTECODE=1")
+  braid_python_tests(cli sql ENVIRONMENT BRAID_SQL_WORKER=$<TARGET_FILE:braid-sql>)
   braid_label_tests(cli query sql)
 endif()
 add_library(nfs_locks MODULE nfs_locks.cc)
 # tools/ctest_targets finds the files in bin/ that have the name of their target.
 set_target_properties(nfs_locks PROPERTIES PREFIX "" SUFFIX "" LIBRARY_OUTPUT_DIRECTORY ${CMAKE_RUNTIME_OUTPUT_DIRECTORY})
 if(TARGET braid AND NOT BRAID_SANITIZE)  # they preload a library and measure memory
-  foreach(name IN ITEMS capped_compaction large_writes readers resources)
-    add_test(NAME cli.${name} COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/${name}_test.py)
-    set_tests_properties(cli.${name} PROPERTIES LABELS process TIMEOUT 900 ENVIRONMENT
-      "BRAID_BINARY=$<TARGET_FILE:braid>;BRAID_NFS_LOCKS=$<TARGET_FILE:nfs_locks>;PYTHONDONTWRITEBYTECODE=1")
-  endforeach()
+  braid_python_tests(cli capped_compaction large_writes readers resources
+    ENVIRONMENT BRAID_NFS_LOCKS=$<TARGET_FILE:nfs_locks>)
   braid_label_tests(cli base readers)
   braid_label_tests(cli extended capped_compaction)
   braid_label_tests(cli storage capped_compaction large_writes readers resources)

@@ -1,9 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 if(TARGET braid)
-  find_package(Python3 REQUIRED COMPONENTS Interpreter)
   set(names backup damage repair back_ends scheduled packing)
-  set(environment BRAID_BINARY=$<TARGET_FILE:braid> PYTHONDONTWRITEBYTECODE=1
-    PYTHONPATH=${PROJECT_SOURCE_DIR}/tests/clients/cli:${PROJECT_SOURCE_DIR}/tests/storage/remote:${PROJECT_SOURCE_DIR}/tests/server/routes)
+  set(environment)
   if(TARGET braid-sql)
     list(APPEND environment BRAID_SQL_WORKER=$<TARGET_FILE:braid-sql>)
   endif()
@@ -13,12 +11,8 @@ if(TARGET braid)
     list(APPEND environment BRAID_STRIKER=$<TARGET_FILE:backup_striker>)
     list(APPEND names kill)
   endif()
-  foreach(name IN LISTS names)
-    add_test(NAME backup.${name}
-      COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/${name}_test.py)
-    set_tests_properties(backup.${name} PROPERTIES LABELS process TIMEOUT 900
-      ENVIRONMENT "${environment}")
-  endforeach()
+  braid_python_tests(backup ${names} IMPORTS clients/cli storage/remote server/routes
+    ENVIRONMENT ${environment})
   braid_label_tests(backup storage back_ends packing repair)
   braid_label_tests(backup txn packing)
   braid_label_tests(backup server scheduled)

@@ -1,13 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
-# Each *_test.py drives a real `braid serve`. Exit status 77 means that it was skipped.
+# Each *_test.py drives a real `braid serve`.
 if(TARGET braid)
-  file(GLOB scripts CONFIGURE_DEPENDS *_test.py)
-  foreach(script IN LISTS scripts)
-    string(REGEX REPLACE ".*/(.*)_test\\.py" "server.\\1" name ${script})
-    add_test(NAME ${name} COMMAND Python3::Interpreter ${script})
-    set_tests_properties(${name} PROPERTIES LABELS "process;server" TIMEOUT 900 SKIP_RETURN_CODE 77
-      ENVIRONMENT "BRAID_BINARY=$<TARGET_FILE:braid>;BRAID_SOURCE_DIR=${PROJECT_SOURCE_DIR};PYTHONDONTWRITEBYTECODE=1")
-  endforeach()
+  braid_python_tests(server LABELS process server MAY_SKIP)
   braid_label_tests(server sanitize api_data api_history api_omnigraph cluster graphql jwt mcp protocol
     mcp_stateless mcp_tasks signature sparql_protocol sql transactions)
   braid_label_tests(server extended rdf_suites)

@@ -17,10 +17,7 @@ braid_test(process SOURCES ${tests} LAYERS engine ENVIRONMENT
 add_dependencies(process_test braid commit_loop staged_load clock_shift)
 
 if(NOT BRAID_SANITIZE)  # a sanitizer's runtime must be the first library
-  foreach(name IN ITEMS clock shared_clock)
-    add_test(NAME process.${name} COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/${name}_test.py)
-    set_tests_properties(process.${name} PROPERTIES LABELS process TIMEOUT 900 SKIP_RETURN_CODE 77 ENVIRONMENT
-      "BRAID_BINARY=$<TARGET_FILE:braid>;BRAID_CLOCK_SHIFT=$<TARGET_FILE:clock_shift>;PYTHONDONTWRITEBYTECODE=1")
-  endforeach()
+  braid_python_tests(process clock shared_clock MAY_SKIP
+    ENVIRONMENT BRAID_CLOCK_SHIFT=$<TARGET_FILE:clock_shift>)
   braid_label_tests(process engine clock)
 endif()
