@@ -88,12 +88,12 @@ constexpr Field kRequestSize =
 constexpr Field kLoadSize =
     ops::size_field("max_load_size", "The largest body of a load or a blob").with_default("1G");
 constexpr Field kQueryMemory = ops::size_field(
-    "max_query_memory", "The memory of all running statements; by default half of the machine's");
+    "max_query_memory", "The memory of all running statements; by default half of the budget");
 constexpr Field kTotalTempSpace =
     ops::size_field("max_temp_space", "The temporary files of all running statements")
         .with_default("32G");
 constexpr Field kQueryTimeout =
-    ops::seconds_field("query_timeout", "The time limit of a request; 0 for none")
+    ops::seconds_field("query_timeout", "Per request if given, else per statement; 0: none")
         .with_default("60");
 constexpr Field kClientTimeout =
     ops::seconds_field("client_timeout",
