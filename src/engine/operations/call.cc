@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "engine/operations/call.h"
 
+#include <algorithm>
+
 #include <fmt/format.h>
 
 #include "base/value/value_text.h"
@@ -36,6 +38,28 @@ std::vector<std::string> clock_notes(const Arguments& arguments, const Graph& gr
         columnar::to_text(**from)));
   }
   return notes;
+}
+
+/// The receipt of a commit or a branch without the members that only programs need. Other objects
+/// stay whole.
+Value::Object short_receipt(Value::Object object) {
+  const auto has = [&](std::string_view name) {
+    return std::ranges::count(object.names, name) > 0;
+  };
+  if (!has("replayed") || !(has("nodes_inserted") || has("committed"))) return object;
+  Value::Object out;
+  for (std::size_t i = 0; i < object.names.size(); ++i) {
+    const std::string& name = object.names[i];
+    const Value& value = object.values[i];
+    const bool is_count = name.starts_with("nodes_") || name.starts_with("edges_");
+    if (name == "position" || name == "sequence" || name == "key" || name == "key_valid_until" ||
+        (name == "replayed" && value == Value(false)) ||
+        (is_count && value == Value(std::uint64_t{0})))
+      continue;
+    out.names.push_back(name);
+    out.values.push_back(value);
+  }
+  return out;
 }
 
 }  // namespace
@@ -128,7 +152,9 @@ Result<std::string> Call::read_source(const std::string& name, std::size_t size_
 Status Call::send(Reply reply) {
   if (reply.is_record || wants_json(arguments_))
     return send_bytes(json_line(std::move(reply.value), arguments_.has(kJsonSafeIntegers)));
-  return reply.text ? send_bytes(*reply.text) : send_bytes(object_lines(reply.value));
+  if (reply.text) return send_bytes(*reply.text);
+  if (is_terminal()) reply.value = short_receipt(std::move(reply.value));
+  return send_bytes(object_lines(reply.value));
 }
 
 Status Call::send_rows(const QueryResult& rows, bool continues) {

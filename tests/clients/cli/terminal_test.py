@@ -71,6 +71,12 @@ class Terminal(unittest.TestCase):
         left = [line for line in self.braid("export", self.graph).splitlines() if "Knows" in line]
         self.assertEqual(len(left), 2, left)
 
+    def test_receipt_is_short_only_on_a_terminal(self):
+        shown = self.enter('insert Person { slug: "d" }\n')
+        self.assertRegex(shown, r"\ncommit: \w+\r\nversion: 2\r\nnodes_inserted: 1\s+braid> $")
+        piped = self.braid("mutate", self.graph, "-e", 'insert Person { slug: "e" }')
+        self.assertRegex(piped, r"(?s)position: .*edges_deleted: 0\nkey: .*replayed: false")
+
     def test_typed_cypher_continues_until_a_semicolon(self):
         self.enter(".lang cypher\n")
         os.write(self.screen, b"CREATE (p:Person {slug: 'd'})\n")

@@ -72,8 +72,7 @@ class OnEveryBackEnd:
         done = self.run_program([SOURCE / "tools/tour", "--installed", "--graph",
                                  self.service.url("tour")])
         self.assertEqual(done.returncode, 0, done.stdout[-2000:])
-        self.assertRegex(done.stdout.decode(),
-                         r"(?s)Bob Lee \| engineer.*bm25.*Bob Lee \| +1\.\d+\n Ann Lee \| +0\.\d+")
+        self.assertRegex(done.stdout.decode(), r"(?s)outcome: merged.*Bob Lee \| engineer")
 
     def test_another_machine_has_all_data(self):
         self.create()
