@@ -222,6 +222,8 @@ class Tutorial(ExampleCase):
         self.new_folder()
         [(shown, _)] = examples(TOUR, "console")
         printed = self.run_program([SOURCE / "tools/tour", "--installed"])
+        if subprocess.call(["sh", "-c", "script -qec true /dev/null"], stdin=subprocess.DEVNULL):
+            self.skipTest("the transcript needs script(1) and a terminal")
         if "BRAID_PYTHON" in os.environ:
             [(session, _)] = examples(TOUR, "pycon")
             shown = f"{session}\n{shown}"
