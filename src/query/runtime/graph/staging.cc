@@ -129,7 +129,9 @@ class Stager {
       edit_.members.emplace_back(name, std::move(member));
     }
     BRAID_ASSIGN(const std::uint64_t bytes, builder_.edit(row_.type->id, table.id(element), edit_));
-    if (bytes <= counted || memory_.resize(kept_bytes_ += bytes - counted)) return Unit{};
+    if (bytes <= counted) return Unit{};
+    kept_bytes_ += bytes - counted;
+    if (memory_.resize(kept_bytes_)) return Unit{};
     return Error(ErrorCode::resource_limit, "the updated rows do not fit in the process's memory")
         .with("resource", "memory")
         .with("limit", env::bytes_for(env::MemoryShare::kWork))
