@@ -75,7 +75,8 @@ foreach(layer IN ITEMS
     txn/commit txn/recovery txn/history txn/projection txn/write txn/domain txn/merge txn/maintenance
     query/datum query/plan query/runtime query/algorithms
     query/lang/gq query/lang/cypher query/lang/sql query/lang/graphql query/lang/sparql query/apoc
-    engine engine/operations engine/api engine/local
+    engine/core engine/statements engine/data engine/admin
+    engine/operations engine/api engine/procedures engine/local
     server/config server/http server/packstream
     server/identity server/policy server/cluster server/pipeline server/omnigraph
     server/routes server/bolt

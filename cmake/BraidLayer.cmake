@@ -4,7 +4,7 @@
 # which g++ 12 vectorises only with -O3, or many small calls for each request, which it inlines only
 # then. No commit or query spends much time in a cold layer.
 set(BRAID_HOT_LAYERS util value columns table index search datum runtime state json http packstream api pipeline bolt)
-set(BRAID_COLD_LAYERS directory schema gq graphql sql operations config identity policy cluster omnigraph
+set(BRAID_COLD_LAYERS directory schema gq graphql sql operations procedures config identity policy cluster omnigraph
   routes cli ros2)
 
 # braid_layer(NAME DEPS lower… [LIBS system…]): one folder, with its subfolders, becomes one static

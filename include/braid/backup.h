@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Copies, backups, restores and repairs of a whole graph (docs/user/administration/backup.md,
-// recovery.md). A location is a directory or a storage URL (storage.h). Layer: engine.
+// recovery.md). A location is a directory or a storage URL (storage.h). Layer: admin.
 // Threads: any.
 #pragma once
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Finds the commit that last changed each property of a row (docs/user/versions/history.md).
-// Layer: engine. Threads: any.
+// Layer: core. Threads: any.
 #pragma once
 
 #include <optional>

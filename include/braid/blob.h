@@ -11,7 +11,7 @@
 //
 // A digest is 64 hexadecimal digits, as `sha256sum` prints them.
 //
-// Layer: engine.
+// Layer: statements.
 // Threads: any.
 #pragma once
 

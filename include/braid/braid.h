@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Everything a user of the library includes. Layer: engine.
+// Everything a user of the library includes. Layer: admin.
 #pragma once
 
 #include "braid/backup.h"

@@ -7,7 +7,7 @@
 //   for (const auto& message : braid::broker::messages_of(*leased))
 //     auto done = graph.commit({{braid::broker::ack(orders, message.delivery)}, mutation});
 //
-// Layer: engine.
+// Layer: data.
 // Threads: any.
 #pragma once
 

@@ -175,6 +175,8 @@ struct Caller {
   /// if its commit has been sent.
   std::function<Result<std::vector<ServerTransaction>>()> list_transactions = {};
   std::function<Result<bool>(std::string_view id)> terminate_transaction = {};
+  /// Its statements cannot call the operations that are withheld from the tools of MCP.
+  bool is_mcp = false;
 };
 
 }  // namespace braid

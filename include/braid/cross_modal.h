@@ -2,7 +2,7 @@
 // A transaction that stages graph rows, vectors, blobs, measurements and other domain operations,
 // reads its own writes, and commits once (docs/user/interfaces/cpp.md, examples/cross_modal.cc).
 //
-// Layer: engine.
+// Layer: statements.
 // Threads: one at a time for each transaction.
 #pragma once
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // A snapshot for reading keys, blobs, queues and time series.
-// Layer: engine.
+// Layer: core.
 // Threads: any.
 #pragma once
 

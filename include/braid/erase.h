@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Removes nodes, edges or an actor's name from all retained history
-// (docs/user/administration/erasure.md). Layer: engine. Threads: any. Writes wait while rows are
+// (docs/user/administration/erasure.md). Layer: admin. Threads: any. Writes wait while rows are
 // erased.
 #pragma once
 

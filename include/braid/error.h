@@ -131,6 +131,8 @@ class [[nodiscard]] Error {
   /// Internal (src/base/util/error_reason.h). The copies above keep the reason.
   Error because(ErrorReason reason) const;
   ErrorReason reason() const { return body_->reason; }
+  /// Internal (src/base/util/references.h): the texts that had references, as they were given.
+  const std::vector<std::string>& marked() const { return body_->marked; }
 
  private:
   template <class T>
@@ -142,6 +144,7 @@ class [[nodiscard]] Error {
     std::vector<Detail> details;
     std::optional<SourceSpan> span;
     ErrorReason reason = {};
+    std::vector<std::string> marked = {};
   };
   explicit Error(std::shared_ptr<const Body> body) : body_(std::move(body)) {}
 

@@ -3,7 +3,7 @@
 //
 //   braid::export_file(snapshot, braid::ExportFormat::kCsv, {{"Person"}}, "people.csv");
 //
-// Layer: engine.
+// Layer: admin.
 // Threads: any.
 #pragma once
 

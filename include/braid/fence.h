@@ -2,7 +2,7 @@
 // Lists and clears the fences of branches and of domain scopes (docs/user/versions/retries.md).
 // Each function needs the action `admin`.
 //
-// Layer: engine.
+// Layer: data.
 // Threads: any.
 #pragma once
 

@@ -6,7 +6,7 @@
 //   auto receipt = graph->load({braid::LoadSource::from_file("rows.jsonl")}, options);
 //   auto result = graph->read()->query("query q() { match { $p: Person } return { $p.name } }");
 //
-// Layer: engine.
+// Layer: core.
 // No exception leaves the library. One that leaves a function of yours (a source, a sink, progress,
 // authorise) ends the call with `cancelled` {function, cause}.
 // Threads: a Graph may be used from any thread; a Snapshot is immutable and may outlive later

@@ -196,6 +196,8 @@ struct LoadWarning {
   std::string file = {};
   std::uint64_t line = 0;
   std::string column = {};
+  /// Internal: `message` for an interface that has other names for the options.
+  std::string marked = {};
 };
 
 /// A row that cannot be loaded.
@@ -306,36 +308,6 @@ struct QueryOptions {
   /// Of the temporary files of sorts, joins and aggregates that exceed `memory_bytes_max`; beyond
   /// it, `resource_limit`. 0: nothing is written to disk.
   std::uint64_t temporary_bytes_max = std::uint64_t{32} << 30U;
-};
-
-/// What the clauses of a Cypher statement did, counted as Neo4j counts it. A Receipt has the net
-/// change instead.
-struct StatementCounts {
-  std::uint64_t nodes_created = 0;
-  std::uint64_t nodes_deleted = 0;
-  std::uint64_t edges_created = 0;
-  std::uint64_t edges_deleted = 0;
-  std::uint64_t properties_set = 0;
-  std::uint64_t labels_added = 0;
-  std::uint64_t labels_removed = 0;
-  std::uint64_t indexes_added = 0;
-  std::uint64_t indexes_removed = 0;
-  std::uint64_t constraints_added = 0;
-  std::uint64_t constraints_removed = 0;
-  friend bool operator==(const StatementCounts&, const StatementCounts&) = default;
-};
-
-struct QueryResult {
-  std::vector<std::string> columns;
-  std::vector<std::vector<Value>> rows;
-  /// What the run itself noticed, such as a CSV row with extra fields. See also query_warnings.h.
-  std::vector<std::string> warnings = {};
-  /// All 0 in a replay.
-  StatementCounts counts = {};
-  /// The plan of a PROFILE statement under Caller::has_bolt_results, one operator in each line.
-  std::vector<std::string> profile = {};
-  /// A replay lacks the write's rows and columns. The warning "rows_unavailable: ..." says why.
-  bool rows_unavailable = false;
 };
 
 /// Rows of one type that a commit touched.

@@ -5,7 +5,7 @@
 //   auto finished = braid::job::run(graph, submitted->id);
 //
 // Errors: `not_found` for an unknown or deleted job, and those of Graph::commit() for every write.
-// Layer: engine.
+// Layer: data.
 // Threads: any.
 #pragma once
 

@@ -8,7 +8,7 @@
 // To write several keys, or keys and graph rows, atomically, pass the operations of kv_requests.h
 // to Graph::commit().
 //
-// Layer: engine.
+// Layer: core.
 // Threads: any.
 #pragma once
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Transactions over several graphs, on any mix of back ends (docs/user/versions/multi-graph.md).
 //
-// Layer: engine.
+// Layer: statements.
 // Threads: any. Transactions that share a graph run one after another.
 #pragma once
 

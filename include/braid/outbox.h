@@ -10,7 +10,7 @@
 // To acknowledge atomically with other writes, pass ack_request() to Graph::commit(). The functions
 // that write also return the errors of Graph::commit().
 //
-// Layer: engine.
+// Layer: data.
 // Threads: any.
 #pragma once
 

@@ -2,7 +2,7 @@
 // Projections: data that is derived from the commits and can be rebuilt
 // (docs/user/versions/projections.md). Reads are exact however far a projection lags. They fail
 // with `corrupt` or `format_mismatch` {projection, file, remedy} if its files cannot be trusted. An
-// unknown name is `not_found`. Layer: engine. Threads: any.
+// unknown name is `not_found`. Layer: core. Threads: any.
 #pragma once
 
 #include <string_view>

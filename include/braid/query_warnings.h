@@ -3,7 +3,7 @@
 // schema shows can never be true, or a name that no row of a schemaless graph has. Cypher and
 // SPARQL have warnings.
 //
-// Layer: engine.
+// Layer: statements.
 #pragma once
 
 #include <string>

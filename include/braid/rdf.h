@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // A graph as an RDF dataset (docs/user/data/rdf.md). For SPARQL results as plain rows, pass
 // Language::kSparql to the functions of graph.h.
-// Layer: engine.
+// Layer: statements.
 // Threads: any.
 #pragma once
 

@@ -6,7 +6,7 @@
 // `precondition_failed` {reason}, with a reason of Blocker, "own_request", "base_moved" or
 // "protected".
 //
-// Layer: engine.
+// Layer: data.
 // Threads: any.
 #pragma once
 

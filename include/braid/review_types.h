@@ -138,6 +138,8 @@ struct Blocker {
   std::string reason;
   std::string message;
   std::string remedy;
+  /// Internal: `remedy` for an interface that has other names for the commands.
+  std::string marked = {};
 };
 
 /// What merge() would do now.

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Validation of row-level security policies (docs/user/administration/row-security.md).
 //
-// Layer: engine.
+// Layer: core.
 // Threads: pure functions.
 #pragma once
 

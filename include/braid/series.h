@@ -8,7 +8,7 @@
 // A series that does not exist has no points. Reads fail with `unsupported` on a snapshot of an
 // earlier commit or time.
 //
-// Layer: engine.
+// Layer: data.
 // Threads: any.
 #pragma once
 

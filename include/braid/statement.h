@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Prepared statements and streaming cursors. Snapshot::prepare() and Snapshot::stream() make them.
 //
-// Layer: engine.
+// Layer: core.
 #pragma once
 
 #include <memory>

@@ -6,7 +6,7 @@
 //   auto claim = queues.claim({.queue = "mail", .max_tenant_in_flight = 8});
 //   auto receipt = graph.commit({{braid::work::finish_request(claim->ticket)}, mutation});
 //
-// Layer: engine.
+// Layer: data.
 // Threads: any.
 #pragma once
 

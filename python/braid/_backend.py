@@ -8,8 +8,9 @@ import uuid
 from collections.abc import Mapping
 from typing import Any, NamedTuple, Protocol
 
-from ._braid import Cancellation, Export, Table, to_json
+from ._braid import MARKER, Cancellation, Export, Table, to_json
 from ._command import Command
+from ._wording import in_python
 from .errors import Error, InvalidError, MergeConflictsError, from_response
 
 Exported = tuple[list[bytes], list[str]]
@@ -44,7 +45,10 @@ class Response(NamedTuple):
             return self.value
         if self.media_type == "application/x-ndjson":
             return [json.loads(line) for line in self.body.splitlines()]
-        return json.loads(self.body) if self.media_type == "application/json" else self.body
+        if self.media_type != "application/json":
+            return self.body
+        value = json.loads(self.body)
+        return in_python(value) if MARKER.encode() in self.body else value
 
 
 class Statements(Protocol):

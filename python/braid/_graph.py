@@ -317,9 +317,13 @@ class Graph:
 
         `convert` allows it to make a schemaless branch typed.
         """
-        return _records.receipt(self._command(
-            "schema/apply", self._write(write), schema=_loading.schema_text(schema),
-            yes=allow_drop, convert=convert or None, branch=self.branch))
+        try:
+            return _records.receipt(self._command(
+                "schema/apply", self._write(write), schema=_loading.schema_text(schema),
+                yes=allow_drop, convert=convert or None, branch=self.branch))
+        except errors.Error as error:
+            _wording.reword(error, "apply_schema")
+            raise
 
     # Branches and history
 

@@ -15,7 +15,7 @@ from ._backend import Options, Response
 from ._command import Command, Source, fields_of
 from ._inputs import Inputs, Kind, Part, readable, split_options
 from ._sources import Target, sources_of, whole_sources
-from ._wording import in_python, reworded_row, warn
+from ._wording import warn
 
 Send = Callable[[Command], Response]
 _UNNAMED = "<unnamed>"
@@ -58,7 +58,7 @@ def _with_name(value: Any, name: str) -> Any:
 def plan_of(body: Options) -> _records.Plan:
     return _records.Plan(
         _records.Step(step["file"], step["role"], tuple(step["types"]), step["rows"],
-                      in_python(step["summary"], [step["file"]]))
+                      step["summary"])
         for step in body.get("plan", ()))
 
 
@@ -72,14 +72,13 @@ def report(body: Options, parts: list[Part]) -> None:
         is_wanted = each["file"] not in empty or each["kind"] == "empty_table"
         if is_wanted and (each["kind"] != "wrapped_json" or each["file"] in files):
             warn(": ".join(filter(None, [file, each["column"], each["warning"]])),
-                 errors.LoadWarning, keep=[file, each["column"]])
+                 errors.LoadWarning)
     if rows := body["bad_rows"]:
         first = {name: value for name, value in rows[0].items() if name != "text"}
         warn(f"bad rows skipped: {len(rows)}; the first: {first}", errors.LoadWarning)
 
 
 def receipt_of(body: Options, parts: list[Part]) -> _records.Receipt:
-    body["bad_rows"] = list(map(reworded_row, body["bad_rows"]))
     report(body, parts)
     receipt = _records.receipt(body)
     vars(receipt).update(plan=plan_of(body), bad_rows=tuple(body["bad_rows"]))

@@ -18,7 +18,7 @@ from typing import Any
 
 from . import errors
 from ._backend import Exported, Options, Params, Response, generated_key, given
-from ._braid import Cancellation, Export, Table, from_json, parse_rows, to_json
+from ._braid import MARKER, Cancellation, Export, Table, from_json, parse_rows, to_json
 from ._command import FRAMES_TYPE, Command, unframed
 
 Body = bytes | Command
@@ -240,7 +240,7 @@ class Remote(RoutedStatements):
     def request(self, path: str, body: Body | None = None, write: Options | None = None,
                 media_type: str = "application/json", *, is_extended: bool = False,
                 export: Export | None = None) -> Response:
-        headers: Options = {**self._headers, "Content-Type": media_type}
+        headers: Options = {**self._headers, "Content-Type": media_type, "Braid-Marker": MARKER}
         if write is not None:
             write = {**write, "key": write.get("key") or generated_key()}
             headers |= {header: write.get(name) for name, header in WRITE_HEADERS.items()}

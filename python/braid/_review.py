@@ -160,8 +160,7 @@ class MergeRequest(RequestSummary):
                                     typed_values=True)
         return _record(
             Readiness, body, conflicts=_records.conflicts(body),
-            blockers=[_record(Blocker, row,
-                              remedy=_wording.in_python(row["remedy"], is_remedy=True))
+            blockers=[_record(Blocker, row, remedy=_wording.in_python(row["remedy"]))
                       for row in body["blockers"]],
             checks=[_record(CheckResult, row, rows=_without_elements(row["rows"]),
                             error=row["error"] and row["error"]["message"])

@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING, Any, ClassVar, cast, overload
 
 from . import _frames, _html, _network
 from ._braid import Table, table_of_pieces
-from ._wording import warn_verbatim
+from ._wording import warn
 from .errors import ClosedError, Error, GoneError, InvalidError, QueryWarning, UnsupportedError
 
 if TYPE_CHECKING:
@@ -127,7 +127,7 @@ class Rows(Sequence[Row]):
 
     def _warned(self) -> "Rows":
         for text in self._table.warnings():
-            warn_verbatim(text, QueryWarning)
+            warn(text, QueryWarning)
             if text.startswith("rows_unavailable:"):
                 self._table = cast(Table, _UnavailableTable(text))
         return self

@@ -4,7 +4,7 @@
 import json
 from typing import TYPE_CHECKING, Any
 
-from ._wording import option_name, reword
+from ._wording import plain, reword
 
 if TYPE_CHECKING:
     from ._records import Conflict
@@ -14,6 +14,8 @@ class Error(Exception):
     """`code` and the names in `details` are stable. `response` is the whole error as JSON."""
 
     code = "internal"
+    _option = ""
+    _marked: dict[str, Any] | None = None
 
     def __init__(self, message: str, **details: Any) -> None:
         super().__init__(message)
@@ -25,7 +27,7 @@ class Error(Exception):
 
     def __str__(self) -> str:
         place = "" if self.line is None else f" (line {self.line}, column {self.column})"
-        details = "".join(f"\n  {name}: {option_name(str(value)) if name == 'option' else value}"
+        details = "".join(f"\n  {name}: {self._option or value if name == 'option' else value}"
                           for name, own in self.details.items()
                           for value in (own if name == "warning" and isinstance(own, list)
                                         else [own]))
@@ -219,13 +221,16 @@ _CODES["stale_version"] = PreconditionFailedError
 
 def from_response(body: bytes) -> Error:
     """The exception for an error in the JSON form of the HTTP API."""
-    response = json.loads(body)
+    marked = json.loads(body)
+    response = plain(marked)
     details = response.get("details") or {}
     if details == {"reason": "closed"}:
         return ClosedError(response["error"])
     error = _CODES.get(response["code"], _KINDS.get(response["kind"], Error))(response["error"])
     error.code, error.details, error.response = response["code"], dict(details), response
-    reword(error)
+    if marked != response:
+        error._marked = marked
+        reword(error)
     if span := response.get("span"):
         error.line, error.column = span["line"], span["column"]
     return error

@@ -59,7 +59,8 @@ inline local::ReadBytes bytes_in(std::string_view bytes) {
 /// `inputs` maps each name to a path or to a reader. The result must not outlive the arguments.
 inline local::RouteRequest framed_request(const std::string& path, const py::bytes& frames,
                                           const py::dict& inputs) {
-  local::RouteRequest request{.path = path, .body = {"", bytes_in(frames)}};
+  local::RouteRequest request{
+      .path = path, .body = {"", bytes_in(frames)}, .wants_references = true};
   for (const auto& [name, content] : inputs) {
     LoadSource source = PyBytes_Check(content.ptr())
                             ? LoadSource::from_file(content.cast<std::string>())

@@ -185,6 +185,7 @@ py::object ask_holder(local::Guest& guest, const std::string& path, const std::s
                       const py::dict& given, py::handle read_frames, const py::tuple& tokens) {
   local::GuestRequest request{
       .path = path, .fields = fields, .body = {"", bytes_from(read_frames)}};
+  request.headers.emplace_back(api::kMarkerHeader, api::own_marker());
   if (request.body.read) request.headers.emplace_back("content-type", local::kFramesType);
   for (const auto& [name, value] : given) {
     request.options.emplace_back(view_of(name));
@@ -215,7 +216,7 @@ py::tuple run_command(Connection& connection, const std::string& path, const py:
 
 py::tuple run_route(Connection& connection, const std::string& path, const py::dict& fields,
                     const py::dict& given, const Cancellation& token, bool passes_values) {
-  local::RouteRequest request{path, fields_of(fields, passes_values), {}, passes_values};
+  local::RouteRequest request{path, fields_of(fields, passes_values), {}, passes_values, true};
   const Options options = with_token(to_options(given), token);
   local::RouteResponse response =
       unwrap(without_gil([&] { return connection.call(std::move(request), options); }));
@@ -331,6 +332,8 @@ PYBIND11_MODULE(_braid, scope) {
   scope.def("language_of", language_of);
   scope.def("writes", script_writes).def("split_cypher", split_cypher);
   scope.def("operation_fields", operation_fields);
+  scope.def("spell", spell_references);
+  scope.attr("MARKER") = api::own_marker();
   bind_export(scope);
   scope.def("guard_exit", guard_exit);
 }

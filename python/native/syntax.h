@@ -3,6 +3,7 @@
 // Threads: any that holds the GIL.
 #pragma once
 
+#include "engine/api/call.h"
 #include "engine/operations/table.h"
 #include "engine/statements/language.h"
 #include "engine/statements/script.h"
@@ -32,7 +33,7 @@ inline py::list split_cypher(py::handle given) {
   return statements;
 }
 
-/// For each operation that a library can run, its fields by their spelling on the command line.
+/// For each operation that a library can run, its fields: whether each is a flag, and its choices.
 inline py::dict operation_fields() {
   py::dict operations;
   for (const ops::Operation& row : ops::all_operations()) {
@@ -41,11 +42,26 @@ inline py::dict operation_fields() {
     for (const ops::Field& field : row.fields) {
       py::list choices;
       for (const std::string_view choice : field.choices) choices.append(choice);
-      fields[py::str(field.spelled())] = py::make_tuple(field.name, field.is_flag(), choices);
+      fields[py::str(field.name)] = py::make_tuple(field.is_flag(), choices);
     }
     operations[py::str(row.name)] = fields;
   }
   return operations;
+}
+
+inline py::tuple reference_tuple(const base::Reference& found) {
+  py::list fields;
+  for (const base::Reference& field : found.fields) fields.append(reference_tuple(field));
+  return py::make_tuple(found.is_operation, found.name, found.value, fields, found.text,
+                        found.has_words);
+}
+
+/// `speller(text so far, reference)` returns the text with the reference.
+inline std::string spell_references(const std::string& marked, const py::function& speller) {
+  const auto append = [&](const base::Reference& found, std::string& out) {
+    out = speller(out, reference_tuple(found)).cast<std::string>();
+  };
+  return base::spell(marked, append, api::own_marker());
 }
 
 }  // namespace braid::python

@@ -38,7 +38,8 @@ struct Hooks {
 inline Hooks hooks;
 
 [[noreturn]] inline void raise_error(const Error& error) {
-  const py::object exception = hooks.make_error(py::bytes(local::error_json(error)));
+  const py::object exception =
+      hooks.make_error(py::bytes(local::error_json(base::with_marker(error, api::own_marker()))));
   PyErr_SetObject(py::type::handle_of(exception).ptr(), exception.ptr());
   throw py::error_already_set();
 }

@@ -43,7 +43,7 @@ inline Result<std::string> graph_rows(std::string_view text, InputFormat format,
   if (format == InputFormat::kJson) {
     BRAID_ASSIGN(opened, tabular::open_json(input, &warnings));
   } else {
-    BRAID_ASSIGN(opened.tables, tabular::open_graph_file(env::real_env(), input, format, warnings));
+    BRAID_ASSIGN(opened.tables, tabular::open_graph_file(input, format, warnings));
   }
   std::string rows;
   if (opened.tables == nullptr) return rows;

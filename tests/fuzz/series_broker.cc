@@ -13,8 +13,7 @@
 #include "braid/series_requests.h"
 #include "storage/state/memory_state.h"
 #include "txn/commit/domain_decision.h"
-#include "txn/domain/broker/broker_domain.h"
-#include "txn/domain/series/series_domain.h"
+#include "txn/domain/registry.h"
 
 namespace braid {
 namespace {

@@ -70,17 +70,6 @@ void check_one(const PropertyType& type, std::string_view bytes) {
   require(!braid::columnar::hashed_form(*value).empty());
 }
 
-void check_row(const std::vector<PropertyType>& types, std::string_view bytes) {
-  std::vector<const PropertyType*> pointers;
-  for (const PropertyType& type : types) pointers.push_back(&type);
-  braid::base::ByteReader reader(bytes);
-  const auto row = decode_row(reader, pointers);
-  if (!row) return;
-  braid::base::ByteWriter writer;
-  encode_row(writer, pointers, *row);
-  require(writer.view() == bytes.substr(0, reader.offset()));
-}
-
 /// A text that is read as a date or time prints and reads back as the same.
 void check_text_input(std::string_view text) {
   if (const auto date = braid::columnar::parse_date(text)) {
@@ -100,8 +89,6 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   const std::size_t pick = data[0];
   if (pick < types.size()) {
     check_one(types[pick], bytes);
-  } else if (pick == types.size()) {
-    check_row(types, bytes);
   } else {
     check_text_input(bytes);
   }

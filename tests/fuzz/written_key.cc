@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // A text is refused as a key, or gives an id that stands for itself.
-#include "engine/admin/erase/written_key.h"
+#include "engine/core/written_key.h"
 
 #include <cstddef>
 #include <cstdint>

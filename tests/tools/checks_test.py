@@ -300,6 +300,13 @@ class Gateway(CheckTest):
                 self.plant("src/clients/cli/a.cc", code)
                 self.assert_red("check_layers", "src/clients/cli/a.cc:2: adapter")
 
+    def test_a_flag_or_command_is_red_below_the_adapters(self):
+        for code in ('f("raise --memory");', 'f("run \\"braid "\n  "verify\\"");'):
+            with self.subTest(code):
+                self.plant("src/clients/cli/a.cc", code)
+                self.plant("src/engine/a.cc", code)
+                self.assert_red("check_layers", "src/engine/a.cc:2: flag")
+
     def test_taking_the_core_without_a_permit_is_red(self):
         self.plant("src/engine/a.cc", "auto core = Handles::core(graph);")
         self.assert_red("check_layers", "src/engine/a.cc:2: permit")

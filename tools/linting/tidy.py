@@ -61,7 +61,7 @@ def group_of(name: str) -> str:
     """The layer of a file in src/, and the folder of any other."""
     parts = Path(name).parent.parts
     if parts[:1] == ("src",):
-        parts = parts[:4] if parts[2:3] == ("lang",) else parts[: 2 if "engine" in parts else 3]
+        parts = parts[:4] if parts[2:3] == ("lang",) else parts[:3]
     return "/".join(parts)
 
 

@@ -6,9 +6,9 @@
 #include <cstdint>
 #include <string>
 #include <string_view>
-#include <vector>
 
 #include "base/env/real.h"
+#include "base/util/ascii.h"
 
 namespace braid::env {
 namespace {
@@ -30,17 +30,8 @@ std::string kernel_file(FileSystem& files, const std::string& path) {
   return text;
 }
 
-std::vector<std::string_view> fields_between(std::string_view text, char separator) {
-  std::vector<std::string_view> fields;
-  while (!text.empty()) {
-    fields.push_back(text.substr(0, text.find(separator)));
-    text.remove_prefix(std::min(text.size(), fields.back().size() + 1));
-  }
-  return fields;
-}
-
 bool names_memory(std::string_view controllers) {
-  return std::ranges::count(fields_between(controllers, ','), std::string_view("memory")) > 0;
+  return std::ranges::count(base::split_at(controllers, ','), std::string_view("memory")) > 0;
 }
 
 /// Version 2 writes "max" for no limit, and version 1 a number near 2^63.
@@ -71,9 +62,9 @@ struct GroupPlace {
 
 /// A container often mounts only its own part of the hierarchy.
 GroupPlace place_of_group(std::string_view mounts, const std::string& group, bool is_unified) {
-  for (const std::string_view line : fields_between(mounts, '\n')) {
+  for (const std::string_view line : base::split_at(mounts, '\n')) {
     if (line.find(is_unified ? " - cgroup2 " : " - cgroup ") == std::string_view::npos) continue;
-    const auto fields = fields_between(line, ' ');
+    const auto fields = base::split_at(line, ' ');
     if (fields.size() < 5 || (!is_unified && !names_memory(fields.back()))) continue;
     const std::string root = mount_path(fields[3]);
     if ((group + '/').starts_with(root + '/'))
@@ -106,8 +97,8 @@ std::uint64_t group_memory_bytes(FileSystem& files) {
   if (groups.empty()) groups = "0::/\n1:memory:/";
   const std::string mounts = kernel_file(files, "/proc/self/mountinfo");
   std::uint64_t least = kNoGroupLimit;
-  for (const std::string_view line : fields_between(groups, '\n')) {
-    const auto fields = fields_between(line, ':');
+  for (const std::string_view line : base::split_at(groups, '\n')) {
+    const auto fields = base::split_at(line, ':');
     const bool is_unified = line.starts_with("0::");
     if (fields.size() < 3 || (!is_unified && !names_memory(fields[1]))) continue;
     std::string group(line.substr(fields[0].size() + fields[1].size() + 2));

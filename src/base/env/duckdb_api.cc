@@ -22,17 +22,11 @@ Result<Api> load_library() {
   // NOLINTNEXTLINE(concurrency-mt-unsafe): the message is thread-local
   if (library == nullptr) return cannot_load(::dlerror());
   const char* missing = nullptr;
-  const auto find = [&](const char* name) {
-    void* const symbol = ::dlsym(library, name);
-    if (symbol == nullptr) missing = name;
-    return symbol;
-  };
   Api functions;
-#define BRAID_DUCKDB_FIND(name) \
-  functions.name = reinterpret_cast<decltype(functions.name)>(find("duckdb_" #name));
+#define BRAID_DUCKDB_FIND(name) find_function(library, "duckdb_" #name, functions.name, missing);
   BRAID_DUCKDB_FUNCTIONS(BRAID_DUCKDB_FIND)
 #undef BRAID_DUCKDB_FIND
-  functions.release = reinterpret_cast<decltype(functions.release)>(find("duckdb_free"));
+  find_function(library, "duckdb_free", functions.release, missing);
   if (missing != nullptr) return cannot_load(path + " has no function " + missing);
   return functions;
 }

@@ -30,9 +30,9 @@ Result<FileHandle> FileHandle::open(const std::string& path) {
   return FileHandle(descriptor, path);
 }
 
-Result<FileHandle> FileHandle::temporary() {
+Result<FileHandle> FileHandle::temporary(const char* fallback) {
   const char* const chosen = ::secure_getenv("TMPDIR");
-  const std::string directory = chosen != nullptr && *chosen != '\0' ? chosen : "/tmp";
+  const std::string directory = chosen != nullptr && *chosen != '\0' ? chosen : fallback;
   int descriptor = ::open(directory.c_str(), O_TMPFILE | O_RDWR | O_CLOEXEC, 0600);
   if (descriptor < 0) {  // not every file system has O_TMPFILE
     std::string name = directory + "/braid-XXXXXX";
@@ -70,17 +70,23 @@ Result<std::uint64_t> FileHandle::modified_ns() const {
 
 Result<std::string> FileHandle::read_at(std::uint64_t offset, std::size_t size_bytes) const {
   std::string bytes(size_bytes, '\0');
+  BRAID_ASSIGN(const std::size_t count, read_at(offset, bytes.data(), size_bytes));
+  bytes.resize(count);
+  return bytes;
+}
+
+Result<std::size_t> FileHandle::read_at(std::uint64_t offset, char* out,
+                                        std::size_t size_bytes) const {
   std::size_t done = 0;
   while (done < size_bytes) {
     const ssize_t count =
-        ::pread(descriptor_, &bytes[done], size_bytes - done, static_cast<off_t>(offset + done));
+        ::pread(descriptor_, out + done, size_bytes - done, static_cast<off_t>(offset + done));
     if (count < 0 && errno == EINTR) continue;
     if (count < 0) return system_error(errno, "read", name_);
     if (count == 0) break;
     done += static_cast<std::size_t>(count);
   }
-  bytes.resize(done);
-  return bytes;
+  return done;
 }
 
 Result<std::size_t> FileHandle::read(char* out, std::size_t size_bytes) const {

@@ -12,15 +12,17 @@
 
 namespace braid::env {
 
+inline constexpr const char* kTemporaryDirectory = "/tmp";
+
 bool is_pipe(const std::string& path);
 
 class FileHandle {
  public:
   /// Opens a file for reading.
   static Result<FileHandle> open(const std::string& path);
-  /// Creates a file without a name in $TMPDIR or /tmp. The system deletes it when it is closed,
-  /// even if the process is killed.
-  static Result<FileHandle> temporary();
+  /// Creates a file without a name in $TMPDIR or `fallback`. The system deletes it when it is
+  /// closed, even if the process is killed.
+  static Result<FileHandle> temporary(const char* fallback = kTemporaryDirectory);
 
   FileHandle(FileHandle&& other) noexcept
       : descriptor_(std::exchange(other.descriptor_, -1)), name_(std::move(other.name_)) {}
@@ -35,6 +37,7 @@ class FileHandle {
   Result<std::uint64_t> modified_ns() const;
   /// Returns fewer bytes only at the end of the file.
   Result<std::string> read_at(std::uint64_t offset, std::size_t size_bytes) const;
+  Result<std::size_t> read_at(std::uint64_t offset, char* out, std::size_t size_bytes) const;
   /// Reads the next bytes, also of a pipe. Returns 0 at the end.
   Result<std::size_t> read(char* out, std::size_t size_bytes) const;
   /// Requires: a temporary file.

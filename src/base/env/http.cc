@@ -2,7 +2,6 @@
 #include "base/env/http.h"
 
 #include <algorithm>
-#include <cctype>
 #include <dlfcn.h>
 #include <exception>
 #include <optional>
@@ -12,6 +11,7 @@
 
 #include "base/env/library_path.h"
 #include "base/env/real.h"
+#include "base/util/ascii.h"
 
 namespace braid::env {
 namespace {
@@ -44,18 +44,12 @@ Result<Curl> load_curl() {
   void* const library = open_system_library("libcurl.so.4");  // never unloaded
   // NOLINTNEXTLINE(concurrency-mt-unsafe): the message is thread-local
   if (library == nullptr) return Error(ErrorCode::unsupported, ::dlerror());
-  bool is_complete = true;
-  const auto find = [&](const char* name) {
-    void* const symbol = ::dlsym(library, name);
-    is_complete = is_complete && symbol != nullptr;
-    return symbol;
-  };
+  const char* missing = nullptr;
   Curl curl;
-#define BRAID_CURL_FIND(name) \
-  curl.name = reinterpret_cast<decltype(curl.name)>(find("curl_" #name));
+#define BRAID_CURL_FIND(name) find_function(library, "curl_" #name, curl.name, missing);
   BRAID_CURL_FUNCTIONS(BRAID_CURL_FIND)
 #undef BRAID_CURL_FIND
-  if (!is_complete) return Error(ErrorCode::unsupported, "the installed version is too old");
+  if (missing != nullptr) return Error(ErrorCode::unsupported, "the installed version is too old");
   if (curl.global_init(CURL_GLOBAL_DEFAULT) != CURLE_OK) return curl_setup_failed();
   const curl_version_info_data& build = *curl.version_info(CURLVERSION_NOW);
   if (build.age >= CURLVERSION_SEVENTH) curl.ca_file = relocated_authorities(build.cainfo);
@@ -203,10 +197,9 @@ class HttpTransfer final : public HttpStream {
     if (line.starts_with("HTTP/")) {
       response_.headers.clear();  // those of a proxy or of an interim response
     } else if (colon != std::string_view::npos) {
-      std::string name(line.substr(0, colon));
-      for (char& c : name) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
+      const std::string name = base::lower_case(line.substr(0, colon));
       line.remove_prefix(std::min(line.find_first_not_of(" \t", colon + 1), line.size()));
-      response_.headers[name] = line.substr(0, line.find_last_not_of(" \t\r\n") + 1);
+      response_.headers[name] = base::trim_end(line);
     }
   }
 

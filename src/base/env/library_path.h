@@ -34,6 +34,13 @@ inline void* open_system_library(const std::string& name) {
   return copy != nullptr ? copy : ::dlopen(name.c_str(), RTLD_LAZY | RTLD_LOCAL);
 }
 
+/// Sets `missing` to the name if the library has no such function.
+template <class Function>
+void find_function(void* library, const char* name, Function& function, const char*& missing) {
+  function = reinterpret_cast<Function>(::dlsym(library, name));
+  if (function == nullptr) missing = name;
+}
+
 /// A bundled TLS library expects the certificate authorities at `built_in`, a path of the system
 /// that built it. Returns this system's file if that path is missing, and otherwise null.
 inline const char* relocated_authorities(const char* built_in) {

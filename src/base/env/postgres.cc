@@ -19,6 +19,7 @@
 
 #include "base/env/library_path.h"
 #include "base/env/real.h"
+#include "base/util/ascii.h"
 #include "base/util/coding.h"
 #include "base/util/hash.h"
 
@@ -54,17 +55,12 @@ Result<Libpq> load_libpq() {
   void* const library = open_system_library("libpq.so.5");  // never unloaded
   // NOLINTNEXTLINE(concurrency-mt-unsafe): the message is thread-local
   if (library == nullptr) return missing.with("cause", ::dlerror());
-  bool is_complete = true;
-  const auto find = [&](const char* name) {
-    void* const symbol = ::dlsym(library, name);
-    is_complete = is_complete && symbol != nullptr;
-    return symbol;
-  };
+  const char* absent = nullptr;
   Libpq pq;
-#define BRAID_LIBPQ_FIND(name) pq.name = reinterpret_cast<decltype(pq.name)>(find("PQ" #name));
+#define BRAID_LIBPQ_FIND(name) find_function(library, "PQ" #name, pq.name, absent);
   BRAID_LIBPQ_FUNCTIONS(BRAID_LIBPQ_FIND)
 #undef BRAID_LIBPQ_FIND
-  if (!is_complete) return missing.with("cause", "the installed version is too old");
+  if (absent != nullptr) return missing.with("cause", "the installed version is too old");
   return pq;
 }
 
@@ -103,25 +99,15 @@ Status check_url(const Libpq& pq, const std::string& url) {
       .with("remedy", "check the parameter names, and percent-encode special characters");
 }
 
-std::vector<std::string> list_items(const std::string& list) {
-  std::vector<std::string> items(1);
-  for (const char c : list) {
-    if (c == ',') {
-      items.emplace_back();
-    } else {
-      items.back() += c;
-    }
-  }
-  return items;
-}
-
 /// A connection string for each host. Empty for a single host, and for lists that libpq rejects.
 std::vector<std::string> strings_for_hosts(ConnectionParameters parameters) {
-  const std::size_t count =
-      std::max(list_items(parameters["host"]).size(), list_items(parameters["hostaddr"]).size());
+  const std::size_t count = std::max(base::split_at(parameters["host"], ',').size(),
+                                     base::split_at(parameters["hostaddr"], ',').size());
   std::map<std::string, std::vector<std::string>> lists;
   for (const std::string name : {"host", "hostaddr", "port"}) {
-    std::vector<std::string>& items = lists[name] = list_items(parameters[name]);
+    const auto parts = base::split_at(parameters[name], ',');
+    std::vector<std::string>& items = lists[name];
+    items.assign(parts.begin(), parts.end());
     if (items.size() == 1 && (name == "port" || parameters[name].empty()))
       items.assign(count, parameters[name]);
     if (count == 1 || items.size() != count) return {};

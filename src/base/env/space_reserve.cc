@@ -8,6 +8,8 @@
 #include <unistd.h>
 #include <utility>
 
+#include "base/util/references.h"
+
 namespace braid::env {
 namespace {
 
@@ -89,9 +91,9 @@ Status SpaceReserve::admit() {
     return Error(ErrorCode::no_space,
                  "the disk is full; the remaining space is reserved for deletes and cleanup")
         .with("file", path_)
-        .with("remedy",
-              "free some disk space, or delete data and run \"braid optimize\" and \"braid "
-              "cleanup\"");
+        .with(
+            "remedy",
+            "free some disk space, or delete data and run \"<@optimize>\" and \"<@cleanup>\""_refs);
   }
   if (loans_ == 0) next_check_ns_ = now_ns + kReserveCheckNs;
   return Unit{};

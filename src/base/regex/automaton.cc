@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "base/regex/tokens.h"
+#include "base/util/ascii.h"
 #include "base/util/utf8.h"
 
 namespace braid::regex {
@@ -183,8 +184,7 @@ bool Automaton::holds(int anchor, Side before, Side after) {
 Automaton::State Automaton::start(std::string_view text, std::size_t at) {
   if (at == 0) return {Side::kNothing};
   const char c = text[at - 1];
-  if (c == '_' || (c >= '0' && c <= '9') || (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z'))
-    return {Side::kWord};
+  if (base::is_word_byte(c)) return {Side::kWord};
   return {c == '\n' ? Side::kLineEnd : Side::kOther};
 }
 

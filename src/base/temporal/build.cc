@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 
 #include "base/temporal/fields.h"
+#include "base/util/ascii.h"
 
 namespace braid::temporal {
 namespace {
@@ -136,14 +137,15 @@ Result<Moment> place_in_zone(Moment local, const Fields& fields, std::int64_t no
 std::optional<std::int64_t> start_of_period(std::string_view unit, std::int64_t days) {
   const CivilDate date = civil_date(days);
   const auto years = [&](int count) { return month_start(floor_div(date.year, count) * count, 1); };
-  if (same_name(unit, "millennium")) return years(1000);
-  if (same_name(unit, "century")) return years(100);
-  if (same_name(unit, "decade")) return years(10);
-  if (same_name(unit, "year")) return years(1);
-  if (same_name(unit, "weekYear")) return week_year_start(week_date(days).year);
-  if (same_name(unit, "quarter")) return month_start(date.year, date.first_month_of_quarter());
-  if (same_name(unit, "month")) return days - date.day + 1;
-  if (same_name(unit, "week")) return days - week_date(days).day + 1;
+  if (base::same_name(unit, "millennium")) return years(1000);
+  if (base::same_name(unit, "century")) return years(100);
+  if (base::same_name(unit, "decade")) return years(10);
+  if (base::same_name(unit, "year")) return years(1);
+  if (base::same_name(unit, "weekYear")) return week_year_start(week_date(days).year);
+  if (base::same_name(unit, "quarter"))
+    return month_start(date.year, date.first_month_of_quarter());
+  if (base::same_name(unit, "month")) return days - date.day + 1;
+  if (base::same_name(unit, "week")) return days - week_date(days).day + 1;
   return std::nullopt;
 }
 
@@ -159,7 +161,7 @@ Result<std::int64_t> truncation_ns(std::string_view unit) {
 
 Result<Fields::Number*> Fields::number(std::string_view name, Kind kind) {
   for (const NumberField& field : kNumberFields) {
-    if (field.belongs_to(kind) && same_name(name, field.name)) return &(this->*field.member);
+    if (field.belongs_to(kind) && base::same_name(name, field.name)) return &(this->*field.member);
   }
   std::string message = fmt::format("{}() has no component {}; use", name_of(kind), excerpt(name));
   for (const NumberField& field : kNumberFields) {

@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "base/temporal/fields.h"
 
-#include <algorithm>
-
 #include "base/temporal/iso.h"
+#include "base/util/ascii.h"
 
 namespace braid::temporal {
 namespace {
@@ -42,15 +41,16 @@ constexpr DurationField kDurationFields[] = {
 
 std::optional<Wide> date_field(std::int64_t days, std::string_view name) {
   const CivilDate date = civil_date(days);
-  if (same_name(name, "year")) return date.year;
-  if (same_name(name, "month")) return date.month;
-  if (same_name(name, "day")) return date.day;
-  if (same_name(name, "quarter")) return (date.month + 2) / 3;
-  if (same_name(name, "week")) return week_date(days).week;
-  if (same_name(name, "weekYear")) return week_date(days).year;
-  if (same_name(name, "dayOfWeek") || same_name(name, "weekDay")) return week_date(days).day;
-  if (same_name(name, "ordinalDay")) return days - month_start(date.year, 1) + 1;
-  if (same_name(name, "dayOfQuarter") || same_name(name, "quarterDay")) {
+  if (base::same_name(name, "year")) return date.year;
+  if (base::same_name(name, "month")) return date.month;
+  if (base::same_name(name, "day")) return date.day;
+  if (base::same_name(name, "quarter")) return (date.month + 2) / 3;
+  if (base::same_name(name, "week")) return week_date(days).week;
+  if (base::same_name(name, "weekYear")) return week_date(days).year;
+  if (base::same_name(name, "dayOfWeek") || base::same_name(name, "weekDay"))
+    return week_date(days).day;
+  if (base::same_name(name, "ordinalDay")) return days - month_start(date.year, 1) + 1;
+  if (base::same_name(name, "dayOfQuarter") || base::same_name(name, "quarterDay")) {
     return days - month_start(date.year, date.first_month_of_quarter()) + 1;
   }
   return std::nullopt;
@@ -58,15 +58,9 @@ std::optional<Wide> date_field(std::int64_t days, std::string_view name) {
 
 }  // namespace
 
-bool same_name(std::string_view left, std::string_view right) {
-  const auto lower = [](char c) { return c >= 'A' && c <= 'Z' ? c - 'A' + 'a' : c; };
-  return std::equal(left.begin(), left.end(), right.begin(), right.end(),
-                    [&](char a, char b) { return lower(a) == lower(b); });
-}
-
 Result<DurationUnit> duration_unit(std::string_view name) {
   for (const DurationField& field : kDurationFields) {
-    if (field.modulus == 0 && same_name(name, field.name)) return field.unit;
+    if (field.modulus == 0 && base::same_name(name, field.name)) return field.unit;
   }
   return invalid(excerpt(name) +
                  " is not a unit of duration(); use years, quarters, months, weeks, days, hours, "
@@ -75,27 +69,27 @@ Result<DurationUnit> duration_unit(std::string_view name) {
 
 std::optional<Wide> number_field(const Moment& value, std::string_view name) {
   if (has_time(value.kind)) {
-    if (same_name(name, "hour")) return value.nanos / kHourNs;
-    if (same_name(name, "minute")) return value.nanos / kMinuteNs % 60;
-    if (same_name(name, "second")) return value.nanos / kSecondNs % 60;
-    if (same_name(name, "millisecond")) return value.nanos % kSecondNs / kMillisecondNs;
-    if (same_name(name, "microsecond")) return value.nanos % kSecondNs / kMicrosecondNs;
-    if (same_name(name, "nanosecond")) return value.nanos % kSecondNs;
+    if (base::same_name(name, "hour")) return value.nanos / kHourNs;
+    if (base::same_name(name, "minute")) return value.nanos / kMinuteNs % 60;
+    if (base::same_name(name, "second")) return value.nanos / kSecondNs % 60;
+    if (base::same_name(name, "millisecond")) return value.nanos % kSecondNs / kMillisecondNs;
+    if (base::same_name(name, "microsecond")) return value.nanos % kSecondNs / kMicrosecondNs;
+    if (base::same_name(name, "nanosecond")) return value.nanos % kSecondNs;
   }
   if (has_zone(value.kind)) {
-    if (same_name(name, "offsetMinutes")) return value.zone.offset / 60;
-    if (same_name(name, "offsetSeconds")) return value.zone.offset;
+    if (base::same_name(name, "offsetMinutes")) return value.zone.offset / 60;
+    if (base::same_name(name, "offsetSeconds")) return value.zone.offset;
   }
   if (value.kind == Kind::date_time) {
-    if (same_name(name, "epochSeconds")) return value.epoch_seconds();
-    if (same_name(name, "epochMillis")) return floor_div(value.epoch_ns(), kMillisecondNs);
+    if (base::same_name(name, "epochSeconds")) return value.epoch_seconds();
+    if (base::same_name(name, "epochMillis")) return floor_div(value.epoch_ns(), kMillisecondNs);
   }
   return has_date(value.kind) ? date_field(value.days, name) : std::nullopt;
 }
 
 std::optional<Wide> number_field(const Duration& value, std::string_view name) {
   for (const auto& [field, unit, modulus] : kDurationFields) {
-    if (!same_name(name, field)) continue;
+    if (!base::same_name(name, field)) continue;
     if (unit.average_ns < kSecondNs) {
       return floor_div(modulus == 0 ? value.time_ns() : Wide{value.nanos}, unit.average_ns);
     }
@@ -108,8 +102,9 @@ std::optional<Wide> number_field(const Duration& value, std::string_view name) {
 }
 
 std::optional<std::string> text_field(const Moment& value, std::string_view name) {
-  const bool wants_zone = same_name(name, "timezone");
-  if (!has_zone(value.kind) || (!wants_zone && !same_name(name, "offset"))) return std::nullopt;
+  const bool wants_zone = base::same_name(name, "timezone");
+  if (!has_zone(value.kind) || (!wants_zone && !base::same_name(name, "offset")))
+    return std::nullopt;
   return wants_zone && !value.zone.name.empty() ? value.zone.name : offset_text(value.zone.offset);
 }
 

@@ -40,7 +40,4 @@ std::optional<Wide> number_field(const Moment& value, std::string_view name);
 std::optional<Wide> number_field(const Duration& value, std::string_view name);
 std::optional<std::string> text_field(const Moment& value, std::string_view name);
 
-/// Equality without regard to the case of ASCII letters.
-bool same_name(std::string_view left, std::string_view right);
-
 }  // namespace braid::temporal

@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 
 #include "base/temporal/iso.h"
+#include "base/util/ascii.h"
 
 namespace braid::temporal {
 namespace {
@@ -20,9 +21,7 @@ class Scanner {
   std::string_view rest() const { return rest_; }
   /// Letters match in either case.
   bool take(char wanted) {
-    if (rest_.empty()) return false;
-    const char c = rest_.front();
-    if ((c >= 'a' && c <= 'z' ? c - 'a' + 'A' : c) != wanted) return false;
+    if (rest_.empty() || base::to_upper(rest_.front()) != wanted) return false;
     rest_.remove_prefix(1);
     return true;
   }

@@ -7,6 +7,7 @@
 #include <cctz/time_zone.h>
 
 #include "base/temporal/zone_abbreviation.h"
+#include "base/util/ascii.h"
 
 namespace braid::temporal {
 namespace {
@@ -37,10 +38,8 @@ bool is_zone_name(std::string_view name) {
   if (name.size() > kNameBytesMax) return false;
   bool starts_part = true;
   for (const char c : name) {
-    const bool is_upper = c >= 'A' && c <= 'Z';
-    const bool is_inner = (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') || c == '_' ||
-                          c == '+' || c == '-' || c == '/';
-    if (!is_upper && (starts_part || !is_inner)) return false;
+    const bool is_inner = base::is_word_byte(c) || c == '+' || c == '-' || c == '/';
+    if (!base::is_upper(c) && (starts_part || !is_inner)) return false;
     starts_part = c == '/';
   }
   return !starts_part;

@@ -5,9 +5,17 @@
 #include <cstdlib>
 
 #include "base/util/error_reason.h"
+#include "base/util/references.h"
 #include "braid/result.h"
 
 namespace braid {
+namespace {
+
+void move_references(std::string& text, std::vector<std::string>& marked) {
+  if (text.find(base::kMarker) != std::string::npos) text = base::plain(marked.emplace_back(text));
+}
+
+}  // namespace
 
 ErrorKind kind_of(ErrorCode code) {
   switch (code) {
@@ -71,9 +79,12 @@ int exit_status_of(ErrorCode code) {
 
 Error::Error(ErrorCode code, std::string message) : Error(code, std::move(message), {}) {}
 
-Error::Error(ErrorCode code, std::string message, std::vector<Detail> details)
-    : body_(std::make_shared<const Body>(
-          Body{code, std::move(message), std::move(details), std::nullopt})) {}
+Error::Error(ErrorCode code, std::string message, std::vector<Detail> details) {
+  Body body{code, std::move(message), std::move(details), std::nullopt};
+  move_references(body.message, body.marked);
+  for (Detail& detail : body.details) move_references(detail.second, body.marked);
+  body_ = std::make_shared<const Body>(std::move(body));
+}
 
 const std::string* Error::detail(std::string_view name) const {
   for (const Detail& detail : body_->details) {
@@ -84,6 +95,7 @@ const std::string* Error::detail(std::string_view name) const {
 
 Error Error::with(std::string name, std::string value) const {
   Body body = *body_;
+  move_references(value, body.marked);
   body.details.emplace_back(std::move(name), std::move(value));
   return Error(std::make_shared<const Body>(std::move(body)));
 }
@@ -125,6 +137,8 @@ std::string to_string(const Error& error) {
 namespace base {
 
 Error rewritten(const Error& error, std::string message, std::vector<Error::Detail> details) {
+  message = marked_text(error, message);
+  for (Error::Detail& detail : details) detail.second = marked_text(error, detail.second);
   const Error copy =
       Error(error.code(), std::move(message), std::move(details)).because(error.reason());
   return error.span() ? copy.at(*error.span()) : copy;

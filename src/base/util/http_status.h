@@ -10,7 +10,7 @@
 #include "base/util/ascii.h"
 #include "braid/error.h"
 
-namespace braid::net {
+namespace braid::base {
 
 inline constexpr std::string_view kStatusDetail = "http_status";
 
@@ -24,4 +24,4 @@ inline int status_of(const Error& error) {
                            : parse_number<int>(*status).value_or(500);
 }
 
-}  // namespace braid::net
+}  // namespace braid::base

@@ -4,15 +4,13 @@
 #include <algorithm>
 #include <vector>
 
+#include "base/util/ascii.h"
+
 namespace braid::base {
 namespace {
 
 // No name is misspelt at such length, and the time is a product of both.
 constexpr std::size_t kLengthMax = 256;
-
-char folded(char letter) {
-  return letter >= 'A' && letter <= 'Z' ? static_cast<char>(letter - 'A' + 'a') : letter;
-}
 
 }  // namespace
 
@@ -29,11 +27,11 @@ std::size_t misspelling_distance(std::string_view left, std::string_view right) 
     last.swap(row);
     row[0] = i;
     for (std::size_t j = 1; j <= right.size(); ++j) {
-      const char a = folded(left[i - 1]);
-      const char b = folded(right[j - 1]);
+      const char a = base::to_lower(left[i - 1]);
+      const char b = base::to_lower(right[j - 1]);
       row[j] = std::min({last[j] + 1, row[j - 1] + 1, last[j - 1] + (a == b ? 0U : 1U)});
       const bool is_swapped =
-          i > 1 && j > 1 && a == folded(right[j - 2]) && b == folded(left[i - 2]);
+          i > 1 && j > 1 && a == base::to_lower(right[j - 2]) && b == base::to_lower(left[i - 2]);
       if (is_swapped) row[j] = std::min(row[j], before_last[j - 2] + 1);
     }
   }

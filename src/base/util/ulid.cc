@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+#include "base/util/ascii.h"
 #include "base/util/assert.h"
 #include "braid/ids.h"
 
@@ -10,8 +11,7 @@ constexpr std::size_t kTextSize = 26;
 constexpr std::size_t kTimeBytes = 6;
 
 int digit_of(char c) {
-  if (c >= 'a' && c <= 'z') c = static_cast<char>(c - 'a' + 'A');
-  const std::size_t at = kAlphabet.find(c);
+  const std::size_t at = kAlphabet.find(base::to_upper(c));
   return at == std::string_view::npos ? -1 : static_cast<int>(at);
 }
 

@@ -183,6 +183,11 @@ Value::Object make_fields(std::initializer_list<std::pair<std::string_view, Valu
   return object;
 }
 
+void append_field(Value::Object& fields, std::string_view name, Value value) {
+  fields.names.emplace_back(name);
+  fields.values.push_back(std::move(value));
+}
+
 const Value* find_field(const Value::Object& fields, std::string_view name) {
   const auto i =
       static_cast<std::size_t>(std::ranges::find(fields.names, name) - fields.names.begin());

@@ -18,6 +18,7 @@ namespace braid::columnar {
 inline constexpr int kFieldDepthMax = 8;
 
 Value::Object make_fields(std::initializer_list<std::pair<std::string_view, Value>> fields);
+void append_field(Value::Object& fields, std::string_view name, Value value);
 /// The value of the first field with this name, or nullptr.
 const Value* find_field(const Value::Object& fields, std::string_view name);
 /// The field if it exists and holds a T, or nullptr.

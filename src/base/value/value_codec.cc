@@ -357,26 +357,4 @@ void encode_row(base::ByteWriter& writer, std::span<const PropertyType* const> t
   }
 }
 
-Result<std::vector<Value>> decode_row(base::ByteReader& reader,
-                                      std::span<const PropertyType* const> types) {
-  const std::string_view presence = reader.raw((types.size() + 7) / 8);
-  const auto present = [&](std::size_t i) {
-    return i / 8 < presence.size() &&
-           (static_cast<std::uint8_t>(presence[i / 8]) >> (i % 8) & 1U) != 0;
-  };
-  for (std::size_t i = types.size(); i < presence.size() * 8; ++i) {
-    if (present(i)) reader.fail();  // V2: padding bits are zero
-  }
-  std::vector<Value> values(types.size());
-  for (std::size_t i = 0; i < types.size() && !reader.failed(); ++i) {
-    if (!present(i)) continue;
-    BRAID_ASSIGN(values[i], decode_value(reader, *types[i]));
-  }
-  if (reader.failed()) {
-    return Error(ErrorCode::corrupt, "a row is cut short or malformed")
-        .with("offset", reader.offset());
-  }
-  return values;
-}
-
 }  // namespace braid::columnar

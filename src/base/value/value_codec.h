@@ -58,9 +58,4 @@ Result<Value> decode_value(base::ByteReader& reader, const PropertyType& type);
 void encode_row(base::ByteWriter& writer, std::span<const PropertyType* const> types,
                 std::span<const Value> values);
 
-/// The reverse. Whether a property may be absent is left to check_value: a type made stricter
-/// reads old rows.
-Result<std::vector<Value>> decode_row(base::ByteReader& reader,
-                                      std::span<const PropertyType* const> types);
-
 }  // namespace braid::columnar

@@ -239,12 +239,6 @@ TEST(CheckValue, LargestValueIs64Mebibytes) {
 
 class RowCodec : public testing::Test {
  protected:
-  Result<std::vector<Value>> decode(std::string_view bytes) {
-    base::ByteReader reader(bytes);
-    BRAID_ASSIGN(auto values, decode_row(reader, pointers_));
-    BRAID_TRY(reader.finish("row"));
-    return values;
-  }
   std::string encode(const std::vector<Value>& values) {
     base::ByteWriter writer;
     encode_row(writer, pointers_, values);
@@ -265,29 +259,6 @@ TEST_F(RowCodec, PresenceComesFirstThenThePresentValues) {
   const std::string bytes = encode(values);
 
   EXPECT_EQ(base::hex(bytes), "0901010001");
-  const auto back = decode(bytes);
-  ASSERT_TRUE(back);
-  EXPECT_EQ(*back, values);
-}
-
-TEST_F(RowCodec, PresenceBitsBeyondTheLastPropertyAreCorrupt) {
-  EXPECT_TRUE(decode(std::string("\x00\x00", 2)));
-  EXPECT_FALSE(decode(std::string("\x00\x02", 2)));
-  EXPECT_FALSE(decode(std::string("\x00\x80", 2)));
-}
-
-TEST_F(RowCodec, CutRowIsCorrupt) {
-  EXPECT_FALSE(decode(""));
-  EXPECT_FALSE(decode(std::string("\x00", 1)));
-  EXPECT_FALSE(decode(std::string("\x01\x00", 2)));
-}
-
-TEST_F(RowCodec, TypeWithoutPropertiesTakesNoBytes) {
-  base::ByteReader reader("");
-  const auto values = decode_row(reader, {});
-  ASSERT_TRUE(values);
-  EXPECT_TRUE(values->empty());
-  EXPECT_TRUE(reader.finish("row"));
 }
 
 }  // namespace

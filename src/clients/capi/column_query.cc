@@ -341,7 +341,7 @@ Result<Table> query_columns(const Snapshot& snapshot, const engine::QueryText& q
   BRAID_TRY(run->read_batches([&table](const auto& plan, auto& context, auto& pipeline) {
     return collect_chunks(plan, context, pipeline, table);
   }));
-  if (const auto& find = compiled->statement().warnings) table.warnings = find(parameters);
+  if (const auto& find = compiled->statement().warnings) table.warnings = find(parameters, 0);
   if (core->catalog()->schema().is_schemaless())
     table.warnings = query_warnings(snapshot, query.text, parameters, query.language);
   table.warnings.insert(table.warnings.end(), run->warnings().begin(), run->warnings().end());

@@ -4,9 +4,8 @@ if(NOT TARGET braid_engine)
   return()
 endif()
 find_package(CLI11 REQUIRED)
-braid_layer(cli DEPS util env value directory schema input gq http packstream
-  cypher engine operations api local identity policy cluster pipeline omnigraph routes bolt json LIBS fmt::fmt CLI11::CLI11
-  PkgConfig::libedit)
+braid_layer(cli DEPS util env value directory schema input json gq cypher core statements admin operations procedures api local
+  http packstream identity policy cluster pipeline omnigraph routes bolt LIBS fmt::fmt CLI11::CLI11 PkgConfig::libedit)
 target_compile_definitions(braid_cli PRIVATE BRAID_VERSION="${PROJECT_VERSION}")
 
 include(BraidStudio)

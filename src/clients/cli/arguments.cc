@@ -3,7 +3,6 @@
 #include "clients/cli/arguments.h"
 
 #include <algorithm>
-#include <cctype>
 #include <map>
 #include <utility>
 
@@ -12,6 +11,7 @@
 #include <fmt/ranges.h>
 
 #include "base/env/env.h"
+#include "base/util/ascii.h"
 #include "base/util/assert.h"
 #include "braid/storage.h"
 #include "clients/cli/file_lists.h"
@@ -51,7 +51,7 @@ OptionText describe_option(const Field& option) {
       option.is_positional ? option.spelled() : std::string(option.placeholder);
   return {.names = {option.spelled()},
           .value = std::string(option.placeholder),
-          .what = option.description(),
+          .what = base::plain(option.description()),
           .choices = WordList(option.choices.begin(), option.choices.end()),
           .is_positional = option.is_positional,
           .is_path = kind == "FILE" || kind == "GRAPH"};
@@ -59,7 +59,7 @@ OptionText describe_option(const Field& option) {
 
 CommandText describe_command(const Commands& commands, const Command& command) {
   CommandText text{std::string(command.last_word()),
-                   std::string(command.summary),
+                   base::plain(command.summary),
                    example_text(command.examples),
                    {describe_option(kHelpFlag)},
                    {}};
@@ -104,7 +104,7 @@ std::string unescaped(const std::string& word) { return word == kEscapedTerminat
 void bind_option(CLI::App& app, ParsedOption& slot) {
   const Field& option = slot.declared;
   const std::string name = option.spelled();
-  const std::string description = option.description();
+  const std::string description = base::plain(option.description());
   if (option.is_flag()) {
     slot.parsed = app.add_flag(name, slot.flag, description);
     return;
@@ -141,8 +141,9 @@ void bind_command(CLI::App& app, const Command& command, ParsedCommand& slot) {
   for (const ParsedOption& option : slot.options) {
     const Field& declared = option.declared;
     option.parsed->group(std::string(option_heading(command, declared)));
-    if (!declared.needs.empty()) option.parsed->needs(command.spelled(declared.needs));
-    if (!declared.excludes.empty()) option.parsed->excludes(command.spelled(declared.excludes));
+    if (!declared.needs.empty()) option.parsed->needs(command.named(declared.needs).spelled());
+    if (!declared.excludes.empty())
+      option.parsed->excludes(command.named(declared.excludes).spelled());
   }
 }
 
@@ -223,8 +224,8 @@ std::string supply_graph(const Arguments& arguments, const Surroundings& surroun
 
 std::string check_positional(const Field& option, const WordList& values) {
   if (values.empty() && option.is_required) {
-    std::string help(option.help);
-    help.front() = static_cast<char>(std::tolower(static_cast<unsigned char>(help.front())));
+    std::string help = base::plain(option.help);
+    help.front() = base::to_lower(help.front());
     return fmt::format("{} is missing: specify {}", option.spelled(), help);
   }
   for (const std::string& value : values) {
@@ -289,7 +290,7 @@ std::string check_combination(const Arguments& arguments) {
     if (option.is_file()) readers += std::ranges::count(arguments.texts(option), "-");
   }
   if (readers > 1) return "standard input (-) can be read only once";
-  return command.check == nullptr ? "" : command.check(arguments);
+  return command.check == nullptr ? "" : base::plain(command.check(arguments));
 }
 
 /// Removes and returns the words after "--" if the command has a positional argument for them.
@@ -360,7 +361,7 @@ std::variant<Arguments, Usage> parse_arguments(const Commands& commands, const W
     BRAID_ASSERT(!bound.contains(command.name));
     CLI::App& above = parent.empty() ? program : *bound[parent].app;
     const std::string word(command.last_word());
-    CLI::App* const app = above.add_subcommand(word, std::string(command.summary));
+    CLI::App* const app = above.add_subcommand(word, base::plain(command.summary));
     if (word == "version" || std::ranges::count(words, word) > 0)  // --version runs it too
       bind_command(*app, command, bound[command.name]);
   }

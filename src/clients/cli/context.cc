@@ -13,9 +13,9 @@
 #include "clients/cli/reject_files.h"
 #include "clients/cli/remote/client.h"
 #include "clients/cli/remote/endpoint.h"
-#include "engine/core/session.h"
 #include "engine/operations/common_fields.h"
 #include "engine/operations/embedding_environment.h"
+#include "engine/statements/session/session.h"
 
 namespace braid::cli {
 namespace {

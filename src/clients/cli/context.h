@@ -47,7 +47,7 @@ class Context final : public ops::Call {
   /// together and in order. `not_found` for a pattern or directory without files.
   Result<std::vector<std::string>> expand_inputs(std::vector<std::string> names) const override;
   env::FileSystem& files() const override { return console_.files(); }
-  engine::OutputTarget& output_files() override { return output_files_; }
+  Result<engine::OutputTarget*> output_files() override { return &output_files_; }
   Result<std::unique_ptr<ops::Rejects>> open_rejects(
       const std::string& name, const std::vector<std::string>& inputs) override;
   Status flush() override { return console_.flush(); }

@@ -30,6 +30,12 @@ BRAID_COMMAND_GROUPS(BRAID_DECLARE_GROUP)
 BRAID_COMMAND_EXTENSIONS(BRAID_DECLARE_GROUP)
 #undef BRAID_DECLARE_GROUP
 
+inline constexpr Field kStoredQueries{
+    .name = "queries",
+    .placeholder = "PATH",
+    .help = "A file or directory of stored queries; can be repeated",
+    .repeats = true};
+
 const Commands& all_commands();
 
 /// The row that runs for a command: `merge` is short for `branch merge`.

@@ -2,7 +2,6 @@
 #include "clients/ros2/discovery.h"
 
 #include <algorithm>
-#include <cctype>
 #include <cstdint>
 #include <string_view>
 #include <utility>
@@ -12,6 +11,7 @@
 
 #include "base/env/file_system.h"
 #include "base/env/terminal.h"
+#include "base/util/ascii.h"
 
 namespace braid::ros2 {
 namespace {
@@ -36,9 +36,9 @@ std::string_view take_until(std::string_view& text, std::string_view separator) 
 }
 
 Result<std::string> peer_elements(std::string_view peers) {
-  const auto is_address_character = [](unsigned char c) {
-    return std::isalnum(c) != 0 ||
-           std::string_view(".:-_[]%").find(static_cast<char>(c)) != std::string_view::npos;
+  const auto is_address_character = [](char c) {
+    return base::is_alphanumeric(c) ||
+           std::string_view(".:-_[]%").find(c) != std::string_view::npos;
   };
   std::string elements;
   while (!peers.empty()) {
@@ -89,8 +89,7 @@ std::vector<std::string> interface_elements(std::string_view xml) {
       take_until(xml, "-->");
       continue;
     }
-    std::string element(xml.substr(0, xml.find('<')));
-    for (char& c : element) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
+    std::string element = base::lower_case(xml.substr(0, xml.find('<')));
     const std::string name = element.substr(0, element.find_first_of(" \t\r\n/>"));
     if (name.empty() || !std::string_view("networkinterfaceaddress").starts_with(name)) continue;
     element.erase(0, name.size());

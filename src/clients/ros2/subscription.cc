@@ -10,6 +10,8 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "base/util/ascii.h"
+
 namespace braid::ros2 {
 namespace {
 
@@ -44,8 +46,8 @@ Result<std::int32_t> checked(std::int32_t result, std::string_view action) {
 bool is_topic_name(std::string_view name) {
   char previous = 0;
   for (const char c : name) {
-    const bool is_letter = (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || c == '_';
-    if (!is_letter && (previous == '/' || (c != '/' && (c < '0' || c > '9')))) return false;
+    const bool is_letter = base::is_letter(c) || c == '_';
+    if (!is_letter && (previous == '/' || (c != '/' && !base::is_digit(c)))) return false;
     previous = c;
   }
   return name.starts_with('/') && previous != '/';

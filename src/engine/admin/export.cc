@@ -6,6 +6,8 @@
 #include <vector>
 
 #include "base/columns/arrow/ipc_writer.h"
+#include "braid/graph.h"
+#include "engine/core/guarded.h"
 #include "engine/core/snapshot_core.h"
 #include "engine/statements/query_run.h"
 #include "engine/statements/result_types.h"
@@ -13,6 +15,7 @@
 #include "formats/output/buffered_sink.h"
 #include "formats/output/writers.h"
 #include "storage/table/schemaless_row.h"
+#include "txn/write/callers_function.h"
 
 namespace braid::engine {
 namespace {
@@ -172,3 +175,33 @@ Status SnapshotCore::export_jsonl(const ExportOptions& options, const ExportSink
 }
 
 }  // namespace braid::engine
+
+namespace braid {
+namespace {
+
+using engine::guarded;
+
+/// As the caller's, but for what it throws.
+ExportSink without_exceptions(const ExportSink& sink) {
+  return [&sink](std::string_view piece) {
+    return write::call_out("sink", [&] { return sink(piece); });
+  };
+}
+
+}  // namespace
+
+Status Snapshot::query_arrow(std::string_view text, const Parameters& parameters,
+                             const QueryOptions& options, const ExportSink& sink) const {
+  return guarded(
+      [&] { return core_->query_arrow(text, parameters, options, without_exceptions(sink)); });
+}
+
+Status Snapshot::export_jsonl(const ExportOptions& options, const ExportSink& sink) const {
+  return guarded([&] { return core_->export_jsonl(options, without_exceptions(sink)); });
+}
+
+Status Snapshot::export_arrow(std::string_view type, const ExportSink& sink) const {
+  return guarded([&] { return core_->export_arrow(type, without_exceptions(sink)); });
+}
+
+}  // namespace braid

@@ -45,8 +45,8 @@ bool matches_tags(const std::string& header, const blob::Info& info, bool includ
 
 Status refuse_range(Call& call, std::uint64_t size) {
   const Error error =
-      net::http_error(416, ErrorCode::bad_request,
-                      fmt::format("the range is outside the value, which has {} bytes", size));
+      base::http_error(416, ErrorCode::bad_request,
+                       fmt::format("the range is outside the value, which has {} bytes", size));
   return call.reply(call.error_body(error), 416,
                     {{"Content-Type", std::string(kJsonMedia)},
                      {"Content-Range", fmt::format("bytes */{}", size)}});

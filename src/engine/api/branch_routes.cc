@@ -9,6 +9,7 @@
 #include "engine/operations/groups/branch.h"
 #include "engine/operations/reports.h"
 #include "engine/operations/words.h"
+#include "engine/statements/branch_statement.h"
 #include "formats/json/json.h"
 
 namespace braid::api {
@@ -99,7 +100,7 @@ Status handle_merge(Call& call) {
   Value::Object body = json::object({{"source", source},
                                      {"target", options.branch},
                                      {"source_commit_id", ops::commit_value(result.source)},
-                                     {"outcome", ops::outcome_name(result.outcome)},
+                                     {"outcome", engine::merge_outcome_name(result.outcome)},
                                      {"commit", Value()}});
   if (result.receipt) add_receipt(body, *result.receipt, options);
   if (is_dry_run) json::set(body, "dry_run", true);

@@ -3,12 +3,27 @@
 
 #include <array>
 
+#include <fmt/format.h>
+
+#include "base/env/env.h"
 #include "engine/api/errors.h"
 #include "engine/api/query_response.h"
 #include "engine/api/typed_json.h"
 #include "formats/json/json.h"
 
 namespace braid::api {
+
+const std::string& own_marker() {
+  static const std::string kOwn = fmt::format("{:016x}", env::real_env().random.u64());
+  return kOwn;
+}
+
+std::string_view Call::marker() const {
+  const std::string* const given = header(kMarkerHeader);
+  const bool is_valid = given != nullptr && given->size() >= 16 && given->size() <= 64 &&
+                        given->find_first_not_of("0123456789abcdef") == std::string::npos;
+  return is_valid ? *given : std::string_view();
+}
 
 Result<std::string> Call::read_body(std::size_t bytes_max) {
   std::string bytes;

@@ -30,6 +30,13 @@ namespace braid::api {
 using Headers = std::vector<std::pair<std::string, std::string>>;
 struct Read;
 
+/// Asks for the references in messages, and gives their marker: 16 to 64 hexadecimal digits.
+inline constexpr const char* kMarkerHeader = "braid-marker";
+/// Sets Caller::is_mcp.
+inline constexpr const char* kMcpHeader = "braid-mcp";
+/// A marker for the requests of this process, which no user can guess.
+const std::string& own_marker();
+
 /// Options that no field of a request sets.
 struct Presets {
   /// As in MutateOptions.
@@ -54,6 +61,7 @@ class Call : public ops::Host {
   virtual const Value::Object& fields() const = 0;
   /// `name` is in lower case. Null if it is absent, or if the adapter has no headers.
   virtual const std::string* header(std::string_view /*name*/) const { return nullptr; }
+  std::string_view marker() const final;
   /// An option that the adapter takes beside the fields, by the name of an operation's field.
   virtual const std::string* option(std::string_view /*name*/) const { return nullptr; }
   /// The next bytes of the body; 0 at its end.

@@ -196,7 +196,7 @@ Result<PageToken> open_page_token(const Call& call, const std::string& binding) 
   BRAID_ASSIGN(const std::string text, call.open_cursor("page" + binding, call.text("page_token")));
   auto parts = split_trimmed(text, '_');
   parts.resize(4);
-  const auto offset = net::parse_number<std::uint64_t>(parts[2]);
+  const auto offset = base::parse_number<std::uint64_t>(parts[2]);
   if (!offset) return bad_field("page_token", "is not a token of this route");
   return PageToken{std::string(parts[0]), std::string(parts[1]), *offset,
                    swap_url_signs(std::string(parts[3]))};

@@ -153,12 +153,13 @@ Status CarriedInputs::begin(const std::string& name, bool is_stream) {
     return Error(ErrorCode::bad_request, "two inputs have the same name").with("file", name);
   Input input{.has_path = !is_stream && inputs_.size() < kSeparateInputsMax};
   if (inputs_.size() > kSeparateInputsMax) {
-    input.file = inputs_[last_].file;
+    input.spool = inputs_[last_].spool;
     input.begin = input.end = inputs_[last_].end;
   } else {
-    Result<env::FileHandle> file = env::FileHandle::temporary();
-    if (!file) return Error(ErrorCode::io_error, "the server cannot create a temporary file");
-    input.file = std::make_shared<const env::FileHandle>(*std::move(file));
+    if (space_ == nullptr) space_ = std::make_shared<env::SpaceCharge>();
+    input.spool = std::make_shared<env::Spool>(0U, space_);
+    if (!input.spool->flush())
+      return Error(ErrorCode::io_error, "the server cannot create a temporary file");
   }
   last_ = name;
   inputs_[name] = std::move(input);
@@ -167,11 +168,10 @@ Status CarriedInputs::begin(const std::string& name, bool is_stream) {
 
 Status CarriedInputs::append(std::string_view bytes) {
   Input& input = inputs_[last_];
-  BRAID_TRY(space_.grow(bytes.size()));
-  if (const Status written = input.file->write_at(input.end, bytes); !written)
-    return Error(written.error().code(), "the server cannot store the input in a temporary file");
-  input.end += bytes.size();
-  return Unit{};
+  Status written = input.spool->append(bytes);
+  input.end = input.spool->size();
+  if (written || written.error().detail("errno") == nullptr) return written;
+  return Error(written.error().code(), "the server cannot store the input in a temporary file");
 }
 
 void CarriedInputs::fail(Error error) {
@@ -192,14 +192,10 @@ LoadSource CarriedInputs::source(const std::string& name) const {
         Error(ErrorCode::not_found, "the request does not contain this file").with("file", name);
   }
   const auto read = [rest](char* out, std::size_t size) -> Result<std::size_t> {
-    const Input& input = *rest;
-    if (input.begin == input.end && input.error) return *input.error;
-    BRAID_ASSIGN(const std::string bytes,
-                 input.file->read_at(input.begin, std::min(size, input.end - input.begin)));
-    rest->begin += bytes.size();
-    return bytes.copy(out, size);
+    if (rest->begin == rest->end && rest->error) return *rest->error;
+    return rest->spool->read(rest->begin, out, std::min(size, rest->end - rest->begin));
   };
-  return {name, read, nullptr, rest->has_path ? rest->file->path() : ""};
+  return {name, read, nullptr, rest->has_path ? rest->spool->file()->path() : ""};
 }
 
 std::string command_path(const ops::Operation& command) {

@@ -11,8 +11,7 @@
 #include <string_view>
 #include <vector>
 
-#include "base/env/file_handle.h"
-#include "base/env/upload_space.h"
+#include "base/env/spool.h"
 #include "braid/graph_types.h"
 #include "engine/api/route.h"
 #include "engine/operations/arguments.h"
@@ -36,7 +35,7 @@ class CarriedInputs {
 
  private:
   struct Input {
-    std::shared_ptr<const env::FileHandle> file = {};
+    std::shared_ptr<env::Spool> spool = {};
     std::uint64_t begin = 0;
     std::uint64_t end = 0;
     bool has_path = false;
@@ -47,7 +46,7 @@ class CarriedInputs {
   std::map<std::string, Input> inputs_;
   std::map<std::string, LoadSource> lent_;
   std::string last_;
-  env::UploadSpace space_;
+  std::shared_ptr<env::SpaceCharge> space_;
 };
 
 struct CommandRequest {

@@ -24,16 +24,14 @@ constexpr std::pair<std::string_view, ops::Field> kOptionHeaders[] = {
     {"braid-fence", ops::kFence},          {"braid-purpose", ops::kPurpose}};
 
 std::string output_type_of(const ops::Arguments& arguments) {
-  const std::string_view name = arguments.operation().name;
+  using enum ops::Operation::Output;
+  const auto output = arguments.operation().output;
   const std::string format = arguments.has(ops::kFormat) ? arguments.text(ops::kFormat) : "";
-  if (format == "jsonl" || name == "feed" || (name == "export" && format.empty()))
-    return "application/x-ndjson";
+  if (format == "jsonl" || (output == kRecords && format.empty())) return "application/x-ndjson";
   if (format.starts_with("csv")) return "text/csv; charset=utf-8";
   if (format == "table" || format == "kv") return "text/plain; charset=utf-8";
   const bool is_json = format == "json" || (format.empty() && arguments.has(ops::kJson));
-  return is_json && !name.starts_with("blob get") && name != "job stream"
-             ? "application/json"
-             : "application/octet-stream";
+  return is_json && output != kBytes ? "application/json" : "application/octet-stream";
 }
 
 /// As JsonOptions::safe_integers.
@@ -56,7 +54,7 @@ class RejectedRows final : public ops::Rejects {
     if (bytes_ > kBytesMax) {
       return Error(ErrorCode::resource_limit, "the rejected rows do not fit in a response")
           .with("limit", kBytesMax)
-          .with("remedy", "load fewer rows at a time, or use \"braid load --rejects\"");
+          .with("remedy", "load fewer rows at a time, or use \"<@load <rejects>>\""_refs);
     }
     rows_.emplace_back(json::object(
         {{"text", ops::well_formed(row.text)}, {"error", ops::error_value(row.error)}}));
@@ -83,9 +81,10 @@ class CommandCall final : public ServedCall {
       json::set(*result_, "rejected_rows", std::move(rejected_));
     if (const auto code = failure()) {
       ErrorCode shown = ErrorCode::constraint_violation;
-      for (const ErrorCode other : {ErrorCode::precondition_failed, ErrorCode::corrupt}) {
-        if (exit_status_of(*code) == exit_status_of(other)) shown = other;
-      }
+      const ErrorKind kind = kind_of(*code);
+      if (kind == ErrorKind::kConflict || kind == ErrorKind::kFenced)
+        shown = ErrorCode::precondition_failed;
+      if (kind == ErrorKind::kCorrupt) shown = ErrorCode::corrupt;
       return fail({shown, "the command failed; see \"result\""});
     }
     if (result_ && type_ == kJsonMedia) return outer().reply(*std::move(result_), 200, notices_);
@@ -192,18 +191,6 @@ class CommandCall final : public ServedCall {
     return outer().reply_error(error, members);
   }
 
-  static Error no_files() { return {ErrorCode::unsupported, "this request cannot write files"}; }
-  bool is_directory(const std::string& /*path*/) override { return false; }
-  Result<std::vector<std::string>> list(const std::string& /*directory*/) override {
-    return no_files();
-  }
-  Status create_directory(const std::string& /*path*/) override { return no_files(); }
-  Status write(const std::string& /*path*/,
-               const std::function<Status(const ExportSink&)>& /*produce*/) override {
-    return no_files();
-  }
-  Status publish() override { return no_files(); }
-
   std::string type_;
   Value::List rejected_;
   mutable Headers notices_;
@@ -285,26 +272,20 @@ Error ServedCall::without_location(const Error& error) const {
   return base::rewritten(error, outer_.without_location(error.message()), std::move(details));
 }
 
-bool ServedCall::reports_errors() const {
-  const std::string_view name = arguments().operation().name;
-  return name == "verify" || name == "recovery list" || name == "projection status";
-}
-
 Result<Graph> ServedCall::reader(OpenOptions open) const {
   if (open.up_to == Position()) return outer_.graph();
-  return Error(ErrorCode::unsupported, "a server cannot export with --up-to")
-      .with("remedy", "use --at, or run the command on the graph's directory");
+  return Error(ErrorCode::unsupported, "a server cannot export with <up_to>"_refs)
+      .with("remedy", "use <at>, or run the command on the graph's directory"_refs);
 }
 
 Route command_route(const ops::Operation& command) {
   Route route{fmt::format("command_{}", command.name), "POST",
-              "/graphs/{graph}" + command_path(command), std::string(command.summary)};
+              "/graphs/{graph}" + command_path(command), base::plain(command.summary)};
   std::ranges::replace_if(route.name, [](char c) { return c == ' ' || c == '-'; }, '_');
-  route.needs_signature = command.name == "job stream";
+  route.needs_signature = command.needs_signature;
   const bool streams = command.find(kFollowOption.name) != nullptr ||
                        command.find(kOutputOption.name) != nullptr || route.needs_signature;
-  // An operator needs `requests` most while reads are overloaded.
-  if (streams || command.parent_name() == "requests") route.admission = Route::Admission::kStream;
+  if (streams || command.is_urgent) route.admission = Route::Admission::kStream;
   if (command.access.writes()) route.admission = Route::Admission::kWrite;
   route.actions = command.access.actions;
   route.commit_owners = command.access.commit_owners;

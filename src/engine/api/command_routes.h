@@ -22,7 +22,7 @@ Status seal_stream(const Call& call, job::StreamOptions& options);
 
 /// An operation that runs for a request: with the caller's handle and the request's inputs. Its
 /// file system is empty. A subclass sends the results.
-class ServedCall : public ops::Call, protected engine::OutputTarget {
+class ServedCall : public ops::Call {
  public:
   ServedCall(api::Call& request_call, const CommandRequest& request)
       : Call(request.arguments), outer_(request_call), inputs_(request.inputs) {}
@@ -35,13 +35,11 @@ class ServedCall : public ops::Call, protected engine::OutputTarget {
   }
   LoadSource stream_input(const std::string& name) final;
   env::FileSystem& files() const final { return no_files_; }
-  engine::OutputTarget& output_files() final { return *this; }
 
  protected:
   api::Call& outer() const { return outer_; }
   Error without_location(const Error& error) const;
-  /// Whether the result may name the graph's files.
-  bool reports_errors() const;
+  bool reports_errors() const { return arguments().operation().reports_errors; }
 
  private:
   Result<Graph> reader(OpenOptions open) const final;

@@ -2,7 +2,6 @@
 #include "engine/api/errors.h"
 
 #include <map>
-#include <utility>
 
 #include "base/util/ascii.h"
 #include "base/util/utf8.h"
@@ -84,7 +83,7 @@ bool has_partial_effects(const Error& error) {
 
 std::uint64_t detail_number(const Error& error, std::string_view name, std::uint64_t fallback) {
   const std::string* const text = error.detail(name);
-  return text == nullptr ? fallback : net::parse_number<std::uint64_t>(*text).value_or(fallback);
+  return text == nullptr ? fallback : base::parse_number<std::uint64_t>(*text).value_or(fallback);
 }
 
 Value span_of(const Error& error, bool has_length) {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// An error as a JSON object. net::http_error() makes one with a specific status, such as 415.
+// An error as a JSON object. base::http_error() makes one with a specific status, such as 415.
 // Layer: api. Threads: pure; any thread.
 #pragma once
 

@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "base/util/references.h"
 #include "base/util/similar_name.h"
 #include "engine/api/header_values.h"
 #include "formats/json/json.h"
@@ -85,7 +86,7 @@ Error unknown_field(const std::vector<Field>& declared, const std::string& prefi
   names.reserve(declared.size());
   for (const Field& field : declared) names.push_back(field.name);
   std::string remedy = base::did_you_mean(name, names, std::identity());
-  if (names.empty()) remedy = "this route takes no fields";
+  if (names.empty()) remedy = "this <=|route> takes no fields"_refs;
   if (remedy.empty()) remedy = fmt::format("the fields are: {}", fmt::join(names, ", "));
   return field_error(prefix + name, "is unknown").with("remedy", remedy);
 }

@@ -5,6 +5,7 @@
 #include <charconv>
 
 #include "base/util/ascii.h"
+#include "base/util/percent.h"
 #include "base/util/utf8.h"
 
 namespace braid::api {
@@ -14,16 +15,14 @@ std::vector<std::string_view> split_trimmed(std::string_view text, char separato
   parts.reserve(8);  // the router splits each path
   for (;;) {
     const std::size_t end = text.find(separator);
-    std::string_view part = text.substr(0, end);
-    part.remove_prefix(std::min(part.size(), part.find_first_not_of(" \t")));
-    parts.push_back(part.substr(0, part.find_last_not_of(" \t") + 1));
+    parts.push_back(base::trim_blanks(text.substr(0, end)));
     if (end == std::string_view::npos) return parts;
     text.remove_prefix(end + 1);
   }
 }
 
 std::string bare_media_type(std::string_view value) {
-  return net::lower_case(split_trimmed(value, ';').front());
+  return base::lower_case(split_trimmed(value, ';').front());
 }
 
 std::string_view preferred_media(const std::string* accept,
@@ -51,8 +50,8 @@ std::optional<ByteRange> parse_byte_range(std::string_view value, std::uint64_t 
   if (!value.starts_with(kUnit)) return std::nullopt;
   const auto bounds = split_trimmed(value.substr(kUnit.size()), '-');
   if (bounds.size() != 2) return std::nullopt;
-  const auto first = net::parse_number<std::uint64_t>(bounds[0]);
-  const auto last = net::parse_number<std::uint64_t>(bounds[1]);
+  const auto first = base::parse_number<std::uint64_t>(bounds[0]);
+  const auto last = base::parse_number<std::uint64_t>(bounds[1]);
   if (bounds[0].empty() && last)
     return ByteRange{size - std::min(size, *last), std::min(size, *last)};
   if (!first || (last ? *last < *first : !bounds[1].empty())) return std::nullopt;
@@ -72,23 +71,15 @@ std::vector<std::string> parse_entity_tags(std::string_view value, bool includes
 }
 
 Result<std::string> percent_decode(std::string_view text, bool is_query) {
-  std::string decoded;
-  for (std::size_t i = 0; i < text.size(); ++i) {
-    if (text[i] != '%') {
-      decoded += is_query && text[i] == '+' ? ' ' : text[i];
-      continue;
-    }
-    const auto byte = net::parse_number<std::uint8_t>(text.substr(i + 1, 2), 16);
-    if (!byte || i + 2 >= text.size()) {
-      return Error(ErrorCode::bad_request, "the URL has an invalid escape; write % itself as %25");
-    }
-    decoded += static_cast<char>(*byte);
-    i += 2;
-  }
-  if (base::utf8_end(decoded) != decoded.size()) {
+  std::string spaced;
+  if (is_query) text = spaced = base::replace_all(std::string(text), "+", " ");
+  std::optional<std::string> decoded = base::percent_decode_strictly(text);
+  if (!decoded)
+    return Error(ErrorCode::bad_request, "the URL has an invalid escape; write % itself as %25");
+  if (base::utf8_end(*decoded) != decoded->size()) {
     return Error(ErrorCode::bad_request, "the decoded URL is not valid UTF-8");
   }
-  return decoded;
+  return *std::move(decoded);
 }
 
 Result<UrlParameters> parse_query_string(std::string_view text) {

@@ -88,9 +88,9 @@ Result<LoadOptions> load_options(Call& call, LoadNotes& notes) {
   options.dry_run = call.flag("dry_run");
   options.skip_bad_rows = call.flag("skip_bad_rows");
   options.allow_empty = call.flag("allow_empty");
-  options.warn = [&notes](const LoadWarning& warning) {
+  options.warn = [&](const LoadWarning& warning) {
     Value::Object entry = json::object({{"kind", warning.kind},
-                                        {"message", warning.message},
+                                        {"message", call.for_caller(warning.marked)},
                                         {"line", warning.line},
                                         {"column", warning.column}});
     // The table of a file that has several, or the name that the request gave.
@@ -98,10 +98,11 @@ Result<LoadOptions> load_options(Call& call, LoadNotes& notes) {
       json::set(entry, "file", warning.file);
     notes.warnings.emplace_back(std::move(entry));
   };
-  options.bad_row = [&notes](const BadRow& row) -> Status {
+  options.bad_row = [&](const BadRow& row) -> Status {
     if (++notes.bad_row_count > kBadRowsReported) return Unit{};
-    Value::Object entry = json::object({{"error", row.error.message()}});
-    for (const auto& [name, value] : row.error.details()) json::set(entry, name, value);
+    const Error error = call.for_caller(row.error);
+    Value::Object entry = json::object({{"error", error.message()}});
+    for (const auto& [name, value] : error.details()) json::set(entry, name, value);
     notes.bad_rows.emplace_back(std::move(entry));
     return Unit{};
   };

@@ -93,7 +93,6 @@ shape::Field all_field() {
 
 void add_query_routes(Routes& routes) {
   using shape::Fields, shape::branch, shape::join, shape::object, shape::required, shape::text;
-  using enum Action;
   const Fields statement{required(text("query", "The text of the statement")),
                          text("name", "The query to run, if a .gq text has several"),
                          parameters_field(),
@@ -104,7 +103,6 @@ void add_query_routes(Routes& routes) {
                     .method = "POST",
                     .path = "/graphs/{graph}/query",
                     .summary = "Run a read query",
-                    .actions = {kRead, kDomainRead},
                     .body = Route::Body::kJson,
                     .request = join(statement, read_option_fields()),
                     .response = read_shape(),
@@ -116,10 +114,6 @@ void add_query_routes(Routes& routes) {
                     .path = "/graphs/{graph}/mutate",
                     .summary = "Run a mutation as one commit",
                     .admission = Route::Admission::kWrite,
-                    .actions = {kChange, kRead, kDomainRead, kDomainChange, kBranchCreate,
-                                kBranchDelete, kBranchMerge, kSchemaApply, kBranchReview},
-                    .commit_owners = {"mutate", "create_branch", "delete_branch", "merge",
-                                      "apply_schema", "commit", "review"},
                     .body = Route::Body::kJson,
                     .request = join(statement, join({branch(), all_field()}, limit_fields())),
                     .response = write_shape(),

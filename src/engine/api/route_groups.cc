@@ -17,8 +17,8 @@ void inherit_or_narrow(std::vector<T>& own, const std::vector<T>& of_row) {
 }
 
 void take_access_of_row(Route& route) {
-  const auto row = std::ranges::find(ops::all_operations(), route.operation, &ops::Operation::name);
-  BRAID_ASSERT(row != ops::all_operations().end());
+  const ops::Operation* const row = ops::row_named(route.operation);
+  BRAID_ASSERT(row != nullptr);
   inherit_or_narrow(route.actions, row->access.actions);
   inherit_or_narrow(route.commit_owners, row->access.commit_owners);
   if (row->access.writes()) route.admission = Route::Admission::kWrite;

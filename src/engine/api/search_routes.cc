@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // /search: text, vector and hybrid search without a query language.
 #include "engine/api/query_response.h"
-#include "engine/api/response.h"
 #include "engine/api/route_groups.h"
 #include "engine/api/typed_json.h"
 #include "engine/operations/groups/search.h"

@@ -14,7 +14,7 @@ namespace {
 /// `prefix` is the parameter's name in lower case, followed by "=".
 std::string_view header_parameter(std::string_view value, std::string_view prefix) {
   for (std::string_view part : split_trimmed(value, ';')) {
-    if (!net::lower_case(part).starts_with(prefix)) continue;
+    if (!base::lower_case(part).starts_with(prefix)) continue;
     part.remove_prefix(prefix.size());
     return part.size() >= 2 && part.front() == '"' ? part.substr(1, part.size() - 2) : part;
   }
@@ -33,7 +33,7 @@ double accept_weight(std::string_view accept, std::string_view offer) {
   for (const std::string& range : ranges) {
     for (const std::string_view item : split_trimmed(accept, ',')) {
       if (bare_media_type(item) != range) continue;
-      return specificity * net::parse_number<double>(header_parameter(item, "q=")).value_or(1);
+      return specificity * base::parse_number<double>(header_parameter(item, "q=")).value_or(1);
     }
     specificity -= 1e-6;  // breaks ties only: a weight has three decimals
   }
@@ -45,9 +45,9 @@ double accept_weight(std::string_view accept, std::string_view offer) {
 Result<std::string> utf8_request_media(Call& call) {
   const std::string* const type = call.header("content-type");
   if (type == nullptr) return std::string();
-  const std::string charset = net::lower_case(header_parameter(*type, "charset="));
+  const std::string charset = base::lower_case(header_parameter(*type, "charset="));
   if (charset.empty() || charset == "utf-8" || charset == "us-ascii") return bare_media_type(*type);
-  return net::http_error(415, ErrorCode::bad_request, "the request body must be in UTF-8");
+  return base::http_error(415, ErrorCode::bad_request, "the request body must be in UTF-8");
 }
 
 Result<std::string> read_sparql_body(Call& call) {
@@ -71,8 +71,8 @@ Result<std::string_view> negotiate_media(Call& call, std::span<const std::string
     }
   }
   if (!best.empty()) return best;
-  return net::http_error(406, ErrorCode::bad_request,
-                         fmt::format("Accept must allow one of: {}", fmt::join(offers, ", ")));
+  return base::http_error(406, ErrorCode::bad_request,
+                          fmt::format("Accept must allow one of: {}", fmt::join(offers, ", ")));
 }
 
 BodyStream negotiated_body(Call& call, std::string_view media, const Snapshot& snapshot) {
@@ -111,7 +111,7 @@ Result<std::vector<FormPart>> split_multipart(std::string_view content_type,
       part.content.remove_prefix(std::min(line.size() + 1, part.content.size()));
       if (line.ends_with('\r')) line.remove_suffix(1);
       if (line.empty() && !is_first) break;
-      const std::string name = net::lower_case(line.substr(0, line.find(':')));
+      const std::string name = base::lower_case(line.substr(0, line.find(':')));
       if (name == "content-type") part.content_type = split_trimmed(line, ':').back();
       if (name == "content-disposition") part.file_name = header_parameter(line, "filename=");
     }

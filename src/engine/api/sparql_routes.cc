@@ -86,9 +86,9 @@ Status handle_sparql_get(Call& call) { return answer_sparql_query({call}, call.t
 Status handle_sparql_post(Call& call) {
   BRAID_ASSIGN(const std::string media, utf8_request_media(call));
   if (media != kFormMedia && media != kSparqlQueryMedia && media != kSparqlUpdateMedia) {
-    return net::http_error(415, ErrorCode::bad_request,
-                           "Content-Type must be application/sparql-query, "
-                           "application/sparql-update or application/x-www-form-urlencoded");
+    return base::http_error(415, ErrorCode::bad_request,
+                            "Content-Type must be application/sparql-query, "
+                            "application/sparql-update or application/x-www-form-urlencoded");
   }
   BRAID_ASSIGN(std::string body, read_sparql_body(call));
   ProtocolRequest request{call};

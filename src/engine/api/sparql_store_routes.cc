@@ -35,9 +35,9 @@ Error no_rdf_graph_selected() {
 }
 
 Result<std::vector<RdfSource>> uploaded_rdf(Call& call) {
-  const Error unknown = net::http_error(415, ErrorCode::bad_request,
-                                        "Content-Type must be text/turtle, application/n-triples, "
-                                        "application/n-quads or application/trig");
+  const Error unknown = base::http_error(415, ErrorCode::bad_request,
+                                         "Content-Type must be text/turtle, application/n-triples, "
+                                         "application/n-quads or application/trig");
   BRAID_ASSIGN(const std::string media, utf8_request_media(call));
   std::vector<RdfSource> sources;
   if (const auto syntax = rdf::syntax_of_media(media)) {
@@ -120,7 +120,6 @@ void add_graph_store_routes(Routes& routes) {
                     .path = "/graphs/{graph}/rdf",
                     .summary = "Stream an RDF graph or the whole dataset",
                     .admission = Route::Admission::kStream,
-                    .actions = {Action::kExport, Action::kRead},
                     .request = shape::join(fields, {shape::snapshot()}),
                     .response_types = media,
                     .operation = "export",

@@ -3,9 +3,9 @@
 
 #include <utility>
 
-#include "engine/admin/erase/written_key.h"
 #include "engine/core/graph_core.h"
 #include "engine/core/snapshot_core.h"
+#include "engine/core/written_key.h"
 #include "storage/schema/evolution.h"
 #include "txn/history/blame.h"
 

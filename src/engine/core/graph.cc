@@ -16,9 +16,6 @@
 #include "engine/core/handles.h"
 #include "engine/core/load.h"
 #include "engine/core/snapshot_core.h"
-#include "engine/statements/branch_statement.h"
-#include "engine/statements/procedures/command_statement.h"
-#include "txn/write/callers_function.h"
 #include "txn/write/load_operation.h"
 
 namespace braid {
@@ -67,18 +64,7 @@ LoadSource LoadSource::from_file(std::string path) {
           nullptr, std::move(seekable)};
 }
 
-namespace {
-
 using engine::guarded;
-
-/// As the caller's, but for what it throws.
-ExportSink without_exceptions(const ExportSink& sink) {
-  return [&sink](std::string_view piece) {
-    return write::call_out("sink", [&] { return sink(piece); });
-  };
-}
-
-}  // namespace
 
 Snapshot::Snapshot(std::shared_ptr<const engine::SnapshotCore> core) : core_(std::move(core)) {}
 
@@ -91,38 +77,12 @@ Version Snapshot::version() const {
   return core_->is_visible() ? core_->branch().version : Version{};
 }
 
-Result<QueryResult> Snapshot::query(std::string_view text, const Parameters& parameters,
-                                    std::string_view name) const {
-  QueryOptions options;
-  options.name = name;
-  return query(text, parameters, options);
-}
-
-Result<QueryResult> Snapshot::query(std::string_view text, const Parameters& parameters,
-                                    const QueryOptions& options) const {
-  return guarded([&] { return core_->query(text, parameters, options); });
-}
-
-Status Snapshot::query_arrow(std::string_view text, const Parameters& parameters,
-                             const QueryOptions& options, const ExportSink& sink) const {
-  return guarded(
-      [&] { return core_->query_arrow(text, parameters, options, without_exceptions(sink)); });
-}
-
 Result<QueryResult> Snapshot::read(const DomainRequest& request) const {
   return guarded([&] { return core_->read(request); });
 }
 
 std::string Snapshot::schema() const {
   return core_->is_visible() ? core_->catalog()->text() : std::string();
-}
-
-Status Snapshot::export_jsonl(const ExportOptions& options, const ExportSink& sink) const {
-  return guarded([&] { return core_->export_jsonl(options, without_exceptions(sink)); });
-}
-
-Status Snapshot::export_arrow(std::string_view type, const ExportSink& sink) const {
-  return guarded([&] { return core_->export_arrow(type, without_exceptions(sink)); });
 }
 
 namespace {
@@ -165,31 +125,31 @@ Result<Snapshot> take_snapshot(const Graph& graph, engine::Need needed, const At
 
 Graph::Graph(std::shared_ptr<engine::GraphCore> core) : core_(std::move(core)) {}
 
-Result<Graph> Graph::init(std::string_view path, std::string_view schema,
-                          const InitOptions& init_options, const OpenOptions& options) {
+Result<Graph> engine::init_graph(std::string_view path, std::string_view schema,
+                                 const InitOptions& init_options, const OpenOptions& options) {
   BRAID_TRY(env::check_memory_setting());
   BRAID_ASSIGN(auto core, guarded([&] {
                  return engine::GraphCore::init(env::real_env(), path, schema, init_options,
                                                 core_options(options));
                }));
-  return Graph(std::move(core));
+  return Handles::graph(core);
 }
 
-Result<Graph> Graph::open(std::string_view path, const OpenOptions& options) {
+Result<Graph> engine::open_graph(std::string_view path, const OpenOptions& options) {
   BRAID_TRY(env::check_memory_setting());
   BRAID_ASSIGN(auto core, guarded([&] {
                  return engine::GraphCore::open(env::real_env(), path, core_options(options));
                }));
-  return Graph(std::move(core));
+  return Handles::graph(core);
 }
 
-Result<Graph> Graph::in_memory(std::string_view schema, const OpenOptions& options) {
+Result<Graph> engine::graph_in_memory(std::string_view schema, const OpenOptions& options) {
   BRAID_TRY(env::check_memory_setting());
   BRAID_ASSIGN(auto core, guarded([&] {
                  return engine::GraphCore::in_memory(env::real_env(), schema,
                                                      core_options(options));
                }));
-  return Graph(std::move(core));
+  return Handles::graph(core);
 }
 
 Result<Graph> Graph::as(std::shared_ptr<const Caller> caller) const {
@@ -211,35 +171,6 @@ Result<Snapshot> Graph::read(const ReadAt& at) const {
 Result<Snapshot> domain_snapshot(const Graph& graph) {
   return take_snapshot(graph, need::checked_by("SnapshotCore::check"),
                        std::string_view(manifest::kMainBranch));
-}
-
-Result<Receipt> Graph::mutate(std::string_view text, const Parameters& parameters,
-                              const MutateOptions& options) {
-  const Permit permit(*this);
-  // A branch statement calls the other methods of this handle.
-  const bool is_about_branches =
-      caller_ != nullptr && engine::is_branch_statement(text, options.language);
-  return permit.run({need::checked_by("Graph::mutate")}, [&](GraphCore& core) -> Result<Receipt> {
-    const auto own = permit.options(options);
-    const engine::QueryText query{text, options.name, options.language};
-    if (const auto command = engine::find_command(core, query, options.branch)) {
-      BRAID_ASSIGN(StatementResult done,
-                   engine::execute_command(core, *command, query, parameters, *own));
-      return std::move(done.receipt);
-    }
-    BRAID_TRY(permit.check(need::change(options.branch, "mutate").only_if(!is_about_branches)));
-    return core.mutate(text, parameters, *own);
-  });
-}
-
-Result<Receipt> Graph::commit(const Transaction& transaction, const MutateOptions& options) {
-  const Permit permit(*this);
-  const std::string_view method = transaction.mutation ? "mutate" : "commit";
-  return permit.run(
-      {need::operations(transaction.operations, method),
-       need::change(options.branch, method)
-           .only_if(transaction.mutation || transaction.operations.empty())},
-      [&](GraphCore& core) { return core.commit(transaction, *permit.options(options)); });
 }
 
 Result<Receipt> Graph::load(std::vector<LoadSource> sources, const LoadOptions& options) {

@@ -4,7 +4,6 @@
 #include "base/env/memory_file_system.h"
 #include "base/env/real.h"
 #include "base/util/error_reason.h"
-#include "engine/admin/erase/eraser.h"
 #include "engine/core/row_security/row_filters.h"
 #include "engine/core/shared_graph.h"
 #include "storage/archive/archived_log.h"
@@ -121,6 +120,17 @@ Status append_creation(env::Env& env, log::CommitLog& log, std::string_view sche
   const log::AppendResult appended = log.append(Position{1}, group, log.clock_ms());
   if (appended.outcome == log::AppendOutcome::kDone) return Unit{};
   return appended.error ? *appended.error : Error(ErrorCode::io_error, "the log took no record");
+}
+
+Status adopt_erasure(const log::CommitLog& log, const Error& failure) {
+  const archive::ArchivedLog* const archived = archive::archive_of(log);
+  if (archived == nullptr || failure.code() != ErrorCode::history_reclaimed) return Unit{};
+  return archived->adopt_newest();
+}
+
+std::size_t GraphCore::next_slot() {
+  static std::atomic<std::size_t> count{0};
+  return count++;
 }
 
 GraphCore::GraphCore(Token, env::Env& env, std::shared_ptr<env::FileSystem> files,

@@ -12,6 +12,7 @@
 // Threads: any, for every public function.
 #pragma once
 
+#include <array>
 #include <atomic>
 #include <cstdint>
 #include <functional>
@@ -26,12 +27,6 @@
 #include "braid/graph_types.h"
 #include "braid/merge.h"
 #include "braid/operations.h"
-#include "engine/statements/cross_modal/turn_tickets.h"
-#include "engine/statements/cursors.h"
-#include "engine/statements/graphql/shared_state.h"
-#include "engine/statements/multi_graph/slot.h"
-#include "engine/statements/query_cache.h"
-#include "engine/statements/rdf/index_cache.h"
 #include "query/runtime/options.h"
 #include "query/runtime/views.h"
 #include "storage/directory/graph_directory.h"
@@ -115,15 +110,6 @@ class GraphCore : public std::enable_shared_from_this<GraphCore> {
       std::string_view branch, const std::shared_ptr<const Caller>& caller = nullptr);
   Result<std::shared_ptr<const SnapshotCore>> snapshot(
       const ReadAt& at, const std::shared_ptr<const Caller>& caller = nullptr);
-  Result<Receipt> mutate(std::string_view text, const Parameters& parameters,
-                         const MutateOptions& options);
-  Result<StatementResult> execute(const QueryText& query, const Parameters& parameters,
-                                  const MutateOptions& options);
-  Result<Receipt> commit(const Transaction& transaction, const MutateOptions& options);
-  /// The request for a mutation. The arguments outlive it.
-  write::WriteRequest mutation_request(const QueryText& query, const Parameters& parameters,
-                                       const MutateOptions& options,
-                                       const std::shared_ptr<QueryResult>& returned = nullptr);
   /// Commits what the request's plan builds; errors are those of Graph::mutate().
   Result<Receipt> write(const write::WriteRequest& request, const WriteOptions& options);
   Result<bool> awaits_recovery();
@@ -143,14 +129,20 @@ class GraphCore : public std::enable_shared_from_this<GraphCore> {
   projection::Runner& projections() const { return *projections_; }
   search::SegmentCache& segments() const { return *segments_; }
   exec::Views& views() { return views_; }
-  QueryCache& queries() { return queries_; }
   /// Null if no embedding endpoint is configured.
   embedding::Client* embedder() const { return embedder_.get(); }
-  RdfIndexCache& rdf_indexes() { return rdf_indexes_; }
-  /// A Session replaces it before the first use.
-  std::shared_ptr<GraphqlState>& graphql_state() { return graphql_state_; }
-  MultiGraphSlot& multi_graph_slot() { return multi_graph_slot_; }
-  IdleCursors& idle_cursors() { return idle_cursors_; }
+  /// The one T that a higher layer keeps with this graph. The first call constructs it.
+  template <class T, class... Arguments>
+  T& slot(Arguments&... arguments) {
+    static const std::size_t kIndex = next_slot();
+    Slot& place = slots_.at(kIndex);
+    if (!place.is_filled.load(std::memory_order_acquire)) {
+      const env::Lock lock(slots_mutex_);
+      if (place.object == nullptr) place.object = std::make_shared<T>(arguments...);
+      place.is_filled.store(true, std::memory_order_release);
+    }
+    return *static_cast<T*>(place.object.get());
+  }
   /// Held by cleanup, and while a job pins a commit. It is taken before revision_mutex().
   env::Mutex& pin_mutex() { return pin_mutex_; }
   /// One merge or schema change at a time.
@@ -165,7 +157,6 @@ class GraphCore : public std::enable_shared_from_this<GraphCore> {
   Position returned_erased_at() const { return returned_erased_at_; }
   /// The highest number of a merge request that an open transaction has been promised.
   std::atomic<std::uint64_t>& reserved_request() { return reserved_request_; }
-  TurnTickets& turn_tickets() { return turn_tickets_; }
   /// SequencerParts::upgrade_format.
   Status upgrade_format(std::uint32_t format);
   /// Adds what one query did to queried().
@@ -189,7 +180,7 @@ class GraphCore : public std::enable_shared_from_this<GraphCore> {
   /// sees every record up to the seal.
   Result<std::optional<Position>> oldest_reader();
 
-  // For Session (session.h), which must be the core's only user.
+  // For Session (statements/session/session.h), which must be the core's only user.
   /// Whether the path still leads to the directory that was opened.
   bool is_at(std::string_view path);
   bool has_waiting_writer();
@@ -198,6 +189,12 @@ class GraphCore : public std::enable_shared_from_this<GraphCore> {
 
  private:
   friend class Eraser;
+
+  struct Slot {
+    std::atomic<bool> is_filled{false};
+    std::shared_ptr<void> object;
+  };
+  static std::size_t next_slot();
 
   // For a graph in S3 or PostgreSQL (shared_graph.cc).
   static Result<std::shared_ptr<GraphCore>> open_shared(env::Env& env, std::string_view location,
@@ -254,11 +251,8 @@ class GraphCore : public std::enable_shared_from_this<GraphCore> {
   std::unique_ptr<fragments::FragmentStore> fragments_;
   std::shared_ptr<search::SegmentCache> segments_;
   exec::Views views_;
-  QueryCache queries_{options_.open.procedures};
-  std::shared_ptr<GraphqlState> graphql_state_ = make_graphql_state();
-  IdleCursors idle_cursors_{env_};
-  RdfIndexCache rdf_indexes_;
-  MultiGraphSlot multi_graph_slot_;
+  env::Mutex slots_mutex_;
+  std::array<Slot, 16> slots_;
   std::shared_ptr<embedding::Client> embedder_;
   mutable env::Mutex counters_mutex_;
   runtime::Counters counters_ BRAID_GUARDED_BY(counters_mutex_);
@@ -281,12 +275,14 @@ class GraphCore : public std::enable_shared_from_this<GraphCore> {
   std::atomic<std::uint32_t> durable_format_{0};
   std::atomic<Position> returned_erased_at_;
   std::atomic<std::uint64_t> reserved_request_{0};
-  TurnTickets turn_tickets_;
   std::atomic<bool> closed_{false};
 };
 
 /// What an unopened graph's first record holds: the catalog and who made it.
 Status append_creation(env::Env& env, log::CommitLog& log, std::string_view schema,
                        std::string_view actor);
+
+/// For a follower whose replay has failed: an erasure comes with a new archive.
+Status adopt_erasure(const log::CommitLog& log, const Error& failure);
 
 }  // namespace braid::engine

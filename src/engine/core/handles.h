@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Gives the public functions outside graph.h access to what a handle refers to.
-// Layer: engine.
+// Layer: core.
 #pragma once
 
 #include <memory>
@@ -35,5 +35,11 @@ struct Handles {
     return snapshot.core_;
   }
 };
+
+// What Graph::init(), open() and in_memory() do, for the layers below `procedures`.
+Result<Graph> init_graph(std::string_view path, std::string_view schema,
+                         const InitOptions& init_options, const OpenOptions& options);
+Result<Graph> open_graph(std::string_view path, const OpenOptions& options);
+Result<Graph> graph_in_memory(std::string_view schema, const OpenOptions& options);
 
 }  // namespace braid::engine

@@ -29,7 +29,7 @@ auto run_feed(const Graph& graph, const FeedOptions& options, const Work& work) 
 
 Result<std::vector<CommitInfo>> Graph::log(std::string_view branch, std::uint64_t limit) const {
   return engine::run_read(*this, {need::read(branch)}, [&](const auto& store, const auto& root) {
-    return history::list_commits(store, *root, branch, limit);
+    return history::list_ancestors(store, *root, {.branch = std::string(branch), .limit = limit});
   });
 }
 

@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "engine/core/index_repair.h"
-
-#include <memory>
+// Replaces the damaged index files that reads do without: adjacency, text and vector. Secondary
+// indexes and topology files are repaired where they are built.
 #include <set>
 #include <string>
+
+#include "engine/core/maintenance.h"
 
 namespace braid::engine {
 namespace {

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "engine/core/graph_core.h"
+#include "storage/remote/storage.h"
 
 namespace braid::engine {
 
@@ -56,6 +57,35 @@ Result<std::shared_ptr<const manifest::Root>> GraphCore::follow_with_lease() {
 Result<std::optional<Position>> GraphCore::oldest_reader() {
   if (readers_ == nullptr) return std::optional<Position>();
   return readers_->oldest();
+}
+
+bool GraphCore::is_at(std::string_view path) {
+  if (shared_ != nullptr) return env_.files.check_place().ok();
+  const auto resolved = env_.files.canonical(path);
+  return resolved && *resolved == path_ && env_.files.check_place().ok();
+}
+
+bool GraphCore::has_waiting_writer() {
+  if (shared_ != nullptr) return shared_->log().has_waiting_writer();
+  return !path_.empty() && backend::GraphDirectory(env_, path_).has_waiting_writer();
+}
+
+Result<bool> GraphCore::resume_reading() {
+  const backend::GraphDirectory directory(env_, path_);
+  BRAID_ASSIGN(const backend::FormatStamp stamp, directory.read_format());
+  if (stamp.graph != graph_) return false;
+  const std::shared_ptr<const manifest::Root> before = roots_.get();
+  BRAID_TRY(log_->refresh());
+  // A backup may have been restored into the same directory.
+  bool has_same_history = false;
+  BRAID_TRY(log_->read(before->position, before->position, [&](const log::Record& record) {
+    has_same_history = record.hash == before->hash;
+    return Status(Unit{});
+  }));
+  if (!has_same_history) return false;
+  // Cleanup may have deleted mapped files; their space is freed only when this core is closed.
+  BRAID_ASSIGN(const auto current, root());
+  return current->layers == before->layers;
 }
 
 }  // namespace braid::engine

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Graph::load() for a caller that shows its progress.
-// Layer: engine. Threads: any.
+// Layer: core. Threads: any.
 #pragma once
 
 #include <vector>

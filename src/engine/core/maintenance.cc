@@ -6,7 +6,6 @@
 
 #include "engine/core/access/permit.h"
 #include "engine/core/graph_core.h"
-#include "engine/core/index_repair.h"
 #include "storage/directory/directory_leases.h"
 #include "storage/search/segment_cache.h"
 #include "txn/maintenance/holders.h"

@@ -3,8 +3,8 @@
 
 #include <algorithm>
 #include <memory>
-#include <utility>
 
+#include "base/util/references.h"
 #include "engine/core/access/permit.h"
 #include "engine/core/graph_core.h"
 #include "engine/core/guarded.h"
@@ -104,7 +104,7 @@ Status read_changes(const Graph& graph, const ChangeFilter& filter,
   return permit.run({engine::need::all_rows(), needed}, [&](engine::GraphCore& core) -> Status {
     BRAID_ASSIGN(const projection::RootPointer root, core.root());
     // The right to read a name does not cover a deleted branch that had it.
-    BRAID_ASSIGN(auto readable, engine::ReadableCommits::of(permit, core.log(), *root));
+    BRAID_ASSIGN(auto readable, engine::ReadableCommits::of(permit, core.store(), *root));
     return core.projections().get<projection::ChangesProjection>().read(
         *root, filter, [&](Position commit) { return readable.contains(commit); },
         permit.caller() ? visit_readable : visit, permit.caller().get());
@@ -155,7 +155,7 @@ Status advance_projections(Graph& graph, const ProjectionOptions& options,
     if (!options.yields_to_writers || !core.has_waiting_writer()) return Unit{};
     return Error(ErrorCode::busy, "another writer is waiting for the graph")
         .with("projection", std::string(name))
-        .with("remedy", "run \"braid projection advance\" later");
+        .with("remedy", "run \"<@projection advance>\" later"_refs);
   };
   return engine::change_projections(graph, options, [&](projection::Runner& runner) {
     return runner.advance(options.name, effort, poll);

@@ -5,14 +5,13 @@
 
 #include "engine/core/graph_core.h"
 #include "storage/manifest/hidden_branch.h"
-#include "txn/history/ancestry.h"
 #include "txn/history/history.h"
 
 namespace braid::engine {
 
-Result<ReadableCommits> ReadableCommits::of(const Permit& permit, const log::CommitLog& log,
+Result<ReadableCommits> ReadableCommits::of(const Permit& permit, const history::Store& store,
                                             const manifest::Root& root) {
-  ReadableCommits commits(log);
+  ReadableCommits commits(store);
   commits.interrupted_ = permit.interruption();
   BRAID_ASSIGN(commits.has_all_, permit.allows(need::all_branches()));
   if (commits.has_all_) return commits;
@@ -21,7 +20,7 @@ Result<ReadableCommits> ReadableCommits::of(const Permit& permit, const log::Com
     BRAID_ASSIGN(const bool is_allowed, permit.allows(need::read(branch->name)));
     if (!is_allowed) continue;
     commits.branches_.push_back(branch);
-    commits.frontier_.insert(branch->head->position);
+    commits.walk_.start_at(branch->head);
   }
   return commits;
 }
@@ -33,15 +32,12 @@ Result<bool> ReadableCommits::contains(Position commit) {
   for (const manifest::Branch* const branch : branches_) {
     if (history::is_in_history(*branch, meta, commit)) return true;
   }
-  while (!frontier_.empty() && *frontier_.rbegin() >= commit) {
+  for (;;) {
+    BRAID_ASSIGN(const auto at, walk_.next(commit));
+    if (!at) return std::binary_search(walked_.rbegin(), walked_.rend(), commit);
+    walked_.push_back(at->record.position);
     if (interrupted_) BRAID_TRY(interrupted_());
-    const Position newest = *frontier_.rbegin();
-    BRAID_ASSIGN(const history::CommitLinks links, history::links_at(*log_, newest));
-    frontier_.erase(newest);
-    walked_.push_back(newest);
-    for (const manifest::CommitRef& parent : links.parents) frontier_.insert(parent.position);
   }
-  return std::binary_search(walked_.rbegin(), walked_.rend(), commit);
 }
 
 Status omit_unreadable_graph_parts(const Permit& permit, GraphCore& core,
@@ -49,7 +45,7 @@ Status omit_unreadable_graph_parts(const Permit& permit, GraphCore& core,
   const auto is_on_a_branch = [](const CommitInfo& commit) { return !commit.branch.empty(); };
   if (!permit.is_checked() || std::ranges::none_of(commits, is_on_a_branch)) return Unit{};
   BRAID_ASSIGN(const auto root, core.root());
-  BRAID_ASSIGN(ReadableCommits readable, ReadableCommits::of(permit, core.log(), *root));
+  BRAID_ASSIGN(ReadableCommits readable, ReadableCommits::of(permit, core.store(), *root));
   for (CommitInfo& commit : commits) {
     if (!is_on_a_branch(commit)) continue;
     BRAID_ASSIGN(const bool is_readable, readable.contains(commit.position));

@@ -15,7 +15,7 @@
 #include "base/value/document.h"
 #include "engine/core/access/permit.h"
 #include "engine/core/graph_core.h"
-#include "engine/statements/request_vectors.h"
+#include "engine/core/request_vectors.h"
 #include "txn/write/content_difference.h"
 #include "txn/write/operation_list.h"
 

@@ -9,7 +9,6 @@
 
 #include "base/util/error_reason.h"
 #include "braid/storage.h"
-#include "engine/admin/erase/eraser.h"
 #include "engine/core/access/permit.h"
 #include "engine/core/cached_files.h"
 #include "engine/core/graph_core.h"

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // What a server does before and after a signed write (txn/write/nonce_ledger.h). Both functions do
 // nothing for a handle whose caller has no nonce, or for a graph that is open for reading.
-// Layer: engine. Threads: any.
+// Layer: core. Threads: any.
 #pragma once
 
 #include "braid/graph.h"

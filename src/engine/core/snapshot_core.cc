@@ -5,8 +5,7 @@
 #include "engine/core/graph_core.h"
 #include "engine/core/handles.h"
 #include "engine/core/leased_roots.h"
-#include "engine/statements/procedures/origin.h"
-#include "engine/statements/query_run.h"
+#include "engine/core/origin.h"
 #include "storage/remote/storage.h"
 #include "txn/history/branches.h"
 #include "txn/history/history.h"
@@ -101,17 +100,6 @@ runtime::Source SnapshotCore::source() const {
                            age_ == Age::kPast ? std::string() : branch_.name, root_, branch_.head};
   };
   return made;
-}
-
-Result<QueryResult> SnapshotCore::run(const QueryText& text, const Parameters& parameters,
-                                      const QueryOptions& options) const {
-  BRAID_ASSIGN(const auto started, QueryRun::start(*this, text, parameters, options));
-  return started->collect();
-}
-
-Result<QueryResult> SnapshotCore::query(std::string_view text, const Parameters& parameters,
-                                        const QueryOptions& options) const {
-  return run({text, options.name, options.language}, parameters, options);
 }
 
 Result<QueryResult> SnapshotCore::read(const DomainRequest& request) const {

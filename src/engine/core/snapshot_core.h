@@ -44,6 +44,9 @@ class SnapshotCore {
   const table::Image& image() const { return image_; }
   const std::shared_ptr<GraphCore>& core() const { return core_; }
   runtime::Source source() const;
+  Result<QueryResult> read(const DomainRequest& request) const;
+
+  // The layers `statements` and `admin` define these, as they do for Snapshot.
   /// Ignores the name and language of the options.
   Result<QueryResult> run(const QueryText& text, const Parameters& parameters,
                           const QueryOptions& options) const;
@@ -57,7 +60,6 @@ class SnapshotCore {
   }
   Status query_arrow(std::string_view text, const Parameters& parameters,
                      const QueryOptions& options, const ExportSink& sink) const;
-  Result<QueryResult> read(const DomainRequest& request) const;
   Status export_jsonl(const ExportOptions& options, const ExportSink& sink) const;
   Status export_arrow(std::string_view type, const ExportSink& sink) const;
 

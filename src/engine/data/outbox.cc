@@ -10,7 +10,6 @@
 #include "base/util/assert.h"
 #include "engine/core/access/permit.h"
 #include "engine/core/graph_core.h"
-#include "engine/core/guarded.h"
 #include "engine/data/domain_present.h"
 #include "engine/data/outbox_events.h"
 #include "txn/commit/transaction.h"

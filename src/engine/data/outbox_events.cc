@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/util/references.h"
 #include "txn/commit/effect_secret.h"
 #include "txn/commit/event_index.h"
 #include "txn/commit/record.h"
@@ -98,8 +99,8 @@ class EventReader {
         .with("sequence", meta.sequence.value)
         .with("commit", meta.id.to_string())
         .with("remedy",
-              "claim without --changes, or rebuild from a snapshot and move the cursor to it with "
-              "\"outbox rewind --skip\"");
+              "claim without <changes>, or rebuild from a snapshot and move the cursor to it with "
+              "\"<@outbox rewind <skip>>\""_refs);
   }
 
   Status add_domain_events(const log::Record& record, const CommitId& id,
@@ -122,7 +123,8 @@ class EventReader {
         return commit::reduced_record(record.position)
             .with("sequence", stored.sequence.value)
             .with("remedy",
-                  "claim without --changes, or move the cursor with \"outbox rewind --skip\"");
+                  "claim without <changes>, or move the cursor with \"<@outbox rewind "
+                  "<skip>>\""_refs);
       }
       outbox::Event event;
       event.operation = cause.operation;
@@ -164,7 +166,7 @@ class EventReader {
     return Error(ErrorCode::outbox_order_gap, "the stream's events do not continue at the cursor")
         .with("cursor", last_.value)
         .with("sequence", found.value)
-        .with("remedy", "run \"braid verify\"");
+        .with("remedy", "run \"<@verify>\""_refs);
   }
 
   const history::Store& store_;

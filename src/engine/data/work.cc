@@ -9,12 +9,13 @@
 
 #include <fmt/format.h>
 
+#include "base/util/ascii.h"
 #include "base/util/coding.h"
 #include "base/util/hash.h"
+#include "base/util/references.h"
 #include "base/value/fields.h"
 #include "engine/core/access/permit.h"
 #include "engine/core/graph_core.h"
-#include "engine/core/guarded.h"
 #include "engine/core/handles.h"
 #include "engine/core/merges.h"
 #include "engine/data/domain_present.h"
@@ -90,10 +91,7 @@ Result<Receipt> commit_keyed_claim(engine::GraphCore& core, const DomainRequest&
 
 std::string attempt_branch(std::string_view tenant, std::uint64_t number, std::uint64_t epoch) {
   // A tenant's name may have characters that a branch name cannot.
-  const bool is_plain = std::ranges::all_of(tenant, [](char c) {
-    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '-' ||
-           c == '_';
-  });
+  const bool is_plain = base::is_alphanumeric_or("-_", tenant);
   const std::string label = is_plain ? std::string(tenant) : base::hex_of(base::sha256({tenant}));
   return fmt::format("work-attempt/{}/{}-{}", label, number, epoch);
 }
@@ -299,7 +297,8 @@ Status check_nothing_to_merge(Graph& graph, const std::string& tenant, const Tic
   if (proposed.contains(branch)) return Unit{};
   return Error(ErrorCode::precondition_failed, "the commits on the attempt's branch would be lost")
       .with("branch", branch)
-      .with("remedy", "add --merge " + branch + ", or exit with 0 and let the worker merge");
+      .with("remedy",
+            "add <merge "_refs + branch + ">, or exit with 0 and let the worker merge"_refs);
 }
 
 Result<Receipt> finish_with_request(Graph& graph, const std::string& tenant, const Ticket& ticket,

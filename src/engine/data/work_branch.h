@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Protects the commits on the branch of a work attempt, which is deleted when its lease ends.
-// Layer: engine.
+// Layer: data.
 #pragma once
 
 #include "braid/work.h"

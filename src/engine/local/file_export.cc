@@ -3,7 +3,6 @@
 
 #include <utility>
 
-#include "base/env/real.h"
 #include "engine/api/command_request.h"
 #include "engine/operations/call.h"
 #include "engine/operations/common_fields.h"
@@ -29,16 +28,11 @@ class ExportCall final : public ops::Call, private engine::OutputTarget {
   bool holds_graph() const override { return true; }
   Result<Graph> reader(OpenOptions /*open*/) const override { return graph_; }
   env::FileSystem& files() const override { return env::real_env().files; }
-  engine::OutputTarget& output_files() override { return *this; }
-  Status flush() override { return Unit{}; }
+  Result<engine::OutputTarget*> output_files() override { return static_cast<OutputTarget*>(this); }
   void notify(const ops::Notice& notice) const override {
     result_.notes.push_back(json::member<std::string>(notice.value, "notice"));
   }
   LoadSource stream_input(const std::string& name) override { return LoadSource::from_file(name); }
-  Result<std::unique_ptr<ops::Rejects>> open_rejects(const std::string& /*name*/,
-                                                     const Parts& /*inputs*/) override {
-    return only_exports();
-  }
   Status with_writer(const std::function<Status(Graph&)>& /*body*/) const override {
     return only_exports();
   }

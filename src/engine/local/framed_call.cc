@@ -15,7 +15,7 @@
 namespace braid::local {
 namespace {
 
-class FramedCall final : public api::ServedCall {
+class FramedCall final : public api::ServedCall, public engine::OutputTarget {
  public:
   FramedCall(api::Call& request_call, const CommandRequest& request)
       : ServedCall(request_call, request), request_(request) {}
@@ -63,8 +63,8 @@ class FramedCall final : public api::ServedCall {
     explicit RowSender(const FramedCall& to) : owner(&to) {}
     Status add(const BadRow& row) override {
       return owner->emit(
-          {FrameKind::kBadRow,
-           with_error({std::to_string(row.source), row.text, row.header}, row.error)});
+          {FrameKind::kBadRow, with_error({std::to_string(row.source), row.text, row.header},
+                                          owner->host().for_caller(row.error))});
     }
     void sync() override {
       const env::Lock lock(owner->mutex_);
@@ -88,6 +88,7 @@ class FramedCall final : public api::ServedCall {
     return emit_pieces(FrameKind::kOutput, outer().without_location(std::string(bytes)));
   }
 
+  Result<OutputTarget*> output_files() override { return static_cast<OutputTarget*>(this); }
   bool is_directory(const std::string& /*path*/) override {
     return request_.output_listing.has_value();
   }
@@ -142,7 +143,8 @@ class FramedCall final : public api::ServedCall {
     const std::optional<ErrorCode> code = outcome ? failure() : outcome.error().code();
     const Parts status = {std::to_string(code ? exit_status_of(*code) : 0)};
     const env::Lock lock(mutex_);
-    append_frame(bytes_, FrameKind::kEnd, outcome ? status : with_error(status, outcome.error()));
+    append_frame(bytes_, FrameKind::kEnd,
+                 outcome ? status : with_error(status, host().for_caller(outcome.error())));
     if (is_streaming_) return push();
     return outer().send(outcome ? 200 : http_status_of(outcome.error().code()),
                         {{"Content-Type", std::string(kFramesType)}}, bytes_);
@@ -200,9 +202,10 @@ std::string failure_message(const ops::Call& call, const Error& error, bool colo
     return ops::failed_load_text(error, call.bad_rows(), json, {.colours = colours});
   // Where an error names a method of the library, name the corresponding command.
   const std::string* const method = error.detail("method");
-  return error_message(
-      method == nullptr ? error : error.with("remedy", fmt::format("use \"braid {} …\"", *method)),
-      call.source(), json, colours);
+  return error_message(method == nullptr
+                           ? error
+                           : error.with("remedy", fmt::format("use \"<@{}> …\""_refs, *method)),
+                       call.source(), json, colours);
 }
 
 }  // namespace braid::local

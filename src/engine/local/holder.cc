@@ -98,7 +98,7 @@ Status answer_guest(const Graph& graph, const std::string& location, const ReadB
   Result<RouteResponse> response = engine::guarded(
       [&] { return run_for_guest(graph, location, read, std::move(request), cancellation); });
   if (!response) {
-    response = RouteResponse{.status = net::status_of(response.error()),
+    response = RouteResponse{.status = base::status_of(response.error()),
                              .body = error_json(response.error()),
                              .headers = {{"Content-Type", std::string(api::kJsonMedia)}}};
   }
@@ -161,9 +161,9 @@ Status Guest::send(GuestRequest request) {
     return count;
   };
   BRAID_ASSIGN(const Frame frame, expect_frame(receive, FrameKind::kHead));
-  head_.status = net::parse_number<int>(frame.part(0)).value_or(500);
+  head_.status = base::parse_number<int>(frame.part(0)).value_or(500);
   headers_ = pairs_in(frame, 1);
-  for (const auto& [name, value] : headers_) head_.headers[net::lower_case(name)] = value;
+  for (const auto& [name, value] : headers_) head_.headers[base::lower_case(name)] = value;
   body_ = body_in(receive);
   return Unit{};
 }

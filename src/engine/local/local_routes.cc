@@ -19,6 +19,7 @@
 #include "engine/api/typed_json.h"
 #include "engine/local/framed_call.h"
 #include "engine/local/frames.h"
+#include "engine/operations/common_fields.h"
 #include "engine/operations/table.h"
 #include "formats/json/json.h"
 
@@ -74,7 +75,7 @@ bool matches(const api::Route& route, std::string_view path, Value::Object& fiel
   if (!text || segment.find('/') != std::string_view::npos) return false;
   const api::Field& field =
       *api::find_field(route.request, pattern.substr(open + 1, close - open - 1));
-  const auto number = net::parse_number<std::int64_t>(*text);
+  const auto number = base::parse_number<std::int64_t>(*text);
   json::set(fields, field.name,
             number && field.type == api::Field::Type::kInteger ? Value(*number) : Value(*text));
   return true;
@@ -116,12 +117,6 @@ class LibraryCall final : public api::Call {
         options_(options),
         cancellation_(options.cancellation.value_or(Cancellation())) {
     set_staging(request_.staging);
-    if (!options.key.empty()) stated_["idempotency_key"] = options.key;
-    if (!options.purpose.empty()) stated_["purpose"] = options.purpose;
-    if (options.if_commit) stated_["if_commit"] = options.if_commit->to_string();
-    if (options.if_version) stated_["if_version"] = std::to_string(options.if_version->value);
-    if (const auto& fence = options.fence)
-      stated_["fence"] = fmt::format("{}:{}", fence->epoch, fence->token);
   }
 
   RouteResponse run() {
@@ -132,6 +127,7 @@ class LibraryCall final : public api::Call {
 
   const Value::Object& fields() const override { return request_.fields; }
   const std::string* header(std::string_view name) const override {
+    if (request_.wants_references && name == api::kMarkerHeader) return &api::own_marker();
     if (!request_.guest_headers) return nullptr;
     for (const auto& [given, value] : *request_.guest_headers) {
       if (given == name) return &value;
@@ -202,10 +198,10 @@ class LibraryCall final : public api::Call {
   }
   Status reply_error(const Error& error, const Value::Object& members) override {
     reported_.reset();
-    Value::Object object = api::error_object(error);
+    Value::Object object = api::error_object(for_caller(error));
     for (std::size_t i = 0; i < members.names.size(); ++i)
       json::set(object, members.names[i], members.values[i]);
-    return reply(std::move(object), net::status_of(error), {});
+    return reply(std::move(object), base::status_of(error), {});
   }
   Status reply_rows(const api::Read& query) override {
     if (!request_.passes_values) return Call::reply_rows(query);
@@ -269,7 +265,7 @@ class LibraryCall final : public api::Call {
   RouteRequest request_;
   const MutateOptions& options_;
   Cancellation cancellation_;
-  std::map<std::string_view, std::string> stated_;
+  std::map<std::string_view, std::string> stated_ = ops::fields_of(options_);
   std::optional<Error> reported_;
   RouteResponse response_;
 };
@@ -317,7 +313,10 @@ Result<RouteResponse> call_route(const Graph& graph, const std::string& location
   auto caller = std::make_shared<Caller>();
   caller->cancellation = options.statement.cancellation;
   caller->may_import = !request.guest_headers;
-  if (request.guest_headers) caller->time_ms_max = options.statement.time_ms_max;
+  if (const auto& headers = request.guest_headers) {
+    caller->time_ms_max = options.statement.time_ms_max;
+    for (const auto& header : *headers) caller->is_mcp |= header.first == api::kMcpHeader;
+  }
   // An operation that no server runs declares no actions.
   if (!route->actions.empty())
     caller->authorise = [route](const ActionRequest& action) {

@@ -25,6 +25,8 @@ struct RouteRequest {
   LoadSource body = {};
   /// Whether fields and results keep their types. Otherwise both are those of JSON over HTTP.
   bool passes_values = false;
+  /// Whether messages have references, with api::own_marker().
+  bool wants_references = false;
   /// Set if the request comes from another process, which gets only what a server would run.
   std::optional<api::Headers> guest_headers = {};
   /// Takes the body so far, of a response in frames.

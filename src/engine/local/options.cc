@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "engine/local/options.h"
 
-#include <algorithm>
 #include <string>
 #include <utility>
 
@@ -28,8 +27,8 @@ Status set_language(Options& out, std::string_view value) {
 
 Status set_fence(WriteOptions& out, std::string_view value) {
   const std::size_t colon = value.find(':');
-  const auto epoch = net::parse_number<std::uint64_t>(value.substr(0, colon));
-  const auto token = net::parse_number<std::uint64_t>(value.substr(colon + 1));
+  const auto epoch = base::parse_number<std::uint64_t>(value.substr(0, colon));
+  const auto token = base::parse_number<std::uint64_t>(value.substr(colon + 1));
   if (colon == std::string_view::npos || !epoch || !token)
     return bad_option("fence", "must be EPOCH:TOKEN, such as 1:17");
   out.fence = Fence{*epoch, *token};
@@ -37,7 +36,7 @@ Status set_fence(WriteOptions& out, std::string_view value) {
 }
 
 Status set_number(Options& out, std::string_view name, std::string_view value) {
-  const auto number = net::parse_number<std::uint64_t>(value);
+  const auto number = base::parse_number<std::uint64_t>(value);
   const std::uint64_t max = name.ends_with("_ms") ? INT32_MAX : INT64_MAX;
   if (!number || *number > max) return bad_option(name, fmt::format("must be from 0 to {}", max));
   if (name == "timeout_ms") out.statement.time_ms_max = *number;

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "engine/local/request.h"
 
-#include <algorithm>
 #include <utility>
 
 #include "engine/operations/common_fields.h"

@@ -14,10 +14,10 @@ namespace {
 
 Status check_one_value(const Field& field, const std::string& value) {
   if (!field.choices.empty() && std::ranges::count(field.choices, value) == 0)
-    return invalid_field(field.spelled(), fmt::format("\"{}\" is not one of its values", value));
+    return invalid_field(field.reference(), fmt::format("\"{}\" is not one of its values", value));
   const std::string problem = field.check == nullptr ? "" : field.check(value);
   if (problem.empty()) return Unit{};
-  return invalid_field(field.spelled(), problem);
+  return invalid_field(field.reference(), problem);
 }
 
 }  // namespace
@@ -59,13 +59,13 @@ void Arguments::set_value(const Field& field, Value value) {
 
 Status Arguments::check_values() const {
   for (const Field& field : operation_->fields) {
-    if (!has(field) && field.is_required) return invalid_field(field.spelled(), "it is required");
+    if (!has(field) && field.is_required) return invalid_field(field.reference(), "it is required");
     if (!has(field) || field.is_flag() || value(field) != nullptr) continue;
     const std::vector<std::string> given = texts(field);
     const bool is_list = field.repeats || field.is_file_list;
     if (given.empty() || std::ssize(given) % field.value_count != 0 ||
         (!is_list && std::ssize(given) != field.value_count))
-      return invalid_field(field.spelled(), "it has the wrong number of values");
+      return invalid_field(field.reference(), "it has the wrong number of values");
     for (const std::string& word : given) BRAID_TRY(check_one_value(field, word));
   }
   for (const FileGroup& group : file_groups) {
@@ -81,9 +81,11 @@ Status Arguments::check_together() const {
   for (const Field& field : operation_->fields) {
     if (!has(field)) continue;
     if (!field.needs.empty() && !has({.name = field.needs}))
-      return invalid_field(field.spelled(), "it requires " + operation_->spelled(field.needs));
+      return invalid_field(field.reference(),
+                           "it requires " + operation_->named(field.needs).reference());
     if (has({.name = field.excludes}))
-      return invalid_field(field.spelled(), "it excludes " + operation_->spelled(field.excludes));
+      return invalid_field(field.reference(),
+                           "it excludes " + operation_->named(field.excludes).reference());
   }
   std::string problem = operation_->check == nullptr ? "" : operation_->check(*this);
   if (problem.empty()) return Unit{};

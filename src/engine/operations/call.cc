@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "base/value/value_text.h"
+#include "braid/domain_snapshot.h"
 #include "engine/core/clock_status.h"
 #include "engine/operations/changes.h"
 #include "engine/operations/common_fields.h"
@@ -32,10 +33,10 @@ std::vector<std::string> clock_notes(const Arguments& arguments, const Graph& gr
   const auto age_ms = duration_of(arguments.text(kAge));
   if (!age_ms) return notes;
   if (const auto from = engine::retention_held_at(graph, *age_ms); from && *from) {
-    notes.push_back(fmt::format(
-        "the clock may have jumped ahead, so --older-than counts back from {}; if the clock is "
-        "right, add --accept-clock",
-        columnar::to_text(**from)));
+    notes.push_back(
+        fmt::format("the clock may have jumped ahead, so <older_than> counts back from {}; if the "
+                    "clock is right, add <accept_clock>"_refs,
+                    columnar::to_text(**from)));
   }
   return notes;
 }
@@ -56,8 +57,7 @@ Value::Object short_receipt(Value::Object object) {
         (name == "replayed" && value == Value(false)) ||
         (is_count && value == Value(std::uint64_t{0})))
       continue;
-    out.names.push_back(name);
-    out.values.push_back(value);
+    append_field(out, name, value);
   }
   return out;
 }
@@ -110,6 +110,16 @@ OpenOptions Call::open_options() const {
   return open;
 }
 
+Result<Snapshot> Call::read_version() const {
+  BRAID_ASSIGN(const Graph graph, open_for_reading());
+  return read_snapshot(graph, arguments_);
+}
+
+Result<Snapshot> Call::read_domains() const {
+  BRAID_ASSIGN(const Graph graph, open_for_reading());
+  return domain_snapshot(graph);
+}
+
 Status Call::write_graph(const std::function<Status(Graph&)>& body) const {
   return with_writer([&](Graph& graph) -> Status {
     const auto notes = clock_notes(arguments_, graph);
@@ -121,6 +131,15 @@ Status Call::write_graph(const std::function<Status(Graph&)>& body) const {
 
 Result<std::uint64_t> Call::folder_bytes(const char* folder) const {
   return bytes_below(files(), env::join(printable_graph_of(arguments_), folder));
+}
+
+Result<engine::OutputTarget*> Call::output_files() {
+  return Error(ErrorCode::unsupported, "this request cannot write files");
+}
+
+Result<std::unique_ptr<Rejects>> Call::open_rejects(const std::string& /*name*/,
+                                                    const std::vector<std::string>& /*inputs*/) {
+  return Call::output_files().error();
 }
 
 Host& Call::host() const {
@@ -165,8 +184,8 @@ Status Call::send_rows(const QueryResult& rows, bool continues) {
     if (format == Format::csv && !has_noted_formulas_ && has_formula_text(rows)) {
       has_noted_formulas_ = true;
       note(
-          "some text begins with =, +, - or @, which a spreadsheet runs as a formula; use --format "
-          "csv-excel for spreadsheets");
+          "some text begins with =, +, - or @, which a spreadsheet runs as a formula; use <format "
+          "csv-excel> for spreadsheets"_refs);
     }
   }
   return write_rows([this](std::string_view bytes) { return send_bytes(bytes); }, rows,
@@ -252,7 +271,8 @@ Status Call::reply_returned(const StatementResult& result) {
   return unprinted_commit(receipt, sent.error());
 }
 
-void Call::note(const std::string& text) const {
+void Call::note(const std::string& marked) const {
+  const std::string text = base::plain(marked);
   notify({{{"notice"}, {text}}, fmt::format("note: {}\n", text)});
 }
 
@@ -266,7 +286,7 @@ Status Call::confirm(const std::string& consequence) const {
 }
 
 Status Call::ask(const std::string& question) const {
-  return Error(ErrorCode::confirmation_required, question).with("remedy", "add --yes");
+  return Error(ErrorCode::confirmation_required, question).with("remedy", "add <yes>"_refs);
 }
 
 Status Call::check_binary_output(std::string_view format) const {

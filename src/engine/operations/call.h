@@ -69,6 +69,9 @@ class Call {
 
   /// The handle must not be closed.
   Result<Graph> open_for_reading(const OpenOptions& open = {}) const { return reader(open); }
+  /// The version that kReadFields name.
+  Result<Snapshot> read_version() const;
+  Result<Snapshot> read_domains() const;
   /// Calls `body` with a handle that can write.
   Status write_graph(const std::function<Status(Graph&)>& body) const;
   /// Whether the graph stays open when the call has ended, as in a server or a library.
@@ -95,10 +98,10 @@ class Call {
   /// The caller's files. There are none in a server.
   virtual env::FileSystem& files() const = 0;
   /// Where the files of --output go.
-  virtual engine::OutputTarget& output_files() = 0;
+  virtual Result<engine::OutputTarget*> output_files();
   /// `name` is the value of --rejects.
   virtual Result<std::unique_ptr<Rejects>> open_rejects(const std::string& name,
-                                                        const std::vector<std::string>& inputs) = 0;
+                                                        const std::vector<std::string>& inputs);
 
   // Results.
 
@@ -119,7 +122,7 @@ class Call {
   /// The rows that a mutation returned together with its receipt. Fails as reply_committed().
   Status reply_returned(const StatementResult& result);
   /// Delivers the results so far.
-  virtual Status flush() = 0;
+  virtual Status flush() { return Unit{}; }
   /// Records that the result, though complete, reports a failure, such as damage that was found.
   void set_failure(ErrorCode code) { failure_ = code; }
   std::optional<ErrorCode> failure() const { return failure_; }
@@ -138,7 +141,7 @@ class Call {
 
   virtual Host& host() const;
   virtual void notify(const Notice& notice) const = 0;
-  void note(const std::string& text) const;
+  void note(const std::string& marked) const;
   /// Shows a line in place of the previous one; empty removes it. Any thread, one at a time.
   virtual void show_progress(std::string_view /*text*/) const {}
   /// Succeeds if `yes` is given or the user agrees. `consequence` says what the operation will do.

@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "base/util/references.h"
 #include "base/value/base64.h"
 #include "base/value/document_text.h"
 #include "base/value/fields.h"
@@ -83,11 +84,6 @@ Value resolution_value(const std::optional<ConflictResolution>& resolution,
 
 }  // namespace
 
-const char* outcome_name(MergeResult::Outcome outcome) {
-  constexpr const char* kNames[] = {"already_up_to_date", "fast_forward", "merged", "conflicts"};
-  return kNames[static_cast<std::size_t>(outcome)];
-}
-
 const char* schema_change_name(SchemaChange::Kind kind) {
   constexpr const char* kNames[] = {"add", "drop", "rename", "relax", "tighten", "alter"};
   return kNames[static_cast<std::size_t>(kind)];
@@ -110,11 +106,6 @@ Value as_exported(Value value, bool keeps_blobs) {
 
 std::string feed_position(const Snapshot& snapshot) {
   return snapshot.commit().ulid.is_zero() ? kFeedBeginning : snapshot.commit().to_string();
-}
-
-void append_field(Value::Object& object, std::string name, Value value) {
-  object.names.push_back(std::move(name));
-  object.values.push_back(std::move(value));
 }
 
 void append_fields(Value::Object& object, const Value::Object& fields) {
@@ -321,7 +312,8 @@ std::string conflicts_text(const std::vector<MergeConflict>& conflicts) {
       add_line("  choosing ours deletes " + conflict.ours_deletes);
     if (!conflict.theirs_deletes.empty())
       add_line("  choosing theirs deletes " + conflict.theirs_deletes);
-    if (conflict.can_join && !conflict.resolution) add_line("  \"braid branch join\" keeps both");
+    if (conflict.can_join && !conflict.resolution)
+      add_line(base::plain("  \"<@branch join>\" keeps both"_refs));
     if (conflict.resolution)
       add_line("  resolved: " + cell_text(resolution_value(conflict.resolution)));
   }
@@ -366,7 +358,8 @@ std::string combined_text(const MergeResult& result) {
                : fmt::format("{}: combined by {}; rows: {}\n", name, each.rule, each.rows);
   }
   if (result.duplicates.count > 0 || !result.duplicates.is_complete)
-    out += row_pairs_text("likely duplicates, for \"braid branch join\"", result.duplicates);
+    out += row_pairs_text(base::plain("likely duplicates, for \"<@branch join>\""_refs),
+                          result.duplicates);
   return out;
 }
 

@@ -10,6 +10,7 @@
 #include <string_view>
 #include <vector>
 
+#include "base/value/fields.h"
 #include "braid/graph.h"
 #include "braid/review_types.h"
 
@@ -22,14 +23,13 @@ namespace braid::ops {
 /// By MergeStrategy.
 inline constexpr std::string_view kStrategyNames[] = {"fail", "ours", "theirs", "manual",
                                                       "whole_rows"};
-const char* outcome_name(MergeResult::Outcome outcome);
 const char* schema_change_name(SchemaChange::Kind kind);
 /// The value with each Blob as the text that export writes and load reads.
 Value as_exported(Value value, bool keeps_blobs = false);
 /// The cursor at which the feed continues after this snapshot.
 std::string feed_position(const Snapshot& snapshot);
 
-void append_field(Value::Object& object, std::string name, Value value);
+using columnar::append_field;
 void append_fields(Value::Object& object, const Value::Object& fields);
 
 Value schema_changes_value(const std::vector<SchemaChange>& changes);

@@ -124,6 +124,17 @@ WriteOptions write_options_of(const Arguments& arguments) {
   return write;
 }
 
+std::map<std::string_view, std::string> fields_of(const WriteOptions& options) {
+  std::map<std::string_view, std::string> out;
+  if (!options.key.empty()) out["idempotency_key"] = options.key;
+  if (!options.purpose.empty()) out["purpose"] = options.purpose;
+  if (options.if_commit) out["if_commit"] = options.if_commit->to_string();
+  if (options.if_version) out["if_version"] = std::to_string(options.if_version->value);
+  if (const auto& fence = options.fence)
+    out["fence"] = fmt::format("{}:{}", fence->epoch, fence->token);
+  return out;
+}
+
 std::optional<std::uint32_t> milliseconds_of(const Arguments& arguments, const Field& field) {
   const auto seconds = seconds_of(arguments.text(field));
   if (!seconds) return std::nullopt;
@@ -132,6 +143,17 @@ std::optional<std::uint32_t> milliseconds_of(const Arguments& arguments, const F
 
 std::uint64_t duration_ms(const Arguments& arguments, const Field& field) {
   return static_cast<std::uint64_t>(duration_of(arguments.text(field)).value_or(0));
+}
+
+RowName named_row(const Arguments& arguments) {
+  const bool is_edge = arguments.has(kOneEdge);
+  const std::vector<std::string> name = arguments.texts(is_edge ? kOneEdge : kOneNode);
+  return {name[0], name[1], is_edge};
+}
+
+std::string check_row_is_named(const Arguments& arguments) {
+  if (arguments.has(kOneNode) || arguments.has(kOneEdge)) return {};
+  return "name a row with <node TYPE ID> or <edge TYPE ID>"_refs;
 }
 
 Status append_named_rows(const Arguments& arguments, const Field& node, const Field& edge,
@@ -143,7 +165,7 @@ Status append_named_rows(const Arguments& arguments, const Field& node, const Fi
       return word.starts_with("--") && arguments.operation().find_spelled(word) != nullptr;
     };
     if (words.size() % 2 != 0 || std::ranges::any_of(words, is_option))
-      return Error(ErrorCode::bad_request, "--node and --edge each take a type and an id");
+      return Error(ErrorCode::bad_request, "<node> and <edge> each take a type and an id"_refs);
     for (std::size_t i = 0; i < words.size(); i += 2)
       rows.push_back({words[i], words[i + 1], is_edge});
   }

@@ -60,7 +60,7 @@ constexpr Field size_field(std::string_view name, std::string_view help) {
 
 inline constexpr Field kGraphArgument{
     .name = "graph",
-    .help = "The graph directory or URL; omit it with --graph or BRAID_GRAPH",
+    .help = "The graph directory or URL; omit it with <graph> or BRAID_GRAPH"_refs,
     .is_positional = true,
     .is_local = true};
 inline constexpr Field kGraphOption{.name = "graph_option",
@@ -75,7 +75,8 @@ inline constexpr Field kGraph[] = {kGraphArgument, kGraphOption};
 inline constexpr Field kDrawGraph{
     .name = "draw_graph",
     .type = FieldType::kFlag,
-    .help = "Draw the commit graph, with merged branches; --graph without a value does the same",
+    .help =
+        "Draw the commit graph, with merged branches; <graph> without a value does the same"_refs,
     .is_local = true};
 
 /// Added to every operation with Operation::has_json.
@@ -111,6 +112,15 @@ inline constexpr Field kExact =
 inline constexpr Field kUpTo =
     positive_field("up_to", "POSITION", "Use the log only up to this position (default: all)");
 
+/// One row; see named_row().
+inline constexpr Field kOneNode{
+    .name = "node", .placeholder = "TYPE ID", .excludes = "edge", .value_count = 2};
+inline constexpr Field kOneEdge{.name = "edge", .placeholder = "TYPE ID", .value_count = 2};
+/// Several rows; see append_named_rows().
+constexpr Field rows_field(std::string_view name, std::string_view help) {
+  return {.name = name, .placeholder = "TYPE ID", .help = help, .repeats = true, .value_count = 2};
+}
+
 inline constexpr Field kWait{.name = "wait",
                              .type = FieldType::kNumber,
                              .placeholder = "SECONDS",
@@ -132,8 +142,7 @@ inline constexpr Field kActor{.name = "as",
 inline constexpr Field kKey{
     .name = "idempotency_key",
     .placeholder = "TEXT",
-    .help = "Idempotency key: a retry by the same actor (--as) returns the first receipt",
-    .spelling = "--key"};
+    .help = "Idempotency key: a retry by the same actor (<as>) returns the first receipt"_refs};
 inline constexpr Field kPurpose{.name = "purpose",
                                 .placeholder = "TEXT",
                                 .help = "The reason for the write, recorded in the history",
@@ -178,11 +187,17 @@ Result<Snapshot> read_snapshot(const Graph& graph, const Arguments& arguments);
 Position up_to_of(const Arguments& arguments);
 /// From kWriteFields and kBranchWriteFields.
 WriteOptions write_options_of(const Arguments& arguments);
+/// The key, purpose and conditions that are set, as the values of their fields.
+std::map<std::string_view, std::string> fields_of(const WriteOptions& options);
 /// The value of a field that has check_seconds, in milliseconds.
 std::optional<std::uint32_t> milliseconds_of(const Arguments& arguments, const Field& field);
 /// The value of a field that holds a duration, in milliseconds; 0 if it has none.
 std::uint64_t duration_ms(const Arguments& arguments, const Field& field);
 
+/// Requires: kOneNode or kOneEdge is given.
+RowName named_row(const Arguments& arguments);
+/// An Operation::check that requires one of the two.
+std::string check_row_is_named(const Arguments& arguments);
 /// For two repeatable fields that each take a type and an id.
 Status append_named_rows(const Arguments& arguments, const Field& node, const Field& edge,
                          std::vector<RowName>& rows);

@@ -2,13 +2,13 @@
 #include "engine/operations/embedding_environment.h"
 
 #include <algorithm>
-#include <cctype>
 #include <cstdint>
 #include <string>
 #include <string_view>
 #include <utility>
 
 #include "base/env/terminal.h"
+#include "base/util/ascii.h"
 #include "engine/operations/words.h"
 #include "storage/search/embedding/client.h"
 
@@ -16,9 +16,7 @@ namespace braid::ops {
 namespace {
 
 std::string embedding_variable(std::string_view field) {
-  std::string name = "BRAID_EMBED_";
-  for (const char c : field) name += static_cast<char>(std::toupper(static_cast<unsigned char>(c)));
-  return name;
+  return "BRAID_EMBED_" + base::upper_case(field);
 }
 
 /// Removes trailing white space, which a value that was read from a file often has.

@@ -9,6 +9,8 @@
 #include <string_view>
 #include <vector>
 
+#include "base/util/references.h"
+
 namespace braid::ops {
 
 enum class FieldType : std::uint8_t {
@@ -77,16 +79,23 @@ struct Field {
     copy.default_value = value;
     return copy;
   }
+  constexpr Field with_check(ValueCheck other) const {
+    Field copy = *this;
+    copy.check = other;
+    return copy;
+  }
   constexpr Field required() const {
     Field copy = with_default({});
     copy.is_required = true;
     return copy;
   }
 
-  /// The help text followed by the default value.
+  /// The help text followed by the default value, as marked text.
   std::string description() const;
   /// As on the command line: "--if-commit", or "COMMIT" if it is positional.
   std::string spelled() const;
+  /// As marked text, for a message.
+  std::string reference() const;
 };
 
 inline void append_to_list(std::vector<Field>& list, const Field& one) { list.push_back(one); }

@@ -12,6 +12,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/util/references.h"
 #include "braid/graph.h"
 #include "braid/progress.h"
 #include "braid/result.h"
@@ -61,6 +62,10 @@ class Host {
   virtual std::vector<RunningRequest> running_requests() { return {}; }
   /// False if none of them has this id.
   virtual bool cancel_request(std::string_view /*id*/) { return false; }
+  /// What the caller wants before the brackets of references (base::with_marker()).
+  virtual std::string_view marker() const { return {}; }
+  /// Of marked text, or of an Error.
+  auto for_caller(const auto& said) const { return base::with_marker(said, marker()); }
 
   /// Commits the rows, or stages them if the request is a step of a transaction.
   /// `requested`: see engine::PlannedLoad::load().

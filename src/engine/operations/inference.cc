@@ -144,7 +144,7 @@ Result<Inference> Inference::for_graph(Call& call, const std::vector<InputFile>&
       continue;
     return Error(ErrorCode::type_error, "the schema has no type " + type + " for these rows")
         .with("file", step.name)
-        .with("remedy", "add it with \"braid schema apply\", or name another with --type");
+        .with("remedy", "add it with \"<@schema apply>\", or name another with <type>"_refs);
   }
   return inference;
 }

@@ -9,10 +9,11 @@
 
 #include <fmt/format.h>
 
+#include "base/util/ascii.h"
 #include "engine/operations/common_fields.h"
 #include "engine/operations/text/text.h"
 #include "engine/operations/words.h"
-#include "formats/input/ascii.h"
+#include "formats/input/warnings.h"
 #include "formats/json/json.h"
 #include "query/lang/sparql/rdf/formats.h"
 #include "storage/schema/load_declaration.h"
@@ -92,7 +93,7 @@ std::vector<std::string> column_names_of(std::string_view text) {
   }
   for (std::size_t begin = 0; begin <= text.size();) {
     const std::size_t end = std::min(text.find(',', begin), text.size());
-    names.emplace_back(load::ascii::trim(text.substr(begin, end - begin)));
+    names.emplace_back(base::trim_blanks(text.substr(begin, end - begin)));
     begin = end + 1;
   }
   return names;
@@ -127,11 +128,11 @@ constexpr InputSetting kInputSettings[] = {
      [](InputOptions& in, const std::string&) { in.create_nodes = true; }},
     {{.name = "foreign_key",
       .type = FieldType::kFlag,
-      .help = "Load only --from-column and --to-column, and skip the rows where one is null"},
+      .help = "Load only <from_column> and <to_column>, and skip the rows where one is null"_refs},
      [](InputOptions& in, const std::string&) { in.foreign_key = true; }},
     {{.name = "skip_dangling",
       .type = FieldType::kFlag,
-      .help = "With --foreign-key: also skip the rows whose endpoint does not exist"},
+      .help = "With <foreign_key>: also skip the rows whose endpoint does not exist"_refs},
      [](InputOptions& in, const std::string&) { in.skip_dangling = true; }},
     {{.name = "reference",
       .placeholder = "COLUMN=TYPE",
@@ -266,17 +267,18 @@ std::ptrdiff_t times_given(const FileGroup& group, std::string_view name) {
 
 std::string check_placement(const std::vector<FileGroup>& groups, const Field& field,
                             const Field& files) {
-  const std::string name = field.name == "header" ? "--header or --no-header" : field.spelled();
+  const std::string name =
+      field.name == "header" ? "<header> or <no_header>"_refs : field.reference();
   std::size_t groups_with_option = 0;
   for (const FileGroup& group : groups) {
     const std::ptrdiff_t times = times_given(group, field.name);
     if (times > 1 && !field.repeats)
       return fmt::format("{} is given twice for the same file; it applies to the {} before it",
-                         name, files.spelled());
+                         name, files.reference());
     groups_with_option += times > 0 ? 1 : 0;
     for (const FileGroup::Setting& given : group.settings) {
       if (given.name == field.name && field.is_flag() && !given.value.empty())
-        return fmt::format("{} takes no value", field.spelled());
+        return fmt::format("{} takes no value", field.reference());
     }
   }
   // In "--type A --data a --type B --data b", B is probably meant for b.
@@ -287,7 +289,7 @@ std::string check_placement(const std::vector<FileGroup>& groups, const Field& f
   return fmt::format(
       "it is unclear which file each {0} belongs to; write each one after the {1} that it applies "
       "to",
-      name, files.spelled());
+      name, files.reference());
 }
 
 }  // namespace
@@ -316,7 +318,7 @@ std::string apply_input_field(std::string_view name, const std::string& text, In
 std::string check_input_fields(const Arguments& arguments, const Field& files) {
   for (const InputSetting& setting : kInputSettings) {
     if (arguments.has(setting.field) && !arguments.has(files))
-      return fmt::format("{} requires {}", setting.field.spelled(), files.spelled());
+      return fmt::format("{} requires {}", setting.field.reference(), files.reference());
     std::string problem = check_placement(arguments.file_groups, setting.field, files);
     if (!problem.empty()) return problem;
   }
@@ -343,7 +345,7 @@ Result<std::vector<InputFile>> input_files(const Call& call, const Field& files)
       if (syntax && call.arguments().operation().name != "load") {
         return Error(ErrorCode::unsupported, "this command does not read RDF")
             .with("file", path)
-            .with("remedy", "use braid init --schemaless, and then braid load");
+            .with("remedy", "use <@init <schemaless>>, and then <@load>"_refs);
       }
       inputs.push_back({std::move(path), input, syntax});
     }
@@ -365,8 +367,8 @@ void warn_of_input(const Call& call, const LoadWarning& warning) {
   if (!place.empty()) place += ": ";
   if (!warning.column.empty()) place += fmt::format("column {}: ", warning.column);
   call.notify({{{"warning", "kind", "file", "line", "column"},
-                {well_formed(warning.message), warning.kind, well_formed(warning.file),
-                 warning.line, well_formed(warning.column)}},
+                {well_formed(call.host().for_caller(load::published(warning).marked)), warning.kind,
+                 well_formed(warning.file), warning.line, well_formed(warning.column)}},
                fmt::format("warning: {}\n", printable(place + warning.message))});
 }
 

@@ -9,10 +9,12 @@
 
 #include <fmt/format.h>
 
+#include "engine/operations/changes.h"
 #include "engine/operations/common_fields.h"
 #include "engine/operations/input_options.h"
 #include "engine/operations/progress_meter.h"
 #include "engine/operations/text/text.h"
+#include "formats/input/warnings.h"
 
 namespace braid::ops {
 namespace {
@@ -41,7 +43,7 @@ Error with_warnings(Error error, std::span<const LoadWarning> warnings) {
   for (const LoadWarning& each : warnings.first(std::min(warnings.size(), kWarningsMax))) {
     std::string text = each.file.empty() ? "" : fmt::format("\"{}\": ", each.file);
     if (!each.column.empty()) text += fmt::format("column \"{}\": ", each.column);
-    error = error.with("warning", well_formed(text + each.message));
+    error = error.with("warning", well_formed(text) + load::published(each).marked);
   }
   return error;
 }
@@ -124,21 +126,21 @@ std::string failed_load_text(const Error& error, std::span<const Error> bad_rows
     for (const Error& row : bad_rows) rows.push_back(error_value(row));
     const Value first = error_value(with_hint(error));
     Value::Object object = *first.as<Value::Object>();
-    object.names.emplace_back("bad_rows");
-    object.values.emplace_back(std::move(rows));
+    append_field(object, "bad_rows", std::move(rows));
     return json_line(std::move(object));
   }
   std::string text = error_text(error, nullptr, style);
   const std::string* const constraint = error.detail("constraint");
   const char* const of_endpoints = error.code() == ErrorCode::constraint_violation &&
                                            constraint != nullptr && *constraint == "endpoint"
-                                       ? "hint: --create-nodes creates the missing nodes\n"
+                                       ? "hint: <create_nodes> creates the missing nodes\n"_refs
                                        : "";
-  if (bad_rows.size() < 2) return text + of_endpoints;
+  if (bad_rows.size() < 2) return base::plain(text + of_endpoints);
   text += fmt::format("nothing was loaded; {}{} rows are bad:\n",
                       bad_rows.size() == kBadRowsReported ? "at least " : "", bad_rows.size());
   for (const Error& row : bad_rows) text += fmt::format("  {}\n", bad_row_text(row));
-  return text + of_endpoints + "hint: --rejects FILE loads the good rows and saves the others\n";
+  return base::plain(text + of_endpoints +
+                     "hint: <rejects FILE> loads the good rows and saves the others\n"_refs);
 }
 
 }  // namespace braid::ops

@@ -2,9 +2,10 @@
 #include "engine/operations/operation.h"
 
 #include <algorithm>
-#include <cctype>
 
 #include <fmt/format.h>
+
+#include "base/util/ascii.h"
 
 namespace braid::ops {
 
@@ -17,16 +18,11 @@ std::string Field::description() const {
 
 std::string Field::spelled() const {
   if (!spelling.empty()) return std::string(spelling);
-  std::string word = is_positional ? "" : "--";
-  for (const char c : name) {
-    if (is_positional) {
-      word += static_cast<char>(std::toupper(static_cast<unsigned char>(c)));
-    } else {
-      word += c == '_' ? '-' : c;
-    }
-  }
-  return word;
+  if (!is_positional) return base::plain(fmt::format("<{}>"_refs, name));
+  return base::upper_case(name);
 }
+
+std::string Field::reference() const { return fmt::format("<{}|{}>"_refs, name, spelled()); }
 
 const Field* Operation::find(std::string_view field_name) const {
   const auto found = std::ranges::find(fields, field_name, &Field::name);
@@ -38,9 +34,9 @@ const Field* Operation::find_spelled(std::string_view word) const {
   return found == fields.end() ? nullptr : &*found;
 }
 
-std::string Operation::spelled(std::string_view field_name) const {
+Field Operation::named(std::string_view field_name) const {
   const Field* const field = find(field_name);
-  return (field == nullptr ? Field{.name = field_name} : *field).spelled();
+  return field == nullptr ? Field{.name = field_name} : *field;
 }
 
 std::string_view Operation::last_word() const {

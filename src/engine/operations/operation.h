@@ -35,13 +35,15 @@ struct Omissions {
   std::string_view mcp = {};
   /// C and Python.
   std::string_view libraries = {};
+  /// As a procedure. Cypher also lacks what HTTP lacks.
+  std::string_view cypher = {};
 };
 
 struct Operation {
   /// Such as "load" or "branch create". A group ("branch") is a row without `run`, and precedes its
   /// operations.
   std::string_view name = {};
-  /// One line, without a full stop.
+  /// One line, without a full stop. It is marked text, as are a field's help and a usage error.
   std::string_view summary = {};
   /// Complete command lines; at least one.
   std::vector<std::string_view> examples = {};
@@ -57,13 +59,24 @@ struct Operation {
   bool has_json = true;
   /// Whether it takes or returns values of properties, whose types JSON would lose.
   bool has_property_values = false;
+  /// What it returns if no format is chosen: values, a stream of JSON objects, or other bytes.
+  enum class Output : std::uint8_t { kValues, kRecords, kBytes };
+  Output output = Output::kValues;
+  /// It hands out leases. These expire, so a client repeats it without an idempotency key.
+  bool takes_leases = false;
+  /// Its result holds errors, which may name the graph's files.
+  bool reports_errors = false;
+  /// A server runs it only for a signed request.
+  bool needs_signature = false;
+  /// A server admits it even while reads are overloaded.
+  bool is_urgent = false;
 
   /// Null if the operation does not declare the field.
   const Field* find(std::string_view field_name) const;
   /// The same by Field::spelled().
   const Field* find_spelled(std::string_view word) const;
-  /// Field::spelled() for the field with this name.
-  std::string spelled(std::string_view field_name) const;
+  /// The declared field, or else one that has only this name.
+  Field named(std::string_view field_name) const;
   /// The last word of the name, and the words before it.
   std::string_view last_word() const;
   std::string_view parent_name() const;

@@ -3,9 +3,6 @@
 
 #include <utility>
 
-#include "base/env/real.h"
-#include "engine/operations/text/progress_line.h"
-
 namespace braid::ops {
 
 void ProgressMeter::show(const Progress& progress) {

@@ -38,4 +38,8 @@ class ProgressMeter {
   bool is_shown_ = false;
 };
 
+/// The stage and the work done; with a total, also a bar and the time left. `elapsed_ns` counts
+/// from the start of the stage.
+std::string progress_line(const Progress& progress, std::int64_t elapsed_ns);
+
 }  // namespace braid::ops

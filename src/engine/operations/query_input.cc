@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "engine/operations/query_input.h"
 
-#include <algorithm>
 #include <utility>
 
 #include <fmt/format.h>
@@ -23,7 +22,7 @@ Result<std::string> read_query_text(Call& call) {
     return call.read_source(arguments.text(kQueryFile), query_bytes_max(arguments));
   }
   std::string text = arguments.text(kQueryText);
-  call.set_source(arguments.statement.value_or(Source{"-e", text}));
+  call.set_source(arguments.statement.value_or(Source{kQueryText.spelled(), text}));
   return text;
 }
 
@@ -33,7 +32,7 @@ Error with_language_hint(const Error& error, const Call& call, Language language
   if (!cypher || !cypher->writes(0)) return error;
   return base::without_detail(error, "remedy")
       .with("remedy", call.arguments().statement ? "this is Cypher; first enter .lang cypher"
-                                                 : "this is Cypher; use --lang cypher");
+                                                 : "this is Cypher; use <lang cypher>"_refs);
 }
 
 Error with_parameter_hint(const Error& error, const Arguments& arguments) {
@@ -44,14 +43,14 @@ Error with_parameter_hint(const Error& error, const Arguments& arguments) {
   if (arguments.parameters.contains(*parameter)) return error;
   const std::string json = fmt::format("{{\"{}\": …}}", *parameter);
   return error.with("remedy", arguments.statement ? fmt::format("first enter .params {}", json)
-                                                  : fmt::format("add --params '{}'", json));
+                                                  : fmt::format("add <params '{}'>"_refs, json));
 }
 
 }  // namespace
 
 std::string require_query(const Arguments& arguments) {
   if (arguments.has(kQueryText) || arguments.has(kQueryFile)) return {};
-  return "a query is missing: specify -e TEXT or --file FILE";
+  return "a query is missing: specify <query TEXT> or <query_file FILE>"_refs;
 }
 
 Parameters parameters_of(const Value::Object& members) {
@@ -68,7 +67,7 @@ Result<Parameters> read_parameters(Call& call) {
     return parameters_of(*typed->as<Value::Object>());
   std::string text = arguments.text(kParameters);
   if (arguments.has(kParameters)) {
-    call.set_source({"--params", text});
+    call.set_source({kParameters.spelled(), text});
   } else if (arguments.has(kParametersFile)) {
     BRAID_ASSIGN(text, call.read_source(arguments.text(kParametersFile), kParametersBytesMax));
   } else {

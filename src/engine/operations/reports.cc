@@ -14,9 +14,10 @@
 #include "engine/operations/changes.h"
 #include "engine/operations/text/rows.h"
 #include "engine/operations/text/text.h"
-#include "engine/statements/built_in_procedures.h"
+#include "engine/statements/procedures/graph_procedure.h"
 #include "engine/statements/script.h"
 #include "engine/statements/script_scanner.h"
+#include "formats/json/json.h"
 #include "query/lang/cypher/compile.h"
 #include "storage/schema/parser.h"
 #include "storage/schema/schema.h"
@@ -221,6 +222,26 @@ Value::Object receipt_object(const Receipt& receipt) {
   add(out, "nodes_deleted", receipt.nodes_deleted);
   add(out, "edges_deleted", receipt.edges_deleted);
   add_key(out, receipt);
+  return out;
+}
+
+Receipt receipt_in(const Value::Object& result) {
+  const auto number = [&](const char* name) { return json::member<std::uint64_t>(result, name); };
+  const auto commit = Ulid::parse(json::member<std::string>(result, "commit"));
+  Receipt out{{},
+              {number("version")},
+              {number("position")},
+              {number("sequence")},
+              number("nodes_inserted"),
+              number("nodes_updated"),
+              number("edges_inserted"),
+              number("edges_updated"),
+              number("nodes_deleted"),
+              number("edges_deleted"),
+              json::member<std::string>(result, "key")};
+  if (commit) out.commit = CommitId{*commit};
+  out.key_valid_until_ms = json::member<DateTime>(result, "key_valid_until").ms;
+  out.replayed = json::member<bool>(result, "replayed");
   return out;
 }
 

@@ -2,7 +2,6 @@
 #include "engine/operations/review_reports.h"
 
 #include <algorithm>
-#include <utility>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>

@@ -35,8 +35,17 @@ Access reads_domain();
 /// With an optional mutation of the graph.
 Access changes_domain();
 
-// Common reasons for `not_in.mcp`.
+/// Null if there is none.
+const Operation* row_named(std::string_view name);
+/// Whether a server runs it, and neither it nor its group gives a reason against this interface.
+bool is_offered(const Operation& row, std::string_view Omissions::* interface);
+
+constexpr Omissions not_in_mcp_or_cypher(std::string_view reason) {
+  return {.mcp = reason, .cypher = reason};
+}
 inline constexpr std::string_view kAdministration = "it is for operators";
-inline constexpr std::string_view kIrreversible = "it destroys data that no revert restores";
+inline constexpr Omissions kForOperators = not_in_mcp_or_cypher(kAdministration);
+inline constexpr Omissions kIrreversible =
+    not_in_mcp_or_cypher("it destroys data that no revert restores");
 
 }  // namespace braid::ops

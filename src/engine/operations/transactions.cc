@@ -33,10 +33,7 @@ Value::Object transaction_receipt(const Receipt& receipt, bool is_with_mutation)
   }
   const DomainResult& result = receipt.results.front();
   append_field(out, "scope_version", result.scope_version);
-  const Value::Object values = readable_fields(result.values);
-  for (std::size_t i = 0; i < values.names.size(); ++i) {
-    append_field(out, values.names[i], values.values[i]);
-  }
+  append_fields(out, readable_fields(result.values));
   return out;
 }
 
@@ -48,7 +45,8 @@ std::string check_transaction_fields(const Arguments& arguments) {
   if (has_mutation(arguments)) return {};
   for (const Field& field : {kMutationName, kLanguage, kParameters, kParametersFile, kIfCommit}) {
     if (arguments.has(field)) {
-      return fmt::format("{} applies to a graph mutation: add -e or --file", field.spelled());
+      return fmt::format("{} applies to a graph mutation: add <query> or <query_file>"_refs,
+                         field.reference());
     }
   }
   return {};
@@ -128,12 +126,11 @@ void add_domain_changes(Value::Object& commit, const CommitDetail& detail) {
   }
   Value::List outbox;
   for (const OutboxRow& row : detail.outbox) {
-    outbox.emplace_back(
-        columnar::make_fields({{"domain", row.domain.empty() ? Value() : Value(row.domain)},
-                               {"sequence", row.sequence.value},
-                               {"version_scope", row.version_scope},
-                               {"version", row.version.value},
-                               {"kind", row.kind}}));
+    outbox.emplace_back(columnar::make_fields({{"domain", text_or_null(row.domain)},
+                                               {"sequence", row.sequence.value},
+                                               {"version_scope", row.version_scope},
+                                               {"version", row.version.value},
+                                               {"kind", row.kind}}));
   }
   append_field(commit, "operations", std::move(operations));
   append_field(commit, "outbox", std::move(outbox));

@@ -18,6 +18,8 @@ namespace braid::ops {
 /// Each domain gives it its default.
 inline constexpr Field kAnyNamespace{
     .name = "namespace", .placeholder = "NAME", .help = "The namespace"};
+inline constexpr Field kValueFromFile{
+    .name = "base64", .type = FieldType::kFlag, .spelling = "--from-file"};
 inline constexpr Field kMutationName{.name = "name",
                                      .placeholder = "NAME",
                                      .help = "The mutation to run, if the text contains several"};

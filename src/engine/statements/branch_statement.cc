@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 
 #include "base/util/assert.h"
+#include "base/util/references.h"
 #include "engine/core/graph_core.h"
 #include "engine/core/handles.h"
 #include "query/lang/gq/parameters.h"
@@ -25,8 +26,6 @@ Result<BranchStatement> parse_branch_statement(std::string_view text,
   BRAID_TRY(gq::bind({}, parameters));
   return *std::move(document.branch);
 }
-
-Value text_cell(const std::string& text) { return text.empty() ? Value() : Value(text); }
 
 Value row_cell(std::optional<RowState>& row, bool is_edge) {
   if (!row) return {};
@@ -80,7 +79,7 @@ Result<StatementResult> merge_branches(Graph& graph, const BranchStatement& stat
   how.branch = statement.other.value_or(options.branch);
   BRAID_ASSIGN(const MergeResult merged, graph.merge(statement.name, how));
   BRAID_TRY(check_no_conflicts(
-      merged, "add \"dry run\" to list them; resolve them with braid branch merge --strategy"));
+      merged, "add \"dry run\" to list them; resolve them with <@branch merge <strategy>>"_refs));
   StatementResult out{merged.receipt.value_or(Receipt()),
                       {{"kind", "branch", "commit", "merge"}, {}}};
   out.returned.rows.push_back(
@@ -90,18 +89,15 @@ Result<StatementResult> merge_branches(Graph& graph, const BranchStatement& stat
 
 }  // namespace
 
+Value text_cell(const std::string& text) { return text.empty() ? Value() : Value(text); }
+
 Value commit_cell(const std::optional<CommitId>& commit) {
   return commit ? Value(commit->to_string()) : Value();
 }
 
 const char* merge_outcome_name(MergeResult::Outcome outcome) {
-  switch (outcome) {
-    case MergeResult::Outcome::kAlreadyUpToDate: return "already_up_to_date";
-    case MergeResult::Outcome::kFastForward: return "fast_forward";
-    case MergeResult::Outcome::kMerged: return "merged";
-    case MergeResult::Outcome::kConflicts: break;
-  }
-  return "conflicts";
+  constexpr const char* kNames[] = {"already_up_to_date", "fast_forward", "merged", "conflicts"};
+  return kNames[static_cast<std::size_t>(outcome)];
 }
 
 Result<QueryResult> branch_rows(const Graph& graph) {

@@ -28,6 +28,7 @@ Result<StatementResult> execute_branch_statement(GraphCore& core, std::string_vi
 
 // Shared with Cypher's braid.branch.* procedures.
 
+Value text_cell(const std::string& text);
 Value commit_cell(const std::optional<CommitId>& commit);
 Value changes_cell(const MergeResult& plan);
 /// The unresolved ones.

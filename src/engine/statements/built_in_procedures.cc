@@ -1,17 +1,29 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "engine/statements/built_in_procedures.h"
+// The list of procedures that implement runtime::BuiltInProcedure.
 
+#include <atomic>
 #include <vector>
 
-#include "engine/data/series/series_procedures.h"
-#include "engine/statements/declaration_procedures.h"
 #include "engine/statements/procedures/graph_procedure.h"
 #include "query/algorithms/procedures.h"
 #include "query/apoc/procedures.h"
+#include "query/lang/cypher/writing_procedures.h"
 #include "query/runtime/built_in_procedure.h"
 #include "query/runtime/search/index_procedures.h"
 
 namespace braid::engine {
+namespace {
+
+std::atomic<const ProcedureFamily& (*)()> added_family{nullptr};
+
+}  // namespace
+
+void extend_procedures(const ProcedureFamily& (*family)()) noexcept {
+  added_family = family;
+  cypher::is_added_command = +[](std::string_view name) {
+    return std::ranges::count(added_family.load()().commands, name, &CommandProcedure::name) > 0;
+  };
+}
 
 algebra::ProcedureSignatures built_in_procedures() {
   static const std::vector<std::vector<runtime::BuiltInProcedure>> kFamilies = {
@@ -20,10 +32,10 @@ algebra::ProcedureSignatures built_in_procedures() {
       apoc::expand_procedures(), apoc::meta_procedures(),   apoc::refactor_procedures(),
       apoc::system_procedures(), series_procedures(),       runtime::search_index_procedures(),
       declaration_procedures(),  branch_readers(),          server_readers(),
-      history_readers(),         request_readers(),         apoc::name_procedures(),
+      history_readers(),         apoc::name_procedures(),
   };
   static const std::vector<std::vector<CommandProcedure>> kCommandFamilies = {
-      branch_commands(), periodic_commands(), request_commands(), schema_commands()};
+      branch_commands(), periodic_commands(), schema_commands()};
   static const auto kSignatures = [] {
     std::vector<const algebra::ProcedureSignature*> signatures;
     for (const auto& family : kFamilies) {
@@ -31,6 +43,10 @@ algebra::ProcedureSignatures built_in_procedures() {
     }
     for (const auto& family : kCommandFamilies) {
       for (const CommandProcedure& command : family) signatures.push_back(&command);
+    }
+    if (const auto family = added_family.load()) {
+      for (const auto& reader : family().readers) signatures.push_back(&reader);
+      for (const auto& command : family().commands) signatures.push_back(&command);
     }
     return signatures;
   }();

@@ -4,9 +4,9 @@
 #include <algorithm>
 #include <bit>
 
-#include "engine/statements/built_in_procedures.h"
 #include "engine/statements/front_end.h"
 #include "engine/statements/procedures/command_statement.h"
+#include "engine/statements/procedures/graph_procedure.h"
 #include "engine/statements/schema_statement.h"
 #include "query/lang/cypher/compile.h"
 #include "query/lang/cypher/schema_command.h"

@@ -16,7 +16,7 @@ Result<std::unique_ptr<CursorCore>> CursorCore::open(std::shared_ptr<const Snaps
   BRAID_ASSIGN(auto run, QueryRun::start(*snapshot, query, parameters, options));
   auto cursor =
       std::make_unique<CursorCore>(std::move(snapshot), std::move(run), options.idle_ms_max);
-  cursor->graph_->idle_cursors().add(*cursor, options.idle_ms_max);
+  cursor->graph_->slot<IdleCursors>(cursor->graph_->env()).add(*cursor, options.idle_ms_max);
   return cursor;
 }
 
@@ -29,7 +29,7 @@ CursorCore::CursorCore(std::shared_ptr<const SnapshotCore> snapshot, std::unique
       idle_ms_max_(idle_ms_max) {}
 
 CursorCore::~CursorCore() {
-  if (idle_ms_max_ != 0) graph_->idle_cursors().remove(*this);
+  if (idle_ms_max_ != 0) graph_->slot<IdleCursors>(graph_->env()).remove(*this);
 }
 
 void CursorCore::close(Status outcome) {
@@ -45,15 +45,15 @@ void CursorCore::expire() {
 }
 
 Result<runtime::Rows> CursorCore::next() {
-  if (idle_ms_max_ != 0) graph_->idle_cursors().remove(*this);
+  if (idle_ms_max_ != 0) graph_->slot<IdleCursors>(graph_->env()).remove(*this);
   BRAID_TRY(outcome_);
   if (run_ == nullptr) return runtime::Rows();
   auto rows = guarded([this]() -> Result<runtime::Rows> {
     BRAID_TRY(snapshot_->check_not_erased());
     auto some = run_->next();
     warnings_ = run_->warnings();
-    if (some && some->empty()) profile_ = run_->profile();
-    if (some && !some->empty()) graph_->idle_cursors().add(*this, idle_ms_max_);
+    if (some && some->empty()) plan_ = run_->plan();
+    if (some && !some->empty()) graph_->slot<IdleCursors>(graph_->env()).add(*this, idle_ms_max_);
     return some;
   });
   if (!rows || rows->empty()) close(rows ? Status(Unit{}) : rows.error());

@@ -33,8 +33,8 @@ class CursorCore {
   const std::vector<std::string>& columns() const { return columns_; }
   Result<std::vector<std::vector<Value>>> next();
   const std::vector<std::string>& warnings() const { return warnings_; }
-  /// QueryResult::profile, after the last row.
-  const std::vector<std::string>& profile() const { return profile_; }
+  /// QueryResult::plan, after the last row.
+  const std::vector<QueryResult::PlanStep>& plan() const { return plan_; }
   /// Requires: no other call is under way.
   void expire();
 
@@ -48,7 +48,7 @@ class CursorCore {
   const std::vector<std::string> columns_;
   const std::uint64_t idle_ms_max_;
   std::vector<std::string> warnings_;
-  std::vector<std::string> profile_;
+  std::vector<QueryResult::PlanStep> plan_;
   Status outcome_ = Unit{};
 };
 

@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "engine/statements/declaration_procedures.h"
-
+// `db.indexes` and `db.constraints`, which also supply the rows of SHOW INDEXES and SHOW
+// CONSTRAINTS.
 #include <algorithm>
 #include <string>
 #include <utility>
 
 #include "base/util/hash.h"
 #include "base/value/fields.h"
+#include "engine/statements/procedures/graph_procedure.h"
 #include "query/lang/cypher/declaration_text.h"
 #include "query/runtime/context.h"
 #include "storage/schema/named_syntax.h"
@@ -37,8 +38,8 @@ Value shown_index_options(const schema::NamedDeclaration& index) {
   } else if (index.kind == schema::NamedDeclaration::Kind::vector) {
     if (index.dimensions != 0)
       settings = columnar::make_fields({{"vector.dimensions", std::int64_t{index.dimensions}}});
-    settings.names.emplace_back("vector.similarity_function");
-    settings.values.emplace_back(std::string(cypher::similarity_name(index.metric)));
+    columnar::append_field(settings, "vector.similarity_function",
+                           std::string(cypher::similarity_name(index.metric)));
   }
   return columnar::make_fields(
       {{"indexConfig", std::move(settings)}, {"indexProvider", index_provider(index)}});

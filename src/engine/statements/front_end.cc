@@ -5,8 +5,6 @@
 
 #include "engine/core/graph_core.h"
 #include "engine/core/snapshot_core.h"
-#include "engine/statements/graphql/graphql_front_end.h"
-#include "engine/statements/rdf/sparql_front_end.h"
 #include "engine/statements/sql/sql_front_end.h"
 
 namespace braid::engine {

@@ -72,4 +72,7 @@ Result<StatementResult> front_end_execute(GraphCore& core, const QueryText& quer
 /// Identifies a write for retries, and stands for its text in the log. Covers every language.
 base::Digest statement_digest(const QueryText& query, const Parameters& parameters);
 
+FrontEnd graphql_front_end();
+FrontEnd sparql_front_end();
+
 }  // namespace braid::engine

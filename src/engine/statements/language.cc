@@ -6,6 +6,7 @@
 #include <functional>
 #include <initializer_list>
 
+#include "base/util/ascii.h"
 #include "base/util/line_ends.h"
 #include "base/util/similar_name.h"
 #include "base/util/utf8.h"
@@ -23,23 +24,16 @@ using enum Language;
 struct Word {
   std::string_view text;
 
-  static bool is_letter(char c) {
-    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || c == '_' || (c & 0x80) != 0;
-  }
-  static bool is_digit(char c) { return c >= '0' && c <= '9'; }
+  static bool is_letter(char c) { return base::is_letter(c) || c == '_' || (c & 0x80) != 0; }
 
   /// In any case; `wanted` is in lower case.
-  bool is(std::string_view wanted) const {
-    return std::ranges::equal(text, wanted, {}, [](char c) {
-      return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
-    });
-  }
+  bool is(std::string_view wanted) const { return base::same_name(text, wanted); }
   bool is_any(std::initializer_list<std::string_view> wanted) const {
     return std::ranges::any_of(wanted, [this](std::string_view each) { return is(each); });
   }
   bool is_name() const { return !text.empty() && (is_letter(text[0]) || text[0] == '"'); }
   bool is_constant() const { return is_any({"null", "true", "false"}) || text.starts_with('"'); }
-  bool is_type_name() const { return !text.empty() && text[0] >= 'A' && text[0] <= 'Z'; }
+  bool is_type_name() const { return !text.empty() && base::is_upper(text[0]); }
   bool touches(Word next) const { return text.end() == next.text.begin(); }
 };
 
@@ -51,7 +45,7 @@ class WordReader {
   Word next() {
     skip_blanks();
     std::size_t size = 0;
-    while (size < rest_.size() && (Word::is_letter(rest_[size]) || Word::is_digit(rest_[size])) &&
+    while (size < rest_.size() && (Word::is_letter(rest_[size]) || base::is_digit(rest_[size])) &&
            ((rest_[size] & 0x80) == 0 || space_at(size) == 0))
       ++size;
     if (rest_.starts_with('"') || rest_.starts_with('\'') || rest_.starts_with('`')) {
@@ -128,7 +122,7 @@ struct Opening {
     // GraphQL has variables and values only in parentheses.
     for (; !word.text.empty(); word = words.next()) {
       if (word.is("(")) words.skip_parentheses();
-      if (word.is("$") || word.text[0] == '"' || Word::is_digit(word.text[0])) return kGq;
+      if (word.is("$") || word.text[0] == '"' || base::is_digit(word.text[0])) return kGq;
     }
     return kGraphql;
   }
@@ -384,6 +378,12 @@ bool is_bare_gq(std::string_view text) {
   const std::string_view word = gq::first_token(text);
   return word == "match" || word == "insert" || word == "update" || word == "delete" ||
          word == "explain" || word == "profile";
+}
+
+std::string in_backticks(std::string_view name) {
+  std::string out = "`";
+  for (const char c : name) out.append(c == '`' ? 2 : 1, c);
+  return out + '`';
 }
 
 }  // namespace braid::engine

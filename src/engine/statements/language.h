@@ -4,6 +4,7 @@
 #pragma once
 
 #include <optional>
+#include <string>
 #include <string_view>
 
 #include "braid/query_types.h"
@@ -31,5 +32,8 @@ inline std::optional<Language> language_in_transaction(std::string_view text,
 
 /// Whether a .gq text is a statement without `query name() { … }` around it.
 bool is_bare_gq(std::string_view text);
+
+/// A name as Cypher quotes it.
+std::string in_backticks(std::string_view name);
 
 }  // namespace braid::engine

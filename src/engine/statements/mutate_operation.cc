@@ -4,12 +4,15 @@
 #include <optional>
 #include <string>
 
+#include "base/util/references.h"
+#include "engine/core/graph_calls.h"
 #include "engine/core/graph_core.h"
+#include "engine/core/request_vectors.h"
 #include "engine/statements/branch_statement.h"
 #include "engine/statements/front_end.h"
 #include "engine/statements/import/in_transactions.h"
+#include "engine/statements/procedures/command_statement.h"
 #include "engine/statements/request_digest.h"
-#include "engine/statements/request_vectors.h"
 #include "engine/statements/schema_statement.h"
 #include "engine/statements/statement_write.h"
 #include "query/lang/gq/compile.h"
@@ -78,54 +81,101 @@ Error in_text(const Error& error, const ir::Mutation& mutation,
   Error out = Error(error.code(), error.message()).because(error.reason());
   for (const auto& [name, value] : error.details()) {
     const bool says_nothing = name == "row" ? is_known : name == "id" && value == fresh_ids[index];
-    if (!says_nothing) out = out.with(name, value);
+    if (!says_nothing) out = out.with(name, base::marked_text(error, value));
   }
   return place ? out.at(*place) : out;
 }
 
+Result<Receipt> mutate_text(GraphCore& core, std::string_view text, const Parameters& parameters,
+                            const MutateOptions& options) {
+  if (is_branch_statement(text, options.language)) {
+    BRAID_ASSIGN(StatementResult done, execute_branch_statement(core, text, parameters, options));
+    return std::move(done.receipt);
+  }
+  const auto commit = [&](const QueryText& query) -> Result<Receipt> {
+    if (runs_in_transactions(query)) {
+      BRAID_ASSIGN(StatementResult done, execute_in_transactions(core, query, parameters, options));
+      return std::move(done.receipt);
+    }
+    if (const auto compiled = find_schema_statement(core, query, options.branch)) {
+      BRAID_ASSIGN(StatementResult done,
+                   execute_schema_statement(core, *compiled, query, parameters, options));
+      return std::move(done.receipt);
+    }
+    if (!uses_front_end(query.language))
+      return core.write(mutation_request(core, query, parameters, options), options);
+    BRAID_ASSIGN(const bool writes, front_end_writes(query));
+    if (!writes) {
+      return Error(ErrorCode::bad_request, "this query changes nothing; run it as a query")
+          .with("method", "query");
+    }
+    BRAID_ASSIGN(StatementResult done, front_end_execute(core, query, parameters, options));
+    return std::move(done.receipt);
+  };
+  return write_identified({text, options.name, options.language}, commit);
+}
+
+Result<Receipt> commit_with_operations(GraphCore& core, const Transaction& transaction,
+                                       const MutateOptions& options) {
+  BRAID_ASSIGN(const write::Writer* const side, core.writer());
+  if (!transaction.mutation)
+    return write::commit_operations(*side, transaction.operations, options);
+  if (transaction.operations.empty() &&
+      find_schema_statement(core, {*transaction.mutation, options.name, options.language},
+                            options.branch))
+    return mutate_text(core, *transaction.mutation, transaction.parameters, options);
+  return write_identified({*transaction.mutation, options.name, options.language},
+                          [&](const QueryText& query) {
+                            write::WriteRequest request =
+                                mutation_request(core, query, transaction.parameters, options);
+                            request.operations = transaction.operations;
+                            return write::commit_request(*side, request, options);
+                          });
+}
+
 }  // namespace
 
-write::WriteRequest GraphCore::mutation_request(const QueryText& query,
-                                                const Parameters& parameters,
-                                                const MutateOptions& options,
-                                                const std::shared_ptr<QueryResult>& returned) {
+write::WriteRequest mutation_request(GraphCore& core, const QueryText& query,
+                                     const Parameters& parameters, const MutateOptions& options,
+                                     const std::shared_ptr<QueryResult>& returned) {
   write::WriteRequest request;
   request.method = write::Method::mutate;
   request.digest = statement_digest(query, parameters);
-  if (embedder_ != nullptr)
-    request.vectors = make_vector_table(*this, request_for_write(*this, options).limits);
+  if (core.embedder() != nullptr)
+    request.vectors = make_vector_table(core, request_for_write(core, options).limits);
   request.plan = [&, query, returned,
                   vectors = request.vectors](const std::shared_ptr<const schema::Catalog>& catalog)
       -> Result<write::WriteRequest::Plan> {
-    BRAID_ASSIGN(const auto compiled, queries_.compile(query, catalog));
+    BRAID_ASSIGN(const auto compiled, queries_of(core).compile(query, catalog));
     if (compiled->is_query()) {
       return Error(ErrorCode::bad_request, "this query changes nothing; run it as a query")
           .with("method", "query");
     }
     const ir::Mutation* const found = compiled->gq_mutation();
     if (found == nullptr)
-      return plan_statement(*this, compiled, parameters, options, returned, vectors);
+      return plan_statement(core, compiled, parameters, options, returned, vectors);
     BRAID_TRY(check_confirmed(*found, options.all));
     BRAID_ASSIGN(std::vector<Value> values, gq::bind(found->parameters, parameters));
     std::vector<std::string> fresh_ids;
     for (std::size_t i = 0; i < found->statements.size(); ++i) {
-      fresh_ids.push_back(env::make_ulid(env_.clock, env_.random).to_string());
+      fresh_ids.push_back(env::make_ulid(core.env().clock, core.env().random).to_string());
     }
     auto plan = repeatable_plan(options, write::WhenTouched::kPreparedAgain);
     // Whoever asks again gets the same time and ids (T6).
-    plan.build = [this, compiled, found, vectors, values = std::move(values),
+    plan.build = [&core, compiled, found, vectors, values = std::move(values),
                   writes = table_writes_of(compiled, options), fresh_ids = std::move(fresh_ids),
-                  asked = request_for_write(*this, options), allowance = plan.allowance](
+                  asked = request_for_write(core, options), allowance = plan.allowance](
                      const table::Image& image) -> Result<table::BuiltChanges> {
       runtime::Request how = asked;
       how.limits = limits_of_run(*allowance, std::move(how.limits));
-      table::MutationBuilder builder(image, {writer_->hash_salt(), vectors.get()});
+      table::MutationBuilder builder(image, {(*core.writer())->hash_salt(), vectors.get()});
       const datum::Budget budget(how.clock, how.limits);
       builder.watch([&budget] { return budget.poll(); });
       const auto applied = runtime::apply_writes(
-          writes, {values, fresh_ids, views_, fragments_->indexes()}, how, image, builder);
+          writes, {values, fresh_ids, core.views(), core.fragments().indexes()}, how, image,
+          builder);
       if (!applied) {
-        views_.note_failure(applied.error());
+        core.views().note_failure(applied.error());
         return in_text(applied.error(), *found, fresh_ids);
       }
       auto built = std::move(builder).finish();
@@ -137,50 +187,40 @@ write::WriteRequest GraphCore::mutation_request(const QueryText& query,
   return request;
 }
 
-Result<Receipt> GraphCore::mutate(std::string_view text, const Parameters& parameters,
-                                  const MutateOptions& options) {
-  if (is_branch_statement(text, options.language)) {
-    BRAID_ASSIGN(StatementResult done, execute_branch_statement(*this, text, parameters, options));
-    return std::move(done.receipt);
-  }
-  const auto commit = [&](const QueryText& query) -> Result<Receipt> {
-    if (runs_in_transactions(query)) {
-      BRAID_ASSIGN(StatementResult done,
-                   execute_in_transactions(*this, query, parameters, options));
-      return std::move(done.receipt);
-    }
-    if (const auto compiled = find_schema_statement(*this, query, options.branch)) {
-      BRAID_ASSIGN(StatementResult done,
-                   execute_schema_statement(*this, *compiled, query, parameters, options));
-      return std::move(done.receipt);
-    }
-    if (!uses_front_end(query.language))
-      return write(mutation_request(query, parameters, options), options);
-    BRAID_ASSIGN(const bool writes, front_end_writes(query));
-    if (!writes) {
-      return Error(ErrorCode::bad_request, "this query changes nothing; run it as a query")
-          .with("method", "query");
-    }
-    BRAID_ASSIGN(StatementResult done, front_end_execute(*this, query, parameters, options));
-    return std::move(done.receipt);
-  };
-  return write_identified({text, options.name, options.language}, commit);
-}
+}  // namespace braid::engine
 
-Result<Receipt> GraphCore::commit(const Transaction& transaction, const MutateOptions& options) {
-  BRAID_ASSIGN(const write::Writer* const side, writer());
-  if (!transaction.mutation)
-    return write::commit_operations(*side, transaction.operations, options);
-  if (transaction.operations.empty() &&
-      find_schema_statement(*this, {*transaction.mutation, options.name, options.language},
-                            options.branch))
-    return mutate(*transaction.mutation, transaction.parameters, options);
-  return write_identified(
-      {*transaction.mutation, options.name, options.language}, [&](const QueryText& query) {
-        write::WriteRequest request = mutation_request(query, transaction.parameters, options);
-        request.operations = transaction.operations;
-        return write::commit_request(*side, request, options);
+namespace braid {
+
+Result<Receipt> Graph::mutate(std::string_view text, const Parameters& parameters,
+                              const MutateOptions& options) {
+  const engine::Permit permit(*this);
+  // A branch statement calls the other methods of this handle.
+  const bool is_about_branches =
+      caller_ != nullptr && engine::is_branch_statement(text, options.language);
+  return permit.run(
+      {need::checked_by("Graph::mutate")}, [&](engine::GraphCore& core) -> Result<Receipt> {
+        const auto own = permit.options(options);
+        const engine::QueryText query{text, options.name, options.language};
+        if (const auto command = engine::find_command(core, query, options.branch)) {
+          BRAID_ASSIGN(StatementResult done,
+                       engine::execute_command(core, *command, query, parameters, *own));
+          return std::move(done.receipt);
+        }
+        BRAID_TRY(permit.check(need::change(options.branch, "mutate").only_if(!is_about_branches)));
+        return engine::mutate_text(core, text, parameters, *own);
       });
 }
 
-}  // namespace braid::engine
+Result<Receipt> Graph::commit(const Transaction& transaction, const MutateOptions& options) {
+  const engine::Permit permit(*this);
+  const std::string_view method = transaction.mutation ? "mutate" : "commit";
+  return permit.run({need::operations(transaction.operations, method),
+                     need::change(options.branch, method)
+                         .only_if(transaction.mutation || transaction.operations.empty())},
+                    [&](engine::GraphCore& core) {
+                      return engine::commit_with_operations(core, transaction,
+                                                            *permit.options(options));
+                    });
+}
+
+}  // namespace braid

@@ -4,16 +4,11 @@
 #include <fmt/format.h>
 
 #include "base/util/similar_name.h"
+#include "engine/statements/language.h"
 #include "query/plan/analysis.h"
 
 namespace braid::engine {
 namespace {
-
-std::string probed_name_text(std::string_view name) {
-  std::string quoted = "`";
-  for (const char c : name) quoted.append(c == '`' ? 2 : 1, c);
-  return quoted + '`';
-}
 
 std::set<std::string> names_written_by(const algebra::Statement& statement) {
   std::set<std::string> names;
@@ -48,7 +43,7 @@ Status probe_name(const NameProbe& probe, const runtime::Source& source,
   BRAID_ASSIGN(const auto names,
                index::names_in_use(source.image, set, source.indexes, kCandidatesMax));
   missing[probe] =
-      probe.warning(base::did_you_mean(probe.name, names, std::identity{}, probed_name_text));
+      probe.warning(base::did_you_mean(probe.name, names, std::identity{}, in_backticks));
   return Unit{};
 }
 
@@ -57,12 +52,12 @@ Status probe_name(const NameProbe& probe, const runtime::Source& source,
 std::string NameProbe::warning(const std::string& suggestion) const {
   const char* const label = of_edge ? "type" : "label";
   return fmt::format("no {} has the {} {}; {}", of_edge ? "edge" : "node",
-                     is_property ? "property" : label, probed_name_text(name),
+                     is_property ? "property" : label, in_backticks(name),
                      suggestion.empty() ? "check its spelling" : suggestion);
 }
 
 std::string NameProbe::query() const {
-  const std::string quoted = probed_name_text(name);
+  const std::string quoted = in_backticks(name);
   return fmt::format("MATCH {} WHERE x{} RETURN 1 LIMIT 1", of_edge ? "()-[x]->()" : "(x)",
                      is_property ? "." + quoted + " IS NOT NULL" : ":" + quoted);
 }

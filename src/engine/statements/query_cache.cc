@@ -3,6 +3,7 @@
 
 #include <utility>
 
+#include "engine/core/graph_core.h"
 #include "engine/statements/compiled_query.h"
 #include "txn/write/callers_function.h"
 
@@ -56,6 +57,10 @@ Result<std::shared_ptr<const CompiledQuery>> QueryCache::find_or_compile(
       Entry{std::string(query.text), std::string(query.name), compiled});
   entries_.put({entry->text, entry->name, query.language, catalog.get()}, entry, bytes);
   return compiled;
+}
+
+QueryCache& queries_of(GraphCore& core) {
+  return core.slot<QueryCache>(core.options().open.procedures);
 }
 
 }  // namespace braid::engine

@@ -23,6 +23,7 @@
 namespace braid::engine {
 
 class CompiledQuery;
+class GraphCore;
 class PreparedCore;
 using Procedures = std::vector<std::shared_ptr<const Procedure>>;
 
@@ -100,5 +101,7 @@ class QueryCache {
   env::Cache<Key, std::shared_ptr<const Entry>> entries_{
       {.bytes_max = 4 * env::CachePool::of_process().stream_bytes()}};
 };
+
+QueryCache& queries_of(GraphCore& core);
 
 }  // namespace braid::engine

@@ -3,17 +3,17 @@
 
 #include "engine/core/graph_core.h"
 #include "engine/core/handles.h"
+#include "engine/core/request_vectors.h"
 #include "engine/statements/branch_statement.h"
 #include "engine/statements/import/load_csv.h"
-#include "engine/statements/request_vectors.h"
 #include "engine/statements/schema_statement.h"
 #include "query/plan/printer.h"
 
 namespace braid::engine {
 
-QueryResult plan_result(std::vector<std::string> lines) {
+QueryResult plan_result(std::span<const algebra::PlanStep> plan) {
   QueryResult result{{"plan"}, {}};
-  for (std::string& line : lines) result.rows.push_back({Value(std::move(line))});
+  for (std::string& line : algebra::print(plan)) result.rows.push_back({Value(std::move(line))});
   return result;
 }
 
@@ -52,7 +52,7 @@ Result<std::unique_ptr<QueryRun>> QueryRun::start(const SnapshotCore& snapshot,
                                         query.text, parameters, snapshot.branch().name, options));
     return run;
   }
-  BRAID_ASSIGN(run->compiled_, core.queries().compile(query, snapshot.catalog()));
+  BRAID_ASSIGN(run->compiled_, queries_of(core).compile(query, snapshot.catalog()));
   const CompiledQuery& compiled = *run->compiled_;
   Mode mode = compiled.statement().mode;
   if (mode == Mode::run && options.mode != QueryOptions::Mode::kRun) {
@@ -75,11 +75,9 @@ Result<std::unique_ptr<QueryRun>> QueryRun::start(const SnapshotCore& snapshot,
                                          datum::Budget(clock, request.limits)));
   if (mode == Mode::explain) {
     const schema::Schema& types = source.image.schema();
-    // Estimates count hidden rows too.
-    const auto no_estimate = [](const algebra::Operator&) { return std::string(); };
-    run->result_ =
-        plan_result(source.image.is_restricted() ? algebra::print(*run->plan_, types, no_estimate)
-                                                 : runtime::explain(*run->plan_, types));
+    auto steps = algebra::plan_steps(*run->plan_, types, source.image.is_restricted());
+    run->result_ = plan_result(steps);
+    run->result_.plan = std::move(steps);
     return run;
   }
   if (!bound) return bound.error();
@@ -148,7 +146,7 @@ template <class T>
 void QueryRun::note_end(const Result<T>& outcome) {
   if (outcome) {
     core_.count(execution_->counters());
-    if (keeps_profile_) result_.profile = execution_->profile();
+    if (keeps_profile_) result_.plan = execution_->profile();
   } else {
     core_.views().note_failure(outcome.error());
   }
@@ -179,6 +177,7 @@ Result<QueryResult> QueryRun::collect() {
     note_end(rows);
     BRAID_ASSIGN(result_.rows, std::move(rows));
     result_.warnings = execution_->warnings();
+    if (keeps_profile_) result_.profile = algebra::print(result_.plan);
   }
   return std::move(result_);
 }
@@ -190,6 +189,17 @@ Result<TypedResult> QueryRun::collect_with_types() {
   BRAID_ASSIGN(rows.result, collect());
   rows.warnings = rows.result.warnings;
   return rows;
+}
+
+Result<QueryResult> SnapshotCore::run(const QueryText& text, const Parameters& parameters,
+                                      const QueryOptions& options) const {
+  BRAID_ASSIGN(const auto started, QueryRun::start(*this, text, parameters, options));
+  return started->collect();
+}
+
+Result<QueryResult> SnapshotCore::query(std::string_view text, const Parameters& parameters,
+                                        const QueryOptions& options) const {
+  return run({text, options.name, options.language}, parameters, options);
 }
 
 }  // namespace braid::engine

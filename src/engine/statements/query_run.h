@@ -32,8 +32,8 @@ class QueryRun {
   const std::vector<std::string>& warnings() const {
     return execution_ ? execution_->warnings() : result_.warnings;
   }
-  /// QueryResult::profile, after the last row.
-  const std::vector<std::string>& profile() const { return result_.profile; }
+  /// QueryResult::plan, after the last row.
+  const std::vector<algebra::PlanStep>& plan() const { return result_.plan; }
   /// Empty after the last row.
   Result<runtime::Rows> next();
   /// All rows. The run is then used up.
@@ -67,8 +67,8 @@ class QueryRun {
   QueryResult result_;
 };
 
-/// One row for each line, in the column `plan`.
-QueryResult plan_result(std::vector<std::string> lines);
+/// One row for each step, in the column `plan`.
+QueryResult plan_result(std::span<const algebra::PlanStep> plan);
 /// The columns of the statement's own rows, whatever its mode.
 std::vector<std::string> output_names(const algebra::Statement& statement);
 void add_counts(StatementCounts& all, const StatementCounts& more);

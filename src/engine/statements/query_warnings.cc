@@ -17,16 +17,19 @@ using WarningTexts = std::vector<std::string>;
 /// A statement that runs is in the cache, so this is a lookup.
 Result<WarningTexts> cypher_warnings(engine::GraphCore& core,
                                      const std::shared_ptr<const schema::Catalog>& catalog,
-                                     std::string_view text, const Parameters& parameters) {
-  BRAID_ASSIGN(const auto compiled, core.queries().compile({text, {}, Language::kCypher}, catalog));
+                                     std::string_view text, const Parameters& parameters,
+                                     std::uint32_t added_lines) {
+  BRAID_ASSIGN(const auto compiled,
+               engine::queries_of(core).compile({text, {}, Language::kCypher}, catalog));
   const auto& find = compiled->statement().warnings;
-  return find ? find(parameters) : WarningTexts();
+  return find ? find(parameters, added_lines) : WarningTexts();
 }
 
 Result<WarningTexts> name_warnings(const engine::SnapshotCore& snapshot, std::string_view text,
                                    engine::Wrote what = engine::Wrote::kNothing) {
-  BRAID_ASSIGN(const auto compiled, snapshot.core()->queries().compile(
-                                        {text, {}, Language::kCypher}, snapshot.catalog()));
+  BRAID_ASSIGN(const auto compiled,
+               engine::queries_of(*snapshot.core())
+                   .compile({text, {}, Language::kCypher}, snapshot.catalog()));
   if (what == engine::Wrote::kCommit && engine::may_remove_names(compiled->statement()))
     return WarningTexts();
   return compiled->missing_names().warnings(compiled->statement(), snapshot.source());
@@ -45,12 +48,18 @@ Result<WarningTexts> sparql_warnings(std::string_view text, const Parameters& pa
 
 std::vector<std::string> query_warnings(const Snapshot& snapshot, std::string_view text,
                                         const Parameters& parameters, Language language) {
+  return engine::read_warnings(snapshot, text, parameters, language, 0);
+}
+
+std::vector<std::string> engine::read_warnings(const Snapshot& snapshot, std::string_view text,
+                                               const Parameters& parameters, Language language,
+                                               std::uint32_t added_lines) {
   if (language != Language::kCypher && language != Language::kSparql) return {};
   const auto found = engine::guarded([&]() -> Result<WarningTexts> {
     BRAID_ASSIGN(const auto* const core, engine::authorised_core(snapshot, Action::kRead));
     if (language == Language::kSparql) return sparql_warnings(text, parameters);
     if (core->catalog()->schema().is_schemaless()) return name_warnings(*core, text);
-    return cypher_warnings(*core->core(), core->catalog(), text, parameters);
+    return cypher_warnings(*core->core(), core->catalog(), text, parameters, added_lines);
   });
   return found ? *found : WarningTexts();
 }
@@ -63,7 +72,8 @@ std::vector<std::string> mutation_warnings(const Graph& graph, std::string_view 
 
 std::vector<std::string> engine::write_warnings(const Graph& graph, std::string_view text,
                                                 const Parameters& parameters,
-                                                const MutateOptions& options, Wrote what) {
+                                                const MutateOptions& options, Wrote what,
+                                                std::uint32_t added_lines) {
   if (options.language != Language::kCypher) return {};
   const engine::Permit permit(graph);
   const auto work = [&](engine::GraphCore& core) -> Result<WarningTexts> {
@@ -77,7 +87,7 @@ std::vector<std::string> engine::write_warnings(const Graph& graph, std::string_
       if (!texts.empty()) BRAID_TRY(head->check(Action::kRead));
       return texts;
     }
-    BRAID_ASSIGN(WarningTexts texts, cypher_warnings(core, catalog, text, parameters));
+    BRAID_ASSIGN(WarningTexts texts, cypher_warnings(core, catalog, text, parameters, added_lines));
     if (!texts.empty() && !permit.check(engine::need::change(options.branch, "mutate")))
       BRAID_TRY(permit.check(engine::need::read(options.branch)));
     return texts;

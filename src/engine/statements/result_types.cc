@@ -132,7 +132,7 @@ TypedResult with_types(QueryResult rows, const Graph& graph, const QueryText& qu
   if (!snapshot) return out;
   const auto core = authorised_core(*snapshot, Action::kRead);
   if (!core) return out;
-  const auto compiled = (*core)->core()->queries().compile(query, (*core)->catalog());
+  const auto compiled = queries_of(*(*core)->core()).compile(query, (*core)->catalog());
   if (compiled && (*compiled)->statement().mode == algebra::Statement::Mode::run)
     out.types = static_types_of(**compiled);
   return out;

@@ -38,10 +38,14 @@ inline Wrote wrote(const Receipt& receipt) {
   return receipt.commit ? Wrote::kCommit : Wrote::kNothing;
 }
 inline Wrote staged_if(bool has_writes) { return has_writes ? Wrote::kStaged : Wrote::kNothing; }
+/// As query_warnings(). Positions do not count the lines that an adapter has put before the text.
+std::vector<std::string> read_warnings(const Snapshot& snapshot, std::string_view text,
+                                       const Parameters& parameters, Language language,
+                                       std::uint32_t added_lines);
 /// As mutation_warnings(), after the statement has run.
 std::vector<std::string> write_warnings(const Graph& graph, std::string_view text,
                                         const Parameters& parameters, const MutateOptions& options,
-                                        Wrote what);
+                                        Wrote what, std::uint32_t added_lines = 0);
 /// Completes the rows that a write, or a statement of a transaction, has returned.
 TypedResult with_types(QueryResult rows, const Graph& graph, const QueryText& query,
                        const Parameters& parameters, std::string_view branch, Wrote what);

@@ -3,6 +3,7 @@
 
 #include <utility>
 
+#include "base/util/ascii.h"
 #include "engine/core/graph_core.h"
 #include "engine/core/merges.h"
 #include "engine/core/snapshot_core.h"
@@ -43,13 +44,13 @@ std::shared_ptr<const CompiledQuery> find_schema_statement(GraphCore& core, cons
                                                            std::string_view branch) {
   if (query.language != Language::kCypher) return nullptr;
   if (query.text.size() > QueryCache::kTextBytesMax) {  // it would be compiled twice
-    const std::string text = schema::folded_name(query.text);
+    const std::string text = base::lower_case(query.text);
     if (text.find("index") == std::string::npos && text.find("constraint") == std::string::npos)
       return nullptr;
   }
   const auto catalog = head_catalog(core, branch);
   if (!catalog) return nullptr;
-  const auto compiled = core.queries().compile(query, *catalog);
+  const auto compiled = queries_of(core).compile(query, *catalog);
   return compiled && (*compiled)->schema_command() != nullptr ? *compiled : nullptr;
 }
 
@@ -128,7 +129,7 @@ Result<StatementResult> execute_schema_statement(GraphCore& core, const Compiled
   // An empty write, so that the key, fence and preconditions apply.
   StatementResult result;
   BRAID_ASSIGN(result.receipt,
-               core.write(core.mutation_request(query, parameters, options), options));
+               core.write(mutation_request(core, query, parameters, options), options));
   result.returned.warnings = std::move(bound.warnings);
   return result;
 }

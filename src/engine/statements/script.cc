@@ -1,12 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "engine/statements/script.h"
 
+#include <array>
 #include <set>
 #include <utility>
 
 #include <fmt/format.h>
 
 #include "base/env/real.h"
+#include "base/util/ascii.h"
 #include "base/util/error_reason.h"
 #include "base/util/utf8.h"
 #include "braid/statement.h"
@@ -83,6 +85,24 @@ Error with_script_key(const Error& error, const std::string& key) {
   return base::without_detail(error, "key").with("key", key);
 }
 
+/// Bolt's idempotency digests depend on this rule, which also takes the label in `:Id(name)`.
+bool is_id_call(const cypher::Token& name, const cypher::Token& next) {
+  return name.text.size() == 2 && name.is_name() && next.is("(") &&
+         base::lower_case(name.text) == "id";
+}
+
+void add_to_shape(const cypher::Clause& clause, StatementShape& shape) {
+  using Kind = cypher::Clause::Kind;
+  constexpr std::array<std::string_view, 4> kSchemaGraphs = {
+      "db.schema.visualization", "apoc.meta.graph", "apoc.meta.graphSample", "apoc.meta.subGraph"};
+  if (!clause.batching.empty()) shape.has_batches = !shape.is_explained;
+  if (!clause.batching.empty() || clause.writes()) shape.has_writing_clause = true;
+  if (clause.kind != Kind::procedure && clause.kind != Kind::show) return;
+  if (std::ranges::count(kSchemaGraphs, clause.name) > 0) shape.has_schema_graph = true;
+  if (clause.name == "apoc.util.validate" || clause.name == "TERMINATE TRANSACTIONS")
+    shape.has_guard = true;
+}
+
 }  // namespace
 
 void add_receipt(Receipt& all, Receipt next) {
@@ -108,20 +128,22 @@ Error placed_in_script(const Error& error, const SourceSpan& statement) {
 
 Result<StatementShape> inspect_cypher(std::string_view statement) {
   BRAID_ASSIGN(auto tokens, cypher::tokenize(statement));
+  StatementShape shape{.calls_id = std::ranges::adjacent_find(tokens, is_id_call) != tokens.end()};
   cypher::SyntaxTree tree;
   BRAID_TRY(cypher::Parser(statement, std::move(tokens), tree).parse_statement());
-  if (tree.root == nullptr) return StatementShape{.writes = true};
-  StatementShape shape;
-  shape.ends_in_return = cypher::returns_rows(*tree.root);
-  if (tree.mode == algebra::Statement::Mode::explain) return shape;
+  shape.is_schema_command = tree.root == nullptr;
+  shape.ends_in_return = tree.root != nullptr && cypher::returns_rows(*tree.root);
+  shape.is_explained = tree.mode == algebra::Statement::Mode::explain;
+  shape.is_profiled = tree.mode == algebra::Statement::Mode::profile;
+  shape.has_guard = std::ranges::any_of(tree.terms, [](const cypher::Term& term) {
+    return term.kind == cypher::Term::Kind::call && term.name == "apoc.util.validatepredicate";
+  });
   for (const cypher::Query& query : tree.queries) {
     for (const cypher::Clauses& clauses : query.branches) {
-      for (const cypher::Clause& clause : clauses)
-        shape.has_batches = shape.has_batches || !clause.batching.empty();
-      shape.writes = shape.writes || shape.has_batches ||
-                     std::ranges::any_of(clauses, &cypher::Clause::writes);
+      for (const cypher::Clause& clause : clauses) add_to_shape(clause, shape);
     }
   }
+  shape.writes = shape.is_schema_command || (shape.has_writing_clause && !shape.is_explained);
   return shape;
 }
 

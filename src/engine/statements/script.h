@@ -119,6 +119,16 @@ struct StatementShape {
   bool ends_in_return = false;
   /// It has IN TRANSACTIONS.
   bool has_batches = false;
+  /// Unlike `writes` and `has_batches`, this also holds under EXPLAIN.
+  bool has_writing_clause = false;
+  bool is_schema_command = false;
+  bool is_explained = false;
+  bool is_profiled = false;
+  bool calls_id = false;
+  /// It calls a procedure that describes the schema as a graph.
+  bool has_schema_graph = false;
+  /// It has apoc.util.validate, validatePredicate or TERMINATE, which must see every row.
+  bool has_guard = false;
 };
 /// Checks the syntax of one statement.
 Result<StatementShape> inspect_cypher(std::string_view statement);

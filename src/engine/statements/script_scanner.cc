@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/util/ascii.h"
 #include "base/util/line_ends.h"
 #include "base/util/utf8.h"
 #include "query/lang/cypher/lexer.h"
@@ -25,9 +26,8 @@ std::size_t blank_bytes(std::string_view text) {
 std::size_t sql_name_bytes(std::string_view text, bool is_tag) {
   std::size_t size = 0;
   for (const char c : text) {
-    const bool is_first =
-        (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || c == '_' || (c & 0x80) != 0;
-    if (!is_first && (size == 0 || !((c >= '0' && c <= '9') || (c == '$' && !is_tag)))) break;
+    const bool is_first = base::is_letter(c) || c == '_' || (c & 0x80) != 0;
+    if (!is_first && (size == 0 || !(base::is_digit(c) || (c == '$' && !is_tag)))) break;
     ++size;
   }
   return size;
@@ -38,9 +38,9 @@ std::string_view trimmed_document(std::string_view text) {
   if (text.starts_with(kScriptMark)) text.remove_prefix(kScriptMark.size());
   while (text.starts_with('#') || text.substr(0, 1).find_first_of(kScriptBlanks) == 0)
     text.remove_prefix(text[0] == '#' ? std::min(base::find_line_end(text), text.size()) : 1);
-  text = text.substr(0, text.find_last_not_of(kScriptBlanks) + 1);
+  text = base::trim_end(text, kScriptBlanks);
   if (text.ends_with(';') && !text.ends_with("\\;")) text.remove_suffix(1);
-  return text.substr(0, text.find_last_not_of(kScriptBlanks) + 1);
+  return base::trim_end(text, kScriptBlanks);
 }
 
 /// In .gq, a CR in a string is data unless the text has another outside its strings.

@@ -6,6 +6,7 @@
 #include "engine/core/guarded.h"
 #include "engine/statements/query_run.h"
 #include "engine/statements/request_digest.h"
+#include "engine/statements/statement_write.h"
 
 namespace braid {
 namespace {
@@ -23,7 +24,7 @@ Result<StatementResult> execute_identified(engine::GraphCore& core, const engine
                                            const Parameters& parameters,
                                            const MutateOptions& options) {
   return engine::write_identified(sent, [&](const engine::QueryText& query) {
-    return core.execute(query, parameters, options);
+    return engine::execute_text(core, query, parameters, options);
   });
 }
 
@@ -64,9 +65,21 @@ Result<PreparedStatement> Snapshot::prepare(std::string_view text, Language lang
     }
     auto prepared =
         std::make_shared<const engine::PreparedCore>(engine::QueryText{text, name, language});
-    BRAID_TRY(core_->core()->queries().compile(prepared->query(), core_->catalog()));
+    BRAID_TRY(engine::queries_of(*core_->core()).compile(prepared->query(), core_->catalog()));
     return PreparedStatement(std::move(prepared));
   });
+}
+
+Result<QueryResult> Snapshot::query(std::string_view text, const Parameters& parameters,
+                                    std::string_view name) const {
+  QueryOptions options;
+  options.name = name;
+  return query(text, parameters, options);
+}
+
+Result<QueryResult> Snapshot::query(std::string_view text, const Parameters& parameters,
+                                    const QueryOptions& options) const {
+  return engine::guarded([&] { return core_->query(text, parameters, options); });
 }
 
 Result<QueryResult> Snapshot::query(const PreparedStatement& statement,
@@ -89,7 +102,7 @@ Result<QueryCursor> Snapshot::stream(const PreparedStatement& statement,
 Result<StatementResult> Graph::execute(std::string_view text, const Parameters& parameters,
                                        const MutateOptions& options) {
   const engine::Permit permit(*this);
-  return permit.run({engine::need::checked_by("GraphCore::execute")}, [&](engine::GraphCore& core) {
+  return permit.run({engine::need::checked_by("execute_text")}, [&](engine::GraphCore& core) {
     const engine::PreparedCore prepared({text, options.name, options.language});
     return execute_identified(core, prepared.query(), parameters, *permit.options(options));
   });
@@ -98,7 +111,7 @@ Result<StatementResult> Graph::execute(std::string_view text, const Parameters& 
 Result<StatementResult> Graph::execute(const PreparedStatement& statement,
                                        const Parameters& parameters, const MutateOptions& options) {
   const engine::Permit permit(*this);
-  return permit.run({engine::need::checked_by("GraphCore::execute")}, [&](engine::GraphCore& core) {
+  return permit.run({engine::need::checked_by("execute_text")}, [&](engine::GraphCore& core) {
     return execute_identified(core, statement.core_->query(), parameters, *permit.options(options));
   });
 }

@@ -4,14 +4,14 @@
 #include <algorithm>
 
 #include "engine/core/graph_core.h"
+#include "engine/core/origin.h"
+#include "engine/core/request_vectors.h"
 #include "engine/statements/branch_statement.h"
 #include "engine/statements/cross_modal/staging_area.h"
 #include "engine/statements/import/in_transactions.h"
 #include "engine/statements/import/load_csv.h"
 #include "engine/statements/procedures/command_statement.h"
-#include "engine/statements/procedures/origin.h"
 #include "engine/statements/query_run.h"
-#include "engine/statements/request_vectors.h"
 #include "engine/statements/schema_statement.h"
 #include "engine/statements/stored_rows.h"
 #include "query/plan/external_calls.h"
@@ -84,7 +84,8 @@ struct StatementBuild {
     if (const auto& returned = output.returned) {
       *returned = QueryResult{output_names(*plan), std::move(rows)};
       if (request.wants_profile && request.has_bolt_results) {
-        returned->profile = execution.profile();
+        returned->plan = execution.profile();
+        returned->profile = algebra::print(returned->plan);
       } else if (request.wants_profile) {
         *returned = plan_result(execution.profile());
       }
@@ -225,15 +226,14 @@ Result<write::WriteRequest::Plan> plan_run(GraphCore& core,
   return plan;
 }
 
-Result<StatementResult> GraphCore::execute(const QueryText& query, const Parameters& parameters,
-                                           const MutateOptions& options) {
-  if (uses_front_end(query.language)) return front_end_execute(*this, query, parameters, options);
+Result<StatementResult> execute_text(GraphCore& core, const QueryText& query,
+                                     const Parameters& parameters, const MutateOptions& options) {
+  if (uses_front_end(query.language)) return front_end_execute(core, query, parameters, options);
   if (is_branch_statement(query.text, query.language)) {
-    return execute_branch_statement(*this, query.text, parameters, options);
+    return execute_branch_statement(core, query.text, parameters, options);
   }
-  if (runs_in_transactions(query))
-    return execute_in_transactions(*this, query, parameters, options);
-  const Permit permit(*this, options.caller);
+  if (runs_in_transactions(query)) return execute_in_transactions(core, query, parameters, options);
+  const Permit permit(core, options.caller);
   const Need change = need::change(options.branch, "mutate");
   // Only the compiled statement tells which of the two actions it needs.
   if (!permit.check(need::read(options.branch))) BRAID_TRY(permit.check(change));
@@ -241,23 +241,24 @@ Result<StatementResult> GraphCore::execute(const QueryText& query, const Paramet
   // On shared storage, only a snapshot waits for the commits of other servers.
   std::shared_ptr<const SnapshotCore> head;
   const auto catalog = [&]() -> Result<std::shared_ptr<const schema::Catalog>> {
-    if (shared_ == nullptr) return head_catalog(*this, options.branch);
-    BRAID_ASSIGN(head, snapshot(options.branch, options.caller));
+    if (core.shared_storage() == nullptr) return head_catalog(core, options.branch);
+    BRAID_ASSIGN(head, core.snapshot(options.branch, options.caller));
     return head->catalog();
   }();
   // What does not compile goes to the gateway, which may hold a receipt for it.
   if (catalog) {
-    const auto compiled = queries_.compile(query, *catalog);
-    if (!compiled && (options_.open.read_only || !permit.check(change))) return compiled.error();
+    const auto compiled = queries_of(core).compile(query, *catalog);
+    if (!compiled && (core.options().open.read_only || !permit.check(change)))
+      return compiled.error();
     if (compiled && (*compiled)->calls_command())
-      return execute_command(*this, **compiled, query, parameters, options);
+      return execute_command(core, **compiled, query, parameters, options);
     if (compiled && (*compiled)->schema_command() != nullptr) {
       BRAID_TRY(permit.check(change));
-      return execute_schema_statement(*this, **compiled, query, parameters, options);
+      return execute_schema_statement(core, **compiled, query, parameters, options);
     }
     if (compiled && (*compiled)->is_query()) {
       if (head == nullptr) {
-        BRAID_ASSIGN(head, snapshot(options.branch, options.caller));
+        BRAID_ASSIGN(head, core.snapshot(options.branch, options.caller));
       }
       BRAID_ASSIGN(result.returned, head->run(query, parameters,
                                               {.name = {},
@@ -270,13 +271,13 @@ Result<StatementResult> GraphCore::execute(const QueryText& query, const Paramet
   }
   BRAID_TRY(permit.check(change));
   const auto returned = std::make_shared<QueryResult>();
-  write::WriteRequest request = mutation_request(query, parameters, options, returned);
+  write::WriteRequest request = mutation_request(core, query, parameters, options, returned);
   if (stores_rows(options)) store_returned(request, *returned, options.caller.get());
-  BRAID_ASSIGN(result.receipt, write(request, options));
+  BRAID_ASSIGN(result.receipt, core.write(request, options));
   if (!result.receipt.replayed) {
     result.returned = std::move(*returned);
-  } else if (returns_rows(*this, query, options.branch)) {
-    BRAID_ASSIGN(result.returned, replayed_rows(*this, options, result.receipt.position));
+  } else if (returns_rows(core, query, options.branch)) {
+    BRAID_ASSIGN(result.returned, replayed_rows(core, options, result.receipt.position));
   }
   return result;
 }

@@ -13,6 +13,14 @@ namespace braid::engine {
 
 class GraphCore;
 
+/// Graph::execute(), which authorises MutateOptions::caller itself.
+Result<StatementResult> execute_text(GraphCore& core, const QueryText& query,
+                                     const Parameters& parameters, const MutateOptions& options);
+/// The request for a mutation. The arguments outlive it.
+write::WriteRequest mutation_request(GraphCore& core, const QueryText& query,
+                                     const Parameters& parameters, const MutateOptions& options,
+                                     const std::shared_ptr<QueryResult>& returned = nullptr);
+
 /// The catalog of a branch, without the cost of a snapshot.
 Result<std::shared_ptr<const schema::Catalog>> head_catalog(GraphCore& core,
                                                             std::string_view branch);

@@ -8,12 +8,11 @@
 #include "base/value/fields.h"
 #include "engine/core/access/permit.h"
 #include "engine/core/graph_core.h"
+#include "engine/core/origin.h"
 #include "engine/statements/compiled_query.h"
-#include "engine/statements/procedures/origin.h"
 #include "engine/statements/script.h"
 #include "engine/statements/statement_write.h"
 #include "query/plan/external_calls.h"
-#include "query/runtime/built_in_procedure.h"
 #include "txn/commit/record.h"
 #include "txn/history/history.h"
 
@@ -71,7 +70,7 @@ bool returns_rows(GraphCore& core, const QueryText& query, std::string_view bran
   if (query.language != Language::kCypher && query.language != Language::kGq)
     return query.language == Language::kGraphql;
   if (const auto catalog = head_catalog(core, branch)) {
-    if (const auto compiled = core.queries().compile(query, *catalog)) {
+    if (const auto compiled = queries_of(core).compile(query, *catalog)) {
       if (query.language == Language::kGq) return (*compiled)->is_query();
       const algebra::Statement& statement = (*compiled)->statement();
       return !statement.outputs.empty() || statement.mode != algebra::Statement::Mode::run;

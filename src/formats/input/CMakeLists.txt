@@ -4,6 +4,3 @@ braid_layer(input DEPS util env temporal value columns schema table LIBS PkgConf
   duckdb_api fmt::fmt)
 target_include_directories(braid_input SYSTEM PRIVATE ${PROJECT_BINARY_DIR}/src/base/columns/generated)
 add_dependencies(braid_input generated_headers)
-if(TARGET input_test)
-  target_link_libraries(input_test PRIVATE PkgConfig::simdjson)  # its flags change the layout of its parser
-endif()

@@ -1,15 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 // Reads any JSON value as a canonical document (base/value/document.h).
-//
-// A number without a fraction or exponent is an integer if it fits in 64 bits. Any other is an F64.
 // Layer: input.
 // Threads: pure functions.
 #pragma once
 
 #include <optional>
 
+#include "base/value/json_text.h"
 #include "braid/value.h"
-#include "formats/input/json_text.h"
 #include "formats/input/value_reader.h"
 
 namespace braid::load {

@@ -12,7 +12,7 @@
 #include <fmt/ranges.h>
 #include <fnmatch.h>
 
-#include "formats/input/ascii.h"
+#include "base/util/ascii.h"
 #include "formats/input/tabular/partitions.h"
 
 namespace braid::load {
@@ -29,26 +29,25 @@ std::string_view content_suffix(std::string_view name) {
   const std::size_t dot = name.rfind('.');
   if (dot == std::string_view::npos) return {};
   const std::string_view suffix = name.substr(dot + 1);
-  const bool is_compressed = ascii::is_one_of(suffix, {"gz", "zst", "bz2", "xz"});
+  const bool is_compressed = base::is_one_of(suffix, {"gz", "zst", "bz2", "xz"});
   return is_compressed ? content_suffix(name.substr(0, dot)) : suffix;
 }
 
 bool has_data_suffix(std::string_view name) {
-  return !ascii::is_same_word(name, "thumbs.db") &&
-         ascii::is_one_of(
-             content_suffix(name),
-             {"csv",     "tsv",   "psv",    "tab",     "json",    "jsonl", "ndjson",
-              "parquet", "arrow", "arrows", "feather", "graphml", "gexf",  "gml",
-              "mtx",     "xlsx",  "sqlite", "sqlite3", "db",      "edges", "edgelist"});
+  return !base::same_name(name, "thumbs.db") &&
+         base::is_one_of(content_suffix(name),
+                         {"csv",     "tsv",   "psv",    "tab",     "json",    "jsonl", "ndjson",
+                          "parquet", "arrow", "arrows", "feather", "graphml", "gexf",  "gml",
+                          "mtx",     "xlsx",  "sqlite", "sqlite3", "db",      "edges", "edgelist"});
 }
 
 bool may_be_text_data(std::string_view name) {
-  if (!ascii::is_one_of(content_suffix(name), {"dat", "txt"})) return false;
-  if (ascii::is_one_of(name.substr(0, name.find('.')), {"notice", "citation", "changelog"}))
+  if (!base::is_one_of(content_suffix(name), {"dat", "txt"})) return false;
+  if (base::is_one_of(name.substr(0, name.find('.')), {"notice", "citation", "changelog"}))
     return false;
   while (!name.empty()) {
     const std::string_view word = name.substr(0, name.find_first_of("._- "));
-    if (ascii::is_one_of(word, {"readme", "license", "licence", "copying"})) return false;
+    if (base::is_one_of(word, {"readme", "license", "licence", "copying"})) return false;
     name.remove_prefix(std::min(word.size() + 1, name.size()));
   }
   return true;

@@ -85,7 +85,8 @@ std::optional<std::size_t> after_unclosed_line(std::string_view text) {
   if (next == std::string_view::npos || text[next] != '{') return std::nullopt;
   const char last = text[text.find_last_not_of(kSpace, end)];
   if (last == '[' || last == ',' || last == ':') return std::nullopt;
-  if (JsonFrame().scan(text.substr(0, next)) != JsonFrame::Outcome::unfinished) return std::nullopt;
+  if (columnar::JsonFrame().scan(text.substr(0, next)) != columnar::JsonFrame::Outcome::unfinished)
+    return std::nullopt;
   return next;
 }
 
@@ -300,15 +301,15 @@ Result<std::string_view> JsonlReader::frame_record(LoadRow& row) {
   // Otherwise each unclosed record would be scanned to the end of the file.
   if (has_skipped_ && array_ == InArray::none) {
     if (const auto next = after_unclosed_line(window().substr(0, kUnclosedLineBytesMax)))
-      return unframed(JsonFrame::Outcome::malformed, *next, row);
+      return unframed(columnar::JsonFrame::Outcome::malformed, *next, row);
   }
-  JsonFrame frame;
+  columnar::JsonFrame frame;
   for (;;) {
-    const JsonFrame::Outcome outcome = frame.scan(window());
+    const columnar::JsonFrame::Outcome outcome = frame.scan(window());
     const std::string_view seen =
         window().substr(0, std::min(frame.position(), options_.record_bytes_max));
-    const bool is_final =
-        outcome != JsonFrame::Outcome::unfinished || ended_ || seen.size() < frame.position();
+    const bool is_final = outcome != columnar::JsonFrame::Outcome::unfinished || ended_ ||
+                          seen.size() < frame.position();
     if (is_final && has_more_elements(seen, options_.elements_max)) {
       return too_many_elements(options_.elements_max)
           .with("file", options_.file)
@@ -317,10 +318,11 @@ Result<std::string_view> JsonlReader::frame_record(LoadRow& row) {
     }
     // The limit binds wherever the source has cut the text (J4).
     if (frame.position() > options_.record_bytes_max) {
-      return unframed(JsonFrame::Outcome::unfinished, options_.record_bytes_max, row);
+      return unframed(columnar::JsonFrame::Outcome::unfinished, options_.record_bytes_max, row);
     }
-    if (outcome == JsonFrame::Outcome::complete) return window().substr(0, frame.position());
-    if (outcome != JsonFrame::Outcome::unfinished) {
+    if (outcome == columnar::JsonFrame::Outcome::complete)
+      return window().substr(0, frame.position());
+    if (outcome != columnar::JsonFrame::Outcome::unfinished) {
       return unframed(outcome, frame.position(), row);
     }
     if (ended_) return unframed(outcome, window().size(), row);
@@ -329,19 +331,19 @@ Result<std::string_view> JsonlReader::frame_record(LoadRow& row) {
 }
 
 /// Why the record at the front of the window has no end: at `at`, unless it is broken before.
-Error JsonlReader::unframed(JsonFrame::Outcome outcome, std::size_t at, LoadRow& row) {
+Error JsonlReader::unframed(columnar::JsonFrame::Outcome outcome, std::size_t at, LoadRow& row) {
   // Enough to show what stands there, however the source has cut it (J4).
   while (window().size() < at + 8 * kShownMax) {
     const Result<bool> more = fill();
     if (!more) return more.error();
     if (!*more) break;
   }
-  const bool ends = outcome == JsonFrame::Outcome::unfinished;
+  const bool ends = outcome == columnar::JsonFrame::Outcome::unfinished;
   const std::string_view whole = window().substr(0, ends ? at : at + 1);
   const std::string_view text = whole.substr(0, utf8_end(whole));
   const auto fault = parser_.parse(text, row);
   BRAID_ASSERT(fault.has_value());  // a record that is cut is none
-  if (outcome == JsonFrame::Outcome::too_deep) {
+  if (outcome == columnar::JsonFrame::Outcome::too_deep) {
     return fault_error(window(), {ErrorCode::parse_error, "the value is nested too deeply", at, 1,
                                   fault->field, "depth of 512 at most"});
   }

@@ -20,8 +20,8 @@
 #include <string>
 #include <string_view>
 
+#include "base/value/json_text.h"
 #include "braid/result.h"
-#include "formats/input/json_text.h"
 #include "formats/input/load_row.h"
 #include "formats/input/record_parser.h"
 #include "storage/schema/schema.h"
@@ -104,7 +104,7 @@ class JsonlReader {
   Result<std::string_view> frame_record(LoadRow& row);
   /// The size of a malformed record: its first line, and the lines that evidently continue it.
   std::optional<std::size_t> malformed_size();
-  Error unframed(JsonFrame::Outcome outcome, std::size_t at, LoadRow& row);
+  Error unframed(columnar::JsonFrame::Outcome outcome, std::size_t at, LoadRow& row);
   Error fault_error(std::string_view text, const RecordFault& fault) const;
   std::string_view window() const;
   /// The place behind `text`, which begins at place_.

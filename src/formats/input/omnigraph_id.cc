@@ -2,12 +2,12 @@
 #include "formats/input/omnigraph_id.h"
 
 #include <algorithm>
-#include <charconv>
 #include <utility>
 #include <vector>
 
+#include "base/util/ascii.h"
+#include "base/value/json_text.h"
 #include "base/value/value_text.h"
-#include "formats/input/json_text.h"
 
 namespace braid::load {
 namespace {
@@ -23,26 +23,24 @@ auto member_name_order(const schema::RecordType& type) {
 
 /// Empty unless the text is a JSON array of strings.
 std::vector<std::string> id_members(std::string_view id) {
-  JsonCursor cursor(id);
-  JsonToken token;
-  if (!cursor.value(token) || token.kind != JsonToken::Kind::array) return {};
+  columnar::JsonCursor cursor(id);
+  columnar::JsonToken token;
+  if (!cursor.value(token) || token.kind != columnar::JsonToken::Kind::array) return {};
   std::vector<std::string> members;
   for (;;) {
-    const JsonCursor::Step step = cursor.element(members.empty());
-    if (step == JsonCursor::Step::end && cursor.position() == id.size()) return members;
-    if (step == JsonCursor::Step::end || step == JsonCursor::Step::fault) return {};
-    if (!cursor.value(token) || token.kind != JsonToken::Kind::string) return {};
+    const columnar::JsonCursor::Step step = cursor.element(members.empty());
+    if (step == columnar::JsonCursor::Step::end && cursor.position() == id.size()) return members;
+    if (step == columnar::JsonCursor::Step::end || step == columnar::JsonCursor::Step::fault)
+      return {};
+    if (!cursor.value(token) || token.kind != columnar::JsonToken::Kind::string) return {};
     members.push_back(cursor.string(token));
   }
 }
 
 template <class Number, class Wrapper = Number>
 Value key_number(std::string_view text, Value otherwise = {}) {
-  Number number{};
-  const char* const end = text.data() + text.size();
-  const auto parsed = std::from_chars(text.data(), text.data() + text.size(), number);
-  if (parsed.ec != std::errc() || parsed.ptr != end) return otherwise;
-  return Wrapper{number};
+  if (const auto number = base::parse_number<Number>(text)) return Wrapper{*number};
+  return otherwise;
 }
 
 /// Null if the text is not a value of this kind.

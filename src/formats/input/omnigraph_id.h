@@ -8,6 +8,7 @@
 #include <string>
 #include <string_view>
 
+#include "base/util/references.h"
 #include "braid/input.h"
 #include "storage/schema/schema.h"
 
@@ -15,7 +16,7 @@ namespace braid::load {
 
 /// The remedy of an error in a record that is valid only with IdStyle::kOmniGraph.
 inline constexpr std::string_view kOmniGraphIdRemedy =
-    "this is an OmniGraph id; load the file with --ids omnigraph";
+    "this is an OmniGraph id; load the file with <ids omnigraph>"_refs;
 
 /// Whether both styles put the members of the key in the same order.
 bool is_key_sorted_by_name(const schema::RecordType& type);

@@ -341,7 +341,7 @@ bool RecordParser::apply_id_style(bool is_from) {
   warnings_.add({.kind = "ids",
                  .message = fmt::format(
                      "the key of {} in an endpoint was read in the order of the schema, but "
-                     "OmniGraph sorts it by name; specify --ids braid or --ids omnigraph",
+                     "OmniGraph sorts it by name; specify <ids braid> or <ids omnigraph>"_refs,
                      node.name),
                  .line = row_->line});
   return true;
@@ -374,9 +374,9 @@ bool RecordParser::skip_data(const JsonToken& name) {
   JsonToken value;
   if (!cursor_.value(value)) return syntax_fault();
   if (value.kind != Kind::object) return type_fault(value, "expected an object", "object");
-  JsonFrame frame;
+  columnar::JsonFrame frame;
   const auto outcome = frame.scan(text_.substr(value.begin));
-  if (outcome != JsonFrame::Outcome::complete) {
+  if (outcome != columnar::JsonFrame::Outcome::complete) {
     fault_ = {ErrorCode::parse_error,
               "malformed JSON",
               value.begin + frame.position(),
@@ -590,7 +590,7 @@ bool RecordParser::value_fault(ValueProblem problem, const std::string& property
 /// The size of a whole value; a token of an object or array is its bracket only.
 std::size_t RecordParser::extent(const JsonToken& token) const {
   if (token.kind != Kind::object && token.kind != Kind::array) return token.end - token.begin;
-  JsonFrame frame;
+  columnar::JsonFrame frame;
   frame.scan(text_.substr(token.begin));
   return frame.position();
 }

@@ -22,8 +22,8 @@
 #include <utility>
 #include <vector>
 
+#include "base/value/json_text.h"
 #include "braid/error.h"
-#include "formats/input/json_text.h"
 #include "formats/input/load_row.h"
 #include "formats/input/value_context.h"
 #include "formats/input/value_reader.h"

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "formats/input/row_elements.h"
 
+#include "base/util/references.h"
+
 namespace braid::load {
 
 bool has_more_elements(std::string_view json, std::uint64_t limit) {
@@ -20,7 +22,7 @@ Error too_many_elements(std::uint64_t limit) {
   return Error(ErrorCode::resource_limit, "the row has too many list elements for the memory limit")
       .with("resource", "row_elements")
       .with("limit", limit)
-      .with("remedy", "raise --memory, or split the list over several rows");
+      .with("remedy", "raise <memory>, or split the list over several rows"_refs);
 }
 
 std::size_t count_elements(const Value& value) {

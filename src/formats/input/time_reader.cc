@@ -8,8 +8,8 @@
 #include <string>
 #include <utility>
 
+#include "base/util/ascii.h"
 #include "base/value/value_text.h"
-#include "formats/input/ascii.h"
 #include "formats/input/written_time.h"
 
 namespace braid::load {
@@ -39,7 +39,7 @@ Refused store_time(DateTime time, bool has_more, ScalarKind kind, const ValueCon
     if (has_more && !context.options.truncate_times) {
       context.warn("time_precision", [&] {
         return "a DateTime holds milliseconds, so a more precise time was truncated to " +
-               columnar::to_text(time) + "; pass --truncate-times to accept this";
+               columnar::to_text(time) + "; pass <truncate_times> to accept this"_refs;
       });
     }
     out = time;
@@ -47,7 +47,7 @@ Refused store_time(DateTime time, bool has_more, ScalarKind kind, const ValueCon
   }
   if ((has_more || time.ms % kMsPerDay != 0) && !context.options.truncate_times) {
     return Refusal{.message = "a Date has no time of day, and this time is not midnight UTC",
-                   .remedy = "make the property a DateTime, or pass --truncate-times"};
+                   .remedy = "make the property a DateTime, or pass <truncate_times>"_refs};
   }
   const auto date = columnar::date_of(time);
   if (!date) return Refusal{.message = "the date is out of range"};
@@ -62,16 +62,17 @@ Refused settle_date_order(WrittenTime& time, const ValueContext& context) {
   if (evident != DateOrder::kDetect && evident != order) {
     return Refusal{.message = std::string("there is no such date: this column has the ") +
                               (order == DateOrder::kDayFirst ? "day" : "month") + " first",
-                   .remedy = "write all dates in one order, and give it with --date-order"};
+                   .remedy = "write all dates in one order, and give it with <date_order>"_refs};
   }
   if (order == DateOrder::kMonthFirst) std::swap(time.day, time.month);
   if (order != DateOrder::kDetect || time.day == time.month || time.month > 12) return std::nullopt;
   if (time.local_separator != '.') {
     return Refusal{.message = "the date is ambiguous: the day or the month may come first",
-                   .remedy = "pass --date-order dmy or --date-order mdy"};
+                   .remedy = "pass <date_order dmy> or <date_order mdy>"_refs};
   }
   context.warn("date_order", [] {
-    return "dates with dots were read as day.month.year; pass --date-order dmy or --date-order mdy";
+    return "dates with dots were read as day.month.year; pass <date_order dmy> or <date_order "
+           "mdy>"_refs;
   });
   return std::nullopt;
 }
@@ -151,7 +152,7 @@ Refused read_time_number(std::string_view whole, std::string_view fraction, Scal
     if (kind == ScalarKind::date) return std::nullopt;
     context.warn("time_unit", [&] {
       return how_time_was_read(whole, out) +
-             ", not as milliseconds; pass --time-unit digits to accept this";
+             ", not as milliseconds; pass <time_unit digits> to accept this"_refs;
     });
     return std::nullopt;
   }
@@ -169,8 +170,8 @@ Refused read_time_number(std::string_view whole, std::string_view fraction, Scal
 Refused read_time(std::string_view text, ScalarKind kind, const ValueContext& context, Value& out) {
   const std::string_view whole = text.substr(0, text.find('.'));
   const std::string_view fraction = text.substr(std::min(whole.size() + 1, text.size()));
-  if (ascii::is_digits(whole.substr(whole.starts_with('-') ? 1 : 0)) &&
-      (fraction.empty() || ascii::is_digits(fraction)))
+  if (base::is_digits(whole.substr(whole.starts_with('-') ? 1 : 0)) &&
+      (fraction.empty() || base::is_digits(fraction)))
     return read_time_number(whole, fraction, kind, context, out);
   if (const auto written = split_time(text)) {
     Refused refused = read_written_time(*written, kind, context, out);

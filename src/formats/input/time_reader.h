@@ -20,6 +20,7 @@ Refused read_time(std::string_view text, columnar::ScalarKind kind, const ValueC
 void check_default_unit(const Value& time, const ValueContext& context);
 
 inline constexpr std::string_view kTimeUnitRemedy =
-    "give the unit with --time-unit days, s, ms, us, ns or digits (YYYYMMDD)";
+    "give the unit with <time_unit days>, <= s>, <= ms>, <= us>, <= ns> or <= digits> "
+    "(YYYYMMDD)"_refs;
 
 }  // namespace braid::load

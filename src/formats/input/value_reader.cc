@@ -7,10 +7,10 @@
 #include <limits>
 #include <string_view>
 
+#include "base/util/ascii.h"
 #include "base/value/base64.h"
 #include "base/value/value_codec.h"
 #include "base/value/value_text.h"
-#include "formats/input/ascii.h"
 #include "formats/input/document_reader.h"
 #include "formats/input/tabular/written_number.h"
 #include "formats/input/time_reader.h"
@@ -115,27 +115,6 @@ Refused read_integer(const JsonCursor& cursor, const JsonToken& token, bool stri
   return std::nullopt;
 }
 
-/// Whether a decimal number that no finite float holds is too small, rather than too large.
-/// Requires: the text of a JSON number.
-bool is_tiny(std::string_view text) {
-  if (text.starts_with('-')) text.remove_prefix(1);
-  const std::size_t e = std::min(text.find_first_of("eE"), text.size());
-  const std::string_view digits = text.substr(0, e);
-  std::string_view exponent_text = e < text.size() ? text.substr(e + 1) : "0";
-  if (exponent_text.starts_with('+')) exponent_text.remove_prefix(1);
-  std::int64_t exponent = 0;
-  const auto read =
-      std::from_chars(exponent_text.data(), exponent_text.data() + exponent_text.size(), exponent);
-  if (read.ec != std::errc()) return exponent_text.starts_with('-');
-  const std::size_t first_at = digits.find_first_of("123456789");
-  if (first_at == std::string_view::npos) return true;
-  const auto first = static_cast<std::int64_t>(first_at);
-  const auto point = static_cast<std::int64_t>(std::min(digits.find('.'), digits.size()));
-  // The number is 0.d… × 10^(place + exponent), d not zero.
-  const std::int64_t place = first < point ? point - first : point - first + 1;
-  return exponent <= -place;
-}
-
 template <class T>
 Refused read_float(const JsonCursor& cursor, const JsonToken& token, T& out) {
   if (token.kind == Kind::string) {
@@ -154,7 +133,7 @@ Refused read_float(const JsonCursor& cursor, const JsonToken& token, T& out) {
   if (token.kind != Kind::number) return wrong_kind(token);
   const std::string_view raw = cursor.raw(token);
   const auto read = std::from_chars(raw.data(), raw.data() + raw.size(), out);
-  if (read.ec == std::errc::result_out_of_range && is_tiny(raw)) {
+  if (read.ec == std::errc::result_out_of_range && columnar::is_tiny(raw)) {
     out = raw.starts_with('-') ? -T{0} : T{0};
   } else if (read.ec != std::errc() || (!std::isfinite(out) && !is_non_finite(raw))) {
     return Refusal{.message = "the number is out of range"};
@@ -291,7 +270,7 @@ void warn_if_rounded(std::string_view text, bool is_fractional, double number,
   int digits = 0;
   for (const char c : text) {
     if (c == 'e' || c == 'E') break;
-    if (ascii::is_digit(c) && (digits > 0 || c != '0')) ++digits;
+    if (base::is_digit(c) && (digits > 0 || c != '0')) ++digits;
   }
   if ((is_fractional && digits <= kPrintedDigitsMax) || !tabular::loses_digits(text, number))
     return;

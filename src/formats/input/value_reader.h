@@ -20,12 +20,15 @@
 #include <optional>
 #include <string>
 
+#include "base/value/json_text.h"
 #include "base/value/type.h"
 #include "braid/error.h"
 #include "braid/value.h"
-#include "formats/input/json_text.h"
 
 namespace braid::load {
+
+using columnar::JsonCursor;
+using columnar::JsonToken;
 
 struct ValueContext;
 

@@ -9,6 +9,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/util/references.h"
 #include "braid/graph_types.h"
 
 namespace braid::load {
@@ -31,5 +32,12 @@ class Warnings {
  private:
   std::vector<LoadWarning> all_;
 };
+
+/// The loader writes messages as marked text. This is the warning as its caller gets it.
+inline LoadWarning published(LoadWarning warning) {
+  if (warning.marked.empty())
+    warning.marked = std::exchange(warning.message, base::plain(warning.message));
+  return warning;
+}
 
 }  // namespace braid::load

@@ -4,7 +4,7 @@
 #include <cstddef>
 #include <span>
 
-#include "formats/input/ascii.h"
+#include "base/util/ascii.h"
 
 namespace braid::load {
 namespace {
@@ -33,7 +33,7 @@ class TimeSplitter {
     return true;
   }
   bool skip_word(std::string_view word) {
-    if (!ascii::is_same_word(rest_.substr(0, word.size()), word)) return false;
+    if (!base::same_name(rest_.substr(0, word.size()), word)) return false;
     rest_.remove_prefix(word.size());
     return true;
   }
@@ -46,12 +46,12 @@ class TimeSplitter {
   char skip_separator() {
     const char mark = peek();
     const bool is_mark = skip('-') || skip('/') || skip('.') || skip(',');
-    if (!ascii::is_digit(peek()) && skip_spaces() && !is_mark) return ' ';
+    if (!base::is_digit(peek()) && skip_spaces() && !is_mark) return ' ';
     return is_mark ? mark : '\0';
   }
   std::size_t digits_ahead() const {
     std::size_t size = 0;
-    while (size < rest_.size() && ascii::is_digit(rest_[size])) ++size;
+    while (size < rest_.size() && base::is_digit(rest_[size])) ++size;
     return size;
   }
   int take(std::size_t digits) {
@@ -69,7 +69,7 @@ class TimeSplitter {
   /// Reads at least three letters of a name. `out` counts from 1.
   bool read_name(std::span<const std::string_view> names, int& out) {
     std::size_t size = 0;
-    while (size < rest_.size() && ascii::is_letter(rest_[size])) ++size;
+    while (size < rest_.size() && base::is_letter(rest_[size])) ++size;
     for (std::size_t i = 0; size >= 3 && i < names.size(); ++i) {
       if (size > names[i].size() || !skip_word(names[i].substr(0, size))) continue;
       out = static_cast<int>(i) + 1;
@@ -152,8 +152,8 @@ class TimeSplitter {
 
   bool read_fraction() {
     if (!skip('.') && !skip(',')) return true;
-    if (!ascii::is_digit(peek())) return false;
-    for (int unit = 100; ascii::is_digit(peek()); unit /= 10) {
+    if (!base::is_digit(peek())) return false;
+    for (int unit = 100; base::is_digit(peek()); unit /= 10) {
       const int digit = take(1);
       time_.millisecond += digit * unit;
       if (unit == 0 && digit != 0) time_.is_finer = true;

@@ -30,6 +30,7 @@ TEST(CliParameters, ValuesKeepTheirJsonKind) {
   EXPECT_EQ(value_of("9223372036854775807"), Value(std::numeric_limits<std::int64_t>::max()));
   EXPECT_EQ(value_of("18446744073709551615"), Value(std::numeric_limits<std::uint64_t>::max()));
   EXPECT_EQ(value_of("18446744073709551616"), Value(18446744073709551616.0));
+  EXPECT_EQ(value_of("1e-999"), Value(0.0));
   EXPECT_EQ(value_of("1.5"), Value(1.5));
   EXPECT_EQ(value_of("1e2"), Value(100.0));
   EXPECT_EQ(value_of("[1, \"a\", null]"), Value(Value::List{std::int64_t{1}, "a", Null{}}));

@@ -4,8 +4,8 @@
 #include <algorithm>
 #include <utility>
 
-#include <fmt/format.h>
-
+#include "base/util/ascii.h"
+#include "base/util/percent.h"
 #include "base/util/similar_name.h"
 #include "base/value/document.h"
 #include "base/value/document_text.h"
@@ -85,12 +85,8 @@ Result<bool> ExportTable::has_rows() const {
 std::string ExportTable::file_stem() const {
   const char* const kind = is_edge() ? "edges" : "nodes";
   if (spread_) {
-    std::string stem;
-    for (const char c : labels_.front()) {
-      const bool is_special = c == '\0' || c == '/' || c == '.' || c == '%';
-      stem += is_special ? fmt::format("%{:02X}", int{c}) : std::string(1, c);
-    }
-    return stem;
+    return base::percent_encode_if(
+        labels_.front(), [](char c) { return c == '\0' || c == '/' || c == '.' || c == '%'; });
   }
   if (type_->is_schemaless) return kind;
   const schema::Schema& schema = image_.schema();
@@ -103,7 +99,7 @@ std::vector<ExportTable::Column> ExportTable::columns() const {
   std::vector<Column> list;
   const auto add_system = [&](std::string name) {
     while (spread_ && std::ranges::any_of(*spread_, [&](const Column& column) {
-             return schema::folded_name(column.name) == name;
+             return base::lower_case(column.name) == name;
            }))
       name.insert(0, 1, '@');
     list.push_back({type_->property_index(name) ? "@" + name : name});

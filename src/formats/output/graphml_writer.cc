@@ -8,6 +8,7 @@
 
 #include <fmt/format.h>
 
+#include "base/util/percent.h"
 #include "base/value/document.h"
 #include "base/value/document_text.h"
 #include "formats/output/buffered_sink.h"
@@ -27,17 +28,12 @@ std::size_t non_xml_bytes(std::string_view text) {
 
 /// Percent-encodes what XML cannot hold, so that different names stay different.
 std::string percent_encoded(std::string_view name) {
-  std::string out;
+  std::size_t at = 0;
   std::size_t encoded_end = 0;
-  for (std::size_t i = 0; i < name.size(); ++i) {
-    encoded_end = std::max(encoded_end, i + (name[i] == '%' ? 1 : non_xml_bytes(name.substr(i))));
-    if (i < encoded_end) {
-      out += fmt::format("%{:02X}", static_cast<unsigned char>(name[i]));
-    } else {
-      out += name[i];
-    }
-  }
-  return out;
+  return base::percent_encode_if(name, [&](char c) {
+    encoded_end = std::max(encoded_end, at + (c == '%' ? 1 : non_xml_bytes(name.substr(at))));
+    return at++ < encoded_end;
+  });
 }
 
 std::string_view graphml_type(const Value& value) {

@@ -53,13 +53,4 @@ inline constexpr Algorithm kAlgorithms[] = {
 
 inline constexpr std::string_view kProcedurePrefix = "algo.";
 
-/// Accepts the name with or without kProcedurePrefix. Returns nullptr for an unknown name.
-constexpr const Algorithm* find_algorithm(std::string_view name) {
-  for (const Algorithm& algorithm : kAlgorithms) {
-    if (name == algorithm.procedure || name == algorithm.procedure.substr(kProcedurePrefix.size()))
-      return &algorithm;
-  }
-  return nullptr;
-}
-
 }  // namespace braid::algorithms

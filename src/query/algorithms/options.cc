@@ -5,7 +5,6 @@
 #include <cmath>
 #include <functional>
 #include <span>
-#include <utility>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -24,7 +23,7 @@ struct GivenOption {
   const Datum& value;
 
   Error expected(std::string_view what) const {
-    return argument_error(fmt::format("the option `{}` must be {}", name, what));
+    return datum::invalid_argument(fmt::format("the option `{}` must be {}", name, what));
   }
   Status read_names(std::vector<std::string>& out) const {
     for (const Datum& each :
@@ -83,16 +82,12 @@ Status check_option_name(const Algorithm& algorithm, std::string_view name) {
   }
   if (std::ranges::count(known, name) > 0) return Unit{};
   return base::suggesting(
-      argument_error(fmt::format("{} has no option `{}`; its options are {}", algorithm.procedure,
-                                 name, fmt::join(known, ", "))),
+      datum::invalid_argument(fmt::format("{} has no option `{}`; its options are {}",
+                                          algorithm.procedure, name, fmt::join(known, ", "))),
       name, known, std::identity{});
 }
 
 }  // namespace
-
-Error argument_error(std::string message) {
-  return datum::fault("ArgumentError", "InvalidArgumentValue", std::move(message));
-}
 
 Result<Options> parse_options(const Algorithm& algorithm, const Datum& given) {
   Options options;
@@ -106,7 +101,7 @@ Result<Options> parse_options(const Algorithm& algorithm, const Datum& given) {
     if (!status) return status.error().with("option", name);
   }
   if (options.default_weight && !options.weight) {
-    return argument_error("the option `defaultWeight` requires the option `weight`")
+    return datum::invalid_argument("the option `defaultWeight` requires the option `weight`")
         .with("option", "defaultWeight");
   }
   return options;

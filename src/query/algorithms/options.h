@@ -35,6 +35,4 @@ struct Options {
 /// `given` is a map or null. Errors: `type_error` {option}.
 Result<Options> parse_options(const Algorithm& algorithm, const datum::Datum& given);
 
-Error argument_error(std::string message);
-
 }  // namespace braid::algorithms

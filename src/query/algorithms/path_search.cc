@@ -193,9 +193,8 @@ Result<bool> has_negative_weight(runtime::GraphView& view, TableId table_id,
     BRAID_ASSIGN(const table::NumberedRows* const visible, table.numbered());
     if (visible->is_live(row)) edges.push_back(table.element_of(row));
   }
-  const auto& changes = view.changes().tables;
-  if (const auto own = changes.find(runtime::table_position(table.first())); own != changes.end()) {
-    for (const auto& [edge, draft] : own->second.rows) edges.push_back(edge);
+  if (const auto* const own = view.changes().of_table(runtime::table_position(table.first()))) {
+    for (const auto& [edge, draft] : own->rows) edges.push_back(edge);
   }
   for (const Element edge : edges) {
     BRAID_TRY(view.context().budget.step());

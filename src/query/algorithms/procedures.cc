@@ -61,7 +61,7 @@ class AlgorithmCursor : public runtime::ProcedureCursor {
     }
     BRAID_ASSIGN(const Element found, find(value.text()));
     if (found != runtime::kNoElement) return found;
-    return argument_error(fmt::format(
+    return datum::invalid_argument(fmt::format(
         "the {} `{}` is not among the selected nodes; pass a node or its elementId(){}", argument,
         value.text(),
         context_.graph.schema().is_schemaless() ? "" : ", which has the form 'Type:id'"));

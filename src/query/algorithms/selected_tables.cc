@@ -19,7 +19,8 @@ using KnownNames = std::set<std::string_view>;
 
 Error unknown_name(const std::string& option, std::string_view problem, std::string_view name,
                    const KnownNames& known) {
-  const Error error = argument_error(fmt::format("{} `{}`", problem, name)).with("option", option);
+  const Error error =
+      datum::invalid_argument(fmt::format("{} `{}`", problem, name)).with("option", option);
   return base::suggesting(error, name, known, std::identity{});
 }
 

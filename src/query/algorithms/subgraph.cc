@@ -48,9 +48,9 @@ Result<double> weight_of(runtime::GraphView& view, Kind kind, const Options& opt
   }
   BRAID_ASSIGN(const Element source, view.end_of(element, true));
   BRAID_ASSIGN(const Element target, view.end_of(element, false));
-  return argument_error(fmt::format("the weight `{}` of the edge from `{}` to `{}` {}",
-                                    *options.weight, view.element_id(source).text(),
-                                    view.element_id(target).text(), problem))
+  return datum::invalid_argument(fmt::format("the weight `{}` of the edge from `{}` to `{}` {}",
+                                             *options.weight, view.element_id(source).text(),
+                                             view.element_id(target).text(), problem))
       .with("edge", std::string(view.element_id(element).text()));
 }
 

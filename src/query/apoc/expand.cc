@@ -141,7 +141,7 @@ class Expansion {
 
   Status read_uniqueness(const Datum& config, bool visits_nodes_once) {
     BRAID_ASSIGN(const Datum given, option(config, "uniqueness", Type::string));
-    std::string name = given.is_null() ? "relationship_path" : net::lower_case(given.text());
+    std::string name = given.is_null() ? "relationship_path" : base::lower_case(given.text());
     if (visits_nodes_once) name = "node_global";
     are_nodes_unique_ = name.starts_with("node");
     if (name == "node_global" || name == "relationship_global") scope_ = Scope::global;

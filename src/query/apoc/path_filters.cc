@@ -4,11 +4,10 @@
 #include <algorithm>
 
 #include "base/temporal/calendar.h"
+#include "base/util/ascii.h"
 
 namespace braid::apoc {
 namespace {
-
-constexpr std::string_view kFilterSpaces = " \t\r\n";
 
 /// Without surrounding spaces, and without empty parts.
 std::vector<std::string_view> filter_parts(std::string_view text, char separator) {
@@ -16,8 +15,8 @@ std::vector<std::string_view> filter_parts(std::string_view text, char separator
   while (!text.empty()) {
     std::string_view part = text.substr(0, text.find(separator));
     text.remove_prefix(std::min(part.size() + 1, text.size()));
-    part = part.substr(0, part.find_last_not_of(kFilterSpaces) + 1);
-    if (!part.empty()) out.push_back(part.substr(part.find_first_not_of(kFilterSpaces)));
+    part = base::trim(part);
+    if (!part.empty()) out.push_back(part);
   }
   return out;
 }

@@ -29,10 +29,6 @@ std::vector<TableId> tables_holding(const schema::Schema& schema, Type type) {
 
 }  // namespace
 
-Error invalid_argument(std::string message) {
-  return datum::fault("ArgumentError", "InvalidArgumentValue", std::move(message));
-}
-
 std::span<const Datum> items_of(const Datum& value) {
   return value.is(Type::list) ? value.elements() : std::span(&value, value.is_null() ? 0 : 1);
 }

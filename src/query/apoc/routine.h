@@ -16,6 +16,7 @@ namespace braid::apoc {
 
 using algebra::Direction;
 using datum::Datum;
+using datum::invalid_argument;
 using datum::Type;
 using runtime::Element;
 using runtime::Hop;
@@ -31,7 +32,6 @@ Datum text_list(const Texts& texts) {
   return Datum::list(std::move(out));
 }
 
-Error invalid_argument(std::string message);
 /// The elements of a list; none for null, and itself for any other value.
 std::span<const Datum> items_of(const Datum& value);
 /// Of items_of(), which must be strings that are not empty.
@@ -60,6 +60,7 @@ class Routine final : public runtime::ProcedureCursor {
   /// Requires: the procedure is declared to write.
   runtime::GraphWriter& writer() { return *context_.writer; }
   const runtime::Source& source() const { return context_.source; }
+  const runtime::Request& request() const { return context_.request; }
   Status emit(Datum::List row);
 
   /// The nodes or edges among items_of(), which may also be element ids. Skips nulls.

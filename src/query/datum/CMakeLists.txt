@@ -1,3 +1,2 @@
 # SPDX-License-Identifier: Apache-2.0
-braid_layer(datum DEPS util regex env temporal value budget LIBS PkgConfig::re2 PkgConfig::utf8proc
-  PkgConfig::simdjson fmt::fmt)
+braid_layer(datum DEPS util regex env temporal value budget LIBS PkgConfig::re2 PkgConfig::utf8proc fmt::fmt)

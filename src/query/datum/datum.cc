@@ -130,6 +130,10 @@ Error fault(std::string_view error_class, std::string_view reason, std::string m
                {{"class", std::string(error_class)}, {"reason", std::string(reason)}});
 }
 
+Error invalid_argument(std::string message) {
+  return fault("ArgumentError", "InvalidArgumentValue", std::move(message));
+}
+
 Error wrong_type(std::string_view what, std::string_view expected, const Datum& actual) {
   const std::string_view name = name_of(actual.type());
   return fault("TypeError", "InvalidArgumentType",

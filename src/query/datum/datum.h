@@ -204,6 +204,7 @@ class Datum {
 /// A `type_error` with the details `class` and `reason`, which hold the names of the openCypher
 /// TCK, such as "TypeError" and "InvalidArgumentType".
 Error fault(std::string_view error_class, std::string_view reason, std::string message);
+Error invalid_argument(std::string message);
 /// "`what` expects `expected`, but got an Integer", as TypeError and InvalidArgumentType.
 Error wrong_type(std::string_view what, std::string_view expected, const Datum& actual);
 

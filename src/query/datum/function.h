@@ -24,6 +24,8 @@ struct CallContext {
   std::uint64_t random = 0;
 };
 
+using Arguments = std::span<const ColumnPointer>;
+
 struct Function {
   /// For plans and messages.
   std::string name;
@@ -42,6 +44,22 @@ struct Function {
                                                   std::size_t rows);
   EntriesKernel apply_to_entries = nullptr;
 };
+
+/// A function that calls `compute(arguments, row, budget)` for each row, and charges the results.
+std::shared_ptr<const Function> function_by_row(std::string name, bool can_fail, auto compute) {
+  auto apply = [of_row = std::move(compute)](Arguments arguments, std::size_t rows,
+                                             CallContext& context) -> Result<Column> {
+    Column out;
+    for (std::size_t row = 0; row < rows; ++row) {
+      BRAID_ASSIGN(Datum value, Result<Datum>(of_row(arguments, row, context.budget)));
+      BRAID_TRY(value.charge(context.budget));
+      out.push_back(std::move(value));
+    }
+    return out;
+  };
+  return std::make_shared<const Function>(
+      Function{.name = std::move(name), .apply = std::move(apply), .can_fail = can_fail});
+}
 
 /// The state of one aggregate for all groups.
 class Accumulator {

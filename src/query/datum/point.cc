@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 
 #include "base/temporal/fields.h"
+#include "base/util/ascii.h"
 
 namespace braid::datum {
 
@@ -14,7 +15,7 @@ std::string_view crs_name(PointValue::System system) {
 }
 
 Result<Datum> point_field(const Datum& value, std::string_view name) {
-  using temporal::same_name;
+  using base::same_name;
   const PointValue& point = point_of(value);
   const auto is_axis = [&](std::string_view letter, std::string_view geographic) {
     return same_name(name, letter) || (point.is_geographic() && same_name(name, geographic));

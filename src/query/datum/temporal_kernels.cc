@@ -6,13 +6,14 @@
 #include <chrono>
 
 #include "base/temporal/fields.h"
+#include "base/util/ascii.h"
 #include "query/datum/kernel.h"
 
 namespace braid::datum {
 namespace {
 
 namespace chrono = std::chrono;
-using temporal::same_name;
+using base::same_name;
 
 constexpr std::int64_t kSecondMs = 1000;
 constexpr std::int64_t kMinuteMs = 60 * kSecondMs;

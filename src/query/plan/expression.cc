@@ -29,6 +29,12 @@ Expression property(Expression owner, std::string name) {
   return out;
 }
 
+Expression has_labels(Slot element, std::vector<std::string> labels) {
+  Expression out = unary(Expression::Kind::has_labels, slot_value(element));
+  out.names = std::move(labels);
+  return out;
+}
+
 Expression compare(datum::Comparison comparison, Expression left, Expression right) {
   Expression out = binary(Expression::Kind::compare, std::move(left), std::move(right));
   out.comparison = comparison;

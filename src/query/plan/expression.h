@@ -112,6 +112,7 @@ Expression parameter(std::size_t index);
 Expression unary(Expression::Kind kind, Expression operand);
 Expression binary(Expression::Kind kind, Expression left, Expression right);
 Expression property(Expression owner, std::string name);
+Expression has_labels(Slot element, std::vector<std::string> labels);
 Expression compare(datum::Comparison comparison, Expression left, Expression right);
 Expression call(std::shared_ptr<const datum::Function> function, std::vector<Expression> arguments);
 

@@ -3,10 +3,12 @@
 
 #include <algorithm>
 
+#include "base/util/ascii.h"
+
 namespace braid::algebra {
 
 std::string loose_name(std::string_view name) {
-  std::string out = schema::folded_name(name);
+  std::string out = base::lower_case(name);
   std::erase(out, '_');
   return out;
 }

@@ -4,6 +4,7 @@
 #include <array>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "base/value/value_text.h"
 #include "query/plan/analysis.h"
@@ -15,12 +16,7 @@ namespace {
 using Words = std::vector<std::string>;
 
 std::string joined(const Words& words, std::string_view separator = ", ") {
-  std::string out;
-  for (const std::string& word : words) {
-    if (&word != words.data()) out += separator;
-    out += word;
-  }
-  return out;
+  return fmt::format("{}", fmt::join(words, separator));
 }
 
 template <class Enum, std::size_t kSize>
@@ -98,21 +94,24 @@ class PlanPrinter {
   PlanPrinter(const Statement& statement, const schema::Schema& schema, const Annotate& annotate)
       : statement_(statement), schema_(schema), annotate_(annotate) {}
 
-  void add(const Relation& relation, std::size_t indent, Words& lines) const {
+  void add(const Relation& relation, std::vector<PlanStep>& steps) const {
     for (const Operator& op : relation) {
       std::string head = line(op);
       while (head.back() == ' ') head.pop_back();
-      lines.push_back(std::string(indent, ' ') + head + "  " + annotate_(op));
+      PlanStep& step = steps.emplace_back();
+      step.name = head.substr(0, head.find(' '));
+      step.text = head + "  ";
+      annotate_(op, step);
       const auto parts = parts_of(op);
-      for (const Expression* expression : parts.expressions) add(*expression, indent + 2, lines);
-      for (const Relation* inner : parts.relations) add(*inner, indent + 2, lines);
+      for (const Expression* expression : parts.expressions) add(*expression, step.nested);
+      for (const Relation* inner : parts.relations) add(*inner, step.nested);
     }
   }
 
  private:
-  void add(const Expression& expression, std::size_t indent, Words& lines) const {
-    for (const Expression& operand : expression.operands) add(operand, indent, lines);
-    if (expression.relation) add(*expression.relation, indent, lines);
+  void add(const Expression& expression, std::vector<PlanStep>& steps) const {
+    for (const Expression& operand : expression.operands) add(operand, steps);
+    if (expression.relation) add(*expression.relation, steps);
   }
 
   template <class T>
@@ -271,10 +270,25 @@ class PlanPrinter {
 
 }  // namespace
 
-std::vector<std::string> print(const Statement& statement, const schema::Schema& schema,
-                               const Annotate& annotate) {
+std::vector<PlanStep> plan_steps(const Statement& statement, const schema::Schema& schema,
+                                 bool is_restricted, const Annotate& annotate) {
+  const Annotate add_figures = [&](const Operator& op, PlanStep& step) {
+    if (annotate) annotate(op, step);
+    if (is_restricted) return;
+    step.estimated_rows = op.estimated_rows;
+    step.text += fmt::format("{}(about {:.3g} rows)", annotate ? " " : "", op.estimated_rows);
+  };
+  std::vector<PlanStep> steps;
+  PlanPrinter(statement, schema, add_figures).add(statement.relation, steps);
+  return steps;
+}
+
+std::vector<std::string> print(std::span<const PlanStep> steps, std::size_t level) {
   Words lines;
-  PlanPrinter(statement, schema, annotate).add(statement.relation, 0, lines);
+  for (const PlanStep& step : steps) {
+    lines.push_back(std::string(2 * level, ' ') + step.text);
+    for (std::string& line : print(step.nested, level + 1)) lines.push_back(std::move(line));
+  }
   return lines;
 }
 

@@ -5,7 +5,6 @@
 #include <unordered_map>
 #include <utility>
 
-#include "query/datum/budget.h"
 #include "query/plan/analysis.h"
 
 namespace braid::algebra {
@@ -23,20 +22,12 @@ bool is_same_expression(const Expression& left, const Expression& right) {
 
 Expression row_call(std::string name, Result<Datum> (*compute)(const Datum::List&),
                     std::vector<Expression> operands) {
-  const auto apply = [compute](std::span<const datum::ColumnPointer> columns, std::size_t rows,
-                               datum::CallContext& context) -> Result<datum::Column> {
-    datum::Column out;
-    for (std::size_t row = 0; row < rows; ++row) {
-      Datum::List arguments;
-      for (const datum::ColumnPointer& column : columns) arguments.push_back((*column)[row]);
-      BRAID_ASSIGN(Datum value, compute(arguments));
-      BRAID_TRY(value.charge(context.budget));
-      out.push_back(std::move(value));
-    }
-    return out;
+  const auto of_row = [compute](datum::Arguments columns, std::size_t row, datum::Budget&) {
+    Datum::List arguments;
+    for (const datum::ColumnPointer& column : columns) arguments.push_back((*column)[row]);
+    return compute(arguments);
   };
-  return call(std::make_shared<const datum::Function>(datum::Function{std::move(name), apply}),
-              std::move(operands));
+  return call(datum::function_by_row(std::move(name), true, of_row), std::move(operands));
 }
 
 // The statement's own Limit reports counts that are not valid.

@@ -446,7 +446,9 @@ struct Statement {
   /// Whether id() is Expression::Kind::integer_id.
   bool has_integer_ids = false;
   /// If set, finds what is probably a mistake, given the values of the parameters by name.
-  std::function<std::vector<std::string>(const std::map<std::string, Value, std::less<>>&)>
+  /// Positions do not count the first `added_lines` of the text.
+  std::function<std::vector<std::string>(const std::map<std::string, Value, std::less<>>&,
+                                         std::uint32_t added_lines)>
       warnings = {};
 
   Slot add_slot(std::string name = {}) {

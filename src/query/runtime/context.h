@@ -53,6 +53,11 @@ struct Request {
   std::optional<IdBasis> id_basis = {};
   /// If set, it has the indexes and constraints to list: a transaction has edited them.
   std::shared_ptr<const schema::Catalog> declared = {};
+  /// Set for a query that is planned like a write, in a transaction without writes. Returns the
+  /// transaction's snapshot, and adds every table to its read set.
+  std::function<Source()> use_snapshot = {};
+  /// Of a transaction without writes. A read that no read set covers sets it, which forbids them.
+  std::shared_ptr<std::atomic<bool>> has_unrecorded_read = {};
 };
 
 /// What one operator has returned.

@@ -6,7 +6,6 @@
 #include <fmt/format.h>
 
 #include "query/datum/kernel.h"
-#include "query/plan/printer.h"
 #include "query/runtime/graph/staging.h"
 
 namespace braid::runtime {
@@ -175,20 +174,18 @@ Result<table::BuiltChanges> Execution::changes(table::MutationBuilder builder) {
   return staged;
 }
 
-std::vector<std::string> Execution::profile() {
-  return algebra::print(plan_, context_.graph.schema(), [this](const Operator& op) {
-    const Measured& measured = context_.measured[&op];
-    if (context_.source.image.is_restricted())  // batches and estimates depend on hidden rows
-      return fmt::format("{} rows", measured.rows);
-    const std::string threads = measured.extra_threads == 0
-                                    ? ""
-                                    : fmt::format(" on {} threads", measured.extra_threads + 1);
-    const std::string spilled = measured.spilled_bytes == 0
-                                    ? ""
-                                    : fmt::format(", {} bytes spilled", measured.spilled_bytes);
-    return fmt::format("{} rows in {} batches{}{} (about {:.3g} rows)", measured.rows,
-                       measured.batches, threads, spilled, op.estimated_rows);
-  });
+std::vector<algebra::PlanStep> Execution::profile() {
+  const bool is_restricted = context_.source.image.is_restricted();
+  const auto annotate = [&](const Operator& op, algebra::PlanStep& step) {
+    const Measured& run = context_.measured[&op];
+    step.rows = run.rows;
+    step.text += fmt::format("{} rows", run.rows);
+    if (is_restricted) return;  // batches depend on hidden rows
+    step.text += fmt::format(" in {} batches", run.batches);
+    if (run.extra_threads != 0) step.text += fmt::format(" on {} threads", run.extra_threads + 1);
+    if (run.spilled_bytes != 0) step.text += fmt::format(", {} bytes spilled", run.spilled_bytes);
+  };
+  return algebra::plan_steps(plan_, context_.graph.schema(), is_restricted, annotate);
 }
 
 }  // namespace braid::runtime

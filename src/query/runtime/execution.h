@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "query/plan/printer.h"
 #include "query/runtime/pipeline.h"
 
 namespace braid::runtime {
@@ -35,7 +36,7 @@ class Execution {
   Result<table::BuiltChanges> changes(table::MutationBuilder builder);
 
   /// The plan with the rows that each operator has returned. Requires: Request::wants_profile.
-  std::vector<std::string> profile();
+  std::vector<algebra::PlanStep> profile();
   const std::vector<std::string>& warnings() const { return context_.warnings; }
   const Counters& counters() { return context_.counters(); }
   StatementCounts counts() const {

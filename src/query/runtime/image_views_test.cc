@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Views that are carried from image to image: against a model, and by the work that they take.
 #include <random>
-#include <set>
 
 #include <gtest/gtest.h>
 

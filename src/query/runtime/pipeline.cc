@@ -6,7 +6,7 @@
 #include "query/runtime/parallel/segment.h"
 #include "query/runtime/spill/external_stages.h"
 #include "query/runtime/spill/limits.h"
-#include "query/runtime/stages/dynamic_match.h"
+#include "query/runtime/stages/stage.h"
 
 namespace braid::runtime {
 namespace {

@@ -1,11 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "query/runtime/planning.h"
 
-#include <fmt/format.h>
-
 #include "query/plan/analysis.h"
 #include "query/plan/optimizer/optimizer.h"
-#include "query/plan/printer.h"
 #include "query/runtime/graph/row_finder.h"
 #include "query/runtime/schemaless/label_sample.h"
 #include "storage/table/statistics.h"
@@ -273,12 +270,6 @@ double estimated_rows(const Source& source, TableId table) {
       rows = std::max(rows, estimated_rows(source, nodes) - flushed_rows(image, nodes));
   }
   return rows;
-}
-
-std::vector<std::string> explain(const algebra::Statement& plan, const schema::Schema& schema) {
-  return algebra::print(plan, schema, [](const algebra::Operator& op) {
-    return fmt::format("(about {:.3g} rows)", op.estimated_rows);
-  });
 }
 
 double flushed_rows(const table::Image& image, TableId table) {

@@ -24,9 +24,6 @@ Result<algebra::Statement> make_plan(const algebra::Statement& statement, const 
 /// Whether a table has grown or shrunk so much that another plan may be better.
 bool have_sizes_changed(const std::vector<PlannedSize>& sizes, const Source& source);
 
-/// One line for each operator, with its estimated rows.
-std::vector<std::string> explain(const algebra::Statement& plan, const schema::Schema& schema);
-
 /// The rows in a table's fragments, including those that were replaced after the last flush.
 double flushed_rows(const table::Image& image, TableId table);
 /// Reads no row. It includes the unflushed rows if a statement has numbered them.

@@ -40,7 +40,7 @@ struct Source {
       {};
   /// Snapshot::read() at the image's position. Empty for a statement that cannot read domains.
   std::function<Result<QueryResult>(const DomainRequest&)> read_domain = {};
-  /// For the engine's procedures (engine/statements/procedures/origin.h). May be empty.
+  /// For the engine's procedures (engine/core/origin.h). May be empty.
   std::function<Result<StatementOrigin>()> origin = {};
 };
 

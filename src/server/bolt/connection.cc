@@ -27,9 +27,9 @@ Status check_page_origin(const net::Headers& headers, const server::PipelineOpti
   if (options.authenticator != nullptr) return Unit{};
   for (const auto& [name, value] : headers) {
     if (name != "origin") continue;
-    const auto origin = net::Origin::parse(net::lower_case(value));
+    const auto origin = net::Origin::parse(base::lower_case(value));
     const auto is_its_host = [&origin](const std::string& allowed) {
-      const std::string host = net::lower_case(allowed);
+      const std::string host = base::lower_case(allowed);
       return host == origin->host || host == origin->host_and_port;
     };
     if (origin && std::ranges::any_of(options.allowed_hosts, is_its_host)) continue;
@@ -124,7 +124,7 @@ class BoltConnection final : public net::ServedConnection {
   }
 
   bool refuse_upgrade(const Error& error) {
-    const int status = net::status_of(error);
+    const int status = base::status_of(error);
     const std::string body = "This port serves Bolt: " + error.message() + ".\n";
     channel_.output() += fmt::format(
         "HTTP/1.1 {} {}\r\nContent-Type: text/plain\r\nX-Content-Type-Options: nosniff\r\n"

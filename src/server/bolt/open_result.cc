@@ -7,7 +7,6 @@
 
 #include <fmt/format.h>
 
-#include "braid/query_warnings.h"
 #include "engine/statements/result_types.h"
 #include "engine/statements/script.h"
 #include "formats/json/json.h"
@@ -56,12 +55,9 @@ Status OpenResult::start(engine::ClientTransaction* transaction, const Parameter
   } else {
     BRAID_TRY(statement_->writes ? start_write(parameters) : start_read(parameters));
   }
-  while (statement_->is_explained) {
+  while (statement_->is_explained) {  // the plan is in the summary after the last row
     BRAID_ASSIGN(const auto lines, rows_->next());
     if (lines.empty()) break;
-    for (const auto& line : lines) {
-      if (const auto* const text = line.front().as<std::string>()) plan_.push_back(*text);
-    }
   }
   started_ms_ = net::steady_ms();
   return Unit{};
@@ -73,7 +69,8 @@ Status OpenResult::start_read(const Parameters& parameters) {
   const QueryOptions options{.name = {}, .language = Language::kCypher, .idle_ms_max = 0};
   BRAID_ASSIGN(rows_, engine::stream_rows(snapshot, statement_->text, parameters, options));
   if (settings_.wants_warnings)
-    warnings_ = query_warnings(snapshot, statement_->text, parameters, Language::kCypher);
+    warnings_ = engine::read_warnings(snapshot, statement_->text, parameters, Language::kCypher,
+                                      statement_->added_lines());
   if (!settings_.database.is_system) bookmark_ = snapshot.commit();
   return Unit{};
 }
@@ -95,7 +92,7 @@ Status OpenResult::start_write(const Parameters& parameters) {
   }
   if (settings_.wants_warnings)
     warnings_ = engine::write_warnings(graph, statement_->text, parameters, settings_.write,
-                                       engine::wrote(done->receipt));
+                                       engine::wrote(done->receipt), statement_->added_lines());
   if (done->receipt.replayed) warnings_.emplace_back(kReplayWarning);
   // The report of a commit is counted, but never refused.
   std::ignore = request_.hold(engine::memory_of_rows(done->returned.rows));
@@ -114,9 +111,10 @@ Status OpenResult::start_in(engine::ClientTransaction& transaction, const Parame
   if (!settings_.wants_warnings) return Unit{};
   if (transaction.has_writes()) {
     warnings_ = engine::write_warnings(graph, statement_->text, parameters, settings_.write,
-                                       engine::Wrote::kStaged);
+                                       engine::Wrote::kStaged, statement_->added_lines());
   } else if (const auto snapshot = transaction.snapshot(graph)) {
-    warnings_ = query_warnings(*snapshot, statement_->text, parameters, Language::kCypher);
+    warnings_ = engine::read_warnings(*snapshot, statement_->text, parameters, Language::kCypher,
+                                      statement_->added_lines());
   }
   if (statement_->writes && transaction.is_replay()) warnings_.emplace_back(kReplayWarning);
   return Unit{};
@@ -183,8 +181,8 @@ Value::Object OpenResult::summary(packstream::ProtocolVersion version) {
   add_bookmark(out, bookmark_);
   add_counts(out, result.counts);
   if (result.rows_unavailable) json::set(out, "rows_unavailable", true);
-  if (statement_->is_explained) json::set(out, "plan", plan_tree(plan_, false));
-  if (!result.profile.empty()) json::set(out, "profile", plan_tree(result.profile, true));
+  if (statement_->is_explained || !result.plan.empty())
+    json::set(out, statement_->is_explained ? "plan" : "profile", plan_tree(result.plan));
   warnings_.insert(warnings_.end(), result.warnings.begin(), result.warnings.end());
   if (statement_->writes)
     warnings_.insert(warnings_.end(), settings_.warnings.begin(), settings_.warnings.end());
@@ -193,7 +191,7 @@ Value::Object OpenResult::summary(packstream::ProtocolVersion version) {
   if (result.rows_unavailable && warnings_.empty()) warnings_.push_back(result.warnings.back());
   Completion completion = has_had_rows_ ? Completion::kWithRows : Completion::kWithoutRows;
   if (statement_->is_explained || result.columns.empty()) completion = Completion::kWithoutColumns;
-  add_statuses(out, version, completion, *statement_, warnings_);
+  add_statuses(out, version, completion, warnings_);
   return out;
 }
 

@@ -63,7 +63,6 @@ class OpenResult {
   bool has_had_rows_ = false;
   bool has_paused_ = false;
   bool has_committed_ = false;
-  std::vector<std::string> plan_;
   std::vector<std::string> warnings_;
   std::optional<CommitId> bookmark_;
   std::int64_t started_ms_ = 0;

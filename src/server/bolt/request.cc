@@ -18,7 +18,7 @@ api::Route route_for(const char* name, api::Route::Admission admission,
                      std::string_view operation = {}) {
   api::Route route{.name = name, .method = {}, .path = {}, .summary = {}, .admission = admission};
   if (operation.empty()) return route;
-  const auto row = std::ranges::find(ops::all_operations(), operation, &ops::Operation::name);
+  const ops::Operation* const row = ops::row_named(operation);
   route.actions = row->access.actions;
   if (admission != api::Route::Admission::kWrite)  // a denial names the first action
     std::iter_swap(route.actions.begin(), std::ranges::find(route.actions, Action::kRead));
@@ -51,10 +51,13 @@ Status check_has_rights(const Service& service, const identity::Identity& who) {
 Error as_missing_database(const Error& error) {
   const bool is_missing = error.kind() == ErrorKind::kNotFound || error.kind() == ErrorKind::kGone;
   if (!is_missing) return error;
-  const std::string* const remedy = error.detail("remedy");
-  if (remedy == nullptr) return because("DatabaseNotFound", error);
-  return because("DatabaseNotFound", base::without_detail(error, "remedy"))
-      .with("remedy", net::replace_all(*remedy, "--at", "the database name GRAPH@REVISION"));
+  const auto in_bolt = [](const base::Reference& found, std::string& out) {
+    out += found.name == "at" ? "the database name GRAPH@REVISION" : found.text;
+  };
+  const Error said = base::spell(error, in_bolt);
+  const std::string* const remedy = said.detail("remedy");
+  const Error missing = because("DatabaseNotFound", base::without_detail(said, "remedy"));
+  return remedy == nullptr ? missing : missing.with("remedy", *remedy);
 }
 
 Request::Request(Service& service, const net::RequestHead& head, Cancellation cancellation)

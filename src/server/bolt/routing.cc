@@ -2,7 +2,6 @@
 #include "server/bolt/routing.h"
 
 #include <algorithm>
-#include <utility>
 
 #include "formats/json/json.h"
 #include "server/cluster/shared_graph.h"

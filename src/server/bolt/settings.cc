@@ -46,7 +46,7 @@ Result<WriteOptions> parse_metadata(const Value::Object& metadata) {
 
 std::vector<std::string> misspelt_names(const Value::Object& metadata) {
   const auto letters = [](std::string_view name) {
-    std::string text = net::lower_case(name);
+    std::string text = base::lower_case(name);
     std::erase_if(text, [](char letter) { return letter == '_' || letter == '-'; });
     return text;
   };

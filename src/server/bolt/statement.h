@@ -10,12 +10,14 @@
 
 #include "base/env/cache.h"
 #include "braid/result.h"
+#include "engine/statements/script.h"
 
 namespace braid::bolt {
 
-struct Statement {
+struct Statement : engine::StatementShape {
   static Result<Statement> inspect(std::string_view sent);
   std::string_view sent() const { return std::string_view(text).substr(prefix_bytes); }
+  std::uint32_t added_lines() const { return calls_id ? 1 : 0; }
   /// With its position in sent(), and the offset in characters.
   Error placed(const Error& error) const;
 
@@ -24,15 +26,6 @@ struct Statement {
   std::size_t prefix_bytes = 0;
   /// "r", "w", "rw" or "s"; with EXPLAIN, that of the explained statement.
   const char* type = "r";
-  bool writes = false;
-  bool is_explained = false;
-  bool is_profiled = false;
-  /// It has IN TRANSACTIONS.
-  bool has_batches = false;
-  /// It calls one of the procedures of schema_graph.h.
-  bool has_schema_graph = false;
-  /// It may have apoc.util.validate, validatePredicate or TERMINATE, which must see every row.
-  bool has_guard = false;
 };
 
 class StatementCache {

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "server/bolt/summary.h"
 
-#include <algorithm>
 #include <utility>
 
 #include <fmt/format.h>
@@ -10,6 +9,7 @@
 #include "base/util/ascii.h"
 #include "engine/api/errors.h"
 #include "formats/json/json.h"
+#include "query/plan/printer.h"
 
 namespace braid::bolt {
 namespace {
@@ -18,53 +18,39 @@ namespace {
 /// text.
 constexpr std::size_t kPlanDepthMax = 60;
 
-/// The number in the word before the last `suffix`.
-std::optional<double> number_before(std::string_view line, std::string_view suffix) {
-  const std::size_t end = line.rfind(suffix);
-  if (end == std::string_view::npos) return std::nullopt;
-  line = line.substr(0, end);
-  return net::parse_number<double>(line.substr(line.rfind(' ') + 1));
+std::string plan_text(std::span<const algebra::PlanStep> steps, std::size_t level) {
+  return fmt::format("{}", fmt::join(algebra::print(steps, level), "\n"));
 }
 
-Value::Object plan_operator(std::string_view line, bool is_profile, Value::List children) {
-  line.remove_prefix(std::min(line.find_first_not_of(' '), line.size()));
-  Value::Object arguments = json::object({{"Details", api::valid_utf8(std::string(line))}});
-  const auto estimate = line.ends_with(')') ? number_before(line, " rows)") : std::nullopt;
-  if (estimate) json::set(arguments, "EstimatedRows", *estimate);
-  Value::Object node = json::object({{"operatorType", std::string(line.substr(0, line.find(' ')))},
-                                     {"identifiers", Value::List()}});
-  if (is_profile) {
-    const auto rows = number_before(line, estimate ? " rows in " : " rows");
-    json::set(node, "rows", static_cast<std::int64_t>(rows.value_or(0)));
+Value::Object plan_operator(const algebra::PlanStep& step, Value::List children) {
+  Value::Object arguments = json::object({{"Details", api::valid_utf8(step.text)}});
+  if (step.estimated_rows) {
+    const auto rounded = base::parse_number<double>(fmt::format("{:.3g}", *step.estimated_rows));
+    if (rounded) json::set(arguments, "EstimatedRows", *rounded);
   }
+  Value::Object node = json::object({{"operatorType", step.name}, {"identifiers", Value::List()}});
+  if (step.rows) json::set(node, "rows", static_cast<std::int64_t>(*step.rows));
   json::set(node, "args", std::move(arguments));
   json::set(node, "children", std::move(children));
   return node;
 }
 
-/// A line takes the rows of the one above it, and is followed by its nested lines, indented.
-Value::Object plan_subtree(std::span<const std::string> lines, bool is_profile, std::size_t depth) {
-  if (depth == kPlanDepthMax)
-    return plan_operator(fmt::format("operators \n{}", fmt::join(lines, "\n")), is_profile, {});
-  const std::size_t indent = lines.front().find_first_not_of(' ');
-  std::size_t last = lines.size() - 1;
-  while (lines[last].find_first_not_of(' ') > indent) --last;
+/// The children of the last step are the steps before it, and its nested steps.
+Value::Object plan_subtree(std::span<const algebra::PlanStep> steps, std::size_t level,
+                           std::size_t depth) {
+  if (steps.empty()) return plan_operator({"command", "command", {}, {}, {}}, {});
+  const algebra::PlanStep* last = &steps.back();
+  if (depth == kPlanDepthMax) {
+    while (!last->nested.empty()) last = &last->nested.back();
+    const std::string text = "operators \n" + plan_text(steps, level);
+    return plan_operator({"operators", text, last->estimated_rows, last->rows, {}}, {});
+  }
   Value::List children;
-  for (const auto part : {lines.first(last), lines.subspan(last + 1)}) {
-    if (!part.empty()) children.emplace_back(plan_subtree(part, is_profile, depth + 1));
-  }
-  return plan_operator(lines[last], is_profile, std::move(children));
-}
-
-/// A warning that begins with "line N" counts the line that the adapter has added.
-std::string warning_text(std::string text, const Statement& statement) {
-  constexpr std::string_view kLine = "line ";
-  if (statement.prefix_bytes != 0 && text.starts_with(kLine)) {
-    const std::size_t digits = text.find(',') - kLine.size();
-    if (const auto line = net::parse_number<int>(text.substr(kLine.size(), digits)))
-      text.replace(kLine.size(), digits, std::to_string(*line - 1));
-  }
-  return api::valid_utf8(std::move(text));
+  if (steps.size() > 1)
+    children.emplace_back(plan_subtree(steps.first(steps.size() - 1), level, depth + 1));
+  if (!last->nested.empty())
+    children.emplace_back(plan_subtree(last->nested, level + 1, depth + 1));
+  return plan_operator(*last, std::move(children));
 }
 
 Value::Object gql_status(const char* code, std::string description) {
@@ -115,26 +101,23 @@ void add_counts(Value::Object& summary, const StatementCounts& counts) {
   json::set(summary, "stats", std::move(stats));
 }
 
-Value plan_tree(std::span<const std::string> lines, bool is_profile) {
-  Value::Object root =
-      lines.empty() ? plan_operator("command", is_profile, {}) : plan_subtree(lines, is_profile, 0);
+Value plan_tree(std::span<const algebra::PlanStep> steps) {
+  Value::Object root = plan_subtree(steps, 0, 0);
   Value::Object arguments = json::member<Value::Object>(root, "args");
-  json::set(arguments, "string-representation",
-            api::valid_utf8(fmt::format("{}", fmt::join(lines, "\n"))));
+  json::set(arguments, "string-representation", api::valid_utf8(plan_text(steps, 0)));
   json::set(root, "args", std::move(arguments));
   return root;
 }
 
 void add_statuses(Value::Object& summary, packstream::ProtocolVersion version,
-                  Completion completion, const Statement& statement,
-                  std::span<const std::string> warnings) {
+                  Completion completion, std::span<const std::string> warnings) {
   const bool has_statuses = version >= packstream::ProtocolVersion{5, 6};
   Value::List list;
   // In the order of precedence that GQL gives them.
   if (has_statuses && completion == Completion::kWithoutRows)
     list.emplace_back(gql_status("02000", "note: no data"));
   for (const std::string& warning : warnings)
-    list.emplace_back(notification(warning_text(warning, statement), has_statuses));
+    list.emplace_back(notification(api::valid_utf8(warning), has_statuses));
   if (has_statuses && completion == Completion::kWithRows)
     list.emplace_back(gql_status("00000", "note: successful completion"));
   if (has_statuses && completion == Completion::kWithoutColumns)

@@ -7,20 +7,18 @@
 #include <string>
 
 #include "braid/graph_types.h"
-#include "server/bolt/statement.h"
 #include "server/packstream/packstream.h"
 
 namespace braid::bolt {
 
 void add_counts(Value::Object& summary, const StatementCounts& counts);
 
-/// The lines of a plan as a tree whose root is the last operator.
-Value plan_tree(std::span<const std::string> lines, bool is_profile);
+/// A plan as a tree whose root is the last operator.
+Value plan_tree(std::span<const QueryResult::PlanStep> steps);
 
 enum class Completion : std::uint8_t { kWithRows, kWithoutRows, kWithoutColumns };
 /// Adds `statuses`, or before version 5.6, `notifications`.
 void add_statuses(Value::Object& summary, packstream::ProtocolVersion version,
-                  Completion completion, const Statement& statement,
-                  std::span<const std::string> warnings);
+                  Completion completion, std::span<const std::string> warnings);
 
 }  // namespace braid::bolt

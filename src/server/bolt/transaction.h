@@ -34,7 +34,6 @@ class Transaction {
   Reply pull(const Value::Object& extra, bool skips);
   Reply commit();
 
-  bool is_explicit() const { return is_explicit_; }
   bool has_results() const { return !results_.empty(); }
   /// Before it waits for its client.
   Status pause();

@@ -1,3 +1,3 @@
 # SPDX-License-Identifier: Apache-2.0
-braid_layer(cluster DEPS util env value remote schema search gq engine config http identity policy json LIBS
-  fmt::fmt)
+braid_layer(cluster DEPS util env value remote schema search json gq core statements data admin operations procedures config http
+  identity policy LIBS fmt::fmt)

@@ -85,7 +85,7 @@ Value::Object describe(const GraphStatus& graph) {
   if (!graph.incarnation.empty()) json::set(out, "incarnation", graph.incarnation);
   // Clients are not told where the server keeps its files.
   if (graph.failure)
-    json::set(out, "failure", net::replace_all(graph.failure->message(), graph.path, graph.name));
+    json::set(out, "failure", base::replace_all(graph.failure->message(), graph.path, graph.name));
   return out;
 }
 

@@ -2,12 +2,12 @@
 #include "server/cluster/declaration.h"
 
 #include <algorithm>
-#include <cctype>
 #include <utility>
 
 #include <fmt/format.h>
 
 #include "base/env/real.h"
+#include "base/util/ascii.h"
 #include "braid/schemaless.h"
 #include "server/cluster/stored_query.h"
 #include "server/config/document.h"
@@ -20,13 +20,6 @@ namespace {
 
 using config::Node;
 using Providers = std::map<std::string, EmbeddingProvider>;
-
-bool consists_of_alphanumerics_and(std::string_view others, std::string_view text) {
-  return std::all_of(text.begin(), text.end(), [&](char c) {
-    const auto byte = static_cast<unsigned char>(c);
-    return (byte < 0x80 && std::isalnum(byte) != 0) || others.find(c) != std::string_view::npos;
-  });
-}
 
 Result<std::string> relative_path(const Node& node) {
   BRAID_ASSIGN(std::string path, node.text());
@@ -80,7 +73,7 @@ Result<EmbeddingProvider> read_provider(const Node& node) {
   BRAID_ASSIGN(const std::string key, node["api_key"].text());
   if (key.starts_with("${") && key.ends_with('}'))
     provider.key_variable = key.substr(2, key.size() - 3);
-  if (provider.key_variable.empty() || !consists_of_alphanumerics_and("_", provider.key_variable)) {
+  if (provider.key_variable.empty() || !base::is_alphanumeric_or("_", provider.key_variable)) {
     return node["api_key"].error(
         "a key cannot be written in this file; name an environment variable of the server, as in "
         "${EMBED_KEY}");
@@ -212,7 +205,7 @@ Status validate(const GraphConfig& graph, std::string_view tenant, std::string_v
 Status check_name(std::string_view kind, std::string_view name) {
   constexpr std::size_t kNameBytesMax = 64;
   if (name.empty() || name.size() > kNameBytesMax || name.front() == '.' || name.front() == '-' ||
-      !consists_of_alphanumerics_and("_-.", name)) {
+      !base::is_alphanumeric_or("_-.", name)) {
     return Error(ErrorCode::bad_request,
                  fmt::format("a {} name has 1 to 64 ASCII letters, digits, '_', '-' and '.', and "
                              "does not start with '-' or '.'",

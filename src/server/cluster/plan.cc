@@ -10,6 +10,7 @@
 #include "base/util/coding.h"
 #include "base/util/hash.h"
 #include "braid/review.h"
+#include "engine/operations/changes.h"
 #include "formats/json/json.h"
 #include "server/policy/binding.h"
 
@@ -17,8 +18,7 @@ namespace braid::cluster {
 namespace {
 
 std::string schema_change_text(const SchemaChange& change) {
-  constexpr std::string_view kVerbs[] = {"add", "drop", "rename", "relax", "tighten", "alter"};
-  return fmt::format("{} {}{}{}", kVerbs[static_cast<std::size_t>(change.kind)], change.type,
+  return fmt::format("{} {}{}{}", ops::schema_change_name(change.kind), change.type,
                      change.property.empty() ? "" : ".", change.property);
 }
 

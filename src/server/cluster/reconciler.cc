@@ -8,6 +8,8 @@
 #include <fmt/format.h>
 
 #include "base/env/terminal.h"
+#include "base/util/ascii.h"
+#include "base/util/references.h"
 #include "braid/embedding.h"
 #include "formats/json/json.h"
 #include "server/policy/binding.h"
@@ -55,7 +57,7 @@ Result<OpenOptions> with_provider(OpenOptions options, const EmbeddingProvider& 
   EmbeddingOptions embedding{.url = provider.url, .model = provider.model};
   if (!provider.key_variable.empty()) {
     const std::string key = env::environment_variable(provider.key_variable).value_or("");
-    embedding.api_key = key.substr(0, key.find_last_not_of(" \t\r\n") + 1);
+    embedding.api_key = base::trim_end(key);
     if (embedding.api_key.empty()) {
       return Error(
           ErrorCode::bad_request,
@@ -194,7 +196,7 @@ Result<Graph> Reconciler::graph(const GraphName& name) const {
   }
   return Error(
       ErrorCode::unavailable,
-      fmt::format("the graph {} could not be opened; `braid cluster status` gives the cause",
+      fmt::format("the graph {} could not be opened; `<@cluster status>` gives the cause"_refs,
                   name.second));
 }
 

@@ -11,6 +11,7 @@
 #include "base/util/coding.h"
 #include "base/util/hash.h"
 #include "braid/schemaless.h"
+#include "server/http/served_connection.h"
 #include "storage/remote/store/stores.h"
 
 namespace braid::cluster {
@@ -23,8 +24,6 @@ constexpr std::int64_t kStaleMsMin = 10'000;
 /// Failover takes a lease period and up to two of a reader's polls.
 constexpr std::int64_t kReaderPollsPerLease = 8;
 constexpr std::int64_t kWriterPollsPerLease = 2;
-
-std::int64_t monotonic_ms() { return env::real_env().clock.steady_ns() / 1'000'000; }
 
 /// The first server's conditional write decides the key, whether or not it is the writer.
 Result<std::string> shared_cursor_secret(const store::Stores& stores) {
@@ -95,7 +94,7 @@ Placement SharedGraph::placement() const {
   Placement now = placement_;
   now.is_stale =
       !now.is_promoting &&
-      monotonic_ms() - answered_ms_ > std::max(kStaleMsMin, std::int64_t{3} * now.lease.lease_ms);
+      net::steady_ms() - answered_ms_ > std::max(kStaleMsMin, std::int64_t{3} * now.lease.lease_ms);
   now.is_reachable = now.is_reachable && !now.is_stale;
   return now;
 }
@@ -111,11 +110,11 @@ void SharedGraph::close() {
 }
 
 env::NextStep SharedGraph::step() {
-  const std::int64_t early_ms = polled_ms_ + kPollGapMsMin - monotonic_ms();
+  const std::int64_t early_ms = polled_ms_ + kPollGapMsMin - net::steady_ms();
   if (early_ms > 0) return env::NextStep::after_ms(early_ms);
   const Status polled = poll();
   if (polled && bolt_servers_) std::ignore = bolt_servers_->announce();  // each poll tries again
-  polled_ms_ = monotonic_ms();
+  polled_ms_ = net::steady_ms();
   for (const std::string& warning : store::take_warnings()) {
     if (options_.on_event) options_.on_event("warning", "storage_warning", warning);
   }
@@ -137,7 +136,7 @@ Result<WriterLease> SharedGraph::read_lease(const Graph& graph) {
   BRAID_ASSIGN(const auto lease, writer_lease(graph));
   const env::Lock lock(mutex_);
   placement_.lease = lease.value_or(WriterLease());
-  answered_ms_ = monotonic_ms();
+  answered_ms_ = net::steady_ms();
   return placement_.lease;
 }
 
@@ -151,9 +150,9 @@ bool SharedGraph::belongs_elsewhere() const {
 
 bool SharedGraph::should_promote(const WriterLease& lease) {
   const bool is_free = lease.state != WriterLease::State::kHeld;
-  if (!std::exchange(was_free_, is_free)) free_since_ms_ = monotonic_ms();
-  if (!is_free || !may_promote_ || monotonic_ms() < next_promotion_ms_) return false;
-  if (belongs_elsewhere() && monotonic_ms() - free_since_ms_ < lease.lease_ms) {
+  if (!std::exchange(was_free_, is_free)) free_since_ms_ = net::steady_ms();
+  if (!is_free || !may_promote_ || net::steady_ms() < next_promotion_ms_) return false;
+  if (belongs_elsewhere() && net::steady_ms() - free_since_ms_ < lease.lease_ms) {
     anchor_->poll_soon();
     return false;
   }
@@ -167,8 +166,8 @@ Status SharedGraph::poll() {
   BRAID_ASSIGN(const WriterLease lease, read_lease(served_->graph));
   if (served_->is_writer) {
     if (lease.state != State::kOwn) return reopen_as_reader();
-    if (!belongs_elsewhere() || monotonic_ms() < next_yield_ms_) return Unit{};
-    next_yield_ms_ = monotonic_ms() + (kLeasesBetweenYields * lease.lease_ms);
+    if (!belongs_elsewhere() || net::steady_ms() < next_yield_ms_) return Unit{};
+    next_yield_ms_ = net::steady_ms() + (kLeasesBetweenYields * lease.lease_ms);
     return reopen_as_reader();
   }
   if (should_promote(lease)) {
@@ -176,14 +175,14 @@ Status SharedGraph::poll() {
     if (promoted) return Unit{};
     if (promoted.error().code() != ErrorCode::locked) {
       log_event("error", "promotion_failed", to_string(promoted.error()));
-      next_promotion_ms_ = monotonic_ms() + lease.lease_ms;  // gives the other servers their turn
+      next_promotion_ms_ = net::steady_ms() + lease.lease_ms;  // gives the other servers their turn
     }
     BRAID_TRY(reopen_as_reader());
     BRAID_TRY(read_lease(served_->graph));
-  } else if (monotonic_ms() - caught_up_ms_ >= lease.lease_ms) {
+  } else if (net::steady_ms() - caught_up_ms_ >= lease.lease_ms) {
     // Otherwise the first request after a quiet period would have to replay all of it.
     BRAID_TRY(served_->graph.read());
-    caught_up_ms_ = monotonic_ms();
+    caught_up_ms_ = net::steady_ms();
   }
   return Unit{};
 }
@@ -194,16 +193,16 @@ Status SharedGraph::release_handle() {
   const std::shared_ptr<const ServedGraph> released = served_;
   publish(std::move(closed), false, true);
   // A longer request keeps the handle, and the next one gets another directory.
-  const std::int64_t deadline_ms = monotonic_ms() + kReleaseWaitMs;
+  const std::int64_t deadline_ms = net::steady_ms() + kReleaseWaitMs;
   env::CondVar timer;
   const env::Lock lock(mutex_);
-  while (released.use_count() > 1 && monotonic_ms() < deadline_ms)
+  while (released.use_count() > 1 && net::steady_ms() < deadline_ms)
     timer.wait_for(mutex_, 5'000'000);
   return Unit{};
 }
 
 Status SharedGraph::promote() {
-  const std::int64_t started_ms = monotonic_ms();
+  const std::int64_t started_ms = net::steady_ms();
   BRAID_TRY(release_handle());
   {
     const env::Lock lock(mutex_);
@@ -220,7 +219,7 @@ Status SharedGraph::promote() {
   ++placement_.promotions;
   log_event("info", "promoted",
             fmt::format("placement epoch {}, opened in {} ms", placement_.lease.placement_epoch,
-                        monotonic_ms() - started_ms));
+                        net::steady_ms() - started_ms));
   return Unit{};
 }
 

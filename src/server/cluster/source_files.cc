@@ -16,7 +16,7 @@ namespace {
 constexpr std::size_t kSourceBytesMax = std::size_t{16} << 20U;
 
 bool is_query_file(std::string_view file) {
-  const std::string name = net::lower_case(file);
+  const std::string name = base::lower_case(file);
   return !name.starts_with('.') && name.find('/') == std::string_view::npos &&
          (name.ends_with(".gq") || name.ends_with(".cypher"));
 }

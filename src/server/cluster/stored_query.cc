@@ -14,7 +14,6 @@
 #include "query/lang/gq/lint.h"
 #include "query/lang/gq/syntax_parser.h"
 #include "server/cluster/declaration.h"
-#include "server/identity/text.h"
 #include "storage/schema/catalog.h"
 
 namespace braid::cluster {
@@ -85,7 +84,7 @@ bool declares_parameter(const gq::syntax::Query& header, std::string_view name) 
 
 Status read_annotation(std::string_view comment, gq::syntax::Query& header) {
   const std::string_view word = comment.substr(0, comment.find_first_of(" \t"));
-  const std::string_view rest = identity::trimmed(comment.substr(word.size()));
+  const std::string_view rest = base::trim(comment.substr(word.size()));
   if (word == "@description" || word == "@instruction") {
     std::string& text = word == "@description" ? header.description : header.instruction;
     if (!text.empty()) text += ' ';
@@ -110,11 +109,11 @@ Result<gq::syntax::Query> read_cypher_header(std::string_view text) {
   for (std::uint32_t number = 1; !text.empty(); ++number) {
     std::size_t size = 1;
     while (size < text.size() && !base::ends_line(text, size - 1)) ++size;
-    const std::string_view line = identity::trimmed(text.substr(0, size));
+    const std::string_view line = base::trim(text.substr(0, size));
     text.remove_prefix(size);
     if (line.empty()) continue;
     if (!line.starts_with("//")) break;
-    const Status read = read_annotation(identity::trimmed(line.substr(2)), header);
+    const Status read = read_annotation(base::trim(line.substr(2)), header);
     if (!read) return read.error().at({.line = number});
   }
   return header;
@@ -166,7 +165,7 @@ Result<StoredQueries> compile_queries(const std::vector<SourceFile>& files,
       return file.locate(Error(ErrorCode::resource_limit,
                                "a file of stored queries may have at most 256 KiB; split it"));
     }
-    const Status added = net::lower_case(file.path).ends_with(".cypher")
+    const Status added = base::lower_case(file.path).ends_with(".cypher")
                              ? add_cypher_query(file, catalog, queries)
                              : add_gq_queries(file, catalog->schema(), queries);
     if (!added) return file.locate(added.error());

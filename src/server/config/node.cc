@@ -132,8 +132,9 @@ class TreeBuilder final : public YAML::EventHandler {
 Value plain_value(const std::string& text) {
   if (text == "true" || text == "True" || text == "TRUE") return true;
   if (text == "false" || text == "False" || text == "FALSE") return false;
-  if (const auto integer = net::parse_number<std::int64_t>(text)) return *integer;
-  if (const auto real = net::parse_number<double>(text); real && std::isfinite(*real)) return *real;
+  if (const auto integer = base::parse_number<std::int64_t>(text)) return *integer;
+  if (const auto real = base::parse_number<double>(text); real && std::isfinite(*real))
+    return *real;
   return text;
 }
 
@@ -244,7 +245,7 @@ Result<std::string> Node::text(std::optional<std::string_view> fallback) const {
 
 Result<std::int64_t> Node::integer(std::optional<std::int64_t> fallback) const {
   if (!exists() && fallback) return *fallback;
-  if (const auto number = net::parse_number<std::int64_t>(data_->tree->text)) return *number;
+  if (const auto number = base::parse_number<std::int64_t>(data_->tree->text)) return *number;
   return expected(*this, "an integer");
 }
 

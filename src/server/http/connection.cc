@@ -24,7 +24,8 @@ constexpr std::size_t kCopyBytesMax = std::size_t{64} << 10U;
 
 Error disconnected() { return {ErrorCode::cancelled, "the connection was closed"}; }
 Error too_slow() {
-  return http_error(408, ErrorCode::deadline_exceeded, "the client transfers data too slowly");
+  return base::http_error(408, ErrorCode::deadline_exceeded,
+                          "the client transfers data too slowly");
 }
 
 const char* date_header() {
@@ -143,7 +144,7 @@ Result<std::size_t> Connection::read_body(std::span<char> out) {
   if (parser.is_complete() || out.empty()) return std::size_t{0};
   if (!std::exchange(request_.has_read, true) && request_.response == Response::kNone) {
     const std::string* const expect = find_header(head_.headers, "expect");
-    if (expect != nullptr && lower_case(*expect) == "100-continue" && !parser.is_http_1_0()) {
+    if (expect != nullptr && base::lower_case(*expect) == "100-continue" && !parser.is_http_1_0()) {
       BRAID_TRY(transmit("HTTP/1.1 100 Continue\r\n\r\n"));
     }
   }
@@ -186,8 +187,8 @@ Status Connection::prepare_head(int status, const Headers& headers,
       return Error(ErrorCode::bad_request, "the response header " + name + " has a line break");
     }
     constexpr std::string_view kLength = "content-length";
-    if (name.size() == kLength.size() && lower_case(name) == kLength) {
-      if (!length || head_.method == "HEAD") length = parse_number<std::uint64_t>(value);
+    if (name.size() == kLength.size() && base::lower_case(name) == kLength) {
+      if (!length || head_.method == "HEAD") length = base::parse_number<std::uint64_t>(value);
     } else {
       output_.append(name).append(": ").append(value).append("\r\n");
     }

@@ -38,7 +38,7 @@ std::string relayed_head(const ProxyRequest& request) {
     }
   }
   if (find_header(head.headers, "host") == nullptr) text += "host: localhost\r\n";  // HTTP/1.0
-  return text + fmt::format("content-length: {}\r\n\r\n", request.body.size_bytes());
+  return text + fmt::format("content-length: {}\r\n\r\n", request.body.size());
 }
 
 /// One request and its response. Both flow at once, because a server may answer while it reads.
@@ -48,10 +48,9 @@ class Relay {
 
   Result<int> run() {
     // Detects a broken network. It also limits how long the server may leave a body unread.
-    const int silence_ms = request_.body.size_bytes() <= kRelayPieceBytes ? 10'000 : 120'000;
+    const int silence_ms = request_.body.size() <= kRelayPieceBytes ? 10'000 : 120'000;
     ::setsockopt(server_.descriptor(), IPPROTO_TCP, TCP_USER_TIMEOUT, &silence_ms,
                  sizeof silence_ms);
-    request_.body.rewind();
     output_ = relayed_head(request_);
     BRAID_TRY(read_piece());
     const auto parser = ResponseParser::create(response_);
@@ -72,9 +71,9 @@ class Relay {
  private:
   Status read_piece() {
     const std::size_t start = output_.size();
-    output_.resize(start + std::min(kRelayPieceBytes, request_.body.size_bytes()));
+    output_.resize(start + std::min(kRelayPieceBytes, request_.body.size()));
     BRAID_ASSIGN(const std::size_t count,
-                 request_.body.read(output_.data() + start, output_.size() - start));
+                 request_.body.read(body_offset_, output_.data() + start, output_.size() - start));
     output_.resize(start + count);
     unsent_ = output_;
     return Unit{};
@@ -96,7 +95,7 @@ class Relay {
     Exchange& client = request_.client;
     if (!has_begun_) {
       std::erase_if(response_.headers, [](const auto& header) {
-        const std::string name = lower_case(header.first);
+        const std::string name = base::lower_case(header.first);
         return is_hop_header(name) || name == "date";
       });
       if (response_.is_complete)
@@ -111,6 +110,7 @@ class Relay {
 
   const ProxyRequest& request_;
   Transport& server_;
+  std::uint64_t body_offset_ = 0;
   std::string output_;
   std::string_view unsent_;
   std::string input_;
@@ -135,7 +135,7 @@ std::optional<Origin> Origin::parse(std::string_view url) {
   if (has_brackets) origin.host = origin.host.substr(1, origin.host.size() - 2);
   if (origin.host.empty() ||
       origin.host.find_first_of(has_brackets ? "/@?#[] " : "/@?#[] :") != std::string::npos ||
-      parse_number<std::uint16_t>(origin.host_and_port.substr(colon + 1)).value_or(0) == 0) {
+      base::parse_number<std::uint16_t>(origin.host_and_port.substr(colon + 1)).value_or(0) == 0) {
     return std::nullopt;
   }
   return origin;

@@ -13,8 +13,8 @@
 #include <vector>
 
 #include "base/env/mutex.h"
+#include "base/env/spool.h"
 #include "server/http/exchange.h"
-#include "server/http/spool.h"
 #include "server/http/transport.h"
 
 namespace braid::net {
@@ -33,7 +33,7 @@ struct ProxyRequest {
   std::string url;
   /// Gives the request's head, and gets the response.
   Exchange& client;
-  Spool& body;
+  const env::Spool& body;
   Headers added_headers;
   /// Called while the other server is silent. An error ends the wait.
   std::function<Status()> keep_waiting;

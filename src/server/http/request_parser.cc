@@ -37,9 +37,10 @@ class BeastParser final : public RequestParser, private http::basic_parser<true>
     head_bytes_ += used;
     if (head_bytes_ + (is_header_done() ? 0 : input.size()) > kHeadBytesMax ||
         head_.headers.size() > kHeadersMax) {
-      return http_error(head_.method.empty() || head_.target.size() > kHeadBytesMax ? 414 : 431,
-                        ErrorCode::resource_limit,
-                        "the URL and headers exceed the limit of 64 KiB or 200 headers");
+      return base::http_error(
+          head_.method.empty() || head_.target.size() > kHeadBytesMax ? 414 : 431,
+          ErrorCode::resource_limit,
+          "the URL and headers exceed the limit of 64 KiB or 200 headers");
     }
     if (!is_header_done()) return false;
     BRAID_TRY(check_framing());
@@ -93,7 +94,7 @@ class BeastParser final : public RequestParser, private http::basic_parser<true>
       const bool is_coding = name == "transfer-encoding";
       if (name == "host") ++hosts;
       if (is_coding || name == "content-length") ++lengths;
-      if (is_coding && (is_old_ || lower_case(value) != "chunked")) {
+      if (is_coding && (is_old_ || base::lower_case(value) != "chunked")) {
         return malformed("the only supported Transfer-Encoding is chunked, with HTTP/1.1");
       }
     }
@@ -109,7 +110,7 @@ class BeastParser final : public RequestParser, private http::basic_parser<true>
   }
   void on_field_impl(http::field, Text name, Text value, Code&) override {
     if (has_head_) return;  // a trailer must not act as a header
-    head_.headers.emplace_back(lower_case({name.data(), name.size()}),
+    head_.headers.emplace_back(base::lower_case({name.data(), name.size()}),
                                std::string(value.data(), value.size()));
   }
   // Newer releases of Beast report trailers here, and older ones do not declare it.

@@ -26,8 +26,9 @@ Descriptor::~Descriptor() {
   if (is_open()) ::close(number_);
 }
 
-Error errno_error(std::string_view action, ErrorCode code) {
-  return {code, fmt::format("cannot {}: {}", action, std::generic_category().message(errno))};
+Error errno_error(std::string_view action) {
+  return {ErrorCode::unavailable,
+          fmt::format("cannot {}: {}", action, std::generic_category().message(errno))};
 }
 
 Result<Address> Address::resolve(const std::string& text) {
@@ -36,7 +37,7 @@ Result<Address> Address::resolve(const std::string& text) {
   const std::string port = colon == std::string::npos ? "" : text.substr(colon + 1);
   const bool has_brackets = host.starts_with('[') && host.ends_with(']');
   if (has_brackets) host = host.substr(1, host.size() - 2);
-  if (host.empty() || !parse_number<std::uint16_t>(port) ||
+  if (host.empty() || !base::parse_number<std::uint16_t>(port) ||
       (!has_brackets && host.find_first_of(":/") != std::string::npos)) {
     return Error(ErrorCode::bad_request, fmt::format("\"{}\" is not an address", text))
         .with("remedy", "use HOST:PORT, such as 127.0.0.1:8080 or [::1]:8080");

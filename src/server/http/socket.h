@@ -48,6 +48,6 @@ Result<Descriptor> listen_unix(const std::string& path);
 std::string machine_name();
 
 /// "cannot ACTION", with the text of errno.
-Error errno_error(std::string_view action, ErrorCode code = ErrorCode::unavailable);
+Error errno_error(std::string_view action);
 
 }  // namespace braid::net

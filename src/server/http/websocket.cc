@@ -34,7 +34,7 @@ Result<std::string> websocket_acceptance(const RequestHead& request) {
   const std::string* const upgrade = find_header(request.headers, "upgrade");
   const std::string* const version = find_header(request.headers, "sec-websocket-version");
   const std::string* const key = find_header(request.headers, "sec-websocket-key");
-  if (request.method != "GET" || upgrade == nullptr || lower_case(*upgrade) != "websocket" ||
+  if (request.method != "GET" || upgrade == nullptr || base::lower_case(*upgrade) != "websocket" ||
       version == nullptr || *version != "13" || key == nullptr) {
     return Error(ErrorCode::bad_request, "the request does not ask for a WebSocket of version 13");
   }

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "base/env/terminal.h"
+#include "base/util/ascii.h"
 #include "server/identity/key_cache.h"
 #include "server/identity/nonce_cache.h"
 #include "server/identity/signature.h"
@@ -17,7 +18,7 @@ namespace {
 constexpr std::int64_t kRereadNs = 1'000'000'000;
 
 Status add_plain_token(const std::string& actor, std::string_view token, Credentials& tokens) {
-  token = trimmed(token);
+  token = base::trim(token);
   if (token.empty() || !is_valid_name(actor)) {
     return Error(ErrorCode::bad_request, "neither an actor nor its token may be empty");
   }
@@ -190,11 +191,11 @@ class FileAuthenticator final : public Authenticator {
 
   Result<Identity> bearer(const IdentityFile& file, std::string_view header, std::int64_t now_ms) {
     constexpr std::string_view kScheme = "bearer ";
-    header = trimmed(header);
-    if (lower_case(header.substr(0, kScheme.size())) != kScheme) {
+    header = base::trim(header);
+    if (base::lower_case(header.substr(0, kScheme.size())) != kScheme) {
       return unauthenticated("the Authorization header must have the form `Bearer TOKEN`");
     }
-    const std::string_view token = trimmed(header.substr(kScheme.size()));
+    const std::string_view token = base::trim(header.substr(kScheme.size()));
     const std::string hash = token_hash(token);  // so the lookup's timing reveals no token
     for (const Credentials* const known : {&file.tokens, &environment_tokens_}) {
       const auto found = known->find(hash);

@@ -3,10 +3,10 @@
 
 #include <algorithm>
 #include <initializer_list>
-#include <utility>
 
 #include <fmt/format.h>
 
+#include "base/util/ascii.h"
 #include "formats/json/json.h"
 #include "server/identity/text.h"
 
@@ -24,14 +24,14 @@ bool is_one_of(std::string_view text, std::initializer_list<std::string_view> ch
 
 /// No standard marks an ID token, so this combines what the common issuers do.
 bool is_for_another_purpose(const Value::Object& header, const Value::Object& claims) {
-  std::string media_type = lower_case(text_member(header, "typ"));
+  std::string media_type = base::lower_case(text_member(header, "typ"));
   if (media_type.starts_with("application/")) media_type.erase(0, media_type.find('/') + 1);
   if (is_one_of(media_type, {"id_token+jwt", "id+jwt", "logout+jwt", "secevent+jwt", "dpop+jwt"}))
     return true;
   bool is_marked_as_access = media_type == "at+jwt";
   // Keycloak, Cognito and ForgeRock state the kind.
   for (const std::string_view name : {"typ", "token_use", "tokenName"}) {
-    const std::string kind = lower_case(text_member(claims, name));
+    const std::string kind = base::lower_case(text_member(claims, name));
     if (is_one_of(kind, {"id", "id_token", "refresh", "refresh_token", "offline", "logout"}))
       return true;
     if (is_one_of(kind, {"bearer", "access", "access_token"})) is_marked_as_access = true;
@@ -100,7 +100,7 @@ Result<const Value*> find_inside(const Value::Object& members, std::string_view 
 
 std::vector<std::string> scopes_in(std::string_view text) {
   std::vector<std::string> scopes;
-  while (!(text = trimmed(text)).empty()) {
+  while (!(text = base::trim(text)).empty()) {
     text.remove_prefix(scopes.emplace_back(text.substr(0, text.find(' '))).size());
   }
   return scopes;
@@ -109,7 +109,7 @@ std::vector<std::string> scopes_in(std::string_view text) {
 }  // namespace
 
 Status check_bearer_access_token(const Value::Object& header, const Value::Object& claims) {
-  if (has_any_claim(claims, {"cnf"}) || lower_case(text_member(claims, "typ")) == "dpop") {
+  if (has_any_claim(claims, {"cnf"}) || base::lower_case(text_member(claims, "typ")) == "dpop") {
     return unauthenticated(
         "the token is bound to a key (`cnf`), which this server cannot check; obtain a bearer "
         "token");

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "base/env/terminal.h"
+#include "base/util/ascii.h"
 #include "server/identity/authenticator.h"
 #include "server/identity/signature.h"
 #include "server/identity/text.h"
@@ -39,7 +40,7 @@ Result<net::Headers> client_credentials(env::Env& env, const net::RequestHead& r
     env.random.fill(nonce.data(), nonce.size());
     return sign_request(*signer, request, body_digest, env.clock.now_ms(), to_base64url(nonce));
   }
-  const std::string token(trimmed(env::environment_variable("BRAID_TOKEN").value_or("")));
+  const std::string token(base::trim(env::environment_variable("BRAID_TOKEN").value_or("")));
   if (token.empty()) return net::Headers();
   if (!is_printable_ascii(token)) {
     return Error(ErrorCode::bad_request, "BRAID_TOKEN must be one line of printable ASCII");

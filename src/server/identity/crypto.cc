@@ -13,6 +13,7 @@
 #include <openssl/pem.h>
 #include <openssl/rsa.h>
 
+#include "base/util/ascii.h"
 #include "base/util/assert.h"
 #include "base/util/hash.h"
 #include "base/value/base64.h"
@@ -180,7 +181,7 @@ Result<Key> Key::ed25519_private(std::string_view text) { return ed25519(text, t
 
 Result<Key> Key::ed25519(std::string_view text, bool is_private) {
   EVP_PKEY* parsed = nullptr;
-  if (const auto raw = columnar::parse_base64(trimmed(text))) {
+  if (const auto raw = columnar::parse_base64(base::trim(text))) {
     const auto make = is_private ? EVP_PKEY_new_raw_private_key : EVP_PKEY_new_raw_public_key;
     parsed = make(EVP_PKEY_ED25519, nullptr, octets(*raw), raw->size());
   } else {

@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "base/env/permissions.h"
+#include "base/util/ascii.h"
 #include "base/util/coding.h"
 #include "formats/json/json.h"
 #include "server/identity/text.h"
@@ -51,7 +52,7 @@ Result<FileEditor> FileEditor::open(env::Env& env, std::string path) {
   BRAID_ASSIGN(editor.lock_, env.files.try_lock(editor.path_ + ".lock", "braid identity"));
   const auto text = env::read_file(env.files, editor.path_, kIdentityFileBytesMax);
   if (!text && text.error().code() != ErrorCode::not_found) return text.error();
-  BRAID_TRY(editor.adopt(text && !trimmed(*text).empty() ? *text : "version: 1\n"));
+  BRAID_TRY(editor.adopt(text && !base::trim(*text).empty() ? *text : "version: 1\n"));
   return editor;
 }
 

@@ -5,6 +5,7 @@
 
 #include <fmt/format.h>
 
+#include "base/util/ascii.h"
 #include "base/util/coding.h"
 #include "base/value/base64.h"
 #include "base/value/value_text.h"
@@ -29,7 +30,7 @@ Status refuse_blanks(const Node& node) {
   } else if (node.is_list()) {
     BRAID_ASSIGN(const auto items, node.items());
     for (const Node& item : items) BRAID_TRY(refuse_blanks(item));
-  } else if (const auto text = node.text(); !text || trimmed(*text).empty()) {
+  } else if (const auto text = node.text(); !text || base::trim(*text).empty()) {
     return node.error("this is blank; give a value, write [] for an empty list, or remove it");
   }
   return Unit{};
@@ -59,7 +60,8 @@ Result<std::string> read_public_url(const Node& field) {
   BRAID_ASSIGN(std::string url, field.text(""));
   if (!field.exists()) return url;
   url.erase(url.find_last_not_of('/') + 1);
-  if ((url.starts_with("https://") || url.starts_with("http://")) && is_url_text(url, ":/[]%") &&
+  if ((url.starts_with("https://") || url.starts_with("http://")) &&
+      base::is_alphanumeric_or("-._~:/[]%", url) &&
       std::string_view(":/").find(url[url.find("//") + 2]) == std::string_view::npos) {
     return url;
   }
@@ -79,7 +81,7 @@ class CredentialReader {
     BRAID_TRY(
         entry.check_fields({"id", "sha256", "actor", "tenant", "groups", "attributes", "expires"}));
     BRAID_ASSIGN(std::string hash, entry["sha256"].text());
-    hash = lower_case(hash);
+    hash = base::lower_case(hash);
     if (hash.size() != 64 || hash.find_first_not_of("0123456789abcdef") != std::string::npos) {
       return entry["sha256"].error("expected the token's SHA-256 as 64 hexadecimal digits");
     }
@@ -239,7 +241,7 @@ Result<SigningKey> read_signing_key(const Node& entry, bool is_private) {
   }
   if (algorithm != kHmacSha256) return entry["algorithm"].error("expected ed25519 or hmac-sha256");
   BRAID_ASSIGN(const std::string text, secret.text());
-  std::string bytes = columnar::parse_base64(trimmed(text)).value_or("");
+  std::string bytes = columnar::parse_base64(base::trim(text)).value_or("");
   if (bytes.size() < kSecretBytesMin) return secret.error("expected at least 32 bytes in base64");
   return SigningKey{.secret = std::move(bytes)};
 }

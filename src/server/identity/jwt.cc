@@ -2,8 +2,6 @@
 #include "server/identity/jwt.h"
 
 #include <algorithm>
-#include <optional>
-#include <utility>
 
 #include <fmt/format.h>
 

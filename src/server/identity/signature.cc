@@ -9,6 +9,7 @@
 
 #include <fmt/format.h>
 
+#include "base/util/ascii.h"
 #include "server/identity/structured_field.h"
 #include "server/identity/text.h"
 
@@ -31,7 +32,7 @@ std::optional<std::string> combined_header(const net::RequestHead& request, std:
   bool is_found = false;
   for (const auto& [header, value] : request.headers) {
     if (header != name) continue;
-    combined.append(is_found ? ", " : "").append(trimmed(value));
+    combined.append(is_found ? ", " : "").append(base::trim(value));
     is_found = true;
   }
   if (!is_found) return std::nullopt;
@@ -55,7 +56,7 @@ std::optional<std::string> component_value(const net::RequestHead& request, std:
   if (name == "@query") return query == std::string::npos ? "?" : request.target.substr(query);
   const char* const scheme = request.is_tls ? "https" : "http";
   if (name == "@scheme") return scheme;
-  std::string host = lower_case(combined_header(request, "host").value_or(""));
+  std::string host = base::lower_case(combined_header(request, "host").value_or(""));
   // Otherwise part of a signed path could be moved into the Host header.
   if (host.find_first_of("/?") != std::string::npos) return std::nullopt;
   if (host.ends_with(request.is_tls ? ":443" : ":80")) host.erase(host.rfind(':'));
@@ -191,7 +192,7 @@ Result<net::Headers> sign_request(const Signer& signer, net::RequestHead request
   for (const char* name : {"@method", "@path", "@query"})
     input.items.push_back(string_item("", name));
   for (auto& [name, value] : request.headers) {
-    name = lower_case(name);
+    name = base::lower_case(name);
     if (must_be_signed(name)) input.items.push_back(string_item("", name));
   }
   input.parameters = {{.name = "created", .type = ItemType::kInteger, .integer = now_ms / 1000},

@@ -3,8 +3,8 @@
 
 #include <algorithm>
 #include <charconv>
-#include <utility>
 
+#include "base/util/ascii.h"
 #include "base/value/base64.h"
 #include "server/identity/crypto.h"
 #include "server/identity/text.h"
@@ -14,7 +14,7 @@ namespace {
 
 class DictionaryParser {
  public:
-  explicit DictionaryParser(std::string_view text) : rest_(trimmed(text)) {}
+  explicit DictionaryParser(std::string_view text) : rest_(base::trim(text)) {}
 
   bool parse(std::vector<FieldItem>& members) {
     do {

@@ -1,2 +1,2 @@
 # SPDX-License-Identifier: Apache-2.0
-braid_layer(omnigraph DEPS util value schema input json gq engine operations api http pipeline LIBS fmt::fmt)
+braid_layer(omnigraph DEPS util value schema input json gq core statements operations procedures api http pipeline LIBS fmt::fmt)

@@ -208,7 +208,7 @@ class OmnigraphCall final : public server::RouteCall {
 
   bool is_json() const override {
     const std::string* const type = header("content-type");
-    return type != nullptr && net::lower_case(*type).starts_with(api::kJsonMedia);
+    return type != nullptr && base::lower_case(*type).starts_with(api::kJsonMedia);
   }
 
   Status run_route(const api::Route& route, Value::Object& given) override {
@@ -244,10 +244,7 @@ class OmnigraphCall final : public server::RouteCall {
       query_name_ = drop_undeclared(text("query"), text("name"), parameters);
     }
     Value::Object kept;
-    for (auto& [name, value] : parameters) {
-      kept.names.push_back(name);
-      kept.values.push_back(std::move(value));
-    }
+    for (auto& [name, value] : parameters) columnar::append_field(kept, name, std::move(value));
     json::set(given, "params", std::move(kept));
   }
 
@@ -276,7 +273,7 @@ class OmnigraphCall final : public server::RouteCall {
     if (!merged.receipt) return api::reply_with_conflicts(*this, merged);
     StatementResult result{*merged.receipt, {{"kind", "source", "target", "merge"}, {}}};
     result.returned.rows.push_back(
-        {"merged", source, options.branch, ops::outcome_name(merged.outcome)});
+        {"merged", source, options.branch, engine::merge_outcome_name(merged.outcome)});
     return api::reply_with_written(*this, statement, options, std::move(result), true);
   }
 

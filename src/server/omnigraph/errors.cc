@@ -81,7 +81,7 @@ void add_omnigraph_detail(const Error& error, Value::Object& body) {
 }  // namespace
 
 server::ErrorResponse error_response(const Error& error) {
-  int status = net::status_of(error);
+  int status = base::status_of(error);
   if (error.code() == ErrorCode::outcome_unknown && status != 504) status = 500;
   if (status == 507) status = 503;
   if (status == 422) status = 400;

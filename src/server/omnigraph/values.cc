@@ -86,8 +86,8 @@ Value::Object convert_record(const schema::Schema& types, const Value::Object& r
     const schema::Property* const property = type.property(data.names[i]);
     if (property == nullptr) continue;
     const bool is_time = property->type.kind == columnar::ScalarKind::date_time;
-    properties.names.push_back(data.names[i]);
-    properties.values.push_back(is_time ? shorten_times(data.values[i]) : data.values[i]);
+    columnar::append_field(properties, data.names[i],
+                           is_time ? shorten_times(data.values[i]) : data.values[i]);
   }
   json::set(out, "data", std::move(properties));
   return out;
@@ -107,8 +107,7 @@ Value convert_value(const Value& value) {
   Value::Object out;
   for (std::size_t i = 0; i < members->names.size(); ++i) {
     if (members->values[i].is_null()) continue;
-    out.names.push_back(members->names[i]);
-    out.values.push_back(convert_value(members->values[i]));
+    columnar::append_field(out, members->names[i], convert_value(members->values[i]));
   }
   return out;
 }
@@ -187,8 +186,8 @@ std::vector<ResultColumn> result_columns(const Snapshot& snapshot, std::string_v
   const auto readable = engine::authorised_core(snapshot, Action::kRead);
   if (!readable) return {};
   const engine::SnapshotCore& core = **readable;
-  const auto compiled =
-      core.core()->queries().compile({text, options.name, options.language}, core.catalog());
+  const auto compiled = engine::queries_of(*core.core())
+                            .compile({text, options.name, options.language}, core.catalog());
   const ir::ReadQuery* const query = compiled ? (*compiled)->gq_read() : nullptr;
   if (query == nullptr || options.mode != QueryOptions::Mode::kRun ||
       (*compiled)->statement().mode != algebra::Statement::Mode::run)

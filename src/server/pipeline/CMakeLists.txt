@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 if(TARGET braid_cluster)
-  braid_layer(pipeline DEPS util env value budget directory engine operations api config http identity policy cluster json LIBS fmt::fmt)
+  braid_layer(pipeline DEPS util env value budget directory json core statements data operations procedures api config http
+    identity policy cluster LIBS fmt::fmt)
   target_compile_definitions(braid_pipeline PRIVATE BRAID_VERSION="${PROJECT_VERSION}")
 endif()

@@ -7,7 +7,6 @@
 #include <fmt/format.h>
 
 #include "base/budget/request_memory.h"
-#include "base/env/real.h"
 #include "base/util/coding.h"
 #include "base/util/hash.h"
 

@@ -3,11 +3,14 @@
 
 #include <algorithm>
 #include <array>
+#include <cerrno>
+#include <system_error>
 #include <utility>
 
 #include <fmt/format.h>
 
 #include "base/util/hash.h"
+#include "base/util/references.h"
 #include "server/pipeline/forwarder.h"
 #include "server/pipeline/header_checks.h"
 
@@ -25,6 +28,22 @@ net::Headers with_common_headers(const net::Headers& headers) {
   return all;
 }
 
+env::Spool body_spool() {
+  return env::Spool(std::size_t{256} << 10U, std::make_shared<env::SpaceCharge>(), "/var/tmp");
+}
+
+/// The code of a file error, such as `not_found`, would blame the client.
+Status append_to_body(env::Spool& body, std::string_view bytes) {
+  Status status = body.append(bytes);
+  if (status || status.error().detail("errno") == nullptr) return status;
+  const int number = std::stoi(*status.error().detail("errno"));
+  const std::string cause = " the request body: " + std::generic_category().message(number);
+  if (!body.file())
+    return Error(ErrorCode::unavailable, "cannot create a temporary file for" + cause);
+  return Error(number == ENOSPC ? ErrorCode::no_space : ErrorCode::io_error,
+               "cannot store" + cause);
+}
+
 }  // namespace
 
 Error CheckedExchange::too_large(std::uint64_t actual) const {
@@ -34,7 +53,9 @@ Error CheckedExchange::too_large(std::uint64_t actual) const {
       .with("resource", "request_body_bytes")
       .with("limit", bytes_max_)
       .with("actual", actual)
-      .with("remedy", "send less, or see --max-request-size and --max-load-size of braid serve");
+      .with(
+          "remedy",
+          "send less, or see <serve.max_request_size> and <serve.max_load_size> of <@serve>"_refs);
 }
 
 Status CheckedExchange::limit_body(std::uint64_t bytes_max, std::optional<Error> excess) {
@@ -51,46 +72,47 @@ Result<std::size_t> CheckedExchange::read(char* out, std::size_t size) {
     unread_offset_ += copied;
     return copied;
   }
-  if (verified_) return verified_->read(out, size);
+  if (verified_) return verified_->read(verified_offset_, out, size);
   Result<std::size_t> count = checks_.receive(out, size);
   if (count) bytes_read_ += *count;
   if (bytes_read_ > bytes_max_) count = too_large(bytes_read_);
   if (count && recorded_) {
-    if (const Status kept = recorded_->append({out, *count}); !kept) count = kept.error();
+    if (const Status kept = append_to_body(*recorded_, {out, *count}); !kept) count = kept.error();
   }
   if (!count) failure_ = count.error();
   return count;
 }
 
 Status CheckedExchange::verify_body(std::string_view digest) {
-  net::Spool spool;
+  env::Spool spool = body_spool();
   base::Sha256 hash;
   std::array<char, kPieceBytes> piece;
   while (true) {
     BRAID_ASSIGN(const std::size_t count, read(piece.data(), piece.size()));
     if (count == 0) break;
     hash.update({piece.data(), count});
-    BRAID_TRY(spool.append({piece.data(), count}));
+    BRAID_TRY(append_to_body(spool, {piece.data(), count}));
   }
   if (base::as_view(hash.finish()) != digest) {
     return Error(ErrorCode::unauthenticated, "the body does not match the signed Content-Digest");
   }
   verified_ = std::move(spool);
+  verified_offset_ = 0;
   return Unit{};
 }
 
 void CheckedExchange::record_body() {
-  if (!verified_) recorded_.emplace();
+  if (!verified_) recorded_ = body_spool();
 }
 
-Result<net::Spool*> CheckedExchange::rewind_body() {
+Result<const env::Spool*> CheckedExchange::rewind_body() {
   std::array<char, kPieceBytes> piece;
   while (recorded_) {
     BRAID_ASSIGN(const std::size_t count, read(piece.data(), piece.size()));
     if (count == 0) verified_ = std::exchange(recorded_, std::nullopt);
   }
   if (!verified_) return not_the_writer();
-  verified_->rewind();
+  verified_offset_ = 0;
   return &*verified_;
 }
 

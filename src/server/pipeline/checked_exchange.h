@@ -9,8 +9,8 @@
 #include <optional>
 #include <string>
 
+#include "base/env/spool.h"
 #include "server/http/exchange.h"
-#include "server/http/spool.h"
 
 namespace braid::server {
 
@@ -43,7 +43,7 @@ class CheckedExchange final : public net::Exchange {
   void record_body();
   /// Requires: record_body() before the first read. Receives the rest of the body, and makes read()
   /// start again.
-  Result<net::Spool*> rewind_body();
+  Result<const env::Spool*> rewind_body();
   /// While it is set, a response cannot begin.
   void set_muted(bool is_muted) { is_muted_ = is_muted; }
   /// For a response that was sent directly on the inner exchange.
@@ -68,8 +68,9 @@ class CheckedExchange final : public net::Exchange {
 
   net::Exchange& inner_;
   ResponseChecks& checks_;
-  std::optional<net::Spool> verified_;
-  std::optional<net::Spool> recorded_;
+  std::optional<env::Spool> verified_;
+  std::uint64_t verified_offset_ = 0;
+  std::optional<env::Spool> recorded_;
   std::optional<Error> failure_;
   std::optional<Error> excess_;
   std::string unread_;

@@ -11,7 +11,7 @@ namespace braid::server {
 namespace {
 
 std::string hide_paths(std::string text, const std::vector<std::string>& paths) {
-  for (const std::string& path : paths) text = net::replace_all(std::move(text), path, "<path>");
+  for (const std::string& path : paths) text = base::replace_all(std::move(text), path, "<path>");
   return text;
 }
 

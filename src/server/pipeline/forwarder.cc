@@ -28,7 +28,8 @@ Error lost_reply(const std::string& cause) {
 }
 
 Result<int> relay_to_writer(net::Proxy& proxy, const cluster::SharedGraph& shared,
-                            const WriterLease& lease, net::Exchange& client, net::Spool& body) {
+                            const WriterLease& lease, net::Exchange& client,
+                            const env::Spool& body) {
   const auto failure = [](const char* cause) { return Error(ErrorCode::unavailable, cause); };
   if (lease.state != WriterLease::State::kHeld) return failure("no server holds the lease");
   if (lease.address.empty()) return failure("a process that is not a server holds the lease");
@@ -52,7 +53,7 @@ Error not_the_writer() {
 }
 
 Result<std::optional<int>> Forwarder::forward(cluster::SharedGraph& graph, net::Exchange& client,
-                                              net::Spool& body) {
+                                              const env::Spool& body) {
   const bool was_forwarded = net::find_header(client.head().headers, kForwardedHeader) != nullptr;
   const env::Clock& clock = env::real_env().clock;
   const std::int64_t started_ns = clock.steady_ns();

@@ -21,7 +21,7 @@ class Forwarder {
   /// Waits for a writer during a failover. Returns the status of the response that the client got,
   /// or nothing if this server has become the writer. After `unavailable`, nothing was written.
   Result<std::optional<int>> forward(cluster::SharedGraph& graph, net::Exchange& client,
-                                     net::Spool& body);
+                                     const env::Spool& body);
   /// Refuses a request that was forwarded for another graph, which happens if this server has the
   /// address of that graph's former writer. `graph` is null if the path names none.
   Status check_recipient(const net::RequestHead& head, const cluster::ServedGraph* graph) const;

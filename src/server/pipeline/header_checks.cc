@@ -17,10 +17,10 @@ namespace {
 std::string host_name(std::string_view authority) {
   const std::size_t colon = authority.rfind(':');
   if (colon != std::string_view::npos &&
-      net::parse_number<std::uint16_t>(authority.substr(colon + 1))) {
+      base::parse_number<std::uint16_t>(authority.substr(colon + 1))) {
     authority = authority.substr(0, colon);
   }
-  return net::lower_case(authority);
+  return base::lower_case(authority);
 }
 
 bool is_loopback_name(const std::string& name) {
@@ -74,14 +74,14 @@ Result<std::string> origin_of(const net::RequestHead& request) {
   const std::string name = host_name(host);
   const bool is_ipv6 = name.size() > 2 && name.starts_with('[') && name.ends_with(']') &&
                        name.find_first_not_of("0123456789abcdef:.", 1) == name.size() - 1;
-  if (name.empty() || !(is_ipv6 || identity::is_url_text(name, "")))
+  if (name.empty() || !(is_ipv6 || base::is_alphanumeric_or("-._~", name)))
     return header_error("host", "a host name or address, with an optional port");
   // Beyond this machine, either the server or a proxy provides TLS.
   const std::string* const scheme = net::find_header(request.headers, "x-forwarded-proto");
   const bool is_tls =
       request.is_tls || !is_loopback_name(name) || (scheme != nullptr && *scheme == "https");
   if (host.ends_with(is_tls ? ":443" : ":80")) host = name;
-  return (is_tls ? "https://" : "http://") + net::lower_case(host);
+  return (is_tls ? "https://" : "http://") + base::lower_case(host);
 }
 
 Status check_api_version(const net::Headers& headers) {
@@ -114,15 +114,15 @@ Result<WriteOptions> parse_write_headers(const net::Headers& headers) {
   }
   BRAID_ASSIGN(const std::string_view version, single_header(headers, "braid-if-version"));
   if (!version.empty()) {
-    const auto number = net::parse_number<std::uint64_t>(version);
+    const auto number = base::parse_number<std::uint64_t>(version);
     if (!number) return header_error("braid-if-version", "a version number");
     write.if_version = Version{*number};
   }
   BRAID_ASSIGN(const std::string_view fence, single_header(headers, "braid-fence"));
   if (!fence.empty()) {
     const std::size_t colon = fence.find(':');
-    const auto epoch = net::parse_number<std::uint64_t>(fence.substr(0, colon));
-    const auto token = net::parse_number<std::uint64_t>(fence.substr(colon + 1));
+    const auto epoch = base::parse_number<std::uint64_t>(fence.substr(0, colon));
+    const auto token = base::parse_number<std::uint64_t>(fence.substr(colon + 1));
     if (colon == std::string_view::npos || !epoch || *epoch == 0 || !token) {
       return header_error("braid-fence", "EPOCH:TOKEN, such as 1:17");
     }

@@ -53,7 +53,7 @@ Value::Object field_schema(const Field& field) {
   if (field.is_nullable) {
     schema = object({{"anyOf", Value::List{schema, object({{"type", "null"}})}}});
   }
-  if (!field.help.empty()) json::set(schema, "description", field.help);
+  if (!field.help.empty()) json::set(schema, "description", base::plain(field.help));
   return schema;
 }
 
@@ -169,7 +169,7 @@ Value::Object object_schema(const std::vector<Field>& members) {
 Value openapi_document(const Routes& routes) {
   std::map<std::string_view, Value::Object> operations;
   for (const Route& route : routes) {
-    json::set(operations[route.path], net::lower_case(route.method), operation_of(route));
+    json::set(operations[route.path], base::lower_case(route.method), operation_of(route));
   }
   Value::Object paths;
   for (auto& [path, methods] : operations) json::set(paths, path, std::move(methods));

@@ -77,7 +77,7 @@ Status Permissions::check_without_policy(Action action) const {
   return Error(ErrorCode::denied, fmt::format("no policy allows the action {}", name_of(action)))
       .with("actor", who.actor)
       .with("action", std::string(name_of(action)))
-      .with("remedy", "allow it in a policy, and start the server with --policy FILE");
+      .with("remedy", "allow it in a policy, and start the server with <serve.policy FILE>"_refs);
 }
 
 Status Permissions::check_schema(const SchemaTransition& transition) const {

@@ -5,13 +5,11 @@
 #include <utility>
 
 #include "base/env/memory_limit.h"
-#include "base/env/real.h"
 #include "base/util/ascii.h"
 #include "formats/json/json.h"
 #include "server/pipeline/memory_exchange.h"
 #include "server/pipeline/openapi.h"
 #include "server/pipeline/route_call.h"
-#include "server/pipeline/service_routes.h"
 
 namespace braid::server {
 
@@ -64,7 +62,7 @@ InnerResponse Pipeline::dispatch(const identity::Identity& who, InnerRequest req
     head.target = route->path;
   }
   head.headers = std::move(request.headers);
-  for (auto& header : head.headers) header.first = net::lower_case(header.first);
+  for (auto& header : head.headers) header.first = base::lower_case(header.first);
   head.content_length = request.body.size();
   MemoryExchange exchange(std::move(head), request, cancellation);
   RouteCall call(*this, exchange);

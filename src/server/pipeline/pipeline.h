@@ -90,4 +90,7 @@ Routes complete_routes(Routes table, Pipeline* pipeline = nullptr);
 /// The local socket of a graph directory.
 std::string socket_path_of(const std::string& graph_path);
 
+/// Only the handlers use `pipeline`.
+Routes service_routes(Pipeline* pipeline);
+
 }  // namespace braid::server

@@ -5,8 +5,8 @@
 #include <string>
 #include <string_view>
 
+#include "base/util/ascii.h"
 #include "formats/json/json.h"
-#include "server/identity/text.h"
 #include "server/pipeline/error_response.h"
 #include "server/pipeline/header_checks.h"
 #include "server/pipeline/pipeline.h"
@@ -40,7 +40,7 @@ Result<ProtectedResource> resource_at(std::string_view target, const net::Reques
   const auto is_accepted = [&](std::string_view rest) {
     return std::ranges::count(sign_in.audiences, base + std::string(rest)) > 0;
   };
-  if (!path.empty() && identity::is_url_text(target, "/?&=%+:,@") &&
+  if (!path.empty() && base::is_alphanumeric_or("-._~/?&=%+:,@", target) &&
       (is_accepted(target) || !is_accepted(path))) {
     path = target;
   }

@@ -142,7 +142,7 @@ Status RouteCall::run_or_forward(const Match& match) {
     graph_.reset();
     permissions_->graph.reset();
     forwarded_graph_ = target->status().name;
-    BRAID_ASSIGN(net::Spool* const body, exchange_.rewind_body());
+    BRAID_ASSIGN(const env::Spool* const body, exchange_.rewind_body());
     BRAID_TRY(ticket_.enter(Lane::kWrite, identity()));
     BRAID_ASSIGN(const auto status, pipeline_.forwarder().forward(*target, transport_, *body));
     if (status) {
@@ -298,7 +298,8 @@ Status RouteCall::hold(std::uint64_t bytes) {
   return Error(ErrorCode::resource_limit,
                "the request's data, once parsed, or its response exceeds the server's memory limit",
                held.error().details())
-      .with("remedy", "send or ask for less at a time, or see --max-query-memory of braid serve");
+      .with("remedy",
+            "send or ask for less at a time, or see <serve.max_query_memory> of <@serve>"_refs);
 }
 
 void RouteCall::release() {
@@ -330,8 +331,8 @@ Status RouteCall::read_fields(const Match& match) {
   if (!body.empty()) {
     const std::string* const coding = header("content-encoding");
     if (!is_json() || (coding != nullptr && *coding != "identity")) {
-      return net::http_error(415, ErrorCode::bad_request,
-                             "send uncompressed JSON with Content-Type: application/json");
+      return base::http_error(415, ErrorCode::bad_request,
+                              "send uncompressed JSON with Content-Type: application/json");
     }
   }
   BRAID_ASSIGN(fields_, parse_fields(match, body, holder()));
@@ -363,6 +364,7 @@ Result<Graph> RouteCall::handle_under(const std::shared_ptr<Permissions>& permis
     return permissions->check_schema(transition);
   };
   caller->checks_only_types = true;
+  caller->is_mcp = header(api::kMcpHeader) != nullptr;
   if (!is_inner_) offer_transactions(*caller, permissions, pipeline_);
   watch_reviewers(*caller, permissions, pipeline_.options().authenticator);
   if (permissions == permissions_) caller->nonce = identity().nonce;
@@ -448,11 +450,11 @@ Status RouteCall::reply(Value body, int status, net::Headers headers) {
 }
 
 ErrorResponse RouteCall::response_to(const Error& error) const {
-  return error_response(error, net::status_of(error));
+  return error_response(error, base::status_of(error));
 }
 
 Status RouteCall::reply_error(const Error& error, const Value::Object& members) {
-  ErrorResponse response = response_to(report(error));
+  ErrorResponse response = response_to(for_caller(report(error)));
   for (std::size_t i = 0; i < members.names.size(); ++i) {
     json::set(response.body, members.names[i], members.values[i]);
   }
@@ -468,7 +470,7 @@ std::string RouteCall::without_location(std::string text) const {
   const Result<std::string> canonical = env::real_env().files.canonical(location());
   for (const std::string& path : {canonical ? *canonical : location(), location()}) {
     if (path.find('/') != std::string::npos)
-      text = net::replace_all(std::move(text), path, graph_name());
+      text = base::replace_all(std::move(text), path, graph_name());
   }
   return text;
 }

@@ -38,9 +38,9 @@ Value from_url_text(Field::Type type, const std::string& text) {
     if (text.empty() || text == "true" || text == "1") return true;
     if (text == "false" || text == "0") return false;
   } else if (type == Field::Type::kInteger) {
-    if (const auto number = net::parse_number<std::int64_t>(text)) return *number;
+    if (const auto number = base::parse_number<std::int64_t>(text)) return *number;
   } else if (type == Field::Type::kNumber) {
-    const auto number = net::parse_number<double>(text);
+    const auto number = base::parse_number<double>(text);
     if (number && std::isfinite(*number)) return *number;
   } else if (type == Field::Type::kObject) {
     if (auto parsed = json::parse(text)) return *std::move(parsed);
@@ -114,7 +114,7 @@ Result<Match> Router::match(std::string_view method, std::string_view target) co
   }
   if (allowed.contains("GET")) allowed.insert("HEAD");
   const std::string methods = fmt::format("{}", fmt::join(allowed, ", "));
-  return net::http_error(405, ErrorCode::bad_request, "this path accepts only " + methods)
+  return base::http_error(405, ErrorCode::bad_request, "this path accepts only " + methods)
       .with("allow", methods);
 }
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "server/pipeline/service_routes.h"
+// The routes about the server itself: health, readiness, metrics, OpenAPI and where to sign in.
 
 #include <algorithm>
 #include <map>

@@ -1,2 +1,2 @@
 # SPDX-License-Identifier: Apache-2.0
-braid_layer(policy DEPS util env value schema engine config identity json LIBS fmt::fmt)
+braid_layer(policy DEPS util env value schema json core procedures config identity LIBS fmt::fmt)

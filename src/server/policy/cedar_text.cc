@@ -2,11 +2,12 @@
 #include "server/policy/cedar_text.h"
 
 #include <algorithm>
-#include <cctype>
 #include <initializer_list>
 #include <optional>
 #include <span>
 #include <utility>
+
+#include "base/util/ascii.h"
 
 namespace braid::policy {
 namespace {
@@ -26,8 +27,6 @@ struct CedarToken {
 };
 using CedarTokens = std::span<const CedarToken>;
 
-bool is_word_byte(char c) { return c == '_' || std::isalnum(static_cast<unsigned char>(c)) != 0; }
-
 std::size_t token_size(std::string_view rest) {
   if (rest.starts_with("//")) return std::min(rest.find_first_of("\r\n"), rest.size());
   if (rest.starts_with("::") || rest.starts_with("==") || rest.starts_with("!=")) return 2;
@@ -36,7 +35,8 @@ std::size_t token_size(std::string_view rest) {
     while (size < rest.size() && rest[size] != '"') size += rest[size] == '\\' ? 2U : 1U;
     return std::min(size + 1, rest.size());
   }
-  while (is_word_byte(rest.front()) && size < rest.size() && is_word_byte(rest[size])) ++size;
+  while (base::is_word_byte(rest.front()) && size < rest.size() && base::is_word_byte(rest[size]))
+    ++size;
   return size;
 }
 

@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "base/util/percent.h"
 #include "base/util/similar_name.h"
 #include "braid/caller.h"
 
@@ -15,15 +16,8 @@ namespace braid::policy {
 namespace {
 
 std::string percent_encoded(std::string_view name, std::string_view reserved) {
-  std::string out;
-  for (const char c : name) {
-    if (reserved.find(c) == std::string_view::npos) {
-      out += c;
-    } else {
-      out += fmt::format("%{:02X}", static_cast<int>(c));
-    }
-  }
-  return out;
+  return base::percent_encode_if(
+      name, [reserved](char c) { return reserved.find(c) != std::string_view::npos; });
 }
 
 Subject subject_of_action(Action action) {

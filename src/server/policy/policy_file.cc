@@ -2,15 +2,14 @@
 #include "server/policy/policy_file.h"
 
 #include <algorithm>
-#include <cctype>
 #include <initializer_list>
 #include <utility>
 
 #include <fmt/format.h>
 
+#include "base/util/ascii.h"
 #include "base/util/similar_name.h"
 #include "formats/json/json.h"
-#include "server/identity/text.h"
 #include "server/policy/names.h"
 
 namespace braid::policy {
@@ -23,7 +22,7 @@ constexpr std::size_t kPatternsMax = 64;
 
 constexpr std::string_view kBlankField = "give this field a value, or remove it";
 
-bool is_blank(std::string_view text) { return identity::trimmed(text).empty(); }
+bool is_blank(std::string_view text) { return base::trim(text).empty(); }
 
 /// A field without a value would otherwise silently remove a restriction.
 Status check_filled(const Node& node, std::initializer_list<std::string_view> known) {
@@ -112,9 +111,7 @@ Status read_actions(const Node& body, AccessRule& rule) {
 
 /// An attribute that the identity lacks is null.
 void add_missing_parameters(std::string_view condition, Value::Object& parameters) {
-  const auto is_letter = [](unsigned char c) {
-    return std::isalnum(c) != 0 || c == '_' || c >= 0x80;
-  };
+  const auto is_letter = [](char c) { return base::is_word_byte(c) || !base::is_ascii_byte(c); };
   for (std::size_t at = condition.find('$'); at != std::string_view::npos;
        at = condition.find('$', at + 1)) {
     const std::string_view rest = condition.substr(at + 1);

@@ -2,5 +2,5 @@
 if(NOT TARGET braid_pipeline)
   return()
 endif()
-braid_layer(routes DEPS util env value json engine operations api http identity policy cluster pipeline LIBS fmt::fmt)
+braid_layer(routes DEPS util env value json operations procedures api http identity policy cluster pipeline LIBS fmt::fmt)
 target_compile_definitions(braid_routes PRIVATE BRAID_VERSION="${PROJECT_VERSION}")

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The routes that list, create and delete graphs, and those of deployments.
 #include <algorithm>
-#include <utility>
 
 #include "base/env/file_system.h"
 #include "braid/schemaless.h"
@@ -11,12 +10,11 @@
 #include "server/pipeline/permissions.h"
 #include "server/routes/routes.h"
 
-namespace braid::api {
+namespace braid::routes {
 namespace cluster_routes {
 namespace {
 
 using server::Call;
-using server::Route;
 using shape::Field, shape::Fields, shape::choice, shape::flag, shape::join, shape::list,
     shape::nullable, shape::object, shape::required, shape::text;
 
@@ -272,4 +270,4 @@ void add_cluster_routes(server::Routes& routes) {
   cluster_routes::add_deployments(routes);
 }
 
-}  // namespace braid::api
+}  // namespace braid::routes

@@ -18,21 +18,22 @@
 #include "engine/api/response.h"
 #include "engine/api/typed_json.h"
 #include "engine/operations/reports.h"
+#include "engine/operations/table.h"
 #include "formats/json/json.h"
 #include "server/pipeline/transactions.h"
 #include "server/routes/routes.h"
 
-namespace braid::api {
+namespace braid::routes {
 namespace {
 
 using TransactionUse = server::Transactions::Use;
 
 Status begin_transaction(server::Call& call) {
   engine::ClientTransactionOptions options;
-  BRAID_ASSIGN(options.write, requested_mutation(call));
+  BRAID_ASSIGN(options.write, api::requested_mutation(call));
   options.is_read_only = call.flag("read_only");
   if (call.field("snapshot") != nullptr) {
-    BRAID_ASSIGN(options.at, requested_state(call));
+    BRAID_ASSIGN(options.at, api::requested_state(call));
   }
   // The client needs the key if the server forgets the outcome of the commit.
   if (options.write.key.empty()) {
@@ -57,7 +58,7 @@ Status refuse_write_headers(const Call& call) {
   for (const char* const name :
        {"idempotency-key", "braid-purpose", "braid-fence", "braid-if-commit", "braid-if-version"}) {
     if (call.header(name) != nullptr)
-      return bad_field(name, "must be sent with the request that begins the transaction");
+      return api::bad_field(name, "must be sent with the request that begins the transaction");
   }
   return Unit{};
 }
@@ -102,7 +103,7 @@ Status run_in_transaction(server::Call& call) {
   engine::TypedResult typed;
   Value::Object body;
   const auto run = [&](const TransactionUse& transaction) -> Status {
-    BRAID_ASSIGN(const StatementText sent, sent_statement(call));
+    BRAID_ASSIGN(const api::StatementText sent, api::sent_statement(call));
     BRAID_ASSIGN(const engine::Script script, sent.script());
     BRAID_ASSIGN(const engine::QueryText query, script.only());
     const auto rows = transaction->run(call.graph(), query.text, query.language, sent.parameters);
@@ -115,10 +116,10 @@ Status run_in_transaction(server::Call& call) {
     return Unit{};
   };
   return take_transaction_step(call, run, [&] {
-    if (!typed.warnings.empty()) json::set(body, "warnings", text_list(typed.warnings));
+    if (!typed.warnings.empty()) json::set(body, "warnings", api::text_list(typed.warnings));
     if (typed.result.rows_unavailable) json::set(body, "rows_unavailable", true);
-    if (call.flag(kTypedValues)) return call.reply_typed(body, typed);
-    add_rows(body, std::move(typed.result));
+    if (call.flag(api::kTypedValues)) return call.reply_typed(body, typed);
+    api::add_rows(body, std::move(typed.result));
     return call.reply(std::move(body));
   });
 }
@@ -126,8 +127,8 @@ Status run_in_transaction(server::Call& call) {
 Status stage_in_transaction(server::Call& call) {
   const auto stage = [&](const TransactionUse& transaction) -> Status {
     BRAID_ASSIGN(const DomainRequest request,
-                 parse_domain_operation(*call.field("operation")->as<Value::Object>()));
-    BRAID_TRY(check_finish(call.graph(), request));
+                 api::parse_domain_operation(*call.field("operation")->as<Value::Object>()));
+    BRAID_TRY(api::check_finish(call.graph(), request));
     return transaction->stage(call.graph(), request);
   };
   return take_transaction_step(call, stage,
@@ -137,11 +138,11 @@ Status stage_in_transaction(server::Call& call) {
 Status list_staged_changes(server::Call& call) {
   Value::Object body;
   const auto list = [&](const TransactionUse& transaction) -> Status {
-    PageRoom room(call);
+    api::PageRoom room(call);
     BRAID_TRY(room.read_limit());
     // The pages of a transaction need no seal: only its owner can read them.
-    const auto first = net::parse_number<std::uint64_t>(call.text("page_token", "0"));
-    if (!first) return bad_field("page_token", "is not a token of this route");
+    const auto first = base::parse_number<std::uint64_t>(call.text("page_token", "0"));
+    if (!first) return api::bad_field("page_token", "is not a token of this route");
     std::uint64_t count = 0;
     Value::List changes;
     const auto add = [&](RowDiff row, const schema::Schema& types) -> Status {
@@ -166,12 +167,12 @@ shape::Fields staged_changes_shape() {
   using shape::flag, shape::list, shape::object, shape::required, shape::text;
   return {required(list(object("totals", {}, "The numbers of changed rows by type"))),
           required(flag("is_complete", "False if it also changes something other than rows")),
-          changes_shape().front(), text("next_page_token")};
+          api::changes_shape().front(), text("next_page_token")};
 }
 
 /// Runs the handler of a route that loads. The transaction is released before the reply, and is
 /// rolled back if rows were staged but the client cannot learn that.
-Status load_in_transaction(server::Call& call, const Handler& handle) {
+Status load_in_transaction(server::Call& call, const api::Handler& handle) {
   const std::string id = call.text("id");
   BRAID_TRY(call.authorise_any());
   BRAID_TRY(refuse_write_headers(call));
@@ -207,8 +208,8 @@ Status commit_transaction(server::Call& call) {
   BRAID_TRY(refuse_write_headers(call));
   BRAID_ASSIGN(const WriteOptions options, call.write_options());
   BRAID_ASSIGN(const Receipt receipt, call.transactions().commit(call, call.text("id")));
-  Value::Object body = json::object({{"results", domain_results(receipt)}});
-  add_receipt(body, receipt, options);
+  Value::Object body = json::object({{"results", api::domain_results(receipt)}});
+  api::add_receipt(body, receipt, options);
   return call.reply(std::move(body));
 }
 
@@ -244,7 +245,7 @@ void add_open_transaction_routes(server::Routes& routes) {
       shape::required, shape::text;
   using enum Action;
   const auto add = [&](const std::string& step, const char* summary, Fields request,
-                       Fields response, Handler handle) -> Route& {
+                       Fields response, api::Handler handle) -> Route& {
     return routes.emplace_back(
         Route{.name = "transactions_" + step,
               .method = "POST",
@@ -259,40 +260,41 @@ void add_open_transaction_routes(server::Routes& routes) {
               .handle = std::move(handle)});
   };
   const auto allow_statements = [](Route& route) {
-    route.actions = {kRead,         kChange,      kDomainRead,  kDomainChange, kBranchCreate,
-                     kBranchDelete, kBranchMerge, kSchemaApply, kBranchReview};
-    route.commit_owners = {"apply", "create_branch", "delete_branch",
-                           "merge", "apply_schema",  "review"};
+    const ops::Access& access = ops::row_named("mutate")->access;
+    route.actions = access.actions;
+    std::iter_swap(route.actions.begin(), std::ranges::find(route.actions, kRead));
+    std::ranges::copy(access.commit_owners, std::back_inserter(route.commit_owners));
   };
   const Field has_writes = required(flag("has_writes", "Whether the transaction has written"));
   add("begin", "Begin a transaction of several requests",
-      join({shape::branch(), shape::snapshot(), flag("read_only", "Refuse writes"), all_field()},
-           limit_fields()),
+      join({shape::branch(), shape::snapshot(), flag("read_only", "Refuse writes"),
+            api::all_field()},
+           api::limit_fields()),
       {required(text("id")), required(text("key", "Its idempotency key")),
        required(flag("is_replay", "The key has committed, so writes are not executed"))},
       begin_transaction);
   allow_statements(add("run", "Run a statement in a transaction",
                        {required(text("query", "One statement; only Cypher and .gq can read")),
-                        parameters_field(), language_field(), typed_values_field()},
+                        api::parameters_field(), api::language_field(), api::typed_values_field()},
                        {has_writes, required(integer("row_count")), required(list(text("columns"))),
-                        column_types_field(), list(text("warnings")),
-                        required(list(object("rows"))), rows_unavailable_field()},
+                        api::column_types_field(), list(text("warnings")),
+                        required(list(object("rows"))), api::rows_unavailable_field()},
                        run_in_transaction));
   const std::string help =
-      fmt::format("`op` ({}) and its arguments", fmt::join(domain_operation_names(), ", "));
+      fmt::format("`op` ({}) and its arguments", fmt::join(api::domain_operation_names(), ", "));
   add("stage", "Add a domain operation to a transaction",
       {required(object("operation", {}, help.c_str()))}, {has_writes}, stage_in_transaction)
       .actions = {kDomainChange, kChange, kRead, kDomainRead};
   routes.push_back(as_transaction_step(*std::ranges::find(routes, "load_file", &Route::name),
                                        "Load a file in a transaction"));
-  add("changes", "List what a transaction would change", page_fields(), staged_changes_shape(),
+  add("changes", "List what a transaction would change", api::page_fields(), staged_changes_shape(),
       list_staged_changes);
   allow_statements(add(
       "commit", "Commit a transaction; it may be sent again",
       {text("purpose", "Is recorded in the commit, instead of the first request's Braid-Purpose")},
-      join({domain_results_field()}, receipt_shape()), commit_transaction));
+      join({api::domain_results_field()}, api::receipt_shape()), commit_transaction));
   add("rollback", "Roll back a transaction", {}, {required(flag("rolled_back"))},
       roll_back_transaction);
 }
 
-}  // namespace braid::api
+}  // namespace braid::routes

@@ -5,10 +5,10 @@
 #include "server/routes/mcp/local_session.h"
 #include "server/routes/mcp/protocol.h"
 
-namespace braid::api {
+namespace braid::routes {
 
 server::Routes all_routes() {
-  server::Routes routes = graph_routes();
+  server::Routes routes = api::graph_routes();
   add_stored_query_routes(routes);
   add_open_transaction_routes(routes);
   add_cluster_routes(routes);
@@ -17,4 +17,4 @@ server::Routes all_routes() {
   return routes;
 }
 
-}  // namespace braid::api
+}  // namespace braid::routes

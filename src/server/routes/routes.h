@@ -5,9 +5,13 @@
 
 #include <memory>
 
+#include "engine/api/shape.h"
 #include "server/pipeline/call.h"
 
-namespace braid::api {
+namespace braid::routes {
+
+namespace shape = api::shape;
+using api::Call, api::Field, api::Route, api::Routes;
 
 server::Routes all_routes();
 /// Inserts the stored queries and the if-graph-commit variants after the route `mutate`.
@@ -23,4 +27,4 @@ bool is_allowed_on(server::Call& call, const std::shared_ptr<const cluster::Serv
 /// Whether the caller may read or change its main branch or domain data, or run its stored queries.
 bool may_use(server::Call& call, const std::shared_ptr<const cluster::ServedGraph>& graph);
 
-}  // namespace braid::api
+}  // namespace braid::routes

@@ -8,12 +8,12 @@
 #include "formats/json/json.h"
 #include "server/routes/routes.h"
 
-namespace braid::api {
+namespace braid::routes {
 namespace {
 
-Status write_conditionally(Call& call, const StatementText& statement) {
+Status write_conditionally(Call& call, const api::StatementText& statement) {
   BRAID_ASSIGN(const WriteOptions options, call.write_options());
-  Status done = reply_with_write(call, statement);
+  Status done = api::reply_with_write(call, statement);
   if (done || done.error().code() != ErrorCode::stale_version || options.if_version != Version{} ||
       statement.language != Language::kGq)
     return done;
@@ -22,7 +22,7 @@ Status write_conditionally(Call& call, const StatementText& statement) {
 }
 
 Status handle_conditional_mutate(Call& call) {
-  BRAID_ASSIGN(const StatementText statement, sent_statement(call));
+  BRAID_ASSIGN(const api::StatementText statement, api::sent_statement(call));
   return write_conditionally(call, statement);
 }
 
@@ -41,26 +41,27 @@ Status handle_invoke(server::Call& call, bool is_conditional) {
   const cluster::StoredQuery& stored = found->second;
   if (call.field("expect_mutation") != nullptr &&
       call.flag("expect_mutation") != stored.is_mutation) {
-    return bad_field("expect_mutation", stored.is_mutation
-                                            ? "is false, but the stored query writes"
-                                            : "is true, but the stored query only reads");
+    return api::bad_field("expect_mutation", stored.is_mutation
+                                                 ? "is false, but the stored query writes"
+                                                 : "is true, but the stored query only reads");
   }
   const bool is_gq = stored.language == Language::kGq;
-  StatementText statement{stored.text, is_gq ? name : "", stored.language,
-                          requested_parameters(call), name};
+  api::StatementText statement{stored.text, is_gq ? name : "", stored.language,
+                               api::requested_parameters(call), name};
   BRAID_ASSIGN(statement.parameters, stored.bind(std::move(statement.parameters)));
   if (!stored.is_mutation) {
     if (is_conditional || call.header("omnigraph-if-graph-commit") != nullptr)
-      return bad_field("name", "is a read, which takes no commit precondition");
-    return reply_with_rows(call, statement);
+      return api::bad_field("name", "is a read, which takes no commit precondition");
+    return api::reply_with_rows(call, statement);
   }
   for (const char* field : {"snapshot", "explain", "profile", "max_rows"}) {
     const Value* const given = call.field(field);
     if (given != nullptr && *given != Value(false))
-      return bad_field(field, "does not apply to a stored mutation");
+      return api::bad_field(field, "does not apply to a stored mutation");
   }
   BRAID_TRY(call.admit_write());
-  return is_conditional ? write_conditionally(call, statement) : reply_with_write(call, statement);
+  return is_conditional ? write_conditionally(call, statement)
+                        : api::reply_with_write(call, statement);
 }
 
 Status handle_queries(server::Call& call) {
@@ -72,7 +73,7 @@ Status handle_queries(server::Call& call) {
 
 shape::Fields read_or_write_shape() {
   shape::Fields out;
-  for (shape::Field& field : shape::join(read_shape(), write_shape())) {
+  for (shape::Field& field : shape::join(api::read_shape(), api::write_shape())) {
     field.is_required = field.name == "query_name";
     if (std::ranges::count(out, field.name, &shape::Field::name) == 0)
       out.push_back(std::move(field));
@@ -80,12 +81,12 @@ shape::Fields read_or_write_shape() {
   return out;
 }
 
-Route conditional_variant(Route route, Handler handler) {
+Route conditional_variant(Route route, api::Handler handler) {
   route.name += "_if_graph_commit";
   route.path += "/if-graph-commit";
   route.summary += " if the head is the commit in Omnigraph-If-Graph-Commit";
   route.admission = Route::Admission::kWrite;
-  route.response = write_shape();
+  route.response = api::write_shape();
   route.response_types.clear();
   route.handle = std::move(handler);
   return route;
@@ -122,11 +123,11 @@ void add_stored_query_routes(Routes& routes) {
        .commit_owners = {"mutate", "apply_schema", "create_branch", "delete_branch", "merge",
                          "review"},
        .body = Route::Body::kJson,
-       .request = join({parameters_field(), all_field(),
+       .request = join({api::parameters_field(), api::all_field(),
                         flag("expect_mutation", "Fail unless the query is, or is not, a mutation")},
-                       read_option_fields()),
+                       api::read_option_fields()),
        .response = read_or_write_shape(),
-       .response_types = row_media_types(),
+       .response_types = api::row_media_types(),
        .handle = [](server::Call& call) { return handle_invoke(call, false); },
        .refuse = [](Call& call, const Error& /*denial*/) { return unavailable_query(call); }});
   added.push_back(conditional_variant(
@@ -134,4 +135,4 @@ void add_stored_query_routes(Routes& routes) {
   routes.insert(std::next(mutate), added.begin(), added.end());
 }
 
-}  // namespace braid::api
+}  // namespace braid::routes

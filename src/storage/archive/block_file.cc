@@ -6,6 +6,7 @@
 
 #include "base/env/caching_file_system.h"
 #include "base/env/random.h"
+#include "base/util/references.h"
 
 namespace braid::archive {
 namespace {
@@ -33,7 +34,7 @@ Status refresh_cached_copy(const Folder& folder, const FileRef& file) {
 Error damaged(const std::string& path, std::string_view what) {
   return Error(ErrorCode::corrupt, fmt::format("an archive file {}", what))
       .with("file", path)
-      .with("remedy", path.ends_with(".keys") ? "run \"braid repair\" to rebuild this index"
+      .with("remedy", path.ends_with(".keys") ? "run \"<@repair>\" to rebuild this index"_refs
                                               : "restore this file from a backup");
 }
 

@@ -9,6 +9,7 @@
 #include <fmt/format.h>
 
 #include "base/util/error_reason.h"
+#include "base/util/references.h"
 #include "storage/directory/lock_wait.h"
 #include "storage/directory/new_directory.h"
 
@@ -114,7 +115,7 @@ Result<FormatStamp> GraphDirectory::read_format() const {
           .with("file", "FORMAT");
     }
     return Error(ErrorCode::not_found,
-                 fmt::format("there is no graph at {}; make one with init", path_))
+                 fmt::format("there is no graph at {}; <@init|make one with init>"_refs, path_))
         .with("path", path_);
   }
   BRAID_ASSIGN(const FormatStamp stamp, parse_format_stamp(*text));

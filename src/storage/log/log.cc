@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include "base/util/references.h"
 #include "storage/log/record_codec.h"
 
 namespace braid::log {
@@ -44,7 +45,8 @@ Status check_clock(std::int64_t now_ms, const LogTail& tail) {
                            now, last))
       .with("clock", now)
       .with("last", last)
-      .with("remedy", "correct the clock; if it is right, repeat the command with --accept-clock");
+      .with("remedy",
+            "correct the clock; if it is right, repeat the command with <accept_clock>"_refs);
 }
 
 Error lost_records(Position known, const LogTail& tail) {
@@ -55,9 +57,9 @@ Error lost_records(Position known, const LogTail& tail) {
       .with("position", known.value)
       .with("last", tail.last.value)
       .with("remedy",
-            "restore log/ from a backup, or run \"braid repair\" to salvage the remaining commits "
+            "restore log/ from a backup, or run \"<@repair>\" to salvage the remaining commits "
             "into a new graph; to continue in place without the lost commits, remove LOG_END, "
-            "state/ and checkpoints/");
+            "state/ and checkpoints/"_refs);
 }
 
 Status check_group(std::span<const RecordDraft> group, const GroupLimits& limits) {

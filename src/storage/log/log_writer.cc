@@ -7,6 +7,7 @@
 #include "base/util/assert.h"
 #include "base/util/coding.h"
 #include "base/util/error_reason.h"
+#include "base/util/references.h"
 #include "storage/log/append_result.h"
 #include "storage/log/lost_name.h"
 
@@ -383,7 +384,7 @@ Status LogWriter::restore_and_stop(const Error& failure) {
     if (!has_restored) {
       return failure.with("not_restored", to_string(has_restored.error()))
           .with("acknowledged", reader_.tail().last.value)
-          .with("remedy", "run \"braid verify\": the end of the log may be lost with its file")
+          .with("remedy", "run \"<@verify>\": the end of the log may be lost with its file"_refs)
           .because(ErrorReason::kLogNotRestored);
     }
   }

@@ -7,17 +7,13 @@
 #include <fmt/format.h>
 
 #include "base/env/permissions.h"
-#include "base/env/terminal.h"
+#include "storage/remote/store/requests.h"
 
 namespace braid::shared {
 namespace {
 
 constexpr std::uint64_t kLeaseMsMin = 100;
 constexpr std::uint64_t kLeaseMsMax = 3'600'000;
-
-std::string variable(const std::string& name) {
-  return env::environment_variable(name).value_or("");
-}
 
 Result<std::uint64_t> number_in(const std::string& name, const std::string& text, std::uint64_t low,
                                 std::uint64_t high) {
@@ -31,7 +27,7 @@ Result<std::uint64_t> number_in(const std::string& name, const std::string& text
 
 Result<std::uint64_t> setting(const std::string& name, std::uint64_t fallback, std::uint64_t low,
                               std::uint64_t high) {
-  const std::string text = variable(name);
+  const std::string text = store::setting(name);
   if (text.empty()) return fallback;
   return number_in(name, text, low, high);
 }
@@ -40,7 +36,7 @@ Result<std::string> default_cache_root() {
   for (const auto& [name, suffix] : {std::pair{"BRAID_CACHE_DIR", ""},
                                      {"XDG_CACHE_HOME", "/braid"},
                                      {"HOME", "/.cache/braid"}}) {
-    if (const std::string value = variable(name); !value.empty()) return value + suffix;
+    if (const std::string value = store::setting(name); !value.empty()) return value + suffix;
   }
   return Error(ErrorCode::bad_request, "a graph in S3 or PostgreSQL needs a local cache directory")
       .with("remedy", "set BRAID_CACHE_DIR");

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // Removes copies from the cache: for its size limit, and because their data has expired or been
 // erased. Neither removes the copy of a needed file that the back end is known to lack.
-#include <algorithm>
 #include <tuple>
 #include <utility>
 
 #include "base/env/crew.h"
+#include "base/util/ascii.h"
 #include "storage/remote/cache_directory.h"
 #include "storage/remote/shared_files.h"
 #include "storage/remote/store/requests.h"
@@ -22,7 +22,7 @@ constexpr std::string_view kPrunedName = "PRUNED";
 
 std::uint64_t pruned_generation(env::FileSystem& files, const std::string& root) {
   const auto text = env::read_file(files, root + std::string(kPrunedName), 32);
-  return text ? store::parse_unsigned(*text).value_or(0) : 0;
+  return text ? base::parse_number<std::uint64_t>(*text).value_or(0) : 0;
 }
 
 void note_pruned(env::FileSystem& files, const std::string& root, std::uint64_t generation) {

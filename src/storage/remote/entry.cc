@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "base/util/coding.h"
+#include "base/util/references.h"
 #include "storage/log/record_codec.h"
 
 namespace braid::shared {
@@ -142,7 +143,7 @@ Error damaged_entry(store::Slot slot, std::string_view problem) {
       .with("position", slot.position)
       .with("remedy",
             "restore the entry in the back end, restore the graph from a backup, or run "
-            "\"braid repair\" to salvage the rest into a new graph");
+            "\"<@repair>\" to salvage the rest into a new graph"_refs);
 }
 
 Error lost_entry(store::Slot slot) {

@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 
 #include "base/util/error_reason.h"
+#include "base/util/references.h"
 #include "storage/log/record_codec.h"
 #include "storage/remote/storage.h"
 
@@ -156,7 +157,7 @@ Result<std::unique_ptr<backend::NewGraph>> create_graph(env::Env& env,
       store::kind_of(request.location) != store::LocationKind::kPostgres) {
     return Error(ErrorCode::bad_request,
                  "only a graph in PostgreSQL has a separate location for objects")
-        .with("remedy", "omit --objects");
+        .with("remedy", "omit <objects>"_refs);
   }
   BRAID_ASSIGN(store::Stores stores,
                store::connect(env, request.location, store::Creation::kCreate));

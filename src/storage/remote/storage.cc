@@ -6,7 +6,7 @@
 
 #include <fmt/format.h>
 
-#include "base/env/real.h"
+#include "base/util/references.h"
 #include "storage/remote/shared_checkpoints.h"
 #include "storage/remote/shared_reader_leases.h"
 
@@ -47,7 +47,7 @@ Status check_cache_not_ahead(LogMirror& mirror, const CacheDirectory& cache, sto
       .with("remedy",
             fmt::format("bring back the server that has them, or stop Braid on this machine and go "
                         "on without them after \"mv {0} {0}.lost\", which keeps its copy; before "
-                        "that, \"braid repair --into\" can salvage them into a new graph",
+                        "that, \"<@repair <into>>\" can salvage them into a new graph"_refs,
                         cache.graph_path));
 }
 
@@ -97,7 +97,8 @@ Result<std::shared_ptr<Storage>> Storage::open(const env::Env& env, std::string_
                  head ? fmt::format("the creation of the graph at {} has not finished; if it was "
                                     "interrupted, repeat that command",
                                     shown)
-                      : fmt::format("there is no graph at {}; make one with init", shown))
+                      : fmt::format("there is no graph at {}; <@init|make one with init>"_refs,
+                                    shown))
         .with("path", shown);
   }
   BRAID_ASSIGN(auto objects, connect_objects(env, stores, head->objects, store::Creation::kNone));

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Checks the copies of files in the back end, and repairs the back end and the cache from each
 // other.
-#include <algorithm>
 #include <atomic>
 #include <map>
 #include <set>
@@ -13,6 +12,7 @@
 #include "base/env/crew.h"
 #include "base/util/coding.h"
 #include "base/util/hash.h"
+#include "base/util/references.h"
 #include "storage/remote/shared_files.h"
 
 namespace braid::shared {
@@ -69,10 +69,12 @@ class CheckedObjects {
 };
 
 Error with_remedy(const Error& loss, bool is_cached) {
-  return loss.with("remedy", is_cached ? "this machine's cache has an intact copy; run \"braid "
-                                         "repair\" here to upload it"
-                                       : "run \"braid repair\" on a machine whose cache has the "
-                                         "file, or restore it from a backup");
+  return loss.with(
+      "remedy",
+      is_cached
+          ? "this machine's cache has an intact copy; run \"<@repair>\" here to upload it"_refs
+          : "run \"<@repair>\" on a machine whose cache has the file, or restore it from a "
+            "backup"_refs);
 }
 
 }  // namespace

@@ -8,6 +8,7 @@
 
 #include <fmt/format.h>
 
+#include "base/util/ascii.h"
 #include "base/util/similar_name.h"
 #include "base/value/number.h"
 
@@ -20,17 +21,6 @@ constexpr std::array<std::string_view, 3> kOnTypes = {"description", "instructio
 constexpr std::array<std::string_view, 9> kOnProperties = {
     "key",   "unique",      "index",       "range",      "check",
     "embed", "description", "instruction", "rename_from"};
-
-bool is_name(std::string_view text) {
-  const auto is_upper = [](char c) { return c >= 'A' && c <= 'Z'; };
-  const auto is_lower = [](char c) { return (c >= 'a' && c <= 'z') || c == '_'; };
-  const auto is_digit = [](char c) { return c >= '0' && c <= '9'; };
-  if (text.empty()) return false;
-  const char first = text.front();
-  if (is_digit(first)) return false;
-  return std::all_of(text.begin(), text.end(),
-                     [&](char c) { return is_upper(c) || is_lower(c) || is_digit(c); });
-}
 
 /// The one text that @description and its like take.
 Result<std::string> text_argument(const Annotation& annotation) {
@@ -69,7 +59,7 @@ Status set_former_name(std::string& out, const Annotation& annotation, Annotated
   if (!out.empty()) {
     return type_error(annotation.name.place, "@rename_from stands here twice; keep one");
   }
-  if (!is_name(text)) {
+  if (!base::is_identifier(text)) {
     return type_error(annotation.argument_place,
                       annotated == Annotated::type
                           ? "@rename_from of a type takes a type's name, such as \"Person\""

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "storage/schema/default_value.h"
 
-#include <algorithm>
 #include <limits>
 #include <optional>
 #include <string>

@@ -5,6 +5,8 @@
 #include <string>
 #include <vector>
 
+#include "base/util/references.h"
+
 namespace braid::schema {
 namespace {
 
@@ -50,9 +52,9 @@ Status check_same(std::string_view in_graph, std::string_view given) {
   Error error(ErrorCode::already_exists, "there is a graph already, and it has another schema");
   if (!only_there.empty()) error = error.with("only_in_graph", only_there);
   if (!only_asked.empty()) error = error.with("only_given", only_asked);
-  return error.with("remedy",
-                    "give the schema that the graph has (\"braid schema show\"), or make another "
-                    "graph");
+  return error.with(
+      "remedy",
+      "give the schema that the graph has (\"<@schema show>\"), or make another graph"_refs);
 }
 
 }  // namespace braid::schema

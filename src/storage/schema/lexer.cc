@@ -6,28 +6,17 @@
 
 #include <fmt/format.h>
 
+#include "base/util/ascii.h"
 #include "base/util/line_ends.h"
 #include "base/util/utf8.h"
 
 namespace braid::schema {
 namespace {
 
-bool is_digit(char c) { return c >= '0' && c <= '9'; }
-bool is_upper(char c) { return c >= 'A' && c <= 'Z'; }
-bool is_lower(char c) { return c >= 'a' && c <= 'z'; }
-bool is_word(char c) { return is_upper(c) || is_lower(c) || is_digit(c) || c == '_'; }
-bool is_enum_character(char c) { return is_word(c) || c == '-'; }
+bool is_enum_character(char c) { return base::is_word_byte(c) || c == '-'; }
 
 bool is_high_surrogate(std::uint32_t unit) { return unit >= 0xD800 && unit <= 0xDBFF; }
 bool is_low_surrogate(std::uint32_t unit) { return unit >= 0xDC00 && unit <= 0xDFFF; }
-
-/// -1 for what is not a hexadecimal digit.
-int hex_value(char c) {
-  if (is_digit(c)) return c - '0';
-  if (c >= 'a' && c <= 'f') return c - 'a' + 10;
-  if (c >= 'A' && c <= 'F') return c - 'A' + 10;
-  return -1;
-}
 
 constexpr std::string_view kByteOrderMark = "\xEF\xBB\xBF";
 
@@ -180,31 +169,31 @@ Result<Token> Lexer::cut() {
   const Cursor start = cursor_;
   if (at_end()) return Token{TokenKind::end, "", span_from(start)};
   const char c = at(0);
-  if (is_digit(c)) return cut_number();
+  if (base::is_digit(c)) return cut_number();
   if (c == '"') return cut_string();
-  if (!is_word(c)) return cut_symbol();
-  while (is_word(at(0))) advance();
+  if (!base::is_word_byte(c)) return cut_symbol();
+  while (base::is_word_byte(at(0))) advance();
   const std::string_view text = source_.substr(start.byte, cursor_.byte - start.byte);
-  const TokenKind kind = is_upper(c) ? TokenKind::type_name : TokenKind::identifier;
+  const TokenKind kind = base::is_upper(c) ? TokenKind::type_name : TokenKind::identifier;
   return Token{kind, std::string(text), span_from(start)};
 }
 
 Result<Token> Lexer::cut_number() {
   const Cursor start = cursor_;
   TokenKind kind = TokenKind::integer;
-  while (is_digit(at(0))) advance();
-  if (at(0) == '.' && is_digit(at(1))) {
+  while (base::is_digit(at(0))) advance();
+  if (at(0) == '.' && base::is_digit(at(1))) {
     kind = TokenKind::floating;
     advance();
-    while (is_digit(at(0))) advance();
+    while (base::is_digit(at(0))) advance();
     const std::size_t sign = at(1) == '+' || at(1) == '-' ? 1 : 0;
-    if ((at(0) == 'e' || at(0) == 'E') && is_digit(at(1 + sign))) {
+    if ((at(0) == 'e' || at(0) == 'E') && base::is_digit(at(1 + sign))) {
       advance_by(1 + sign);
-      while (is_digit(at(0))) advance();
+      while (base::is_digit(at(0))) advance();
     }
   }
-  if (is_word(at(0))) {
-    while (is_word(at(0))) advance();
+  if (base::is_word_byte(at(0))) {
+    while (base::is_word_byte(at(0))) advance();
     return error_from(start, "expected a number such as 12, 0.5 or 1.5e-3");
   }
   const std::string_view text = source_.substr(start.byte, cursor_.byte - start.byte);
@@ -274,7 +263,7 @@ Status Lexer::cut_escape(std::string& out) {
 Result<std::uint32_t> Lexer::cut_four_hex_digits(const Cursor& escape) {
   std::uint32_t unit = 0;
   for (int i = 0; i < 4; ++i) {
-    const int digit = hex_value(at(0));
+    const int digit = base::hex_digit(at(0));
     if (digit < 0) return error_from(escape, "expected four hexadecimal digits after \\u");
     unit = unit * 16 + static_cast<std::uint32_t>(digit);
     advance();

@@ -9,6 +9,7 @@
 
 #include <fmt/format.h>
 
+#include "base/util/ascii.h"
 #include "base/util/utf8.h"
 #include "storage/schema/evolution.h"
 #include "storage/schema/named_syntax.h"
@@ -318,7 +319,7 @@ std::vector<const RecordType*> tables_with_label(const Schema& schema, bool is_e
   }
   if (!tables.empty()) return tables;
   const auto loose = [](std::string_view name) {
-    std::string out = folded_name(name);
+    std::string out = base::lower_case(name);
     std::erase(out, '_');
     return out;
   };

@@ -10,6 +10,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "base/util/ascii.h"
 #include "storage/schema/load_declaration.h"
 #include "storage/schema/printer.h"
 #include "storage/schema/search_annotations.h"
@@ -101,13 +102,7 @@ Status read_search_settings(TokenReader& tokens, NamedDeclaration& out) {
 }
 
 std::string quoted_if_needed(const std::string& name) {
-  const auto is_initial = [](char c) {
-    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || c == '_';
-  };
-  const bool is_word =
-      !name.empty() && is_initial(name.front()) &&
-      std::ranges::all_of(name, [&](char c) { return is_initial(c) || (c >= '0' && c <= '9'); });
-  return is_word && name != "lookup" ? name : string_literal(name);
+  return base::is_identifier(name) && name != "lookup" ? name : string_literal(name);
 }
 
 std::string quotables_text(const std::vector<std::string>& names, std::string_view separator) {

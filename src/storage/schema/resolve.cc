@@ -10,6 +10,7 @@
 
 #include <fmt/format.h>
 
+#include "base/util/ascii.h"
 #include "storage/schema/annotation_rules.h"
 #include "storage/schema/named_rules.h"
 #include "storage/schema/parser.h"
@@ -145,7 +146,7 @@ Status Resolver::collect_names() {
     } else {
       const Name& name = std::get<EdgeDeclaration>(declaration).name;
       table_names_.insert(name.text);
-      const auto [other, added] = edges.emplace(folded_name(name.text), name.text);
+      const auto [other, added] = edges.emplace(base::lower_case(name.text), name.text);
       if (!added) {
         return type_error(name.place,
                           fmt::format("edge type {} has this name for a query, which does not see "

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "base/util/ascii.h"
 #include "base/util/coding.h"
 #include "base/util/hash.h"
 
@@ -93,7 +94,7 @@ const EdgeType* Schema::edge_type(std::string_view name) const {
 }
 
 const EdgeType* Schema::edge_type_folded(std::string_view spelling) const {
-  return find_in(*edge_types_, lookups_->edges_by_folded_name, folded_name(spelling));
+  return find_in(*edge_types_, lookups_->edges_by_folded_name, base::lower_case(spelling));
 }
 
 const NodeType* Schema::node_type(TableId id) const {
@@ -136,18 +137,10 @@ void Schema::rebuild_lookups() {
     type.rebuild_lookups();
     made.edges_by_name.emplace(type.name, i);
     made.edges_by_name.emplace(type.table_name, i);
-    made.edges_by_folded_name.emplace(folded_name(type.name), i);
+    made.edges_by_folded_name.emplace(base::lower_case(type.name), i);
     if (type.id.value != 0) made.edges_by_id.emplace(type.id, i);
   }
   lookups_ = std::make_shared<const Lookups>(std::move(made));
-}
-
-std::string folded_name(std::string_view name) {
-  std::string out(name);
-  for (char& c : out) {
-    if (c >= 'A' && c <= 'Z') c = static_cast<char>(c - 'A' + 'a');
-  }
-  return out;
 }
 
 }  // namespace braid::schema

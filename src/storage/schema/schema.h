@@ -110,9 +110,6 @@ class Schema {
   std::size_t named_members_ = 0;
 };
 
-/// The form under which edge names must differ: ASCII letters in lower case.
-std::string folded_name(std::string_view name);
-
 /// Checks the rules, adds what interfaces give and compiles patterns. Ids stay zero.
 /// Errors: type_error at the first fault; resource_limit when interfaces multiply to more than
 /// kInjectedBytesMax, or there are more than kPatternsMax different patterns or kEdgePairsMax

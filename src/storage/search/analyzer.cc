@@ -11,6 +11,7 @@
 #include <unicode/uscript.h>
 #include <unicode/utext.h>
 
+#include "base/util/ascii.h"
 #include "storage/schema/search_annotations.h"
 
 namespace braid::search {
@@ -45,8 +46,7 @@ UChar32 next_code_point(std::string_view text, std::size_t& at) {
 bool is_mark(UChar32 code) { return (U_GET_GC_MASK(code) & U_GC_M_MASK) != 0; }
 
 bool continues_word(UChar32 code, bool is_in_word) {
-  if (code < kAsciiEnd)
-    return (code >= '0' && code <= '9') || ((code | 0x20) >= 'a' && (code | 0x20) <= 'z');
+  if (code < kAsciiEnd) return code >= 0 && base::is_alphanumeric(static_cast<char>(code));
   if ((U_GET_GC_MASK(code) & (U_GC_L_MASK | U_GC_N_MASK)) != 0) return true;
   return is_in_word && (is_mark(code) || code == kSoftHyphen);
 }
@@ -66,8 +66,7 @@ bool joins_word(UChar32 before, UChar32 code, std::string_view rest) {
 /// The URL or email address in a text without spaces, or an empty text.
 std::string_view address_in(std::string_view text) {
   constexpr std::string_view kAround = "<>()[]{}\"'.,;:!?@";
-  text.remove_prefix(std::min(text.find_first_not_of(kAround), text.size()));
-  text = text.substr(0, text.find_last_not_of(kAround) + 1);
+  text = base::trim(text, kAround);
   const bool is_address = text.find("://") != std::string_view::npos ||
                           text.find('.', text.find('@')) != std::string_view::npos;
   return is_address ? text : std::string_view();
@@ -87,11 +86,8 @@ bool is_ascii(std::string_view text) {
 }
 
 Result<std::string> fold_case(std::string_view token) {
+  if (is_ascii(token)) return base::lower_case(token);
   std::string out;
-  if (is_ascii(token)) {
-    for (const char c : token) out += c >= 'A' && c <= 'Z' ? static_cast<char>(c | 0x20) : c;
-    return out;
-  }
   UErrorCode code = U_ZERO_ERROR;
   const icu::Normalizer2* const form = icu::Normalizer2::getNFKCCasefoldInstance(code);
   BRAID_TRY(icu_status(code));

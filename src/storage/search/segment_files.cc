@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "base/util/hash.h"
+#include "base/util/references.h"
 #include "storage/search/field_values.h"
 #include "storage/search/text_segment.h"
 
@@ -113,7 +114,8 @@ Error SegmentFiles::unusable(Kind kind, std::string_view name, std::string_view 
                fmt::format("a file of the {} index {}", name_of(kind),
                            is_unknown ? "has an unknown version" : "is damaged"))
       .with("file", path_of(kind, name))
-      .with("remedy", fmt::format("run braid projection rebuild GRAPH {}", name_of(kind)));
+      .with("remedy", fmt::format("run <@projection rebuild <graph|GRAPH> <name {0}|{0}>>"_refs,
+                                  name_of(kind)));
 }
 
 Result<std::optional<SegmentBytes>> SegmentFiles::read(const base::Digest& fragment,

@@ -262,13 +262,6 @@ std::optional<OverlayEntryView> Overlay::seek_before(std::string_view end,
   return greatest;
 }
 
-void Overlay::scan(std::string_view from, std::string_view prefix,
-                   const std::function<bool(const OverlayEntryView&)>& visit) const {
-  for (Cursor cursor(*this, from, prefix); cursor.valid(); cursor.next()) {
-    if (!visit(cursor.entry())) return;
-  }
-}
-
 Position Overlay::last() const { return levels_.empty() ? Position{} : levels_.back().last; }
 
 Overlay::Cursor::Cursor(const Overlay& overlay, std::string_view from, std::string_view prefix)

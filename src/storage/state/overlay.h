@@ -62,9 +62,6 @@ class Overlay : public std::enable_shared_from_this<Overlay> {
   std::optional<OverlayEntryView> get(std::string_view key) const;
   /// The first entry, removals included, with from <= key whose key begins with `prefix`.
   std::optional<OverlayEntryView> seek(std::string_view from, std::string_view prefix) const;
-  /// All such entries in key order, removals included; the visitor's false ends the scan.
-  void scan(std::string_view from, std::string_view prefix,
-            const std::function<bool(const OverlayEntryView&)>& visit) const;
   /// The last entry, removals included, with key < end whose key begins with `prefix`.
   std::optional<OverlayEntryView> seek_before(std::string_view end, std::string_view prefix) const;
 

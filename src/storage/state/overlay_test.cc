@@ -17,11 +17,11 @@ using Model = std::map<std::string, std::optional<std::string>>;
 std::vector<std::pair<std::string, std::optional<std::string>>> entries_of(
     const Overlay& overlay, std::string_view from, std::string_view prefix) {
   std::vector<std::pair<std::string, std::optional<std::string>>> out;
-  overlay.scan(from, prefix, [&out](const OverlayEntryView& entry) {
+  for (Overlay::Cursor cursor(overlay, from, prefix); cursor.valid(); cursor.next()) {
+    const OverlayEntryView& entry = cursor.entry();
     out.emplace_back(std::string(entry.key),
                      entry.value ? std::optional(std::string(*entry.value)) : std::nullopt);
-    return true;
-  });
+  }
   return out;
 }
 

@@ -100,17 +100,9 @@ constexpr std::uint16_t number_of(SectionTag tag) { return static_cast<std::uint
   case number: return #name;
 #define BRAID_REGISTRY_SINCE(number, name, since, text) \
   case number: return since;
-/// The stable name, e.g. "graph_created"; empty for a number that nothing has.
-constexpr std::string_view record_type_name(std::uint16_t number) {
-  switch (number) { BRAID_RECORD_TYPES(BRAID_REGISTRY_NAME) }
-  return {};
-}
+/// The stable name, e.g. "schema"; empty for a number that nothing has.
 constexpr std::string_view section_tag_name(std::uint16_t number) {
   switch (number) { BRAID_SECTION_TAGS(BRAID_REGISTRY_NAME) }
-  return {};
-}
-constexpr std::string_view key_family_name(char first_byte) {
-  switch (first_byte) { BRAID_KEY_FAMILIES(BRAID_REGISTRY_NAME) }
   return {};
 }
 /// The format version that introduced it; 0 for a number that nothing has.

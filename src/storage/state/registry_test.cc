@@ -136,11 +136,8 @@ TEST(Registry, UnknownNumberHasNoMeaning) {
   EXPECT_EQ(section_tag_of(0), std::nullopt);
   EXPECT_EQ(section_tag_of(999), std::nullopt);
   EXPECT_EQ(key_family_of('z'), std::nullopt);
-  EXPECT_EQ(record_type_name(999), "");
   EXPECT_EQ(record_type_of(2), RecordType::commit);
-  EXPECT_EQ(record_type_name(2), "commit");
   EXPECT_EQ(section_tag_name(6), "schema");
-  EXPECT_EQ(key_family_name('r'), "row");
 }
 
 }  // namespace

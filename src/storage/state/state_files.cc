@@ -6,6 +6,7 @@
 #include <optional>
 
 #include "base/env/system_error.h"
+#include "base/util/ascii.h"
 #include "base/util/coding.h"
 
 namespace braid::state {
@@ -18,8 +19,6 @@ constexpr std::uint64_t kTableMagic = 0x88e241b785f4cff7;  // the end of RocksDB
 // RocksDB counts on from the highest number that it finds, and has 62 bits for it.
 constexpr std::ptrdiff_t kNumberDigitsMax = 15;
 
-bool is_digit(char c) { return c >= '0' && c <= '9'; }
-
 /// nullopt for a name that means nothing to RocksDB (its file/filename.cc).
 std::optional<std::uint64_t> bytes_max_of(std::string_view name) {
   if (name == kCurrentFile || name == "LOCK" || name == "IDENTITY") return kLineBytesMax;
@@ -27,7 +26,7 @@ std::optional<std::uint64_t> bytes_max_of(std::string_view name) {
       name.starts_with("METADB-")) {
     return kListBytesMax;
   }
-  const std::string_view suffix(std::ranges::find_if_not(name, is_digit), name.end());
+  const std::string_view suffix(std::ranges::find_if_not(name, base::is_digit), name.end());
   if (suffix == name) return std::nullopt;
   if (suffix == ".log") return 0;
   if (suffix == ".sst" || suffix == ".ldb" || suffix == ".blob") return UINT64_MAX;  // by blocks
@@ -58,7 +57,7 @@ Status check_file(env::FileSystem& files, const std::string& path,
         .with("file", path)
         .with("remedy", "nothing is lost: remove this directory, and it is made again");
   };
-  if (std::ranges::count_if(name_in(path), is_digit) > kNumberDigitsMax) {
+  if (std::ranges::count_if(name_in(path), base::is_digit) > kNumberDigitsMax) {
     return damaged("has too high a number");
   }
   const auto info = files.stat(path);

@@ -40,7 +40,6 @@ class StateView {
   bool is_cached() const { return is_cached_; }
 
   const Overlay& overlay() const { return *overlay_; }
-  const State& state() const { return *state_; }
 
  private:
   Status scan_state(std::string_view from, std::string_view prefix,

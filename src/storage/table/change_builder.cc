@@ -10,6 +10,7 @@
 #include <fmt/format.h>
 
 #include "base/util/assert.h"
+#include "base/util/references.h"
 #include "base/value/document_text.h"
 #include "base/value/value_codec.h"
 #include "base/value/value_text.h"
@@ -436,7 +437,8 @@ Error other_ends(const RowWrite& write, const RowImage& stored) {
                    fmt::format("{} \"{}\" already joins \"{}\" to \"{}\"", write.type->name,
                                stored.id, stored.src, stored.dst),
                    *write.type, write.ordinal, stored.id)
-      .with("remedy", "give the edge an id of its own, or move it by loading with --mode replace");
+      .with("remedy",
+            "give the edge an id of its own, or move it by loading with <mode replace>"_refs);
 }
 
 Error exists_already(const RowWrite& write, std::string_view id) {
@@ -458,7 +460,7 @@ Error occurs_twice(const schema::RecordType& type, std::string_view id, std::siz
       .with("remedy",
             type.is_schemaless
                 ? "give each row once; all labels share one set of ids, so tables with overlapping "
-                  "ids each need an ID space, as in --rename 'id=id:ID(Product)'"
+                  "ids each need an ID space, as in <rename 'id=id:ID(Product)'>"_refs
                 : "give each row once");
 }
 

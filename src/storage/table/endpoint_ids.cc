@@ -2,12 +2,12 @@
 #include "storage/table/endpoint_ids.h"
 
 #include <algorithm>
-#include <charconv>
 #include <cstdint>
 #include <utility>
 #include <vector>
 
 #include "base/temporal/iso.h"
+#include "base/util/ascii.h"
 #include "base/value/value_text.h"
 
 namespace braid::table {
@@ -17,10 +17,8 @@ using columnar::ScalarKind;
 
 template <class Number, class Held = Number>
 Value parse_key_number(std::string_view text) {
-  Number number{};
-  const auto parsed = std::from_chars(text.data(), text.data() + text.size(), number);
-  if (parsed.ec != std::errc() || parsed.ptr != text.data() + text.size()) return {};
-  return Held{number};
+  const auto number = base::parse_number<Number>(text);
+  return number ? Value(Held{*number}) : Value();
 }
 
 Value parse_key_date(std::string_view text) {

@@ -8,6 +8,7 @@
 #include "base/budget/budget.h"
 #include "base/env/real.h"
 #include "base/util/assert.h"
+#include "base/util/merge_heap.h"
 
 namespace braid::table {
 namespace {
@@ -183,6 +184,7 @@ class FoldBuilder {
   struct Cursor {
     Source* source;
     FragmentCursor rows;
+    bool is_after(const Cursor& other) const { return rows.id() > other.rows.id(); }
     bool is_live() const {
       return source->deletes == nullptr || !source->deletes->contains(rows.ordinal());
     }
@@ -279,15 +281,9 @@ class FoldBuilder {
       BRAID_TRY(reopen(source));
       auto cursor = std::make_unique<Cursor>(Cursor{&source, FragmentCursor(source.fragment)});
       BRAID_TRY(cursor->rows.seek(""));
-      if (!cursor->rows.valid()) continue;
-      heap_.push_back(std::move(cursor));
-      std::push_heap(heap_.begin(), heap_.end(), is_later);
+      if (cursor->rows.valid()) heap_.push(std::move(cursor));
     }
     return Unit{};
-  }
-
-  static bool is_later(const std::unique_ptr<Cursor>& a, const std::unique_ptr<Cursor>& b) {
-    return a->rows.id() > b->rows.id();
   }
 
   struct Candidate {
@@ -332,18 +328,13 @@ class FoldBuilder {
       if (place) BRAID_TRY(take_row(*source, *place, versions));
     }
     while (!heap_.empty() && heap_.front()->rows.id() == id) {
-      std::pop_heap(heap_.begin(), heap_.end(), is_later);
-      Cursor& cursor = *heap_.back();
+      Cursor& cursor = *heap_.front();
       if (cursor.is_live()) {
         BRAID_TRY(take_row(*cursor.source, cursor.rows.place(), versions));
       }
       BRAID_TRY(cursor.rows.next());
-      if (cursor.rows.valid()) {
-        std::push_heap(heap_.begin(), heap_.end(), is_later);
-      } else {
-        cursor.source->fragment = nullptr;
-        heap_.pop_back();
-      }
+      if (!cursor.rows.valid()) cursor.source->fragment = nullptr;
+      heap_.update_front(cursor.rows.valid());
     }
     return Unit{};
   }
@@ -421,7 +412,7 @@ class FoldBuilder {
   Image::DeltaVersions deltas_;
   std::vector<Source> sources_;
   std::vector<Source*> probed_;
-  std::vector<std::unique_ptr<Cursor>> heap_;
+  base::MergeHeap<Cursor> heap_;
 };
 
 Result<std::optional<Fold>> build_fold(const Image& image, TableId table,

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "base/util/assert.h"
+#include "base/util/merge_heap.h"
 #include "storage/state/keys.h"
 #include "storage/table/effects.h"
 #include "storage/table/written_rows.h"
@@ -227,6 +228,7 @@ class FragmentMerge {
     std::shared_ptr<const DeletionVector> deletes;
     FragmentCursor cursor;
 
+    bool is_after(const Entry& other) const { return cursor.id() > other.cursor.id(); }
     /// On to a row that counts, if it does not stand on one.
     Status skip_deleted() {
       while (deletes != nullptr && cursor.valid() && deletes->contains(cursor.ordinal())) {
@@ -242,30 +244,20 @@ class FragmentMerge {
         Entry{pinned, fragment, std::move(deletes), FragmentCursor(fragment)});
     BRAID_TRY(entry->cursor.seek(first_id));
     BRAID_TRY(entry->skip_deleted());
-    if (!entry->cursor.valid()) return Unit{};
-    heap_.push_back(std::move(entry));
-    std::push_heap(heap_.begin(), heap_.end(), is_later);
+    if (entry->cursor.valid()) heap_.push(std::move(entry));
     return Unit{};
   }
   bool valid() const { return !heap_.empty(); }
   const Entry& front() const { return *heap_.front(); }
   Status next() {
-    std::pop_heap(heap_.begin(), heap_.end(), is_later);
-    BRAID_TRY(heap_.back()->cursor.next());
-    BRAID_TRY(heap_.back()->skip_deleted());
-    if (heap_.back()->cursor.valid()) {
-      std::push_heap(heap_.begin(), heap_.end(), is_later);
-    } else {
-      heap_.pop_back();
-    }
+    BRAID_TRY(heap_.front()->cursor.next());
+    BRAID_TRY(heap_.front()->skip_deleted());
+    heap_.update_front(heap_.front()->cursor.valid());
     return Unit{};
   }
 
  private:
-  static bool is_later(const std::unique_ptr<Entry>& a, const std::unique_ptr<Entry>& b) {
-    return a->cursor.id() > b->cursor.id();
-  }
-  std::vector<std::unique_ptr<Entry>> heap_;
+  base::MergeHeap<Entry> heap_;
 };
 
 }  // namespace

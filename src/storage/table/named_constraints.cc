@@ -27,14 +27,17 @@ const Value& absent_value() {
   return kNull;
 }
 
-bool carries_label(const std::vector<Value>& values, const std::string& label) {
-  const auto is_label = [&](const Value& value) {
-    const auto* const text = value.as<std::string>();
-    return text != nullptr && *text == label;
-  };
+std::span<const Value> labels_in(const std::vector<Value>& values) {
   const Value& column = values[schema::kLabelsProperty];
   const auto* const labels = column.as<Value::List>();
-  return labels != nullptr ? std::ranges::any_of(*labels, is_label) : is_label(column);
+  return labels != nullptr ? std::span(*labels) : std::span(&column, 1);
+}
+
+bool carries_label(const std::vector<Value>& values, const std::string& label) {
+  return std::ranges::any_of(labels_in(values), [&](const Value& value) {
+    const auto* const text = value.as<std::string>();
+    return text != nullptr && *text == label;
+  });
 }
 
 const Value& field_named(const std::vector<Value>& values, const std::string& name) {
@@ -126,12 +129,6 @@ Status validate_declaration(const RowRef& row, const schema::NamedDeclaration& d
     if (!valid) return with_declaration(valid.error(), row.type, &declaration).with("field", name);
   }
   return Unit{};
-}
-
-std::span<const Value> labels_in(const std::vector<Value>& values) {
-  const Value& column = values[schema::kLabelsProperty];
-  const auto* const labels = column.as<Value::List>();
-  return labels != nullptr ? std::span(*labels) : std::span(&column, 1);
 }
 
 const schema::LabelConstraints& constraints_for(const schema::RecordType& type,

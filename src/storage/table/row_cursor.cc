@@ -7,10 +7,6 @@
 namespace braid::table {
 namespace {
 
-constexpr auto kHasLaterId = [](const auto& left, const auto& right) {
-  return left->cursor.id() > right->cursor.id();
-};
-
 std::string_view first_id_in(const PinnedFragment& pinned) { return pinned.pin->summary.first_id; }
 
 Status step_or_seek(FragmentCursor& cursor, std::string_view target) {
@@ -49,18 +45,8 @@ Status RowCursor::open_next_fragment(std::string_view target) {
   BRAID_ASSIGN(auto deletes, image_.deletes_of(pinned));
   Source source{pinned.position, fragment, std::move(deletes), FragmentCursor(fragment)};
   BRAID_TRY(source.cursor.seek(target));
-  if (!source.cursor.valid()) return Unit{};
-  heap_.push_back(std::make_unique<Source>(std::move(source)));
-  std::push_heap(heap_.begin(), heap_.end(), kHasLaterId);
+  if (source.cursor.valid()) heap_.push(std::make_unique<Source>(std::move(source)));
   return Unit{};
-}
-
-void RowCursor::reorder() {
-  if (heap_.back()->cursor.valid()) {
-    std::push_heap(heap_.begin(), heap_.end(), kHasLaterId);
-  } else {
-    heap_.pop_back();
-  }
 }
 
 Status RowCursor::seek(std::string_view target) {
@@ -70,9 +56,8 @@ Status RowCursor::seek(std::string_view target) {
   next_unflushed_ +=
       static_cast<std::size_t>(std::ranges::partition_point(rest, is_before) - rest.begin());
   while (!heap_.empty() && heap_.front()->cursor.id() < target) {
-    std::pop_heap(heap_.begin(), heap_.end(), kHasLaterId);
-    BRAID_TRY(step_or_seek(heap_.back()->cursor, target));
-    reorder();
+    BRAID_TRY(step_or_seek(heap_.front()->cursor, target));
+    heap_.update_front(heap_.front()->cursor.valid());
   }
   while (next_fragment_ < parts_.fragments.size() &&
          first_id_in(parts_.fragments[next_fragment_]) < target)
@@ -110,10 +95,9 @@ Status RowCursor::next() {
       id_ = heap_.front()->cursor.id();
     }
     while (!heap_.empty() && heap_.front()->cursor.id() == id_) {
-      std::pop_heap(heap_.begin(), heap_.end(), kHasLaterId);
-      BRAID_TRY(take_version(*heap_.back(), newest));
-      BRAID_TRY(heap_.back()->cursor.next());
-      reorder();
+      BRAID_TRY(take_version(*heap_.front(), newest));
+      BRAID_TRY(heap_.front()->cursor.next());
+      heap_.update_front(heap_.front()->cursor.valid());
     }
   }
   return Unit{};

@@ -13,6 +13,7 @@
 #include <string_view>
 #include <vector>
 
+#include "base/util/merge_heap.h"
 #include "storage/table/image.h"
 
 namespace braid::table {
@@ -54,11 +55,10 @@ class RowCursor {
     std::shared_ptr<const Fragment> fragment;
     std::shared_ptr<const DeletionVector> deletes;
     FragmentCursor cursor;
+    bool is_after(const Source& other) const { return cursor.id() > other.cursor.id(); }
   };
 
   Status open_next_fragment(std::string_view target);
-  /// Returns the source that was popped to the heap, or drops it at its end.
-  void reorder();
   Status take_version(const Source& source, Position& newest);
 
   const Image& image_;
@@ -66,7 +66,7 @@ class RowCursor {
   std::size_t next_unflushed_ = 0;
   std::size_t next_fragment_ = 0;
   /// The open fragments, all positioned after `id_`.
-  std::vector<std::unique_ptr<Source>> heap_;
+  base::MergeHeap<Source> heap_;
   std::string id_;
   std::optional<RowPointer> pointer_;
 };

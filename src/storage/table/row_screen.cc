@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "storage/table/row_screen.h"
 
+#include "base/util/references.h"
 #include "base/value/value_text.h"
 #include "storage/table/edge_tables.h"
 #include "storage/table/effects.h"
@@ -109,7 +110,7 @@ Status RowScreen::hold(Provisional row) {
                "move an edge")
       .with("resource", "dependent_rows_bytes")
       .with("limit", options_.memory_bytes)
-      .with("remedy", "raise --memory, or load fewer rows at a time");
+      .with("remedy", "raise <memory>, or load fewer rows at a time"_refs);
 }
 
 Status RowScreen::check_endpoints(const RowRef& edge) const {

@@ -123,32 +123,19 @@ Status SpillMap::double_buckets() {
 }
 
 Status SpillMap::set_text(const Key& key, std::string_view text) {
-  base::put_big_endian(texts_, static_cast<std::uint32_t>(text.size()));
-  BRAID_TRY(set(key, text_file_bytes_ + texts_.size()));
-  texts_.append(text);
-  if (texts_.size() < bytes_max_ / 16) return Unit{};
-  if (!text_file_) {
-    BRAID_ASSIGN(text_file_, env::FileHandle::temporary());
-  }
-  BRAID_TRY(text_file_->write_at(text_file_bytes_, texts_));
-  text_file_bytes_ += texts_.size();
-  texts_.clear();
-  return Unit{};
-}
-
-Result<std::string> SpillMap::read_texts(std::uint64_t offset, std::size_t size) const {
-  if (offset >= text_file_bytes_) return texts_.substr(offset - text_file_bytes_, size);
-  BRAID_ASSIGN(std::string bytes, text_file_->read_at(offset, size));
-  if (bytes.size() < size) return Error(ErrorCode::io_error, "a temporary file is truncated");
-  return bytes;
+  std::string size;
+  base::put_big_endian(size, static_cast<std::uint32_t>(text.size()));
+  BRAID_TRY(texts_.append(size));
+  BRAID_TRY(set(key, texts_.size()));
+  return texts_.append(text);
 }
 
 Result<std::optional<std::string>> SpillMap::get_text(const Key& key) const {
   BRAID_ASSIGN(const std::uint64_t offset, get(key));
   if (offset == 0) return std::optional<std::string>();
   BRAID_ASSIGN(const std::string size,
-               read_texts(offset - sizeof(std::uint32_t), sizeof(std::uint32_t)));
-  BRAID_ASSIGN(std::string text, read_texts(offset, base::big_endian_u32(size)));
+               texts_.read_at(offset - sizeof(std::uint32_t), sizeof(std::uint32_t)));
+  BRAID_ASSIGN(std::string text, texts_.read_at(offset, base::big_endian_u32(size)));
   return std::optional(std::move(text));
 }
 

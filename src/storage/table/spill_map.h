@@ -15,7 +15,7 @@
 #include <string_view>
 #include <vector>
 
-#include "base/env/file_handle.h"
+#include "base/env/spool.h"
 #include "base/util/hash.h"
 #include "braid/ids.h"
 #include "braid/result.h"
@@ -31,7 +31,8 @@ class SpillMap {
     std::uint32_t space = 0;
   };
 
-  SpillMap(std::uint64_t seed, std::uint64_t bytes_max) : seed_(seed), bytes_max_(bytes_max) {}
+  SpillMap(std::uint64_t seed, std::uint64_t bytes_max)
+      : seed_(seed), bytes_max_(bytes_max), texts_(bytes_max / 16) {}
 
   /// 0 for a key that was never set.
   Result<std::uint64_t> get(const Key& key) const;
@@ -42,7 +43,9 @@ class SpillMap {
   Result<std::optional<std::string>> get_text(const Key& key) const;
   Status set_text(const Key& key, std::string_view text);
 
-  std::uint64_t memory_bytes() const { return slots_.size() * sizeof(Slot) + texts_.size(); }
+  std::uint64_t memory_bytes() const {
+    return slots_.size() * sizeof(Slot) + texts_.buffer().size();
+  }
 
  private:
   struct Slot {
@@ -59,7 +62,6 @@ class SpillMap {
   Status write_slots(std::uint64_t first, std::span<const Slot> slots);
   Status set_in_file(const Slot& slot);
   Status double_buckets();
-  Result<std::string> read_texts(std::uint64_t offset, std::size_t size) const;
 
   std::uint64_t seed_;
   std::uint64_t bytes_max_;
@@ -68,10 +70,8 @@ class SpillMap {
   std::optional<env::FileHandle> bucket_file_;
   /// A power of two.
   std::uint64_t buckets_ = 1;
-  /// Each text follows its size. `texts_` continues the file.
-  std::optional<env::FileHandle> text_file_;
-  std::uint64_t text_file_bytes_ = 0;
-  std::string texts_;
+  /// Each text follows its size.
+  env::Spool texts_;
 };
 
 }  // namespace braid::table

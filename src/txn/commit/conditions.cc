@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include "base/util/references.h"
 #include "storage/schema/named_rules.h"
 #include "storage/table/conflict_terms.h"
 #include "txn/commit/fences.h"
@@ -89,7 +90,7 @@ Status check_fence(const MutationBatch& batch, const manifest::Branch& branch) {
       .with("actual", fence_text(branch.fence))
       .with("remedy",
             "stop writing, or pass your fence if you own the branch; an administrator can remove a "
-            "fence with \"braid fence clear\"");
+            "fence with \"<@fence clear>\""_refs);
 }
 
 Status check_conditions(const MutationBatch& batch, const std::optional<CommitId>& if_commit,

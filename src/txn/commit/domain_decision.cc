@@ -6,6 +6,7 @@
 #include <string>
 #include <string_view>
 
+#include "base/util/references.h"
 #include "base/value/fields.h"
 #include "txn/commit/conditions.h"
 #include "txn/commit/fences.h"
@@ -34,7 +35,7 @@ class DomainDecider {
           .with("actual", fence_text(head.fence))
           .with("remedy",
                 "stop writing, or pass your fence if you own the scope; an administrator can "
-                "remove a fence with \"braid fence clear\"");
+                "remove a fence with \"<@fence clear>\""_refs);
     }
     decision_.raises_fence = decision_.raises_fence || head.fence < fence;
     const ExpectedVersion& expected = batch_.expected_version;

@@ -60,8 +60,7 @@ Result<std::optional<Position>> DomainView::written_at(std::string_view scope,
   return std::optional(found->position);
 }
 
-Status DomainView::scan(std::string_view scope, const Range& range,
-                        const state::EntryVisitor& visit) const {
+Status DomainView::scan(std::string_view scope, const Range& range, const Visitor& visit) const {
   const std::string prefix = state::domain_entry_prefix(domain_, scope, range.prefix);
   std::optional<std::string> from = prefix;
   if (range.after) {
@@ -73,6 +72,7 @@ Status DomainView::scan(std::string_view scope, const Range& range,
     end = std::min(end, state::domain_version_prefix(domain_, scope, *range.before));
   std::string visited;  // version prefix of the last key whose visible version was found
   int skipped = 0;
+  Status outcome = Unit{};  // of the visitor; what it saw counts as read even if it fails
   const auto step = [&](std::string_view key, std::string_view stored) -> Result<bool> {
     if (key >= end) return false;
     if (budget_ != nullptr) BRAID_TRY(budget_->step(4));
@@ -85,7 +85,10 @@ Status DomainView::scan(std::string_view scope, const Range& range,
     visited = key.substr(0, key.size() - state::kVersionSuffixBytes);
     skipped = 0;
     BRAID_ASSIGN(const auto value, entry_value(stored));
-    if (!value || visit(entry.key, *value)) return true;
+    if (!value) return true;
+    const Result<bool> wants_more = visit(entry.key, *value);
+    if (wants_more && *wants_more) return true;
+    if (!wants_more) outcome = wants_more.error();
     end = past(visited);
     return false;
   };
@@ -100,7 +103,7 @@ Status DomainView::scan(std::string_view scope, const Range& range,
     BRAID_TRY(std::move(status));
   }
   if (reads_ != nullptr) reads_->domains[domain_].ranges.emplace(begin, end);
-  return Unit{};
+  return outcome;
 }
 
 Status DomainView::keep(std::uint64_t bytes) const {

@@ -47,8 +47,9 @@ class DomainView {
     /// Only keys less than this one. The scan does not step over the removed entries beyond it.
     std::optional<std::string_view> before = {};
   };
-  /// Visits the entries of a scope in byte order of their keys, until `visit` returns false.
-  Status scan(std::string_view scope, const Range& range, const state::EntryVisitor& visit) const;
+  using Visitor = std::function<Result<bool>(std::string_view key, std::string_view value)>;
+  /// Visits a scope's entries in byte order of the keys, until `visit` fails or returns false.
+  Status scan(std::string_view scope, const Range& range, const Visitor& visit) const;
   /// Counts a part of a result that no page size limits, until the budget ends.
   Status keep(std::uint64_t bytes) const;
   /// The scopes that have at least one entry, in byte order.

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/util/references.h"
 #include "base/value/fields.h"
 #include "txn/commit/conditions.h"
 #include "txn/commit/group_decision.h"
@@ -142,7 +143,7 @@ Result<std::optional<GroupDecision::Verdict>> GroupDecision::decide_clear(Prepar
   }
   if (clear.fence.epoch == 0) {
     const Error none(ErrorCode::not_found,
-                     "there is no such fence; \"braid fence list\" shows all");
+                     "there is no such fence; \"<@fence list>\" shows all"_refs);
     return name.empty() ? none.with("domain", domain).with("scope", scope)
                         : none.with("branch", name);
   }

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "base/util/coding.h"
+#include "base/util/references.h"
 #include "txn/commit/conditions.h"
 #include "txn/commit/group_decision.h"
 
@@ -66,8 +67,8 @@ Error held_back(const Hold& hold) {
       .with("transaction", hold.transaction)
       .with("prepared_ms", std::to_string(hold.prepared_ms))
       .with("remedy",
-            "retry; if the transaction was interrupted, find its graphs with \"braid transaction "
-            "list\" and run \"braid transaction recover\"");
+            "retry; if the transaction was interrupted, find its graphs with \"<@transaction "
+            "list>\" and run \"<@transaction recover>\""_refs);
 }
 
 Status GroupDecision::check_hold(const PreparedChange* change, BranchIncarnation branch) {

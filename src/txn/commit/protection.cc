@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "base/util/coding.h"
+#include "base/util/references.h"
 #include "txn/commit/conditions.h"
 #include "txn/commit/group_decision.h"
 
@@ -24,8 +25,11 @@ Status check_unprotected(const state::StateView& view, Position position,
   return Error(ErrorCode::precondition_failed, "the branch is protected")
       .with("reason", "protected")
       .with("branch", branch.name)
-      .with("remedy", is_deletion ? "remove its protection before deleting it"
-                                  : "make the change on another branch and open a merge request");
+      .with(
+          "remedy",
+          is_deletion
+              ? "remove its protection before deleting it"
+              : "make the change on another branch and <@request open|open a merge request>"_refs);
 }
 
 Status GroupDecision::check_protection(BranchIncarnation branch, bool is_deletion) {

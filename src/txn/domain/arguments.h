@@ -8,6 +8,8 @@
 #include <initializer_list>
 #include <string_view>
 
+#include "base/util/assert.h"
+#include "base/value/fields.h"
 #include "braid/domain.h"
 #include "braid/result.h"
 
@@ -32,6 +34,14 @@ struct Parameter {
 /// The request must have exactly these arguments, in this order, so that equal requests have equal
 /// digests. `bad_request` {argument}; `resource_limit` {resource, limit, actual}.
 Status check_arguments(const DomainRequest& request, std::initializer_list<Parameter> parameters);
+/// Requires: the request was validated or proposed with this argument.
+template <class T>
+const T& argument(const DomainRequest& request, std::string_view name) {
+  const T* const value = columnar::find_field_as<T>(request.arguments, name);
+  BRAID_ASSERT(value != nullptr);
+  return *value;
+}
+
 /// `unsupported` {domain, name}.
 Error unknown_operation(const DomainRequest& request);
 

@@ -22,8 +22,7 @@ std::optional<Value::Object> EntryBuffer::effect(Value::Object summary) const {
     writer.varint(value ? value->size() + 1 : 0);
     if (value) writer.raw(*value);
   }
-  summary.names.emplace_back("entries");
-  summary.values.emplace_back(Blob{std::move(writer).take()});
+  columnar::append_field(summary, "entries", Blob{std::move(writer).take()});
   return summary;
 }
 

@@ -4,16 +4,12 @@
 #include <array>
 
 #include "txn/domain/blob/blob_domain.h"
-#include "txn/domain/broker/broker_domain.h"
 #include "txn/domain/cross_modal/cross_modal_domain.h"
-#include "txn/domain/fence/fence_domain.h"
 #include "txn/domain/job/job_domain.h"
-#include "txn/domain/kv/kv_domain.h"
 #include "txn/domain/merge/merge_domain.h"
 #include "txn/domain/multi_graph/multi_graph_domain.h"
 #include "txn/domain/outbox/outbox_domain.h"
 #include "txn/domain/review/review_domain.h"
-#include "txn/domain/series/series_domain.h"
 #include "txn/domain/sql/sql_domain.h"
 #include "txn/domain/work/work_domain.h"
 

@@ -9,4 +9,9 @@ namespace braid::domain {
 
 commit::DomainSet registered();
 
+const commit::DomainHandler* broker_handler();
+const commit::DomainHandler* fence_handler();
+const commit::DomainHandler* kv_handler();
+const commit::DomainHandler* series_handler();
+
 }  // namespace braid::domain

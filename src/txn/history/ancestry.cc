@@ -1,23 +1,22 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "txn/history/ancestry.h"
 
-#include <algorithm>
-#include <cctype>
 #include <charconv>
 #include <cstdint>
-#include <map>
 #include <string>
 #include <utility>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "base/util/ascii.h"
 #include "base/util/error_reason.h"
 #include "base/value/value_text.h"
 #include "storage/manifest/hidden_branch.h"
 #include "storage/state/keys.h"
 #include "txn/commit/record.h"
 #include "txn/history/branches.h"
+#include "txn/history/history.h"
 
 namespace braid::history {
 namespace {
@@ -34,12 +33,6 @@ Error no_revision(const manifest::Root& root, std::string_view text) {
   return base::rewritten(as_branch, "there is no such branch, tag or commit", as_branch.details());
 }
 
-std::string upper_case_prefix(std::string_view text) {
-  std::string prefix(text);
-  for (char& c : prefix) c = static_cast<char>(std::toupper(static_cast<unsigned char>(c)));
-  return prefix;
-}
-
 /// The lowest id that begins with the text, if the text has the form of a prefix.
 std::optional<Ulid> lowest_id_with(std::string_view prefix) {
   if (prefix.size() < kPrefixDigitsMin || prefix.size() > kIdDigits) return std::nullopt;
@@ -52,7 +45,7 @@ Result<std::vector<manifest::CommitRef>> commits_with_prefix(const manifest::Roo
   std::vector<manifest::CommitRef> found;
   const std::optional<Ulid> lowest = lowest_id_with(text);
   if (!lowest) return found;
-  const std::string prefix = upper_case_prefix(text);
+  const std::string prefix = base::upper_case(text);
   Status status = Unit{};
   BRAID_TRY(root.view().scan(state::commit_key(CommitId{*lowest}), state::commit_prefix(),
                              [&](std::string_view key, std::string_view value) {
@@ -71,7 +64,7 @@ Result<std::vector<manifest::CommitRef>> commits_with_prefix(const manifest::Roo
 Result<Revision> commit_by_prefix(const manifest::Root& root, std::string_view text) {
   BRAID_ASSIGN(const auto found, commits_with_prefix(root, text));
   if (found.size() == 1) return Revision(found.front());
-  const std::string prefix = upper_case_prefix(text);
+  const std::string prefix = base::upper_case(text);
   if (found.empty()) {
     if (!Ulid::parse(text)) return no_revision(root, text);
     return Error(ErrorCode::not_found, "there is no such commit").with("commit", prefix);
@@ -190,24 +183,47 @@ Error ambiguous_name(std::string_view text, const manifest::Branch& named, const
 
 }  // namespace
 
-Status visit_own_commits(const Store& store, const Revision& head, const Revision& other,
-                         const std::function<Result<bool>(Position, const CommitLinks&)>& visit) {
-  // Whether `other` has the commit. Children have higher positions, so that is final for the
-  // newest.
-  std::map<Position, bool> frontier;
-  if (head) frontier[head->position] = false;
-  if (other) frontier[other->position] = true;
-  while (!std::ranges::all_of(frontier, [](const auto& entry) { return entry.second; })) {
-    BRAID_TRY(store.step_commit());
-    const auto newest = frontier.extract(std::prev(frontier.end()));
-    const bool is_shared = newest.mapped();
-    BRAID_ASSIGN(const CommitLinks links, links_at(store.log, newest.key()));
-    for (const manifest::CommitRef& parent : links.parents) frontier[parent.position] |= is_shared;
-    if (is_shared) continue;
-    BRAID_ASSIGN(const bool goes_on, visit(newest.key(), links));
-    if (!goes_on) break;
+void AncestorWalk::start_at(const Revision& commit, Side side) {
+  sides_ |= side;
+  mark(commit, side);
+}
+
+Result<std::optional<Ancestor>> AncestorWalk::next(Position lowest) {
+  const auto has_every_side = [this] {
+    unsigned sides = 0;
+    for (auto at = frontier_.begin(); at != frontier_.end() && sides != sides_; ++at)
+      sides |= (at->second & kExcluded) == 0 ? at->second : 0;
+    return sides == sides_;
+  };
+  while (has_every_side() && frontier_.rbegin()->first >= lowest) {
+    BRAID_TRY(store_->step_commit());
+    const auto [position, marks] = *frontier_.rbegin();
+    BRAID_ASSIGN(log::Record record, log::read_one(store_->log, position));
+    Result<CommitLinks> links = links_of(record);
+    if (!links) {
+      BRAID_TRY(as_commit(*store_, std::move(record)));  // tells damage from a commit to a domain
+      return std::move(links).error();
+    }
+    frontier_.erase(position);
+    const bool is_excluded = (marks & kExcluded) != 0;
+    for (const manifest::CommitRef& parent : links->parents) {
+      if (has_all_parents_ || is_excluded || parent == links->first_parent()) mark(parent, marks);
+    }
+    if (!is_excluded) return std::optional(Ancestor{std::move(record), *std::move(links), marks});
   }
-  return Unit{};
+  return std::optional<Ancestor>();
+}
+
+Status visit_own_commits(const Store& store, const Revision& head, const Revision& other,
+                         const std::function<Result<bool>(Ancestor&)>& visit) {
+  AncestorWalk walk(store);
+  walk.start_at(head);
+  walk.exclude(other);
+  for (;;) {
+    BRAID_ASSIGN(auto own, walk.next());
+    BRAID_ASSIGN(const bool continues, own ? visit(*own) : Result<bool>(false));
+    if (!continues) return Unit{};
+  }
 }
 
 Result<CommitLinks> links_of(const log::Record& record) {
@@ -247,35 +263,17 @@ Result<std::vector<manifest::CommitRef>> merge_bases(const Store& store, const R
 Result<std::vector<manifest::CommitRef>> merge_bases(const Store& store,
                                                      std::span<const manifest::CommitRef> merged,
                                                      const manifest::CommitRef& other) {
-  constexpr unsigned kBothSides = 3;
-  constexpr unsigned kBelowABase = 4;
+  AncestorWalk walk(store);
+  for (const manifest::CommitRef& commit : merged) walk.start_at(commit);
+  walk.start_at(other, AncestorWalk::kSecondSide);
   std::vector<manifest::CommitRef> bases;
-  // A parent has a lower position than its children, so a commit is complete when it is taken.
-  std::map<Position, std::pair<CommitId, unsigned>> frontier;
-  const auto reach = [&](const manifest::CommitRef& commit, unsigned flags) {
-    frontier.try_emplace(commit.position, commit.id, 0).first->second.second |= flags;
-  };
-  const auto can_still_meet = [&] {
-    unsigned sides = 0;
-    for (const auto& [position, commit] : frontier) {
-      if ((commit.second & kBelowABase) == 0) sides |= commit.second;
-    }
-    return sides == kBothSides;
-  };
-  for (const manifest::CommitRef& commit : merged) reach(commit, 1);
-  reach(other, 2);
-  while (can_still_meet()) {
-    const auto newest = frontier.extract(std::prev(frontier.end()));
-    auto [id, flags] = newest.mapped();
-    if (flags == kBothSides) {
-      bases.push_back({id, newest.key()});
-      flags |= kBelowABase;
-    }
-    BRAID_TRY(store.step_commit());
-    BRAID_ASSIGN(const CommitLinks links, links_at(store.log, newest.key()));
-    for (const manifest::CommitRef& parent : links.parents) reach(parent, flags);
+  for (;;) {
+    BRAID_ASSIGN(const auto at, walk.next());
+    if (!at) return bases;
+    if (at->sides != (AncestorWalk::kFirstSide | AncestorWalk::kSecondSide)) continue;
+    bases.push_back({at->links.meta.id, at->record.position});
+    for (const manifest::CommitRef& parent : at->links.parents) walk.exclude(parent);
   }
-  return bases;
 }
 
 Status check_revision_size(std::string_view text) {

@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // The graph of commits: parents, merge bases and revisions.
-// Threads: any.
+// Threads: any; an AncestorWalk belongs to one.
 #pragma once
 
 #include <functional>
+#include <map>
 #include <optional>
 #include <set>
 #include <span>
@@ -30,6 +31,41 @@ struct CommitLinks {
 Result<CommitLinks> links_of(const log::Record& record);
 Result<CommitLinks> links_at(const log::CommitLog& log, Position position);
 
+struct Ancestor {
+  log::Record record;
+  CommitLinks links;
+  /// The sides of the starts that lead to it.
+  unsigned sides = 0;
+};
+
+/// A cursor over commits and their ancestors, newest first. It reads each record once, on demand.
+class AncestorWalk {
+ public:
+  enum Side : std::uint8_t { kFirstSide = 1, kSecondSide = 2 };
+
+  /// The store outlives the walk.
+  explicit AncestorWalk(const Store& store, bool has_all_parents = true)
+      : store_(&store), has_all_parents_(has_all_parents) {}
+  /// The walk ends as soon as one side has no commits left.
+  void start_at(const Revision& commit, Side side = kFirstSide);
+  /// Omits the commit and its ancestors over all parents.
+  void exclude(const Revision& commit) { mark(commit, kExcluded); }
+  /// Nullopt at the end, or if the next commit is before `lowest`.
+  Result<std::optional<Ancestor>> next(Position lowest = {});
+
+ private:
+  static constexpr unsigned kExcluded = 4;
+  void mark(const Revision& commit, unsigned marks) {
+    if (commit) frontier_[commit->position] |= marks;
+  }
+
+  const Store* store_;
+  bool has_all_parents_;
+  unsigned sides_ = kFirstSide;
+  /// A parent has a lower position than its children, so the marks of the last entry are final.
+  std::map<Position, unsigned> frontier_;
+};
+
 /// The common ancestor, over all parents, that was committed last. No other common ancestor
 /// descends from it. Reads the commits of both sides since then.
 Result<Revision> merge_base(const Store& store, const Revision& first, const Revision& second);
@@ -45,7 +81,7 @@ Result<std::vector<manifest::CommitRef>> merge_bases(const Store& store,
 
 /// Visits the ancestors of `head` that `other` lacks, newest first, until `visit` returns false.
 Status visit_own_commits(const Store& store, const Revision& head, const Revision& other,
-                         const std::function<Result<bool>(Position, const CommitLinks&)>& visit);
+                         const std::function<Result<bool>(Ancestor&)>& visit);
 
 /// `bad_request` for a text that is too long to be a revision.
 Status check_revision_size(std::string_view text);

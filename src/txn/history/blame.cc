@@ -307,10 +307,10 @@ Result<TracedCommit> RowTracer::merged_commit(const Step& merge, TableId table) 
   const auto writes_table = [table](const manifest::TableCounts& counts) {
     return counts.table == table && counts.inserted + counts.updated > 0;
   };
-  const auto visit = [&](Position at, const CommitLinks& links) -> Result<bool> {
-    if (links.parents.size() > 1 || std::ranges::none_of(links.meta.tables, writes_table))
+  const auto visit = [&](Ancestor& own) -> Result<bool> {
+    if (own.links.parents.size() > 1 || std::ranges::none_of(own.links.meta.tables, writes_table))
       return true;
-    BRAID_ASSIGN(const ReadCommit read, read_commit(store_, at));
+    BRAID_ASSIGN(const ReadCommit read, as_commit(store_, std::move(own.record)));
     if (!newest) {
       newest = to_info(store_, root_, read);
     } else if (read.commit.batch.context.principal != newest->principal || image_.may_hide(table)) {

@@ -4,6 +4,7 @@
 #include <string>
 #include <utility>
 
+#include "base/util/references.h"
 #include "base/util/similar_name.h"
 #include "base/value/value_text.h"
 #include "storage/manifest/hidden_branch.h"
@@ -39,7 +40,8 @@ Error no_branch(const manifest::Root& root, std::string_view name) {
       Error(ErrorCode::not_found, "there is no such branch").with("branch", std::string(name));
   if (name.size() > manifest::kBranchNameBytesMax) return error;
   if (root.branch(manifest::tag_branch_name(name)) != nullptr) {
-    return error.with("remedy", "this is a tag: read it with --at, or create a branch from it");
+    return error.with("remedy",
+                      "this is a tag: read it with <at>, or create a branch from it"_refs);
   }
   std::vector<const manifest::Branch*> branches = root.branches.branches_and_tags();
   std::erase_if(branches,

@@ -12,7 +12,7 @@
 #include <vector>
 
 #include "braid/history.h"
-#include "txn/history/written_rows.h"
+#include "txn/history/diff_candidates.h"
 
 namespace braid::history {
 

@@ -122,19 +122,6 @@ Status add_entry(const Store& store, RowHistory& history, const RowVersion& newe
   return store.keep(memory_of(newer.commit) + memory_of(history.entries.back().change));
 }
 
-/// In a schemaless graph the id alone identifies a node or an edge.
-Result<std::vector<TableId>> tables_named(const schema::Schema& schema, const RowName& row) {
-  std::vector<TableId> tables;
-  for (const schema::TypeRef type : schema::types_of(schema)) {
-    if ((type->is_schemaless || type->name == row.type) && type.is_edge == row.is_edge)
-      tables.push_back(type->id);
-  }
-  if (!tables.empty()) return tables;
-  return Error(ErrorCode::bad_request, row.is_edge ? "the schema has no edge type with this name"
-                                                   : "the schema has no node type with this name")
-      .with("type", row.type);
-}
-
 Result<RowHistory> history_in_table(const Store& store, const manifest::Root& root, Revision at,
                                     TableId table, const RowName& row,
                                     const HistoryOptions& options) {
@@ -223,6 +210,18 @@ Result<FeedPage> read_feed(const Store& store, const manifest::Root& root,
     return cursor.error();
   page.cursor = cursor ? *cursor : page.entries.back().commit.id.to_string();
   return page;
+}
+
+Result<std::vector<TableId>> tables_named(const schema::Schema& schema, const RowName& row) {
+  std::vector<TableId> tables;
+  for (const schema::TypeRef type : schema::types_of(schema)) {
+    if ((type->is_schemaless || type->name == row.type) && type.is_edge == row.is_edge)
+      tables.push_back(type->id);
+  }
+  if (!tables.empty()) return tables;
+  return Error(ErrorCode::bad_request, row.is_edge ? "the schema has no edge type with this name"
+                                                   : "the schema has no node type with this name")
+      .with("type", row.type);
 }
 
 Result<RowHistory> row_history(const Store& store, const manifest::Root& root, const RowName& row,

@@ -28,6 +28,9 @@ using ShownRowVisitor = std::function<Status(const CommitDetail&, RowChange)>;
 Result<CommitDetail> visit_commit(const Store& store, const manifest::Root& root,
                                   std::string_view commit, const ShownRowVisitor& visit);
 
+/// The tables that may have the row. In a schemaless graph the id alone identifies it.
+Result<std::vector<TableId>> tables_named(const schema::Schema& schema, const RowName& row);
+
 /// Graph::row_history(). It reads the rows from the commits themselves, so it works for history
 /// that cleanup has expired, except where a bulk write's files are gone.
 Result<RowHistory> row_history(const Store& store, const manifest::Root& root, const RowName& row,

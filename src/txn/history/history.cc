@@ -3,7 +3,6 @@
 #include "txn/history/history.h"
 
 #include <algorithm>
-#include <set>
 
 #include "base/value/convert.h"
 #include "base/value/value_codec.h"
@@ -218,10 +217,14 @@ bool is_in_history(const manifest::Branch& branch, const manifest::CommitMeta& m
 
 Result<ReadCommit> read_commit(const Store& store, Position position) {
   BRAID_ASSIGN(log::Record record, log::read_one(store.log, position));
+  return as_commit(store, std::move(record));
+}
+
+Result<ReadCommit> as_commit(const Store& store, log::Record record) {
   BRAID_ASSIGN(commit::CommitRecord decoded, commit::decode_commit(record, store.graph));
   if (!decoded.receipt.commit) {
     return Error(ErrorCode::corrupt, "a commit's position holds no commit")
-        .with("position", position.value);
+        .with("position", record.position.value);
   }
   return ReadCommit{std::move(record), std::move(decoded)};
 }
@@ -353,35 +356,17 @@ Result<ReadCommit> find_commit(const Store& store, const manifest::Root& root,
   return read;
 }
 
-Result<std::vector<CommitInfo>> list_commits(const Store& store, const manifest::Root& root,
-                                             std::string_view branch, std::uint64_t limit) {
-  BRAID_ASSIGN(const manifest::Branch* found, find_branch(root, branch));
-  std::vector<CommitInfo> commits;
-  std::optional<manifest::CommitRef> at = found->head;
-  while (at && (limit == 0 || commits.size() < limit)) {
-    BRAID_ASSIGN(const ReadCommit read, read_commit(store, at->position));
-    if (!read.commit.meta) return commit::does_not_follow(at->position, "parent");
-    BRAID_ASSIGN(commits.emplace_back(), listed_info(store, root, read));
-    const auto& parents = read.commit.meta->parents;
-    at = parents.empty() ? std::nullopt : std::optional(parents.front());
-  }
-  return commits;
-}
-
 Result<std::vector<CommitInfo>> list_ancestors(const Store& store, const manifest::Root& root,
                                                const HistoryOptions& options) {
   BRAID_ASSIGN(const Revision start, start_of(store, root, options));
-  std::set<Position> frontier;
-  if (start) frontier.insert(start->position);
+  AncestorWalk walk(store, options.all_parents);
+  walk.start_at(start);
   std::vector<CommitInfo> commits;
-  while (!frontier.empty() && (options.limit == 0 || commits.size() < options.limit)) {
-    BRAID_ASSIGN(const ReadCommit read,
-                 read_commit(store, frontier.extract(*frontier.rbegin()).value()));
-    BRAID_ASSIGN(const CommitLinks links, links_of(read.record));
+  while (options.limit == 0 || commits.size() < options.limit) {
+    BRAID_ASSIGN(auto at, walk.next());
+    if (!at) break;
+    BRAID_ASSIGN(const ReadCommit read, as_commit(store, std::move(at->record)));
     BRAID_ASSIGN(commits.emplace_back(), listed_info(store, root, read));
-    if (const Revision first = links.first_parent()) frontier.insert(first->position);
-    if (options.all_parents && !links.parents.empty())
-      frontier.insert(links.parents.back().position);
   }
   return commits;
 }

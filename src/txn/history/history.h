@@ -37,6 +37,7 @@ bool is_in_history(const manifest::Branch& branch, const manifest::CommitMeta& m
 
 /// `corrupt` unless the record is a commit.
 Result<ReadCommit> read_commit(const Store& store, Position position);
+Result<ReadCommit> as_commit(const Store& store, log::Record record);
 /// Under row rules it has no `changes`.
 CommitInfo to_info(const Store& store, const manifest::Root& root, const ReadCommit& read);
 /// With the visible `changes`, as a part of the call's result (Store::keep()).
@@ -62,10 +63,7 @@ Result<std::optional<manifest::CommitRef>> head_at(const Store& store, const man
                                                    const manifest::Branch& branch,
                                                    std::int64_t time_ms);
 
-/// Graph::log().
-Result<std::vector<CommitInfo>> list_commits(const Store& store, const manifest::Root& root,
-                                             std::string_view branch, std::uint64_t limit);
-/// Graph::history().
+/// Graph::log() and Graph::history().
 Result<std::vector<CommitInfo>> list_ancestors(const Store& store, const manifest::Root& root,
                                                const HistoryOptions& options);
 /// Graph::domain_log().

@@ -6,7 +6,6 @@
 #include <charconv>
 #include <iterator>
 #include <span>
-#include <utility>
 
 #include <fmt/format.h>
 
@@ -154,8 +153,7 @@ Result<std::optional<std::string>> stored_origins(const manifest::Root& root, Po
 DomainRequest store_origins(const OriginTexts& texts) {
   DomainRequest request{std::string(kOriginsDomain), "set", std::string(kOriginsScope), {}};
   for (const auto& [merge, text] : texts) {
-    request.arguments.names.push_back(std::to_string(merge.value));
-    request.arguments.values.emplace_back(text);
+    columnar::append_field(request.arguments, std::to_string(merge.value), text);
   }
   return request;
 }

@@ -13,8 +13,8 @@
 #include <vector>
 
 #include "storage/table/written_rows.h"
+#include "txn/history/diff_candidates.h"
 #include "txn/history/id_run.h"
-#include "txn/history/written_rows.h"
 
 namespace braid::history {
 

@@ -36,8 +36,7 @@ RowChange as_row_change(const RowDiff& diff) {
     const Value* const was = columnar::find_field(before.properties, diff.changed_before[i]);
     if (was == nullptr && columnar::find_field(row.properties, diff.changed[i]) == nullptr)
       continue;
-    old.names.push_back(diff.changed[i]);
-    old.values.push_back(was == nullptr ? Value() : *was);
+    columnar::append_field(old, diff.changed[i], was == nullptr ? Value() : *was);
   }
   return out;
 }

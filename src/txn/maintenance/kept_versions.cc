@@ -6,7 +6,6 @@
 #include <set>
 #include <utility>
 
-#include "storage/manifest/hidden_branch.h"
 #include "txn/commit/intent_change.h"
 #include "txn/maintenance/cleanup_cache.h"
 

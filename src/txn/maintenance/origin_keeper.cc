@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "txn/history/blame.h"
-#include "txn/history/written_rows.h"
+#include "txn/history/diff_candidates.h"
 #include "txn/maintenance/cleanup_cache.h"
 #include "txn/write/write_operation.h"
 

@@ -230,7 +230,7 @@ Result<history::IdMerge> BulkMerge::ids_to_write(TableId table) {
   if (!rows_.is_aligned(table)) {
     BRAID_ASSIGN(ids, candidates(tables_.at(table), !rows_.alignment(table).new_indexes.empty()));
   }
-  auto repaired = std::make_shared<history::IdSet>(store_);
+  auto repaired = std::make_shared<history::ChargedIds>(store_);
   for (const auto& [id, row] : draft_.rows(table)) {
     if (row.is_changed()) BRAID_TRY(repaired->insert(id));
   }

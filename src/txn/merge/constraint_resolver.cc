@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "txn/merge/constraint_resolver.h"
 
-#include <algorithm>
 #include <set>
 #include <string>
 #include <vector>
@@ -211,7 +210,7 @@ Result<Value> resolution_value(const schema::RecordType& type, std::size_t prope
   columnar::append_json(json, is_time ? as_instants(value) : value, {.blob_prefix = true});
   if (base::utf8_end(json) != json.size())
     return Error(ErrorCode::type_error, "the value is not UTF-8");
-  load::JsonCursor cursor(json);
+  columnar::JsonCursor cursor(json);
   Value converted;
   if (const auto problem = load::read_value(cursor, type.properties[property].type, converted)) {
     return Error(problem->code, problem->message)

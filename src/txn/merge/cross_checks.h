@@ -6,7 +6,7 @@
 // Threads: one.
 #pragma once
 
-#include "txn/history/written_rows.h"
+#include "txn/history/diff_candidates.h"
 #include "txn/merge/draft.h"
 #include "txn/merge/merged_rows.h"
 

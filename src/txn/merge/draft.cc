@@ -89,24 +89,21 @@ bool Draft::is_index_kept(TableId table, std::uint32_t constraint) const {
 Status Draft::adopt_table(const schema::RecordType& before, bool is_edge, const SchemaStep& step) {
   const schema::RecordType* const after = table::type_of(schema_, before.id);
   if (after == &before) return Unit{};
-  const std::vector<std::uint32_t> new_indexes = step.new_indexes(before.id);
-  const bool is_tightened = step.tightens_values(before.id);
-  const bool drops = table::drops_values(before, after);
-  const bool has_new_endpoints = step.changes_endpoints(before.id);
-  if (!drops && !is_tightened && !has_new_endpoints && new_indexes.empty()) return Unit{};
+  const TableStep change = step.of(before.id);
+  if (!change.needs_scan()) return Unit{};
   depend_on(before.id);
   return stored_.uncached().scan(before.id, [&](const table::StoredRow& stored) -> Status {
     BRAID_TRY(store_.step_row());
-    if (drops) hash_.drop(before, is_edge, stored.row, after);
+    if (change.drops_values) hash_.drop(before, is_edge, stored.row, after);
     if (after == nullptr) return Unit{};
     const table::RowImage converted = table::convert_row(stored.row, before, *after);
     const bool is_reindexed =
         std::ranges::any_of(table::uniques_for(*after, converted), [&](std::uint32_t i) {
-          return std::ranges::binary_search(new_indexes, i) &&
+          return std::ranges::binary_search(change.new_indexes, i) &&
                  table::unique_tuple(*after, after->uniques[i], converted).has_value();
         });
-    if (is_reindexed || has_new_endpoints ||
-        (is_tightened && !check_values(*after, converted, store_))) {
+    if (is_reindexed || change.changes_endpoints ||
+        (change.tightens_values && !check_values(*after, converted, store_))) {
       BRAID_ASSIGN(Row* const row, enter(before.id, stored.row.id, stored));
       row->is_rechecked = true;
       row->is_reindexed = is_reindexed;

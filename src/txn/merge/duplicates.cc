@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "txn/merge/duplicates.h"
-
+// Finds the rows that a merge would keep twice although they are likely to be one entity.
 #include <algorithm>
 #include <functional>
 #include <map>
@@ -11,6 +10,7 @@
 #include "storage/table/schemaless_row.h"
 #include "storage/table/sort_key.h"
 #include "txn/merge/draft.h"
+#include "txn/merge/join.h"
 #include "txn/merge/merge_rules.h"
 #include "txn/merge/new_rows.h"
 

@@ -35,11 +35,11 @@ class HiddenChanges {
   Status run() {
     if (watched_.empty()) return Unit{};
     std::set<Position> commits;
-    const auto note = [&](Position position, const history::CommitLinks& links) {
-      if (links.parents.size() == 1 &&
-          std::ranges::any_of(links.meta.tables,
+    const auto note = [&](const history::Ancestor& own) {
+      if (own.links.parents.size() == 1 &&
+          std::ranges::any_of(own.links.meta.tables,
                               [this](const auto& counts) { return is_suspect(counts); }))
-        commits.insert(position);
+        commits.insert(own.record.position);
       return true;
     };
     BRAID_TRY(history::visit_own_commits(draft_.store(), head(side_).branch.head,

@@ -13,4 +13,8 @@ namespace braid::merge {
 Result<MergePlan> plan_join(const history::Store& store, const history::CommitView& source,
                             const review::Join& what);
 
+/// Sets MergeResult::duplicates of a plan. The search is bounded, and gives up if memory runs out.
+Status find_duplicates(const history::Store& store, const history::CommitView& target,
+                       MergeResult& plan);
+
 }  // namespace braid::merge

@@ -2,7 +2,6 @@
 #include "txn/merge/joined_inputs.h"
 
 #include <algorithm>
-#include <optional>
 #include <span>
 #include <utility>
 
@@ -124,11 +123,12 @@ class JoinFollower {
   using Row = std::pair<const TypeSlot*, std::string>;
 
   Status read_joins(Side side) {
-    const auto visit = [&](Position position, const history::CommitLinks& links) -> Result<bool> {
+    const auto visit = [&](const history::Ancestor& own) -> Result<bool> {
+      const history::CommitLinks& links = own.links;
       if (links.parents.size() == 1 && std::ranges::any_of(links.meta.tables, [](const auto& rows) {
             return rows.removed > 0 && rows.removed == rows.inserted;
           }))
-        BRAID_TRY(read_join(side, position, links.meta));
+        BRAID_TRY(read_join(side, own.record, links.meta));
       return true;
     };
     for (const history::CommitView* const head : inputs_.of(side).commits()) {
@@ -138,8 +138,7 @@ class JoinFollower {
     return Unit{};
   }
 
-  Status read_join(Side side, Position position, const manifest::CommitMeta& meta) {
-    BRAID_ASSIGN(const log::Record record, log::read_one(store_.log, position));
+  Status read_join(Side side, const log::Record& record, const manifest::CommitMeta& meta) {
     BRAID_ASSIGN(const auto entries, commit::joined_rows_of(record));
     if (entries.empty()) return Unit{};
     if (slots_.empty()) {

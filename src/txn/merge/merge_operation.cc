@@ -5,11 +5,12 @@
 #include <string>
 #include <utility>
 
+#include "base/util/references.h"
 #include "txn/commit/conditions.h"
 #include "txn/commit/protection.h"
 #include "txn/history/history.h"
 #include "txn/merge/bulk_writer.h"
-#include "txn/merge/duplicates.h"
+#include "txn/merge/join.h"
 #include "txn/merge/merge_rules.h"
 #include "txn/merge/merge_session.h"
 #include "txn/merge/request_endings.h"
@@ -74,7 +75,7 @@ Error base_error(const Error& error) {
   if (error.code() != ErrorCode::history_reclaimed || commit == nullptr) return error;
   return Error(ErrorCode::history_reclaimed, "cleanup has removed the merge base")
       .with("commit", *commit)
-      .with("remedy", "cherry-pick the commits of the source instead");
+      .with("remedy", "<@cherry-pick|cherry-pick the commits of the source> instead"_refs);
 }
 
 Result<MergePlan> plan_branch_merge(const history::Store& store, const CommitView& target,
@@ -130,7 +131,7 @@ Result<MergeSession> session_for(const std::optional<MergeSession>& pending,
                "a manual merge of another source is pending on this branch")
       .with("branch", options.branch)
       .with("source", session.source)
-      .with("remedy", "finish that merge, or abort it");
+      .with("remedy", "finish that merge, or <@branch abort|abort it>"_refs);
 }
 
 Status check_source_commit(std::string_view source, const MergeResult& plan,
@@ -216,7 +217,9 @@ Status check_resolution(const ConflictResolution& resolution,
   if (conflict == conflicts.end()) {
     return Error(ErrorCode::not_found, "the pending merge has no conflict with this id")
         .with("conflict", resolution.conflict)
-        .with("remedy", "list the conflicts again; an id changes when one of its values does");
+        .with("remedy",
+              "<@branch conflicts|list the conflicts> again; an id changes when one of its values "
+              "does"_refs);
   }
   const bool is_about_a_value = conflict->kind == Kind::kDivergentInsert ||
                                 conflict->kind == Kind::kDivergentUpdate ||
@@ -370,7 +373,7 @@ Result<PendingMerge> pending_merge(const history::Store& store, const CommitView
       !source && source.error().code() == ErrorCode::not_found) {
     return Error(ErrorCode::not_found, "the source of the pending merge no longer exists")
         .with("source", session.source)
-        .with("remedy", "abort the merge");
+        .with("remedy", "<@branch abort|abort the merge>"_refs);
   }
   BRAID_ASSIGN(MergePlan plan, plan_branch_merge(store, target, session, MergeStrategy::kManual));
   return PendingMerge{session.source, session.delete_source, std::move(plan.result)};

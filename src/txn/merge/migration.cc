@@ -9,7 +9,6 @@
 #include "storage/table/row_cursor.h"
 #include "txn/merge/conversion.h"
 #include "txn/merge/merged_rows.h"
-#include "txn/merge/schema_step.h"
 
 namespace braid::merge {
 namespace {
@@ -54,14 +53,6 @@ Result<table::StoredRow> take_row(const table::Image& image, TableId table,
 }
 
 }  // namespace
-
-/// What the new schema requires of the rows of one table.
-struct Migration::TableStep {
-  schema::TypeRef type;
-  bool tightens_values = false;
-  bool changes_endpoints = false;
-  std::vector<std::uint32_t> new_indexes = {};
-};
 
 Migration::Migration(history::Store store, const table::Image& stored,
                      std::shared_ptr<const schema::Catalog> catalog)
@@ -135,14 +126,10 @@ Status Migration::check_tables(MigrationChecks& checks, SchemaPlan& plan) {
     const TableId id = before->id;
     const schema::TypeRef after{table::type_of(schema_, id), before.is_edge};
     if (after.record == before.record && !checks.is_counted(id)) continue;
-    const TableStep step{after, change.tightens_values(id), change.changes_endpoints(id),
-                         change.new_indexes(id)};
-    const bool drops = table::drops_values(*before.record, after.record);
-    if (!drops && !step.tightens_values && !step.changes_endpoints && step.new_indexes.empty() &&
-        !checks.is_counted(id))
-      continue;
+    const TableStep step = change.of(id);
+    if (!step.needs_scan() && !checks.is_counted(id)) continue;
     BRAID_TRY(scan(id, [&](table::RowImage row) -> Result<std::optional<TableId>> {
-      if (drops) {
+      if (step.drops_values) {
         hash_.drop(*before.record, before.is_edge, row, after.record);
         note_dropped(stored_.schema(), before, after, row, plan.dropped_data);
       }

@@ -16,6 +16,7 @@
 #include "braid/merge.h"
 #include "txn/merge/migration_checks.h"
 #include "txn/merge/row_files.h"
+#include "txn/merge/schema_step.h"
 
 namespace braid::merge {
 
@@ -42,7 +43,6 @@ class Migration {
   Result<WrittenMerge> write_files(const write::Writer& writer, const Ulid& operation);
 
  private:
-  struct TableStep;
   /// Consecutive stored rows that go to one table.
   struct Range {
     TableId table;

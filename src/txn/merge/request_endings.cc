@@ -6,7 +6,6 @@
 #include "base/value/fields.h"
 #include "txn/commit/conditions.h"
 #include "txn/commit/protection.h"
-#include "txn/domain/review/review_domain.h"
 #include "txn/domain/review/review_records.h"
 #include "txn/history/ancestry.h"
 #include "txn/write/branch_operation.h"

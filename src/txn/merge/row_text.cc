@@ -2,7 +2,6 @@
 #include "txn/merge/row_text.h"
 
 #include <algorithm>
-#include <map>
 #include <set>
 #include <vector>
 

@@ -8,6 +8,7 @@
 #include <tuple>
 #include <utility>
 
+#include "base/util/ascii.h"
 #include "base/value/convert.h"
 #include "txn/merge/attribute_merge.h"
 #include "txn/merge/edge_groups.h"
@@ -273,7 +274,7 @@ class DefinitionMerger {
 
   static std::string name_key(const PropertySlot& slot) { return slot.merged->name; }
   static std::string name_key(const TypeSlot& slot) {
-    return slot.is_edge ? "edge " + schema::folded_name(slot.merged->name) : slot.merged->name;
+    return slot.is_edge ? "edge " + base::lower_case(slot.merged->name) : slot.merged->name;
   }
 
   /// Two definitions with one name both become what the winner has: renamed, or absent.
@@ -321,7 +322,7 @@ class DefinitionMerger {
       *value = Value();
       for (const std::size_t i : {clash.first, clash.second}) {
         if (!slots[i].sides[side] ||
-            schema::folded_name(slots[i].sides[side]->name) != schema::folded_name(name))
+            base::lower_case(slots[i].sides[side]->name) != base::lower_case(name))
           continue;
         *value = declaration(type.value_or(i), type ? std::optional(i) : std::nullopt, side);
       }

@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "base/util/references.h"
 #include "base/value/convert.h"
 #include "storage/schema/load_declaration.h"
 #include "storage/schema/named_syntax.h"
@@ -190,7 +191,7 @@ Result<SchemaResult> apply_schema(const write::Writer& writer, std::string_view 
     const bool is_conversion = converts(target, text);
     if (is_conversion && !options.convert) {
       return Error(ErrorCode::unsupported, "the graph is schemaless, and this schema is typed")
-          .with("remedy", "to convert the graph, use \"braid schema apply --convert\"");
+          .with("remedy", "to convert the graph, use \"<@schema apply <convert>>\""_refs);
     }
     BRAID_ASSIGN(PlannedMigration migration, plan_migration(store, target, text));
     if (!migration.plan.violations.empty()) return violated(migration.plan);
@@ -201,13 +202,13 @@ Result<SchemaResult> apply_schema(const write::Writer& writer, std::string_view 
                      fmt::format("the new schema drops {}",
                                  fmt::join(migration.plan.dropped_data, ", ")))
             .with("remedy",
-                  "to keep an index or constraint, copy its line from `braid schema show`");
+                  "to keep an index or constraint, copy its line from `<@schema show>`"_refs);
       }
       if (is_conversion) {
         return Error(ErrorCode::confirmation_required,
                      fmt::format("the conversion drops {}",
                                  fmt::join(migration.plan.dropped_data, ", ")))
-            .with("remedy", "start from the schema that \"braid schema propose\" prints");
+            .with("remedy", "start from the schema that \"<@schema propose>\" prints"_refs);
       }
       const bool is_node = target.image.schema().node_type(first) != nullptr;
       return Error(ErrorCode::confirmation_required,

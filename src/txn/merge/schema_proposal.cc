@@ -11,6 +11,8 @@
 #include <fmt/ranges.h>
 
 #include "base/env/random.h"
+#include "base/util/ascii.h"
+#include "storage/schema/named_syntax.h"
 #include "storage/schema/printer.h"
 #include "storage/schema/schema.h"
 #include "storage/table/schemaless_row.h"
@@ -94,17 +96,9 @@ struct TypeSurvey {
   std::set<std::pair<const TypeSurvey*, const TypeSurvey*>> endpoints;
 };
 
-bool is_schema_word(const std::string& name) {
-  const auto is_letter = [](char c) {
-    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || c == '_';
-  };
-  return !name.empty() && is_letter(name.front()) &&
-         std::ranges::all_of(name, [&](char c) { return is_letter(c) || (c >= '0' && c <= '9'); });
-}
-
 /// Asks the resolver, which knows the reserved names.
 bool is_property_word(const std::string& name, bool is_edge) {
-  return is_schema_word(name) &&
+  return base::is_identifier(name) &&
          schema::make_catalog((is_edge ? "node N {} edge E: N -> N {" : "node N {") + name +
                               ": Bool}")
              .ok();
@@ -243,7 +237,7 @@ class SchemaProposer {
     std::multimap<std::size_t, Surveys::value_type*> by_size;
     for (Surveys::value_type& entry : nodes_) {
       for (const std::string& label : entry.first) ++uses[label];
-      if (std::ranges::all_of(entry.first, is_schema_word))
+      if (std::ranges::all_of(entry.first, base::is_identifier))
         by_size.emplace(entry.first.size(), &entry);
     }
     for (const auto& [size, entry] : by_size) {
@@ -313,8 +307,8 @@ class SchemaProposer {
       if (pairs.empty() || pairs.size() > schema::kEdgePairsMax) {
         note(fmt::format("Omitted: the edges {} join {} pairs of node types", type.name,
                          pairs.size()));
-      } else if (!is_schema_word(type.name) ||
-                 !folded.insert(schema::folded_name(type.name)).second) {
+      } else if (!base::is_identifier(type.name) ||
+                 !folded.insert(base::lower_case(type.name)).second) {
         note(fmt::format(
             "Omitted: the edges {} need a valid name that differs from others in more than case",
             type.name));

@@ -12,16 +12,22 @@ SchemaStep::SchemaStep(const schema::Schema& before, const schema::Schema& after
   if (&before != &after) changes_ = schema::list_changes(before, after);
 }
 
-bool SchemaStep::tightens_values(TableId table) const {
+TableStep SchemaStep::of(TableId table) const {
   const schema::RecordType* const was = table::type_of(before_, table);
   const schema::RecordType* const is = table::type_of(after_, table);
-  if (was == nullptr || is == nullptr) return false;
   const bool is_edge = after_.edge_type(table) != nullptr;
-  return has_new_required(*was, *is) ||
-         std::ranges::any_of(changes_, [&](const SchemaChange& change) {
-           return change.kind == SchemaChange::Kind::kTighten && change.type == is->name &&
-                  change.is_edge == is_edge && !change.property.empty();
-         });
+  if (was == nullptr) return {{is, is_edge}};
+  const auto tightens = [&](const SchemaChange& change) {
+    return change.kind == SchemaChange::Kind::kTighten && change.type == is->name &&
+           change.is_edge == is_edge && !change.property.empty();
+  };
+  const bool is_tightened =
+      is != nullptr && (has_new_required(*was, *is) || std::ranges::any_of(changes_, tightens));
+  return {{is, is_edge},
+          is_tightened,
+          changes_endpoints(table),
+          table::drops_values(*was, is),
+          new_indexes(table)};
 }
 
 bool SchemaStep::changes_endpoints(TableId table) const {
@@ -69,13 +75,12 @@ bool SchemaStep::extends(TableId table) const {
   const schema::RecordType* const was = table::type_of(before_, table);
   const schema::RecordType* const is = table::type_of(after_, table);
   if (was == nullptr) return true;
-  if (is == nullptr || table::drops_values(*was, is) || was->uniques.size() != is->uniques.size())
-    return false;
+  if (is == nullptr || was->uniques.size() != is->uniques.size()) return false;
   const schema::EdgeType* const edge = after_.edge_type(table);
   if (edge != nullptr && edge->cardinality.limits() &&
       edge->table_count != before_.edge_type(table)->table_count)
     return false;
-  return !tightens_values(table) && !changes_endpoints(table) && new_indexes(table).empty();
+  return !of(table).needs_scan();
 }
 
 }  // namespace braid::merge

@@ -11,13 +11,27 @@
 
 namespace braid::merge {
 
+struct TableStep {
+  /// In the later schema, if that has the table.
+  schema::TypeRef type;
+  bool tightens_values = false;
+  bool changes_endpoints = false;
+  bool drops_values = false;
+  std::vector<std::uint32_t> new_indexes = {};
+
+  bool rechecks_rows() const {
+    return tightens_values || changes_endpoints || !new_indexes.empty();
+  }
+  bool needs_scan() const { return drops_values || rechecks_rows(); }
+};
+
 class SchemaStep {
  public:
   /// Both outlive this.
   SchemaStep(const schema::Schema& before, const schema::Schema& after);
 
-  // These three are false or empty unless both schemas have the table.
-  bool tightens_values(TableId table) const;
+  TableStep of(TableId table) const;
+  // These two are false or empty unless both schemas have the table.
   bool changes_endpoints(TableId table) const;
   /// The unique constraints that cannot use the stored index.
   std::vector<std::uint32_t> new_indexes(TableId table) const;

@@ -53,10 +53,10 @@ TableAlignments align_tables(const MergeInputs& inputs, const schema::Schema& re
     alignment.is_aligned =
         keeps_identity(entry.second, written) &&
         std::ranges::all_of(steps, [id](const SchemaStep& step) { return step.extends(id); });
-    alignment.new_indexes = from_ours.new_indexes(id);
-    alignment.rechecks_endpoints = from_ours.changes_endpoints(id);
-    alignment.rechecks_rows = from_ours.tightens_values(id) || alignment.rechecks_endpoints ||
-                              !alignment.new_indexes.empty();
+    const TableStep change = from_ours.of(id);
+    alignment.new_indexes = change.new_indexes;
+    alignment.rechecks_endpoints = change.changes_endpoints;
+    alignment.rechecks_rows = change.rechecks_rows();
     alignment.rechecks_sources = from_ours.tightens_cardinality(id);
   }
   // The tables of an edge type share a @card, so they are treated alike.

@@ -7,17 +7,14 @@
 
 #include "base/columns/arrow/sink.h"
 #include "base/env/env.h"
-#include "base/env/file_handle.h"
-#include "base/env/spill_space.h"
 #include "storage/index/packed_adjacency.h"
 
 namespace braid::merge {
 
 class TemporaryFragments::File final : public table::FragmentTarget, private columnar::arrow::Sink {
  public:
-  File(TemporaryFragments& owner, env::FileHandle handle,
-       std::shared_ptr<const schema::RecordType> type, bool is_edge)
-      : owner_(owner), handle_(std::move(handle)), type_(std::move(type)), is_edge_(is_edge) {}
+  File(TemporaryFragments& owner, std::shared_ptr<const schema::RecordType> type, bool is_edge)
+      : owner_(owner), spool_(0, owner.space_), type_(std::move(type)), is_edge_(is_edge) {}
 
   Status open(const table::FragmentOptions& options) {
     BRAID_ASSIGN(writer_, table::FragmentWriter::begin(*this, *type_, is_edge_, options));
@@ -30,8 +27,8 @@ class TemporaryFragments::File final : public table::FragmentTarget, private col
     table::Pin pin;
     BRAID_ASSIGN(pin.summary, writer_->finish());
     pin.table = type_->id;
-    pin.size_bytes = size_bytes_;
-    BRAID_ASSIGN(const auto mapped, env::real_env().files.map(handle_.path()));
+    pin.size_bytes = spool_.size();
+    BRAID_ASSIGN(const auto mapped, env::real_env().files.map(spool_.file()->path()));
     Finished made;
     BRAID_ASSIGN(made.rows, table::Fragment::open(mapped->bytes(), mapped, type_, is_edge_));
     const env::Lock lock(owner_.mutex_);
@@ -46,37 +43,21 @@ class TemporaryFragments::File final : public table::FragmentTarget, private col
   }
 
  private:
-  Status append(std::string_view bytes) override {
-    env::SpillSpace& space = env::spill_space();
-    owner_.file_bytes_ += bytes.size();
-    const std::uint64_t used = space.bytes_used += bytes.size();
-    if (used > space.bytes_max) {
-      return Error(ErrorCode::unavailable,
-                   "the merged rows do not fit into the space for temporary files")
-          .with("resource", "total_query_temporary_bytes")
-          .with("limit", space.bytes_max.load())
-          .with("remedy", "try again later, or raise the limit");
-    }
-    return handle_.write_at(std::exchange(size_bytes_, size_bytes_ + bytes.size()), bytes);
-  }
+  Status append(std::string_view bytes) override { return spool_.append(bytes); }
 
   TemporaryFragments& owner_;
-  const env::FileHandle handle_;
+  env::Spool spool_;
   const std::shared_ptr<const schema::RecordType> type_;
   const bool is_edge_;
-  std::uint64_t size_bytes_ = 0;
   std::unique_ptr<table::FragmentWriter> writer_;
 };
-
-TemporaryFragments::~TemporaryFragments() { env::spill_space().bytes_used -= file_bytes_; }
 
 Result<std::unique_ptr<table::FragmentTarget>> TemporaryFragments::begin(
     std::shared_ptr<const schema::RecordType> type, bool is_edge, table::FragmentOptions options) {
   options.with_compact_vectors = true;
   options.with_statistics = true;
   options.packed_rows_min = 1;  // for PackedAdjacency, which is built on its first use
-  BRAID_ASSIGN(env::FileHandle handle, env::FileHandle::temporary());
-  auto file = std::make_unique<File>(*this, std::move(handle), std::move(type), is_edge);
+  auto file = std::make_unique<File>(*this, std::move(type), is_edge);
   BRAID_TRY(file->open(options));
   return std::unique_ptr<table::FragmentTarget>(std::move(file));
 }

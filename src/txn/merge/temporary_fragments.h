@@ -4,13 +4,13 @@
 // Threads: any, but no fragment is read until all are finished.
 #pragma once
 
-#include <atomic>
 #include <cstdint>
 #include <map>
 #include <memory>
 #include <string>
 
 #include "base/env/mutex.h"
+#include "base/env/spool.h"
 #include "storage/table/fold_builder.h"
 #include "storage/table/layers.h"
 
@@ -21,9 +21,6 @@ class TemporaryFragments final : public table::FragmentSource {
   /// `stored` outlives it, and has no file that is named by `id`.
   TemporaryFragments(const table::FragmentSource& stored, const Ulid& id)
       : stored_(stored), id_(id) {}
-  ~TemporaryFragments() override;
-  TemporaryFragments(const TemporaryFragments&) = delete;
-  TemporaryFragments& operator=(const TemporaryFragments&) = delete;
 
   /// The fragment can be read only as this type.
   Result<std::unique_ptr<table::FragmentTarget>> begin(
@@ -53,7 +50,9 @@ class TemporaryFragments final : public table::FragmentSource {
 
   const table::FragmentSource& stored_;
   const Ulid id_;
-  std::atomic<std::uint64_t> file_bytes_ = 0;
+  const std::shared_ptr<env::SpaceCharge> space_ = std::make_shared<env::SpaceCharge>(
+      Error(ErrorCode::unavailable, "the merged rows do not fit into the space for temporary files")
+          .with("remedy", "try again later, or raise the limit"));
   /// Orders the writers of `finished_`.
   env::Mutex mutex_;
   /// By Pin::object.

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "txn/merge/type_definition.h"
 
-#include <algorithm>
-
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 

@@ -11,7 +11,7 @@
 #include "storage/table/edge_tables.h"
 #include "storage/table/effects.h"
 #include "storage/table/named_constraints.h"
-#include "txn/history/written_rows.h"
+#include "txn/history/diff_candidates.h"
 #include "txn/merge/merged_rows.h"
 
 namespace braid::merge {
@@ -120,7 +120,7 @@ class TypeCheck {
   }
 
   /// Adds the nodes whose number of edges may be wrong.
-  Status add_sources(history::IdSet& sources) {
+  Status add_sources(history::ChargedIds& sources) {
     const schema::NodeType& nodes = end_type(Direction::kOut);
     if (draft_.has_new_cardinality(type_->id) && draft_.is_stored(nodes.id)) {
       draft_.depend_on(nodes.id);
@@ -148,7 +148,7 @@ class TypeCheck {
     const auto tables = table::tables_with_same_source(draft_.schema(), *type_.edge());
     if (tables.front() != type_.edge()) return Unit{};  // the check of the first table covers all
     std::multimap<std::string_view, std::pair<TableId, std::string_view>> drafted;
-    history::IdSet sources(draft_.store());
+    history::ChargedIds sources(draft_.store());
     for (const schema::EdgeType* counted : tables) {
       for (const auto& [id, row] : draft_.rows(counted->id)) {
         if (row.after)

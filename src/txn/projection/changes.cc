@@ -3,6 +3,7 @@
 
 #include <fmt/format.h>
 
+#include "base/util/references.h"
 #include "storage/schema/evolution.h"
 #include "txn/history/history.h"
 
@@ -67,8 +68,9 @@ Status ChangesProjection::read(const manifest::Root& root, const ChangeFilter& f
       return Error(ErrorCode::feed_gap, "the rows of a bulk write are no longer stored")
           .with("sequence", meta->sequence.value)
           .with("branch", write.commit.batch.scope.name)
-          .with("remedy", fmt::format("start again from a baseline, or skip it with --after {}",
-                                      meta->sequence.value));
+          .with("remedy",
+                fmt::format("start again from a baseline, or skip it with <after {}>"_refs,
+                            meta->sequence.value));
     }
     if (!detail) return detail.error();
     if (!filter.type.empty() && !keep_type(*detail, filter.type)) return true;

@@ -3,6 +3,7 @@
 #include <numeric>
 #include <utility>
 
+#include "base/util/references.h"
 #include "storage/schema/transitive.h"
 #include "txn/projection/reasoning.h"
 
@@ -21,7 +22,7 @@ Result<ReasoningProjection::ClosurePointer> closure_named(const ReasoningProject
   if (!schema::is_transitive(*edge)) {
     return Error(ErrorCode::bad_request, "this edge type is not transitive")
         .with("type", name)
-        .with("remedy", "add @transitive to it with \"braid schema apply\"");
+        .with("remedy", "add @transitive to it with \"<@schema apply>\""_refs);
   }
   auto stored = projection.stored(branch, image.schema(), *edge);
   if (!stored || *stored != nullptr) return stored;

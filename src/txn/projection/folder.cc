@@ -5,6 +5,8 @@
 
 #include <fmt/format.h>
 
+#include "base/util/references.h"
+
 namespace braid::projection {
 namespace {
 
@@ -45,7 +47,8 @@ Error Folder::unusable(std::string_view file, const Error& cause) const {
   return cause.prefixed(fmt::format("the {} projection cannot be used", name_))
       .with("projection", name_)
       .with("file", path_of(file))
-      .with("remedy", fmt::format("run \"braid projection rebuild GRAPH {}\"", name_));
+      .with("remedy",
+            fmt::format("run \"<@projection rebuild <graph|GRAPH> <name {0}|{0}>>\""_refs, name_));
 }
 
 Status Folder::refuse_links() const {

@@ -10,6 +10,7 @@
 #include "storage/schema/evolution.h"
 #include "storage/table/conversion_point.h"
 #include "txn/commit/committed_rows.h"
+#include "txn/history/feed.h"
 #include "txn/history/history.h"
 #include "txn/projection/audit.h"
 
@@ -151,16 +152,9 @@ Result<LogIndex::Keys> LineageProjection::keys_of(const manifest::Root& root,
 
 Result<Lineage> LineageProjection::read(const manifest::Root& root, const manifest::Branch& branch,
                                         const RowName& row) const {
-  RowOrigin start{branch, {}, {}};
-  for (const schema::TypeRef type : schema::types_of(root.catalogs->schema_at(branch.catalog))) {
-    if ((type->is_schemaless || type->name == row.type) && type.is_edge == row.is_edge)
-      start.tables.insert(type->id);
-  }
-  if (start.tables.empty()) {
-    return Error(ErrorCode::bad_request, row.is_edge ? "the schema has no edge type with this name"
-                                                     : "the schema has no node type with this name")
-        .with("type", row.type);
-  }
+  BRAID_ASSIGN(const std::vector<TableId> tables,
+               history::tables_named(root.catalogs->schema_at(branch.catalog), row));
+  RowOrigin start{branch, {tables.begin(), tables.end()}, {}};
   std::vector<RowWrite> writes;
   const std::array ranges{only(text_key(KeyKind::kRow, row.id)),
                           only(number_key(KeyKind::kBulkWrite, 0))};

@@ -6,6 +6,8 @@
 
 #include <fmt/format.h>
 
+#include "base/util/references.h"
+
 namespace braid::projection {
 namespace {
 
@@ -49,7 +51,7 @@ Status follow_outbox(const commit::CommitRecord& write, Watermark& cursor) {
     return Error(ErrorCode::outbox_order_gap, "the next outbox event does not follow the cursor")
         .with("expected", cursor.sequence.next().value)
         .with("actual", write.meta->sequence.value)
-        .with("remedy", "run \"braid projection rebuild\"");
+        .with("remedy", "run \"<@projection rebuild>\""_refs);
   }
   cursor.sequence = write.outbox.back().sequence;
   cursor.version = write.meta->version;

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "base/env/memory_file_system.h"
+#include "base/util/references.h"
 #include "storage/state/keys.h"
 #include "txn/commit/record.h"
 #include "txn/commit/replay.h"
@@ -85,7 +86,8 @@ Result<std::string> rebuild_key_file(const GraphId& graph, const archive::Manife
   if (written == file) return env::read_file(files, folder.path_of(file.name), file.size_bytes);
   return Error(ErrorCode::corrupt, "a damaged archive index cannot be rebuilt with its old digest")
       .with("file", env::join(archive::kFolder, file.name))
-      .with("remedy", "restore this file from a backup, or run \"braid repair\" with --into");
+      .with("remedy",
+            "restore this file from a backup, or run \"<@repair>\" with <repair.into>"_refs);
 }
 
 Status repair_key_files(const archive::ArchivedLog& log) {

@@ -4,6 +4,7 @@
 #include <map>
 
 #include "base/util/coding.h"
+#include "base/util/references.h"
 #include "storage/archive/archived_log.h"
 #include "storage/archive/entry_file.h"
 #include "storage/archive/packing.h"
@@ -183,8 +184,8 @@ bool lacks_erasure(const state::State& state, const archive::Generation& current
 Error with_way_out(const Error& error, Position refused) {
   const bool has_none = error.code() == ErrorCode::corrupt && error.detail("remedy") == nullptr;
   if (!has_none || refused == Position{1}) return error;
-  return error.with("remedy", "save the rows before it: braid export GRAPH --up-to " +
-                                  std::to_string(refused.value - 1));
+  return error.with("remedy", "save the rows before it: <@export <graph|GRAPH> <up_to "_refs +
+                                  std::to_string(refused.value - 1) + ">>"_refs);
 }
 
 // Collects effects and hands them over in batches that end with the branch records.

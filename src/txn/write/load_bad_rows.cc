@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <set>
 
+#include "formats/input/warnings.h"
 #include "storage/table/row_screen.h"
 #include "txn/write/callers_function.h"
 #include "txn/write/load_endpoints.h"
@@ -114,7 +115,7 @@ void BadRows::report() const {
 Status BadRows::warn(const LoadWarning& warning) const {
   if (!options_.warn) return Unit{};
   return call_out("warn", [&]() -> Status {
-    options_.warn(warning);
+    options_.warn(load::published(warning));
     return Unit{};
   });
 }

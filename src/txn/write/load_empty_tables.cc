@@ -115,11 +115,10 @@ Status settle_empty_tables(const LoadTarget& target, const std::vector<StatedTab
       continue;
     }
     const std::string message =
-        input.types.empty()
-            ? "the table has no rows and names no type, so it deletes nothing; with --type and "
-              "--allow-empty it empties a type"
-            : "the table has no rows, so " + stated_name(input.types.front()) +
-                  " is unchanged; --allow-empty deletes its rows";
+        input.types.empty() ? "the table has no rows and names no type, so it deletes nothing; "
+                              "with <type> and <allow_empty> it empties a type"_refs
+                            : "the table has no rows, so " + stated_name(input.types.front()) +
+                                  " is unchanged; <allow_empty> deletes its rows"_refs;
     BRAID_TRY(target.bad_rows.warn({"empty_table", message, input.name}));
   }
   return Unit{};

@@ -16,8 +16,8 @@
 namespace braid::write {
 
 inline constexpr std::string_view kAmbiguousEndpointRemedy =
-    R"(name the node type in the record with "from_type" or "to_type", )"
-    "or for a table with --from-type or --to-type";
+    "name the node type in the record with \"from_type\" or \"to_type\", or for a table with "
+    "<from_type> or <to_type>"_refs;
 
 /// Adds the load's nodes of these types to the map.
 Status collect_loaded_nodes(const LoadRows& rows, const std::set<const schema::RecordType*>& types,

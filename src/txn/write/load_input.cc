@@ -162,8 +162,9 @@ class SourceReader {
     BRAID_ASSIGN(tabular::Input input, guarded_input(std::move(source)));
     const LoadMode mode = target_.options.mode;
     if (input.options.create_nodes && mode != LoadMode::kAppend && mode != LoadMode::kMerge)
-      return Error(ErrorCode::bad_request, "--create-nodes requires --mode append or merge")
-          .with("remedy", "load the files with --mode merge first");
+      return Error(ErrorCode::bad_request,
+                   "<create_nodes> requires <mode append> or <= merge>"_refs)
+          .with("remedy", "load the files with <mode merge> first"_refs);
     const env::Clock& clock = target_.env.clock;
     base::Budget decoder(clock, base::request_limits(clock, target_.options.caller.get()));
     load::count_decoder_memory(input.bytes, [&](std::uint64_t size) { return decoder.hold(size); });
@@ -260,8 +261,8 @@ class SourceReader {
     const auto warn_of_options = [&]() -> Status {
       if (options.type.empty() && options.rename.empty() && options.skip.empty()) return Unit{};
       return warn({.kind = "ignored_option",
-                   .message = "--type, --rename and --skip-column have no effect on records in "
-                              "Braid's own format"});
+                   .message = "<type>, <rename> and <skip_column> have no effect on records in "
+                              "Braid's own format"_refs});
     };
     // An empty file is read as records too, and for an overwrite its --type matters.
     if (target_.options.mode != LoadMode::kOverwrite) BRAID_TRY(warn_of_options());
@@ -343,7 +344,7 @@ class SourceReader {
     if (!target_.options.warn || !reported_[is_in_set_ ? warning.file : ""].add(warning))
       return Unit{};
     return call_out("warn", [&]() -> Status {
-      target_.options.warn(warning);
+      target_.options.warn(load::published(warning));
       return Unit{};
     });
   }

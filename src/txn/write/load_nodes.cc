@@ -200,8 +200,8 @@ Status check_implied_labels(const LoadRows& rows, const table::Image& image,
             .with("row", node.ordinal)
             .with("remedy",
                   fmt::format(
-                      "all labels share one set of ids; give this table an ID space, as in "
-                      "--rename 'id=id:ID({})', or add a :LABEL column if these are the same nodes",
+                      "all labels share one set of ids; give this table an ID space, as in <rename "
+                      "'id=id:ID({})'>, or add a :LABEL column if these are the same nodes"_refs,
                       label)));
   });
 }

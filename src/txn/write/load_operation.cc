@@ -377,10 +377,10 @@ Status check_load_options(const LoadOptions& options) {
     return Error(ErrorCode::bad_request,
                  "an overwrite cannot skip bad rows: it would delete their stored versions")
         .with("field", "skip_bad_rows")
-        .with("remedy", "add --dry-run to collect the bad rows, or use --mode replace");
+        .with("remedy", "add <dry_run> to collect the bad rows, or use <mode replace>"_refs);
   }
   if (options.allow_empty && options.mode != LoadMode::kOverwrite) {
-    return Error(ErrorCode::bad_request, "--allow-empty requires --mode overwrite")
+    return Error(ErrorCode::bad_request, "<allow_empty> requires <mode overwrite>"_refs)
         .with("field", "allow_empty");
   }
   if (options.memory_bytes >= kLoadMemoryBytesMin) return Unit{};

@@ -227,7 +227,7 @@ Status PieceBuilder::note_move(table::EdgeMove move) {
                "the list of edges whose endpoints change does not fit in the memory of the load")
       .with("resource", "moved_edges_bytes")
       .with("limit", plan_.options.moved_bytes)
-      .with("remedy", "raise --memory, or move fewer edges in one load");
+      .with("remedy", "raise <memory>, or move fewer edges in one load"_refs);
 }
 
 Status PieceBuilder::note_endpoints(std::string_view src, std::string_view dst) {

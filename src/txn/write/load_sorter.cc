@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "base/util/hash.h"
+#include "base/util/merge_heap.h"
 #include "base/util/text_order.h"
 
 namespace braid::write {
@@ -114,8 +115,8 @@ class RecordSorter::RunReader {
                         pages_.front().first_key.size() == kPageKeyBytesMax;
     std::string().swap(buffer_);
     if (page.bytes.empty()) {
-      BRAID_ASSIGN(buffer_, sorter_.temporary_
-                                ? sorter_.temporary_->read_at(page.offset, page.size_bytes)
+      BRAID_ASSIGN(buffer_, sorter_.file_ == nullptr
+                                ? sorter_.temporary_.read_at(page.offset, page.size_bytes)
                                 : sorter_.file_->read(page.offset, page.size_bytes));
       if (base::crc32c(buffer_) != page.checksum)
         return Error(ErrorCode::corrupt, "a spill file is damaged");
@@ -177,11 +178,8 @@ Result<std::uint64_t> RecordSorter::spill(std::string_view bytes) {
     }
     return file_->append(bytes);
   }
-  if (!temporary_) {
-    BRAID_ASSIGN(temporary_, env::FileHandle::temporary());
-  }
-  BRAID_TRY(temporary_->write_at(temporary_bytes_, bytes));
-  return std::exchange(temporary_bytes_, temporary_bytes_ + bytes.size());
+  BRAID_TRY(temporary_.append(bytes));
+  return temporary_.size() - bytes.size();
 }
 
 Status RecordSorter::add_page(std::string_view bytes, Run& run) {
@@ -251,26 +249,16 @@ std::vector<RecordSorter::Range> RecordSorter::split(const Range& range, std::si
 
 Status RecordSorter::merge(std::span<const Run> runs, const Range& range,
                            const Visitor& visit) const {
-  std::vector<std::unique_ptr<RunReader>> heap;
+  base::MergeHeap<RunReader> heap;
   for (const Run& run : runs) {
     auto reader = std::make_unique<RunReader>(*this, run, range);
     BRAID_ASSIGN(const bool has_record, reader->next());
-    if (has_record) heap.push_back(std::move(reader));
+    if (has_record) heap.push(std::move(reader));
   }
-  const auto is_later = [](const auto& left, const auto& right) { return left->is_after(*right); };
-  std::make_heap(heap.begin(), heap.end(), is_later);
   while (!heap.empty()) {
-    std::pop_heap(heap.begin(), heap.end(), is_later);
-    bool has_record = true;
-    do {
-      BRAID_TRY(visit(heap.back()->record()));
-      BRAID_ASSIGN(has_record, heap.back()->next());
-    } while (has_record && (heap.size() == 1 || !is_later(heap.back(), heap.front())));
-    if (has_record) {
-      std::push_heap(heap.begin(), heap.end(), is_later);
-    } else {
-      heap.pop_back();
-    }
+    BRAID_TRY(visit(heap.front()->record()));
+    BRAID_ASSIGN(const bool has_record, heap.front()->next());
+    heap.update_front(has_record);
   }
   return Unit{};
 }

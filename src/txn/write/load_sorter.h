@@ -15,8 +15,8 @@
 #include <string_view>
 #include <vector>
 
-#include "base/env/file_handle.h"
 #include "base/env/mutex.h"
+#include "base/env/spool.h"
 #include "base/util/coding.h"
 #include "storage/fragments/fragment_store.h"
 
@@ -104,8 +104,7 @@ class RecordSorter {
   env::Mutex mutex_;
   std::unique_ptr<fragments::RunFile> file_;
   /// In place of `file_` if there is no store.
-  std::optional<env::FileHandle> temporary_;
-  std::uint64_t temporary_bytes_ = 0;
+  env::Spool temporary_;
   std::uint64_t resident_bytes_ = 0;
   std::vector<Run> runs_;
 };

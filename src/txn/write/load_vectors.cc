@@ -90,7 +90,7 @@ Status LoadVectors::fill_group(std::span<table::RowWrite> group, const BadRows& 
       .with("resource", "refused_texts")
       .with("limit", refusals_max)
       .with("cause", to_string(refusals_.front().second))
-      .with("remedy", "correct the texts, or raise --memory");
+      .with("remedy", "correct the texts, or raise <memory>"_refs);
 }
 
 Status LoadVectors::fill(LoadRows& rows, BadRows& bad_rows) {

@@ -133,12 +133,11 @@ class KeyedIds {
         (table->options.type.empty() || (*row.id != key && *row.id != kind->prefix + key)))
       return Unit{};
     if (key.empty()) {
-      return load_.warn(
-          {"planned_key",
-           fmt::format("some rows lack the key of {}, so each load adds them again; --rename "
-                       "takes the key from another column",
-                       kind->label),
-           table->name, 0, fmt::format("{}", fmt::join(kind->key, ", "))});
+      return load_.warn({"planned_key",
+                         fmt::format("some rows lack the key of {}, so each load adds them again; "
+                                     "<rename> takes the key from another column"_refs,
+                                     kind->label),
+                         table->name, 0, fmt::format("{}", fmt::join(kind->key, ", "))});
     }
     BRAID_ASSIGN(std::string id, id_for(*kind, key));
     has_changes_ = has_changes_ || row.id != id;

@@ -226,7 +226,7 @@ class RowMatcher {
     if (type.updated > 0 && type.added >= type.equal) {
       return load_.warn({"matched_rows",
                          fmt::format("{} of the rows update a stored {} with the same {}; if they "
-                                     "are further rows, they need --mode append",
+                                     "are further rows, they need <mode append>"_refs,
                                      type.updated, type.label, fmt::join(type.match, ", ")),
                          type.file});
     }
@@ -234,12 +234,11 @@ class RowMatcher {
     if (!has_values || (type.columns.size() > type.match.size() && !missing_column(type)) ||
         type.added == 0 || type.equal == 0 || type.stored == type.equal)
       return Unit{};
-    return load_.warn(
-        {"matched_rows",
-         fmt::format("{} has no key, so a changed row is added beside its earlier version; "
-                     "--mode overwrite replaces the table",
-                     type.label),
-         type.file});
+    return load_.warn({"matched_rows",
+                       fmt::format("{} has no key, so a changed row is added beside its earlier "
+                                   "version; <mode overwrite> replaces the table"_refs,
+                                   type.label),
+                       type.file});
   }
 
   PlannedRows& load_;

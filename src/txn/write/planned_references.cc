@@ -469,7 +469,7 @@ class ReferenceEdges {
     return Error(ErrorCode::resource_limit,
                  "the list of edges to delete does not fit in the memory of the load")
         .with("resource", "memory_bytes")
-        .with("remedy", "raise --memory, or change fewer foreign keys in one load");
+        .with("remedy", "raise <memory>, or change fewer foreign keys in one load"_refs);
   }
 
   /// Under row rules, the edge to a hidden node could not follow its key.

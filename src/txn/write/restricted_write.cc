@@ -3,9 +3,7 @@
 
 #include <string>
 #include <utility>
-#include <vector>
 
-#include "base/util/error_reason.h"
 #include "braid/caller.h"
 #include "storage/table/row_filter.h"
 #include "txn/history/visible_domains.h"

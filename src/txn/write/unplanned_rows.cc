@@ -8,7 +8,6 @@
 #include <fmt/format.h>
 
 #include "formats/input/tabular/infer/hints.h"
-#include "formats/input/tabular/mapping/names.h"
 #include "formats/input/tabular/row_mapper.h"
 #include "txn/write/planned_rows.h"
 
@@ -126,8 +125,9 @@ class UnplannedRows {
     return load_.warn(
         {"doubled_rows",
          fmt::format("the graph already has some of these {} {}, and they have no key, so they are "
-                     "added again; {}--mode merge recognises them",
-                     label, first.is_edge ? "edges" : "nodes", can_match ? "" : "--infer with "),
+                     "added again; {}<mode merge> recognises them"_refs,
+                     label, first.is_edge ? "edges" : "nodes",
+                     can_match ? "" : "<infer> with "_refs),
          table.name});
   }
 
@@ -149,11 +149,12 @@ class UnplannedRows {
       for (const table::RowImage& edge : edges) {
         const auto column = columns.find(std::string(RowFields(type, edge).label()));
         if (column == columns.end() || loaded_edges_.contains(column->first)) continue;
-        BRAID_TRY(load_.warn({"unconnected_rows",
-                              fmt::format("stored rows have {} edges, but this load makes none; "
-                                          "--infer makes them, and lets later loads do the same",
-                                          column->first),
-                              table.name, 0, column->second}));
+        BRAID_TRY(
+            load_.warn({"unconnected_rows",
+                        fmt::format("stored rows have {} edges, but this load makes none; <infer> "
+                                    "makes them, and lets later loads do the same"_refs,
+                                    column->first),
+                        table.name, 0, column->second}));
       }
     }
     return Unit{};

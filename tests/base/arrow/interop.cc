@@ -110,16 +110,18 @@ Status check_batch(const RecordBatch& batch, std::uint64_t begin) {
   const arrow::Schema expected = interop_schema();
   for (std::size_t i = 0; i < batch.columns().size(); ++i) {
     const arrow::Field& field = batch.schema().fields[i];
-    const auto number = expected.find(field.name);
-    if (!number) return differs("column " + field.name);
+    const auto number = static_cast<std::size_t>(
+        std::ranges::find(expected.fields, field.name, &arrow::Field::name) -
+        expected.fields.begin());
+    if (number == expected.fields.size()) return differs("column " + field.name);
     BRAID_ASSIGN(const ArrayPointer column,
-                 column_of(expected.fields[*number].type, *number, begin, batch.length()));
+                 column_of(expected.fields[number].type, number, begin, batch.length()));
     BRAID_TRY(validate(batch.column(i)));
     if (!same_values(*column, batch.column(i))) {
       return differs(field.name + " of type " + to_string(field.type));
     }
     if (const auto said = arrow::find(field.metadata, "number");
-        said == nullptr || *said != std::to_string(*number)) {
+        said == nullptr || *said != std::to_string(number)) {
       return differs("metadata of " + field.name);
     }
   }

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """Each interface has every operation of the table, unless its row states why not. Nothing else
-offers an operation, unless one of these two lists states why."""
+offers an operation, unless one of these lists states why."""
 
 import importlib.util
 import json
@@ -34,6 +34,10 @@ ENDPOINTS_WITHOUT_ROW = {
     "they concern several graphs, or the server's list of them": [
         "multi_graph", "multi_graph_recover", "graphs_delete"],
     "it carries the messages of `braid mcp`": ["mcp_session"],
+}
+PROCEDURES_WITHOUT_ROW = {
+    "they are forms of diff, branch merge and request show": [
+        "branch diff", "branch preview-merge", "request comments"],
 }
 
 TABLE = json.loads(subprocess.check_output([os.environ["BRAID_PRINT_TABLE"]]))
@@ -95,6 +99,14 @@ class Interfaces(ServerCase):
         self.assertEqual({name for name in missing
                           if not ROWS.get(name.rpartition(" ")[0], {}).get("mcp")}, set())
         self.assertEqual(set(offered.values()) - {None} - expected_in("mcp"), set())
+
+    def test_cypher(self):
+        rows = self.json("query -e", "SHOW PROCEDURES YIELD name WHERE name STARTS WITH 'braid.'")
+        offered = [re.sub("[A-Z]", r"-\g<0>", row["name"].removeprefix("braid."))
+                   .replace(".", " ").lower() for row in rows["rows"]]
+        expected = {name for name in expected_in("cypher") & expected_in("http")
+                    if not ROWS.get(name.rpartition(" ")[0], {}).get("cypher")}
+        self.assertCountEqual(offered, expected | listed(PROCEDURES_WITHOUT_ROW))
 
     def check_library(self, error_of):
         """An operation that is there refuses an unknown field before it does anything."""

@@ -16,10 +16,11 @@ int main() {
                             {"command_line", std::string(row.not_in.command_line)},
                             {"http", std::string(row.not_in.http)},
                             {"mcp", std::string(row.not_in.mcp)},
+                            {"cypher", std::string(row.not_in.cypher)},
                             {"libraries", std::string(row.not_in.libraries)}}));
   }
   braid::Value::Object endpoints;
-  for (const braid::api::Route& route : braid::api::all_routes())
+  for (const braid::api::Route& route : braid::routes::all_routes())
     json::set(endpoints, route.name, std::string(route.operation));
   std::cout << json::to_text(json::object({{"rows", rows}, {"endpoints", endpoints}})) << '\n';
 }

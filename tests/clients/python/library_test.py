@@ -120,6 +120,12 @@ class Library(FolderCase):
                 error = self.fails(braid.UnsupportedError, self.graph.query, f"{keyword} {name}()")
                 self.assertIn(f"`{name}`", str(error))
 
+    def test_json_integers_beyond_64_bits_are_floats(self):
+        text = f'{{"n": 1, "n": [{2**64}, {-2**64}]}}'
+        self.check("apoc.convert.fromJsonMap($t).n", [2.0**64, -2.0**64], t=text)
+        self.check("apoc.convert.fromJsonList($t, '$.n')", [2.0**64, -2.0**64], t=text)
+        self.check("vector($t, 1, FLOAT)", [2.0**64], t=f"[{2**64}]")
+
     def test_json_paths(self):
         text = '{"z": [{"n": [1]}, {"n": [2]}, {}], "a.b": {"y": 3, "n": 4}}'
         call = "apoc.convert.fromJsonList($t, $p, $o)"

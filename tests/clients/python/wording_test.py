@@ -5,60 +5,55 @@ import re
 import unittest
 
 import braid
-from braid._wording import in_python
+from braid._braid import MARKER
+from braid._wording import in_python, plain
 from python_case import SCHEMA, TESTS, FolderCase, Held, LocalCase, Served
 from tiers import extended
 
-LITERAL = r'R"\((.*?)\)"|"((?:[^"\\\n]|\\.)*)"'
-SOURCE_TOKEN = re.compile(rf"//[^\n]*|'(?:[^'\\]|\\.)'|(?P<help>\.(?:help|summary|spelling) =\s*)?"
-                          rf"(?P<text>(?:(?:{LITERAL})\s*)+)", re.S)
-COMMAND_LINE = re.compile(r'(?<![\w-])--[a-z]|(?:["`]|(?:run|use|with|then) )braid [a-z]')
+LITERAL = r'"(?:[^"\\\n]|\\.)*"'
+COMMAND_LINE = re.compile(r"(?<![\w-])--[a-z]|braid [a-z]")
 # These belong to a server, to another program, or to a command that needs the graph to be closed.
-ELSEWHERE = re.compile(r"braid (serve|repair|work run|transaction (run|recover))|--import-dir|"
-                       r"--accept-clock|--up-to|--rows-of|tools/setup|iconv|export-credentials")
+ELSEWHERE = re.compile(r"<@(serve|repair|work run|transaction (run|recover))|<\w+\.|iconv|"
+                       r"<(accept_clock|up_to|rows_of|objects|cluster)\b|<(@|@backups )?\{")
+
+
+def marked(text):
+    return re.sub("[<|>]", MARKER + r"\g<0>", text)
 
 
 def engine_messages():
-    for group in ("base", "storage", "formats", "txn", "query", "engine"):
-        for path in sorted((TESTS.parent / "src" / group).rglob("*")):
-            if path.suffix not in (".cc", ".h") or path.stem.endswith("_test"):
-                continue
-            for token in SOURCE_TOKEN.finditer(path.read_text()):
-                text = "".join(raw or plain.replace('\\"', '"') for raw, plain
-                               in re.findall(LITERAL, token["text"] or "", re.S))
-                is_help = token["help"] or text.startswith("braid ")
-                if COMMAND_LINE.search(text) and not is_help:
-                    yield path.name, re.sub(r"\{\d?\}", "x", text)
+    for path in sorted((TESTS.parent / "src").rglob("*.[ch]*")):
+        if not path.stem.endswith("_test") and "server" not in path.parts[-4:]:
+            for pieces in re.findall(rf"((?:{LITERAL}\s*)+)_refs", path.read_text()):
+                yield "".join(piece[1:-1] for piece in re.findall(LITERAL, pieces))
 
 
 class TextTest(unittest.TestCase):
-    def test_no_message_of_the_engine_keeps_a_flag_or_command(self):
-        messages = [(name, text) for name, text in engine_messages()
-                    if not ELSEWHERE.search(text) and not re.search(r"braid (backups )?x", text)]
-        self.assertGreater(len(messages), 150)
-        self.assertEqual([], [(name, text) for name, text in messages
-                              if COMMAND_LINE.search(in_python(text, is_remedy=True))])
+    def test_every_reference_of_the_engine_names_a_field_or_an_operation(self):
+        messages = [text for text in engine_messages() if not ELSEWHERE.search(text)]
+        self.assertGreater(len(messages), 250)
+        self.assertEqual([], [text for text in messages
+                              if COMMAND_LINE.search(in_python(marked(text)))])
 
     def test_values_become_literals(self):
         for text, expected in {
-            "pass --header or --no-header": "pass header=True or header=False",
-            "use --decimal-mark . or --decimal-mark ,": 'use decimal_mark="." or decimal_mark=","',
-            "pass --skip-lines 2, or --quotes no": "pass skip_lines=2, or quotes=False",
-            "use --mode append or merge": 'use mode="append" or "merge"',
-            "--id-column @row makes nodes": 'id_column="@row" makes nodes',
-            "run tools/setup --run": "run tools/setup --run",
-            "use --rename 'a --b=c'": 'use rename={"a --b": "c"}',
-            "name it with --null if it is missing": "name it with null= if it is missing",
-            'use "braid load --rejects FILE"': "use load(skip_bad_rows=True)",
-            "run `braid optimize` first": 'run command("optimize") first',
+            "pass <header> or <no_header>": "pass header=True or header=False",
+            "use <decimal_mark .> or <decimal_mark ,>": 'use decimal_mark="." or decimal_mark=","',
+            "pass <skip_lines 2>, or <quotes no>": "pass skip_lines=2, or quotes=False",
+            "use <mode append> or <= merge>": 'use mode="append" or "merge"',
+            "<id_column @row> makes nodes": 'id_column="@row" makes nodes',
+            "use <rename 'a --b=c'>": 'use rename={"a --b": "c"}',
+            "name it with <null> if it is missing": "name it with null= if it is missing",
+            'use "<@load <rejects FILE>>"': "use load(skip_bad_rows=True)",
+            "run `<@optimize>` first": 'run command("optimize") first',
+            'run "<@repair <into>>"': 'run "braid repair --into"',
         }.items():
-            self.assertEqual(in_python(text), expected)
+            self.assertEqual(in_python(marked(text)), expected)
 
     def test_text_of_the_user_stays(self):
-        for text in (r'the value "a \" --type" is bad', "'it's --type x' fails", "a/--type b--type",
-                     'the value "braid verify" is bad', "braid log: --type.csv", "(a)--(b) --nope"):
-            self.assertEqual(in_python(text), text)
-        self.assertEqual(in_python("a --type: use --type", ["a --type"]), "a --type: use type=")
+        own = 'use --type <type>, or run "braid verify": '
+        self.assertEqual(in_python(own + marked("<type>")), own + "type=")
+        self.assertEqual(plain(own + marked("<type>")), own + "--type")
 
 
 class CallTest(LocalCase):

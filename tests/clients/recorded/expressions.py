@@ -21,7 +21,9 @@ def described(value: Any) -> str:
         return "{" + ", ".join(f"{key!r}: {described(each)}" for key, each in value.items()) + "}"
     if isinstance(value, BaseException):
         # The HTTP transcripts have the values of the response.
-        members = {"args": value.args} if not vars(value) else vars(value).copy()
+        members = {"args": value.args} if not vars(value) else {
+            name: member for name, member in vars(value).items()
+            if name not in ("_marked", "_option")}
         if "response" in members:
             members["response"] = " ".join(members["response"])
     elif dataclasses.is_dataclass(value) and not isinstance(value, type):

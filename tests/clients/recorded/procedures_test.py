@@ -106,8 +106,10 @@ class Procedures(RecordedCase):
                     [Variant(name, each.place, each.run) for name, each in clients.items()])
 
         for variant, client in clients.items():
-            listed = client.graph().query("SHOW PROCEDURES YIELD name", lang="cypher").column()
-            own = {name for name in listed if name.startswith("braid.")}
+            listed = client.graph().query("SHOW PROCEDURES YIELD name, signature", lang="cypher")
+            # A derived procedure yields what the transcripts of its command have.
+            own = {name for name, signature in listed
+                   if name.startswith("braid.") and not signature.endswith("(value :: MAP)")}
             self.assertEqual(own - client.called_alone, set(), variant)
             self.assertEqual(own - client.called_in_transaction, set(), variant)
 

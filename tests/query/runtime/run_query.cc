@@ -23,7 +23,7 @@ Result<Answer> run_query(const ir::ReadQuery& query, const std::vector<Value>& p
   Answer out;
   BRAID_ASSIGN(out.rows, execution.collect());
   if (!request.wants_profile) return out;
-  for (const std::string& line : execution.profile()) out.profile += line + "\n";
+  for (const std::string& line : algebra::print(execution.profile())) out.profile += line + "\n";
   return out;
 }
 

@@ -312,6 +312,10 @@ class Containers(SqlCase):
                                       MAP {'k': '"s"'::JSON}"""),
                          [([{"a": 1}], {"x": [1]}, {"k": "s"})])
 
+    def test_a_json_integer_beyond_64_bits_is_a_float(self) -> None:
+        self.create()
+        self.assertEqual(repr(self.rows(f"SELECT '[{2**64}]'::JSON")), repr([([2.0**64],)]))
+
     def test_a_cast_parameter_does_not_name_its_column(self) -> None:
         self.create()
         names = [self.graph.query("SELECT $p::JSON", {"p": p}, "sql").columns for p in (1, [1])]

@@ -6,6 +6,7 @@
 
 #include "engine/core/handles.h"
 #include "engine/statements/language.h"
+#include "engine/statements/statement_write.h"
 #include "query/statements/fixture.h"
 
 namespace braid::graph_test {
@@ -321,7 +322,8 @@ TEST(ReleasedKeys, AScriptResumes) {
   auto options = in_cypher<MutateOptions>();
   options.key = "k";
   // The core digests the text as it is, which release 0.1.0 did.
-  ASSERT_GOOD(core->execute({"CREATE (:Account {k: 1})", {}, Language::kCypher}, {}, options));
+  ASSERT_GOOD(engine::execute_text(*core, {"CREATE (:Account {k: 1})", {}, Language::kCypher}, {},
+                                   options));
   Graph graph = engine::Handles::graph(core, nullptr);
 
   const auto script = Script::of({"CREATE (:Account {k: 1}) ; CREATE (:Account {k: 2})"}, {});

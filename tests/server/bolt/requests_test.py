@@ -37,6 +37,19 @@ class Requests(DriverCase):
         rows(self.agent, "MERGE (t:Town) SET t.size = $size, t.since = date()", size=size)
         return dict(rows(self.agent, "CALL braid.branch.list() YIELD branch, commit"))["draft"]
 
+    def test_the_operations_of_the_table_have_its_permissions(self) -> None:
+        head = self.write(1)
+        for call in ("tag.create('v1', {at: 'draft'})", "cherryPick('draft', {branch: 'main'})",
+                     "revert('main', {branch: 'main'})", "branch.protect('main', {approvals: 2})"):
+            self.assert_fails(FORBIDDEN, rows, self.agent, f"CALL braid.{call}")
+            self.driver.execute_query(f"CALL braid.{call}")
+        self.assert_fails(FORBIDDEN, rows, self.agent, "CALL braid.branch.unprotect('main')")
+        self.assertEqual(rows(self.agent, "CALL braid.branch.protections()"), [["main", 2, []]])
+        [[tag]] = self.driver.execute_query("CALL braid.tag.list()").records
+        self.assertEqual((tag["tag"], tag["commit"]), ("v1", head))
+        self.assertEqual(scalar(self.agent, "CALL braid.revert('HEAD')")["nodes_deleted"], 1)
+        self.assertIn("change", scalar(self.agent, "CALL braid.access()")["actions"])
+
     def test_a_review_from_the_request_to_blame(self) -> None:
         self.braid("branch protect main --check", f"sizes={CHECK}")
         self.assertEqual(rows(self.agent, "CALL braid.branch.protections()"),

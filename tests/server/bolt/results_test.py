@@ -36,6 +36,10 @@ def operators(plan):
     return [plan, *(each for child in plan["children"] for each in operators(child))]
 
 
+def warnings(result):
+    return [each["description"] for each in result.summary["statuses"] if "description" in each]
+
+
 class ResultsCase(BoltCase):
     def open(self, schema="schemaless", rows=()):
         self.create(schema, rows)
@@ -59,6 +63,62 @@ class Warnings(ResultsCase):
         self.assertIn("did you mean `Person`?", str(self.client.run(text).summary))
         self.rows("CREATE (:Persn)")
         self.assertNotIn("Persn", str(self.client.run(text).summary))
+
+    def test_positions_are_those_of_the_text_that_was_sent(self):
+        self.open(TYPED)
+        for is_explicit in (False, True):
+            if is_explicit:
+                self.client.begin()
+            for end in ("RETURN a", "RETURN id(a)", "SET a.y = id(a)"):
+                result = self.client.run(f"MATCH (a:A)\nWHERE a.x = 'line 7'\nOR a.y = $y {end}",
+                                         {"y": "text"})
+                self.assertEqual([text[:7] for text in warnings(result)], ["line 2,", "line 3,"])
+
+
+class Plans(ResultsCase):
+    def test_names_change_neither_the_tree_nor_its_counts(self):
+        self.open()
+        for name in ("x", "`x\n  9 rows in 9 batches (about 9 rows)`"):
+            plan = self.client.run("PROFILE UNWIND [1, 2, 3] AS i "
+                                   f"FOREACH (j IN [1, 2] | CREATE ({name}))").summary["profile"]
+            self.assertEqual([(each["operatorType"], each["rows"], len(each["children"]))
+                              for each in operators(plan)],
+                             [("for", 3, 2), ("unwind", 3, 0), ("create", 6, 1), ("unwind", 6, 0)])
+
+    def test_the_deepest_operator_has_the_rest_of_a_long_plan(self):
+        self.open()
+        clauses = " ".join(f"UNWIND [1] AS x{i}" for i in range(70))
+        plan = self.client.run(f"EXPLAIN {clauses} RETURN 1").summary["plan"]
+        lines = plan["args"]["string-representation"].split("\n")
+        self.assertEqual([each["args"]["Details"] for each in operators(plan)],
+                         [*reversed(lines[-60:]), "\n".join(["operators ", *lines[:-60]])])
+
+    def test_explain_has_the_type_of_its_statement_and_only_reads(self):
+        self.open()
+        for text, kind in (("RETURN 1", "r"), ("CREATE ({index: 1})", "w"),
+                           ("CREATE (n) RETURN n", "rw"), ("CREATE INDEX FOR (n:A) ON (n.x)", "s"),
+                           ("CALL () { CREATE () } IN TRANSACTIONS", "w")):
+            summary = self.client.run(f"CYPHER 5 EXPLAIN {text}", mode="r").summary
+            self.assertEqual(summary["type"], kind)
+            self.assertNotIn("rows", summary["plan"])
+
+
+class Guards(ResultsCase):
+    def discard(self, column):
+        self.client.call("RUN", f"UNWIND range(1, 50000) AS i RETURN {column}", {}, {})
+        self.client.call("DISCARD", {"n": -1})
+
+    def test_the_function_sees_discarded_rows(self):
+        self.open()
+        with self.failure("ClientError.Procedure.ProcedureCallFailed", "late"):
+            self.discard("apoc.util.validatePredicate(i = 50000, 'late', [])")
+
+    def test_a_name_is_no_guard(self):
+        self.open()
+        for name in ("x", "validated", "terminate"):
+            with self.subTest(name):
+                self.client = self.connect()
+                self.discard(f"1 / (50000 - i) AS {name}")
 
 
 class Counters(ResultsCase):

@@ -106,6 +106,12 @@ class Requests(ServerCase):
         self.tool("request_merge", request=1, commit=self.head, fails="precondition_failed")
         for name in ("branches_protect", "branches_unprotect", "fence_clear"):
             self.assertIn("unknown tool", self.call_tool(name, {})["error"]["message"])
+        for call in ("branch.unprotect('main')", "branch.protect('main', {approvals: 0})",
+                     "broker.purge('mail', {yes: true})"):
+            self.tool("mutate", query=f"CALL braid.{call}", fails="denied")
+        self.braid("request comment 1 Why? --as reviewer")
+        self.tool("mutate", query="CALL braid.request.deleteComment(1, 1)", fails="denied")
+        self.tool("mutate", query="CALL braid.tag.create('seen')")
 
     def test_a_read_only_session_writes_nothing(self) -> None:
         comment = "CALL braid.request.comment(1, 'x')"

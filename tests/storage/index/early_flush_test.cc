@@ -101,7 +101,7 @@ class CachedPlans : public TaskGraph {
     EXPECT_GOOD(run(kText));
     const auto snapshot = *core_->snapshot("main");
     const auto query =
-        *core_->queries().compile({kText, {}, Language::kCypher}, snapshot->catalog());
+        *engine::queries_of(*core_).compile({kText, {}, Language::kCypher}, snapshot->catalog());
     return *query->plan(snapshot->source(), snapshot->root().layers, {machine_.clock},
                         datum::Budget(machine_.clock, {}));
   }

@@ -5,6 +5,7 @@
 #include <memory>
 #include <string>
 
+#include "engine/statements/statement_write.h"
 #include "storage/index/lookup_fixture.h"
 
 namespace braid::graph_test {
@@ -28,7 +29,7 @@ class TaskGraph : public testing::Test {
   Result<StatementResult> run(const std::string& text, const std::string& branch = "main") {
     MutateOptions options;
     options.branch = branch;
-    return core_->execute({text, {}, Language::kCypher}, {}, options);
+    return engine::execute_text(*core_, {text, {}, Language::kCypher}, {}, options);
   }
   /// More than 200 rows go into a data file.
   void create(int begin, int end, const std::string& branch = "main") {

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "base/env/crew.h"
+#include "base/util/ascii.h"
 #include "storage/remote/store/requests.h"
 #include "storage/remote/store/s3_client.h"
 #include "storage/remote/store/stores.h"
@@ -20,7 +21,9 @@ namespace {
 
 using Words = std::vector<std::string>;
 
-std::uint64_t number(const std::string& text) { return parse_unsigned(text).value_or(0); }
+std::uint64_t number(const std::string& text) {
+  return base::parse_number<std::uint64_t>(text).value_or(0);
+}
 
 Slot slot(const std::string& text) {
   const std::size_t dot = text.find('.');

@@ -7,6 +7,7 @@
 #include "braid/erase.h"
 #include "braid/multi_graph.h"
 #include "braid/rdf.h"
+#include "engine/statements/rdf/index_cache.h"
 #include "storage/search/incremental_fixture.h"
 #include "storage/search/segment_cache.h"
 
@@ -31,8 +32,9 @@ class Incremental : public testing::Test {
   using Counts = std::pair<std::uint64_t, std::uint64_t>;
   Counts indexed() {
     engine::GraphCore& core = *engine::Handles::core(graph_);
-    const Counts before =
-        std::exchange(counts_, {core.segments().rows_indexed(), core.rdf_indexes().rows_indexed()});
+    const Counts before = std::exchange(
+        counts_,
+        {core.segments().rows_indexed(), core.slot<engine::RdfIndexCache>().rows_indexed()});
     return {counts_.first - before.first, counts_.second - before.second};
   }
   Counts cost_of_reading(const Result<Snapshot>& snapshot) {

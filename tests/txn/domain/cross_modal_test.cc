@@ -339,6 +339,35 @@ TEST_F(CrossModal, RandomTransactionsAgreeWithAModelInTypedAndSchemalessGraphs) 
   }
 }
 
+TEST_F(CrossModal, HistoryProceduresReadTheSnapshotUntilTheFirstWrite) {
+  const std::string commits = "CALL history.log('main') YIELD commit RETURN count(commit)";
+  const std::string of_n = " WHERE property = 'n' RETURN v ORDER BY v";
+  ASSERT_EQ(run(g_, "CREATE (:Doc {k: 'a', n: 1})"), "");
+  ASSERT_EQ(run(g_, "MATCH (d:Doc) SET d.n = 2"), "");
+  auto tx = begin();
+  ASSERT_EQ(run(g_, "MATCH (d:Doc) SET d.n = 3"), "");
+
+  EXPECT_EQ(json(tx.execute(commits)), "[2]");
+  EXPECT_EQ(json(tx.execute("CALL history.diff('HEAD~') YIELD property, after AS v" + of_n)),
+            "[2]");
+  const std::string trace = "MATCH (d:Doc) CALL history.";
+  EXPECT_EQ(json(tx.execute(trace + "changes(d) YIELD property, after AS v" + of_n)), "[1][2]");
+  EXPECT_EQ(json(tx.execute(trace + "blame(d) YIELD property, value AS v" + of_n)), "[2]");
+  ASSERT_GOOD(tx.execute("CREATE (:Doc {k: 'b'})"));
+  EXPECT_EQ(code_of(tx.execute(commits)), ErrorCode::unsupported);
+}
+
+TEST_F(CrossModal, AWriteAfterReadingTheHistoryConflictsWithAnyOtherWrite) {
+  auto winner = begin();
+  auto loser = begin();
+  ASSERT_GOOD(winner.execute("CALL history.log()"));
+  ASSERT_GOOD(loser.execute("CALL history.log()"));
+  ASSERT_GOOD(winner.execute("CREATE (:Doc {k: 'a'})"));
+  ASSERT_GOOD(loser.execute("CREATE (:Doc {k: 'b'})"));
+  ASSERT_GOOD(winner.commit());
+  EXPECT_EQ(code_of(loser.commit()), ErrorCode::read_set_changed);
+}
+
 TEST_F(CrossModal, ASchemalessNodeTakesAVectorAndASeriesInABulkWrite) {
   SimulatedGraph g(kSchemaless);
   auto tx = *CrossModalTransaction::begin(g.graph, cypher());

@@ -7,8 +7,8 @@
 #include "base/env/real.h"
 #include "base/value/fields.h"
 #include "txn/commit/past_writes.h"
-#include "txn/domain/kv/kv_domain.h"
 #include "txn/domain/kv_fixture.h"
+#include "txn/domain/registry.h"
 #include "txn/maintenance/verify/verify_domains.h"
 
 namespace braid::graph_test {

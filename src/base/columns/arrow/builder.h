@@ -36,7 +36,6 @@ class ArrayBuilder {
 
   const DataType& type() const { return type_; }
   std::size_t length() const { return length_; }
-  std::size_t null_count() const { return null_count_; }
 
   /// Room for `rows` rows more, as far as their number says.
   virtual void reserve(std::size_t rows) = 0;

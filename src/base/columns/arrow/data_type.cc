@@ -105,11 +105,4 @@ std::string to_string(const DataType& type) {
   }
 }
 
-std::optional<std::size_t> Schema::find(std::string_view name) const {
-  for (std::size_t i = 0; i < fields.size(); ++i) {
-    if (fields[i].name == name) return i;
-  }
-  return std::nullopt;
-}
-
 }  // namespace braid::columnar::arrow

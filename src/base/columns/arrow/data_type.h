@@ -123,8 +123,6 @@ struct Schema {
   std::vector<Field> fields;
   Metadata metadata = {};
 
-  /// The first field of that name.
-  std::optional<std::size_t> find(std::string_view name) const;
   friend bool operator==(const Schema&, const Schema&) = default;
 };
 

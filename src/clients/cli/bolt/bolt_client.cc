@@ -10,6 +10,7 @@
 #include "base/util/ascii.h"
 #include "base/value/fields.h"
 #include "engine/operations/changes.h"
+#include "formats/json/json.h"
 
 namespace braid::cli {
 namespace {
@@ -70,11 +71,6 @@ Error unexpected_response(std::string_view what) {
   return {ErrorCode::unavailable, fmt::format("the source sent {}", what)};
 }
 
-std::string text_in(const Value::Object& fields, std::string_view name) {
-  const auto* const text = columnar::find_field_as<std::string>(fields, name);
-  return text == nullptr ? "" : *text;
-}
-
 std::vector<std::string> texts_in(const Value::Object& fields, std::string_view name) {
   const auto* const list = columnar::find_field_as<Value::List>(fields, name);
   if (list == nullptr) return {};
@@ -132,7 +128,7 @@ Status BoltClient::log_on(const BoltUrl& url) {
     ops::append_field(hello, "routing", make_fields({{"address", url.host_and_port}}));
   BRAID_ASSIGN(const Value::Object welcome, request(Signature::kHello, {hello}));
   dialect_.has_utc_patch = !texts_in(welcome, "patch_bolt").empty();
-  is_braid_ = net::lower_case(text_in(welcome, "server")).find("braid") != std::string::npos;
+  is_braid_ = base::lower_case(json::text_in(welcome, "server")).find("braid") != std::string::npos;
   if (has_logon) BRAID_TRY(request(Signature::kLogon, {credentials}));
   return Unit{};
 }
@@ -190,10 +186,10 @@ Result<Value::Object> BoltClient::summary_of(const packstream::Message& message)
   if (metadata != nullptr && message.signature == Signature::kSuccess) return *metadata;
   if (metadata == nullptr || message.signature != Signature::kFailure)
     return unexpected_response("a message that is neither SUCCESS nor FAILURE");
-  std::string code = text_in(*metadata, "neo4j_code");  // since 5.7
-  if (code.empty()) code = text_in(*metadata, "code");
-  std::string text = text_in(*metadata, "message");
-  if (!password_.empty()) text = net::replace_all(text, password_, "***");
+  std::string code = json::text_in(*metadata, "neo4j_code");  // since 5.7
+  if (code.empty()) code = json::text_in(*metadata, "code");
+  std::string text = json::text_in(*metadata, "message");
+  if (!password_.empty()) text = base::replace_all(text, password_, "***");
   Error error =
       Error(code_of_failure(code), "the source reports: " + text).with("source_code", code);
   if (error.code() != ErrorCode::unauthenticated) return error;

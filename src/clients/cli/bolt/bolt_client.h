@@ -61,7 +61,6 @@ class BoltClient {
 /// For a response that breaks the protocol.
 Error unexpected_response(std::string_view what);
 /// Empty if the field is missing or has another type.
-std::string text_in(const Value::Object& fields, std::string_view name);
 std::vector<std::string> texts_in(const Value::Object& fields, std::string_view name);
 
 }  // namespace braid::cli

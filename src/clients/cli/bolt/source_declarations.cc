@@ -9,6 +9,7 @@
 #include "base/util/ascii.h"
 #include "base/value/fields.h"
 #include "clients/cli/bolt/bolt_client.h"
+#include "formats/json/json.h"
 #include "query/lang/cypher/declaration_text.h"
 #include "storage/schema/search_annotations.h"
 #include "storage/schema/text_analyzers.h"
@@ -24,13 +25,13 @@ Error missing_feature(std::string_view what, std::string_view name) {
 
 Result<NamedDeclaration> shown_declaration(const Value::Object& row) {
   NamedDeclaration declaration;
-  declaration.name = text_in(row, "name");
-  declaration.is_edge = text_in(row, "entityType") == "RELATIONSHIP";
+  declaration.name = json::text_in(row, "name");
+  declaration.is_edge = json::text_in(row, "entityType") == "RELATIONSHIP";
   declaration.labels = texts_in(row, "labelsOrTypes");
   declaration.properties = texts_in(row, "properties");
   declaration.analyzer = schema::kDefaultAnalyzer;
   // The names of Neo4j 4.4 and of Cypher 25.
-  std::string type = text_in(row, "type");
+  std::string type = json::text_in(row, "type");
   if (type == "BTREE") type = "RANGE";
   if (type == "NODE_PROPERTY_UNIQUENESS") type = "UNIQUENESS";
   if (type == "RELATIONSHIP_PROPERTY_UNIQUENESS") type = "RELATIONSHIP_UNIQUENESS";
@@ -51,7 +52,7 @@ Result<std::vector<std::string>> take_index_settings(const Value::Object& row,
     settings = columnar::find_field_as<Value::Object>(*settings, "indexConfig");
   for (std::size_t i = 0; settings != nullptr && i < settings->names.size(); ++i) {
     const std::string& name = settings->names[i];
-    const std::string text = net::lower_case(text_in(*settings, name));
+    const std::string text = base::lower_case(json::text_in(*settings, name));
     const auto* const number = settings->values[i].as<std::int64_t>();
     if (name == "fulltext.analyzer") {
       if (!schema::language_of_analyzer(text)) return missing_feature("analyzer", text);
@@ -75,7 +76,7 @@ Status declare_shown(const Value::Object& row, Graph& graph, const WriteOptions&
   BRAID_ASSIGN(const std::vector<std::string> ignored, take_index_settings(row, declaration));
   std::string statement = cypher::create_statement(declaration);
   if (declaration.kind == NamedDeclaration::Kind::type) {
-    const std::string types = text_in(row, "propertyType");
+    const std::string types = json::text_in(row, "propertyType");
     if (types.find_first_not_of("ABCDEFGHIJKLMNOPQRSTUVWXYZ <|>") != std::string::npos)
       return missing_feature("property type", types);
     statement += types;  // it ends with the declaration's list of types, which is empty
@@ -98,7 +99,8 @@ Result<std::uint64_t> declare_all_shown(const std::string& kind,
                                         std::vector<Omission>& omissions) {
   std::uint64_t count = 0;
   for (const Value::Object& row : rows) {
-    if (!text_in(row, "owningConstraint").empty() || text_in(row, "uniqueness") == "UNIQUE")
+    if (!json::text_in(row, "owningConstraint").empty() ||
+        json::text_in(row, "uniqueness") == "UNIQUE")
       continue;
     const Status declared = declare_shown(row, graph, write, omissions);
     if (declared) {
@@ -108,7 +110,7 @@ Result<std::uint64_t> declare_all_shown(const std::string& kind,
     const Error& error = declared.error();
     if (error.kind() != ErrorKind::kInvalid && error.code() != ErrorCode::already_exists)
       return error;
-    omissions.push_back({kind, text_in(row, "name"), error.message()});
+    omissions.push_back({kind, json::text_in(row, "name"), error.message()});
   }
   return count;
 }

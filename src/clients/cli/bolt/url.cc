@@ -27,7 +27,7 @@ Result<std::string> decoded_url_part(std::string_view text, std::string_view par
 }  // namespace
 
 bool BoltUrl::has_scheme(std::string_view location) {
-  const std::string name = net::lower_case(location.substr(0, location.find_first_of("+:")));
+  const std::string name = base::lower_case(location.substr(0, location.find_first_of("+:")));
   return (name == "bolt" || name == "neo4j") && location.find("://") != std::string_view::npos;
 }
 
@@ -35,7 +35,7 @@ Result<BoltUrl> BoltUrl::parse(std::string_view text) {
   constexpr std::size_t kAbsent = std::string_view::npos;
   if (!has_scheme(text)) return invalid_bolt_url("scheme");
   BoltUrl url;
-  url.scheme = net::lower_case(text.substr(0, text.find("://")));
+  url.scheme = base::lower_case(text.substr(0, text.find("://")));
   const std::string suffix = url.scheme.substr(url.is_routed() ? 5 : 4);
   if (!suffix.empty() && suffix != "+s" && suffix != "+ssc") return invalid_bolt_url("scheme");
   text.remove_prefix(url.scheme.size() + 3);

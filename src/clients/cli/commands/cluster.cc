@@ -3,7 +3,6 @@
 #include "server/cluster/cluster.h"
 
 #include <memory>
-#include <optional>
 #include <string>
 #include <utility>
 

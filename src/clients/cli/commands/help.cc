@@ -7,7 +7,6 @@
 #include "clients/cli/groups.h"
 #include "clients/cli/misspelling.h"
 #include "clients/cli/reference.h"
-#include "engine/operations/common_fields.h"
 
 namespace braid::cli::help_group {
 namespace {

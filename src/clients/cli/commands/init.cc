@@ -1,9 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // braid init
 #include <algorithm>
-#include <cstddef>
 #include <cstdint>
-#include <utility>
 #include <variant>
 #include <vector>
 

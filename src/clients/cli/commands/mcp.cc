@@ -2,7 +2,6 @@
 // braid mcp
 #include <algorithm>
 #include <deque>
-#include <optional>
 #include <string>
 #include <utility>
 
@@ -30,10 +29,6 @@ namespace {
 constexpr Field kPolicy{.name = "policy",
                         .placeholder = "FILE",
                         .help = "Allow the actor only what this policy allows"};
-constexpr Field kQueries{.name = "queries",
-                         .placeholder = "PATH",
-                         .help = "A file or directory of stored queries; can be repeated",
-                         .repeats = true};
 constexpr Field kReadOnly = ops::flag_field("read_only", "Offer only the tools that read");
 constexpr Field kWrite{.name = "write",
                        .type = FieldType::kFlag,
@@ -81,7 +76,7 @@ class Relay {
   std::string name_;
   std::string cursor_secret_;
   remote::Endpoint url_;
-  api::mcp::LocalSession session_;
+  routes::mcp::LocalSession session_;
   cluster::WatchedPolicy policy_;
   cluster::StoredQueries queries_;
   server::Routes routes_;
@@ -104,7 +99,7 @@ Status Relay::prepare() {
   }
   name_ = cluster::default_graph_name(path_);
   auto files = cluster::SourceFiles::on_disk();
-  for (const std::string& path : arguments.texts(kQueries)) {
+  for (const std::string& path : arguments.texts(kStoredQueries)) {
     BRAID_ASSIGN(const auto found, files.read_queries(path));
     session_.queries.insert(session_.queries.end(), found.begin(), found.end());
     session_.schema = snapshot.schema();
@@ -189,7 +184,7 @@ Result<std::string> Relay::ask_directory(const std::string& line, bool writes) {
   }
   // A holder applies no policy and has no stored queries. With those, a write waits for the lock.
   const bool is_relayed = !holder && writes && session_.policy.path.empty() &&
-                          api::mcp::calls_writing_tool(*json::parse(line), {}) &&
+                          routes::mcp::calls_writing_tool(*json::parse(line), {}) &&
                           local::Guest::connect(path_);
   if (!holder && (!writes || is_relayed)) {
     BRAID_ASSIGN(const Graph graph, context_.open_for_reading());
@@ -214,28 +209,28 @@ Result<std::string> Relay::ask_directory(const std::string& line, bool writes) {
 std::string Relay::answer(const std::string& line) {
   if (line.find_first_not_of(" \t\r") == std::string::npos) return "";
   const auto message = json::parse(line);
-  if (!message) return json::to_text(api::mcp::error_response({}, message.error()));
+  if (!message) return json::to_text(routes::mcp::error_response({}, message.error()));
   Value id;
   if (const auto* members = message->as<Value::Object>()) {
     if (const Value* given = json::find(*members, "id")) id = *given;
     if (id.is_null() && json::find(*members, "method") != nullptr) return "";
   }
-  Result<std::string> text = api::mcp::message_too_large();
-  if (line.size() <= api::mcp::kMessageBytesMax) {
+  Result<std::string> text = routes::mcp::message_too_large();
+  if (line.size() <= routes::mcp::kMessageBytesMax) {
     text = ops::is_server_url(path_)
-               ? ask_url(line, api::mcp::mirrored_headers(*message))
+               ? ask_url(line, routes::mcp::mirrored_headers(*message))
                : ask_directory(line, !session_.is_read_only &&
-                                         api::mcp::calls_writing_tool(*message, queries_));
+                                         routes::mcp::calls_writing_tool(*message, queries_));
   }
   if (!text)
     return json::to_text(
-        api::mcp::error_response(id, Error(ErrorCode::unavailable, to_string(text.error()))));
-  return api::mcp::lines_of(*std::move(text));
+        routes::mcp::error_response(id, Error(ErrorCode::unavailable, to_string(text.error()))));
+  return routes::mcp::lines_of(*std::move(text));
 }
 
 Status run_mcp(Context& context) {
   // A line up to this size is still parsed, so that its refusal has the request's id.
-  constexpr std::size_t kLineBytesMax = 16 * api::mcp::kMessageBytesMax;
+  constexpr std::size_t kLineBytesMax = 16 * routes::mcp::kMessageBytesMax;
   constexpr std::ptrdiff_t kLinesAheadMax = 64;
   Relay relay(context);
   BRAID_TRY(relay.prepare());
@@ -253,7 +248,7 @@ Status run_mcp(Context& context) {
   const auto is_cancelled = [&] {
     const auto end = lines.begin() + std::min(std::ssize(lines) - 1, kLinesAheadMax);
     return std::any_of(lines.begin() + 1, end, [&](const std::string& later) {
-      return api::mcp::is_cancelled_by(lines.front(), later);
+      return routes::mcp::is_cancelled_by(lines.front(), later);
     });
   };
   for (; size > 0 || lines.size() > 1; lines.pop_front()) {
@@ -262,7 +257,7 @@ Status run_mcp(Context& context) {
     const std::string answer =
         lines.front().size() <= kLineBytesMax
             ? relay.answer(lines.front())
-            : json::to_text(api::mcp::error_response({}, api::mcp::message_too_large()));
+            : json::to_text(routes::mcp::error_response({}, routes::mcp::message_too_large()));
     if (size > 0 && std::ssize(lines) < kLinesAheadMax && env::is_input_waiting(0))
       BRAID_TRY(read_more());
     if (answer.empty() || is_cancelled()) continue;
@@ -273,7 +268,7 @@ Status run_mcp(Context& context) {
 }
 
 std::string check_mcp(const Arguments& arguments) {
-  const bool has_files = arguments.has(kPolicy) || arguments.has(kQueries);
+  const bool has_files = arguments.has(kPolicy) || arguments.has(kStoredQueries);
   return has_files && ops::is_server_url(ops::graph_of(arguments))
              ? "with a URL, the server's policy and stored queries apply; omit --policy and "
                "--queries"
@@ -287,7 +282,7 @@ void declare(Commands& commands) {
       {.name = "mcp",
        .summary = "Serve a graph to an agent over standard input and output",
        .examples = {"braid mcp shop.braid --as assistant", "braid mcp shop.braid --read-only"},
-       .fields = ops::fields(ops::kGraph, ops::kActor, kPolicy, kQueries, kReadOnly, kWrite,
+       .fields = ops::fields(ops::kGraph, ops::kActor, kPolicy, kStoredQueries, kReadOnly, kWrite,
                              ops::kLockFields),
        .check = check_mcp,
        .run = in_terminal<run_mcp>,

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // braid queries list, validate
-#include <optional>
 #include <string>
-#include <utility>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -18,11 +16,6 @@
 namespace braid::cli::queries_group {
 namespace {
 
-constexpr Field kQueries{.name = "queries",
-                         .placeholder = "PATH",
-                         .help = "A file or directory of stored queries; can be repeated",
-                         .repeats = true};
-
 using Descriptions = std::vector<Value::Object>;
 
 Result<std::string> branch_schema(const Context& context) {
@@ -37,7 +30,7 @@ Result<std::string> branch_schema(const Context& context) {
 Result<Descriptions> queries_in_files(const Context& context) {
   auto files = cluster::SourceFiles::on_disk();
   std::vector<cluster::SourceFile> sources;
-  for (const std::string& path : context.arguments().texts(kQueries)) {
+  for (const std::string& path : context.arguments().texts(kStoredQueries)) {
     BRAID_ASSIGN(const auto found, files.read_queries(path));
     sources.insert(sources.end(), found.begin(), found.end());
   }
@@ -64,8 +57,9 @@ Result<Descriptions> queries_in_server(const Arguments& arguments) {
 
 Status run_list(Context& context) {
   const Arguments& arguments = context.arguments();
-  BRAID_ASSIGN(const Descriptions queries,
-               arguments.has(kQueries) ? queries_in_files(context) : queries_in_server(arguments));
+  BRAID_ASSIGN(const Descriptions queries, arguments.has(kStoredQueries)
+                                               ? queries_in_files(context)
+                                               : queries_in_server(arguments));
   std::string text = queries.empty() ? "no stored queries\n" : "";
   for (const Value::Object& query : queries) {
     std::vector<std::string> parameters;
@@ -97,12 +91,12 @@ void declare(Commands& commands) {
   commands.push_back({.name = "queries list",
                       .summary = "List the stored queries of some files, or of the graph's server",
                       .examples = {"braid queries list shop.braid --queries queries"},
-                      .fields = ops::fields(ops::kGraph, kQueries, ops::kBranch),
+                      .fields = ops::fields(ops::kGraph, kStoredQueries, ops::kBranch),
                       .run = in_terminal<run_list>});
   commands.push_back({.name = "queries validate",
                       .summary = "Check stored queries against the graph's schema",
                       .examples = {"braid queries validate shop.braid --queries queries"},
-                      .fields = ops::fields(ops::kGraph, kQueries.required(), ops::kBranch),
+                      .fields = ops::fields(ops::kGraph, kStoredQueries.required(), ops::kBranch),
                       .run = in_terminal<run_validate>});
 }
 

@@ -31,7 +31,7 @@ constexpr Field kListen{.name = "listen",
                         .default_value = "127.0.0.1:8080"};
 std::string check_bolt_address(std::string_view text) {
   const bool is_address = text.find_first_of("/=") == std::string_view::npos &&
-                          net::parse_number<std::uint32_t>(text.substr(text.rfind(':') + 1));
+                          base::parse_number<std::uint32_t>(text.substr(text.rfind(':') + 1));
   return is_address ? "" : "expected HOST:PORT or PORT";
 }
 constexpr Field kBolt{.name = "bolt",
@@ -62,10 +62,7 @@ constexpr Field kPolicy{
 constexpr Field kIdentities{.name = "identities",
                             .placeholder = "FILE",
                             .help = "Authenticate clients with this identity file"};
-constexpr Field kQueries{.name = "queries",
-                         .placeholder = "PATH",
-                         .help = "A file or directory of stored queries",
-                         .repeats = true};
+constexpr Field kQueries = kStoredQueries.with_help("A file or directory of stored queries");
 constexpr Field kImportDirectory{
     .name = "import_dir",
     .placeholder = "DIR",

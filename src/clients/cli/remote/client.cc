@@ -11,10 +11,10 @@
 #include "clients/cli/remote/endpoint.h"
 #include "clients/cli/remote/upload.h"
 #include "engine/api/command_request.h"
-#include "engine/core/session.h"
 #include "engine/local/file_export.h"
 #include "engine/operations/common_fields.h"
 #include "engine/operations/words.h"
+#include "engine/statements/session/session.h"
 #include "engine/statements/stored_rows.h"
 
 namespace braid::cli::remote {
@@ -22,11 +22,9 @@ namespace {
 
 constexpr std::uint32_t kBusyPauseMs = 100;
 
-/// A key changes what these commands do. Their leases expire, so they can simply be repeated.
 bool takes_generated_key(const Command& command) {
   return command.access.writes() && command.find(ops::kKey.name) != nullptr &&
-         command.name != "work claim" && command.name != "outbox claim" &&
-         command.name != "broker consume" && command.name != "job run";
+         !command.takes_leases;
 }
 
 Result<std::optional<Endpoint>> endpoint_of(const Arguments& arguments) {
@@ -39,7 +37,7 @@ Result<std::optional<Endpoint>> endpoint_of(const Arguments& arguments) {
   }
   // These need no lock. A follower outlives the server, and the others need the directory.
   const bool reads_directory = arguments.has(api::kFollowOption) || arguments.has(ops::kUpTo) ||
-                               arguments.operation().name == "job stream";
+                               arguments.operation().needs_signature;
   if (reads_directory || (arguments.session != nullptr && arguments.session->has_writer()))
     return std::optional<Endpoint>();
   if (auto server = Endpoint::of_directory(graph)) return server;

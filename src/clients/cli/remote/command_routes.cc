@@ -9,7 +9,7 @@
 namespace braid::cli {
 
 server::Routes served_routes() {
-  server::Routes routes = api::all_routes();
+  server::Routes routes = routes::all_routes();
   // The server logs its own faults and hides their details.
   const auto is_private = [](const Error& error) {
     return server::is_server_fault(error) || server::is_deposed(error);
@@ -18,7 +18,7 @@ server::Routes served_routes() {
     if (command.is_served()) routes.push_back(local::framed_route(command, is_private));
     if (command.name == "load")
       routes.push_back(
-          api::as_transaction_step(routes.back(), "Load several files in a transaction"));
+          routes::as_transaction_step(routes.back(), "Load several files in a transaction"));
   }
   return routes;
 }

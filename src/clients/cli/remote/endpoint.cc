@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "clients/cli/remote/endpoint.h"
 
-#include <algorithm>
 #include <utility>
 
 #include <fmt/format.h>

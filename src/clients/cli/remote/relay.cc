@@ -1,10 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "clients/cli/remote/relay.h"
 
-#include <algorithm>
 #include <utility>
-
-#include <fmt/format.h>
 
 #include "engine/local/framed_call.h"
 #include "engine/operations/common_fields.h"
@@ -17,22 +14,17 @@ namespace braid::cli::remote {
 namespace {
 
 bool needs_write_lock(const server::Route& route) {
-  const ops::Operations& table = ops::all_operations();
-  const auto row = std::ranges::find(table, route.operation, &ops::Operation::name);
+  const ops::Operation* const row = ops::row_named(route.operation);
   return route.admission == server::Route::Admission::kWrite || !route.commit_owners.empty() ||
-         (row != table.end() && row->find(ops::kWait.name) != nullptr);
+         (row != nullptr && row->find(ops::kWait.name) != nullptr);
 }
 
 local::Parts relayed_options(const server::Route& route, const WriteOptions& write) {
-  local::Parts options = {"actor", write.actor, "key", write.key, "purpose", write.purpose};
-  const auto add = [&](const char* name, const std::string& value) {
-    options.insert(options.end(), {name, value});
-  };
-  if (write.if_commit) add("if_commit", write.if_commit->to_string());
-  if (write.if_version) add("if_version", std::to_string(write.if_version->value));
-  if (write.fence) add("fence", fmt::format("{}:{}", write.fence->epoch, write.fence->token));
+  local::Parts options = {"actor", write.actor};
+  for (const auto& [name, value] : ops::fields_of(write))
+    options.insert(options.end(), {name == ops::kKey.name ? "key" : std::string(name), value});
   if (route.admission != server::Route::Admission::kStream)
-    add("timeout_ms", std::to_string(server::Limits().time_ms_max));
+    options.insert(options.end(), {"timeout_ms", std::to_string(server::Limits().time_ms_max)});
   return options;
 }
 
@@ -49,7 +41,8 @@ Status relay_call(const server::Route& route, server::Call& call, const FindHold
   json::set(fields, "graph", "graph");
   local::GuestRequest request{local::guest_path(route), json::to_exact_text(fields),
                               relayed_options(route, write)};
-  for (const char* const name : {"accept", "content-type", "if-match", "if-none-match"}) {
+  for (const char* const name : {"accept", "content-type", "if-match", "if-none-match",
+                                 api::kMarkerHeader, api::kMcpHeader}) {
     if (const std::string* const value = call.header(name))
       request.headers.emplace_back(name, *value);
   }

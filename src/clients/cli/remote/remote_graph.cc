@@ -3,13 +3,13 @@
 
 #include <utility>
 
+#include "base/env/spool.h"
 #include "base/value/fields.h"
 #include "clients/cli/file_lists.h"
 #include "clients/cli/groups.h"
 #include "clients/cli/remote/client.h"
 #include "clients/cli/remote/endpoint.h"
 #include "engine/operations/common_fields.h"
-#include "engine/operations/load_report.h"
 #include "engine/operations/query_input.h"
 #include "formats/json/json.h"
 #include "storage/schema/catalog.h"
@@ -95,15 +95,13 @@ Result<Value::Object> create_graph(const Context& context, const std::string& sc
 Result<Value::Object> create_loaded_graph(Context& context, const std::string& schema,
                                           const Graph& staging) {
   BRAID_ASSIGN(const Snapshot snapshot, staging.read());
-  BRAID_ASSIGN(const env::FileHandle rows, env::FileHandle::temporary());
-  std::uint64_t offset = 0;
-  BRAID_TRY(snapshot.export_jsonl({}, [&](std::string_view piece) {
-    return rows.write_at(std::exchange(offset, offset + piece.size()), piece);
-  }));
+  env::Spool rows;
+  BRAID_TRY(snapshot.export_jsonl({}, [&](std::string_view piece) { return rows.append(piece); }));
+  BRAID_TRY(rows.flush());
   BRAID_TRY(create_graph(context, schema, false));
   Arguments arguments = arguments_for(context, {"load"});
-  arguments.set(*file_list_of(arguments.operation()), {rows.path()});
-  arguments.file_groups = {{}, {{rows.path()}, {}}};
+  arguments.set(*file_list_of(arguments.operation()), {rows.file()->path()});
+  arguments.file_groups = {{}, {{rows.file()->path()}, {}}};
   return capture_json(context, std::move(arguments));
 }
 

@@ -5,6 +5,7 @@
 #include <set>
 #include <utility>
 
+#include "base/env/spool.h"
 #include "engine/api/command_request.h"
 #include "engine/operations/changes.h"
 #include "engine/operations/common_fields.h"
@@ -13,17 +14,6 @@
 
 namespace braid::cli::remote {
 namespace {
-
-Result<env::FileHandle> copy_of_stream(const LoadSource& source) {
-  BRAID_ASSIGN(env::FileHandle copy, env::FileHandle::temporary());
-  std::string piece(local::kPieceBytes, '\0');
-  for (std::uint64_t offset = 0;;) {
-    BRAID_ASSIGN(const std::size_t count, source.read(piece.data(), piece.size()));
-    if (count == 0) return copy;
-    BRAID_TRY(copy.write_at(offset, {piece.data(), count}));
-    offset += count;
-  }
-}
 
 std::string flag_part(bool value) { return value ? "1" : "0"; }
 
@@ -43,7 +33,7 @@ std::string argument_frames(const Arguments& arguments, Console& console) {
     for (const ops::FileGroup::Setting& setting : group.settings) {
       if (api::file_setting(arguments.operation(), setting.name) != nullptr)
         local::append_frame(out, local::FrameKind::kFileSetting,
-                            {arguments.operation().spelled(setting.name), setting.value});
+                            {arguments.operation().named(setting.name).spelled(), setting.value});
     }
   }
   if (const std::optional<ops::Source>& typed = arguments.statement) {
@@ -84,7 +74,8 @@ Result<Upload> Upload::prepare(Context& context, Arguments& arguments) {
     if (!seen.insert(name).second) continue;
     upload.inputs_.push_back({name});
     if (name != ops::kStandardInput && !env::is_pipe(name)) continue;
-    BRAID_ASSIGN(upload.inputs_.back().copy, copy_of_stream(context.stream_input(name)));
+    BRAID_ASSIGN(upload.inputs_.back().copy,
+                 env::Spool::copy_to_file(context.stream_input(name).read));
   }
   return upload;
 }

@@ -3,6 +3,7 @@
 
 #include <fmt/format.h>
 
+#include "base/util/ascii.h"
 #include "storage/schema/catalog.h"
 
 namespace braid::cli {
@@ -101,11 +102,11 @@ std::vector<std::string> complete_word(std::string_view word, const GraphNames& 
   if (qualifier.empty() && language == Language::kGq) {
     for (const std::string_view keyword : kGqCompletions) offer(keyword);
     for (const std::string& name : names.edge_types)
-      offer(schema::folded_name(name.substr(0, 1)) + name.substr(1));  // worksAt
+      offer(base::lower_case(name.substr(0, 1)) + name.substr(1));  // worksAt
   } else if (qualifier.empty()) {
     for (const std::string_view keyword : kCypherCompletions) {
       offer(keyword);
-      if (!word.empty()) offer(schema::folded_name(keyword));
+      if (!word.empty()) offer(base::lower_case(keyword));
     }
   }
   return {found.begin(), found.end()};

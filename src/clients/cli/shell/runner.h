@@ -9,7 +9,7 @@
 #include "base/env/interrupt.h"
 #include "clients/cli/context.h"
 #include "clients/cli/shell/names.h"
-#include "engine/core/session.h"
+#include "engine/statements/session/session.h"
 
 namespace braid::cli {
 

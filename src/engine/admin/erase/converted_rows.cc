@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "engine/admin/erase/converted_rows.h"
+// Follows the rows to erase across conversions to a typed graph. A schemaless row is named by its
+// id alone, but after a conversion, rows of different types may have that id.
 
 #include <algorithm>
 #include <map>

@@ -4,7 +4,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "engine/admin/erase/joined_rows.h"
 #include "engine/admin/erase/pattern_rows.h"
 #include "storage/manifest/commit_meta.h"
 #include "storage/state/keys.h"

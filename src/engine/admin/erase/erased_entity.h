@@ -16,7 +16,8 @@
 #include <vector>
 
 #include "braid/graph.h"
-#include "engine/admin/erase/written_key.h"
+#include "engine/core/written_key.h"
+#include "txn/commit/revision_change.h"
 #include "txn/history/store.h"
 
 namespace braid::engine {
@@ -82,5 +83,20 @@ Status visit_state(const state::State& state, std::string_view prefix,
                    const StateEntryVisitor& visit);
 /// The prefix of a table's entries on all branches.
 std::string table_key_prefix(state::KeyFamily family, TableId table);
+
+/// An Arrow, Parquet, CSV or JSON table. With an empty `type`, each row names its own. Checks every
+/// key; errors have `file` and `line`. Needs the action `admin`.
+Result<std::vector<RowName>> read_row_list(const Graph& graph, LoadSource source,
+                                           const std::string& type, bool is_edge);
+
+/// Adds the other ids of each named row. One that may belong to another entity is a namesake.
+Status follow_joins(const history::Store& store, const manifest::Root& root,
+                    std::span<NamedRow> names);
+
+/// Adds the typed rows that a named row was converted to, and removes a schemaless row that only
+/// shares its id. `bad_request` for a label that the converted row no longer has, and if
+/// neither the history nor the labels show which row was converted.
+Status follow_conversions(const history::Store& store, const manifest::Root& root,
+                          std::span<NamedRow> names);
 
 }  // namespace braid::engine

@@ -5,9 +5,9 @@
 #include <optional>
 #include <utility>
 
+#include "base/util/ascii.h"
 #include "base/value/fields.h"
 #include "base/value/value_text.h"
-#include "formats/input/ascii.h"
 #include "storage/schema/evolution.h"
 #include "storage/state/keys.h"
 #include "storage/table/schemaless_row.h"
@@ -18,12 +18,9 @@ namespace {
 
 constexpr const char* kErasedText = "[erased]";
 
-bool is_word_byte(char c) {
-  return load::ascii::is_digit(c) || (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z');
-}
-
 bool splits_word(std::string_view text, std::size_t at) {
-  return at > 0 && at < text.size() && is_word_byte(text[at - 1]) && is_word_byte(text[at]);
+  return at > 0 && at < text.size() && base::is_alphanumeric(text[at - 1]) &&
+         base::is_alphanumeric(text[at]);
 }
 
 using TextVisitor = std::function<void(const std::string&)>;
@@ -197,8 +194,7 @@ class ErasedJobs::Redactor {
     Value::Object kept;
     for (std::size_t i = 0; i < object.names.size(); ++i) {
       if (occurs_in(object.names[i])) continue;
-      kept.names.push_back(object.names[i]);
-      kept.values.push_back(redacted(object.values[i]));
+      columnar::append_field(kept, object.names[i], redacted(object.values[i]));
     }
     return kept;
   }
@@ -324,10 +320,8 @@ Status ErasedJobs::redact(commit::DomainSection& section) const {
     BRAID_ASSIGN(domain::JobRecord record, domain::job_from_fields(*operation.effect));
     if (!ids_.contains(record.id) || Redactor(*this, record).hits().empty()) continue;
     Value::Object effect = domain::job_fields(record);
-    if (const Value* const secret = columnar::find_field(*operation.effect, commit::kSecretField)) {
-      effect.names.emplace_back(commit::kSecretField);
-      effect.values.push_back(*secret);
-    }
+    if (const Value* const secret = columnar::find_field(*operation.effect, commit::kSecretField))
+      columnar::append_field(effect, commit::kSecretField, *secret);
     operation.effect = std::move(effect);
   }
   return Unit{};

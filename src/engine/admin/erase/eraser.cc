@@ -6,10 +6,11 @@
 #include <set>
 #include <utility>
 
-#include "engine/admin/erase/converted_rows.h"
-#include "engine/admin/erase/joined_rows.h"
+#include "base/util/references.h"
+#include "engine/admin/erase/erased_entity.h"
 #include "engine/admin/erase/redaction.h"
 #include "engine/core/graph_core.h"
+#include "engine/statements/rdf/index_cache.h"
 #include "storage/directory/graph_directory.h"
 #include "storage/directory/lock_wait.h"
 #include "storage/remote/storage.h"
@@ -98,7 +99,7 @@ Result<EraseReport> Eraser::run_erasure() {
     report_.unfinished =
         Error(deleted.error().code(), "the data is erased, but files that hold it may remain")
             .with("cause", to_string(deleted.error()))
-            .with("remedy", "run the same command again, or \"braid cleanup\"");
+            .with("remedy", "run the same command again, or \"<@cleanup>\""_refs);
   }
   return report_;
 }
@@ -284,17 +285,11 @@ Status Eraser::delete_old_files() {
   const bool is_held = has_old_snapshot();
   core_.changes_->clear();
   core_.segments().clear();
-  core_.rdf_indexes().clear();
+  core_.slot<RdfIndexCache>().clear();
   BRAID_ASSIGN(const CleanupReport cleaned, core_.maintenance_->cleanup({}, {}, {}));
   if (cleaned.lacked_space) return Error(ErrorCode::no_space, "the disk is full");
   if (!is_held && !cleaned.kept_for_reader) return Unit{};
   return Error(ErrorCode::busy, "a reader still has an earlier snapshot");
-}
-
-Status adopt_erasure(const log::CommitLog& log, const Error& failure) {
-  const archive::ArchivedLog* const archived = archive::archive_of(log);
-  if (archived == nullptr || failure.code() != ErrorCode::history_reclaimed) return Unit{};
-  return archived->adopt_newest();
 }
 
 }  // namespace braid::engine

@@ -42,7 +42,4 @@ class Eraser {
   EraseReport report_;
 };
 
-/// For a follower whose replay has failed: an erasure comes with a new archive.
-Status adopt_erasure(const log::CommitLog& log, const Error& failure);
-
 }  // namespace braid::engine

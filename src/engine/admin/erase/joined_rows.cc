@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "engine/admin/erase/joined_rows.h"
-
+// Follows the rows to erase across joins, which gave them other ids.
 #include <map>
 #include <utility>
 
 #include "base/value/derived_id.h"
+#include "engine/admin/erase/erased_entity.h"
 #include "storage/manifest/hidden_branch.h"
 #include "storage/schema/evolution.h"
 #include "storage/state/registry.h"

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "engine/admin/erase/row_list.h"
-
+// Reads the rows to erase from a table (docs/user/administration/erasure.md#many-rows).
 #include <map>
 #include <memory>
 #include <optional>
@@ -9,11 +8,12 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "base/util/ascii.h"
 #include "base/value/value_text.h"
-#include "engine/admin/erase/written_key.h"
+#include "engine/admin/erase/erased_entity.h"
 #include "engine/core/access/permit.h"
 #include "engine/core/graph_core.h"
-#include "formats/input/ascii.h"
+#include "engine/core/written_key.h"
 #include "formats/input/tabular/cell_value.h"
 #include "formats/input/tabular/open_input.h"
 
@@ -88,7 +88,7 @@ class RowListReader {
       const std::string& name = (*columns_)[i].name;
       const bool is_property = type != nullptr && type->property(name) != nullptr;
       if (cell.kind == tabular::Cell::Kind::kAbsent ||
-          (is_property ? name != column : !load::ascii::is_same_word(name, column)))
+          (is_property ? name != column : !base::same_name(name, column)))
         continue;
       Value value;
       if (!tabular::read_cell(cell, (*columns_)[i], string_type, row_.line, warnings_, value))
@@ -143,7 +143,7 @@ class RowListReader {
           continue;
         return Error(ErrorCode::bad_request,
                      fmt::format("the column {} names another type than {}", column, given_.type))
-            .with("remedy", "omit --type and --edge-type, or remove the column");
+            .with("remedy", "omit <type> and <edge_type>, or remove the column"_refs);
       }
       return given_;
     }
@@ -151,7 +151,8 @@ class RowListReader {
     const std::optional<std::string> edge = text_in("edge");
     if (node.has_value() != edge.has_value()) return RowName{node ? *node : *edge, {}, !node};
     return Error(ErrorCode::bad_request, "the row needs either a node type or an edge type")
-        .with("remedy", "pass --type or --edge-type, or give a value in the column type or edge");
+        .with("remedy",
+              "pass <type> or <edge_type>, or give a value in the column type or edge"_refs);
   }
 
   Result<RowName> convert_row() {

@@ -11,7 +11,6 @@
 #include "engine/admin/transfer/backup_store.h"
 #include "engine/admin/transfer/graph_source.h"
 #include "engine/core/graph_core.h"
-#include "txn/commit/record.h"
 #include "txn/write/progress_counter.h"
 
 namespace braid {

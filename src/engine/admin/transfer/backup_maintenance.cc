@@ -5,6 +5,7 @@
 #include <set>
 #include <string>
 
+#include "base/util/references.h"
 #include "braid/backup.h"
 #include "engine/admin/transfer/backup_store.h"
 #include "engine/core/guarded.h"
@@ -79,8 +80,9 @@ Error not_pruned(const Error& cause) {
   return Error(cause.code(), "nothing was deleted, because a backup that would remain is damaged")
       .with("file", *file)
       .with("cause", cause.message())
-      .with("remedy",
-            "make a new backup, then keep only backups that \"braid backups check\" finds intact");
+      .with(
+          "remedy",
+          "make a new backup, then keep only backups that \"<@backups check>\" finds intact"_refs);
 }
 
 Result<PruneReport> prune_location(std::string_view location, const PruneOptions& options) {

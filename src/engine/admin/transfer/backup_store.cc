@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/util/references.h"
 #include "storage/remote/store/stores.h"
 
 namespace braid::engine::transfer {
@@ -25,7 +26,7 @@ Result<BackupStore> BackupStore::open(std::string_view location) {
   if (backups.newest() > 0) return backups;
   return Error(ErrorCode::not_found,
                "there is no completed backup at " + store::printable(location))
-      .with("remedy", "specify a destination of \"braid backup\"; for a graph, use \"braid copy\"");
+      .with("remedy", "specify a destination of \"<@backup>\"; for a graph, use \"<@copy>\""_refs);
 }
 
 Result<BackupStore> BackupStore::open_to_add(std::string_view location) {
@@ -87,8 +88,8 @@ Error BackupStore::damaged(const std::string& key, std::string message) const {
   return Error(ErrorCode::corrupt, std::move(message))
       .with("file", env::join(store::printable(location_), key))
       .with("remedy",
-            "make a new backup with --full, restore another one with --backup, or restore what is "
-            "intact with --skip-damaged; \"braid backups check\" lists the damage");
+            "make a new backup with <full>, restore another one with <backup>, or restore what is "
+            "intact with <skip_damaged>; \"<@backups check>\" lists the damage"_refs);
 }
 
 Error BackupStore::partial(const BackupManifest& backup) const {
@@ -96,7 +97,7 @@ Error BackupStore::partial(const BackupManifest& backup) const {
       .with("file", env::join(store::printable(location_), manifest_key(backup.number)))
       .with("backup", backup.number)
       .with("omitted", backup.omitted.front())
-      .with("remedy", "restore a whole backup with --backup, or this one with --skip-damaged");
+      .with("remedy", "restore a whole backup with <backup>, or this one with <skip_damaged>"_refs);
 }
 
 Result<BackupManifest> BackupStore::read_manifest(std::uint64_t number) const {

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "base/env/real.h"
+#include "base/util/references.h"
 #include "engine/admin/transfer/backup_format.h"
 #include "engine/core/graph_core.h"
 #include "storage/directory/new_directory.h"
@@ -202,7 +203,7 @@ Status prepare_graph(std::string_view location, const CopyOptions& options) {
   if (prepared || prepared.error().code() == ErrorCode::locked) return Unit{};
   return Error(prepared.error().code(), "the graph was created, but its indexes were not built")
       .with("cause", to_string(prepared.error()))
-      .with("remedy", "remove the cause, then run \"braid repair\" on the new graph");
+      .with("remedy", "remove the cause, then run \"<@repair>\" on the new graph"_refs);
 }
 
 }  // namespace braid::engine::transfer

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <cstdint>
 
+#include "base/util/references.h"
 #include "engine/admin/transfer/destination.h"
 #include "engine/core/access/permit.h"
 #include "engine/core/graph_core.h"
@@ -72,7 +73,7 @@ Error lacks_last_commits(const Error& cause) {
                           : "the latest commits cannot be read, because recovery has failed")
       .with("cause", to_string(cause))
       .with("remedy", is_stalled ? "try again when the writer has continued or exited"
-                                 : "run \"braid optimize\" as a user who can write to the graph");
+                                 : "run \"<@optimize>\" as a user who can write to the graph"_refs);
 }
 
 Status describe_root(const manifest::Root& root, OnDamage on_damage, Capture& capture) {

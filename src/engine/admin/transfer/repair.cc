@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "base/util/references.h"
 #include "braid/backup.h"
 #include "engine/admin/transfer/destination.h"
 #include "engine/admin/transfer/salvage.h"
@@ -176,7 +177,7 @@ Status salvage_graph(const std::string& location, const RepairOptions& options,
   if (salvaged.findings.empty()) return Unit{};
   return Error(ErrorCode::corrupt, "the salvaged graph was created, but it fails verification")
       .with("cause", to_string(salvaged.findings.front()))
-      .with("remedy", "repair the new graph in turn, or salvage only the rows with --rows-of");
+      .with("remedy", "repair the new graph in turn, or salvage only the rows with <rows_of>"_refs);
 }
 
 Result<RepairReport> repair_location(const std::string& location, const RepairOptions& options) {

@@ -10,6 +10,7 @@
 
 #include <fmt/format.h>
 
+#include "base/util/references.h"
 #include "base/value/value_text.h"
 #include "braid/backup.h"
 #include "engine/admin/transfer/backup_store.h"
@@ -268,8 +269,8 @@ Error not_restorable(const std::vector<RestorableRange>& ranges, const RestoreOp
                            options.commit ? "commit" : "time"))
       .with("restorable", text)
       .with("remedy",
-            "choose a point in these ranges; a graph restored at a later point can still read "
-            "its retained history with --at");
+            "choose a point in these ranges; a graph restored at a later point can still read its "
+            "retained history with <at>"_refs);
 }
 
 struct RestorePoint {
@@ -412,7 +413,7 @@ Result<CopyReport> fill_with_intact_files(Source& source, Selection selection,
         selection.files.insert(file);
       } else {
         lost.push_back(fmt::format(
-            "the file {}, which the new graph needs; run \"braid repair\" on it", file.first));
+            "the file {}, which the new graph needs; run \"<@repair>\" on it"_refs, file.first));
       }
     }
     return Unit{};
@@ -534,7 +535,7 @@ Result<CopyReport> restore_location(std::string_view location, std::string_view 
   const std::uint64_t number = options.backup.value_or(backups.newest());
   if (!std::ranges::binary_search(backups.numbers(), number)) {
     return Error(ErrorCode::not_found, fmt::format("there is no backup {}", number))
-        .with("remedy", "\"braid backups list\" shows the backups");
+        .with("remedy", "\"<@backups list>\" shows the backups"_refs);
   }
   if (options.skip_damaged) return restore_intact_part(backups, number, destination, options);
   BRAID_ASSIGN(const auto report, fill_from_backup(backups, number, destination, options));

@@ -7,6 +7,7 @@
 
 #include <fmt/format.h>
 
+#include "base/util/references.h"
 #include "braid/blob.h"
 #include "engine/admin/transfer/destination.h"
 #include "engine/admin/transfer/graph_source.h"
@@ -14,6 +15,7 @@
 #include "engine/admin/transfer/scratch_files.h"
 #include "engine/admin/transfer/timeline.h"
 #include "engine/core/graph_core.h"
+#include "engine/core/handles.h"
 #include "storage/archive/entry_file.h"
 #include "storage/archive/found_manifest.h"
 #include "storage/archive/packing.h"
@@ -161,7 +163,7 @@ void report_lost_records(const DamagedGraph& graph, RepairReport& report) {
 /// No other data depends on a blob, so its loss need not cost the commits after it.
 Status delete_lost_blobs(const std::vector<BlobName>& names, const RepairOptions& options) {
   if (names.empty()) return Unit{};
-  BRAID_ASSIGN(Graph graph, Graph::open(options.into, options.open));
+  BRAID_ASSIGN(Graph graph, open_graph(options.into, options.open));
   MutateOptions who;
   who.actor = options.actor;
   who.purpose = "repair: the content of the blob is lost";
@@ -277,8 +279,8 @@ void note_lost_erasure(const log::Record& record, std::vector<std::string>& lost
 void note_lost_protections(const backend::FormatStamp& stamp, std::vector<std::string>& lost) {
   if (stamp.format < domain::review_handler()->format()) return;
   lost.emplace_back(
-      "any branch protections and verdicts in the lost records; check \"braid branch protections\" "
-      "and \"braid request list\" before you use the new graph");
+      base::plain("any branch protections and verdicts in the lost records; check \"<@branch "
+                  "protections>\" and \"<@request list>\" before you use the new graph"_refs));
 }
 
 log::Record chain_record(log::LogTail& before, const log::RecordDraft& draft) {

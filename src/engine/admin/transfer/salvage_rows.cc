@@ -7,6 +7,7 @@
 
 #include <fmt/format.h>
 
+#include "base/util/references.h"
 #include "braid/review.h"
 #include "engine/admin/transfer/destination.h"
 #include "engine/admin/transfer/salvage.h"
@@ -72,10 +73,10 @@ Status load_into_new_graph(const Snapshot& snapshot, const ExportOptions& select
                            const RepairOptions& options) {
   if (store::kind_of(options.into) != store::LocationKind::kDirectory) {
     return Error(ErrorCode::unsupported, "rows can be salvaged only into a directory")
-        .with("remedy", "salvage into a directory, then use \"braid copy\"");
+        .with("remedy", "salvage into a directory, then use \"<@copy>\""_refs);
   }
-  BRAID_ASSIGN(Graph graph, Graph::init(options.into, snapshot.schema(),
-                                        {false, options.actor, options.objects}, options.open));
+  BRAID_ASSIGN(Graph graph, init_graph(options.into, snapshot.schema(),
+                                       {false, options.actor, options.objects}, options.open));
   env::FileSystem& files = env::real_env().files;
   const std::string path = env::join(options.into, "salvaged.jsonl");
   BRAID_ASSIGN(const auto file, files.open(path, env::OpenMode::kCreateNew));
@@ -96,7 +97,7 @@ Status load_into_new_graph(const Snapshot& snapshot, const ExportOptions& select
   if (!loaded) {
     return Error(loaded.error().code(), "the salvaged rows could not be loaded into the new graph")
         .with("cause", to_string(loaded.error()))
-        .with("remedy", fmt::format("the rows are in {}; load them with \"braid load\"", path));
+        .with("remedy", fmt::format("the rows are in {}; load them with \"<@load>\""_refs, path));
   }
   BRAID_TRY(files.remove(path));
   return graph.close();

@@ -4,6 +4,7 @@
 #include <tuple>
 
 #include "engine/admin/transfer/destination.h"
+#include "engine/core/handles.h"
 #include "storage/remote/cache_directory.h"
 
 namespace braid::engine::transfer {
@@ -22,7 +23,7 @@ Result<CopyReport> create_staged_graph(const std::string& destination, std::stri
   Result<CopyReport> report = [&]() -> Result<CopyReport> {
     InitOptions init;
     init.actor = actor;
-    BRAID_ASSIGN(Graph graph, Graph::init(path, schema, init, options.open));
+    BRAID_ASSIGN(Graph graph, init_graph(path, schema, init, options.open));
     BRAID_TRY(fill(graph));
     return copy_graph(graph, destination, options);
   }();

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "engine/core/access/permit.h"
 
-#include <algorithm>
 #include <string>
 
 #include "base/env/real.h"

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Decides which row rules apply to each table of one schema. Where a rule does not fit the schema,
 // rows are hidden, never revealed.
-// Layer: engine. Threads: pure functions.
+// Layer: core. Threads: pure functions.
 #pragma once
 
 #include <map>

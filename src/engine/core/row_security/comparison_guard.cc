@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "engine/core/row_security/comparison_guard.h"
-
+// Keeps a comparison of values of different types from showing a row. Cypher calls such values
+// unequal, so the rule `row.level <> '2'` would hide nothing.
 #include <algorithm>
 #include <memory>
 #include <optional>
@@ -8,6 +8,7 @@
 #include <utility>
 #include <vector>
 
+#include "engine/core/row_security/row_condition.h"
 #include "formats/output/field_text.h"
 #include "query/datum/compare.h"
 #include "query/datum/convert.h"

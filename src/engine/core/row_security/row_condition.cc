@@ -7,10 +7,10 @@
 
 #include <fmt/format.h>
 
+#include "base/util/ascii.h"
 #include "base/util/error_reason.h"
 #include "braid/row_security.h"
 #include "engine/core/guarded.h"
-#include "engine/core/row_security/comparison_guard.h"
 #include "engine/core/row_security/rule_fit.h"
 #include "query/lang/cypher/compile.h"
 #include "query/lang/cypher/warnings.h"
@@ -28,18 +28,18 @@ Error not_in_row_rule(std::string_view what) {
 }
 
 bool reads_the_clock(const algebra::Expression& call) {
-  const std::string name = schema::folded_name(call.function->name);
+  const std::string name = base::lower_case(call.function->name);
   if (name.ends_with(".realtime") || name.ends_with(".statement") || name.ends_with(".transaction"))
     return true;
   if (call.operands.empty()) return name != "pi" && name != "e";
   if (name.ends_with(".truncate")) return call.operands.size() == 1;
   const algebra::Expression& first = call.operands.front();
-  const bool is_only_zone =
-      first.value.is(datum::Type::map)
-          ? first.value.entries().size() == 1 &&
-                schema::folded_name(first.value.entries()[0].first) == "timezone"
-          : first.kind == algebra::Expression::Kind::map && first.names.size() == 1 &&
-                schema::folded_name(first.names[0]) == "timezone";
+  const bool is_only_zone = first.value.is(datum::Type::map)
+                                ? first.value.entries().size() == 1 &&
+                                      base::lower_case(first.value.entries()[0].first) == "timezone"
+                                : first.kind == algebra::Expression::Kind::map &&
+                                      first.names.size() == 1 &&
+                                      base::lower_case(first.names[0]) == "timezone";
   return is_only_zone && (name == "date" || name.ends_with("time"));
 }
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The condition of one row rule, compiled for one table.
-// Layer: engine. Threads: immutable; any thread.
+// Layer: core. Threads: immutable; any thread.
 #pragma once
 
 #include <algorithm>
@@ -62,5 +62,11 @@ inline bool applies_to(const RowPolicy::Rule& rule, schema::TypeRef type) {
   return type->is_schemaless || type->name == rule.type ||
          (!type.is_edge && std::ranges::count(type.node()->interfaces, rule.type) > 0);
 }
+
+/// Gives each comparison of different types the truth value that hides the row, or makes it fail if
+/// neither does. In a schemaless graph, a property can have several types. There, values stay
+/// unequal unless they read the same, as 2 and '2' do.
+void guard_comparisons(algebra::Expression& condition, bool is_schemaless,
+                       algebra::Statement& statement);
 
 }  // namespace braid::engine

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Compiles row policies into the filters that restricted images apply, and caches them.
-// Layer: engine. Threads: any.
+// Layer: core. Threads: any.
 #pragma once
 
 #include "txn/history/store.h"

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Tells a policy whether its row rules fit a graph.
-// Layer: engine. Threads: any.
+// Layer: core. Threads: any.
 #pragma once
 
 #include <memory>

@@ -8,7 +8,9 @@
 
 #include <fmt/format.h>
 
+#include "base/util/ascii.h"
 #include "base/util/error_reason.h"
+#include "base/util/references.h"
 #include "base/util/similar_name.h"
 #include "base/util/utf8.h"
 #include "base/value/fields.h"
@@ -21,10 +23,10 @@ namespace braid::engine {
 namespace {
 
 Result<const algorithms::Algorithm*> job_algorithm(const job::Definition& definition) {
-  const std::string wanted = schema::folded_name(definition.algorithm);
+  const std::string wanted = base::lower_case(definition.algorithm);
   std::string known;
   for (const algorithms::Algorithm& algorithm : algorithms::kAlgorithms) {
-    const std::string full = schema::folded_name(algorithm.procedure);
+    const std::string full = base::lower_case(algorithm.procedure);
     const std::string name = full.substr(algorithms::kProcedurePrefix.size());
     if (wanted == name || wanted == full) return &algorithm;
     known += (known.empty() ? "" : ", ") + name;
@@ -73,8 +75,9 @@ Status check_job_property(const schema::NodeType& type, const std::string& name,
   const auto index = type.property_index(name);
   if (!index) {
     return refusal("the property does not exist")
-        .with("remedy", fmt::format(R"(add it with "braid schema apply", for example as "{}: {}")",
-                                    name, suitable));
+        .with("remedy",
+              fmt::format("add it with \"<@schema apply>\", for example as \"{}: {}\""_refs, name,
+                          suitable));
   }
   if (type.is_key_member(*index)) return refusal("the property is part of the key");
   if (algorithm == nullptr) return Unit{};
@@ -120,15 +123,14 @@ Result<Value::Object> procedure_options(const job::Definition& definition,
                                         const algorithms::Algorithm& algorithm) {
   Value::Object options;
   const auto add = [&](const std::string& name, Value value) {
-    options.names.push_back(name);
-    options.values.push_back(std::move(value));
+    columnar::append_field(options, name, std::move(value));
   };
   for (std::size_t i = 0; i < definition.options.names.size(); ++i) {
     const std::string& name = definition.options.names[i];
     if (name == "labels" || name == "types") {
       return Error(ErrorCode::bad_request,
                    fmt::format("a job does not take the option \"{}\"", name))
-          .with("remedy", "select its nodes and edges with --type and --edge");
+          .with("remedy", "select its nodes and edges with <type> and <edge>"_refs);
     }
     if (name != "source" || !algorithm.takes_source) add(name, definition.options.values[i]);
   }
@@ -229,7 +231,7 @@ Status check_job_definition(const job::Definition& definition, const SnapshotCor
   if (definition.algorithm.empty()) return Unit{};
   if (definition.write.size() != 1) {
     return Error(ErrorCode::bad_request, "an algorithm writes exactly one property")
-        .with("remedy", "name it with --write");
+        .with("remedy", "name it with <write>"_refs);
   }
   BRAID_ASSIGN(const auto* const algorithm, job_algorithm(definition));
   if (algorithm->takes_source) BRAID_TRY(job_source(definition, input.image()));

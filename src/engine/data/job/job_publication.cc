@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 // job::publish(): one commit writes the results to the branch as it is now, and ends the job.
 #include <map>
-#include <string>
 #include <unordered_set>
 #include <utility>
 
+#include "base/util/references.h"
 #include "base/value/document.h"
 #include "engine/core/access/permit.h"
 #include "engine/core/guarded.h"
+#include "engine/core/request_vectors.h"
 #include "engine/data/job/job_access.h"
 #include "engine/data/job/job_definition.h"
-#include "engine/statements/request_vectors.h"
 #include "storage/table/mutation_builder.h"
 #include "storage/table/schemaless_row.h"
 #include "txn/write/operation_rows.h"
@@ -85,7 +85,7 @@ class Publication {
     if (found) return *found;
     return Error(ErrorCode::not_found, "the result names a node that is not among the job's nodes")
         .with("id", node.id)
-        .with("remedy", "use the ids of the pinned commit, as \"braid job stream\" prints them");
+        .with("remedy", "use the ids of the pinned commit, as \"<@job stream>\" prints them"_refs);
   }
 
   Status find_tables(const schema::Schema& target, const engine::CallerPointer& caller) {

@@ -115,7 +115,7 @@ Result<std::vector<NodeResult>> read_results(const Graph& graph, JobId id, LoadS
     BRAID_ASSIGN(const domain::JobRecord record, engine::current_job(core, id));
     if (record.definition.write.empty()) {
       return Error(ErrorCode::bad_request, "the job writes no properties")
-          .with("remedy", "publish a mutation, or submit a job with --write");
+          .with("remedy", "publish a mutation, or submit a job with <write>"_refs);
     }
     BRAID_ASSIGN(const auto target, engine::job_target(core, record));
     BRAID_ASSIGN(auto types, engine::job_result_types(record.definition, target->image().schema()));

@@ -4,6 +4,7 @@
 #include <string>
 #include <utility>
 
+#include "base/util/references.h"
 #include "base/util/utf8.h"
 #include "engine/core/access/permit.h"
 #include "engine/core/guarded.h"
@@ -142,7 +143,7 @@ Status check_built_in(const job::Job& found) {
   if (!found.definition.algorithm.empty()) return Unit{};
   return Error(ErrorCode::bad_request, "the job needs an external worker")
       .with("job", found.id.value)
-      .with("remedy", R"(use "braid job claim", "stream" and "publish")");
+      .with("remedy", "use \"<@job claim>\", \"stream\" and \"publish\""_refs);
 }
 
 Result<job::Outcome> run_job(const JobGraph& graph, job::JobId id, const job::RunOptions& options) {

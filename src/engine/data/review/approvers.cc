@@ -23,8 +23,8 @@ Result<std::set<std::string>> barred_writers(const history::Store& store,
     return result.domain == review::kDomain && result.operation == "update" && number != nullptr &&
            *number == request.number;
   };
-  const auto note = [&](Position position, const history::CommitLinks&) -> Result<bool> {
-    BRAID_ASSIGN(const history::ReadCommit read, history::read_commit(store, position));
+  const auto note = [&](history::Ancestor& own) -> Result<bool> {
+    BRAID_ASSIGN(const history::ReadCommit read, history::as_commit(store, std::move(own.record)));
     if (std::ranges::none_of(read.commit.receipt.results, carries_verdicts))
       writers.insert(read.commit.batch.context.principal);
     return true;

@@ -105,10 +105,10 @@ Result<std::vector<DroppedData>> list_dropped_data(const history::Store& store,
 Status list_proposed_commits(const history::Store& store, const manifest::Root& root,
                              const history::Revision& from, const history::Revision& to,
                              Changes& out) {
-  const auto add = [&](Position position, const history::CommitLinks&) -> Result<bool> {
+  const auto add = [&](history::Ancestor& own) -> Result<bool> {
     out.has_more_commits = out.commits.size() == kCommitsReported;
     if (out.has_more_commits) return false;
-    BRAID_ASSIGN(const history::ReadCommit read, history::read_commit(store, position));
+    BRAID_ASSIGN(const history::ReadCommit read, history::as_commit(store, std::move(own.record)));
     // Under row rules it has no counts, which would take a diff for each commit.
     out.commits.push_back(history::to_info(store, root, read));
     BRAID_TRY(store.keep(history::memory_of(out.commits.back())));

@@ -6,12 +6,12 @@
 #include <utility>
 
 #include "engine/core/graph_core.h"
+#include "engine/core/request_vectors.h"
 #include "engine/data/review/merge_preview.h"
 #include "engine/data/review/removed_names.h"
 #include "engine/statements/branch_statement.h"
 #include "engine/statements/name_probes.h"
 #include "engine/statements/query_run.h"
-#include "engine/statements/request_vectors.h"
 #include "engine/statements/script.h"
 #include "query/plan/external_calls.h"
 #include "query/runtime/built_in_procedure.h"
@@ -57,7 +57,7 @@ Result<BoundCheck> bind_check(GraphCore& core, const review::Check& check,
   BRAID_ASSIGN(const Script script, Script::of({check.query, {}, check.language}, commits));
   if (script.size() > 1) return unfit_check("must be one statement");
   const auto compile = [&](std::size_t i) {
-    return core.queries().compile(script.statement(i), catalog);
+    return queries_of(core).compile(script.statement(i), catalog);
   };
   BRAID_ASSIGN(auto query, script.each(compile));
   const algebra::Statement& statement = query->statement();
@@ -75,7 +75,7 @@ Result<BoundCheck> bind_check(GraphCore& core, const review::Check& check,
   }
   // Each of these warnings is about a comparison that can never be true.
   if (statement.warnings) {
-    const std::vector<std::string> warnings = statement.warnings(used);
+    const std::vector<std::string> warnings = statement.warnings(used, 0);
     if (!warnings.empty()) return Error(ErrorCode::type_error, warnings.front());
   }
   BRAID_ASSIGN(auto parameters, query->bind(used));

@@ -6,7 +6,7 @@
 
 #include "base/env/memory_file_system.h"
 #include "engine/core/graph_core.h"
-#include "engine/statements/procedures/origin.h"
+#include "engine/core/origin.h"
 #include "storage/search/segment_cache.h"
 #include "txn/commit/fragment_uniques.h"
 #include "txn/merge/bulk_writer.h"

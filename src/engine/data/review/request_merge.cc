@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include "base/util/references.h"
 #include "base/value/fields.h"
 #include "engine/core/handles.h"
 #include "engine/core/merges.h"
@@ -15,15 +16,15 @@
 #include "txn/commit/conditions.h"
 #include "txn/domain/review/review_domain.h"
 #include "txn/merge/bulk_writer.h"
-#include "txn/merge/duplicates.h"
+#include "txn/merge/join.h"
 #include "txn/merge/merge_operation.h"
 
 namespace braid::review {
 namespace {
 
 constexpr const char* kMergeTargetFirst =
-    "run \"braid request update\", where ours is the source and theirs the target, and review the "
-    "result";
+    "run \"<@request update>\", where ours is the source and theirs the target, and review the "
+    "result"_refs;
 
 /// Those that need no plan, of an open request.
 std::vector<Blocker> blockers_before_plan(const engine::PresentRequest& present) {
@@ -64,7 +65,7 @@ Blocker failed_check(const CheckResult& result) {
             "correct the source branch, or have an administrator correct the check"};
   }
   return {"checks", fmt::format("the check \"{}\" returned rows", result.name),
-          "correct them on the source branch; \"braid request check\" lists them"};
+          "correct them on the source branch; \"<@request check>\" lists them"_refs};
 }
 
 /// Adds the checks of the plan, and the blockers that follow from both.
@@ -81,7 +82,7 @@ Status assess_plan(const engine::Permit& permit, engine::GraphCore& core,
     out.blockers.push_back(
         {"conflicts", "the source conflicts with the target",
          std::ranges::any_of(plan.result.conflicts, &MergeConflict::can_join)
-             ? "run \"braid branch join\" on the source to keep the rows of both sides"
+             ? "run \"<@branch join>\" on the source to keep the rows of both sides"_refs
              : kMergeTargetFirst});
   } else if (!plan.commit->merge) {
     out.blockers.push_back({"no_changes", "the target already has every commit of the source",
@@ -98,7 +99,8 @@ Status assess_plan(const engine::Permit& permit, engine::GraphCore& core,
 
 void add_blocker(const char* reason, const Error& error, const char* remedy, Readiness& out) {
   const std::string* const own = error.detail("remedy");
-  out.blockers.push_back({reason, error.message(), own != nullptr ? *own : remedy});
+  out.blockers.push_back(
+      {reason, error.message(), own != nullptr ? base::marked_text(error, *own) : remedy});
 }
 
 /// What the commit itself would refuse. `planned` may be null.
@@ -207,7 +209,10 @@ Result<Readiness> check(const Graph& graph, std::uint64_t number, const CheckOpt
     if (options.warns) BRAID_TRY(merge::find_duplicates(store, target, found.plan));
     return found;
   };
-  return permit.run({need::all_rows(), need::any_branch()}, work);
+  BRAID_ASSIGN(Readiness found, permit.run({need::all_rows(), need::any_branch()}, work));
+  for (Blocker& each : found.blockers)
+    each.marked = std::exchange(each.remedy, base::plain(each.remedy));
+  return found;
 }
 
 Result<MergeResult> merge(Graph& graph, std::uint64_t number, const CommitId& commit,

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 // The functions of review.h that read requests and comments.
-#include <algorithm>
 #include <map>
 #include <utility>
 

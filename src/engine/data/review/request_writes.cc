@@ -74,8 +74,7 @@ struct RequestWrite {
            "ask another actor to review it"});
     }
     if (permit.caller() == nullptr || !permit.caller()->describe_identity) return Unit{};
-    arguments.names.emplace_back("identity");
-    arguments.values.emplace_back(permit.caller()->describe_identity());
+    columnar::append_field(arguments, "identity", permit.caller()->describe_identity());
     return Unit{};
   }
 
@@ -115,8 +114,8 @@ Result<ReviewReceipt> open_numbered(Graph& graph, const Proposal& proposal,
     }
     BRAID_ASSIGN(const auto root, core.root());
     const auto check_branches = [&](Value::Object& arguments) -> Status {
-      arguments.names.emplace_back(number != 0 ? "number" : "after");
-      arguments.values.emplace_back(number != 0 ? number : core.reserved_request().load());
+      columnar::append_field(arguments, number != 0 ? "number" : "after",
+                             number != 0 ? number : core.reserved_request().load());
       BRAID_ASSIGN(const auto* const source, history::find_branch(*root, proposal.source));
       BRAID_ASSIGN(const auto* const target, history::find_branch(*root, proposal.target));
       if (root->catalogs->schema_at(source->catalog).is_schemaless() ==
@@ -164,6 +163,8 @@ Result<ReviewReceipt> delete_comment(Graph& graph, std::uint64_t number, std::ui
     const bool is_own =
         found.by.principal ==
         to.core.store().names.principal_of(to.core.graph(), (*to.permit.options(options)).actor);
+    if (!is_own && to.permit.caller() != nullptr && to.permit.caller()->is_mcp)
+      return Error(ErrorCode::denied, "MCP cannot delete the comment of another actor");
     BRAID_TRY(
         to.permit.check(is_own ? to.participation()
                                : need::on_target(Action::kAdmin, {}, {}, engine::kReviewMethod)));

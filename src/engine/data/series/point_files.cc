@@ -4,7 +4,6 @@
 #include <cctype>
 #include <cmath>
 #include <memory>
-#include <optional>
 #include <span>
 #include <string>
 #include <utility>
@@ -12,6 +11,7 @@
 
 #include <fmt/format.h>
 
+#include "base/util/ascii.h"
 #include "braid/series.h"
 #include "engine/core/guarded.h"
 #include "formats/input/tabular/cell_value.h"
@@ -29,7 +29,7 @@ constexpr std::string_view kValueNames[] = {"value"};
 std::string folded(std::string_view name) {
   std::string out;
   for (const char c : name) {
-    if (c != ' ' && c != '_') out += static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
+    if (c != ' ' && c != '_') out += base::to_lower(c);
   }
   return out;
 }
@@ -55,9 +55,10 @@ Error unclear_column(const Columns& columns, std::string_view role, const std::s
                given.empty() ? fmt::format("it is unclear which column has the {}s", role)
                              : fmt::format("the file needs exactly one column \"{}\"", given))
       .with("columns", names)
-      .with("remedy", names.empty()
-                          ? "name the columns with --columns, such as --columns time,value,note"
-                          : fmt::format("name it with --{}-column", role));
+      .with("remedy",
+            names.empty()
+                ? "name the columns with <columns>, such as <columns time,value,note>"_refs
+                : fmt::format("name it with <{}_column>"_refs, role));
 }
 
 /// Reads one file.
@@ -140,7 +141,7 @@ class PointFile {
       return Error(ErrorCode::resource_limit, "the input has too many points for one append")
           .with("resource", "points")
           .with("limit", points_max_)
-          .with("remedy", "use --split to append it in several commits");
+          .with("remedy", "use <split> to append it in several commits"_refs);
     }
     points_.push_back({*time, *value});
     return Unit{};

@@ -6,7 +6,6 @@
 #include "engine/operations/call.h"
 #include "engine/operations/common_fields.h"
 #include "engine/operations/reports.h"
-#include "engine/operations/table.h"
 #include "formats/json/json.h"
 
 namespace braid::ops::access_group {
@@ -14,9 +13,10 @@ namespace {
 
 using enum Action;
 
-constexpr Field kTarget{.name = "target_branch",
-                        .placeholder = "BRANCH",
-                        .help = "The branch to create, delete or merge into (default: --branch)"};
+constexpr Field kTarget{
+    .name = "target_branch",
+    .placeholder = "BRANCH",
+    .help = "The branch to create, delete or merge into (default: <branch>)"_refs};
 
 Status run_access(Call& call) {
   const Arguments& arguments = call.arguments();
@@ -27,7 +27,8 @@ Status run_access(Call& call) {
   Value::Object object =
       json::object({{"actor", text_or_null(permit.caller() ? permit.caller()->actor : "")}});
   add_allowed_actions(object, branch, arguments.has(kTarget) ? arguments.text(kTarget) : branch,
-                      [&](const ActionRequest& request) {
+                      [&](ActionRequest request) {
+                        request.is_probe = true;
                         return !permit.is_checked() || permit.caller()->authorise(request).ok();
                       });
   return call.reply(std::move(object));

@@ -14,7 +14,6 @@
 #include "engine/operations/groups/backup.h"
 #include "engine/operations/progress_meter.h"
 #include "engine/operations/reports.h"
-#include "engine/operations/table.h"
 #include "engine/operations/text/text.h"
 #include "engine/operations/words.h"
 
@@ -85,8 +84,8 @@ Status reply_with_findings(Call& call, Value::Object object, const std::string& 
 std::string check_restore(const Arguments& arguments) {
   if (!arguments.has(kWholeCluster)) return {};
   if (!arguments.has(kPoint) && !arguments.has(kNumber) && !arguments.has(kObjects)) return {};
-  return "--cluster restores the newest backups, and cannot be used with --at, --backup or "
-         "--objects";
+  return "<cluster> restores the newest backups, and cannot be used with <at>, <backup> or "
+         "<objects>"_refs;
 }
 
 Status fail_unless(Call& call, bool is_intact) {
@@ -125,7 +124,7 @@ Status run_backup(Call& call) {
   if (!graph) {
     const std::string word = graph_of(arguments);
     if (word != "list" && word != "check" && word != "prune") return graph.error();
-    return graph.error().with("remedy", fmt::format("did you mean \"braid backups {}\"?", word));
+    return graph.error().with("remedy", fmt::format("did you mean \"<@backups {}>\"?"_refs, word));
   }
   const auto work = [&](const BackupOptions& own) {
     return backup_graph(*graph, arguments.text(kLocation), own);
@@ -236,9 +235,9 @@ Status run_repair(Call& call) {
   if (report.outcome == RepairReport::Outcome::kRebuilt && !report.findings.empty())
     call.note("the damage that was found has been repaired");
   if (report.outcome == RepairReport::Outcome::kRebuilt && arguments.has(kInto))
-    call.note("no data is lost, so the graph was repaired in place and --into was not used");
+    call.note("no data is lost, so the graph was repaired in place and <into> was not used"_refs);
   if (report.outcome != RepairReport::Outcome::kDamaged) return Unit{};
-  call.note("nothing was changed; add --into NEW to salvage the graph with these losses");
+  call.note("nothing was changed; add <into NEW> to salvage the graph with these losses"_refs);
   const auto is_of_data_file = [](const Error& finding) {
     const std::string* const file = finding.detail("file");
     return file != nullptr && file->find("objects/") != std::string::npos;

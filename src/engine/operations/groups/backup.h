@@ -22,7 +22,8 @@ inline constexpr Field kLocation{.name = "location",
 inline constexpr Field kWholeCluster{
     .name = "cluster",
     .type = FieldType::kFlag,
-    .help = "Restore a cluster from the destination of serve --backup-to into a directory",
+    .help =
+        "Restore a cluster from the destination of serve <serve.backup_to> into a directory"_refs,
     .is_local = true};
 
 CopyOptions copy_options(const Call& call);

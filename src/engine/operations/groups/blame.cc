@@ -12,21 +12,9 @@
 namespace braid::ops::blame_group {
 namespace {
 
-constexpr Field kNode{.name = "node",
-                      .placeholder = "TYPE ID",
-                      .help = "The type and id of a node",
-                      .check = nullptr,  // a schemaless node may have no label
-                      .excludes = "edge",
-                      .value_count = 2};
-constexpr Field kEdge{.name = "edge",
-                      .placeholder = "TYPE ID",
-                      .help = "The type and id of an edge",
-                      .value_count = 2};
-
-std::string check_blame(const Arguments& arguments) {
-  if (arguments.has(kNode) || arguments.has(kEdge)) return {};
-  return "name a row with --node TYPE ID or --edge TYPE ID";
-}
+// A schemaless node may have no label.
+constexpr Field kNode = kOneNode.with_help("The type and id of a node").with_check(nullptr);
+constexpr Field kEdge = kOneEdge.with_help("The type and id of an edge");
 
 Value actor_value(const CommitInfo& commit) {
   return commit.actor ? Value(*commit.actor) : Value();
@@ -46,11 +34,8 @@ std::string short_text(const Value& value) {
 
 Status run_blame(Call& call) {
   const Arguments& arguments = call.arguments();
-  const bool is_edge = arguments.has(kEdge);
-  const std::vector<std::string> name = arguments.texts(is_edge ? kEdge : kNode);
-  BRAID_ASSIGN(const Graph graph, call.open_for_reading());
-  BRAID_ASSIGN(const Snapshot snapshot, read_snapshot(graph, arguments));
-  BRAID_ASSIGN(std::vector<PropertyBlame> all, blame(snapshot, {name[0], name[1], is_edge}));
+  BRAID_ASSIGN(const Snapshot snapshot, call.read_version());
+  BRAID_ASSIGN(std::vector<PropertyBlame> all, blame(snapshot, named_row(arguments)));
   QueryResult result;
   result.columns = {"property", "value",     "commit",       "actor",   "time",
                     "purpose",  "merged_by", "merge_commit", "complete"};
@@ -74,8 +59,9 @@ void declare(Operations& table) {
                    .examples = {"braid blame shop.braid --node Person ann"},
                    .fields = fields(kGraph, kNode, kEdge, kReadFields, kRowFields),
                    .access = reads_graph(),
-                   .check = check_blame,
+                   .check = check_row_is_named,
                    .run = run_blame,
+                   .not_in = {.cypher = "Cypher has history.blame()"},
                    .has_property_values = true});
 }
 

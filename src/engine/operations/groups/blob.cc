@@ -3,7 +3,6 @@
 #include "braid/blob.h"
 
 #include "base/value/value_codec.h"
-#include "braid/domain_snapshot.h"
 #include "engine/admin/output_files.h"
 #include "engine/data/blob_property.h"
 #include "engine/operations/call.h"
@@ -65,19 +64,19 @@ Status write_output(Call& call, const std::function<Status(const ExportSink&)>& 
   const std::string path = call.arguments().text(kOutput);
   if (path.empty() && call.is_terminal()) {
     return Error(ErrorCode::bad_request, "a blob may be binary and is not written to a terminal")
-        .with("remedy", "redirect the output, use --output FILE, or force it with --output -");
+        .with("remedy", "redirect the output, use <output FILE>, or force it with <output ->"_refs);
   }
   if (path.empty() || path == "-") {
     return read(call.output_sink());
   }
-  engine::OutputTarget& files = call.output_files();
-  BRAID_TRY(files.write(path, read));
-  return files.publish();
+  BRAID_ASSIGN(engine::OutputTarget* const files, call.output_files());
+  BRAID_TRY(files->write(path, read));
+  return files->publish();
 }
 
 std::string check_put(const Arguments& arguments) {
   if (arguments.has(kDigestParameter) && !has_mutation(arguments)) {
-    return "--digest-param applies to a graph mutation: add -e or --file";
+    return "<digest_param> applies to a graph mutation: add <query> or <query_file>"_refs;
   }
   return check_transaction_fields(arguments);
 }
@@ -111,8 +110,7 @@ Status run_unref(Call& call) {
 
 Status run_get(Call& call) {
   const Arguments& arguments = call.arguments();
-  BRAID_ASSIGN(const Graph graph, call.open_for_reading());
-  BRAID_ASSIGN(const Snapshot snapshot, domain_snapshot(graph));
+  BRAID_ASSIGN(const Snapshot snapshot, call.read_domains());
   return write_output(call, [&](const ExportSink& sink) {
     return blob::read(snapshot, arguments.text(kDigest), sink, range_of(arguments),
                       arguments.text(kNamespace));
@@ -122,8 +120,7 @@ Status run_get(Call& call) {
 Status run_stat(Call& call) {
   const std::string digest = call.arguments().text(kDigest);
   const std::string name_space = call.arguments().text(kNamespace);
-  BRAID_ASSIGN(const Graph graph, call.open_for_reading());
-  BRAID_ASSIGN(const Snapshot snapshot, domain_snapshot(graph));
+  BRAID_ASSIGN(const Snapshot snapshot, call.read_domains());
   BRAID_ASSIGN(const auto info, blob::stat(snapshot, digest, name_space));
   if (!info) return domain::no_such_blob(name_space, digest);
   return call.reply(object_of(*info));
@@ -131,8 +128,7 @@ Status run_stat(Call& call) {
 
 Status run_list(Call& call) {
   const Arguments& arguments = call.arguments();
-  BRAID_ASSIGN(const Graph graph, call.open_for_reading());
-  BRAID_ASSIGN(const Snapshot snapshot, domain_snapshot(graph));
+  BRAID_ASSIGN(const Snapshot snapshot, call.read_domains());
   const blob::ListOptions page{arguments.text(kAfter), arguments.number(kLimit).value_or(0)};
   BRAID_ASSIGN(const auto blobs, blob::list(snapshot, page, arguments.text(kNamespace)));
   QueryResult rows{object_of({}).names, {}};
@@ -174,8 +170,7 @@ Status run_put_property(Call& call) {
 
 Status run_stat_property(Call& call) {
   const Arguments& arguments = call.arguments();
-  BRAID_ASSIGN(const Graph graph, call.open_for_reading());
-  BRAID_ASSIGN(const Snapshot snapshot, read_snapshot(graph, arguments));
+  BRAID_ASSIGN(const Snapshot snapshot, call.read_version());
   BRAID_ASSIGN(const blob::Info info,
                blob::stat_property(snapshot, row_of(arguments), arguments.text(kProperty)));
   return call.reply({{"digest", "size_bytes"}, {info.digest, info.size_bytes}});
@@ -183,8 +178,7 @@ Status run_stat_property(Call& call) {
 
 Status run_get_property(Call& call) {
   const Arguments& arguments = call.arguments();
-  BRAID_ASSIGN(const Graph graph, call.open_for_reading());
-  BRAID_ASSIGN(const Snapshot snapshot, read_snapshot(graph, arguments));
+  BRAID_ASSIGN(const Snapshot snapshot, call.read_version());
   return write_output(call, [&](const ExportSink& sink) {
     return blob::read_property(snapshot, row_of(arguments), arguments.text(kProperty), sink,
                                range_of(arguments));
@@ -206,7 +200,8 @@ void declare_properties(Operations& table) {
        .examples = {"braid blob get-property shop.braid node Product lamp photo --output lamp.jpg"},
        .fields = fields(kGraph, kCell, kRangeOptions, kReadFields),
        .access = reads_graph(),
-       .run = run_get_property});
+       .run = run_get_property,
+       .output = Operation::Output::kBytes});
   table.push_back({.name = "blob stat-property",
                    .summary = "Print the digest and size of a Blob property of a row",
                    .examples = {"braid blob stat-property shop.braid node Product lamp photo"},
@@ -227,7 +222,7 @@ void declare(Operations& table) {
   table.push_back({.name = "blob",
                    .summary = "Store and read files",
                    .examples = {"braid blob put shop.braid manual.pdf"},
-                   .not_in = {.mcp = "the contents are binary"}});
+                   .not_in = not_in_mcp_or_cypher("the contents are binary")});
   table.push_back(
       domain_write({.name = "blob put",
                     .summary = "Store a file, add a reference to it and print its digest",
@@ -240,7 +235,8 @@ void declare(Operations& table) {
                    .examples = {"braid blob get shop.braid $DIGEST --output manual.pdf"},
                    .fields = fields(kGraph, kDigest, kNamespace, kRangeOptions),
                    .access = reads_domain(),
-                   .run = run_get});
+                   .run = run_get,
+                   .output = Operation::Output::kBytes});
   table.push_back(domain_write({.name = "blob ref",
                                 .summary = "Add a reference to a blob",
                                 .examples = {"braid blob ref shop.braid $DIGEST --key attach-17"},

@@ -6,7 +6,6 @@
 #include <utility>
 #include <vector>
 
-#include "braid/domain_snapshot.h"
 #include "engine/operations/call.h"
 #include "engine/operations/common_fields.h"
 #include "engine/operations/reports.h"
@@ -25,16 +24,9 @@ constexpr Field kToTopic{.name = "topic",
                          .placeholder = "NAME",
                          .help = "Publish to every queue that subscribes to this topic"};
 constexpr Field kNamespace = kAnyNamespace.with_default(broker::kDefaultNamespace);
-constexpr Field kBody{.name = "body",
-                      .help = "The message",
-                      .check = nullptr,
-                      .is_required = true,
-                      .is_positional = true};
-constexpr Field kFromFile{
-    .name = "base64",
-    .type = FieldType::kFlag,
-    .help = "Treat BODY as a file name, or - for standard input, and publish its contents",
-    .spelling = "--from-file"};
+constexpr Field kBody = argument_field("body", "The message").with_check(nullptr);
+constexpr Field kFromFile = kValueFromFile.with_help(
+    "Treat BODY as a file name, or - for standard input, and publish its contents");
 constexpr Field kDelay =
     duration_field("delay", "Deliver the message only after this time").with_default("0s");
 constexpr Field kLease =
@@ -76,7 +68,7 @@ QueryResult message_rows(const std::vector<broker::Message>& messages) {
 
 std::string check_publish(const Arguments& arguments) {
   if (arguments.has(kToQueue) == arguments.has(kToTopic))
-    return "specify either --queue NAME or --topic NAME";
+    return "specify either <queue NAME> or <topic NAME>"_refs;
   if (arguments.has(kFromFile) && arguments.text(kBody) == kStandardInput &&
       (arguments.text(kQueryFile) == kStandardInput ||
        arguments.text(kParametersFile) == kStandardInput))
@@ -168,8 +160,7 @@ Status run_purge(Call& call) {
 
 Status run_stats(Call& call) {
   const Arguments& arguments = call.arguments();
-  BRAID_ASSIGN(const Graph graph, call.open_for_reading());
-  BRAID_ASSIGN(const Snapshot snapshot, domain_snapshot(graph));
+  BRAID_ASSIGN(const Snapshot snapshot, call.read_domains());
   BRAID_ASSIGN(const auto queues, broker::stats(snapshot, arguments.text(kNamespace)));
   QueryResult rows{
       {"queue", "ready", "delayed", "leased", "dead", "published", "acked", "max_attempts"}, {}};
@@ -182,8 +173,7 @@ Status run_stats(Call& call) {
 }
 
 Status run_subscriptions(Call& call) {
-  BRAID_ASSIGN(const Graph graph, call.open_for_reading());
-  BRAID_ASSIGN(const Snapshot snapshot, domain_snapshot(graph));
+  BRAID_ASSIGN(const Snapshot snapshot, call.read_domains());
   BRAID_ASSIGN(const auto all, broker::subscriptions(snapshot, call.arguments().text(kNamespace)));
   QueryResult rows{{"topic", "queue"}, {}};
   for (const broker::Subscription& one : all) rows.rows.push_back({one.topic, one.queue});
@@ -192,8 +182,7 @@ Status run_subscriptions(Call& call) {
 
 Status run_dead_letters(Call& call) {
   const Arguments& arguments = call.arguments();
-  BRAID_ASSIGN(const Graph graph, call.open_for_reading());
-  BRAID_ASSIGN(const Snapshot snapshot, domain_snapshot(graph));
+  BRAID_ASSIGN(const Snapshot snapshot, call.read_domains());
   const broker::Page page{arguments.number(kAfter).value_or(0),
                           arguments.number(kLimit).value_or(0)};
   BRAID_ASSIGN(const auto messages, broker::dead_letters(snapshot, queue_of(arguments), page));
@@ -251,12 +240,12 @@ void declare_management(Operations& table) {
                                .run = run_requeue}));
   table.push_back(
       queue_write({.name = "broker discard",
-                   .summary = "Delete a dead letter, or with --yes all of them",
+                   .summary = "Delete a dead letter, or with <yes> all of them"_refs,
                    .examples = {"braid broker discard shop.braid --queue orders --id 1"},
                    .fields = {kDeadId},
                    .run = run_discard}));
   table.push_back(queue_write({.name = "broker purge",
-                               .summary = "Delete the messages of a queue; confirm with --yes",
+                               .summary = "Delete the messages of a queue; confirm with <yes>"_refs,
                                .examples = {"braid broker purge shop.braid --queue orders --yes"},
                                .run = run_purge}));
 }
@@ -283,7 +272,8 @@ void declare(Operations& table) {
        .fields = fields(kGraph, kQueue, kBatch, kLease, kNamespace, kFormat, kWriteFields,
                         kFence.with_help("Fencing token of the namespace")),
        .access = changes_domain(),
-       .run = run_consume});
+       .run = run_consume,
+       .takes_leases = true});
   table.push_back(
       queue_write({.name = "broker ack",
                    .summary = "Remove a message that has been processed",

@@ -106,7 +106,7 @@ Result<std::string> revision_of_cursor(const std::string& cursor, const Graph& g
   if (cursor == kFeedBeginning || cursor.substr(end) == rules_suffix(graph))
     return cursor.substr(0, end);
   return Error(ErrorCode::feed_gap, "this cursor was not made under the actor's current row rules")
-      .with("remedy", "start again with --baseline");
+      .with("remedy", "start again with <baseline>"_refs);
 }
 
 /// Returns the cursor. It is sent last, so a consumer that has it also has all the rows.
@@ -176,6 +176,7 @@ void declare(Operations& table) {
                         kBranch.with_help("The branch that HEAD refers to")),
        .access = reads_graph(),
        .run = run_diff,
+       .not_in = {.cypher = "Cypher has history.diff()"},
        .has_property_values = true});
   table.push_back(
       {.name = "feed",
@@ -184,7 +185,9 @@ void declare(Operations& table) {
                     "braid feed shop.braid --cursor 01ARZ3NDEKTSV4RRFFQ69G5FAV --follow"},
        .fields = fields(kGraph, kCursor, kBaseline, kFollow, kLimit, kBranch),
        .access = {{kRead, kExport}},
-       .run = run_feed});
+       .run = run_feed,
+       .not_in = {.cypher = "it is a stream"},
+       .output = Operation::Output::kRecords});
 }
 
 }  // namespace braid::ops::diff_group

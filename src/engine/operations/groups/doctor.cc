@@ -3,6 +3,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/value/json_text.h"
 #include "base/value/value_codec.h"
 #include "braid/graph.h"
 #include "engine/core/access/permit.h"
@@ -12,7 +13,6 @@
 #include "engine/operations/call.h"
 #include "engine/operations/common_fields.h"
 #include "engine/operations/table.h"
-#include "formats/input/json_text.h"
 #include "query/lang/gq/ir/expression.h"
 #include "query/lang/gq/lexer.h"
 #include "txn/commit/prepared_change.h"
@@ -25,16 +25,16 @@ Value limits() {
   const OpenOptions open;
   const QueryOptions query;
   const auto number = [](auto value) { return Value(static_cast<std::uint64_t>(value)); };
-  return Value::Object{
-      {"lock_wait_ms", "queue_batches_max", "state_lag_records_max", "inline_rows_max",
-       "inline_bytes_max", "load_memory_bytes_max", "query_memory_bytes_max",
-       "query_text_bytes_max", "expression_depth_max", "value_bytes_max", "json_depth_max",
-       "key_valid_ms"},
-      {number(open.lock_wait_ms), number(open.queue_batches_max),
-       number(open.state_lag_records_max), number(commit::kInlineRowsMax),
-       number(commit::kInlineBytesMax), number(LoadOptions{}.memory_bytes),
-       number(query.memory_bytes_max), number(gq::kTextBytesMax), number(ir::kDepthMax),
-       number(columnar::kValueBytesMax), number(load::kJsonDepthMax), number(commit::kKeyValidMs)}};
+  return Value::Object{{"lock_wait_ms", "queue_batches_max", "state_lag_records_max",
+                        "inline_rows_max", "inline_bytes_max", "load_memory_bytes_max",
+                        "query_memory_bytes_max", "query_text_bytes_max", "expression_depth_max",
+                        "value_bytes_max", "json_depth_max", "key_valid_ms"},
+                       {number(open.lock_wait_ms), number(open.queue_batches_max),
+                        number(open.state_lag_records_max), number(commit::kInlineRowsMax),
+                        number(commit::kInlineBytesMax), number(LoadOptions{}.memory_bytes),
+                        number(query.memory_bytes_max), number(gq::kTextBytesMax),
+                        number(ir::kDepthMax), number(columnar::kValueBytesMax),
+                        number(columnar::kJsonDepthMax), number(commit::kKeyValidMs)}};
 }
 
 Status run_doctor(Call& call) {
@@ -76,7 +76,7 @@ void declare(Operations& table) {
                    .fields = fields(kGraph),
                    .access = {{kAdmin, kRead}},
                    .run = run_doctor,
-                   .not_in = {.mcp = kAdministration}});
+                   .not_in = kForOperators});
 }
 
 }  // namespace braid::ops::doctor_group

@@ -57,7 +57,7 @@ void declare(Operations& table) {
                         kLockFields),
        .access = {{kChange, kRead}, {"mutate", "apply"}},
        .run = run_embed,
-       .not_in = {.mcp = "it runs long and calls another service"}});
+       .not_in = not_in_mcp_or_cypher("it runs long and calls another service")});
 }
 
 }  // namespace braid::ops::embed_group

@@ -2,7 +2,6 @@
 // Operations: erase, erasures.
 #include "braid/erase.h"
 
-#include <algorithm>
 #include <optional>
 #include <string>
 #include <utility>
@@ -11,24 +10,17 @@
 #include <fmt/format.h>
 
 #include "base/value/fields.h"
-#include "engine/admin/erase/row_list.h"
+#include "engine/admin/erase/erased_entity.h"
 #include "engine/operations/call.h"
+#include "engine/operations/changes.h"
 #include "engine/operations/common_fields.h"
 #include "engine/operations/table.h"
 
 namespace braid::ops::erase_group {
 namespace {
 
-constexpr Field kNode{.name = "node",
-                      .placeholder = "TYPE ID",
-                      .help = "Erase a node and its edges; repeatable",
-                      .repeats = true,
-                      .value_count = 2};
-constexpr Field kEdge{.name = "edge",
-                      .placeholder = "TYPE ID",
-                      .help = "Erase an edge; repeatable",
-                      .repeats = true,
-                      .value_count = 2};
+constexpr Field kNode = rows_field("node", "Erase a node and its edges; repeatable");
+constexpr Field kEdge = rows_field("edge", "Erase an edge; repeatable");
 constexpr Field kData{
     .name = "data",
     .type = FieldType::kFile,
@@ -36,12 +28,12 @@ constexpr Field kData{
     .help = "Erase the rows of a CSV, JSON, Parquet or Arrow table of keys; - for standard input"};
 constexpr Field kNodeType{.name = "type",
                           .placeholder = "TYPE",
-                          .help = "The node type of all rows in --data",
+                          .help = "The node type of all rows in <data>"_refs,
                           .needs = "data",
                           .excludes = "edge_type"};
 constexpr Field kEdgeType{.name = "edge_type",
                           .placeholder = "TYPE",
-                          .help = "The edge type of all rows in --data",
+                          .help = "The edge type of all rows in <data>"_refs,
                           .needs = "data"};
 constexpr Field kActorName{.name = "actor_name",
                            .placeholder = "NAME",
@@ -56,7 +48,8 @@ Result<EraseOptions> erase_options_of(Call& call) {
   const Arguments& arguments = call.arguments();
   const bool has_rows = arguments.has(kNode) || arguments.has(kEdge) || arguments.has(kData);
   if (has_rows == arguments.has(kActorName))
-    return Error(ErrorCode::bad_request, "give either --node, --edge or --data, or --actor-name");
+    return Error(ErrorCode::bad_request,
+                 "give either <node>, <edge> or <data>, or <actor_name>"_refs);
   EraseOptions what;
   if (!has_rows) what.actor_name = arguments.text(kActorName);
   if (arguments.has(kData)) {
@@ -101,12 +94,10 @@ Value::Object erase_object(const EraseReport& report) {
                            (report.derived_ids.empty() ? "" : "the ids in derived_ids; ") +
                            kNotReached}});
   if (!report.namesakes.empty()) {
-    object.names.emplace_back("namesakes");
-    object.values.emplace_back(row_name_list(report.namesakes));
+    append_field(object, "namesakes", row_name_list(report.namesakes));
   }
   if (!report.derived_ids.empty()) {
-    object.names.emplace_back("derived_ids");
-    object.values.emplace_back(row_name_list(report.derived_ids));
+    append_field(object, "derived_ids", row_name_list(report.derived_ids));
   }
   return object;
 }
@@ -176,14 +167,14 @@ void declare(Operations& table) {
                         kLockFields),
        .access = {{kReclaim, kAdmin}, {"erase"}},
        .run = run_erase,
-       .not_in = {.mcp = kIrreversible}});
+       .not_in = kIrreversible});
   table.push_back({.name = "erasures",
                    .summary = "List who erased data, when and why",
                    .examples = {"braid erasures shop.braid"},
                    .fields = fields(kGraph, kRowFields),
                    .access = {{kAdmin}},
                    .run = run_erasures,
-                   .not_in = {.mcp = kAdministration}});
+                   .not_in = kForOperators});
 }
 
 }  // namespace braid::ops::erase_group

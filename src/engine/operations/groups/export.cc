@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include "base/util/ascii.h"
 #include "braid/rdf.h"
 #include "engine/operations/call.h"
 #include "engine/operations/common_fields.h"
@@ -24,13 +25,13 @@ constexpr Field kType{.name = "type",
 /// By ExportFormat, and then by RdfSyntax.
 constexpr std::string_view kFileFormats[] = {"jsonl",   "csv",    "csv-excel", "arrow",  "parquet",
                                              "graphml", "turtle", "ntriples",  "nquads", "trig"};
-constexpr Field kFileFormat{.name = "format",
-                            .placeholder = "FORMAT",
-                            .help =
-                                "jsonl, csv, csv-excel, arrow, parquet, graphml, turtle, "
-                                "ntriples, nquads or trig (default: the "
-                                "extension of --output, or jsonl)",
-                            .choices = kFileFormats};
+constexpr Field kFileFormat{
+    .name = "format",
+    .placeholder = "FORMAT",
+    .help =
+        "jsonl, csv, csv-excel, arrow, parquet, graphml, turtle, ntriples, nquads or trig "
+        "(default: the extension of <output>, or jsonl)"_refs,
+    .choices = kFileFormats};
 constexpr Field kOutput{
     .name = "output",
     .placeholder = "PATH",
@@ -54,7 +55,7 @@ std::optional<ExportFormat> file_format_named(std::string_view name) {
 }
 
 std::optional<ExportFormat> format_of_extension(const Arguments& arguments) {
-  const std::string path = schema::folded_name(arguments.text(kOutput));
+  const std::string path = base::lower_case(arguments.text(kOutput));
   const std::size_t dot = path.rfind('.');
   return dot == std::string::npos ? std::nullopt : file_format_named(path.substr(dot + 1));
 }
@@ -75,19 +76,20 @@ bool needs_directory(const Arguments& arguments) {
 std::string check_output(const Arguments& arguments) {
   for (const std::string_view extension : {".gz", ".zst", ".zip", ".tsv", ".xlsx"}) {
     if (arguments.text(kOutput).ends_with(extension))
-      return fmt::format("export does not write {} files; see --format", extension);
+      return fmt::format("export does not write {} files; see <format>"_refs, extension);
   }
   if (arguments.has(kColumns) && !is_table_format(file_format_of(arguments)))
-    return "--columns requires a table format, such as --format csv";
+    return "<columns> requires a table format, such as <format csv>"_refs;
   if (rdf_syntax_of(arguments)) {
-    if (arguments.text(kOutput).ends_with('/')) return "RDF is one file; give --output its name";
-    return arguments.has(kType) ? "--type cannot be used with RDF; use a CONSTRUCT query" : "";
+    if (arguments.text(kOutput).ends_with('/'))
+      return "RDF is one file; give <output> its name"_refs;
+    return arguments.has(kType) ? "<type> cannot be used with RDF; use a CONSTRUCT query"_refs : "";
   }
   if (arguments.has(kRdfGraph))
-    return "--rdf-graph requires an RDF format, such as --format turtle";
+    return "<rdf_graph> requires an RDF format, such as <format turtle>"_refs;
   if (!needs_directory(arguments) || (has_path(arguments) && !format_of_extension(arguments)))
     return {};
-  return fmt::format("--format {} requires exactly one --type, or --output with a directory",
+  return fmt::format("<format {}> requires exactly one <type>, or <output> with a directory"_refs,
                      kFileFormats[static_cast<std::size_t>(file_format_of(arguments))]);
 }
 
@@ -108,8 +110,9 @@ Status write_rdf(Call& call, const Snapshot& snapshot, RdfSyntax syntax) {
     selected.graph = arguments.text(kRdfGraph) == "default" ? "" : arguments.text(kRdfGraph);
   const auto produce = [&](const ExportSink& sink) { return export_rdf(snapshot, selected, sink); };
   if (!has_path(arguments)) return produce(call.output_sink());
-  BRAID_TRY(call.output_files().write(arguments.text(kOutput), produce));
-  return call.output_files().publish();
+  BRAID_ASSIGN(engine::OutputTarget* const files, call.output_files());
+  BRAID_TRY(files->write(arguments.text(kOutput), produce));
+  return files->publish();
 }
 
 Result<ExportReport> write_export(Call& call, const Snapshot& snapshot) {
@@ -126,10 +129,10 @@ Result<ExportReport> write_export(Call& call, const Snapshot& snapshot) {
   const ExportOptions selected{arguments.texts(kType), arguments.has(kColumns)};
   if (has_path(arguments)) {
     const std::string path = arguments.text(kOutput);
-    engine::OutputTarget& files = call.output_files();
+    BRAID_ASSIGN(engine::OutputTarget* const files, call.output_files());
     const bool is_directory =
-        needs_directory(arguments) || path.ends_with('/') || files.is_directory(path);
-    return engine::export_to(files, snapshot, format, selected, path, is_directory);
+        needs_directory(arguments) || path.ends_with('/') || files->is_directory(path);
+    return engine::export_to(*files, snapshot, format, selected, path, is_directory);
   }
   ExportSink sink = call.output_sink();
   if (format == ExportFormat::kArrow || format == ExportFormat::kParquet) {
@@ -166,7 +169,8 @@ void declare(Operations& table) {
        .access = {{kExport, kRead}},
        .check = check_output,
        .run = run_export,
-       .not_in = {.mcp = "it is a stream of any size"}});
+       .not_in = not_in_mcp_or_cypher("it is a stream of any size"),
+       .output = Operation::Output::kRecords});
 }
 
 }  // namespace braid::ops::export_group

@@ -16,7 +16,7 @@ namespace {
 constexpr Field kFencedBranch{
     .name = "branch", .placeholder = "BRANCH", .help = "The branch that has the fence"};
 constexpr Field kFencedDomain{
-    .name = "domain", .placeholder = "NAME", .help = "The domain of --scope, such as kv"};
+    .name = "domain", .placeholder = "NAME", .help = "The domain of <scope>, such as kv"_refs};
 constexpr Field kFencedScope{.name = "scope",
                              .placeholder = "NAME",
                              .help = "The scope that has the fence, such as a namespace"};
@@ -40,7 +40,7 @@ std::string check_clear(const Arguments& arguments) {
   const bool has_domain = arguments.has(kFencedDomain);
   if (arguments.has(kFencedBranch) != has_domain && arguments.has(kFencedScope) == has_domain)
     return {};
-  return "give either --branch, or --domain and --scope";
+  return "give either <branch>, or <domain> and <scope>"_refs;
 }
 
 Status run_clear(Call& call) {
@@ -81,7 +81,7 @@ void declare(Operations& table) {
   table.push_back({.name = "fence",
                    .summary = "List and clear fences",
                    .examples = {"braid fence list shop.braid"},
-                   .not_in = {.mcp = kAdministration}});
+                   .not_in = kForOperators});
   table.push_back({.name = "fence list",
                    .summary = "List the branches and scopes that have a fence",
                    .examples = {"braid fence list shop.braid"},

@@ -31,17 +31,10 @@ constexpr Field kAllParents{.name = "all_parents",
                             .type = FieldType::kFlag,
                             .help = "Also list the commits that merges brought in",
                             .excludes = "domain"};
-constexpr Field kNode{.name = "node",
-                      .placeholder = "TYPE ID",
-                      .help = "List the changes to one node",
-                      .excludes = "edge",
-                      .value_count = 2};
-constexpr Field kEdge{.name = "edge",
-                      .placeholder = "TYPE ID",
-                      .help = "List the changes to one edge",
-                      .value_count = 2};
+constexpr Field kNode = kOneNode.with_help("List the changes to one node");
+constexpr Field kEdge = kOneEdge.with_help("List the changes to one edge");
 constexpr Field kCommit =
-    argument_field("commit", "The commit: an id from braid log, or another revision");
+    argument_field("commit", "The commit: an id from <@log>, or another revision"_refs);
 constexpr Field kProof =
     flag_field("proof", "Print a proof of the commit for braid-verify-proof to check");
 constexpr Field kProofUpTo = [] {
@@ -56,7 +49,8 @@ std::string check_log(const Arguments& arguments) {
   const bool is_of_row = arguments.has(kNode) || arguments.has(kEdge);
   if (is_of_row &&
       (arguments.has(kDomain) || arguments.has(kDrawGraph) || arguments.has(kAllParents))) {
-    return "--node and --edge cannot be combined with --domain, --all-parents or a drawn graph";
+    return "<node> and <edge> cannot be combined with <domain>, <all_parents> or a drawn "
+           "graph"_refs;
   }
   if (arguments.has(kDrawGraph) && arguments.has(kDomain)) {
     return "the commits of a domain have no graph to draw";
@@ -99,9 +93,7 @@ Status run_log(Call& call) {
                              .all_parents = arguments.has(kAllParents) || arguments.has(kDrawGraph),
                              .limit = arguments.number(kLimit).value_or(0)};
   if (arguments.has(kNode) || arguments.has(kEdge)) {
-    const bool is_edge = arguments.has(kEdge);
-    const std::vector<std::string> name = arguments.texts(is_edge ? kEdge : kNode);
-    BRAID_ASSIGN(const RowHistory row, graph.row_history({name[0], name[1], is_edge}, range));
+    BRAID_ASSIGN(const RowHistory row, graph.row_history(named_row(arguments), range));
     return reply_row_history(call, row);
   }
   BRAID_ASSIGN(const std::vector<CommitInfo> commits,
@@ -166,7 +158,8 @@ void declare(Operations& table) {
                                     kEdge, kDomain, kRowFields),
                    .access = {{kRead, kDomainRead}},
                    .check = check_log,
-                   .run = run_log});
+                   .run = run_log,
+                   .not_in = {.cypher = "Cypher has history.log()"}});
   table.push_back({.name = "show",
                    .summary = "Show a commit and its changes",
                    .examples = {"braid show shop.braid 01ARZ3NDEKTSV4RRFFQ69G5FAV"},
@@ -179,7 +172,7 @@ void declare(Operations& table) {
                    .fields = fields(kGraph, kUpTo, kSince),
                    .access = reads_graph(),
                    .run = run_audit,
-                   .not_in = {.mcp = kAdministration}});
+                   .not_in = kForOperators});
 }
 
 }  // namespace braid::ops::history_group

@@ -4,7 +4,6 @@
 #include "braid/job.h"
 
 #include <algorithm>
-#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -64,7 +63,7 @@ constexpr Field kEdges{.name = "edge",
 constexpr Field kWrite{
     .name = "write",
     .placeholder = "PROPERTY",
-    .help = "The node property that receives the result; repeatable with --external",
+    .help = "The node property that receives the result; repeatable with <external>"_refs,
     .repeats = true};
 constexpr Field kOptions{.name = "options",
                          .type = FieldType::kJson,
@@ -82,7 +81,7 @@ constexpr Field kLease{
     .default_value = "60s",
     .check = check_lease};
 constexpr Field kMemory =
-    size_field("memory", "The algorithm's memory limit (default: half of the machine's)");
+    size_field("memory", "The algorithm's memory limit (default: half of the memory budget)");
 constexpr Field kRunOptions[] = {kLease, kMemory, kFence};
 constexpr Field kToken =
     positive_field("token", "N", "The token that the claim returned").required();
@@ -187,8 +186,9 @@ Status commit_and_run(
 }
 
 std::string check_submit(const Arguments& arguments) {
-  return arguments.has(kAlgorithm) || arguments.has(kExternal) ? ""
-                                                               : "give --algorithm or --external";
+  return arguments.has(kAlgorithm) || arguments.has(kExternal)
+             ? ""
+             : "give <algorithm> or <external>"_refs;
 }
 
 Status run_submit(Call& call) {
@@ -199,7 +199,7 @@ Status run_submit(Call& call) {
                              .edges = arguments.texts(kEdges),
                              .write = arguments.texts(kWrite),
                              .at = arguments.text(kRevision)};
-  call.set_source({"--options", arguments.text(kOptions)});
+  call.set_source({kOptions.spelled(), arguments.text(kOptions)});
   BRAID_ASSIGN(const Parameters given, json::parse_parameters(arguments.text(kOptions)));
   for (const auto& [name, value] : given) append_field(definition.options, name, value);
   return commit_and_run(call, [&](Graph& graph, const WriteOptions& write) {
@@ -233,7 +233,7 @@ Result<std::vector<job::JobId>> unfinished_built_in_jobs(const Call& call) {
 }
 
 std::string check_run(const Arguments& arguments) {
-  return arguments.has(kKey) && !arguments.has(kAnyJob) ? "--key needs a JOB" : "";
+  return arguments.has(kKey) && !arguments.has(kAnyJob) ? "<idempotency_key> needs a JOB"_refs : "";
 }
 
 Status run_run(Call& call) {
@@ -311,7 +311,8 @@ Status run_fail(Call& call) {
 
 std::string check_publish(const Arguments& arguments) {
   if (!arguments.has(kData)) return check_transaction_fields(arguments);
-  return has_mutation(arguments) ? "give the result with --data or as a mutation, not both" : "";
+  return has_mutation(arguments) ? "give the result with <data> or as a mutation, not both"_refs
+                                 : "";
 }
 
 Status publish_mutation(Call& call) {
@@ -324,7 +325,7 @@ Status publish_mutation(Call& call) {
       branch = found.branch;
     } else if (!found.definition.write.empty()) {
       return Error(ErrorCode::bad_request, "the job's result is missing")
-          .with("remedy", "give it with --data, -e or --file");
+          .with("remedy", "give it with <data>, <query> or <query_file>"_refs);
     }
   }
   const auto complete = [&](Graph& graph, Transaction& transaction) {
@@ -349,7 +350,8 @@ Status run_publish(Call& call) {
 }
 
 std::string check_stream(const Arguments& arguments) {
-  return arguments.has(kStreamType) || arguments.has(kStreamEdge) ? "" : "give --type or --edge";
+  return arguments.has(kStreamType) || arguments.has(kStreamEdge) ? ""
+                                                                  : "give <type> or <edge>"_refs;
 }
 
 Status run_stream(Call& call) {
@@ -378,7 +380,9 @@ void declare_worker_commands(Operations& table) {
        .fields = fields(kGraph, kJob, kStreamType, kStreamEdge, kCursor, kBatchRows, kBatches),
        .access = reads_domain(),
        .check = check_stream,
-       .run = run_stream});
+       .run = run_stream,
+       .output = Operation::Output::kBytes,
+       .needs_signature = true});
   table.push_back(domain_write({.name = "job renew",
                                 .summary = "Extend the lease of a job",
                                 .examples = {"braid job renew shop.braid 1 --token 1 --lease 10m"},
@@ -409,11 +413,11 @@ void declare(Operations& table) {
   using enum Action;
   constexpr std::string_view kExample =
       "braid job submit shop.braid --algorithm pagerank --type Person --write rank --run";
-  table.push_back(
-      {.name = "job",
-       .summary = "Run analytics jobs that write their results to the graph",
-       .examples = {kExample},
-       .not_in = {.mcp = "jobs run long and stream Arrow; a query can call an algorithm"}});
+  table.push_back({.name = "job",
+                   .summary = "Run analytics jobs that write their results to the graph",
+                   .examples = {kExample},
+                   .not_in = not_in_mcp_or_cypher(
+                       "jobs run long and stream Arrow; a query can call an algorithm")});
   table.push_back(
       {.name = "job submit",
        .summary = "Create a job and pin the commit that it reads",
@@ -430,7 +434,8 @@ void declare(Operations& table) {
        .fields = fields(kGraph, kAnyJob, kRunOptions, kWriteFields),
        .access = {{kDomainChange, kDomainRead, kRead, kChange}, {"commit", "mutate", "apply"}},
        .check = check_run,
-       .run = run_run});
+       .run = run_run,
+       .takes_leases = true});
   table.push_back({.name = "job status",
                    .summary = "Show a job's definition and state",
                    .examples = {"braid job status shop.braid 1"},

@@ -2,7 +2,6 @@
 // Operations: kv put, get, delete, cas, scan, namespaces.
 #include "braid/kv.h"
 
-#include "braid/domain_snapshot.h"
 #include "engine/operations/call.h"
 #include "engine/operations/common_fields.h"
 #include "engine/operations/table.h"
@@ -13,21 +12,10 @@ namespace braid::ops::kv_group {
 namespace {
 
 constexpr Field kEntryKey = argument_field("key", "The key");
-constexpr Field kValue{.name = "value",
-                       .help = "The value",
-                       .check = nullptr,
-                       .is_required = true,
-                       .is_positional = true};
-constexpr Field kNewValue{.name = "new",
-                          .help = "The new value",
-                          .check = nullptr,
-                          .is_required = true,
-                          .is_positional = true};
-constexpr Field kFromFile{
-    .name = "base64",
-    .type = FieldType::kFlag,
-    .help = "Treat the value as a file name, or - for standard input, and store its contents",
-    .spelling = "--from-file"};
+constexpr Field kValue = argument_field("value", "The value").with_check(nullptr);
+constexpr Field kNewValue = argument_field("new", "The new value").with_check(nullptr);
+constexpr Field kFromFile = kValueFromFile.with_help(
+    "Treat the value as a file name, or - for standard input, and store its contents");
 constexpr Field kNamespace = kAnyNamespace.with_default(kv::kDefaultNamespace);
 constexpr Field kExpect{.name = "expect",
                         .placeholder = "OLD",
@@ -83,7 +71,7 @@ std::string check_write(const Arguments& arguments) {
 std::string check_cas(const Arguments& arguments) {
   const bool expects_value = arguments.has(kExpect) || arguments.has(kExpectFile);
   if (expects_value == arguments.has(kExpectAbsent)) {
-    return "specify one of --expect OLD, --expect-file FILE and --expect-absent";
+    return "specify one of <expect OLD>, <expect_file FILE> and <expect_absent>"_refs;
   }
   return check_write(arguments);
 }
@@ -116,8 +104,7 @@ Status run_get(Call& call) {
   const Arguments& arguments = call.arguments();
   const std::string key = arguments.text(kEntryKey);
   const std::string name_space = arguments.text(kNamespace);
-  BRAID_ASSIGN(const Graph graph, call.open_for_reading());
-  BRAID_ASSIGN(const Snapshot snapshot, domain_snapshot(graph));
+  BRAID_ASSIGN(const Snapshot snapshot, call.read_domains());
   BRAID_ASSIGN(const std::optional<std::string> value, kv::get(snapshot, key, name_space));
   if (!value) {
     return Error(ErrorCode::not_found, "the key does not exist in this namespace")
@@ -134,8 +121,7 @@ Status run_get(Call& call) {
 
 Status run_scan(Call& call) {
   const Arguments& arguments = call.arguments();
-  BRAID_ASSIGN(const Graph graph, call.open_for_reading());
-  BRAID_ASSIGN(const Snapshot snapshot, domain_snapshot(graph));
+  BRAID_ASSIGN(const Snapshot snapshot, call.read_domains());
   const kv::ScanOptions scan{arguments.text(kPrefix), arguments.text(kAfter),
                              arguments.number(kLimit).value_or(0)};
   BRAID_ASSIGN(std::vector<kv::Entry> entries,
@@ -148,8 +134,7 @@ Status run_scan(Call& call) {
 }
 
 Status run_namespaces(Call& call) {
-  BRAID_ASSIGN(const Graph graph, call.open_for_reading());
-  BRAID_ASSIGN(const Snapshot snapshot, domain_snapshot(graph));
+  BRAID_ASSIGN(const Snapshot snapshot, call.read_domains());
   BRAID_ASSIGN(const std::vector<std::string> names, kv::namespaces(snapshot));
   QueryResult rows{{"namespace"}, {}};
   for (const std::string& name : names) rows.rows.push_back({name});

@@ -13,7 +13,6 @@
 #include "engine/operations/input_options.h"
 #include "engine/operations/load_report.h"
 #include "engine/operations/reports.h"
-#include "engine/operations/table.h"
 #include "engine/operations/words.h"
 #include "formats/input/omnigraph_id.h"
 
@@ -30,9 +29,8 @@ constexpr Field kData{
     .placeholder = "FILE",
     .help =
         "Data files (CSV, JSON, Parquet, Arrow, xlsx, SQLite, graph formats or RDF), a directory, "
-        "a pattern, or - for standard input; "
-        "repeatable. The options from --type to --list-delimiter apply to the --data before them, "
-        "or to all files if they come first",
+        "a pattern, or - for standard input; repeatable. The options from <type> to "
+        "<list_delimiter> apply to the <data> before them, or to all files if they come first"_refs,
     .is_required = true,
     .repeats = true,
     .is_file_list = true};
@@ -55,8 +53,8 @@ constexpr Field kMemory{.name = "memory",
                         .default_value = "1G",
                         .check = check_load_memory};
 constexpr Field kDryRun = flag_field("dry_run", "Check the rows and commit nothing");
-constexpr Field kAllowEmpty =
-    flag_field("allow_empty", "With --mode overwrite, let a table without rows empty its type");
+constexpr Field kAllowEmpty = flag_field(
+    "allow_empty", "With <mode overwrite>, let a table without rows empty its type"_refs);
 constexpr Field kInfer =
     flag_field("infer", "Find the types, keys, edges and foreign keys from the content");
 constexpr Field kBase{
@@ -66,8 +64,8 @@ constexpr Field kRdfGraph{
 
 std::string check_load(const Arguments& arguments) {
   if (arguments.has(kRejects) && arguments.text(kMode) == "overwrite" && !arguments.has(kDryRun)) {
-    return "--mode overwrite with --rejects would delete the stored versions of the bad rows; add "
-           "--dry-run to collect them, or use --mode replace";
+    return "<mode overwrite> with <rejects> would delete the stored versions of the bad rows; add "
+           "<dry_run> to collect them, or use <mode replace>"_refs;
   }
   return check_input_fields(arguments, kData);
 }
@@ -107,7 +105,8 @@ Result<Receipt> load_files(Call& call, Graph& graph, std::vector<InputFile> file
   const std::string* const remedy = receipt.error().detail("remedy");
   // An earlier run of this operation may have used its key for the second attempt.
   const bool may_be_replay = receipt.error().code() == ErrorCode::idempotency_conflict;
-  if (!may_be_replay && (remedy == nullptr || *remedy != load::kOmniGraphIdRemedy)) return receipt;
+  if (!may_be_replay && (remedy == nullptr || *remedy != base::plain(load::kOmniGraphIdRemedy)))
+    return receipt;
   for (InputFile& file : files) {
     const bool can_reread = !call.stream_input(file.path).path.empty();
     if (!can_reread || file.options.values.ids != IdStyle::kDefault) return receipt;
@@ -115,15 +114,15 @@ Result<Receipt> load_files(Call& call, Graph& graph, std::vector<InputFile> file
   }
   Result<Receipt> second = load_and_report(call, graph, sources_of(call, files), options);
   if (!second) return may_be_replay ? receipt : second;
-  call.note("the input has OmniGraph's ids, so all of it was read again with --ids omnigraph");
+  call.note("the input has OmniGraph's ids, so all of it was read again with <ids omnigraph>"_refs);
   return second;
 }
 
 Status load_rdf_files(Call& call, const std::vector<InputFile>& files, const LoadOptions& load) {
   const Arguments& arguments = call.arguments();
-  std::string unusable = load.mode == LoadMode::kReplace ? "--mode replace" : "";
+  std::string unusable = load.mode == LoadMode::kReplace ? "<mode replace>"_refs : "";
   for (const Field& field : fields(input_fields(), kRejects, kFrom, kAllowEmpty)) {
-    if (arguments.has(field) && field.name != "input_format") unusable = field.spelled();
+    if (arguments.has(field) && field.name != "input_format") unusable = field.reference();
   }
   if (call.host().staging()) unusable = "a transaction";
   if (!unusable.empty())
@@ -141,7 +140,8 @@ Status load_rdf_files(Call& call, const std::vector<InputFile>& files, const Loa
         return Error(ErrorCode::bad_request,
                      "an RDF load takes only .ttl, .nt, .nq and .trig files")
             .with("file", file.path)
-            .with("remedy", "load this file separately, or give its syntax with --input-format");
+            .with("remedy",
+                  "load this file separately, or give its syntax with <input_format>"_refs);
       }
       sources.push_back({call.stream_input(file.path), *file.rdf_syntax, arguments.text(kBase)});
     }
@@ -198,11 +198,12 @@ void declare(Operations& table) {
             "braid load shop.braid --data knows.csv --type Knows --from-column a --to-column b"},
        .fields = fields(kGraph, kData, kInfer, input_fields(), kBase, kRdfGraph, kMode, kAllowEmpty,
                         kDryRun, kRejects, kFrom, kMemory,
-                        kYes.with_help("Allow --mode overwrite to delete rows"), kBranchWriteFields,
-                        kWriteFields),
+                        kYes.with_help("Allow <mode overwrite> to delete rows"_refs),
+                        kBranchWriteFields, kWriteFields),
        .access = {{kChange, kRead, kBranchCreate}, {"load", "create_branch"}},
        .check = check_load,
-       .run = run_load});
+       .run = run_load,
+       .not_in = {.cypher = "it reads files; Cypher has LOAD CSV"}});
 }
 
 }  // namespace braid::ops::load_group

@@ -122,7 +122,7 @@ void declare(Operations& table) {
                    .fields = fields(kGraph, kAll, kCheckpoint, kLockFields),
                    .access = {{kMaintain, kRead}, {"optimize"}},
                    .run = run_optimize,
-                   .not_in = {.mcp = kAdministration}});
+                   .not_in = kForOperators});
   table.push_back(
       {.name = "cleanup",
        .summary = "Expire old history and delete data that is no longer needed",
@@ -131,7 +131,7 @@ void declare(Operations& table) {
                         kYes.with_help("Allow history to be deleted permanently"), kLockFields),
        .access = {{kReclaim}, {"cleanup"}},
        .run = run_cleanup,
-       .not_in = {.mcp = kIrreversible}});
+       .not_in = kIrreversible});
 }
 
 }  // namespace braid::ops::maintenance_group

@@ -16,6 +16,7 @@
 #include "engine/operations/table.h"
 #include "engine/operations/text/text.h"
 #include "engine/operations/words.h"
+#include "engine/statements/branch_statement.h"
 #include "formats/json/json.h"
 
 namespace braid::ops::merge_group {
@@ -29,7 +30,7 @@ constexpr Field kRevision = argument_field("commit", "The commit");
 /// --branch is accepted as by every other operation, and the shell supplies it.
 constexpr Field kTarget[] = {
     kInto,
-    {.name = kBranch.name, .placeholder = "BRANCH", .help = "The target if --into is absent"}};
+    {.name = kBranch.name, .placeholder = "BRANCH", .help = "The target if <into> is absent"_refs}};
 constexpr Field kStrategy{.name = "strategy",
                           .placeholder = "STRATEGY",
                           .help = "On conflicts: fail, ours (the target wins), theirs or manual",
@@ -41,7 +42,7 @@ constexpr Field kIfSource{.name = "if_source",
                           .help = "Merge only if the source is at this commit",
                           .check = check_commit};
 constexpr Field kConflict =
-    argument_field("conflict", "The conflict id, from braid branch conflicts");
+    argument_field("conflict", "The conflict id, from <@branch conflicts>"_refs);
 constexpr Field kOurs = flag_field("ours", "Keep what the target has");
 constexpr Field kTheirs = flag_field("theirs", "Take what the source has");
 constexpr Field kValue{.name = "value",
@@ -90,10 +91,11 @@ Status reply_result(Call& call, Value::Object object, const MergeResult& result)
 
 Status run_merge(Call& call) {
   constexpr std::string_view kChoose =
-      "merge with --strategy ours or theirs, or with --strategy manual to decide one by one";
+      "merge with <strategy ours> or <= theirs>, or with <strategy manual> to decide one by "
+      "one"_refs;
   constexpr std::string_view kResolve =
-      "run \"braid branch resolve\" for each conflict and then repeat the merge, or run "
-      "\"braid branch abort\"";
+      "run \"<@branch resolve>\" for each conflict and then repeat the merge, or run \"<@branch "
+      "abort>\""_refs;
   const Arguments& arguments = call.arguments();
   const std::string source = arguments.text(kSource);
   const MergeOptions how = merge_options(arguments);
@@ -136,7 +138,7 @@ Status run_conflicts(Call& call) {
 std::string check_resolve(const Arguments& arguments) {
   const bool given[] = {arguments.has(kOurs), arguments.has(kTheirs), arguments.has(kValue)};
   if (std::ranges::count(given, true) == 1) return {};
-  return "specify one of --ours, --theirs and --value JSON";
+  return "specify one of <ours>, <theirs> and <value JSON>"_refs;
 }
 
 Result<ConflictResolution> resolution_of(const Arguments& arguments) {
@@ -152,8 +154,8 @@ Result<ConflictResolution> resolution_of(const Arguments& arguments) {
   if (parsed && parsed->size() == 1) {
     return ConflictResolution{conflict, Choice::kValue, parsed->begin()->second};
   }
-  return Error(ErrorCode::bad_request, "--value is not valid JSON")
-      .with("remedy", R"(put a string in double quotes: --value '"text"')");
+  return Error(ErrorCode::bad_request, "<value> is not valid JSON"_refs)
+      .with("remedy", "put a string in double quotes: <value '\"text\"'>"_refs);
 }
 
 Status run_resolve(Call& call) {
@@ -189,7 +191,8 @@ Status apply_commit(Call& call, CommitMethod method) {
       return (graph.*method)(arguments.text(kRevision), own);
     };
     BRAID_ASSIGN(const MergeResult result, ProgressMeter(call).run(merge_options(arguments), work));
-    return reply_outcome(call, result, "repeat the command with --strategy ours or theirs");
+    return reply_outcome(call, result,
+                         "repeat the <=|command> with <strategy ours> or <= theirs>"_refs);
   });
 }
 
@@ -199,7 +202,7 @@ Status run_cherry_pick(Call& call) { return apply_commit(call, &Graph::cherry_pi
 }  // namespace
 
 Status reply_outcome(Call& call, const MergeResult& result, std::string_view remedy) {
-  Value::Object head = make_fields({{"outcome", outcome_name(result.outcome)}});
+  Value::Object head = make_fields({{"outcome", engine::merge_outcome_name(result.outcome)}});
   if (call.arguments().has(kDryRun)) append_field(head, "dry_run", true);
   BRAID_TRY(reply_result(call, std::move(head), result));
   if (result.outcome != Outcome::kConflicts) return Unit{};
@@ -208,7 +211,7 @@ Status reply_outcome(Call& call, const MergeResult& result, std::string_view rem
     return each.can_join && !each.resolution;
   };
   if (std::ranges::any_of(result.conflicts, needs_join))
-    remedy = "run \"braid branch join\" on the source first; a strategy deletes one side's rows";
+    remedy = "run \"<@branch join>\" on the source first; a strategy deletes one side's rows"_refs;
   const std::uint64_t count = unresolved_count(result);
   return Error(ErrorCode::merge_conflicts,
                fmt::format("{} unresolved conflict{}; the branch is unchanged", count,

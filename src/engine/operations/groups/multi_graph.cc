@@ -2,6 +2,7 @@
 // Operations: transaction list, settle.
 #include "engine/operations/groups/multi_graph.h"
 
+#include "engine/core/handles.h"
 #include "engine/operations/call.h"
 #include "engine/operations/common_fields.h"
 #include "engine/operations/table.h"
@@ -18,16 +19,17 @@ Value::Object ended_value(const std::optional<multi_graph::TransactionInfo>& inf
 namespace multi_graph_group {
 namespace {
 
-constexpr Field kTransaction = argument_field("transaction", "The id from braid transaction list");
+constexpr Field kTransaction =
+    argument_field("transaction", "The id from <@transaction list>"_refs);
 
 /// After a crash, readers of a directory miss the last record until a writer has opened it.
 Status publish_last_record(const Call& call) {
   const std::string location = graph_of(call.arguments());
   if (call.holds_graph() || has_url_scheme(location)) return Unit{};
-  BRAID_ASSIGN(const Graph reader, Graph::open(location, {.read_only = true}));
+  BRAID_ASSIGN(const Graph reader, engine::open_graph(location, {.read_only = true}));
   BRAID_ASSIGN(const bool is_behind, reader.awaits_recovery());
   if (!is_behind) return Unit{};
-  BRAID_ASSIGN(Graph writer, Graph::open(location, {.lock_wait_ms = 0}));
+  BRAID_ASSIGN(Graph writer, engine::open_graph(location, {.lock_wait_ms = 0}));
   return writer.close();
 }
 
@@ -72,7 +74,7 @@ void declare(Operations& table) {
   table.push_back({.name = "transaction",
                    .summary = "Change several graphs atomically",
                    .examples = {kExample},
-                   .not_in = {.mcp = kAdministration}});
+                   .not_in = kForOperators});
   table.push_back({.name = "transaction list",
                    .summary = "Show a graph's unfinished multi-graph transaction",
                    .examples = {"braid transaction list us.braid"},

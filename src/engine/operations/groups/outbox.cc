@@ -265,7 +265,8 @@ void declare(Operations& table) {
        .fields = fields(kGraph, kConsumer, kLimit, kLease, kStreamBranch, kStreamDomain, kChanges,
                         kAttempts, kWriteFields, kScopeFence),
        .access = changes_domain(),
-       .run = run_claim});
+       .run = run_claim,
+       .takes_leases = true});
   table.push_back(
       domain_write({.name = "outbox ack",
                     .summary = "Acknowledge claimed events and advance the cursor",

@@ -81,42 +81,43 @@ void declare(Operations& table) {
                    .fields = fields(kGraph, kRowFields),
                    .access = reads_graph(),
                    .run = run_list,
-                   .not_in = {.mcp = kAdministration}});
+                   .not_in = kForOperators});
   table.push_back({.name = "projection status",
                    .summary = "Check the files of projections and show their lag",
                    .examples = {"braid projection status shop.braid"},
                    .fields = fields(kGraph, kAnyName, kRowFields),
                    .access = reads_graph(),
                    .run = run_status,
-                   .not_in = {.mcp = kAdministration}});
+                   .not_in = kForOperators,
+                   .reports_errors = true});
   table.push_back({.name = "projection advance",
                    .summary = "Bring projections up to date",
                    .examples = {"braid projection advance shop.braid"},
                    .fields = fields(kGraph, kAnyName, kRowFields, kLockFields),
                    .access = {{kMaintain, kRead}, {"optimize"}},
                    .run = run_advance,
-                   .not_in = {.mcp = kAdministration}});
+                   .not_in = kForOperators});
   table.push_back({.name = "projection rebuild",
                    .summary = "Delete the files of projections and build them again",
                    .examples = {"braid projection rebuild shop.braid audit"},
                    .fields = fields(kGraph, kAnyName, kRowFields, kLockFields),
                    .access = {{kMaintain, kRead}, {"optimize"}},
                    .run = run_rebuild,
-                   .not_in = {.mcp = kAdministration}});
+                   .not_in = kForOperators});
   table.push_back({.name = "projection enable",
                    .summary = "Build an optional projection and keep it up to date",
                    .examples = {"braid projection enable shop.braid audit"},
                    .fields = fields(kGraph, kName, kRowFields, kLockFields),
                    .access = {{kMaintain, kRead}, {"optimize"}},
                    .run = run_advance,
-                   .not_in = {.mcp = kAdministration}});
+                   .not_in = kForOperators});
   table.push_back({.name = "projection disable",
                    .summary = "Stop storing an optional projection and delete its files",
                    .examples = {"braid projection disable shop.braid audit"},
                    .fields = fields(kGraph, kName, kRowFields, kLockFields),
                    .access = {{kMaintain, kRead}, {"optimize"}},
                    .run = run_disable,
-                   .not_in = {.mcp = kAdministration}});
+                   .not_in = kForOperators});
 }
 
 }  // namespace braid::ops::projection_group

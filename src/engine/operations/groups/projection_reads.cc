@@ -40,13 +40,8 @@ constexpr Field kUntil{.name = "until",
                        .placeholder = "TIME",
                        .help = "Only writes before this time",
                        .check = check_time};
-constexpr Field kNode{.name = "node",
-                      .placeholder = "TYPE ID",
-                      .help = "The node to trace",
-                      .excludes = "edge",
-                      .value_count = 2};
-constexpr Field kEdge{
-    .name = "edge", .placeholder = "TYPE ID", .help = "The edge to trace", .value_count = 2};
+constexpr Field kNode = kOneNode.with_help("The node to trace");
+constexpr Field kEdge = kOneEdge.with_help("The edge to trace");
 constexpr Field kEdgeType = argument_field("edge", "An edge type that is marked @transitive");
 constexpr Field kFrom{.name = "from", .placeholder = "ID", .help = "Only paths from this node"};
 constexpr Field kTo{.name = "to", .placeholder = "ID", .help = "Only paths to this node"};
@@ -66,7 +61,7 @@ class RowStream {
     if (rows_.rows.size() == kHeldRowsMax) {
       return Error(ErrorCode::resource_limit, "there are too many rows for this format")
           .with("limit", kHeldRowsMax)
-          .with("remedy", "use --format csv, --format jsonl or --limit");
+          .with("remedy", "use <format csv>, <format jsonl> or <limit>"_refs);
     }
     rows_.rows.push_back(std::move(row));
     return --left_ > 0;
@@ -117,7 +112,7 @@ Status run_changes(Call& call) {
     return --left > 0;
   }));
   if (is_empty && filter.after == Sequence{} && !(filter.branch + filter.type).empty())
-    call.note("no commit has ever matched; check the spelling of --branch and --type");
+    call.note("no commit has ever matched; check the spelling of <branch> and <type>"_refs);
   return Unit{};
 }
 
@@ -132,18 +127,10 @@ Status run_audit(Call& call) {
   return rows.flush();
 }
 
-std::string check_lineage(const Arguments& arguments) {
-  if (arguments.has(kNode) || arguments.has(kEdge)) return {};
-  return "name a row with --node TYPE ID or --edge TYPE ID";
-}
-
 Status run_lineage(Call& call) {
   const Arguments& arguments = call.arguments();
-  BRAID_ASSIGN(const Graph graph, call.open_for_reading());
-  BRAID_ASSIGN(const Snapshot snapshot, read_snapshot(graph, arguments));
-  const bool is_edge = arguments.has(kEdge);
-  const std::vector<std::string> name = arguments.texts(is_edge ? kEdge : kNode);
-  BRAID_ASSIGN(const Lineage lineage, read_lineage(snapshot, {name[0], name[1], is_edge}));
+  BRAID_ASSIGN(const Snapshot snapshot, call.read_version());
+  BRAID_ASSIGN(const Lineage lineage, read_lineage(snapshot, named_row(arguments)));
   if (lineage.is_truncated)
     call.note("cleanup has removed earlier history; the list may be incomplete");
   QueryResult rows{audit_columns(), {}};
@@ -158,8 +145,7 @@ Status run_lineage(Call& call) {
 
 Status run_closure(Call& call) {
   const Arguments& arguments = call.arguments();
-  BRAID_ASSIGN(const Graph graph, call.open_for_reading());
-  BRAID_ASSIGN(const Snapshot snapshot, read_snapshot(graph, arguments));
+  BRAID_ASSIGN(const Snapshot snapshot, call.read_version());
   ClosureFilter filter{arguments.text(kEdgeType)};
   if (arguments.has(kFrom)) filter.from = arguments.text(kFrom);
   if (arguments.has(kTo)) filter.to = arguments.text(kTo);
@@ -174,26 +160,27 @@ Status run_closure(Call& call) {
 
 void declare(Operations& table) {
   using enum Action;
-  table.push_back({.name = "projection changes",
-                   .summary = "Print the changes of all branches in commit order, as JSON Lines",
-                   .examples = {"braid projection changes shop.braid --after 120 --type Person"},
-                   .fields = fields(kGraph, kAfter, kOnlyBranch, kType, kLimit),
-                   .access = {{kRead, kDomainRead}},
-                   .run = run_changes,
-                   .not_in = {.mcp = "it is a stream; agents have changes_poll"}});
+  table.push_back(
+      {.name = "projection changes",
+       .summary = "Print the changes of all branches in commit order, as JSON Lines",
+       .examples = {"braid projection changes shop.braid --after 120 --type Person"},
+       .fields = fields(kGraph, kAfter, kOnlyBranch, kType, kLimit),
+       .access = {{kRead, kDomainRead}},
+       .run = run_changes,
+       .not_in = {.mcp = "it is a stream; agents have changes_poll", .cypher = "it is a stream"}});
   table.push_back({.name = "projection audit",
                    .summary = "List writes by actor, idempotency key or time",
                    .examples = {"braid projection audit shop.braid --actor ann --since 2026-12-01"},
                    .fields = fields(kGraph, kByActor, kByKey, kSince, kUntil, kLimit, kRowFields),
                    .access = {{kRead, kDomainRead}},
                    .run = run_audit,
-                   .not_in = {.mcp = kAdministration}});
+                   .not_in = kForOperators});
   table.push_back({.name = "projection lineage",
                    .summary = "List the commits and merges that a row came from",
                    .examples = {"braid projection lineage shop.braid --node Person ann"},
                    .fields = fields(kGraph, kNode, kEdge, kReadFields, kRowFields),
                    .access = reads_graph(),
-                   .check = check_lineage,
+                   .check = check_row_is_named,
                    .run = run_lineage});
   table.push_back({.name = "projection closure",
                    .summary = "List the pairs of nodes that a transitive edge type connects",
@@ -201,7 +188,7 @@ void declare(Operations& table) {
                    .fields = fields(kGraph, kEdgeType, kFrom, kTo, kLimit, kReadFields, kRowFields),
                    .access = reads_graph(),
                    .run = run_closure,
-                   .not_in = {.mcp = "a query follows the same paths"}});
+                   .not_in = not_in_mcp_or_cypher("a query follows the same paths")});
 }
 
 }  // namespace braid::ops::projection_reads_group

@@ -12,7 +12,6 @@
 #include "engine/operations/call.h"
 #include "engine/operations/common_fields.h"
 #include "engine/operations/query_input.h"
-#include "engine/operations/table.h"
 #include "engine/operations/text/text.h"
 #include "engine/operations/words.h"
 #include "engine/statements/result_types.h"
@@ -38,7 +37,7 @@ constexpr Field kMemory = size_field("memory", "Memory limit (default: half of t
 constexpr Field kTempSpace{
     .name = "temp_space",
     .placeholder = "SIZE",
-    .help = "Limit on temporary files beyond --memory; 0 disables them (default: 32G)",
+    .help = "Limit on temporary files beyond <memory>; 0 disables them (default: 32G)"_refs,
     .check = [](std::string_view value) {
       return value == "0" ? std::string() : check_memory_size(value);
     }};
@@ -116,14 +115,14 @@ Status reply_query_result(Call& call, const Snapshot& snapshot, const QueryInput
   const auto syntax = rdf::find_format<RdfSyntax>(rdf::kSyntaxNames, arguments.text(kQueryFormat));
   if (results || syntax) {
     if (input.script->language() != Language::kSparql)
-      return Error(ErrorCode::bad_request, "this --format requires --lang sparql");
+      return Error(ErrorCode::bad_request, "this <format> requires <lang sparql>"_refs);
     SparqlQueryOptions standard{query};
     standard.format = results.value_or(standard.format);
     standard.syntax = syntax.value_or(standard.syntax);
     standard.begin = [&](bool is_graph) -> Status {
       if (is_graph == syntax.has_value()) return Unit{};
       return Error(ErrorCode::bad_request,
-                   is_graph ? "the result is a graph; use --format turtle or ntriples"
+                   is_graph ? "the result is a graph; use <format turtle> or <= ntriples>"_refs
                             : "the result is not a graph; use a format such as sparql-json");
     };
     return query_sparql(snapshot, text, input.parameters, standard, call.output_sink());
@@ -243,7 +242,8 @@ void declare(Operations& table) {
                         kExplain, kProfile, kExact, kSqlActor),
        .access = {{kRead, kDomainRead}},
        .check = require_query,
-       .run = run_query});
+       .run = run_query,
+       .not_in = {.cypher = "it runs the statement"}});
   table.push_back(
       {.name = "mutate",
        .summary = "Insert, update or delete rows in one commit",
@@ -258,7 +258,8 @@ void declare(Operations& table) {
                   {"mutate", "create_branch", "delete_branch", "merge", "commit", "apply_schema",
                    "review"}},
        .check = require_query,
-       .run = run_mutate});
+       .run = run_mutate,
+       .not_in = {.cypher = "it runs the statement"}});
 }
 
 }  // namespace braid::ops::query_group

@@ -21,13 +21,14 @@ void declare(Operations& table) {
   table.push_back({.name = "recovery",
                    .summary = "Inspect interrupted bulk writes",
                    .examples = {"braid recovery list shop.braid"},
-                   .not_in = {.mcp = kAdministration}});
+                   .not_in = kForOperators});
   table.push_back({.name = "recovery list",
                    .summary = "List interrupted bulk writes and their outcomes",
                    .examples = {"braid recovery list shop.braid"},
                    .fields = fields(kGraph, kRowFields),
                    .access = {{kAdmin, kRead}},
-                   .run = run_list});
+                   .run = run_list,
+                   .reports_errors = true});
 }
 
 }  // namespace braid::ops::recovery_group

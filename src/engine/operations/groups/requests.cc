@@ -49,7 +49,6 @@ Status run_cancel(Call& call) {
 
 void declare(Operations& table) {
   using enum Action;
-  constexpr Omissions kForOperators{.mcp = "it is for the operators of a server"};
   table.push_back({.name = "requests",
                    .summary = "List and cancel the requests that a server is running",
                    .examples = {"braid requests list shop.braid"}});
@@ -59,14 +58,16 @@ void declare(Operations& table) {
                    .fields = fields(kGraph, kRowFields),
                    .access = {{kAdmin, kRead, kDomainRead}},
                    .run = run_list,
-                   .not_in = kForOperators});
+                   .not_in = kForOperators,
+                   .is_urgent = true});
   table.push_back({.name = "requests cancel",
                    .summary = "Cancel a running request",
                    .examples = {"braid requests cancel shop.braid 5f0c2a9e41d7b386"},
                    .fields = fields(kGraph, kId),
                    .access = {{kAdmin}},
                    .run = run_cancel,
-                   .not_in = kForOperators});
+                   .not_in = kForOperators,
+                   .is_urgent = true});
 }
 
 }  // namespace braid::ops::requests_group

@@ -50,19 +50,12 @@ constexpr Field kBefore = positive_field("before", "N", "List only requests with
 constexpr Field kText = argument_field("text", "The text of the comment");
 constexpr Field kReason{
     .name = "text", .placeholder = "TEXT", .help = "A comment", .check = nullptr};
-constexpr Field kNode{.name = "node",
-                      .placeholder = "TYPE ID",
-                      .help = "The node that the comment is about",
-                      .check = nullptr,
-                      .excludes = "edge",
-                      .value_count = 2};
-constexpr Field kEdge{.name = "edge",
-                      .placeholder = "TYPE ID",
-                      .help = "The edge that the comment is about",
-                      .value_count = 2};
+constexpr Field kNode =
+    kOneNode.with_help("The node that the comment is about").with_check(nullptr);
+constexpr Field kEdge = kOneEdge.with_help("The edge that the comment is about");
 constexpr Field kCommit{.name = "commit",
                         .placeholder = "COMMIT",
-                        .help = "The whole id of the reviewed commit, from braid request show",
+                        .help = "The whole id of the reviewed commit, from <@request show>"_refs,
                         .check = check_commit,
                         .is_required = true};
 
@@ -75,17 +68,9 @@ constexpr Field kHead{.name = kCommit.name,
                       .placeholder = "COMMIT",
                       .help = "Update only if the source is at this commit",
                       .check = check_commit};
-constexpr Field kNodes{.name = "node",
-                       .placeholder = "TYPE ID",
-                       .help = "Discard the changes of a node; repeatable",
-                       .check = nullptr,
-                       .repeats = true,
-                       .value_count = 2};
-constexpr Field kEdges{.name = "edge",
-                       .placeholder = "TYPE ID",
-                       .help = "Discard the changes of an edge; repeatable",
-                       .repeats = true,
-                       .value_count = 2};
+constexpr Field kNodes =
+    rows_field("node", "Discard the changes of a node; repeatable").with_check(nullptr);
+constexpr Field kEdges = rows_field("edge", "Discard the changes of an edge; repeatable");
 constexpr Field kProperty{.name = "property",
                           .placeholder = "NAME",
                           .help = "Discard only this property of the rows; repeatable",
@@ -165,9 +150,10 @@ Status run_show(Call& call) {
 
 Status run_check(Call& call) {
   BRAID_ASSIGN(const Graph graph, call.open_for_reading());
-  BRAID_ASSIGN(const review::Readiness found,
+  BRAID_ASSIGN(review::Readiness found,
                review::check(graph, number_of(call), {write_options_of(call.arguments()).fence}));
   BRAID_ASSIGN(const std::string text, readiness_text(found));
+  for (review::Blocker& each : found.blockers) each.remedy = call.host().for_caller(each.marked);
   return call.reply(readiness_object(found, call.keeps_types()), text);
 }
 
@@ -205,9 +191,10 @@ Status run_merge(Call& call) {
       return review::merge(graph, number_of(call), commit_of(call), own);
     };
     BRAID_ASSIGN(const MergeResult result, ProgressMeter(call).run(how, work));
-    return merge_group::reply_outcome(call, result,
-                                      "run \"braid request update\" with a strategy, where ours is "
-                                      "the source and theirs the target, and review the result");
+    return merge_group::reply_outcome(
+        call, result,
+        "run \"<@request update>\" with a strategy, where ours is the source and theirs the "
+        "target, and review the result"_refs);
   });
 }
 
@@ -222,8 +209,8 @@ Status run_update(Call& call) {
       return review::update(graph, number_of(call), head, own);
     };
     BRAID_ASSIGN(const MergeResult result, ProgressMeter(call).run(how, work));
-    return merge_group::reply_outcome(call, result,
-                                      "repeat it with --strategy ours (the source wins) or theirs");
+    return merge_group::reply_outcome(
+        call, result, "repeat it with <strategy ours> (the source wins) or theirs"_refs);
   });
 }
 
@@ -245,7 +232,7 @@ Status run_join(Call& call) {
   for (const bool is_edge : {false, true}) {
     const std::vector<std::string> words = given.texts(is_edge ? kEdgePairs : kNodePairs);
     if (words.size() % 3 != 0)
-      return Error(ErrorCode::bad_request, "--node and --edge each take a type and two ids");
+      return Error(ErrorCode::bad_request, "<node> and <edge> each take a type and two ids"_refs);
     for (std::size_t i = 0; i < words.size(); i += 3)
       what.pairs.push_back({{words[i], words[i + 1], is_edge}, words[i + 2]});
   }

@@ -22,12 +22,8 @@ constexpr Field kSchema{.name = "schema",
                         .placeholder = "FILE",
                         .help = "The schema file (.pg); - for standard input",
                         .is_required = true};
-constexpr Field kQueries{.name = "query_file",
-                         .type = FieldType::kFile,
-                         .placeholder = "FILE",
-                         .help = "Queries to check against the schema; - for standard input",
-                         .is_local = true,
-                         .spelling = "--file"};
+constexpr Field kQueries =
+    kQueryFile.with_help("Queries to check against the schema; - for standard input");
 
 constexpr Field kGraphqlSchema =
     flag_field("graphql", "Print the generated GraphQL schema instead");
@@ -40,7 +36,7 @@ constexpr Field kDataFiles{
     .type = FieldType::kFile,
     .help =
         "The data files, a directory, a pattern, or - for standard input. Input options apply to "
-        "the files before them, back to the previous option or --data",
+        "the files before them, back to the previous option or <data>"_refs,
     .is_required = true,
     .is_file_list = true,
     .is_positional = true};
@@ -71,8 +67,7 @@ Status run_infer(Call& call) {
 }
 
 Status run_show(Call& call) {
-  BRAID_ASSIGN(const Graph graph, call.open_for_reading());
-  BRAID_ASSIGN(const Snapshot snapshot, read_snapshot(graph, call.arguments()));
+  BRAID_ASSIGN(const Snapshot snapshot, call.read_version());
   std::string text = snapshot.schema();
   if (call.arguments().has(kGraphqlSchema)) {
     const QueryOptions query{.name = {}, .language = Language::kGraphql};
@@ -91,12 +86,11 @@ Status run_propose(Call& call) {
 Value::Object plan_object(const SchemaPlan& plan) {
   Value::List violations;
   for (const SchemaViolation& violation : plan.violations) {
-    violations.emplace_back(columnar::make_fields(
-        {{"constraint", violation.constraint},
-         {"type", violation.type},
-         {"id", violation.id},
-         {"property", violation.property.empty() ? Value() : Value(violation.property)},
-         {"message", violation.message}}));
+    violations.emplace_back(columnar::make_fields({{"constraint", violation.constraint},
+                                                   {"type", violation.type},
+                                                   {"id", violation.id},
+                                                   {"property", text_or_null(violation.property)},
+                                                   {"message", violation.message}}));
   }
   return columnar::make_fields(
       {{"schema", schema_changes_value(plan.changes)},
@@ -108,7 +102,8 @@ Value::Object plan_object(const SchemaPlan& plan) {
 std::string plan_text(const SchemaPlan& plan) {
   std::string out = plan.changes.empty() ? "no changes\n" : schema_changes_text(plan.changes);
   for (const std::string& name : plan.dropped_data) {
-    out += fmt::format("drops data: {} (apply requires --yes)\n", printable(name));
+    out +=
+        base::plain(fmt::format("drops data: {} (apply requires <yes>)\n"_refs, printable(name)));
   }
   for (const SchemaViolation& violation : plan.violations) {
     out += printable(fmt::format("violation: {} {}: {}", violation.type, violation.id,
@@ -142,7 +137,8 @@ Status run_plan(Call& call) {
 Error with_yes_hint(const Error& error) {
   Error out(error.code(), error.message());
   for (const auto& [name, value] : error.details()) {
-    out = out.with(name, name == "remedy" ? value + "; to drop the data, add --yes" : value);
+    const char* const more = name == "remedy" ? "; to drop the data, add <yes>"_refs : "";
+    out = out.with(name, base::marked_text(error, value) + more);
   }
   return out;
 }

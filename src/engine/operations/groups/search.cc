@@ -16,6 +16,7 @@
 #include "engine/operations/table.h"
 #include "engine/operations/text/text.h"
 #include "engine/operations/words.h"
+#include "engine/statements/language.h"
 #include "formats/json/json.h"
 
 namespace braid::ops::search_group {
@@ -40,7 +41,7 @@ constexpr FieldType kInteger = FieldType::kInteger;
 constexpr Field kSearchFields[] = {
     {.name = "type", .help = "The node type or label", .is_required = true, .is_positional = true},
     {"text_property", kText, "NAME", "The String property to rank with BM25"},
-    {"text", kText, "TEXT", "The words to find; embedded if --vector is absent", {}, nullptr},
+    {"text", kText, "TEXT", "The words to find; embedded if <vector> is absent"_refs, {}, nullptr},
     {"vector_property", kText, "NAME", "The Vector property; with both, the search is hybrid"},
     {"vector", FieldType::kJson, "JSON", "The query vector", {}, check_json<Value::List>},
     {"limit", kInteger, "N", "The number of nodes", "10", check_limit},
@@ -68,12 +69,6 @@ constexpr Field kSearchFields[] = {
      {},
      check_number}};
 
-std::string quoted_name(std::string_view name) {
-  std::string out = "`";
-  for (const char c : name) out.append(c == '`' ? 2 : 1, c);
-  return out + '`';
-}
-
 Value::Object json_fields(const Arguments& arguments) {
   Value::Object given;
   for (const Field& field : kSearchFields) {
@@ -99,8 +94,7 @@ std::string check_options(const Arguments& arguments) {
 
 Status run_search(Call& call) {
   const Statement statement = search_statement(json_fields(call.arguments()));
-  BRAID_ASSIGN(const Graph graph, call.open_for_reading());
-  BRAID_ASSIGN(const Snapshot snapshot, read_snapshot(graph, call.arguments()));
+  BRAID_ASSIGN(const Snapshot snapshot, call.read_version());
   QueryOptions options;
   options.language = Language::kCypher;
   options.exact_search = call.arguments().has(kExact);
@@ -126,9 +120,10 @@ std::vector<std::string> counting_statements(const schema::Schema& types, bool o
   };
   if (of_edges) {
     for (const auto& type : types.edge_types())
-      add("()-[:" + quoted_name(type.name) + "]->()", type.name);
+      add("()-[:" + engine::in_backticks(type.name) + "]->()", type.name);
   } else {
-    for (const auto& type : types.node_types()) add("(:" + quoted_name(type.name) + ")", type.name);
+    for (const auto& type : types.node_types())
+      add("(:" + engine::in_backticks(type.name) + ")", type.name);
   }
   // An edge type may have several tables.
   out.erase(std::unique(out.begin(), out.end()), out.end());
@@ -136,8 +131,7 @@ std::vector<std::string> counting_statements(const schema::Schema& types, bool o
 }
 
 Status run_count(Call& call) {
-  BRAID_ASSIGN(const Graph graph, call.open_for_reading());
-  BRAID_ASSIGN(const Snapshot snapshot, read_snapshot(graph, call.arguments()));
+  BRAID_ASSIGN(const Snapshot snapshot, call.read_version());
   BRAID_ASSIGN(const std::vector<RowCount> counts, count_rows(snapshot));
   QueryResult rows{{"kind", "type", "count"}, {}};
   for (const auto& [kind, type, count] : counts) rows.rows.push_back({kind, type, count});
@@ -149,7 +143,7 @@ Status run_count(Call& call) {
 Status check_search(const Value::Object& given, const Operation* command) {
   const auto has = [&](std::string_view name) { return json::find(given, name) != nullptr; };
   const auto spelled = [&](std::string_view name) {
-    return command == nullptr ? fmt::format("\"{}\"", name) : command->spelled(name);
+    return command == nullptr ? fmt::format("\"{}\"", name) : command->named(name).reference();
   };
   const auto refuse = [&](const char* field, std::string_view problem) {
     return Error(ErrorCode::bad_request, fmt::format("{} {}", spelled(field), problem))
@@ -187,13 +181,13 @@ Statement search_statement(const Value::Object& given) {
   std::vector<std::string> conditions;
   for (std::size_t i = 0; i < wanted.names.size(); ++i) {
     const Value& value = wanted.values[i];
-    conditions.push_back("n." + quoted_name(wanted.names[i]) +
+    conditions.push_back("n." + engine::in_backticks(wanted.names[i]) +
                          (value.is_null() ? " IS NULL" : " = " + bind(value)));
   }
   const auto& type = json::member<std::string>(given, "type");
   if (!conditions.empty()) {
-    out.text = fmt::format("MATCH (n:{}) WHERE {} WITH collect(n) AS eligible ", quoted_name(type),
-                           fmt::join(conditions, " AND "));
+    out.text = fmt::format("MATCH (n:{}) WHERE {} WITH collect(n) AS eligible ",
+                           engine::in_backticks(type), fmt::join(conditions, " AND "));
     options += ", among: eligible";
   }
   const Value* const text = find("text_property");
@@ -206,7 +200,7 @@ Statement search_statement(const Value::Object& given) {
   }
   std::vector<std::string> members;
   for (const Value& name : json::member<Value::List>(given, "properties"))
-    members.push_back(fmt::format("{0}: node.{0}", quoted_name(*name.as<std::string>())));
+    members.push_back(fmt::format("{0}: node.{0}", engine::in_backticks(*name.as<std::string>())));
   const char* const with_text = vector == nullptr ? "text" : "hybrid";
   out.text +=
       fmt::format("CALL search.{0}({1}, {{{2}}}) YIELD node, {3} RETURN {4} AS node, {3}",
@@ -245,7 +239,8 @@ void declare(Operations& table) {
        .fields = fields(kGraph, kSearchFields, kExact, kReadFields, kRowFields),
        .access = reads_graph(),
        .check = check_options,
-       .run = run_search});
+       .run = run_search,
+       .not_in = {.cypher = "Cypher has the search procedures"}});
   table.push_back({.name = "count",
                    .summary = "Count the rows of each type",
                    .examples = {"braid count shop.braid"},

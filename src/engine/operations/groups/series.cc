@@ -3,7 +3,6 @@
 #include "braid/series.h"
 
 #include <algorithm>
-#include <charconv>
 #include <cmath>
 #include <optional>
 #include <span>
@@ -13,6 +12,7 @@
 
 #include <fmt/format.h>
 
+#include "base/util/ascii.h"
 #include "base/value/value_text.h"
 #include "braid/domain_snapshot.h"
 #include "engine/operations/call.h"
@@ -30,11 +30,8 @@ constexpr std::string_view kPolicies[] = {"replace", "keep", "error"};
 
 std::optional<double> number_of(std::string_view word) {
   if (word.starts_with('+') && !word.starts_with("+-")) word.remove_prefix(1);
-  double number = 0;
-  const char* const end = word.data() + word.size();
-  const auto parsed = std::from_chars(std::to_address(word.begin()), end, number);
-  if (parsed.ec != std::errc() || parsed.ptr != end || !std::isfinite(number)) return std::nullopt;
-  return number;
+  const auto number = base::parse_number<double>(word);
+  return number && std::isfinite(*number) ? number : std::nullopt;
 }
 
 /// 0 if the word is not a duration.
@@ -158,15 +155,15 @@ series::Range range_of(const Arguments& arguments) {
 
 std::string check_range(const Arguments& arguments) {
   const series::Range range = range_of(arguments);
-  if (range.from > range.to) return "--from must not be later than --to";
+  if (range.from > range.to) return "<from> must not be later than <to>"_refs;
   return check_transaction_fields(arguments);
 }
 
 std::string check_append(const Arguments& arguments) {
   if (arguments.has(kValue) == arguments.has(kData))
-    return "specify either --value NUMBER or --data FILE";
+    return "specify either <value NUMBER> or <data FILE>"_refs;
   if (arguments.has(kSplit) && has_mutation(arguments))
-    return "--split makes several commits, so it cannot be used with a mutation";
+    return "<split> makes several commits, so it cannot be used with a mutation"_refs;
   const std::string problem = check_input_fields(arguments, kData);
   return problem.empty() ? check_transaction_fields(arguments) : problem;
 }
@@ -233,9 +230,7 @@ Status append_in_parts(Call& call, const std::vector<series::Point>& points,
 
 Status run_append(Call& call) {
   const Arguments& arguments = call.arguments();
-  auto policy = series::OnDuplicate::kReplace;
-  if (arguments.text(kOnDuplicate) == "keep") policy = series::OnDuplicate::kKeep;
-  if (arguments.text(kOnDuplicate) == "error") policy = series::OnDuplicate::kError;
+  const auto policy = enum_named<series::OnDuplicate>(kPolicies, arguments.text(kOnDuplicate));
   std::vector<series::Point> points;
   if (const auto value = number_of(arguments.text(kValue))) {
     if (!arguments.has(kTime))
@@ -278,13 +273,12 @@ Result<QueryResult> window_rows(const Snapshot& snapshot, const Arguments& argum
 Status run_range(Call& call) {
   const Arguments& arguments = call.arguments();
   const series::Id id = id_of(arguments);
-  BRAID_ASSIGN(const Graph graph, call.open_for_reading());
-  BRAID_ASSIGN(const Snapshot snapshot, domain_snapshot(graph));
+  BRAID_ASSIGN(const Snapshot snapshot, call.read_domains());
   BRAID_ASSIGN(const auto existing, series::stat(snapshot, id));
   if (!existing) {
     return Error(ErrorCode::not_found, "the series does not exist")
         .with("series", id.name)
-        .with("remedy", "check its name and --node with `braid series list`");
+        .with("remedy", "check its name and <node> with `<@series list>`"_refs);
   }
   QueryResult rows{{"time", "value"}, {}};
   if (arguments.has(kWindow)) {
@@ -354,7 +348,8 @@ void declare(Operations& table) {
                         kRowFields),
        .access = reads_domain(),
        .check = check_range,
-       .run = run_range});
+       .run = run_range,
+       .not_in = {.cypher = "Cypher has series.range()"}});
   table.push_back(
       {.name = "series list",
        .summary = "List the series",
@@ -370,7 +365,7 @@ void declare(Operations& table) {
                                 .run = run_retain}));
   table.push_back(
       domain_write({.name = "series delete",
-                    .summary = "Delete a range of points, or with --yes a whole series",
+                    .summary = "Delete a range of points, or with <yes> a whole series"_refs,
                     .examples = {"braid series delete shop.braid visitors --to 2026-01-01"},
                     .fields = fields(kSeries, kNode, kFrom, kTo),
                     .check = check_range,

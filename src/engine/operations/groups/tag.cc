@@ -15,7 +15,7 @@ constexpr Field kRevision{.name = "at",
                           .help = "The branch, tag or commit to tag",
                           .default_value = "main",
                           .excludes = "from"};
-constexpr Field kFrom{.name = "from", .placeholder = "REVISION", .help = "The same as --at"};
+constexpr Field kFrom{.name = "from", .placeholder = "REVISION", .help = "The same as <at>"_refs};
 
 using TagMethod = Result<BranchReceipt> (Graph::*)(std::string_view, const BranchOptions&);
 

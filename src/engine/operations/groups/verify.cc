@@ -49,7 +49,8 @@ void declare(Operations& table) {
                    .fields = fields(kGraph, kDeep),
                    .access = {{kAdmin, kRead}},
                    .run = run_verify,
-                   .not_in = {.mcp = kAdministration}});
+                   .not_in = kForOperators,
+                   .reports_errors = true});
 }
 
 }  // namespace braid::ops::verify_group

@@ -2,7 +2,6 @@
 // Operations: work submit, claim, renew, finish, defer, cancel, prune, list, show, stats.
 #include "braid/work.h"
 
-#include <algorithm>
 #include <span>
 #include <string>
 #include <utility>
@@ -36,11 +35,7 @@ std::string check_interval(std::string_view value) {
 
 constexpr Field interval(std::string_view name, std::string_view help,
                          std::string_view preset = {}) {
-  return {.name = name,
-          .placeholder = "DURATION",
-          .help = help,
-          .default_value = preset,
-          .check = check_interval};
+  return duration_field(name, help).with_default(preset).with_check(check_interval);
 }
 
 constexpr Field kTenant{.name = "tenant",
@@ -119,7 +114,7 @@ constexpr Field kReason{
     .name = "reason", .placeholder = "REF", .help = "A reference to the error or reason"};
 constexpr Field kMerge{.name = "merge",
                        .placeholder = "SOURCE",
-                       .help = "Merge this branch into --branch in the same commit"};
+                       .help = "Merge this branch into <branch> in the same commit"_refs};
 constexpr Field kDeleteSource{.name = "delete_branch",
                               .type = FieldType::kFlag,
                               .help = "Delete the merged branch",
@@ -162,7 +157,7 @@ Result<work::NewItem> new_item_of(const Arguments& arguments) {
 
 std::string check_submit(const Arguments& arguments) {
   if (!arguments.has(kItems) && !(arguments.has(kQueue) && arguments.has(kPayload))) {
-    return "specify --queue and --payload, or --items FILE";
+    return "specify <queue> and <payload>, or <items FILE>"_refs;
   }
   const Result<work::NewItem> item = new_item_of(arguments);
   return item ? check_transaction_fields(arguments) : item.error().message();
@@ -229,7 +224,7 @@ Status run_submit(Call& call) {
     return Error(ErrorCode::resource_limit, "the items do not fit in one commit")
         .with("resource", "submission_items")
         .with("limit", work::kSubmitItemsMax)
-        .with("remedy", "submit fewer items, or leave out the mutation and --if-version");
+        .with("remedy", "submit fewer items, or leave out the mutation and <if_version>"_refs);
   }
   return call.write_graph(
       [&](Graph& graph) { return submit_in_parts(call, graph, text, defaults); });
@@ -263,7 +258,7 @@ Status run_renew(Call& call) {
 
 std::string check_finish(const Arguments& arguments) {
   if (!arguments.has(kMerge)) return check_transaction_fields(arguments);
-  return has_mutation(arguments) ? "--merge cannot be combined with a mutation" : "";
+  return has_mutation(arguments) ? "<merge> cannot be combined with a mutation"_refs : "";
 }
 
 Status run_finish(Call& call) {
@@ -402,7 +397,8 @@ void declare_writes(Operations& table) {
        .fields = fields(kGraph, kOneQueue, kInFlight.required(), kLease, kId, kClass, kGroup,
                         kTenant, kWriteFields, kScopeFence),
        .access = changes_domain(),
-       .run = run_claim});
+       .run = run_claim,
+       .takes_leases = true});
   table.push_back(
       domain_write({.name = "work renew",
                     .summary = "Extend a lease",
@@ -440,7 +436,7 @@ void declare_writes(Operations& table) {
                                     kTenant, kActor, kLockFields),
                    .access = changes_domain(),
                    .run = run_prune,
-                   .not_in = {.mcp = kIrreversible}});
+                   .not_in = kIrreversible});
 }
 
 }  // namespace

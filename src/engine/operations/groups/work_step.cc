@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Operations: work step.
 #include "engine/operations/common_fields.h"
-#include "engine/operations/table.h"
 #include "engine/operations/work/worker_steps.h"
 
 namespace braid::ops::work_step_group {
@@ -31,11 +30,11 @@ void declare(Operations& table) {
   auto access = find_operation(table, {"work", "finish"})->access;
   access.commit_owners.emplace_back("review");
   table.push_back({.name = "work step",
-                   .summary = "Take one step of \"braid work run\" for a client",
+                   .summary = "Take one step of \"<@work run>\" for a client"_refs,
                    .fields = fields(kGraph, work_group::worker_fields(), kStep, kWorkerState),
                    .access = access,
                    .run = run_step,
-                   .not_in = {.command_line = kInternal, .mcp = kInternal}});
+                   .not_in = {.command_line = kInternal, .mcp = kInternal, .cypher = kInternal}});
 }
 
 }  // namespace braid::ops::work_step_group

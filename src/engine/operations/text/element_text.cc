@@ -1,28 +1,25 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "engine/operations/text/element_text.h"
-
+// Nodes, relationships and paths in the notation of Cypher patterns.
 #include <algorithm>
 #include <string_view>
 #include <utility>
 
+#include "base/util/ascii.h"
 #include "base/value/value_text.h"
 #include "braid/elements.h"
+#include "engine/operations/text/rows.h"
+#include "engine/statements/language.h"
 
 namespace braid::ops {
 namespace {
 
 void append_cypher_name(std::string& out, std::string_view name) {
-  const auto is_plain = [](unsigned char c) {
-    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '_' ||
-           c >= 0x80;
-  };
+  const auto is_plain = [](char c) { return base::is_word_byte(c) || !base::is_ascii_byte(c); };
   if (!name.empty() && std::all_of(name.begin(), name.end(), is_plain)) {
     out += name;
-    return;
+  } else {
+    out += engine::in_backticks(name);
   }
-  out += '`';
-  for (const char c : name) out.append(c == '`' ? 2 : 1, c);
-  out += '`';
 }
 
 void append_element_body(std::string& out, const std::vector<std::string>& labels,

@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 
 #include "base/util/line_ends.h"
+#include "base/util/references.h"
 #include "base/util/utf8.h"
 #include "base/value/value_text.h"
 #include "engine/operations/text/text.h"
@@ -64,30 +65,31 @@ std::string_view hint_for(const Error& error) {
   if (const std::string* const remedy = error.detail("remedy")) return *remedy;
   switch (error.code()) {
     case ErrorCode::already_exists:
-      if (error.detail("branch") != nullptr) return "\"braid branch list\" shows the names in use";
-      if (error.detail("tag") != nullptr) return "\"braid tag list\" shows the names in use";
-      return "choose another location; \"braid init --if-not-exists\" keeps an existing graph";
+      if (error.detail("branch") != nullptr)
+        return "\"<@branch list>\" shows the names in use"_refs;
+      if (error.detail("tag") != nullptr) return "\"<@tag list>\" shows the names in use"_refs;
+      return "choose another location; \"<@init <if_not_exists>>\" keeps an existing graph"_refs;
     case ErrorCode::key_conflict:
-      return "\"--mode merge\" updates existing rows, but duplicates edges without a key or plan; "
-             "to "
-             "retry a load that had a --key, use the same key and actor";
+      return "\"<mode merge>\" updates existing rows, but duplicates edges without a key or plan; "
+             "to retry a load that had a <idempotency_key>, use the same key and actor"_refs;
     case ErrorCode::idempotency_conflict:
       return "to retry, send the identical request, which returns the original receipt; a new key "
              "makes this a second write";
-    case ErrorCode::precondition_failed: return "\"braid log\" shows the current head";
+    case ErrorCode::precondition_failed: return "\"<@log>\" shows the current head"_refs;
     case ErrorCode::locked:
-      return "wait longer with --wait SECONDS, or let the other process finish";
+      return "wait longer with <wait SECONDS>, or let the other process finish"_refs;
     case ErrorCode::busy: return "try again in a moment";
     case ErrorCode::outcome_unknown:
-      return "retry the same request with the same --key; the receipt shows the outcome";
+      return "retry the same request with the same <idempotency_key>; the receipt shows the "
+             "outcome"_refs;
     case ErrorCode::permission:
       if (error.detail("file") == nullptr && error.detail("path") == nullptr) return {};
       return "run as the user who owns the directory; if the graph's files have different owners, "
              "change them to one owner";
     case ErrorCode::no_space: return "free some disk space, then try again";
     case ErrorCode::corrupt:
-      return "do not modify the files; run \"braid verify\" to list the damage, then restore from "
-             "a backup";
+      return "do not modify the files; run \"<@verify>\" to list the damage, then restore from a "
+             "backup"_refs;
     case ErrorCode::format_mismatch: return "use the version of braid that wrote this graph";
     case ErrorCode::internal: return "this is a bug in braid; please report it";
     default: return {};
@@ -161,7 +163,8 @@ std::string error_text(const Error& error, const Source* source, const TextOptio
     if (name != "remedy") out += fmt::format("  {}: {}\n", printable(name), printable(value));
   }
   const std::string_view hint = hint_for(error);
-  if (!hint.empty()) out += fmt::format("{}: {}\n", coloured(kBlue, "hint"), printable(hint));
+  if (!hint.empty())
+    out += fmt::format("{}: {}\n", coloured(kBlue, "hint"), printable(base::plain(hint)));
   return out;
 }
 

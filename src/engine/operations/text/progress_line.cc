@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "engine/operations/text/progress_line.h"
-
+// The progress of an operation as one line.
 #include <algorithm>
 #include <cmath>
 
 #include <fmt/format.h>
+
+#include "engine/operations/progress_meter.h"
 
 namespace braid::ops {
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "engine/operations/text/progress_line.h"
-
 #include <gtest/gtest.h>
+
+#include "engine/operations/progress_meter.h"
 
 namespace braid::ops {
 namespace {

@@ -11,7 +11,6 @@
 
 #include "base/util/assert.h"
 #include "base/value/value_text.h"
-#include "engine/operations/text/element_text.h"
 #include "engine/operations/text/error_text.h"
 #include "engine/operations/text/text.h"
 #include "formats/output/field_text.h"

@@ -12,6 +12,7 @@
 #include "braid/graph.h"
 #include "braid/graph_types.h"
 #include "braid/result.h"
+#include "braid/value.h"
 
 namespace braid::ops {
 
@@ -51,5 +52,8 @@ Status write_rows(const ExportSink& sink, const QueryResult& result, const RowOp
 
 /// `name: value` lines, one a member.
 std::string object_lines(const Value::Object& object);
+
+/// Appends JSON, except that graph elements at any depth look like `(:Person {name: "Ann"})`.
+void append_readable(std::string& out, const Value& value);
 
 }  // namespace braid::ops

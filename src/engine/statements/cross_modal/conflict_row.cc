@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "engine/statements/cross_modal/conflict_row.h"
-
+// Finds the row that made a transaction lose a conflict, for its error.
 #include <algorithm>
 #include <string>
 
 #include "engine/core/graph_core.h"
+#include "engine/statements/cross_modal/open_transaction.h"
 #include "storage/state/keys.h"
 #include "storage/table/conflict_terms.h"
 #include "storage/table/schemaless_row.h"

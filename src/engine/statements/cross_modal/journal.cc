@@ -4,8 +4,8 @@
 #include <utility>
 
 #include "engine/core/graph_core.h"
+#include "engine/core/request_vectors.h"
 #include "engine/core/snapshot_core.h"
-#include "engine/statements/request_vectors.h"
 #include "engine/statements/schema_statement.h"
 #include "engine/statements/statement_write.h"
 #include "txn/write/embedded_write.h"
@@ -55,12 +55,12 @@ Result<bool> Journal::repeat(Statement& step, const SnapshotCore& snapshot, Stag
   }
   GraphCore& core = *snapshot.core();
   const QueryText query{step.text, options.name, step.language};
-  BRAID_ASSIGN(const auto compiled, core.queries().compile(query, snapshot.catalog()));
+  BRAID_ASSIGN(const auto compiled, queries_of(core).compile(query, snapshot.catalog()));
   const auto result = std::make_shared<QueryResult>();
   write::WriteRequest::Plan plan;
   if (compiled->gq_mutation() != nullptr) {
     const write::WriteRequest request =
-        core.mutation_request(query, step.parameters, options, result);
+        mutation_request(core, query, step.parameters, options, result);
     first.vectors = request.vectors;
     BRAID_ASSIGN(plan, request.plan(snapshot.catalog()));
   } else {

@@ -8,18 +8,17 @@
 #include "base/value/fields.h"
 #include "engine/core/graph_core.h"
 #include "engine/core/handles.h"
+#include "engine/core/request_vectors.h"
 #include "engine/core/row_edits.h"
 #include "engine/core/snapshot_core.h"
 #include "engine/statements/branch_statement.h"
 #include "engine/statements/front_end.h"
-#include "engine/statements/request_vectors.h"
 #include "engine/statements/schema_statement.h"
 #include "engine/statements/statement_write.h"
 #include "txn/domain/cross_modal/cross_modal_domain.h"
 #include "txn/domain/series/series_cursor.h"
 #include "txn/history/history.h"
 #include "txn/history/series_owner.h"
-#include "txn/merge/named_operation.h"
 #include "txn/write/embedded_write.h"
 #include "txn/write/load_operation.h"
 #include "txn/write/operation_rows.h"
@@ -151,7 +150,7 @@ Result<Receipt> OpenTransaction::load(std::vector<LoadSource> sources, LoadOptio
 OpenTransaction::Compiled OpenTransaction::compile(const QueryText& query) const {
   if (is_branch_statement(query.text, query.language))
     return Error(ErrorCode::unsupported, "a branch statement cannot be part of a transaction");
-  return core_.queries().compile(query, snapshot_->catalog());
+  return queries_of(core_).compile(query, snapshot_->catalog());
 }
 
 Result<QueryResult> OpenTransaction::execute(const QueryText& query, const Compiled& compiled,
@@ -193,7 +192,7 @@ Result<QueryResult> OpenTransaction::run_statement(const QueryText& query, const
     if (compiled && (*compiled)->schema_command() != nullptr)
       return stage_schema_statement(**compiled, query, parameters);
     const bool skips_index = !schema_edits_.empty();
-    BRAID_TRY(stage_write(core_.mutation_request(query, parameters, options_, returned)));
+    BRAID_TRY(stage_write(mutation_request(core_, query, parameters, options_, returned)));
     if (skips_index)
       returned->warnings.push_back(skipped_index_warning(schema_statement_not_alone()));
     ++counts_.statements;
@@ -206,6 +205,13 @@ Result<QueryResult> OpenTransaction::run_statement(const QueryText& query, const
   const auto vectors = make_vector_table(core_, request_for_write(core_, options_).limits);
   BRAID_ASSIGN(auto plan,
                plan_statement(core_, *compiled, parameters, options_, returned, vectors));
+  if (!has_writes()) {
+    request_of(plan)->has_unrecorded_read = unrecorded_read_;
+    request_of(plan)->use_snapshot = [this] {
+      area_->record_all_tables();
+      return snapshot_->source();
+    };
+  }
   BRAID_TRY(run(std::move(plan), vectors));
   return std::move(*returned);
 }

@@ -49,6 +49,7 @@ class OpenTransaction {
   /// As the present caller sees it, without the staged writes.
   const std::shared_ptr<const SnapshotCore>& snapshot() const { return snapshot_; }
   const MutateOptions& options() const { return options_; }
+  const std::shared_ptr<std::atomic<bool>>& unrecorded_read() const { return unrecorded_read_; }
   StagingArea& area() { return *area_; }
   bool is_replay() const { return is_replay_; }
   bool has_writes() const;
@@ -133,6 +134,7 @@ class OpenTransaction {
   /// Keeps the sweep away from their chunks.
   std::map<std::string, blob::Staged, std::less<>> blobs_;
   decltype(StagedCommand::commit) command_;
+  std::shared_ptr<std::atomic<bool>> unrecorded_read_ = std::make_shared<std::atomic<bool>>();
   /// Of the operations and the schema edits.
   std::uint64_t request_bytes_ = 0;
   domain::ModalityCounts counts_;
@@ -148,5 +150,9 @@ class OpenTransaction {
   std::optional<StoredRows> stored_;
   base::Digest digest_ = base::sha256("cross-modal\n");
 };
+
+/// The conflict names the row if the caller may see it. `area` is that of the snapshot.
+Error with_conflicting_row(const Error& conflict, const write::ConflictPlace& place,
+                           const SnapshotCore& snapshot, const StagingArea& area);
 
 }  // namespace braid::engine

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The steps of a CrossModalTransaction for a load that is planned from the graph's content.
-// Layer: engine. Threads: one at a time for each transaction.
+// Layer: statements. Threads: one at a time for each transaction.
 #pragma once
 
 #include <string_view>

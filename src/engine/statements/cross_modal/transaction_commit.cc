@@ -3,8 +3,8 @@
 #include <utility>
 
 #include "engine/core/graph_core.h"
-#include "engine/statements/cross_modal/conflict_row.h"
 #include "engine/statements/cross_modal/open_transaction.h"
+#include "engine/statements/cross_modal/turn_tickets.h"
 #include "engine/statements/front_end.h"
 #include "engine/statements/statement_write.h"
 
@@ -25,7 +25,7 @@ Status OpenTransaction::begin_statement(const QueryText& query, const Parameters
       {base::as_view(statement_digest(query, parameters)), options_.branch, "\n", options_.actor});
   ticket_ = ticket;
   began_ns_ = clock.steady_ns();
-  if (!core_.turn_tickets().has(ticket, began_ns_)) return Unit{};
+  if (!core_.slot<TurnTickets>().has(ticket, began_ns_)) return Unit{};
   const auto gateway = core_.enter(write::Method::apply, options_);
   if (!gateway) return Unit{};  // it may only be going to read
   write::Retry patience(*gateway, options_);
@@ -95,7 +95,8 @@ Result<Receipt> OpenTransaction::commit_rows() {
     if (!is_same) break;
     receipt = commit_area(latest, again, retry);
   }
-  if (has_lost() && ticket_ && fits_a_turn) core_.turn_tickets().grant(*ticket_, clock.steady_ns());
+  if (has_lost() && ticket_ && fits_a_turn)
+    core_.slot<TurnTickets>().grant(*ticket_, clock.steady_ns());
   if (!has_lost()) return receipt;
   return with_conflicting_row(receipt.error(), retry.first_conflict(), *snapshot_, *area_);
 }
@@ -130,6 +131,11 @@ Result<Receipt> OpenTransaction::commit_schema() {
 Result<Receipt> OpenTransaction::commit() {
   BRAID_TRY(snapshot_->permit().core({need::change(options_.branch, "apply").only_if(!command_)}));
   if (!has_writes() && options_.key.empty()) return read_receipt();
+  if (*unrecorded_read_ && has_writes()) {
+    return Error(ErrorCode::unsupported,
+                 "a transaction cannot write after it has read with braid.*")
+        .with("remedy", "call the procedure outside the transaction");
+  }
   options_.key = commit_key();
   if (command_) return command_(core_, options_);
   return schema_edits_.empty() ? commit_rows() : commit_schema();

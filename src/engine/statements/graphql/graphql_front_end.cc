@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "engine/statements/graphql/graphql_front_end.h"
-
+// GraphQL as a language of the engine (docs/languages/graphql.md).
 #include <algorithm>
 
 #include "base/budget/budget.h"
@@ -8,6 +7,7 @@
 #include "engine/core/graph_core.h"
 #include "engine/core/snapshot_core.h"
 #include "engine/statements/cross_modal/open_transaction.h"
+#include "engine/statements/front_end.h"
 #include "engine/statements/graphql/graphql_run.h"
 #include "engine/statements/stored_rows.h"
 #include "query/lang/graphql/response.h"
@@ -20,7 +20,7 @@ namespace {
 Result<GraphqlRequest> bind_graphql(const SnapshotCore& snapshot, const QueryText& query,
                                     const Parameters& parameters) {
   BRAID_ASSIGN(const graphql::Document document, graphql::parse(query.text));
-  BRAID_ASSIGN(auto types, snapshot.core()->graphql_state()->types(*snapshot.catalog()));
+  BRAID_ASSIGN(auto types, snapshot.core()->slot<GraphqlSlot>().state->types(*snapshot.catalog()));
   BRAID_TRY(graphql::validate(document, *types));
   BRAID_ASSIGN(const auto* const operation, document.operation(query.name));
   BRAID_ASSIGN(auto bound, graphql::bind_operation(document, *operation, *types, parameters));
@@ -67,7 +67,7 @@ class GraphqlWrite {
                std::int64_t started_ns, write::Retry& retry)
       : head_(std::move(head)),
         core_(*head_->core()),
-        state_(*core_.graphql_state()),
+        state_(*core_.slot<GraphqlSlot>().state),
         options_(std::move(options)),
         started_ns_(started_ns),
         retry_(retry) {
@@ -338,7 +338,8 @@ void add_root_keys(const graphql::Document& document, const graphql::Selection& 
 
 Result<Description> describe_graphql(const SnapshotCore& snapshot, const QueryText& query) {
   BRAID_ASSIGN(const graphql::Document document, graphql::parse(query.text));
-  BRAID_ASSIGN(const auto types, snapshot.core()->graphql_state()->types(*snapshot.catalog()));
+  BRAID_ASSIGN(const auto types,
+               snapshot.core()->slot<GraphqlSlot>().state->types(*snapshot.catalog()));
   BRAID_TRY(graphql::validate(document, *types));
   BRAID_ASSIGN(const auto* const operation, document.operation(query.name));
   Description out{operation->writes()};

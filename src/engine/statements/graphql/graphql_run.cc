@@ -6,8 +6,8 @@
 #include "base/util/error_reason.h"
 #include "engine/core/graph_core.h"
 #include "engine/core/handles.h"
+#include "engine/core/request_vectors.h"
 #include "engine/core/snapshot_core.h"
-#include "engine/statements/request_vectors.h"
 #include "engine/statements/statement_write.h"
 #include "query/lang/graphql/response.h"
 #include "storage/table/mutation_builder.h"
@@ -80,7 +80,7 @@ Result<Value::List> GraphqlRun::column(const graphql::Statement& statement, cons
   } else {
     GraphCore& core = *snapshot_.core();
     BRAID_ASSIGN(const write::Writer* const writer, core.writer());
-    BRAID_ASSIGN(const auto compiled, core.queries().compile(query, snapshot_.catalog()));
+    BRAID_ASSIGN(const auto compiled, queries_of(core).compile(query, snapshot_.catalog()));
     const auto vectors = make_vector_table(core, request_for_write(core, writing_).limits);
     BRAID_ASSIGN(auto plan, plan_statement(core, compiled, statement.parameters, writing_, result,
                                            vectors, first_id));

@@ -1,11 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "engine/statements/graphql/graphql_state.h"
 
-#include "engine/statements/graphql/shared_state.h"
-
 namespace braid::engine {
-
-std::shared_ptr<GraphqlState> make_graphql_state() { return std::make_shared<GraphqlState>(); }
 
 Result<std::shared_ptr<const graphql::TypeSystem>> GraphqlState::types(
     const schema::Catalog& catalog) {

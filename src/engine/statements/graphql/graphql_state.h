@@ -79,4 +79,9 @@ class GraphqlState {
   std::map<Name, Entry> entries_ BRAID_GUARDED_BY(mutex_);
 };
 
+struct GraphqlSlot {
+  /// A Session replaces it before the first use.
+  std::shared_ptr<GraphqlState> state = std::make_shared<GraphqlState>();
+};
+
 }  // namespace braid::engine

@@ -1,20 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "engine/statements/import/import_file.h"
-
-#include <charconv>
+// Decides which file a URL of LOAD CSV names, and whether the caller may read it.
 #include <utility>
 
 #include "base/env/env.h"
 #include "base/env/file_below.h"
-#include "base/env/real.h"
+#include "base/util/ascii.h"
+#include "base/util/percent.h"
+#include "base/util/references.h"
 #include "base/util/utf8.h"
+#include "engine/statements/import/load_csv.h"
 #include "storage/schema/schema.h"
 
 namespace braid::engine {
 namespace {
 
 Result<std::string> path_of_import_url(std::string_view url) {
-  const std::string lower = schema::folded_name(url);
+  const std::string lower = base::lower_case(url);
   const bool is_url = lower.starts_with("file:");
   if (lower.starts_with("file://localhost/") || lower.starts_with("file:///")) {
     url.remove_prefix(url.find('/', std::string_view("file://").size()));
@@ -24,15 +25,7 @@ Result<std::string> path_of_import_url(std::string_view url) {
   } else if (is_url) {
     url.remove_prefix(url.find(':') + 1);
   }
-  std::string path;
-  for (std::size_t at = 0; at < url.size(); ++at) {
-    const char* const digits = url.data() + at + 1;
-    unsigned char byte = 0;
-    const bool is_escape = is_url && url[at] == '%' && at + 2 < url.size() &&
-                           std::from_chars(digits, digits + 2, byte, 16).ptr == digits + 2;
-    path += is_escape ? static_cast<char>(byte) : url[at];
-    if (is_escape) at += 2;
-  }
+  std::string path = is_url ? base::percent_decode(url) : std::string(url);
   constexpr std::size_t kPathBytesMax = 4096;
   if (path.size() > kPathBytesMax || path.find('\0') != std::string::npos ||
       base::utf8_end(path) != path.size())
@@ -63,8 +56,8 @@ Result<LoadSource> open_import_file(const std::string& directory, const Caller* 
   if (directory.empty() || (caller != nullptr && !caller->may_import)) {
     return Error(ErrorCode::denied, "LOAD CSV has no directory that it may read")
         .with("remedy",
-              "start the server with --import-dir, or run the statement in the program that has "
-              "the graph open, with BRAID_IMPORT_DIR set before it opens the graph");
+              "start the server with <serve.import_dir>, or run the statement in the program that "
+              "has the graph open, with BRAID_IMPORT_DIR set before it opens the graph"_refs);
   }
   if (directory == "/") {
     BRAID_ASSIGN(path, unconfined_import_path(path));
@@ -77,8 +70,8 @@ Result<LoadSource> open_import_file(const std::string& directory, const Caller* 
     return Error(ErrorCode::not_found, "the import directory has no such file")
         .with("file", path)
         .with("remedy",
-              "give its path below the server's --import-dir, or below BRAID_IMPORT_DIR if no "
-              "server has the graph open");
+              "give its path below the server's <serve.import_dir>, or below BRAID_IMPORT_DIR if "
+              "no server has the graph open"_refs);
   }
   if (!read) return read.error();
   return LoadSource{std::move(path), *std::move(read)};

@@ -8,15 +8,16 @@
 
 #include <fmt/format.h>
 
+#include "base/util/ascii.h"
 #include "base/util/coding.h"
 #include "engine/core/graph_core.h"
+#include "engine/core/request_vectors.h"
 #include "engine/core/snapshot_core.h"
 #include "engine/statements/front_end.h"
 #include "engine/statements/import/commit_series.h"
 #include "engine/statements/import/load_csv.h"
 #include "engine/statements/query_run.h"
 #include "engine/statements/request_digest.h"
-#include "engine/statements/request_vectors.h"
 #include "engine/statements/script.h"
 #include "engine/statements/statement_write.h"
 #include "engine/statements/stored_rows.h"
@@ -170,7 +171,7 @@ class BatchedStatement {
 
   Status prepare() {
     BRAID_ASSIGN(const auto head, core_.snapshot(options_.branch, options_.caller));
-    BRAID_ASSIGN(const auto whole, core_.queries().compile(query_, head->catalog()));
+    BRAID_ASSIGN(const auto whole, queries_of(core_).compile(query_, head->catalog()));
     if (!whole->statement().outputs.empty()) BRAID_TRY(head->check(Action::kRead));
     BRAID_ASSIGN(request_.parameters, whole->bind(parameters_));
     serve_load_csv(request_, core_.options().open, options_.caller.get());
@@ -201,7 +202,7 @@ class BatchedStatement {
                                                         bool is_body) {
     auto& known = compiled_[{catalog.get(), call_, is_body}];
     if (known != nullptr) return known;
-    BRAID_ASSIGN(const auto whole, core_.queries().compile(query_, catalog));
+    BRAID_ASSIGN(const auto whole, queries_of(core_).compile(query_, catalog));
     algebra::BatchParts parts = algebra::split_into_batches(whole->statement());
     const auto passes_alike = [](const algebra::BatchedCall& a, const algebra::BatchedCall& b) {
       return a.passed == b.passed && algebra::inputs_of(a.body) == algebra::inputs_of(b.body);
@@ -463,9 +464,7 @@ class BatchedStatement {
 
 bool runs_in_transactions(const QueryText& query) {
   constexpr std::string_view kWord = "transactions";
-  const auto is_letter = [](char given, char lower) {
-    return given == lower || given == lower - ('a' - 'A');
-  };
+  const auto is_letter = [](char given, char lower) { return base::to_lower(given) == lower; };
   if (query.language != Language::kCypher ||
       std::ranges::search(query.text, kWord, is_letter).empty())
     return false;

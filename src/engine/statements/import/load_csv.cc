@@ -9,7 +9,6 @@
 
 #include <fmt/format.h>
 
-#include "engine/statements/import/import_file.h"
 #include "formats/input/decompress.h"
 #include "formats/input/tabular/csv/plain_rows.h"
 #include "formats/input/tabular/open_input.h"
@@ -87,7 +86,7 @@ class CsvCursor final : public runtime::ProcedureCursor {
     if (rows_->may_hide_rows(width_)) {
       warn(
           "a pair of quotes joins lines that look like rows into one row; if the quotes are text, "
-          "use braid load with --quotes no");
+          "use <@load> with <quotes no>"_refs);
     }
     if (width_ != 0) return true;
     width_ = row.fields;

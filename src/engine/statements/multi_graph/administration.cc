@@ -6,13 +6,14 @@
 
 #include "engine/core/access/permit.h"
 #include "engine/statements/multi_graph/resolver.h"
+#include "engine/statements/multi_graph/slot.h"
 #include "txn/commit/hold.h"
 
 namespace braid::engine {
 
 bool may_need_multi_graph_recovery(const Graph& graph) {
   const auto core = Permit(graph).core({});
-  return core && (*core)->multi_graph_slot().needs_recovery && (*core)->writer();
+  return core && (*core)->slot<MultiGraphSlot>().needs_recovery && (*core)->writer();
 }
 
 }  // namespace braid::engine

@@ -4,10 +4,12 @@
 #include <set>
 #include <utility>
 
+#include "base/util/references.h"
 #include "engine/core/row_edits.h"
 #include "engine/statements/front_end.h"
 #include "engine/statements/multi_graph/draft.h"
 #include "engine/statements/multi_graph/resolver.h"
+#include "engine/statements/multi_graph/slot.h"
 #include "engine/statements/script.h"
 #include "engine/statements/stored_rows.h"
 #include "txn/commit/conditions.h"
@@ -277,7 +279,7 @@ class Coordinator {
     }
     parent_.id = new_id();
     may_be_decided_ = false;
-    for (GraphCore* const core : cores_) core->multi_graph_slot().needs_recovery = true;
+    for (GraphCore* const core : cores_) core->slot<MultiGraphSlot>().needs_recovery = true;
     const Status decided = guarded([&] { return prepare_and_decide(images); });
     const Result<multi_graph::Entry> ended = guarded([&] { return resolver_.end(parent_); });
     if (!ended && may_be_decided_) {
@@ -286,11 +288,11 @@ class Coordinator {
           .with("transaction", parent_.id)
           .with("key", options_.key)
           .with("cause", to_string(ended.error()))
-          .with("remedy", "retry with the same key, or run \"braid transaction recover\"");
+          .with("remedy", "retry with the same key, or run \"<@transaction recover>\""_refs);
     }
     // The outcome is final. A graph that cannot be released now is left to recovery.
     if (ended && guarded([&] { return resolver_.release(*ended); })) {
-      for (GraphCore* const core : cores_) core->multi_graph_slot().needs_recovery = false;
+      for (GraphCore* const core : cores_) core->slot<MultiGraphSlot>().needs_recovery = false;
     }
     if (!decided && !(ended && ended->is_applied())) {
       if (decided.error().code() != ErrorCode::outcome_unknown) return decided.error();

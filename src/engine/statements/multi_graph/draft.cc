@@ -4,11 +4,11 @@
 #include <algorithm>
 #include <utility>
 
+#include "engine/core/request_vectors.h"
 #include "engine/core/row_edits.h"
 #include "engine/statements/branch_statement.h"
 #include "engine/statements/front_end.h"
 #include "engine/statements/multi_graph/site.h"
-#include "engine/statements/request_vectors.h"
 #include "engine/statements/script.h"
 #include "engine/statements/statement_write.h"
 #include "engine/statements/stored_rows.h"
@@ -16,7 +16,6 @@
 #include "txn/commit/stored_points.h"
 #include "txn/domain/multi_graph/multi_graph_domain.h"
 #include "txn/write/embedded_write.h"
-#include "txn/write/restricted_write.h"
 
 namespace braid::engine {
 namespace {
@@ -87,10 +86,10 @@ Result<QueryResult> Draft::run_text(const QueryText& query,
     return Error(ErrorCode::unsupported, "a multi-graph transaction takes .gq, Cypher or SPARQL");
   if (is_branch_statement(query.text, query.language))
     return Error(ErrorCode::unsupported, "a branch statement cannot be part of a transaction");
-  BRAID_ASSIGN(const auto compiled, core().queries().compile(query, snapshot_->catalog()));
+  BRAID_ASSIGN(const auto compiled, queries_of(core()).compile(query, snapshot_->catalog()));
   const auto returned = std::make_shared<QueryResult>();
   if (!compiled->is_query()) {
-    BRAID_TRY(stage(core().mutation_request(query, statement.parameters, options_, returned)));
+    BRAID_TRY(stage(mutation_request(core(), query, statement.parameters, options_, returned)));
   } else if (compiled->statement().mode == algebra::Statement::Mode::explain) {
     return snapshot_->run(query, statement.parameters, {});
   } else {

@@ -5,6 +5,9 @@
 #include <functional>
 #include <utility>
 
+#include "base/util/references.h"
+#include "engine/statements/multi_graph/slot.h"
+
 namespace braid::engine {
 namespace {
 
@@ -48,7 +51,7 @@ Status Resolver::claim(std::vector<GraphCore*> graphs, std::uint32_t wait_ms) {
     const auto [claimed, is_new] = sites_.try_emplace(graph->graph().to_string(), *graph);
     if (!is_new) {
       return Error(ErrorCode::bad_request, "two participants are the same graph, or copies of one")
-          .with("remedy", "name each graph once; make separate graphs with \"braid init\"");
+          .with("remedy", "name each graph once; make separate graphs with \"<@init>\""_refs);
     }
     BRAID_TRY(claimed->second.wait_for_turn(wait_ms));
   }
@@ -62,8 +65,8 @@ Result<Resolver::Part> Resolver::part_of(const multi_graph::Entry& known,
     return Error(ErrorCode::unavailable, "recovery needs a graph that is not open for writing here")
         .with("graph", known.members[member].name)
         .with("remedy",
-              "give all graphs to \"braid transaction recover\"; if one is lost, see "
-              "\"braid transaction settle\"");
+              "give all graphs to \"<@transaction recover>\"; if one is lost, see \"<@transaction "
+              "settle>\""_refs);
   }
   Part part;
   part.site = &found->second;
@@ -157,7 +160,7 @@ Status Resolver::release(const multi_graph::Entry& ended) const {
                    "the transaction has ended differently on its coordinator; a graph was settled "
                    "or restored from a backup")
           .with("graph", ended.members[i].name)
-          .with("remedy", "run \"braid transaction settle\" on this graph, and correct its rows");
+          .with("remedy", "run \"<@transaction settle>\" on this graph, and correct its rows"_refs);
     }
     open->state = ended.state;
     BRAID_TRY(member.step("release", *open));
@@ -169,7 +172,7 @@ Status Resolver::release(const multi_graph::Entry& ended) const {
 
 Result<std::optional<multi_graph::Entry>> Resolver::recover(const Site& graph,
                                                             bool rolls_back) const {
-  std::atomic<bool>& is_needed = graph.core().multi_graph_slot().needs_recovery;
+  std::atomic<bool>& is_needed = graph.core().slot<MultiGraphSlot>().needs_recovery;
   if (!is_needed) return std::optional<multi_graph::Entry>();
   BRAID_ASSIGN(auto found, graph.entry(multi_graph::kOpenKey));
   if (found) {

@@ -4,6 +4,8 @@
 #include <charconv>
 #include <utility>
 
+#include "base/util/references.h"
+#include "engine/statements/multi_graph/slot.h"
 #include "txn/commit/hold.h"
 #include "txn/domain/multi_graph/multi_graph_domain.h"
 
@@ -40,13 +42,13 @@ std::string child_key(const multi_graph::Entry& entry, std::string_view step) {
 }
 
 Site::Site(GraphCore& graph) : core_(graph) {
-  MultiGraphSlot& slot = core_.multi_graph_slot();
+  MultiGraphSlot& slot = core_.slot<MultiGraphSlot>();
   const env::Lock lock(slot.mutex);
   slot.queue.push_back(this);
 }
 
 Site::~Site() {
-  MultiGraphSlot& slot = core_.multi_graph_slot();
+  MultiGraphSlot& slot = core_.slot<MultiGraphSlot>();
   const env::Lock lock(slot.mutex);
   std::erase(slot.queue, this);
   slot.changed.notify_all();
@@ -55,7 +57,7 @@ Site::~Site() {
 Status Site::wait_for_turn(std::uint32_t wait_ms) {
   const env::Clock& clock = core_.env().clock;
   const std::int64_t deadline_ns = clock.steady_ns() + (std::int64_t{wait_ms} * 1'000'000);
-  MultiGraphSlot& slot = core_.multi_graph_slot();
+  MultiGraphSlot& slot = core_.slot<MultiGraphSlot>();
   const env::Lock lock(slot.mutex);
   while (slot.queue.front() != this) {
     if (!slot.changed.wait_for(slot.mutex, deadline_ns - clock.steady_ns()))
@@ -137,7 +139,7 @@ Status Site::probe() const {
 Result<std::string> Site::create_key(const std::string& id) const {
   std::string key(multi_graph::kImageKeyBytes, '\0');
   core_.env().random.fill(key.data(), key.size());
-  if (core_.path().empty()) return core_.multi_graph_slot().key = key;
+  if (core_.path().empty()) return core_.slot<MultiGraphSlot>().key = key;
   env::FileSystem& files = core_.env().files;
   const std::string objects = env::parent_of(key_folder());
   for (const std::string& folder : {objects, key_folder()}) {
@@ -151,7 +153,7 @@ Result<std::string> Site::create_key(const std::string& id) const {
 Result<std::vector<multi_graph::Images>> Site::images(const multi_graph::Entry& parent) const {
   const Result<std::string> key =
       core_.path().empty()
-          ? Result<std::string>(core_.multi_graph_slot().key)
+          ? Result<std::string>(core_.slot<MultiGraphSlot>().key)
           : env::read_file(core_.env().files, key_path(parent.id), multi_graph::kImageKeyBytes);
   if (!key && key.error().code() != ErrorCode::not_found &&
       key.error().code() != ErrorCode::resource_limit)
@@ -165,7 +167,7 @@ Result<std::vector<multi_graph::Images>> Site::images(const multi_graph::Entry& 
                "the key of the transaction's images is missing or damaged")
       .with("remedy",
             "restore objects/transactions/" + parent.id +
-                ".key of the coordinator, or run \"braid transaction settle\" on each graph");
+                ".key of the coordinator, or run \"<@transaction settle>\" on each graph"_refs);
 }
 
 Status Site::remove_key(const std::string& id) const {

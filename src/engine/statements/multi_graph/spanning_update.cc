@@ -5,10 +5,10 @@
 #include <utility>
 
 #include "engine/core/graph_core.h"
+#include "engine/core/request_vectors.h"
 #include "engine/statements/multi_graph/draft.h"
 #include "engine/statements/rdf/rdf_access.h"
 #include "engine/statements/rdf/sparql_context.h"
-#include "engine/statements/request_vectors.h"
 #include "engine/statements/statement_write.h"
 
 namespace braid::engine {

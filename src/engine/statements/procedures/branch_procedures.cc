@@ -66,8 +66,11 @@ struct MergeCall {
     BRAID_ASSIGN(out.deletes_source, apoc::flag(settings, "deleteSource", false));
     BRAID_ASSIGN(const datum::Datum name, apoc::option(settings, "strategy", datum::Type::string));
     if (name.is_null() || name.text() == "fail") return out;
+    out.strategy = MergeStrategy::kManual;
+    if (name.text() == "manual") return out;
     if (name.text() != "ours" && name.text() != "theirs")
-      return apoc::invalid_argument("the option `strategy` must be 'fail', 'ours' or 'theirs'");
+      return apoc::invalid_argument(
+          "the option `strategy` must be 'fail', 'ours', 'theirs' or 'manual'");
     out.strategy = name.text() == "ours" ? MergeStrategy::kOurs : MergeStrategy::kTheirs;
     return out;
   }
@@ -107,7 +110,8 @@ Result<BoundCommand> bind_branch_merge(apoc::Routine& call, const StatementOrigi
          need::on_target(Action::kBranchDelete, {}, asked.source, "merge")
              .only_if(asked.deletes_source)}));
     BRAID_ASSIGN(const MergeResult plan, graph.plan_merge(asked.source, asked.options(how)));
-    BRAID_TRY(check_no_conflicts(plan, kConflictRemedy));
+    if (asked.strategy != MergeStrategy::kManual)
+      BRAID_TRY(check_no_conflicts(plan, kConflictRemedy));
     *previewed = plan.source.value_or(CommitId{});
     return asked.rows(plan);
   };
@@ -124,7 +128,8 @@ Result<BoundCommand> bind_branch_merge(apoc::Routine& call, const StatementOrigi
                    done.error().details());
     }
     BRAID_ASSIGN(const MergeResult merged, std::move(done));
-    BRAID_TRY(check_no_conflicts(merged, kConflictRemedy));
+    if (asked.strategy != MergeStrategy::kManual)
+      BRAID_TRY(check_no_conflicts(merged, kConflictRemedy));
     return with_merge_warnings({merged.receipt.value_or(Receipt()), {{}, asked.rows(merged)}},
                                merged);
   };

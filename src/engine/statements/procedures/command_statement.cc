@@ -6,11 +6,11 @@
 
 #include "engine/core/graph_core.h"
 #include "engine/core/handles.h"
+#include "engine/core/request_vectors.h"
 #include "engine/core/snapshot_core.h"
 #include "engine/statements/front_end.h"
 #include "engine/statements/procedures/graph_procedure.h"
 #include "engine/statements/request_digest.h"
-#include "engine/statements/request_vectors.h"
 #include "engine/statements/statement_write.h"
 #include "engine/statements/stored_rows.h"
 #include "query/lang/cypher/writing_procedures.h"
@@ -77,7 +77,8 @@ class CommandRun {
   Result<QueryResult> preview(const BoundCommand& command) {
     const Result<runtime::Rows> rows = command.preview(graph_, options_);
     // A retry finds the effect of its first attempt, so the key is looked up after the preview.
-    if (!options_.key.empty() && (rows || rows.error().kind() != ErrorKind::kDenied)) {
+    if (!options_.key.empty() && !command.replays_rows &&
+        (rows || rows.error().kind() != ErrorKind::kDenied)) {
       BRAID_ASSIGN(const auto use, graph_.find_key(options_.key, options_.actor));
       if (use) return replayed();
     }
@@ -89,7 +90,7 @@ class CommandRun {
     if (command.preview && index_ + 1 < relation().size()) BRAID_TRY(preview(command));
     Result<StatementResult> done = command.commit(graph_, options_);
     if (!done) return done.error().at(call().span);
-    if (done->receipt.replayed) {
+    if (done->receipt.replayed && !command.replays_rows) {
       BRAID_ASSIGN(done->returned, replayed());
       return done;
     }
@@ -97,7 +98,8 @@ class CommandRun {
     Result<QueryResult> result = result_of(done->returned.rows);
     if (!result && !command.preview)  // such as a guard on the number of failed batches
       return result.error().with("remedy", "the batches before this error are committed");
-    if (result) store_command_rows(core_, options_, done->receipt, section_of(*result), read_at());
+    if (result && !command.replays_rows)
+      store_command_rows(core_, options_, done->receipt, section_of(*result), read_at());
     done->returned.columns = compiled_.columns();
     done->returned.rows = result ? std::move(result->rows) : runtime::Rows();
     if (!result) {
@@ -179,7 +181,7 @@ std::shared_ptr<const CompiledQuery> find_command(GraphCore& core, const QueryTe
     return nullptr;
   const auto catalog = head_catalog(core, branch);
   if (!catalog) return nullptr;
-  const auto compiled = core.queries().compile(query, *catalog);
+  const auto compiled = queries_of(core).compile(query, *catalog);
   return compiled && (*compiled)->calls_command() ? *compiled : nullptr;
 }
 
@@ -196,6 +198,11 @@ Result<StagedCommand> stage_command(GraphCore& core, const CompiledQuery& compil
                                     const MutateOptions& options) {
   CommandRun run(core, compiled, options);
   BRAID_ASSIGN(BoundCommand command, run.bind(query, parameters));
+  if (command.needs_auto_commit) {
+    return Error(ErrorCode::unsupported,
+                 "a procedure that takes a lease cannot run in a transaction")
+        .with("remedy", "run its statement on its own, as with session.run() of a Neo4j driver");
+  }
   StagedCommand staged;
   if (!command.preview) {
     // Drivers wrap every statement in a transaction, and Neo4j commits these batches at once too.
@@ -212,7 +219,8 @@ Result<StagedCommand> stage_command(GraphCore& core, const CompiledQuery& compil
     return staged;
   }
   BRAID_ASSIGN(staged.preview, run.preview(command));
-  staged.commit = [apply = std::move(command.commit), section = run.section_of(staged.preview),
+  staged.commit = [apply = std::move(command.commit),
+                   section = command.replays_rows ? "" : run.section_of(staged.preview),
                    read_at = run.read_at()](GraphCore& owner,
                                             const MutateOptions& how) -> Result<Receipt> {
     Graph graph = Handles::graph(owner.shared_from_this(), how.caller);

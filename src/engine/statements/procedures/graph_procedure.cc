@@ -7,13 +7,14 @@
 
 namespace braid::engine {
 
-runtime::BuiltInProcedure define_reader(algebra::ProcedureSignature signature,
-                                        Status (*body)(apoc::Routine&, const StatementOrigin&)) {
-  return apoc::define(std::move(signature), [body](apoc::Routine& call) -> Status {
+runtime::BuiltInProcedure define_reader(
+    algebra::ProcedureSignature signature,
+    std::function<Status(apoc::Routine&, const StatementOrigin&)> body) {
+  return apoc::define(std::move(signature), [run = std::move(body)](apoc::Routine& call) -> Status {
     if (!call.source().origin)
       return Error(ErrorCode::unsupported, "only a statement can call this procedure");
     BRAID_ASSIGN(const StatementOrigin origin, call.source().origin());
-    return body(call, origin);
+    return run(call, origin);
   });
 }
 
@@ -31,6 +32,6 @@ Status emit_values(apoc::Routine& call, const runtime::Rows& rows) {
 CommandProcedure::CommandProcedure(algebra::ProcedureSignature signature, Binder binder)
     : BuiltInProcedure(apoc::define(std::move(signature),
                                     [](apoc::Routine&) -> Status { return command_not_alone(); })),
-      bind(binder) {}
+      bind(std::move(binder)) {}
 
 }  // namespace braid::engine

@@ -7,14 +7,15 @@
 #include <functional>
 #include <vector>
 
-#include "engine/statements/procedures/origin.h"
+#include "engine/core/origin.h"
 #include "query/apoc/routine.h"
 #include "query/runtime/execution.h"
 
 namespace braid::engine {
 
-runtime::BuiltInProcedure define_reader(algebra::ProcedureSignature signature,
-                                        Status (*body)(apoc::Routine&, const StatementOrigin&));
+runtime::BuiltInProcedure define_reader(
+    algebra::ProcedureSignature signature,
+    std::function<Status(apoc::Routine&, const StatementOrigin&)> body);
 Status emit_values(apoc::Routine& call, const runtime::Rows& rows);
 /// Replaces HEAD by the statement's branch, which is also the default of an optional argument.
 Result<std::string> revision_argument(const datum::Datum& given, std::string_view name,
@@ -27,23 +28,39 @@ struct BoundCommand {
   /// several steps, which cannot be foreseen or rolled back.
   std::function<Result<runtime::Rows>(const Graph&, const MutateOptions&)> preview;
   std::function<Result<StatementResult>(Graph&, const MutateOptions&)> commit;
+  /// Its caller needs the true rows, which a transaction could not return before its commit.
+  bool needs_auto_commit = false;
+  /// A retry of `commit` returns the first rows itself, so they need not be stored.
+  bool replays_rows = false;
 };
 
 /// Its name satisfies cypher::is_command_procedure(). Only command_statement.h runs it.
 struct CommandProcedure : runtime::BuiltInProcedure {
-  using Binder = Result<BoundCommand> (*)(apoc::Routine&, const StatementOrigin&);
+  using Binder = std::function<Result<BoundCommand>(apoc::Routine&, const StatementOrigin&)>;
   CommandProcedure(algebra::ProcedureSignature signature, Binder binder);
 
   Binder bind;
 };
 
+struct ProcedureFamily {
+  apoc::Procedures readers;
+  std::vector<CommandProcedure> commands;
+};
+
+/// Sets what a higher layer adds to built_in_procedures(). Requires: nothing was compiled before.
+void extend_procedures(const ProcedureFamily& (*family)()) noexcept;
+
 apoc::Procedures branch_readers();
 apoc::Procedures history_readers();
-apoc::Procedures request_readers();
 apoc::Procedures server_readers();
 std::vector<CommandProcedure> branch_commands();
 std::vector<CommandProcedure> periodic_commands();
-std::vector<CommandProcedure> request_commands();
 std::vector<CommandProcedure> schema_commands();
+
+apoc::Procedures series_procedures();
+apoc::Procedures declaration_procedures();
+
+/// Those of all families.
+algebra::ProcedureSignatures built_in_procedures();
 
 }  // namespace braid::engine

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 // history.log, history.diff, history.changes and history.blame.
 #include <algorithm>
-#include <map>
 #include <memory>
 #include <string>
 #include <utility>
 
 #include "base/value/fields.h"
 #include "engine/core/graph_calls.h"
+#include "engine/statements/branch_statement.h"
 #include "engine/statements/procedures/graph_procedure.h"
 #include "txn/history/blame.h"
 #include "txn/history/diff.h"
@@ -32,6 +32,12 @@ class HistoryReader {
             .with("remedy", "call it in a read of its own, and pass the result as a parameter");
     if (!call.source().origin) return refusal;
     BRAID_ASSIGN(StatementOrigin origin, call.source().origin());
+    const table::Image* image = &call.source().image;
+    if (call.request().use_snapshot) {
+      const runtime::Source snapshot = call.request().use_snapshot();
+      BRAID_ASSIGN(origin, snapshot.origin());
+      image = &snapshot.image;
+    }
     if (origin.root == nullptr) return refusal;
     const Permit permit(origin.graph);
     BRAID_TRY(permit.check_commit(Action::kRead, origin.head));
@@ -41,7 +47,7 @@ class HistoryReader {
     history::Store seen = history::seen_by(core->store(), permit.caller().get());
     seen.budget = {std::shared_ptr<void>(), &call.budget};  // it outlives the clause
     return std::make_shared<HistoryReader>(std::move(origin), std::move(present), std::move(seen),
-                                           call.source().image);
+                                           *image);
   }
 
   HistoryReader(StatementOrigin origin, std::shared_ptr<const manifest::Root> present,
@@ -126,8 +132,6 @@ Status emit_row(apoc::Routine& call, const Values& values) {
   return call.emit(std::move(row));
 }
 
-Value unless_empty(const std::string& text) { return text.empty() ? Value() : Value(text); }
-
 /// Appends the columns commit, actor, time and purpose.
 void append_commit(Values& row, const CommitInfo* commit) {
   if (commit == nullptr) {
@@ -137,7 +141,7 @@ void append_commit(Values& row, const CommitInfo* commit) {
   row.emplace_back(commit->id.to_string());
   row.push_back(commit->actor ? Value(*commit->actor) : Value());
   row.emplace_back(DateTime{commit->committed_ms});
-  row.push_back(unless_empty(commit->purpose));
+  row.push_back(text_cell(commit->purpose));
 }
 
 const char* change_name(ChangeKind kind) {
@@ -145,52 +149,29 @@ const char* change_name(ChangeKind kind) {
   return kind == ChangeKind::kUpdated ? "updated" : "deleted";
 }
 
-/// Lists the ancestors of one commit that are not ancestors of another, newest first.
-struct LogWalk {
-  ReaderPointer reader;
-  bool has_all_parents = false;
-  /// Whether each commit is excluded. Children have higher positions, so the last entry is final.
-  std::map<Position, bool> frontier;
-
-  Result<bool> next(apoc::Routine& call, Datum::List& out) {
-    const history::Store& store = reader->store();
-    while (std::ranges::any_of(frontier, [](const auto& entry) { return !entry.second; })) {
-      BRAID_TRY(store.step_commit());
-      const auto newest = frontier.extract(std::prev(frontier.end()));
-      const bool is_excluded = newest.mapped();
-      BRAID_ASSIGN(const history::ReadCommit read, history::read_commit(store, newest.key()));
-      BRAID_ASSIGN(const history::CommitLinks links, history::links_of(read.record));
-      Value::List parents;
-      for (const manifest::CommitRef& parent : links.parents) {
-        parents.emplace_back(parent.id.to_string());
-        if (is_excluded) frontier[parent.position] = true;
-        if (has_all_parents || parent == links.first_parent())
-          frontier.try_emplace(parent.position, false);
-      }
-      if (is_excluded) continue;
-      const CommitInfo info = history::to_info(store, reader->root(), read);
-      Values row;
-      append_commit(row, &info);
-      row.emplace_back(std::move(parents));
-      row.emplace_back(info.branch);
-      BRAID_ASSIGN(out, datums_of(call, row));
-      return true;
-    }
-    return false;
-  }
-};
-
 Status yield_log(apoc::Routine& call, const ReaderPointer& reader) {
   BRAID_TRY(apoc::check_options(call[1], {"allParents", "since"}));
-  const auto walk = std::make_shared<LogWalk>();
-  walk->reader = reader;
-  BRAID_ASSIGN(walk->has_all_parents, apoc::flag(call[1], "allParents", false));
+  BRAID_ASSIGN(const bool has_all_parents, apoc::flag(call[1], "allParents", false));
   BRAID_ASSIGN(const Datum since, apoc::option(call[1], "since", Type::string));
   BRAID_ASSIGN(const Revision start, reader->commit_or_head(call[0]));
   BRAID_ASSIGN(const Revision end, reader->commit_or_none(since));
-  if (start) walk->frontier[start->position] = false;
-  if (end) walk->frontier[end->position] = true;
-  call.stream = [&call, walk](Datum::List& row) { return walk->next(call, row); };
+  history::AncestorWalk walk(reader->store(), has_all_parents);
+  walk.start_at(start);
+  walk.exclude(end);
+  call.stream = [&call, reader, walk](Datum::List& out) mutable -> Result<bool> {
+    BRAID_ASSIGN(auto at, walk.next());
+    if (!at) return false;
+    BRAID_ASSIGN(const auto read, history::as_commit(reader->store(), std::move(at->record)));
+    const CommitInfo info = history::to_info(reader->store(), reader->root(), read);
+    Value::List parents;
+    for (const auto& parent : at->links.parents) parents.emplace_back(parent.id.to_string());
+    Values row;
+    append_commit(row, &info);
+    row.emplace_back(std::move(parents));
+    row.emplace_back(info.branch);
+    BRAID_ASSIGN(out, datums_of(call, row));
+    return true;
+  };
   return Unit{};
 }
 
@@ -201,7 +182,7 @@ std::vector<Values> changed_properties(const RowDiff& row) {
   const RowState& is = row.after ? *row.after : none;
   std::vector<Values> out;
   const auto add_endpoint = [&](const char* name, const std::string& old, const std::string& now) {
-    if (row.is_edge && old != now) out.push_back({name, unless_empty(old), unless_empty(now)});
+    if (row.is_edge && old != now) out.push_back({name, text_cell(old), text_cell(now)});
   };
   add_endpoint(history::kFromField, was.from, is.from);
   add_endpoint(history::kToField, was.to, is.to);
@@ -275,8 +256,8 @@ Status yield_differences(apoc::Routine& call, const ReaderPointer& reader) {
   if (has_schema) {
     for (const SchemaChange& change : walk->cursor->summary().schema) {
       BRAID_TRY(emit_row(
-          call, {"schema", change.type, Value(), change.is_edge, unless_empty(change.property),
-                 unless_empty(change.before), unless_empty(change.after)}));
+          call, {"schema", change.type, Value(), change.is_edge, text_cell(change.property),
+                 text_cell(change.before), text_cell(change.after)}));
     }
   }
   if (has_all || !walk->selection.kinds.empty())

@@ -10,22 +10,18 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "base/util/ascii.h"
 #include "base/util/error_reason.h"
 #include "base/value/fields.h"
 #include "engine/core/graph_core.h"
 #include "engine/statements/import/in_transactions.h"
+#include "engine/statements/language.h"
 #include "engine/statements/procedures/graph_procedure.h"
 #include "engine/statements/statement_write.h"
 #include "query/lang/cypher/parser.h"
 
 namespace braid::engine {
 namespace {
-
-std::string in_backticks(std::string_view name) {
-  std::string out = "`";
-  for (const char c : name) out.append(c == '`' ? 2 : 1, c);
-  return out + '`';
-}
 
 /// The clauses of a statement that was given as an argument.
 struct InnerStatement {
@@ -74,10 +70,7 @@ struct InnerStatement {
 
 Value counts_as_map(const std::map<std::string, std::int64_t>& counts) {
   Value::Object out;
-  for (const auto& [name, count] : counts) {
-    out.names.push_back(name);
-    out.values.emplace_back(count);
-  }
+  for (const auto& [name, count] : counts) columnar::append_field(out, name, count);
   return out;
 }
 
@@ -97,8 +90,7 @@ std::vector<Value> iteration_summary(const QueryResult& batches, std::int64_t se
     ++failed;
     ++errors[*batch[1].as<std::string>()];
     if (batch[2].is_null()) continue;
-    samples.names.push_back(std::to_string(&batch - batches.rows.data()));
-    samples.values.push_back(batch[2]);
+    columnar::append_field(samples, std::to_string(&batch - batches.rows.data()), batch[2]);
   }
   const auto totals = [&errors](std::int64_t all, std::int64_t lost) {
     return Value(columnar::make_fields({{"committed", all - lost},
@@ -150,7 +142,7 @@ struct Iteration {
     if (!shown.is_null()) failed_rows_shown = shown.bits();
     BRAID_ASSIGN(const bool takes_lists, apoc::flag(config, "iterateList", true));
     BRAID_ASSIGN(const auto named, apoc::option(config, "batchMode", Type::string));
-    mode = named.is_null() ? (takes_lists ? "batch" : "single") : schema::folded_name(named.text());
+    mode = named.is_null() ? (takes_lists ? "batch" : "single") : base::lower_case(named.text());
     if (mode != "batch" && mode != "single" && mode != "batch_single")
       return apoc::invalid_argument("batchMode must be BATCH, SINGLE or BATCH_SINGLE");
     BRAID_ASSIGN(const auto given, apoc::option(config, "params", Type::map));
@@ -207,7 +199,7 @@ struct Iteration {
     BRAID_ASSIGN(const auto catalog, head_catalog(*core, options.branch));
     const std::string query = prefix + input.clauses();
     BRAID_ASSIGN(const auto compiled,
-                 core->queries().compile({query, {}, Language::kCypher}, catalog));
+                 queries_of(*core).compile({query, {}, Language::kCypher}, catalog));
     if (compiled->writes() || compiled->columns().empty())
       return apoc::invalid_argument("the first statement must return rows, and must not write");
     const std::string text = prefix + statement(compiled->columns());

@@ -3,8 +3,8 @@
 // implements the clause of that name.
 #include <algorithm>
 #include <string>
-#include <utility>
 
+#include "base/util/ascii.h"
 #include "base/value/fields.h"
 #include "base/value/value_text.h"
 #include "engine/core/graph_core.h"
@@ -142,7 +142,7 @@ Status yield_server_info(apoc::Routine& call, const StatementOrigin& /*origin*/)
 template <bool HasFilter>
 Status yield_client_settings(apoc::Routine& call, const StatementOrigin& origin) {
   const std::string wanted =
-      HasFilter && !call[0].is_null() ? schema::folded_name(call[0].text()) : "";
+      HasFilter && !call[0].is_null() ? base::lower_case(call[0].text()) : "";
   const auto add = [&](const std::string& name, const char* meaning,
                        const std::string& value) -> Status {
     if (name.find(wanted) == std::string::npos) return Unit{};

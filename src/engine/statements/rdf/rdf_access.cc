@@ -2,7 +2,8 @@
 #include "engine/statements/rdf/rdf_access.h"
 
 #include "engine/core/graph_core.h"
-#include "engine/statements/request_vectors.h"
+#include "engine/core/request_vectors.h"
+#include "engine/statements/rdf/index_cache.h"
 #include "engine/statements/statement_write.h"
 #include "formats/input/value_reader.h"
 
@@ -11,14 +12,14 @@ namespace {
 
 rdf::IndexSource rdf_indexes_of(GraphCore& core) {
   return [&core](const rdf::Mapping& mapping, rdf::IndexEffort effort, datum::Budget& budget) {
-    return core.rdf_indexes().get(core.store(), mapping, effort, budget);
+    return core.slot<RdfIndexCache>().get(core.store(), mapping, effort, budget);
   };
 }
 
 }  // namespace
 
 std::optional<Value> read_json_literal(std::string_view text, const columnar::PropertyType& type) {
-  load::JsonCursor cursor(text);
+  columnar::JsonCursor cursor(text);
   Value value;
   if (load::read_value(cursor, type, value) ||
       text.find_first_not_of(" \t\r\n", cursor.position()) != std::string_view::npos)

@@ -4,8 +4,8 @@
 
 #include "braid/rdf.h"
 #include "engine/core/graph_core.h"
+#include "engine/core/request_vectors.h"
 #include "engine/statements/rdf/rdf_access.h"
-#include "engine/statements/request_vectors.h"
 #include "engine/statements/statement_write.h"
 #include "formats/input/tabular/encoding.h"
 #include "formats/input/tabular/lookahead.h"
@@ -143,7 +143,7 @@ Status write_rdf_export(rdf::QuadStore& store, datum::Budget& budget,
     BRAID_ASSIGN(const auto graphs, store.named_graphs());
     if (!graphs.empty()) {
       return Error(ErrorCode::bad_request, "this syntax cannot express the dataset's named graphs")
-          .with("remedy", "export TriG or N-Quads, or select one graph with --rdf-graph");
+          .with("remedy", "export TriG or N-Quads, or select one graph with <rdf_graph>"_refs);
     }
   }
   rdf::DocumentWriter writer(options.syntax);

@@ -1,11 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "engine/statements/rdf/remote_fetch.h"
 
-#include <algorithm>
-
 #include <fmt/format.h>
 
 #include "base/env/terminal.h"
+#include "base/util/ascii.h"
 #include "query/lang/sparql/rdf/naming.h"
 #include "query/lang/sparql/rdf/term.h"
 #include "storage/schema/schema.h"
@@ -15,7 +14,7 @@ namespace {
 
 /// Compares the whole authority, so a URL with user information or escapes matches no host.
 Status check_allowed_host(const std::string& url) {
-  const std::string lower = schema::folded_name(url);
+  const std::string lower = base::lower_case(url);
   const bool is_tls = lower.starts_with("https://");
   if (!rdf::is_valid_iri(url) || !(is_tls || lower.starts_with("http://")))
     return Error(ErrorCode::denied, "LOAD and SERVICE accept only valid http and https IRIs");
@@ -23,7 +22,7 @@ Status check_allowed_host(const std::string& url) {
   const std::string host = lower.substr(begin, lower.find_first_of("/?#", begin) - begin);
   const char* const port = is_tls ? ":443" : ":80";
   const std::string listed =
-      schema::folded_name(env::environment_variable("BRAID_SPARQL_ALLOWED_HOSTS").value_or(""));
+      base::lower_case(env::environment_variable("BRAID_SPARQL_ALLOWED_HOSTS").value_or(""));
   for (std::size_t at = 0; at < listed.size() && !host.empty();) {
     const std::string entry = listed.substr(at, listed.find_first_of(", ", at) - at);
     if (!entry.empty() && (entry == host || entry == host + port || entry + port == host))

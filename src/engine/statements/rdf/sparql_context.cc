@@ -8,6 +8,8 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "base/util/ascii.h"
+#include "base/util/references.h"
 #include "base/util/similar_name.h"
 #include "braid/multi_graph.h"
 #include "engine/statements/rdf/rdf_access.h"
@@ -143,13 +145,10 @@ VariableNames variable_names(const sparql::Request& request, const Parameters& p
 
 /// Whether a text in any language has `$name` or `?name`.
 bool has_variable_named(std::string_view text, const std::string& name) {
-  const auto is_in_name = [](char c) {
-    return c == '_' || (c >= '0' && c <= '9') || (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z');
-  };
   for (auto at = text.find(name, 1); at != std::string_view::npos; at = text.find(name, at + 1)) {
     const std::size_t end = at + name.size();
     if ((text[at - 1] == '$' || text[at - 1] == '?') &&
-        (end == text.size() || !is_in_name(text[end])))
+        (end == text.size() || !base::is_word_byte(text[end])))
       return true;
   }
   return false;
@@ -186,7 +185,8 @@ Error not_a_participant(const std::string& name) {
   return Error(ErrorCode::bad_request,
                "the update names a Braid graph that is not part of its transaction")
       .with("participant", name)
-      .with("remedy", "use \"braid transaction run\" with --with, or a server's /sparql route");
+      .with("remedy",
+            "use \"<@transaction run>\" with <transaction.with>, or a server's /sparql route"_refs);
 }
 
 Result<sparql::Bindings> sparql_bindings(const Parameters& parameters) {

@@ -1,17 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 // Runs SPARQL queries on snapshots, and turns updates into transactions.
-#include "engine/statements/rdf/sparql_front_end.h"
-
 #include <array>
 
 #include "base/env/seeded_random.h"
 #include "braid/rdf.h"
 #include "engine/core/graph_core.h"
+#include "engine/core/request_vectors.h"
 #include "engine/statements/cross_modal/open_transaction.h"
+#include "engine/statements/front_end.h"
 #include "engine/statements/rdf/rdf_access.h"
 #include "engine/statements/rdf/sparql_context.h"
 #include "engine/statements/request_digest.h"
-#include "engine/statements/request_vectors.h"
 #include "engine/statements/statement_write.h"
 #include "formats/output/buffered_sink.h"
 #include "query/lang/sparql/rdf/literals.h"

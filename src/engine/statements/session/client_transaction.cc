@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "base/env/mutex.h"
+#include "base/util/references.h"
 #include "engine/core/graph_core.h"
 #include "engine/core/guarded.h"
 #include "engine/statements/cross_modal/open_transaction.h"
@@ -123,7 +124,7 @@ class CursorRows final : public StatementRows {
     if (returned_ != nullptr) returned_->add(rows);
     if (!rows.empty()) return rows;
     summary_.warnings = shared_->cursor->warnings();
-    summary_.profile = shared_->cursor->profile();
+    summary_.plan = shared_->cursor->plan();
     shared_->cursor.reset();
     return rows;
   }
@@ -307,7 +308,8 @@ class SteppedTransaction final : public ClientTransaction {
       return Error(ErrorCode::resource_limit, "the transaction is too large, and was rolled back")
           .with("resource", "transaction_bytes")
           .with("limit", bytes_max_)
-          .with("remedy", "commit in smaller parts, or see --max-transaction-size of braid serve");
+          .with("remedy",
+                "commit in smaller parts, or see <serve.max_transaction_size> of <@serve>"_refs);
     }
     Status held = held_.resize(bytes);
     if (!held) held_.clear();
@@ -389,6 +391,7 @@ class SteppedTransaction final : public ClientTransaction {
     const auto remember = [&](runtime::Source& source, runtime::Request& request) {
       if (is_read_only_) return;
       record_domain_reads(source);
+      request.has_unrecorded_read = open_.unrecorded_read();
       returned = reads_.add(compiled, query.text.size(), parameters, request);
       open_.journal().add(
           *compiled, query, parameters, given.caller.get(),

@@ -23,7 +23,7 @@ class StatementRows {
   virtual ~StatementRows() = default;
   /// The next rows; none after the last.
   virtual Result<std::vector<std::vector<Value>>> next() = 0;
-  /// Everything but the rows. Until the last row, only the columns are final.
+  /// Everything but the rows and `profile`. Until the last row, only the columns are final.
   virtual const QueryResult& summary() const = 0;
 };
 

@@ -8,9 +8,9 @@
 #include <variant>
 
 #include "engine/core/graph_core.h"
+#include "engine/core/request_vectors.h"
 #include "engine/statements/cross_modal/open_transaction.h"
 #include "engine/statements/import/load_csv.h"
-#include "engine/statements/request_vectors.h"
 #include "engine/statements/statement_write.h"
 #include "txn/write/embedded_write.h"
 

@@ -5,9 +5,9 @@
 
 #include "base/env/fork.h"
 #include "engine/core/graph_core.h"
+#include "engine/core/request_vectors.h"
 #include "engine/core/snapshot_core.h"
 #include "engine/statements/cross_modal/open_transaction.h"
-#include "engine/statements/request_vectors.h"
 #include "engine/statements/sql/changes.h"
 #include "engine/statements/statement_write.h"
 #include "query/lang/sql/statement_text.h"

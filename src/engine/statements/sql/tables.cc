@@ -6,6 +6,7 @@
 #include <limits>
 #include <utility>
 
+#include "base/util/ascii.h"
 #include "query/lang/sql/statement_text.h"
 
 namespace braid::engine::sql {
@@ -177,7 +178,7 @@ Status add_label_tables(const runtime::Source& source, std::string_view query,
                         const table::MayGoOn& may_go_on, std::vector<Table>& tables) {
   // All labels that compete for a name are added, so that each gets the same one in every query.
   const auto stem = [](const std::string& name) {
-    return schema::folded_name(name.substr(std::min(name.find_first_not_of('_'), name.size())));
+    return base::lower_case(name.substr(std::min(name.find_first_not_of('_'), name.size())));
   };
   std::set<std::string> stems;
   for (const std::string& name : braid::sql::possible_tables(query)) {

@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "base/util/ascii.h"
 #include "engine/statements/label_table.h"
 #include "query/lang/sql/protocol.h"
 #include "storage/schema/schema.h"
@@ -18,7 +19,6 @@ using braid::sql::field;
 using braid::sql::field_value;
 using braid::sql::make_fields;
 using braid::sql::Message;
-using braid::sql::same_name;
 using braid::sql::value_as;
 using Row = std::vector<Value>;
 
@@ -65,7 +65,7 @@ struct Table {
 template <class All>
 auto find_named(All& all, std::string_view name) -> decltype(all.data()) {
   for (auto& each : all) {
-    if (same_name(each.name, name)) return &each;
+    if (base::same_name(each.name, name)) return &each;
   }
   return nullptr;
 }

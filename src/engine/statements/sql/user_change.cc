@@ -2,6 +2,8 @@
 // The statements that change user tables: their definitions and their rows.
 #include <algorithm>
 
+#include "base/util/ascii.h"
+#include "base/util/references.h"
 #include "engine/statements/sql/changes.h"
 
 namespace braid::engine::sql {
@@ -33,7 +35,7 @@ class UserChange {
       BRAID_TRY(check_free(sources_.tables, name));
     if (existing != nullptr && existing->type != nullptr)
       return Error(ErrorCode::unsupported,
-                   name + " is a table of the graph; change it with braid schema apply");
+                   name + " is a table of the graph; change it with <@schema apply>"_refs);
     if (existing == nullptr && action_ != "create")
       return Error(ErrorCode::not_found,
                    "there is no table " + name + "; SHOW TABLES lists the tables");
@@ -56,7 +58,7 @@ class UserChange {
  private:
   template <class Named>
   static Status check_free(const std::vector<Named>& taken, const std::string& name) {
-    if (find_named(taken, name) == nullptr && !same_name(name, "@row")) return Unit{};
+    if (find_named(taken, name) == nullptr && !base::same_name(name, "@row")) return Unit{};
     return Error(ErrorCode::already_exists, "the name " + name + " is in use; choose another");
   }
 
@@ -123,7 +125,7 @@ class UserChange {
   Status alter() {
     const std::string& new_name = field(header_, "to");
     if (action_ == "rename") {
-      if (!same_name(table_.name, new_name)) BRAID_TRY(check_free(sources_.tables, new_name));
+      if (!base::same_name(table_.name, new_name)) BRAID_TRY(check_free(sources_.tables, new_name));
       table_.name = new_name;
       return Unit{};
     }
@@ -138,7 +140,7 @@ class UserChange {
     Column& column = **found;
     if (action_ == "set_not_null") return require(column);
     if (action_ == "rename_column") {
-      if (!same_name(column.name, new_name)) BRAID_TRY(check_free(table_.columns, new_name));
+      if (!base::same_name(column.name, new_name)) BRAID_TRY(check_free(table_.columns, new_name));
       column.name = new_name;
     } else if (std::ranges::count(table_.key, column.slot) != 0) {
       return Error(ErrorCode::constraint_violation,

@@ -9,12 +9,12 @@
 #include <type_traits>
 #include <utility>
 
+#include "base/util/ascii.h"
 #include "base/util/utf8.h"
 #include "base/value/convert.h"
 #include "base/value/document_text.h"
 #include "base/value/value_codec.h"
 #include "base/value/value_text.h"
-#include "formats/input/ascii.h"
 #include "formats/input/tabular/mapping/cells.h"
 #include "formats/input/tabular/written_list.h"
 #include "formats/input/tabular/written_number.h"
@@ -29,7 +29,7 @@ using columnar::Shape;
 using load::Refusal;
 using load::Refused;
 
-constexpr const char* kDecimalMarkRemedy = "pass --decimal-mark . or --decimal-mark ,";
+constexpr const char* kDecimalMarkRemedy = "pass <decimal_mark .> or <decimal_mark ,>"_refs;
 
 /// Converts one cell. A missing value becomes null; read() then checks that the type allows it.
 class CellConverter {
@@ -43,7 +43,7 @@ class CellConverter {
     if (holds_decimals(cell, column_)) check_element_digits(cell.text, out);
     if (cell.kind == Cell::Kind::kText && cell.text == "\\N" && out.is<std::string>()) {
       context_.warn("null_word", [] {
-        return R"(\N was stored as text; if it means a missing value, pass --null '\N')";
+        return "\\N was stored as text; if it means a missing value, pass <null '\\N'>"_refs;
       });
     }
     if (cell.is_trimmed && type.kind == ScalarKind::string && type.shape == Shape::scalar &&
@@ -51,8 +51,8 @@ class CellConverter {
       // Without a column, so that a padded file gets one warning.
       load::ValueContext{column_.values, context_.warnings, {}, context_.line}.warn(
           "outer_spaces", [] {
-            return "spaces around an unquoted value were removed; pass --spaces keep or --spaces "
-                   "trim";
+            return "spaces around an unquoted value were removed; pass <spaces keep> or <spaces "
+                   "trim>"_refs;
           });
     }
     if (!out.is_null() || type.nullable) return std::nullopt;
@@ -138,7 +138,7 @@ class CellConverter {
   }
 
   Refused from_json(std::string_view json, const PropertyType& type, Value& out) {
-    load::JsonCursor cursor(json);
+    columnar::JsonCursor cursor(json);
     if (auto problem = load::read_value(cursor, type, out, &context_)) {
       element_ = problem->element;
       const std::string prefix = "expected " + problem->expected + ": ";
@@ -168,7 +168,7 @@ class CellConverter {
     if (type.shape == Shape::scalar && type.kind == ScalarKind::string)
       return from_string(text, out);
     if (type.shape == Shape::enumeration) return to_member(text, type, out);
-    text = load::ascii::trim(text);
+    text = base::trim_blanks(text);
     if (text.empty()) return store({}, out);
     if (type.kind == ScalarKind::json) {
       Refused refused = from_json(text, type, out);
@@ -176,10 +176,8 @@ class CellConverter {
         return refused;
       return from_string(text, out);
     }
-    if (!load::ascii::is_digit(text.front()) && type.kind != ScalarKind::string &&
-        is_missing_word(text)) {
-      const bool is_nan =
-          is_float(type.kind) && !is_sequence(type) && load::ascii::is_same_word(text, "nan");
+    if (!base::is_digit(text.front()) && type.kind != ScalarKind::string && is_missing_word(text)) {
+      const bool is_nan = is_float(type.kind) && !is_sequence(type) && base::same_name(text, "nan");
       return is_nan ? from_json("NaN", type, out) : store({}, out);
     }
     if (is_sequence(type)) return to_sequence(text, type, out);
@@ -192,22 +190,20 @@ class CellConverter {
   static Refused to_member(std::string_view text, const PropertyType& type, Value& out) {
     const auto& names = type.enum_values;
     if (std::binary_search(names.begin(), names.end(), text)) return store(std::string(text), out);
-    text = load::ascii::trim(text);
-    const auto matches = [text](const std::string& name) {
-      return load::ascii::is_same_word(name, text);
-    };
+    text = base::trim_blanks(text);
+    const auto matches = [text](const std::string& name) { return base::same_name(name, text); };
     if (std::count_if(names.begin(), names.end(), matches) == 1)
       return store(*std::find_if(names.begin(), names.end(), matches), out);
     if (text.empty()) return store({}, out);
-    return Refusal{
-        .message = "found another string",
-        .remedy = is_missing_word(text) ? "if it means a missing value, name it with --null" : ""};
+    return Refusal{.message = "found another string",
+                   .remedy = is_missing_word(text)
+                                 ? "if it means a missing value, name it with <null>"_refs
+                                 : ""};
   }
 
   static Refused to_bool(std::string_view text, Value& out) {
-    if (load::ascii::is_one_of(text, {"true", "t", "yes", "y", "on", "1", "1.0"}))
-      return store(true, out);
-    if (load::ascii::is_one_of(text, {"false", "f", "no", "n", "off", "0", "0.0"}))
+    if (base::is_one_of(text, {"true", "t", "yes", "y", "on", "1", "1.0"})) return store(true, out);
+    if (base::is_one_of(text, {"false", "f", "no", "n", "off", "0", "0.0"}))
       return store(false, out);
     return Refusal{.message = "found neither true nor false",
                    .remedy = "write true or false, yes or no, or 1 or 0"};
@@ -236,10 +232,9 @@ class CellConverter {
 
   Refused to_number(std::string_view text, const PropertyType& type, Value& out) {
     if (parse_plain(text, type.kind, out)) return std::nullopt;
-    if (load::ascii::is_one_of(text, {"inf", "+inf", "infinity", "+infinity"}))
+    if (base::is_one_of(text, {"inf", "+inf", "infinity", "+infinity"}))
       return from_json("Infinity", type, out);
-    if (load::ascii::is_one_of(text, {"-inf", "-infinity"}))
-      return from_json("-Infinity", type, out);
+    if (base::is_one_of(text, {"-inf", "-infinity"})) return from_json("-Infinity", type, out);
     std::string number;
     if (Refused refused = choose_reading(text, type.kind, number)) return refused;
     if (!is_float(type.kind) && number.find('e') != std::string::npos) {
@@ -263,7 +258,7 @@ class CellConverter {
           .message = "found text that is not a number",
           .remedy =
               text.starts_with('#') || text.find_first_of("0123456789") == std::string_view::npos
-                  ? "use the digits 0 to 9, or name the text with --null if it means null"
+                  ? "use the digits 0 to 9, or name the text with <null> if it means null"_refs
                   : "write it like -1234.5, without a unit, currency or percent sign"};
     }
     if (const char mark = column_.values.decimal_mark; mark != 0) {
@@ -271,7 +266,8 @@ class CellConverter {
       if (!number.empty()) return std::nullopt;
       return Refusal{
           .message = std::string("the decimal mark of this column is '") + mark + "'",
-          .remedy = "write all numbers with one decimal mark, and give it with --decimal-mark"};
+          .remedy =
+              "write all numbers with one decimal mark, and give it with <decimal_mark>"_refs};
     }
     number = with_point ? *with_point : *with_comma;
     if (!with_comma || with_point == with_comma) return std::nullopt;
@@ -327,20 +323,20 @@ class CellConverter {
       if (columnar::is_numeric(type.kind)) {
         return Refusal{
             .message = "the elements are not separated by ';'",
-            .remedy = "give their separator with --list-delimiter, or write a JSON array"};
+            .remedy = "give their separator with <list_delimiter>, or write a JSON array"_refs};
       }
       context_.warn("list_delimiter", [] {
-        return "a value with ',' or '|' was read as a list of one element; to split it, pass "
-               "--list-delimiter";
+        return std::string("a value with ',' or '|' was read as a list of one element; ") +
+               "to split it, pass <list_delimiter>"_refs;
       });
     }
     Value::List list;
     while (!text.empty()) {
       const std::string part = take_element(text);
       if (Refused refused = check_element(
-              from_text(load::ascii::trim(part), scalar(type.kind), list.emplace_back()), list)) {
+              from_text(base::trim_blanks(part), scalar(type.kind), list.emplace_back()), list)) {
         if (part.find_first_of(",| ") != std::string_view::npos)
-          refused->remedy = "give the separator of the elements with --list-delimiter";
+          refused->remedy = "give the separator of the elements with <list_delimiter>"_refs;
         return refused;
       }
     }

@@ -53,7 +53,7 @@ class Transcoder {
     return Error(ErrorCode::parse_error, "the text is not valid " + encoding_)
         .with("file", file_)
         .with("byte", byte_)
-        .with("remedy", "give the file's encoding with --encoding, or save it as UTF-8");
+        .with("remedy", "give the file's encoding with <encoding>, or save it as UTF-8"_refs);
   }
 
   std::unique_ptr<void, int (*)(iconv_t)> handle_;
@@ -75,7 +75,8 @@ Result<load::ByteSource> transcoded_from(std::uint64_t byte, load::ByteSource so
   if (reinterpret_cast<std::intptr_t>(handle) == -1) {
     return Error(ErrorCode::bad_request, "unknown encoding '" + encoding + "'")
         .with("file", file)
-        .with("remedy", "give --encoding a name that `iconv --list` prints, such as windows-1252");
+        .with("remedy",
+              "give <encoding> a name that `iconv --list` prints, such as windows-1252"_refs);
   }
   const auto self = std::make_shared<Transcoder>(handle, std::move(source), encoding, file, byte);
   return load::ByteSource([self](char* out, std::size_t size) { return self->read(out, size); });
@@ -121,10 +122,10 @@ class EncodingGuesser {
     decided_ = std::move(in_).into_source();
     if (!is_utf8) {
       BRAID_ASSIGN(decided_, transcoded_from(byte_, decided_, "Windows-1252", file_));
-      warnings_.add(
-          {"encoding",
-           "the file is not UTF-8 and was read as Windows-1252; give its encoding with --encoding",
-           file_});
+      warnings_.add({"encoding",
+                     "the file is not UTF-8 and was read as Windows-1252; give its encoding with "
+                     "<encoding>"_refs,
+                     file_});
     }
     return decided_(out, size);
   }

@@ -1,9 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "formats/input/tabular/input_file.h"
 
-#include <string>
-
-#include "base/env/upload_space.h"
+#include "base/env/spool.h"
 
 namespace braid::tabular {
 
@@ -12,16 +10,8 @@ Result<env::FileHandle> seekable_file(env::Env& env, const Input& input) {
     const auto info = env.files.stat(input.path);
     if (info && !info->is_special) return env::FileHandle::open(env.files.system_path(input.path));
   }
-  BRAID_ASSIGN(env::FileHandle file, env::FileHandle::temporary());
-  std::string buffer(std::size_t{256} << 10U, '\0');
-  env::UploadSpace space;  // a few compressed bytes could fill the disk
-  for (std::uint64_t offset = 0;;) {
-    BRAID_ASSIGN(const std::size_t size, input.bytes(buffer.data(), buffer.size()));
-    if (size == 0) return file;
-    BRAID_TRY(space.grow(size));
-    BRAID_TRY(file.write_at(offset, {buffer.data(), size}));
-    offset += size;
-  }
+  // A few compressed bytes could fill the disk.
+  return env::Spool::copy_to_file(input.bytes, std::make_shared<env::SpaceCharge>());
 }
 
 }  // namespace braid::tabular

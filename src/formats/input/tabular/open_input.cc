@@ -7,7 +7,7 @@
 #include <utility>
 
 #include "base/env/real.h"
-#include "formats/input/ascii.h"
+#include "base/util/ascii.h"
 #include "formats/input/decompress.h"
 #include "formats/input/tabular/arrow/arrow_source.h"
 #include "formats/input/tabular/csv/csv_source.h"
@@ -17,13 +17,10 @@
 #include "formats/input/tabular/json/json_source.h"
 #include "formats/input/tabular/lookahead.h"
 #include "formats/input/tabular/mapping/cells.h"
-#include "formats/input/tabular/parquet/parquet_source.h"
 #include "formats/input/tabular/partitions.h"
 #include "formats/input/tabular/row_ids.h"
 #include "formats/input/tabular/sqlite/journals.h"
-#include "formats/input/tabular/sqlite/sqlite_source.h"
 #include "formats/input/tabular/table_choice.h"
-#include "formats/input/tabular/xlsx/xlsx_source.h"
 
 namespace braid::tabular {
 namespace {
@@ -31,7 +28,7 @@ namespace {
 constexpr std::size_t kMagicBytes = 10;
 
 InputFormat format_by_suffix(std::string_view name) {
-  using load::ascii::is_one_of;
+  using base::is_one_of;
   const auto suffix = [&name] { return name.substr(std::min(name.rfind('.'), name.size())); };
   if (is_one_of(suffix(), {".gz", ".zst", ".bz2", ".xz"})) name.remove_suffix(suffix().size());
   if (is_one_of(suffix(), {".json", ".jsonl", ".ndjson"})) return InputFormat::kJson;
@@ -127,8 +124,7 @@ Result<InputFormat> format_of_text(Lookahead& head, const Input& input) {
   const InputFormat named = format_by_suffix(input.name);
   const bool is_named_database = named == InputFormat::kSqlite || named == InputFormat::kXlsx;
   if (marks.empty() && (is_named_database || is_graph_format(named))) return named;
-  if (load::ascii::is_one_of(marks, {"", "{", "[", "{\"", "{}", "[{", "[]"}))
-    return InputFormat::kJson;
+  if (base::is_one_of(marks, {"", "{", "[", "{\"", "{}", "[{", "[]"})) return InputFormat::kJson;
   const CsvOptions& layout = input.options.csv;
   const bool has_layout = layout.delimiter != 0 || layout.skip_lines.has_value();
   if (!has_layout || marks[0] == '<') {
@@ -148,8 +144,9 @@ Result<InputFormat> format_of_text(Lookahead& head, const Input& input) {
     return Error(ErrorCode::parse_error,
                  "cannot load this file: it is binary, but not Parquet, Arrow, SQLite or xlsx")
         .with("file", input.name)
-        .with("remedy",
-              "extract an archive such as tar first; for text, pass --encoding or --delimiter");
+        .with(
+            "remedy",
+            "extract an archive such as tar first; for text, pass <encoding> or <delimiter>"_refs);
   }
   if (marks[0] != '{' && marks[0] != '[' && csv::find_edge_list(text, input))
     return InputFormat::kCsv;
@@ -163,8 +160,8 @@ Result<InputFormat> format_of_text(Lookahead& head, const Input& input) {
     return Error(ErrorCode::parse_error, "the file is not JSON, and no field delimiter was found")
         .with("file", input.name)
         .with("remedy",
-              "give the delimiter, as in --delimiter ' ', or pass --input-format csv for a single "
-              "column");
+              "give the delimiter, as in <delimiter ' '>, or pass <input_format csv> for a single "
+              "column"_refs);
   }
   return is_table ? InputFormat::kCsv : InputFormat::kJson;
 }
@@ -182,7 +179,7 @@ Result<InputFormat> detect_and_decode(Input& input, load::Warnings& warnings) {
   std::string encoding(wide_encoding_of(head.text()));
   if (encoding.empty())
     encoding = head.text().starts_with(kUtf8Bom) ? "UTF-8" : input.options.csv.encoding;
-  if (!is_binary_format(format) && !load::ascii::is_one_of(encoding, {"", "utf-8", "utf8"})) {
+  if (!is_binary_format(format) && !base::is_one_of(encoding, {"", "utf-8", "utf8"})) {
     BRAID_ASSIGN(load::ByteSource text,
                  transcoded(std::move(head).into_source(), encoding, input.name));
     head = Lookahead(std::move(text));
@@ -234,7 +231,7 @@ Status decode_text(Input& input, load::Warnings& warnings) {
   return Error(ErrorCode::parse_error,
                "the file is Parquet, Arrow, SQLite, XML or a zip archive, not plain text")
       .with("file", input.name)
-      .with("remedy", "read it with braid load, or unzip an archive");
+      .with("remedy", "read it with <@load>, or unzip an archive"_refs);
 }
 
 void InputOpener::announce(std::span<const LoadSource> sources) {
@@ -270,7 +267,7 @@ Status InputOpener::read_node_hashes(const LoadSource& file, const Input& curren
   if (format == InputFormat::kJson) {
     BRAID_TRY(open_json(std::move(input), &ignored));
   } else if (is_graph_format(format)) {
-    BRAID_TRY(open_graph_file(env_, std::move(input), format, ignored));
+    BRAID_TRY(open_graph_file(std::move(input), format, ignored));
   }
   return Unit{};
 }
@@ -348,12 +345,12 @@ Result<OpenedInput> InputOpener::open_reader(Input input, load::Warnings& warnin
   } else if (format == InputFormat::kXlsx) {
     BRAID_ASSIGN(opened.tables, open_xlsx(env_, std::move(input), warnings));
   } else {
-    BRAID_ASSIGN(opened.tables, open_graph_file(env_, std::move(input), format, warnings));
+    BRAID_ASSIGN(opened.tables, open_graph_file(std::move(input), format, warnings));
   }
   if (names_table && opened.tables == nullptr) {
     return Error(ErrorCode::bad_request,
-                 "--table applies to a database, a workbook or a graph file")
-        .with("remedy", "remove --table; --type names the type of the rows");
+                 "<table> applies to a database, a workbook or a graph file"_refs)
+        .with("remedy", "remove <table>; <type> names the type of the rows"_refs);
   }
   if (opened.table != nullptr && !partitions.empty())
     opened.table = with_partitions(std::move(opened.table), partitions, values);

@@ -117,4 +117,17 @@ class InputOpener {
   std::map<std::string, std::vector<std::size_t>> node_hashes_;
 };
 
+// The readers that the functions above choose from.
+
+/// Reads the input's file, or a temporary copy of its bytes. Errors: `parse_error`,
+/// `resource_limit`; `unsupported` for a column's type, and without DuckDB.
+Result<std::unique_ptr<TableSource>> open_parquet(env::Env& env, const Input& input);
+
+/// `env` and `warnings` outlive the result.
+Result<std::unique_ptr<TableSet>> open_sqlite(env::Env& env, Input input, load::Warnings& warnings);
+
+/// Leaves out empty sheets, and hidden ones that InputOptions::table does not name. `warnings`
+/// outlives the result.
+Result<std::unique_ptr<TableSet>> open_xlsx(env::Env& env, Input input, load::Warnings& warnings);
+
 }  // namespace braid::tabular

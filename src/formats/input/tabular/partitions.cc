@@ -2,9 +2,9 @@
 #include "formats/input/tabular/partitions.h"
 
 #include <algorithm>
-#include <charconv>
 #include <utility>
 
+#include "base/util/percent.h"
 #include "base/value/value_text.h"
 #include "formats/input/tabular/csv/layout.h"
 #include "formats/input/tabular/csv/spelling.h"
@@ -15,16 +15,7 @@ namespace braid::tabular {
 namespace {
 
 std::string percent_decoded(std::string_view text) {
-  std::string out;
-  while (!text.empty()) {
-    unsigned byte = 0;
-    const bool is_escape =
-        text.size() >= 3 && text[0] == '%' &&
-        std::from_chars(text.data() + 1, text.data() + 3, byte, 16).ptr == text.data() + 3;
-    out += is_escape ? static_cast<char>(byte) : text[0];
-    text.remove_prefix(is_escape ? 3 : 1);
-  }
-  return csv::valid_text(out);
+  return csv::valid_text(base::percent_decode(text));
 }
 
 std::string_view take_last_name(std::string_view& path) {

@@ -4,7 +4,7 @@
 #include <string>
 #include <utility>
 
-#include "formats/input/ascii.h"
+#include "base/util/ascii.h"
 #include "formats/input/tabular/mapping/names.h"
 #include "formats/input/tabular/value_rows.h"
 
@@ -29,12 +29,12 @@ std::string listed_tables(const TableSet& set) {
 }
 
 const char* single_table_option(const InputOptions& options, bool is_graph) {
-  if (!options.type.empty()) return "--type";
-  if (!options.from_column.empty()) return "--from-column";
-  if (!options.to_column.empty()) return "--to-column";
-  if (!options.id_column.empty() && !is_graph) return "--id-column";
-  if (!options.csv.columns.empty()) return "--columns";
-  return options.foreign_key ? "--foreign-key" : nullptr;
+  if (!options.type.empty()) return "<type>"_refs;
+  if (!options.from_column.empty()) return "<from_column>"_refs;
+  if (!options.to_column.empty()) return "<to_column>"_refs;
+  if (!options.id_column.empty() && !is_graph) return "<id_column>"_refs;
+  if (!options.csv.columns.empty()) return "<columns>"_refs;
+  return options.foreign_key ? "<foreign_key>"_refs : nullptr;
 }
 
 }  // namespace
@@ -48,7 +48,7 @@ Result<std::vector<std::size_t>> choose_tables(const TableSet& set, const InputO
   std::vector<std::size_t> chosen;
   for (std::size_t i = 0; i < tables.size(); ++i) {
     if (!options.table.empty() && tables[i].name == options.table) return std::vector{i};
-    if (options.table.empty() || load::ascii::is_same_word(tables[i].name, options.table))
+    if (options.table.empty() || base::same_name(tables[i].name, options.table))
       chosen.push_back(i);
   }
   const bool is_graph = tables.size() == 2 && is_graph_table(tables.front().source_name);
@@ -58,7 +58,7 @@ Result<std::vector<std::size_t>> choose_tables(const TableSet& set, const InputO
                                   ? std::string(option) + " applies to one table"
                                   : "there is no table " + quoted_names({options.table});
   return Error(ErrorCode::bad_request, problem + "; the file has " + listed_tables(set))
-      .with("remedy", "name one of them with --table");
+      .with("remedy", "name one of them with <table>"_refs);
 }
 
 Result<std::unique_ptr<TableSource>> open_only_table(std::unique_ptr<TableSet> set,

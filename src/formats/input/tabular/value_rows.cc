@@ -6,8 +6,8 @@
 
 #include <fmt/format.h>
 
+#include "base/util/ascii.h"
 #include "base/value/value_text.h"
-#include "formats/input/ascii.h"
 #include "formats/input/tabular/mapping/cells.h"
 #include "formats/input/tabular/mapping/column_profile.h"
 #include "formats/input/tabular/mapping/names.h"
@@ -38,7 +38,7 @@ unsigned kind_of(const Value& value, const ValueOptions& options) {
   constexpr std::int64_t kExactMax = std::int64_t{1} << 53U;
   if (const auto* const text = value.as<std::string>()) {
     if (std::ranges::count(options.null_values, *text) > 0) return 0;
-    return load::ascii::trim(*text).empty() || is_missing_word(*text) ? kMissingText : kText;
+    return base::trim_blanks(*text).empty() || is_missing_word(*text) ? kMissingText : kText;
   }
   if (const auto* const number = value.as<std::int64_t>()) {
     if (!options.null_values.empty() &&
@@ -70,13 +70,12 @@ bool spells_number(std::string_view text) {
     if (text.starts_with(sign)) text.remove_prefix(sign.size());
     if (text.ends_with(sign)) text.remove_suffix(sign.size());
   }
-  text = load::ascii::trim(text);
+  text = base::trim_blanks(text);
   return !text.empty() && looks_like_number(text);
 }
 
 bool spells_local_date(std::string_view text) {
-  return text.size() > 4 && text[4] != '-' && !load::ascii::is_digits(text) &&
-         load::split_time(text);
+  return text.size() > 4 && text[4] != '-' && !base::is_digits(text) && load::split_time(text);
 }
 
 void fit_to_column(const Column& column, Value& value) {
@@ -212,7 +211,7 @@ void ValueTally::warn_of_text(const std::string& column, load::Warnings& warning
   warnings.add({.kind = "stored_as_text",
                 .message = fmt::format(
                     "the file stores {0} such as \"{1}\" as text; they stay text unless the schema "
-                    "or an option such as --rename '{2}={2}:{3}' gives another type",
+                    "or an option such as <rename '{2}={2}:{3}'> gives another type"_refs,
                     spells_dates_ ? "dates" : "numbers", text_.text, excerpt_of(column),
                     spells_dates_ ? "date" : "double"),
                 .line = text_.line,
@@ -232,19 +231,19 @@ Column ValueTally::column(std::string name, const ValueOptions& options,
   if (found == columnar::ScalarKind::string || (is_blob && kinds_ != stored::kBlob)) {
     warnings.add(
         {.kind = "mixed_values",
-         .message = fmt::format(
-             "the column has {}{}, so only a {} holds all its values; correct them, or "
-             "name those that mean null with --null",
-             stored::kind_names(kinds_), text_.line == 0 ? "" : " such as \"" + text_.text + '"',
-             is_blob ? "Blob" : "String"),
+         .message = fmt::format("the column has {}{}, so only a {} holds all its values; correct "
+                                "them, or name those that mean null with <null>"_refs,
+                                stored::kind_names(kinds_),
+                                text_.line == 0 ? "" : " such as \"" + text_.text + '"',
+                                is_blob ? "Blob" : "String"),
          .line = text_.line,
          .column = out.name});
   } else if (missing_.line != 0) {
     warnings.add(
         {.kind = "missing_values",
-         .message = fmt::format("the text \"{0}\" among {1} was read as null; pass --null "
-                                "'{0}' to accept this",
-                                missing_.text, stored::kind_names(kinds_ & ~stored::kMissingText)),
+         .message = fmt::format(
+             "the text \"{0}\" among {1} was read as null; pass <null '{0}'> to accept this"_refs,
+             missing_.text, stored::kind_names(kinds_ & ~stored::kMissingText)),
          .line = missing_.line,
          .column = out.name});
   }
@@ -258,7 +257,7 @@ columnar::PropertyType optional_type(columnar::ScalarKind kind) {
 bool is_unused_column(const std::string& name, const InputOptions& options) {
   if (std::ranges::count(options.skip, name) == 0) return false;
   const auto may_name_it = [&](const std::string& other) {
-    return load::ascii::is_digits(other) || match_key(other) == match_key(name);
+    return base::is_digits(other) || match_key(other) == match_key(name);
   };
   return !may_name_it(options.id_column) && !may_name_it(options.from_column) &&
          !may_name_it(options.to_column);

@@ -6,8 +6,8 @@
 #include <cstdint>
 #include <string>
 
+#include "base/util/ascii.h"
 #include "base/util/utf8.h"
-#include "formats/input/ascii.h"
 
 namespace braid::tabular {
 namespace {
@@ -78,7 +78,7 @@ bool split_bracketed_list(std::string_view text, bool has_numbers,
       if (element.empty() || element.find_first_of("[]{}") != std::string_view::npos ||
           element == "...")
         return false;
-      if (!visit(load::ascii::trim(element), false)) return false;
+      if (!visit(base::trim_blanks(element), false)) return false;
       text.remove_prefix(element.size());
     }
     skip_space();

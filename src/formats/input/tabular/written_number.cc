@@ -7,7 +7,7 @@
 #include <cstddef>
 #include <limits>
 
-#include "formats/input/ascii.h"
+#include "base/util/ascii.h"
 
 namespace braid::tabular {
 namespace {
@@ -20,7 +20,7 @@ bool take_number_mark(std::string_view& text, std::string_view mark) {
 
 std::string_view take_digit_run(std::string_view& text) {
   std::size_t size = 0;
-  while (size < text.size() && load::ascii::is_digit(text[size])) ++size;
+  while (size < text.size() && base::is_digit(text[size])) ++size;
   const std::string_view digits = text.substr(0, size);
   text.remove_prefix(size);
   return digits;
@@ -46,7 +46,7 @@ std::string significant_digits(std::string_view text) {
   std::string digits;
   for (const char c : text) {
     if (c == 'e' || c == 'E') break;
-    if (load::ascii::is_digit(c) && (c != '0' || !digits.empty())) digits += c;
+    if (base::is_digit(c) && (c != '0' || !digits.empty())) digits += c;
   }
   digits.erase(digits.find_last_not_of('0') + 1);
   return digits;
@@ -91,7 +91,7 @@ std::optional<std::string> plain_number(std::string_view text, char decimal_mark
   if (take_number_mark(text, "e") || take_number_mark(text, "E")) {
     out += 'e';
     if (!take_number_mark(text, "+") && take_number_mark(text, "-")) out += '-';
-    if (!load::ascii::is_digits(text)) return std::nullopt;
+    if (!base::is_digits(text)) return std::nullopt;
     out += take_digit_run(text);
   }
   if (!text.empty()) return std::nullopt;
@@ -99,8 +99,8 @@ std::optional<std::string> plain_number(std::string_view text, char decimal_mark
 }
 
 bool is_missing_word(std::string_view text) {
-  return text.size() <= 4 && load::ascii::is_one_of(text, {"null", "na", "n/a", "#n/a", "<na>",
-                                                           "none", "nan", "nat", "\\n"});
+  return text.size() <= 4 &&
+         base::is_one_of(text, {"null", "na", "n/a", "#n/a", "<na>", "none", "nan", "nat", "\\n"});
 }
 
 }  // namespace braid::tabular

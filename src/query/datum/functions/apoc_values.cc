@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "base/temporal/fields.h"
+#include "base/util/ascii.h"
 #include "query/datum/functions/json_text.h"
 #include "query/datum/functions/registry.h"
 #include "query/datum/functions/unicode.h"
@@ -107,7 +108,7 @@ Error validation_error(std::string_view message, std::span<const Datum> values) 
 void add_apoc_values(Registry& registry) {
   const auto type = [](const Call& call) { return full_type_name(call[0]); };
   const auto is_type = [](const Call& call) {
-    return Datum::boolean(temporal::same_name(full_type_name(call[0]).text(), call.text(1)));
+    return Datum::boolean(base::same_name(full_type_name(call[0]).text(), call.text(1)));
   };
   const auto json = [](const Call& call) { return to_json(call[0], call.budget()); };
   registry.scalar("apoc.version", {}, kString,

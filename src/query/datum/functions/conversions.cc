@@ -5,7 +5,7 @@
 
 #include <fmt/format.h>
 
-#include "base/temporal/fields.h"
+#include "base/util/ascii.h"
 #include "query/datum/compare.h"
 #include "query/datum/functions/registry.h"
 #include "query/datum/kernel.h"
@@ -37,31 +37,22 @@ std::string full_temporal_text(const Datum& value) {
   return text;
 }
 
-std::string_view without_padding(std::string_view text) {
-  constexpr std::string_view kSpaces = " \t\r\n";
-  text = text.substr(0, text.find_last_not_of(kSpaces) + 1);
-  return text.empty() ? text : text.substr(text.find_first_not_of(kSpaces));
-}
-
 template <class T>
 std::optional<T> parse_number(std::string_view text) {
   if (text.starts_with('+') && !text.starts_with("+-")) text.remove_prefix(1);
-  T value = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);
-  if (error != std::errc() || end != text.data() + text.size()) return std::nullopt;
-  return value;
+  return base::parse_number<T>(text);
 }
 
 Result<Datum> convert_to_boolean(const Datum& value) {
   if (!value.is(Type::string)) return Datum::boolean(value.bits() != 0);
-  const std::string_view text = without_padding(value.text());
-  if (temporal::same_name(text, "true")) return Datum::boolean(true);
-  return temporal::same_name(text, "false") ? Datum::boolean(false) : Datum();
+  const std::string_view text = base::trim(value.text());
+  if (base::same_name(text, "true")) return Datum::boolean(true);
+  return base::same_name(text, "false") ? Datum::boolean(false) : Datum();
 }
 
 Result<Datum> convert_to_float(const Datum& value) {
   if (value.is_number()) return Datum::real(value.as_real());
-  const std::string_view text = without_padding(value.text());
+  const std::string_view text = base::trim(value.text());
   const auto number = parse_number<double>(text);
   // from_chars also reads words such as "Nan" and "inf".
   if (!number || (!std::isfinite(*number) && text != real_text(*number))) return Datum();
@@ -78,7 +69,7 @@ Result<Datum> convert_to_integer(const Datum& value) {
   if (value.is(Type::boolean)) return Datum::integer(value.bits());
   if (value.is(Type::real)) return truncated_real(value.as_real());
   if (value.is_number()) return value;
-  const std::string_view text = without_padding(value.text());
+  const std::string_view text = base::trim(value.text());
   if (const auto whole = parse_number<std::int64_t>(text)) return Datum::integer(*whole);
   const auto number = parse_number<double>(text);
   if (!number || !std::isfinite(*number)) return Datum();

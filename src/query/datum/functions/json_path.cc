@@ -27,7 +27,7 @@ bool take_json_selector(std::string_view& rest, JsonPath::Step& out) {
   if (end == kNone) return false;
   const std::string_view inner = rest.substr(1, end - 1);
   rest.remove_prefix(end + 1);
-  out.position = net::parse_number<std::int64_t>(inner);
+  out.position = base::parse_number<std::int64_t>(inner);
   return out.position || inner == "*";
 }
 

@@ -1,11 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "query/datum/functions/json_text.h"
 
-#include <simdjson.h>
+#include <algorithm>
+#include <deque>
+#include <list>
+#include <vector>
 
 #include "base/temporal/calendar.h"
 #include "base/temporal/iso.h"
 #include "base/value/document_text.h"
+#include "base/value/json_reader.h"
 #include "query/datum/budget.h"
 #include "query/datum/convert.h"
 #include "query/datum/point.h"
@@ -17,51 +21,88 @@ namespace {
 using datum::Datum;
 using datum::Type;
 
-Datum datum_of_json(simdjson::dom::element value) {
-  if (value.is_int64()) return Datum::integer(value.get_int64().value_unsafe());
-  if (value.is_uint64()) return Datum::natural(value.get_uint64().value_unsafe());
-  if (value.is_number()) return Datum::real(value.get_double().value_unsafe());
-  if (value.is_bool()) return Datum::boolean(value.get_bool().value_unsafe());
-  if (value.is_string()) return Datum::string(std::string(value.get_string().value_unsafe()));
-  if (simdjson::dom::array array; value.get(array) == simdjson::SUCCESS) {
-    Datum::List elements;
-    for (const simdjson::dom::element each : array) elements.push_back(datum_of_json(each));
-    return Datum::list(std::move(elements));
+/// The last of equal names wins.
+struct DatumTree {
+  using Item = Datum;
+  using Members = Datum::Map;
+  static Datum make(bool value) { return Datum::boolean(value); }
+  static Datum make(std::int64_t value) { return Datum::integer(value); }
+  static Datum make(std::uint64_t value) { return Datum::natural(value); }
+  static Datum make(double value) { return Datum::real(value); }
+  static Datum make(std::string value) { return Datum::string(std::move(value)); }
+  static Datum make(Datum::List value) { return Datum::list(std::move(value)); }
+  static Datum make(Members value) { return Datum::map(std::move(value)); }
+  static Datum& add(Members& members, std::string name) {
+    return members.emplace_back(std::move(name), Datum()).second;
   }
-  simdjson::dom::object object;
-  if (value.get(object) != simdjson::SUCCESS) return {};
-  Datum::Map entries;
-  for (const auto member : object) entries.emplace_back(member.key, datum_of_json(member.value));
-  return Datum::map(std::move(entries));
-}
+};
+
+/// Rules and a tree for a JsonReader that only validates a text and notes where its values are.
+struct JsonOutline : columnar::PlainJson {
+  using Item = Unit;
+  using Members = Unit;
+  struct Node {
+    std::size_t byte = 0;
+    std::string_view name;       ///< only of a member
+    std::size_t end = SIZE_MAX;  ///< the next node that is not inside this one
+  };
+
+  columnar::JsonCursor cursor;
+  std::deque<Node> nodes = {};
+  std::vector<Node*> open = {};
+  std::string_view name = {};
+  std::list<std::string> unescaped = {};
+
+  static Unit make(const auto& /*value*/) { return {}; }
+  static Unit& add(Unit& members, const std::string& /*name*/) { return members; }
+  Problem on_name(const columnar::JsonToken& token) {
+    name =
+        token.escaped ? unescaped.emplace_back(cursor.string(token)) : cursor.plain_string(token);
+    return std::nullopt;
+  }
+  // NOLINTNEXTLINE(bugprone-derived-method-shadowing-base-method): the reader's calls are static
+  Problem on_value(const columnar::JsonToken& token, std::size_t depth) {
+    for (; open.size() > depth; open.pop_back()) open.back()->end = nodes.size();
+    open.push_back(&nodes.emplace_back(Node{token.begin, name}));
+    return PlainJson::on_value(token, depth);
+  }
+};
 
 /// Collects the matches of a path in the order of the document, which a Datum::Map would lose.
 struct JsonSelection {
+  std::string_view text;
+  const std::deque<JsonOutline::Node>& nodes;
   const JsonPath& path;
   datum::Budget& budget;
   Datum::List matches = {};
 
-  Status add(Datum match) {
-    BRAID_TRY(budget.step(match.total_bytes() / sizeof(Datum)));
+  /// Adds the value that `json` begins with.
+  Status add(std::string_view json) {
+    columnar::JsonCursor cursor(json);
+    columnar::PlainJson rules{datum::kDatumDepthMax};
+    columnar::JsonReader<columnar::PlainJson, DatumTree> reader(cursor, rules);
+    Datum match;
+    if (columnar::JsonToken token; auto problem = reader.read(token, match)) return *problem;
+    BRAID_TRY(budget.step((cursor.position() + match.total_bytes()) / sizeof(Datum)));
     BRAID_TRY(budget.admit(matches.size(), sizeof(Datum)));
     return matches.emplace_back(std::move(match)).charge(budget);
   }
 
   /// Applies the steps from `at` on.
-  Status visit(simdjson::dom::element value, std::size_t at) {
-    if (at == path.steps.size()) return add(datum_of_json(value));
+  Status visit(std::size_t node, std::size_t at) {
+    if (at == path.steps.size()) return add(text.substr(nodes[node].byte));
     const JsonPath::Step& step = path.steps[at];
-    std::vector<simdjson::dom::element> children;
-    std::optional<simdjson::dom::element> chosen;
-    if (simdjson::dom::object object; value.get(object) == simdjson::SUCCESS) {
-      for (const auto member : object) {
-        children.push_back(member.value);
-        if (step.name == member.key) chosen = member.value;
+    std::vector<std::size_t> children;
+    const std::size_t end = std::min(nodes[node].end, nodes.size());
+    for (std::size_t i = node + 1; i < end; i = nodes[i].end) children.push_back(i);
+    std::optional<std::size_t> chosen;
+    if (text[nodes[node].byte] == '{') {
+      for (const std::size_t child : children) {
+        if (step.name == nodes[child].name) chosen = child;
       }
       if (step.name && !chosen && path.fills_leaves && at + 1 == path.steps.size())
-        BRAID_TRY(add({}));
-    } else if (simdjson::dom::array array; value.get(array) == simdjson::SUCCESS) {
-      for (const simdjson::dom::element each : array) children.push_back(each);
+        BRAID_TRY(add("null"));
+    } else {
       std::int64_t position = step.position.value_or(INT64_MAX);
       if (position < 0) position += std::ssize(children);
       if (position >= 0 && position < std::ssize(children))
@@ -70,20 +111,18 @@ struct JsonSelection {
     BRAID_TRY(budget.step(1 + children.size()));
     if (chosen) BRAID_TRY(visit(*chosen, at + 1));
     if (!step.name && !step.position) {
-      for (const simdjson::dom::element child : children) BRAID_TRY(visit(child, at + 1));
+      for (const std::size_t child : children) BRAID_TRY(visit(child, at + 1));
     }
     if (step.is_deep) {
-      for (const simdjson::dom::element child : children) BRAID_TRY(visit(child, at));
+      for (const std::size_t child : children) BRAID_TRY(visit(child, at));
     }
     return Unit{};
   }
 };
 
-Result<Datum> select_json(simdjson::dom::element root, const JsonPath& path,
-                          datum::Budget& budget) {
-  if (path.steps.empty() && !path.is_list) return datum_of_json(root);
-  JsonSelection selection{path, budget};
-  BRAID_TRY(selection.visit(root, 0));
+Result<Datum> select_json(JsonSelection selection) {
+  const JsonPath& path = selection.path;
+  BRAID_TRY(selection.visit(0, 0));
   if (path.is_list) return Datum::list(std::move(selection.matches));
   if (!selection.matches.empty()) return selection.matches[0];
   if (path.needs_match) return temporal::invalid("the JSON has no value at this path");
@@ -119,14 +158,20 @@ Datum in_apoc_form(const Datum& value) {
 Result<Datum> from_json(std::string_view text, datum::Budget& budget, const JsonPath& path) {
   constexpr std::uint64_t kBytesPerCharacterMax = 80;
   BRAID_TRY(budget.check_room(text.size() * kBytesPerCharacterMax));
-  simdjson::dom::parser parser;
-  simdjson::dom::element root;
-  simdjson::error_code error = parser.allocate(text.size(), datum::kDatumDepthMax);
-  if (error == simdjson::SUCCESS)
-    error = parser.parse(simdjson::padded_string(text).data(), text.size()).get(root);
-  if (error == simdjson::SUCCESS) return select_json(root, path, budget);
-  return temporal::invalid(temporal::excerpt(text) +
-                           " is not valid JSON: " + simdjson::error_message(error));
+  const auto invalid = [text](const Error& error) {
+    return temporal::invalid(temporal::excerpt(text) + " is not valid JSON: " + error.message());
+  };
+  if (!path.steps.empty() || path.is_list) {
+    JsonOutline outline{{datum::kDatumDepthMax}, columnar::JsonCursor(text)};
+    columnar::JsonReader<JsonOutline, JsonOutline> reader(outline.cursor, outline);
+    columnar::JsonToken token;
+    if (Unit none;
+        !reader.read(token, none) && base::trim(text.substr(outline.cursor.position())).empty())
+      return select_json({text, outline.nodes, path, budget});
+    return invalid(columnar::read_json<JsonOutline>(text, {datum::kDatumDepthMax}).error());
+  }
+  Result<Datum> whole = columnar::read_json<DatumTree>(text, {datum::kDatumDepthMax});
+  return whole ? std::move(whole) : invalid(whole.error());
 }
 
 Result<Datum> to_json(const Datum& value, datum::Budget& budget) {

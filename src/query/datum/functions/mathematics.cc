@@ -3,11 +3,11 @@
 #include <charconv>
 #include <cmath>
 #include <numbers>
-#include <utility>
 
 #include <fmt/format.h>
 
 #include "base/temporal/fields.h"
+#include "base/util/ascii.h"
 #include "query/datum/functions/registry.h"
 
 namespace braid::functions {
@@ -88,7 +88,7 @@ Decimal shortest_decimal(double value) {
 /// Whether `digits / unit` is rounded away from zero.
 Result<bool> rounds_away(std::string_view mode, std::int64_t digits, std::int64_t unit,
                          bool is_negative) {
-  using temporal::same_name;
+  using base::same_name;
   const std::int64_t rest = digits % unit;
   if (same_name(mode, "HALF_UP")) return 2 * rest >= unit;
   if (same_name(mode, "HALF_DOWN")) return 2 * rest > unit;

@@ -159,16 +159,16 @@ void Registry::scalar(std::string_view name, std::initializer_list<TypeSet> argu
       std::string(name), BatchFunction{std::move(label), arguments, std::move(compute), traits},
       traits.is_volatile, traits.can_fail, traits.entries_kernel});
   if (!traits.is_operator) names.emplace_back(function->name);
-  definitions[net::lower_case(name)] = {std::move(function), nullptr, arguments,
-                                        arguments.size() - traits.optional, result};
+  definitions[base::lower_case(name)] = {std::move(function), nullptr, arguments,
+                                         arguments.size() - traits.optional, result};
 }
 
 void Registry::aggregate(std::initializer_list<TypeSet> arguments, TypeSet result,
                          datum::AggregateFunction function) {
   const auto shared = std::make_shared<const datum::AggregateFunction>(std::move(function));
   names.emplace_back(shared->name);
-  definitions[net::lower_case(shared->name)] = {nullptr, shared, arguments, arguments.size(),
-                                                result};
+  definitions[base::lower_case(shared->name)] = {nullptr, shared, arguments, arguments.size(),
+                                                 result};
 }
 
 const Definition* find(std::string_view name) {

@@ -18,8 +18,7 @@ bool is_f32_coordinate(const Datum& value) {
 }
 
 Error invalid_similarity(const Call& call, std::string_view expected) {
-  return datum::fault("ArgumentError", "InvalidArgumentValue",
-                      fmt::format("{} expects {}", call.label, expected));
+  return datum::invalid_argument(fmt::format("{} expects {}", call.label, expected));
 }
 
 /// Like an index, it rounds the coordinates and the result to F32.
@@ -56,9 +55,9 @@ Result<Datum> vector_similarity(const Call& call) {
 Result<Datum> vector_to_store(const Call& call) {
   if (call[0].is_null() || call[0].elements().empty() ||
       !std::ranges::all_of(call[0].elements(), is_f32_coordinate)) {
-    return datum::fault("ArgumentError", "InvalidArgumentValue",
-                        "a vector must be a list of one or more finite F32 numbers; use SET or "
-                        "REMOVE for other values");
+    return datum::invalid_argument(
+        "a vector must be a list of one or more finite F32 numbers; use SET or "
+        "REMOVE for other values");
   }
   BRAID_TRY(call.budget().step(call[0].elements().size()));
   Datum::List out;

@@ -6,7 +6,7 @@
 
 #include <fmt/format.h>
 
-#include "base/temporal/fields.h"
+#include "base/util/ascii.h"
 #include "query/datum/functions/registry.h"
 #include "query/datum/point.h"
 
@@ -20,7 +20,7 @@ Result<Datum> point_component(const Call& call, std::initializer_list<std::strin
                               TypeSet types) {
   for (const std::string_view name : names) {
     for (const auto& [key, value] : call[0].entries()) {
-      if (!temporal::same_name(key, name)) continue;
+      if (!base::same_name(key, name)) continue;
       if (is_in(value, types)) return value;
       return wrong_type(call.label, fmt::format("{} for {}", describe(types), name), value);
     }
@@ -34,9 +34,8 @@ Result<PointValue::System> system_of(const Call& call, bool has_longitude, bool 
   BRAID_ASSIGN(const Datum srid, point_component(call, {"srid"}, kInteger));
   const auto fits = [&](PointValue::System system) {
     const bool is_alias =
-        system == kWgs84 && crs.has_text() && temporal::same_name(crs.text(), "wgs-84-2d");
-    return (crs.is_null() || is_alias ||
-            temporal::same_name(crs.text(), datum::crs_name(system))) &&
+        system == kWgs84 && crs.has_text() && base::same_name(crs.text(), "wgs-84-2d");
+    return (crs.is_null() || is_alias || base::same_name(crs.text(), datum::crs_name(system))) &&
            (srid.is_null() || srid.bits() == static_cast<std::int64_t>(system));
   };
   const PointValue::System flat = has_z ? kCartesian3d : kCartesian;

@@ -6,6 +6,7 @@
 
 #include "base/temporal/fields.h"
 #include "base/temporal/iso.h"
+#include "base/util/ascii.h"
 #include "query/datum/functions/registry.h"
 #include "query/datum/temporal.h"
 #include "query/datum/temporal_kernels.h"
@@ -13,9 +14,9 @@
 namespace braid::functions {
 namespace {
 
+using base::same_name;
 using datum::from_temporal;
 using temporal::Kind;
-using temporal::same_name;
 
 Status check_component(const Call& call, std::string_view name, const Datum& value, TypeSet types) {
   if (is_in(value, types)) return Unit{};

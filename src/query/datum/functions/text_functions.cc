@@ -3,8 +3,6 @@
 #include <algorithm>
 #include <numeric>
 
-#include <fmt/format.h>
-
 #include "base/util/utf8.h"
 #include "query/datum/functions/apoc_integers.h"
 #include "query/datum/functions/java_pattern.h"

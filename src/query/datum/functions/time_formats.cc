@@ -34,14 +34,14 @@ Result<Datum> format_temporal(const Call& call) {
 /// `source` is a pattern or its name. For two names, the pattern depends on the value.
 Result<Datum> format_by_name(temporal::Moment value, std::string_view source) {
   const bool is_instant = value.kind == temporal::Kind::date_time;
-  if (is_instant && temporal::same_name(source, "iso_instant")) {
+  if (is_instant && base::same_name(source, "iso_instant")) {
     BRAID_ASSIGN(value, temporal::at_instant(value.epoch_ns(), {}));
     std::string fraction;
     for (std::int64_t unit = temporal::kSecondNs; value.nanos % unit != 0; unit /= 1000)
       fraction += fraction.empty() ? ".SSS" : "SSS";
     return formatted(value, "uuuu-MM-dd'T'HH:mm:ss" + fraction + "X", Dialect::formatter);
   }
-  if (is_instant && value.zone.offset == 0 && temporal::same_name(source, "rfc_1123_date_time"))
+  if (is_instant && value.zone.offset == 0 && base::same_name(source, "rfc_1123_date_time"))
     source = "EEE, d MMM yyyy HH:mm:ss O";
   return formatted(value, source, Dialect::named);
 }
@@ -106,7 +106,7 @@ Result<ClockUnit> clock_unit(std::string_view given, bool needs_length = true) {
                                   {"m", "minute", 60'000},      {"h", "hour", 3'600'000},
                                   {"d", "day", 86'400'000},     {"w", "weekday"},
                                   {"month", "month"},           {"year", "year"}};
-  const std::string name = net::lower_case(given);
+  const std::string name = base::lower_case(given);
   for (const ClockUnit& unit : kUnits) {
     if (needs_length && unit.ms == 0) break;
     if (name == unit.letter || name == unit.name || name == std::string(unit.name) + 's')

@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "base/temporal/fields.h"
+#include "base/util/ascii.h"
 
 namespace braid::functions {
 namespace {
@@ -84,11 +85,11 @@ Result<TimePattern> TimePattern::compile(std::string_view source, Dialect dialec
   std::string_view letters =
       out.is_simple ? "GyYMLwWDdFEuaHkKhmsSzZX" : "GuyDMLdgQqYwWEecFahKkHmsSAnNVzOXxZp";
   for (const auto& [name, pattern] : kNamedPatterns) {
-    if (dialect == Dialect::named && temporal::same_name(name, source)) letters = source = pattern;
+    if (dialect == Dialect::named && base::same_name(name, source)) letters = source = pattern;
   }
   for (std::int64_t depth = 0; !source.empty();) {
     const char c = source[0];
-    const bool is_letter = (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z');
+    const bool is_letter = base::is_letter(c);
     Part part{c, is_letter ? std::min(source.find_first_not_of(c), source.size()) : 1};
     source.remove_prefix(part.count);
     if (is_letter && (letters.find(c) == std::string_view::npos || part.count > kRepeatsMax)) {

@@ -158,7 +158,7 @@ class MomentPrinter {
     }
     if (is_utc && (part.letter == 'X' || (part.letter == 'Z' && style == 5))) return "Z";
     if (style < 4 && text.size() > 6) text.resize(6);
-    return style == 3 || style == 5 ? text : net::replace_all(text, ":", "");
+    return style == 3 || style == 5 ? text : base::replace_all(text, ":", "");
   }
 
   const TimePattern& pattern_;

@@ -64,7 +64,7 @@ class TimeScanner {
     return is_among(part, "uyDdhKkHmsSAnN") || (is_among(part, "ML") && part.count < 3);
   }
   bool take(std::string_view word) {
-    if (!temporal::same_name(state_.rest.substr(0, word.size()), word)) return false;
+    if (!base::same_name(state_.rest.substr(0, word.size()), word)) return false;
     state_.rest.remove_prefix(word.size());
     return true;
   }
@@ -96,7 +96,7 @@ class TimeScanner {
     std::string nanos(digits);
     nanos.resize(9, '0');
     return !digits.empty() && digits.size() <= 9 && take(digits) &&
-           set('n', *net::parse_number<std::int64_t>(nanos));
+           set('n', *base::parse_number<std::int64_t>(nanos));
   }
 
   bool read_number(std::size_t at) {
@@ -119,7 +119,7 @@ class TimeScanner {
         digits.substr(0, is_fixed ? part.count : digits.size() - std::min(reserved, digits.size()));
     if (digits.size() < (is_strict ? part.count : 1) || digits.size() > kDigitsMax) return false;
     if (is_fraction) return read_fraction(digits);
-    std::int64_t number = *net::parse_number<std::int64_t>(digits);
+    std::int64_t number = *base::parse_number<std::int64_t>(digits);
     if (is_year && digits.size() == 2 && !has_sign &&
         (part.count == 2 || (part.count == 1 && !is_strict)))
       number += pattern_.is_simple && number >= 50 ? 1900 : 2000;

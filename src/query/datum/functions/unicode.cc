@@ -7,13 +7,12 @@
 
 #include <utf8proc.h>
 
+#include "base/util/ascii.h"
 #include "base/util/utf8.h"
 #include "query/datum/text.h"
 
 namespace braid::functions {
 namespace {
-
-bool is_ascii_byte(char c) { return static_cast<unsigned char>(c) < 0x80U; }
 
 std::int32_t first_code_point(std::string_view text) {
   return static_cast<std::int32_t>(base::decode_utf8(text).value);
@@ -77,7 +76,7 @@ std::string_view last_character(std::string_view text) {
 }
 
 bool is_white_space(std::string_view character) {
-  if (const char c = character.front(); is_ascii_byte(c))
+  if (const char c = character.front(); base::is_ascii_byte(c))
     return c == ' ' || (c >= '\t' && c <= '\r');
   const std::int32_t point = first_code_point(character);
   const utf8proc_category_t category = utf8proc_category(point);
@@ -89,8 +88,8 @@ std::string upper_case(std::string_view text) {
   out.reserve(text.size());
   for (std::size_t at = 0; at < text.size(); ++at) {
     const char c = text[at];
-    if (is_ascii_byte(c)) {
-      out += c >= 'a' && c <= 'z' ? static_cast<char>(c - 'a' + 'A') : c;
+    if (base::is_ascii_byte(c)) {
+      out += base::to_upper(c);
     } else if (starts_character(c)) {
       append_upper(out, first_code_point(text.substr(at)));
     }
@@ -106,8 +105,8 @@ std::string lower_case(std::string_view text) {
   out.reserve(text.size());
   for (std::size_t at = 0; at < text.size(); ++at) {
     const char c = text[at];
-    if (is_ascii_byte(c)) {
-      out += c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
+    if (base::is_ascii_byte(c)) {
+      out += base::to_lower(c);
     } else if (starts_character(c)) {
       const std::int32_t point = first_code_point(text.substr(at));
       const bool ends_word = point == kCapitalSigma &&

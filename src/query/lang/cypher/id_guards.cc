@@ -6,7 +6,6 @@
 #include <map>
 #include <memory>
 #include <utility>
-#include <vector>
 
 #include "query/lang/cypher/lowerer.h"
 #include "query/plan/analysis.h"

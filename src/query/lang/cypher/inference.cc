@@ -6,6 +6,7 @@
 #include <string>
 #include <utility>
 
+#include "base/util/ascii.h"
 #include "query/lang/cypher/schema_names.h"
 
 namespace braid::cypher {
@@ -95,11 +96,7 @@ StaticType member_type(const schema::Schema& schema, const StaticType& owner,
                        std::string_view name) {
   if (owner.inferred.source != nullptr) return owner.part(datum::Datum::string(std::string(name)));
   if (!is_only(owner.known(), kTemporal)) return property_type(schema, owner, name);
-  const auto is_text = [name](std::string_view field) {
-    return std::ranges::equal(name, field,
-                              [](char one, char other) { return (one | 0x20) == other; });
-  };
-  return {.inferred = {is_text("timezone") || is_text("offset") ? kString : kInteger, 0,
+  return {.inferred = {base::is_one_of(name, {"timezone", "offset"}) ? kString : kInteger, 0,
                        owner.inferred.is_declared}};
 }
 

@@ -4,10 +4,10 @@
 #include <algorithm>
 #include <charconv>
 #include <optional>
-#include <utility>
 
 #include <fmt/format.h>
 
+#include "base/util/ascii.h"
 #include "base/util/line_ends.h"
 #include "base/util/utf8.h"
 #include "query/lang/cypher/errors.h"
@@ -15,13 +15,10 @@
 namespace braid::cypher {
 namespace {
 
-bool is_digit(char letter) { return letter >= '0' && letter <= '9'; }
-
 /// Beyond ASCII, everything outside the main blocks of punctuation and symbols.
 bool is_name_part(char32_t code) {
   if (code < 0xC0) {
-    return (code >= 'a' && code <= 'z') || (code >= 'A' && code <= 'Z') ||
-           (code >= '0' && code <= '9') || code == '_' || code == 0xAA || code == 0xB5 ||
+    return base::is_word_byte(static_cast<char>(code)) || code == 0xAA || code == 0xB5 ||
            code == 0xBA;
   }
   return !(is_space(code) || code == 0xD7 || code == 0xF7 || (code >= 0x2000 && code <= 0x206F) ||
@@ -116,7 +113,7 @@ class Lexer {
   Status read(Token& token) {
     if (peek() == '\'' || peek() == '"' || peek() == '`') return read_quoted(token);
     const base::CodePoint first = base::decode_utf8(rest());
-    if (is_digit(peek()) || (peek() == '.' && is_digit(peek(1)))) {
+    if (base::is_digit(peek()) || (peek() == '.' && base::is_digit(peek(1)))) {
       token.kind = Token::Kind::number;
       skip_number();
     } else if (is_name_part(first.value)) {
@@ -146,8 +143,8 @@ class Lexer {
   /// Includes adjoining letters, so that `12ab` is one invalid number.
   void skip_number() {
     const bool is_hexadecimal = peek(1) == 'x' || peek(1) == 'X';
-    while (is_digit(peek()) || peek() == '_') skip(1);
-    if (peek() == '.' && is_digit(peek(1))) skip(1);
+    while (base::is_digit(peek()) || peek() == '_') skip(1);
+    if (peek() == '.' && base::is_digit(peek(1))) skip(1);
     skip_while(is_name_part);
     const char last = text_[here_.byte - 1];
     if (!is_hexadecimal && (last == 'e' || last == 'E') && (peek() == '-' || peek() == '+')) {
@@ -247,7 +244,7 @@ std::string ungrouped_digits(std::string_view text, bool is_hexadecimal) {
   std::string out;
   for (std::size_t at = 0; at < text.size(); ++at) {
     const bool groups = text[at] == '_' && at + 1 < text.size() &&
-                        (is_hexadecimal ? text[at + 1] != '_' : is_digit(text[at + 1]));
+                        (is_hexadecimal ? text[at + 1] != '_' : base::is_digit(text[at + 1]));
     if (!groups) out += text[at];
   }
   return out;
@@ -276,9 +273,8 @@ bool is_space(char32_t code) {
 
 bool Token::is(std::string_view spelling) const {
   if (text.size() != spelling.size() || (kind != Kind::word && kind != Kind::symbol)) return false;
-  return std::equal(text.begin(), text.end(), spelling.begin(), [](char written, char wanted) {
-    return (written >= 'a' && written <= 'z' ? written - 'a' + 'A' : written) == wanted;
-  });
+  return std::equal(text.begin(), text.end(), spelling.begin(),
+                    [](char written, char wanted) { return base::to_upper(written) == wanted; });
 }
 
 Result<std::vector<Token>> tokenize(std::string_view text) {

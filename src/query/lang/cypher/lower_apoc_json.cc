@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "query/lang/cypher/lower_apoc_json.h"
-
+// The argument of apoc.convert.toJson, since a function cannot read the graph.
 #include "query/datum/functions/apoc_elements.h"
+#include "query/lang/cypher/map_functions.h"
 
 namespace braid::cypher {
 namespace {

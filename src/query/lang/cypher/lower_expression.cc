@@ -3,6 +3,7 @@
 #include <limits>
 #include <utility>
 
+#include "base/util/ascii.h"
 #include "query/lang/cypher/inference.h"
 #include "query/lang/cypher/lowerer.h"
 #include "query/lang/cypher/map_functions.h"
@@ -147,7 +148,7 @@ Typed Lowerer::lower_leaf(const Term& term, const Scope& scope) {
   if (variable != nullptr) return read(*variable);
   // A variable hides these literals, so that they are not reserved words.
   using Limits = std::numeric_limits<double>;
-  const std::string word = schema::folded_name(term.name);
+  const std::string word = base::lower_case(term.name);
   if (word != "inf" && word != "infinity" && word != "nan")
     return undefined(term.name, scope, term.span);
   return {algebra::literal(

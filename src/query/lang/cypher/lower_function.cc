@@ -7,9 +7,8 @@
 
 #include "base/util/similar_name.h"
 #include "query/lang/cypher/inference.h"
-#include "query/lang/cypher/lower_apoc_json.h"
 #include "query/lang/cypher/lowerer.h"
-#include "query/lang/cypher/missing_routines.h"
+#include "query/lang/cypher/map_functions.h"
 
 namespace braid::cypher {
 namespace {

@@ -5,7 +5,6 @@
 
 #include "base/util/similar_name.h"
 #include "query/lang/cypher/lowerer.h"
-#include "query/lang/cypher/missing_routines.h"
 #include "query/plan/analysis.h"
 #include "query/plan/external_calls.h"
 

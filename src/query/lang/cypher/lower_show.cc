@@ -4,6 +4,7 @@
 #include <array>
 #include <utility>
 
+#include "base/util/ascii.h"
 #include "base/util/similar_name.h"
 #include "query/lang/cypher/lowerer.h"
 
@@ -91,7 +92,7 @@ ShownRoutines shown_functions() {
   for (const std::string_view name : Lowerer::intrinsic_function_names()) all[name] = {};
   for (const std::string_view name : kSyntaxFunctions) all[name].is_aggregate = name == "count";
   for (const std::string_view name : functions::names()) {
-    const functions::Definition& definition = *functions::find(schema::folded_name(name));
+    const functions::Definition& definition = *functions::find(base::lower_case(name));
     ShownRoutine& routine = all[name];
     routine = {true, {}, {RoutineField{"", definition.result}}, definition.aggregate != nullptr};
     for (const TypeSet types : definition.arguments)

@@ -6,7 +6,6 @@
 #include "base/util/similar_name.h"
 #include "query/lang/cypher/id_guards.h"
 #include "query/lang/cypher/inference.h"
-#include "query/lang/cypher/match_order.h"
 
 namespace braid::cypher {
 
@@ -61,7 +60,9 @@ Result<algebra::Statement> Lowerer::lower_statement(const SyntaxTree& tree) {
   }
   if (!warnings_.is_empty()) {
     statement_.warnings = [warnings = std::make_shared<const Warnings>(warnings_)](
-                              const ParameterValues& given) { return warnings->find(given); };
+                              const ParameterValues& given, std::uint32_t added_lines) {
+      return warnings->find(given, added_lines);
+    };
   }
   return std::move(statement_);
 }

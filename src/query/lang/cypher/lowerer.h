@@ -273,4 +273,11 @@ class Lowerer {
   bool is_in_aggregate_ = false;
 };
 
+/// The `plain` slots hold no node or relationship.
+void order_matches(algebra::Statement& statement, const schema::Schema& schema,
+                   const algebra::SlotSet& plain);
+
+/// The error for a routine of a library that Braid lacks; nothing for any other name.
+std::optional<Error> missing_routine(std::string_view name, bool is_procedure, SourceSpan span);
+
 }  // namespace braid::cypher

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "query/lang/cypher/match_order.h"
+// MATCH returns its rows in an order that follows from how the graph is stored. Where that order
+// could decide what a statement writes, the matches of each row are sorted by their element ids:
+// before several values for one property, before collect(), and before a MERGE, FOREACH or CALL
+// whose runs can see each other. Other writes are left as they are.
 
 #include <algorithm>
 #include <cstdint>

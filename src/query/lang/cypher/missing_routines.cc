@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "query/lang/cypher/missing_routines.h"
-
+// The error for a function or procedure of Neo4j's libraries that Braid does not have.
 #include <utility>
 
 #include "base/util/ascii.h"
+#include "base/util/references.h"
 #include "query/lang/cypher/errors.h"
+#include "query/lang/cypher/lowerer.h"
 
 namespace braid::cypher {
 
@@ -13,12 +14,12 @@ std::optional<Error> missing_routine(std::string_view name, bool is_procedure, S
       {"apoc.periodic.", "use CALL { } IN TRANSACTIONS"},
       {"apoc.cypher.", "write the statement inside CALL { }"},
       {"apoc.do.", "use WHEN inside CALL { }"},
-      {"apoc.load.", "use LOAD CSV or `braid load`"},
-      {"apoc.export.", "use `braid export`"},
+      {"apoc.load.", "use LOAD CSV or `<@load>`"_refs},
+      {"apoc.export.", "use `<@export>`"_refs},
       {"apoc.", "SHOW PROCEDURES and SHOW FUNCTIONS list the APOC routines that Braid has"},
       {"gds.", "SHOW PROCEDURES lists the graph algorithms that Braid has"},
       {"uuid.", "use randomUUID(), which returns a String"}};
-  const std::string path = net::lower_case(name) + '.';
+  const std::string path = base::lower_case(name) + '.';
   for (const auto& [prefix, remedy] : kRemedies) {
     if (!path.starts_with(prefix)) continue;
     return unsupported((is_procedure ? "the procedure " : "the function ") + cited(name), remedy,

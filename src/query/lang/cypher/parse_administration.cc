@@ -4,15 +4,17 @@
 #include <string>
 #include <utility>
 
+#include "base/util/references.h"
 #include "query/lang/cypher/parser.h"
 
 namespace braid::cypher {
 
 void Parser::reject_administration() {
   constexpr std::string_view kGraphs =
-      "create a graph with `braid init`, and give it to `braid serve`";
+      "create a graph with `<@init>`, and give it to `<@serve>`"_refs;
   constexpr std::string_view kAccess = "use the identities and the policy of the server";
-  constexpr std::string_view kServer = "use the options, the log and the metrics of `braid serve`";
+  constexpr std::string_view kServer =
+      "use the options, the log and the metrics of `<@serve>`"_refs;
   std::string_view remedy;
   std::size_t last = 0;
   if (at_any({"GRANT", "DENY", "REVOKE"})) {

@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/util/ascii.h"
 #include "query/lang/cypher/parser.h"
 #include "storage/schema/schema.h"
 
@@ -96,7 +97,7 @@ Term& Parser::parse_infix(const Term* left, Precedence level) {
     case Precedence::conjunction: kind = Term::Kind::all_of; break;
     case Precedence::comparison: break;
     default: {
-      std::string name = schema::folded_name(take().text);
+      std::string name = base::lower_case(take().text);
       return start_term(Term::Kind::call, {left, parse_expression(level)}, std::move(name));
     }
   }
@@ -122,7 +123,7 @@ Term& Parser::parse_predicate(const Term* left) {
   if (word.is("IN")) return start_term(Term::Kind::in_list, std::move(operands));
   if (word.is("STARTS")) return start_term(Term::Kind::starts_with, std::move(operands));
   return start_term(Term::Kind::call, std::move(operands),
-                    word.is("ENDS") ? "ends with" : schema::folded_name(word.text));
+                    word.is("ENDS") ? "ends with" : base::lower_case(word.text));
 }
 
 Term& Parser::parse_test(const Term* subject) {

@@ -2,6 +2,7 @@
 // Function calls, including those whose arguments have a syntax of their own.
 #include <utility>
 
+#include "base/util/ascii.h"
 #include "query/datum/functions/library.h"
 #include "query/lang/cypher/parser.h"
 #include "storage/schema/schema.h"
@@ -19,7 +20,7 @@ bool is_aggregate_name(std::string_view name) {
 const Term* Parser::parse_function() {
   const SourceSpan start = peek().span;
   const std::string written = parse_qualified_name();
-  Term& term = start_term(Term::Kind::call, {}, schema::folded_name(written));
+  Term& term = start_term(Term::Kind::call, {}, base::lower_case(written));
   const std::string& name = term.name;
   // The error for a missing library function cites it as it was written.
   if ((name.starts_with("apoc.") || name.starts_with("gds.")) && functions::find(name) == nullptr)

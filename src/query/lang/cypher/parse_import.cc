@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 // LOAD CSV and IN TRANSACTIONS.
-#include <utility>
 
 #include "query/lang/cypher/parser.h"
 #include "query/plan/external_calls.h"

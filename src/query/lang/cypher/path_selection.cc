@@ -76,7 +76,7 @@ algebra::EdgePattern PendingMatch::join_segments() {
       match.nodes.push_back(std::move(node));
     } else if (!node.labels.empty()) {
       match.conditions.insert(match.conditions.begin(),
-                              has_all_labels(node.slot, std::move(node.labels)));
+                              algebra::has_labels(node.slot, std::move(node.labels)));
     }
   }
   for (PathSlots& each : paths) {

@@ -3,7 +3,6 @@
 
 #include <algorithm>
 #include <functional>
-#include <memory>
 #include <utility>
 
 #include "query/lang/cypher/schema_names.h"
@@ -20,24 +19,16 @@ using PatternKernel = std::function<Result<Datum>(const Datum&, const Datum&)>;
 
 Expression pattern_call(std::string name, bool can_fail, Expression argument,
                         PatternKernel kernel) {
-  auto apply = [of_row = std::move(kernel)](std::span<const datum::ColumnPointer> arguments,
-                                            std::size_t rows,
-                                            datum::CallContext& context) -> Result<datum::Column> {
-    datum::Column out;
-    for (std::size_t row = 0; row < rows; ++row) {
-      const Datum first = (*arguments.front())[row];
-      const Datum last = (*arguments.back())[row];
-      BRAID_TRY(context.budget.step((first.total_bytes() + last.total_bytes()) / sizeof(Datum)));
-      BRAID_ASSIGN(Datum value, of_row(first, last));
-      BRAID_TRY(value.charge(context.budget));
-      out.push_back(std::move(value));
-    }
-    return out;
+  auto compute = [of_row = std::move(kernel)](datum::Arguments arguments, std::size_t row,
+                                              datum::Budget& budget) -> Result<Datum> {
+    const Datum first = (*arguments.front())[row];
+    const Datum last = (*arguments.back())[row];
+    BRAID_TRY(budget.step((first.total_bytes() + last.total_bytes()) / sizeof(Datum)));
+    return of_row(first, last);
   };
   Expression out = algebra::unary(Expression::Kind::call, std::move(argument));
   out.span = out.operands.front().span;
-  out.function = std::make_shared<datum::Function>(
-      datum::Function{.name = std::move(name), .apply = std::move(apply), .can_fail = can_fail});
+  out.function = datum::function_by_row(std::move(name), can_fail, std::move(compute));
   return out;
 }
 
@@ -47,9 +38,9 @@ Result<Datum> checked_label_names(const Datum& value, const Datum& /*same*/) {
     if (!name.is(datum::Type::string))
       return datum::wrong_type("a dynamic label or type", "a String or a List of Strings", name);
     if (name.text().empty() || name.text().find('\0') != std::string_view::npos) {
-      return datum::fault("ArgumentError", "InvalidArgumentValue",
-                          "a dynamic label or type cannot be empty or contain U+0000; filter such "
-                          "values out first");
+      return datum::invalid_argument(
+          "a dynamic label or type cannot be empty or contain U+0000; filter such "
+          "values out first");
     }
   }
   return names;

@@ -32,12 +32,6 @@ void rename_slots(Expression& value, const std::map<Slot, Slot>& names) {
 
 }  // namespace
 
-Expression has_all_labels(Slot element, std::vector<std::string> labels) {
-  Expression out = algebra::unary(Expression::Kind::has_labels, algebra::slot_value(element));
-  out.names = std::move(labels);
-  return out;
-}
-
 Expression for_each_element(Expression list, Slot element, Expression condition) {
   Expression out =
       algebra::binary(Expression::Kind::for_all, std::move(list), std::move(condition));

@@ -12,7 +12,6 @@
 
 namespace braid::cypher {
 
-Expression has_all_labels(Slot element, std::vector<std::string> labels);
 Expression for_each_element(Expression list, Slot element, Expression condition);
 /// The path that one edge pattern matches.
 Expression path_value(const algebra::EdgePattern& edge);

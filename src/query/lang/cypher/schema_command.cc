@@ -8,6 +8,7 @@
 
 #include <fmt/format.h>
 
+#include "base/util/ascii.h"
 #include "base/value/convert.h"
 #include "query/lang/cypher/parser.h"
 #include "storage/schema/named_rules.h"
@@ -53,7 +54,7 @@ Status set_dimensions(const Value& value, schema::NamedDeclaration& index) {
 Status set_similarity(const Value& value, schema::NamedDeclaration& index) {
   constexpr std::string_view kName = "`vector.similarity_function`";
   BRAID_ASSIGN(const std::string given, text_setting(value, kName));
-  const std::string name = schema::folded_name(given);
+  const std::string name = base::lower_case(given);
   if (name != "cosine" && name != "euclidean")
     return wrong_setting(kName, "'cosine' or 'euclidean'");
   index.metric = name == "cosine" ? schema::Metric::cosine : schema::Metric::l2;
@@ -66,7 +67,7 @@ Status set_index_setting(const std::string& name, const Value& value,
   constexpr std::array<std::string_view, 5> kIgnored = {
       "spatial.", "fulltext.eventually_consistent", "vector.hnsw.", "vector.quantization.",
       "vector.default_search_expansion_factor"};
-  const std::string key = schema::folded_name(name);
+  const std::string key = base::lower_case(name);
   if (index.kind == schema::NamedDeclaration::Kind::vector) {
     if (key == "vector.dimensions") return set_dimensions(value, index);
     if (key == "vector.similarity_function") return set_similarity(value, index);
@@ -97,7 +98,7 @@ Status set_index_options(const Value& options, schema::NamedDeclaration& index) 
   const auto* const map = options.as<Value::Object>();
   if (map == nullptr) return wrong_setting("OPTIONS", "a map");
   for (std::size_t i = 0; i < map->names.size(); ++i) {
-    const std::string key = schema::folded_name(map->names[i]);
+    const std::string key = base::lower_case(map->names[i]);
     if (key == "indexconfig") {
       BRAID_TRY(set_index_settings(map->values[i], "", index));
     } else if (key != "indexprovider") {

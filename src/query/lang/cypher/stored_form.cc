@@ -113,22 +113,13 @@ algebra::Expression Conversion::of(algebra::Expression value) const {
     value.value = of(value.value);
     return value;
   }
-  const auto apply = [conversion = *this](std::span<const datum::ColumnPointer> arguments,
-                                          std::size_t rows,
-                                          datum::CallContext& context) -> Result<datum::Column> {
-    datum::Column column;
-    for (std::size_t row = 0; row < rows; ++row) {
-      datum::Datum stored = conversion.of((*arguments[0])[row]);
-      BRAID_TRY(stored.charge(context.budget));
-      column.push_back(std::move(stored));
-    }
-    return column;
+  const auto compute = [conversion = *this](datum::Arguments arguments, std::size_t row,
+                                            datum::Budget&) {
+    return conversion.of((*arguments[0])[row]);
   };
   algebra::Expression out = algebra::unary(algebra::Expression::Kind::call, std::move(value));
-  out.function = std::make_shared<datum::Function>(
-      datum::Function{.name = spellings != nullptr ? "declared_name" : std::string(name_of(*kind)),
-                      .apply = apply,
-                      .can_fail = false});
+  out.function = datum::function_by_row(
+      spellings != nullptr ? "declared_name" : std::string(name_of(*kind)), false, compute);
   return out;
 }
 

@@ -97,11 +97,10 @@ Problem parameter_problem(const Expectation& expectation, const Value& value,
 }
 
 void add_warning(const Problem& problem, SourceSpan span, std::string_view about,
-                 std::vector<std::string>& out) {
+                 std::vector<Warning>& out) {
   if (!problem || out.size() >= kWarningsMax) return;
-  std::string text =
-      fmt::format("line {}, column {}{}: {}", span.line, span.column, about, *problem);
-  if (std::ranges::find(out, text) == out.end()) out.push_back(std::move(text));
+  Warning warning{span.line, span.column, std::string(about), *problem};
+  if (std::ranges::find(out, warning) == out.end()) out.push_back(std::move(warning));
 }
 
 }  // namespace
@@ -112,32 +111,39 @@ void Warnings::check(const Expectation& expectation, const StaticType& type) {
   const TypeSet wanted = are_lists ? beside.known_elements() : beside.known();
   const TypeSet converted =
       (wanted & kInstant) == 0 ? 0 : kInstant | (expectation.conversion.reads_text ? kString : 0);
-  add_certain(type_problem(wanted, are_lists ? type.known_elements() : type.known(), converted),
-              expectation.span);
+  add_warning(type_problem(wanted, are_lists ? type.known_elements() : type.known(), converted),
+              expectation.span, "", certain_);
 }
 
 void Warnings::check(const Expectation& expectation, const datum::Datum& literal) {
-  add_certain(value_problem(expectation, literal), expectation.span);
+  add_warning(value_problem(expectation, literal), expectation.span, "", certain_);
 }
 
-void Warnings::add_certain(const Problem& problem, SourceSpan span) {
-  add_warning(problem, span, "", certain_);
-  if (problem && problems_.size() < certain_.size()) problems_.push_back(*problem);
+std::vector<std::string> Warnings::problems() const {
+  std::vector<std::string> out(certain_.size());
+  std::ranges::transform(certain_, out.begin(), &Warning::problem);
+  return out;
 }
 
 void Warnings::check_later(Expectation expectation, std::shared_ptr<const ParameterPart> source) {
   later_.emplace_back(std::move(expectation), std::move(source));
 }
 
-std::vector<std::string> Warnings::find(const ParameterValues& given) const {
-  std::vector<std::string> out = certain_;
+std::vector<std::string> Warnings::find(const ParameterValues& given,
+                                        std::uint32_t added_lines) const {
+  std::vector<Warning> out = certain_;
   for (const auto& [expectation, source] : later_) {
     const auto found = given.find(source->name);
     if (found == given.end()) continue;
     if (const Problem problem = parameter_problem(expectation, found->second, source->steps))
       add_warning(problem, expectation.span, ", $" + source->name, out);
   }
-  return out;
+  std::vector<std::string> texts;
+  texts.reserve(out.size());
+  for (const auto& [line, column, about, text] : out)
+    texts.push_back(
+        fmt::format("line {}, column {}{}: {}", line - added_lines, column, about, text));
+  return texts;
 }
 
 }  // namespace braid::cypher

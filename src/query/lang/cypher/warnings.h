@@ -7,7 +7,6 @@
 #include <functional>
 #include <map>
 #include <memory>
-#include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -34,6 +33,15 @@ struct Expectation {
   bool needs_part_of_word = false;
 };
 
+struct Warning {
+  std::uint32_t line = 1;
+  std::uint32_t column = 1;
+  /// Follows the position, and names the parameter if one is at fault.
+  std::string about;
+  std::string problem;
+  friend bool operator==(const Warning&, const Warning&) = default;
+};
+
 class Warnings {
  public:
   /// For an operand of which only the type is known.
@@ -43,15 +51,12 @@ class Warnings {
   void check_later(Expectation expectation, std::shared_ptr<const ParameterPart> source);
 
   bool is_empty() const { return certain_.empty() && later_.empty(); }
-  std::vector<std::string> find(const ParameterValues& given) const;
+  std::vector<std::string> find(const ParameterValues& given, std::uint32_t added_lines) const;
   /// The warnings that depend on no parameter, without their positions.
-  const std::vector<std::string>& problems() const { return problems_; }
+  std::vector<std::string> problems() const;
 
  private:
-  void add_certain(const std::optional<std::string>& problem, SourceSpan span);
-
-  std::vector<std::string> certain_;
-  std::vector<std::string> problems_;
+  std::vector<Warning> certain_;
   std::vector<std::pair<Expectation, std::shared_ptr<const ParameterPart>>> later_;
 };
 

@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // Which procedures write. Interfaces route a statement by this before they have a schema.
-// Layer: cypher. Threads: pure functions.
+// Layer: cypher. Threads: any.
 #pragma once
 
 #include <algorithm>
+#include <atomic>
 #include <string_view>
 
 namespace braid::cypher {
@@ -15,13 +16,15 @@ inline bool is_writing_procedure(std::string_view name) {
 
 /// A command changes no rows of its statement, but makes a commit of its own.
 inline constexpr std::string_view kCommandProcedures[] = {
-    "apoc.schema.assert",          "braid.branch.create",   "braid.branch.delete",
-    "braid.branch.merge",          "braid.request.open",    "braid.request.comment",
-    "braid.request.deleteComment", "braid.request.approve", "braid.request.reject",
-    "braid.request.withdraw",      "braid.request.merge",   "braid.request.close",
+    "apoc.schema.assert", "braid.branch.create", "braid.branch.delete", "braid.branch.merge",
     "apoc.periodic.iterate"};
 
+/// Knows the other commands in `braid.*`. The layer that defines them sets it at startup.
+inline std::atomic<bool (*)(std::string_view)> is_added_command{nullptr};
+
 inline bool is_command_procedure(std::string_view name) {
+  const auto is_added = is_added_command.load();
+  if (is_added != nullptr && name.starts_with("braid.") && is_added(name)) return true;
   return std::ranges::count(kCommandProcedures, name) > 0;
 }
 

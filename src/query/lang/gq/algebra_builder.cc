@@ -108,8 +108,7 @@ void AlgebraBuilder::add_node(std::size_t variable, algebra::Match& match) {
   algebra::Expression& any = match.conditions.emplace_back();
   any.kind = AlgebraKind::any_of;
   for (const TableId table : tables) {
-    any.operands.push_back(algebra::unary(AlgebraKind::has_labels, algebra::slot_value(node.slot)));
-    any.operands.back().names = {schema_.node_type(table)->name};
+    any.operands.push_back(algebra::has_labels(node.slot, {schema_.node_type(table)->name}));
   }
 }
 

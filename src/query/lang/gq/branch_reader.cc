@@ -4,6 +4,7 @@
 #include <array>
 #include <string>
 
+#include "base/util/references.h"
 #include "query/lang/gq/expression_lowerer.h"
 
 namespace braid::gq {
@@ -80,7 +81,7 @@ Status refuse_other_statement(const TokenCursor& cursor) {
       {"as", "unattached", "proposals", kUseBranch},
       {"commit", "publish", "proposals", kUseBranch},
       {"commit", "drop", "proposals", kUseBranch},
-      {"load", "csv", "load csv", "convert the rows to JSON Lines, and use braid load"},
+      {"load", "csv", "load csv", "convert the rows to JSON Lines, and use <@load>"_refs},
       {"set", nullptr, "settings", kUseOptions},
       {"reset", nullptr, "settings", kUseOptions},
       {"show", "all", "settings", kUseOptions},

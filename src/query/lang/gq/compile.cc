@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include "base/util/references.h"
 #include "base/util/similar_name.h"
 #include "query/lang/gq/mutation_lowerer.h"
 #include "query/lang/gq/read_lowerer.h"
@@ -46,7 +47,7 @@ Result<const syntax::Query*> query_named(const syntax::Document& document, std::
 Result<Compiled> compile(const syntax::Query& query, const schema::Schema& schema) {
   if (schema.is_schemaless()) {
     return unsupported(".gq queries on a schemaless graph", query.name.span)
-        .with("remedy", "use Cypher: --lang cypher, or Language::kCypher in the C++ API");
+        .with("remedy", "use Cypher: <lang cypher>, or Language::kCypher in the C++ API"_refs);
   }
   const bool is_mutation = !std::holds_alternative<syntax::Read>(query.body);
   BRAID_ASSIGN(const ParameterTable parameters,

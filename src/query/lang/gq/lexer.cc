@@ -5,6 +5,7 @@
 
 #include <fmt/format.h>
 
+#include "base/util/ascii.h"
 #include "base/util/assert.h"
 #include "base/util/line_ends.h"
 #include "base/util/utf8.h"
@@ -26,10 +27,7 @@ constexpr Symbol kSymbols[] = {
 constexpr std::string_view kByteOrderMark = "\xEF\xBB\xBF";
 constexpr std::size_t kUnicodeEscapeDigits = 4;
 
-bool is_digit(char c) { return c >= '0' && c <= '9'; }
-bool is_upper(char c) { return c >= 'A' && c <= 'Z'; }
-bool is_identifier_start(char c) { return (c >= 'a' && c <= 'z') || c == '_'; }
-bool is_word(char c) { return is_upper(c) || is_identifier_start(c) || is_digit(c); }
+bool is_identifier_start(char c) { return base::is_lower(c) || c == '_'; }
 bool is_high_surrogate(char32_t unit) { return unit >= 0xD800 && unit <= 0xDBFF; }
 bool is_low_surrogate(char32_t unit) { return unit >= 0xDC00 && unit <= 0xDFFF; }
 
@@ -52,20 +50,8 @@ char short_escape(char c) {
 char32_t unicode_escape(std::string_view rest) {
   constexpr char32_t kNone = 0x10000;
   if (rest.size() < 2 + kUnicodeEscapeDigits || rest[0] != '\\' || rest[1] != 'u') return kNone;
-  char32_t unit = 0;
-  for (const char c : rest.substr(2, kUnicodeEscapeDigits)) {
-    unit <<= 4U;
-    if (is_digit(c)) {
-      unit |= static_cast<char32_t>(c - '0');
-    } else if (c >= 'a' && c <= 'f') {
-      unit |= static_cast<char32_t>(c - 'a' + 10);
-    } else if (c >= 'A' && c <= 'F') {
-      unit |= static_cast<char32_t>(c - 'A' + 10);
-    } else {
-      return kNone;
-    }
-  }
-  return unit;
+  return base::parse_number<std::uint32_t>(rest.substr(2, kUnicodeEscapeDigits), 16)
+      .value_or(kNone);
 }
 
 /// The escape at the start of `rest`: its code point, and its length in bytes; size 0 if it is
@@ -109,7 +95,7 @@ class Lexer {
   /// Moves over one code point of any kind; refuses what is not UTF-8.
   Status advance();
   void skip_word() {
-    while (is_word(at(0))) skip(1);
+    while (base::is_word_byte(at(0))) skip(1);
   }
   SourceSpan from(const SourceSpan& start) const {
     SourceSpan span = start;
@@ -206,11 +192,11 @@ Status Lexer::skip_comment() {
 
 Result<TokenKind> Lexer::cut() {
   const char c = at(0);
-  if (is_identifier_start(c) || is_upper(c)) {
+  if (is_identifier_start(c) || base::is_upper(c)) {
     skip_word();
-    return is_upper(c) ? TokenKind::type_name : TokenKind::identifier;
+    return base::is_upper(c) ? TokenKind::type_name : TokenKind::identifier;
   }
-  if (is_digit(c)) return cut_number();
+  if (base::is_digit(c)) return cut_number();
   if (c == '"') return cut_string();
   if (c == '$') return cut_variable();
   return cut_symbol();
@@ -219,22 +205,22 @@ Result<TokenKind> Lexer::cut() {
 Result<TokenKind> Lexer::cut_number() {
   const SourceSpan start = here_;
   const auto skip_digits = [this] {
-    while (is_digit(at(0))) skip(1);
+    while (base::is_digit(at(0))) skip(1);
   };
   TokenKind kind = TokenKind::integer;
   skip_digits();
-  if (at(0) == '.' && is_digit(at(1))) {
+  if (at(0) == '.' && base::is_digit(at(1))) {
     kind = TokenKind::floating;
     skip(1);
     skip_digits();
   }
   const bool is_signed = at(1) == '+' || at(1) == '-';
-  if ((at(0) == 'e' || at(0) == 'E') && is_digit(at(is_signed ? 2 : 1))) {
+  if ((at(0) == 'e' || at(0) == 'E') && base::is_digit(at(is_signed ? 2 : 1))) {
     kind = TokenKind::floating;
     skip(is_signed ? 2 : 1);
     skip_digits();
   }
-  if (is_word(at(0))) {
+  if (base::is_word_byte(at(0))) {
     skip_word();
     return fault(start, "a number ends before a letter; write 12, 1.5 or 1.5e3");
   }

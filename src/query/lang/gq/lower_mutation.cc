@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Lowers the statements of a mutation to writes on single tables.
 #include <algorithm>
-#include <cstdint>
 #include <string>
 #include <utility>
 

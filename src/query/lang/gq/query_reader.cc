@@ -280,7 +280,6 @@ Result<syntax::Projection> QueryReader::projection() {
   BRAID_ASSIGN(out.value, expression(1));
   const SourceSpan written = joined(start, cursor_.last().span);
   if (cursor_.take_word_if("as")) {
-    out.has_alias = true;
     BRAID_ASSIGN(out.name, cursor_.expect_name(TokenKind::identifier, "the column's name"));
     return out;
   }

@@ -124,7 +124,6 @@ struct Projection {
   Expression value;
   /// The alias, or what the column is called without one.
   Name name;
-  bool has_alias = false;
 };
 
 struct Order {

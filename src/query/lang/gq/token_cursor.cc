@@ -2,9 +2,10 @@
 #include "query/lang/gq/token_cursor.h"
 
 #include <algorithm>
-#include <cctype>
 
 #include <fmt/format.h>
+
+#include "base/util/ascii.h"
 
 namespace braid::gq {
 
@@ -17,9 +18,7 @@ SourceSpan joined(const SourceSpan& first, const SourceSpan& last) {
 std::string with_first_letter_of(TokenKind kind, std::string_view name) {
   std::string out(name);
   if (out.empty()) return out;
-  const auto first = static_cast<unsigned char>(out.front());
-  out.front() =
-      static_cast<char>(kind == TokenKind::type_name ? std::toupper(first) : std::tolower(first));
+  out[0] = kind == TokenKind::type_name ? base::to_upper(out[0]) : base::to_lower(out[0]);
   return out;
 }
 

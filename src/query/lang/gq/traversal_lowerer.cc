@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The part of PatternLowerer that resolves traversals: their edge tables, their direction and the
 // types of their ends.
-#include <algorithm>
 #include <limits>
 #include <utility>
 

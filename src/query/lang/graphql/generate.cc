@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include "base/util/ascii.h"
 #include "query/lang/graphql/lexer.h"
 #include "query/lang/graphql/type_system.h"
 #include "storage/schema/schema.h"
@@ -19,13 +20,13 @@ constexpr const char* kSameJson =
     "COUNT {{ UNWIND [{0}, {1}] AS side RETURN DISTINCT side }} = 1 END)";
 
 std::string legal_name(std::string name) {
-  for (char& c : name) c = is_name_part(c) ? c : '_';
-  const bool needs_prefix = name.empty() || name.starts_with("__") || is_digit(name[0]);
+  for (char& c : name) c = base::is_word_byte(c) ? c : '_';
+  const bool needs_prefix = name.empty() || name.starts_with("__") || base::is_digit(name[0]);
   return needs_prefix ? fmt::format("x{}", name) : name;
 }
 
 std::string lower_first(std::string name) {
-  if (name[0] >= 'A' && name[0] <= 'Z') name[0] = static_cast<char>(name[0] - 'A' + 'a');
+  name[0] = base::to_lower(name[0]);
   return name;
 }
 

@@ -2,21 +2,15 @@
 #include "query/lang/graphql/lexer.h"
 
 #include <algorithm>
-#include <charconv>
 #include <utility>
 
+#include "base/util/ascii.h"
 #include "base/util/utf8.h"
 
 namespace braid::graphql {
 namespace {
 
 constexpr std::string_view kBlockQuote = R"(""")";
-
-template <class Number, class... Base>
-bool read_whole(std::string_view text, Number& out, Base... base) {
-  const auto read = std::from_chars(text.data(), text.data() + text.size(), out, base...);
-  return read.ec == std::errc() && read.ptr == text.data() + text.size();
-}
 
 /// Removes the common indentation, and the blank lines at both ends.
 std::string dedent(std::string_view text) {
@@ -59,12 +53,12 @@ class Lexer {
     Token token;
     token.span = at_;
     if (is_end()) return token;
-    if (peek() == '"' || peek() == '-' || is_digit(peek())) {
+    if (peek() == '"' || peek() == '-' || base::is_digit(peek())) {
       token.kind = Token::Kind::kScalar;
       BRAID_ASSIGN(token.value, take(kBlockQuote) ? block() : take("\"") ? quoted() : number());
-    } else if (is_name_part(peek())) {
+    } else if (base::is_word_byte(peek())) {
       token.kind = Token::Kind::kName;
-      while (is_name_part(peek())) advance(1);
+      while (base::is_word_byte(peek())) advance(1);
     } else if (take("...") || take_any("!$&():=@[]{|}")) {
       token.kind = Token::Kind::kPunctuator;
     } else {
@@ -118,8 +112,8 @@ class Lexer {
   }
 
   Status digits() {
-    if (!is_digit(peek())) return error("expected a digit");
-    while (is_digit(peek())) advance(1);
+    if (!base::is_digit(peek())) return error("expected a digit");
+    while (base::is_digit(peek())) advance(1);
     return Unit{};
   }
 
@@ -132,21 +126,20 @@ class Lexer {
       take_any("+-");
       BRAID_TRY(digits());
     }
-    if (is_name_part(peek()) || peek() == '.') return error("unexpected character in a number");
+    if (base::is_word_byte(peek()) || peek() == '.')
+      return error("unexpected character in a number");
     const std::string_view written = text_.substr(start, at_.byte - start);
     if (Value whole = parse_integer(written); !whole.is_null()) return whole;
-    double real = 0;
-    if (!read_whole(written, real)) return error("the number is out of range");
-    return Value(real);
+    if (const auto real = base::parse_number<double>(written)) return Value(*real);
+    return error("the number is out of range");
   }
 
   Result<std::uint32_t> code_unit() {
     const std::string_view hex = text_.substr(at_.byte, 4);
-    std::uint32_t unit = 0;
-    if (hex.size() < 4 || !read_whole(hex, unit, 16))
-      return error("expected four hexadecimal digits");
+    const auto unit = base::parse_number<std::uint32_t>(hex, 16);
+    if (hex.size() < 4 || !unit) return error("expected four hexadecimal digits");
     advance(4);
-    return unit;
+    return *unit;
   }
 
   Status escape(std::string& out) {
@@ -204,8 +197,8 @@ class Lexer {
 }  // namespace
 
 Value parse_integer(std::string_view text) {
-  if (std::int64_t small = 0; read_whole(text, small)) return small;
-  if (std::uint64_t large = 0; read_whole(text, large)) return large;
+  if (const auto small = base::parse_number<std::int64_t>(text)) return *small;
+  if (const auto large = base::parse_number<std::uint64_t>(text)) return *large;
   return {};
 }
 

@@ -16,11 +16,6 @@ struct Token {
   SourceSpan span;
 };
 
-constexpr bool is_digit(char c) { return c >= '0' && c <= '9'; }
-constexpr bool is_name_part(char c) {
-  return is_digit(c) || c == '_' || (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z');
-}
-
 /// An int64_t if it fits, otherwise a uint64_t, otherwise null.
 Value parse_integer(std::string_view text);
 /// The last token is kEnd. Brackets nest at most kNestingMax deep.

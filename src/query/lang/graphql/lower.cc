@@ -322,8 +322,7 @@ class Lowerer {
     for (std::size_t i = 0; i < given.names.size(); ++i) {
       const Field& field = *find(input.fields, given.names[i]);
       if (field.role != Role::kProperty) continue;
-      out.names.push_back(field.stored);
-      out.values.push_back(given.values[i]);
+      columnar::append_field(out, field.stored, given.values[i]);
     }
     return out;
   }

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "base/temporal/calendar.h"
+#include "base/util/ascii.h"
 #include "base/util/utf8.h"
 #include "query/lang/sparql/rdf/naming.h"
 
@@ -13,9 +14,7 @@ namespace braid::sparql {
 namespace {
 
 bool is_among(char c, std::string_view set) { return set.find(c) != std::string_view::npos; }
-bool is_digit(char c) { return c >= '0' && c <= '9'; }
-bool is_hex(char c) { return is_digit(c) || is_among(c, "abcdefABCDEF"); }
-bool is_letter(char c) { return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z'); }
+bool is_hex(char c) { return base::hex_digit(c) >= 0; }
 bool ends_iri(char c) { return static_cast<unsigned char>(c) <= ' ' || is_among(c, "<>\"{}|^`"); }
 
 bool starts_name(char32_t c) {
@@ -108,7 +107,8 @@ Token::Kind Lexer::scan() {
     return kString;
   }
   const std::size_t sign = is_among(c, "+-") ? 1 : 0;
-  if (is_digit(peek(sign)) || (peek(sign) == '.' && is_digit(peek(sign + 1)))) return scan_number();
+  if (base::is_digit(peek(sign)) || (peek(sign) == '.' && base::is_digit(peek(sign + 1))))
+    return scan_number();
   if (c == ':' || (c != '_' && starts_name(base::decode_utf8(text_.substr(at_)).value)))
     return scan_word();
   ++at_;
@@ -121,7 +121,7 @@ Token::Kind Lexer::scan() {
     if (token_.text.empty()) fail("expected a blank node label after _:");
     return kBlank;
   } else if (c == '@') {
-    while (is_letter(peek()) || is_digit(peek()) || peek() == '-') token_.text += text_[at_++];
+    while (base::is_alphanumeric(peek()) || peek() == '-') token_.text += text_[at_++];
     if (!rdf::is_valid_language(token_.text)) fail("expected a language tag such as @en or @en-GB");
     return kLanguage;
   }
@@ -144,9 +144,7 @@ Token::Kind Lexer::scan_word() {
   token_.text.resize(std::min(token_.text.find_first_of(".-"), token_.text.size()));
   at_ = token_.begin + token_.text.size();
   if (token_.text == "a") return Token::Kind::kSymbol;
-  for (char& c : token_.text) {
-    if (c >= 'a' && c <= 'z') c = static_cast<char>(c - 'a' + 'A');
-  }
+  token_.text = base::upper_case(token_.text);
   return Token::Kind::kSymbol;
 }
 
@@ -174,15 +172,15 @@ void Lexer::scan_name(Name name) {
 Token::Kind Lexer::scan_number() {
   const auto digits_after = [&](std::size_t skipped) {
     at_ += skipped;
-    while (is_digit(peek())) ++at_;
+    while (base::is_digit(peek())) ++at_;
   };
   const auto has_exponent = [&](std::size_t ahead) {
     return is_among(peek(ahead), "eE") &&
-           is_digit(peek(ahead + (is_among(peek(ahead + 1), "+-") ? 2 : 1)));
+           base::is_digit(peek(ahead + (is_among(peek(ahead + 1), "+-") ? 2 : 1)));
   };
   Token::Kind kind = Token::Kind::kInteger;
   digits_after(is_among(peek(), "+-") ? 1 : 0);
-  if (peek() == '.' && (is_digit(peek(1)) || has_exponent(1))) {
+  if (peek() == '.' && (base::is_digit(peek(1)) || has_exponent(1))) {
     kind = Token::Kind::kDecimal;
     digits_after(1);
   }

@@ -78,7 +78,7 @@ Node Parser::term() {
   if (at(kInteger)) return constant(xsd_literal(take(), "integer"));
   if (at(kDecimal)) return constant(xsd_literal(take(), "decimal"));
   if (at(kDouble)) return constant(xsd_literal(take(), "double"));
-  if (at("TRUE") || at("FALSE")) return constant(xsd_literal(net::lower_case(take()), "boolean"));
+  if (at("TRUE") || at("FALSE")) return constant(xsd_literal(base::lower_case(take()), "boolean"));
   if (!at(kString)) fail_expected("a variable, an IRI or a literal");
   std::string text = take();
   if (accept("^^")) return constant(typed_literal(std::move(text), iri()));

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 #include <algorithm>
-#include <charconv>
 #include <utility>
 
 #include <fmt/format.h>
 
+#include "base/util/ascii.h"
 #include "query/lang/sparql/parser.h"
 #include "query/lang/sparql/rdf/naming.h"
 
@@ -255,10 +255,7 @@ void Parser::modifiers(Query& query) {
 
 std::uint64_t Parser::row_count() {
   if (!at(Token::Kind::kInteger) || token().text[0] < '0') fail_expected("an unsigned integer");
-  const std::string digits = take();
-  std::uint64_t count = UINT64_MAX;
-  std::from_chars(digits.data(), digits.data() + digits.size(), count);
-  return count;
+  return base::parse_number<std::uint64_t>(take()).value_or(UINT64_MAX);
 }
 
 void Parser::graph_operation() {

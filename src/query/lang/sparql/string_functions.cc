@@ -10,6 +10,7 @@
 
 #include "base/regex/regex.h"
 #include "base/util/ascii.h"
+#include "base/util/percent.h"
 #include "base/util/utf8.h"
 #include "query/lang/sparql/functions.h"
 
@@ -59,7 +60,7 @@ Value call_case(const Call& call) {
 
 Value call_search(const Call& call) {
   if (call[1].type == Type::kLangString &&
-      net::lower_case(call[0].term().language) != net::lower_case(call[1].term().language))
+      base::lower_case(call[0].term().language) != base::lower_case(call[1].term().language))
     return {};
   const std::string& text = call[0].text();
   const std::string& part = call[1].text();
@@ -77,16 +78,7 @@ Value call_search(const Call& call) {
 
 Value call_encode(const Call& call) {
   if (!has_room(call, 3 * call[0].text().size())) return {};
-  std::string out;
-  for (const char c : call[0].text()) {
-    if ((c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '-' ||
-        c == '_' || c == '.' || c == '~') {
-      out += c;
-    } else {
-      out += fmt::format("%{:02X}", static_cast<unsigned char>(c));
-    }
-  }
-  return Value::string(std::move(out));
+  return Value::string(base::percent_encode(call[0].text()));
 }
 
 Value call_concat(const Call& call) {
@@ -95,7 +87,7 @@ Value call_concat(const Call& call) {
   for (const Value& part : call.arguments) {
     if (!has_room(call, out.size() + part.text().size())) return {};
     out += part.text();
-    if (net::lower_case(part.term().language) != net::lower_case(language)) language.clear();
+    if (base::lower_case(part.term().language) != base::lower_case(language)) language.clear();
   }
   return Value::string(std::move(out), std::move(language));
 }
@@ -103,7 +95,7 @@ Value call_concat(const Call& call) {
 Value call_langmatches(const Call& call) {
   if (call[1].text() == "*") return Value::boolean(!call[0].text().empty());
   return Value::boolean(
-      net::lower_case(call[0].text() + '-').starts_with(net::lower_case(call[1].text() + '-')));
+      base::lower_case(call[0].text() + '-').starts_with(base::lower_case(call[1].text() + '-')));
 }
 
 Value call_digest(const Call& call) {

@@ -2,6 +2,7 @@
 // Update operations. Each reads all that it needs before it changes the store.
 #include <fmt/format.h>
 
+#include "base/util/references.h"
 #include "query/lang/sparql/executor.h"
 #include "query/lang/sparql/sparql.h"
 
@@ -75,7 +76,7 @@ class Updater {
     };
     Status read =
         Error(ErrorCode::denied,
-              "LOAD is disabled because no remote host is allowed; use `braid load` for files");
+              "LOAD is disabled because no remote host is allowed; use `<@load>` for files"_refs);
     if (runtime_.context().load) read = runtime_.context().load(runtime_.term(source_).value, add);
     BRAID_TRY(runtime_.budget().poll());
     if (!read) return operation_.is_silent ? runtime_.status() : read;

@@ -10,6 +10,7 @@
 #include <fmt/format.h>
 #include <re2/re2.h>
 
+#include "base/util/ascii.h"
 #include "query/lang/sparql/rdf/literals.h"
 
 namespace braid::sparql {
@@ -234,8 +235,7 @@ Value cast(const Value& value, std::string_view name) {
   } else if (value.type != Type::kString) {
     return {};
   }
-  text.erase(text.find_last_not_of(" \t\r\n") + 1);
-  text.erase(0, text.find_first_not_of(" \t\r\n"));
+  text = std::string(base::trim(text));
   Value read = Value::own(xsd_literal(std::move(text), name));
   if (read.is_time()) return read;
   return read.type >= Type::kInvalid ? Value() : cast_number(read, name);

@@ -113,9 +113,4 @@ std::string_view read_section(base::ByteReader& reader) {
   return bytes;
 }
 
-bool same_name(std::string_view left, std::string_view right) {
-  const auto lower = [](char c) { return c >= 'A' && c <= 'Z' ? c - 'A' + 'a' : c; };
-  return std::ranges::equal(left, right, {}, lower, lower);
-}
-
 }  // namespace braid::sql

@@ -57,7 +57,4 @@ void write_number(env::Channel& channel, std::uint64_t number);
 void write_section(env::Channel& channel, std::string_view bytes);
 std::string_view read_section(base::ByteReader& reader);
 
-/// SQL names ignore the case of ASCII letters.
-bool same_name(std::string_view left, std::string_view right);
-
 }  // namespace braid::sql

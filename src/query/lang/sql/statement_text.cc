@@ -3,8 +3,8 @@
 
 #include <algorithm>
 #include <array>
-#include <cctype>
 
+#include "base/util/ascii.h"
 #include "base/util/line_ends.h"
 #include "base/util/utf8.h"
 #include "query/lang/sql/protocol.h"
@@ -45,11 +45,11 @@ Result<bool> is_write(std::string_view text) {
     if (token == ")") --depth;
     if (depth != 0) continue;
     for (const char* const word : {"select", "from", "values", "explain", "describe", "show"}) {
-      if (same_name(token, word)) return false;
+      if (base::same_name(token, word)) return false;
     }
     for (const char* const word :
          {"insert", "update", "delete", "truncate", "create", "alter", "drop"}) {
-      if (same_name(token, word)) return true;
+      if (base::same_name(token, word)) return true;
     }
   }
   return false;
@@ -59,8 +59,8 @@ std::set<std::string> possible_tables(std::string_view text) {
   constexpr std::string_view kBeforeTable[] = {"from",    "join",      "describe", "desc",
                                                "show",    "summarize", "table",    "pivot",
                                                "unpivot", "main",      "memory"};
-  const auto is_letter = [](unsigned char c) {
-    return c >= 0x80 || c == '_' || c == '$' || std::isalnum(c) != 0;
+  const auto is_letter = [](char c) {
+    return base::is_word_byte(c) || c == '$' || !base::is_ascii_byte(c);
   };
   std::set<std::string> names;
   for (bool is_due = false, has_from = false; !text.empty();) {
@@ -79,9 +79,10 @@ std::set<std::string> possible_tables(std::string_view text) {
     for (auto at = token.find('"'); at != std::string::npos; at = token.find('"', at + 1))
       token.erase(at, 1);
     if (is_due) names.insert(token);
-    has_from = has_from || same_name(token, "from");
-    is_due = (has_from && token == ",") ||
-             std::ranges::any_of(kBeforeTable, [&](auto word) { return same_name(token, word); });
+    has_from = has_from || base::same_name(token, "from");
+    is_due = (has_from && token == ",") || std::ranges::any_of(kBeforeTable, [&](auto word) {
+               return base::same_name(token, word);
+             });
   }
   return names;
 }

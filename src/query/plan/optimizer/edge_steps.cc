@@ -129,7 +129,7 @@ void PartialPlan::approach(Slot slot) {
 void PartialPlan::add_end_conditions(algebra::EdgePattern& step) const {
   const PatternNode& node = pattern_.nodes.at(step.to);
   std::vector<Expression>& out = step.path->end_conditions = node.label_choices;
-  if (!node.labels.empty()) out.push_back(has_labels(step.to, node.labels));
+  if (!node.labels.empty()) out.push_back(algebra::has_labels(step.to, node.labels));
   const auto is_known = [&](Slot slot) { return slot == step.to || scope_.has(slot); };
   for (const std::size_t position : pattern_.conditions_of.at(step.to)) {
     const Condition& condition = pattern_.conditions[position];
@@ -197,8 +197,8 @@ void PartialPlan::place_defined_edge(std::size_t position) {
   const algebra::EdgePattern& edge = pattern_.edges[position].pattern;
   Expression has_type{.kind = Kind::any_of};
   for (const std::string& type : edge.types)
-    has_type.operands.push_back(has_labels(edge.slot, {type}));
-  filter(edge.types.empty() ? has_labels(edge.slot, {}) : std::move(has_type), 1);
+    has_type.operands.push_back(algebra::has_labels(edge.slot, {type}));
+  filter(edge.types.empty() ? algebra::has_labels(edge.slot, {}) : std::move(has_type), 1);
   filter_shared_edges(position);
   note_placed(position);
   const auto bind = [&](Slot slot, Expression nodes) {

@@ -44,7 +44,7 @@ void PartialPlan::bind_node(Slot slot, const std::optional<Tables>& source,
   const bool is_implied = source && is_subset(*source, node.labelled) &&
                           (node.required_labels.empty() || has_labels_tested);
   if (!is_implied) {
-    filter(has_labels(slot, node.labels), 1);
+    filter(algebra::has_labels(slot, node.labels), 1);
     for (const Expression& test : node.label_choices) filter(test, 1);
   }
   scope_.slots[slot] = {

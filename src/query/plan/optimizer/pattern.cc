@@ -266,10 +266,4 @@ Tables far_ends(const Tables& edges, Direction direction, const schema::Schema& 
   return out;
 }
 
-Expression has_labels(Slot slot, std::vector<std::string> labels) {
-  Expression out = algebra::unary(Kind::has_labels, algebra::slot_value(slot));
-  out.names = std::move(labels);
-  return out;
-}
-
 }  // namespace braid::optimizer

@@ -93,6 +93,5 @@ bool may_repeat_edge(const PatternEdge& left, const PatternEdge& right, const Pa
                      const schema::Schema& schema);
 /// The node tables that edges of these tables lead to.
 Tables far_ends(const Tables& edges, algebra::Direction direction, const schema::Schema& schema);
-Expression has_labels(Slot slot, std::vector<std::string> labels);
 
 }  // namespace braid::optimizer

@@ -7,13 +7,6 @@
 namespace braid::runtime {
 namespace {
 
-/// Null if the statement has changed no row of the table.
-TableChanges* changes_of_table(GraphView& graph, std::size_t table) {
-  auto& tables = graph.changes().tables;
-  const auto at = tables.find(table);
-  return at == tables.end() || at->second.rows.empty() ? nullptr : &at->second;
-}
-
 /// `hash_of` and `is_match` take an element and its draft.
 template <class HashOf, class IsMatch>
 Status probe_changes(GraphView& graph, const TableChanges& changed, TableChanges::Index& index,
@@ -43,7 +36,7 @@ Status probe_changes(GraphView& graph, const TableChanges& changed, TableChanges
 
 Status find_changed(GraphView& graph, std::size_t table, const std::vector<std::string>& properties,
                     std::span<const Datum> values, std::vector<Element>& out) {
-  TableChanges* const changed = changes_of_table(graph, table);
+  TableChanges* const changed = graph.changes().of_table(table);
   if (changed == nullptr) return Unit{};
   std::vector<Datum> current;
   const auto hash_of = [&](Element element, const Draft&) -> Result<std::uint64_t> {
@@ -60,7 +53,7 @@ Status find_changed(GraphView& graph, std::size_t table, const std::vector<std::
 
 Status find_changed_by_id(GraphView& graph, std::size_t table, std::string_view id,
                           std::vector<Element>& out) {
-  TableChanges* const changed = changes_of_table(graph, table);
+  TableChanges* const changed = graph.changes().of_table(table);
   if (changed == nullptr) return Unit{};
   const std::hash<std::string_view> hash;
   const auto id_of = [&](Element element, const Draft& draft) {
@@ -74,7 +67,7 @@ Status find_changed_by_id(GraphView& graph, std::size_t table, std::string_view 
 
 Status find_created_edges(GraphView& graph, std::size_t table, Element source, Element target,
                           std::vector<Element>& out) {
-  TableChanges* const changed = changes_of_table(graph, table);
+  TableChanges* const changed = graph.changes().of_table(table);
   if (changed == nullptr || changed->created.empty()) return Unit{};
   using Ends = std::pair<Element, Element>;
   const Ends wanted(source, target);

@@ -95,7 +95,7 @@ class Changes {
   std::size_t size() const { return drafts_.size(); }
   bool empty() const { return drafts_.empty(); }
   /// Null if the statement has changed no row of the table.
-  const TableChanges* of_table(std::size_t position) const {
+  TableChanges* of_table(std::size_t position) {
     const auto at = tables.find(position);
     return at == tables.end() || at->second.rows.empty() ? nullptr : &at->second;
   }

@@ -185,7 +185,8 @@ bool EdgeReader::lists_all_edges_of(std::span<const Element> nodes) {
   if (changes.empty()) return true;
   for (Route& route : routes_) {
     if (narrowest(route).second != Selected::all) return false;
-    const TableChanges* const changed = changes.of_table(table_position(route.edges->first()));
+    const TableChanges* const changed =
+        graph_.changes().of_table(table_position(route.edges->first()));
     for (; changed != nullptr && route.created < changed->created.size(); ++route.created) {
       const Draft& edge = *changes.find(changed->created[route.created]);
       if (types_.empty() || std::ranges::count(types_, edge.labels->front()) > 0)

@@ -39,16 +39,15 @@ Status IntegerIds::append(std::size_t position, std::int64_t id, std::vector<Ele
   known.stored->for_each(id, [&](table::RowNumber row) {
     if (row < rows->end() && rows->is_live(row)) consider(reader.element_of(row));
   });
-  if (const auto at = graph_.changes().tables.find(position); at != graph_.changes().tables.end()) {
-    const TableChanges& changed = at->second;
+  if (const TableChanges* const changed = graph_.changes().of_table(position)) {
     const auto add = [&](Element row, const Draft& draft) -> Status {
       if (draft.is_new && draft.pattern == 0)
         known.created.set(draft.number, static_cast<std::uint64_t>(graph_.integer_id(row)));
       return Unit{};
     };
-    BRAID_TRY(replay_changes(changed, known.log_size, context.budget, add));
+    BRAID_TRY(replay_changes(*changed, known.log_size, context.budget, add));
     known.created.for_each(static_cast<std::uint64_t>(id),
-                           [&](HashChains::Item item) { consider(changed.rows[item].first); });
+                           [&](HashChains::Item item) { consider(changed->rows[item].first); });
   }
   return context.budget.step(4);
 }
@@ -85,8 +84,7 @@ Status IntegerIds::find(std::size_t table, const Datum& id, std::vector<Element>
 Result<Element> IntegerIds::resolve(Type type, const Datum& id) {
   BRAID_ASSIGN(const auto found, in_all_tables(type, as_integer_id(id).value_or(-1)));
   if (found.empty()) {
-    return datum::fault(
-        "ArgumentError", "InvalidArgumentValue",
+    return datum::invalid_argument(
         fmt::format("no {} has the id {}; pass the element itself, or its elementId()",
                     name_of(type), id.as_real()));
   }

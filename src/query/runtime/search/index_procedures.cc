@@ -17,15 +17,12 @@ namespace {
 using IndexKind = schema::NamedDeclaration::Kind;
 using search::IndexHit;
 
-Error bad_search_argument(std::string message) {
-  return datum::fault("ArgumentError", "InvalidArgumentValue", std::move(message));
-}
-
 /// JavaScript clients send every number as a float.
 Result<std::uint64_t> search_count(const Datum& value, std::string_view name) {
   if (!value.is_number() || !(value.as_real() >= 0) ||
       std::trunc(value.as_real()) != value.as_real())
-    return bad_search_argument(fmt::format("`{}` must be an integer that is not negative", name));
+    return datum::invalid_argument(
+        fmt::format("`{}` must be an integer that is not negative", name));
   return static_cast<std::uint64_t>(std::min(value.as_real(), 0x1p62));
 }
 
@@ -60,7 +57,7 @@ class RankedCursor : public ProcedureCursor {
     best_.clear();
     skip_ = 0;
     limit_ = UINT64_MAX;
-    if (name.is_null()) return bad_search_argument("the name of the index must not be null");
+    if (name.is_null()) return datum::invalid_argument("the name of the index must not be null");
     const schema::NamedDeclaration* const index = context_.graph.schema().named(name.text());
     if (index == nullptr || index->kind != kind) {
       // Frameworks look for these words to decide whether to create the index.
@@ -71,7 +68,7 @@ class RankedCursor : public ProcedureCursor {
           .with("remedy", "create it, or list the indexes of this version with SHOW INDEXES");
     }
     if (index->is_edge != (type_ == Type::edge)) {
-      return bad_search_argument(fmt::format(
+      return datum::invalid_argument(fmt::format(
           "the index `{}` holds {}", index->name,
           index->is_edge ? "relationships; use queryRelationships() or a relationship variable"
                          : "nodes; use queryNodes() or a node variable"));
@@ -158,7 +155,7 @@ class FullTextCursor final : public RankedCursor {
         if (value.text() == "cjk" && language_.ends_with(schema::kPairsAnalyzer)) continue;
         BRAID_ASSIGN(language_, schema::language_of_analyzer(value.text()));
       } else {
-        return bad_search_argument(
+        return datum::invalid_argument(
             fmt::format("there is no option `{}`; use skip, limit or analyzer", name));
       }
     }
@@ -195,12 +192,12 @@ class NearestCursor final : public RankedCursor {
     if (arguments[2].is_null()) return Unit{};
     BRAID_ASSIGN(std::vector<float> query, query_vector_of(arguments[2]));
     if (index->dimensions != 0 && query.size() != index->dimensions) {
-      return bad_search_argument(
+      return datum::invalid_argument(
           fmt::format("the index `{}` has {} dimensions, but the query vector has {}", index->name,
                       index->dimensions, query.size()));
     }
     if (!search::prepare_vector(metric_, query))
-      return bad_search_argument("the query vector must not be empty, or zero for the cosine");
+      return datum::invalid_argument("the query vector must not be empty, or zero for the cosine");
     for (std::size_t table = 0; table < tables_->size(); ++table) {
       BRAID_ASSIGN(auto nearest, (*tables_)[table].nearest(query));
       if (nearest == nullptr) continue;

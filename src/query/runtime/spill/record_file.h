@@ -3,10 +3,9 @@
 // Layer: runtime. Threads: one.
 #pragma once
 
-#include <optional>
 #include <string>
 
-#include "base/env/file_handle.h"
+#include "base/env/spool.h"
 #include "query/runtime/context.h"
 #include "query/runtime/spill/record.h"
 
@@ -27,23 +26,22 @@ struct Extent {
 class RecordFile {
  public:
   /// The profile shows the bytes at `op`.
-  RecordFile(Context& context, const algebra::Operator& op) : context_(context), op_(op) {}
-  ~RecordFile();
+  RecordFile(Context& context, const algebra::Operator& op);
+  ~RecordFile() { context_.spilling.file_bytes -= spool_.size(); }
   RecordFile(const RecordFile&) = delete;
   RecordFile& operator=(const RecordFile&) = delete;
 
   Status append(const Record& record);
   /// Makes the appended records readable.
   Status flush();
-  std::uint64_t size() const { return written_ + pending_.size(); }
+  std::uint64_t size() const { return spool_.size() + pending_.size(); }
 
  private:
   friend class RecordReader;
   Context& context_;
   const algebra::Operator& op_;
-  std::optional<env::FileHandle> file_;
+  env::Spool spool_;
   std::string pending_;
-  std::uint64_t written_ = 0;
 };
 
 class RecordReader {

@@ -36,11 +36,9 @@ std::weak_ordering Sorter::compare(const Record& left, const Record& right) cons
   return std::weak_ordering::equivalent;
 }
 
-auto Sorter::heap_order() const {
-  return [this](std::size_t left, std::size_t right) {
-    const std::weak_ordering ordering = compare(inputs_[left].record, inputs_[right].record);
-    return ordering == 0 ? left > right : ordering > 0;
-  };
+bool Sorter::Input::is_after(const Input& other) const {
+  const std::weak_ordering ordering = sorter.compare(record, other.record);
+  return ordering == 0 ? reader.offset() > other.reader.offset() : ordering > 0;
 }
 
 Status Sorter::add(Record record) {
@@ -104,33 +102,28 @@ Status Sorter::merge_pass(std::size_t fan_in) {
 }
 
 Status Sorter::open(std::span<const Extent> runs) {
-  inputs_.clear();
   BRAID_TRY(memory_.resize(runs.size() * kBlockBytes));
   for (const Extent& run : runs) {
     RecordReader reader(*file_, run);
     BRAID_ASSIGN(Record record, reader.next());
-    heap_.push_back(inputs_.size());
-    inputs_.push_back({std::move(reader), std::move(record)});
+    heap_.push(std::make_unique<Input>(Input{*this, std::move(reader), std::move(record)}));
   }
-  std::make_heap(heap_.begin(), heap_.end(), heap_order());
   return Unit{};
 }
 
 Result<Record> Sorter::next_merged() {
-  std::pop_heap(heap_.begin(), heap_.end(), heap_order());
-  Input& input = inputs_[heap_.back()];
+  Input& input = *heap_.front();
   Record record = std::move(input.record);
-  if (input.reader.is_done()) {
-    heap_.pop_back();
-  } else {
+  const bool has_record = !input.reader.is_done();
+  if (has_record) {
     BRAID_ASSIGN(input.record, input.reader.next());
-    std::push_heap(heap_.begin(), heap_.end(), heap_order());
   }
+  heap_.update_front(has_record);
   return record;
 }
 
 const Record& Sorter::peek() const {
-  return has_spilled() ? inputs_[heap_.front()].record : buffer_[buffer_.size() - unread_];
+  return has_spilled() ? heap_.front()->record : buffer_[buffer_.size() - unread_];
 }
 
 Result<Record> Sorter::next() {
@@ -160,8 +153,7 @@ Result<std::vector<Record>> Sorter::next_batch() {
 void Sorter::clear() {
   buffer_ = std::vector<Record>();
   buffer_bytes_ = largest_record_ = unread_ = 0;
-  heap_.clear();
-  inputs_.clear();
+  heap_ = {};
   runs_.clear();
   file_.reset();
   memory_.clear();

@@ -8,6 +8,7 @@
 #include <span>
 #include <vector>
 
+#include "base/util/merge_heap.h"
 #include "query/runtime/spill/record_file.h"
 
 namespace braid::runtime::spill {
@@ -38,11 +39,12 @@ class Sorter {
 
  private:
   struct Input {
+    const Sorter& sorter;
     RecordReader reader;
     Record record;
+    bool is_after(const Input& other) const;
   };
   std::weak_ordering compare(const Record& left, const Record& right) const;
-  auto heap_order() const;
   void sort_buffer();
   Status write_run();
   Status open(std::span<const Extent> runs);
@@ -61,9 +63,7 @@ class Sorter {
   std::size_t unread_ = 0;
   std::unique_ptr<RecordFile> file_;
   std::vector<Extent> runs_;
-  std::vector<Input> inputs_;
-  /// The inputs that have a record.
-  std::vector<std::size_t> heap_;
+  base::MergeHeap<Input> heap_;
   datum::Reservation memory_;
 };
 

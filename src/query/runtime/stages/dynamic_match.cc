@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "query/runtime/stages/dynamic_match.h"
-
+// The stage for DynamicMatch. It runs ordinary plans, so it reads and records what they do.
 #include <algorithm>
 #include <map>
 
 #include "query/runtime/planning.h"
+#include "query/runtime/stages/stage.h"
 #include "query/runtime/subplan.h"
 
 namespace braid::runtime {

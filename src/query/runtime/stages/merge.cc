@@ -1,13 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 // Merge takes its rows in order. MergeStage can run the nested relations for each of them. With
 // more than one row it uses MergeJoin where it can, which gives the same result.
-#include "query/runtime/stages/merge.h"
-
 #include <algorithm>
 #include <unordered_map>
 
 #include "query/runtime/stages/element_creator.h"
 #include "query/runtime/stages/merge_matcher.h"
+#include "query/runtime/stages/stage.h"
 #include "query/runtime/subplan.h"
 
 namespace braid::runtime {

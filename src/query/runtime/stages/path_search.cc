@@ -7,7 +7,7 @@
 #include "query/runtime/graph/element_map.h"
 #include "query/runtime/stages/path_matcher.h"
 #include "query/runtime/stages/path_stage.h"
-#include "query/runtime/stages/reachability.h"
+#include "query/runtime/stages/stage.h"
 
 namespace braid::runtime {
 namespace {

@@ -1,14 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 // An Expand over several edges that needs only the nodes that it reaches. It reads the stored
 // closure of a @transitive edge type, or searches breadth first.
-#include "query/runtime/stages/reachability.h"
-
 #include <algorithm>
 #include <optional>
 #include <vector>
 
 #include "query/runtime/graph/element_map.h"
 #include "query/runtime/stages/path_stage.h"
+#include "query/runtime/stages/stage.h"
 #include "query/runtime/stages/trail_ends.h"
 #include "storage/index/closure.h"
 #include "storage/schema/transitive.h"

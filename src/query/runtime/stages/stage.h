@@ -148,4 +148,9 @@ Result<Element> node_at(const Column& column, std::size_t row);
 /// Replaces `out` by the edges, and elements of lists of edges, that a row has in these slots.
 void edges_at(const Batch& batch, const Slots& slots, std::size_t row, std::vector<Element>& out);
 
+StagePointer make_dynamic_match(Context& context, const Operator& op);
+StagePointer make_merge(Context& context, const Operator& op);
+/// Null if the paths themselves have to be searched.
+StagePointer make_reachability(Context& context, const Operator& op);
+
 }  // namespace braid::runtime

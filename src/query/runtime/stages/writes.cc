@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Create and Delete, and the barrier that separates writes from reads.
 #include "query/runtime/stages/element_creator.h"
-#include "query/runtime/stages/merge.h"
+#include "query/runtime/stages/stage.h"
 
 namespace braid::runtime {
 namespace {

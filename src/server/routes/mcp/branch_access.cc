@@ -12,7 +12,7 @@
 #include "server/policy/policy_file.h"
 #include "server/routes/routes.h"
 
-namespace braid::api::mcp {
+namespace braid::routes::mcp {
 namespace {
 
 Value::List actions_on(server::Call& call, const UsedGraph& graph, const std::string& branch,
@@ -123,4 +123,4 @@ Value::Object access_to_main(server::Call& call, const UsedGraph& graph) {
                        {"actions", actions_on(call, graph, "main", true)}});
 }
 
-}  // namespace braid::api::mcp
+}  // namespace braid::routes::mcp

@@ -8,7 +8,7 @@
 
 #include "server/pipeline/call.h"
 
-namespace braid::api::mcp {
+namespace braid::routes::mcp {
 
 using UsedGraph = std::shared_ptr<const cluster::ServedGraph>;
 
@@ -19,4 +19,4 @@ Value::List with_actions(server::Call& call, const UsedGraph& graph, const Value
 /// The response of the route `access`, for a caller whom it refuses.
 Value::Object access_to_main(server::Call& call, const UsedGraph& graph);
 
-}  // namespace braid::api::mcp
+}  // namespace braid::routes::mcp

@@ -12,7 +12,7 @@
 #include "server/routes/mcp/stateless.h"
 #include "server/routes/mcp/tools.h"
 
-namespace braid::api::mcp {
+namespace braid::routes::mcp {
 namespace {
 
 using json::member;
@@ -119,4 +119,4 @@ bool calls_writing_tool(const Value& message, const cluster::StoredQueries& quer
   });
 }
 
-}  // namespace braid::api::mcp
+}  // namespace braid::routes::mcp

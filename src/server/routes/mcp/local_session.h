@@ -10,7 +10,7 @@
 #include "server/cluster/cluster.h"
 #include "server/pipeline/call.h"
 
-namespace braid::api::mcp {
+namespace braid::routes::mcp {
 
 struct LocalSession {
   std::string actor;
@@ -35,4 +35,4 @@ server::Route local_session_route();
 /// Whether the message calls a tool that needs the graph open for writing.
 bool calls_writing_tool(const Value& message, const cluster::StoredQueries& queries);
 
-}  // namespace braid::api::mcp
+}  // namespace braid::routes::mcp

@@ -13,7 +13,7 @@
 #include "engine/api/fields.h"
 #include "formats/json/json.h"
 
-namespace braid::api::mcp {
+namespace braid::routes::mcp {
 namespace {
 
 using json::member;
@@ -52,7 +52,8 @@ class PagedList {
     if (!has_after_ && !token.empty()) {
       while (begin < size && mark_of(entries()[begin]) != token) ++begin;
       if (begin == size)
-        return failure(field_error("page_token", "is not in the list; start again without it"));
+        return failure(
+            api::field_error("page_token", "is not in the list; start again without it"));
     }
     const std::size_t wanted = std::min(size, begin + limit);
     std::size_t bytes = json::to_text(body_).size();
@@ -154,10 +155,12 @@ Answer failure(int status, const char* code, const std::string& message) {
   return {status, json::object({{"code", code}, {"error", message}})};
 }
 
-Answer failure(const Error& error) { return {net::status_of(error), error_object(error)}; }
+Answer failure(const Error& error) {
+  return {base::status_of(error), api::error_object(base::with_marker(error, api::own_marker()))};
+}
 
 Answer result_too_large() {
-  return failure(net::status_of(Error(ErrorCode::resource_limit, "")), "result_too_large",
+  return failure(base::status_of(Error(ErrorCode::resource_limit, "")), "result_too_large",
                  "the result exceeds 96 KiB; set a limit, or return fewer properties");
 }
 
@@ -178,13 +181,13 @@ Answer read_page(const BuiltInTool& tool, Value::Object arguments,
       json::set(given, field.name, *value);
     json::set(arguments, field.name, Value());
   }
-  if (const Status valid = check_fields(paging, given); !valid) return failure(valid.error());
+  if (const Status valid = api::check_fields(paging, given); !valid) return failure(valid.error());
   const auto& token = member<std::string>(given, "page_token");
   const bool is_exact = json::find(given, "limit") != nullptr;
   const bool has_after = tool.row != nullptr && tool.row->find("after") != nullptr &&
                          tool.row->find("limit") != nullptr;
   std::int64_t limit = member<std::int64_t>(given, "limit");
-  if (limit < 0) return failure(field_error("limit", "must not be negative"));
+  if (limit < 0) return failure(api::field_error("limit", "must not be negative"));
   if (limit == 0) limit = has_after && !is_exact ? default_rows(tool) : INT32_MAX;
   if (has_after) {
     limit = std::min(limit, kPageRowsMax);
@@ -197,4 +200,4 @@ Answer read_page(const BuiltInTool& tool, Value::Object arguments,
       .page(token, static_cast<std::size_t>(limit), is_exact);
 }
 
-}  // namespace braid::api::mcp
+}  // namespace braid::routes::mcp

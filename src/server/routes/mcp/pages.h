@@ -8,10 +8,10 @@
 #include <string>
 
 #include "braid/value.h"
-#include "engine/api/shape.h"
 #include "server/routes/mcp/tool_table.h"
+#include "server/routes/routes.h"
 
-namespace braid::api::mcp {
+namespace braid::routes::mcp {
 
 inline constexpr std::size_t kReadResultBytesMax = std::size_t{96} << 10U;
 
@@ -35,4 +35,4 @@ Answer read_page(const BuiltInTool& tool, Value::Object arguments,
 /// Shortens what `request_show` or `request_check` cannot divide into pages, and marks the cuts.
 void abridge_request(const BuiltInTool& tool, Value::Object& body);
 
-}  // namespace braid::api::mcp
+}  // namespace braid::routes::mcp

@@ -12,7 +12,7 @@
 #include "server/routes/mcp/stateless.h"
 #include "server/routes/mcp/tools.h"
 
-namespace braid::api::mcp {
+namespace braid::routes::mcp {
 namespace {
 
 using json::member;
@@ -329,4 +329,4 @@ server::Route protocol_route() {
           .handle = handle_message};
 }
 
-}  // namespace braid::api::mcp
+}  // namespace braid::routes::mcp

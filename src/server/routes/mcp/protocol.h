@@ -8,7 +8,7 @@
 
 #include "server/pipeline/call.h"
 
-namespace braid::api::mcp {
+namespace braid::routes::mcp {
 
 inline constexpr std::size_t kMessageBytesMax = std::size_t{1} << 20U;
 
@@ -21,4 +21,4 @@ Error message_too_large();
 /// A response of the route as lines for the standard output, without the last line end.
 std::string lines_of(std::string body);
 
-}  // namespace braid::api::mcp
+}  // namespace braid::routes::mcp

@@ -7,12 +7,13 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "base/util/ascii.h"
 #include "base/value/base64.h"
 #include "engine/api/errors.h"
 #include "formats/json/json.h"
 #include "server/identity/text.h"
 
-namespace braid::api::mcp {
+namespace braid::routes::mcp {
 namespace {
 
 using json::member;
@@ -34,7 +35,7 @@ std::string encoded_header(std::string_view text) {
 
 std::string header_for(const std::string& text) {
   const bool is_plain = !text.empty() && identity::is_printable_ascii(text) &&
-                        identity::trimmed(text) == text &&
+                        base::trim(text) == text &&
                         !(text.starts_with("=?base64?") && text.ends_with("?="));
   return is_plain ? text : encoded_header(text);
 }
@@ -104,7 +105,7 @@ Value check_stateless(const Value::Object& message, const net::Headers& headers)
   const std::string& wanted = version.empty() && header != nullptr ? *header : version;
   if (!wanted.empty() && wanted != kProtocolVersions[0] && !has_handshake(wanted)) {
     const auto data =
-        object({{"supported", protocol_versions()}, {"requested", valid_utf8(wanted)}});
+        object({{"supported", protocol_versions()}, {"requested", api::valid_utf8(wanted)}});
     return object({{"code", -32022},
                    {"message", fmt::format("the protocol version must be one of {}",
                                            fmt::join(kProtocolVersions, ", "))},
@@ -143,4 +144,4 @@ bool is_cancelled_by(std::string_view line, std::string_view later) {
   return id != nullptr && named != nullptr && *id == *named;
 }
 
-}  // namespace braid::api::mcp
+}  // namespace braid::routes::mcp

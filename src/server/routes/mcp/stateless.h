@@ -10,7 +10,7 @@
 #include "braid/value.h"
 #include "server/http/exchange.h"
 
-namespace braid::api::mcp {
+namespace braid::routes::mcp {
 
 /// Newest first. All but the first begin with `initialize`.
 inline constexpr const char* kProtocolVersions[] = {"2026-07-28", "2025-11-25", "2025-06-18",
@@ -28,4 +28,4 @@ net::Headers mirrored_headers(const Value& message);
 /// Whether `line` is a stateless request, and `later` the notification that cancels it.
 bool is_cancelled_by(std::string_view line, std::string_view later);
 
-}  // namespace braid::api::mcp
+}  // namespace braid::routes::mcp

@@ -8,8 +8,9 @@
 #include "engine/api/route_groups.h"
 #include "engine/operations/common_fields.h"
 #include "engine/operations/table.h"
+#include "server/routes/routes.h"
 
-namespace braid::api::mcp {
+namespace braid::routes::mcp {
 namespace {
 
 using enum Effect;
@@ -131,15 +132,6 @@ std::string tool_name_of(const ops::Operation& row) {
   return name;
 }
 
-const ops::Operation* row_named(std::string_view name) {
-  const auto found = std::ranges::find(ops::all_operations(), name, &ops::Operation::name);
-  return found == ops::all_operations().end() ? nullptr : &*found;
-}
-
-bool is_omitted(const ops::Operation* row) {
-  return row != nullptr && (!row->not_in.mcp.empty() || is_omitted(row_named(row->parent_name())));
-}
-
 BuiltInTool tool_of(const Note& note, bool is_released) {
   const std::string name(note.name);
   return {name, name, note.effect, note.guidance, note.list, is_released};
@@ -147,15 +139,15 @@ BuiltInTool tool_of(const Note& note, bool is_released) {
 
 std::vector<BuiltInTool> derive_tools() {
   std::vector<BuiltInTool> tools;
-  const Routes resources = graph_routes();
+  const Routes resources = api::graph_routes();
   for (const Note& note : kReleasedTools) {
     BuiltInTool& tool = tools.emplace_back(tool_of(note, true));
     const auto route = std::ranges::find(resources, tool.route, &Route::name);
-    if (route != resources.end()) tool.row = row_named(route->operation);
+    if (route != resources.end()) tool.row = ops::row_named(route->operation);
     if (tool.name == "graphs") tool.route = "graphs_discovery";
   }
   for (const ops::Operation& row : ops::all_operations()) {
-    if (!row.is_served() || is_omitted(&row) ||
+    if (!ops::is_offered(row, &ops::Omissions::mcp) ||
         std::ranges::count(tools, &row, &BuiltInTool::row) > 0)
       continue;
     const std::string name = tool_name_of(row);
@@ -165,7 +157,7 @@ std::vector<BuiltInTool> derive_tools() {
       const Note plain{name, row.access.writes() ? kModifies : kReads};
       tool = tools.insert(tool, tool_of(note == std::end(kNotes) ? plain : *note, false));
     }
-    tool->route = command_route(row).name;
+    tool->route = api::command_route(row).name;
     tool->row = &row;
     if (!tool->writes() && row.find(ops::kFormat.name) != nullptr) tool->list = "rows";
   }
@@ -188,4 +180,4 @@ const BuiltInTool* find_tool(std::string_view name) {
   return nullptr;
 }
 
-}  // namespace braid::api::mcp
+}  // namespace braid::routes::mcp

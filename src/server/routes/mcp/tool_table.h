@@ -11,7 +11,7 @@
 
 #include "engine/operations/operation.h"
 
-namespace braid::api::mcp {
+namespace braid::routes::mcp {
 
 enum class Effect : std::uint8_t { kReads, kAdds, kModifies };
 
@@ -38,4 +38,4 @@ std::span<const BuiltInTool> built_in_tools();
 /// Null if there is none.
 const BuiltInTool* find_tool(std::string_view name);
 
-}  // namespace braid::api::mcp
+}  // namespace braid::routes::mcp

@@ -18,7 +18,7 @@
 #include "server/routes/mcp/wording.h"
 #include "server/routes/routes.h"
 
-namespace braid::api::mcp {
+namespace braid::routes::mcp {
 namespace {
 
 using json::member;
@@ -38,7 +38,7 @@ constexpr std::pair<std::string_view, const char*> kHeaderArguments[] = {
     {"purpose", "braid-purpose"}};
 
 bool has_field(const shape::Fields& fields, std::string_view name) {
-  return find_field(fields, name) != nullptr;
+  return api::find_field(fields, name) != nullptr;
 }
 
 void add_field(shape::Fields& fields, Field field) {
@@ -115,13 +115,14 @@ Value describe_stored(const std::string& name, const cluster::StoredQuery& query
 
 Value tool_result(Answer answer, const Vocabulary& words) {
   const bool is_error = answer.status >= 400;
-  // Other results hold data of users, which must not be changed.
-  const std::string_view operation = words.row == nullptr ? std::string_view() : words.row->name;
-  if (is_error || operation == "load" || operation == "request check")
-    reword_report(answer.body, words);
-  const Value::Object body = is_error ? object({{"status", answer.status}, {"error", answer.body}})
-                                      : std::move(answer.body);
-  const Value text = object({{"type", "text"}, {"text", json::to_text(body)}});
+  Value body = is_error ? object({{"status", answer.status}, {"error", answer.body}})
+                        : std::move(answer.body);
+  std::string printed = json::to_text(body);
+  if (printed.find(api::own_marker()) != std::string::npos) {
+    body = reworded(body, words);
+    printed = json::to_text(body);
+  }
+  const Value text = object({{"type", "text"}, {"text", std::move(printed)}});
   return object(
       {{"content", Value::List(1, text)}, {"structuredContent", body}, {"isError", is_error}});
 }
@@ -151,7 +152,7 @@ Status check_names(const BuiltInTool& tool, const shape::Fields& fields,
     if (has_field(fields, name) || arguments.values[i].is_null() ||
         (tool.writes() && name == ops::kKey.name))
       continue;
-    return unknown_field(fields, "", name);
+    return api::unknown_field(fields, "", name);
   }
   return Unit{};
 }
@@ -227,7 +228,7 @@ shape::Fields Tools::fields_of(const BuiltInTool& tool, const server::Route& rou
   if (tool.name == "mutate") fields.push_back(head_field());
   for (Field field : route.request) {
     if (runs_statements(tool) && field.name == "query") field.is_required = false;
-    const bool shows_types = field.name == kTypedValues &&
+    const bool shows_types = field.name == api::kTypedValues &&
                              (tool.name == "branches_conflicts" || tool.name == "branches_resolve");
     if (shows_types || std::ranges::count(kUnlistedFields, field.name) == 0)
       add_field(fields, std::move(field));
@@ -263,6 +264,7 @@ Answer Tools::dispatch(std::string route, const Value::Object& arguments, bool w
   if (writes && is_read_only_) return failure(403, "denied", "this MCP server is read-only");
   server::InnerRequest request{
       .route = std::move(route),
+      .headers = {{api::kMarkerHeader, api::own_marker()}, {api::kMcpHeader, "true"}},
       .response_bytes_max = writes ? kWriteResultBytesMax : read_bytes_max};
   for (std::size_t i = 0; i < arguments.names.size(); ++i) {
     const std::string& name = arguments.names[i];
@@ -281,7 +283,7 @@ Answer Tools::dispatch(std::string route, const Value::Object& arguments, bool w
   }
   const server::InnerResponse response = call_.dispatch(std::move(request));
   // Only a tool that is asked for a text format, or for extended JSON, answers with bytes.
-  const bool is_text = response.value.is_null() || member<bool>(arguments, kTypedValues);
+  const bool is_text = response.value.is_null() || member<bool>(arguments, api::kTypedValues);
   const auto parsed = is_text ? json::parse(response.body) : response.value;
   Value::Object body = parsed && parsed->is<Value::Object>() ? *parsed->as<Value::Object>()
                                                              : object({{"text", response.body}});
@@ -388,4 +390,4 @@ Result<Value> Tools::run(const std::string& name, const Value::Object& arguments
                fmt::format("unknown tool \"{}\"; tools/list names the tools", name));
 }
 
-}  // namespace braid::api::mcp
+}  // namespace braid::routes::mcp

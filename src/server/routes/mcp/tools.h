@@ -8,12 +8,11 @@
 #include <string>
 #include <vector>
 
-#include "engine/api/shape.h"
-#include "server/pipeline/call.h"
 #include "server/routes/mcp/pages.h"
 #include "server/routes/mcp/tool_table.h"
+#include "server/routes/routes.h"
 
-namespace braid::api::mcp {
+namespace braid::routes::mcp {
 
 class Tools {
  public:
@@ -51,4 +50,4 @@ class Tools {
 /// The name of a stored query's tool where there is only one graph.
 std::string stored_tool_name(const std::string& query);
 
-}  // namespace braid::api::mcp
+}  // namespace braid::routes::mcp

@@ -1,14 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
-// Help and errors are written for the command line. This makes them name arguments and tools, and
-// leaves out advice that no tool can follow.
+// Spells the references in help and messages as arguments and tools.
 // Layer: routes. Threads: pure functions.
 #pragma once
 
 #include "braid/value.h"
-#include "engine/api/shape.h"
 #include "engine/operations/operation.h"
+#include "server/routes/routes.h"
 
-namespace braid::api::mcp {
+namespace braid::routes::mcp {
 
 /// Of one tool.
 struct Vocabulary {
@@ -19,7 +18,7 @@ struct Vocabulary {
 
 /// A file becomes a string, but that of a released tool keeps its other forms.
 shape::Fields reworded_fields(const Vocabulary& words, bool is_released);
-/// Changes the messages and remedies of an error, and of its warnings and bad rows.
-void reword_report(Value::Object& report, const Vocabulary& words);
+/// Changes the strings that have own_marker(). `member` is the name of the value in its object.
+Value reworded(const Value& value, const Vocabulary& words, std::string_view member = {});
 
-}  // namespace braid::api::mcp
+}  // namespace braid::routes::mcp

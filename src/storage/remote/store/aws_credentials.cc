@@ -14,8 +14,10 @@
 #include "base/env/env.h"
 #include "base/env/http.h"
 #include "base/env/real.h"
+#include "base/util/ascii.h"
 #include "base/util/coding.h"
 #include "base/util/hash.h"
+#include "base/util/percent.h"
 #include "base/util/utf8.h"
 #include "storage/remote/store/location.h"
 #include "storage/remote/store/s3_xml.h"
@@ -50,17 +52,12 @@ Result<IssuedCredentials> issued_from(AwsCredentials keys, std::string_view expi
   return bad_credentials("has an Expiration that is not a time such as 2030-01-31T12:00:00Z");
 }
 
-std::string without_final_space(std::string text) {
-  text.erase(text.find_last_not_of(" \t\r\n") + 1);
-  return text;
-}
-
 /// The file is read each time, because its owner rotates the token.
 Result<std::string> token_of(const CredentialSource& source) {
   if (source.token_file.empty()) return source.token;
   BRAID_ASSIGN(std::string token,
                env::read_file(env::posix_file_system(), source.token_file, kCredentialBytesMax));
-  return without_final_space(std::move(token));
+  return std::string(base::trim_end(token));
 }
 
 /// The requests for one set of credentials. A retry starts again with the first of them, so it has
@@ -107,7 +104,7 @@ class Issuer {
         name.empty() ? response.body : fmt::format("{}: {}", name, refusal.fields["Message"]);
     return Error(is_transient ? ErrorCode::unavailable : ErrorCode::permission,
                  fmt::format("the server returned HTTP status {}", response.status))
-        .with("cause", quote_message(cause, {secret, percent_encode(secret)}));
+        .with("cause", quote_message(cause, {secret, base::percent_encode(secret)}));
   }
 
  private:
@@ -132,7 +129,7 @@ Result<IssuedCredentials> from_web_identity(const AwsSettings& settings, Issuer&
   BRAID_ASSIGN(const std::string token, token_of(settings.source));
   const std::string form =
       fmt::format("Action=AssumeRoleWithWebIdentity&Version=2011-06-15&{}&WebIdentityToken={}",
-                  settings.source.web_role, percent_encode(token));
+                  settings.source.web_role, base::percent_encode(token));
   BRAID_ASSIGN(const std::string reply, issuer.ask(sts_request(settings, form), token));
   return parse_sts_reply(reply);
 }
@@ -161,9 +158,9 @@ Result<IssuedCredentials> from_instance(const AwsSettings& settings, Issuer& iss
   request.headers["x-aws-ec2-metadata-token-ttl-seconds"] = "300";
   BRAID_ASSIGN(const std::string token, issuer.ask(request, ""));
   request = {"GET", service + "/latest/meta-data/iam/security-credentials/"};
-  request.headers["x-aws-ec2-metadata-token"] = without_final_space(token);
+  request.headers["x-aws-ec2-metadata-token"] = base::trim_end(token);
   BRAID_ASSIGN(const std::string roles, issuer.ask(request, token));
-  request.url += percent_encode(roles.substr(0, roles.find_first_of("\r\n")), "+=,@");
+  request.url += base::percent_encode(roles.substr(0, roles.find_first_of("\r\n")), "+=,@");
   BRAID_ASSIGN(const std::string reply, issuer.ask(request, token));
   return parse_credentials_json(reply, false);
 }
@@ -228,7 +225,9 @@ std::optional<std::int64_t> parse_expiration(std::string_view text) {
   bool is_valid = true;
   // Takes the digits, and one of the separators if there are any.
   const auto take = [&](std::size_t digits, unsigned most, std::string_view separators) {
-    const auto value = text.size() < digits ? std::nullopt : parse_unsigned(text.substr(0, digits));
+    const auto value = text.size() < digits
+                           ? std::nullopt
+                           : base::parse_number<std::uint64_t>(text.substr(0, digits));
     text.remove_prefix(std::min(digits, text.size()));
     const bool is_separated = !text.empty() && separators.find(text[0]) != std::string_view::npos;
     if (is_separated) text.remove_prefix(1);
@@ -284,7 +283,7 @@ std::string quote_message(std::string message, std::initializer_list<std::string
   }
   message.resize(base::utf8_end(std::string_view(message).substr(0, kQuotedBytesMax)));
   std::ranges::replace_if(message, [](char c) { return static_cast<unsigned char>(c) < ' '; }, ' ');
-  return without_final_space(std::move(message));
+  return std::string(base::trim_end(message));
 }
 
 std::shared_ptr<CredentialProvider> CredentialProvider::of(const AwsSettings& settings) {

@@ -12,6 +12,7 @@
 #include <openssl/hmac.h>
 
 #include "base/env/real.h"
+#include "base/util/ascii.h"
 #include "base/util/coding.h"
 #include "base/util/hash.h"
 #include "storage/remote/store/location.h"
@@ -109,7 +110,7 @@ void sign_aws_request(env::HttpRequest& request, std::string_view body_hash,
                   names, body_hash);
   const std::string scope = fmt::format("{}/{}/{}/aws4_request", now.substr(0, 8), region, service);
   std::string key = fmt::format("AWS4{}", keys.secret_key);
-  for (const std::string_view part : split_at(scope, '/')) key = hmac_sha256(key, part);
+  for (const std::string_view part : base::split_at(scope, '/')) key = hmac_sha256(key, part);
   const std::string text = fmt::format("AWS4-HMAC-SHA256\n{}\n{}\n{}", now, scope,
                                        base::hex_of(base::sha256(canonical)));
   request.headers["authorization"] =

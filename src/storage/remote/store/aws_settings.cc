@@ -14,6 +14,7 @@
 #include "base/env/real.h"
 #include "base/env/system_error.h"
 #include "base/util/ascii.h"
+#include "base/util/percent.h"
 #include "storage/remote/store/location.h"
 
 namespace braid::store {
@@ -21,11 +22,6 @@ namespace {
 
 constexpr std::uint64_t kAwsFileBytesMax = std::uint64_t{16} << 20;
 constexpr int kRoleChainMax = 16;
-
-std::string_view trimmed(std::string_view text) {
-  text.remove_prefix(std::min(text.find_first_not_of(" \t\r\n"), text.size()));
-  return text.substr(0, text.find_last_not_of(" \t\r\n") + 1);
-}
 
 std::string_view without_comment(std::string_view line) {
   for (std::size_t i = 0; i < line.size(); ++i) {
@@ -37,14 +33,14 @@ std::string_view without_comment(std::string_view line) {
 
 std::string_view profile_of_section(std::string_view section) {
   constexpr std::string_view kKeyword = "profile ";
-  if (section.starts_with(kKeyword)) section = trimmed(section.substr(kKeyword.size()));
+  if (section.starts_with(kKeyword)) section = base::trim(section.substr(kKeyword.size()));
   const bool is_quoted = section.size() > 1 && section.front() == '"' && section.back() == '"';
   return is_quoted ? section.substr(1, section.size() - 2) : section;
 }
 
 std::string first_given(std::initializer_list<std::string> values) {
   for (const std::string& value : values)
-    if (!trimmed(value).empty()) return std::string(trimmed(value));
+    if (!base::trim(value).empty()) return std::string(base::trim(value));
   return {};
 }
 
@@ -79,7 +75,7 @@ std::string endpoint_of(const std::string& service, const std::string& variable,
 }
 
 Result<bool> flag_of(const std::string& variable, const std::string& in_profile) {
-  const std::string text = net::lower_case(first_given({setting(variable), in_profile, "false"}));
+  const std::string text = base::lower_case(first_given({setting(variable), in_profile, "false"}));
   if (text == "true" || text == "1") return true;
   if (text == "false" || text == "0") return false;
   return Error(ErrorCode::bad_request,
@@ -171,8 +167,8 @@ Result<CredentialSource> instance_source(AwsProfile& profile, std::string_view n
 }
 
 std::string role_parameters(std::string_view role_arn, const std::string& session) {
-  return fmt::format("RoleArn={}&RoleSessionName={}", percent_encode(role_arn),
-                     percent_encode(first_given({session, "braid"})));
+  return fmt::format("RoleArn={}&RoleSessionName={}", base::percent_encode(role_arn),
+                     base::percent_encode(first_given({session, "braid"})));
 }
 
 CredentialSource web_identity(std::string token_file, std::string_view role_arn,
@@ -190,7 +186,7 @@ ConfiguredSource profile_source(AwsProfile& profile, std::string_view name, int 
 /// The credentials with which the profile's role is assumed.
 Result<CredentialSource> source_of_role(AwsProfile& profile, std::string_view name, int depth) {
   const std::string& parent = profile["source_profile"];
-  const std::string kind = net::lower_case(profile["credential_source"]);
+  const std::string kind = base::lower_case(profile["credential_source"]);
   if (parent.empty() == kind.empty()) {
     return profile_refusal(name,
                            "has role_arn, which needs exactly one of source_profile, "
@@ -226,9 +222,9 @@ Result<CredentialSource> role_source(AwsProfile& profile, std::string_view name,
   BRAID_ASSIGN(CredentialSource source, source_of_role(profile, name, depth));
   std::string role = role_parameters(profile["role_arn"], profile["role_session_name"]);
   if (const std::string& id = profile["external_id"]; !id.empty())
-    role += fmt::format("&ExternalId={}", percent_encode(id));
+    role += fmt::format("&ExternalId={}", base::percent_encode(id));
   if (const std::string& seconds = profile["duration_seconds"]; !seconds.empty())
-    role += fmt::format("&DurationSeconds={}", percent_encode(seconds));
+    role += fmt::format("&DurationSeconds={}", base::percent_encode(seconds));
   source.roles.push_back(std::move(role));
   return source;
 }
@@ -264,7 +260,7 @@ ConfiguredSource profile_source(AwsProfile& profile, std::string_view name, int 
 Result<CredentialSource> choose_source(AwsProfile& profile, std::string_view name) {
   BRAID_ASSIGN(std::optional<CredentialSource> source, environment_source());
   const bool are_keys_for_role = !profile["role_arn"].empty() &&
-                                 net::lower_case(profile["credential_source"]) == "environment";
+                                 base::lower_case(profile["credential_source"]) == "environment";
   if (!source || are_keys_for_role) {
     BRAID_ASSIGN(source, profile_source(profile, name, 0));
   }
@@ -276,9 +272,9 @@ Result<CredentialSource> choose_source(AwsProfile& profile, std::string_view nam
 }
 
 bool is_local_host(std::string_view host) {
-  const std::vector<std::string_view> parts = split_at(host, '.');
+  const std::vector<std::string_view> parts = base::split_at(host, '.');
   const auto is_byte = [](std::string_view part) {
-    return parse_unsigned(part).value_or(256) < 256;
+    return base::parse_number<std::uint64_t>(part).value_or(256) < 256;
   };
   return (parts.size() == 4 && parts[0] == "127" && std::ranges::all_of(parts, is_byte)) ||
          host == "localhost" || host == "[::1]" || host == "169.254.170.2" ||
@@ -298,7 +294,8 @@ Result<std::string> container_url(std::string_view relative_uri, std::string_vie
     std::string_view host = full_uri.substr(kPlain.size());
     host = host.substr(0, host.find_first_of("/?#"));
     if (const std::size_t colon = host.rfind(':');
-        colon != std::string_view::npos && parse_unsigned(host.substr(colon + 1)))
+        colon != std::string_view::npos &&
+        base::parse_number<std::uint64_t>(host.substr(colon + 1)))
       host = host.substr(0, colon);
     if (is_local_host(host)) return std::string(full_uri);
   }
@@ -315,12 +312,12 @@ Result<AwsProfile> parse_aws_profile(std::string_view text, std::string_view nam
   std::size_t parent_indent = std::string_view::npos;
   std::uint64_t number = 0;
   const char line_end = text.find('\n') == std::string_view::npos ? '\r' : '\n';
-  for (const std::string_view raw : split_at(text, line_end)) {
+  for (const std::string_view raw : base::split_at(text, line_end)) {
     ++number;
-    const std::string_view line = trimmed(without_comment(raw));
+    const std::string_view line = base::trim(without_comment(raw));
     if (line.empty()) continue;
     if (const std::size_t end = line.find(']'); line[0] == '[' && end != std::string_view::npos) {
-      is_chosen = profile_of_section(trimmed(line.substr(1, end - 1))) == name;
+      is_chosen = profile_of_section(base::trim(line.substr(1, end - 1))) == name;
       parent_indent = std::string_view::npos;
       continue;
     }
@@ -331,14 +328,14 @@ Result<AwsProfile> parse_aws_profile(std::string_view text, std::string_view nam
       return Error(ErrorCode::bad_request, "expected [PROFILE] or NAME = VALUE, in UTF-8")
           .with("line", number);
     }
-    std::string key = net::lower_case(trimmed(line.substr(0, equals)));
+    std::string key = base::lower_case(base::trim(line.substr(0, equals)));
     if (indent > parent_indent) {
       key = fmt::format("{}.{}", parent, key);
     } else {
       parent = key;
       parent_indent = indent;
     }
-    if (is_chosen) profile[key] = trimmed(line.substr(equals + 1));
+    if (is_chosen) profile[key] = base::trim(line.substr(equals + 1));
   }
   return profile;
 }

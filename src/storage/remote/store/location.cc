@@ -3,12 +3,12 @@
 
 #include <algorithm>
 #include <cstddef>
-#include <optional>
 
 #include <fmt/format.h>
 
+#include "base/util/ascii.h"
+#include "base/util/percent.h"
 #include "base/util/utf8.h"
-#include "storage/remote/store/requests.h"
 #include "storage/remote/store/stores.h"
 
 namespace braid::store {
@@ -17,29 +17,9 @@ namespace {
 constexpr std::size_t kPrefixBytesMax = 512;
 constexpr std::size_t kGraphNameBytesMax = 255;
 
-bool is_plain_character(char c) {
-  return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '.' ||
-         c == '_' || c == '-';
-}
-
 bool is_printable_text(std::string_view text) {
   return base::utf8_end(text) == text.size() &&
          std::ranges::none_of(text, [](char c) { return static_cast<unsigned char>(c) < ' '; });
-}
-
-std::optional<std::string> percent_decode(std::string_view text) {
-  std::string decoded;
-  for (std::size_t i = 0; i < text.size(); ++i) {
-    if (text[i] != '%') {
-      decoded += text[i];
-      continue;
-    }
-    const auto byte = parse_unsigned(text.substr(i + 1, 2), 16);
-    i += 2;
-    if (!byte || i >= text.size()) return std::nullopt;
-    decoded += static_cast<char>(*byte);
-  }
-  return decoded;
 }
 
 /// Removes the query parameters called `name`, and returns their values.
@@ -49,9 +29,10 @@ std::vector<std::string> take_parameter(std::string& url, std::string_view name)
   if (mark == std::string::npos) return values;
   const std::string query = url.substr(mark + 1);
   url.resize(mark);
-  for (const std::string_view pair : split_at(query, '&')) {
+  for (const std::string_view pair : base::split_at(query, '&')) {
     const std::size_t equals = pair.find('=');
-    if (equals != std::string_view::npos && percent_decode(pair.substr(0, equals)) == name) {
+    if (equals != std::string_view::npos &&
+        base::percent_decode_strictly(pair.substr(0, equals)) == name) {
       values.emplace_back(pair.substr(equals + 1));
     } else if (!pair.empty()) {
       url.append(url.size() == mark ? "?" : "&").append(pair);
@@ -63,11 +44,7 @@ std::vector<std::string> take_parameter(std::string& url, std::string_view name)
 /// With "://", in lower case. Empty if there is none.
 std::string scheme_of(std::string_view location) {
   const std::size_t end = location.find("://");
-  std::string scheme(end == std::string_view::npos ? "" : location.substr(0, end + 3));
-  for (char& c : scheme) {
-    if (c >= 'A' && c <= 'Z') c = static_cast<char>(c - 'A' + 'a');
-  }
-  return scheme;
+  return base::lower_case(end == std::string_view::npos ? "" : location.substr(0, end + 3));
 }
 
 Error invalid_location(std::string_view location, std::string_view cause) {
@@ -103,7 +80,7 @@ Result<S3Location> parse_s3_location(std::string_view location) {
     return invalid_location(location, "expected s3://BUCKET/PREFIX");
   std::string_view rest = location.substr(std::string_view("s3://").size());
   while (rest.ends_with('/')) rest.remove_suffix(1);
-  const std::vector<std::string_view> parts = split_at(rest, '/');
+  const std::vector<std::string_view> parts = base::split_at(rest, '/');
   if (!is_plain_name(parts[0])) {
     return invalid_location(location, "expected s3://BUCKET/PREFIX with a valid bucket name")
         .with("remedy",
@@ -138,7 +115,7 @@ Result<PostgresLocation> parse_postgres_location(std::string_view location) {
     return invalid_location(location,
                             "name one graph, as in postgresql://HOST/DATABASE?graph=NAME");
   }
-  parsed.graph = percent_decode(names[0]).value_or("");
+  parsed.graph = base::percent_decode_strictly(names[0]).value_or("");
   if (parsed.graph.empty() || parsed.graph.size() > kGraphNameBytesMax ||
       !is_printable_text(parsed.graph)) {
     return invalid_location(
@@ -148,43 +125,20 @@ Result<PostgresLocation> parse_postgres_location(std::string_view location) {
 }
 
 bool is_plain_name(std::string_view name) {
-  return !name.empty() && name != "." && name != ".." &&
-         std::ranges::all_of(name, is_plain_character);
+  return !name.empty() && name != "." && name != ".." && base::is_alphanumeric_or("._-", name);
 }
 
 Status check_key(std::string_view key) {
-  if (std::ranges::all_of(split_at(key, '/'), is_plain_name)) return Unit{};
+  if (std::ranges::all_of(base::split_at(key, '/'), is_plain_name)) return Unit{};
   return Error(ErrorCode::bad_request,
                "an object key must have parts of [A-Za-z0-9._-] joined by /")
-      .with("key", percent_encode(key, "/ "));
+      .with("key", base::percent_encode(key, "/ "));
 }
 
 Status check_prefix(std::string_view prefix) {
   if (prefix.empty()) return Unit{};
   if (!prefix.ends_with('/')) return Error(ErrorCode::bad_request, "a key prefix must end with /");
   return check_key(prefix.substr(0, prefix.size() - 1));
-}
-
-std::vector<std::string_view> split_at(std::string_view text, char separator) {
-  std::vector<std::string_view> parts;
-  while (true) {
-    const std::size_t end = text.find(separator);
-    parts.push_back(text.substr(0, end));
-    if (end == std::string_view::npos) return parts;
-    text.remove_prefix(end + 1);
-  }
-}
-
-std::string percent_encode(std::string_view text, std::string_view kept) {
-  std::string encoded;
-  for (const char c : text) {
-    if (is_plain_character(c) || c == '~' || kept.find(c) != std::string_view::npos) {
-      encoded += c;
-    } else {
-      encoded += fmt::format("%{:02X}", static_cast<unsigned char>(c));
-    }
-  }
-  return encoded;
 }
 
 }  // namespace braid::store

@@ -4,7 +4,6 @@
 
 #include <string>
 #include <string_view>
-#include <vector>
 
 #include "braid/result.h"
 
@@ -29,10 +28,5 @@ Result<PostgresLocation> parse_postgres_location(std::string_view location);
 bool is_plain_name(std::string_view name);
 Status check_key(std::string_view key);
 Status check_prefix(std::string_view prefix);
-
-/// Keeps empty parts.
-std::vector<std::string_view> split_at(std::string_view text, char separator);
-/// Encodes all but the unreserved characters of RFC 3986 and those in `kept`.
-std::string percent_encode(std::string_view text, std::string_view kept = {});
 
 }  // namespace braid::store

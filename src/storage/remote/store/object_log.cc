@@ -11,6 +11,7 @@
 #include <fmt/format.h>
 
 #include "base/env/crew.h"
+#include "base/util/ascii.h"
 #include "storage/remote/store/requests.h"
 
 namespace braid::store {
@@ -141,8 +142,9 @@ std::optional<Slot> slot_of_key(std::string_view key) {
   for (const char c : key)
     if ((c >= '0' && c <= '9') || (c >= 'a' && c <= 'f')) digits += c;
   digits.resize(24, 'f');
-  const Slot slot{~parse_unsigned(digits.substr(0, 16), 16).value_or(0),
-                  static_cast<std::uint32_t>(~parse_unsigned(digits.substr(16), 16).value_or(0))};
+  const Slot slot{~base::parse_number<std::uint64_t>(digits.substr(0, 16), 16).value_or(0),
+                  static_cast<std::uint32_t>(
+                      ~base::parse_number<std::uint64_t>(digits.substr(16), 16).value_or(0))};
   if (slot > kLastSlot || key_of_slot(slot) != key) return std::nullopt;
   return slot;
 }

@@ -2,7 +2,6 @@
 #include "storage/remote/store/requests.h"
 
 #include <algorithm>
-#include <charconv>
 #include <map>
 #include <system_error>
 #include <utility>
@@ -13,6 +12,7 @@
 #include "base/env/mutex.h"
 #include "base/env/real.h"
 #include "base/env/terminal.h"
+#include "base/util/ascii.h"
 #include "storage/remote/store/stores.h"
 
 namespace braid::store {
@@ -45,18 +45,11 @@ std::string setting(const std::string& name) {
   return env::environment_variable(name).value_or("");
 }
 
-std::optional<std::uint64_t> parse_unsigned(std::string_view text, int base) {
-  std::uint64_t value = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value, base);
-  if (error != std::errc() || end != text.data() + text.size()) return std::nullopt;
-  return value;
-}
-
 Result<std::uint32_t> parse_setting(std::string_view name, std::string_view text,
                                     std::uint32_t fallback, std::uint32_t least,
                                     std::uint32_t most) {
   if (text.empty()) return fallback;
-  const auto value = parse_unsigned(text);
+  const auto value = base::parse_number<std::uint64_t>(text);
   if (value && *value >= least && *value <= most) return static_cast<std::uint32_t>(*value);
   return Error(ErrorCode::bad_request, fmt::format("{} must be an integer from {} to {}, not '{}'",
                                                    name, least, most, text));

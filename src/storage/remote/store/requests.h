@@ -23,7 +23,6 @@ inline constexpr std::uint64_t kLogReadBytes = std::uint64_t{16} << 20;
 
 /// An environment variable; empty if it is not set.
 std::string setting(const std::string& name);
-std::optional<std::uint64_t> parse_unsigned(std::string_view text, int base = 10);
 /// `fallback` if `text`, the value of the setting `name`, is empty.
 Result<std::uint32_t> parse_setting(std::string_view name, std::string_view text,
                                     std::uint32_t fallback, std::uint32_t least,

@@ -13,6 +13,7 @@
 #include "base/env/real.h"
 #include "base/util/coding.h"
 #include "base/util/hash.h"
+#include "base/util/percent.h"
 #include "storage/remote/store/location.h"
 #include "storage/remote/store/s3_xml.h"
 
@@ -217,10 +218,11 @@ Retry S3Client::retry(Effect effect) const {
 env::HttpRequest S3Client::sign(const S3Request& request, const AwsCredentials& keys) const {
   const base::Digest body_digest = base::sha256(request.body);
   const std::string body_hash = base::hex_of(body_digest);
-  const std::string path = fmt::format("{}/{}", address_.path, percent_encode(request.key, "/"));
+  const std::string path =
+      fmt::format("{}/{}", address_.path, base::percent_encode(request.key, "/"));
   std::string query;
   for (const auto& [name, value] : request.query)
-    query += fmt::format("{}{}={}", query.empty() ? "" : "&", name, percent_encode(value));
+    query += fmt::format("{}{}={}", query.empty() ? "" : "&", name, base::percent_encode(value));
 
   env::HttpRequest http{
       .method = request.method,

@@ -85,7 +85,7 @@ class S3Store final : public ObjectStore {
     if (response->status == 0) return std::nullopt;
     if (response->status != 206) return response->body.size();
     const std::string range = header_of(*response, "content-range");
-    const auto total = parse_unsigned(range.substr(range.find('/') + 1));
+    const auto total = base::parse_number<std::uint64_t>(range.substr(range.find('/') + 1));
     if (!total) return located(malformed_reply("Content-Range"), path);
     return total;
   }
@@ -195,7 +195,7 @@ class S3Store final : public ObjectStore {
     std::string body = "<Delete><Quiet>true</Quiet>";
     for (const std::string& key : keys) {
       BRAID_ASSIGN(const std::string path, path_of(key));
-      body += fmt::format("<Object><Key>{}</Key></Object>", net::escape_xml(path));
+      body += fmt::format("<Object><Key>{}</Key></Object>", base::escape_xml(path));
     }
     body += "</Delete>";
     S3Request request{"s3.delete_batch", "POST", "", {{"delete", ""}}, {}, body};
@@ -339,7 +339,7 @@ class S3Store final : public ObjectStore {
     for (std::size_t i = 0; i < replies.size(); ++i) {
       if (!replies[i]) return replies[i].error();
       parts += fmt::format("<Part><PartNumber>{}</PartNumber><ETag>{}</ETag>", i + 1,
-                           net::escape_xml(header_of(*replies[i], "etag")));
+                           base::escape_xml(header_of(*replies[i], "etag")));
       if (uses_sha256_checksums()) {
         parts += fmt::format("<ChecksumSHA256>{}</ChecksumSHA256>",
                              sha256_checksum(bytes.substr(i * part_bytes, part_bytes)));

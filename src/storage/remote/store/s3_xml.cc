@@ -11,7 +11,7 @@
 
 #include <expat.h>
 
-#include "storage/remote/store/requests.h"
+#include "base/util/ascii.h"
 
 namespace braid::store {
 namespace {
@@ -70,7 +70,7 @@ class S3DocumentReader {
     if (depth_ == 2 && name == "VersionId") entry_.version = text_;
     if (depth_ == 2 && name == "IsLatest") entry_.is_latest = text_ == "true";
     if (depth_ == 1 && name == "Contents") {
-      const std::optional<std::uint64_t> size = parse_unsigned(entry_.size);
+      const std::optional<std::uint64_t> size = base::parse_number<std::uint64_t>(entry_.size);
       if (entry_.key.empty() || !size) return false;
       document_.objects.push_back({entry_.key, *size, entry_.etag});
     } else if (depth_ == 1 && (name == "Version" || name == "DeleteMarker")) {

@@ -103,7 +103,7 @@ std::int64_t requested_wait_ms(const env::HttpResponse& response, std::string_vi
 
 Diagnosis diagnose(const env::HttpResponse& response) {
   Diagnosis found{.reason = decode_error_message(response.body)};
-  const std::string reason = net::lower_case(found.reason);
+  const std::string reason = base::lower_case(found.reason);
   found.cause = cause_of(response, reason);
   if (response.status == 429 || found.cause == Cause::kTransient ||
       found.cause == Cause::kServerError)
@@ -113,7 +113,7 @@ Diagnosis diagnose(const env::HttpResponse& response) {
 
 bool rejects_dimensions(const env::HttpResponse& response) {
   return (response.status == 400 || response.status == 413 || response.status == 422) &&
-         mentions(net::lower_case(response.body), {"dimension"});
+         mentions(base::lower_case(response.body), {"dimension"});
 }
 
 std::string without_secret(std::string_view text, std::string_view secret) {

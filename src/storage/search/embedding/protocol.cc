@@ -9,6 +9,7 @@
 #include <fmt/format.h>
 #include <simdjson.h>
 
+#include "base/util/ascii.h"
 #include "base/util/coding.h"
 #include "base/util/utf8.h"
 #include "base/value/base64.h"
@@ -45,11 +46,7 @@ Result<Request> encode_gemini_request(std::string_view url, std::span<const std:
   const std::size_t name = path.rfind('/') + 1;
   if (model.empty()) model = path.substr(name, path.rfind(':') - name);
   if (model.starts_with(kGeminiModels)) model.remove_prefix(kGeminiModels.size());
-  const auto fits_path = [](char c) {
-    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '-' ||
-           c == '_' || c == '.';
-  };
-  if (model.empty() || !std::ranges::all_of(model, fits_path)) {
+  if (model.empty() || !base::is_alphanumeric_or("-_.", model)) {
     return Error(ErrorCode::bad_request, fmt::format("\"{}\" is not a Gemini model's name", model))
         .with("remedy", "name a model such as gemini-embedding-001");
   }

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "txn/domain/blob/blob_domain.h"
 
-#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -37,7 +36,7 @@ Result<Count> decode_count(std::string_view bytes) {
 }
 
 const std::string& digest_of(const DomainRequest& request) {
-  return *find_field_as<std::string>(request.arguments, "digest");
+  return argument<std::string>(request, "digest");
 }
 
 /// No references if the blob does not exist.
@@ -72,18 +71,15 @@ QueryResult no_rows() { return {{"digest", "size_bytes", "references"}, {}}; }
 Result<QueryResult> read_list(const DomainRequest& request, const commit::DomainView& view) {
   BRAID_TRY(check_arguments(request, {{"after", Parameter::Type::kText, kDigest.bytes_max},
                                       {"limit", Parameter::Type::kCount}}));
-  const std::string after = kCountPrefix + *find_field_as<std::string>(request.arguments, "after");
-  const std::uint64_t limit = *find_field_as<std::uint64_t>(request.arguments, "limit");
+  const std::string after = kCountPrefix + argument<std::string>(request, "after");
+  const std::uint64_t limit = argument<std::uint64_t>(request, "limit");
   QueryResult result = no_rows();
-  Result<Count> count = Count{};
-  const auto add = [&](std::string_view key, std::string_view value) {
-    count = decode_count(value);
-    if (!count) return false;
-    result.rows.push_back({std::string(key.substr(1)), count->size_bytes, count->references});
+  const auto add = [&](std::string_view key, std::string_view value) -> Result<bool> {
+    BRAID_ASSIGN(const Count count, decode_count(value));
+    result.rows.push_back({std::string(key.substr(1)), count.size_bytes, count.references});
     return result.rows.size() != limit;
   };
   BRAID_TRY(view.scan(request.scope, {kCountPrefix, after}, add));
-  if (!count) return count.error();
   return result;
 }
 
@@ -140,8 +136,7 @@ class Handler final : public commit::DomainHandler {
                                                   {"references", count.references}});
     Value::Object effect = result;
     if (inserted != nullptr) {
-      effect.names.emplace_back("manifest");
-      effect.values.emplace_back(*inserted);
+      columnar::append_field(effect, "manifest", *inserted);
     }
     return commit::Decision{std::move(effect), std::move(result)};
   }
@@ -220,16 +215,13 @@ Status for_each_blob(const manifest::Root& root,
                      const std::function<void(const table::BlobManifest&)>& visit) {
   const commit::DomainView view(root.view(), blob_rules::kName, root.position);
   BRAID_ASSIGN(const std::vector<std::string> scopes, view.scopes());
-  Result<table::BlobManifest> decoded = table::BlobManifest{};
-  const auto step = [&](std::string_view, std::string_view value) {
-    decoded = table::decode_blob_manifest(value);
-    if (decoded) visit(*decoded);
-    return decoded.ok();
+  const auto step = [&](std::string_view, std::string_view value) -> Result<bool> {
+    BRAID_ASSIGN(const table::BlobManifest blob, table::decode_blob_manifest(value));
+    visit(blob);
+    return true;
   };
-  for (const std::string& scope : scopes) {
+  for (const std::string& scope : scopes)
     BRAID_TRY(view.scan(scope, {blob_rules::kManifestPrefix}, step));
-    if (!decoded) return decoded.error();
-  }
   return Unit{};
 }
 

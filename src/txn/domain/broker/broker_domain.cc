@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "txn/domain/broker/broker_domain.h"
-
+// The broker domain (docs/user/data/broker.md). include/braid/broker_requests.h builds its
+// requests.
 #include <algorithm>
 #include <limits>
 #include <set>
@@ -13,12 +13,14 @@
 #include "base/value/fields.h"
 #include "txn/domain/arguments.h"
 #include "txn/domain/broker/stored_queue.h"
+#include "txn/domain/registry.h"
 
 namespace braid::broker {
 namespace {
 
 using columnar::find_field_as;
 using columnar::make_fields;
+using domain::argument;
 using domain::check_arguments;
 using domain::EntryBuffer;
 using domain::IndexedTimers;
@@ -40,11 +42,6 @@ constexpr std::size_t kConsumedBytes = std::size_t{2} << 20U;
 constexpr std::size_t kMessageOverheadBytes = 1'024;
 /// The same for a message whose time is corrected.
 constexpr std::size_t kCorrectionBytes = 768;
-
-template <class T>
-const T& argument(const DomainRequest& request, std::string_view name) {
-  return *find_field_as<T>(request.arguments, name);
-}
 
 std::uint64_t count(const DomainRequest& request, std::string_view name) {
   return argument<std::uint64_t>(request, name);
@@ -287,14 +284,13 @@ Value::Object summary_of(const DomainRequest& request, const Value::Object& resu
   Value::Object summary;
   for (const char* const name : {"queue", "topic"}) {
     if (const Value* const value = columnar::find_field(request.arguments, name)) {
-      summary.names.emplace_back(name);
-      summary.values.push_back(*value);
+      columnar::append_field(summary, name, *value);
     }
   }
   for (std::size_t i = 0; i < result.names.size(); ++i) {
     const auto* const list = result.values[i].as<Value::List>();
-    summary.names.push_back(result.names[i]);
-    summary.values.push_back(list == nullptr ? result.values[i] : std::uint64_t{list->size()});
+    columnar::append_field(summary, result.names[i],
+                           list == nullptr ? result.values[i] : std::uint64_t{list->size()});
   }
   return summary;
 }

@@ -12,10 +12,7 @@ namespace {
 DomainRequest on_queue(const Queue& queue, const char* operation,
                        std::initializer_list<std::pair<std::string_view, Value>> more) {
   Value::Object arguments = columnar::make_fields({{"queue", queue.name}});
-  for (const auto& [name, value] : more) {
-    arguments.names.emplace_back(name);
-    arguments.values.push_back(value);
-  }
+  for (const auto& [name, value] : more) columnar::append_field(arguments, name, value);
   return {std::string(kDomain), operation, queue.name_space, std::move(arguments)};
 }
 

@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "txn/domain/fence/fence_domain.h"
-
+// The domain `fence`: the log of cleared fences. The sequencer works out what a clear removes, and
+// passes that to the handler in place of the arguments (txn/commit/fences.h).
 #include <string>
 
 #include "base/util/coding.h"
 #include "base/value/fields.h"
 #include "txn/commit/fences.h"
 #include "txn/domain/arguments.h"
+#include "txn/domain/registry.h"
 
 namespace braid::domain {
 namespace {

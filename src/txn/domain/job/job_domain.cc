@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 
 #include "base/util/error_reason.h"
+#include "base/util/references.h"
 #include "base/value/fields.h"
 #include "base/value/value_text.h"
 #include "txn/commit/effect_secret.h"
@@ -25,10 +26,6 @@ Result<job::JobId> job_id_of(const DomainRequest& request) {
   std::from_chars(request.scope.data(), request.scope.data() + request.scope.size(), id.value);
   if (std::to_string(id.value) == request.scope) return id;
   return Error(ErrorCode::bad_request, "the scope is not a job id").with("scope", request.scope);
-}
-
-std::uint64_t job_number(const DomainRequest& request, std::string_view name) {
-  return *columnar::find_field_as<std::uint64_t>(request.arguments, name);
 }
 
 bool is_dated_in_future(const job::Job& current, const commit::DecideContext& context) {
@@ -62,7 +59,7 @@ Result<job::State> next_job_state(const job::Job& current, std::string_view oper
       .with("job", current.id.value)
       .with("state", std::string(state_name(current.state)))
       .with("lease_until", columnar::to_text(DateTime{current.lease_until_ms}))
-      .with("remedy", "wait for the lease to expire, or revoke it with \"braid job resume\"")
+      .with("remedy", "wait for the lease to expire, or revoke it with \"<@job resume>\""_refs)
       .because(ErrorReason::kWrongJobState);
 }
 
@@ -75,8 +72,7 @@ Result<commit::Decision> decide_new_job(const Value::Object& pinned,
   Blob key{std::string(kCursorKeyBytes, '\0')};
   context.random.fill(key.bytes.data(), key.bytes.size());
   Value::Object effect = job_fields(record);
-  effect.names.emplace_back(commit::kSecretField);
-  effect.values.emplace_back(std::move(key));
+  columnar::append_field(effect, commit::kSecretField, std::move(key));
   return commit::Decision{std::move(effect), job_summary(record)};
 }
 
@@ -94,9 +90,9 @@ Result<commit::Decision> decide_job_step(const DomainRequest& request,
   if (operation == "claim" || operation == "renew") {
     Lease lease{record.token, record.lease_until_ms};
     if (operation == "claim") {
-      lease.grant(context.time_ms, job_number(request, "lease_ms"));
+      lease.grant(context.time_ms, argument<std::uint64_t>(request, "lease_ms"));
     } else {
-      lease.renew(context.time_ms, job_number(request, "lease_ms"));
+      lease.renew(context.time_ms, argument<std::uint64_t>(request, "lease_ms"));
     }
     record.token = lease.epoch;
     record.lease_until_ms = lease.until_ms;
@@ -106,8 +102,8 @@ Result<commit::Decision> decide_job_step(const DomainRequest& request,
     record.lease_until_ms = 0;
   }
   if (next == job::State::kSucceeded) {
-    record.written = job_number(request, "written");
-    record.skipped = job_number(request, "skipped");
+    record.written = argument<std::uint64_t>(request, "written");
+    record.skipped = argument<std::uint64_t>(request, "skipped");
   }
   const auto* const reason = columnar::find_field_as<std::string>(request.arguments, "reason");
   record.reason = reason == nullptr ? "" : *reason;
@@ -122,8 +118,7 @@ Result<commit::Decision> decide_job_deletion(const DomainRequest& request,
   BRAID_ASSIGN(JobRecord record, find_job(context.view, id));
   record.lease_until_ms = 0;
   Value::Object result = job_summary(record);
-  result.names.emplace_back("deleted");
-  result.values.emplace_back(true);
+  columnar::append_field(result, "deleted", true);
   return commit::Decision{job_fields(stub_of(record, context.time_ms)), std::move(result)};
 }
 
@@ -152,7 +147,7 @@ class JobHandler final : public commit::DomainHandler {
     if (operation != "claim" && operation != "renew") return unknown_operation(request);
     BRAID_TRY(operation == "claim" ? check_arguments(request, {count("lease_ms")})
                                    : check_arguments(request, {count("token"), count("lease_ms")}));
-    const std::uint64_t lease_ms = job_number(request, "lease_ms");
+    const std::uint64_t lease_ms = argument<std::uint64_t>(request, "lease_ms");
     if (lease_ms > 0 && lease_ms <= job::kLeaseMsMax) return Unit{};
     return Error(ErrorCode::bad_request, "a lease lasts from 1 millisecond to 7 days")
         .with("argument", "lease_ms");
@@ -218,7 +213,7 @@ Error job_has_ended(const job::Job& ended) {
       .with("state", std::string(state_name(ended.state)))
       .with("remedy", ended.state == job::State::kSucceeded
                           ? "submit a new job"
-                          : "restart it with \"braid job resume\"")
+                          : "restart it with \"<@job resume>\""_refs)
       .because(ErrorReason::kWrongJobState);
 }
 

@@ -49,8 +49,7 @@ struct JobFieldWriter {
   Value::Object fields;
 
   void operator()(std::string_view name, Value value) {
-    fields.names.emplace_back(name);
-    fields.values.push_back(std::move(value));
+    columnar::append_field(fields, name, std::move(value));
   }
   void operator()(std::string_view name, job::State state) {
     (*this)(name, std::string(state_name(state)));
@@ -213,14 +212,11 @@ Status scan_jobs(const commit::DomainView& view, job::JobId after, bool skip_end
                  const std::function<bool(const JobRecord&)>& visit) {
   const std::string_view prefix = skip_ended ? kActiveJobs : kAllJobs;
   const std::string last_key = job_key(prefix, after);
-  Status status = Unit{};
-  BRAID_TRY(
-      view.scan(kJobsScope, {prefix, last_key}, [&](std::string_view, std::string_view bytes) {
-        const auto record = decode_job(bytes);
-        if (!record) status = record.error();
-        return record && (record->is_stub() || visit(*record));
-      }));
-  return status;
+  const auto step = [&](std::string_view, std::string_view value) -> Result<bool> {
+    BRAID_ASSIGN(const JobRecord record, decode_job(value));
+    return record.is_stub() || visit(record);
+  };
+  return view.scan(kJobsScope, {prefix, last_key}, step);
 }
 
 }  // namespace braid::domain

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "txn/domain/kv/kv_domain.h"
-
-#include <algorithm>
+// The key-value store: text keys and byte values in namespaces (docs/user/data/kv.md). The requests
+// are built by include/braid/kv.h.
 #include <optional>
 #include <string>
 
@@ -11,6 +10,7 @@
 #include "base/value/fields.h"
 #include "braid/kv_requests.h"
 #include "txn/domain/arguments.h"
+#include "txn/domain/registry.h"
 
 namespace braid::domain {
 namespace {
@@ -28,7 +28,7 @@ constexpr Parameter kKvExpected{"expected", Type::kBytes, kv::kValueBytesMax, tr
 constexpr std::size_t kKvPageBytes = std::size_t{4} << 20U;
 
 const std::string& key_of(const DomainRequest& request) {
-  return *find_field_as<std::string>(request.arguments, "key");
+  return argument<std::string>(request, "key");
 }
 
 Status check_keyed(const DomainRequest& request, std::initializer_list<Parameter> parameters) {
@@ -71,9 +71,9 @@ Result<QueryResult> read_page(const DomainRequest& request, const commit::Domain
                                       {"after", Type::kText, kv::kKeyBytesMax},
                                       {"limit", Type::kCount}}));
   // No key is empty, so an empty `after` excludes nothing.
-  const commit::DomainView::Range range{*find_field_as<std::string>(request.arguments, "prefix"),
-                                        *find_field_as<std::string>(request.arguments, "after")};
-  const std::uint64_t limit = *find_field_as<std::uint64_t>(request.arguments, "limit");
+  const commit::DomainView::Range range{argument<std::string>(request, "prefix"),
+                                        argument<std::string>(request, "after")};
+  const std::uint64_t limit = argument<std::uint64_t>(request, "limit");
   QueryResult result{{"key", "value"}, {}};
   std::size_t bytes = 0;
   BRAID_TRY(view.scan(request.scope, range, [&](std::string_view key, std::string_view value) {

@@ -61,20 +61,16 @@ DomainRequest set_merge_state(BranchIncarnation target, Value::Object values) {
 Result<Value::Object> merge_state(const state::StateView& state, Position position,
                                   BranchIncarnation target) {
   Value::Object values;
-  Status status = Unit{};
   const commit::DomainView view(state, kMergeDomain, position);
-  BRAID_TRY(view.scan(std::to_string(target.value), {},
-                      [&](std::string_view key, std::string_view stored) {
-                        base::ByteReader reader(stored);
-                        Value::Object one = columnar::read_fields(reader);
-                        if (one.values.size() != 1) reader.fail();
-                        status = reader.finish("the state of a merge");
-                        if (!status) return false;
-                        values.names.emplace_back(key);
-                        values.values.push_back(std::move(one.values.front()));
-                        return true;
-                      }));
-  BRAID_TRY(std::move(status));
+  const auto add = [&](std::string_view key, std::string_view value) -> Result<bool> {
+    base::ByteReader reader(value);
+    Value::Object one = columnar::read_fields(reader);
+    if (one.values.size() != 1) reader.fail();
+    BRAID_TRY(reader.finish("the state of a merge"));
+    columnar::append_field(values, key, std::move(one.values.front()));
+    return true;
+  };
+  BRAID_TRY(view.scan(std::to_string(target.value), {}, add));
   return values;
 }
 

@@ -176,14 +176,12 @@ Result<std::vector<outbox::DeadLetter>> list_dead_letters(const commit::DomainVi
                                                           std::string_view name, Sequence after,
                                                           std::uint64_t limit) {
   std::vector<outbox::DeadLetter> letters;
-  Status status = Unit{};
   const std::string start = dead_letter_entry(after);
-  const auto visit = [&](std::string_view key, std::string_view value) {
-    status = read_dead_letter(key, value, letters.emplace_back());
-    return status.ok() && letters.size() != limit;
+  const auto visit = [&](std::string_view key, std::string_view value) -> Result<bool> {
+    BRAID_TRY(read_dead_letter(key, value, letters.emplace_back()));
+    return letters.size() != limit;
   };
   BRAID_TRY(view.scan(name, {kDeadLetterPrefix, start}, visit));
-  BRAID_TRY(std::move(status));
   return letters;
 }
 

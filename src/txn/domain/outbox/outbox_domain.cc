@@ -6,7 +6,7 @@
 
 #include <fmt/format.h>
 
-#include "base/util/assert.h"
+#include "base/util/references.h"
 #include "base/value/fields.h"
 #include "storage/manifest/branch.h"
 #include "txn/domain/arguments.h"
@@ -14,14 +14,6 @@
 
 namespace braid::domain {
 namespace {
-
-/// Requires: the request was validated or proposed with this argument.
-template <class T>
-const T& argument(const DomainRequest& request, const char* name) {
-  const T* const value = columnar::find_field_as<T>(request.arguments, name);
-  BRAID_ASSERT(value != nullptr);
-  return *value;
-}
 
 std::optional<Sequence> sequence_in(const Value::Object& fields, std::string_view name) {
   const auto* const value = columnar::find_field_as<std::uint64_t>(fields, name);
@@ -115,7 +107,7 @@ class ConsumerDecider {
     const Sequence cursor{argument<std::uint64_t>(request_, "cursor")};
     if (cursor > consumer_.cursor && !argument<bool>(request_, "skip")) {
       return gap("moving the cursor forward would skip events", cursor,
-                 "if that is intended, use --skip");
+                 "if that is intended, use <skip>"_refs);
     }
     BRAID_ASSIGN(const auto letters, list_dead_letters(context_.view, request_.scope, cursor, 0));
     for (const auto& letter : letters) set(dead_letter_entry(letter.event.sequence), Value());
@@ -179,8 +171,7 @@ class ConsumerDecider {
   }
 
   void set(std::string_view entry, Value value) {
-    effect_.names.emplace_back(entry);
-    effect_.values.push_back(std::move(value));
+    columnar::append_field(effect_, entry, std::move(value));
   }
   Value::Object result() const {
     return columnar::make_fields({{"cursor", consumer_.cursor.value}});

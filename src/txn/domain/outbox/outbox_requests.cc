@@ -19,11 +19,6 @@ Value sequence_or_null(std::optional<Sequence> sequence) {
   return sequence ? Value(sequence->value) : Value();
 }
 
-void add_argument(DomainRequest& request, std::string name, Value value) {
-  request.arguments.names.push_back(std::move(name));
-  request.arguments.values.push_back(std::move(value));
-}
-
 }  // namespace
 
 DomainRequest outbox::ack_request(std::string_view consumer, const Ack& ack,
@@ -63,23 +58,23 @@ DomainRequest domain::rewind_request(std::string_view consumer, const outbox::Re
 DomainRequest domain::propose_claim(DomainRequest request, const Consumer& seen,
                                     std::optional<Sequence> dead_letter,
                                     const LeasedEvents& lease) {
-  add_argument(request, "seen", to_fields(seen));
-  add_argument(request, "dead_letter", sequence_or_null(dead_letter));
+  columnar::append_field(request.arguments, "seen", to_fields(seen));
+  columnar::append_field(request.arguments, "dead_letter", sequence_or_null(dead_letter));
   if (!lease.bounds.empty()) {
-    add_argument(request, "through", lease.bounds.back().value);
-    add_argument(request, "lease", to_fields(lease));
+    columnar::append_field(request.arguments, "through", lease.bounds.back().value);
+    columnar::append_field(request.arguments, "lease", to_fields(lease));
   }
   return request;
 }
 
 DomainRequest domain::propose_restart(DomainRequest request) {
-  add_argument(request, "restart", true);
+  columnar::append_field(request.arguments, "restart", true);
   return request;
 }
 
 DomainRequest domain::propose_rewind(DomainRequest request, const Consumer& seen, Sequence cursor) {
-  add_argument(request, "seen", to_fields(seen));
-  add_argument(request, "cursor", cursor.value);
+  columnar::append_field(request.arguments, "seen", to_fields(seen));
+  columnar::append_field(request.arguments, "cursor", cursor.value);
   return request;
 }
 

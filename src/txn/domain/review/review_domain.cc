@@ -81,8 +81,7 @@ class ReviewDecider {
     Value::Object event = columnar::make_fields(
         {{"branch", branch->name}, {"approvals", protection.approvals}, {"checks", checks}});
     if (protection.needs_independent) {
-      event.names.emplace_back("independent");
-      event.values.emplace_back(true);
+      columnar::append_field(event, "independent", true);
     }
     return event;
   }

@@ -187,14 +187,12 @@ Result<std::vector<std::uint64_t>> unfinished_requests(const commit::DomainView&
                                                        std::optional<BranchIncarnation> of_branch) {
   const std::string branch = of_branch ? review_codec::key_of("", {of_branch->value}) : "";
   std::vector<std::uint64_t> numbers;
-  Result<std::uint64_t> last = std::uint64_t{0};
-  BRAID_TRY(view.scan(kRequestScope, {"o"}, [&](std::string_view key, std::string_view stored) {
+  const auto add = [&](std::string_view key, std::string_view value) -> Result<bool> {
     if (!key.substr(1).starts_with(branch) && !key.ends_with(branch)) return true;
-    last = review_codec::decoded<std::uint64_t>(stored);
-    if (last) numbers.push_back(*last);
-    return last.ok();
-  }));
-  BRAID_TRY(std::move(last));
+    BRAID_ASSIGN(numbers.emplace_back(), review_codec::decoded<std::uint64_t>(value));
+    return true;
+  };
+  BRAID_TRY(view.scan(kRequestScope, {"o"}, add));
   std::ranges::sort(numbers);
   return numbers;
 }

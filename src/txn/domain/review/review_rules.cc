@@ -3,6 +3,8 @@
 
 #include <fmt/format.h>
 
+#include "base/util/references.h"
+
 namespace braid::domain {
 
 Result<std::optional<review::Protection>> bring_up_to_date(StoredRequest& request,
@@ -40,7 +42,7 @@ std::optional<review::Blocker> state_blocker(const review::Request& request,
   if (!commit || commit == request.commit) return std::nullopt;
   return review::Blocker{
       "source_moved", fmt::format("{} is not the head of the source branch", commit->to_string()),
-      "read the request again, and name the commit that it shows"};
+      "<@request show|read the request> again, and <=|name the commit that it shows>"_refs};
 }
 
 std::vector<review::Blocker> review_blockers(const review::Request& request) {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "txn/domain/series/series_domain.h"
-
+// The series domain (docs/user/data/series.md). include/braid/series_requests.h builds its
+// requests.
 #include <algorithm>
 #include <cmath>
 #include <string>
@@ -10,23 +10,21 @@
 #include "base/value/fields.h"
 #include "base/value/value_text.h"
 #include "txn/domain/arguments.h"
+#include "txn/domain/registry.h"
 #include "txn/domain/series/stored_series.h"
 
 namespace braid::series {
 namespace {
 
+using columnar::append_field;
 using columnar::find_field_as;
+using domain::argument;
 using domain::check_arguments;
 using domain::Parameter;
 
 constexpr Parameter kNode{"node", Parameter::Type::kText, std::size_t{32} << 10U};
 constexpr Parameter kFrom{"from", Parameter::Type::kTime};
 constexpr Parameter kTo{"to", Parameter::Type::kTime};
-
-template <class T>
-const T& argument(const DomainRequest& request, std::string_view name) {
-  return *find_field_as<T>(request.arguments, name);
-}
 
 Range range_of(const DomainRequest& request) {
   return {argument<DateTime>(request, "from"), argument<DateTime>(request, "to")};
@@ -84,19 +82,14 @@ class Update {
       after.retention_ms = 0;
       BRAID_TRY(remove({}));
     }
-    report("removed", std::uint64_t{effect_.removed.size()});
-    report("points", after.points);
-    report("more", has_more_);
+    append_field(result_, "removed", std::uint64_t{effect_.removed.size()});
+    append_field(result_, "points", after.points);
+    append_field(result_, "more", has_more_);
     return commit::Decision{encode_effect(argument<std::string>(request_, "node"), effect_),
                             std::move(result_)};
   }
 
  private:
-  void report(std::string_view name, Value value) {
-    result_.names.emplace_back(name);
-    result_.values.push_back(std::move(value));
-  }
-
   /// The oldest time that is kept. A mistyped future time must not expire current points.
   DateTime horizon(DateTime newest) const {
     const std::uint64_t period = effect_.after.retention_ms;
@@ -153,11 +146,11 @@ class Update {
     const std::uint64_t expired =
         std::erase_if(points, [&](const Point& point) { return point.time < oldest_kept; });
     for (const Point& point : points) BRAID_TRY(add(point));
-    if (times == nullptr) report("time", now_);
-    report("inserted", inserted_);
-    report("replaced", replaced_);
-    report("unchanged", std::uint64_t{points.size()} - inserted_ - replaced_);
-    report("expired", expired);
+    if (times == nullptr) append_field(result_, "time", now_);
+    append_field(result_, "inserted", inserted_);
+    append_field(result_, "replaced", replaced_);
+    append_field(result_, "unchanged", std::uint64_t{points.size()} - inserted_ - replaced_);
+    append_field(result_, "expired", expired);
     return Unit{};
   }
 
@@ -231,17 +224,15 @@ Result<QueryResult> read_summaries(const DomainRequest& request, const commit::D
   const std::string prefix = kSummaryPrefix + (node == nullptr ? std::string() : *node);
   QueryResult result{{"name", "node", "points", "first", "last", "retention_ms"}, {}};
   for (const std::string& name : names) {
-    Result<Summary> found = Summary{};
-    BRAID_TRY(view.scan(name, {prefix}, [&](std::string_view key, std::string_view stored) {
-      found = decode_summary(stored);
-      if (!found || (node != nullptr && key != prefix)) return false;
-      result.rows.push_back({name, std::string(key.substr(1)), found->points, found->first,
-                             found->last, found->retention_ms});
-      if (const Status kept = view.keep(7 * sizeof(Value) + key.size()); !kept)
-        found = kept.error();
-      return found.ok() && node == nullptr;
-    }));
-    if (!found) return found.error();
+    const auto add = [&](std::string_view key, std::string_view value) -> Result<bool> {
+      BRAID_ASSIGN(const Summary found, decode_summary(value));
+      if (node != nullptr && key != prefix) return false;
+      result.rows.push_back({name, std::string(key.substr(1)), found.points, found.first,
+                             found.last, found.retention_ms});
+      BRAID_TRY(view.keep(7 * sizeof(Value) + key.size()));
+      return node == nullptr;
+    };
+    BRAID_TRY(view.scan(name, {prefix}, add));
   }
   return result;
 }

@@ -98,16 +98,12 @@ Status StoredSeries::scan(const Range& range,
   const std::string prefix = points_prefix(node_);
   const std::string after = with_time(prefix, {from.ms - 1});
   const std::string before = with_time(prefix, range.to);
-  bool is_intact = true;
-  const auto step = [&](std::string_view key, std::string_view stored) {
-    const Result<DateTime> time = decode_time(key.substr(prefix.size()));
-    const Result<double> value = decode_number(stored);
-    is_intact = time && value;
-    return is_intact && visit({*time, *value});
+  const auto step = [&](std::string_view key, std::string_view value) -> Result<bool> {
+    BRAID_ASSIGN(const DateTime time, decode_time(key.substr(prefix.size())));
+    BRAID_ASSIGN(const double number, decode_number(value));
+    return visit({time, number});
   };
-  BRAID_TRY(view_.scan(name_, {.prefix = prefix, .after = after, .before = before}, step));
-  if (!is_intact) return damaged_series();
-  return Unit{};
+  return view_.scan(name_, {.prefix = prefix, .after = after, .before = before}, step);
 }
 
 Result<std::optional<DateTime>> StoredSeries::first_in(const Range& range) const {

@@ -108,8 +108,7 @@ DomainRequest resolved_sql_request(DomainRequest request, const SqlChange& chang
     writer.bytes(key);
     writer.bytes(value.value_or(""));
   }
-  request.arguments.names.emplace_back("change");
-  request.arguments.values.emplace_back(Blob{std::move(writer).take()});
+  columnar::append_field(request.arguments, "change", Blob{std::move(writer).take()});
   return request;
 }
 

@@ -377,14 +377,12 @@ Result<std::vector<std::string>> ItemStore::queues() const {
 }
 
 Status ItemStore::scan(std::uint64_t after, const std::function<bool(StoredItem&)>& visit) const {
-  Status status = Unit{};
   const std::string start = ordered_key(kItemEntry, {after});
-  BRAID_TRY(view_.scan(tenant_, {kItemEntry, start}, [&](std::string_view, std::string_view value) {
-    Result<StoredItem> item = decode_item(value);
-    if (!item) status = item.error();
-    return item && visit(*item);
-  }));
-  return status;
+  const auto step = [&](std::string_view, std::string_view value) -> Result<bool> {
+    BRAID_ASSIGN(StoredItem item, decode_item(value));
+    return visit(item);
+  };
+  return view_.scan(tenant_, {kItemEntry, start}, step);
 }
 
 std::optional<Value::Object> ItemStore::effect(Value::Object summary) {

@@ -74,12 +74,11 @@ class WorkDecider {
     bool emits_event =
         operation.kind == Operation::Kind::kSubmit || operation.kind == Operation::Kind::kFinish;
     for (const auto& [number, change] : changes_) {
-      states.names.push_back(change.id);
-      states.values.emplace_back(std::string(name_of(change.state)));
+      columnar::append_field(states, change.id, std::string(name_of(change.state)));
       emits_event = emits_event || is_final(change.state);
     }
-    result.names.emplace_back("changed_work_item_ids");
-    result.values.emplace_back(Value::List(states.names.begin(), states.names.end()));
+    columnar::append_field(result, "changed_work_item_ids",
+                           Value::List(states.names.begin(), states.names.end()));
     return commit::Decision{store_.effect(columnar::make_fields({{"states", std::move(states)}})),
                             std::move(result), emits_event};
   }

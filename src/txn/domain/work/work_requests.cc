@@ -67,8 +67,7 @@ void each_argument(OperationType& operation, Visit& visit) {
 struct ArgumentWriter {
   template <class T>
   void operator()(const char* name, const T& member) {
-    fields.names.emplace_back(name);
-    fields.values.push_back(convert(member));
+    columnar::append_field(fields, name, convert(member));
   }
 
   static Value convert(Value value) { return value; }

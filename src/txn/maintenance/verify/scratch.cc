@@ -6,6 +6,7 @@
 
 #include "base/env/real.h"
 #include "base/util/coding.h"
+#include "base/util/references.h"
 
 namespace braid::verify {
 
@@ -43,42 +44,36 @@ bool Scratch::must_spill(std::uint64_t bytes) const {
   return bytes > kBufferBytesMax || (bytes > bytes_max_ / 32 && held_bytes_ + bytes > bytes_max_);
 }
 
+ScratchFile::ScratchFile(Scratch& scratch)
+    : scratch_(scratch),
+      spool_(SIZE_MAX,
+             std::make_shared<env::SpaceCharge>(
+                 Error(ErrorCode::resource_limit, "verify exceeds the space for temporary files")
+                     .with("remedy", "see <serve.max_temp_space> of <@serve>"_refs))) {}
+
 std::uint64_t ScratchFile::append(std::string_view bytes) {
   constexpr std::size_t kWriteBytes = std::size_t{64} << 10U;
-  const std::uint64_t offset = file_bytes_ + buffer_.size();
-  buffer_.append(bytes);
+  const std::uint64_t offset = spool_.size();
+  if (!scratch_.status()) return offset;
+  scratch_.keep(spool_.append(bytes));
   scratch_.hold(bytes.size());
-  if ((file_ && buffer_.size() >= kWriteBytes) || scratch_.must_spill(buffer_.capacity())) flush();
+  const std::string& buffer = spool_.buffer();
+  if ((spool_.file() && buffer.size() >= kWriteBytes) || scratch_.must_spill(buffer.capacity()))
+    flush();
   return offset;
 }
 
-Status ScratchFile::write_buffer() {
-  if (!file_) {
-    BRAID_ASSIGN(file_, env::FileHandle::temporary());
-  }
-  if (const Status counted = space_.grow(buffer_.size()); !counted) {
-    return Error(ErrorCode::resource_limit, "verify exceeds the space for temporary files")
-        .with("resource", "total_query_temporary_bytes")
-        .with("limit", env::spill_space().bytes_max.load())
-        .with("remedy", "see --max-temp-space of braid serve");
-  }
-  return file_->write_at(file_bytes_, buffer_);
-}
-
 void ScratchFile::flush() {
-  if (scratch_.status()) scratch_.keep(write_buffer());
-  file_bytes_ += buffer_.size();
-  scratch_.release(buffer_.size());
-  std::string().swap(buffer_);
+  if (!scratch_.status()) return;
+  scratch_.release(spool_.buffer().size());
+  scratch_.keep(spool_.flush());
 }
 
 std::string ScratchFile::read(std::uint64_t offset, std::size_t size_bytes) const {
   if (!scratch_.status()) return {};
-  if (!file_ || offset >= file_bytes_) return buffer_.substr(offset - file_bytes_, size_bytes);
-  auto bytes = file_->read_at(offset, size_bytes);
-  if (bytes && bytes->size() == size_bytes) return *std::move(bytes);
-  scratch_.keep(bytes ? Error(ErrorCode::io_error, "a temporary file is truncated")
-                      : bytes.error());
+  auto bytes = spool_.read_at(offset, size_bytes);
+  if (bytes) return *std::move(bytes);
+  scratch_.keep(bytes.error());
   return {};
 }
 

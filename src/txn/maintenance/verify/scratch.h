@@ -17,8 +17,7 @@
 #include <vector>
 
 #include "base/budget/budget.h"
-#include "base/env/file_handle.h"
-#include "base/env/upload_space.h"
+#include "base/env/spool.h"
 
 namespace braid::verify {
 
@@ -50,8 +49,8 @@ class Scratch {
 /// Append-only. The file is created when the bytes no longer fit in memory.
 class ScratchFile {
  public:
-  explicit ScratchFile(Scratch& scratch) : scratch_(scratch) {}
-  ~ScratchFile() { scratch_.release(buffer_.size()); }
+  explicit ScratchFile(Scratch& scratch);
+  ~ScratchFile() { scratch_.release(spool_.buffer().size()); }
   ScratchFile(const ScratchFile&) = delete;
   ScratchFile& operator=(const ScratchFile&) = delete;
 
@@ -62,13 +61,8 @@ class ScratchFile {
   void flush();
 
  private:
-  Status write_buffer();
-
   Scratch& scratch_;
-  std::optional<env::FileHandle> file_;
-  env::UploadSpace space_;
-  std::uint64_t file_bytes_ = 0;
-  std::string buffer_;
+  env::Spool spool_;
 };
 
 /// An ordered map, stored as a log-structured merge tree.

@@ -7,6 +7,7 @@
 
 #include <fmt/format.h>
 
+#include "base/util/references.h"
 #include "storage/log/end_mark.h"
 #include "storage/log/file_log.h"
 #include "storage/log/survey.h"
@@ -65,7 +66,7 @@ Status verify_last_group(const history::Store& store, Position verified, const s
 Error rebuilt_by_writer(ErrorCode code, std::string message, const std::string& file) {
   return Error(code, std::move(message))
       .with("file", file)
-      .with("remedy", "run \"braid optimize\" to write it again");
+      .with("remedy", "run \"<@optimize>\" to write it again"_refs);
 }
 
 std::string index_file(const table::Pin& pin, const std::string& suffix) {
@@ -113,7 +114,7 @@ void verify_indexes_exist(const history::Store& store, const manifest::Root& roo
     if (store.env.files.stat(file)) continue;
     add_warning(report, Error(ErrorCode::not_found, "an index file is missing")
                             .with("file", file)
-                            .with("remedy", "run \"braid repair\" to write it again"));
+                            .with("remedy", "run \"<@repair>\" to write it again"_refs));
   }
 }
 

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "txn/maintenance/verify/verify_folds.h"
 
-#include <algorithm>
 #include <iterator>
 #include <utility>
 

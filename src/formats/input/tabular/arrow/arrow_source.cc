@@ -12,6 +12,7 @@
 #include "formats/input/tabular/arrow/ipc_batch.h"
 #include "formats/input/tabular/arrow/ipc_messages.h"
 #include "formats/input/tabular/arrow/ipc_schema.h"
+#include "formats/input/tabular/mapping/cells.h"
 
 namespace braid::tabular {
 namespace arrow {
@@ -105,7 +106,7 @@ class IpcReader final : public BatchReader {
       return Error(ErrorCode::unsupported,
                    "`" + field.name +
                        "` shares its Arrow dictionary with another column; write it without a "
-                       "dictionary, or use --skip-column");
+                       "dictionary, or use <skip_column>"_refs);
     for (const Field& child : field.children) BRAID_TRY(register_dictionaries(child));
     return Unit{};
   }
@@ -150,7 +151,8 @@ class IpcReader final : public BatchReader {
 
 Result<std::unique_ptr<TableSource>> open_ipc(std::unique_ptr<IpcReader> reader,
                                               const Input& input) {
-  if (const Status read = reader->read_fields(); !read) return in_file(read.error(), input.name);
+  if (const Status read = reader->read_fields(); !read)
+    return naming_file(read.error(), input.name);
   return source_of(std::move(reader), input);
 }
 

@@ -6,14 +6,15 @@
 
 #include <fmt/format.h>
 
+#include "base/util/ascii.h"
 #include "base/value/document_text.h"
 #include "base/value/value_text.h"
-#include "formats/input/ascii.h"
 #include "formats/input/document_reader.h"
 #include "formats/input/tabular/arrow/cell_decoder.h"
 #include "formats/input/tabular/arrow/pandas_index.h"
 #include "formats/input/tabular/arrow/plain_cells.h"
 #include "formats/input/tabular/arrow/scalars.h"
+#include "formats/input/tabular/mapping/cells.h"
 
 namespace braid::tabular::arrow {
 namespace {
@@ -112,9 +113,7 @@ const Field* find_unsupported(const Field& field) {
 }
 
 bool is_requested(const std::string& name, const InputOptions& options) {
-  const auto matches = [&](const std::string& other) {
-    return load::ascii::is_same_word(name, other);
-  };
+  const auto matches = [&](const std::string& other) { return base::same_name(name, other); };
   return matches(options.id_column) || matches(options.from_column) || matches(options.to_column) ||
          std::ranges::any_of(options.rename, [&](const auto& pair) { return matches(pair.first); });
 }
@@ -122,16 +121,16 @@ bool is_requested(const std::string& name, const InputOptions& options) {
 bool is_skipped(const std::string& name, const std::vector<Field>& fields,
                 const InputOptions& options) {
   return std::ranges::any_of(options.skip, [&](const std::string& skip) {
-    return skip == name || (load::ascii::is_same_word(skip, name) &&
-                            std::ranges::count(fields, skip, &Field::name) == 0);
+    return skip == name ||
+           (base::same_name(skip, name) && std::ranges::count(fields, skip, &Field::name) == 0);
   });
 }
 
 /// Makes a value of each cell that plain JSON would misread. Numbers keep their digits.
 Status read_extended_cell(Cell& cell) {
   if (!cell.text.starts_with('"') && cell.text.find("\"$") == std::string_view::npos) return Unit{};
-  load::JsonCursor cursor(cell.text);
-  load::JsonToken token;
+  columnar::JsonCursor cursor(cell.text);
+  columnar::JsonToken token;
   Value document;
   if (!cursor.value(token) || load::read_document(cursor, token, document) ||
       cursor.position() != cell.text.size())
@@ -174,7 +173,7 @@ Status check_range_index(const Selection& selection, std::uint64_t row_count) {
   if (!selection.range || selection.range->count == row_count) return Unit{};
   return Error(ErrorCode::parse_error,
                fmt::format("the pandas index `{0}` has {1} values, but the file has {2} rows; save "
-                           "it with reset_index(), or leave it out with --skip-column {0}",
+                           "it with reset_index(), or leave it out with <skip_column {0}>"_refs,
                            selection.range->name, selection.range->count, row_count))
       .with("file", selection.file);
 }
@@ -346,7 +345,7 @@ class BatchSource final : public TableSource {
       batch_.reset();
       position_ = 0;
       auto batch = reader_->next();
-      if (!batch) return in_file(batch.error(), selection_.file);
+      if (!batch) return naming_file(batch.error(), selection_.file);
       batch_ = *std::move(batch);
       is_at_end_ = !batch_;
       if (is_at_end_) BRAID_TRY(check_range_index(selection_, line_ - 1));
@@ -410,9 +409,9 @@ Result<std::unique_ptr<TableSource>> source_of(std::unique_ptr<BatchReader> read
     if (const Field* found = find_unsupported(field)) {
       const Error error(ErrorCode::unsupported,
                         fmt::format("column `{0}` has a type that cannot be loaded ({1}); convert "
-                                    "it, or leave it out with --skip-column {0}",
+                                    "it, or leave it out with <skip_column {0}>"_refs,
                                     field.name, found->type_name));
-      return in_file(error.with("field", field.name), input.name);
+      return naming_file(error.with("field", field.name), input.name);
     }
     is_needed[i] = true;
     const auto type = property_type_of(value_field(field));
@@ -429,17 +428,13 @@ Result<std::unique_ptr<TableSource>> source_of(std::unique_ptr<BatchReader> read
   }
   add_range_index(*reader, input.options, selection);
   if (const Status started = reader->start(is_needed); !started)
-    return in_file(started.error(), input.name);
+    return naming_file(started.error(), input.name);
   return std::make_unique<BatchSource>(std::move(reader), std::move(selection), input);
 }
 
 Error invalid_file(std::string_view format, std::string_view cause) {
   return {ErrorCode::parse_error,
           fmt::format("cannot read the file as {}: {}; write or copy it again", format, cause)};
-}
-
-Error in_file(const Error& error, const std::string& name) {
-  return error.detail("file") != nullptr ? error : error.with("file", name);
 }
 
 }  // namespace braid::tabular::arrow

@@ -41,7 +41,5 @@ using tabular::seekable_file;
 
 /// `parse_error` for a file that is not valid in this format.
 Error invalid_file(std::string_view format, std::string_view cause);
-/// Adds the input's name to an error of a reader.
-Error in_file(const Error& error, const std::string& name);
 
 }  // namespace braid::tabular::arrow

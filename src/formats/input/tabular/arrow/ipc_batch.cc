@@ -106,7 +106,7 @@ class BatchWalker {
           ErrorCode::resource_limit,
           fmt::format(
               "a compressed Arrow batch needs more than the {} MiB available for reading; raise "
-              "--memory, or write the file with smaller batches or without compression",
+              "<memory>, or write the file with smaller batches or without compression"_refs,
               memory_bytes_ >> 20U));
     }
     const bool is_zstd = encoded_.header->compression()->codec() == wire::CompressionType::ZSTD;

@@ -3,7 +3,6 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 #include <cmath>
 #include <cstring>
 #include <limits>
@@ -12,6 +11,7 @@
 #include <fmt/format.h>
 
 #include "base/temporal/iso.h"
+#include "base/util/ascii.h"
 #include "base/util/coding.h"
 #include "base/value/document_text.h"
 #include "base/value/value_text.h"
@@ -82,12 +82,9 @@ std::string decimal_text(std::string_view bytes, int scale) {
 }
 
 Value decimal_value(const std::string& text) {
-  const auto parse = [&text](auto& number) {
-    const auto parsed = std::from_chars(text.data(), text.data() + text.size(), number);
-    return parsed.ec == std::errc() && parsed.ptr == text.data() + text.size();
-  };
-  if (std::int64_t whole = 0; parse(whole)) return whole;
-  if (double real = 0; parse(real) && !loses_digits(text, real)) return real;
+  if (const auto whole = base::parse_number<std::int64_t>(text)) return *whole;
+  const auto real = base::parse_number<double>(text);
+  if (real && !loses_digits(text, *real)) return *real;
   return text;
 }
 

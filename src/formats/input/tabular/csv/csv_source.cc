@@ -9,8 +9,8 @@
 
 #include <simdjson.h>
 
+#include "base/util/ascii.h"
 #include "base/util/line_ends.h"
-#include "formats/input/ascii.h"
 #include "formats/input/row_elements.h"
 #include "formats/input/tabular/csv/edge_attributes.h"
 #include "formats/input/tabular/csv/edge_list.h"
@@ -26,7 +26,8 @@ namespace braid::tabular::csv {
 namespace {
 
 constexpr const char* kQuotesRemedy =
-    "pass --quotes no if quotes are ordinary characters in this file, and otherwise --quotes yes";
+    "pass <quotes no> if quotes are ordinary characters in this file, and otherwise <quotes "
+    "yes>"_refs;
 
 std::string hidden_rows_message(const SplitRow& row) {
   return "a pair of quotes joins " + std::to_string(base::count_line_ends(row.text) + 1) +
@@ -130,8 +131,8 @@ class CsvChunk final : public Chunk {
       while (column < names.size() && names[column] != attribute.name) ++column;
       if (column >= names.size()) {
         return fault("the attribute '" + row_excerpt(attribute.name) + "' is not among the columns",
-                     "name all attributes, as in --columns '" + join_words(names, ",") + ',' +
-                         row_excerpt(attribute.name) + "'");
+                     "name all attributes, as in <columns '"_refs + join_words(names, ",") + ',' +
+                         row_excerpt(attribute.name) + "'>"_refs);
       }
       cells[column] = {.kind = attribute.kind, .text = attribute.text};
     }
@@ -141,15 +142,15 @@ class CsvChunk final : public Chunk {
   std::optional<Error> find_fault(const std::vector<Cell>& cells) const {
     if (!simdjson::validate_utf8(split_.text.data(), split_.text.size()))
       return fault("the row is not UTF-8",
-                   "save the whole file as UTF-8, or give its encoding with --encoding");
+                   "save the whole file as UTF-8, or give its encoding with <encoding>"_refs);
     if ((file_.doubts_quotes || split_.misquoted != 0 || !file_.fits(split_)) &&
         file_.hides_rows(split_, cells))
       return fault(hidden_rows_message(split_), kQuotesRemedy);
     if (split_.misquoted != 0 && !file_.doubts_quotes) {
       return fault("field " + std::to_string(split_.misquoted) +
                        " has a quote that is misplaced or not closed",
-                   R"(enclose the field in quotes, and write each quote in it as ""; if the )"
-                   "file does not quote its fields, pass --quotes no");
+                   "enclose the field in quotes, and write each quote in it as \"\"; if the file "
+                   "does not quote its fields, pass <quotes no>"_refs);
     }
     if (file_.fits(split_) || file_.has_attributes()) return std::nullopt;
     const std::string delimiter = delimiter_name(file_.layout.dialect.delimiter);
@@ -158,10 +159,10 @@ class CsvChunk final : public Chunk {
                      (split_.fields == 1 ? " field" : " fields") + " instead of " +
                      std::to_string(file_.columns.size()),
                  split_.fields > file_.columns.size()
-                     ? "quote the values that contain " + delimiter + ", or check --delimiter"
+                     ? "quote the values that contain " + delimiter + ", or check <delimiter>"_refs
                      : "write one field for each column, separated by " + delimiter +
                            ", or remove the row" +
-                           (has_quotes ? "; if its quotes are text, pass --quotes no" : ""));
+                           (has_quotes ? "; if its quotes are text, pass <quotes no>"_refs : ""));
   }
 
   const CsvFile& file_;
@@ -242,7 +243,7 @@ class CsvSource final : public TableSource {
                    "the first line does not describe the columns of this file")
           .with("file", input_.name)
           .with("value", row_excerpt(spelling_line_))
-          .with("remedy", "remove the line, and pass --decimal-mark and --date-order");
+          .with("remedy", "remove the line, and pass <decimal_mark> and <date_order>"_refs);
     }
     if (!file_.has_attributes()) detect_spelling(rows, layout.dialect, file_.columns);
     if (layout.is_continuation) {
@@ -255,7 +256,7 @@ class CsvSource final : public TableSource {
     if (!layout.names.empty() || sample.is_whole) return Unit{};
     return Error(ErrorCode::parse_error, "the file begins with too many empty rows")
         .with("file", input_.name)
-        .with("remedy", "skip them with --skip-lines");
+        .with("remedy", "skip them with <skip_lines>"_refs);
   }
 
   std::string header() const override {
@@ -314,7 +315,7 @@ class CsvSource final : public TableSource {
         .with("line", line_)
         .with("limit", input_.record_bytes_max)
         .with("remedy", input_.record_bytes_max < load::kRecordBytesMax
-                            ? "check the quotes, or raise --memory"
+                            ? "check the quotes, or raise <memory>"_refs
                             : "check the quotes");
   }
 
@@ -350,15 +351,15 @@ class CsvSource final : public TableSource {
     std::string_view first = in_.text().substr(0, base::find_line_end(in_.text()));
     if (first.size() == 7 && first.front() == '"' && first.back() == '"')
       first = first.substr(1, 5);
-    const bool has_sep = first.size() == 5 &&
-                         load::ascii::is_same_word(first.substr(0, 4), "sep=") &&
-                         can_delimit(first[4]);
+    const bool has_sep =
+        first.size() == 5 && base::same_name(first.substr(0, 4), "sep=") && can_delimit(first[4]);
     if (has_sep && options.delimiter == 0) options.delimiter = first[4];
     for (std::uint32_t left = std::max(options.skip_lines.value_or(0), has_sep ? 1U : 0U); left > 0;
          --left) {
       BRAID_ASSIGN(const std::size_t size, buffer_line());
       if (size == 0) {
-        return Error(ErrorCode::bad_request, "the file has fewer lines than --skip-lines skips")
+        return Error(ErrorCode::bad_request,
+                     "the file has fewer lines than <skip_lines> skips"_refs)
             .with("file", input_.name);
       }
       skip(size);
@@ -389,8 +390,8 @@ class CsvSource final : public TableSource {
         warnings_.add({"title_rows",
                        "skipped the comments above the table, beginning with '" +
                            row_excerpt(sample.text.substr(0, base::find_line_end(sample.text))) +
-                           "'; pass --skip-lines " + std::to_string(line_ + lines - 1) +
-                           " to accept this",
+                           "'; pass <skip_lines "_refs + std::to_string(line_ + lines - 1) +
+                           "> to accept this"_refs,
                        input_.name, line_});
       }
       skip(list->header_offset.value_or(list->comment_bytes));
@@ -483,7 +484,7 @@ class CsvSource final : public TableSource {
       if (file_.is_repeated_header(row)) {
         warnings_.add(
             {"repeated_header",
-             "skipped the rows that repeat the header; pass --header to load them as data",
+             "skipped the rows that repeat the header; pass <header> to load them as data"_refs,
              file_.name, line_ + row.lines});
       } else if (file_.is_comment(row)) {
         warnings_.add({"comment_rows",

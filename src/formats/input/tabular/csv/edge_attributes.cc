@@ -4,9 +4,9 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/util/ascii.h"
+#include "base/value/json_text.h"
 #include "base/value/value_text.h"
-#include "formats/input/ascii.h"
-#include "formats/input/json_text.h"
 #include "formats/input/tabular/written_list.h"
 
 namespace braid::tabular::csv {
@@ -41,14 +41,14 @@ class PythonLiteralReader {
   static constexpr int kDepthMax = 64;
 
   bool take(std::string_view mark) {
-    rest_ = load::ascii::trim(rest_);
+    rest_ = base::trim_blanks(rest_);
     if (!rest_.starts_with(mark)) return false;
     rest_.remove_prefix(mark.size());
     return true;
   }
 
   bool is_at_string() {
-    rest_ = load::ascii::trim(rest_);
+    rest_ = base::trim_blanks(rest_);
     if (rest_.starts_with("u'") || rest_.starts_with("u\"")) rest_.remove_prefix(1);  // Python 2
     return rest_.starts_with('\'') || rest_.starts_with('"');
   }
@@ -78,8 +78,8 @@ class PythonLiteralReader {
     const std::string_view number = rest_.substr(0, rest_.find_first_not_of("0123456789+-.e"));
     rest_.remove_prefix(number.size());
     json += number;
-    load::JsonCursor cursor(number);
-    load::JsonToken token;
+    columnar::JsonCursor cursor(number);
+    columnar::JsonToken token;
     return cursor.value(token) && token.end == number.size();
   }
 
@@ -125,7 +125,7 @@ class PythonLiteralReader {
 bool read_edge_attributes(std::string_view line, char delimiter, std::vector<EdgeAttribute>& out) {
   out.clear();
   for (int field = 0; field < 2; ++field) {
-    line = load::ascii::trim(line);
+    line = base::trim_blanks(line);
     const std::size_t end = delimiter == ' ' ? line.find_first_of(" \t") : line.find(delimiter);
     if (end == std::string_view::npos) return false;
     line.remove_prefix(end + 1);

@@ -4,8 +4,8 @@
 #include <algorithm>
 #include <set>
 
+#include "base/util/ascii.h"
 #include "base/util/utf8.h"
-#include "formats/input/ascii.h"
 #include "formats/input/tabular/csv/edge_attributes.h"
 #include "formats/input/tabular/encoding.h"
 #include "formats/input/tabular/mapping/header.h"
@@ -39,7 +39,7 @@ class EdgeListFinder {
     while (!text.empty()) {
       const std::string_view line = text.substr(0, text.find_first_of("\r\n"));
       text.remove_prefix(std::min(line.size() + 1, text.size()));
-      if (!load::ascii::trim(line).empty()) return line;
+      if (!base::trim_blanks(line).empty()) return line;
     }
     return {};
   }
@@ -55,7 +55,7 @@ class EdgeListFinder {
   }
 
   static bool has_numbered_endpoints(const Fields& row) {
-    return row.size() >= 2 && load::ascii::is_digits(row[0]) && load::ascii::is_digits(row[1]);
+    return row.size() >= 2 && base::is_digits(row[0]) && base::is_digits(row[1]);
   }
   static bool is_number(const std::string& field) { return plain_number(field, '.').has_value(); }
 
@@ -85,7 +85,7 @@ class EdgeListFinder {
     std::string_view ahead = rest;
     std::string_view line = take_line(ahead);
     while (has_mark(line)) line = take_line(ahead);
-    const bool has_numbers = !line.empty() && load::ascii::is_digit(load::ascii::trim(line)[0]);
+    const bool has_numbers = !line.empty() && base::is_digit(base::trim_blanks(line)[0]);
     for (line = take_line(rest); has_numbers ? has_mark(line) : is_edge_list_comment(line);
          line = take_line(rest))
       comments_.push_back(line);

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "formats/input/ascii.h"
+#include "base/util/ascii.h"
 #include "formats/input/tabular/csv/edge_list.h"
 #include "formats/input/tabular/written_number.h"
 #include "formats/input/written_time.h"
@@ -25,7 +25,7 @@ struct HeadedColumn {
 };
 
 bool is_year_or_date(std::string_view text) {
-  if (load::ascii::is_digits(text)) return text.size() == 4 && text >= "1700" && text <= "2200";
+  if (base::is_digits(text)) return text.size() == 4 && text >= "1700" && text <= "2200";
   return !plain_number(text, '.') && !plain_number(text, ',') && load::split_time(text);
 }
 
@@ -35,7 +35,7 @@ std::string_view id_form(std::string_view text) {
   if (const std::size_t at = text.find("://"); at != std::string_view::npos)
     return text.substr(0, at + 1);
   const std::size_t digit = std::min(text.find_first_of("0123456789"), text.size());
-  return load::ascii::is_digits(text.substr(digit)) ? text.substr(0, digit) : "";
+  return base::is_digits(text.substr(digit)) ? text.substr(0, digit) : "";
 }
 
 std::vector<HeadedColumn> headed_columns(std::string_view rows, Dialect dialect) {
@@ -55,7 +55,7 @@ std::vector<HeadedColumn> headed_columns(std::string_view rows, Dialect dialect)
       if (text.empty() || is_missing_word(text)) continue;
       ++column.filled;
       if (is_number_or_date(text)) ++column.values;
-      if (load::ascii::is_digits(text)) ++column.integers;
+      if (base::is_digits(text)) ++column.integers;
       if (is_year_or_date(text)) ++column.periods;
       if (!id_form(text).empty() && id_form(text) == id_form(column.head)) ++column.same_forms;
     }
@@ -76,8 +76,8 @@ bool counts_columns(const std::vector<HeadedColumn>& columns) {
 }  // namespace
 
 bool is_usual_column_name(std::string_view name) {
-  return load::ascii::is_one_of(name, {"name", "key", "source", "start", "type", "label", "value",
-                                       "title", "code", "text", "word", "user", "email"});
+  return base::is_one_of(name, {"name", "key", "source", "start", "type", "label", "value", "title",
+                                "code", "text", "word", "user", "email"});
 }
 
 bool is_number_or_date(std::string_view text) {
@@ -95,7 +95,7 @@ bool has_numbered_header(std::string_view rows, Dialect dialect) {
   for (const HeadedColumn& column : columns) {
     if (!is_number_or_date(column.head)) {
       if (column.filled > 1 && column.values == column.filled && !is_missing_word(column.head) &&
-          std::ranges::any_of(column.head, load::ascii::is_letter))
+          std::ranges::any_of(column.head, base::is_letter))
         has_name_above_numbers = true;
       continue;
     }
@@ -111,7 +111,7 @@ bool has_numbered_header(std::string_view rows, Dialect dialect) {
   if (has_only_periods && below.periods * 4 < below.filled &&
       (differs_in_kind || (begins_with_name && numbers.size() > 1)))
     return true;
-  const bool has_whole_numbers = std::ranges::all_of(numbers, load::ascii::is_digits);
+  const bool has_whole_numbers = std::ranges::all_of(numbers, base::is_digits);
   return begins_with_name && below.filled > 0 &&
          ((has_name_above_numbers && (has_whole_numbers || has_only_periods)) ||
           (has_whole_numbers && numbers.size() > 1 &&

@@ -7,8 +7,8 @@
 #include <tuple>
 #include <utility>
 
+#include "base/util/ascii.h"
 #include "base/util/utf8.h"
-#include "formats/input/ascii.h"
 #include "formats/input/tabular/csv/edge_list.h"
 #include "formats/input/tabular/csv/first_row.h"
 #include "formats/input/tabular/csv/splitter.h"
@@ -25,7 +25,7 @@ std::string comparable_name(std::string_view name) {
     name = name.substr(0, name.find(':'));
   std::string out;
   for (const char c : name.substr(0, 256)) {
-    if (std::string_view(" _-.@#~").find(c) == std::string_view::npos) out += load::ascii::lower(c);
+    if (std::string_view(" _-.@#~").find(c) == std::string_view::npos) out += base::to_lower(c);
   }
   return out;
 }
@@ -34,8 +34,7 @@ bool is_neo4j_name(std::string_view name) {
   name = name.substr(0, name.ends_with(')') ? name.rfind('(') : name.size());
   const std::size_t colon = name.find(':');
   return colon != std::string_view::npos && name.find_first_of(",;|\t") == std::string_view::npos &&
-         load::ascii::is_one_of(name.substr(colon + 1),
-                                {"id", "start_id", "end_id", "label", "type"});
+         base::is_one_of(name.substr(colon + 1), {"id", "start_id", "end_id", "label", "type"});
 }
 
 std::set<std::string> expected_names(const Input& input, const Series* series) {
@@ -44,8 +43,7 @@ std::set<std::string> expected_names(const Input& input, const Series* series) {
   const auto add = [&names](const std::vector<std::string>& more) {
     for (const std::string& name : more) {
       std::string comparable = comparable_name(name);
-      if (!load::ascii::is_digits(comparable) && name != kRowIdColumn)
-        names.insert(std::move(comparable));
+      if (!base::is_digits(comparable) && name != kRowIdColumn) names.insert(std::move(comparable));
     }
   };
   add(input.known_columns());
@@ -173,7 +171,7 @@ class LayoutDetector {
     if (header && options_.columns.empty() && layout_.names.size() > row.fields) {
       warn("row_names", row,
            "the header has one field fewer than the rows, so their first field was read as a row "
-           "name, as R writes it; if it is not, name all columns with --columns");
+           "name, as R writes it; if it is not, name all columns with <columns>"_refs);
     }
     if (!options_.columns.empty()) layout_.names = options_.columns;
     find_trailing_delimiters(header ? first + 1 : first);
@@ -193,13 +191,14 @@ class LayoutDetector {
     warn("title_rows", trial_.rows[0],
          "skipped " + std::to_string(count) + " title or comment " + (count == 1 ? "row" : "rows") +
              " above the table, beginning with '" + row_excerpt(trial_.rows[0].text) +
-             "'; pass --skip-lines " +
-             std::to_string(sample_.first_line + trial_.rows[count].lines - 1) + " to accept this");
+             "'; pass <skip_lines "_refs +
+             std::to_string(sample_.first_line + trial_.rows[count].lines - 1) +
+             "> to accept this"_refs);
   }
   void warn_of_first_row(const SampledRow& row, std::string_view meaning) {
     warn("header", row,
          "the first row, '" + row_excerpt(row.text) + "', was read as " + std::string(meaning) +
-             "; pass --header or --no-header");
+             "; pass <header> or <no_header>"_refs);
   }
 
   bool try_continuation() {
@@ -244,7 +243,7 @@ class LayoutDetector {
     if (is_tied) {
       warn("delimiter", trial_.rows[0],
            "several delimiters fit, and " + delimiter_name(trial_.delimiter) +
-               " was used; give it with --delimiter");
+               " was used; give it with <delimiter>"_refs);
     }
   }
 
@@ -356,12 +355,11 @@ class LayoutDetector {
 
   /// Unknown column names are usually an error, but the endpoints of edges may have any names.
   bool may_be_first_edge(const SampledRow& row) const {
-    const bool may_be_triple = row.fields == 3 && load::ascii::is_blank(trial_.delimiter);
+    const bool may_be_triple = row.fields == 3 && base::is_blank(trial_.delimiter);
     if ((row.fields != 2 && !may_be_triple) || trial_.rows.back().values > 0) return false;
     if (is_usual_column_name(row.text.substr(row.text.rfind(trial_.delimiter) + 1))) return false;
     const std::string first = comparable_name(row.text.substr(0, row.text.find(trial_.delimiter)));
-    return !load::ascii::is_one_of(first, {"name", "key", "source", "start"}) &&
-           !is_source_name(first);
+    return !base::is_one_of(first, {"name", "key", "source", "start"}) && !is_source_name(first);
   }
 
   std::optional<std::size_t> find_header() {
@@ -398,14 +396,15 @@ class LayoutDetector {
   Status read_header(const SampledRow& row) {
     if (base::utf8_end(row.text) < row.text.size()) {
       return error_at(row, ErrorCode::parse_error, "the header is not UTF-8")
-          .with("remedy", "give the file's encoding with --encoding");
+          .with("remedy", "give the file's encoding with <encoding>"_refs);
     }
     if (row.misquoted != 0) {
       return error_at(row, ErrorCode::parse_error,
                       "the header has a quote that is misplaced or not closed")
           .with("value", row_excerpt(row.text))
-          .with("remedy",
-                "correct the quotes, pass --quotes no, or give the delimiter with --delimiter");
+          .with(
+              "remedy",
+              "correct the quotes, pass <quotes no>, or give the delimiter with <delimiter>"_refs);
     }
     layout_.header = row.text;
     Splitter splitter(row.text, layout_.dialect);

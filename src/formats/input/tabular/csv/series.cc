@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-#include "formats/input/ascii.h"
+#include "base/util/ascii.h"
 
 namespace braid::tabular::csv {
 namespace {
@@ -14,12 +14,12 @@ std::string series_stem(std::string_view file) {
   std::string stem;
   std::string word;
   for (const char c : std::string(file) + '.') {
-    if (load::ascii::is_letter(c) || static_cast<unsigned char>(c) >= 0x80) {
-      word += load::ascii::lower(c);
+    if (base::is_letter(c) || static_cast<unsigned char>(c) >= 0x80) {
+      word += base::to_lower(c);
       continue;
     }
-    if (!load::ascii::is_one_of(word, {"header", "headers", "part", "data", "csv", "tsv", "txt",
-                                       "gz", "zst", "bz", "xz"}))
+    if (!base::is_one_of(word, {"header", "headers", "part", "data", "csv", "tsv", "txt", "gz",
+                                "zst", "bz", "xz"}))
       stem += word;
     word.clear();
   }

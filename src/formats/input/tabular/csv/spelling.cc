@@ -7,7 +7,7 @@
 #include <map>
 #include <vector>
 
-#include "formats/input/ascii.h"
+#include "base/util/ascii.h"
 #include "formats/input/tabular/csv/splitter.h"
 #include "formats/input/tabular/written_number.h"
 #include "formats/input/written_time.h"
@@ -29,7 +29,7 @@ struct SpellingVotes {
   bool is_settled() const { return point + comma + day_first + month_first + other >= 100; }
 
   void add(std::string_view text) {
-    if (text.empty() || load::ascii::is_digits(text) || is_missing_word(text)) return;
+    if (text.empty() || base::is_digits(text) || is_missing_word(text)) return;
     if (const auto time = load::split_time(text)) {
       if (time->evident_order() == DateOrder::kDayFirst) ++day_first;
       if (time->evident_order() == DateOrder::kMonthFirst) ++month_first;
@@ -96,7 +96,7 @@ void detect_spelling(std::string_view rows, Dialect dialect, Columns& columns) {
   for (SplitRow row; splitter.next(row, cells);) {
     if (cells.size() < columns.size() || row.filled > columns.size()) continue;
     for (std::size_t i = 0; i < columns.size(); ++i) {
-      if (!votes[i].is_settled()) votes[i].add(load::ascii::trim(cells[i].text));
+      if (!votes[i].is_settled()) votes[i].add(base::trim_blanks(cells[i].text));
     }
   }
   SpellingVotes file;

@@ -5,8 +5,8 @@
 #include <bit>
 #include <cstring>
 
+#include "base/util/ascii.h"
 #include "base/util/line_ends.h"
-#include "formats/input/ascii.h"
 
 namespace braid::tabular::csv {
 namespace {
@@ -14,7 +14,7 @@ namespace {
 constexpr std::size_t kNowhere = std::string_view::npos;
 
 bool is_padding(char c, Dialect dialect) {
-  return load::ascii::is_blank(c) && c != dialect.delimiter && !dialect.splits_at_blanks;
+  return base::is_blank(c) && c != dialect.delimiter && !dialect.splits_at_blanks;
 }
 bool ends_field(char c, Dialect dialect) {
   return c == dialect.delimiter || base::is_line_end(c) || (c == '\t' && dialect.splits_at_blanks);
@@ -134,7 +134,7 @@ bool Splitter::next(SplitRow& row, std::vector<Cell>& cells) {
 
 inline bool Splitter::skip_delimiter() {
   if (dialect_.splits_at_blanks) {
-    while (at_ < text_.size() && load::ascii::is_blank(text_[at_])) ++at_;
+    while (at_ < text_.size() && base::is_blank(text_[at_])) ++at_;
     return at_ < text_.size() && !base::is_line_end(text_[at_]);
   }
   if (at_ == text_.size() || text_[at_] != dialect_.delimiter) return false;

@@ -98,7 +98,7 @@ class ElementChunk final : public Chunk {
 
 class ElementSource final : public TableSource {
  public:
-  ElementSource(ElementLayout layout, Spool spool, std::vector<std::uint64_t> bounds,
+  ElementSource(ElementLayout layout, env::Spool spool, std::vector<std::uint64_t> bounds,
                 const Input& input)
       : layout_(std::move(layout)),
         spool_(std::move(spool)),
@@ -123,7 +123,7 @@ class ElementSource final : public TableSource {
 
  private:
   ElementLayout layout_;
-  Spool spool_;
+  env::Spool spool_;
   std::vector<std::uint64_t> bounds_;
   std::function<void(std::uint64_t)> count_chunk_bytes_;
   std::function<std::vector<std::string>()> known_columns_;

@@ -12,8 +12,8 @@
 #include <string>
 #include <vector>
 
+#include "base/env/spool.h"
 #include "base/util/coding.h"
-#include "formats/input/tabular/graph/spool.h"
 #include "formats/input/tabular/open_input.h"
 
 namespace braid::tabular::graph {
@@ -45,7 +45,7 @@ class ElementTable {
   std::unique_ptr<TableSource> into_source(std::vector<SlotColumn> columns, const Input& input) &&;
 
  private:
-  Spool spool_;
+  env::Spool spool_{std::size_t{1} << 20U};
   /// The offsets in the spool at which chunks end.
   std::vector<std::uint64_t> bounds_ = {0};
   base::ByteWriter row_;

@@ -2,8 +2,8 @@
 // GEXF 1.0 to 1.3.
 #include <utility>
 
+#include "base/util/ascii.h"
 #include "base/value/document.h"
-#include "formats/input/ascii.h"
 #include "formats/input/tabular/graph/readers.h"
 #include "formats/input/tabular/graph/xml_graph.h"
 #include "formats/input/tabular/mapping/column_profile.h"
@@ -79,8 +79,7 @@ class GexfReader {
       return type_of_kind(Kind::f64);
     if (is_one_of(name, {"r", "g", "b"})) return type_of_kind(Kind::json);
     if (!is_time(name) || time_format_.starts_with("date") || !looks_like_number(text)) return {};
-    const bool is_integer =
-        is_one_of(time_format_, {"integer", "long"}) && load::ascii::is_digits(text);
+    const bool is_integer = is_one_of(time_format_, {"integer", "long"}) && base::is_digits(text);
     return type_of_kind(is_integer ? Kind::i64 : Kind::f64);
   }
 

@@ -5,9 +5,9 @@
 #include <functional>
 #include <utility>
 
+#include "base/util/ascii.h"
 #include "base/util/utf8.h"
 #include "base/value/document.h"
-#include "formats/input/ascii.h"
 #include "formats/input/tabular/graph/readers.h"
 #include "formats/input/tabular/graph/text_scanner.h"
 #include "formats/input/tabular/mapping/cells.h"
@@ -73,12 +73,12 @@ class GmlReader {
     out_.traits().is_directed = false;
     bool has_graph = false;
     BRAID_TRY(read_pairs([&](const std::string& key, Place place) -> Status {
-      if (!load::ascii::is_same_word(key, "graph")) return read_setting(key, place);
+      if (!base::same_name(key, "graph")) return read_setting(key, place);
       if (std::exchange(has_graph, true))
         return out_.error(place, "the file has a second graph", "put each graph in its own file");
       return read_list([&](const std::string& name, Place at) {
-        return load::ascii::is_one_of(name, {"node", "edge"}) ? read_element(name, at)
-                                                              : read_setting(name, at);
+        return base::is_one_of(name, {"node", "edge"}) ? read_element(name, at)
+                                                       : read_setting(name, at);
       });
     }));
     if (!in_.window().empty())
@@ -107,7 +107,7 @@ class GmlReader {
     const Place place = in_.place();
     BRAID_ASSIGN(const std::string_view text, in_.take_until(stops));
     if (base::utf8_end(text) == text.size()) return std::string(text);
-    return out_.error(place, "the text is not UTF-8", "name its encoding with --encoding");
+    return out_.error(place, "the text is not UTF-8", "name its encoding with <encoding>"_refs);
   }
 
   /// Stops before a ']', or at the end of the file.
@@ -121,8 +121,7 @@ class GmlReader {
         return out_.error(place, "the file is XML, not the Graph Modelling Language",
                           "convert Geography Markup Language to CSV");
       }
-      if (!load::ascii::is_letter(key[0]) && key[0] != '_' &&
-          static_cast<unsigned char>(key[0]) < 0x80) {
+      if (!base::is_letter(key[0]) && key[0] != '_' && static_cast<unsigned char>(key[0]) < 0x80) {
         return out_.error(place, "expected a key",
                           "give each key one value, and write a quote in a string as &quot;");
       }
@@ -204,8 +203,7 @@ class GmlReader {
     if (double real = 0; begin != end && std::from_chars(begin, end, real).ptr == end)
       return out_.parse(element, key, word, type_of_kind(columnar::ScalarKind::f64));
     if (!word.empty() && is_one_of(key, {"id", "label", "source", "target"})) return Value(word);
-    if (load::ascii::is_one_of(word, {"true", "false"}))
-      return Value(load::ascii::is_same_word(word, "true"));
+    if (base::is_one_of(word, {"true", "false"})) return Value(base::same_name(word, "true"));
     return out_
         .error(place, "expected a number, a string or a list",
                "write numbers like -1234.5, and put text in double quotes")
@@ -220,21 +218,21 @@ class GmlReader {
   }
 
   Status read_setting(const std::string& key, Place place) {
-    if (load::ascii::is_one_of(key, {"node", "edge"}))
+    if (base::is_one_of(key, {"node", "edge"}))
       return out_.error(place, "a node or edge is outside the graph", "move it into graph [ ... ]");
     Element owner{.place = place};
     BRAID_ASSIGN(const Value value, read_value(key, owner));
     out_.release(owner);
     if (key == "directed" && flag_of(value)) {
       out_.traits().is_directed = *flag_of(value);
-    } else if (!load::ascii::is_one_of(key, {"creator", "version", "multigraph"})) {
+    } else if (!base::is_one_of(key, {"creator", "version", "multigraph"})) {
       out_.leave_out("the graph's " + key, place.line);
     }
     return Unit{};
   }
 
   Status read_element(const std::string& kind, Place place) {
-    Element element{.is_edge = load::ascii::is_same_word(kind, "edge"), .place = place};
+    Element element{.is_edge = base::same_name(kind, "edge"), .place = place};
     BRAID_ASSIGN(Value::Object members, read_members(element));
     for (std::size_t i = 0; i < members.names.size(); ++i) {
       const std::string& name = members.names[i];

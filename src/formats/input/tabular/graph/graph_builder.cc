@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include "base/util/ascii.h"
 #include "base/value/document.h"
 #include "base/value/document_text.h"
 #include "formats/input/row_elements.h"
@@ -109,7 +110,7 @@ Status GraphBuilder::reserve_bytes(Place place, std::uint64_t bytes) {
   reserved_bytes_ += bytes;
   if (reserved_bytes_ <= input_.memory_bytes) return Unit{};
   return error(place, "the ids in the file and its current element do not fit in memory",
-               "raise --memory", ErrorCode::resource_limit)
+               "raise <memory>"_refs, ErrorCode::resource_limit)
       .with("limit", input_.memory_bytes);
 }
 
@@ -123,8 +124,7 @@ Result<Value> GraphBuilder::parse(Element& element, const std::string& name, std
                                   columnar::PropertyType type) {
   BRAID_TRY(reserve(element, name.size() + text.size()));
   if (type == columnar::PropertyType()) return Value(std::string(text));
-  text.remove_prefix(std::min(text.find_first_not_of(" \t\r\n"), text.size()));
-  text = text.substr(0, text.find_last_not_of(" \t\r\n") + 1);
+  text = base::trim(text);
   Column column{.name = name, .values = input_.options.values};
   char& delimiter = column.values.list_delimiter;
   if (type.shape != columnar::Shape::scalar || type.kind == ScalarKind::json) {
@@ -187,7 +187,7 @@ Status GraphBuilder::check_ids(Element& element) {
   BRAID_ASSIGN(KnownId* const known, remember(element.id, element.place));
   if (std::exchange(known->is_declared, true)) {
     reject(element, "an earlier node has the id \"" + excerpt_of(id_text(element.id)) + '"',
-           "give each node its own id, or keep only the first with --rejects",
+           "give each node its own id, or keep only the first with <rejects>"_refs,
            ErrorCode::key_conflict);
   }
   return Unit{};
@@ -333,7 +333,7 @@ void GraphBuilder::append_attribute_columns(Part& part, std::vector<SlotColumn>&
       header = claim_name(part, attribute.name + '_');
       warn("renamed_attribute",
            "the name is reserved, so the attribute was loaded as " + excerpt_of(header) +
-               "; choose another name with --rename",
+               "; choose another name with <rename>"_refs,
            0, excerpt_of(attribute.name));
     }
     SlotColumn& added = columns.emplace_back(column_for(kAttributes + i, std::move(header)));

@@ -5,7 +5,7 @@
 #include <string>
 #include <utility>
 
-#include "formats/input/ascii.h"
+#include "base/util/ascii.h"
 #include "formats/input/tabular/encoding.h"
 #include "formats/input/tabular/graph/readers.h"
 #include "formats/input/tabular/lookahead.h"
@@ -51,7 +51,7 @@ bool begins_as_gml(std::string_view text) {
       const std::string_view line = cut_before(text, "\r\n");
       return line.find(']') >= line.find('[');
     }
-    if (!load::ascii::is_one_of(key, {"creator", "version", "comment"})) return false;
+    if (!base::is_one_of(key, {"creator", "version", "comment"})) return false;
     cut_before(text, "\r\n");
   }
 }
@@ -95,13 +95,13 @@ InputFormat graph_format_of(std::string_view head) {
   if (!head.starts_with('%'))
     return graph::begins_as_gml(head) ? InputFormat::kGml : InputFormat::kDetect;
   head.remove_prefix(std::min(head.find_first_not_of("% "), head.size()));
-  return load::ascii::is_same_word(graph::cut_before(head, " \t\r\n"), "MatrixMarket")
+  return base::same_name(graph::cut_before(head, " \t\r\n"), "MatrixMarket")
              ? InputFormat::kMatrixMarket
              : InputFormat::kDetect;
 }
 
-Result<std::unique_ptr<TableSet>> open_graph_file(env::Env& /*env*/, Input input,
-                                                  InputFormat format, load::Warnings& warnings) {
+Result<std::unique_ptr<TableSet>> open_graph_file(Input input, InputFormat format,
+                                                  load::Warnings& warnings) {
   BRAID_ASSIGN(load::ByteSource text, graph::text_of_graph_file(input, warnings));
   std::pair reader(&graph::read_graphml, ".graphml");
   if (format == InputFormat::kGexf) reader = {&graph::read_gexf, ".gexf"};

@@ -17,7 +17,7 @@ InputFormat graph_format_of(std::string_view head);
 
 /// Reads `input.bytes` once, to the end. Requires: if the options name an encoding, the bytes have
 /// been converted to UTF-8.
-Result<std::unique_ptr<TableSet>> open_graph_file(env::Env& env, Input input, InputFormat format,
+Result<std::unique_ptr<TableSet>> open_graph_file(Input input, InputFormat format,
                                                   load::Warnings& warnings);
 
 }  // namespace braid::tabular

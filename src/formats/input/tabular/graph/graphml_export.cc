@@ -5,6 +5,7 @@
 #include <charconv>
 #include <utility>
 
+#include "base/util/percent.h"
 #include "base/util/utf8.h"
 #include "formats/input/document_reader.h"
 
@@ -13,15 +14,7 @@ namespace {
 
 /// Returns the text itself if the result would not be UTF-8.
 std::string without_percent_encoding(const std::string& text) {
-  std::string out;
-  for (std::size_t i = 0; i < text.size(); ++i) {
-    unsigned char byte = 0;
-    const char* const digits = text.data() + i + 1;
-    const bool is_encoded = text[i] == '%' && i + 2 < text.size() &&
-                            std::from_chars(digits, digits + 2, byte, 16).ptr == digits + 2;
-    out += is_encoded ? static_cast<char>(byte) : text[i];
-    if (is_encoded) i += 2;
-  }
+  const std::string out = base::percent_decode(text);
   return base::utf8_end(out) == out.size() ? out : text;
 }
 
@@ -69,8 +62,8 @@ void GraphmlExport::read_note(std::string_view note, Declaration& declaration) {
 Status GraphmlExport::restore_exact(Element& element, const std::string& json) {
   BRAID_TRY(out_.reserve(element, json.size(),
                          static_cast<std::uint64_t>(std::ranges::count(json, ','))));
-  load::JsonCursor cursor(json);
-  load::JsonToken token;
+  columnar::JsonCursor cursor(json);
+  columnar::JsonToken token;
   Value exact;
   if (!json.starts_with('{') || !cursor.value(token) ||
       load::read_properties(cursor, token, exact)) {

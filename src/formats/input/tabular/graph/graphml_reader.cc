@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/util/ascii.h"
 #include "formats/input/tabular/graph/graphml_export.h"
 #include "formats/input/tabular/graph/readers.h"
 #include "formats/input/tabular/graph/xml_graph.h"
@@ -38,7 +39,7 @@ class GraphmlReader {
       if (!is_default && child.name != "desc") return file_.leave_out(child);
       BRAID_ASSIGN(const std::string text, file_.xml().read_text());
       if (!is_default) export_.read_note(text, declaration);
-      if (is_default && !is_white_space(text)) declaration.fallback = text;
+      if (is_default && !base::trim(text).empty()) declaration.fallback = text;
       return Unit{};
     }));
     if (scope == "node" || scope == "all") BRAID_TRY(file_.declare(false, id, declaration, place));
@@ -148,7 +149,7 @@ class GraphmlReader {
       BRAID_TRY(read_drawing(*event, element, has_position));
     }
     if (has_markup) out_.leave_out("the markup in " + key->name, place.line);
-    if (has_markup && is_white_space(text)) return Unit{};
+    if (has_markup && base::trim(text).empty()) return Unit{};
     return out_.set(element, key->name, text, key->type);
   }
 

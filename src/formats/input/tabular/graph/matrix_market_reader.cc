@@ -1,13 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 // Matrix Market. Each entry is an edge from its row to its column.
 #include <algorithm>
-#include <charconv>
 #include <utility>
 
 #include <fmt/format.h>
 
+#include "base/util/ascii.h"
 #include "base/util/utf8.h"
-#include "formats/input/ascii.h"
 #include "formats/input/tabular/graph/readers.h"
 #include "formats/input/tabular/graph/text_scanner.h"
 #include "formats/input/tabular/mapping/cells.h"
@@ -49,10 +48,7 @@ class MatrixMarketReader {
 
   /// -1 unless the word is a natural number.
   static std::int64_t natural(std::string_view word) {
-    std::int64_t number = -1;
-    if (load::ascii::is_digits(word))
-      std::from_chars(word.data(), word.data() + word.size(), number);
-    return number;
+    return base::is_digits(word) ? base::parse_number<std::int64_t>(word).value_or(-1) : -1;
   }
 
   /// Empty unless all words are natural numbers.
@@ -84,12 +80,13 @@ class MatrixMarketReader {
       if (!line.starts_with('%') && !line.starts_with('#')) {
         split(line.substr(0, line.find('%')), " \t");
         if (base::utf8_end(line) == line.size()) return Unit{};
-        return out_.error(place_, "the text is not UTF-8", "name its encoding with --encoding");
+        return out_.error(place_, "the text is not UTF-8",
+                          "name its encoding with <encoding>"_refs);
       }
       split(line, "%# \t");
       if (naturals().size() == 3) commented_size_ = naturals();
-      if (words_.size() > 2 && load::ascii::is_same_word(words_[0], "MatrixMarket") &&
-          (line.starts_with("%%") || load::ascii::is_same_word(words_[1], "matrix")))
+      if (words_.size() > 2 && base::same_name(words_[0], "MatrixMarket") &&
+          (line.starts_with("%%") || base::same_name(words_[1], "matrix")))
         BRAID_TRY(read_banner());
     }
   }
@@ -100,7 +97,7 @@ class MatrixMarketReader {
     has_banner_ = true;
     for (const std::string_view word : words_) {
       const auto is = [word](std::initializer_list<std::string_view> names) {
-        return load::ascii::is_one_of(word, names);
+        return base::is_one_of(word, names);
       };
       if (is({"array"})) {
         is_array_ = true;
@@ -154,7 +151,7 @@ class MatrixMarketReader {
       return out_.error(place_, "expected the size of the matrix",
                         is_array_ ? "add a line with the numbers of rows and columns"
                                   : "add a line with the numbers of rows, columns and entries, or "
-                                    "load an edge list with --input-format csv");
+                                    "load an edge list with <input_format csv>"_refs);
     }
     rows_ = size[0];
     columns_ = size[1];
@@ -180,7 +177,7 @@ class MatrixMarketReader {
     if (std::cmp_less_equal(std::max(rows_, columns_), limit)) return Unit{};
     return out_
         .error(place_, "the matrix has too many rows or columns",
-               "check the size line, or raise --memory", ErrorCode::resource_limit)
+               "check the size line, or raise <memory>"_refs, ErrorCode::resource_limit)
         .with("limit", limit);
   }
 
@@ -244,7 +241,7 @@ class MatrixMarketReader {
       std::string text(words_[words_.size() - value_count_ + i]);
       // Fortran writes 1.5D+00.
       const std::size_t mark = text.find_first_not_of("+-.0123456789");
-      if (mark != std::string::npos && load::ascii::lower(text[mark]) == 'd') text[mark] = 'e';
+      if (mark != std::string::npos && base::to_lower(text[mark]) == 'd') text[mark] = 'e';
       if (is_mirror && (symmetry_ == Symmetry::kSkew || i == 1))
         text = text[0] == '-' ? text.substr(1)
                               : fmt::format("-{}", text.substr(text[0] == '+' ? 1 : 0));

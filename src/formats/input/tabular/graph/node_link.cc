@@ -21,7 +21,7 @@ namespace {
 /// Reads the rows twice: first to find what the endpoints refer to, and then to add them.
 class NodeLinkReader {
  public:
-  NodeLinkReader(std::shared_ptr<const Spool> text, GraphBuilder& out)
+  NodeLinkReader(std::shared_ptr<const env::Spool> text, GraphBuilder& out)
       : text_(std::move(text)), out_(out), option_(out.input().options.id_column) {}
 
   /// Returns false if the text is not node-link JSON.
@@ -239,7 +239,7 @@ class NodeLinkReader {
     if (node_count_ == 0) return Unit{};
     std::erase_if(keys_, [](const Key& key) { return key.positions.empty(); });
     if (keys_.empty() && !option_.empty() && option_ != kPosition) {
-      return out_.error(arrays_[0], "--id-column names a member that the nodes do not have",
+      return out_.error(arrays_[0], "<id_column> names a member that the nodes do not have"_refs,
                         "give a member of the nodes, or '#' for their positions",
                         ErrorCode::bad_request);
     }
@@ -259,7 +259,7 @@ class NodeLinkReader {
     }
     if (best.matches == 0 && !is_by_position_) {
       return out_.error(arrays_[1], "the endpoints of the edges match none of the nodes",
-                        "name the member of the nodes that they refer to with --id-column");
+                        "name the member of the nodes that they refer to with <id_column>"_refs);
     }
     if (!is_by_position_) id_name_ = best.name;
     if (is_by_position_) {
@@ -276,7 +276,7 @@ class NodeLinkReader {
 
   void warn(const std::string& reading, const std::string& other, const std::string& option) {
     out_.warn("endpoint_ids",
-              fmt::format("the endpoints were read as {}; if they are {}, pass --id-column {}",
+              fmt::format("the endpoints were read as {}; if they are {}, pass <id_column {}>"_refs,
                           reading, other, option),
               arrays_[1].line);
   }
@@ -302,7 +302,7 @@ class NodeLinkReader {
       }
       out_.reject(
           row, "no node has the position " + excerpt_of(id_text(*endpoint)),
-          "count the nodes from 0, or name the member that identifies them with --id-column");
+          "count the nodes from 0, or name the member that identifies them with <id_column>"_refs);
     }
     // graphology marks the undirected edges of a mixed graph.
     const auto mark = std::ranges::find(row.attributes, "undirected", &Attribute::name);
@@ -310,7 +310,7 @@ class NodeLinkReader {
     return out_.add(std::move(row));
   }
 
-  std::shared_ptr<const Spool> text_;
+  std::shared_ptr<const env::Spool> text_;
   GraphBuilder& out_;
   std::string option_;
   /// Of the nodes and of the edges.
@@ -335,7 +335,7 @@ class NodeLinkReader {
 }  // namespace
 }  // namespace graph
 
-Result<std::unique_ptr<TableSet>> open_node_link(const std::shared_ptr<const graph::Spool>& text,
+Result<std::unique_ptr<TableSet>> open_node_link(const std::shared_ptr<const env::Spool>& text,
                                                  const Input& input, load::Warnings& warnings) {
   graph::GraphBuilder builder(input, warnings);
   BRAID_ASSIGN(const bool is_graph, graph::NodeLinkReader(text, builder).run());

@@ -6,14 +6,14 @@
 
 #include <memory>
 
-#include "formats/input/tabular/graph/spool.h"
+#include "base/env/spool.h"
 #include "formats/input/tabular/open_input.h"
 
 namespace braid::tabular {
 
 /// Returns null if the text is something else.
 /// Requires: the text begins with an object, or with an array of Cytoscape's elements.
-Result<std::unique_ptr<TableSet>> open_node_link(const std::shared_ptr<const graph::Spool>& text,
+Result<std::unique_ptr<TableSet>> open_node_link(const std::shared_ptr<const env::Spool>& text,
                                                  const Input& input, load::Warnings& warnings);
 
 }  // namespace braid::tabular

@@ -26,7 +26,7 @@ Place place_after(Place start, std::string_view text) {
 /// Steps through objects and arrays of any size. Only one of their values is in memory.
 class JsonWalker {
  public:
-  JsonWalker(const std::shared_ptr<const Spool>& text, Place start, const GraphBuilder& out)
+  JsonWalker(const std::shared_ptr<const env::Spool>& text, Place start, const GraphBuilder& out)
       : in_(bytes_of_spool(text, out.input(), start.byte), out, start), out_(out) {}
 
   Place place() const { return in_.place(); }
@@ -55,17 +55,17 @@ class JsonWalker {
 
   /// Of an object or array, only the brackets and strings are checked.
   Result<std::string_view> take_value() {
-    load::JsonFrame frame;
+    columnar::JsonFrame frame;
     for (bool has_more = true;;) {
       const std::string_view text = in_.window();
-      load::JsonCursor cursor(text);
-      load::JsonToken token;
+      columnar::JsonCursor cursor(text);
+      columnar::JsonToken token;
       if (is_at('{') || is_at('[')) {
         const auto outcome = frame.scan(text);
-        if (outcome == load::JsonFrame::Outcome::complete) return take_utf8(frame.position());
-        if (outcome == load::JsonFrame::Outcome::too_deep)
+        if (outcome == columnar::JsonFrame::Outcome::complete) return take_utf8(frame.position());
+        if (outcome == columnar::JsonFrame::Outcome::too_deep)
           return error(frame.position(), "the value is nested too deeply");
-        if (outcome == load::JsonFrame::Outcome::malformed || !has_more)
+        if (outcome == columnar::JsonFrame::Outcome::malformed || !has_more)
           return error(frame.position(), "a bracket or quote is not closed");
       } else if (cursor.value_or_non_finite(token)) {
         if (token.end < text.size() || !has_more) return take_utf8(token.end);
@@ -103,7 +103,7 @@ class JsonWalker {
   Result<std::string_view> take_utf8(std::size_t size) {
     if (simdjson::validate_utf8(in_.window().substr(0, size))) return in_.take(size);
     return error(base::utf8_end(in_.window()), "the text is not UTF-8",
-                 "name its encoding with --encoding");
+                 "name its encoding with <encoding>"_refs);
   }
 
   Status expect(char mark, const std::string& message) {
@@ -116,8 +116,8 @@ class JsonWalker {
   Status read_name(std::string& name) {
     if (!is_at('"')) return error(0, "expected the name of a member");
     BRAID_ASSIGN(const std::string_view text, take_value());
-    load::JsonCursor cursor(text);
-    load::JsonToken token;
+    columnar::JsonCursor cursor(text);
+    columnar::JsonToken token;
     if (cursor.value(token)) cursor.string(token, name);
     return expect(':', "expected ':'");
   }
@@ -173,12 +173,12 @@ class NodeLinkRow {
       : text_(text), cursor_(text), element_(element), out_(out) {}
 
   Status read() {
-    load::JsonToken token;
+    columnar::JsonToken token;
     if (!cursor_.value_or_non_finite(token)) return malformed();
     if (token.kind != Kind::object) return read_attribute("id", token);
-    std::optional<load::JsonToken> data;
-    std::optional<load::JsonToken> attributes;
-    BRAID_TRY(read_members([&](const std::string& name) -> std::optional<load::JsonToken>* {
+    std::optional<columnar::JsonToken> data;
+    std::optional<columnar::JsonToken> attributes;
+    BRAID_TRY(read_members([&](const std::string& name) -> std::optional<columnar::JsonToken>* {
       if (name == "data") return &data;
       return name == "attributes" ? &attributes : nullptr;
     }));
@@ -190,9 +190,9 @@ class NodeLinkRow {
   }
 
  private:
-  using Kind = load::JsonToken::Kind;
+  using Kind = columnar::JsonToken::Kind;
   /// Where to note an object that is read later, or null.
-  using Defer = std::function<std::optional<load::JsonToken>*(const std::string&)>;
+  using Defer = std::function<std::optional<columnar::JsonToken>*(const std::string&)>;
 
   bool has(std::initializer_list<std::string_view> names) const {
     return std::ranges::any_of(element_.attributes,
@@ -204,17 +204,17 @@ class NodeLinkRow {
                       cursor_.fault().what, kJsonRemedy);
   }
 
-  Status read_deferred(const std::string& name, const load::JsonToken& token, bool is_wrapper) {
+  Status read_deferred(const std::string& name, const columnar::JsonToken& token, bool is_wrapper) {
     cursor_.seek(token.end);
     return is_wrapper ? read_members({}) : read_attribute(name, token);
   }
 
   Status read_members(const Defer& defer) {
     for (bool is_first = true;; is_first = false) {
-      load::JsonToken token;
+      columnar::JsonToken token;
       const auto step = cursor_.member(is_first, token);
-      if (step == load::JsonCursor::Step::end) return Unit{};
-      if (step == load::JsonCursor::Step::fault) return malformed();
+      if (step == columnar::JsonCursor::Step::end) return Unit{};
+      if (step == columnar::JsonCursor::Step::fault) return malformed();
       const std::string name = cursor_.string(token);
       if (!cursor_.value_or_non_finite(token)) return malformed();
       auto* const later = defer && token.kind == Kind::object ? defer(name) : nullptr;
@@ -223,13 +223,13 @@ class NodeLinkRow {
         continue;
       }
       *later = token;
-      load::JsonFrame frame;
+      columnar::JsonFrame frame;
       frame.scan(text_.substr(token.begin));
       cursor_.seek(token.begin + frame.position());
     }
   }
 
-  Status read_attribute(const std::string& name, const load::JsonToken& token) {
+  Status read_attribute(const std::string& name, const columnar::JsonToken& token) {
     Value value;
     if (const auto problem = load::read_document(cursor_, token, value)) {
       return out_.error(place_after(element_.place, text_.substr(0, problem->token.begin)),
@@ -246,14 +246,14 @@ class NodeLinkRow {
   }
 
   std::string_view text_;
-  load::JsonCursor cursor_;
+  columnar::JsonCursor cursor_;
   Element& element_;
   GraphBuilder& out_;
 };
 
 }  // namespace
 
-Result<ObjectMembers> members_of_object(const std::shared_ptr<const Spool>& text,
+Result<ObjectMembers> members_of_object(const std::shared_ptr<const env::Spool>& text,
                                         const Input& input) {
   constexpr std::size_t kMembersMax = 1'024;
   load::Warnings unused;
@@ -282,29 +282,23 @@ Result<ObjectMembers> members_of_object(const std::shared_ptr<const Spool>& text
   return is_single ? members : ObjectMembers();
 }
 
-Result<std::shared_ptr<const Spool>> spool_input(Input& input) {
-  const auto text = std::make_shared<Spool>();
-  for (std::string block(std::size_t{64} << 10U, '\0');;) {
-    BRAID_ASSIGN(const std::size_t size, input.bytes(block.data(), block.size()));
-    if (size == 0) break;
-    BRAID_TRY(text->append({block.data(), size}));
-  }
+Result<std::shared_ptr<const env::Spool>> spool_input(Input& input) {
+  const auto text = std::make_shared<env::Spool>(std::size_t{1} << 20U);
+  BRAID_TRY(text->append_all(input.bytes));
   input.bytes = bytes_of_spool(text, input);
-  return std::shared_ptr<const Spool>(text);
+  return std::shared_ptr<const env::Spool>(text);
 }
 
-load::ByteSource bytes_of_spool(std::shared_ptr<const Spool> spool, const Input& input,
+load::ByteSource bytes_of_spool(std::shared_ptr<const env::Spool> spool, const Input& input,
                                 std::uint64_t offset) {
   return [held = std::move(spool), poll = input.poll, offset](
              char* out, std::size_t size) mutable -> Result<std::size_t> {
     BRAID_TRY(poll());
-    BRAID_ASSIGN(const std::string bytes, held->read_at(offset, size));
-    offset += bytes.size();
-    return bytes.copy(out, size);
+    return held->read(offset, out, size);
   };
 }
 
-Result<bool> outline_node_link(const std::shared_ptr<const Spool>& text, GraphBuilder& out,
+Result<bool> outline_node_link(const std::shared_ptr<const env::Spool>& text, GraphBuilder& out,
                                NodeLinkOutline& outline) {
   JsonWalker json(text, {}, out);
   BRAID_TRY(json.is_at_end());
@@ -318,8 +312,8 @@ Result<bool> outline_node_link(const std::shared_ptr<const Spool>& text, GraphBu
   return json.is_at_end();
 }
 
-Status read_node_link_rows(const std::shared_ptr<const Spool>& text, Place array, GraphBuilder& out,
-                           const std::function<Result<bool>(Element&)>& visit) {
+Status read_node_link_rows(const std::shared_ptr<const env::Spool>& text, Place array,
+                           GraphBuilder& out, const std::function<Result<bool>(Element&)>& visit) {
   JsonWalker json(text, array, out);
   return json.for_each([&](const std::string&) -> Result<bool> {
     Element element{.place = json.place()};

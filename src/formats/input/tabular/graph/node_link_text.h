@@ -10,8 +10,8 @@
 #include <string>
 #include <vector>
 
+#include "base/env/spool.h"
 #include "formats/input/tabular/graph/graph_builder.h"
-#include "formats/input/tabular/graph/spool.h"
 
 namespace braid::tabular::graph {
 
@@ -32,22 +32,22 @@ struct ObjectMembers {
 };
 
 /// Empty unless the text is one well-formed object with at most 1,024 members.
-Result<ObjectMembers> members_of_object(const std::shared_ptr<const Spool>& text,
+Result<ObjectMembers> members_of_object(const std::shared_ptr<const env::Spool>& text,
                                         const Input& input);
 
 /// Reads the rest of `input.bytes`, which then gives the same bytes again.
-Result<std::shared_ptr<const Spool>> spool_input(Input& input);
-load::ByteSource bytes_of_spool(std::shared_ptr<const Spool> spool, const Input& input,
+Result<std::shared_ptr<const env::Spool>> spool_input(Input& input);
+load::ByteSource bytes_of_spool(std::shared_ptr<const env::Spool> spool, const Input& input,
                                 std::uint64_t offset = 0);
 
 /// Returns false if more text follows the object. Gives the direction, and the members that are
 /// left out, to `out`. After an error, `outline` has what was found before it.
-Result<bool> outline_node_link(const std::shared_ptr<const Spool>& text, GraphBuilder& out,
+Result<bool> outline_node_link(const std::shared_ptr<const env::Spool>& text, GraphBuilder& out,
                                NodeLinkOutline& outline);
 
 /// Visits each row of the array with its members as attributes, until `visit` returns false. The
 /// members of Cytoscape's `data` and of graphology's `attributes` count as the row's own.
-Status read_node_link_rows(const std::shared_ptr<const Spool>& text, Place array, GraphBuilder& out,
-                           const std::function<Result<bool>(Element&)>& visit);
+Status read_node_link_rows(const std::shared_ptr<const env::Spool>& text, Place array,
+                           GraphBuilder& out, const std::function<Result<bool>(Element&)>& visit);
 
 }  // namespace braid::tabular::graph

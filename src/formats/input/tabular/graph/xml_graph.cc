@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "formats/input/ascii.h"
+#include "base/util/ascii.h"
 #include "formats/input/tabular/mapping/cells.h"
 
 namespace braid::tabular::graph {
@@ -20,7 +20,7 @@ Status XmlGraph::read_document(const Visit& visit) {
   if (root->name != root_) {
     return out_.error(place_of(*root),
                       "the root element is <" + excerpt_of(root->name) + ">, not <" + root_ + '>',
-                      "check the file, or name its format with --input-format");
+                      "check the file, or name its format with <input_format>"_refs);
   }
   std::uint64_t graphs = 0;
   BRAID_TRY(read_children(*root, [&](const XmlEvent& child) {
@@ -37,7 +37,7 @@ Status XmlGraph::read_children(const XmlEvent& parent, const Visit& visit) {
   for (const std::size_t depth = parent.depth;;) {
     BRAID_ASSIGN(const XmlEvent* const event, xml_.next());
     if (event->kind >= XmlEvent::Kind::kEnd && event->depth <= depth) return Unit{};
-    if (event->depth == depth && !is_white_space(event->text))
+    if (event->depth == depth && !base::trim(event->text).empty())
       out_.leave_out("text between elements", event->line);
     if (event->kind == XmlEvent::Kind::kStart && event->depth == depth + 1)
       BRAID_TRY(visit(*event));
@@ -53,7 +53,7 @@ columnar::PropertyType XmlGraph::type_named(std::string_view name, const XmlEven
   using columnar::ScalarKind;
   const bool is_list = name.starts_with("list");
   const auto is = [&](std::initializer_list<std::string_view> names) {
-    return load::ascii::is_one_of(name.substr(is_list ? 4 : 0), names);
+    return base::is_one_of(name.substr(is_list ? 4 : 0), names);
   };
   if (is({"int", "integer", "long", "short", "byte"}))
     return type_of_kind(ScalarKind::i64, is_list);
@@ -63,15 +63,14 @@ columnar::PropertyType XmlGraph::type_named(std::string_view name, const XmlEven
     return type_of_kind(ScalarKind::string, is_list);
   out_.warn("attribute_type",
             "values of unsupported types, such as \"" + excerpt_of(name) +
-                "\", were read as strings; set a type as in --rename 'NAME=NAME:long'",
+                "\", were read as strings; set a type as in <rename 'NAME=NAME:long'>"_refs,
             tag.line);
   return {};
 }
 
 Result<bool> XmlGraph::is_directed(std::string_view value, const XmlEvent& tag) const {
-  if (load::ascii::is_one_of(value, {"directed", "true", "1", "dir"})) return true;
-  if (load::ascii::is_one_of(value, {"undirected", "false", "0", "mutual", "sim", "dou"}))
-    return false;
+  if (base::is_one_of(value, {"directed", "true", "1", "dir"})) return true;
+  if (base::is_one_of(value, {"undirected", "false", "0", "mutual", "sim", "dou"})) return false;
   return out_.error(place_of(tag), "unknown direction \"" + excerpt_of(value) + '"',
                     "write directed or undirected");
 }

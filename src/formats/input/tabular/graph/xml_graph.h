@@ -25,9 +25,6 @@ struct Declaration {
 };
 
 inline Place place_of(const XmlEvent& event) { return {event.line, event.byte}; }
-inline bool is_white_space(std::string_view text) {
-  return text.find_first_not_of(" \t\r\n") == std::string_view::npos;
-}
 
 class XmlGraph {
  public:

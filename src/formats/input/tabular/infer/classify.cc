@@ -82,12 +82,11 @@ class Classifier {
     }
     const bool is_directed = direction_of(pair.from->field.name, pair.to->field.name) != 0;
     if (is_directed || pair.names == ColumnPair::Names::kUsual || count > kRelationsMax) {
-      survey_.warn(
-          "edge_types",
-          fmt::format("the column stays a property; --rename '{}=:TYPE' makes an edge type "
-                      "of each value",
-                      excerpt_of(relation.field.column)),
-          relation.file, relation.field.column);
+      survey_.warn("edge_types",
+                   fmt::format("the column stays a property; <rename '{}=:TYPE'> makes an edge "
+                               "type of each value"_refs,
+                               excerpt_of(relation.field.column)),
+                   relation.file, relation.field.column);
       return false;
     }
     for (const auto& [table, spelling] : relation.spellings) {
@@ -98,8 +97,8 @@ class Classifier {
     }
     survey_.revisions.warnings.push_back(
         {"triples",
-         "the rows were read as triples, with an edge type for each value of this "
-         "column; --type gives them one type, and keeps the column as a property",
+         "the rows were read as triples, with an edge type for each value of this column; <type> "
+         "gives them one type, and keeps the column as a property"_refs,
          relation.file, 0, relation.field.column});
     return true;
   }
@@ -110,8 +109,8 @@ class Classifier {
         survey_.table_of(type).info.foreign_keys.empty()) {
       survey_.warn(
           "endpoint_columns",
-          fmt::format(R"(the rows were read as edges from "{}" to "{}"; --from-column and )"
-                      "--to-column set the endpoints, and --id-column @row makes them nodes",
+          fmt::format("the rows were read as edges from \"{}\" to \"{}\"; <from_column> and "
+                      "<to_column> set the endpoints, and <id_column @row> makes them nodes"_refs,
                       excerpt_of(pair.from->field.column), excerpt_of(pair.to->field.column)),
           type.file);
     }
@@ -195,8 +194,8 @@ class Classifier {
     }
     type.is_undecided = false;
     const std::string remedy =
-        "for edges, write one row for each, or save it as Matrix Market; --id-column confirms "
-        "nodes";
+        "for edges, write one row for each, or save it as Matrix Market; <id_column> confirms "
+        "nodes"_refs;
     if (survey_.table_of(type).role != FileRole::kEdges) {
       survey_.warn("matrix", "the rows became nodes, but look like an adjacency matrix; " + remedy,
                    type.file);
@@ -239,14 +238,14 @@ class Classifier {
       survey_.revise(*type.tables.begin()).csv.has_header = false;
       survey_.revisions.warnings.push_back({"no_header",
                                             "the first row is data, because it holds keys of other "
-                                            "files; pass --no-header or --header",
+                                            "files; pass <no_header> or <header>"_refs,
                                             type.file});
       type.is_undecided = false;
       return;
     }
     survey_.warn("header",
                  "the name of the column is a key of " + excerpt_of(owner->source_name) +
-                     "; if the first row is data, pass --no-header",
+                     "; if the first row is data, pass <no_header>"_refs,
                  type.file, type.columns.front().field.column);
   }
 
@@ -388,8 +387,8 @@ class Classifier {
       if (!is_plausible || std::ranges::any_of(found, is_used)) continue;
       survey_.warn(
           "no_endpoints",
-          fmt::format("the rows became nodes; if they are edges, pass --from-column '{}' "
-                      "and --to-column '{}', or add the file of their nodes",
+          fmt::format("the rows became nodes; if they are edges, pass <from_column '{}'> and "
+                      "<to_column '{}'>, or add the file of their nodes"_refs,
                       excerpt_of(pair.from->field.column), excerpt_of(pair.to->field.column)),
           type.file, pair.from->field.column);
       return;

@@ -258,11 +258,11 @@ Status add_given_reference(Survey& survey, TypeSurvey& type, const Tuple& tuple,
   const auto target = std::ranges::find_if(
       survey.types, [&](const TypeSurvey& each) { return !each.is_edge && each.is_called(name); });
   if (target == survey.types.end() || !give_key(type, tuple, *target)) {
-    return column_error(
-               ErrorCode::bad_request,
-               "--reference names " + excerpt_of(name) + ", which is no node type with such a key",
-               column.field.column,
-               "add the file of these nodes, and name its key with --id-column")
+    return column_error(ErrorCode::bad_request,
+                        "<reference> names "_refs + excerpt_of(name) +
+                            ", which is no node type with such a key",
+                        column.field.column,
+                        "add the file of these nodes, and name its key with <id_column>"_refs)
         .with("file", column.file);
   }
   const auto index = static_cast<std::size_t>(target - survey.types.begin());
@@ -300,7 +300,7 @@ Status add_given_references(Survey& survey) {
   for (const auto& [columns, is_found] : is_used) {
     if (is_found) continue;
     return column_error(ErrorCode::bad_request,
-                        "--reference names a column that no table of nodes has", columns,
+                        "<reference> names a column that no table of nodes has"_refs, columns,
                         "write the option after its file, with the name in the header");
   }
   return Unit{};

@@ -92,8 +92,8 @@ class TypeConnector {
           found[1].hint == best.hint) {
         survey_.warn(
             "endpoint_type",
-            fmt::format("the values are keys of both {0} and {1}; {0} was chosen, and --{2}-type "
-                        "sets another",
+            fmt::format("the values are keys of both {0} and {1}; {0} was chosen, and <{2}_type> "
+                        "sets another"_refs,
                         excerpt_of(type.source_name), excerpt_of(types_[found[1].type].source_name),
                         is_from ? "from" : "to"),
             end.file, end.column);
@@ -145,7 +145,7 @@ class TypeConnector {
           "created_nodes",
           fmt::format("no file has the nodes of type {}, so they come from the endpoints{}",
                       excerpt_of(types_[*end.found.begin()].source_name),
-                      is_named ? "" : "; --from-type and --to-type name their types"),
+                      is_named ? "" : "; <from_type> and <to_type> name their types"_refs),
           survey_.tables[index].name);
     }
   }
@@ -158,8 +158,8 @@ class TypeConnector {
                           "no file has the nodes that the edges of " +
                               excerpt_of(edge.source_name) + " refer to",
                           end.column,
-                          "add the node files and name their keys with --id-column, or "
-                          "pass --create-nodes")
+                          "add the node files and name their keys with <id_column>, or pass "
+                          "<create_nodes>"_refs)
           .with("file", end.file);
     }
     if (end.found.empty()) end.found.insert(created_type(end));
@@ -198,10 +198,11 @@ class TypeConnector {
       if (entry.empty()) continue;
       survey_.warn(
           "dangling_endpoints",
-          fmt::format("no node was found for {} of the values; {}", entry.mapped().first.distinct(),
-                      table.options.create_nodes
-                          ? "these nodes are created"
-                          : "--rejects loads the other edges, and --create-nodes adds the nodes"),
+          fmt::format(
+              "no node was found for {} of the values; {}", entry.mapped().first.distinct(),
+              table.options.create_nodes
+                  ? "these nodes are created"
+                  : "<rejects> loads the other edges, and <create_nodes> adds the nodes"_refs),
           table.name, entry.mapped().second);
     }
   }
@@ -236,15 +237,16 @@ class TypeConnector {
           (column.is_text() && !is_id_name(column.field.name)))
         return false;
       problem = fmt::format(
-          "its values occur in {0}, perhaps by chance; --reference '{1}={0}' makes edges of them",
+          "its values occur in {0}, perhaps by chance; <reference '{1}={0}'> makes edges of "
+          "them"_refs,
           name, excerpt_of(column.field.column));
     } else if (type.is_edge) {
       problem = "it refers to " + name +
-                ", but the rows are edges; --id-column @row makes them "
-                "nodes, with an edge for each foreign key";
+                ", but the rows are edges; <id_column @row> makes them nodes, with an edge for "
+                "each foreign key"_refs;
     } else if (reference.key != target.key && target.is_key_fixed) {
       problem =
-          "it refers to a column of " + name + " other than the key; --id-column sets the key";
+          "it refers to a column of " + name + " other than the key; <id_column> sets the key"_refs;
     }
     if (!problem.empty()) {
       survey_.warn("not_a_foreign_key", "the column gives no edges: " + problem, column.file,
@@ -254,7 +256,7 @@ class TypeConnector {
     if (column.field.is_unnamed && !column.is_text()) {
       survey_.warn("guessed_foreign_key",
                    "only its integers suggest that the column refers to " + name +
-                       "; if it does not, name the columns with --columns",
+                       "; if it does not, name the columns with <columns>"_refs,
                    column.file, column.field.column);
     }
     target.key = reference.key;
@@ -284,7 +286,8 @@ class TypeConnector {
   void check_ids(TypeSurvey& type) {
     if (!type.is_edge && !type.tables.empty() && type.id_values().has_duplicates()) {
       survey_.warn("duplicate_ids",
-                   "some nodes have the same id; --rejects loads the first of each", type.file);
+                   "some nodes have the same id; <rejects> loads the first of each"_refs,
+                   type.file);
     }
     for (ColumnSurvey& column : type.columns) {
       if (type.ids.count() > 0 || !column.is_property) continue;

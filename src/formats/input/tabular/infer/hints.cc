@@ -5,7 +5,7 @@
 #include <utility>
 #include <vector>
 
-#include "formats/input/ascii.h"
+#include "base/util/ascii.h"
 #include "formats/input/tabular/mapping/names.h"
 
 namespace braid::tabular::infer {
@@ -144,7 +144,7 @@ bool names_a_relation(std::string_view name) {
 bool names_an_attribute(std::string_view name) {
   if (is_id_name(name)) return false;
   const std::string key = match_key(name);
-  return (key.size() > 1 && load::ascii::is_digits(key)) ||
+  return (key.size() > 1 && base::is_digits(key)) ||
          is_one_of(key, {"x", "y", "z", "w", "firstname", "lastname", "surname", "givenname"}) ||
          has_word(name,
                   {"age",         "year",  "month",     "week",   "day",    "hour",   "minute",

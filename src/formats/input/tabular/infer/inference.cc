@@ -8,10 +8,8 @@
 
 #include <fmt/format.h>
 
-#include "base/env/real.h"
-#include "base/env/upload_space.h"
+#include "base/env/spool.h"
 #include "formats/input/tabular/infer/keys.h"
-#include "formats/input/tabular/input_file.h"
 #include "formats/input/tabular/mapping/binding.h"
 #include "formats/input/tabular/mapping/type_lookup.h"
 #include "formats/input/tabular/row_mapper.h"
@@ -39,7 +37,7 @@ void revise_null_words(Survey& survey) {
     survey.revisions.warnings.push_back(
         {"null_word",
          fmt::format("an unquoted {} was read as a missing value, here and in all other columns; "
-                     "--null names the words that are",
+                     "<null> names the words that are"_refs,
                      word),
          witness->file, 0, witness->field.column});
   }
@@ -209,15 +207,17 @@ Result<SchemaProposal> run_passes(std::size_t count, const SourceOpener& open,
     BRAID_TRY(decide(survey, context.stored));
     if (std::exchange(revisions.is_pending, false)) continue;
     keep_settled_warnings(survey.proposal);
+    for (auto* const list : {&survey.proposal.warnings, &survey.proposal.input_warnings})
+      std::ranges::transform(*list, list->begin(), load::published);
     return std::move(survey.proposal);
   }
   return Error(ErrorCode::bad_request, "cannot decide how to read the files")
-      .with("remedy", "describe them with --type, --header, --from-column and --to-column");
+      .with("remedy", "describe them with <type>, <header>, <from_column> and <to_column>"_refs);
 }
 
 struct OpenFile {
   std::optional<env::FileHandle> handle;
-  env::UploadSpace space;
+  std::shared_ptr<env::SpaceCharge> space;
 };
 
 /// Opens the file when it is first read, because a load may have more files than descriptors.
@@ -273,10 +273,8 @@ Result<SourceOpener> rereadable(std::vector<LoadSource> sources) {
           .with("file", source.name);
     if (!source.path.empty()) continue;
     OpenFile& copy = *(copies[i] = std::make_shared<OpenFile>());
-    BRAID_ASSIGN(copy.handle,
-                 seekable_file(env::real_env(), {source.name, std::move(source.read)}));
-    BRAID_ASSIGN(const std::uint64_t size, copy.handle->size());
-    BRAID_TRY(copy.space.grow(size));
+    copy.space = std::make_shared<env::SpaceCharge>();
+    BRAID_ASSIGN(copy.handle, env::Spool::copy_to_file(std::exchange(source.read, {}), copy.space));
     source.path = copy.handle->path();
   }
   return SourceOpener(

@@ -6,7 +6,6 @@
 #include <fmt/format.h>
 
 #include "formats/input/tabular/infer/survey.h"
-#include "formats/input/tabular/mapping/cells.h"
 #include "formats/input/tabular/row_ids.h"
 #include "formats/input/tabular/row_mapper.h"
 

@@ -4,6 +4,7 @@
 
 #include <fmt/format.h>
 
+#include "base/util/ascii.h"
 #include "base/value/value_text.h"
 #include "formats/input/tabular/infer/hints.h"
 #include "formats/input/tabular/infer/survey.h"
@@ -139,7 +140,7 @@ class ProposalWriter {
     if (!survey_.is_schemaless) {
       survey_.warn("extra_labels",
                    fmt::format("the labels other than {} are stored in the property {}; "
-                               "--schemaless keeps them as labels",
+                               "<schemaless> keeps them as labels"_refs,
                                type.name, name),
                    type.file);
     }
@@ -160,11 +161,10 @@ class ProposalWriter {
     if (!column.profile.may_be_dates() || !columnar::is_integer(column.profile.type().kind) ||
         std::exchange(has_reported_dates_, true))
       return;
-    proposal.warnings.push_back(
-        {"time_unit",
-         "the integers look like dates written as YYYYMMDD; --time-unit digits "
-         "makes all such columns dates or times",
-         column.file, 0, column.field.column});
+    proposal.warnings.push_back({"time_unit",
+                                 "the integers look like dates written as YYYYMMDD; <time_unit "
+                                 "digits> makes all such columns dates or times"_refs,
+                                 column.file, 0, column.field.column});
   }
 
   Survey& survey_;
@@ -183,9 +183,8 @@ void name_types(Survey& survey) {
     if (survey.is_schemaless && (name.empty() || !type.is_named_by_file)) name = type.source_name;
     if (name.empty()) name = "Type" + std::to_string(number);
     type.name = unused_name(name, taken[type.is_edge ? 1 : 0]);
-    const bool is_same = type.is_edge
-                             ? schema::folded_name(name) == schema::folded_name(type.source_name)
-                             : name == type.source_name;
+    const bool is_same = type.is_edge ? base::lower_case(name) == base::lower_case(type.source_name)
+                                      : name == type.source_name;
     if (type.has_records && !is_same) refuse_record_name(survey, type.source_name, type.file);
   }
   name_references(survey);
@@ -199,7 +198,7 @@ Status write_schema(Survey& survey) {
   const auto checked = schema::make_catalog(survey.proposal.schema);
   if (checked) return Unit{};
   return Error(checked.error().code(), "cannot infer a valid schema: " + checked.error().message())
-      .with("remedy", "use --type, --rename or --skip-column, or a schemaless graph");
+      .with("remedy", "use <type>, <rename> or <skip_column>, or a schemaless graph"_refs);
 }
 
 }  // namespace braid::tabular::infer

@@ -41,7 +41,7 @@ class InputSurveyor {
       BRAID_ASSIGN(const bool has_row, chunk.next(row_));
       if (!has_row) break;
       if (row_.fault && !skips_bad_rows_ && !table_.is_opaque)
-        return row_.fault->with("note", "--rejects loads the other rows");
+        return row_.fault->with("note", "<rejects> loads the other rows"_refs);
       if (row_.fault && survey_.context.bad_row)
         BRAID_TRY(survey_.context.bad_row(
             {*row_.fault, table_.source, chunk.text_of(row_), source.header()}));
@@ -232,7 +232,7 @@ class InputSurveyor {
       }
       return Error(ErrorCode::resource_limit, "the files have too many different types")
           .with("limit", kTypesMax)
-          .with("remedy", "give the rows one type with --type, or use a schemaless graph");
+          .with("remedy", "give the rows one type with <type>, or use a schemaless graph"_refs);
     }
     TypeSurvey& type = is_new ? types.emplace_back() : *found;
     if (!is_new && !is_named_by_file && !type.is_named_by_file && type.source_name != name &&
@@ -300,7 +300,7 @@ class InputSurveyor {
       column->is_tracked = has_ids ? field.key == "id" || index == header_.id : may_identify;
     } else if (std::count(target_->columns.begin(), target_->columns.end(), column) > 0) {
       return column_error(ErrorCode::type_error, "two columns have the same name", field.column,
-                          "use --skip-column or --rename with the number of one of them");
+                          "use <skip_column> or <rename> with the number of one of them"_refs);
     }
     column->profile.declare(field, (*columns_)[index]);
     column->spellings[index_] = spelling_of(index);
@@ -359,8 +359,8 @@ class InputSurveyor {
       std::erase(names_, std::string(names_.front()));
       if (!is_edge && !names_.empty() && !survey_.is_schemaless) {
         survey_.require_schemaless(
-            "some nodes have several labels; --type gives them one type, and "
-            "stores the other labels in a property",
+            "some nodes have several labels; <type> gives them one type, and stores the other "
+            "labels in a property"_refs,
             file_);
       }
     }

@@ -2,7 +2,6 @@
 #include "formats/input/tabular/infer/survey.h"
 
 #include <algorithm>
-#include <optional>
 #include <span>
 
 #include "base/env/env.h"
@@ -173,9 +172,9 @@ Status survey_sources(std::vector<LoadSource> sources, const InferOptions& optio
     }
   }
   if (is_sampled) {
-    survey.proposal.warnings.push_back(
-        {"sampled",
-         "keys and endpoints were determined from a sample; raise --memory to check all values"});
+    survey.proposal.warnings.push_back({"sampled",
+                                        "keys and endpoints were determined from a sample; raise "
+                                        "<memory> to check all values"_refs});
   }
   return Unit{};
 }

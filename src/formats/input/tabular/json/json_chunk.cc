@@ -10,8 +10,9 @@
 #include <simdjson.h>
 
 #include "base/util/line_ends.h"
+#include "base/util/references.h"
 #include "base/util/utf8.h"
-#include "formats/input/json_text.h"
+#include "base/value/json_text.h"
 #include "formats/input/tabular/mapping/cells.h"
 
 namespace braid::tabular {
@@ -38,7 +39,7 @@ class JsonChunk final : public Chunk {
     row.line = objects_.places[next_].line;
     row.byte = objects_.places[next_].byte;
     row.fault = rows_[next_].fault;
-    const load::JsonCursor cursor(object_text(next_));
+    const columnar::JsonCursor cursor(object_text(next_));
     for (std::size_t i = next_ == 0 ? 0 : rows_[next_ - 1].end; i < rows_[next_].end; ++i) {
       const auto& [column, token] = members_[i];
       Cell& cell = row.cells[column];
@@ -66,9 +67,9 @@ class JsonChunk final : public Chunk {
   bool is_json() const override { return true; }
 
  private:
-  using Token = load::JsonToken;
+  using Token = columnar::JsonToken;
   using Kind = Token::Kind;
-  using Step = load::JsonCursor::Step;
+  using Step = columnar::JsonCursor::Step;
 
   enum Fixed : std::uint8_t { kId, kLabels, kStart, kEnd, kType, kFromType, kToType };
   /// What the members of an object are.
@@ -114,10 +115,10 @@ class JsonChunk final : public Chunk {
   bool parse_object() {
     name_.clear();
     expected_ = fixed_count_;
-    cursor_ = load::JsonCursor(text_);
+    cursor_ = columnar::JsonCursor(text_);
     if (!simdjson::validate_utf8(text_.data(), text_.size()))
       return fail(base::utf8_end(text_),
-                  "the text is not UTF-8; name its encoding with --encoding");
+                  "the text is not UTF-8; name its encoding with <encoding>"_refs);
     Token token;
     if (!text_.starts_with('{') || !cursor_.value(token)) return fail(0, "a row begins with '{'");
     return read_members(token, shape_ == JsonShape::kFlat ? Part::kProperties : Part::kEnvelope);
@@ -143,7 +144,7 @@ class JsonChunk final : public Chunk {
     for (Token inner = token;;) {
       bool is_first = inner.kind == Kind::array || inner.kind == Kind::object;
       if (is_first) open += text_[inner.begin];
-      if (open.size() >= load::kJsonDepthMax)
+      if (open.size() >= columnar::kJsonDepthMax)
         return fail(inner.begin, "the value is nested too deeply");
       for (; !open.empty(); open.pop_back(), is_first = false) {
         const Step step =
@@ -234,7 +235,7 @@ class JsonChunk final : public Chunk {
   std::size_t next_ = 0;
   // Of the object that is being parsed.
   std::string_view text_;
-  load::JsonCursor cursor_{std::string_view()};
+  columnar::JsonCursor cursor_{std::string_view()};
   std::string name_;
   /// The column that comes next if the members are in their usual order.
   std::size_t expected_ = 0;

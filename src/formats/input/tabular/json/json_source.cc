@@ -11,7 +11,7 @@
 
 #include "base/util/line_ends.h"
 #include "base/util/similar_name.h"
-#include "formats/input/json_text.h"
+#include "base/value/json_text.h"
 #include "formats/input/row_elements.h"
 #include "formats/input/tabular/encoding.h"
 #include "formats/input/tabular/graph/node_link.h"
@@ -109,10 +109,10 @@ class JsonSource final : public TableSource {
       return false;
     }
     BRAID_TRY(fill(kKeyBytesMax));
-    load::JsonCursor cursor(window());
-    load::JsonToken name;
+    columnar::JsonCursor cursor(window());
+    columnar::JsonToken name;
     const auto step = close == ']' ? cursor.element(is_first) : cursor.member(is_first, name);
-    if (step == load::JsonCursor::Step::fault) return error_here(cursor.fault().what);
+    if (step == columnar::JsonCursor::Step::fault) return error_here(cursor.fault().what);
     if (close == '}') member_ = cursor.string(name);
     consume(cursor.position());
     BRAID_TRY(skip_space());
@@ -124,7 +124,7 @@ class JsonSource final : public TableSource {
                           excerpt_of(input_.options.json_rows) + '"',
                       ErrorCode::bad_request)
         .with("remedy",
-              "give --json-rows the member that holds the rows, such as data or result.items");
+              "give <json_rows> the member that holds the rows, such as data or result.items"_refs);
   }
 
   /// Skips a member's value of any size, up to the comma or bracket after it.
@@ -214,12 +214,12 @@ class JsonSource final : public TableSource {
   }
 
   Result<std::size_t> size_of_object() {
-    using Outcome = load::JsonFrame::Outcome;
+    using Outcome = columnar::JsonFrame::Outcome;
     if (!closers_.empty() && window().starts_with(']'))
       return error_here("JSON allows no comma before ']'");
     if (!window().starts_with('{'))
       return closers_.empty() ? size_of_malformed() : error_here("a row begins with '{'");
-    load::JsonFrame frame;
+    columnar::JsonFrame frame;
     for (;;) {
       const std::size_t scanned = frame.position();
       const Outcome outcome = frame.scan(window());
@@ -281,19 +281,19 @@ class FirstObject {
     is_in_array_ = text.find('[') < text.find('{');
     text.remove_prefix(std::min(text.find_first_not_of(" \t\r\n["), text.size()));
     is_cut_ = text.empty();
-    load::JsonCursor cursor(text);
-    load::JsonToken token;
+    columnar::JsonCursor cursor(text);
+    columnar::JsonToken token;
     if (!text.starts_with('{') || !cursor.value(token)) return;
-    is_cut_ = load::JsonFrame().scan(text) == load::JsonFrame::Outcome::unfinished;
-    while (cursor.member(members_.empty(), token) == load::JsonCursor::Step::more) {
+    is_cut_ = columnar::JsonFrame().scan(text) == columnar::JsonFrame::Outcome::unfinished;
+    while (cursor.member(members_.empty(), token) == columnar::JsonCursor::Step::more) {
       std::string_view& value = members_[cursor.string(token)];
       if (!cursor.value_or_non_finite(token)) return;
       value = cursor.raw(token);
       if (value != "{" && value != "[") continue;
-      load::JsonFrame frame;
+      columnar::JsonFrame frame;
       const auto outcome = frame.scan(text.substr(token.begin));
       value = text.substr(token.begin, frame.position());
-      if (outcome != load::JsonFrame::Outcome::complete) return;
+      if (outcome != columnar::JsonFrame::Outcome::complete) return;
       cursor.seek(token.begin + frame.position());
     }
   }
@@ -354,9 +354,11 @@ class FirstObject {
 
   /// How to load this object if it is a whole table; empty if it looks like a row.
   std::string unwrapping_remedy() const {
-    if (const auto paths = row_arrays(2); !paths.empty())
-      return "to load the elements of an array, pass --json-rows " +
-             excerpt_of(join_words(paths, " or --json-rows "));
+    if (auto paths = row_arrays(2); !paths.empty()) {
+      paths.resize(std::min<std::size_t>(paths.size(), 4));
+      for (std::string& path : paths) path = "<json_rows "_refs + excerpt_of(path) + ">"_refs;
+      return "to load the elements of an array, pass " + join_words(paths, " or ");
+    }
     const bool is_frame =
         !members_.empty() && std::all_of(members_.begin(), members_.end(), [](const auto& member) {
           return member.second.find_first_of("{[") == 0;
@@ -415,15 +417,15 @@ bool is_single_object(std::string_view text) {
   if (text.starts_with(kUtf8Bom)) text.remove_prefix(kUtf8Bom.size());
   text.remove_prefix(std::min(text.find_first_not_of(kJsonSpace), text.size()));
   if (!text.starts_with('{')) return false;
-  load::JsonFrame frame;
-  return frame.scan(text) == load::JsonFrame::Outcome::unfinished ||
+  columnar::JsonFrame frame;
+  return frame.scan(text) == columnar::JsonFrame::Outcome::unfinished ||
          text.find_first_not_of(kJsonSpace, frame.position()) == std::string_view::npos;
 }
 
 /// The arrays of objects in one object.
 class JsonTables final : public TableSet {
  public:
-  JsonTables(Input input, std::shared_ptr<const graph::Spool> text,
+  JsonTables(Input input, std::shared_ptr<const env::Spool> text,
              const std::vector<std::string>& names)
       : input_(std::move(input)), text_(std::move(text)) {
     for (const std::string& name : names) tables_.push_back({name, input_.name + '/' + name});
@@ -447,7 +449,7 @@ class JsonTables final : public TableSet {
 
  private:
   Input input_;
-  std::shared_ptr<const graph::Spool> text_;
+  std::shared_ptr<const env::Spool> text_;
   std::vector<TableInfo> tables_;
 };
 

@@ -118,7 +118,7 @@ Error ColumnBinding::unknown_column(const HeaderField& field) const {
     return column_error(
         ErrorCode::type_error,
         fmt::format("two columns match {}.{}", type->name, type->properties[*property].name), name,
-        "use --skip-column or --rename with the name or number of one of them");
+        "use <skip_column> or <rename> with the name or number of one of them"_refs);
   }
   std::vector<std::string> unfilled;
   for (std::size_t i = 0; i < type->properties.size(); ++i) {
@@ -128,13 +128,13 @@ Error ColumnBinding::unknown_column(const HeaderField& field) const {
       field.name, type->properties, [](const auto& each) { return std::string_view(each.name); });
   std::string expected = "a property of " + type->name;
   if (!unfilled.empty()) expected += ": " + excerpt_of(join_words(unfilled, ", "));
-  return column_error(
-             ErrorCode::type_error,
-             fmt::format("column \"{}\" matches no property of {}", name, type->name), name,
-             fmt::format(
-                 "{0}load it with --rename '{1}={2}', or leave it out with --skip-column '{1}'",
-                 similar ? fmt::format("did you mean {}? ", *similar) : "", name,
-                 similar.value_or("PROPERTY")))
+  return column_error(ErrorCode::type_error,
+                      fmt::format("column \"{}\" matches no property of {}", name, type->name),
+                      name,
+                      fmt::format("{0}load it with <rename '{1}={2}'>, or leave it out with "
+                                  "<skip_column '{1}'>"_refs,
+                                  similar ? fmt::format("did you mean {}? ", *similar) : "", name,
+                                  similar.value_or("PROPERTY")))
       .with("expected", expected);
 }
 
@@ -161,7 +161,8 @@ Status name_by_position(TableHeader& header, const schema::RecordType& type, boo
                  fmt::format("the file has no header, and has {} columns where {} needs {}",
                              unnamed.size(), type.name, names.size()))
         .with("expected", excerpt_of(join_words(names, ", ")))
-        .with("remedy", "name the columns with --columns, add a header line, or check --delimiter");
+        .with("remedy",
+              "name the columns with <columns>, add a header line, or check <delimiter>"_refs);
   }
   for (std::size_t i = 0; i < unnamed.size(); ++i) {
     HeaderField& field = header.fields[unnamed[i]];
@@ -198,7 +199,7 @@ Status bind_endpoints(TableHeader& header, const schema::Schema& schema,
   if (direction == 0) {
     warnings.add({.kind = "endpoint_columns",
                   .message = fmt::format("the edges were read as going from \"{}\" to \"{}\"; "
-                                         "--from-column and --to-column set the direction",
+                                         "<from_column> and <to_column> set the direction"_refs,
                                          excerpt_of(header.fields[left[0]].column),
                                          excerpt_of(header.fields[left[1]].column)),
                   .column = header.fields[left[0]].column});

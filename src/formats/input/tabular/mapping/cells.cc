@@ -4,6 +4,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/util/ascii.h"
+#include "base/util/references.h"
 #include "base/util/utf8.h"
 #include "base/value/value_text.h"
 
@@ -22,15 +24,9 @@ std::string_view cell_text(const Cell& cell, std::string& buffer) {
 std::string_view cell_id(const Cell& cell, std::string& buffer) {
   const std::string_view text = cell_text(cell, buffer);
   if (cell.kind != Cell::Kind::kText && cell.kind != Cell::Kind::kJson) return text;
-  std::string_view number = without_blanks(text);
+  std::string_view number = base::trim_blanks(text);
   if (number.ends_with(".0")) number.remove_suffix(2);
   return is_plain_integer(number) ? number : text;
-}
-
-std::string_view without_blanks(std::string_view text) {
-  while (text.starts_with(' ') || text.starts_with('\t')) text.remove_prefix(1);
-  while (text.ends_with(' ') || text.ends_with('\t')) text.remove_suffix(1);
-  return text;
 }
 
 std::string excerpt_of(std::string_view text) {
@@ -76,17 +72,17 @@ Error column_error(ErrorCode code, std::string message, std::string_view column,
 load::ValueProblem null_endpoint_problem() {
   return cell_problem(
       "the edge lacks an endpoint", "a node's id",
-      "fill in the value; if the column is a foreign key, --foreign-key skips such rows");
+      "fill in the value; if the column is a foreign key, <foreign_key> skips such rows"_refs);
 }
 
 Error missing_endpoints_error() {
   return Error(ErrorCode::bad_request, "cannot tell which columns hold the endpoints of the edges")
-      .with("remedy", "name them with --from-column and --to-column");
+      .with("remedy", "name them with <from_column> and <to_column>"_refs);
 }
 
 Error missing_type_error() {
   return Error(ErrorCode::type_error, "neither the rows nor the file name give a node or edge type")
-      .with("remedy", "name the type with --type");
+      .with("remedy", "name the type with <type>"_refs);
 }
 
 Error naming_file(const Error& error, const std::string& file) {

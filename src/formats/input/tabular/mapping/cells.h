@@ -16,7 +16,6 @@ namespace braid::tabular {
 std::string_view cell_text(const Cell& cell, std::string& buffer);
 /// The same for an id, without the blanks around an unquoted integer or the ".0" after it.
 std::string_view cell_id(const Cell& cell, std::string& buffer);
-std::string_view without_blanks(std::string_view text);
 /// At most 80 characters, without control characters.
 std::string excerpt_of(std::string_view text);
 

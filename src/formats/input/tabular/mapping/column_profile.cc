@@ -7,8 +7,8 @@
 
 #include <fmt/format.h>
 
-#include "formats/input/ascii.h"
-#include "formats/input/json_text.h"
+#include "base/util/ascii.h"
+#include "base/value/json_text.h"
 #include "formats/input/tabular/cell_value.h"
 #include "formats/input/tabular/mapping/cells.h"
 #include "formats/input/tabular/mapping/names.h"
@@ -71,7 +71,7 @@ Set of_time(std::string_view text) {
   std::size_t runs = 0;
   bool has_year = false;
   for (std::size_t i = 0; i <= text.size(); ++i) {
-    if (i < text.size() && load::ascii::is_digit(text[i])) {
+    if (i < text.size() && base::is_digit(text[i])) {
       if (run++ == 0) ++runs;
       continue;
     }
@@ -90,8 +90,8 @@ Set of_string(std::string_view text) {
   return kString | (is_iso ? of_time(text) : 0);
 }
 
-Set of_token(const load::JsonCursor& cursor, const load::JsonToken& token) {
-  using Kind = load::JsonToken::Kind;
+Set of_token(const columnar::JsonCursor& cursor, const columnar::JsonToken& token) {
+  using Kind = columnar::JsonToken::Kind;
   if (token.kind == Kind::boolean) return kBool;
   if (token.kind == Kind::string) return of_string(cursor.plain_string(token));
   if (token.kind != Kind::number) return 0;
@@ -99,16 +99,16 @@ Set of_token(const load::JsonCursor& cursor, const load::JsonToken& token) {
 }
 
 Set of_json(std::string_view text) {
-  load::JsonCursor cursor(text);
-  load::JsonToken token;
+  columnar::JsonCursor cursor(text);
+  columnar::JsonToken token;
   if (!cursor.value_or_non_finite(token)) return 0;
-  if (token.kind == load::JsonToken::Kind::object) return kDocument;
-  if (token.kind != load::JsonToken::Kind::array) return of_token(cursor, token);
+  if (token.kind == columnar::JsonToken::Kind::object) return kDocument;
+  if (token.kind != columnar::JsonToken::Kind::array) return of_token(cursor, token);
   Set elements = kScalars | kString;
   for (bool first = true; elements != 0; first = false) {
     const auto step = cursor.element(first);
-    if (step == load::JsonCursor::Step::end) break;
-    if (step == load::JsonCursor::Step::fault || !cursor.value_or_non_finite(token)) return 0;
+    if (step == columnar::JsonCursor::Step::end) break;
+    if (step == columnar::JsonCursor::Step::fault || !cursor.value_or_non_finite(token)) return 0;
     elements &= of_token(cursor, token);
   }
   return lists_of(elements) | kDocument;
@@ -117,7 +117,7 @@ Set of_json(std::string_view text) {
 Set of_text(std::string_view text) {
   if (is_plain_integer(text)) return of_integer(text);
   if (text.starts_with('{') || (text.starts_with('[') && text.ends_with(']'))) return of_json(text);
-  if (load::ascii::is_one_of(text, {"true", "false"})) return kBool;
+  if (base::is_one_of(text, {"true", "false"})) return kBool;
   if (!looks_like_number(text)) return of_time(text);
   return kFloat | (text.find('.') == std::string_view::npos ? kSigned : 0);
 }
@@ -152,7 +152,7 @@ Set of_cell(const Cell& cell) {
   if (cell.kind == Cell::Kind::kValue) return of_value(cell.value) | kJson;
   if (cell.kind == Cell::Kind::kString) return of_string(cell.text) | kJson;
   if (cell.kind == Cell::Kind::kJson) return of_json(cell.text) | kJson;
-  return of_text(without_blanks(cell.text)) | kString;
+  return of_text(base::trim_blanks(cell.text)) | kString;
 }
 
 /// R's readr writes 1000 as 1e3. Without other numbers in its column, that is taken for a code.
@@ -169,7 +169,8 @@ bool is_date_number(std::string_view digits) {
 }
 
 std::string declaring_option(const HeaderField& field, std::string_view type) {
-  return fmt::format("--rename '{}={}:{}'", excerpt_of(field.column), excerpt_of(field.name), type);
+  return fmt::format("<rename '{}={}:{}'>"_refs, excerpt_of(field.column), excerpt_of(field.name),
+                     type);
 }
 
 /// Why a value rules out the types in `before`, and what to do about it.
@@ -192,7 +193,7 @@ std::string outlier_cause(const Cell& cell, const HeaderField& field, const Colu
   const bool may_be_null = cell.kind == Cell::Kind::kText &&
                            cell.text.find_first_of("123456789") == std::string_view::npos;
   if (may_be_null)
-    return "is unlike its other values; if it means a missing value, name it with --null";
+    return "is unlike its other values; if it means a missing value, name it with <null>"_refs;
   return "does not fit the type of its other values; correct it, or pass " +
          declaring_option(field, "string");
 }
@@ -209,19 +210,19 @@ bool is_amount(std::string_view text) {
   if (text.ends_with('-')) text.remove_suffix(1);
   if (const std::size_t space = text.rfind(' ');
       space != std::string_view::npos && text.size() - space <= 4 &&
-      std::ranges::none_of(text.substr(space), load::ascii::is_digit))
+      std::ranges::none_of(text.substr(space), base::is_digit))
     text = text.substr(0, space);
   for (const std::string_view sign : kSigns) {
     if (text.starts_with(sign)) text.remove_prefix(sign.size());
     if (text.ends_with(sign)) text.remove_suffix(sign.size());
   }
-  text = without_blanks(text);
+  text = base::trim_blanks(text);
   return text.size() < size && (plain_number(text, '.') || plain_number(text, ','));
 }
 
 /// The type as which a load would accept a text that may also be a code; empty if there is none.
 std::string_view possible_type(std::string_view text) {
-  if (text.size() >= 6 && load::ascii::is_digit(text.front()) &&
+  if (text.size() >= 6 && base::is_digit(text.front()) &&
       (text.find_first_of("/-") != std::string_view::npos || (text[2] == '.' && text[5] == '.')) &&
       load::split_time(text))
     return text.find(':') == std::string_view::npos ? "date" : "datetime";
@@ -259,7 +260,7 @@ bool looks_like_number(std::string_view text) {
   constexpr std::string_view kMinusSign = "\u2212";
   if (text.starts_with(kMinusSign)) {
     text.remove_prefix(kMinusSign.size());
-    if (text.size() < 16 && load::ascii::is_digits(text)) return is_plain_integer(text);
+    if (text.size() < 16 && base::is_digits(text)) return is_plain_integer(text);
   } else if (text.starts_with('-')) {
     text.remove_prefix(1);
   }
@@ -271,7 +272,7 @@ bool looks_like_number(std::string_view text) {
                                        : "0123456789.eE+-, \u00A0\u202F";
   if (text.size() < 2 || text.find_first_not_of(allowed) != std::string_view::npos ||
       text.find_first_of(".,+-", text[0] == '+' ? 1 : 0) == std::string_view::npos ||
-      (text[0] == '0' && load::ascii::is_digit(text[1])))
+      (text[0] == '0' && base::is_digit(text[1])))
     return false;
   const bool is_ip_address =
       std::count(text.begin(), text.end(), '.') == 3 && text.find(',') == std::string_view::npos;
@@ -279,7 +280,7 @@ bool looks_like_number(std::string_view text) {
   std::string_view digits = text.substr(0, text.find_first_of("eE"));
   digits = digits.substr(0, digits.find_last_not_of("0.,") + 1);
   digits.remove_prefix(std::min(digits.find_first_not_of("0.,"), digits.size()));
-  return std::count_if(digits.begin(), digits.end(), load::ascii::is_digit) <= kFloatDigitsMax &&
+  return std::count_if(digits.begin(), digits.end(), base::is_digit) <= kFloatDigitsMax &&
          (plain_number(text, '.') || plain_number(text, ','));
 }
 
@@ -301,7 +302,7 @@ void ColumnProfile::add(const Cell& cell, const HeaderField& field, const Column
   const bool is_integer = (is_text || cell.kind == Cell::Kind::kJson) && cell.text.size() < 19 &&
                           is_plain_integer(cell.text);
   if (!is_integer &&
-      ((is_text && (without_blanks(cell.text).empty() || is_missing_word(cell.text))) ||
+      ((is_text && (base::trim_blanks(cell.text).empty() || is_missing_word(cell.text))) ||
        (cell.kind == Cell::Kind::kJson && cell.text == "NaN"))) {
     if (is_text) ++blanks_;
     if (cell.kind == Cell::Kind::kText && !missing_words_.contains(cell.text) &&
@@ -330,11 +331,12 @@ void ColumnProfile::add(const Cell& cell, const HeaderField& field, const Column
     shown |= candidate::kSigned;
   // A telephone number has the digits of a date, and gives no cause for a warning.
   const bool is_false_date = is_text && (shown & candidate::kDateTime) != 0 &&
-                             field.declared.empty() && !load::split_time(without_blanks(cell.text));
+                             field.declared.empty() &&
+                             !load::split_time(base::trim_blanks(cell.text));
   if ((shown & candidate::kScalars) != 0 && !is_false_date) ++typed_values_;
   if (is_text && field.declared.empty() &&
       (shown == candidate::kString || candidate::is_short_exponent(cell.text)))
-    add_text(without_blanks(cell.text), field, line);
+    add_text(base::trim_blanks(cell.text), field, line);
   if (is_text && !is_integer && field.declared.empty() && (shown & candidate::kFloat) != 0) {
     check_spelling(cell.text, field, column, line);
     if (column.comma == Column::Comma::kUnlikely) shown = candidate::kString;
@@ -399,9 +401,8 @@ void ColumnProfile::add_decimal(const Cell& cell, const HeaderField& field, cons
 void ColumnProfile::add_text(std::string_view text, const HeaderField& field, std::uint64_t line) {
   constexpr std::size_t kFormattedBytesMax = 48;
   if (text.size() > kFormattedBytesMax) return;
-  if (std::ranges::none_of(text, load::ascii::is_digit)) {
-    if (load::ascii::is_one_of(text,
-                               {"-", "--", "?", ".", "..", "...", "–", "—", "n.a.", "unknown"}))
+  if (std::ranges::none_of(text, base::is_digit)) {
+    if (base::is_one_of(text, {"-", "--", "?", ".", "..", "...", "–", "—", "n.a.", "unknown"}))
       ++placeholders_;
     return;
   }
@@ -430,13 +431,13 @@ void ColumnProfile::check_spelling(std::string_view text, const HeaderField& fie
                    excerpt_of(text), other, candidate::declaring_option(field, "string"), more),
                .line = line};
   };
-  if (column.comma == Column::Comma::kDoubtful) note(doubt_, "a list", "--decimal-mark ,");
+  if (column.comma == Column::Comma::kDoubtful) note(doubt_, "a list", "<decimal_mark ,>"_refs);
   const std::size_t point = text.find('.');
   if (point == std::string_view::npos || column.values.decimal_mark == ',') return;
   const std::string_view fraction = text.substr(point + 1);
   has_short_fraction_ = has_short_fraction_ || fraction.size() == 1;
   if (fraction.size() > 1 && fraction.front() != '0' && fraction.back() == '0' &&
-      load::ascii::is_digits(fraction))
+      base::is_digits(fraction))
     note(padded_fraction_, "a version or code whose last zero matters", "the same with :double");
 }
 
@@ -471,7 +472,7 @@ std::uint64_t ColumnProfile::value_count() const {
 bool ColumnProfile::means_null(std::string_view word) const {
   if (word == "\\N" || (is_blank() && word == "NULL")) return true;
   const columnar::ScalarKind kind = type().kind;
-  if (kind == columnar::ScalarKind::f64) return !load::ascii::is_same_word(word, "nan");
+  if (kind == columnar::ScalarKind::f64) return !base::same_name(word, "nan");
   return type() != columnar::PropertyType();
 }
 
@@ -518,7 +519,7 @@ std::vector<LoadWarning> ColumnProfile::warnings() const {
     out.push_back(
         {.kind = "mixed_values",
          .message = fmt::format(
-             "{0} was read as text; if it means a missing value, pass --null {0}", word)});
+             "{0} was read as text; if it means a missing value, pass <null {0}>"_refs, word)});
     break;
   }
   if (type().kind != columnar::ScalarKind::f64) return out;

@@ -122,7 +122,7 @@ EndpointReader::Problem EndpointReader::read_side(Side& side, const Row& row, st
   if (is_unambiguous) return std::nullopt;
   side.is_ambiguous = true;
   return cell_problem("the value is a key of several node types", "the key of one type",
-                      "name the type with --from-type or --to-type");
+                      "name the type with <from_type> or <to_type>"_refs);
 }
 
 EndpointReader::Problem EndpointReader::translate(Side& side, const Row& row, std::string& id) {
@@ -143,7 +143,7 @@ EndpointReader::Problem EndpointReader::translate(Side& side, const Row& row, st
       if (std::exchange(found, type) != nullptr) {
         side.is_ambiguous = true;
         return cell_problem("several nodes have this id", "the id of one node",
-                            "use --from-type and --to-type, or ID spaces");
+                            "use <from_type> and <to_type>, or ID spaces"_refs);
       }
       id = entry->second;
     }

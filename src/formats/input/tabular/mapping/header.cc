@@ -5,7 +5,8 @@
 #include <map>
 #include <utility>
 
-#include "formats/input/json_text.h"
+#include "base/util/ascii.h"
+#include "base/value/json_text.h"
 #include "formats/input/tabular/mapping/cells.h"
 #include "formats/input/tabular/mapping/names.h"
 #include "formats/input/tabular/row_ids.h"
@@ -177,7 +178,7 @@ void apply_column_options(TableHeader& header, const InputOptions& options,
   ChosenEndpoint to;
   std::vector<bool> is_renamed(original.size());
   for (const auto& [name, target] : options.rename) {
-    const std::size_t at = locate(name, "--rename");
+    const std::size_t at = locate(name, "<rename>"_refs);
     if (at == kNoColumn) continue;
     HeaderField& field = header.fields[at];
     rename_field(field, target, is_renamed[at]);
@@ -186,7 +187,7 @@ void apply_column_options(TableHeader& header, const InputOptions& options,
     if (field.role == ColumnRole::kTo) to = {at, field.space};
   }
   for (const std::string& name : options.skip) {
-    const std::size_t at = locate(name, "--skip-column");
+    const std::size_t at = locate(name, "<skip_column>"_refs);
     if (at != kNoColumn) header.fields[at].role = ColumnRole::kIgnored;
   }
   const auto choose = [&](const std::string& name, ColumnRole role) {
@@ -252,7 +253,7 @@ void skip_row_counter(HeaderField& field, load::Warnings& warnings) {
   field.role = ColumnRole::kIgnored;
   warnings.add({.kind = "index_column",
                 .message = "skipped an unnamed column that looks like a data frame's index; load "
-                           "it with --rename, or confirm with --skip-column",
+                           "it with <rename>, or confirm with <skip_column>"_refs,
                 .column = field.column});
 }
 
@@ -267,7 +268,7 @@ void warn_of_misplaced_role(const TableHeader& header, load::Warnings& warnings)
   if (column == kNoColumn || header.is_mixed || header.is_json) return;
   warnings.add({.kind = "unused_column",
                 .message = "a :LABEL column applies only to nodes, and a :TYPE column only to "
-                           "edges; load it with --rename, or confirm with --skip-column",
+                           "edges; load it with <rename>, or confirm with <skip_column>"_refs,
                 .column = header.fields[column].column});
 }
 
@@ -285,15 +286,15 @@ std::size_t* slot_of_role(TableHeader& header, ColumnRole role) {
 }
 
 bool append_json_labels(std::string_view text, std::vector<std::string>& out) {
-  load::JsonCursor cursor(text);
-  load::JsonToken token;
+  columnar::JsonCursor cursor(text);
+  columnar::JsonToken token;
   if (!text.starts_with('[') || !cursor.value(token)) return false;
   const std::size_t before = out.size();
   for (bool first = true;; first = false) {
     const auto step = cursor.element(first);
-    if (step == load::JsonCursor::Step::end) return true;
-    if (step == load::JsonCursor::Step::fault || !cursor.value(token) ||
-        token.kind != load::JsonToken::Kind::string)
+    if (step == columnar::JsonCursor::Step::end) return true;
+    if (step == columnar::JsonCursor::Step::fault || !cursor.value(token) ||
+        token.kind != columnar::JsonToken::Kind::string)
       break;
     out.push_back(cursor.string(token));
   }
@@ -319,7 +320,7 @@ HeaderField parse_header_field(std::string_view text) {
     if (!text.ends_with(close) || at == std::string_view::npos) return std::string_view();
     return std::exchange(text, text.substr(0, at)).substr(at);
   };
-  text = without_blanks(text);
+  text = base::trim_blanks(text);
   std::string settings(take_suffix('{', '}'));
   std::string_view space = take_suffix('(', ')');
   settings += take_suffix('{', '}');
@@ -327,8 +328,8 @@ HeaderField parse_header_field(std::string_view text) {
   if (field.is_list && space.empty()) space = take_suffix('(', ')');
   const std::size_t colon = text.rfind(':');
   if (colon == std::string_view::npos || text.substr(0, colon).ends_with('\\')) return plain;
-  field.name = without_blanks(text.substr(0, colon));
-  std::string suffix = schema::folded_name(text.substr(colon + 1));
+  field.name = base::trim_blanks(text.substr(0, colon));
+  std::string suffix = base::lower_case(text.substr(colon + 1));
   if (suffix == "bool") suffix = "boolean";
   for (const auto& [name, role] : kNeo4jRoles) {
     // `rdf:type` and `dc:id` are ordinary names.
@@ -338,7 +339,7 @@ HeaderField parse_header_field(std::string_view text) {
     return field;
   }
   // Neptune writes a cardinality in place of the ID space.
-  if (field.name.empty() || !is_one_of(schema::folded_name(space), {"", "(single)", "(set)"}) ||
+  if (field.name.empty() || !is_one_of(base::lower_case(space), {"", "(single)", "(set)"}) ||
       !is_one_of(suffix,
                  {"int", "long", "short", "byte", "float", "double", "boolean", "char", "string",
                   "point", "date", "time", "localtime", "datetime", "localdatetime", "duration"}))
@@ -388,7 +389,7 @@ Result<TableHeader> TableHeader::of(Chunk& chunk, const InputOptions& options,
       return column_error(
           ErrorCode::bad_request,
           "the column has the same role as " + excerpt_of(header.fields[*slot].column),
-          field.column, "use --skip-column or --rename for one of the two");
+          field.column, "use <skip_column> or <rename> for one of the two"_refs);
     }
     header.assign(i, field.role);
   }
@@ -449,11 +450,11 @@ Status TableHeader::check_options(const InputOptions& options, bool is_edge) con
                         name, "the columns are " + excerpt_of(join_words(names, ", ")));
   };
   if (is_edge && !options.from_column.empty() && from == kNoColumn)
-    return missing("--from-column", options.from_column);
+    return missing("<from_column>"_refs, options.from_column);
   if (is_edge && !options.to_column.empty() && to == kNoColumn)
-    return missing("--to-column", options.to_column);
+    return missing("<to_column>"_refs, options.to_column);
   if (!is_edge && !options.id_column.empty() && id == kNoColumn)
-    return missing("--id-column", options.id_column);
+    return missing("<id_column>"_refs, options.id_column);
   return Unit{};
 }
 
@@ -483,7 +484,7 @@ void TableHeader::names_of(const Row& row, bool is_edge, std::vector<std::string
     const char separator = text.starts_with(':') ? ':' : list_delimiter;
     while (!text.empty()) {
       const std::string_view label = text.substr(0, text.find(separator));
-      out.emplace_back(without_blanks(label));
+      out.emplace_back(base::trim_blanks(label));
       text.remove_prefix(std::min(label.size() + 1, text.size()));
     }
   }

@@ -7,6 +7,7 @@
 
 #include <utf8proc.h>
 
+#include "base/util/ascii.h"
 #include "base/util/utf8.h"
 #include "formats/input/tabular/partitions.h"
 
@@ -14,12 +15,8 @@ namespace braid::tabular {
 namespace naming {
 namespace {
 
-bool is_digit(char c) { return c >= '0' && c <= '9'; }
-bool is_upper(char c) { return c >= 'A' && c <= 'Z'; }
-bool is_lower(char c) { return c >= 'a' && c <= 'z'; }
-bool is_name_byte(char c) { return is_digit(c) || is_upper(c) || is_lower(c) || c == '_'; }
 bool is_identifier(std::string_view text) {
-  return !text.empty() && std::all_of(text.begin(), text.end(), is_name_byte);
+  return !text.empty() && std::all_of(text.begin(), text.end(), base::is_word_byte);
 }
 
 /// Latin letters that Unicode does not decompose.
@@ -48,7 +45,7 @@ bool append_letter(std::string& word, char32_t point) {
       utf8proc_decompose_char(code, parts.data(), std::ssize(parts), UTF8PROC_DECOMPOSE, nullptr);
   for (std::size_t i = 0; std::cmp_less(i, count) && i < parts.size(); ++i) {
     const bool is_accent = parts[i] >= 0x300 && parts[i] < 0x370;
-    if (!is_accent || (!word.empty() && !is_name_byte(word.back())))
+    if (!is_accent || (!word.empty() && !base::is_word_byte(word.back())))
       base::append_utf8(word, static_cast<char32_t>(parts[i]));
   }
   return true;
@@ -67,7 +64,7 @@ std::string lower_case(std::string_view text) {
 
 bool is_filler(const std::string& word) {
   std::string key = lower_case(word);
-  while (!key.empty() && is_digit(key.back())) key.pop_back();
+  while (!key.empty() && base::is_digit(key.back())) key.pop_back();
   return is_one_of(
       key, {"", "part", "header", "headers", "nodes", "edges", "rels", "relationships", "export"});
 }
@@ -90,8 +87,8 @@ std::vector<std::string> name_words(std::string_view name) {
 std::vector<std::string> lower_words(std::string_view name) {
   std::string spaced = " ";
   for (const char c : name) {
-    if ((naming::is_upper(c) && naming::is_lower(spaced.back())) ||
-        naming::is_digit(c) != naming::is_digit(spaced.back()))
+    if ((base::is_upper(c) && base::is_lower(spaced.back())) ||
+        base::is_digit(c) != base::is_digit(spaced.back()))
       spaced += ' ';
     spaced += c;
   }
@@ -159,8 +156,8 @@ std::string file_stem(std::string_view path) {
 
 std::vector<std::string> file_words(std::string_view path) {
   std::vector<std::string> words = name_words(file_stem(path));
-  const bool is_part = words.size() > 1 && is_one_of(words[0], {"part", "data"}) &&
-                       naming::is_digit(words[1].front());
+  const bool is_part =
+      words.size() > 1 && is_one_of(words[0], {"part", "data"}) && base::is_digit(words[1].front());
   if (auto table = name_words(file_stem(partitioned_directory(path))); !table.empty()) {
     words = std::move(table);
   } else if (const std::size_t slash = path.rfind('/');
@@ -226,26 +223,26 @@ int direction_of(std::string_view first, std::string_view second) {
 }
 
 std::string property_name_of(std::string_view text) {
-  if (naming::is_identifier(text) && (naming::is_lower(text[0]) || text[0] == '_'))
+  if (naming::is_identifier(text) && (base::is_lower(text[0]) || text[0] == '_'))
     return std::string(text);
   const std::vector<std::string> words = name_words(text);
   std::string name = join_words(words);
   if (!naming::is_identifier(name)) return {};
-  const bool is_camel_case = words.size() == 1 && name.size() > 1 && naming::is_lower(name[1]);
+  const bool is_camel_case = words.size() == 1 && name.size() > 1 && base::is_lower(name[1]);
   name = is_camel_case ? naming::lower_case(name.substr(0, 1)) + name.substr(1)
                        : naming::lower_case(name);
-  return naming::is_digit(name[0]) ? '_' + name : name;
+  return base::is_digit(name[0]) ? '_' + name : name;
 }
 
 std::string type_name_of(std::string_view text) {
-  if (naming::is_identifier(text) && naming::is_upper(text[0])) return std::string(text);
+  if (naming::is_identifier(text) && base::is_upper(text[0])) return std::string(text);
   std::string name;
   for (std::string& word : name_words(text)) {
-    if (naming::is_lower(word[0])) word[0] = static_cast<char>(word[0] - 'a' + 'A');
+    word[0] = base::to_upper(word[0]);
     name += word;
   }
   if (!naming::is_identifier(name)) return {};
-  return naming::is_digit(name[0]) ? 'T' + name : name;
+  return base::is_digit(name[0]) ? 'T' + name : name;
 }
 
 std::string node_type_name_of(std::string_view text) {

@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 #include <fnmatch.h>
 
+#include "base/util/ascii.h"
 #include "formats/input/tabular/mapping/cells.h"
 #include "formats/input/tabular/mapping/header.h"
 #include "formats/input/tabular/mapping/input_mapper.h"
@@ -36,7 +37,7 @@ int fit_of(const Declaration& plan, const schema::Schema& graph, const std::stri
     return 2;
   if (graph.is_schemaless() && options.type == label) return 2;
   // A type in lower case, such as a key of a dictionary of frames, counts as a file name.
-  if (graph.is_schemaless() && options.type != schema::folded_name(options.type)) return 0;
+  if (graph.is_schemaless() && options.type != base::lower_case(options.type)) return 0;
   if (graph.is_schemaless())
     return int{is_same_type_name(options.type.empty() ? words : options.type, label)};
   const NamedTypes types =
@@ -109,7 +110,7 @@ Status add_planned_endpoints(const Declaration& plan, const schema::Schema& grap
         fmt::format("the table lacks a column that the plan of {} has as an endpoint",
                     plan.labels.front()),
         source == kNoColumn ? from[0] : to[0],
-        "name the endpoints with --from-column and --to-column");
+        "name the endpoints with <from_column> and <to_column>"_refs);
   }
   const schema::EdgeType* const table = find_edge_table(graph, plan.labels.front(), from[1], to[1]);
   if (graph.is_schemaless() || (table != nullptr && table->table_count == 1)) {
@@ -135,7 +136,7 @@ Status check_first_row(const Declaration& plan, Chunk& first) {
   if (!is_header) return Unit{};
   return Error(ErrorCode::type_error, "the plan expects no header, but the first row is one")
       .with("line", row.line)
-      .with("remedy", "pass --header");
+      .with("remedy", "pass <header>"_refs);
 }
 
 template <class Enum, std::size_t N>
@@ -212,16 +213,17 @@ bool may_be_parts(std::string_view type, std::string_view other) {
 
 LoadWarning same_columns_warning(const std::string& type, const std::string& other,
                                  const std::string& file) {
-  return {"same_columns",
-          fmt::format(
-              "the rows became {0}, but have the columns of {1}; --type '{1}' makes them one type",
-              type, other),
-          file};
+  return {
+      "same_columns",
+      fmt::format(
+          "the rows became {0}, but have the columns of {1}; <type '{1}'> makes them one type"_refs,
+          type, other),
+      file};
 }
 
 std::vector<std::string_view> split_keys(std::string_view text, char separator) {
   const auto unwrap = [](std::string_view part, std::initializer_list<std::string_view> marks) {
-    part = without_blanks(part);
+    part = base::trim_blanks(part);
     const bool is_wrapped =
         part.size() > 1 && is_one_of(std::string{part.front(), part.back()}, marks);
     return is_wrapped ? part.substr(1, part.size() - 2) : part;

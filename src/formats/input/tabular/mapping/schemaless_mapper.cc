@@ -11,6 +11,7 @@
 
 #include <fmt/format.h>
 
+#include "base/util/ascii.h"
 #include "base/value/document.h"
 #include "base/value/document_text.h"
 #include "base/value/value_codec.h"
@@ -133,9 +134,10 @@ class SchemalessRows {
   }
 
   std::optional<Error> read_exported(Value& data) {
-    const std::string_view text = without_blanks(cell_text(row_.cells[table_.document], buffer_));
-    load::JsonCursor cursor(text);
-    load::JsonToken token;
+    const std::string_view text =
+        base::trim_blanks(cell_text(row_.cells[table_.document], buffer_));
+    columnar::JsonCursor cursor(text);
+    columnar::JsonToken token;
     if (text.starts_with('{') && cursor.value(token)) {
       if (const Problem problem = load::read_properties(cursor, token, data))
         return fault_at(table_.document, *problem);
@@ -247,7 +249,7 @@ class SchemalessRows {
     const HeaderField& field = header_.fields[column];
     const std::optional<columnar::PropertyType>& usual = table_.types[column];
     if (usual && usual->shape == columnar::Shape::scalar && usual->kind != ScalarKind::u64) {
-      const bool is_number = looks_like_number(without_blanks(cell.text));
+      const bool is_number = looks_like_number(base::trim_blanks(cell.text));
       const bool fits =
           usual->kind == ScalarKind::string || columnar::is_numeric(usual->kind) == is_number;
       if (fits && !read_as(column, *usual, out)) return std::nullopt;
@@ -263,11 +265,10 @@ class SchemalessRows {
         (usual || own != columnar::PropertyType()) &&
         !warnings_.has("mixed_values", field.column)) {
       warnings_.add({.kind = "mixed_values",
-                     .message = fmt::format("\"{0}\" was stored as {1}, a type that the first rows "
-                                            "lack; set the column's type as in --rename "
-                                            "'{2}={2}:string'",
-                                            excerpt_of(cell.text), columnar::to_string(own),
-                                            excerpt_of(field.column)),
+                     .message = fmt::format(
+                         "\"{0}\" was stored as {1}, a type that the first rows lack; set the "
+                         "column's type as in <rename '{2}={2}:string'>"_refs,
+                         excerpt_of(cell.text), columnar::to_string(own), excerpt_of(field.column)),
                      .line = row_.line,
                      .column = field.column});
     }
@@ -471,12 +472,12 @@ class SchemalessMapper final : public InputMapper {
       if (!field.holds_property(false) && !field.holds_property(true)) continue;
       if (table.header.is_headerless && field.is_unnamed) {
         return column_error(ErrorCode::bad_request, "the file has no header to name the properties",
-                            field.column, "name the columns with --columns, or pass --header");
+                            field.column, "name the columns with <columns>, or pass <header>"_refs);
       }
       for (const bool is_edge : {false, true}) {
         if (!field.holds_property(is_edge) || seen.emplace(field.name, is_edge).second) continue;
         return column_error(ErrorCode::type_error, "two columns have the same name", field.column,
-                            "use --skip-column or --rename with the number of one of them");
+                            "use <skip_column> or <rename> with the number of one of them"_refs);
       }
       table.properties.push_back(i);
       if (field.declared.empty()) continue;

@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "base/util/references.h"
 #include "base/util/similar_name.h"
 #include "formats/input/tabular/mapping/cells.h"
 #include "formats/input/tabular/mapping/names.h"
@@ -90,7 +91,7 @@ std::string suggest_type(const schema::Schema& schema, std::string_view name) {
   for (const schema::EdgeType& type : schema.edge_types()) {
     if (names.back() != type.name) names.push_back(type.name);
   }
-  if (names.empty()) return "add the type with \"braid schema apply\"";
+  if (names.empty()) return "add the type with \"<@schema apply>\""_refs;
   const std::string similar = base::did_you_mean(
       name, names, [](const std::string& item) { return std::string_view(item); });
   return similar.empty() ? "the types are " + excerpt_of(join_words(names, ", ")) : similar;

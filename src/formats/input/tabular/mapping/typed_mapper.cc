@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 // Determines the type of each input of a typed graph, and the roles of its columns.
-#include <algorithm>
 #include <string>
 #include <utility>
 
@@ -28,15 +27,15 @@ class TypedMapper final : public InputMapper {
     if (!(options_.type + options_.from_type + options_.to_type).empty()) match_file_name();
     if (!options_.type.empty()) {
       const NamedTypes given = find_types(schema_, options_.type);
-      if (given.empty()) return unknown_type("--type", options_.type);
+      if (given.empty()) return unknown_type("<type>"_refs, options_.type);
       // The file name may add the endpoint types, or tell a node type from an edge type.
       const bool agrees = named_.edge != nullptr
                               ? named_.edge == given.edge
                               : named_.node != nullptr && named_.node == given.node;
       if (!agrees) named_ = given;
     }
-    BRAID_TRY(find_endpoint_type("--from-type", options_.from_type, named_.from));
-    BRAID_TRY(find_endpoint_type("--to-type", options_.to_type, named_.to));
+    BRAID_TRY(find_endpoint_type("<from_type>"_refs, options_.from_type, named_.from));
+    BRAID_TRY(find_endpoint_type("<to_type>"_refs, options_.to_type, named_.to));
     input.known_columns = [this] {
       match_file_name();
       return named_.empty() ? std::vector<std::string>() : known_columns();
@@ -158,7 +157,7 @@ class TypedMapper final : public InputMapper {
     if (header.edge_type == kNoColumn || table.is_forced) {
       return Error(ErrorCode::type_error,
                    "the rows have endpoints, but " + types.node->name + " is a node type")
-          .with("remedy", "name the edge type with --type");
+          .with("remedy", "name the edge type with <type>"_refs);
     }
     types.node = nullptr;
     return Unit{};
@@ -192,14 +191,15 @@ class TypedMapper final : public InputMapper {
       const Error error = binding.unknown_column(field);
       if (!is_edge || options_.from_column.empty() || options_.foreign_key) return error;
       return column_error(error.code(), error.message(), field.column,
-                          *error.detail("remedy") + "; --foreign-key loads only the endpoints");
+                          base::marked_text(error, *error.detail("remedy")) +
+                              "; <foreign_key> loads only the endpoints"_refs);
     }
     if (header.is_json || !binding.unknown.empty()) return table;
     for (const schema::Member& member : type->key) {
       if (member.kind != schema::Member::Kind::property || binding.fills(member.property)) continue;
       const std::string& name = type->properties[member.property].name;
       return column_error(ErrorCode::type_error, "no column holds the key of " + type->name, name,
-                          "add the column, or use --rename COLUMN=" + name);
+                          "add the column, or use <rename COLUMN="_refs + name + ">"_refs);
     }
     return table;
   }

@@ -122,7 +122,7 @@ class TypedRows {
       return fault_at(is_edge ? header_.edge_type : header_.labels.front(),
                       cell_problem("the schema has no " + kind + " of this name", kind,
                                    suggest_type(schema_, names_.front()) +
-                                       " (--type sets the type of all rows)"));
+                                       " (<type> sets the type of all rows)"_refs));
     }
     out_ = {};
     out_.is_edge = is_edge;
@@ -176,7 +176,7 @@ class TypedRows {
       warnings_.add(
           {.kind = "index_column",
            .message = "skipped a data frame's index, for which " + out_.type().name +
-                      " has no property; load it with --rename, or confirm with --skip-column",
+                      " has no property; load it with <rename>, or confirm with <skip_column>"_refs,
            .column = field.column});
     }
   }
@@ -319,8 +319,8 @@ class TypedRows {
       if (!given.empty() && given != id) {
         return fault_at(binding.identity,
                         cell_problem("the id of a keyed row is the text of its key", excerpt_of(id),
-                                     "if edges refer to this column, name it with --id-column; "
-                                     "otherwise use --skip-column or --rename"));
+                                     "if edges refer to this column, name it with <id_column>; "
+                                     "otherwise use <skip_column> or <rename>"_refs));
       }
     } else if (!id.empty()) {
       out_.id = id;
@@ -342,7 +342,7 @@ class TypedRows {
     if (ids_.bytes > ids_.bytes_max) {
       return fatal(column_error(
           ErrorCode::resource_limit, "the ids of the nodes do not fit in memory",
-          header_.fields[header_.id].column, "raise --memory, or make this column the key"));
+          header_.fields[header_.id].column, "raise <memory>, or make this column the key"_refs));
     }
     auto& translation = ids_.translations[out_.node_type][header_.fields[header_.id].space];
     if (translation.emplace(given, std::move(id)).second) return std::nullopt;

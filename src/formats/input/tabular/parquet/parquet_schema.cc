@@ -3,9 +3,9 @@
 #ifdef BRAID_DUCKDB
 
 #include <algorithm>
-#include <charconv>
 #include <span>
 
+#include "base/util/ascii.h"
 #include "base/util/coding.h"
 #include "base/value/base64.h"
 #include "formats/input/tabular/arrow/batch_source.h"
@@ -26,12 +26,6 @@ constexpr std::size_t kTailBytes = 8;
 /// DuckDB reads wider decimals as floats.
 constexpr std::size_t kDecimalDigitsMax = 38;
 
-std::size_t count_of(const std::string& text) {
-  std::size_t count = 0;
-  std::from_chars(text.data(), text.data() + text.size(), count);
-  return count;
-}
-
 /// Applies the file's schema elements, which list a tree in preorder.
 Status apply_elements(const Database& database, const std::string& path, FileSchema& schema) {
   BRAID_ASSIGN(const auto elements,
@@ -45,8 +39,8 @@ Status apply_elements(const Database& database, const std::string& path, FileSch
     if (elements[position][3] == "NullType()" && field.children.empty()) field.kind = Kind::kNull;
     for (std::size_t pending = 1; pending > 0 && position < elements.size(); --pending) {
       const std::vector<std::string>& element = elements[position++];
-      pending += count_of(element[1]);
-      if (count_of(element[2]) > kDecimalDigitsMax) {
+      pending += base::parse_number<std::size_t>(element[1]).value_or(0);
+      if (base::parse_number<std::size_t>(element[2]).value_or(0) > kDecimalDigitsMax) {
         field.kind = Kind::kUnsupported;
         field.type_name = "decimal of more than 38 digits";
       }

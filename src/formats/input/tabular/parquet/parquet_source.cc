@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "formats/input/tabular/parquet/parquet_source.h"
+// Reads Parquet files with DuckDB (docs/inputs/parquet.md).
+#include "formats/input/tabular/open_input.h"
 #ifdef BRAID_DUCKDB
 
 #include <utility>
@@ -9,6 +10,7 @@
 #include "base/util/utf8.h"
 #include "formats/input/tabular/arrow/batch_source.h"
 #include "formats/input/tabular/input_file.h"
+#include "formats/input/tabular/mapping/cells.h"
 #include "formats/input/tabular/parquet/duckdb_vectors.h"
 #include "formats/input/tabular/parquet/parquet_schema.h"
 
@@ -23,8 +25,8 @@ using env::duckdb::Database;
 Error read_error(const Error& error, const env::FileHandle& file) {
   if (error.code() == ErrorCode::resource_limit)
     return {error.code(),
-            "the Parquet file needs more memory than is available for reading; raise --memory, or "
-            "write the file with smaller row groups"};
+            "the Parquet file needs more memory than is available for reading; raise <memory>, or "
+            "write the file with smaller row groups"_refs};
   std::string cause = error.message().substr(0, 300);
   cause.resize(base::utf8_end(cause));
   const std::string path = file.path();
@@ -109,10 +111,10 @@ class ScanReader final : public arrow::BatchReader {
 
 Result<std::unique_ptr<TableSource>> open_parquet(env::Env& env, const Input& input) {
   if (const Status loaded = env::duckdb::load(); !loaded)
-    return arrow::in_file(loaded.error().prefixed("Parquet is unavailable"), input.name);
+    return naming_file(loaded.error().prefixed("Parquet is unavailable"), input.name);
   BRAID_ASSIGN(env::FileHandle file, seekable_file(env, input));
   auto reader = parquet::ScanReader::open_exact(std::move(file), input.memory_bytes);
-  if (!reader) return arrow::in_file(reader.error(), input.name);
+  if (!reader) return naming_file(reader.error(), input.name);
   return arrow::source_of(*std::move(reader), input);
 }
 

@@ -10,7 +10,7 @@
 
 #include "base/env/duckdb_database.h"
 #include "base/env/env.h"
-#include "formats/input/ascii.h"
+#include "base/util/ascii.h"
 #include "formats/input/tabular/parquet/parquet_schema.h"
 #include "formats/input/tabular/parquet/row_spool.h"
 
@@ -37,7 +37,7 @@ Status check_column_names(const std::vector<ParquetColumn>& columns) {
       return Error(
           ErrorCode::unsupported,
           "the name of a Parquet column cannot be empty or contain a zero byte; rename it");
-    for (char& c : folded) c = load::ascii::lower(c);
+    for (char& c : folded) c = base::to_lower(c);
     const auto [other, is_first] = seen.emplace(std::move(folded), column.name);
     if (is_first) continue;
     return Error(
@@ -121,7 +121,8 @@ Result<std::unique_ptr<ParquetWriter>> ParquetWriter::open(std::vector<ParquetCo
   if (const Status loaded = env::duckdb::load(); !loaded)
     return loaded.error().prefixed("Parquet is unavailable");
   BRAID_TRY(parquet::check_column_names(columns));
-  BRAID_ASSIGN(env::FileHandle file, env::FileHandle::temporary());
+  env::Spool file;
+  BRAID_TRY(file.flush());
   return std::make_unique<parquet::SpoolingWriter>(
       parquet::RowSpool(std::move(columns), std::move(file)), std::move(sink));
 }

@@ -176,11 +176,11 @@ Status RowSpool::add(std::span<const Value> row) {
 
 Status RowSpool::flush() {
   if (open_block_.row_count == 0) return Unit{};
-  BRAID_TRY(file_.write_at(open_block_.offset, buffer_.view()));
+  BRAID_TRY(file_.append(buffer_.view()));
   open_block_.size_bytes = buffer_.size();
   row_bytes_ = std::max(row_bytes_, open_block_.size_bytes / open_block_.row_count);
   blocks_.push_back(open_block_);
-  open_block_ = {.offset = open_block_.offset + open_block_.size_bytes};
+  open_block_ = {.offset = file_.size()};
   buffer_ = {};
   return Unit{};
 }

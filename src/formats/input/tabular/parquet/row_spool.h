@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "base/env/duckdb_api.h"
-#include "base/env/file_handle.h"
+#include "base/env/spool.h"
 #include "base/util/coding.h"
 #include "formats/input/tabular/parquet/parquet_writer.h"
 
@@ -22,7 +22,7 @@ env::duckdb::LogicalType logical_type_of(const columnar::PropertyType& type);
 
 class RowSpool {
  public:
-  RowSpool(std::vector<ParquetColumn> columns, env::FileHandle file)
+  RowSpool(std::vector<ParquetColumn> columns, env::Spool file)
       : columns_(std::move(columns)), file_(std::move(file)) {}
 
   const std::vector<ParquetColumn>& columns() const { return columns_; }
@@ -45,7 +45,7 @@ class RowSpool {
   };
 
   std::vector<ParquetColumn> columns_;
-  env::FileHandle file_;
+  env::Spool file_;
   base::ByteWriter buffer_;
   Block open_block_;
   std::vector<Block> blocks_;

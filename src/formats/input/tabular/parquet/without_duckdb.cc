@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #ifndef BRAID_DUCKDB
-#include "formats/input/tabular/parquet/parquet_source.h"
+#include "formats/input/tabular/open_input.h"
 #include "formats/input/tabular/parquet/parquet_writer.h"
 
 namespace braid::tabular {

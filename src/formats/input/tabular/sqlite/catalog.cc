@@ -6,22 +6,17 @@
 #include <set>
 #include <utility>
 
+#include "base/util/ascii.h"
 #include "base/util/utf8.h"
-#include "formats/input/ascii.h"
 #include "formats/input/tabular/value_rows.h"
 
 namespace braid::tabular::sqlite {
 namespace {
 
-using load::ascii::is_same_word;
+using base::same_name;
 using TextRow = std::vector<std::string>;
 
 constexpr const char* kCopyRemedy = "copy the rows into a table with CREATE TABLE ... AS SELECT";
-
-std::string folded(std::string name) {
-  std::ranges::transform(name, name.begin(), load::ascii::lower);
-  return name;
-}
 
 /// As in SQLite's own reading of the schema, a text ends at its first zero byte.
 Result<std::vector<TextRow>> text_rows(Database& database, const std::string& sql) {
@@ -63,7 +58,7 @@ Result<DeclaredTable> read_table(Database& database, const std::string& name, co
            .column = row[kName]});
       continue;
     }
-    table.columns.push_back({row[kName], folded(row[kType])});
+    table.columns.push_back({row[kName], base::lower_case(row[kType])});
     if (row[kKeyPosition] != "0") key[std::stoi(row[kKeyPosition])] = row[kName];
   }
   if (table.columns.empty()) return damaged_database("a table has no columns");
@@ -75,7 +70,7 @@ Result<DeclaredTable> read_table(Database& database, const std::string& name, co
 bool resolve_columns(const DeclaredTable& table, std::vector<std::string>& names) {
   for (std::string& name : names) {
     const auto found = std::ranges::find_if(
-        table.columns, [&](const DeclaredColumn& each) { return is_same_word(each.name, name); });
+        table.columns, [&](const DeclaredColumn& each) { return same_name(each.name, name); });
     if (found == table.columns.end()) return false;
     name = found->name;
   }
@@ -84,7 +79,7 @@ bool resolve_columns(const DeclaredTable& table, std::vector<std::string>& names
 
 bool resolve_key(const std::vector<DeclaredTable>& tables, ForeignKey& key) {
   const auto parent = std::ranges::find_if(
-      tables, [&](const DeclaredTable& each) { return is_same_word(each.info.name, key.table); });
+      tables, [&](const DeclaredTable& each) { return same_name(each.info.name, key.table); });
   if (parent == tables.end()) return false;
   key.table = parent->info.name;
   if (key.referenced.front().empty()) key.referenced = parent->info.primary_key;
@@ -122,10 +117,11 @@ Status read_foreign_keys(Database& database, const std::vector<DeclaredTable>& t
 /// running the module.
 bool is_shadow_table(const std::string& name, const std::set<std::string>& virtual_tables) {
   const std::size_t end = name.rfind('_');
-  return end != std::string::npos && virtual_tables.contains(folded(name.substr(0, end))) &&
-         load::ascii::is_one_of(name.substr(end + 1),
-                                {"config", "content", "data", "docsize", "idx", "segdir",
-                                 "segments", "stat", "node", "parent", "rowid"});
+  return end != std::string::npos &&
+         virtual_tables.contains(base::lower_case(name.substr(0, end))) &&
+         base::is_one_of(name.substr(end + 1),
+                         {"config", "content", "data", "docsize", "idx", "segdir", "segments",
+                          "stat", "node", "parent", "rowid"});
 }
 
 Result<std::vector<std::string>> stored_tables(Database& database, const Input& input,
@@ -139,14 +135,14 @@ Result<std::vector<std::string>> stored_tables(Database& database, const Input& 
   std::vector<std::string> stored;
   std::vector<std::string> computed;
   for (const TextRow& row : rows) {
-    const bool is_view = is_same_word(row[kType], "view");
-    const std::string key = folded(row[kName]);
-    if ((!is_view && !is_same_word(row[kType], "table")) || key.starts_with("sqlite_")) continue;
+    const bool is_view = same_name(row[kType], "view");
+    const std::string key = base::lower_case(row[kName]);
+    if ((!is_view && !same_name(row[kType], "table")) || key.starts_with("sqlite_")) continue;
     if (!seen.insert(key).second) return damaged_database("two tables have the same name");
     const bool is_stored = !is_view && !row[kRootPage].empty() && row[kRootPage] != "0";
     (is_stored ? stored : computed).push_back(row[kName]);
     if (!is_stored && !is_view) virtual_tables.insert(key);
-    if (is_stored || wanted.empty() || key != folded(wanted)) continue;
+    if (is_stored || wanted.empty() || key != base::lower_case(wanted)) continue;
     return Error(ErrorCode::unsupported,
                  quoted_names({row[kName]}) + " is a view or a virtual table, which is never run")
         .with("remedy", kCopyRemedy);
@@ -154,14 +150,14 @@ Result<std::vector<std::string>> stored_tables(Database& database, const Input& 
   std::vector<std::string> ordinary;
   std::vector<std::string> shadows;
   for (std::string& name : stored) {
-    const bool is_left_out = is_shadow_table(name, virtual_tables) && !is_same_word(name, wanted);
+    const bool is_left_out = is_shadow_table(name, virtual_tables) && !same_name(name, wanted);
     (is_left_out ? shadows : ordinary).push_back(std::move(name));
   }
   if (computed.empty() || !wanted.empty()) return ordinary;
   std::string message = "views and virtual tables were left out: " + quoted_names(computed) +
                         "; to load one, " + kCopyRemedy;
   if (!shadows.empty())
-    message += "; only --table reads the shadow tables " + quoted_names(shadows);
+    message += "; only <table> reads the shadow tables "_refs + quoted_names(shadows);
   if (ordinary.empty()) return Error(ErrorCode::unsupported, "no table is left: " + message);
   warnings.add({"skipped_table", std::move(message), input.name});
   return ordinary;

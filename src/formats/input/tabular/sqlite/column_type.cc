@@ -7,8 +7,8 @@
 
 #include <fmt/format.h>
 
+#include "base/util/ascii.h"
 #include "base/value/value_text.h"
-#include "formats/input/ascii.h"
 #include "formats/input/time_reader.h"
 
 namespace braid::tabular::sqlite {
@@ -85,8 +85,8 @@ Value ColumnType::decoded(const Value& stored, std::uint64_t line) {
   if (is_time_kind(declared_kind_))
     return stored_time(stored, *declared_kind_,
                        {options_, decoding_warnings_, declared_.name, line});
-  if (load::ascii::is_one_of(text, {"1", "true", "t", "yes", "y"})) return true;
-  if (load::ascii::is_one_of(text, {"0", "false", "f", "no", "n"})) return false;
+  if (base::is_one_of(text, {"1", "true", "t", "yes", "y"})) return true;
+  if (base::is_one_of(text, {"0", "false", "f", "no", "n"})) return false;
   return stored;
 }
 
@@ -114,13 +114,13 @@ Column ColumnType::settle(load::Warnings& warnings) {
                                      : value;
     };
   } else if (is_encoded() && !is_decoded_) {
-    warnings.add({.kind = "declared_type",
-                  .message = declared_kind_ == ScalarKind::boolean
-                                 ? "not all values are true or false, so they were read as stored"
-                                 : "not all values are clearly dates, so they were read as stored; "
-                                   "pass --time-unit for numbers, and --date-order or --null for "
-                                   "text",
-                  .column = declared_.name});
+    warnings.add(
+        {.kind = "declared_type",
+         .message = declared_kind_ == ScalarKind::boolean
+                        ? "not all values are true or false, so they were read as stored"
+                        : "not all values are clearly dates, so they were read as stored; pass "
+                          "<time_unit> for numbers, and <date_order> or <null> for text"_refs,
+         .column = declared_.name});
   }
   return column;
 }

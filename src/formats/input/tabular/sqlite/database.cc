@@ -7,6 +7,7 @@
 
 #include <fmt/format.h>
 
+#include "base/util/references.h"
 #include "formats/input/tabular/mapping/cells.h"
 
 namespace braid::tabular::sqlite {
@@ -149,7 +150,7 @@ Error Database::last_error() const {
   if (code != SQLITE_TOOBIG && code != SQLITE_NOMEM)
     return damaged_database(excerpt_of(sqlite3_errmsg(connection_)));
   return Error(ErrorCode::resource_limit, "a value of the database is too large")
-      .with("remedy", "raise --memory, or leave its column out with --skip-column");
+      .with("remedy", "raise <memory>, or leave its column out with <skip_column>"_refs);
 }
 
 Result<Statement> Database::prepare(const std::string& sql) {

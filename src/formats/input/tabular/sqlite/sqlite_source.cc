@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "formats/input/tabular/sqlite/sqlite_source.h"
-
+// Reads the tables of an SQLite database (docs/inputs/sqlite.md).
 #include <utility>
 
 #include <fmt/format.h>
@@ -10,6 +9,7 @@
 #include "formats/input/tabular/input_file.h"
 #include "formats/input/tabular/lookahead.h"
 #include "formats/input/tabular/mapping/cells.h"
+#include "formats/input/tabular/open_input.h"
 #include "formats/input/tabular/sqlite/column_type.h"
 #include "formats/input/tabular/sqlite/journals.h"
 
@@ -86,7 +86,7 @@ class TableScan {
       if (bytes <= input_.record_bytes_max) continue;
       return Error(ErrorCode::resource_limit, "the row is too large")
           .with("limit", input_.record_bytes_max)
-          .with("remedy", "raise --memory, or leave a column out with --skip-column");
+          .with("remedy", "raise <memory>, or leave a column out with <skip_column>"_refs);
     }
     return true;
   }
@@ -102,13 +102,13 @@ class TableScan {
       row.fault = located({ErrorCode::parse_error, "the text is not UTF-8"})
                       .with("field", name)
                       .with("value", excerpt_of(bytes))
-                      .with("remedy", "give its encoding with --encoding");
+                      .with("remedy", "give its encoding with <encoding>"_refs);
       return;
     }
     if (given.empty()) {
       warnings_.add({.kind = "encoding",
                      .message = fmt::format("text that is not UTF-8 was read as windows-1252, as "
-                                            "in \"{}\"; give its encoding with --encoding",
+                                            "in \"{}\"; give its encoding with <encoding>"_refs,
                                             excerpt_of(*text)),
                      .line = line_,
                      .column = name});

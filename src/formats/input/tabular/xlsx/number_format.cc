@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <cmath>
 
-#include "formats/input/ascii.h"
+#include "base/util/ascii.h"
 #include "formats/input/tabular/arrow/scalars.h"
 
 namespace braid::tabular::xlsx {
@@ -49,10 +49,10 @@ FormatSection first_section(std::string_view code) {
         take(1, 0);
     } else if (c == '[') {
       const std::string_view inner = take(code.find(']'), 1);
-      out.has_elapsed_time |= load::ascii::is_one_of(inner, {"h", "hh", "m", "mm", "s", "ss"});
+      out.has_elapsed_time |= base::is_one_of(inner, {"h", "hh", "m", "mm", "s", "ss"});
       out.has_condition |= inner.find_first_of("<>=") == 0;
     } else {
-      out.symbols += load::ascii::lower(c);
+      out.symbols += base::to_lower(c);
       out.pattern += c == '0' ? '\0' : c;
     }
   }
@@ -67,7 +67,7 @@ std::string padded_text(std::int64_t number, std::string pattern) {
     pattern[i] = digits.empty() ? '0' : digits.back();
     if (!digits.empty()) digits.pop_back();
   }
-  return std::string(load::ascii::trim(pattern.insert(first, digits)));
+  return std::string(base::trim_blanks(pattern.insert(first, digits)));
 }
 
 Value serial_value(double serial, FormatKind kind, bool is_1904) {
@@ -120,11 +120,11 @@ NumberFormat parse_number_format(std::string_view code) {
 }
 
 Value formatted_value(std::string_view number, const NumberFormat& format, bool is_1904) {
-  const auto real = parse_whole_text<double>(number);
+  const auto real = base::parse_number<double>(number);
   if (!real || !std::isfinite(*real)) return {};
   if (format.kind != FormatKind::kNumber && format.kind != FormatKind::kPadded)
     return serial_value(*real, format.kind, is_1904);
-  auto whole = parse_whole_text<std::int64_t>(number);
+  auto whole = base::parse_number<std::int64_t>(number);
   if (!whole && *real == std::trunc(*real) && std::abs(*real) < 0x1p53)
     whole = static_cast<std::int64_t>(*real);
   if (!whole) return *real;

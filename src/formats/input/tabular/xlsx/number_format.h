@@ -4,7 +4,6 @@
 // Threads: pure functions.
 #pragma once
 
-#include <charconv>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -27,13 +26,5 @@ NumberFormat parse_number_format(std::string_view code);
 
 /// Returns null if the text is not a number, or if there is no such date.
 Value formatted_value(std::string_view number, const NumberFormat& format, bool is_1904);
-
-template <class Number>
-std::optional<Number> parse_whole_text(std::string_view text) {
-  Number number = 0;
-  const auto parsed = std::from_chars(text.data(), text.data() + text.size(), number);
-  if (parsed.ec != std::errc() || parsed.ptr != text.data() + text.size()) return std::nullopt;
-  return number;
-}
 
 }  // namespace braid::tabular::xlsx

@@ -6,7 +6,7 @@
 
 #include <fmt/format.h>
 
-#include "formats/input/ascii.h"
+#include "base/util/ascii.h"
 #include "formats/input/tabular/mapping/cells.h"
 #include "formats/input/tabular/mapping/names.h"
 
@@ -24,7 +24,7 @@ std::string normal_part_name(std::string_view path) {
   while (!path.empty()) {
     std::string step(path.substr(0, path.find_first_of("/\\")));
     path.remove_prefix(std::min(step.size() + 1, path.size()));
-    std::ranges::transform(step, step.begin(), load::ascii::lower);
+    std::ranges::transform(step, step.begin(), base::to_lower);
     if (step == ".." && !steps.empty()) steps.pop_back();
     if (!step.empty() && step != "." && step != "..") steps.push_back(std::move(step));
   }
@@ -113,7 +113,7 @@ Status check_held_bytes(std::uint64_t bytes, const Input& input, std::string_vie
   return Error(ErrorCode::resource_limit,
                fmt::format("the {} of the workbook do not fit in memory", what))
       .with("limit", input.memory_bytes)
-      .with("remedy", "raise --memory, or save each sheet as CSV");
+      .with("remedy", "raise <memory>, or save each sheet as CSV"_refs);
 }
 
 }  // namespace braid::tabular::xlsx

@@ -7,7 +7,7 @@
 
 #include <fmt/format.h>
 
-#include "formats/input/ascii.h"
+#include "base/util/ascii.h"
 #include "formats/input/tabular/mapping/cells.h"
 #include "formats/input/tabular/mapping/names.h"
 
@@ -22,7 +22,7 @@ constexpr std::size_t kColumnNameBytesMax = 4'096;
 
 bool is_label(const SheetCell& cell) {
   return cell.has_value() && cell.value.is<std::string>() &&
-         cell.value.tag() == Value::Tag::kNone && !load::ascii::is_digits(shown_text(cell));
+         cell.value.tag() == Value::Tag::kNone && !base::is_digits(shown_text(cell));
 }
 
 bool has_only_labels(const SheetRow& row) { return std::ranges::all_of(row.cells, is_label); }
@@ -90,11 +90,12 @@ bool begins_with_header(SheetRows rows, const CsvOptions& options, load::Warning
   const bool is_header = differs || (is_named && has_only_labels(row));
   if (is_named && has_only_labels(row) && rows.size() > 1 && (differs || !recurs_below(rows)))
     return true;
-  warnings.add({.kind = "header",
-                .message = fmt::format(
-                    "the row that begins with '{}' was read as {}; pass --header or --no-header",
-                    excerpt_of(shown_text(row.cells[0])), is_header ? "a header" : "data"),
-                .line = row.number});
+  warnings.add(
+      {.kind = "header",
+       .message = fmt::format(
+           "the row that begins with '{}' was read as {}; pass <header> or <no_header>"_refs,
+           excerpt_of(shown_text(row.cells[0])), is_header ? "a header" : "data"),
+       .line = row.number});
   return is_header;
 }
 
@@ -129,7 +130,7 @@ Status add_names(const SheetRow& row, std::span<const CellRange> spanning, Sheet
                                                " of the header has no usable name")
           .with("line", row.number)
           .with("value", excerpt_of(text))
-          .with("remedy", "write a name in it, or pass --skip-lines or --no-header");
+          .with("remedy", "write a name in it, or pass <skip_lines> or <no_header>"_refs);
     }
     const std::uint32_t last = std::max(cell.column, ends[cell.column]);
     for (column = std::max(column, cell.column); column <= last && !text.empty(); ++column) {
@@ -151,7 +152,7 @@ Result<SheetHeader> find_sheet_header(SheetRows rows, std::span<const CellRange>
   if (titles > 0) {
     warnings.add({.kind = "title_rows",
                   .message = fmt::format("skipped {} title {} above the table, beginning with "
-                                         "'{}'; pass --skip-lines {} to accept this",
+                                         "'{}'; pass <skip_lines {}> to accept this"_refs,
                                          titles, titles == 1 ? "row" : "rows",
                                          excerpt_of(shown_text(rows[0].cells[0])), header.last_row),
                   .line = rows[0].number});
@@ -164,7 +165,7 @@ Result<SheetHeader> find_sheet_header(SheetRows rows, std::span<const CellRange>
   if (count > 1) {
     warnings.add({.kind = "header_rows",
                   .message = fmt::format("merged cells make rows {} to {} one header; otherwise "
-                                         "pass --skip-lines, --no-header and --columns",
+                                         "pass <skip_lines>, <no_header> and <columns>"_refs,
                                          rows[0].number, header.last_row),
                   .line = rows[0].number});
   }
@@ -174,7 +175,7 @@ Result<SheetHeader> find_sheet_header(SheetRows rows, std::span<const CellRange>
 std::string shown_text(const SheetCell& cell) {
   std::string buffer;
   const Cell value{.kind = Cell::Kind::kValue, .value = cell.value};
-  return std::string(load::ascii::trim(cell_text(value, buffer)));
+  return std::string(base::trim_blanks(cell_text(value, buffer)));
 }
 
 }  // namespace braid::tabular::xlsx

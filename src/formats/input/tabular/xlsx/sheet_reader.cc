@@ -6,7 +6,7 @@
 #include <optional>
 #include <utility>
 
-#include "formats/input/ascii.h"
+#include "base/util/ascii.h"
 #include "formats/input/time_reader.h"
 
 namespace braid::tabular::xlsx {
@@ -22,11 +22,11 @@ struct CellPosition {
 
 std::optional<CellPosition> parse_address(std::string_view text) {
   std::uint32_t column = 0;
-  for (; !text.empty() && load::ascii::is_letter(text.front()); text.remove_prefix(1)) {
-    column = (column * 26) + static_cast<std::uint32_t>(load::ascii::lower(text.front()) - 'a' + 1);
+  for (; !text.empty() && base::is_letter(text.front()); text.remove_prefix(1)) {
+    column = (column * 26) + static_cast<std::uint32_t>(base::to_lower(text.front()) - 'a' + 1);
     if (column > kSheetColumnsMax) return std::nullopt;
   }
-  const auto row = parse_whole_text<std::uint32_t>(text);
+  const auto row = base::parse_number<std::uint32_t>(text);
   if (column == 0 || !row || *row > kSheetRowsMax) return std::nullopt;
   return CellPosition{*row, column - 1};
 }
@@ -87,8 +87,9 @@ Status SheetReader::read_merged() {
 Status SheetReader::read_row(const XmlEvent& element, SheetRow& row) {
   const auto stated = element.attribute("r");
   const bool is_numbered = stated.has_value();
-  row = {.number = stated ? parse_whole_text<std::uint32_t>(*stated).value_or(0) : row_number_ + 1,
-         .is_hidden = is_set(element, "hidden")};
+  row = {
+      .number = stated ? base::parse_number<std::uint32_t>(*stated).value_or(0) : row_number_ + 1,
+      .is_hidden = is_set(element, "hidden")};
   std::uint32_t column = 0;
   const auto add = [&](const XmlEvent& cell) -> Status {
     if (cell.name != "c") return Unit{};
@@ -109,7 +110,7 @@ Status SheetReader::read_row(const XmlEvent& element, SheetRow& row) {
 
 Status SheetReader::read_cell(const XmlEvent& element, std::uint32_t column, SheetRow& row) {
   const std::string type(element.attribute("t").value_or("n"));
-  const auto style = parse_whole_text<std::uint32_t>(element.attribute("s").value_or("0"));
+  const auto style = base::parse_number<std::uint32_t>(element.attribute("s").value_or("0"));
   std::optional<std::string> stored;
   std::optional<std::string> formula;
   SheetCell cell{.column = column};
@@ -157,20 +158,19 @@ Status SheetReader::count_shared(std::size_t bytes) {
   if (long_shared_bytes_ <= limit) return input_.poll();
   return Error(ErrorCode::resource_limit, "the sheet repeats long texts too often")
       .with("limit", limit)
-      .with("remedy", "raise --memory, or save each sheet as CSV");
+      .with("remedy", "raise <memory>, or save each sheet as CSV"_refs);
 }
 
 Value SheetReader::value_of(std::string_view type, std::uint32_t style,
                             std::string_view text) const {
   if (type == "str" || type == "inlineStr") return unescaped_text(text);
-  text.remove_prefix(std::min(text.find_first_not_of(" \t\r\n"), text.size()));
-  text = text.substr(0, text.find_last_not_of(" \t\r\n") + 1);
+  text = base::trim(text);
   if (type == "s") {
-    const auto index = parse_whole_text<std::size_t>(text);
+    const auto index = base::parse_number<std::size_t>(text);
     return index && *index < book_.strings.size() ? Value(book_.strings[*index]) : Value();
   }
-  if (type == "b" && load::ascii::is_one_of(text, {"1", "true"})) return true;
-  if (type == "b" && load::ascii::is_one_of(text, {"0", "false"})) return false;
+  if (type == "b" && base::is_one_of(text, {"1", "true"})) return true;
+  if (type == "b" && base::is_one_of(text, {"0", "false"})) return false;
   if ((type != "n" && type != "d") || style >= book_.styles.size()) return {};
   const auto custom = book_.formats.find(book_.styles[style]);
   const NumberFormat format =

@@ -7,7 +7,7 @@
 
 #include <fmt/format.h>
 
-#include "formats/input/ascii.h"
+#include "base/util/ascii.h"
 #include "formats/input/tabular/mapping/cells.h"
 #include "formats/input/tabular/value_rows.h"
 #include "formats/input/tabular/xlsx/sheet_header.h"
@@ -49,8 +49,8 @@ Result<SheetShape> survey_sheet(const SheetInput& in) {
     }
   }
   if (sample.empty()) {
-    return Error(ErrorCode::bad_request, "--skip-lines skips all rows of the sheet")
-        .with("remedy", "skip fewer rows, or choose another sheet with --table");
+    return Error(ErrorCode::bad_request, "<skip_lines> skips all rows of the sheet"_refs)
+        .with("remedy", "skip fewer rows, or choose another sheet with <table>"_refs);
   }
   shape.merged = reader.merged();
   BRAID_ASSIGN(shape.header, find_sheet_header(sample, shape.merged, options.csv, in.warnings));
@@ -126,8 +126,8 @@ class DataRows {
            "a row that repeats the header was loaded as data; delete it from the sheet");
     const bool has_sum =
         (row.sums > 0 && row.formulas > previous_formulas_) ||
-        load::ascii::is_one_of(shown_text(row.cells.front()),
-                               {"total", "total:", "totals", "subtotal", "grand total", "sum"});
+        base::is_one_of(shown_text(row.cells.front()),
+                        {"total", "total:", "totals", "subtotal", "grand total", "sum"});
     if (previous_row_ != 0 && has_sum) {
       warn("total_row", row.number, "",
            "a row with a sum was loaded as data; if it holds totals, delete it from the sheet");
@@ -158,9 +158,9 @@ class DataRows {
     const Flaw flaw = slot.cell.flaw;
     if (flaw == Flaw::kError) {
       if (std::ranges::count(in_.input.options.values.null_values, text) > 0) return;
-      warn(
-          "error_cells", row, slot.name,
-          fmt::format("{0} in {1} was read as null; pass --null '{0}' to accept this", text, cell));
+      warn("error_cells", row, slot.name,
+           fmt::format("{0} in {1} was read as null; pass <null '{0}'> to accept this"_refs, text,
+                       cell));
     } else if (flaw == Flaw::kRounded) {
       warn("float_precision", row, slot.name,
            fmt::format("a spreadsheet keeps 15 digits, so {} in {} may have been rounded; enter "
@@ -181,7 +181,7 @@ class DataRows {
               .with("field", slot.name)
               .with("value", text)
               .with("remedy", (is_formula ? recalculate : "correct the cell or its format") +
-                                  ", or leave the column out with --skip-column");
+                                  ", or leave the column out with <skip_column>"_refs);
     }
   }
 
@@ -203,8 +203,8 @@ Result<std::unique_ptr<TableSource>> open_sheet(const SheetInput& in) {
   const std::vector<std::string>& given = options.csv.columns;
   if (!given.empty() && given.size() != shape.tallies.size()) {
     return Error(ErrorCode::bad_request,
-                 fmt::format("--columns has {} names, but the sheet has {} columns", given.size(),
-                             shape.tallies.size()))
+                 fmt::format("<columns> has {} names, but the sheet has {} columns"_refs,
+                             given.size(), shape.tallies.size()))
         .with("remedy", "give one name for each column that is not empty");
   }
   Columns columns;

@@ -4,6 +4,7 @@
 #include <set>
 #include <utility>
 
+#include "base/util/ascii.h"
 #include "base/util/utf8.h"
 
 namespace braid::tabular::xlsx {
@@ -17,9 +18,7 @@ constexpr std::size_t kEscapeBytes = 7;
 /// The UTF-16 code unit of the escape that the text begins with.
 std::optional<std::uint32_t> escaped_unit(std::string_view text) {
   if (text.size() < kEscapeBytes || !text.starts_with("_x") || text[6] != '_') return std::nullopt;
-  std::uint32_t unit = 0;
-  if (std::from_chars(&text[2], &text[6], unit, 16).ptr != &text[6]) return std::nullopt;
-  return unit;
+  return base::parse_number<std::uint32_t>(text.substr(2, 4), 16);
 }
 
 Status read_sheet_list(XmlReader& xml, const std::map<std::string, Relationship>& links,
@@ -64,7 +63,7 @@ Status read_shared_strings(XmlReader& xml, const Input& input, Workbook& book) {
 Status read_styles(XmlReader& xml, const Input& input, Workbook& book) {
   std::uint64_t bytes = 0;
   const auto add = [&](const XmlEvent& element) -> Status {
-    const auto id = parse_whole_text<std::uint32_t>(element.attribute("numFmtId").value_or("0"));
+    const auto id = base::parse_number<std::uint32_t>(element.attribute("numFmtId").value_or("0"));
     const std::string_view code = element.attribute("formatCode").value_or("");
     if (!id || code.size() > kNameBytesMax) return damaged_workbook("a number format is malformed");
     if (element.name == "numFmt") book.formats[*id] = parse_number_format(code);

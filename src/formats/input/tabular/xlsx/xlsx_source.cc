@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "formats/input/tabular/xlsx/xlsx_source.h"
-
+// Reads the sheets of an xlsx workbook as tables (docs/inputs/xlsx.md).
 #include <algorithm>
 #include <utility>
 
-#include "formats/input/ascii.h"
+#include "base/util/ascii.h"
 #include "formats/input/tabular/input_file.h"
+#include "formats/input/tabular/open_input.h"
 #include "formats/input/tabular/value_rows.h"
 #include "formats/input/tabular/xlsx/sheet_reader.h"
 #include "formats/input/tabular/xlsx/sheet_table.h"
@@ -17,11 +17,11 @@ namespace {
 /// Whether a program chose the name, such as Sheet1 in any of the common languages.
 bool has_default_name(const Sheet& sheet) {
   const std::string word = sheet.name.substr(0, sheet.name.find_last_not_of("0123456789 ") + 1);
-  if (load::ascii::is_one_of(word, {"sheet", "worksheet"})) return !sheet.is_hidden;
+  if (base::is_one_of(word, {"sheet", "worksheet"})) return !sheet.is_hidden;
   return !sheet.is_hidden && word != sheet.name &&
-         load::ascii::is_one_of(word, {"tabelle", "feuil", "feuille", "hoja", "foglio", "planilha",
-                                       "folha", "blad", "ark", "arkusz", "taul", "list", "munka",
-                                       "sayfa", "Лист", "工作表", "シート", "시트"});
+         base::is_one_of(word, {"tabelle", "feuil", "feuille", "hoja", "foglio", "planilha",
+                                "folha", "blad", "ark", "arkusz", "taul", "list", "munka", "sayfa",
+                                "Лист", "工作表", "シート", "시트"});
 }
 
 /// Removes the sheets that are not tables.
@@ -34,7 +34,7 @@ Status choose_sheets(const Package& package, const Input& input, Workbook& book,
     SheetRow row;
     const Result<bool> has_row = SheetReader(std::move(xml), book, input).next(row);
     if (has_row && !*has_row) continue;  // an error recurs if the sheet is loaded
-    if (sheet.is_hidden && !load::ascii::is_same_word(sheet.name, wanted)) {
+    if (sheet.is_hidden && !base::same_name(sheet.name, wanted)) {
       hidden.push_back(sheet.name);
     } else {
       book.sheets.push_back(std::move(sheet));
@@ -42,7 +42,7 @@ Status choose_sheets(const Package& package, const Input& input, Workbook& book,
   }
   if (hidden.empty() || !wanted.empty()) return Unit{};
   const std::string message =
-      "hidden sheets were left out: " + quoted_names(hidden) + "; load one with --table";
+      "hidden sheets were left out: " + quoted_names(hidden) + "; load one with <table>"_refs;
   if (book.sheets.empty()) return Error(ErrorCode::bad_request, "no table is left: " + message);
   warnings.add({"skipped_table", message, input.name});
   return Unit{};

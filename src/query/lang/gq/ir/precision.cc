@@ -2,12 +2,11 @@
 #include "query/lang/gq/ir/precision.h"
 
 #include <algorithm>
-#include <charconv>
 #include <cmath>
 #include <cstddef>
-#include <string>
 #include <utility>
 
+#include "base/util/ascii.h"
 #include "base/value/number.h"
 #include "base/value/value_text.h"
 #include "query/lang/gq/ir/type_predicates.h"
@@ -64,10 +63,7 @@ bool survives_f32(const Value& number) {
   const auto* wide = number.as<double>();
   const auto nearest = columnar::nearest_f32(number);
   if (wide == nullptr || !nearest) return false;
-  const std::string text = columnar::float_text(*nearest);
-  double printed = 0;
-  std::from_chars(text.data(), text.data() + text.size(), printed);
-  return printed == *wide;
+  return base::parse_number<double>(columnar::float_text(*nearest)) == *wide;
 }
 
 /// Numbers that are exact in F32 keep their type.

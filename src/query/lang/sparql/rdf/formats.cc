@@ -3,12 +3,13 @@
 
 #include <string>
 
+#include "base/util/ascii.h"
 #include "storage/schema/schema.h"
 
 namespace braid::rdf {
 
 std::optional<RdfSyntax> syntax_of_path(std::string_view path) {
-  std::string name = schema::folded_name(path);
+  std::string name = base::lower_case(path);
   for (const std::string_view suffix : {".gz", ".zst", ".bz2", ".xz"}) {
     if (name.ends_with(suffix)) name.resize(name.size() - suffix.size());
   }
@@ -19,7 +20,7 @@ std::optional<RdfSyntax> syntax_of_path(std::string_view path) {
 
 std::optional<RdfSyntax> syntax_of_media(std::string_view content_type) {
   return find_format<RdfSyntax>(
-      kSyntaxMedia, schema::folded_name(content_type.substr(0, content_type.find_first_of("; "))));
+      kSyntaxMedia, base::lower_case(content_type.substr(0, content_type.find_first_of("; "))));
 }
 
 }  // namespace braid::rdf

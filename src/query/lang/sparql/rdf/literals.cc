@@ -2,12 +2,12 @@
 #include "query/lang/sparql/rdf/literals.h"
 
 #include <algorithm>
-#include <charconv>
 #include <cmath>
 #include <cstdint>
 #include <cstdlib>
 
 #include "base/temporal/iso.h"
+#include "base/util/ascii.h"
 #include "base/value/base64.h"
 #include "base/value/document_text.h"
 #include "base/value/value_text.h"
@@ -73,9 +73,8 @@ Term duration_literal(std::string text) {
 template <class Number>
 Value number_value(std::string_view text) {
   if (text.starts_with('+') && !text.starts_with("+-")) text.remove_prefix(1);
-  Number number = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-  return error == std::errc() && end == text.data() + text.size() ? Value(number) : Value();
+  const auto number = base::parse_number<Number>(text);
+  return number ? Value(*number) : Value();
 }
 
 Value temporal_value(Value::Tag tag, std::string_view text) {

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 // The members of QuadStore for an update that spans several stores.
-#include <utility>
 
 #include "query/lang/sparql/rdf/quad_store.h"
 

@@ -3,15 +3,12 @@
 
 #include <algorithm>
 
+#include "base/util/ascii.h"
+#include "base/util/percent.h"
 #include "base/util/utf8.h"
 
 namespace braid::rdf {
 namespace {
-
-constexpr std::string_view kEscapeDigits = "0123456789ABCDEF";
-
-bool is_name_letter(char c) { return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z'); }
-bool is_name_alphanumeric(char c) { return is_name_letter(c) || (c >= '0' && c <= '9'); }
 
 /// The name that an IRI in the namespace encodes, unless that name has another term.
 std::optional<std::string> encoded_name(std::string_view space, std::string_view iri) {
@@ -26,8 +23,8 @@ std::optional<std::string> encoded_name(std::string_view space, std::string_view
 
 bool is_valid_iri(std::string_view text) {
   const auto* const colon = std::ranges::find_if_not(
-      text, [](char c) { return is_name_alphanumeric(c) || c == '+' || c == '-' || c == '.'; });
-  if (colon == text.end() || *colon != ':' || !is_name_letter(text.front())) return false;
+      text, [](char c) { return base::is_alphanumeric(c) || c == '+' || c == '-' || c == '.'; });
+  if (colon == text.end() || *colon != ':' || !base::is_letter(text.front())) return false;
   return std::ranges::none_of(text, [](char c) {
     return static_cast<unsigned char>(c) <= ' ' || c == '<' || c == '>' || c == '"' || c == '{' ||
            c == '}' || c == '|' || c == '^' || c == '`' || c == '\\';
@@ -36,14 +33,12 @@ bool is_valid_iri(std::string_view text) {
 
 bool is_valid_language(std::string_view tag) {
   const std::string_view primary = tag.substr(0, tag.find('-'));
-  return !primary.empty() && std::ranges::all_of(primary, is_name_letter) && tag.back() != '-' &&
-         tag.find("--") == std::string_view::npos &&
-         std::ranges::all_of(tag, [](char c) { return is_name_alphanumeric(c) || c == '-'; });
+  return !primary.empty() && std::ranges::all_of(primary, base::is_letter) && tag.back() != '-' &&
+         tag.find("--") == std::string_view::npos && base::is_alphanumeric_or("-", tag);
 }
 
 bool is_plain_word(std::string_view text) {
-  return !text.empty() &&
-         std::ranges::all_of(text, [](char c) { return is_name_alphanumeric(c) || c == '_'; });
+  return !text.empty() && std::ranges::all_of(text, base::is_word_byte);
 }
 
 bool is_blank_id(std::string_view id) {
@@ -51,29 +46,12 @@ bool is_blank_id(std::string_view id) {
 }
 
 std::string escape_name(std::string_view name) {
-  std::string out;
-  for (const char c : name) {
-    const auto byte = static_cast<unsigned char>(c);
-    if (byte >= 0x80 || is_name_alphanumeric(c) || c == '-' || c == '.' || c == '_' || c == '~') {
-      out += c;
-    } else {
-      out += {'%', kEscapeDigits[byte >> 4U], kEscapeDigits[byte & 15U]};
-    }
-  }
-  return out;
+  return base::percent_encode_if(
+      name, [](char c) { return base::is_ascii_byte(c) && !base::is_unreserved(c); });
 }
 
 std::optional<std::string> unescape_name(std::string_view text) {
-  std::string name;
-  for (std::size_t i = 0; i < text.size(); ++i) {
-    if (text[i] == '%' && i + 2 < text.size()) {
-      name += static_cast<char>((kEscapeDigits.find(text[i + 1]) * 16) +
-                                kEscapeDigits.find(text[i + 2]));
-      i += 2;
-    } else {
-      name += text[i];
-    }
-  }
+  std::string name = base::percent_decode(text);
   if (escape_name(name) != text || base::utf8_end(name) != name.size()) return std::nullopt;
   return name;
 }

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "query/lang/sparql/rdf/property_literals.h"
 
-#include <algorithm>
 #include <cstdint>
 #include <map>
 #include <set>
 
+#include "base/util/ascii.h"
 #include "base/value/document.h"
 #include "base/value/fields.h"
 #include "query/lang/sparql/rdf/literals.h"
@@ -19,8 +19,7 @@ namespace {
 Value stored_form(const PropertyLiteral& entry) {
   Value::Object form;
   const auto add = [&](const char* name, Value value) {
-    form.names.emplace_back(name);
-    form.values.push_back(std::move(value));
+    columnar::append_field(form, name, std::move(value));
   };
   const Term& literal = entry.literal;
   if (!stated_datatype(literal).empty()) add("datatype", std::string(stated_datatype(literal)));
@@ -32,7 +31,7 @@ Value stored_form(const PropertyLiteral& entry) {
 }
 
 std::string literal_key(Term literal) {
-  literal.language = schema::folded_name(literal.language);
+  literal.language = base::lower_case(literal.language);
   return term_text(literal);
 }
 

@@ -12,6 +12,7 @@
 #include <fmt/format.h>
 #include <serd/serd.h>
 
+#include "base/util/references.h"
 #include "base/util/utf8.h"
 #include "query/lang/sparql/rdf/literals.h"
 #include "query/lang/sparql/rdf/naming.h"
@@ -160,7 +161,7 @@ class DocumentReader {
     if (is_valid_iri(iri)) return Term::iri(std::move(iri));
     return Error(ErrorCode::parse_error, fmt::format("<{:.100}> is not a valid absolute IRI", iri))
         .with("remedy",
-              "set a base IRI with @base or --base, and percent-encode special characters");
+              "set a base IRI with @base or <base>, and percent-encode special characters"_refs);
   }
 
   Error located(const Error& error) const {

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "base/util/ascii.h"
 #include "storage/schema/schema.h"
 
 namespace braid::rdf {
@@ -10,7 +11,7 @@ namespace braid::rdf {
 bool Term::operator==(const Term& other) const {
   return kind == other.kind && value == other.value && datatype == other.datatype &&
          (language == other.language ||
-          schema::folded_name(language) == schema::folded_name(other.language));
+          base::lower_case(language) == base::lower_case(other.language));
 }
 
 std::string resolve_iri(std::string_view base, std::string_view reference) {

@@ -4,6 +4,7 @@
 #include <bit>
 #include <utility>
 
+#include "base/util/ascii.h"
 #include "base/util/hash.h"
 #include "storage/schema/schema.h"
 
@@ -18,7 +19,7 @@ std::uint64_t numbered_term_bytes(const Term& term) {
 }  // namespace
 
 std::uint32_t TermNumbers::hash_of(const Term& term) {
-  const std::string language = schema::folded_name(term.language);
+  const std::string language = base::lower_case(term.language);
   const std::string_view suffix = language.empty() ? term.datatype : language;
   return static_cast<std::uint32_t>(base::xxh3_128(term.value).low +
                                     (suffix.empty() ? 0 : base::xxh3_128(suffix).high));

@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include "base/util/references.h"
 #include "base/value/instant.h"
 #include "base/value/value_codec.h"
 #include "query/lang/sparql/rdf/literals.h"
@@ -87,7 +88,7 @@ class TypedMapping final : public Mapping {
       return unstorable(quad,
                         "the subject must be <urn:braid:node:TYPE:ID> with a node type of "
                         "the schema")
-          .with("remedy", "use a schemaless graph (init --schemaless) for other triples");
+          .with("remedy", "use a schemaless graph (init <schemaless>) for other triples"_refs);
     }
     const schema::NodeType& type = *node->type;
     if (quad.predicate == type_term_) {

@@ -8,6 +8,7 @@
 #include <fmt/ranges.h>
 
 #include "base/util/ascii.h"
+#include "base/util/percent.h"
 #include "base/value/value_text.h"
 #include "query/lang/sparql/rdf/literals.h"
 #include "query/lang/sparql/rdf/naming.h"
@@ -24,12 +25,8 @@ std::string iri_text(std::string_view iri, bool is_terse) {
       return fmt::format("{}:{}", prefix, iri.substr(space.size()));
   }
   if (is_valid_iri(iri)) return fmt::format("<{}>", iri);
-  std::string out = "<";
-  for (const char c : iri) {
-    out += is_valid_iri(std::string{'a', ':', c}) ? std::string(1, c)
-                                                  : fmt::format("%{:02X}", static_cast<int>(c));
-  }
-  return out + '>';
+  const auto is_invalid = [](char c) { return !is_valid_iri(std::string{'a', ':', c}); };
+  return fmt::format("<{}>", base::percent_encode_if(iri, is_invalid));
 }
 
 bool is_bare_integer(const Term& term) {
@@ -78,12 +75,12 @@ bool is_xml_text(std::string_view text) {
 std::string xml_binding(const std::string& name, const Term& term) {
   std::string attribute;
   if (!term.language.empty()) {
-    attribute = fmt::format(" xml:lang=\"{}\"", net::escape_xml(term.language));
+    attribute = fmt::format(" xml:lang=\"{}\"", base::escape_xml(term.language));
   } else if (!stated_datatype(term).empty()) {
-    attribute = fmt::format(" datatype=\"{}\"", net::escape_xml(stated_datatype(term)));
+    attribute = fmt::format(" datatype=\"{}\"", base::escape_xml(stated_datatype(term)));
   }
   return fmt::format("<binding name=\"{0}\"><{1}{2}>{3}</{1}></binding>", name, binding_kind(term),
-                     attribute, net::escape_xml(term.value));
+                     attribute, base::escape_xml(term.value));
 }
 
 std::string csv_binding(const Term& term) {

@@ -7,6 +7,7 @@
 // Threads: one.
 #pragma once
 
+#include "base/util/ascii.h"
 #include "query/lang/sql/worker/database.h"
 #include "query/lang/sql/worker/parameters.h"
 
@@ -37,11 +38,12 @@ void check_column_type(const db::LogicalType& type);
 
 /// All tables are in `memory.main`. The parser takes a single qualifier for a schema.
 inline void check_qualifiers(const std::string& catalog, const std::string& schema) {
-  if (!catalog.empty() && !same_name(catalog, "memory"))
+  if (!catalog.empty() && !base::same_name(catalog, "memory"))
     throw db::CatalogException("there is no catalog " + catalog +
                                "; leave it out, and name a branch in the request");
-  if (schema.empty() || same_name(schema, DEFAULT_SCHEMA)) return;
-  if (!catalog.empty() || !same_name(schema, "memory")) refuse_feature("a schema other than main");
+  if (schema.empty() || base::same_name(schema, DEFAULT_SCHEMA)) return;
+  if (!catalog.empty() || !base::same_name(schema, "memory"))
+    refuse_feature("a schema other than main");
 }
 
 }  // namespace braid::sql

@@ -9,6 +9,7 @@
 #include <duckdb/planner/binder.hpp>
 #include <duckdb/planner/expression_binder/constant_binder.hpp>
 
+#include "base/util/ascii.h"
 #include "query/lang/sql/worker/stored_time.h"
 
 namespace braid::sql {
@@ -128,7 +129,7 @@ bool Database::is_volatile_default(const db::ParsedExpression& expression) {
 
 std::optional<std::size_t> Database::find_table(std::string_view name) const {
   for (std::size_t i = 0; i < tables().size(); ++i) {
-    if (same_name(tables()[i].name, name)) return i;
+    if (base::same_name(tables()[i].name, name)) return i;
   }
   return std::nullopt;
 }

@@ -12,6 +12,7 @@
 #include <duckdb/parser/parsed_expression_iterator.hpp>
 
 #include "base/temporal/iso.h"
+#include "base/util/ascii.h"
 #include "base/value/document_text.h"
 #include "base/value/value_text.h"
 
@@ -175,7 +176,7 @@ bool makes_json(const db::ParsedExpression& expression) {
     return calls_one_of(expression, {"to_json", "json_array", "json_object", "json_merge_patch"});
   const db::LogicalType& type = expression.Cast<db::CastExpression>().cast_type;
   return type.IsJSONType() || (type.id() == db::LogicalTypeId::USER &&
-                               same_name(db::UserType::GetTypeName(type), "JSON"));
+                               base::same_name(db::UserType::GetTypeName(type), "JSON"));
 }
 
 /// The day in the value's own zone, as Cypher's date() gives it. A TIMESTAMP has only that in UTC.
@@ -297,7 +298,7 @@ db::Value StatementParameters::value_of(const std::string& name, std::string_vie
                                         const db::vector<db::LogicalType>& columns) {
   const Value& value = field_value(values_, name);
   if (std::ranges::any_of(values_.names, [&](const std::string& each) {
-        return each != name && same_name(each, name) &&
+        return each != name && base::same_name(each, name) &&
                (statement.find('$' + each) != std::string_view::npos ||
                 statement.find("$\"" + each) != std::string_view::npos);
       }))

@@ -12,6 +12,7 @@
 #include <duckdb/parser/statement/update_statement.hpp>
 #include <duckdb/parser/tableref/list.hpp>
 
+#include "base/util/ascii.h"
 #include "query/lang/sql/worker/change_plan.h"
 
 namespace braid::sql {
@@ -169,7 +170,7 @@ class RowChange {
 
   void assign(const std::string& name) {
     std::size_t i = 0;
-    while (i < table_.columns.size() && !same_name(table_.columns[i], name)) ++i;
+    while (i < table_.columns.size() && !base::same_name(table_.columns[i], name)) ++i;
     if (i == table_.columns.size())
       throw db::BinderException("the table " + table_.name + " has no column " + name);
     if (std::ranges::count(columns_, i) != 0)

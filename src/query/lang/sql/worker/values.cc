@@ -12,8 +12,9 @@
 #include <duckdb/function/cast_rules.hpp>
 
 #include "base/temporal/iso.h"
+#include "base/value/document.h"
+#include "base/value/json_reader.h"
 #include "base/value/value_text.h"
-#include "query/lang/sql/json_value.h"
 
 namespace braid::sql {
 namespace {
@@ -166,11 +167,10 @@ DateTime whole_milliseconds(const db::Value& time, std::int64_t units_per_ms) {
 }
 
 Value parse_json(const std::string& text) {
-  Result<Value> parsed = json_value(text);
+  Result<Value> parsed = columnar::read_json(text, {columnar::kDocumentDepthMax + 2});
   if (parsed) return *std::move(parsed);
   throw db::ConversionException(
-      "a JSON value is nested too deeply, or has NaN, an infinity or an integer beyond 64 bits; "
-      "cast it to VARCHAR");
+      "a JSON value is nested too deeply, or has NaN or an infinity; cast it to VARCHAR");
 }
 
 ScalarKind result_kind(const db::LogicalType& type) {

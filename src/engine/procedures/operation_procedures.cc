@@ -1,0 +1,258 @@
+// SPDX-License-Identifier: Apache-2.0
+// Derives a procedure from each row: `tag create` becomes braid.tag.create(name, options). The
+// required fields are its arguments, and each object or row of the result is one `value`.
+#include <algorithm>
+#include <cctype>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "base/env/memory_file_system.h"
+#include "base/util/error_reason.h"
+#include "engine/api/command_request.h"
+#include "engine/api/fields.h"
+#include "engine/core/handles.h"
+#include "engine/operations/call.h"
+#include "engine/operations/common_fields.h"
+#include "engine/operations/reports.h"
+#include "engine/operations/table.h"
+#include "engine/procedures/procedures.h"
+#include "engine/statements/stored_rows.h"
+#include "formats/json/json.h"
+
+namespace braid::engine {
+namespace {
+
+/// The statement decides these, or they concern text or several commits.
+constexpr std::string_view kNoOptions[] = {
+    "as", "idempotency_key", "format", "json_safe_integers", "raw", "split"};
+constexpr std::string_view kRevisionFields[] = {"at", "from", "commit", "source", "into"};
+
+std::string procedure_name(const ops::Operation& row) {
+  std::string name = "braid.";
+  for (char before = 0; const char c : row.name) {
+    if (c != '-') name += before == '-' ? static_cast<char>(std::toupper(c)) : c;
+    before = c;
+  }
+  std::ranges::replace(name, ' ', '.');
+  return name;
+}
+
+std::vector<api::Field> procedure_fields(const ops::Operation& row) {
+  std::vector<api::Field> fields = api::fields_of(row);
+  std::erase_if(fields,
+                [](const auto& one) { return std::ranges::count(kNoOptions, one.name) > 0; });
+  return fields;
+}
+
+void spell_in_cypher(const base::Reference& found, std::string& out) {
+  const ops::Operation* const row = found.is_operation ? ops::row_named(found.name) : nullptr;
+  if (row != nullptr && ops::is_offered(*row, &ops::Omissions::cypher)) {
+    out += (found.has_words ? "call " : "") + procedure_name(*row) + "()";
+  } else if (found.is_operation || found.name.find_first_of("=.") != std::string::npos) {
+    out += found.text;
+  } else if (found.name == "query_file") {
+    out.erase(std::min(out.rfind(" or "), out.size()));
+  } else {
+    out += fmt::format("`{}`{}{}", found.name, found.value.empty() ? "" : " ", found.value);
+  }
+}
+
+class ProcedureCall final : public ops::Call {
+ public:
+  ProcedureCall(const api::CommandRequest& request, Graph graph, QueryResult& result)
+      : Call(request.arguments), inputs_(request.inputs), graph_(std::move(graph)), out_(result) {}
+
+ private:
+  bool holds_graph() const override { return true; }
+  bool keeps_types() const override { return true; }
+  Result<Graph> reader(OpenOptions /*open*/) const override { return graph_; }
+  Status with_writer(const std::function<Status(Graph&)>& body) const override {
+    return body(graph_);
+  }
+  LoadSource stream_input(const std::string& name) override { return inputs_.source(name); }
+  env::FileSystem& files() const override { return no_files_; }
+  void notify(const ops::Notice& notice) const override {
+    if (!notice.value.values.empty() && notice.value.values.front().is<std::string>())
+      out_.warnings.push_back(*notice.value.values.front().as<std::string>());
+  }
+  Status send(ops::Reply reply) override {
+    out_.rows.emplace_back().emplace_back(std::move(reply.value));
+    return Unit{};
+  }
+  Status send_rows(const QueryResult& rows, bool /*continues*/) override {
+    for (const auto& row : rows.rows) BRAID_TRY(send({{rows.columns, row}}));
+    return Unit{};
+  }
+  Status send_bytes(std::string_view /*bytes*/) override {
+    return Error(ErrorCode::unsupported, "a procedure returns only values");
+  }
+
+  const api::CarriedInputs& inputs_;
+  mutable Graph graph_;
+  QueryResult& out_;
+  mutable env::MemoryFileSystem no_files_;
+};
+
+/// Makes the statement's branch and commit the defaults.
+Status add_origin(const ops::Operation& row, const StatementOrigin& origin, Value::Object& fields) {
+  const auto has = [&](std::string_view name) { return json::find(fields, name) != nullptr; };
+  for (const std::string_view name : kRevisionFields) {
+    const auto given = json::member<std::string>(fields, name);
+    if (!given.starts_with("HEAD")) continue;
+    BRAID_ASSIGN(std::string revision, revision_argument(apoc::text_value(given), name, origin));
+    json::set(fields, name, std::move(revision));
+  }
+  if (has("at") || has("branch") || has("into")) return Unit{};
+  const Action action = row.access.actions.front();
+  // In a domain, the branch is that of a mutation, and otherwise a filter.
+  const bool has_branch = row.find("branch") != nullptr &&
+                          (action != Action::kDomainChange || row.find("query") != nullptr);
+  if (!origin.branch.empty() && has_branch && !(origin.head && row.find("at") != nullptr)) {
+    json::set(fields, "branch", origin.branch);
+  } else if (row.find("at") != nullptr && !has("from")) {
+    json::set(fields, "at", origin.head ? origin.head->id.to_string() : origin.branch);
+  } else if (origin.branch.empty() && (has_branch || action == Action::kDomainRead)) {
+    return Error(ErrorCode::unsupported, "this procedure cannot read a past version")
+        .with("remedy", "call it on a branch");
+  }
+  return Unit{};
+}
+
+Result<Value::Object> given_fields(const ops::Operation& row, apoc::Routine& call,
+                                   const StatementOrigin& origin) {
+  const auto& caller = Handles::caller(origin.graph);
+  if (caller != nullptr && caller->is_mcp && !ops::is_offered(row, &ops::Omissions::mcp)) {
+    return Error(ErrorCode::denied, procedure_name(row) + " is not available through MCP")
+        .with("remedy", "ask the operator");
+  }
+  api::Route declared;
+  declared.request = procedure_fields(row);
+  Value::Object fields;
+  for (const api::Field& field : declared.request) {
+    if (!field.is_required) continue;
+    BRAID_ASSIGN(Value argument, call.graph.to_value(call[fields.names.size()]));
+    json::set(fields, field.name, std::move(argument));
+  }
+  BRAID_ASSIGN(const Value options, call.graph.to_value(call[fields.names.size()]));
+  const auto* const map = options.as<Value::Object>();
+  for (std::size_t i = 0; map != nullptr && i < map->names.size(); ++i) {
+    if (json::find(fields, map->names[i]) != nullptr)
+      return api::field_error(map->names[i], "is an argument, not an option");
+    json::set(fields, map->names[i], map->values[i]);
+  }
+  BRAID_TRY(api::check_fields(declared, fields));
+  BRAID_TRY(add_origin(row, origin, fields));
+  return fields;
+}
+
+/// A condition that the operation cannot check is an error.
+Status add_write_options(const MutateOptions& how, ops::Arguments& arguments) {
+  arguments.set(ops::kActor, {how.actor});
+  arguments.cancellation = how.cancellation;
+  for (const auto& [name, value] : ops::fields_of(how)) {
+    const ops::Field* const field = arguments.operation().find(name);
+    const bool is_key = name == ops::kKey.name;
+    if (field == nullptr && (is_key || name == ops::kPurpose.name)) continue;
+    if (is_key && arguments.operation().takes_leases && !stores_rows(how)) continue;
+    if (field == nullptr || (arguments.has(*field) && arguments.text(*field) != value))
+      return api::field_error(std::string(name), "of the statement does not fit this call");
+    arguments.set(*field, {value});
+  }
+  return Unit{};
+}
+
+/// Unless `runs`, it only checks the fields, and the result is one null.
+Result<QueryResult> call_row(const ops::Operation& row, const Value::Object& fields,
+                             const Graph& graph, const MutateOptions& how, bool runs) {
+  QueryResult result;
+  const Status done = [&]() -> Status {
+    BRAID_ASSIGN(api::CommandRequest request, api::request_of(row, fields));
+    BRAID_TRY(add_write_options(how, request.arguments));
+    BRAID_TRY(request.arguments.check_values());
+    BRAID_TRY(request.arguments.check_together());
+    ProcedureCall call(request, graph, result);
+    if (!runs) result.rows.emplace_back(1);
+    return runs ? row.run(call) : Unit{};
+  }();
+  if (!done) return base::without_span(base::spell(done.error(), spell_in_cypher));
+  return result;
+}
+
+Status yield_values(const ops::Operation& row, apoc::Routine& call, StatementOrigin origin) {
+  if (call.request().use_snapshot) {
+    BRAID_ASSIGN(origin, call.request().use_snapshot().origin());
+  }
+  // What it reads would be missing from the read set, or would not be the statement's state.
+  if (const auto& flag = call.request().has_unrecorded_read) {
+    *flag = true;
+  } else if (origin.root == nullptr || origin.merged) {
+    return Error(ErrorCode::unsupported,
+                 procedure_name(row) + " cannot be part of a write or a check")
+        .with("remedy", "call it in a query of its own");
+  }
+  BRAID_ASSIGN(const Value::Object fields, given_fields(row, call, origin));
+  BRAID_ASSIGN(const QueryResult result, call_row(row, fields, origin.graph, {}, true));
+  return emit_values(call, result.rows);
+}
+
+Result<BoundCommand> bind_row(const ops::Operation& row, apoc::Routine& call,
+                              const StatementOrigin& origin) {
+  BRAID_ASSIGN(const Value::Object fields, given_fields(row, call, origin));
+  BoundCommand out;
+  out.needs_auto_commit = row.takes_leases;
+  out.replays_rows = true;
+  out.preview = [&row, fields](const Graph& graph,
+                               const MutateOptions& how) -> Result<runtime::Rows> {
+    BRAID_ASSIGN(QueryResult result,
+                 call_row(row, fields, graph, how, json::member<bool>(fields, "dry_run")));
+    return std::move(result.rows);
+  };
+  out.commit = [&row, fields](Graph& graph, const MutateOptions& how) -> Result<StatementResult> {
+    StatementResult done;
+    BRAID_ASSIGN(done.returned, call_row(row, fields, graph, how, true));
+    if (!done.returned.rows.empty())
+      done.receipt = ops::receipt_in(*done.returned.rows.back().front().as<Value::Object>());
+    return done;
+  };
+  return out;
+}
+
+ProcedureFamily derive_procedures() {
+  ProcedureFamily all = request_family();
+  const ProcedureFamily below{branch_readers(), branch_commands()};
+  for (const ops::Operation& row : ops::all_operations()) {
+    algebra::ProcedureSignature signature{
+        procedure_name(row), {}, 0, {{"value", datum::Type::map}}};
+    const auto is_in = [&](const ProcedureFamily& family) {
+      const auto is_same = [&](const auto& other) { return other.name == signature.name; };
+      return std::ranges::any_of(family.readers, is_same) ||
+             std::ranges::any_of(family.commands, is_same);
+    };
+    if (!ops::is_offered(row, &ops::Omissions::cypher) || is_in(all) || is_in(below)) continue;
+    for (const ops::Field& field : row.fields) {
+      if (!field.is_required || field.is_local) continue;
+      const bool is_integer = field.type == ops::FieldType::kInteger;
+      signature.arguments.push_back(
+          {std::string(field.name), is_integer ? datum::Type::integer : datum::Type::string});
+    }
+    signature.required_arguments = signature.arguments.size();
+    signature.arguments.push_back({"options", datum::Type::map});
+    if (row.access.writes()) {
+      all.commands.emplace_back(std::move(signature), std::bind_front(bind_row, std::cref(row)));
+    } else {
+      all.readers.push_back(
+          define_reader(std::move(signature), std::bind_front(yield_values, std::cref(row))));
+    }
+  }
+  return all;
+}
+
+}  // namespace
+
+const ProcedureFamily& operation_family() {
+  static const ProcedureFamily kAll = derive_procedures();
+  return kAll;
+}
+
+}  // namespace braid::engine

@@ -1,0 +1,442 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "txn/history/diff_candidates.h"
+
+#include <algorithm>
+
+#include "txn/commit/committed_rows.h"
+#include "txn/commit/replay.h"
+
+namespace braid::history {
+namespace {
+
+/// An entry of a set of strings, without its text.
+constexpr std::uint64_t kIdEntryBytes = 80;
+
+Position position_of(const Revision& commit) { return commit ? commit->position : Position{}; }
+
+/// Calls `visit(record, is on the path of to)`, newest first, while it returns true. Returns the
+/// common first-parent ancestor, unless it was stopped.
+template <class Visit>
+Result<Revision> walk_to_common_ancestor(const Store& store, Revision from, Revision to,
+                                         const Visit& visit) {
+  for (bool continues = true; continues && from != to;) {
+    BRAID_TRY(store.step_commit());
+    const bool is_forward = position_of(from) < position_of(to);
+    Revision& newer = is_forward ? to : from;
+    BRAID_ASSIGN(const log::Record record, log::read_one(store.log, newer->position));
+    BRAID_ASSIGN(continues, visit(record, is_forward));
+    BRAID_ASSIGN(const CommitLinks links, links_of(record));
+    newer = links.first_parent();
+  }
+  return from;
+}
+
+/// By the tags of its sections, because cleanup may have removed the list of moved edges.
+bool changes_only_rows(const log::Record& record) {
+  return std::ranges::none_of(record.sections, [](const log::Section& section) {
+    return section.tag == state::number_of(state::SectionTag::schema) ||
+           section.tag == state::number_of(state::SectionTag::moved_edges);
+  });
+}
+
+/// Moves a cursor forward to the first row whose id is not below `id`, by steps if that is near.
+Status advance_to(table::FragmentCursor& cursor, std::string_view id) {
+  constexpr int kStepsPerSeek = 12;
+  for (int steps = 0; cursor.valid() && cursor.id() < id; ++steps) {
+    if (steps == kStepsPerSeek) return cursor.seek(id);
+    BRAID_TRY(cursor.next());
+  }
+  return Unit{};
+}
+
+/// False if each row with such a net change is also in another commit. A row that is removed and
+/// inserted again counts as updated.
+bool may_cause(const WrittenRows::Files& files, std::span<const RowChange::Kind> kinds) {
+  const auto has = [&](RowChange::Kind kind) {
+    if (kind == RowChange::Kind::kInserted) return files.counts.inserted > 0;
+    return files.counts.removed > 0 ||
+           (kind == RowChange::Kind::kUpdated && files.counts.updated > 0);
+  };
+  return kinds.empty() || !files.is_plain_change || std::ranges::any_of(kinds, has);
+}
+
+}  // namespace
+
+Status ChargedIds::insert(std::string_view id) {
+  const std::size_t before = ids_.size();
+  ids_.emplace_hint(ids_.end(), id);
+  return memory_.grow(ids_.size() == before ? 0 : kIdEntryBytes + id.size());
+}
+
+Status ChargedIds::insert_all(const table::Image& image, schema::TypeRef type) {
+  if (!type) return Unit{};
+  return image.uncached().scan(
+      type->id, [&](const table::StoredRow& stored) { return insert(stored.row.id); });
+}
+
+void IdMerge::add(std::size_t tag, std::shared_ptr<const ChargedIds> set) {
+  const auto first = set->ids().lower_bound(first_id_);
+  if (first != set->ids().end())
+    sources_.emplace(Entry(*first, tag), Source{std::move(set), first, {}});
+}
+
+Status IdMerge::add(std::size_t tag, std::shared_ptr<const table::Fragment> fragment) {
+  table::FragmentCursor cursor(fragment);
+  BRAID_TRY(cursor.seek(first_id_));
+  if (!cursor.valid()) return Unit{};
+  Entry first(cursor.id(), tag);
+  sources_.emplace(std::move(first), Source{nullptr, {}, std::move(cursor), std::move(fragment)});
+  return Unit{};
+}
+
+Status IdMerge::advance_lowest(std::string_view at_least) {
+  auto node = sources_.extract(sources_.begin());
+  Source& source = node.mapped();
+  if (std::optional<table::FragmentCursor>& cursor = source.in_fragment) {
+    BRAID_TRY(cursor->next());
+    BRAID_TRY(advance_to(*cursor, at_least));
+    if (!cursor->valid()) return Unit{};
+    node.key().first = cursor->id();
+  } else {
+    const std::set<std::string>& ids = source.set->ids();
+    if (++source.in_set != ids.end() && *source.in_set < at_least)
+      source.in_set = ids.lower_bound(std::string(at_least));
+    if (source.in_set == ids.end()) return Unit{};
+    node.key().first = *source.in_set;
+  }
+  sources_.insert(sources_.begin(), std::move(node));
+  return Unit{};
+}
+
+Result<std::optional<IdMerge::Entry>> IdMerge::next() {
+  if (sources_.empty()) return std::optional<Entry>();
+  Entry lowest = sources_.begin()->first;
+  while (!sources_.empty() && sources_.begin()->first == lowest) BRAID_TRY(advance_lowest());
+  return std::optional(std::move(lowest));
+}
+
+Status IdMerge::skip_to(std::string_view id) {
+  while (!sources_.empty() && sources_.begin()->first.first < id) BRAID_TRY(advance_lowest(id));
+  return Unit{};
+}
+
+Result<std::vector<std::string>> IdMerge::sample(std::uint64_t step) const {
+  std::vector<std::string> ids;
+  for (const auto& [entry, source] : sources_) {
+    if (source.set != nullptr) {
+      std::uint64_t count = 0;
+      for (const std::string& id : source.set->ids()) {
+        if (++count % step == 0) ids.push_back(id);
+      }
+      continue;
+    }
+    for (std::uint64_t row = step - 1; row < source.fragment->rows(); row += step) {
+      BRAID_ASSIGN(const auto place, source.fragment->place_of(static_cast<std::uint32_t>(row)));
+      BRAID_ASSIGN(ids.emplace_back(), source.fragment->id_at(place));
+    }
+  }
+  std::ranges::sort(ids);
+  return ids;
+}
+
+Result<std::optional<std::string>> IdMerge::next_shared(const Store& store,
+                                                        std::span<const std::size_t> groups,
+                                                        std::vector<std::size_t>& tags) {
+  tags.clear();
+  while (!sources_.empty()) {
+    BRAID_TRY(store.step_row());
+    const Entry& lowest = sources_.begin()->first;
+    const auto other = std::ranges::find_if(sources_, [&](const auto& source) {
+      return groups[source.first.second] != groups[lowest.second];
+    });
+    if (other == sources_.end()) break;
+    if (other->first.first != lowest.first) {
+      BRAID_TRY(advance_lowest(other->first.first));
+      continue;
+    }
+    std::string id = lowest.first;
+    while (!sources_.empty() && sources_.begin()->first.first == id) {
+      tags.push_back(sources_.begin()->first.second);
+      BRAID_TRY(advance_lowest());
+    }
+    return std::optional(std::move(id));
+  }
+  return std::optional<std::string>();
+}
+
+Result<WrittenRows> WrittenRows::between(const Store& store, const manifest::Root& root,
+                                         const CommitView& from, const CommitView& to,
+                                         std::uint64_t id_bytes_max) {
+  WrittenRows rows(store, from, to);
+  BRAID_TRY(rows.add_commits(root, id_bytes_max, false));
+  return rows;
+}
+
+Result<WrittenRows> WrittenRows::for_diff(const Store& store, const manifest::Root& root,
+                                          const CommitView& from, const CommitView& to) {
+  WrittenRows rows(store, from, to);
+  BRAID_TRY(
+      rows.add_commits(root, store.budget ? store.budget->bytes_max() / 4 : UINT64_MAX, true));
+  return rows;
+}
+
+// Under one schema, a merge changes only rows in which its sides differ, though in another way.
+Result<WrittenRows> WrittenRows::for_preview(const Store& store, const manifest::Root& root,
+                                             const CommitView& from, const CommitView& to) {
+  if (from.branch.catalog != to.branch.catalog || &from.image.schema() != &to.image.schema()) {
+    WrittenRows all(store, from, to);
+    for (const schema::TypeRef type : schema::types_of(to.image.schema()))
+      all.unknown_.insert(type->id);
+    return all;
+  }
+  BRAID_ASSIGN(WrittenRows rows, for_diff(store, root, from, to));
+  for (auto& entry : rows.written_) {
+    for (Files& files : entry.second.in_files) files.is_plain_change = false;
+  }
+  return rows;
+}
+
+Status WrittenRows::add_commits(const manifest::Root& root, std::uint64_t id_bytes_max,
+                                bool may_scan) {
+  const auto add = [&](const log::Record& record, bool is_forward) -> Result<bool> {
+    BRAID_TRY(add_commit(root, record, is_forward));
+    if (may_scan) BRAID_TRY(forget_large_parts());
+    if (id_bytes_ > id_bytes_max) {
+      for (const auto& entry : std::exchange(written_, {})) unknown_.insert(entry.first);
+      id_bytes_ = 0;
+    }
+    return true;
+  };
+  BRAID_ASSIGN(const Revision common,
+               walk_to_common_ancestor(*store_, from_->branch.head, to_->branch.head, add));
+  if (common) common_ = &from_->version().as_of(common->position).catalog->schema();
+  return Unit{};
+}
+
+Result<bool> WrittenRows::is_large_part(TableId table, std::uint64_t ids) const {
+  constexpr std::uint64_t kIdsMin = 16'384;
+  constexpr std::uint64_t kScannedRowsPerId = 32;
+  if (ids < kIdsMin) return false;
+  BRAID_ASSIGN(const std::uint64_t rows, rows_in_fragments(to_->image, table));
+  return rows <= ids * kScannedRowsPerId;
+}
+
+Status WrittenRows::forget_large_parts() {
+  for (auto& [table, rows] : written_) {
+    if (rows.in_records == nullptr || table::type_of(to_->image.schema(), table) == nullptr)
+      continue;
+    BRAID_ASSIGN(const bool is_large, is_large_part(table, rows.in_records->ids().size()));
+    if (!is_large) continue;
+    id_bytes_ -= rows.in_records->bytes();
+    rows = {};
+    unknown_.insert(table);
+  }
+  return Unit{};
+}
+
+Result<bool> WrittenRows::prefers_scan(schema::TypeRef from, schema::TypeRef to) const {
+  if (needs_scan(from, to)) return true;
+  if (!to.is_edge) return false;
+  // add_edges_of_hidden_nodes() looks up each written node.
+  const schema::Schema& schema = to_->image.schema();
+  std::uint64_t lookups = 0;
+  for (const TableId nodes : {schema.from_type(*to.edge()).id, schema.to_type(*to.edge()).id})
+    lookups += to_->image.may_hide(nodes) ? extent(nodes).rows : 0;
+  return is_large_part(to->id, lookups);
+}
+
+Result<bool> WrittenRows::exceed(const Store& store, const CommitView& from, const CommitView& to,
+                                 std::uint64_t rows_max, std::uint64_t file_bytes_max) {
+  std::uint64_t rows = 0;
+  std::uint64_t file_bytes = 0;
+  const auto is_within = [&] { return rows <= rows_max && file_bytes <= file_bytes_max; };
+  const auto add = [&](const log::Record& record, bool) -> Result<bool> {
+    BRAID_ASSIGN(const commit::CommitRecord commit, commit::decode_commit(record, store.graph));
+    if (!commit.meta) return commit::does_not_follow(record.position, "parent");
+    for (const manifest::TableCounts& counts : commit.meta->tables)
+      rows += counts.inserted + counts.updated + counts.removed;
+    for (const table::Pin& pin : commit.pins) file_bytes += pin.size_bytes;
+    return is_within();
+  };
+  BRAID_TRY(walk_to_common_ancestor(store, from.branch.head, to.branch.head, add));
+  return !is_within();
+}
+
+WrittenRows::Extent WrittenRows::extent(TableId table) const {
+  const auto found = extents_.find(table);
+  return found == extents_.end() ? Extent{} : found->second;
+}
+
+const WrittenRows::Written* WrittenRows::written(TableId table) const {
+  const auto found = written_.find(table);
+  return found == written_.end() || unknown_.contains(table) ? nullptr : &found->second;
+}
+
+Status WrittenRows::add_commit(const manifest::Root& root, const log::Record& record,
+                               bool is_forward) {
+  BRAID_ASSIGN(const commit::CommitRecord commit, commit::decode_commit(record, store_->graph));
+  if (!commit.meta) return commit::does_not_follow(record.position, "parent");
+  const bool is_reduced = commit::is_reduced(record, state::SectionTag::changes);
+  // A schema change may alter the hash of a table without writing its rows.
+  bool is_needed = commit.meta->catalog == record.position;
+  for (const manifest::TableCounts& counts : commit.meta->tables) {
+    Extent& sum = extents_[counts.table];
+    sum.rows += counts.inserted + counts.updated + counts.removed;
+    sum.removed += is_forward ? counts.removed : counts.inserted;
+    if (is_reduced) unknown_.insert(counts.table);
+    is_needed = is_needed || !unknown_.contains(counts.table);
+  }
+  if (!is_needed) return Unit{};
+  if (is_reduced || std::ranges::any_of(record.sections, &log::Section::replaced))
+    hash_change_.reset();
+  if (is_reduced) return Unit{};
+  BRAID_ASSIGN(const table::ChangeSet changes,
+               commit::inline_rows_of(record, root.catalogs->schema_at(commit.meta->catalog)));
+  for (const table::TableChanges& table : changes.tables) {
+    if (unknown_.contains(table.table)) continue;
+    std::shared_ptr<ChargedIds>& ids = written_[table.table].in_records;
+    if (ids == nullptr) ids = std::make_shared<ChargedIds>(*store_);
+    id_bytes_ -= ids->bytes();
+    for (const table::RowChange& change : table.rows) BRAID_TRY(ids->insert(change.row.id));
+    id_bytes_ += ids->bytes();
+  }
+  add_files(root, commit, is_forward && changes_only_rows(record));
+  if (!hash_change_) return Unit{};
+  for (const table::HashPart& part : changes.hash_parts) {
+    if (is_forward) {
+      hash_change_->add({part.table, part.property}, part.delta);
+    } else {
+      hash_change_->remove({part.table, part.property}, part.delta);
+    }
+  }
+  return Unit{};
+}
+
+void WrittenRows::add_files(const manifest::Root& root, const commit::CommitRecord& commit,
+                            bool is_plain_change) {
+  if (commit.pins.empty()) return;
+  for (const manifest::TableCounts& counts : commit.meta->tables) {
+    Files files{{}, root.catalogs->at(commit.meta->catalog)->schema(), counts, is_plain_change};
+    for (const table::Pin& pin : commit.pins) {
+      if (pin.table != counts.table) continue;
+      if (!root.layers->names(pin.object)) unknown_.insert(pin.table);
+      files.pins.push_back(pin);
+    }
+    if (!unknown_.contains(counts.table))
+      written_[counts.table].in_files.push_back(std::move(files));
+  }
+}
+
+bool WrittenRows::needs_scan(schema::TypeRef from, schema::TypeRef to) const {
+  if (unknown_.contains(to->id) || (from && unknown_.contains(from->id))) return true;
+  if (common_ == nullptr) return false;
+  if (to_->image.may_hide(to->id) || (from && from_->image.may_hide(from->id))) {
+    // Under another schema, the same rules may select other rows.
+    if (from_->branch.catalog != to_->branch.catalog) return true;
+    if (to.is_edge && !unknown_.empty()) return true;
+  }
+  return has_replaced_values(from, to);
+}
+
+bool WrittenRows::has_replaced_values(schema::TypeRef from, schema::TypeRef to) const {
+  if (common_ == nullptr) return false;
+  const schema::RecordType* const common = table::type_of(*common_, to->id);
+  if (!from || from->id != to->id) {
+    return common != nullptr || (from && table::type_of(*common_, from->id) != nullptr);
+  }
+  if (common == nullptr) return false;
+  const schema::Pairing pairing = schema::pair_properties(*from.record, *to.record);
+  for (std::size_t i = 0; i < pairing.size(); ++i) {
+    const PropertyId later = to->properties[i].id;
+    const PropertyId earlier = pairing[i] ? from->properties[*pairing[i]].id : PropertyId{};
+    if (earlier != later &&
+        (common->property(earlier) != nullptr || common->property(later) != nullptr))
+      return true;
+  }
+  return false;
+}
+
+Status WrittenRows::add_candidates(schema::TypeRef from, schema::TypeRef to, std::size_t tag,
+                                   IdMerge& ids, std::span<const RowChange::Kind> kinds) const {
+  if (needs_scan(from, to)) {
+    if (from) BRAID_TRY(add_stored_ids(*store_, from_->image, from->id, tag, ids));
+    return add_stored_ids(*store_, to_->image, to->id, tag, ids);
+  }
+  // Under row rules, an update can also hide or reveal a row.
+  if (store_->rows != nullptr || (from && from->id != to->id)) kinds = {};
+  BRAID_TRY(add_written(to->id, tag, ids, kinds));
+  if (from && from->id != to->id) BRAID_TRY(add_written(from->id, tag, ids));
+  if (!to.is_edge || common_ == nullptr || !to_->image.may_hide(to->id)) return Unit{};
+  auto edges = std::make_shared<ChargedIds>(*store_);
+  BRAID_TRY(add_edges_of_hidden_nodes(*to.edge(), *edges));
+  ids.add(tag, std::move(edges));
+  return Unit{};
+}
+
+Status WrittenRows::add_written(TableId table, std::size_t tag, IdMerge& ids,
+                                std::span<const RowChange::Kind> kinds) const {
+  const auto found = written_.find(table);
+  if (found == written_.end()) return Unit{};
+  if (found->second.in_records != nullptr) ids.add(tag, found->second.in_records);
+  for (const Files& files : found->second.in_files) {
+    if (!may_cause(files, kinds)) continue;
+    for (const table::Pin& pin : files.pins) {
+      if (pin.summary.last_id < ids.first_id()) continue;
+      BRAID_TRY(store_->step_commit());
+      BRAID_ASSIGN(auto fragment, commit::open_pinned(pin, files.schema, store_->fragments));
+      BRAID_TRY(ids.add(tag, std::move(fragment)));
+    }
+  }
+  return Unit{};
+}
+
+Result<std::uint64_t> rows_in_fragments(const table::Image& image, TableId table) {
+  BRAID_ASSIGN(const auto fragments, image.fragments(table));
+  std::uint64_t rows = 0;
+  for (const table::PinnedFragment& pinned : fragments) rows += pinned.pin->summary.rows;
+  return rows;
+}
+
+Status add_stored_ids(const Store& store, const table::Image& image, TableId table, std::size_t tag,
+                      IdMerge& ids) {
+  auto unflushed = std::make_shared<ChargedIds>(store);
+  BRAID_TRY(image.uncached().delta_rows(
+      table, [&](std::string_view id, Position, const table::RowPlace* place) {
+        return place == nullptr || id < ids.first_id() ? Status(Unit{}) : unflushed->insert(id);
+      }));
+  ids.add(tag, std::move(unflushed));
+  BRAID_ASSIGN(const auto fragments, image.fragments(table));
+  for (const table::PinnedFragment& pinned : fragments) {
+    BRAID_ASSIGN(auto fragment, image.open(pinned));
+    BRAID_TRY(ids.add(tag, std::move(fragment)));
+  }
+  return Unit{};
+}
+
+Status WrittenRows::add_edges_of_hidden_nodes(const schema::EdgeType& type,
+                                              ChargedIds& edges) const {
+  const schema::Schema& schema = to_->image.schema();
+  const auto add = [&](const table::AdjacentEdge& edge) { return edges.insert(edge.id); };
+  for (const auto& [nodes, direction] :
+       {std::pair(schema.from_type(type).id, state::Direction::kOut),
+        std::pair(schema.to_type(type).id, state::Direction::kIn)}) {
+    if (!to_->image.may_hide(nodes)) continue;
+    IdMerge written;
+    BRAID_TRY(add_written(nodes, 0, written));
+    for (;;) {
+      BRAID_TRY(store_->step_row());
+      BRAID_ASSIGN(const auto entry, written.next());
+      if (!entry) break;
+      const std::string& node = entry->first;
+      BRAID_ASSIGN(const auto earlier, from_->image.whole().find(nodes, node));
+      if (!earlier) continue;  // the edges of a new node were written too
+      BRAID_ASSIGN(const bool was_visible, from_->image.is_visible(nodes, node, *earlier));
+      BRAID_ASSIGN(const bool is_hidden, to_->image.hides(nodes, node));
+      if (was_visible == is_hidden)
+        BRAID_TRY(to_->image.whole().edges(type.id, node, direction, add));
+    }
+  }
+  return Unit{};
+}
+
+}  // namespace braid::history

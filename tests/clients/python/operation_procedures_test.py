@@ -1,0 +1,155 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The Cypher procedures that are derived from the table of operations."""
+
+import concurrent.futures
+import json
+import subprocess
+import unittest
+
+import braid
+from python_case import BRAID, SCHEMA, TIMEOUT, FolderCase, LocalCase, Served, names
+
+AGE = "MATCH (p:Person {name: 'Ada'}) RETURN p.age"
+SET_AGE = "MATCH (p:Person {name: 'Ada'}) SET p.age = $age"
+
+
+def values(graph, text, /, **parameters):
+    return graph.execute(f"CALL braid.{text}", parameters).column()
+
+
+class CallTest(LocalCase):
+    def draft(self):
+        self.graph.create_branch("draft")
+        self.graph.on("draft").mutate(SET_AGE, {"age": 1})
+        return self.graph.on("draft")
+
+    def test_the_branch_of_the_statement_is_the_default(self):
+        draft = self.draft()
+        values(draft, "tag.create('now')")
+        values(draft, "tag.create('before', {at: 'HEAD~1'})")
+        values(self.graph, "cherryPick('now')")
+        values(draft, "revert('HEAD')")
+        self.assertEqual([graph.query(AGE).column() for graph in (
+            self.graph.at("now"), self.graph.at("before"), self.graph, draft)],
+            [[1], [36], [1], [36]])
+        self.assertEqual([row["tag"] for row in values(draft, "tag.list()")], ["before", "now"])
+
+    def test_a_past_version_is_read_or_refused(self):
+        values(self.graph, "tag.create('old')")
+        values(self.graph, "schema.apply($text)", text=SCHEMA + "node Town { name: String }")
+        past = self.graph.at("old")
+        self.assertIn("Town", str(values(self.graph, "schema.show()")))
+        self.assertNotIn("Town", str(values(past, "schema.show()")))
+        for text in ("kv.scan()", "branch.conflicts()"):
+            self.fails(braid.UnsupportedError, values, past, text)
+
+    def test_conflicts_are_resolved_one_by_one(self):
+        self.draft()
+        self.graph.mutate(SET_AGE, {"age": 2})
+        merge = "branch.merge('draft', {strategy: 'manual'}) YIELD outcome"
+        self.assertEqual(values(self.graph, merge), ["conflicts"])
+        [conflict] = values(self.graph, "branch.conflicts()")[0]["conflicts"]
+        with self.assertWarnsRegex(braid.QueryWarning, "merge draft again"):
+            [done] = values(self.graph, "branch.resolve($id, {value: 3})", id=conflict["conflict"])
+        self.assertEqual(done["unresolved"], 0)
+        with self.graph.transaction() as transaction:
+            values(transaction, "branch.merge('draft')")
+        self.assertEqual(self.graph.query(AGE).column(), [3])
+
+    def test_a_retry_writes_once_and_conditions_hold(self):
+        text = "CALL braid.work.submit({queue: 'q', payload: $p}) YIELD value RETURN value.id"
+        first, second = (self.graph.mutate(text, {"p": "a"}, key="k") for _ in range(2))
+        self.assertEqual((first.replayed, second.replayed), (False, True))
+        ids = [row["id"] for row in values(self.graph, "work.list()")]
+        self.assertEqual([first.rows.column(), second.rows.column()], [ids, ids])
+        self.fails(braid.IdempotencyConflictError, self.graph.mutate, text, {"p": "b"}, key="k")
+        self.fails(braid.ConflictError, self.graph.mutate, "CALL braid.revert('HEAD')",
+                   if_version=1)
+        self.fails(braid.InvalidError, self.graph.mutate, "CALL braid.tag.create('v')",
+                   if_version=1)
+
+    def test_two_workers_finish_each_item_once(self):
+        for name in "CDEFGH":
+            values(self.graph, "work.submit({queue: 'q', payload: $name})", name=name)
+
+        def work(_):
+            for _ in range(3):
+                [item] = values(self.graph, "work.claim(9, {queue: 'q'})")
+                values(self.graph, "work.finish($id, $epoch, {query: $query, params: {n: $n}})",
+                       id=item["id"], epoch=item["epoch"], n=item["payload"],
+                       query="CREATE (:Person {name: $n})")
+
+        with concurrent.futures.ThreadPoolExecutor(2) as pool:
+            list(pool.map(work, range(2)))
+        self.assertEqual(names(self.graph), ["Ada", "Bob", *"CDEFGH"])
+
+    def test_a_transaction_writes_at_its_commit(self):
+        with self.assertRaises(KeyError), self.graph.transaction() as transaction:
+            values(transaction, "tag.create('dropped')")
+            raise KeyError
+        with self.graph.transaction() as transaction:
+            self.assertEqual(values(transaction, "tag.create('kept')"), [None])
+            self.assertEqual(values(self.graph, "tag.list()"), [])
+        with self.graph.transaction() as transaction:
+            self.assertEqual([row["tag"] for row in values(transaction, "tag.list()")], ["kept"])
+
+    def test_a_transaction_counts_its_snapshot(self):
+        count = "count() YIELD value WHERE value.type = 'Person' RETURN value.count"
+        with self.graph.transaction() as transaction:
+            self.assertEqual(values(transaction, count), [2])
+            self.graph.mutate("CREATE (:Person {name: 'Cy'})")
+            self.assertEqual([values(transaction, count), values(self.graph, count)], [[2], [3]])
+
+    def test_what_a_transaction_cannot_isolate_is_refused(self):
+        values(self.graph, "kv.put('k', '1')")
+        read, write = "CALL braid.kv.get('k') YIELD value", "CREATE (:Person {name: 'Cy'})"
+        for texts in ([read, write], [write, read], [f"{read} {write}"],
+                      [read, "CALL braid.kv.put('k', '2')"], ["CALL braid.work.claim(1)"]):
+            with self.subTest(texts), self.assertRaises(braid.UnsupportedError), \
+                    self.graph.transaction() as transaction:
+                for text in texts:
+                    transaction.execute(text)
+        self.fails(braid.UnsupportedError, self.graph.mutate, f"{read} {write}")
+        self.assertEqual((names(self.graph), values(self.graph, "kv.get('k')")[0]["value"]),
+                         (["Ada", "Bob"], "1"))
+
+    def test_errors_name_the_arguments_and_options(self):
+        for text, expected in {
+            "tag.create(null)": "name", "tag.create('')": "`name`: must not be empty",
+            "tag.create('v', {as: 'root'})": '"as" is unknown',
+            "tag.create('v', {name: 'w'})": "is an argument",
+            "branch.join('main', {dryRun: true})": "dry_run",
+            "branch.resolve('c')": "one of `ours`, `theirs` and `value`",
+        }.items():
+            self.assertIn(expected, str(self.fails(braid.InvalidError, values, self.graph, text)))
+        self.fails(braid.InvalidError, self.graph.query, "CALL braid.tag.create('v')")
+
+    def test_mcp_cannot_unprotect_through_the_program_that_has_the_graph(self):
+        values(self.graph, "branch.protect('main')")
+        call = {"jsonrpc": "2.0", "id": 1, "method": "tools/call", "params": {
+            "name": "mutate", "arguments": {"query": "CALL braid.branch.unprotect('main')"}}}
+        answer = subprocess.check_output([BRAID, "mcp", self.path], input=json.dumps(call) + "\n",
+                                         text=True, timeout=TIMEOUT)
+        self.assertIn("not available through MCP", answer)
+        self.assertEqual(values(self.graph, "branch.protections()"), ["main"])
+
+
+class SchemalessTest(FolderCase):
+    def test_joined_rows_merge_into_one(self):
+        graph = self.enterContext(braid.connect())
+        graph.mutate("CREATE CONSTRAINT FOR (t:Town) REQUIRE t.name IS UNIQUE")
+        graph.create_branch("draft")
+        graph.mutate("CREATE (:Town {name: 'Ely', size: 1})")
+        graph.on("draft").mutate("CREATE (:Town {name: 'Ely', river: 'Ouse'})")
+        values(graph, "branch.join('draft')")
+        values(graph, "branch.merge('draft')")
+        self.assertEqual(graph.query("MATCH (t:Town) RETURN [t.size, t.river]").column(),
+                         [[1, "Ouse"]])
+
+
+class ServedCallTest(Served, CallTest):
+    pass
+
+
+if __name__ == "__main__":
+    unittest.main()
