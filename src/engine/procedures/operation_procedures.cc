@@ -9,6 +9,7 @@
 
 #include "base/env/memory_file_system.h"
 #include "base/util/error_reason.h"
+#include "base/value/value_text.h"
 #include "engine/api/command_request.h"
 #include "engine/api/fields.h"
 #include "engine/core/handles.h"
@@ -95,24 +96,29 @@ class ProcedureCall final : public ops::Call {
 };
 
 /// Makes the statement's branch and commit the defaults.
-Status add_origin(const ops::Operation& row, const StatementOrigin& origin, Value::Object& fields) {
+Status add_origin(const ops::Operation& row, StatementOrigin origin, Value::Object& fields) {
   const auto has = [&](std::string_view name) { return json::find(fields, name) != nullptr; };
+  if (has("branch")) origin.branch = json::member<std::string>(fields, "branch");
   for (const std::string_view name : kRevisionFields) {
     const auto given = json::member<std::string>(fields, name);
     if (!given.starts_with("HEAD")) continue;
     BRAID_ASSIGN(std::string revision, revision_argument(apoc::text_value(given), name, origin));
     json::set(fields, name, std::move(revision));
   }
-  if (has("at") || has("branch") || has("into")) return Unit{};
+  if (has("branch") || has("into")) return Unit{};
   const Action action = row.access.actions.front();
-  // In a domain, the branch is that of a mutation, and otherwise a filter.
+  // In a domain, the branch is that of a mutation or merge, and otherwise a filter.
   const bool has_branch = row.find("branch") != nullptr &&
-                          (action != Action::kDomainChange || row.find("query") != nullptr);
-  if (!origin.branch.empty() && has_branch && !(origin.head && row.find("at") != nullptr)) {
-    json::set(fields, "branch", origin.branch);
-  } else if (row.find("at") != nullptr && !has("from")) {
-    json::set(fields, "at", origin.head ? origin.head->id.to_string() : origin.branch);
-  } else if (origin.branch.empty() && (has_branch || action == Action::kDomainRead)) {
+                          (action != Action::kDomainChange || has("query") || has("merge"));
+  const bool is_past = origin.branch.empty();
+  if (has_branch && !is_past) json::set(fields, "branch", origin.branch);
+  if (!has_branch && row.find("into") != nullptr &&
+      json::member<std::string>(fields, "source") != origin.branch)
+    json::set(fields, "into", origin.branch);
+  if (row.find("at") != nullptr) {
+    if (!has("at") && !has("from") && (origin.head || !has_branch))
+      json::set(fields, "at", origin.head ? origin.head->id.to_string() : origin.branch);
+  } else if (is_past && (has_branch || action == Action::kDomainRead)) {
     return Error(ErrorCode::unsupported, "this procedure cannot read a past version")
         .with("remedy", "call it on a branch");
   }
@@ -139,22 +145,24 @@ Result<Value::Object> given_fields(const ops::Operation& row, apoc::Routine& cal
   for (std::size_t i = 0; map != nullptr && i < map->names.size(); ++i) {
     if (json::find(fields, map->names[i]) != nullptr)
       return api::field_error(map->names[i], "is an argument, not an option");
-    json::set(fields, map->names[i], map->values[i]);
+    const auto* const time = map->values[i].as<DateTime>();
+    const bool is_text = time != nullptr && row.named(map->names[i]).type == ops::FieldType::kText;
+    json::set(fields, map->names[i], is_text ? Value(columnar::to_text(*time)) : map->values[i]);
   }
   BRAID_TRY(api::check_fields(declared, fields));
   BRAID_TRY(add_origin(row, origin, fields));
   return fields;
 }
 
-/// A condition that the operation cannot check is an error.
+/// A key or condition that the operation cannot check is an error.
 Status add_write_options(const MutateOptions& how, ops::Arguments& arguments) {
   arguments.set(ops::kActor, {how.actor});
   arguments.cancellation = how.cancellation;
   for (const auto& [name, value] : ops::fields_of(how)) {
     const ops::Field* const field = arguments.operation().find(name);
-    const bool is_key = name == ops::kKey.name;
-    if (field == nullptr && (is_key || name == ops::kPurpose.name)) continue;
-    if (is_key && arguments.operation().takes_leases && !stores_rows(how)) continue;
+    const bool is_generated = name == ops::kKey.name && is_generated_key(value);
+    if (field == nullptr && (is_generated || name == ops::kPurpose.name)) continue;
+    if (is_generated && arguments.operation().takes_leases) continue;
     if (field == nullptr || (arguments.has(*field) && arguments.text(*field) != value))
       return api::field_error(std::string(name), "of the statement does not fit this call");
     arguments.set(*field, {value});
@@ -175,8 +183,11 @@ Result<QueryResult> call_row(const ops::Operation& row, const Value::Object& fie
     if (!runs) result.rows.emplace_back(1);
     return runs ? row.run(call) : Unit{};
   }();
-  if (!done) return base::without_span(base::spell(done.error(), spell_in_cypher));
-  return result;
+  if (done) return result;
+  constexpr std::size_t kDetailBytesMax = 16'384;
+  const Error error = base::without_span(base::spell(done.error(), spell_in_cypher));
+  if (result.rows.empty() || error.kind() == ErrorKind::kDenied) return error;
+  return error.with("result", json::to_text(result.rows[0][0]).substr(0, kDetailBytesMax));
 }
 
 Status yield_values(const ops::Operation& row, apoc::Routine& call, StatementOrigin origin) {

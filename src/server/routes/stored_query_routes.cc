@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "engine/api/query_routes.h"
+#include "engine/operations/table.h"
 #include "formats/json/json.h"
 #include "server/routes/routes.h"
 
@@ -113,15 +114,15 @@ void add_stored_query_routes(Routes& routes) {
                    .request = {branch()},
                    .response = {required(list(object("queries", entry)))},
                    .handle = handle_queries});
+  ops::Access access = ops::row_named("mutate")->access;
+  access.actions.insert(access.actions.begin(), kInvokeQuery);
   added.push_back(
       {.name = "queries_invoke",
        .method = "POST",
        .path = "/graphs/{graph}/queries/{name}",
        .summary = "Run a stored query",
-       .actions = {kInvokeQuery, kRead, kChange, kDomainRead, kSchemaApply, kBranchCreate,
-                   kBranchDelete, kBranchMerge, kBranchReview},
-       .commit_owners = {"mutate", "apply_schema", "create_branch", "delete_branch", "merge",
-                         "review"},
+       .actions = access.actions,
+       .commit_owners = access.commit_owners,
        .body = Route::Body::kJson,
        .request = join({api::parameters_field(), api::all_field(),
                         flag("expect_mutation", "Fail unless the query is, or is not, a mutation")},

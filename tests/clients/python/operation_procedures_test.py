@@ -34,6 +34,21 @@ class CallTest(LocalCase):
             [[1], [36], [1], [36]])
         self.assertEqual([row["tag"] for row in values(draft, "tag.list()")], ["before", "now"])
 
+    def test_the_target_and_head_follow_the_branch_and_domains_ignore_it(self):
+        draft = self.draft()
+        values(draft, "branch.create('leaf')")
+        leaf = draft.on("leaf")
+        leaf.mutate(SET_AGE, {"age": 2})
+        values(draft, "branch.discard('leaf', {node: ['Person', 'Ada']})")
+        self.assertEqual(leaf.query(AGE).column(), [1])
+        values(self.graph, "revert('HEAD', {branch: 'leaf'})")
+        self.assertEqual(leaf.query(AGE).column(), [2])
+        values(leaf, "series.append('s', {value: 1, time: datetime('2026-01-01T00:00Z')})")
+        values(leaf, "kv.put('k', '1', {query: $query, params: {age: 3}})", query=SET_AGE)
+        self.assertEqual([graph.query(AGE).column() for graph in (leaf, self.graph)], [[3], [36]])
+        error = self.fails(braid.MergeConflictsError, values, self.graph, "cherryPick('leaf')")
+        self.assertEqual(json.loads(error.details["result"])["conflicts"][0]["theirs"], 3)
+
     def test_a_past_version_is_read_or_refused(self):
         values(self.graph, "tag.create('old')")
         values(self.graph, "schema.apply($text)", text=SCHEMA + "node Town { name: String }")
@@ -48,6 +63,7 @@ class CallTest(LocalCase):
         self.graph.mutate(SET_AGE, {"age": 2})
         merge = "branch.merge('draft', {strategy: 'manual'}) YIELD outcome"
         self.assertEqual(values(self.graph, merge), ["conflicts"])
+        self.fails(braid.InvalidError, self.graph.mutate, "CALL braid.branch.abort()", key="k")
         [conflict] = values(self.graph, "branch.conflicts()")[0]["conflicts"]
         with self.assertWarnsRegex(braid.QueryWarning, "merge draft again"):
             [done] = values(self.graph, "branch.resolve($id, {value: 3})", id=conflict["conflict"])

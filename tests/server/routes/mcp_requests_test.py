@@ -111,7 +111,9 @@ class Requests(ServerCase):
             self.tool("mutate", query=f"CALL braid.{call}", fails="denied")
         self.braid("request comment 1 Why? --as reviewer")
         self.tool("mutate", query="CALL braid.request.deleteComment(1, 1)", fails="denied")
-        self.tool("mutate", query="CALL braid.tag.create('seen')")
+        self.options = ["--queries", self.write_file("mark.cypher", "CALL braid.tag.create('v')")]
+        self.tool("mark")
+        self.assertEqual([row["tag"] for row in self.json("tag list")["rows"]], ["v"])
 
     def test_a_read_only_session_writes_nothing(self) -> None:
         comment = "CALL braid.request.comment(1, 'x')"
