@@ -188,6 +188,10 @@ def load(send: Send, schema: Callable[[], str], data: Any, infer: bool | None,
             raise errors.InvalidError("the dictionary has no inputs")
         try:
             body = _run_planned(send, fields, inputs, target, infer)
+        except errors.KeyConflictError as error:
+            if fields.get("mode") == "append":
+                error.details.setdefault("remedy", 'mode="merge" updates existing rows')
+            raise
         except errors.IdempotencyConflictError:
             if infer or not all(part.body_name and (part.kind is not Kind.FILE
                                                     or part.data.is_file()) for part in parts):

@@ -42,7 +42,7 @@ _METHODS = {
     "branch protect": "protect", "branch unprotect": "unprotect",
     "branch protections": "protections", "request open": "open_request", "request list": "requests",
     "request show": "request", "request check": "check", "request approve": "approve",
-    "revert": "revert"}
+    "request update": "update", "revert": "revert"}
 _METHOD_FIELDS = {
     "rejects": _Field("skip_bad_rows", True), "idempotency_key": _Field("key"),
     "output": _Field("path"), "schemaless": _Field("schemaless", True),

@@ -3,7 +3,7 @@
 // A literal with the suffix _refs writes a reference in angle brackets:
 //
 //   <memory>   <mode merge>       a field, or one with its value
-//   <= merge>                     another value of the field before
+//   <= merge>   <=|route>         another value of the field before; words that may be replaced
 //   <serve.policy>                a field of a program, which no call has
 //   <@load <rejects FILE>>        an operation, with any fields and the quotes around it
 //   <@branch abort|abort it>      with the words that stand for it by default

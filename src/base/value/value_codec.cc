@@ -174,7 +174,7 @@ double decode_f64(base::ByteReader& reader) {
 
 bool decode_bool(base::ByteReader& reader) {
   const std::uint8_t byte = reader.u8();
-  if (byte > 1) reader.fail();
+  if (byte > 1) reader.fail();  // V2
   return byte == 1;
 }
 

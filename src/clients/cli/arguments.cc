@@ -185,6 +185,7 @@ std::string parser_message(const CLI::App& program, const CLI::Error& error) {
     return fmt::format("too many arguments: {}", fmt::join(extra, " "));
   }
   if (!is(CLI::ExitCodes::RequiredError) || !message.starts_with("--")) return message;
+  if (extra.front().find(' ') != std::string::npos) extra.front() = "'" + extra.front() + "'";
   return fmt::format("{}; did you mean {} {}?", message, message.substr(0, message.find(' ')),
                      extra.front());
 }

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "engine/operations/words.h"
 #include "formats/json/json.h"
@@ -14,7 +15,8 @@ namespace {
 
 Status check_one_value(const Field& field, const std::string& value) {
   if (!field.choices.empty() && std::ranges::count(field.choices, value) == 0)
-    return invalid_field(field.reference(), fmt::format("\"{}\" is not one of its values", value));
+    return invalid_field(field.reference(), fmt::format("\"{}\" is not one of its values: {}",
+                                                        value, fmt::join(field.choices, ", ")));
   const std::string problem = field.check == nullptr ? "" : field.check(value);
   if (problem.empty()) return Unit{};
   return invalid_field(field.reference(), problem);

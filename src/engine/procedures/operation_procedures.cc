@@ -160,7 +160,7 @@ Status add_write_options(const MutateOptions& how, ops::Arguments& arguments) {
   arguments.cancellation = how.cancellation;
   for (const auto& [name, value] : ops::fields_of(how)) {
     const ops::Field* const field = arguments.operation().find(name);
-    const bool is_generated = name == ops::kKey.name && is_generated_key(value);
+    const bool is_generated = name == ops::kKey.name && !stores_rows(how);
     if (field == nullptr && (is_generated || name == ops::kPurpose.name)) continue;
     if (is_generated && arguments.operation().takes_leases) continue;
     if (field == nullptr || (arguments.has(*field) && arguments.text(*field) != value))

@@ -88,7 +88,10 @@ Refused read_whole_float(std::string_view number, T& out) {
     return Refusal{.message = "found " + std::string(number),
                    .remedy = "write a missing value as null"};
   }
-  if (!is_whole(number)) return Refusal{.message = "found a number with a fraction"};
+  if (!is_whole(number))
+    return Refusal{
+        .message = "found a number with a fraction",
+        .remedy = "round it, or load it into a new F64 property (\"<@schema apply>\")"_refs};
   double real = 0;
   const auto read = std::from_chars(number.data(), number.data() + number.size(), real);
   if (read.ec != std::errc() || std::abs(real) >= 0x1p53) {

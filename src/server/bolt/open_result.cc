@@ -82,7 +82,8 @@ Status OpenResult::start_write(const Parameters& parameters) {
   Result<StatementResult> done = script.execute(graph, parameters, settings_.write, {});
   if (!done) {
     const std::string* const branch = done.error().detail("branch");
-    const bool is_own = branch != nullptr && *branch == settings_.write.branch;
+    const bool is_own =
+        branch != nullptr && *branch == settings_.write.branch && !done.error().span();
     return is_own ? as_missing_database(done.error()) : done.error();
   }
   has_committed_ = true;

@@ -149,7 +149,8 @@ Result<MergeSession> required_session(const CommitView& target) {
   if (session) return *std::move(session);
   return Error(ErrorCode::not_found, "no manual merge is pending on this branch")
       .with("branch", target.branch.name)
-      .with("remedy", "start one by merging with the manual strategy");
+      .with("remedy",
+            "name its target with <into>, or start one by merging with the manual strategy"_refs);
 }
 
 /// Commits a change to the session. It is idempotent, so it takes no key of the caller.

@@ -56,8 +56,8 @@ Status check_evolution(const schema::RecordType& before, const schema::RecordTyp
                fmt::format("{}.{} cannot change from {} to {} while the type has rows", after.name,
                            property.name, to_string(was->type), to_string(property.type)),
                after,
-               "add a property of the new type, copy the values, then drop this one and rename the "
-               "new one",
+               "add a property of the new type, copy the values with SET, then drop this one and "
+               "rename the new one with @rename_from(\"NAME\")",
                property.span)
         .with("field", property.name);
   }

@@ -65,6 +65,8 @@ class CallTest(LocalCase):
         self.assertEqual(values(self.graph, merge), ["conflicts"])
         self.fails(braid.InvalidError, self.graph.mutate, "CALL braid.branch.abort()", key="k")
         [conflict] = values(self.graph, "branch.conflicts()")[0]["conflicts"]
+        with self.graph.transaction() as transaction:
+            values(transaction, "branch.resolve($id, {ours: true})", id=conflict["conflict"])
         with self.assertWarnsRegex(braid.QueryWarning, "merge draft again"):
             [done] = values(self.graph, "branch.resolve($id, {value: 3})", id=conflict["conflict"])
         self.assertEqual(done["unresolved"], 0)

@@ -103,6 +103,16 @@ class InferenceTest(FolderCase):
         self.assertIn("type=", text)
         self.assertNotIn("--", text)
 
+    def test_a_second_load_says_how_to_update_the_rows(self):
+        first, second = self.folder / "towns.csv", self.folder / "towns final.csv"
+        first.write_text("id,name\nt1,Ely\nt2,Rye\n")
+        second.write_text("id,name,size\nt1,Ely,2\nt2,Rye,1\n")
+        with braid.connect() as graph:
+            graph.load(first)
+            self.assertIn('mode="merge"', str(self.fails(braid.Error, graph.load, first)))
+            with self.assertWarnsRegex(braid.LoadWarning, 'type="Town"'):
+                graph.load(second, mode="merge")
+
 
 class ServedCallTest(Served, CallTest):
     pass

@@ -23,8 +23,8 @@ namespace braid::review {
 namespace {
 
 constexpr const char* kMergeTargetFirst =
-    "run \"<@request update>\", where ours is the source and theirs the target, and review the "
-    "result"_refs;
+    "run \"<@request update>\" and review the result; its strategy ours keeps the source's values, "
+    "which are listed here as theirs"_refs;
 
 /// Those that need no plan, of an open request.
 std::vector<Blocker> blockers_before_plan(const engine::PresentRequest& present) {

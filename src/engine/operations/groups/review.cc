@@ -193,8 +193,8 @@ Status run_merge(Call& call) {
     BRAID_ASSIGN(const MergeResult result, ProgressMeter(call).run(how, work));
     return merge_group::reply_outcome(
         call, result,
-        "run \"<@request update>\" with a strategy, where ours is the source and theirs the "
-        "target, and review the result"_refs);
+        "run \"<@request update>\" and review the result; its strategy ours keeps the source's "
+        "values, which are listed here as theirs"_refs);
   });
 }
 
@@ -210,7 +210,9 @@ Status run_update(Call& call) {
     };
     BRAID_ASSIGN(const MergeResult result, ProgressMeter(call).run(how, work));
     return merge_group::reply_outcome(
-        call, result, "repeat it with <strategy ours> (the source wins) or theirs"_refs);
+        call, result,
+        "repeat it with <strategy ours> (the source wins) or theirs; to decide one by one, merge "
+        "the target into the source with the strategy manual"_refs);
   });
 }
 
@@ -264,7 +266,7 @@ void declare_source_writes(Operations& table) {
   using enum Action;
   table.push_back(
       {.name = "request update",
-       .summary = "Merge the target into the source, keeping the approvals",
+       .summary = "Merge the target into the source; only a conflict ends the approvals",
        .examples = {"braid request update shop.braid 1"},
        .fields = fields(kGraph, kRequest, kHead, kAutomaticStrategy, kFence, kWriteFields),
        .access = {{kChange, kRead, kSchemaApply}, {"merge", "apply_schema"}},

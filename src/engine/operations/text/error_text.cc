@@ -68,16 +68,21 @@ std::string_view hint_for(const Error& error) {
       if (error.detail("branch") != nullptr)
         return "\"<@branch list>\" shows the names in use"_refs;
       if (error.detail("tag") != nullptr) return "\"<@tag list>\" shows the names in use"_refs;
-      return "choose another location; \"<@init <if_not_exists>>\" keeps an existing graph"_refs;
+      return "choose another location; \"<@init <if_not_exists>>\" keeps an existing graph, and "
+             "\"<@load>\" adds to it"_refs;
     case ErrorCode::key_conflict:
-      return "\"<mode merge>\" updates existing rows, but duplicates edges without a key or plan; "
-             "to retry a load that had a <idempotency_key>, use the same key and actor"_refs;
+      return "\"<mode merge>\" updates existing rows, but duplicates edges that have no key and "
+             "were not inferred; to retry a load that had a <idempotency_key>, use the same key "
+             "and actor"_refs;
     case ErrorCode::idempotency_conflict:
       return "to retry, send the identical request, which returns the original receipt; a new key "
              "makes this a second write";
     case ErrorCode::precondition_failed: return "\"<@log>\" shows the current head"_refs;
     case ErrorCode::locked:
       return "wait longer with <wait SECONDS>, or let the other process finish"_refs;
+    case ErrorCode::not_found:
+      if (error.details().size() != 1 || error.detail("branch") == nullptr) return {};
+      return R"("<@branch list>" shows the branches, and "<@branch create>" makes one)"_refs;
     case ErrorCode::busy: return "try again in a moment";
     case ErrorCode::outcome_unknown:
       return "retry the same request with the same <idempotency_key>; the receipt shows the "

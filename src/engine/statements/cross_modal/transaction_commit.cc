@@ -136,6 +136,7 @@ Result<Receipt> OpenTransaction::commit() {
                  "a transaction cannot write after it has read with braid.*")
         .with("remedy", "call the procedure outside the transaction");
   }
+  if (command_) options_.stores_rows = stores_rows(options_);  // not for a generated key
   options_.key = commit_key();
   if (command_) return command_(core_, options_);
   return schema_edits_.empty() ? commit_rows() : commit_schema();

@@ -92,7 +92,8 @@ std::string in_tool_words(std::string_view marked, const Vocabulary& words, bool
   }
   std::erase(out, kLacking);
   if (!out.empty() || !is_remedy) return out;
-  return "no tool has an option for this; change the input, or ask the operator";
+  return "no tool has an option for this; send the input that the tool describes, or ask the "
+         "operator";
 }
 
 }  // namespace

@@ -299,7 +299,8 @@ class DeclarationWriter {
         other = earlier.name;
     }
     for (const Declaration& stored : stored_.declarations) {
-      if (may_be_parts(type.name, stored.labels.front()) && has_columns_of(stored, names_of(type)))
+      if (may_be_parts(type.name, stored.labels.front()) &&
+          has_columns_of(stored, names_of(type), true))
         other = stored.labels.front();
     }
     if (!other.empty())

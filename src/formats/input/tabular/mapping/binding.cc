@@ -132,7 +132,7 @@ Error ColumnBinding::unknown_column(const HeaderField& field) const {
                       fmt::format("column \"{}\" matches no property of {}", name, type->name),
                       name,
                       fmt::format("{0}load it with <rename '{1}={2}'>, or leave it out with "
-                                  "<skip_column '{1}'>"_refs,
+                                  "<skip_column '{1}'>; \"<@schema apply>\" adds a property"_refs,
                                   similar ? fmt::format("did you mean {}? ", *similar) : "", name,
                                   similar.value_or("PROPERTY")))
       .with("expected", expected);

@@ -155,6 +155,10 @@ Set of_cell(const Cell& cell) {
   return of_text(base::trim_blanks(cell.text)) | kString;
 }
 
+bool is_blank_or_missing(std::string_view text) {
+  return base::trim_blanks(text).empty() || is_missing_word(text);
+}
+
 /// R's readr writes 1000 as 1e3. Without other numbers in its column, that is taken for a code.
 bool is_short_exponent(std::string_view text) {
   return text.size() == 3 && text[1] == 'e' && text[0] != '0' && plain_number(text, '.');
@@ -301,9 +305,8 @@ void ColumnProfile::add(const Cell& cell, const HeaderField& field, const Column
   const bool is_text = cell.kind == Cell::Kind::kText || cell.kind == Cell::Kind::kQuoted;
   const bool is_integer = (is_text || cell.kind == Cell::Kind::kJson) && cell.text.size() < 19 &&
                           is_plain_integer(cell.text);
-  if (!is_integer &&
-      ((is_text && (base::trim_blanks(cell.text).empty() || is_missing_word(cell.text))) ||
-       (cell.kind == Cell::Kind::kJson && cell.text == "NaN"))) {
+  if (!is_integer && ((is_text && candidate::is_blank_or_missing(cell.text)) ||
+                      (cell.kind == Cell::Kind::kJson && cell.text == "NaN"))) {
     if (is_text) ++blanks_;
     if (cell.kind == Cell::Kind::kText && !missing_words_.contains(cell.text) &&
         is_missing_word(cell.text))

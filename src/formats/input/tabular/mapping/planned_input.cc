@@ -187,12 +187,15 @@ Result<const Declaration*> InputPlan::add_column_options(const std::string& file
   return plan;
 }
 
-bool has_columns_of(const Declaration& plan, const std::vector<std::string>& columns) {
+bool has_columns_of(const Declaration& plan, const std::vector<std::string>& columns,
+                    bool may_have_more) {
   std::vector<std::string> planned;
   for (const auto& [word, arguments] : plan.clauses) {
     if (is_one_of(word, {"column", "from", "to"})) planned.push_back(arguments[0]);
   }
-  return std::ranges::is_permutation(planned, columns);
+  const auto has = [&](const std::string& name) { return std::ranges::count(columns, name) > 0; };
+  return may_have_more ? std::ranges::all_of(planned, has)
+                       : std::ranges::is_permutation(planned, columns);
 }
 
 bool may_be_parts(std::string_view type, std::string_view other) {
@@ -204,7 +207,7 @@ bool may_be_parts(std::string_view type, std::string_view other) {
       return is_plain_integer('1' + word) || word.size() == 1 ||
              (word.size() > 2 && kMonths.find(' ' + word) != std::string_view::npos) ||
              is_one_of(word, {"new", "old", "next", "latest", "copy", "update", "delta", "more",
-                              "extra", "week", "batch", "north", "south", "east", "west"});
+                              "final", "extra", "week", "batch", "north", "south", "east", "west"});
     });
     return join_words(words);
   };

@@ -30,7 +30,8 @@ struct InputPlan {
 
 /// Whether the names differ only in a word such as a month, as OrdersJan and Order do.
 bool may_be_parts(std::string_view type, std::string_view other);
-bool has_columns_of(const schema::NamedDeclaration& plan, const std::vector<std::string>& columns);
+bool has_columns_of(const schema::NamedDeclaration& plan, const std::vector<std::string>& columns,
+                    bool may_have_more = false);
 LoadWarning same_columns_warning(const std::string& type, const std::string& other,
                                  const std::string& file);
 
