@@ -50,7 +50,8 @@ inline Result<std::string> graph_rows(std::string_view text, InputFormat format,
   for (std::size_t i = 0; i < opened.tables->tables().size(); ++i) {
     BRAID_TRY(append_rows(*opened.tables, i, rows));
   }
-  for (const LoadWarning& warning : warnings.all()) rows += warning.message + warning.column;
+  for (const LoadWarning& warning : warnings.all())
+    rows += load::published(warning).message + warning.column;
   return rows;
 }
 

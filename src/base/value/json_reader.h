@@ -40,8 +40,8 @@ struct ValueTree {
 template <class Rules, class Tree = ValueTree>
 class JsonReader {
  public:
-  using Problem = typename Rules::Problem;
-  using Item = typename Tree::Item;
+  using Problem = Rules::Problem;
+  using Item = Tree::Item;
 
   JsonReader(JsonCursor& cursor, Rules& rules) : cursor_(cursor), rules_(rules) {}
 

@@ -45,7 +45,7 @@ struct Function {
   EntriesKernel apply_to_entries = nullptr;
 };
 
-/// A function that calls `compute(arguments, row, budget)` for each row, and charges the results.
+/// Runs and charges `compute(arguments, row, budget)` for each row. NOLINTNEXTLINE(*-value-param)
 std::shared_ptr<const Function> function_by_row(std::string name, bool can_fail, auto compute) {
   auto apply = [of_row = std::move(compute)](Arguments arguments, std::size_t rows,
                                              CallContext& context) -> Result<Column> {

@@ -232,7 +232,8 @@ TEST_F(CliErrors, AMisspeltBranchIsAnsweredWithASimilarOneInReadsAndWrites) {
               "  branch: drfat\n"
               "hint: did you mean draft?\n");
   }
-  EXPECT_THAT(fails({"log", graph, "--branch", "nowhere"}, 3, "not_found"), Not(HasSubstr("hint")));
+  EXPECT_THAT(fails({"log", graph, "--branch", "nowhere"}, 3, "not_found"),
+              HasSubstr("hint: \"braid branch list\" shows"));
 }
 
 TEST_F(CliErrors, AConflictIsFour) {
@@ -275,7 +276,7 @@ TEST_F(CliErrors, OnlyARowThatIsThereIsToBeMerged) {
   // Repeating a load that way would add its edges once more.
   const std::string exists = load(ann);
   EXPECT_THAT(exists, HasSubstr("--mode merge"));
-  EXPECT_THAT(exists, HasSubstr("edges without a key"));
+  EXPECT_THAT(exists, HasSubstr("edges that have no key"));
   EXPECT_THAT(exists, Not(HasSubstr("  row: ")));
   EXPECT_THAT(braid({"load", graph, "--data", "-", "--json"}, {ann, {}, {}}).err,
               HasSubstr("\"remedy\":\"\\\"--mode merge"));

@@ -56,6 +56,11 @@ class Rows(CsvCase):
             warnings = self.start(command + " -e", MAPS + text).stderr.decode()
             self.assertRegex(warnings, "line 3: .* more fields.*\n.*line 5: .* fewer fields")
 
+    def test_quotes_that_may_hide_rows_get_a_warning_with_a_remedy(self):
+        self.save('a,b\n1,"x\n2,y\n3,z"\n')
+        warnings = self.start("query -e", MAPS + "RETURN row").stderr.decode()
+        self.assertIn("use braid load with --quotes no", warnings)
+
     def test_the_functions_follow_the_row(self):
         self.save("x\ny\n")
         path = str((self.folder / "a.csv").resolve())

@@ -101,6 +101,10 @@ class Series(GraphCase):
         self.assertEqual([(one["key"], one["inserted"], one["removed"]) for one in receipts],
                          [("k/1", 100_000, 0), ("k/2", 100_000, 100_000)])
 
+    def test_a_guess_gets_a_warning_that_names_its_option(self):
+        done = self.start("series append s --data -", data="time,value\n01.02.2026,1\n")
+        self.assertIn(b"pass --date-order dmy or --date-order mdy", done.stderr)
+
     def test_a_bad_file_appends_nothing(self):
         for row in ("soon,1", "2026-01-01,much", ",1", "2026-01-01,Infinity"):
             error = self.refused("type_error", "series append s --data -", data=f"{CSV}{row}\n")

@@ -193,6 +193,7 @@ class PartialBackups(DamageCase):
         self.ask("backup g b --skip-damaged", status=6)
         (loss,) = self.ask("restore b r --skip-damaged", status=6)["lost"]
         self.assertIn(chunk.name, loss)
+        self.assertIn('run "braid repair" on it', loss)
         self.assertIn(digest(value), self.ask("repair r --into s")["lost"][0])
         self.assertEqual(self.items("s"), [1, 2])
 

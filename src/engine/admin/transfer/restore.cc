@@ -412,8 +412,8 @@ Result<CopyReport> fill_with_intact_files(Source& source, Selection selection,
       if (is_intact) {
         selection.files.insert(file);
       } else {
-        lost.push_back(fmt::format(
-            "the file {}, which the new graph needs; run \"<@repair>\" on it"_refs, file.first));
+        lost.push_back(base::plain(fmt::format(
+            "the file {}, which the new graph needs; run \"<@repair>\" on it"_refs, file.first)));
       }
     }
     return Unit{};

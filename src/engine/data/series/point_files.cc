@@ -181,7 +181,7 @@ Status read_source(LoadSource source, tabular::InputOpener& opener, const FileOp
   return write::call_out("on_warning", [&]() -> Status {
     for (LoadWarning warning : warnings.all()) {
       warning.file = name;
-      if (options.on_warning) options.on_warning(warning);
+      if (options.on_warning) options.on_warning(load::published(std::move(warning)));
     }
     return Unit{};
   });

@@ -72,7 +72,8 @@ class CsvCursor final : public runtime::ProcedureCursor {
   void warn(std::string_view problem) {
     constexpr std::size_t kWarningsMax = 20;
     if (!warned_.insert(problem).second || context_.warnings.size() >= kWarningsMax) return;
-    std::string text = fmt::format("{}, line {}: {}", file_.text(), rows_->line(), problem);
+    std::string text =
+        fmt::format("{}, line {}: {}", file_.text(), rows_->line(), base::plain(problem));
     if (std::ranges::count(context_.warnings, text) == 0)
       context_.warnings.push_back(std::move(text));
   }
