@@ -95,6 +95,14 @@ class CtestTargets(Scratch):
             done = run(ROOT / "tools/ctest_targets", self.folder, wanted, "slow")
             self.assertEqual(done.stdout, programs)
 
+    def test_the_files_of_a_removed_folder_are_ignored(self):
+        self.write("CTestTestfile.cmake", 'subdirs("kept")\n')
+        for name in ("kept", "removed"):
+            (self.folder / name).mkdir()
+            self.write(f"{name}/CTestTestfile.cmake",
+                       f'add_test({name} "{self.folder.resolve()}/bin/{name}")\n')
+        self.assertEqual(run(ROOT / "tools/ctest_targets", self.folder, "").stdout, "kept\n")
+
     def test_a_test_has_the_labels_of_its_directory_too(self):
         self.write("CTestTestfile.cmake", "\n".join([
             f'add_test([=[a]=] "{self.folder.resolve()}/bin/a")',
