@@ -177,10 +177,17 @@ std::string parser_message(const CLI::App& program, const CLI::Error& error) {
   std::string message = error.what();
   WordList extra = program.remaining(true);
   for (std::string& word : extra) word = printable_location(word);
-  if (extra.empty()) return message;
   const auto is = [&error](CLI::ExitCodes code) {
     return error.get_exit_code() == static_cast<int>(code);
   };
+  const CLI::App* app = &program;
+  while (!app->get_subcommands().empty()) app = app->get_subcommands().front();
+  const std::string name = message.substr(0, message.find(':'));
+  const CLI::Option* const option = app->get_option_no_throw(name);
+  if (is(CLI::ExitCodes::ArgumentMismatch) && option != nullptr &&
+      option->get_items_expected_min() > 1)
+    return fmt::format("wrong number of values; write {} {}", name, option->get_type_name());
+  if (extra.empty()) return message;
   if (is(CLI::ExitCodes::ExtrasError)) {
     return fmt::format("too many arguments: {}", fmt::join(extra, " "));
   }

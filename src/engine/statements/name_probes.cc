@@ -43,7 +43,9 @@ Status probe_name(const NameProbe& probe, const runtime::Source& source,
   BRAID_ASSIGN(const auto names,
                index::names_in_use(source.image, set, source.indexes, kCandidatesMax));
   missing[probe] =
-      probe.warning(base::did_you_mean(probe.name, names, std::identity{}, in_backticks));
+      probe.warning(names.empty() && !probe.is_property
+                        ? "check that this branch has the data"
+                        : base::did_you_mean(probe.name, names, std::identity{}, in_backticks));
   return Unit{};
 }
 

@@ -185,7 +185,15 @@ TEST_F(CliErrors, AnEdgeThatCannotBeInsertedIsShownWhereItsEndIsWritten) {
             "  value: zed\n");
 }
 
+TEST_F(CliErrors, AQueryOfAnEmptyGraphIsNotCalledMisspelt) {
+  ASSERT_EQ(braid({"init", path("empty"), "--schemaless"}).status, 0);
+  EXPECT_THAT(braid({"query", path("empty"), "-e", "MATCH (p:Person) RETURN p"}).err,
+              HasSubstr("check that this branch has the data"));
+}
+
 TEST_F(CliErrors, AWrongCommandLineIsTwo) {
+  EXPECT_THAT(fails({"blame", "g", "--node", "Person:ann"}, 2, "usage"),
+              HasSubstr("write --node TYPE ID\n"));
   EXPECT_EQ(braid({}).status, 2);
   EXPECT_EQ(braid({"frobnicate"}).status, 2);
   fails({"load", "g"}, 2, "usage");

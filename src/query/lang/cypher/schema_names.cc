@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "base/util/references.h"
 #include "base/util/similar_name.h"
 #include "query/lang/cypher/errors.h"
 #include "query/plan/names.h"
@@ -73,7 +74,8 @@ Error unknown_name(std::string_view reason, const std::string& message, std::str
                    const NameSet& known, SourceSpan span) {
   const std::string similar = base::did_you_mean(name, known, std::identity{});
   return datum::fault("SemanticError", reason, message + cited(name))
-      .with("remedy", similar.empty() ? "check the name, or add it to the schema" : similar)
+      .with("remedy",
+            similar.empty() ? "check the name, or add it with <@schema apply>"_refs : similar)
       .at(span);
 }
 
