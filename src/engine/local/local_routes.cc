@@ -315,7 +315,11 @@ Result<RouteResponse> call_route(const Graph& graph, const std::string& location
   caller->may_import = !request.guest_headers;
   if (const auto& headers = request.guest_headers) {
     caller->time_ms_max = options.statement.time_ms_max;
-    for (const auto& header : *headers) caller->is_mcp |= header.first == api::kMcpHeader;
+    // An older `braid mcp` does not say what it is. It sends no statement to a command's route.
+    const auto said =
+        std::ranges::find(*headers, api::kMcpHeader, &api::Headers::value_type::first);
+    caller->is_mcp =
+        said == headers->end() ? !route->name.starts_with("command_") : said->second != "false";
   }
   // An operation that no server runs declares no actions.
   if (!route->actions.empty())
