@@ -7,8 +7,10 @@
 
 #include <fmt/format.h>
 
+#include "base/budget/budget.h"
 #include "base/env/memory_file_system.h"
 #include "base/util/error_reason.h"
+#include "base/util/utf8.h"
 #include "base/value/value_text.h"
 #include "engine/api/command_request.h"
 #include "engine/api/fields.h"
@@ -61,8 +63,14 @@ void spell_in_cypher(const base::Reference& found, std::string& out) {
 
 class ProcedureCall final : public ops::Call {
  public:
-  ProcedureCall(const api::CommandRequest& request, Graph graph, QueryResult& result)
-      : Call(request.arguments), inputs_(request.inputs), graph_(std::move(graph)), out_(result) {}
+  /// `memory`, if any, counts the result.
+  ProcedureCall(const api::CommandRequest& request, Graph graph, QueryResult& result,
+                base::Reservation* memory)
+      : Call(request.arguments),
+        inputs_(request.inputs),
+        graph_(std::move(graph)),
+        out_(result),
+        memory_(memory) {}
 
  private:
   bool holds_graph() const override { return true; }
@@ -78,6 +86,7 @@ class ProcedureCall final : public ops::Call {
       out_.warnings.push_back(*notice.value.values.front().as<std::string>());
   }
   Status send(ops::Reply reply) override {
+    if (memory_ != nullptr) BRAID_TRY(memory_->grow(base::memory_of(reply.value)));
     out_.rows.emplace_back().emplace_back(std::move(reply.value));
     return Unit{};
   }
@@ -92,6 +101,7 @@ class ProcedureCall final : public ops::Call {
   const api::CarriedInputs& inputs_;
   mutable Graph graph_;
   QueryResult& out_;
+  base::Reservation* memory_;
   mutable env::MemoryFileSystem no_files_;
 };
 
@@ -172,14 +182,15 @@ Status add_write_options(const MutateOptions& how, ops::Arguments& arguments) {
 
 /// Unless `runs`, it only checks the fields, and the result is one null.
 Result<QueryResult> call_row(const ops::Operation& row, const Value::Object& fields,
-                             const Graph& graph, const MutateOptions& how, bool runs) {
+                             const Graph& graph, const MutateOptions& how, bool runs,
+                             base::Reservation* memory = nullptr) {
   QueryResult result;
   const Status done = [&]() -> Status {
     BRAID_ASSIGN(api::CommandRequest request, api::request_of(row, fields));
     BRAID_TRY(add_write_options(how, request.arguments));
     BRAID_TRY(request.arguments.check_values());
     BRAID_TRY(request.arguments.check_together());
-    ProcedureCall call(request, graph, result);
+    ProcedureCall call(request, graph, result, memory);
     if (!runs) result.rows.emplace_back(1);
     return runs ? row.run(call) : Unit{};
   }();
@@ -187,7 +198,8 @@ Result<QueryResult> call_row(const ops::Operation& row, const Value::Object& fie
   constexpr std::size_t kDetailBytesMax = 16'384;
   const Error error = base::without_span(base::spell(done.error(), spell_in_cypher));
   if (result.rows.empty() || error.kind() == ErrorKind::kDenied) return error;
-  return error.with("result", json::to_text(result.rows[0][0]).substr(0, kDetailBytesMax));
+  const std::string text = json::to_text(result.rows[0][0]).substr(0, kDetailBytesMax);
+  return error.with("result", text.substr(0, base::utf8_end(text)));
 }
 
 Status yield_values(const ops::Operation& row, apoc::Routine& call, StatementOrigin origin) {
@@ -203,7 +215,8 @@ Status yield_values(const ops::Operation& row, apoc::Routine& call, StatementOri
         .with("remedy", "call it in a query of its own");
   }
   BRAID_ASSIGN(const Value::Object fields, given_fields(row, call, origin));
-  BRAID_ASSIGN(const QueryResult result, call_row(row, fields, origin.graph, {}, true));
+  base::Reservation memory(call.budget);
+  BRAID_ASSIGN(const QueryResult result, call_row(row, fields, origin.graph, {}, true, &memory));
   return emit_values(call, result.rows);
 }
 

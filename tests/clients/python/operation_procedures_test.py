@@ -49,6 +49,24 @@ class CallTest(LocalCase):
         error = self.fails(braid.MergeConflictsError, values, self.graph, "cherryPick('leaf')")
         self.assertEqual(json.loads(error.details["result"])["conflicts"][0]["theirs"], 3)
 
+    def test_a_name_that_begins_like_head_is_a_name(self):
+        self.draft().create_branch("HEADING")
+        values(self.graph, "tag.create('v', {at: 'HEADING'})")
+        self.assertEqual(self.graph.at("v").query(AGE).column(), [1])
+
+    def test_a_long_result_in_an_error_ends_with_a_whole_character(self):
+        note = "node Note {\n id: I64 @key\n text: String\n}"
+        values(self.graph, "schema.apply($text)", text=SCHEMA + note)
+        self.graph.mutate("CREATE (:Note {id: 1, text: ''})")
+        write = "MATCH (n:Note) SET n.text = $text"
+        for shift in range(3):
+            self.graph.create_branch(f"b{shift}")
+            self.graph.on(f"b{shift}").mutate(write, {"text": "€"})
+            self.graph.mutate(write, {"text": "x" * shift + "€" * 9000})
+            error = self.fails(braid.MergeConflictsError, values, self.graph,
+                               f"cherryPick('b{shift}')")
+            self.assertTrue(error.details["result"].endswith("€€"))
+
     def test_a_past_version_is_read_or_refused(self):
         values(self.graph, "tag.create('old')")
         values(self.graph, "schema.apply($text)", text=SCHEMA + "node Town { name: String }")
