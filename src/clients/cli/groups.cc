@@ -9,24 +9,27 @@
 namespace braid::cli {
 namespace {
 
-constexpr std::string_view kMergeAlias = "merge";
-constexpr std::string_view kMergeCommand = "branch merge";
+struct Alias {
+  std::string_view name;
+  std::string_view command;
+  /// The command that follows it in the help.
+  std::string_view next;
+  std::string_view example;
+};
 
-void add_merge_alias(Commands& commands) {
-  Command alias = *position_of(commands, kMergeCommand);
-  alias.name = kMergeAlias;
-  alias.examples = {"braid merge shop.braid trial --dry-run",
-                    "braid merge shop.braid trial --into main --delete-branch"};
-  alias.access = {};  // it has no route of its own
-  commands.insert(position_of(commands, "revert"), std::move(alias));
-}
+constexpr Alias kCommandAliases[] = {
+    {"merge", "branch merge", "revert", "braid merge shop.braid trial --into main --dry-run"},
+    {"activity", "requests", "requests", "braid activity list shop.braid"},
+    {"activity list", "requests list", "requests", "braid activity list shop.braid"},
+    {"activity cancel", "requests cancel", "requests",
+     "braid activity cancel shop.braid 5f0c2a9e41d7b386"}};
 
 }  // namespace
 
 const Command& without_alias(const Commands& commands, const Command& command) {
-  // NOLINTNEXTLINE(bugprone-return-const-ref-from-parameter): it is an element of `commands`
-  if (command.name != kMergeAlias) return command;
-  return *std::ranges::find(commands, kMergeCommand, &Command::name);
+  const auto* const alias = std::ranges::find(kCommandAliases, command.name, &Alias::name);
+  return *std::ranges::find(
+      commands, alias == std::end(kCommandAliases) ? command.name : alias->command, &Command::name);
 }
 
 Commands::iterator position_of(Commands& commands, std::string_view name) {
@@ -48,7 +51,13 @@ const Commands& all_commands() {
 #define BRAID_EXTEND(name, next) name##_group::declare(commands);
     BRAID_COMMAND_EXTENSIONS(BRAID_EXTEND)
 #undef BRAID_EXTEND
-    add_merge_alias(commands);
+    for (const Alias& alias : kCommandAliases) {
+      Command copy = *position_of(commands, alias.command);
+      copy.name = alias.name;
+      copy.examples = {alias.example};
+      copy.access = {};  // it has no route of its own
+      commands.insert(position_of(commands, alias.next), std::move(copy));
+    }
     return commands;
   }();
   return kAll;

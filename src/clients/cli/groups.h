@@ -38,7 +38,7 @@ inline constexpr Field kStoredQueries{
 
 const Commands& all_commands();
 
-/// The row that runs for a command: `merge` is short for `branch merge`.
+/// The row that runs for one of `commands`: `merge` is short for `branch merge`.
 const Command& without_alias(const Commands& commands, const Command& command);
 
 /// The end if there is no such command.

@@ -33,7 +33,7 @@ constexpr HelpGroup kOtherCommands[] = {
     {"History", "show blame tag cherry-pick feed audit"},
     {"Search and analyse", "search embed job projection"},
     {"Build applications", "transaction lint kv blob series work broker outbox"},
-    {"Serve", "serve mcp cluster queries requests"},
+    {"Serve", "serve mcp cluster queries activity requests"},
     {"Control access", "identity policy access fence"},
     {"Back up and copy", "backup backups restore copy"},
     {"Maintain", "doctor optimize cleanup erase erasures"},

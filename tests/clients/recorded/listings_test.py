@@ -15,7 +15,8 @@ from transcript import Masks, Step, factored
 
 Entries = list[tuple[str, str]]
 
-COMMANDS_WITHOUT_SUCCESS = {"requests cancel": "it needs a request that is running"}
+COMMANDS_WITHOUT_SUCCESS = {"requests cancel": "it needs a request that is running",
+                            "activity cancel": "the same"}
 ROUTES_WITHOUT_SUCCESS = {
     "command_requests_cancel": COMMANDS_WITHOUT_SUCCESS["requests cancel"],
     "mcp_session": "only `braid mcp` calls it, on the local socket; cli/conventions.txt does so",

@@ -122,9 +122,9 @@ class Requests(ServerCase):
         self.write_file("endless.cypher", ENDLESS["query"])
         client = self.spawn(f"query --file {self.folder}/endless.cypher")
         self.running()
-        (row,) = self.json("requests list")["rows"]
+        (row,) = self.json("activity list")["rows"]
         self.assertEqual((row["route"], row["statement"]), ("command_query", ENDLESS["query"]))
-        self.assertEqual(self.json(f"requests cancel {row['id']}"), {"cancelled": row["id"]})
+        self.assertEqual(self.json(f"activity cancel {row['id']}"), {"cancelled": row["id"]})
         self.assertIn(CANCELLED, client.stdout.read())
 
     def test_requests_come_and_go_while_they_are_cancelled(self):

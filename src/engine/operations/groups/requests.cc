@@ -12,7 +12,7 @@ namespace {
 
 namespace need = engine::need;
 
-constexpr Field kId = argument_field("id", "The request's id in \"requests list\"");
+constexpr Field kId = argument_field("id", "The request's id in the list");
 
 Status run_list(Call& call) {
   BRAID_ASSIGN(const Graph graph, call.open_for_reading());
