@@ -4,6 +4,8 @@
 
 #include <utility>
 
+#include "base/util/ascii.h"
+
 namespace braid::env::duckdb {
 namespace {
 
@@ -96,11 +98,7 @@ Status Database::execute(const std::string& sql) const {
   return Unit{};
 }
 
-std::string literal(std::string_view text) {
-  std::string quoted = "'";
-  for (const char c : text) quoted.append(c == '\'' ? 2 : 1, c);
-  return quoted + "'";
-}
+std::string literal(std::string_view text) { return base::in_quotes(text, '\''); }
 
 std::string take_string(char* text) {
   const std::unique_ptr<char, void (*)(void*)> owner(text, api().release);

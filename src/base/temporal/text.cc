@@ -20,26 +20,6 @@ void put_signed(std::string& key, std::int64_t value) {
   base::put_big_endian(key, static_cast<std::uint64_t>(value) ^ (std::uint64_t{1} << 63U));
 }
 
-std::string key_of(const Moment& value) {
-  if (value.kind == Kind::date) return sort_key_of_epoch_day(value.days);
-  std::string key;
-  put_signed(key, value.epoch_seconds());
-  base::put_big_endian(key, static_cast<std::uint32_t>(value.nanos % kSecondNs));
-  if (!has_zone(value.kind)) return key;
-  base::put_big_endian(key, static_cast<std::uint32_t>(value.zone.offset + kOffsetSecondsMax));
-  return key + value.zone.name + '\0';
-}
-
-std::string key_of(const Duration& value) {
-  std::string key;
-  const Wide length = value.average_ns();
-  put_signed(key, static_cast<std::int64_t>(length >> 64U));
-  base::put_big_endian(key, static_cast<std::uint64_t>(length));
-  put_signed(key, value.months);
-  put_signed(key, value.days);
-  return key;
-}
-
 template <class Write>
 Result<std::string> rewrite(std::uint8_t kind, std::string_view text, const Write& write) {
   if (kind == kDurationKind) {
@@ -58,8 +38,28 @@ Result<std::string> canonical_text(std::uint8_t kind, std::string_view text) {
   return rewrite(kind, text, [](const auto& value) { return to_text(value); });
 }
 
+std::string sort_key(const Moment& value) {
+  if (value.kind == Kind::date) return sort_key_of_epoch_day(value.days);
+  std::string key;
+  put_signed(key, value.epoch_seconds());
+  base::put_big_endian(key, static_cast<std::uint32_t>(value.nanos % kSecondNs));
+  if (!has_zone(value.kind)) return key;
+  base::put_big_endian(key, static_cast<std::uint32_t>(value.zone.offset + kOffsetSecondsMax));
+  return key + value.zone.name + '\0';
+}
+
+std::string sort_key(const Duration& value) {
+  std::string key;
+  const Wide length = value.average_ns();
+  put_signed(key, static_cast<std::int64_t>(length >> 64U));
+  base::put_big_endian(key, static_cast<std::uint64_t>(length));
+  put_signed(key, value.months);
+  put_signed(key, value.days);
+  return key;
+}
+
 Result<std::string> sort_key(std::uint8_t kind, std::string_view text) {
-  return rewrite(kind, text, [](const auto& value) { return key_of(value); });
+  return rewrite(kind, text, [](const auto& value) { return sort_key(value); });
 }
 
 std::string sort_key_of_epoch_day(std::int64_t days) {
@@ -68,6 +68,6 @@ std::string sort_key_of_epoch_day(std::int64_t days) {
   return key;
 }
 
-std::string sort_key_of_epoch_ms(std::int64_t ms) { return key_of(from_epoch_ms(ms)); }
+std::string sort_key_of_epoch_ms(std::int64_t ms) { return sort_key(from_epoch_ms(ms)); }
 
 }  // namespace braid::temporal

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Temporal values as they are stored. `kind` is the number of a Value::Tag, from 1 to 6. Both
-// functions fail with `bad_request` for any other kind and for text that is not of that kind.
+// Temporal values as they are stored. `kind` is the number of a Value::Tag, from 1 to 6. Any other
+// kind, and text that is not of that kind, is a `bad_request`.
 // Layer: temporal. Threads: any.
 #pragma once
 
@@ -8,6 +8,7 @@
 #include <string>
 #include <string_view>
 
+#include "base/temporal/duration.h"
 #include "braid/result.h"
 
 namespace braid::temporal {
@@ -19,6 +20,8 @@ Result<std::string> canonical_text(std::uint8_t kind, std::string_view text);
 /// No key is a prefix of another. The key of a date begins with its epoch day, and that of a zoned
 /// datetime with its epoch second, as 8 big-endian bytes with the sign bit inverted.
 Result<std::string> sort_key(std::uint8_t kind, std::string_view text);
+std::string sort_key(const Moment& value);
+std::string sort_key(const Duration& value);
 
 /// sort_key() of a plain Date (kind 1) and of a plain DateTime (kind 5).
 std::string sort_key_of_epoch_day(std::int64_t days);

@@ -104,6 +104,14 @@ inline std::string replace_all(std::string text, std::string_view from, std::str
   return text;
 }
 
+/// Doubles the quotes inside, as CSV, SQL and Cypher's names do.
+inline std::string in_quotes(std::string_view text, char quote) {
+  std::string out(1, quote);
+  for (const char c : text) out.append(c == quote ? 2 : 1, c);
+  return out + quote;
+}
+inline std::string in_backticks(std::string_view name) { return in_quotes(name, '`'); }
+
 inline std::string escape_xml(std::string_view text) {
   std::string out;
   for (const char c : text) {

@@ -55,25 +55,6 @@ std::string_view kind_name(const Value& value) {
   return kNames[value.variant().index()];
 }
 
-/// Whether `value` holds the alternative of `kind`.
-bool holds(ScalarKind kind, const Value& value) {
-  switch (kind) {
-    case ScalarKind::string: return value.is<std::string>() && value.tag() == Value::Tag::kNone;
-    case ScalarKind::blob: return value.is<Blob>();
-    case ScalarKind::boolean: return value.is<bool>();
-    case ScalarKind::i32: return value.is<std::int32_t>();
-    case ScalarKind::u32: return value.is<std::uint32_t>();
-    case ScalarKind::i64: return value.is<std::int64_t>();
-    case ScalarKind::u64: return value.is<std::uint64_t>();
-    case ScalarKind::f32: return value.is<float>();
-    case ScalarKind::f64: return value.is<double>();
-    case ScalarKind::date: return value.is<Date>();
-    case ScalarKind::date_time: return value.is<DateTime>();
-    case ScalarKind::json: return true;
-  }
-  return false;
-}
-
 Error mismatch(const PropertyType& type, std::string actual) {
   std::string message = "expected " + to_string(type) + ", got " + actual;
   return Error(ErrorCode::type_error, std::move(message))
@@ -238,6 +219,24 @@ Value decode_vector(base::ByteReader& reader, std::uint32_t size) {
 }
 
 }  // namespace
+
+bool holds(ScalarKind kind, const Value& value) {
+  switch (kind) {
+    case ScalarKind::string: return value.is<std::string>() && value.tag() == Value::Tag::kNone;
+    case ScalarKind::blob: return value.is<Blob>();
+    case ScalarKind::boolean: return value.is<bool>();
+    case ScalarKind::i32: return value.is<std::int32_t>();
+    case ScalarKind::u32: return value.is<std::uint32_t>();
+    case ScalarKind::i64: return value.is<std::int64_t>();
+    case ScalarKind::u64: return value.is<std::uint64_t>();
+    case ScalarKind::f32: return value.is<float>();
+    case ScalarKind::f64: return value.is<double>();
+    case ScalarKind::date: return value.is<Date>();
+    case ScalarKind::date_time: return value.is<DateTime>();
+    case ScalarKind::json: return true;
+  }
+  return false;
+}
 
 std::string describe(const Value& value) {
   if (const auto* vector = value.as<Value::Vector>()) {

@@ -41,6 +41,8 @@ std::string describe(const Value& value);
 /// `type`: the very alternative of its kind, UTF-8 text, a member of the enumeration, the length
 /// of the vector, null only where `type` is nullable. `resource_limit` above kValueBytesMax.
 Status check_value(const PropertyType& type, const Value& value);
+/// Whether `value` holds the alternative of `kind`.
+bool holds(ScalarKind kind, const Value& value);
 
 /// Equality of stored values: like ==, but NaN equals NaN (whatever its payload) and -0.0 differs
 /// from 0.0.

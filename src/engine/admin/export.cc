@@ -177,31 +177,21 @@ Status SnapshotCore::export_jsonl(const ExportOptions& options, const ExportSink
 }  // namespace braid::engine
 
 namespace braid {
-namespace {
 
 using engine::guarded;
-
-/// As the caller's, but for what it throws.
-ExportSink without_exceptions(const ExportSink& sink) {
-  return [&sink](std::string_view piece) {
-    return write::call_out("sink", [&] { return sink(piece); });
-  };
-}
-
-}  // namespace
 
 Status Snapshot::query_arrow(std::string_view text, const Parameters& parameters,
                              const QueryOptions& options, const ExportSink& sink) const {
   return guarded(
-      [&] { return core_->query_arrow(text, parameters, options, without_exceptions(sink)); });
+      [&] { return core_->query_arrow(text, parameters, options, write::catching(sink)); });
 }
 
 Status Snapshot::export_jsonl(const ExportOptions& options, const ExportSink& sink) const {
-  return guarded([&] { return core_->export_jsonl(options, without_exceptions(sink)); });
+  return guarded([&] { return core_->export_jsonl(options, write::catching(sink)); });
 }
 
 Status Snapshot::export_arrow(std::string_view type, const ExportSink& sink) const {
-  return guarded([&] { return core_->export_arrow(type, without_exceptions(sink)); });
+  return guarded([&] { return core_->export_arrow(type, write::catching(sink)); });
 }
 
 }  // namespace braid

@@ -142,12 +142,6 @@ class ExportRun {
   ExportReport report_;
 };
 
-ExportSink catching(const ExportSink& sink) {
-  return [&sink](std::string_view piece) {
-    return write::call_out("sink", [&] { return sink(piece); });
-  };
-}
-
 Status write_parquet_result(QueryRun& run, const ExportSink& sink) {
   BRAID_ASSIGN(TypedResult answer, run.collect_with_types());
   const std::vector<columnar::PropertyType> types = choose_column_types(answer);
@@ -184,7 +178,7 @@ Result<ExportReport> export_stream(const Snapshot& snapshot, ExportFormat format
                                    const ExportOptions& options, const ExportSink& sink) {
   BRAID_ASSIGN(const auto* const core, engine::authorised_core(snapshot, Action::kExport));
   return engine::guarded(
-      [&] { return engine::ExportRun(*core, format, options).to_sink(engine::catching(sink)); });
+      [&] { return engine::ExportRun(*core, format, options).to_sink(write::catching(sink)); });
 }
 
 Result<ExportReport> export_file(const Snapshot& snapshot, ExportFormat format,
@@ -206,7 +200,7 @@ Status query_parquet(const Snapshot& snapshot, std::string_view text, const Para
     BRAID_ASSIGN(const auto run,
                  engine::QueryRun::start(*readable, {text, options.name, options.language},
                                          parameters, options));
-    return engine::write_parquet_result(*run, engine::catching(sink));
+    return engine::write_parquet_result(*run, write::catching(sink));
   });
 }
 

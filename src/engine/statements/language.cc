@@ -380,10 +380,4 @@ bool is_bare_gq(std::string_view text) {
          word == "explain" || word == "profile";
 }
 
-std::string in_backticks(std::string_view name) {
-  std::string out = "`";
-  for (const char c : name) out.append(c == '`' ? 2 : 1, c);
-  return out + '`';
-}
-
 }  // namespace braid::engine

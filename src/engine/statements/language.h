@@ -33,7 +33,4 @@ inline std::optional<Language> language_in_transaction(std::string_view text,
 /// Whether a .gq text is a statement without `query name() { … }` around it.
 bool is_bare_gq(std::string_view text);
 
-/// A name as Cypher quotes it.
-std::string in_backticks(std::string_view name);
-
 }  // namespace braid::engine

@@ -3,6 +3,7 @@
 
 #include <fmt/format.h>
 
+#include "base/util/ascii.h"
 #include "base/util/similar_name.h"
 #include "engine/statements/language.h"
 #include "query/plan/analysis.h"
@@ -42,10 +43,10 @@ Status probe_name(const NameProbe& probe, const runtime::Source& source,
   if (exists || missing.contains(probe) || missing.size() == kMissingMax) return Unit{};
   BRAID_ASSIGN(const auto names,
                index::names_in_use(source.image, set, source.indexes, kCandidatesMax));
-  missing[probe] =
-      probe.warning(names.empty() && !probe.is_property
-                        ? "check that this branch has the data"
-                        : base::did_you_mean(probe.name, names, std::identity{}, in_backticks));
+  missing[probe] = probe.warning(
+      names.empty() && !probe.is_property
+          ? "check that this branch has the data"
+          : base::did_you_mean(probe.name, names, std::identity{}, base::in_backticks));
   return Unit{};
 }
 
@@ -54,12 +55,12 @@ Status probe_name(const NameProbe& probe, const runtime::Source& source,
 std::string NameProbe::warning(const std::string& suggestion) const {
   const char* const label = of_edge ? "type" : "label";
   return fmt::format("no {} has the {} {}; {}", of_edge ? "edge" : "node",
-                     is_property ? "property" : label, in_backticks(name),
+                     is_property ? "property" : label, base::in_backticks(name),
                      suggestion.empty() ? "check its spelling" : suggestion);
 }
 
 std::string NameProbe::query() const {
-  const std::string quoted = in_backticks(name);
+  const std::string quoted = base::in_backticks(name);
   return fmt::format("MATCH {} WHERE x{} RETURN 1 LIMIT 1", of_edge ? "()-[x]->()" : "(x)",
                      is_property ? "." + quoted + " IS NOT NULL" : ":" + quoted);
 }

@@ -23,7 +23,8 @@ constexpr auto kTypeRanks = [] {
                           Type::date_time, Type::local_date_time, Type::date, Type::time,
                           Type::local_time, Type::duration, Type::bytes, Type::string,
                           Type::boolean, Type::integer, Type::natural, Type::real, Type::null}) {
-    ranks[static_cast<std::size_t>(type)] = next++;
+    ranks[static_cast<std::size_t>(type)] = next;
+    if (type != Type::integer && type != Type::natural) ++next;
   }
   return ranks;
 }();
@@ -246,6 +247,8 @@ Column compare(Comparison comparison, const Column& left, const Column& right, s
   return {Type::boolean, std::move(bits), std::move(nulls)};
 }
 
+std::uint8_t rank_of(Type type) { return kTypeRanks[static_cast<std::size_t>(type)]; }
+
 std::weak_ordering order(const Datum& left, const Datum& right) {
   if (left.is_identical(right)) return std::weak_ordering::equivalent;
   if (left.is_number() && right.is_number()) {
@@ -254,10 +257,7 @@ std::weak_ordering order(const Datum& left, const Datum& right) {
     if (std::is_gt(relation)) return std::weak_ordering::greater;
     return std::isnan(left.as_real()) <=> std::isnan(right.as_real());
   }
-  if (left.type() != right.type()) {
-    return kTypeRanks[static_cast<std::size_t>(left.type())] <=>
-           kTypeRanks[static_cast<std::size_t>(right.type())];
-  }
+  if (left.type() != right.type()) return rank_of(left.type()) <=> rank_of(right.type());
   if (left.is_packed() && right.is_packed()) return left.bits() <=> right.bits();
   switch (left.type()) {
     case Type::string:

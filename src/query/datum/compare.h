@@ -22,6 +22,8 @@ Column compare(Comparison comparison, const Column& left, const Column& right, s
 /// The total order of ORDER BY: NaN follows all numbers, and null follows everything. Values that
 /// are equivalent in it are duplicates for grouping and DISTINCT.
 std::weak_ordering order(const Datum& left, const Datum& right);
+/// The position of a type in order(), from 0. All numbers have the same.
+std::uint8_t rank_of(Type type);
 /// Equal for values that are equivalent in order(), also after assuming_utc().
 std::uint64_t hash_of(const Datum& value);
 /// Combines each element of `hashes` with the hash of the same row.

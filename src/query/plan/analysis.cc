@@ -282,4 +282,13 @@ bool writes(const Relation& relation) {
                      [](const Operator& op) { return writes(op); });
 }
 
+bool is_limited(std::span<const Operator> rest, bool is_limited_after) {
+  constexpr std::size_t kOperatorsMax = 64;
+  for (const Operator& op : rest.first(std::min(rest.size(), kOperatorsMax))) {
+    if (const auto* const sort = as<Sort>(op)) return sort->is_presorted;
+    if (is<Aggregate, Limit>(op)) return is<Limit>(op);
+  }
+  return is_limited_after;
+}
+
 }  // namespace braid::algebra

@@ -73,5 +73,7 @@ bool is_volatile(const Operator& op);
 
 bool writes(const Operator& op);
 bool writes(const Relation& relation);
+/// Whether a Limit among these operators, or one after them, can end their input early.
+bool is_limited(std::span<const Operator> rest, bool is_limited_after = false);
 
 }  // namespace braid::algebra

@@ -1,2 +1,2 @@
 # SPDX-License-Identifier: Apache-2.0
-braid_layer(runtime DEPS util env value columns state schema table index search datum plan LIBS fmt::fmt)
+braid_layer(runtime DEPS util env temporal value columns state schema table index search datum plan LIBS fmt::fmt)

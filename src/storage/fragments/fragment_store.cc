@@ -9,6 +9,7 @@
 #include "base/env/caching_file_system.h"
 #include "base/util/assert.h"
 #include "base/util/hash.h"
+#include "storage/fragments/run_file.h"
 #include "storage/index/index_store.h"
 
 namespace braid::fragments {
@@ -288,27 +289,24 @@ Result<table::DeletesPin> FragmentStore::put_deletes(const Ulid& operation, std:
   return pin;
 }
 
-Result<std::unique_ptr<RunFile>> FragmentStore::begin_run(const Ulid& operation) {
-  const std::string object = object_name(operation, 0, kRunSuffix);
-  const std::string path = env::join(env::join(runs_, shard_of(object)), object);
-  BRAID_TRY(make_folders(runs_, path));
-  BRAID_ASSIGN(auto file, files_.open(path, env::OpenMode::kCreateNew));
-  return std::make_unique<RunFile>(files_, path, std::move(file));
-}
-
-RunFile::RunFile(env::FileSystem& files, std::string path, std::unique_ptr<env::File> file)
-    : files_(files), path_(std::move(path)), file_(std::move(file)) {}
-
 RunFile::~RunFile() {
   file_.reset();
-  unlink();
+  detach();
 }
 
-void RunFile::unlink() {
-  if (std::exchange(has_name_, false)) static_cast<void>(files_.remove(path_).ok());
+void RunFile::detach() {
+  if (operation_ && !path_.empty()) static_cast<void>(store_.files_.remove(path_).ok());
+  operation_.reset();
 }
 
 Result<std::uint64_t> RunFile::append(std::string_view bytes) {
+  if (file_ == nullptr) {
+    const std::string object = object_name(operation_->id(), 0, kRunSuffix);
+    const std::string path = env::join(env::join(store_.runs_, shard_of(object)), object);
+    BRAID_TRY(store_.make_folders(store_.runs_, path));
+    BRAID_ASSIGN(file_, store_.files_.open(path, env::OpenMode::kCreateNew));
+    path_ = path;
+  }
   BRAID_TRY(file_->write_at(size_bytes_, bytes));
   return std::exchange(size_bytes_, size_bytes_ + bytes.size());
 }

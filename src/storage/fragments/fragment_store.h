@@ -52,29 +52,6 @@ std::string object_path(std::string_view object);
 
 inline constexpr std::string_view kTopologySuffix = ".csr";
 
-/// Bytes that an operation cannot keep in memory. No record ever names the file: it goes with this
-/// object, or is swept. Threads: append() by one at a time; read() from any.
-class RunFile {
- public:
-  RunFile(env::FileSystem& files, std::string path, std::unique_ptr<env::File> file);
-  ~RunFile();
-  RunFile(const RunFile&) = delete;
-  RunFile& operator=(const RunFile&) = delete;
-
-  /// Where they are.
-  Result<std::uint64_t> append(std::string_view bytes);
-  Result<std::string> read(std::uint64_t offset, std::size_t size) const;
-  /// Removes the name now. The file stays readable.
-  void unlink();
-
- private:
-  env::FileSystem& files_;
-  const std::string path_;
-  std::unique_ptr<env::File> file_;
-  std::uint64_t size_bytes_ = 0;
-  bool has_name_ = true;
-};
-
 class FragmentStore : public table::FragmentSource {
  public:
   /// An operation that writes files which a record may pin: until it ends, no sweep touches them
@@ -162,8 +139,6 @@ class FragmentStore : public table::FragmentSource {
   Result<std::vector<table::Pin>> stage(const Ulid& operation,
                                         const std::vector<table::TableChanges>& changes,
                                         const schema::Schema& schema, const StageOptions& options);
-  /// A private file, the only one of the operation; made empty.
-  Result<std::unique_ptr<RunFile>> begin_run(const Ulid& operation);
   /// A fragment to be written row by row; under its name and durable when it is finished (G3). An
   /// unfinished one goes with the object. `type` is kept.
   Result<std::unique_ptr<FragmentFile>> begin(const Ulid& operation, std::size_t ordinal,
@@ -218,6 +193,7 @@ class FragmentStore : public table::FragmentSource {
                           const std::shared_ptr<const schema::RecordType>& type);
 
  private:
+  friend class RunFile;
   friend class FragmentFile;
   class SecondaryFiles;
   std::shared_ptr<index::IndexStore> open_secondary();

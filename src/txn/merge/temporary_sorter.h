@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// An external sort that spills to $TMPDIR and counts against the budget of a Store. It takes up to
+// A RecordSorter that spills to $TMPDIR and counts against the budget of a Store. It takes up to
 // 3/16 of the working memory.
 // Threads: one.
 #pragma once
@@ -9,21 +9,22 @@
 #include <memory>
 #include <string_view>
 
-#include "txn/write/load_sorter.h"
+#include "base/env/record_sorter.h"
 #include "txn/write/working_memory.h"
 
 namespace braid::merge {
 
 class TemporarySorter {
  public:
-  using Record = write::RecordSorter::Record;
+  using Record = env::RecordSorter::Record;
 
   /// `store` outlives it.
   explicit TemporarySorter(const history::Store& store)
       : store_(store),
         share_bytes_(std::min(write::working_bytes(store) / 16, std::uint64_t{8} << 20U)),
         memory_(store),
-        sorter_({share_bytes_, share_bytes_}) {}
+        sorter_(
+            {.resident_bytes = share_bytes_, .buffer_bytes = share_bytes_, .has_ranges = false}) {}
 
   /// Records with the same key keep their order.
   Status add(std::string_view key, std::string_view payload) {
@@ -33,7 +34,7 @@ class TemporarySorter {
   }
 
   /// Call it once, last.
-  Status scan(const write::RecordSorter::Visitor& visit) {
+  Status scan(const env::RecordSorter::Visitor& visit) {
     BRAID_TRY(writer_->flush());
     writer_.reset();
     BRAID_TRY(sorter_.finish([this] { return store_.poll(); }));
@@ -44,9 +45,9 @@ class TemporarySorter {
   const history::Store& store_;
   std::uint64_t share_bytes_;
   history::Charge memory_;
-  write::RecordSorter sorter_;
-  std::unique_ptr<write::RecordSorter::Writer> writer_ =
-      std::make_unique<write::RecordSorter::Writer>(sorter_);
+  env::RecordSorter sorter_;
+  std::unique_ptr<env::RecordSorter::Writer> writer_ =
+      std::make_unique<env::RecordSorter::Writer>(sorter_);
   std::uint64_t count_ = 0;
 };
 

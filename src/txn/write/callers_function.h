@@ -9,7 +9,7 @@
 #include <string>
 #include <string_view>
 
-#include "braid/result.h"
+#include "braid/graph_types.h"
 
 namespace braid::write {
 
@@ -28,6 +28,11 @@ auto call_out(std::string_view function, const Call& call) -> decltype(call()) {
   } catch (...) {
     return thrown("unknown");
   }
+}
+
+/// `sink` outlives the result.
+inline ExportSink catching(const ExportSink& sink) {
+  return [&sink](std::string_view piece) { return call_out("sink", [&] { return sink(piece); }); };
 }
 
 }  // namespace braid::write

@@ -26,7 +26,7 @@ bool preloads_stored_ids(const LoadPlan& plan, const TablePlan& nodes) {
 }
 
 struct NodeFact {
-  static NodeFact of(const RecordSorter::Record& record) {
+  static NodeFact of(const env::RecordSorter::Record& record) {
     base::ByteReader in(record.payload);
     return {static_cast<NodeChecks::Fact>(in.u8()), TableId{in.varint()}, record.order,
             in.varint() - 1, std::string(in.raw(in.remaining()))};
@@ -87,9 +87,9 @@ class NodeChecks::Join {
  public:
   explicit Join(const NodeChecks& checks) : checks_(checks), plan_(checks.plan_) {}
 
-  Status run(const RecordSorter::Range& range) {
+  Status run(const env::RecordSorter::Range& range) {
     std::uint64_t count = 0;
-    BRAID_TRY(checks_.facts_.scan(range, [&](const RecordSorter::Record& record) -> Status {
+    BRAID_TRY(checks_.facts_.scan(range, [&](const env::RecordSorter::Record& record) -> Status {
       if (++count % kRowsPerPoll == 0) BRAID_TRY(plan_.options.go_on());
       if (record.key != key_) {
         BRAID_TRY(end_node());
@@ -292,7 +292,7 @@ Status NodeChecks::Writer::finish() {
   return facts_.flush();
 }
 
-NodeChecks::NodeChecks(const LoadPlan& plan, RecordSorter& facts, std::uint64_t seed)
+NodeChecks::NodeChecks(const LoadPlan& plan, env::RecordSorter& facts, std::uint64_t seed)
     : plan_(plan), facts_(facts), id_bytes_left_(plan.options.id_bytes) {
   for (const TablePlan* table : plan.by_number) {
     ids_.emplace_back(

@@ -13,10 +13,10 @@
 #include <string_view>
 #include <vector>
 
+#include "storage/fragments/run_file.h"
 #include "storage/table/id_set.h"
 #include "storage/table/validators.h"
 #include "txn/write/load_plan.h"
-#include "txn/write/load_sorter.h"
 
 namespace braid::write {
 
@@ -70,13 +70,13 @@ class NodeChecks {
     Status flush();
 
     NodeChecks& checks_;
-    RecordSorter::Writer facts_;
+    env::RecordSorter::Writer facts_;
     std::vector<Access> delayed_;
     std::string delayed_ids_;
     std::string key_;
   };
 
-  NodeChecks(const LoadPlan& plan, RecordSorter& facts, std::uint64_t seed);
+  NodeChecks(const LoadPlan& plan, env::RecordSorter& facts, std::uint64_t seed);
 
   /// Call it between the nodes and the edges, with the tables from which nodes were removed.
   Status end_nodes(std::set<TableId> with_removed);
@@ -93,7 +93,7 @@ class NodeChecks {
   Status scan_edges(const schema::EdgeType& type);
 
   const LoadPlan& plan_;
-  RecordSorter& facts_;
+  env::RecordSorter& facts_;
   std::set<TableId> with_removed_;
   /// Guards the following members while nodes are added.
   env::Mutex mutex_;

@@ -28,7 +28,7 @@ struct Piece {
   const TablePlan* table = nullptr;
   std::uint64_t packed_bytes = 0;
   /// Either a range of sorted rows, or blocks.
-  RecordSorter::Range range;
+  env::RecordSorter::Range range;
   bool is_last = false;
   std::span<const TablePlan::Block> blocks;
 };
@@ -38,7 +38,7 @@ void move_to_end(std::vector<T> more, std::vector<T>& all) {
   all.insert(all.end(), std::make_move_iterator(more.begin()), std::make_move_iterator(more.end()));
 }
 
-RecordSorter::Limits sort_limits(const LoadPlan& plan, std::uint64_t resident_bytes) {
+env::RecordSorter::Limits sort_limits(const LoadPlan& plan, std::uint64_t resident_bytes) {
   // Larger runs are slower to sort, because they do not fit the processor's caches.
   constexpr std::uint64_t kBufferBytesMax = std::uint64_t{8} << 20U;
   const std::uint64_t buffer_bytes = std::min(plan.options.piece_bytes / 4, kBufferBytesMax);
@@ -55,12 +55,11 @@ class Stager {
       : env_(env),
         plan_(plan),
         options_(plan.options),
-        facts_(store, new_id(), sort_limits(plan_, options_.sorted_bytes / 4)),
+        facts_(sort_limits(plan_, options_.sorted_bytes / 4), fragments::spill_to(store, new_id())),
         checks_(plan, facts_, env.random.u64()),
-        uniques_(plan,
-                 std::make_shared<RecordSorter>(
-                     store, new_id(),
-                     sort_limits(plan_, std::min(options_.sorted_bytes / 4, kUniqueBytesMax)))),
+        uniques_(plan, std::make_shared<env::RecordSorter>(
+                           sort_limits(plan_, std::min(options_.sorted_bytes / 4, kUniqueBytesMax)),
+                           fragments::spill_to(store, new_id()))),
         context_{plan, checks_, uniques_, store, operation} {
     out_.built.terms.labels.emplace();
   }
@@ -84,8 +83,8 @@ class Stager {
   Ulid new_id() const { return env::make_ulid(env_.clock, env_.random); }
 
   Status pass(bool of_edges) {
-    RecordSorter sorted(context_.store, new_id(),
-                        sort_limits(plan_, options_.sorted_bytes / 4 * 3));
+    env::RecordSorter sorted(sort_limits(plan_, options_.sorted_bytes / 4 * 3),
+                             fragments::spill_to(context_.store, new_id()));
     const std::size_t rows = plan_.rows.size(of_edges);
     BRAID_TRY(options_.progress.begin(of_edges ? "sorting edges" : "sorting nodes", rows));
     BRAID_TRY(sort_rows(of_edges, sorted));
@@ -110,7 +109,7 @@ class Stager {
     return Unit{};
   }
 
-  Status sort_rows(bool of_edges, RecordSorter& sorted) {
+  Status sort_rows(bool of_edges, env::RecordSorter& sorted) {
     std::vector<std::size_t> blocks;
     for (std::size_t block = 0; block < plan_.rows.block_count(); ++block) {
       const auto is_sorted = [&](const auto& part) { return table_to_sort(*part.type, of_edges); };
@@ -118,8 +117,8 @@ class Stager {
     }
     const std::size_t tasks = std::min(blocks.size(), options_.build.crew.threads());
     BRAID_TRY(plan_.run(tasks, [&](std::size_t task) -> Status {
-      RecordSorter::Writer writer(sorted);
-      RecordSorter::Writer departures(sorted);
+      env::RecordSorter::Writer writer(sorted);
+      env::RecordSorter::Writer departures(sorted);
       const std::size_t end = (task + 1) * blocks.size() / tasks;
       for (std::size_t i = task * blocks.size() / tasks; i < end; ++i)
         BRAID_TRY(sort_block(blocks[i], of_edges, writer, departures));
@@ -127,7 +126,7 @@ class Stager {
       return writer.flush();
     }));
     if (of_edges && options_.build.derived != nullptr) {
-      RecordSorter::Writer departures(sorted);
+      env::RecordSorter::Writer departures(sorted);
       std::string key;
       for (const auto& [table, ids] : options_.build.derived->removed) {
         for (const std::string& id : ids) {
@@ -145,8 +144,8 @@ class Stager {
     return table->needs_sort && (table->edge != nullptr) == of_edges ? table : nullptr;
   }
 
-  Status sort_block(std::size_t block, bool of_edges, RecordSorter::Writer& writer,
-                    RecordSorter::Writer& departures) {
+  Status sort_block(std::size_t block, bool of_edges, env::RecordSorter::Writer& writer,
+                    env::RecordSorter::Writer& departures) {
     BRAID_TRY(options_.go_on());
     BRAID_ASSIGN(const LoadRows::BlockRows rows, plan_.rows.block(block));
     BRAID_TRY(options_.progress.add(rows.packed->size()));
@@ -183,7 +182,7 @@ class Stager {
 
   /// An edge that is new in its table leaves the other tables of its type.
   Status add_departures(const schema::EdgeType& type, std::string_view id,
-                        RecordSorter::Writer& departures) const {
+                        env::RecordSorter::Writer& departures) const {
     if (!table::can_change_table(type)) return Unit{};
     for (const schema::EdgeType& other : plan_.image.schema().tables_of(type)) {
       const TablePlan& table = *plan_.find(other.id);
@@ -199,16 +198,17 @@ class Stager {
     return Unit{};
   }
 
-  void divide(const TablePlan& table, const RecordSorter& sorted, std::vector<Piece>& out) const {
+  void divide(const TablePlan& table, const env::RecordSorter& sorted,
+              std::vector<Piece>& out) const {
     const std::uint64_t bytes = FragmentCost(*table.type).bytes(table.rows, table.packed_bytes);
     const std::uint64_t count =
         std::max(bytes / options_.piece_bytes + 1,
                  (table.rows + options_.piece_rows - 1) / options_.piece_rows);
     if (table.needs_sort) {
-      RecordSorter::Range all;
+      env::RecordSorter::Range all;
       base::put_big_endian(all.begin, table.number);
       base::put_big_endian(all.end, table.number + 1);
-      for (const RecordSorter::Range& range : sorted.split(all, count))
+      for (const env::RecordSorter::Range& range : sorted.split(all, count))
         out.push_back({&table, table.packed_bytes / count, range, range.end == all.end, {}});
       return;
     }
@@ -221,13 +221,14 @@ class Stager {
     }
   }
 
-  Result<BuiltPiece> build(const Piece& piece, std::size_t number, const RecordSorter& sorted) {
+  Result<BuiltPiece> build(const Piece& piece, std::size_t number,
+                           const env::RecordSorter& sorted) {
     const auto id_in = [](std::string_view key) { return key.substr(TablePlan::kPrefixBytes); };
     PieceBuilder builder(context_, *piece.table, number);
     for (const TablePlan::Block& block : piece.blocks) BRAID_TRY(builder.add_block(block.index));
     if (piece.table->needs_sort) {
       BRAID_TRY(builder.begin(id_in(piece.range.begin)));
-      BRAID_TRY(sorted.scan(piece.range, [&](const RecordSorter::Record& row) -> Status {
+      BRAID_TRY(sorted.scan(piece.range, [&](const env::RecordSorter::Record& row) -> Status {
         if (row.order == kDepartureOrder) return builder.add_departure(id_in(row.key));
         if (!row.payload.empty()) return builder.add(id_in(row.key), row.payload, row.order);
         BRAID_TRY(options_.go_on());
@@ -296,7 +297,7 @@ class Stager {
   env::Env& env_;
   const LoadPlan& plan_;
   const PieceOptions& options_;
-  RecordSorter facts_;
+  env::RecordSorter facts_;
   NodeChecks checks_;
   UniqueChecks uniques_;
   PieceContext context_;

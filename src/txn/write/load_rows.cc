@@ -167,10 +167,7 @@ Status LoadRows::replace_rows(Block& block, table::PackedBlock rows) {
 }
 
 Status LoadRows::spill(Block& block) {
-  if (run_ == nullptr) {
-    operation_.emplace(store_, env::make_ulid(env_.clock, env_.random));
-    BRAID_ASSIGN(run_, store_.begin_run(operation_->id()));
-  }
+  if (!run_) run_.emplace(store_, env::make_ulid(env_.clock, env_.random));
   std::string bytes = block.packed->packed();
   block.packed_bytes = bytes.size();
   bytes += bytes_of_places(block.places);

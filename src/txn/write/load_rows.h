@@ -62,7 +62,7 @@ class LoadRows {
   std::size_t size() const { return size_; }
   /// The number of nodes, or of edges.
   std::size_t size(bool of_edges) const;
-  bool is_in_memory() const { return run_ == nullptr; }
+  bool is_in_memory() const { return !run_; }
   /// What the rows take, wherever they are.
   std::uint64_t bytes() const { return bytes_; }
   /// What the elements of lists and objects take in addition, once the rows are built.
@@ -171,9 +171,7 @@ class LoadRows {
   /// Of the first row that needed one; how many rows have.
   std::optional<Ulid> first_id_;
   std::uint64_t drawn_ = 0;
-  /// Before the file, which goes first (G4).
-  std::optional<fragments::FragmentStore::Operation> operation_;
-  std::unique_ptr<fragments::RunFile> run_;
+  std::optional<fragments::RunFile> run_;
 };
 
 }  // namespace braid::write

@@ -19,10 +19,7 @@ Status RowTexts::add(std::size_t first_row, std::string texts) {
     block.texts = std::move(texts);
     return Unit{};
   }
-  if (file_ == nullptr) {
-    const Ulid id = operation_.emplace(store_, env::make_ulid(env_.clock, env_.random)).id();
-    BRAID_ASSIGN(file_, store_.begin_run(id));
-  }
+  if (!file_) file_.emplace(store_, env::make_ulid(env_.clock, env_.random));
   BRAID_ASSIGN(block.offset, file_->append(texts));
   return Unit{};
 }

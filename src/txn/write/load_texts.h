@@ -7,13 +7,12 @@
 #include <cstddef>
 #include <cstdint>
 #include <map>
-#include <memory>
 #include <optional>
 #include <string>
 #include <vector>
 
 #include "base/env/env.h"
-#include "storage/fragments/fragment_store.h"
+#include "storage/fragments/run_file.h"
 
 namespace braid::write {
 
@@ -42,9 +41,7 @@ class RowTexts {
   /// The block that was read last, and its rows.
   const Block* cached_ = nullptr;
   std::vector<std::string> cached_rows_;
-  /// Outlives the file (G4).
-  std::optional<fragments::FragmentStore::Operation> operation_;
-  std::unique_ptr<fragments::RunFile> file_;
+  std::optional<fragments::RunFile> file_;
 };
 
 }  // namespace braid::write

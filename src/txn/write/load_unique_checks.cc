@@ -49,9 +49,9 @@ class UniqueJoin {
  public:
   explicit UniqueJoin(const LoadPlan& plan) : plan_(plan) {}
 
-  Status run(const RecordSorter& sorter, const RecordSorter::Range& range) {
+  Status run(const env::RecordSorter& sorter, const env::RecordSorter::Range& range) {
     std::uint64_t count = 0;
-    BRAID_TRY(sorter.scan(range, [&](const RecordSorter::Record& record) -> Status {
+    BRAID_TRY(sorter.scan(range, [&](const env::RecordSorter::Record& record) -> Status {
       if (++count % kRowsPerPoll == 0) BRAID_TRY(plan_.options.go_on());
       if (record.key != key_) {
         BRAID_TRY(end_value());
@@ -70,7 +70,7 @@ class UniqueJoin {
   bool has_entries = false;
 
  private:
-  void add(const RecordSorter::Record& record) {
+  void add(const env::RecordSorter::Record& record) {
     if (record.payload.empty()) {
       is_given_up_ = true;
       return;

@@ -8,9 +8,9 @@
 #include <memory>
 #include <utility>
 
+#include "storage/fragments/run_file.h"
 #include "storage/state/bulk_entries.h"
 #include "txn/write/load_plan.h"
-#include "txn/write/load_sorter.h"
 
 namespace braid::write {
 
@@ -34,10 +34,10 @@ class UniqueChecks {
 
     const schema::RecordType& type_;
     const BranchIncarnation branch_;
-    RecordSorter::Writer records_;
+    env::RecordSorter::Writer records_;
   };
 
-  UniqueChecks(const LoadPlan& plan, std::shared_ptr<RecordSorter> sorter)
+  UniqueChecks(const LoadPlan& plan, std::shared_ptr<env::RecordSorter> sorter)
       : plan_(plan), sorter_(std::move(sorter)) {}
 
   /// Returns the entries, null if there are none, or the violation that table::validate_image()
@@ -46,7 +46,7 @@ class UniqueChecks {
 
  private:
   const LoadPlan& plan_;
-  std::shared_ptr<RecordSorter> sorter_;
+  std::shared_ptr<env::RecordSorter> sorter_;
 };
 
 }  // namespace braid::write

@@ -16,7 +16,7 @@ namespace {
 
 class SortedUniques final : public state::BulkEntries {
  public:
-  explicit SortedUniques(std::shared_ptr<const RecordSorter> sorter)
+  explicit SortedUniques(std::shared_ptr<const env::RecordSorter> sorter)
       : memory_bytes_(sorter->resident_bytes()), sorter_(std::move(sorter)) {}
 
   Result<std::optional<Entry>> find(std::string_view version_prefix) override {
@@ -38,14 +38,14 @@ class SortedUniques final : public state::BulkEntries {
   }
 
  private:
-  Status read(const RecordSorter::Range& range, const Visitor& visit) BRAID_EXCLUDES(mutex_) {
-    std::shared_ptr<const RecordSorter> sorter;
+  Status read(const env::RecordSorter::Range& range, const Visitor& visit) BRAID_EXCLUDES(mutex_) {
+    std::shared_ptr<const env::RecordSorter> sorter;
     {
       const env::Lock lock(mutex_);
       sorter = sorter_;
     }
     if (sorter == nullptr) return Unit{};
-    return sorter->scan(range, [&](const RecordSorter::Record& record) -> Status {
+    return sorter->scan(range, [&](const env::RecordSorter::Record& record) -> Status {
       if (record.payload.empty()) return Unit{};
       return visit({std::string(record.key), std::string(record.payload)});
     });
@@ -53,12 +53,13 @@ class SortedUniques final : public state::BulkEntries {
 
   const std::uint64_t memory_bytes_;
   env::Mutex mutex_;
-  std::shared_ptr<const RecordSorter> sorter_ BRAID_GUARDED_BY(mutex_);
+  std::shared_ptr<const env::RecordSorter> sorter_ BRAID_GUARDED_BY(mutex_);
 };
 
 }  // namespace
 
-std::shared_ptr<state::BulkEntries> sorted_unique_entries(std::shared_ptr<RecordSorter> sorter) {
+std::shared_ptr<state::BulkEntries> sorted_unique_entries(
+    std::shared_ptr<env::RecordSorter> sorter) {
   sorter->detach();
   return std::make_shared<SortedUniques>(std::move(sorter));
 }
@@ -69,10 +70,10 @@ Result<std::shared_ptr<state::BulkEntries>> sort_unique_entries(
     const std::function<Status()>& go_on) {
   constexpr std::uint64_t kShareBytesMax = std::uint64_t{8} << 20U;
   const std::uint64_t share_bytes = std::min(kShareBytesMax, working_bytes(store) / 8);
-  auto sorter = std::make_shared<RecordSorter>(store.fragments,
-                                               env::make_ulid(store.env.clock, store.env.random),
-                                               RecordSorter::Limits{share_bytes, share_bytes});
-  RecordSorter::Writer writer(*sorter);
+  auto sorter = std::make_shared<env::RecordSorter>(
+      env::RecordSorter::Limits{share_bytes, share_bytes},
+      fragments::spill_to(store.fragments, env::make_ulid(store.env.clock, store.env.random)));
+  env::RecordSorter::Writer writer(*sorter);
   history::Charge memory(store);
   std::uint64_t count = 0;
   const state::BulkEntries::Visitor add = [&](const state::BulkEntries::Entry& entry) -> Status {

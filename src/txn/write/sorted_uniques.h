@@ -7,15 +7,16 @@
 #include <memory>
 #include <span>
 
+#include "storage/fragments/run_file.h"
 #include "storage/state/bulk_entries.h"
 #include "txn/history/store.h"
-#include "txn/write/load_sorter.h"
 
 namespace braid::write {
 
 /// `sorter` is finished. A record's key is a version prefix, and its payload is the id of the row
 /// that takes the value. Records without a payload are skipped.
-std::shared_ptr<state::BulkEntries> sorted_unique_entries(std::shared_ptr<RecordSorter> sorter);
+std::shared_ptr<state::BulkEntries> sorted_unique_entries(
+    std::shared_ptr<env::RecordSorter> sorter);
 
 /// The entries of the rows in these files; null if there are none. An error of `go_on` ends the
 /// work.

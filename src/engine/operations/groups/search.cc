@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "base/util/ascii.h"
 #include "base/util/error_reason.h"
 #include "braid/query_warnings.h"
 #include "engine/core/access/snapshot_schema.h"
@@ -16,7 +17,6 @@
 #include "engine/operations/table.h"
 #include "engine/operations/text/text.h"
 #include "engine/operations/words.h"
-#include "engine/statements/language.h"
 #include "formats/json/json.h"
 
 namespace braid::ops::search_group {
@@ -120,10 +120,10 @@ std::vector<std::string> counting_statements(const schema::Schema& types, bool o
   };
   if (of_edges) {
     for (const auto& type : types.edge_types())
-      add("()-[:" + engine::in_backticks(type.name) + "]->()", type.name);
+      add("()-[:" + base::in_backticks(type.name) + "]->()", type.name);
   } else {
     for (const auto& type : types.node_types())
-      add("(:" + engine::in_backticks(type.name) + ")", type.name);
+      add("(:" + base::in_backticks(type.name) + ")", type.name);
   }
   // An edge type may have several tables.
   out.erase(std::unique(out.begin(), out.end()), out.end());
@@ -181,13 +181,13 @@ Statement search_statement(const Value::Object& given) {
   std::vector<std::string> conditions;
   for (std::size_t i = 0; i < wanted.names.size(); ++i) {
     const Value& value = wanted.values[i];
-    conditions.push_back("n." + engine::in_backticks(wanted.names[i]) +
+    conditions.push_back("n." + base::in_backticks(wanted.names[i]) +
                          (value.is_null() ? " IS NULL" : " = " + bind(value)));
   }
   const auto& type = json::member<std::string>(given, "type");
   if (!conditions.empty()) {
     out.text = fmt::format("MATCH (n:{}) WHERE {} WITH collect(n) AS eligible ",
-                           engine::in_backticks(type), fmt::join(conditions, " AND "));
+                           base::in_backticks(type), fmt::join(conditions, " AND "));
     options += ", among: eligible";
   }
   const Value* const text = find("text_property");
@@ -200,7 +200,7 @@ Statement search_statement(const Value::Object& given) {
   }
   std::vector<std::string> members;
   for (const Value& name : json::member<Value::List>(given, "properties"))
-    members.push_back(fmt::format("{0}: node.{0}", engine::in_backticks(*name.as<std::string>())));
+    members.push_back(fmt::format("{0}: node.{0}", base::in_backticks(*name.as<std::string>())));
   const char* const with_text = vector == nullptr ? "text" : "hybrid";
   out.text +=
       fmt::format("CALL search.{0}({1}, {{{2}}}) YIELD node, {3} RETURN {4} AS node, {3}",

@@ -8,7 +8,6 @@
 #include "base/value/value_text.h"
 #include "braid/elements.h"
 #include "engine/operations/text/rows.h"
-#include "engine/statements/language.h"
 
 namespace braid::ops {
 namespace {
@@ -18,7 +17,7 @@ void append_cypher_name(std::string& out, std::string_view name) {
   if (!name.empty() && std::all_of(name.begin(), name.end(), is_plain)) {
     out += name;
   } else {
-    out += engine::in_backticks(name);
+    out += base::in_backticks(name);
   }
 }
 

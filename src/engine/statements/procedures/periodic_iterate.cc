@@ -158,8 +158,8 @@ struct Iteration {
     bool is_single = mode == "single";
     std::vector<std::string> items;
     for (const std::string& name : columns) {
-      const std::string value = "_batch." + in_backticks(name);
-      items.push_back(value + " AS " + in_backticks(name));
+      const std::string value = "_batch." + base::in_backticks(name);
+      items.push_back(value + " AS " + base::in_backticks(name));
       if (!action.has_parameter(name) || (mode != "single" && parameters.contains(name))) continue;
       replaced[name] = value;
       is_single = true;
@@ -175,7 +175,7 @@ struct Iteration {
   std::string statement(const std::vector<std::string>& columns) const {
     std::vector<std::string> entries(columns.size());
     std::ranges::transform(columns, entries.begin(), [](const std::string& name) {
-      return fmt::format("{0}: {0}", in_backticks(name));
+      return fmt::format("{0}: {0}", base::in_backticks(name));
     });
     return fmt::format(
         "CALL () {{ {0} }} WITH collect({{{1}}}) AS rows "

@@ -389,26 +389,10 @@ class CellConverter {
     return items != nullptr && std::ranges::any_of(*items, has_non_finite);
   }
 
-  static bool holds(const Value& value, ScalarKind kind) {
-    switch (kind) {
-      case ScalarKind::boolean: return value.is<bool>();
-      case ScalarKind::i32: return value.is<std::int32_t>();
-      case ScalarKind::u32: return value.is<std::uint32_t>();
-      case ScalarKind::i64: return value.is<std::int64_t>();
-      case ScalarKind::u64: return value.is<std::uint64_t>();
-      case ScalarKind::f32: return value.is<float>();
-      case ScalarKind::f64: return value.is<double>();
-      case ScalarKind::date: return value.is<Date>();
-      case ScalarKind::date_time: return value.is<DateTime>();
-      case ScalarKind::string:
-      case ScalarKind::blob:
-      case ScalarKind::json: break;
-    }
-    return false;
-  }
-
   Refused from_value(const Value& value, const PropertyType& type, Value& out) {
-    if (value.is_null() || (type.shape == Shape::scalar && holds(value, type.kind))) {
+    const bool is_plain = type.kind != ScalarKind::string && type.kind != ScalarKind::blob &&
+                          type.kind != ScalarKind::json && type.shape == Shape::scalar;
+    if (value.is_null() || (is_plain && columnar::holds(type.kind, value))) {
       out = value;
       return std::nullopt;
     }
@@ -456,7 +440,7 @@ class CellConverter {
     if (std::isnan(number)) return store({}, out);
     if (columnar::is_integer(type.kind)) {
       out = columnar::convert_exactly(value, type.kind);
-      if (holds(out, type.kind)) return std::nullopt;
+      if (columnar::holds(type.kind, out)) return std::nullopt;
     }
     const bool is_real = value.is<float>() || value.is<double>();
     if (is_real && number == std::trunc(number)) {

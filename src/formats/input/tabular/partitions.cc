@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/util/ascii.h"
 #include "base/util/percent.h"
 #include "base/value/value_text.h"
 #include "formats/input/tabular/csv/layout.h"
@@ -27,10 +28,7 @@ std::string_view take_last_name(std::string_view& path) {
 
 void append_quoted_field(std::string& row, char delimiter, std::string_view text) {
   row += delimiter;
-  if (text.empty()) return;
-  row += '"';
-  for (const char c : text) row.append(c == '"' ? 2 : 1, c);
-  row += '"';
+  if (!text.empty()) row += base::in_quotes(text, '"');
 }
 
 void drop_stored_partitions(const Columns& columns, std::vector<Partition>& partitions) {

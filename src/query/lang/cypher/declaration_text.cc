@@ -7,6 +7,7 @@
 
 #include <fmt/format.h>
 
+#include "base/util/ascii.h"
 #include "storage/schema/text_analyzers.h"
 
 namespace braid::cypher {
@@ -42,11 +43,8 @@ functions::TypeSet add_constraint_types(functions::TypeSet types, bool is_list,
 std::string in_backticks(std::span<const std::string> names, std::string_view prefix = {},
                          std::string_view separator = {}) {
   std::string out;
-  for (const std::string& name : names) {
-    out.append(out.empty() ? "" : separator).append(prefix).push_back('`');
-    for (const char c : name) out.append(c == '`' ? 2 : 1, c);
-    out.push_back('`');
-  }
+  for (const std::string& name : names)
+    out.append(out.empty() ? "" : separator).append(prefix).append(base::in_backticks(name));
   return out;
 }
 

@@ -6,16 +6,12 @@
 
 #include <fmt/format.h>
 
+#include "base/util/ascii.h"
+
 namespace braid::graphql {
 namespace {
 
 constexpr std::size_t kConditionsMax = 10'000;
-
-std::string quote_name(std::string_view name) {
-  std::string out(1, '`');
-  for (const char c : name) out.append(c == '`' ? 2 : 1, c);
-  return out + '`';
-}
 
 void append_joined(std::string& out, std::string_view separator, std::string_view part) {
   out.append(out.empty() ? "" : separator).append(part);
@@ -45,7 +41,7 @@ struct Row {
   Row end(const Field& field) const { return {field.role == Role::kFrom ? from : to}; }
   std::string value(const Field& field) const {
     return field.role == Role::kId ? fmt::format("id({})", name)
-                                   : fmt::format("{}.{}", name, quote_name(field.stored));
+                                   : fmt::format("{}.{}", name, base::in_backticks(field.stored));
   }
 };
 
@@ -124,12 +120,12 @@ class Lowerer {
   std::string labels(const Field& field) const {
     std::string out;
     for (const std::string& name : field.targets)
-      append_joined(out, "|", quote_name(types_.at(name).stored));
+      append_joined(out, "|", base::in_backticks(types_.at(name).stored));
     return out;
   }
 
   std::string has_type(const Row& row, const Type& type) {
-    if (!type.shares_label) return fmt::format("{}:{}", row.name, quote_name(type.stored));
+    if (!type.shares_label) return fmt::format("{}:{}", row.name, base::in_backticks(type.stored));
     return fmt::format("elementId({}) STARTS WITH {}", row.name, parameter(type.stored + ':'));
   }
 
@@ -143,7 +139,7 @@ class Lowerer {
     }
     if (parent != nullptr)
       row.pattern = fmt::format("({}){}[:{}]{}", parent->name, field.is_incoming ? "<-" : "-",
-                                quote_name(field.stored), field.is_incoming ? "-" : "->");
+                                base::in_backticks(field.stored), field.is_incoming ? "-" : "->");
     row.pattern += fmt::format("({}:{})", row.name, labels(field));
     if (std::ranges::any_of(
             field.targets, [&](const std::string& name) { return types_.at(name).shares_label; })) {
@@ -360,7 +356,7 @@ class Lowerer {
     }
     std::string key;
     for (const std::string& name : types_.at(field.subject).key)
-      append_joined(key, ", ", fmt::format("{0}: given[0].{0}", quote_name(name)));
+      append_joined(key, ", ", fmt::format("{0}: given[0].{0}", base::in_backticks(name)));
     std::string pattern = fmt::format("{}:{} {{{}}}", row.name, labels(field), key);
     if (!ends.empty()) pattern = fmt::format("{})-[{}]->({}", row.from, pattern, row.to);
     return fmt::format("UNWIND {} AS given{} {} ({}) SET {} += given[0]",

@@ -105,16 +105,6 @@ bool has_wide_start(const Relation& steps) {
   });
 }
 
-/// Whether a Limit among these operators, or one after them, can end their input early.
-bool is_limited(std::span<const Operator> rest, bool is_limited_after) {
-  constexpr std::size_t kOperatorsMax = 64;
-  for (const Operator& op : rest.first(std::min(rest.size(), kOperatorsMax))) {
-    if (const auto* const sort = as<algebra::Sort>(op)) return sort->is_presorted;
-    if (algebra::is<algebra::Aggregate, algebra::Limit>(op)) return algebra::is<algebra::Limit>(op);
-  }
-  return is_limited_after;
-}
-
 /// One way to run a Match.
 struct MatchPlan {
   Scope scope;
@@ -145,7 +135,7 @@ class Planner {
     Relation out;
     for (std::size_t at = 0; at < relation.size(); ++at) {
       Operator& op = relation[at];
-      is_limited_ = is_limited(std::span(relation).subspan(at + 1), is_limited_after);
+      is_limited_ = algebra::is_limited(std::span(relation).subspan(at + 1), is_limited_after);
       Demand demand{is_read_only_, top ? &top->order : nullptr};
       demand.needs_one_match = need == Need::existence;
       if (collapsible[at] && context_.switches.factorize) {

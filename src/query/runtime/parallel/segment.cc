@@ -4,6 +4,8 @@
 #include <algorithm>
 #include <set>
 
+#include "query/plan/analysis.h"
+
 namespace braid::runtime {
 namespace {
 
@@ -20,15 +22,6 @@ bool can_run_anywhere(const Operator& op) {
   };
   algebra::visit_all(op, {on_operator, on_expression});
   return can;
-}
-
-/// Whether a limit can end the input of these operators early. Threads would read ahead in vain.
-bool may_stop_early(std::span<const Operator> rest) {
-  for (const Operator& op : rest) {
-    if (const auto* const sort = algebra::as<algebra::Sort>(op)) return sort->is_presorted;
-    if (algebra::is<algebra::Aggregate, algebra::Limit>(op)) return algebra::is<algebra::Limit>(op);
-  }
-  return false;
 }
 
 double estimated_work(std::span<const Operator> operators) {
@@ -61,7 +54,8 @@ std::vector<Segment> parallel_segments(std::span<const Operator> relation, const
     while (begin < end && rows_at(begin) < rows_min) ++begin;
     const double work = estimated_work(relation.subspan(begin, end - begin));
     const bool has_sink = end < relation.size();
-    if (begin < end && work >= work_min && !may_stop_early(relation.subspan(end))) {
+    // Before a limit, threads would read ahead in vain.
+    if (begin < end && work >= work_min && !algebra::is_limited(relation.subspan(end))) {
       out.push_back(
           {begin, end, work / rows_at(begin), has_sink && can_run_anywhere(relation[end])});
     }

@@ -25,8 +25,8 @@ class ExternalAggregate final : public Stage {
         plain_(without_distinct(aggregate_)),
         keys_(aggregate_.keys.size()),
         groups_(context, plain_),
-        by_value_(context, op, keys_ + 2),
-        by_key_(context, op, keys_ + 1),
+        by_value_(context, op, keys_ + 2, Sorter::Keys::kKept),
+        by_key_(context, op, keys_ + 1, Sorter::Keys::kKept),
         by_number_(context, op, 1) {
     for (const algebra::Aggregate::Call& call : aggregate_.calls) {
       // The states that can be merged have a fixed size.
@@ -59,7 +59,7 @@ class ExternalAggregate final : public Stage {
       if (has_room || known[row] != GroupTable::kAbsent) {
         resident.push_back(std::move(record));
       } else {
-        BRAID_TRY(by_key_.add(std::move(record)));
+        BRAID_TRY(by_key_.add(record));
       }
     }
     return accumulate(resident);
@@ -89,7 +89,7 @@ class ExternalAggregate final : public Stage {
     BRAID_ASSIGN(const auto records, by_number_.next_batch());
     Batch out = outer_;
     out.size = records.size();
-    std::size_t position = 1;
+    std::size_t position = 0;
     for (const algebra::Binding& key : aggregate_.keys)
       out.set(key.slot, column_at(records, position++));
     for (const algebra::Aggregate::Call& call : aggregate_.calls)
@@ -100,7 +100,7 @@ class ExternalAggregate final : public Stage {
   std::size_t bytes_per_row() const override {
     // Rows of groups in memory, and nulls, need no space. The rows so far predict their share.
     return rows_ == 0 ? 0
-                      : (by_key_.file_bytes() + by_value_.file_bytes()) /
+                      : (by_key_.encoded_bytes() + by_value_.encoded_bytes()) /
                             static_cast<std::size_t>(2 * rows_);
   }
 
@@ -133,7 +133,7 @@ class ExternalAggregate final : public Stage {
       value.push_back(Datum::natural(i));
       for (Datum& argument : arguments) value.push_back(std::exchange(argument, {}));
       value.push_back(record[keys_]);
-      BRAID_TRY(by_value_.add(std::move(value)));
+      BRAID_TRY(by_value_.add(value));
     }
     return Unit{};
   }
@@ -149,7 +149,7 @@ class ExternalAggregate final : public Stage {
       record[keys_] = value.back();
       record[keys_ + 1] = Datum::integer(0);
       std::copy(&value[keys_ + 1], &value.back(), &record[first]);
-      BRAID_TRY(by_key_.add(std::move(record)));
+      BRAID_TRY(by_key_.add(record));
     }
     return Unit{};
   }

@@ -19,7 +19,7 @@ class ExternalDistinct final : public Stage {
     for (std::size_t group = 0; group < returned.size(); ++group) {
       Record record;
       for (const Column& key : returned.keys()) record.push_back(key[group]);
-      BRAID_TRY(by_key_.add(std::move(record)));
+      BRAID_TRY(by_key_.add(record));
     }
     return Unit{};
   }
@@ -35,15 +35,14 @@ class ExternalDistinct final : public Stage {
     BRAID_TRY(by_key_.sort());
     while (!by_key_.is_done()) {
       BRAID_ASSIGN(const Record first, by_key_.next_distinct());
-      if (first.size() > slots_.size())
-        BRAID_TRY(by_number_.add(Record(first.begin() + std::ssize(slots_), first.end())));
+      if (!first.empty()) BRAID_TRY(by_number_.add(first));
     }
     return by_number_.sort();
   }
 
   Result<Batch> next() override {
     BRAID_ASSIGN(const auto records, by_number_.next_batch());
-    return layout_.batch_of(records, 1);
+    return layout_.batch_of(records, 0);
   }
   std::size_t bytes_per_row() const override { return encoded_bytes_min(slots_.size() + 1); }
 

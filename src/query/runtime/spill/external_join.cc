@@ -19,8 +19,8 @@ class ExternalJoin final : public Stage {
       : Stage(context, op),
         join_(details<algebra::Join>()),
         keys_(join_.left_keys.size()),
-        by_key_(context, op, keys_),
-        by_number_(context, op, 1) {}
+        by_key_(context, op, keys_, Sorter::Keys::kKept),
+        by_number_(context, op, 1, Sorter::Keys::kKept) {}
 
   void reset(const Batch& argument) override {
     if (in_memory_) in_memory_->reset(argument);
@@ -57,7 +57,7 @@ class ExternalJoin final : public Stage {
         left.erase(left.begin(), left.begin() + std::ssize(key));
         left.insert(left.begin() + kBegin,
                     {Datum::natural(extent.begin), Datum::natural(extent.end)});
-        BRAID_TRY(by_number_.add(std::move(left)));
+        BRAID_TRY(by_number_.add(left));
       }
     }
     return by_number_.sort();
@@ -113,17 +113,16 @@ class ExternalJoin final : public Stage {
   }
 
   Status build() {
-    Sorter sorter(context_, op_, keys_);
+    Sorter sorter(context_, op_, keys_, Sorter::Keys::kKept);
     BRAID_TRY(read_right(sorter));
-    if (!sorter.has_spilled()) return build_in_memory(sorter);
+    if (sorter.decoded_bytes() < memory_share(context_)) return build_in_memory(sorter);
     right_.emplace(context_, op_);
     while (!sorter.is_done()) {
       BRAID_ASSIGN(const Record record, sorter.next());
       if (std::none_of(record.data(), record.data() + keys_,
                        [](const Datum& key) { return key.is_null(); }))
-        BRAID_TRY(right_->append(record));
+        BRAID_TRY(right_->add(record));
     }
-    BRAID_TRY(right_->flush());
     matches_.emplace(*right_, Extent());
     return Unit{};
   }

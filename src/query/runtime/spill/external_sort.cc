@@ -12,7 +12,7 @@ class ExternalSort final : public Stage {
   ExternalSort(Context& context, const Operator& op)
       : Stage(context, op),
         keys_(details<algebra::Sort>().keys),
-        sorter_(context, op, keys_.size(), keys_) {}
+        sorter_(context, op, keys_.size(), Sorter::Keys::kDropped, keys_) {}
 
   void reset(const Batch& /*argument*/) override { sorter_.clear(); }
   Status push(Batch batch) override {
@@ -21,13 +21,13 @@ class ExternalSort final : public Stage {
       BRAID_ASSIGN(keys.emplace_back(), context_.evaluator.evaluate(key.value, batch));
     }
     const auto columns = layout_.columns_of(std::move(keys), batch, op_.dropped);
-    width_ = columns.size();
+    width_ = columns.size() - keys_.size();
     return sorter_.add_rows(columns, batch.size);
   }
   Status finish() override { return sorter_.sort(); }
   Result<Batch> next() override {
     BRAID_ASSIGN(const auto records, sorter_.next_batch());
-    return layout_.batch_of(records, keys_.size());
+    return layout_.batch_of(records, 0);
   }
   std::size_t bytes_per_row() const override { return encoded_bytes_min(width_); }
 

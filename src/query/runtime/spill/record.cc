@@ -5,9 +5,11 @@
 #include <array>
 #include <bit>
 
+#include "base/temporal/text.h"
 #include "query/datum/compare.h"
 #include "query/datum/point.h"
 #include "query/datum/temporal.h"
+#include "storage/table/sort_key.h"
 
 namespace braid::runtime::spill {
 namespace {
@@ -114,10 +116,47 @@ void encode(std::span<const Datum> record, std::string& out) {
   for (const Datum& value : record) put_value(value, out);
 }
 
-Record decode(std::string_view bytes) { return take_values(bytes); }
+Result<Record> decode(std::string_view bytes, datum::Budget& budget) {
+  Record record = take_values(bytes);
+  for (const Datum& value : record) BRAID_TRY(value.charge(budget));
+  BRAID_TRY(budget.step());
+  return record;
+}
+
+void append_key(const Datum& value, std::string& out) {
+  out += static_cast<char>(1 + datum::rank_of(value.type()));
+  switch (value.type()) {
+    case Type::null: return;
+    case Type::natural:
+      return table::append_sort_key(out, static_cast<std::uint64_t>(value.bits()));
+    case Type::real: return table::append_sort_key(out, value.as_real());
+    case Type::string:
+    case Type::bytes: return table::append_text_key(out, value.text());
+    case Type::list:
+    case Type::path:
+      for (const Datum& element : value.elements()) append_key(element, out);
+      return out.push_back('\0');
+    case Type::map:
+      table::append_sort_key(out, std::uint64_t{value.entries().size()});
+      for (const auto& entry : value.entries()) table::append_text_key(out, entry.first);
+      for (const auto& entry : value.entries()) append_key(entry.second, out);
+      return;
+    case Type::point: {
+      const auto& [system, x, y, z] = datum::point_of(value);
+      for (const double part : {static_cast<double>(system), x, y, z})
+        table::append_sort_key(out, part);
+      return;
+    }
+    case Type::duration: out += temporal::sort_key(datum::duration_of(value)); return;
+    case Type::time:
+    case Type::local_date_time:
+    case Type::date_time: out += temporal::sort_key(datum::moment_of(value)); return;
+    default: return table::append_sort_key(out, value.bits());
+  }
+}
 
 std::uint64_t total_bytes(const Record& record) {
-  std::uint64_t bytes = own_bytes(record);
+  std::uint64_t bytes = 4 * sizeof(Record) + record.capacity() * sizeof(Datum);
   for (const Datum& value : record) {
     // A short string can be the last one that keeps its page alive.
     bytes += std::max(value.total_bytes() - sizeof(Datum),

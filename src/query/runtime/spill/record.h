@@ -14,10 +14,7 @@ namespace braid::runtime::spill {
 
 using Record = std::vector<Datum>;
 
-/// The memory of a record without the contents of its values, and with them.
-inline std::uint64_t own_bytes(const Record& record) {
-  return 4 * sizeof(Record) + record.capacity() * sizeof(Datum);
-}
+/// The memory of a record with the contents of its values.
 std::uint64_t total_bytes(const Record& record);
 /// One row of the columns.
 Record record_of(std::span<const ColumnPointer> columns, std::size_t row);
@@ -28,7 +25,11 @@ ColumnPointer column_at(std::span<const Record> records, std::size_t position);
 
 /// The encoding is private to the running statement, so decode() does not validate it.
 void encode(std::span<const Datum> record, std::string& out);
-Record decode(std::string_view bytes);
+/// Its values are charged to the budget.
+Result<Record> decode(std::string_view bytes, datum::Budget& budget);
+/// Appends bytes that sort as datum::order() does. No key is a prefix of another, and none begins
+/// with 0 or 255.
+void append_key(const Datum& value, std::string& out);
 
 /// The order in which records hold the slots of batches. A later batch can add slots.
 class Layout {

@@ -5,14 +5,11 @@
 
 #include <string>
 
-#include "base/env/spool.h"
+#include "base/env/record_sorter.h"
 #include "query/runtime/context.h"
 #include "query/runtime/spill/record.h"
 
 namespace braid::runtime::spill {
-
-/// Files are read and written in blocks of this size.
-inline constexpr std::uint64_t kBlockBytes = 16'384;
 
 /// A record in a file has a length and a count, and each value at least a type and a length.
 constexpr std::size_t encoded_bytes_min(std::size_t values) { return 12 + 5 * values; }
@@ -23,25 +20,21 @@ struct Extent {
   std::uint64_t end = 0;
 };
 
-class RecordFile {
+class RecordFile final : public env::SpillFile {
  public:
   /// The profile shows the bytes at `op`.
   RecordFile(Context& context, const algebra::Operator& op);
-  ~RecordFile() { context_.spilling.file_bytes -= spool_.size(); }
+  ~RecordFile() override { context_.spilling.file_bytes -= size(); }
   RecordFile(const RecordFile&) = delete;
   RecordFile& operator=(const RecordFile&) = delete;
 
-  Status append(const Record& record);
-  /// Makes the appended records readable.
-  Status flush();
-  std::uint64_t size() const { return spool_.size() + pending_.size(); }
+  Result<std::uint64_t> append(std::string_view bytes) override;
+  Status add(const Record& record);
 
  private:
   friend class RecordReader;
   Context& context_;
   const algebra::Operator& op_;
-  env::Spool spool_;
-  std::string pending_;
 };
 
 class RecordReader {

@@ -3,51 +3,52 @@
 
 #include <algorithm>
 
-#include "query/datum/compare.h"
 #include "query/runtime/spill/limits.h"
 
 namespace braid::runtime::spill {
-namespace {
 
-/// A run is sorted without polling for cancellation, so it must be short.
-constexpr std::uint64_t kRunBytesMax = std::uint64_t{32} << 20U;
-
-}  // namespace
-
-Sorter::Sorter(Context& context, const algebra::Operator& op, std::size_t keys,
+Sorter::Sorter(Context& context, const algebra::Operator& op, std::size_t keys, Keys kept,
                std::span<const algebra::Sort::Key> directions)
     : context_(context),
       op_(op),
       keys_(keys),
+      kept_(kept),
       directions_(directions),
-      bytes_max_(std::min(memory_share(context), kRunBytesMax)),
+      // A run is sorted without polling for cancellation, so it must be short.
+      bytes_max_(std::min(memory_share(context), std::uint64_t{32} << 20U)),
       memory_(context.budget) {}
 
-std::weak_ordering Sorter::compare(const Record& left, const Record& right) const {
-  if (directions_.empty()) return order_prefix(left, right, keys_);
-  for (std::size_t i = 0; i < keys_; ++i) {
-    if (left[i].is_null() != right[i].is_null()) {
-      return left[i].is_null() == directions_[i].nulls_first ? std::weak_ordering::less
-                                                             : std::weak_ordering::greater;
-    }
-    const std::weak_ordering ordering = datum::order(left[i], right[i]);
-    if (ordering != 0) return directions_[i].descending ? 0 <=> ordering : ordering;
+Status Sorter::add(const Record& record) {
+  if (!sorter_) {
+    // The writer's buffer can have twice the capacity that it uses.
+    const std::uint64_t third = bytes_max_ / 3;
+    writer_.emplace(sorter_.emplace(
+        env::RecordSorter::Limits{
+            .resident_bytes = third, .buffer_bytes = third, .has_ranges = false},
+        [this] { return std::make_shared<RecordFile>(context_, op_); }));
   }
-  return std::weak_ordering::equivalent;
-}
-
-bool Sorter::Input::is_after(const Input& other) const {
-  const std::weak_ordering ordering = sorter.compare(record, other.record);
-  return ordering == 0 ? reader.offset() > other.reader.offset() : ordering > 0;
-}
-
-Status Sorter::add(Record record) {
-  const std::uint64_t bytes = total_bytes(record);
-  buffer_bytes_ += bytes;
-  largest_record_ = std::max(largest_record_, bytes);
-  BRAID_TRY(memory_.grow(own_bytes(record)));
-  buffer_.push_back(std::move(record));
-  return buffer_bytes_ < bytes_max_ ? context_.budget.step() : write_run();
+  // Shared parts of a value are written, and read back, once for each use.
+  const std::uint64_t decoded = total_bytes(record);
+  if (decoded > RecordFile::kBlockBytes) BRAID_TRY(context_.budget.check_room(decoded));
+  bytes_.clear();
+  for (std::size_t i = 0; i < keys_; ++i) {
+    const std::size_t begin = bytes_.size();
+    if (!directions_.empty() && record[i].is_null()) {
+      bytes_ += directions_[i].nulls_first ? '\0' : '\xFF';
+      continue;
+    }
+    append_key(record[i], bytes_);
+    if (directions_.empty() || !directions_[i].descending) continue;
+    for (char& byte : std::span(bytes_).subspan(begin)) byte = static_cast<char>(~byte);
+  }
+  const std::size_t key_size = bytes_.size();
+  encode(std::span(record).subspan(kept_ == Keys::kKept ? 0 : keys_), bytes_);
+  encoded_bytes_ += bytes_.size();
+  decoded_bytes_ += decoded;
+  BRAID_TRY(memory_.resize(std::min(bytes_max_, decoded_bytes_ + 3 * encoded_bytes_)));
+  const std::string_view all = bytes_;
+  BRAID_TRY(writer_->add({all.substr(0, key_size), count_++, all.substr(key_size)}));
+  return context_.budget.step();
 }
 
 Status Sorter::add_rows(std::span<const ColumnPointer> columns, std::size_t rows) {
@@ -55,89 +56,30 @@ Status Sorter::add_rows(std::span<const ColumnPointer> columns, std::size_t rows
   return Unit{};
 }
 
-void Sorter::sort_buffer() {
-  std::stable_sort(buffer_.begin(), buffer_.end(), [this](const Record& left, const Record& right) {
-    return compare(left, right) < 0;
-  });
-}
-
-Status Sorter::write_run() {
-  sort_buffer();
-  if (file_ == nullptr) file_ = std::make_unique<RecordFile>(context_, op_);
-  const std::uint64_t begin = file_->size();
-  for (const Record& record : std::exchange(buffer_, {})) BRAID_TRY(file_->append(record));
-  runs_.push_back({begin, file_->size()});
-  buffer_bytes_ = 0;
-  memory_.clear();
-  return file_->flush();
-}
-
 Status Sorter::sort() {
-  if (!has_spilled()) {
-    sort_buffer();
-    unread_ = buffer_.size();
-    return Unit{};
-  }
-  if (!buffer_.empty()) BRAID_TRY(write_run());
-  const std::size_t fan_in =
-      std::max<std::size_t>(bytes_max_ / (kBlockBytes + 2 * largest_record_), 2);
-  while (runs_.size() > fan_in) BRAID_TRY(merge_pass(fan_in));
-  return open(runs_);
-}
-
-Status Sorter::merge_pass(std::size_t fan_in) {
-  auto merged = std::make_unique<RecordFile>(context_, op_);
-  const std::vector<Extent> runs = std::exchange(runs_, {});
-  for (std::size_t first = 0; first < runs.size(); first += fan_in) {
-    BRAID_TRY(open(std::span(runs).subspan(first, std::min(fan_in, runs.size() - first))));
-    const std::uint64_t begin = merged->size();
-    while (!heap_.empty()) {
-      BRAID_ASSIGN(const Record record, next_merged());
-      BRAID_TRY(merged->append(record));
-    }
-    runs_.push_back({begin, merged->size()});
-  }
-  file_ = std::move(merged);
-  return file_->flush();
-}
-
-Status Sorter::open(std::span<const Extent> runs) {
-  BRAID_TRY(memory_.resize(runs.size() * kBlockBytes));
-  for (const Extent& run : runs) {
-    RecordReader reader(*file_, run);
-    BRAID_ASSIGN(Record record, reader.next());
-    heap_.push(std::make_unique<Input>(Input{*this, std::move(reader), std::move(record)}));
-  }
+  if (!writer_) return Unit{};
+  BRAID_TRY(writer_->flush());
+  writer_.reset();
+  BRAID_TRY(sorter_->finish([this] { return context_.budget.poll(); }));
+  cursor_ = sorter_->cursor();
+  BRAID_TRY(advance(false));
   return Unit{};
 }
 
-Result<Record> Sorter::next_merged() {
-  Input& input = *heap_.front();
-  Record record = std::move(input.record);
-  const bool has_record = !input.reader.is_done();
-  if (has_record) {
-    BRAID_ASSIGN(input.record, input.reader.next());
+Result<Record> Sorter::advance(bool skips_equal) {
+  Record record = std::move(front_);
+  if (skips_equal) bytes_ = cursor_->record().key;
+  for (;;) {
+    BRAID_ASSIGN(const bool has_record, cursor_->next());
+    if (!has_record) break;
+    if (!skips_equal || cursor_->record().key != bytes_) {
+      BRAID_ASSIGN(front_, decode(cursor_->record().payload, context_.budget));
+      return record;
+    }
+    BRAID_TRY(context_.budget.step());
   }
-  heap_.update_front(has_record);
+  clear();
   return record;
-}
-
-const Record& Sorter::peek() const {
-  return has_spilled() ? heap_.front()->record : buffer_[buffer_.size() - unread_];
-}
-
-Result<Record> Sorter::next() {
-  Result<Record> record = has_spilled()
-                              ? next_merged()
-                              : Result<Record>(std::move(buffer_[buffer_.size() - unread_--]));
-  if (is_done()) clear();
-  return record;
-}
-
-Result<Record> Sorter::next_distinct() {
-  BRAID_ASSIGN(Record first, next());
-  while (!is_done() && compare(first, peek()) == 0) BRAID_TRY(next());
-  return first;
 }
 
 Result<std::vector<Record>> Sorter::next_batch() {
@@ -151,11 +93,12 @@ Result<std::vector<Record>> Sorter::next_batch() {
 }
 
 void Sorter::clear() {
-  buffer_ = std::vector<Record>();
-  buffer_bytes_ = largest_record_ = unread_ = 0;
-  heap_ = {};
-  runs_.clear();
-  file_.reset();
+  cursor_.reset();
+  writer_.reset();
+  sorter_.reset();
+  front_ = {};
+  std::string().swap(bytes_);
+  encoded_bytes_ = decoded_bytes_ = 0;
   memory_.clear();
 }
 

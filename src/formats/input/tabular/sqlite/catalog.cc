@@ -46,7 +46,7 @@ Result<DeclaredTable> read_table(Database& database, const std::string& name, co
   BRAID_TRY(check_name(name));
   DeclaredTable table{.info = {name, table_source_name(input.name, name)}};
   BRAID_ASSIGN(const auto rows,
-               text_rows(database, "PRAGMA table_xinfo(" + quoted_identifier(name) + ")"));
+               text_rows(database, "PRAGMA table_xinfo(" + base::in_quotes(name, '"') + ")"));
   std::map<int, std::string> key;
   for (const TextRow& row : rows) {
     BRAID_TRY(check_name(row[kName]));
@@ -89,7 +89,7 @@ bool resolve_key(const std::vector<DeclaredTable>& tables, ForeignKey& key) {
 Status read_foreign_keys(Database& database, const std::vector<DeclaredTable>& tables,
                          DeclaredTable& table) {
   constexpr std::size_t kPosition = 1, kParent = 2, kFrom = 3, kTo = 4;
-  const std::string sql = "PRAGMA foreign_key_list(" + quoted_identifier(table.info.name) + ")";
+  const std::string sql = "PRAGMA foreign_key_list(" + base::in_quotes(table.info.name, '"') + ")";
   BRAID_ASSIGN(const auto rows, text_rows(database, sql));
   std::vector<ForeignKey> keys;
   for (const TextRow& row : rows) {

@@ -166,12 +166,6 @@ Result<bool> Database::step(const Statement& statement) {
   return code == SQLITE_ROW;
 }
 
-std::string quoted_identifier(std::string_view name) {
-  std::string out = "\"";
-  for (const char c : name) out.append(c == '"' ? 2 : 1, c);
-  return out + '"';
-}
-
 Error damaged_database(std::string_view cause) {
   return Error(ErrorCode::parse_error, fmt::format("cannot read the file as SQLite: {}", cause))
       .with("remedy", "copy it again, or check it with: sqlite3 FILE 'PRAGMA integrity_check'");

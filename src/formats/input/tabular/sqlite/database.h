@@ -52,7 +52,6 @@ class Database {
   sqlite3* connection_ = nullptr;
 };
 
-std::string quoted_identifier(std::string_view name);
 Error damaged_database(std::string_view cause);
 
 }  // namespace braid::tabular::sqlite

@@ -4,6 +4,7 @@
 
 #include <fmt/format.h>
 
+#include "base/util/ascii.h"
 #include "base/util/utf8.h"
 #include "formats/input/tabular/encoding.h"
 #include "formats/input/tabular/input_file.h"
@@ -167,10 +168,10 @@ class DatabaseTables final : public TableSet {
     std::string sql;
     for (const DeclaredColumn& column : table.columns) {
       sql += sql.empty() ? "SELECT " : ", ";
-      sql +=
-          is_unused_column(column.name, input_.options) ? "NULL" : quoted_identifier(column.name);
+      sql += is_unused_column(column.name, input_.options) ? "NULL"
+                                                           : base::in_quotes(column.name, '"');
     }
-    sql += " FROM " + quoted_identifier(table.info.name) + " NOT INDEXED";
+    sql += " FROM " + base::in_quotes(table.info.name, '"') + " NOT INDEXED";
     BRAID_ASSIGN(Statement statement, database_->prepare(sql));
     return std::make_shared<TableScan>(*database_, std::move(statement), table, input_, warnings_);
   }

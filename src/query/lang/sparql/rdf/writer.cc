@@ -86,9 +86,7 @@ std::string xml_binding(const std::string& name, const Term& term) {
 std::string csv_binding(const Term& term) {
   if (term.is_blank()) return term_text(term);
   if (term.value.find_first_of("\",\r\n") == std::string::npos) return term.value;
-  std::string out = "\"";
-  for (const char c : term.value) out.append(c == '"' ? 2 : 1, c);
-  return out + '"';
+  return base::in_quotes(term.value, '"');
 }
 
 }  // namespace

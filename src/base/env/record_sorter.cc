@@ -1,18 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "txn/write/load_sorter.h"
+#include "base/env/record_sorter.h"
 
 #include <algorithm>
-#include <iterator>
 #include <utility>
 
 #include "base/util/hash.h"
-#include "base/util/merge_heap.h"
 #include "base/util/text_order.h"
 
-namespace braid::write {
+namespace braid::env {
 namespace {
 
 constexpr std::size_t kPageKeyBytesMax = 2'048;
+constexpr std::size_t kPageHeaderBytes = 12;
 
 std::string_view page_key_of(std::string_view key) { return key.substr(0, kPageKeyBytesMax); }
 
@@ -24,16 +23,24 @@ void write_sorted_record(const RecordSorter::Record& record, base::ByteWriter& o
 
 }  // namespace
 
+Result<std::uint64_t> SpillFile::append(std::string_view bytes) {
+  BRAID_TRY(spool_.append(bytes));
+  return spool_.size() - bytes.size();
+}
+
 class RecordSorter::RunBuilder {
  public:
-  explicit RunBuilder(RecordSorter& sorter) : sorter_(sorter) {}
+  explicit RunBuilder(RecordSorter& sorter) : sorter_(sorter) { run_.file = sorter.file_; }
 
   Status add(std::string_view encoded) {
     constexpr std::size_t kPageBytes = 32'768;
     constexpr std::size_t kPageBytesPerKeyByte = 256;  // limits the memory of the first keys
+    constexpr std::size_t kFanInMin = 32;
     if (page_.empty()) {
-      page_bytes_ = std::max(
-          kPageBytes, kPageBytesPerKeyByte * page_key_of(base::ByteReader(encoded).bytes()).size());
+      const std::size_t key_bytes = page_key_of(base::ByteReader(encoded).bytes()).size();
+      page_bytes_ = sorter_.limits_.has_ranges
+                        ? std::max(kPageBytes, kPageBytesPerKeyByte * key_bytes)
+                        : std::min(kPageBytes, sorter_.limits_.buffer_bytes / kFanInMin);
       if (encoded.size() >= page_bytes_) return sorter_.add_page(encoded, run_);
     }
     page_.append(encoded);
@@ -44,7 +51,7 @@ class RecordSorter::RunBuilder {
 
   Status finish() {
     if (!page_.empty()) BRAID_TRY(end_page());
-    const env::Lock lock(sorter_.mutex_);
+    const Lock lock(sorter_.mutex_);
     sorter_.runs_.push_back(std::move(run_));
     return Unit{};
   }
@@ -66,8 +73,7 @@ class RecordSorter::RunBuilder {
 
 class RecordSorter::RunReader {
  public:
-  RunReader(const RecordSorter& sorter, const Run& run, const Range& range)
-      : sorter_(sorter), range_(range) {
+  RunReader(const Run& run, const Range& range) : file_(*run.file), range_(range) {
     auto first =
         std::ranges::lower_bound(run.pages, page_key_of(range.begin), {}, &Page::first_key);
     if (first != run.pages.begin()) --first;
@@ -85,10 +91,11 @@ class RecordSorter::RunReader {
   /// Returns false after the last record of the range.
   Result<bool> next() {
     do {
-      if (in_.remaining() == 0) {
+      if (in_.remaining() == 0 && offset_ == end_) {
         if (pages_.empty() || is_beyond(pages_.front().first_key)) return false;
-        BRAID_TRY(read_page());
+        begin_page();
       }
+      if (in_.remaining() == 0) BRAID_TRY(read_page());
       record_ = {in_.bytes(), in_.u64(), in_.bytes()};
     } while (is_boundary_page_ && record_.key < range_.begin);
     head_ = {key_word(0), key_word(sizeof(std::uint64_t))};
@@ -107,27 +114,35 @@ class RecordSorter::RunReader {
     return size >= sizeof(word) ? word : word & ~(UINT64_MAX >> (8 * size));
   }
 
-  Status read_page() {
+  void begin_page() {
     const Page& page = pages_.front();
     pages_ = pages_.subspan(1);
     is_boundary_page_ = page.first_key < range_.begin || pages_.empty() ||
                         is_beyond(pages_.front().first_key) ||
                         pages_.front().first_key.size() == kPageKeyBytesMax;
+    in_ = base::ByteReader(page.bytes);
+    offset_ = page.begin;
+    end_ = page.end;
+  }
+
+  Status read_page() {
+    BRAID_ASSIGN(const std::string bytes, file_.read(offset_, kPageHeaderBytes));
+    base::ByteReader header(bytes);
+    offset_ += kPageHeaderBytes;
+    const std::uint64_t size = std::min(header.u64(), end_ - offset_);
     std::string().swap(buffer_);
-    if (page.bytes.empty()) {
-      BRAID_ASSIGN(buffer_, sorter_.file_ == nullptr
-                                ? sorter_.temporary_.read_at(page.offset, page.size_bytes)
-                                : sorter_.file_->read(page.offset, page.size_bytes));
-      if (base::crc32c(buffer_) != page.checksum)
-        return Error(ErrorCode::corrupt, "a spill file is damaged");
-    }
-    in_ = base::ByteReader(page.bytes.empty() ? buffer_ : page.bytes);
+    BRAID_ASSIGN(buffer_, file_.read(std::exchange(offset_, offset_ + size), size));
+    if (buffer_.empty() || base::crc32c(buffer_) != header.u32())
+      return Error(ErrorCode::corrupt, "a spill file is damaged");
+    in_ = base::ByteReader(buffer_);
     return Unit{};
   }
 
-  const RecordSorter& sorter_;
+  const SpillFile& file_;
   const Range& range_;
   std::span<const Page> pages_;
+  std::uint64_t offset_ = 0;
+  std::uint64_t end_ = 0;
   bool is_boundary_page_ = true;
   std::string buffer_;
   base::ByteReader in_{std::string_view()};
@@ -171,32 +186,28 @@ Status RecordSorter::Writer::flush() {
   return run.finish();
 }
 
-Result<std::uint64_t> RecordSorter::spill(std::string_view bytes) {
-  if (store_ != nullptr) {
-    if (file_ == nullptr) {
-      BRAID_ASSIGN(file_, store_->begin_run(operation_->id()));
-    }
-    return file_->append(bytes);
-  }
-  BRAID_TRY(temporary_.append(bytes));
-  return temporary_.size() - bytes.size();
-}
-
 Status RecordSorter::add_page(std::string_view bytes, Run& run) {
-  Page& page = run.pages.emplace_back();
-  page.first_key = page_key_of(base::ByteReader(bytes).bytes());
-  page.size_bytes = bytes.size();
-  page.checksum = base::crc32c(bytes);
-  {
-    const env::Lock lock(mutex_);
-    if (resident_bytes_ + bytes.size() > limits_.resident_bytes) {
-      BRAID_ASSIGN(page.offset, spill(bytes));
-      run.buffer_bytes = std::max(run.buffer_bytes, bytes.size());
-      return Unit{};
-    }
+  Page page;
+  if (limits_.has_ranges) page.first_key = page_key_of(base::ByteReader(bytes).bytes());
+  base::ByteWriter header;
+  header.u64(bytes.size());
+  header.u32(base::crc32c(bytes));
+  const Lock lock(mutex_);
+  if (resident_bytes_ + bytes.size() <= limits_.resident_bytes) {
     resident_bytes_ += bytes.size();
+    page.bytes = bytes;
+  } else {
+    BRAID_ASSIGN(page.begin, file_->append(std::move(header).take()));
+    BRAID_TRY(file_->append(bytes));
+    page.end = page.begin + kPageHeaderBytes + bytes.size();
+    run.buffer_bytes = std::max(run.buffer_bytes, bytes.size());
   }
-  page.bytes = bytes;
+  if (!limits_.has_ranges && page.begin > 0 && !run.pages.empty() &&
+      run.pages.back().end == page.begin) {
+    run.pages.back().end = page.end;
+  } else {
+    run.pages.push_back(std::move(page));
+  }
   return Unit{};
 }
 
@@ -208,6 +219,9 @@ Status RecordSorter::finish(const std::function<Status()>& go_on) {
       if (count >= 2 && bytes > limits_.buffer_bytes) break;
     }
     if (count == runs_.size()) return Unit{};
+    // A pass reads one file to its end, so there are at most two.
+    while (runs_[count - 1].file != runs_.front().file) --count;
+    if (runs_.front().file == file_) file_ = next_file_();
     RunBuilder merged(*this);
     std::string encoded;
     BRAID_TRY(merge(std::span(runs_).first(count), {}, [&](const Record& record) -> Status {
@@ -221,11 +235,6 @@ Status RecordSorter::finish(const std::function<Status()>& go_on) {
     runs_.erase(runs_.begin(), runs_.begin() + static_cast<std::ptrdiff_t>(count));
     BRAID_TRY(merged.finish());
   }
-}
-
-void RecordSorter::detach() {
-  if (file_ != nullptr) file_->unlink();
-  operation_.reset();
 }
 
 std::vector<RecordSorter::Range> RecordSorter::split(const Range& range, std::size_t count) const {
@@ -247,20 +256,31 @@ std::vector<RecordSorter::Range> RecordSorter::split(const Range& range, std::si
   return ranges;
 }
 
-Status RecordSorter::merge(std::span<const Run> runs, const Range& range,
-                           const Visitor& visit) const {
-  base::MergeHeap<RunReader> heap;
-  for (const Run& run : runs) {
-    auto reader = std::make_unique<RunReader>(*this, run, range);
+RecordSorter::Cursor::Cursor(std::span<const Run> runs, Range range)
+    : unopened_(runs), range_(std::move(range)) {}
+RecordSorter::Cursor::~Cursor() = default;
+
+const RecordSorter::Record& RecordSorter::Cursor::record() const { return heap_.front()->record(); }
+
+Result<bool> RecordSorter::Cursor::next() {
+  if (!heap_.empty()) {
+    BRAID_ASSIGN(const bool has_record, heap_.front()->next());
+    heap_.update_front(has_record);
+  }
+  for (const Run& run : std::exchange(unopened_, {})) {
+    auto reader = std::make_unique<RunReader>(run, range_);
     BRAID_ASSIGN(const bool has_record, reader->next());
-    if (has_record) heap.push(std::move(reader));
+    if (has_record) heap_.push(std::move(reader));
   }
-  while (!heap.empty()) {
-    BRAID_TRY(visit(heap.front()->record()));
-    BRAID_ASSIGN(const bool has_record, heap.front()->next());
-    heap.update_front(has_record);
-  }
-  return Unit{};
+  return !heap_.empty();
 }
 
-}  // namespace braid::write
+Status RecordSorter::merge(std::span<const Run> runs, const Range& range, const Visitor& visit) {
+  for (Cursor cursor(runs, range);;) {
+    BRAID_ASSIGN(const bool has_record, cursor.next());
+    if (!has_record) return Unit{};
+    BRAID_TRY(visit(cursor.record()));
+  }
+}
+
+}  // namespace braid::env
