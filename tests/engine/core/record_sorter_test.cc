@@ -82,7 +82,8 @@ TEST(RecordSorter, AnyByteOfAPageIsDamagedThenTheScanFails) {
     std::uint64_t position = 0;
   };
   const auto file = std::make_shared<DamagedFile>();
-  RecordSorter sorter({.buffer_bytes = 1'000'000, .has_ranges = false}, [&] { return file; });
+  RecordSorter sorter({.buffer_bytes = 1'000'000, .has_ranges = false},
+                      [file] { return std::shared_ptr<SpillFile>(file); });
   ASSERT_TRUE(sort_numbers(sorter).ok());
 
   for (; file->position < 40; ++file->position) {

@@ -212,7 +212,7 @@ Status run_update(Call& call) {
     return merge_group::reply_outcome(
         call, result,
         "repeat it with <strategy ours> (the source wins) or theirs; to decide one by one, merge "
-        "the target into the source with the strategy manual"_refs);
+        "the target into the source with \"<@branch merge <strategy manual>>\""_refs);
   });
 }
 

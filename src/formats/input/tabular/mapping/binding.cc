@@ -128,13 +128,15 @@ Error ColumnBinding::unknown_column(const HeaderField& field) const {
       field.name, type->properties, [](const auto& each) { return std::string_view(each.name); });
   std::string expected = "a property of " + type->name;
   if (!unfilled.empty()) expected += ": " + excerpt_of(join_words(unfilled, ", "));
+  std::string remedy = fmt::format(
+      "{0}load it into an existing property with <rename '{1}={2}'>, or leave it out with "
+      "<skip_column '{1}'>; to add a property, edit the text of \"<@schema show>\" and pass it to "
+      "\"<@schema apply>\""_refs,
+      similar ? fmt::format("did you mean {}? ", *similar) : "", name,
+      similar.value_or("PROPERTY"));
   return column_error(ErrorCode::type_error,
                       fmt::format("column \"{}\" matches no property of {}", name, type->name),
-                      name,
-                      fmt::format("{0}load it with <rename '{1}={2}'>, or leave it out with "
-                                  "<skip_column '{1}'>; \"<@schema apply>\" adds a property"_refs,
-                                  similar ? fmt::format("did you mean {}? ", *similar) : "", name,
-                                  similar.value_or("PROPERTY")))
+                      name, std::move(remedy))
       .with("expected", expected);
 }
 

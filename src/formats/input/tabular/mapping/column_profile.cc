@@ -198,8 +198,9 @@ std::string outlier_cause(const Cell& cell, const HeaderField& field, const Colu
                            cell.text.find_first_of("123456789") == std::string_view::npos;
   if (may_be_null)
     return "is unlike its other values; if it means a missing value, name it with <null>"_refs;
-  return "does not fit the type of its other values; correct it, or pass " +
-         declaring_option(field, "string");
+  return fmt::format("does not fit the type {}; correct it in the file, or pass {}",
+                     field.declared.empty() ? "of its other values" : field.declared,
+                     declaring_option(field, "string"));
 }
 
 /// Whether the text is a number with a currency, a percent sign or a unit, or is negative as
@@ -414,13 +415,14 @@ void ColumnProfile::add_text(std::string_view text, const HeaderField& field, st
   if (formatted_values_++ > 0) return;
   formatted_ = {
       .kind = "mixed_values",
-      .message = type.empty()
-                     ? fmt::format("\"{}\" is not a plain number, so it compares as text; write it "
-                                   "like -1234.5, or confirm with {}",
-                                   text, candidate::declaring_option(field, "string"))
-                     : fmt::format("\"{}\" may be a code; to convert it, pass {}, and otherwise "
-                                   "the same with :string",
-                                   text, candidate::declaring_option(field, type)),
+      .message =
+          type.empty()
+              ? fmt::format("\"{}\" is not a plain number, so it compares as text and toFloat() "
+                            "gives null; write it like -1234.5 in the file, or confirm with {}",
+                            text, candidate::declaring_option(field, "string"))
+              : fmt::format("\"{}\" may be a code; to convert it, pass {}, and otherwise "
+                            "the same with :string",
+                            text, candidate::declaring_option(field, type)),
       .line = line};
 }
 
