@@ -30,7 +30,7 @@ class CommandRoutes(ServerCase):
         names = re.findall(r'^\.SS "braid (.*)"', manual, re.MULTILINE)
         self.assertGreater(len(names), 100)
         served = {name for name in names if not name.startswith(IN_CLIENT)} | {"work step"}
-        served.remove("merge")  # it uses the route of "branch merge"
+        served -= {"merge", "activity list", "activity cancel"}  # aliases have no routes
         routes = {path.partition("/commands/")[2].replace("/", " ")
                   for path in self.get("/openapi.json")["paths"] if "/commands/" in path}
         self.assertEqual(routes, served)
