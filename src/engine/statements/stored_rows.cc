@@ -13,6 +13,7 @@
 #include "engine/statements/script.h"
 #include "engine/statements/statement_write.h"
 #include "query/plan/external_calls.h"
+#include "query/runtime/built_in_procedure.h"
 #include "txn/commit/record.h"
 #include "txn/history/history.h"
 
