@@ -7,7 +7,7 @@
 
 #include <fmt/format.h>
 
-#include "base/env/real.h"
+#include "base/env/env.h"
 #include "base/util/ascii.h"
 #include "base/util/error_reason.h"
 #include "base/util/utf8.h"

@@ -4,6 +4,7 @@
 
 #include "engine/core/graph_core.h"
 #include "engine/core/guarded.h"
+#include "engine/statements/cursors.h"
 #include "engine/statements/query_run.h"
 #include "engine/statements/request_digest.h"
 #include "engine/statements/statement_write.h"

@@ -11,6 +11,7 @@
 #include "base/util/utf8.h"
 #include "base/value/document_text.h"
 #include "storage/schema/default_value.h"
+#include "storage/table/change_builder.h"
 #include "storage/table/schemaless_row.h"
 #include "txn/merge/converted_value.h"
 #include "txn/write/working_memory.h"
