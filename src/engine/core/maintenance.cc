@@ -66,8 +66,7 @@ Result<std::optional<maintenance::RetentionPlan>> begin_cleanup(
     if (!is_kept) return std::optional<maintenance::RetentionPlan>();
   }
   const env::Lock lock(core.revision_mutex());
-  // New merges wait only while those that came meanwhile are traced.
-  if (cache != nullptr) BRAID_TRY(maintenance::keep_origins(gateway, options, *cache, {}));
+  if (cache != nullptr) BRAID_TRY(maintenance::keep_last_origins(gateway, options, *cache));
   BRAID_ASSIGN(auto plan, core.maintenance()->plan_cleanup(options, cache));
   for (const manifest::Branch& reference : plan.unneeded_references)
     BRAID_TRY(write::delete_if_unmoved(gateway, reference, for_whole_graph(options.actor)));

@@ -86,12 +86,24 @@ struct RowTracer::Step {
   };
   TracedCommit commit;
   const schema::Schema* schema = nullptr;
-  std::array<Parent, 2> parents;
+  /// Until open_parents(), they have only their revisions.
+  mutable std::array<Parent, 2> parents;
   std::vector<commit::JoinedRow> joined;
-  /// Empty unless a cleanup has stored them.
-  MergeOrigins origins;
+  /// Null unless a cleanup has stored them.
+  std::shared_ptr<const MergeOrigins> origins;
   Charge memory;
   mutable std::map<TableId, TracedCommit> merged_commits;
+
+  Status open_parents(const Store& store, const manifest::Root& root) const {
+    for (Parent& parent : parents) {
+      if (!parent.revision || parent.view || parent.has_expired) continue;
+      Result<CommitView> view = view_of(store, root, parent.revision);
+      if (!view && view.error().code() != ErrorCode::history_reclaimed) return view.error();
+      parent.has_expired = !view;
+      if (view) parent.view.emplace(*std::move(view));
+    }
+    return Unit{};
+  }
 
   const std::string& earlier_id(TableId table, const std::string& id) const {
     const auto at = std::ranges::lower_bound(joined, commit::JoinedRow{table, id, {}});
@@ -218,29 +230,19 @@ Result<std::shared_ptr<const RowTracer::Step>> RowTracer::step_at(Position posit
     parents = {links.first_parent(), std::nullopt};
     if (!links.parents.empty() && parents[0] != links.parents.back())
       parents[1] = links.parents.back();
-    if (parents[1]) {
-      BRAID_ASSIGN(step->origins, origins_of(position));
-      BRAID_TRY(step->memory.grow(step->origins.memory_bytes()));
-    }
+    BRAID_ASSIGN(step->origins, origins_of(position));
+    if (step->origins != nullptr) BRAID_TRY(step->memory.grow(step->origins->memory_bytes()));
   }
-  for (std::size_t i = 0; i < parents.size(); ++i) {
-    if (!parents[i]) continue;
-    Result<CommitView> view = view_of(store_, root_, parents[i]);
-    if (!view && view.error().code() != ErrorCode::history_reclaimed) return view.error();
-    step->parents[i].has_expired = !view;
-    step->parents[i].revision = parents[i];
-    if (view) step->parents[i].view.emplace(*std::move(view));
-  }
+  for (std::size_t i = 0; i < parents.size(); ++i) step->parents[i].revision = parents[i];
   // The newest commits stay, because every row's history starts among them.
   if (steps_.size() == kTracedStepsMax) steps_.erase(steps_.begin());
   return steps_[position] = step;
 }
 
-Result<MergeOrigins> RowTracer::origins_of(Position merge) const {
-  if (assumed_ != nullptr && assumed_->contains(merge))
-    return MergeOrigins::parse(assumed_->at(merge));
-  BRAID_ASSIGN(const auto text, stored_origins(root_, merge));
-  return MergeOrigins::parse(text.value_or(""));
+RowTracer::Origins RowTracer::origins_of(Position commit) const {
+  if (read_origins_) return read_origins_(commit);
+  BRAID_ASSIGN(const auto text, stored_origins(root_, commit));
+  return MergeOrigins::parse_shared(text.value_or(""));
 }
 
 Result<TracedCommit> RowTracer::commit_at(Position position) {
@@ -264,6 +266,7 @@ Result<RowTracer::RowVersion> RowTracer::current(schema::TypeRef type,
 
 Result<RowTracer::RowVersion> RowTracer::in_parent(const RowVersion& later, const Step& step,
                                                    std::size_t parent) const {
+  BRAID_TRY(step.open_parents(store_, root_));
   RowVersion version;
   const std::optional<CommitView>& view = step.parents[parent].view;
   const schema::RecordType* const written = table::type_of(*step.schema, later.type->id);
@@ -323,11 +326,11 @@ Result<TracedCommit> RowTracer::merged_commit(const Step& merge, TableId table) 
                         : without_actor(*merge.commit);
 }
 
-Status RowTracer::apply_origins(Trail& trail, const Step& merge) {
+Status RowTracer::apply_origins(Trail& trail, const Step& step) {
   const RowVersion& version = trail.version;
-  const schema::RecordType* const written = table::type_of(*merge.schema, version.type->id);
+  const schema::RecordType* const written = table::type_of(*step.schema, version.type->id);
   // The origins were traced without row rules, and may name a commit that wrote a hidden version.
-  if (merge.origins.empty() || version.stamp != version.written || written == nullptr ||
+  if (step.origins == nullptr || version.stamp != version.written || written == nullptr ||
       image_.may_hide(version.shown->id))
     return Unit{};
   for (const auto& [key, blamed] : std::exchange(trail.open, {})) {
@@ -336,11 +339,11 @@ Status RowTracer::apply_origins(Trail& trail, const Step& merge) {
       trail.open.emplace(key, blamed);
       continue;
     }
-    const Origin& origin = merge.origins.find(version.origin_key(key));
+    const Origin& origin = step.origins->find(version.origin_key(key));
     BRAID_ASSIGN(blamed->commit, commit_at(origin.commit));
     if (!origin.has_actor) blamed->commit = without_actor(*blamed->commit);
     blamed->is_complete = trail.is_complete && origin.is_complete;
-    if (!trail.is_merged || trail.is_inherited(*blamed, *merge.commit)) {
+    if (!trail.is_merged || trail.is_inherited(*blamed, *step.commit)) {
       BRAID_ASSIGN(blamed->merge, commit_at(origin.merge));
     }
   }
@@ -350,6 +353,8 @@ Status RowTracer::apply_origins(Trail& trail, const Step& merge) {
 Status RowTracer::follow(Trail trail, std::vector<Trail>& trails) {
   BRAID_ASSIGN(const auto step, step_at(trail.version.written));
   BRAID_TRY(apply_origins(trail, *step));
+  if (trail.open.empty()) return Unit{};
+  BRAID_TRY(step->open_parents(store_, root_));
   const auto& [first, second] = step->parents;
   for (std::size_t parent = 0; parent < 2 && !trail.open.empty(); ++parent) {
     Trail next;
@@ -399,6 +404,14 @@ Status RowTracer::add_origins(schema::TypeRef type, const std::string& id,
                             !value.commit->principal.empty()};
   }
   return Unit{};
+}
+
+Result<Position> RowTracer::written_before(schema::TypeRef type, const std::string& id) {
+  BRAID_ASSIGN(const RowVersion version, current(type, id));
+  if (!version.exists) return Position{};
+  BRAID_ASSIGN(const auto step, step_at(version.written));
+  BRAID_ASSIGN(const RowVersion before, in_parent(version, *step, 0));
+  return before.stamp;
 }
 
 Result<std::vector<BlamedValue>> RowTracer::blame(RowVersion version) {

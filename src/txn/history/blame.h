@@ -4,6 +4,7 @@
 // Threads: one.
 #pragma once
 
+#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
@@ -61,8 +62,12 @@ class RowTracer {
   /// Adds the blame of a row that `head` wrote, as MergeOrigins stores it.
   Status add_origins(schema::TypeRef type, const std::string& id,
                      std::vector<MergeOrigins::Entry>& entries);
-  /// Uses these as if they were committed. They outlive the tracer.
-  void assume_stored(const OriginTexts& texts) { assumed_ = &texts; }
+  /// The commit that wrote the row's previous version along first parents; 0 if there is none.
+  Result<Position> written_before(schema::TypeRef type, const std::string& id);
+  /// Null if the commit has none.
+  using Origins = Result<std::shared_ptr<const MergeOrigins>>;
+  /// Calls `read` instead of reading stored origins.
+  void read_origins_with(std::function<Origins(Position)> read) { read_origins_ = std::move(read); }
 
  private:
   struct Step;
@@ -71,7 +76,7 @@ class RowTracer {
 
   /// Position 0 is the uncommitted merge.
   Result<std::shared_ptr<const Step>> step_at(Position position);
-  Result<MergeOrigins> origins_of(Position merge) const;
+  Origins origins_of(Position commit) const;
   Result<TracedCommit> commit_at(Position position);
   Result<RowVersion> current(schema::TypeRef type, const std::string& id) const;
   /// `step` wrote `later`.
@@ -79,8 +84,8 @@ class RowTracer {
   /// The commit that stands for the rows of a table that a merge took from an expired source.
   Result<TracedCommit> merged_commit(const Step& merge, TableId table) const;
   Result<std::vector<BlamedValue>> blame(RowVersion version);
-  /// Attributes the values whose origins are stored with the merge that wrote the trail's version.
-  Status apply_origins(Trail& trail, const Step& merge);
+  /// Attributes the values whose origins are stored with the commit of the trail's version.
+  Status apply_origins(Trail& trail, const Step& step);
   /// Attributes the values that the trail's commit set, and adds trails for the others.
   Status follow(Trail trail, std::vector<Trail>& trails);
 
@@ -90,7 +95,7 @@ class RowTracer {
   Revision head_;
   Revision merged_;
   std::map<Position, std::shared_ptr<const Step>> steps_;
-  const OriginTexts* assumed_ = nullptr;
+  std::function<Origins(Position)> read_origins_;
 };
 
 }  // namespace braid::history

@@ -141,6 +141,7 @@ class WrittenRows {
   };
   /// Null if the table was not written, or if its written rows are not known.
   const Written* written(TableId table) const;
+  bool knows_all_written() const { return unknown_.empty(); }
   /// The content hash of `to` minus that of `from`, valid for the tables that written() knows.
   /// Nullopt if an erasure or a repair has rewritten one of the commits.
   const std::optional<columnar::ContentHash>& hash_change() const { return hash_change_; }

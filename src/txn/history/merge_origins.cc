@@ -127,6 +127,12 @@ Result<MergeOrigins> MergeOrigins::parse(std::string_view text) {
   return read;
 }
 
+Result<std::shared_ptr<const MergeOrigins>> MergeOrigins::parse_shared(std::string_view text) {
+  if (text.empty()) return std::shared_ptr<const MergeOrigins>();
+  BRAID_ASSIGN(MergeOrigins read, parse(text));
+  return std::make_shared<const MergeOrigins>(std::move(read));
+}
+
 std::uint64_t MergeOrigins::memory_bytes() const {
   return origins_.capacity() * sizeof(Origin) + nodes_.capacity() * sizeof(Node);
 }
@@ -138,9 +144,9 @@ const Origin& MergeOrigins::find(const OriginKey& key) const {
   return origins_[nodes_[at].value];
 }
 
-Result<std::optional<std::string>> stored_origins(const manifest::Root& root, Position merge) {
+Result<std::optional<std::string>> stored_origins(const manifest::Root& root, Position commit) {
   const commit::DomainView view(root.view(), kOriginsDomain, root.position);
-  BRAID_ASSIGN(const auto entry, view.get(kOriginsScope, std::to_string(merge.value)));
+  BRAID_ASSIGN(const auto entry, view.get(kOriginsScope, std::to_string(commit.value)));
   if (!entry) return entry;
   base::ByteReader reader(*entry);
   const Value::Object fields = columnar::read_fields(reader);
@@ -149,11 +155,21 @@ Result<std::optional<std::string>> stored_origins(const manifest::Root& root, Po
   return std::optional(*text);
 }
 
+Result<bool> has_stored_origins(const manifest::Root& root) {
+  const commit::DomainView view(root.view(), kOriginsDomain, root.position);
+  bool is_found = false;
+  BRAID_TRY(view.scan(kOriginsScope, {}, [&](std::string_view, std::string_view) -> Result<bool> {
+    is_found = true;
+    return false;
+  }));
+  return is_found;
+}
+
 // The values are texts, because erasure removes all others from this domain.
 DomainRequest store_origins(const OriginTexts& texts) {
   DomainRequest request{std::string(kOriginsDomain), "set", std::string(kOriginsScope), {}};
-  for (const auto& [merge, text] : texts) {
-    columnar::append_field(request.arguments, std::to_string(merge.value), text);
+  for (const auto& [commit, text] : texts) {
+    columnar::append_field(request.arguments, std::to_string(commit.value), text);
   }
   return request;
 }

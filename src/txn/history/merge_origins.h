@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The blame of the rows that a merge wrote, stored so that it outlasts the versions that it was
+// The blame of the rows that a commit wrote, stored so that it outlasts the versions that it was
 // traced through (docs/formats/records.md#origins-of-merged-values). It names only commits: ids,
 // property names and values cannot be read from it, so neither expiry nor erasure has to change it.
 // Threads: values.
@@ -8,6 +8,7 @@
 #include <compare>
 #include <cstdint>
 #include <map>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -45,6 +46,8 @@ class MergeOrigins {
   static MergeOrigins build(std::vector<Entry> entries);
   /// `corrupt`.
   static Result<MergeOrigins> parse(std::string_view text);
+  /// Null for an empty text.
+  static Result<std::shared_ptr<const MergeOrigins>> parse_shared(std::string_view text);
   std::string text() const;
 
   bool empty() const { return nodes_.empty(); }
@@ -65,11 +68,12 @@ class MergeOrigins {
   std::vector<Node> nodes_;
 };
 
-/// MergeOrigins::text() by the position of the merge.
+/// MergeOrigins::text() by the position of the commit.
 using OriginTexts = std::map<Position, std::string>;
 
-/// Nullopt if the merge has not been traced.
-Result<std::optional<std::string>> stored_origins(const manifest::Root& root, Position merge);
+/// Nullopt if the commit has not been traced.
+Result<std::optional<std::string>> stored_origins(const manifest::Root& root, Position commit);
+Result<bool> has_stored_origins(const manifest::Root& root);
 DomainRequest store_origins(const OriginTexts& texts);
 
 }  // namespace braid::history

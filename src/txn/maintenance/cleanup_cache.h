@@ -40,7 +40,7 @@ class CleanupCache {
   /// Deletes the file.
   Status begin_purge();
   void end_purge(Position position) { purged_at_ = position; }
-  /// keep_origins() has seen the merges up to this position.
+  /// keep_origins() has seen the commits up to this position.
   Position traced_up_to() const { return traced_up_to_; }
   void set_traced_up_to(Position position);
   /// Writes the commits that were used, unless the graph is small.

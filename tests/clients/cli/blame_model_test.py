@@ -57,12 +57,17 @@ class Model(GraphCase):
                 origins[cell] = Origin((*path, commit), commit if parent in merged else merge)
         self.cells[commit], self.origins[commit], self.parents[commit] = cells, origins, parents
         self.actors[commit], self.heads[branch] = actor, commit
-        # Cleanup stores the blame of these rows while all of their history can be read.
-        is_exact = bool(merged) and not self.has_expired
-        self.exact[commit] = {
-            name for name, _ in cells
-            if (name in self.exact[parents[0]]
-                if row_of(cells, name) == row_of(self.cells[parents[0]], name) else is_exact)}
+        self.exact[commit] = {name for name, _ in cells if self.is_exact(commit, name)}
+
+    def is_exact(self, commit, name):
+        """Whether cleanup stores the blame of the row while all of its history can be read."""
+        parent, *merged = self.parents[commit]
+        if row_of(self.cells[commit], name) == row_of(self.cells[parent], name):
+            return name in self.exact[parent]
+        if merged:
+            return not self.has_expired
+        return name in self.exact[parent] and any(
+            origin.merge for origin in row_of(self.origins[commit], name).values())
 
     def ancestors(self, commit):
         found, left = set(), [commit]
@@ -173,9 +178,12 @@ class Model(GraphCase):
         for _ in range(2):
             for step in [*self.random.choices(steps, [12, 3, 9, 2, 1, 2], k=45), self.step_expire]:
                 step(self.random.choice(list(self.heads)))
-        # Only merges have stored blame, so these writes end every history with incomplete values.
         for _ in range(6):
             self.step_write("main")
+        # A row without merged values has no stored blame, so its name ends up incomplete.
+        for a in 1, 2:
+            cells = self.cells[self.heads["main"]] | {("last", "name"): "last", ("last", "a"): a}
+            self.commit("main", cells, "mutate -e", f"MERGE (p:P {{name: 'last'}}) SET p.a = {a}")
         self.step_expire("main", kept=[1])
 
     def test_blame_names_the_commit_that_set_each_value(self):

@@ -91,6 +91,64 @@ class Blame(BlameCase):
                 self.assertEqual({rest[2:] for rest in found.values()}, {(None, True)})
             self.verify()
 
+    def test_a_merged_value_keeps_its_author_through_later_writes(self):
+        for is_typed in True, False:
+            self.create(rows=[]) if is_typed else self.schemaless()
+            first = self.mutate("main", "CREATE (:Person {name: 'Bob'})")
+            self.braid("branch create side")
+            aged = self.mutate("side", BOB + "SET p.age = 41")
+            merge = self.merge("side --delete-branch --as reviewer")["commit"]
+            for turn in range(2):
+                self.mutate("main", BOB + f"SET p.city = 'Oslo{turn}'")
+                moved = self.mutate("main", BOB + f"SET p.city = 'Rome{turn}'")
+                self.braid(f"branch create fork{turn}")
+                mailed = self.mutate(f"fork{turn}", BOB + f"SET p.email = 'bob{turn}'")
+                self.mutate(f"fork{turn}", "CREATE (:Person {name: 'Zed'})")
+                self.expire()
+                expected = {"name": (first, None, True), "age": (aged, merge, True),
+                            "city": (moved, None, True)}
+                for branch, more in ("main", {}), (f"fork{turn}", {"email": (mailed, None, True)}):
+                    self.assertEqual({row[0]: row[1:] for row in self.query(
+                        BOB + "CALL history.blame(p) YIELD property, commit, merge_commit, "
+                        "complete WHERE property <> '@label' "
+                        "RETURN property, commit, merge_commit, complete",
+                        f"--branch {branch}")}, expected | more)
+                self.braid(f"branch delete fork{turn} --yes")
+            self.verify()
+
+    def test_authors_outlast_an_expiry_before_the_merge(self):
+        self.create(branches=["side"])
+        aged = self.mutate("side", BOB + "SET p.age = 41")
+        moved = self.mutate("side", BOB + "SET p.city = 'Oslo'")
+        self.put("side", node("Dan"))
+        self.expire()
+        self.merge("side --delete-branch")
+        for _ in range(2):
+            origins = self.origins()
+            self.assertEqual((origins["age"], origins["city"]), (aged, moved))
+            self.expire()
+
+    def test_the_author_outlasts_the_erasure_of_a_row_of_the_same_commit(self):
+        first = self.create(branches=["side"])
+        aged = self.mutate("side", BOB + "MATCH (p)-[k:Knows]->() SET p.age = 41, k.since = 1")
+        self.merge("side --delete-branch")
+        moved = self.mutate("main", BOB + "MATCH (p)-[k:Knows]->() SET p.city = 'O', k.since = 2")
+        self.braid("erase --edge Knows bc --yes")
+        self.expire()
+        self.assertEqual(self.origins(), {"age": aged, "city": moved, "name": first})
+
+    def test_the_author_outlasts_a_conversion(self):
+        self.schemaless()
+        first = self.mutate("main", "CREATE (:Person {name: 'Bob'})")
+        [(bob,)] = self.query(BOB + "RETURN elementId(p)")
+        self.braid("branch create side")
+        aged = self.mutate("side", BOB + "SET p.age = 41")
+        self.merge("side --delete-branch")
+        self.apply("node Person {\nname: String\nage: I32\n}", "--convert")
+        for _ in range(2):
+            self.expire()
+            self.assertEqual(self.origins(f"--node Person {bob}"), {"name": first, "age": aged})
+
     def test_stored_origins_outlast_schema_changes_erasure_and_a_rebuild(self):
         first = self.create(branches=["side"])
         aged = self.mutate("side", BOB + "SET p.age = 41")
