@@ -10,7 +10,7 @@ rm -rf "$scratch"
 manual=$here/../../docs/user/start/install.md
 target=$(sed -n 's/^    cmake .* --target \([a-z]*\)$/\1/p' "$manual")
 rm -f "$build/reference/braid.1"
-cmake --build "$build" --target "${target:?install.md no longer says what to build}" >/dev/null
+cmake --build "$build" --target "${target:?install.md no longer says what to build}"
 cmake --install "$build" --prefix "$scratch/prefix" >/dev/null
 grep -q '^\.SS "braid load"' "$scratch/prefix/share/man/man1/braid.1"
 "$scratch/prefix/bin/braid-verify-proof" --help | grep -q '^usage: braid-verify-proof'

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "base/env/cache.h"
+#include "storage/manifest/hidden_branch.h"
 #include "txn/history/blame.h"
 #include "txn/history/diff_candidates.h"
 #include "txn/maintenance/cleanup_cache.h"
