@@ -48,4 +48,5 @@ read -ra flags < <(pkg-config --define-variable=prefix="$scratch/prefix" --cflag
   echo '}'
 } >"$scratch/example.cc"
 grep -q 'Graph::open' "$scratch/example.cc"
+read -ra flags < <(pkg-config --define-variable=prefix="$scratch/prefix" --cflags braid)
 "$compiler" -std=c++20 -Wall -Wextra -Werror "${flags[@]}" -fsyntax-only "$scratch/example.cc"
