@@ -21,7 +21,10 @@ constexpr std::size_t kOriginBytesMax = std::size_t{6} << 20U;
 constexpr std::size_t kOriginBatchBytes = std::size_t{1} << 20U;
 /// Records that are searched for commits at a time.
 constexpr std::uint64_t kOriginBatchRecords = 8'192;
-constexpr std::uint64_t kLastOriginRecordsMax = 256;
+/// Commits other than merges that one cleanup traces, since writers can be faster than tracing.
+constexpr std::uint64_t kTracedCommitsMax = 1'000'000;
+/// The same while merges wait.
+constexpr std::uint64_t kLastTracedCommitsMax = 256;
 
 bool keeps_cleanup_going(const Error& error) {
   return error.code() == ErrorCode::corrupt || error.code() == ErrorCode::no_space ||
@@ -59,8 +62,9 @@ Result<bool> any_row(const history::WrittenRows& written, const schema::Schema& 
 
 class OriginKeeper {
  public:
-  OriginKeeper(const write::Gateway& gateway, const std::string& actor, bool only_merges)
-      : gateway_(gateway), store_(gateway.writer().store()), only_merges_(only_merges) {
+  /// It counts `commits_left` down for each commit other than a merge, and skips these at 0.
+  OriginKeeper(const write::Gateway& gateway, const std::string& actor, std::uint64_t& commits_left)
+      : gateway_(gateway), store_(gateway.writer().store()), commits_left_(commits_left) {
     who_.actor = actor;
   }
 
@@ -88,14 +92,15 @@ class OriginKeeper {
 
   /// The merges that wrote rows, and the commits that replaced rows, either on a branch that may be
   /// merged later or after the first stored origins.
-  Result<std::vector<Candidate>> candidates(Position first, Position last) const {
+  Result<std::vector<Candidate>> candidates(Position first, Position last) {
     BRAID_ASSIGN(const auto root, gateway_.writer().root());
     BRAID_ASSIGN(const bool has_origins, history::has_stored_origins(*root));
     std::vector<Candidate> found;
     BRAID_TRY(store_.log.read(first, last, [&](const log::Record& record) -> Status {
       const bool is_merge = record.section(state::number_of(state::SectionTag::merge)) != nullptr;
       if (record.section(state::number_of(state::SectionTag::bound)) == nullptr ||
-          (only_merges_ && !is_merge) || commit::is_reduced(record, state::SectionTag::changes))
+          (!is_merge && commits_left_ == 0) ||
+          commit::is_reduced(record, state::SectionTag::changes))
         return Unit{};
       BRAID_ASSIGN(const history::CommitLinks links, history::links_of(record));
       std::uint64_t inserted = 0;
@@ -109,8 +114,10 @@ class OriginKeeper {
       const bool is_always_stored = is_merge || is_side_branch(root->branch(links.meta.branch));
       if ((updated > 0 || (inserts_old_values && inserted > 0)) &&
           inserted + updated <= kTracedRowsMax &&
-          (is_always_stored || has_origins || !found.empty()))
+          (is_always_stored || has_origins || !found.empty())) {
         found.push_back({record.position, is_always_stored});
+        if (!is_merge) --commits_left_;
+      }
       return Unit{};
     }));
     return found;
@@ -179,7 +186,7 @@ class OriginKeeper {
 
   const write::Gateway& gateway_;
   const history::Store& store_;
-  const bool only_merges_;
+  std::uint64_t& commits_left_;
   WriteOptions who_;
   history::OriginTexts pending_;
   std::size_t pending_bytes_ = 0;
@@ -192,6 +199,7 @@ class OriginKeeper {
 Result<bool> keep_origins(const write::Gateway& gateway, const CleanupOptions& options,
                           CleanupCache& cache, const ShouldYield& should_yield) {
   BRAID_ASSIGN(const bool expires, may_expire(gateway.writer(), options));
+  std::uint64_t commits_left = kTracedCommitsMax;
   // Each round traces the records that came during the one before, as long as they get fewer.
   for (std::uint64_t records_max = UINT64_MAX; expires;) {
     const Position end = gateway.writer().store().roots.get()->position;
@@ -200,7 +208,7 @@ Result<bool> keep_origins(const write::Gateway& gateway, const CleanupOptions& o
     records_max = records / 4 * 3;
     while (cache.traced_up_to() < end) {
       const Position last{std::min(end.value, cache.traced_up_to().value + kOriginBatchRecords)};
-      const Result<bool> kept = OriginKeeper(gateway, options.actor, /*only_merges=*/false)
+      const Result<bool> kept = OriginKeeper(gateway, options.actor, commits_left)
                                     .keep(cache.traced_up_to().next(), last, should_yield);
       if (!kept) return keeps_cleanup_going(kept.error()) ? Result<bool>(true) : kept;
       if (!*kept) return false;
@@ -215,11 +223,11 @@ Status keep_last_origins(const write::Gateway& gateway, const CleanupOptions& op
   BRAID_ASSIGN(const bool expires, may_expire(gateway.writer(), options));
   const Position end = gateway.writer().store().roots.get()->position;
   if (!expires || cache.traced_up_to() >= end) return Unit{};
-  const bool only_merges = end.value - cache.traced_up_to().value > kLastOriginRecordsMax;
+  std::uint64_t commits_left = kLastTracedCommitsMax;
   const Result<bool> kept =
-      OriginKeeper(gateway, options.actor, only_merges).keep(cache.traced_up_to().next(), end, {});
+      OriginKeeper(gateway, options.actor, commits_left).keep(cache.traced_up_to().next(), end, {});
   if (!kept && !keeps_cleanup_going(kept.error())) return kept.error();
-  if (kept && !only_merges) cache.set_traced_up_to(end);
+  if (kept && commits_left > 0) cache.set_traced_up_to(end);
   return Unit{};
 }
 

@@ -13,8 +13,8 @@ namespace braid::maintenance {
 /// since the cleanup may be their remedy.
 Result<bool> keep_origins(const write::Gateway& gateway, const CleanupOptions& options,
                           CleanupCache& cache, const ShouldYield& should_yield);
-/// Traces the commits that came since keep_origins(), while new merges wait. If they are many, it
-/// takes only the merges and leaves the others to the next cleanup.
+/// Traces the commits that came since keep_origins(), while new merges wait. Of many commits, it
+/// leaves most but the merges to the next cleanup.
 Status keep_last_origins(const write::Gateway& gateway, const CleanupOptions& options,
                          CleanupCache& cache);
 
