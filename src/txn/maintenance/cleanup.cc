@@ -97,6 +97,9 @@ Result<RetentionPlan> Maintenance::plan_cleanup(const CleanupOptions& options,
   if (options.older_than_ms) {
     BRAID_ASSIGN(last_old, parts_.writer.last_older_than(*options.older_than_ms));
   }
+  if (const Position traced = cache->traced_up_to();
+      cache->waits_for_tracing() && traced < root->position)
+    last_old = std::min(last_old.value_or(traced), traced);
   return plan_retention(std::move(cache), *root, options.keep_commits, last_old);
 }
 

@@ -43,6 +43,9 @@ class CleanupCache {
   /// keep_origins() has seen the commits up to this position.
   Position traced_up_to() const { return traced_up_to_; }
   void set_traced_up_to(Position position);
+  /// Whether this cleanup keeps the versions that later commits will be traced through.
+  bool waits_for_tracing() const { return waits_for_tracing_; }
+  void wait_for_tracing() { waits_for_tracing_ = true; }
   /// Writes the commits that were used, unless the graph is small.
   Status save() const;
 
@@ -63,6 +66,7 @@ class CleanupCache {
   Position purged_at_;
   Position traced_up_to_;
   bool is_changed_ = false;
+  bool waits_for_tracing_ = false;
 };
 
 }  // namespace braid::maintenance

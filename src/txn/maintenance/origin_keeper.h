@@ -14,7 +14,8 @@ namespace braid::maintenance {
 Result<bool> keep_origins(const write::Gateway& gateway, const CleanupOptions& options,
                           CleanupCache& cache, const ShouldYield& should_yield);
 /// Traces the commits that came since keep_origins(), while new merges wait. Of many commits, it
-/// leaves most but the merges to the next cleanup.
+/// leaves most but the merges to the next cleanup. Unless it fails, these do not expire before
+/// then.
 Status keep_last_origins(const write::Gateway& gateway, const CleanupOptions& options,
                          CleanupCache& cache);
 
