@@ -2,6 +2,7 @@
 """Agents record overlapping facts on branches. The merged graph must equal a plain model."""
 
 import collections
+import concurrent.futures
 import random
 import unittest
 
@@ -65,6 +66,27 @@ class Teamwork(BranchesCase):
         for setting in sized(["unique"], SETTINGS):
             with self.subTest(setting):
                 self.run_agents(setting, 1, agents=3, rows=4200)
+
+    def test_authors_outlast_cleanups_beside_two_writers(self):
+        [side] = self.start("UNWIND range(0, 1) AS k CREATE (:P {k: k})", branches=["side"])
+        side.execute("MATCH (p:P) WHERE p.k >= 0 SET p.found = 1")
+        self.graph.merge("side")
+        blame = ("MATCH (p:P) CALL history.blame(p) YIELD property, commit, complete "
+                 "WHERE property = 'found' RETURN commit, complete")
+        [(commit, _), _] = self.rows(blame)
+
+        def write(k):
+            for n in range(150):
+                self.graph.execute("MATCH (p:P {k: $k}) SET p.n = $n", {"k": k, "n": n})
+
+        with concurrent.futures.ThreadPoolExecutor() as pool:
+            writers = [pool.submit(write, k) for k in range(2)]
+            while not all(writer.done() for writer in writers):
+                self.graph.command("cleanup", keep=1, yes=True)
+        for writer in writers:
+            writer.result()
+        self.graph.command("cleanup", keep=1, yes=True)
+        self.assertEqual(self.rows(blame), [(commit, True)] * 2)
 
 
 if __name__ == "__main__":
