@@ -215,6 +215,7 @@ Result<bool> keep_origins(const write::Gateway& gateway, const CleanupOptions& o
       cache.set_traced_up_to(last);
     }
   }
+  if (expires) cache.wait_for_tracing();
   return true;
 }
 
@@ -222,15 +223,12 @@ Status keep_last_origins(const write::Gateway& gateway, const CleanupOptions& op
                          CleanupCache& cache) {
   BRAID_ASSIGN(const bool expires, may_expire(gateway.writer(), options));
   const Position end = gateway.writer().store().roots.get()->position;
-  if (!expires) return Unit{};
-  if (cache.traced_up_to() < end) {
-    std::uint64_t commits_left = kLastTracedCommitsMax;
-    const Result<bool> kept = OriginKeeper(gateway, options.actor, commits_left)
-                                  .keep(cache.traced_up_to().next(), end, {});
-    if (!kept) return keeps_cleanup_going(kept.error()) ? Status(Unit{}) : kept.error();
-    if (commits_left > 0) cache.set_traced_up_to(end);
-  }
-  cache.wait_for_tracing();
+  if (!expires || cache.traced_up_to() >= end) return Unit{};
+  std::uint64_t commits_left = kLastTracedCommitsMax;
+  const Result<bool> kept =
+      OriginKeeper(gateway, options.actor, commits_left).keep(cache.traced_up_to().next(), end, {});
+  if (!kept) return keeps_cleanup_going(kept.error()) ? Status(Unit{}) : kept.error();
+  if (commits_left > 0) cache.set_traced_up_to(end);
   return Unit{};
 }
 
