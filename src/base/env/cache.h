@@ -22,6 +22,9 @@ struct CacheCost {
   std::uint64_t bytes = 0;
   /// Objects that it keeps alive. Each counts once, however many entries of the cache name it.
   std::vector<std::pair<const void*, std::uint64_t>> shared = {};
+  /// About how much of the charges (cache_charge.h) it keeps alive. The pool already counts them,
+  /// so this only tells whether the entry is too large.
+  std::uint64_t charged_bytes = 0;
 };
 
 struct CacheOptions {
@@ -31,6 +34,8 @@ struct CacheOptions {
   /// Called after entries were evicted, without the lock. It must not throw.
   std::function<void()> on_eviction = nullptr;
   CachePool* pool = &CachePool::of_process();
+  /// Whether evicting its entries can release charges.
+  bool holds_charges = false;
 };
 
 /// Several entries may have the same key. A key may point into its value.
@@ -67,7 +72,7 @@ class Cache final : CachePool::Member {
       cache_.mutex_.unlock();
       dropped_.clear();
       if (has_evicted_ && options.on_eviction) options.on_eviction();
-      if (bytes > first_bytes_) options.pool->trim();
+      if (bytes > first_bytes_ || has_new_charges_) options.pool->trim();
     }
     Access(const Access&) = delete;
     Access& operator=(const Access&) = delete;
@@ -94,12 +99,13 @@ class Cache final : CachePool::Member {
     }
     /// Evicts an entry that would displace nearly all others, and then returns end().
     Place set_cost(Place place, CacheCost cost) {
-      std::uint64_t total = cost.bytes;
+      std::uint64_t total = cost.bytes + cost.charged_bytes;
       for (const auto& [object, bytes] : cost.shared) total += bytes;
       if (total > std::min(cache_.options_.bytes_max, cache_.options_.pool->bytes_max() / 4 * 3)) {
         evict(place);
         return end();
       }
+      has_new_charges_ = cache_.holds_charges;
       cache_.count(cost);
       cache_.discount(std::exchange(place->cost, std::move(cost)));
       return place;
@@ -128,10 +134,12 @@ class Cache final : CachePool::Member {
     std::uint64_t first_bytes_ = 0;
     std::list<Entry> dropped_;
     bool has_evicted_ = false;
+    bool has_new_charges_ = false;
   };
 
   Cache() : Cache(CacheOptions()) {}
   explicit Cache(CacheOptions options) : options_(std::move(options)) {
+    holds_charges = options_.holds_charges;
     options_.pool->join(*this);
   }
   ~Cache() override {

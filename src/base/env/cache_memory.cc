@@ -83,6 +83,10 @@ void free_large(void* block, std::size_t size_bytes) {
   const BlockOwner last = std::move(*(static_cast<BlockOwner*>(block) - 1));
 }
 
+std::size_t small_block_bytes(std::size_t size_bytes) {
+  return size_bytes < kLargeBlockBytes ? size_bytes : 0;
+}
+
 void prefault([[maybe_unused]] const void* memory, [[maybe_unused]] std::size_t size_bytes) {
 #ifdef MADV_POPULATE_WRITE
   advise_pages(memory, size_bytes, MADV_POPULATE_WRITE);

@@ -41,6 +41,8 @@ class CacheMemory {
 /// Small blocks come from the heap, and others from CacheMemory::of_process().
 void* allocate_large(std::size_t size_bytes);
 void free_large(void* block, std::size_t size_bytes);
+/// What CacheMemory does not count of such a block: all of a small one, and nothing of another.
+std::size_t small_block_bytes(std::size_t size_bytes);
 
 template <class T>
 struct LargeAllocator {

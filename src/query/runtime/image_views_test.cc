@@ -267,6 +267,34 @@ TEST_F(CarriedViews, BranchesShareTheRowsOfTheirParent) {
   EXPECT_EQ(world_.rows_decoded, 0U);
 }
 
+TEST_F(CarriedViews, RowsThatABranchReplacesAreCountedUntilItIsForgotten) {
+  const auto id_of = [](int i) { return std::to_string(i) + std::string(1000, 'p'); };
+  for (int i = 0; i < 100; ++i) set_age(main_, id_of(i), 1);
+  topology_of(now(main_));
+  const env::CachePool& pool = env::CachePool::of_process();
+  const std::uint64_t before = pool.bytes();
+  Branch branch = fork(main_);
+  for (int version = 1; version <= 3; ++version) {
+    for (int i = 0; i < 100; ++i) set_age(branch, id_of(i), version);
+    topology_of(now(branch));
+    EXPECT_GT(pool.bytes(), before + (static_cast<std::uint64_t>(version) * 100 * 1000));
+  }
+  views_.forget(branch.lineage.front().branch);
+  EXPECT_LT(pool.bytes(), before + 20'000);
+}
+
+TEST_F(CarriedViews, TheListThatABranchBuildsForANodeIsCounted) {
+  fill(1, 1000);
+  flush(main_);
+  Branch branch = fork(now(main_));
+  link(branch, "new");
+  const auto topology = topology_of(now(branch));
+  const std::uint64_t before = env::CachePool::of_process().bytes();
+  std::vector<RowNumber> buffer;
+  EXPECT_EQ(topology->read(state::Direction::kOut, 0, table::kNoRow, buffer)->edges.size(), 1001U);
+  EXPECT_GE(env::CachePool::of_process().bytes(), before + (2 * sizeof(RowNumber) * 1001));
+}
+
 TEST_F(CarriedViews, ASmallLoadOrFlushKeepsTheAdjacencyArrays) {
   fill(200, 400);
   flush(main_);

@@ -22,6 +22,7 @@ struct NegativeRows {
 
   table::NumberedRows::Pointer all;
   std::vector<table::RowNumber> rows = {};
+  env::CacheCharge charge = {};
 };
 
 }  // namespace braid::exec

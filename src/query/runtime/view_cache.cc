@@ -14,6 +14,12 @@ constexpr std::size_t kViewVersionsMax = 8;
 constexpr std::size_t kViewBasesMax = 3;
 // What a version takes beyond its rows: the tree nodes that it does not share.
 constexpr std::size_t kViewVersionBytes = 8192;
+// The objects of a version that have no charge, and its place in the cache.
+constexpr std::size_t kViewObjectBytes = 2048;
+// The cache, the images and the view itself keep a name, the last of them as a list of strings.
+constexpr std::size_t kViewNameCopies = 8;
+// The arrays of a smaller base are too short for env::CacheMemory, so the pool counts them.
+constexpr std::size_t kSmallViewBaseBytes = std::size_t{256} << 10U;
 
 }  // namespace
 
@@ -65,20 +71,15 @@ std::vector<ViewCache::Version> ViewCache::versions(const Key& key) {
   return out;
 }
 
-// Versions of one base share most of their rows, also with the branch that they come from.
-env::CacheCost ViewCache::cost_of(const Entries& entries) {
-  const auto own_bytes = [](const Entry& each) {
-    return std::pair(each.version.delta_bytes - each.inherited_bytes, &each);
-  };
-  env::CacheCost cost{kViewVersionBytes * entries.size()};
+env::CacheCost ViewCache::cost_of(const Key& key, const Entries& entries) {
+  env::CacheCost cost{kViewNameCopies * key.name.size()};
   for (const Entry& entry : entries) {
-    const auto is_larger = [&](const Entry& other) {
-      return other.version.base == entry.version.base && own_bytes(other) > own_bytes(entry);
-    };
-    if (std::ranges::any_of(entries, is_larger)) continue;
-    cost.bytes += own_bytes(entry).first;
-    if (entry.inherited_bytes > 0)
-      cost.shared.emplace_back(entry.version.base, entry.inherited_bytes);
+    const Version& version = entry.version;
+    cost.bytes += kViewObjectBytes + (sizeof(table::LineageStep) * entry.lineage.size());
+    cost.charged_bytes = std::max<std::uint64_t>(cost.charged_bytes, version.delta_bytes);
+    // The base of visible rows is that of the table's rows, which count it.
+    if (version.base_bytes < kSmallViewBaseBytes && key.kind != Kind::kVisibleRows)
+      cost.shared.emplace_back(version.base, version.base_bytes);
   }
   return cost;
 }
@@ -110,7 +111,7 @@ void ViewCache::add(const Key& key, Lineage lineage, Version version, const Ance
         return std::ranges::none_of(
             entries, [&](const Entry& kept) { return kept.version.origin == old.version.origin; });
       });
-  branches.set_cost(place, cost_of(entries));
+  branches.set_cost(place, cost_of(key, entries));
   const bool has_evicted = added_bytes_ > bytes_max_ / 16 && evict(branches, dropped);
   if (has_lost_origin || has_evicted) drop_orphans(branches, dropped);
 }
@@ -132,7 +133,7 @@ void ViewCache::drop_orphans(Branches::Access& branches, Entries& dropped) {
     if (orphans.empty()) continue;
     std::ranges::move(orphans, std::back_inserter(dropped));
     entries.erase(orphans.begin(), orphans.end());
-    branches.set_cost(at, cost_of(entries));
+    branches.set_cost(at, cost_of(at->key().second, entries));
   }
   branches.erase_if([](const auto& branch) { return branch.value.empty(); });
 }

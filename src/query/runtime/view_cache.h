@@ -2,7 +2,8 @@
 // Keeps the last few versions of each view for each branch, and finds the one from which the view
 // of an image is derived with the least work.
 //
-// The pool of the caches is charged for unflushed rows. The arrays of fragments are in
+// All that a view holds for unflushed rows must have an env::CacheCharge, because versions and
+// branches share it in ways that the cache cannot see. Large arrays of fragments are in
 // env::CacheMemory, which overflows to disk, so those of the most recently used branch of each view
 // may have any size. The other branches share an allowance, in which common data counts once. Views
 // that differ only in their name count as one view here. A named view is dropped with the last
@@ -11,6 +12,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <span>
 #include <string>
@@ -79,8 +81,9 @@ class ViewCache {
 
   /// The allowance is `bytes_max`, or twice the size of the most recently used views if that is
   /// more.
-  explicit ViewCache(std::size_t bytes_max, env::CacheOptions options = {})
-      : bytes_max_(bytes_max), branches_(std::move(options)) {}
+  explicit ViewCache(std::size_t bytes_max, std::function<void()> on_eviction = nullptr)
+      : bytes_max_(bytes_max),
+        branches_({.on_eviction = std::move(on_eviction), .holds_charges = true}) {}
 
   /// The first step that has history of its own. An image is cached under its branch.
   static std::size_t own_step(Lineage lineage);
@@ -103,7 +106,7 @@ class ViewCache {
   using Entries = std::vector<Entry>;
   using Branches = env::Cache<std::pair<BranchIncarnation, Key>, Entries>;
 
-  static env::CacheCost cost_of(const Entries& entries);
+  static env::CacheCost cost_of(const Key& key, const Entries& entries);
   // These move entries to `dropped`, so that they are freed outside the lock.
   static void drop_old_versions(Entries& entries, Entries& dropped);
   static void drop_orphans(Branches::Access& branches, Entries& dropped);

@@ -20,7 +20,7 @@ constexpr std::size_t kPatchCandidatesMax = 4;
 Views::Views(env::Workers* workers)
     : members_(std::make_shared<MemberCache>()),
       cache_(16 * env::CachePool::of_process().stream_bytes(),
-             {.on_eviction = [this] { forget_images(); }}),  // they may hold the evicted views
+             [this] { forget_images(); }),  // they may hold the evicted views
       workers_(workers) {}
 
 // Mostly the hash table of ids.

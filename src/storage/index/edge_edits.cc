@@ -31,7 +31,10 @@ EdgeEdits::EdgeEdits(const EdgeEdits* earlier, std::vector<Neighbor> toggled, st
   std::shared_ptr<const Run> older = earlier == nullptr ? nullptr : earlier->runs_;
   for (; older != nullptr && older->toggled.size() < 2 * toggled.size(); older = older->older)
     toggled = toggled_once(older->toggled, toggled);
-  runs_ = std::make_shared<const Run>(Run{std::move(toggled), std::move(older)});
+  const auto run = std::make_shared<Run>(Run{std::move(toggled), std::move(older), {}});
+  run->charge.resize(sizeof(Run) + (2 * env::CacheCharge::kOverheadBytes) +
+                     (sizeof(Neighbor) * run->toggled.capacity()));
+  runs_ = run;
 }
 
 bool EdgeEdits::mentions(RowNumber other) const {
@@ -41,13 +44,13 @@ bool EdgeEdits::mentions(RowNumber other) const {
   return false;
 }
 
-EdgeEdits::Range EdgeEdits::apply(const Range& stored, RowNumber other,
-                                  std::vector<RowNumber>& buffer) const {
+template <class Buffer>
+EdgeEdits::Range EdgeEdits::apply_into(const Range& stored, RowNumber other, Buffer& buffer) const {
   std::vector<Neighbor> toggled;
   for (const Run* run = runs_.get(); run != nullptr; run = run->older.get())
     toggled = toggled_once(toggled, entries_to(run->toggled, other));
   const std::size_t capacity = stored.nodes.size() + toggled.size();
-  std::vector<RowNumber> out(2 * capacity);
+  Buffer out(2 * capacity);
   std::size_t size = 0;
   const auto add = [&](Neighbor entry) {
     out[size] = entry.node;
@@ -68,9 +71,16 @@ EdgeEdits::Range EdgeEdits::apply(const Range& stored, RowNumber other,
   return {std::span(buffer).first(size), std::span(buffer).subspan(capacity, size)};
 }
 
+EdgeEdits::Range EdgeEdits::apply(const Range& stored, RowNumber other,
+                                  std::vector<RowNumber>& buffer) const {
+  return apply_into(stored, other, buffer);
+}
+
 const EdgeEdits::Range& EdgeEdits::list(const Range& stored) const {
   const env::Lock lock(mutex_);
-  if (!is_built_) list_ = apply(stored, table::kNoRow, memory_);
+  if (is_built_) return list_;
+  list_ = apply_into(stored, table::kNoRow, memory_);
+  charge_.resize(charge_.bytes() + env::small_block_bytes(sizeof(RowNumber) * memory_.size()));
   is_built_ = true;
   return list_;
 }

@@ -10,6 +10,8 @@
 #include <memory>
 #include <vector>
 
+#include "base/env/cache_charge.h"
+#include "base/env/cache_memory.h"
 #include "base/env/mutex.h"
 #include "storage/index/fragment_topology.h"
 
@@ -48,13 +50,18 @@ class EdgeEdits {
     std::vector<Neighbor> toggled;
     /// At least twice as large.
     std::shared_ptr<const Run> older;
+    env::CacheCharge charge;
   };
+
+  template <class Buffer>
+  Range apply_into(const Range& stored, RowNumber other, Buffer& buffer) const;
 
   std::int64_t growth_;
   /// Set after `list_` and its memory, which are written once under the mutex.
   mutable std::atomic<bool> is_built_{false};
   mutable Range list_;
-  mutable std::vector<RowNumber> memory_;
+  mutable env::LargeVector<RowNumber> memory_;
+  mutable env::CacheCharge charge_{sizeof(EdgeEdits) + env::CacheCharge::kOverheadBytes};
   std::shared_ptr<const Run> runs_;
   mutable env::Mutex mutex_;
 };

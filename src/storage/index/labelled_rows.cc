@@ -60,6 +60,7 @@ Result<std::shared_ptr<const LabelledRows::Bitmap>> LabelledRows::bitmap_of(
              static_cast<std::uint32_t>(first - words.begin()),
              {first, words.end()},
              {0}};
+  out.ranks.reserve(out.words.size() + 1);
   for (const std::uint64_t bits : out.words)
     out.ranks.push_back(out.ranks.back() + static_cast<RowNumber>(std::popcount(bits)));
   return std::make_shared<const Bitmap>(std::move(out));
@@ -126,7 +127,7 @@ std::vector<table::RowNumber> LabelledRows::differences(const LabelledRows& othe
 }
 
 table::RowNumber LabelledRows::row_at(std::uint64_t position) const {
-  const std::vector<RowNumber>& ranks = stored_->ranks;
+  const env::LargeVector<RowNumber>& ranks = stored_->ranks;
   if (position == 0) return 0;
   if (position >= positions()) return all_->end();
   const auto rank = static_cast<RowNumber>(position);

@@ -37,9 +37,9 @@ class LabelledRows {
   struct Bitmap {
     LabelTest test;
     std::uint32_t first_word = 0;
-    std::vector<std::uint64_t> words;
+    env::LargeVector<std::uint64_t> words;
     /// The number of rows before each word, and then of all.
-    std::vector<RowNumber> ranks;
+    env::LargeVector<RowNumber> ranks;
 
     std::uint64_t word(std::uint32_t number) const {
       return number - first_word < words.size() ? words[number - first_word] : 0;

@@ -171,8 +171,12 @@ Topology Topology::of_arrays(std::shared_ptr<const TopologyBase> base,
 Result<Topology::Pointer> Topology::of(std::shared_ptr<const TopologyBase> base,
                                        const TopologyPatch& patch, const Tables& tables,
                                        const table::MayGoOn& may_go_on) {
-  auto topology = std::make_shared<Topology>(
-      of_arrays(std::move(base), std::make_shared<const TopologyPatch>(patch), tables));
+  const env::CacheCharge charge((sizeof(NumberedEdge) * patch.stale.size()) +
+                                (sizeof(RowNumber) * patch.missing.size()));
+  const auto kept =
+      std::make_shared<const std::pair<TopologyPatch, env::CacheCharge>>(patch, charge);
+  auto topology =
+      std::make_shared<Topology>(of_arrays(std::move(base), {kept, &kept->first}, tables));
   const Tables before = std::exchange(topology->tables_, tables);
   Editor editor(*topology, may_go_on);
   for (const NumberedEdge& entry : patch.stale) editor.remove(entry);

@@ -60,8 +60,7 @@ class RecentViews {
     constexpr std::size_t kOutdatedViewsMax = 16;
     constexpr std::size_t kViewBytes = 8192;
     cost.bytes += kViewBytes;
-    // Views of the same fragments share most of their unflushed rows.
-    cost.shared.emplace_back(rows->base().get(), rows->memory_bytes());
+    cost.charged_bytes += rows->memory_bytes();
     std::map<std::uint64_t, std::size_t> outdated;
     auto entries = entries_.access();
     entries.erase_if([&](auto& each) {
@@ -82,7 +81,7 @@ class RecentViews {
     bool has_successor = false;
   };
 
-  env::Cache<std::uint64_t, Entry> entries_;
+  env::Cache<std::uint64_t, Entry> entries_{{.holds_charges = true}};
 };
 
 }  // namespace braid::search

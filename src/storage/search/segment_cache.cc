@@ -71,8 +71,13 @@ Result<std::shared_ptr<const TextView>> SegmentCache::text(
                              : build_text(*rows, field, may_go_on)));
   env::CacheCost cost;
   for (const TextView::Part& part : view->parts) {
-    if (part.rows != nullptr)
-      cost.shared.emplace_back(part.segment.get(), part.segment->size_bytes());
+    cost.bytes += sizeof(part);
+    if (part.rows == nullptr) continue;
+    // Each word has two numbers besides its entry, and each document has one besides its length.
+    const std::size_t numbers =
+        (std::size_t{2} * part.segment->entry_count()) + part.rows->capacity();
+    cost.shared.emplace_back(part.segment.get(), sizeof(TextSegment) + part.segment->size_bytes() +
+                                                     (sizeof(std::uint32_t) * numbers));
   }
   views_.add(rows, field.identity, view, source, std::move(cost));
   return view;
@@ -198,7 +203,7 @@ Result<VectorIndex> SegmentCache::vectors(const std::shared_ptr<const table::Num
   BRAID_ASSIGN(const auto view, shared(start.derived(*rows, *stored, field, may_go_on)));
   const std::size_t bytes =
       view->unflushed_count * (kBytesPerVector + (sizeof(float) * field.dimensions));
-  vector_views_.add(rows, identity, view, source, {0, {{stored.get(), bytes}}});
+  vector_views_.add(rows, identity, view, source, {.charged_bytes = bytes});
   return VectorIndex{stored, view, &distances_};
 }
 

@@ -16,6 +16,14 @@ bool equals_stored_vector(std::span<const float> vector, RowNumber row,
   return old != nullptr && std::equal(vector.begin(), vector.end(), old);
 }
 
+std::shared_ptr<const float> charged_copy(const std::vector<float>& vector) {
+  const env::CacheCharge charge((sizeof(float) * vector.size()) +
+                                (3 * env::CacheCharge::kOverheadBytes));
+  const auto copy =
+      std::make_shared<const std::pair<std::vector<float>, env::CacheCharge>>(vector, charge);
+  return {copy, copy->first.data()};
+}
+
 }  // namespace
 
 Result<VectorView> VectorView::derived(const table::NumberedRows& next, const StoredVectors& stored,
@@ -32,9 +40,8 @@ Result<VectorView> VectorView::derived(const table::NumberedRows& next, const St
     if (is_same != is_unchanged[row]) view.is_unchanged.set(row, is_same);
     std::shared_ptr<const float> kept;
     if (!vector.empty() && !is_same) {
-      std::shared_ptr<const std::vector<float>> copy;
-      if (vector.data() == buffer.data()) copy = std::make_shared<const std::vector<float>>(buffer);
-      kept = {copy, copy != nullptr ? copy->data() : vector.data()};
+      kept = vector.data() == buffer.data() ? charged_copy(buffer)
+                                            : std::shared_ptr<const float>(kept, vector.data());
       ++view.unflushed_count;
     }
     if (unflushed[row] != nullptr) --view.unflushed_count;

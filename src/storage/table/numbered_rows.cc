@@ -74,20 +74,21 @@ Status NumberedRows::apply(const Image& image, TableId table, WrittenRow written
     buckets_.set(bucket, row + 1);
   } else if (const Delta* const replaced = deltas_[row].get()) {
     delta->next_in_bucket = replaced->next_in_bucket;
-    memory_bytes_ -= replaced->memory_bytes;
+    memory_bytes_ -= replaced->charge.bytes();
   }
-  delta->memory_bytes = 2 * sizeof(Delta);
+  std::size_t bytes = 2 * sizeof(Delta);
   delta->is_live = written.place && !is_stale;
   if (delta->is_live) {
     BRAID_ASSIGN(StoredRow read, image.read(table, {written.stamp, *written.place}));
     delta->row = std::move(read.row);
     delta->stamp = read.stamp;
-    delta->memory_bytes += delta->row.id.size() + delta->row.src.size() + delta->row.dst.size();
-    for (const Value& value : delta->row.values) delta->memory_bytes += base::memory_of(value);
+    bytes += delta->row.id.size() + delta->row.src.size() + delta->row.dst.size();
+    for (const Value& value : delta->row.values) bytes += base::memory_of(value);
   } else {
     delta->row.id = std::move(written.id);
   }
-  memory_bytes_ += delta->memory_bytes;
+  delta->charge.resize(bytes);
+  memory_bytes_ += bytes;
   put(row, std::move(delta));
   return Unit{};
 }
@@ -117,7 +118,10 @@ NumberedRows::Pointer NumberedRows::restricted(std::shared_ptr<const FragmentRow
     for (std::uint64_t dead = ~rows->live_words_[word]; dead != 0; dead &= dead - 1)
       visible.clear(64 * word + static_cast<RowNumber>(std::countr_zero(dead)));
   }
-  rows->base_live_ = std::make_shared<const RowBits>(std::move(visible));
+  const env::CacheCharge charge(env::small_block_bytes(visible.words().size_bytes()));
+  const auto kept =
+      std::make_shared<const std::pair<RowBits, env::CacheCharge>>(std::move(visible), charge);
+  rows->base_live_ = {kept, &kept->first};
   rows->live_words_ = rows->base_live_->words();
   rows->count_ = rows->end_;
   for (const std::uint64_t word : rows->live_words_)
@@ -133,8 +137,10 @@ NumberedRows::Pointer NumberedRows::restricted_after(const NumberedRows& all,
   for (std::size_t i = 0; i < changed.size(); ++i) {
     std::shared_ptr<const Delta> delta = all.deltas_[changed[i]];
     if (delta->is_live && !visible[i]) {
-      delta = std::make_shared<const Delta>(
-          Delta{{delta->row.id, {}, {}, {}}, false, delta->next_in_bucket});
+      delta = std::make_shared<const Delta>(Delta{{delta->row.id, {}, {}, {}},
+                                                  false,
+                                                  delta->next_in_bucket,
+                                                  env::CacheCharge(2 * sizeof(Delta))});
     }
     rows->put(changed[i], std::move(delta));
   }

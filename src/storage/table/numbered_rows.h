@@ -59,7 +59,7 @@ class NumberedRows {
   std::uint64_t count() const { return count_; }
   /// The last unflushed write; 0 if there is none.
   Position written_at() const { return written_at_; }
-  /// An estimate for the unflushed rows.
+  /// An estimate for the unflushed rows. They are charged to the pool of the caches.
   std::size_t memory_bytes() const { return memory_bytes_; }
   /// Whether every number is live and stands in a fragment.
   bool is_plain() const { return deltas_.empty() && count_ == end_; }
@@ -111,7 +111,7 @@ class NumberedRows {
     bool is_live = false;
     /// Of a row beyond the base: the previous entry of its bucket.
     RowNumber next_in_bucket = 0;
-    std::size_t memory_bytes = 0;
+    env::CacheCharge charge = {};
     Position stamp = {};
   };
   using Deltas = RowMap<std::shared_ptr<const Delta>>;

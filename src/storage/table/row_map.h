@@ -3,9 +3,9 @@
 // constant time and shares all nodes, and a write copies one path.
 //
 // A flat bit filter answers most reads of unset rows with one load. Copies share the filter and
-// only set bits in it, so it is a superset of the rows of each copy. Layer: table. Threads: any may
-// read or copy. One thread writes a copy before it shares that copy, and keeps the original alive
-// until then.
+// only set bits in it, so it is a superset of the rows of each copy. Nodes and filters are charged
+// to the pool of the caches. Layer: table. Threads: any may read or copy. One thread writes a copy
+// before it shares that copy, and keeps the original alive until then.
 #pragma once
 
 #include <algorithm>
@@ -18,16 +18,18 @@
 #include <utility>
 #include <vector>
 
+#include "base/env/cache_charge.h"
+#include "storage/table/row_map_filter.h"
+
 namespace braid::table {
 
 /// Every row has the value `T{}` at first. T is cheap to copy and to compare.
 template <class T>
 class RowMap {
  public:
-  /// `rows` sizes the filter. Higher rows are allowed.
+  /// `rows` limits the size of the filter. Higher rows are allowed.
   explicit RowMap(std::size_t rows = 0)
-      : word_mask_(static_cast<std::uint32_t>(std::bit_ceil(std::min(rows / 64 + 1, kWordsMax))) -
-                   1) {}
+      : words_max_(static_cast<std::uint32_t>(std::bit_ceil(std::min(rows / 64 + 1, kWordsMax)))) {}
 
   /// Whether set() was never called.
   bool empty() const { return root_ == nullptr; }
@@ -39,12 +41,8 @@ class RowMap {
   }
 
   void set(std::uint32_t row, T value) {
-    if (filter_ == nullptr) {
-      filter_ = std::make_shared<std::vector<std::atomic<std::uint64_t>>>(word_mask_ + 1);
-      words_ = filter_->data();
-    }
-    words_[(row / 64) & word_mask_].fetch_or(std::uint64_t{1} << (row % 64),
-                                             std::memory_order_relaxed);
+    if (filter_ == nullptr || filter_->is_full()) grow_filter();
+    filter_->add(row);
     while ((row >> shift_) >= kFanOut) add_level();
     Link* link = &root_;
     for (unsigned shift = shift_; shift > 0; shift -= kBits)
@@ -87,23 +85,28 @@ class RowMap {
   static inline const T kUnset{};
 
   using Link = std::shared_ptr<void>;
-  using Inner = std::array<Link, kFanOut>;
-  using Leaf = std::array<T, kFanOut>;
+  template <class Slot>
+  struct Node {
+    std::array<Slot, kFanOut> slots{};
+    env::CacheCharge charge{sizeof(Node) + env::CacheCharge::kOverheadBytes};
+  };
+  using Inner = Node<Link>;
+  using Leaf = Node<T>;
 
   static const void* child(const void* inner, std::size_t slot) {
-    return inner == nullptr ? nullptr : (*static_cast<const Inner*>(inner))[slot].get();
+    return inner == nullptr ? nullptr : static_cast<const Inner*>(inner)->slots[slot].get();
   }
   static const T& value_of(const void* leaf, std::size_t slot) {
-    return leaf == nullptr ? kUnset : (*static_cast<const Leaf*>(leaf))[slot];
+    return leaf == nullptr ? kUnset : static_cast<const Leaf*>(leaf)->slots[slot];
   }
-  template <class Node>
-  static Node& writable(Link& link) {
+  template <class Kind>
+  static auto& writable(Link& link) {
     if (link == nullptr) {
-      link = std::make_shared<Node>();
+      link = std::make_shared<Kind>();
     } else if (link.use_count() > 1) {
-      link = std::make_shared<Node>(*static_cast<const Node*>(link.get()));
+      link = std::make_shared<Kind>(*static_cast<const Kind*>(link.get()));
     }
-    return *static_cast<Node*>(link.get());
+    return static_cast<Kind*>(link.get())->slots;
   }
   static void compare(const void* left, const void* right, unsigned shift, std::uint32_t first,
                       std::vector<std::uint32_t>& rows) {
@@ -126,16 +129,40 @@ class RowMap {
   }
   void add_level() {
     shift_ += kBits;
-    if (root_ != nullptr) root_ = std::make_shared<Inner>(Inner{std::move(root_)});
+    if (root_ == nullptr) return;
+    Link top;
+    writable<Inner>(top)[0] = root_;
+    root_ = std::move(top);
+  }
+  void grow_filter() {
+    std::shared_ptr<RowMapFilter> next = filter_;
+    if (next == nullptr)
+      next = std::make_shared<RowMapFilter>(RowMapFilter::kFirstWords, words_max_);
+    while (next->is_full()) next = next->larger();
+    add_rows(root_.get(), shift_, 0, *next);
+    filter_ = std::move(next);
+    words_ = filter_->words();
+    word_mask_ = filter_->word_mask();
+  }
+  /// Adds the rows below the node that pass the current filter.
+  void add_rows(const void* node, unsigned shift, std::uint32_t first, RowMapFilter& out) const {
+    for (std::uint32_t i = 0; node != nullptr && i < kFanOut; ++i) {
+      if (shift > 0) {
+        add_rows(child(node, i), shift - kBits, first + (i << shift), out);
+      } else if (&(*this)[first + i] != &kUnset) {
+        out.add(first + i);
+      }
+    }
   }
 
   /// The data of `filter_`; null until the first write.
-  std::atomic<std::uint64_t>* words_ = nullptr;
-  std::uint32_t word_mask_;
+  const std::atomic<std::uint64_t>* words_ = nullptr;
+  std::uint32_t word_mask_ = 0;
   /// `row >> shift_` is the row's slot in the root.
   unsigned shift_ = 0;
   Link root_;
-  std::shared_ptr<std::vector<std::atomic<std::uint64_t>>> filter_;
+  std::shared_ptr<RowMapFilter> filter_;
+  std::uint32_t words_max_;
 };
 
 }  // namespace braid::table

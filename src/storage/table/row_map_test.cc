@@ -7,6 +7,8 @@
 
 #include <gtest/gtest.h>
 
+#include "base/env/cache_pool.h"
+
 namespace braid::table {
 namespace {
 
@@ -40,6 +42,37 @@ TEST(RowMap, EachCopyKeepsItsOwnValues) {
     }
     ASSERT_EQ(maps[i].differences(maps[other]), different);
   }
+}
+
+TEST(RowMap, CopiesThatOutgrowTheirFilterKeepTheirValues) {
+  RowMap<std::uint32_t> parent(1'000'000);
+  parent.set(UINT32_MAX, 7);
+  std::vector<RowMap<std::uint32_t>> copies(4, parent);
+  for (std::uint32_t i = 0; i < 2000; ++i) copies[i % 4].set(i * 499, i + 1);
+  for (std::uint32_t i = 0; i < 2000; ++i) {
+    ASSERT_EQ(copies[i % 4][i * 499], i + 1);
+    ASSERT_EQ(copies[(i + 1) % 4][i * 499] + parent[i * 499], 0U);
+    ASSERT_EQ(copies[i % 4][UINT32_MAX], 7U);
+  }
+}
+
+TEST(RowMap, ItsChargeFollowsItsContentsAndEndsWithIt) {
+  const env::CachePool& pool = env::CachePool::of_process();
+  const std::uint64_t before = pool.bytes();
+  {
+    RowMap<std::uint64_t> map(1'000'000);
+    map.set(999'999, 1);
+    EXPECT_GT(pool.bytes(), before);
+    EXPECT_LT(pool.bytes(), before + 4096);
+    for (std::uint32_t row = 0; row < 32'000; ++row) map.set(row, 1);
+    EXPECT_GT(pool.bytes(), before + (32'000 * 8) + (1'000'000 / 8));
+    const std::uint64_t of_one = pool.bytes();
+    RowMap<std::uint64_t> copy = map;
+    EXPECT_EQ(pool.bytes(), of_one);
+    for (std::uint32_t row = 0; row < 32'000; row += 32) copy.set(row, 2);
+    EXPECT_GT(pool.bytes(), of_one + (32'000 * 8));
+  }
+  EXPECT_EQ(pool.bytes(), before);
 }
 
 }  // namespace

@@ -167,6 +167,7 @@ Result<ViewCache::Version> DerivedViews::make(const Key& key, const Relatives& r
     BRAID_ASSIGN(auto made, NegativeRows::of(all, *source_.image.schema().edge_type(key.table),
                                              key.name, earlier, may_go_on_));
     const std::size_t bytes = sizeof(table::RowNumber) * made.rows.capacity();
+    made.charge.resize(bytes);
     return ViewCache::Version{.view = std::make_shared<const NegativeRows>(std::move(made)),
                               .written_at = all->written_at(),
                               .delta_bytes = bytes + (all->memory_bytes() / 256)};
