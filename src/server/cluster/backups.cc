@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "server/cluster/backups.h"
 
+#include <algorithm>
 #include <tuple>
 #include <utility>
 
@@ -8,6 +9,7 @@
 
 #include "base/env/env.h"
 #include "braid/storage.h"
+#include "engine/admin/transfer/backup_store.h"
 #include "engine/admin/transfer/destination.h"
 #include "server/cluster/directory.h"
 #include "storage/remote/store/stores.h"
@@ -89,6 +91,21 @@ Result<PlacedBackup> back_up_served(const std::string& destination, const GraphS
 
 Result<PlacedBackup> back_up_catalog(const std::string& destination, const Graph& catalog) {
   return back_up_beside(destination, env::join(kClusterFolder, kCatalogKey), kCatalogKey, catalog);
+}
+
+Result<bool> has_backup(const std::string& destination, const GraphStatus& status,
+                        const BackupMark& backup) {
+  const std::string first = status.name.empty() ? env::join(kClusterFolder, kCatalogKey)
+                                                : env::join(status.tenant, status.name);
+  const bool is_beside = backup.place.starts_with(first + '@') &&
+                         backup.place.find('/', first.size()) == std::string::npos;
+  if (backup.place != first && !is_beside) return false;
+  const auto backups = engine::transfer::BackupStore::open(env::join(destination, backup.place));
+  if (!backups && backups.error().code() == ErrorCode::not_found) return false;
+  if (!backups) return backups.error();
+  if (!std::ranges::binary_search(backups->numbers(), backup.number)) return false;
+  BRAID_ASSIGN(const auto manifest, backups->read_manifest(backup.number));
+  return manifest.taken_ms == backup.taken_ms;
 }
 
 Result<std::vector<RestoredGraph>> restore_cluster(const std::string& source,

@@ -9,6 +9,7 @@
 
 #include "braid/backup.h"
 #include "server/cluster/cluster.h"
+#include "server/cluster/retention_record.h"
 
 namespace braid::cluster {
 
@@ -23,6 +24,10 @@ struct PlacedBackup {
 Result<PlacedBackup> back_up_served(const std::string& destination, const GraphStatus& status,
                                     const Graph& graph);
 Result<PlacedBackup> back_up_catalog(const std::string& destination, const Graph& catalog);
+/// Whether the destination has the manifest of that backup, in one of the places of the graph. A
+/// status without a name means the catalog.
+Result<bool> has_backup(const std::string& destination, const GraphStatus& status,
+                        const BackupMark& backup);
 
 struct RestoredGraph {
   /// TENANT/NAME, or empty for the catalog.

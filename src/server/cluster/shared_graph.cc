@@ -89,6 +89,11 @@ void SharedGraph::start(ServedGraph served) {
   job_->wake();
 }
 
+Result<std::shared_ptr<store::ObjectStore>> SharedGraph::connect() const {
+  BRAID_ASSIGN(const auto stores, store::connect(env::real_env(), url_, store::Creation::kNone));
+  return stores.objects;
+}
+
 Placement SharedGraph::placement() const {
   const env::Lock lock(mutex_);
   Placement now = placement_;

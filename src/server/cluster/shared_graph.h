@@ -54,6 +54,8 @@ class SharedGraph {
   const std::string& own_address() const { return options_.open.storage.advertised_address; }
   /// Requires: ClusterOptions::bolt_address.
   const BoltServers& bolt_servers() const { return *bolt_servers_; }
+  /// Connects to the objects beside the log.
+  Result<std::shared_ptr<store::ObjectStore>> connect() const;
   /// For a request that found the placement outdated.
   void poll_soon() {
     if (job_ != nullptr) job_->wake();

@@ -36,7 +36,7 @@ struct PipelineOptions {
   std::function<std::size_t()> connection_count = {};
   const env::Clock* clock = &env::real_env().clock;
   /// These two may be null.
-  const Retention::Totals* retention = nullptr;
+  Retention* retention = nullptr;
   const PolicyWatch* policies = nullptr;
   /// Makes the call for a request in another dialect of the API, and returns null for the others.
   std::unique_ptr<RouteCall> (*adapt)(Pipeline& pipeline, net::Exchange& exchange) = nullptr;

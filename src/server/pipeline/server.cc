@@ -4,6 +4,7 @@
 #include <memory>
 #include <utility>
 
+#include "base/env/cache_pool.h"
 #include "base/util/error_reason.h"
 #include "server/cluster/shared_graph.h"
 #include "server/http/http_server.h"
@@ -123,6 +124,7 @@ std::unique_ptr<env::Job> start_handover(Pipeline& pipeline) {
 void run_until_stopped(PolicyWatch& policies, EventLog& events) {
   do {
     if (net::take_hangup_signal()) policies.reload();
+    env::CachePool::of_process().trim();  // Cached objects can grow after they were added.
     events.flush();
   } while (!net::wait_for_stop_signal(50));
   events.add("info", "stopping", "");
@@ -167,7 +169,7 @@ Status serve(ServerOptions options, Routes routes,
   options.pipeline.log = &events;
   options.pipeline.connection_count = [&] { return http->connection_count(); };
   Retention retention(*graphs, options.retention, events);
-  if (options.retention.interval_ms > 0) options.pipeline.retention = &retention.totals();
+  if (options.retention.interval_ms > 0) options.pipeline.retention = &retention;
   PolicyWatch policies(*graphs, options.pipeline.authenticator, events);
   options.pipeline.policies = &policies;
   policies.start();

@@ -9,6 +9,7 @@
 
 #include "base/env/cache_memory.h"
 #include "base/env/cache_pool.h"
+#include "base/env/heap_watch.h"
 #include "base/env/real.h"
 #include "engine/core/clock_status.h"
 #include "formats/json/json.h"
@@ -128,22 +129,25 @@ std::string storage_metrics(Pipeline& pipeline, std::string_view tenant) {
   }
   add("forwarded_requests_total", "Requests that another server answered",
       pipeline.forwarder().forwarded_count());
-  if (const Retention::Totals* const totals = pipeline.options().retention) {
-    add("retention_runs_total", "Runs of the retention policy on a graph", totals->runs);
-    add("retention_failures_total", "Runs that failed", totals->failures);
-    add("retention_removed_bytes_total", "Bytes that they removed", totals->bytes_removed);
+  if (Retention* const retention = pipeline.options().retention) {
+    const Retention::Totals& totals = retention->totals();
+    add("retention_runs_total", "Runs of the retention policy on a graph", totals.runs);
+    add("retention_failures_total", "Runs that failed", totals.failures);
+    add("retention_removed_bytes_total", "Bytes that they removed", totals.bytes_removed);
     add("retention_truncated_records_total", "Log records that they truncated",
-        totals->records_truncated);
-    const env::Lock lock(totals->mutex);
-    for (const auto& [name, backups] : totals->backups) {
-      const auto seconds = static_cast<std::uint64_t>(backups.last_success_ms / 1000);
-      if (name.second.empty()) {
+        totals.records_truncated);
+    for (const Retention::Successes& last : retention->successes()) {
+      const auto seconds = static_cast<std::uint64_t>(last.backup_ms / 1000);
+      if (last.graph.empty()) {
         add("catalog_backup_failures_total", "Backups of the catalog that failed",
-            backups.failures);
+            last.backup_failures);
         add("catalog_backup_last_success_timestamp_seconds", "When one last succeeded", seconds);
-      } else if (name.first == tenant) {
-        const std::string label = fmt::format("{{graph={}}}", json::to_text(name.second));
-        add("backup_failures_total", "Scheduled backups that failed", backups.failures, label);
+      } else if (last.tenant == tenant) {
+        const std::string label = fmt::format("{{graph={}}}", json::to_text(last.graph));
+        add("retention_last_success_timestamp_seconds", "When a run last succeeded",
+            static_cast<std::uint64_t>(last.round_ms / 1000), label);
+        if (!retention->has_backups()) continue;
+        add("backup_failures_total", "Scheduled backups that failed", last.backup_failures, label);
         add("backup_last_success_timestamp_seconds", "When one last succeeded", seconds, label);
       }
     }
@@ -179,6 +183,11 @@ Status send_metrics(Pipeline& pipeline, Call& call) {
   gauge("cache_evictions_total", "Entries evicted for lack of memory", caches.evictions());
   gauge("array_memory_bytes", "Memory of decoded columns and adjacency lists",
         env::CacheMemory::of_process().heap_bytes());
+  if (const env::HeapWatch* const heap = caches.heap_watch()) {
+    gauge("heap_memory_bytes", "The heap when it was last measured", heap->heap_bytes());
+    gauge("heap_evictions_total", "Entries evicted because the heap was too large",
+          heap->evictions());
+  }
   text += storage_metrics(pipeline, call.identity().tenant);
   return call.exchange().send(200, {{"Content-Type", "text/plain; version=0.0.4; charset=utf-8"}},
                               text);

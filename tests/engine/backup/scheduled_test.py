@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """braid serve --backup-to, and braid restore --cluster."""
 
+import json
 import re
 import shutil
 import time
@@ -8,22 +9,27 @@ import unittest
 
 from backup_case import BackupCase, flip
 from server_case import ServerCase
-from services import Minio
+from services import Minio, Postgres
 from tiers import extended
 
 CLUSTER = "version: 1\ngraphs: {shop: {schema: shop.pg, queries: shop.gq}}\n"
 QUERY = "query names() { match { $i: Item } return { $i.name } }"
+DAY_MS = 86_400_000
+LAST_BACKUP = 'backup_last_success_timestamp_seconds{graph="g"}'
+LAST_ROUND = 'retention_last_success_timestamp_seconds{graph="g"}'
 
 
-class Scheduled(BackupCase, ServerCase):
-    def start(self, destination, *graphs):
-        self.serve("--backup-to", destination, "--keep", "1", "--cleanup-interval", "1s",
-                   graphs=graphs)
-
+class ScheduleCase(BackupCase, ServerCase):
     def metric(self, name):
         text = self.request("GET", "/metrics").body.decode()
         found = re.search(rf"^braid_{re.escape(name)} (\d+)", text, re.MULTILINE)
         return found and int(found[1])
+
+
+class Scheduled(ScheduleCase):
+    def start(self, destination, *graphs):
+        self.serve("--backup-to", destination, "--keep", "1", "--cleanup-interval", "1s",
+                   graphs=graphs)
 
     def await_round(self, name="the catalog"):
         """Returns the last event of a round that began after the call."""
@@ -52,10 +58,12 @@ class Scheduled(BackupCase, ServerCase):
         self.ask(f"""mutate {self.server.url}/graphs/shop -e 'insert Item {{ name: "pot" }}'""")
         self.create_graph("notes", "Old")
         self.create_graph("gone", "Gone")
+        self.await_round("notes")
         self.await_round()
         for name in ("notes", "gone"):
             self.call("DELETE", f"/graphs/{name}")
         self.create_graph("notes", "New")
+        self.await_round("notes")
         self.await_round()
         self.assertEqual(self.metric('backup_failures_total{graph="notes"}'), 0)
         self.assertIsNone(self.metric('backup_failures_total{graph="gone"}'))
@@ -133,6 +141,141 @@ class Scheduled(BackupCase, ServerCase):
             lambda: self.metric('backup_last_success_timestamp_seconds{graph="g"}') >= began)
         self.await_round("g")
         self.fails("history_reclaimed", f"export g --at {first}")
+
+
+class Due(ScheduleCase):
+    """The interval is a day, so a round runs only if the stored successes make it due."""
+
+    def start(self, *words):
+        return self.serve("--cleanup-interval", "1d", graphs=words)
+
+    def logged(self, event):
+        return [each["message"] for each in self.server.events() if each["event"] == event]
+
+    def shift(self, graph, distance_ms):
+        """Moves the stored successes in time, and returns that of the backup in seconds."""
+        file = self.folder / graph / "RETENTION"
+        record = json.loads(file.read_text())
+        for name in ("round_ms", "backup_ms"):
+            record[name] += distance_ms
+        file.write_text(json.dumps(record))
+        return record["backup_ms"] // 1000
+
+    def restart(self, *options):
+        """Returns the number of rounds of g. The last success of z is in the future, so z is due
+        and has the last turn."""
+        self.shift("z", 1000 * DAY_MS)
+        self.start("g", "z", *options)
+        self.wait_until(lambda: any(line.startswith("z:") for line in self.logged("retention")))
+        self.last = (self.metric(LAST_BACKUP), self.metric(LAST_ROUND))
+        self.server.stop()
+        return sum(line.startswith("g:") for line in self.logged("retention"))
+
+    def first_round(self, *options):
+        for graph in ("g", "z"):
+            self.init(graph)
+        self.start("g", "z", *options)
+        self.wait_until(lambda: self.metric("retention_runs_total") == 2)
+        self.server.kill()
+
+    def test_a_restart_continues_the_schedule(self):
+        options = ("--backup-to", "b")
+        self.first_round(*options)
+        stored = self.shift("g", -DAY_MS // 2)
+        self.assertEqual(self.restart(*options), 0)
+        self.assertEqual(self.last[0], stored)
+        self.assertGreaterEqual(self.last[1], stored)
+        self.shift("g", -DAY_MS // 2)
+        self.assertEqual(self.restart(*options), 1)
+        self.assertGreaterEqual(self.last[0], stored + DAY_MS // 2000)
+        self.assertEqual(len(self.column("backups list b/default/g", "backup")), 2)
+
+    def test_other_settings_and_a_damaged_record_make_a_round_due(self):
+        self.first_round()
+        self.assertEqual(self.restart(), 0)
+        self.assertIsNone(self.last[0])
+        for options in (["--keep", "5"], ["--older-than", "9d"], ["--keep-work", "9d"]):
+            self.assertEqual(self.restart(*options), 1, options)
+        for text in ("", '{"round_ms": "soon"}'):
+            (self.folder / "g/RETENTION").write_text(text)
+            self.assertEqual(self.restart(), 1, text)
+
+    def test_a_backup_that_the_destination_lacks_does_not_count(self):
+        self.first_round("--backup-to", "b")
+        self.assertEqual(self.restart("--backup-to", "other"), 1)
+        shutil.rmtree(self.folder / "other/default/g")
+        self.assertEqual(self.restart("--backup-to", "other"), 1)
+        self.assertEqual(self.restart("--backup-to", "other"), 0)
+
+    def test_a_failed_round_is_retried_after_growing_pauses(self):
+        self.init()
+        (self.folder / "b").write_text("not a directory")
+        self.start("g", "--backup-to", "b")
+        self.assertEqual((self.metric(LAST_BACKUP), self.metric(LAST_ROUND)), (0, 0))
+        self.wait_until(lambda: len(self.logged("retention_retry")) >= 2)
+        (self.folder / "b").unlink()
+        self.wait_until(lambda: self.metric(LAST_ROUND))
+        self.assertGreater(self.metric(LAST_BACKUP), 0)
+        self.server.stop()
+        for count, line in enumerate(self.logged("retention_retry")):
+            self.assertGreaterEqual(int(line.split()[-2]), 1000 << count)
+        self.assertEqual(len(self.logged("backup_failed")), len(self.logged("retention_retry")))
+
+    def test_a_new_graph_is_backed_up_at_once_with_the_catalog(self):
+        (self.folder / "c").mkdir()
+        for count, name in enumerate(("first", "second")):
+            self.start("--cluster", "c", "--backup-to", "b")
+            if count > 0:
+                self.assertGreater(self.metric("catalog_backup_last_success_timestamp_seconds"), 0)
+            self.post("/graphs", {"graph_id": name, "schemaless": True})
+            self.assertEqual(self.metric(f'backup_failures_total{{graph="{name}"}}'), 0)
+            self.wait_until(lambda: {name, "the catalog"} <= self.backed_up())  # noqa: B023
+            self.assertEqual(self.backed_up(), {name, "the catalog"})
+            self.server.stop()
+        self.assertEqual(self.column("restore b r --cluster", "graph"),
+                         ["catalog", "default/first", "default/second"])
+
+    def backed_up(self):
+        return {line.partition(":")[0] for line in self.logged("backup")}
+
+    def check_new_writers_continue_the_schedule(self, storage):
+        self.environment |= storage.env | {"BRAID_LEASE_MS": "2000"}
+        url = storage.url("g")
+        self.init(f"'{url}'")
+
+        def start(number):
+            self.environment["BRAID_CACHE_DIR"] = str(self.folder / f"cache{number}")
+            return self.start(f"g={url}", "--backup-to", "b")
+
+        def await_promotion():
+            self.wait_until(lambda: self.metric('writer{graph="g"}') == 1)
+
+        first = start(1)
+        self.wait_until(lambda: self.metric("retention_runs_total"))
+        last = self.metric(LAST_BACKUP)
+        second = start(2)
+        self.assertIsNone(self.metric(LAST_BACKUP))
+        first.stop()
+        await_promotion()
+        self.assertEqual(self.metric(LAST_BACKUP), last)
+        start(3)
+        self.post("/graphs/g/mutate", {"query": 'insert Item { name: "i1", n: 1 }'})
+        storage.remove("g", "RETENTION")
+        second.kill()
+        await_promotion()
+        self.assertIsNotNone(self.metric(LAST_BACKUP))
+        self.wait_until(lambda: self.metric("retention_runs_total"))
+        self.server.stop()
+        self.assertEqual(len(self.column("backups list b/default/g", "backup")), 2)
+        self.ask("restore b/default/g r")
+        self.assertEqual(self.items("r"), [1])
+
+    def test_new_writers_continue_the_schedule_in_postgresql(self):
+        self.check_new_writers_continue_the_schedule(self.enterContext(Postgres()))
+
+    @extended
+    def test_new_writers_continue_the_schedule_in_s3(self):
+        self.check_new_writers_continue_the_schedule(self.enterContext(Minio()))
 
 
 if __name__ == "__main__":

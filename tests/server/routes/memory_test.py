@@ -47,6 +47,26 @@ class Memory(ServerCase):
         self.wait_until(lambda: self.metric("cache_memory_bytes") <= 16 * MIB)
         self.wait_until(lambda: self.metric("work_memory_bytes") == 0)
 
+    def test_small_branches_are_counted_and_stay_small(self):
+        self.create(TYPED, [{"type": "Doc", "data": {"k": k}} for k in range(5000)])
+        links = self.write_file("links.csv", "from,to\n" + "".join(
+            f"{k},{(k + 1) % 5000}\n" for k in range(5000)))
+        self.braid(f"load --data {links} --type Link")
+        self.serve()
+        count = "MATCH (:Doc)-[:Link]->(b) RETURN sum(size(b.body)) AS v"
+        self.value(self.graph, count)
+        before = self.metric("cache_memory_bytes")
+        for k in range(20):
+            branch = {"lang": "cypher", "branch": f"b{k}"}
+            self.post("commands/branch/create", {"name": f"b{k}"})
+            self.post("mutate", branch | {"query": f"""MATCH (a:Doc {{k: {k}}})
+                CREATE (a)-[:Link]->(:Doc {{k: -1, body: '{"x" * 5000}'}})"""})
+            self.assertEqual(self.post("query", branch | {"query": count})["rows"], [{"v": 5000}])
+        self.assertGreater(self.metric("cache_memory_bytes"), before + 20 * 5000)
+        self.assertLess(self.metric("cache_memory_bytes"), before + 20 * 100_000)
+        self.assertEqual(self.metric("heap_evictions_total"), 0)
+        self.assertGreaterEqual(self.metric("heap_memory_bytes"), 0)
+
     def test_adjacency_beyond_its_share_is_built_in_temporary_files(self):
         self.create(TYPED, [{"type": "Doc", "data": {"k": k}} for k in range(1000)])
         links = self.write_file("links.csv", "from,to\n" + "".join(
