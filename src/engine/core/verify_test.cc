@@ -10,8 +10,10 @@
 #include "storage/state/registry.h"
 #include "storage/table/row_hash.h"
 #include "support/graph_fixture.h"
+#include "txn/commit/committed_rows.h"
 #include "txn/commit/record.h"
 #include "txn/commit/replay.h"
+#include "txn/maintenance/verify/verify_rows.h"
 
 namespace braid::engine {
 namespace {
@@ -341,6 +343,47 @@ TEST(VerifyPins, WhoseRangeOrRowsAreNotThoseOfTheFragmentAreFound) {
   const VerifyReport fewer = verify_with_pin([](table::FragmentSummary& pin) { pin.rows = 2; });
   ASSERT_EQ(fewer.findings.size(), 1U);
   EXPECT_NE(fewer.findings[0].detail("file"), nullptr);
+}
+
+TEST(VerifyErased, CountsOrValuesThatNoErasureExplainsThenFound) {
+  SimMachine machine;
+  CoreOptions options = graph_test::small_options();
+  options.inline_budget.rows_max = 2;
+  const auto core = *GraphCore::in_memory(machine.env, kSchema, options);
+  const auto loaded =
+      handle_of(*core).load(rows_of(item("b", 1) + item("d", 2) + item("f", 3)), keyed("k1"));
+  ASSERT_GOOD(loaded);
+  const auto root = *core->root();
+  const log::Record record = *log::read_one(core->log(), loaded->position);
+  const table::SchemaVersion& version = *root->catalogs->at(manifest::kFirstCatalog);
+  // The commit's file has three rows. Its record states other counts, and erasures follow it.
+  const auto count_findings = [&](std::uint64_t stated, const std::vector<std::uint64_t>& erasures,
+                                  bool claims_same_values = false) {
+    auto commit = *commit::decode_commit(record, core->graph());
+    commit.meta->tables.at(0).inserted = stated;
+    auto changes = *commit::inline_rows_of(record, *version.schema());
+    if (claims_same_values) changes.hash_parts.clear();
+    int findings = 0;
+    verify::VerifiedRows rows(table::content_hash_salt(core->graph()), *root->layers,
+                              core->fragments(), std::make_shared<verify::Scratch>(),
+                              [&](const Error&) { ++findings; });
+    rows.expect_erased_rows(record.position);
+    rows.commit(record.position, commit, changes, version);
+    for (const std::uint64_t nodes : erasures) rows.add_erasure({"officer", "", "", nodes});
+    commit::Heads heads;
+    heads.branches = root->branches;
+    heads.catalogs = root->catalogs;
+    heads.layers = root->layers;
+    EXPECT_GOOD(rows.finish(heads));
+    return findings;
+  };
+
+  EXPECT_EQ(count_findings(3, {1}), 0);
+  EXPECT_EQ(count_findings(4, {1}), 0);
+  EXPECT_EQ(count_findings(5, {1, 1}), 0);
+  EXPECT_EQ(count_findings(5, {1}), 1);
+  EXPECT_EQ(count_findings(2, {1}), 1);
+  EXPECT_EQ(count_findings(4, {1}, true), 1);
 }
 
 TEST(VerifyPins, OfFilesThatWereNotAnnouncedAreFound) {

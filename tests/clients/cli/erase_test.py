@@ -7,7 +7,7 @@ import pathlib
 import tarfile
 import unittest
 
-from graph_case import ROWS, SCHEMA, edge, node
+from graph_case import BRAID, ROWS, SCHEMA, edge, node
 from tiers import extended
 from truncation_case import TruncationCase, secret
 
@@ -181,6 +181,68 @@ class Erase(TruncationCase):
         self.assertEqual(self.values("age", "--at HEAD~1"), {"Alice": 30})
         self.assertEqual([(row["nodes"], row["edges"], row["names"])
                           for row in self.json("erasures")["rows"]], [(1, 1, 0), (0, 0, 1)])
+
+
+class UnchangedRows(TruncationCase):
+    """These commits write their rows again without changing a value."""
+
+    BULK_ROWS = 24  # with their padding, more than a log record takes
+    PLAIN = "node Person { name: String @key, padding: String?, mail: String }\n"
+    CONSTRAINT = "CREATE CONSTRAINT {0} FOR (p:Person) REQUIRE p.{0} IS UNIQUE"
+
+    def start_with(self, schema, count, branches=()):
+        self.create(schema, [node(f"p{i}", mail=f"m{i}", padding="x" * 60_000) | {"id": f"p{i}"}
+                             for i in range(count)], branches)
+
+    def erase(self, name):
+        self.assertEqual(self.json(f"erase --node Person {name} --yes")["nodes"], 1)
+        self.verify()
+
+    def copy_to(self, name, *words):
+        done = self.run_program([BRAID, *words, name])
+        self.assertEqual(done.returncode, 0, done.stderr)
+        self.graph = self.folder / name
+        self.verify()
+
+    def verify_copies(self):
+        self.braid("backup saved")
+        self.copy_to("restored", "restore", "saved")
+        (self.graph / "FORMAT").unlink()
+        self.copy_to("salvaged", "repair", "restored", "--into")
+
+    def test_a_constraint_of_a_schemaless_graph(self):
+        self.start_with("schemaless", self.BULK_ROWS)
+        self.mutate("main", self.CONSTRAINT.format("mail"))
+        self.erase("p7")
+        self.verify_copies()
+
+    def test_a_unique_property_of_a_typed_graph(self):
+        self.start_with(self.PLAIN, self.BULK_ROWS)
+        self.apply(self.PLAIN.replace("String }", "String @unique }"))
+        self.erase("p7")
+
+    def merge_drop_and_revert(self, schema, count):
+        self.start_with(schema, count, ["side"])
+        self.mutate("side", self.CONSTRAINT.format("mail"))
+        self.mutate("side", self.CONSTRAINT.format("name"))
+        self.mutate("main", "CREATE (:Person {name: 'new', mail: 'new'})")
+        self.merge("side")
+        self.braid("revert", self.mutate("main", "DROP CONSTRAINT mail"))
+        self.erase("p1")
+        self.erase("p2")
+
+    def test_a_small_merge_drop_and_revert(self):
+        self.merge_drop_and_revert("schemaless", 5)
+
+    @extended
+    def test_a_bulk_merge_drop_and_revert_before_and_after_cleanup(self):
+        for schema in (self.PLAIN, "schemaless"):
+            self.merge_drop_and_revert(schema, self.BULK_ROWS)
+            self.clean("--keep 3")
+            self.erase("p3")
+            self.expire()
+            self.erase("p4")
+        self.verify_copies()
 
 
 if __name__ == "__main__":

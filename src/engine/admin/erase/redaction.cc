@@ -107,8 +107,8 @@ bool is_only_for_replay(const log::Record& record, const log::Section& section) 
           section.tag != state::number_of(state::SectionTag::intent));
 }
 
-bool replace_body(log::Section& section, std::string body) {
-  if (body == section.body) return false;
+bool replace_body(log::Section& section, std::string body, bool marks_same_body = false) {
+  if (body == section.body && !marks_same_body) return false;
   section.body = std::move(body);
   section.salt = {};
   section.replaced = true;
@@ -141,7 +141,9 @@ Result<bool> Redaction::rewrite(log::Record& record) const {
   }
   if (changes == nullptr) return is_changed;
   BRAID_ASSIGN(std::string body, without_rows(*this, record, changes->body, has_other_files));
-  return replace_body(*changes, std::move(body)) || is_changed;
+  // The mark tells `verify` that rows are missing. The body stays the same if the commit wrote rows
+  // to data files without changing their values, as a new unique constraint does.
+  return replace_body(*changes, std::move(body), has_other_files) || is_changed;
 }
 
 Result<bool> Redaction::removes(std::string_view key, std::string_view value) const {

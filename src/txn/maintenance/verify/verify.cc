@@ -48,6 +48,16 @@ Status check_publication(const log::CommitLog& log, const manifest::Intents& bef
       .with("operation_id", operation);
 }
 
+// Earlier releases did not mark a change set that the erasure left as it was. That is one without
+// rows and hash parts, whose commit wrote unchanged rows to data files.
+bool may_lack_rows(const log::Record& record, const table::ChangeSet& changes) {
+  if (record.sections[commit::kChangesSection].replaced) return true;
+  return changes.hash_parts.empty() &&
+         std::ranges::any_of(record.sections, [](const log::Section& section) {
+           return section.tag == state::number_of(state::SectionTag::pins) && section.replaced;
+         });
+}
+
 class Verifier {
  public:
   Verifier(const Verified& verified, StateImage state)
@@ -238,8 +248,7 @@ class Verifier {
     }
     if (record.type == state::number_of(state::RecordType::erasure)) {
       BRAID_ASSIGN(const commit::Erasure erasure, commit::erasure_of(record));
-      rows_.add_erased(erasure.hash_of_rows);
-      if (erasure.principal.empty()) rows_.forget_erased_hash();  // a salvage wrote the record
+      rows_.add_erasure(erasure);
     }
     BRAID_ASSIGN(const bool has_rows, commit::changes_rows(record));
     const bool is_transaction = record.type == state::number_of(state::RecordType::transaction);
@@ -257,8 +266,7 @@ class Verifier {
     BRAID_ASSIGN(const table::ChangeSet changes,
                  commit::inline_rows_of(record, version.catalog->schema()));
     // Without a later erasure, other rows than the original ones must fail the checks.
-    if (record.sections[commit::kChangesSection].replaced &&
-        record.position < heads.layers->erased_at())
+    if (may_lack_rows(record, changes) && record.position < heads.layers->erased_at())
       rows_.expect_erased_rows(record.position);
     if (record.position <= archived_) check_archived(record.position, commit, changes, version);
     rows_.commit(record.position, commit, changes, version);

@@ -21,6 +21,11 @@ std::string to_bytes(const base::Hash128& hash) {
   return std::move(out).take();
 }
 
+Error wrong_row_counts(Position position) {
+  return Error(ErrorCode::corrupt, "a commit's row counts are not those of its rows")
+      .with("position", position.value);
+}
+
 }  // namespace
 
 VerifiedRows::VerifiedRows(std::uint64_t salt, const table::Layers& live,
@@ -127,19 +132,52 @@ void VerifiedRows::commit(Position position, const commit::CommitRecord& commit,
     follow(pin.table, std::make_shared<const table::Pin>(pin),
            [&](const Scope& scope) { return read_fragment(pin, scope, counts[pin.table]); });
   }
-  if (!is_known || position == with_erased_rows_) return;
-  if (hash.parts() != changes.hash_parts) {
+  if (!is_known) return;
+  // Of a commit that lost rows, only the sum of the hash parts is left. If that is zero, the commit
+  // changed no value, so its remaining rows must not change one either.
+  const bool has_same_hash = position != with_erased_rows_
+                                 ? hash.parts() == changes.hash_parts
+                                 : !changes.hash_delta().is_zero() ||
+                                       table::ChangeSet{{}, hash.parts()}.hash_delta().is_zero();
+  if (!has_same_hash) {
     note_(Error(ErrorCode::corrupt, "a commit's content hash is not that of its rows")
               .with("position", position.value)
               .with("commit", commit.meta->id.to_string()));
   }
-  const bool same_counts = std::equal(
-      counts.begin(), counts.end(), commit.meta->tables.begin(), commit.meta->tables.end(),
-      [](const auto& counted, const auto& stated) { return counted.second == stated; });
-  if (!same_counts) {
-    note_(Error(ErrorCode::corrupt, "a commit's row counts are not those of its rows")
-              .with("position", position.value));
+  check_counts(position, *commit.meta, std::move(counts));
+}
+
+void VerifiedRows::check_counts(Position position, const manifest::CommitMeta& meta,
+                                std::map<TableId, manifest::TableCounts> counts) {
+  const bool has_same_counts =
+      std::equal(counts.begin(), counts.end(), meta.tables.begin(), meta.tables.end(),
+                 [](const auto& counted, const auto& stated) { return counted.second == stated; });
+  if (has_same_counts) return;
+  if (position != with_erased_rows_) return note_(wrong_row_counts(position));
+  std::uint64_t lacking = 0;
+  for (const manifest::TableCounts& stated : meta.tables) {
+    const manifest::TableCounts counted = counts[stated.table];
+    counts.erase(stated.table);
+    if (counted.inserted > stated.inserted || counted.updated > stated.updated ||
+        counted.removed > stated.removed)
+      return note_(wrong_row_counts(position));
+    lacking += (stated.inserted - counted.inserted) + (stated.updated - counted.updated) +
+               (stated.removed - counted.removed);
   }
+  if (!counts.empty()) return note_(wrong_row_counts(position));
+  if (lacking <= lacking_rows_) return;
+  lacking_commit_ = position;
+  lacking_rows_ = lacking;
+}
+
+void VerifiedRows::add_erasure(const commit::Erasure& erasure) {
+  erased_hash_ += erasure.hash_of_rows;
+  has_erasure_ = true;
+  lacking_rows_ -= std::min(lacking_rows_, erasure.nodes + erasure.edges);
+  if (!erasure.principal.empty()) return;
+  // A salvage wrote this record in place of a lost one, whose numbers are unknown.
+  knows_erased_hash_ = false;
+  lacking_rows_ = 0;
 }
 
 void VerifiedRows::skip(Position position, const manifest::CommitMeta& meta) {
@@ -265,6 +303,7 @@ void VerifiedRows::check_folds(Position position, const manifest::Catalogs& cata
 }
 
 Result<std::uint64_t> VerifiedRows::finish(const commit::Heads& heads) {
+  if (lacking_rows_ > 0) note_(wrong_row_counts(lacking_commit_));
   BRAID_ASSIGN(HeadTotals totals, verify_heads(heads, rows_, salt_, scratch_, note_));
   for (auto& [name, actual] : totals.content_hashes) {
     actual += erased_hash_;

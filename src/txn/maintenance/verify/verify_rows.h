@@ -18,6 +18,7 @@
 #include "storage/fragments/fragment_store.h"
 #include "storage/manifest/root.h"
 #include "storage/table/row_hash.h"
+#include "txn/commit/erasure.h"
 #include "txn/commit/record.h"
 #include "txn/commit/replay.h"
 #include "txn/maintenance/verify/verify_folds.h"
@@ -46,13 +47,9 @@ class VerifiedRows {
   void check_folds(Position position, const manifest::Catalogs& catalogs);
   /// The hash and the counts of the next commit include rows that were erased from it.
   void expect_erased_rows(Position commit) { with_erased_rows_ = commit; }
-  /// The content hash of main can no longer be checked.
-  void forget_erased_hash() { knows_erased_hash_ = false; }
-  /// What erased rows contribute to the content hash of main.
-  void add_erased(const base::Hash128& hash) {
-    erased_hash_ += hash;
-    has_erasure_ = true;
-  }
+  /// The erasure accounts for rows that earlier commits lack, and for their part of the content
+  /// hash of main.
+  void add_erasure(const commit::Erasure& erasure);
   /// A branch came or went. One that comes has the content hash of the commit where it begins.
   void branch(Position position, const commit::BranchChange& change);
   /// After the last commit: the content hash of the branch's head is that of its rows (of a fork,
@@ -74,6 +71,8 @@ class VerifiedRows {
   manifest::Branch branch_of(BranchIncarnation incarnation);
   /// Moves the head of the commit's branch.
   Lineage advance(Position position, const manifest::CommitMeta& meta);
+  void check_counts(Position position, const manifest::CommitMeta& meta,
+                    std::map<TableId, manifest::TableCounts> counts);
   Status read_fragment(const table::Pin& pin, const Scope& scope, manifest::TableCounts& counts);
   /// Takes what a schema change drops out of the hash. False if rows that it drops are unknown.
   bool drop_values(const Lineage& lineage, const table::SchemaVersion& version,
@@ -96,6 +95,9 @@ class VerifiedRows {
   /// The content hash of each commit, by position and branch.
   ScratchMap hashes_;
   Position with_erased_rows_;
+  /// This commit lacks the most rows that no later erasure has accounted for so far.
+  Position lacking_commit_;
+  std::uint64_t lacking_rows_ = 0;
   base::Hash128 erased_hash_;
   bool knows_erased_hash_ = true;
   bool has_erasure_ = false;
