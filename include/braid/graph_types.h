@@ -16,9 +16,12 @@
 #include "braid/cleanup_types.h"
 #include "braid/domain.h"
 #include "braid/error.h"
+#include "braid/export_types.h"
 #include "braid/ids.h"
+#include "braid/load_types.h"
 #include "braid/query_types.h"
 #include "braid/result.h"
+#include "braid/schema_change.h"
 #include "braid/value.h"
 
 namespace braid {
@@ -59,7 +62,6 @@ struct Access {
 
 struct Caller;
 struct EmbeddingOptions;
-struct InputOptions;
 
 /// For a graph in S3 or PostgreSQL. An empty or zero member takes the named environment variable,
 /// or else the default.
@@ -115,26 +117,6 @@ struct OpenOptions {
   bool pack_log = true;  ///< False, or BRAID_PACK_LOG=0, turns off automatic packing of the log.
 };
 
-/// One input of a load.
-struct LoadSource {
-  /// For error messages. Its suffix helps to detect the format and the compression.
-  std::string name;
-  /// Fills the buffer with the next bytes and returns how many; 0 at the end. Asked by one thread
-  /// at a time, perhaps not the caller of load(), and never after load() has returned.
-  std::function<Result<std::size_t>(char* out, std::size_t size)> read;
-  /// Null: the defaults of InputOptions (input.h).
-  std::shared_ptr<const InputOptions> options = {};
-  /// A file with the same bytes, if there is one. Without it, Parquet is copied to a temporary
-  /// file.
-  std::string path = {};
-
-  /// Returns this source with these options.
-  LoadSource with(InputOptions input) const;
-  static LoadSource from_text(std::string name, std::string text);
-  /// Opened when the load starts.
-  static LoadSource from_file(std::string path);
-};
-
 enum class LoadMode : std::uint8_t {
   kAppend,  ///< an id that exists is `key_conflict`
   kMerge,   ///< upsert by id: named properties are set, others keep their value
@@ -176,47 +158,12 @@ struct WriteOptions {
   std::optional<Fence> fence = {};
   /// Set by a handle from Graph::as().
   std::shared_ptr<const Caller> caller = {};
+  /// For a write that was requested earlier: the commit that its revision named then, or the zero
+  /// id if it named none. A revert, a cherry-pick and a load with `from` use this commit. A merge,
+  /// a discard and a join fail with `read_set_changed` if their source is at another one. It is no
+  /// part of the replay identity, which has the revision as written.
+  std::optional<CommitId> resolved = {};
 };
-
-/// How far a load is.
-struct LoadProgress {
-  /// Of text, after decompression.
-  std::uint64_t bytes_read = 0;
-  /// All rows are parsed before the first is written.
-  std::uint64_t rows_parsed = 0;
-};
-
-/// A value was ambiguous or lost precision.
-struct LoadWarning {
-  /// A stable name, such as "time_unit".
-  std::string kind;
-  /// Says how the value was read, and names the option that settles it.
-  std::string message;
-  /// Where it first occurred.
-  std::string file = {};
-  std::uint64_t line = 0;
-  std::string column = {};
-  /// Internal: `message` for an interface that has other names for the options.
-  std::string marked = {};
-};
-
-/// A row that cannot be loaded.
-struct BadRow {
-  /// Has the details `file` and `line`, and `field` and `value` if one value is at fault.
-  Error error;
-  /// The index of its source.
-  std::size_t source = 0;
-  /// With LoadOptions::skip_bad_rows, the row as UTF-8 text without a line end, and the header line
-  /// that makes such rows a file. Rows of JSON, Parquet and Arrow are JSON objects without a
-  /// header.
-  std::string text = {};
-  std::string header = {};
-};
-
-/// How many bad rows a failed load reports.
-inline constexpr std::size_t kBadRowsReported = 20;
-
-inline constexpr std::uint64_t kLoadMemoryBytesMin = std::uint64_t{64} << 20;
 
 struct LoadOptions : WriteOptions {
   LoadMode mode = LoadMode::kAppend;
@@ -271,9 +218,6 @@ struct Receipt {
   std::vector<DomainResult> results = {};
   friend bool operator==(const Receipt&, const Receipt&) = default;
 };
-
-/// Where a parameter comes from: its name (without '$') to its value.
-using Parameters = std::map<std::string, Value, std::less<>>;
 
 /// What a query may take unless it is told otherwise: half of the machine's memory, or of what this
 /// process may have of it. Asked once.
@@ -370,28 +314,6 @@ struct CommitInfo {
   std::vector<TypeChange> changes;
 };
 
-/// One difference between two schemas.
-struct SchemaChange {
-  enum class Kind : std::uint8_t {
-    kAdd,
-    kDrop,
-    kRename,
-    kRelax,    ///< every row that was valid stays valid
-    kTighten,  ///< existing rows must be checked
-    kAlter,    ///< descriptions, indexes and other annotations, which constrain no row
-  };
-  Kind kind = Kind::kAdd;
-  /// Names in the later schema; for a drop, in the earlier one.
-  std::string type;
-  bool is_edge = false;
-  /// Empty if the change is to the type as a whole.
-  std::string property = {};
-  /// The part that changed, in the schema language; empty where it does not exist.
-  std::string before = {};
-  std::string after = {};
-  friend bool operator==(const SchemaChange&, const SchemaChange&) = default;
-};
-
 struct CommitDetail {
   CommitInfo info;
   std::vector<RowChange> rows;
@@ -465,6 +387,9 @@ struct BranchOptions {
   std::optional<Fence> fence = {};
   /// Set by a handle from Graph::as().
   std::shared_ptr<const Caller> caller = {};
+  /// As in WriteOptions. A new branch or tag gets this commit. The deletion of a branch with
+  /// another head fails with `read_set_changed`.
+  std::optional<CommitId> resolved = {};
 };
 
 /// What is answered to who made or deleted a branch, and to whoever sends the same again: the
@@ -559,14 +484,5 @@ struct OptimizeReport {
   /// Of its record, if one was asked for.
   std::optional<Position> checkpoint = {};
 };
-
-/// What an export takes, and where it goes.
-struct ExportOptions {
-  /// Names of node types or labels, and of edge types; empty: all. A name may mean both kinds.
-  std::vector<std::string> types;
-  bool columns = false;  ///< A schemaless graph has a table per label and a column per property.
-};
-/// Takes the next piece, of JSON Lines whole lines; an error ends the export and is passed on.
-using ExportSink = std::function<Status(std::string_view piece)>;
 
 }  // namespace braid

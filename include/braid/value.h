@@ -5,6 +5,8 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
+#include <map>
 #include <string>
 #include <variant>
 #include <vector>
@@ -107,5 +109,8 @@ class Value {
   [[no_unique_address]] Variant data_;  // lets the tag use its padding
   Tag tag_ = Tag::kNone;
 };
+
+/// Where a parameter comes from: its name (without '$') to its value.
+using Parameters = std::map<std::string, Value, std::less<>>;
 
 }  // namespace braid

@@ -10,8 +10,9 @@
 #include <utility>
 
 #include "base/env/clock.h"
-#include "braid/query_types.h"
+#include "braid/cancellation.h"
 #include "braid/result.h"
+#include "braid/value.h"
 
 namespace braid {
 struct Caller;

@@ -6,7 +6,7 @@
 #include <cstdint>
 #include <memory>
 
-#include "braid/query_types.h"
+#include "braid/cancellation.h"
 
 namespace braid::base {
 

@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "base/util/references.h"
-#include "braid/graph_types.h"
+#include "braid/load_types.h"
 
 namespace braid::load {
 

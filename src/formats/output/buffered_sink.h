@@ -8,7 +8,7 @@
 #include <string_view>
 
 #include "base/columns/arrow/ipc_writer.h"
-#include "braid/graph_types.h"
+#include "braid/export_types.h"
 
 namespace braid::output {
 

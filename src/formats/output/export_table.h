@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "braid/graph_types.h"
+#include "braid/export_types.h"
 #include "storage/table/image.h"
 
 namespace braid::output {

@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "braid/graph_types.h"
+#include "braid/query_types.h"
 #include "query/plan/relation.h"
 #include "storage/schema/schema.h"
 

@@ -20,7 +20,7 @@
 
 #include "base/value/type.h"
 #include "braid/ids.h"
-#include "braid/query_types.h"
+#include "braid/procedure.h"
 #include "query/plan/expression.h"
 #include "query/plan/procedure_signature.h"
 

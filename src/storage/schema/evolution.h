@@ -10,7 +10,7 @@
 #include <string>
 #include <vector>
 
-#include "braid/graph_types.h"
+#include "braid/schema_change.h"
 #include "storage/schema/schema.h"
 
 namespace braid::schema {

@@ -14,7 +14,8 @@
 #include <string_view>
 
 #include "base/env/random.h"
-#include "braid/graph_types.h"
+#include "braid/domain.h"
+#include "braid/query_types.h"
 #include "txn/commit/batch.h"
 #include "txn/commit/domain_entries.h"
 

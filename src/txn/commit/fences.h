@@ -14,6 +14,10 @@
 #include "storage/manifest/root.h"
 #include "txn/commit/transaction.h"
 
+namespace braid {
+struct Caller;
+}  // namespace braid
+
 namespace braid::commit {
 
 inline constexpr std::string_view kFenceDomain = "fence";

@@ -71,9 +71,8 @@ Status IpcWriter::put(std::string_view bytes) {
 
 Status IpcWriter::put_padding(std::size_t size) { return put({kZeros.data(), size}); }
 
-Result<IpcWriter::Block> IpcWriter::put_message(FlatBufferBuilder& message, const Body& body) {
+Result<IpcWriter::Block> IpcWriter::put_message(std::string_view metadata, const Body& body) {
   const std::uint64_t offset = position_;
-  const std::string_view metadata = view_of(message);
   if (metadata.size() > kMetadataSizeMax) {
     return Error(ErrorCode::resource_limit, "the metadata of an Arrow message is too large");
   }
@@ -95,7 +94,7 @@ Status IpcWriter::put_schema() {
   if (container_ == Container::file) BRAID_TRY(put(kFileMagicPadded));
   FlatBufferBuilder message;
   finish_message(message, wire::MessageHeader::Schema, encode_schema(message, *schema_), 0);
-  BRAID_TRY(put_message(message, {}));
+  BRAID_TRY(put_message(view_of(message), {}));
   return Unit{};
 }
 
@@ -124,7 +123,7 @@ Status IpcWriter::append(const RecordBatch& batch) {
   FlatBufferBuilder message;
   finish_message(message, wire::MessageHeader::RecordBatch, body.encode(message, batch.length()),
                  body.size);
-  BRAID_ASSIGN(const Block block, put_message(message, body));
+  BRAID_ASSIGN(const Block block, put_message(view_of(message), body));
   batches_.push_back(block);
   return Unit{};
 }

@@ -14,8 +14,6 @@
 #include <string_view>
 #include <vector>
 
-#include <flatbuffers/flatbuffers.h>
-
 #include "base/columns/arrow/buffer.h"
 #include "base/columns/arrow/record_batch.h"
 #include "base/columns/arrow/sink.h"
@@ -56,7 +54,7 @@ class IpcWriter {
 
   Status put(std::string_view bytes);
   Status put_padding(std::size_t size);
-  Result<Block> put_message(flatbuffers::FlatBufferBuilder& message, const Body& body);
+  Result<Block> put_message(std::string_view metadata, const Body& body);
   Status put_schema();
   Status put_footer(const Metadata& metadata);
   static Result<Body> body_of(const RecordBatch& batch);

@@ -2,8 +2,8 @@
 #include <memory>
 #include <utility>
 
-#include "braid/graph_types.h"
 #include "braid/input.h"
+#include "braid/load_types.h"
 
 namespace braid {
 

@@ -11,7 +11,8 @@
 #include <string_view>
 #include <vector>
 
-#include "braid/graph_types.h"
+#include "braid/result.h"
+#include "braid/value.h"
 #include "storage/schema/named_edit.h"
 
 namespace braid::cypher {

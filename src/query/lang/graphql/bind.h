@@ -4,7 +4,8 @@
 #pragma once
 
 #include "base/value/fields.h"
-#include "braid/graph_types.h"
+#include "braid/result.h"
+#include "braid/value.h"
 #include "query/lang/graphql/syntax.h"
 #include "query/lang/graphql/type_system.h"
 

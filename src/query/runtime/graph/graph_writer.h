@@ -7,7 +7,7 @@
 #include <span>
 #include <string>
 
-#include "braid/graph_types.h"
+#include "braid/query_types.h"
 #include "query/runtime/graph/edge_reader.h"
 
 namespace braid::runtime {

@@ -8,7 +8,7 @@
 #include <string_view>
 #include <vector>
 
-#include "braid/graph_types.h"
+#include "braid/load_types.h"
 #include "formats/input/tabular/table_source.h"
 #include "storage/schema/load_declaration.h"
 
