@@ -72,8 +72,17 @@ if(BRAID_BUNDLE)
   set_property(TARGET braid_c PROPERTY INSTALL_RPATH $ORIGIN/braid)
 endif()
 
-list(TRANSFORM library_layers REPLACE "(.+)" "$<TARGET_OBJECTS:braid_\\1>" OUTPUT_VARIABLE objects)
-add_library(braid_library STATIC ${objects})
+braid_objects(objects engine)
+get_property(header_objects GLOBAL PROPERTY BRAID_HEADER_OBJECTS)
+if(BRAID_HAS_LEVELS)
+  # A user's linker would take the cold objects of an archive first, and keep their copies of the
+  # templates. One object, linked in order, has only the optimised copies.
+  add_custom_command(OUTPUT braid.o DEPENDS braid_engine ${objects} COMMAND_EXPAND_LISTS VERBATIM
+    COMMAND ${CMAKE_CXX_COMPILER} -r -nostdlib -o braid.o "${objects}"
+    COMMENT "Linking the objects of libbraid.a")
+  set(objects braid.o)
+endif()
+add_library(braid_library STATIC ${objects} ${header_objects})
 set_target_properties(braid_library PROPERTIES OUTPUT_NAME braid LINKER_LANGUAGE CXX)
 install(TARGETS braid_library braid_c)
 install(DIRECTORY include/braid TYPE INCLUDE FILES_MATCHING PATTERN "*.h")

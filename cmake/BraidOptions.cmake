@@ -4,8 +4,13 @@
 # ccache and mold are used where they are installed, unless a launcher or a linker is already chosen.
 if(NOT DEFINED CMAKE_CXX_COMPILER_LAUNCHER)
   find_program(BRAID_CCACHE ccache)
+  # The compilers run faster if malloc() uses huge pages.
+  set(CMAKE_CXX_COMPILER_LAUNCHER env GLIBC_TUNABLES=glibc.malloc.hugetlb=1:glibc.malloc.top_pad=67108864)
   if(BRAID_CCACHE)
-    set(CMAKE_CXX_COMPILER_LAUNCHER ${BRAID_CCACHE})
+    if(BRAID_PRECOMPILE)
+      list(APPEND CMAKE_CXX_COMPILER_LAUNCHER CCACHE_SLOPPINESS=pch_defines,time_macros)
+    endif()
+    list(APPEND CMAKE_CXX_COMPILER_LAUNCHER ${BRAID_CCACHE})
   endif()
 endif()
 if(NOT CMAKE_EXE_LINKER_FLAGS MATCHES "-fuse-ld=|--ld-path=" AND NOT CMAKE_LINKER_TYPE)
@@ -61,6 +66,11 @@ if(BRAID_SANITIZE)
   target_compile_options(braid_options INTERFACE
     -fsanitize=${braid_sanitize} -fno-sanitize-recover=all -gline-tables-only)
   target_link_options(braid_options INTERFACE -fsanitize=${braid_sanitize})
+  if(CMAKE_BUILD_TYPE STREQUAL Debug AND CMAKE_CXX_COMPILER_ID STREQUAL Clang AND address IN_LIST BRAID_SANITIZE)
+    # This build is meant to compile quickly.
+    target_compile_options(braid_options INTERFACE -fsanitize-address-outline-instrumentation
+      -fsanitize-ignorelist=${CMAKE_CURRENT_LIST_DIR}/sanitizer_ignorelist.txt)
+  endif()
   if(thread IN_LIST BRAID_SANITIZE)
     # mold 1.10 exports what a library refers to, whatever the script says.
     string(APPEND CMAKE_EXE_LINKER_FLAGS

@@ -1,9 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
 # braid::braid and braid::c for a parent project, as find_package(braid) would define them.
-get_property(library_layers GLOBAL PROPERTY BRAID_LAYERS)
-list(FIND library_layers local local_index)
-list(SUBLIST library_layers 0 ${local_index} library_layers)
-
 add_library(braid_interface INTERFACE)
 add_library(braid::braid ALIAS braid_interface)
 target_include_directories(braid_interface SYSTEM INTERFACE ${PROJECT_SOURCE_DIR}/include)

@@ -5,6 +5,7 @@ if(BRAID_TESTS)
   target_link_libraries(braid_test_main PUBLIC braid_options GTest::gmock fmt::fmt)
 
   file(GLOB simulators CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/tests/support/sim_*.cc)
+  braid_group_sources(simulators simulators)
   add_library(braid_simulators STATIC ${simulators})
   target_include_directories(braid_simulators PRIVATE ${PROJECT_SOURCE_DIR}/src ${PROJECT_SOURCE_DIR}/tests)
   target_compile_options(braid_simulators PRIVATE $<$<CONFIG:Release>:-O2>)
@@ -13,6 +14,7 @@ if(BRAID_TESTS)
   # braid_FOLDER_support: the code in tests/support/FOLDER, which needs LAYER.
   function(braid_test_support folder layer)
     file(GLOB sources CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/tests/support/${folder}/*.cc)
+    braid_group_sources(${folder}_support sources)
     add_library(braid_${folder}_support STATIC EXCLUDE_FROM_ALL ${sources})
     target_include_directories(braid_${folder}_support PUBLIC ${PROJECT_SOURCE_DIR}/src ${PROJECT_SOURCE_DIR}/tests)
     target_compile_options(braid_${folder}_support PRIVATE $<$<CONFIG:Release>:-O1>)
@@ -22,16 +24,21 @@ if(BRAID_TESTS)
   braid_test_support(ir gq)
 endif()
 
-# braid_test(NAME [SOURCES …] [LAYERS …] [LIBS …] [LABELS …] [ENVIRONMENT …] [TIMEOUT s] [OPTIMISED])
+# braid_test(NAME [SOURCES …] [LAYERS …] [LIBS …] [LABELS …] [ENVIRONMENT …] [TIMEOUT s]
+#            [ALONE] [OPTIMISED] [JOIN group])
 #
-# Builds the program NAME_test from SOURCES (default: every .cc file of the folder). Each file
-# x_test.cc becomes the ctest entry NAME.x. An entry has LABELS, the names of its group and folder,
-# and the label `threads` if x ends in "threads".
+# Builds a suite from SOURCES (default: every .cc file of the folder). Each file x_test.cc becomes
+# the ctest entry NAME.x. An entry has LABELS, the names of its group and folder, and the label
+# `threads` if x ends in "threads".
+#
+# With BRAID_JOINED, the suites of a group of tests/ share the program GROUP_tests, and JOIN puts a
+# suite into the program of another group. Otherwise, and with ALONE, the program is NAME_test. A
+# suite that replaces a system function needs ALONE. The variable `test_program` receives the name.
 #
 # Test code is compiled without optimisation, to save compile time. OPTIMISED compiles it
-# like the layers, for a test that computes much itself.
+# with -O2, for a suite that is ALONE and computes much itself.
 function(braid_test name)
-  cmake_parse_arguments(arg "OPTIMISED" "TIMEOUT" "SOURCES;LAYERS;LIBS;LABELS;ENVIRONMENT" ${ARGN})
+  cmake_parse_arguments(arg "ALONE;OPTIMISED" "JOIN;TIMEOUT" "SOURCES;LAYERS;LIBS;LABELS;ENVIRONMENT" ${ARGN})
   if(NOT arg_SOURCES)
     file(GLOB arg_SOURCES CONFIGURE_DEPENDS *.cc)
   endif()
@@ -40,9 +47,16 @@ function(braid_test name)
   endif()
   list(TRANSFORM arg_SOURCES PREPEND ${CMAKE_CURRENT_SOURCE_DIR}/ REGEX "^[^/]")
   set(tests ${arg_SOURCES})
-  set(helpers ${arg_SOURCES})
   list(FILTER tests INCLUDE REGEX "_test\\.cc$")
-  list(FILTER helpers EXCLUDE REGEX "_test\\.cc$")
+
+  set(program ${name}_test)
+  if(BRAID_JOINED AND NOT arg_ALONE)
+    if(NOT arg_JOIN)
+      braid_group_of(${CMAKE_CURRENT_SOURCE_DIR} arg_JOIN)
+    endif()
+    set(program ${arg_JOIN}_tests)
+  endif()
+  set(test_program ${program} PARENT_SCOPE)
 
   file(RELATIVE_PATH folders ${PROJECT_SOURCE_DIR} ${CMAKE_CURRENT_SOURCE_DIR})
   string(REPLACE "/" ";" folders ${folders})
@@ -55,21 +69,46 @@ function(braid_test name)
     if(entry MATCHES "threads$")
       list(APPEND labels threads)
     endif()
-    add_test(NAME ${entry} COMMAND ${name}_test --file=${path})
+    add_test(NAME ${entry} COMMAND ${program} --file=${path})
     set_tests_properties(${entry} PROPERTIES LABELS "${labels}" TIMEOUT ${arg_TIMEOUT})
     set_property(TEST ${entry} PROPERTY ENVIRONMENT BRAID_SOURCE_DIR=${PROJECT_SOURCE_DIR} ${arg_ENVIRONMENT})
   endforeach()
 
-  braid_group_tests(${name} tests)
-  braid_group_sources(${name}_helpers helpers)
-  add_executable(${name}_test ${tests} ${helpers})
-  target_include_directories(${name}_test PRIVATE ${PROJECT_SOURCE_DIR}/src ${PROJECT_SOURCE_DIR}/tests)
-  target_compile_options(${name}_test PRIVATE -iquote${CMAKE_CURRENT_SOURCE_DIR})
-  list(TRANSFORM arg_LAYERS PREPEND braid_)
-  target_link_libraries(${name}_test PRIVATE braid_test_main braid_simulators ${arg_LAYERS} ${arg_LIBS})
-  if(NOT arg_OPTIMISED)
-    target_compile_options(${name}_test PRIVATE -O0)
+  if(NOT TARGET ${program})
+    add_executable(${program})
+    target_include_directories(${program} PRIVATE ${PROJECT_SOURCE_DIR}/src ${PROJECT_SOURCE_DIR}/tests)
+    target_link_libraries(${program} PRIVATE braid_test_main braid_simulators)
+    if(arg_OPTIMISED)
+      target_compile_options(${program} PRIVATE $<$<CONFIG:Release>:-O2>)
+    else()
+      target_compile_options(${program} PRIVATE -O0)
+    endif()
+    braid_use_precompiled_header(${program} TEST LAYERS log ${arg_LAYERS})  # the simulators need `log`
+    set_property(GLOBAL APPEND PROPERTY BRAID_TEST_PROGRAMS ${program})
   endif()
+  set_property(TARGET ${program} APPEND PROPERTY BRAID_SOURCES ${arg_SOURCES})
+  list(TRANSFORM arg_LAYERS PREPEND braid_)
+  target_link_libraries(${program} PRIVATE ${arg_LAYERS} ${arg_LIBS})
+endfunction()
+
+# braid_compile_tests(): divides the sources of each test program into units. Call it once, after
+# the last suite.
+function(braid_compile_tests)
+  get_property(programs GLOBAL PROPERTY BRAID_TEST_PROGRAMS)
+  foreach(program IN LISTS programs)
+    get_target_property(tests ${program} BRAID_SOURCES)
+    set(helpers ${tests})
+    list(FILTER tests INCLUDE REGEX "_test\\.cc$")
+    list(FILTER helpers EXCLUDE REGEX "_test\\.cc$")
+    braid_group_tests(units/${program} tests)
+    braid_group_sources(units/${program}_helpers helpers)
+    target_sources(${program} PRIVATE ${tests} ${helpers})
+    if(BRAID_UNITY)
+      # The command that joins the files belongs to this directory, and the program may not.
+      add_custom_target(${program}_units DEPENDS ${tests})
+      add_dependencies(${program} ${program}_units)
+    endif()
+  endforeach()
 endfunction()
 
 # braid_python_test(ENTRY SCRIPT [ARGS …] [LABELS …] [ENVIRONMENT …] [IMPORTS …] [TIMEOUT s]
@@ -158,7 +197,6 @@ endfunction()
 
 # braid_label_group(FOLDER): labels its tests with the group that it lies in, for `tools/test --since`.
 function(braid_label_group folder)
-  file(RELATIVE_PATH path ${PROJECT_SOURCE_DIR} ${folder})
-  string(REGEX MATCH "^[a-z]+/([a-z_]+)" path ${path})
-  set_property(DIRECTORY ${folder} PROPERTY LABELS ${CMAKE_MATCH_1})
+  braid_group_of(${folder} group)
+  set_property(DIRECTORY ${folder} PROPERTY LABELS ${group})
 endfunction()

@@ -6,8 +6,21 @@
 if(CMAKE_BUILD_TYPE STREQUAL Debug AND NOT BRAID_SANITIZE)
   set(BRAID_GROUP_FILES 12)
 else()
-  set(BRAID_GROUP_FILES 80)
+  set(BRAID_GROUP_FILES 100)
 endif()
+
+# An optimised build joins the layers of each group of src/, and the suites of each group of tests/.
+set(BRAID_JOINED OFF)
+if(BRAID_UNITY AND NOT CMAKE_BUILD_TYPE STREQUAL Debug)
+  set(BRAID_JOINED ON)
+endif()
+
+# braid_group_of(FOLDER OUT): sets OUT to the group of src/ or tests/ in which the folder lies.
+function(braid_group_of folder out)
+  file(RELATIVE_PATH path ${PROJECT_SOURCE_DIR} ${folder})
+  string(REGEX MATCH "^[a-z]+/([a-z_]+)" path ${path})
+  set(${out} ${CMAKE_MATCH_1} PARENT_SCOPE)
+endfunction()
 
 # braid_assign_groups(SIZE FILE…): sets `groups` to a list of numbers, and `group_<number>` to the
 # files of each. The hash of its name decides a file's group. A new file therefore changes one group,
@@ -64,7 +77,7 @@ function(braid_group_tests name list)
     set(unit ${CMAKE_CURRENT_BINARY_DIR}/${name}_tests_${number}.cc)
     add_custom_command(OUTPUT ${unit} DEPENDS ${script} ${group_${number}} VERBATIM
       COMMAND ${CMAKE_COMMAND} "-DSOURCES=${group_${number}}" -DOUTPUT=${unit}
-              -DBUILD_DIR=${CMAKE_BINARY_DIR} -P ${script})
+              -DBUILD_DIR=${CMAKE_BINARY_DIR} -DSOURCE_DIR=${PROJECT_SOURCE_DIR} -P ${script})
     list(APPEND units ${unit})
   endforeach()
   set(${list} ${units} PARENT_SCOPE)

@@ -25,7 +25,7 @@ set_target_properties(braid_python PROPERTIES OUTPUT_NAME _braid LIBRARY_OUTPUT_
 target_include_directories(braid_python PRIVATE ${PROJECT_SOURCE_DIR}/src)
 target_include_directories(braid_python SYSTEM PRIVATE ${PYBIND11_HEADERS})
 target_compile_options(braid_python PRIVATE $<$<CONFIG:Release>:-O2>)
-target_link_libraries(braid_python PRIVATE braid_capi)
+braid_link_layers(braid_python capi)
 braid_export_only(braid_python PyInit__braid)
 braid_forbid_server(braid_python)
 if(TARGET braid-sql)

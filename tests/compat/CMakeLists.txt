@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 # What earlier formats wrote is read for ever. (The log's corpus has its test in tests/storage/log.)
-braid_test(compat LAYERS engine LIBS nlohmann_json::nlohmann_json LABELS unit)
+braid_test(compat JOIN storage LAYERS engine LIBS nlohmann_json::nlohmann_json LABELS unit)
 braid_python_tests(compat stored_names NO_BINARY)
 if(TARGET braid)
   braid_python_tests(compat job kv blob merge modalities format3 format4 work)

@@ -8,10 +8,9 @@ add_custom_command(OUTPUT ${wire_header}
   COMMAND ${FLATC} --cpp --scoped-enums --cpp-std c++17 -o ${CMAKE_CURRENT_BINARY_DIR}/generated
           ${CMAKE_CURRENT_SOURCE_DIR}/arrow/wire.fbs
   DEPENDS arrow/wire.fbs VERBATIM)
-target_sources(braid_columns PRIVATE ${wire_header})
-target_include_directories(braid_columns SYSTEM PRIVATE ${CMAKE_CURRENT_BINARY_DIR}/generated)
-add_custom_target(generated_headers DEPENDS ${wire_header})  # for tools/lint
-add_dependencies(braid_columns generated_headers)
+target_include_directories(${layer_library} SYSTEM PRIVATE ${CMAKE_CURRENT_BINARY_DIR}/generated)
+add_custom_target(generated_headers DEPENDS ${wire_header})
+add_dependencies(${layer_library} generated_headers)
 if(BRAID_TESTS)
   target_link_libraries(columns_test PRIVATE braid_arrow_support PkgConfig::lz4 PkgConfig::zstd)
 endif()

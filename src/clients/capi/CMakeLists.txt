@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-braid_layer(capi DEPS util env value columns json datum runtime core statements operations procedures api local LIBS fmt::fmt)
+braid_layer(capi ALONE DEPS util env value columns json datum runtime core statements operations procedures api local LIBS fmt::fmt)
 target_compile_definitions(braid_capi PRIVATE BRAID_VERSION="${PROJECT_VERSION}")
 
 # braid_export_only(TARGET PATTERN): hides every symbol of a shared object that does not match.
@@ -34,8 +34,9 @@ function(braid_forbid_server target)
   endwhile()
 endfunction()
 
-add_library(braid_c SHARED $<TARGET_OBJECTS:braid_capi>)
-target_link_libraries(braid_c PRIVATE braid_local braid_runtime fmt::fmt)
+add_library(braid_c SHARED)
+braid_link_layers(braid_c capi)
+target_sources(braid_c PRIVATE $<TARGET_OBJECTS:braid_capi>)
 target_include_directories(braid_c INTERFACE ${PROJECT_SOURCE_DIR}/include)
 set_target_properties(braid_c PROPERTIES LINKER_LANGUAGE CXX VERSION ${PROJECT_VERSION} SOVERSION 0
   LIBRARY_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/lib)

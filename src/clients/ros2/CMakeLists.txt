@@ -7,7 +7,7 @@ if(NOT cyclonedds_FOUND)
   return()
 endif()
 find_package(CLI11 REQUIRED)
-braid_layer(ros2 DEPS util env value config http identity json LIBS fmt::fmt PkgConfig::cyclonedds)
+braid_layer(ros2 ALONE DEPS util env value config http identity json LIBS fmt::fmt PkgConfig::cyclonedds)
 
 add_executable(braid-ros2 main.cc)
 target_include_directories(braid-ros2 PRIVATE ${PROJECT_SOURCE_DIR}/src)

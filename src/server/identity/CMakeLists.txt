@@ -1,2 +1,2 @@
 # SPDX-License-Identifier: Apache-2.0
-braid_layer(identity DEPS util env value config http json LIBS OpenSSL::Crypto fmt::fmt)
+braid_layer(identity ALONE DEPS util env value config http json LIBS OpenSSL::Crypto fmt::fmt)

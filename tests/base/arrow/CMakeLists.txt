@@ -11,7 +11,7 @@ add_test(NAME arrow_interop
           ${CMAKE_CURRENT_BINARY_DIR}/scratch)
 set_tests_properties(arrow_interop PROPERTIES LABELS interop TIMEOUT 600)
 
-braid_test(arrow SOURCES ipc_property_test.cc LAYERS columns LIBS braid_arrow_support LABELS unit)
+braid_test(arrow JOIN storage SOURCES ipc_property_test.cc LAYERS columns LIBS braid_arrow_support LABELS unit)
 
 add_test(NAME arrow_export
   COMMAND ${NODE} ${CMAKE_CURRENT_SOURCE_DIR}/export.mjs $<TARGET_FILE:braid>

@@ -1,9 +1,9 @@
 # SPDX-License-Identifier: Apache-2.0
 # Runs the program itself: $BRAID_BINARY.
 if(TARGET braid)
-  braid_test(cli_program SOURCES cli_test.cc cli_errors_test.cc shell_test.cc program.cc LABELS process
+  braid_test(cli_program JOIN txn SOURCES cli_test.cc cli_errors_test.cc shell_test.cc program.cc LABELS process
     ENVIRONMENT BRAID_BINARY=$<TARGET_FILE:braid>)
-  add_dependencies(cli_program_test braid)
+  add_dependencies(${test_program} braid)
   braid_python_tests(cli terminal kv outbox shell_session omnigraph
     truncation truncation_model truncation_kill retention retention_model fork_files
     damage erase erase_kill erase_model algorithms packed_storage

@@ -14,7 +14,7 @@ braid_test(process SOURCES ${tests} LAYERS engine ENVIRONMENT
   BRAID_COMMIT_LOOP=$<TARGET_FILE:commit_loop>
   BRAID_STAGED_LOAD=$<TARGET_FILE:staged_load>
   BRAID_CLOCK_SHIFT=$<TARGET_FILE:clock_shift>)
-add_dependencies(process_test braid commit_loop staged_load clock_shift)
+add_dependencies(${test_program} braid commit_loop staged_load clock_shift)
 
 if(NOT BRAID_SANITIZE)  # a sanitizer's runtime must be the first library
   braid_python_tests(process clock shared_clock MAY_SKIP

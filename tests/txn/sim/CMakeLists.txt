@@ -4,7 +4,7 @@ braid_test(crash SOURCES ${crash_tests} LAYERS engine LIBS graph_model_parts LAB
 
 file(GLOB sources CONFIGURE_DEPENDS *.cc)
 list(REMOVE_ITEM sources ${crash_tests})
-braid_test(universe SOURCES ${sources} LAYERS engine OPTIMISED)
+braid_test(universe ALONE SOURCES ${sources} LAYERS engine OPTIMISED)
 braid_label_tests(universe slow universe)
 # What tasks of the scheduler would wait in (scheduler.cc).
 foreach(symbol IN ITEMS pthread_mutex_lock pthread_mutex_trylock pthread_cond_clockwait syscall

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-braid_layer(sql DEPS util env temporal value)
+braid_layer(sql ALONE DEPS util env temporal value)
 if(NOT BRAID_DUCKDB_FOUND)
   return()
 endif()
