@@ -12,6 +12,7 @@
 #include <pybind11/pybind11.h>
 
 #include "braid/query_types.h"
+#include "engine/api/errors.h"
 
 namespace braid::python {
 
@@ -103,7 +104,7 @@ inline void check_signals() {
 }
 
 /// Runs `work(token)`. If a SIGINT handler raises nothing, the cancelled work starts again with a
-/// new token, unless the caller has given its own.
+/// new token, unless the caller has given its own, or a part of the work is committed.
 template <class Work>
 auto interruptible(const Cancellation* given, const Work& work) {
   for (;;) {
@@ -113,7 +114,9 @@ auto interruptible(const Cancellation* given, const Work& work) {
     auto result = without_gil([&] { return work(token); });
     if (!scope.end()) return result;
     check_signals();
-    if (result || result.error().code() != ErrorCode::cancelled || given != nullptr) return result;
+    if (result || result.error().code() != ErrorCode::cancelled || given != nullptr ||
+        api::has_partial_effects(result.error()))
+      return result;
   }
 }
 

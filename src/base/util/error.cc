@@ -154,6 +154,13 @@ Error without_span(const Error& error) {
   return Error(error.code(), error.message(), error.details()).because(error.reason());
 }
 
+Error after_commit(std::string message, const Error& cause) {
+  const bool is_damage = cause.kind() == ErrorKind::kCorrupt;
+  return {is_damage ? cause.code() : ErrorCode::outcome_unknown,
+          std::move(message),
+          {{"committed", "true"}, {"cause", to_string(cause)}}};
+}
+
 }  // namespace base
 
 namespace detail {

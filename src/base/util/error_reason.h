@@ -36,5 +36,9 @@ Error without_detail(const Error& error, std::string_view name);
 /// A copy without its span, for a text that the user has not written.
 Error without_span(const Error& error);
 
+/// The error for a failure that follows a commit, whose own code would mean that the write had no
+/// effect: `outcome_unknown` {committed, cause}. A cause of the kind `corrupt` keeps its code.
+Error after_commit(std::string message, const Error& cause);
+
 }  // namespace base
 }  // namespace braid

@@ -14,7 +14,9 @@
 #include "engine/core/access/permit.h"
 #include "engine/core/guarded.h"
 #include "engine/local/holder.h"
+#include "engine/operations/call.h"
 #include "engine/operations/embedding_environment.h"
+#include "engine/operations/reports.h"
 #include "engine/statements/cross_modal/planned_load.h"
 #include "engine/statements/front_end.h"
 #include "formats/json/json.h"
@@ -279,10 +281,14 @@ Result<Written> Connection::execute(const Statement& statement, const Parameters
     BRAID_ASSIGN(StatementResult done,
                  script.execute(graph, parameters, options.statement, {.runs_gq_reads = true}));
     const engine::Wrote what = engine::wrote(done.receipt);
-    return Written{std::move(done.receipt),
-                   Table::of(engine::with_types(std::move(done.returned), graph,
-                                                script.statement(script.size() - 1), parameters,
-                                                options.statement.branch, what))};
+    Result<Table> rows = engine::guarded([&]() -> Result<Table> {
+      return Table::of(engine::with_types(std::move(done.returned), graph,
+                                          script.statement(script.size() - 1), parameters,
+                                          options.statement.branch, what));
+    });
+    if (rows) return Written{std::move(done.receipt), *std::move(rows)};
+    if (!ops::is_recorded(done.receipt)) return rows.error();
+    return ops::unprinted_commit(ops::receipt_object(done.receipt), rows.error());
   });
 }
 

@@ -47,7 +47,9 @@ int run(const Arguments& arguments, Console& console) {
     console.message(local::failure_message(context, done.error(), console.colours_messages()));
     return exit_status_of(done.error().code());
   }
-  if (!flushed) return report(flushed.error(), {}, ops::wants_json(arguments), console);  // (K3)
+  if (!flushed) {  // (K3)
+    return report(context.output_failure(flushed.error()), {}, ops::wants_json(arguments), console);
+  }
   return *done;
 }
 

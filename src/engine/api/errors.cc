@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "engine/api/errors.h"
 
+#include <algorithm>
 #include <map>
 
 #include "base/util/ascii.h"
@@ -9,6 +10,12 @@
 
 namespace braid::api {
 namespace {
+
+bool reports_commit(const Error::Detail& detail) {
+  constexpr std::string_view kNames[] = {"committed", "parts_committed", "statements_committed",
+                                         "transactions_committed"};
+  return std::ranges::count(kNames, detail.first) > 0 && detail.second != "0";
+}
 
 Value::Object disposition(const Error& error) {
   const auto make = [](const char* effects, const char* action) {
@@ -76,9 +83,18 @@ std::vector<Field> error_fields() {
 }
 
 bool has_partial_effects(const Error& error) {
-  return detail_number(error, "parts_committed") > 0 ||
-         detail_number(error, "statements_committed") > 0 ||
-         detail_number(error, "transactions_committed") > 0;
+  return std::ranges::any_of(error.details(), reports_commit);
+}
+
+Error with_effects_of(const Error& cause, Error shown) {
+  if (cause.code() == ErrorCode::outcome_unknown && shown.code() != cause.code())
+    shown = Error(cause.code(), "the write may have been committed", shown.details());
+  if (cause.code() != ErrorCode::outcome_unknown && !has_partial_effects(cause)) return shown;
+  for (const Error::Detail& detail : cause.details()) {
+    if ((reports_commit(detail) || detail.first == "key") && shown.detail(detail.first) == nullptr)
+      shown = shown.with(detail.first, detail.second);
+  }
+  return shown;
 }
 
 std::uint64_t detail_number(const Error& error, std::string_view name, std::uint64_t fallback) {

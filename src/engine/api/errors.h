@@ -20,6 +20,8 @@ std::vector<Field> error_fields();
 
 /// Whether the request had made some of its commits before it failed.
 bool has_partial_effects(const Error& error);
+/// `shown`, which replaces `cause`, with all that `cause` says about the request's commits.
+Error with_effects_of(const Error& cause, Error shown);
 std::uint64_t detail_number(const Error& error, std::string_view name, std::uint64_t fallback = 0);
 /// Null without a span.
 Value span_of(const Error& error, bool has_length);

@@ -117,8 +117,9 @@ class GraphqlCall {
     const bool is_unavailable = returned.rows_unavailable;
     const Value::List warnings(returned.warnings.begin(), returned.warnings.end());
     if (returned.rows.empty()) {  // a replay without its response, whose fields are null
-      BRAID_ASSIGN(const Snapshot head, call_.snapshot());
-      if (const auto prepared = head.prepare(text_, Language::kGraphql, name_))
+      const Result<Snapshot> head = call_.snapshot();
+      if (const auto prepared =
+              head ? head->prepare(text_, Language::kGraphql, name_) : head.error())
         returned.columns = prepared->columns();
       returned.rows.emplace_back(returned.columns.size());
     }

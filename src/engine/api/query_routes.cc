@@ -8,6 +8,8 @@
 #include "engine/api/route_groups.h"
 #include "engine/api/typed_json.h"
 #include "engine/core/access/permit.h"
+#include "engine/operations/call.h"
+#include "engine/operations/reports.h"
 #include "engine/statements/branch_statement.h"
 #include "formats/json/json.h"
 
@@ -43,8 +45,13 @@ Status reply_with_write(Call& call, StatementText statement) {
   BRAID_ASSIGN(StatementResult result,
                script.execute(call.graph(), statement.parameters, options, {}));
   statement.text = script.statement(script.size() - 1).text;
-  return reply_with_written(call, statement, options, std::move(result),
-                            engine::is_branch_statement(statement.text, statement.language));
+  const Receipt receipt = result.receipt;
+  Status sent = engine::guarded([&] {
+    return reply_with_written(call, statement, options, std::move(result),
+                              engine::is_branch_statement(statement.text, statement.language));
+  });
+  if (sent || !ops::is_recorded(receipt)) return sent;
+  return ops::unprinted_commit(ops::receipt_object(receipt), sent.error());
 }
 
 Status reply_with_written(Call& call, const StatementText& statement, const MutateOptions& options,

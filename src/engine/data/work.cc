@@ -248,11 +248,13 @@ Result<std::uint64_t> Queues::prune(const PruneOptions& options) {
   };
   WriteOptions write;
   write.actor = options.actor;
-  for (std::uint64_t pruned = 0;;) {
-    BRAID_TRY(permit.run({need::domain_read(kDomain, tenant_)}, find_next));
-    if (numbers.empty()) return pruned;
-    BRAID_ASSIGN(const Receipt receipt, commit(prune_request(numbers, tenant_), write));
-    pruned += result_field<std::uint64_t>(receipt, "pruned");
+  for (std::uint64_t pruned = 0, parts = 0;; ++parts) {
+    const Status found = permit.run({need::domain_read(kDomain, tenant_)}, find_next);
+    if (found && numbers.empty()) return pruned;
+    const auto receipt = found ? commit(prune_request(numbers, tenant_), write) : found.error();
+    if (!receipt)
+      return parts == 0 ? receipt.error() : receipt.error().with("parts_committed", parts);
+    pruned += result_field<std::uint64_t>(*receipt, "pruned");
     if (numbers.size() < kPruneItemsMax) return pruned;
   }
 }

@@ -5,6 +5,7 @@
 
 #include <fmt/format.h>
 
+#include "base/util/error_reason.h"
 #include "base/value/value_text.h"
 #include "braid/domain_snapshot.h"
 #include "engine/core/clock_status.h"
@@ -83,14 +84,20 @@ std::uint64_t bytes_below(env::FileSystem& files, const std::string& path) {
   return bytes;
 }
 
+bool is_recorded(const Receipt& receipt) {
+  return receipt.commit || receipt.key_valid_until_ms != 0;
+}
+
 Error unprinted_commit(const Value::Object& receipt, const Error& cause) {
-  Error error(cause.code(), "the change is committed; only its receipt could not be printed");
+  if (cause.detail("committed") != nullptr) return cause;
+  Error error =
+      base::after_commit("the change is committed; only its result could not be delivered", cause);
   for (std::size_t i = 0; i < receipt.names.size(); ++i) {
     const std::string& name = receipt.names[i];
     const auto* const text = receipt.values[i].as<std::string>();
     if (text != nullptr && (name == "commit" || name == "key")) error = error.with(name, *text);
   }
-  return error.with("remedy", "do not repeat the command").with("cause", to_string(cause));
+  return error.with("remedy", "do not repeat the command");
 }
 
 bool is_state_damage(const Error& error) {
@@ -214,7 +221,12 @@ Status Call::reply_rows(const QueryResult& rows, bool continues) {
 
 Status Call::reply_bytes(std::string_view bytes) {
   has_begun_ = has_output_ = true;
-  return send_bytes(bytes);
+  Status sent = send_bytes(bytes);
+  return sent ? sent : output_failure(sent.error());
+}
+
+Error Call::output_failure(const Error& cause) const {
+  return committed_ ? unprinted_commit(*committed_, cause) : cause;
 }
 
 ExportSink Call::output_sink() {
@@ -224,15 +236,15 @@ ExportSink Call::output_sink() {
 Status Call::reply_committed(const Value::Object& receipt, std::string_view text) {
   Status sent = text.empty() ? reply(receipt) : reply(receipt, text);
   if (sent) sent = flush();
-  if (sent) return sent;
-  return unprinted_commit(receipt, sent.error());
+  committed_ = receipt;
+  return sent ? sent : output_failure(sent.error());
 }
 
 Status Call::reply_receipt(const Receipt& receipt, std::string_view unchanged_reason) {
-  if (receipt.commit) return reply_committed(receipt_object(receipt));
-  BRAID_TRY(reply(receipt_object(receipt)));
+  const Value::Object object = receipt_object(receipt);
+  BRAID_TRY(is_recorded(receipt) ? reply_committed(object) : reply(object));
   BRAID_TRY(flush());
-  if (wants_json(arguments_)) return Unit{};
+  if (receipt.commit || wants_json(arguments_)) return Unit{};
   notify({.text = fmt::format("nothing changed: {}\n", unchanged_reason)});
   if (arguments_.has(kFence) && !receipt.replayed)
     notify({.text = "the branch now has this fence\n"});
@@ -263,11 +275,11 @@ Status Call::reply_returned(const StatementResult& result) {
   Value::Object receipt = receipt_object(result.receipt);
   if (result.returned.rows_unavailable) {
     append_field(receipt, "rows_unavailable", true);
-    return result.receipt.commit ? reply_committed(receipt) : reply(receipt);
+    return is_recorded(result.receipt) ? reply_committed(receipt) : reply(receipt);
   }
   Status sent = reply_rows_and_receipt(result.returned, receipt);
   if (sent) sent = flush();
-  if (sent || !result.receipt.commit) return sent;
+  if (sent || !is_recorded(result.receipt)) return sent;
   return unprinted_commit(receipt, sent.error());
 }
 

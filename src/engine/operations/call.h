@@ -113,8 +113,8 @@ class Call {
   Status reply_bytes(std::string_view bytes);
   /// reply_bytes() as a sink. The result must not outlive this object.
   ExportSink output_sink();
-  /// Delivers the receipt of a durable write at once. If that fails, the error says that the write
-  /// is committed, and carries the receipt's `commit` and `key`.
+  /// Delivers the receipt of a durable write at once. If that or later output fails, the error says
+  /// that the write is committed, and carries the receipt's `commit` and `key`.
   Status reply_committed(const Value::Object& receipt, std::string_view text = {});
   /// reply_committed() for a write to the graph. If there is no commit, also explains that with
   /// `unchanged_reason`.
@@ -123,6 +123,8 @@ class Call {
   Status reply_returned(const StatementResult& result);
   /// Delivers the results so far.
   virtual Status flush() { return Unit{}; }
+  /// The error to report if output has failed with `cause`.
+  Error output_failure(const Error& cause) const;
   /// Records that the result, though complete, reports a failure, such as damage that was found.
   void set_failure(ErrorCode code) { failure_ = code; }
   std::optional<ErrorCode> failure() const { return failure_; }
@@ -177,12 +179,16 @@ class Call {
   std::optional<Source> source_;
   std::vector<Error> bad_rows_;
   std::optional<ErrorCode> failure_;
+  /// The last receipt that reply_committed() was given.
+  std::optional<Value::Object> committed_;
   bool has_begun_ = false;
   bool has_output_ = false;
   bool has_noted_formulas_ = false;
 };
 
-/// The error of a write whose receipt could not be delivered.
+/// Whether the write has a record in the log. That of a branch or a tag is no commit.
+bool is_recorded(const Receipt& receipt);
+/// The error of a write whose result could not be delivered.
 Error unprinted_commit(const Value::Object& receipt, const Error& cause);
 
 /// Whether `error` reports damage to the state store, which can be rebuilt from the log.

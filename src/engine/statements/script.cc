@@ -19,6 +19,7 @@
 #include "engine/statements/script_scanner.h"
 #include "query/lang/cypher/errors.h"
 #include "query/lang/cypher/parser.h"
+#include "query/lang/cypher/writing_procedures.h"
 #include "query/lang/gq/lexer.h"
 #include "query/lang/gq/syntax_parser.h"
 #include "query/lang/sql/statement_text.h"
@@ -99,8 +100,16 @@ void add_to_shape(const cypher::Clause& clause, StatementShape& shape) {
   if (!clause.batching.empty() || clause.writes()) shape.has_writing_clause = true;
   if (clause.kind != Kind::procedure && clause.kind != Kind::show) return;
   if (std::ranges::count(kSchemaGraphs, clause.name) > 0) shape.has_schema_graph = true;
+  if (cypher::is_command_procedure(clause.name)) shape.has_command = !shape.is_explained;
   if (clause.name == "apoc.util.validate" || clause.name == "TERMINATE TRANSACTIONS")
     shape.has_guard = true;
+}
+
+/// A branch or a tag is created or deleted without a commit.
+bool has_effect(const QueryText& query, const Receipt& receipt) {
+  if (receipt.commit || query.language != Language::kCypher) return receipt.commit.has_value();
+  const Result<StatementShape> shape = inspect_cypher(query.text);
+  return shape && shape->has_command;
 }
 
 }  // namespace
@@ -303,8 +312,8 @@ Result<StatementResult> Script::execute(Graph& graph, const Parameters& paramete
     if (only_reads && steps.read) return steps.read(i);
     if (!only_reads && --writes_left > 0) query.place = QueryText::Place::kBeforeWrite;
     BRAID_ASSIGN(StatementResult done, execute_one(graph, query, parameters, options, steps));
+    if (size() > 1 && has_effect(query, done.receipt)) ++commits;
     if (done.receipt.commit) {
-      ++commits;
       if (options.if_commit) options.if_commit = done.receipt.commit;
       if (options.if_version) options.if_version = done.receipt.version;
     }

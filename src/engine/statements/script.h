@@ -129,6 +129,8 @@ struct StatementShape {
   bool has_schema_graph = false;
   /// It has apoc.util.validate, validatePredicate or TERMINATE, which must see every row.
   bool has_guard = false;
+  /// It calls a procedure that commits by itself, such as braid.branch.create.
+  bool has_command = false;
 };
 /// Checks the syntax of one statement.
 Result<StatementShape> inspect_cypher(std::string_view statement);

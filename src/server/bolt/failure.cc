@@ -122,12 +122,18 @@ StatusCode status_of_cause(const Error& error) {
 }
 
 StatusCode status_of(const Error& error) {
-  if (error.code() == ErrorCode::outcome_unknown)
+  if (error.code() == ErrorCode::outcome_unknown) {
+    if (error.detail("committed") != nullptr) return kExecutionFailed;
     return {"DatabaseError.Transaction.TransactionCommitFailed", "40003"};
+  }
   const StatusCode code = status_of_cause(error);
   const bool is_retried = code.name.starts_with("Transient") || code.name.ends_with("NotALeader") ||
                           error.code() == ErrorCode::unauthenticated;
-  return is_retried && api::has_partial_effects(error) ? kExecutionFailed : code;
+  // The codes of these mean that the transaction was rolled back.
+  const bool is_stopped = error.code() == ErrorCode::deadline_exceeded ||
+                          error.code() == ErrorCode::cancelled ||
+                          error.code() == ErrorCode::resource_limit;
+  return (is_retried || is_stopped) && api::has_partial_effects(error) ? kExecutionFailed : code;
 }
 
 /// Most drivers show nothing but the message, so it includes the position and the details.

@@ -151,6 +151,11 @@ Result<bool> OpenResult::has_row() {
 }
 
 Result<bool> OpenResult::pull(std::int64_t count, bool skips, packstream::Dialect dialect) {
+  // A committed write succeeds if none of its records is left to send.
+  if (has_committed_) {
+    BRAID_ASSIGN(const bool has_more, has_row());
+    if (!has_more || (skips && count < 0)) return false;
+  }
   if (has_paused_) BRAID_TRY(check_may_continue());
   // A write has run by now, so only a profile or a guard needs the discarded records.
   const bool drops_rest = skips && count < 0 && !statement_->is_profiled && !has_guard();
@@ -199,10 +204,7 @@ Value::Object OpenResult::summary(packstream::ProtocolVersion version) {
 Status OpenResult::end(const Status& outcome) {
   Status ended = request_.end(outcome);
   if (ended || statement_ == nullptr) return ended;
-  const Error error = statement_->placed(ended.error());
-  if (!has_committed_) return error;
-  return error.prefixed("the statement is committed, but not all of its records were sent")
-      .with("statements_committed", 1);
+  return statement_->placed(ended.error());
 }
 
 }  // namespace braid::bolt

@@ -33,6 +33,7 @@ class OpenResult {
   Status admit(const std::string& text, std::uint64_t parameter_bytes);
   /// Without a transaction, a write commits here.
   Status start(engine::ClientTransaction* transaction, const Parameters& parameters);
+  bool has_committed() const { return has_committed_; }
   bool has_guard() const { return statement_->has_guard; }
   Value::List columns() const;
 

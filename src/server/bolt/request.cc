@@ -136,8 +136,6 @@ Status Request::end(const Status& outcome) {
   const Error error = report(cause);
   set_status(response_to(error).status);
   conclude(outcome);
-  if (cause.code() == ErrorCode::outcome_unknown && error.code() != cause.code())
-    return Error(cause.code(), "the transaction may have been committed", error.details());
   if (server::is_deposed(cause)) return because("NotALeader", error);
   if (error.code() == ErrorCode::deadline_exceeded && deadline_ms_ &&
       net::steady_ms() >= *deadline_ms_)

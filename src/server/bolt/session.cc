@@ -122,7 +122,9 @@ bool Session::handle(Inbox& inbox) {
     send(std::move(reply));
     return stays_open;
   }
-  if (state_ == State::kFailed || channel_.is_interrupted()) {
+  // A RESET comes too late for a write that is committed, and IGNORED would hide that.
+  const bool is_committed = transaction_ && transaction_->is_committed();
+  if (state_ == State::kFailed || (channel_.is_interrupted() && !is_committed)) {
     end_transaction(State::kFailed);
     std::ignore = packstream::write_message(channel_.output(), Signature::kIgnored, {}, dialect_);
     return true;
@@ -142,9 +144,12 @@ void Session::send(Reply reply) {
     const Value metadata = *std::move(reply);
     const Status written =
         packstream::write_message(channel_.output(), Signature::kSuccess, {&metadata, 1}, dialect_);
+    if (written && state_ == State::kStreaming && !transaction_->has_results())
+      end_transaction(State::kReady);
     if (written) return;
     reply = written.error();
   }
+  if (transaction_) reply = transaction_->failure(reply.error());
   if (is_logged_on()) end_transaction(State::kFailed);
   const Value metadata = failure_fields(reply.error(), dialect_.version);
   if (!packstream::write_message(channel_.output(), Signature::kFailure, {&metadata, 1}, dialect_))
@@ -166,15 +171,11 @@ Reply Session::perform(Message& message, Inbox& inbox) {
       return transaction_->begin();
     case Signature::kRun: return run(fields, inbox);
     case Signature::kPull:
-    case Signature::kDiscard: {
-      Reply reply = transaction_->pull(map_in(fields[0]), message.signature == Signature::kDiscard);
-      if (state_ == State::kStreaming && !transaction_->has_results())
-        end_transaction(State::kReady);
-      return reply;
-    }
+    case Signature::kDiscard:
+      return transaction_->pull(map_in(fields[0]), message.signature == Signature::kDiscard);
     case Signature::kCommit: {
       Reply reply = transaction_->commit();
-      end_transaction(State::kReady);
+      if (reply) end_transaction(State::kReady);
       return reply;
     }
     case Signature::kReset: channel_.end_interruption(); [[fallthrough]];
@@ -267,7 +268,7 @@ void Session::end_transaction(State next) {
 }
 
 void Session::abandon(const Error& cause) {
-  abort_cause_ = cause;
+  abort_cause_ = transaction_->failure(cause);
   end_transaction(State::kAborted);
 }
 

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "base/util/error_reason.h"
 #include "formats/json/json.h"
 #include "server/bolt/failure.h"
 #include "server/http/served_connection.h"
@@ -62,7 +63,10 @@ Result<std::optional<server::Transactions::Use>> Transaction::use(Request& reque
 
 Status Transaction::start(OpenResult& result, const Parameters& parameters) {
   BRAID_ASSIGN(auto used, use(result.request()));
-  BRAID_TRY(result.start(used ? used->operator->() : nullptr, parameters));
+  Status started = result.start(used ? used->operator->() : nullptr, parameters);
+  if (result.has_committed()) committed_ms_ = net::steady_ms();
+  has_batches_ = used && (*used)->has_committed();
+  BRAID_TRY(std::move(started));
   has_writes_ = used && (*used)->has_writes();
   if (used) used->set_has_reader(true);
   return Unit{};
@@ -117,6 +121,7 @@ Status Transaction::commit_as(Request& request, Value::Object& reply) {
   if (!used) return Unit{};
   if (const auto began = (*used)->snapshot(request.graph())) add_bookmark(reply, began->commit());
   if (!has_writes_) return Unit{};
+  BRAID_TRY(used->begin_commit(request));
   BRAID_ASSIGN(const Receipt receipt, (*used)->commit(request.graph()));
   // A commit that holds nothing but the transaction's manifest is on no branch.
   const std::uint64_t rows = receipt.nodes_inserted + receipt.nodes_updated +
@@ -149,8 +154,25 @@ Status Transaction::pause() {
   return Unit{};
 }
 
+Error Transaction::failure(const Error& cause) const {
+  if (is_committed()) {
+    return base::after_commit("the statement is committed, but not all of its records were sent",
+                              cause)
+        .with("statements_committed", 1);
+  }
+  if (!has_batches_) return cause;
+  return cause.prefixed("the batches of apoc.periodic.iterate are committed")
+      .with("statements_committed", 1);
+}
+
+std::int64_t Transaction::end_ms() const {
+  return committed_ms_.value_or(began_ms_) + limits().transaction_age_ms_max;
+}
+
 std::int64_t Transaction::deadline_ms() const {
-  std::int64_t of_server = began_ms_ + limits().transaction_age_ms_max;
+  std::int64_t of_server = end_ms();
+  // The client's timeout ends with the commit. The server still limits how long it keeps the rows.
+  if (is_committed()) return of_server;
   if (results_.empty())
     of_server = std::min(of_server, used_ms_ + limits().transaction_idle_ms_max);
   return settings_.timeout_ms == 0 ? of_server
@@ -160,10 +182,10 @@ std::int64_t Transaction::deadline_ms() const {
 Error Transaction::expire() {
   Error error = because("TransactionTimedOutClientConfiguration", ErrorCode::deadline_exceeded,
                         "the transaction has exceeded the timeout that its client set");
-  if (deadline_ms() == used_ms_ + limits().transaction_idle_ms_max) {
+  if (!is_committed() && deadline_ms() == used_ms_ + limits().transaction_idle_ms_max) {
     error = Error(ErrorCode::deadline_exceeded, "the transaction was idle for too long")
                 .with("remedy", "see --transaction-idle-timeout of braid serve");
-  } else if (deadline_ms() == began_ms_ + limits().transaction_age_ms_max) {
+  } else if (deadline_ms() == end_ms()) {
     error = open_for_too_long();
   }
   return results_.empty() ? error : results_.begin()->second.end(error).error();

@@ -35,6 +35,10 @@ class Transaction {
   Reply commit();
 
   bool has_results() const { return !results_.empty(); }
+  /// Whether it is an auto-commit write that has run.
+  bool is_committed() const { return committed_ms_.has_value(); }
+  /// The error that its client gets for `cause`, which tells what is committed.
+  Error failure(const Error& cause) const;
   /// Before it waits for its client.
   Status pause();
   /// When it is too old, or has been idle for too long.
@@ -48,6 +52,8 @@ class Transaction {
   Status start(OpenResult& result, const Parameters& parameters);
   Status commit_as(Request& request, Value::Object& reply);
   void name_home_database(Value::Object& reply) const;
+  /// When it reaches the server's limit on its age.
+  std::int64_t end_ms() const;
   const server::Limits& limits() const { return service_.pipeline.options().limits; }
 
   Service& service_;
@@ -58,6 +64,9 @@ class Transaction {
   const bool is_home_;
   bool is_explicit_ = false;
   bool has_writes_ = false;
+  /// As engine::ClientTransaction::has_committed().
+  bool has_batches_ = false;
+  std::optional<std::int64_t> committed_ms_;
   /// In server::Transactions.
   std::string id_;
   /// By `qid`.

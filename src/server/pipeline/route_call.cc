@@ -7,6 +7,7 @@
 #include "base/budget/request_memory.h"
 #include "base/util/assert.h"
 #include "base/util/http_status.h"
+#include "engine/api/errors.h"
 #include "engine/api/query_response.h"
 #include "engine/api/typed_json.h"
 #include "engine/core/signed_write.h"
@@ -404,7 +405,7 @@ void RouteCall::conclude(const Status& outcome) {
     // A handler may have rewrapped the failure of its exchange.
     Error error = exchange_.failure().value_or(outcome.error());
     if (!in_time && error.code() == ErrorCode::cancelled) error = in_time.error();
-    error_ = error;
+    error_ = error = api::with_effects_of(outcome.error(), error);
     if (exchange_.status() == 0 || is_inner_) static_cast<void>(reply_error(error, {}));
   }
   transport_.on_stall({});
@@ -486,10 +487,10 @@ Error RouteCall::report(const Error& given) {
   if (is_deposed(error) && permissions_->graph && served().shared != nullptr) {
     served().shared->poll_soon();
     // To a client, `fenced` would mean that its own fence or lease is outdated.
-    return without_server_paths(
-        {ErrorCode::unavailable, not_the_writer().message(), error.details()}, served().path);
+    error = {ErrorCode::unavailable, not_the_writer().message(), error.details()};
   }
-  return without_server_paths(error, permissions_->graph ? served().path : "");
+  return api::with_effects_of(
+      given, without_server_paths(error, permissions_->graph ? served().path : ""));
 }
 
 Status RouteCall::check_authorised() {

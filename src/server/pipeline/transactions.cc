@@ -82,7 +82,7 @@ struct Transactions::Entry {
   std::int64_t used_ns = 0;
   bool is_in_use = false;
   bool has_reader = false;
-  /// Transactions::commit() is running, or has returned `outcome_unknown`.
+  /// Its commit is running, or has returned `outcome_unknown`.
   bool may_have_committed = false;
 
   std::string listed_id() const { return fmt::format("{:016x}", number); }
@@ -123,6 +123,15 @@ engine::ClientTransaction* Transactions::Use::operator->() const {
 void Transactions::Use::set_has_reader(bool has_reader) const {
   const env::Lock lock(owner_->mutex_);
   entry_->has_reader = has_reader;
+}
+
+Status Transactions::Use::begin_commit(const Call& call) const {
+  const env::Lock lock(owner_->mutex_);
+  if (owner_->is_closed_) return rolled_back_because("the server is stopping");
+  if (!owner_->open_.contains(entry_->id))
+    return transaction_not_open(owner_->find_outcome(call, entry_->id));
+  entry_->may_have_committed = true;
+  return Unit{};
 }
 
 Result<std::string> Transactions::begin(Call& call, engine::ClientTransactionOptions options,

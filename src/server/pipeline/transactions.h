@@ -36,6 +36,9 @@ class Transactions {
     engine::ClientTransaction* operator->() const;
     /// While a client has a result to read, its transaction is not idle.
     void set_has_reader(bool has_reader) const;
+    /// Precedes the commit of a client that does not use Transactions::commit(). From then on, an
+    /// operator cannot terminate the transaction. Fails if the server has already ended it.
+    Status begin_commit(const Call& call) const;
 
    private:
     friend class Transactions;

@@ -2,6 +2,7 @@
 """Cypher and branch statements in query, mutate, lint and the shell."""
 
 import json
+import subprocess
 import unittest
 
 from graph_case import BRAID, SCHEMA, GraphCase, lines_of
@@ -130,6 +131,29 @@ class Schemaless(GraphCase):
         self.assertEqual([(each["key"], each["replayed"]) for each in lines_of(out)],
                          [("k", True), ("k#2", True), ("k#3", False), ("k#4", False)])
         self.assertEqual(self.numbers(), [1, 1, 3, 4])
+
+    def test_script_counts_a_new_branch_as_committed(self):
+        error = self.refused("type_error", "mutate -e",
+                             "CALL braid.branch.create('b'); CREATE ({n: 6 / 0})")
+        self.assertEqual(error["details"]["statements_committed"], "1")
+
+    def test_guard_after_batches_says_that_they_are_committed(self):
+        error = self.refused("type_error", "mutate -e",
+                             "CALL apoc.periodic.iterate('RETURN 1 AS n', 'CREATE ({n: n})', {}) "
+                             "YIELD failedBatches RETURN 1 / failedBatches")
+        self.assertEqual((error["details"]["committed"], self.numbers()), ("true", [1]))
+
+    def test_write_whose_output_is_lost_says_by_its_code_that_it_is_committed(self):
+        for words in [("mutate -e", "CREATE ({n: 1})"), ("mutate -e", "CREATE ({n: 2}) RETURN 1"),
+                      ("mutate -e", "CALL braid.branch.create('a')"), ("branch create b",),
+                      ("branch delete a --yes",), ("revert HEAD",)]:
+            with open("/dev/full", "wb") as full:
+                done = subprocess.run(self.command_line(*words, "--json"), stdout=full,
+                                      stderr=subprocess.PIPE, env=self.environment, check=False)
+            error = json.loads(done.stderr.splitlines()[-1])
+            self.assertEqual((done.returncode, error["code"], error["details"]["committed"]),
+                             (5, "outcome_unknown", "true"), words)
+        self.assertEqual(self.numbers(), [1])
 
     def test_shell_stops_at_an_error_and_names_its_line(self):
         error = self.refused("parse_error", "shell",

@@ -92,6 +92,20 @@ class ProcessTest(FolderCase):
             raises(KeyboardInterrupt, g.query, ENDLESS)
         """)
 
+    def test_a_handler_that_raises_nothing_does_not_repeat_a_commit(self):
+        self.run_script("""
+            g = braid.init(":memory:")
+            signal.signal(signal.SIGINT, lambda *_: None)
+            def until_committed():
+                while g.query(COUNT).scalar() == 0:
+                    time.sleep(0.01)
+            ctrl_c(until_committed)
+            with raises(braid.CancelledError) as raised:
+                g.mutate("CREATE (); CREATE () WITH 1 AS x " + ENDLESS)
+            assert raised.exception.details["statements_committed"] == "1"
+            assert g.query(COUNT).scalar() == 1
+        """)
+
     def test_ctrl_c_ends_the_wait_for_a_lock(self):
         with braid.init(self.path):
             self.run_script("""

@@ -19,6 +19,7 @@ NEW = "CREATE (:Person {name: 'New'})"
 COUNT = "MATCH (p:Person) RETURN count(*)"
 TOO_LARGE = "ClientError.General.TransactionOutOfMemoryError"
 TIMED_OUT = "ClientError.Transaction.TransactionTimedOut"
+COMMITTED = "DatabaseError.Statement.ExecutionFailed"
 FORBIDDEN = "ClientError.Security.Forbidden"
 
 
@@ -129,9 +130,43 @@ class Guards(BoltCase):
         self.assertEqual([second.receive()[0] for _ in range(3)], ["SUCCESS", "RECORD", "SUCCESS"])
         with self.failure("TransientError.General.DatabaseUnavailable", "streams"):
             second.run(MANY)
-        with self.failure("DatabaseError.Statement.ExecutionFailed", "is committed"):
+        with self.failure(COMMITTED, "is committed"):
             second.run(NEW + " RETURN 1")
         self.assertTrue(first.call("PULL", {"n": 1})["has_more"])
+
+    def test_the_timeout_of_a_write_ends_with_its_commit(self):
+        self.serve()
+        writer, later = self.connect(), self.connect()
+        writer.call("RUN", NEW + " RETURN 1", {}, {"tx_timeout": 2000})
+        later.begin(tx_timeout=2000)
+        self.await_no_transaction()
+        self.assertEqual(writer.call("PULL", {"n": -1})["stats"]["nodes-created"], 1)
+        self.assertEqual(writer.rows, [[1]])
+
+    def test_a_committed_write_whose_records_are_not_sent_says_so(self):
+        self.serve("--transaction-timeout", 1)
+        writer, later = self.connect(), self.connect()
+        writer.call("RUN", NEW + " RETURN 1", {}, {})
+        later.begin()
+        self.await_no_transaction()
+        with self.failure(COMMITTED, "--transaction-timeout"):
+            writer.call("PULL", {"n": -1})
+        writer.call("RESET")
+        writer.call("RUN", "CREATE (:Person {name: 'Other'})", {}, {})
+        with self.failure(COMMITTED, "positive"):
+            writer.call("PULL", {"n": 0})
+        self.assertLessEqual({"New", "Other"}, set(self.people()))
+
+    def test_a_reset_does_not_hide_a_commit(self):
+        self.serve()
+        client = self.connect()
+        client.call("RUN", NEW + " WITH 1 AS x UNWIND range(1, 3000) AS n RETURN $text",
+                    {"text": "x" * 4000}, {})
+        client.write(message("PULL", {"n": 2999}) + message("PULL", {"n": -1}) + message("RESET"))
+        with self.failure(COMMITTED):
+            client.reply()
+        self.assertEqual([client.receive()[0] for _ in range(2)], ["IGNORED", "SUCCESS"])
+        self.assertIn("New", self.people())
 
     def test_an_idle_or_disconnected_transaction_is_rolled_back(self):
         self.serve("--transaction-idle-timeout", 2)

@@ -108,6 +108,16 @@ class Served(Commands):
         super().setUp()
         self.serve()
 
+    def test_a_script_that_finds_no_space_reports_its_earlier_commits(self):
+        self.post("branches", {"name": "side"})
+        self.take_the_rest()
+        script = ("CALL braid.branch.delete('side'); "
+                  "UNWIND range(1, 5) AS k CREATE (:P {k: k, part: 0, s: $s})")
+        error = self.post("mutate", {"query": script, "params": {"s": text(0, 900_000)}},
+                          status=507)
+        self.assertEqual((error["disposition"]["effects"], error["details"]["statements_committed"],
+                          self.keys()), ("partial", "1", []))
+
     def test_a_killed_server_starts_again_on_the_full_disk(self):
         self.fill()
         self.server.kill()

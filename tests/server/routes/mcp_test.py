@@ -4,6 +4,7 @@
 import concurrent.futures
 import json
 import pathlib
+import socket
 import subprocess
 import unittest
 
@@ -136,6 +137,27 @@ class Mcp(ServerCase):
                                           "params": {"name": "schema"}}) + "\n")
             self.assertIn(expected, relay.stdout.readline())
             self.server.stop()
+
+    def test_a_write_whose_result_is_too_large_says_that_it_is_committed(self):
+        error = self.stdio()("mutate", lang="cypher", fails="outcome_unknown",
+                             query="CREATE (:Person {name: 'New'}) WITH 1 AS x "
+                                   "UNWIND range(1, 170) AS n RETURN $text",
+                             params={"text": "x" * 100_000})["error"]
+        self.assertEqual(error["details"]["committed"], "true")
+        self.assertIn("New", self.people())
+
+    def test_a_write_that_the_server_does_not_answer_has_an_unknown_outcome(self):
+        listener = self.enterContext(socket.create_server(("127.0.0.1", 0)))
+        listener.settimeout(self.timeout)
+        self.graph = f"http://127.0.0.1:{listener.getsockname()[1]}/graphs/g1"
+        relay = self.spawn("mcp")
+        for tool, code in ("mutate", "outcome_unknown"), ("add", "outcome_unknown"), \
+                          ("query", "unavailable"):
+            relay.stdin.write(json.dumps({"jsonrpc": "2.0", "id": 1, "method": "tools/call",
+                                          "params": {"name": tool}}) + "\n")
+            with listener.accept()[0] as connection:
+                connection.recv(1)
+            self.assertRegex(json.loads(relay.stdout.readline())["error"]["message"], f"^{code}")
 
     def test_read_only(self):
         self.serve()

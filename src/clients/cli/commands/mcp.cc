@@ -22,6 +22,7 @@
 #include "server/routes/mcp/local_session.h"
 #include "server/routes/mcp/protocol.h"
 #include "server/routes/mcp/stateless.h"
+#include "server/routes/mcp/tool_table.h"
 
 namespace braid::cli::mcp_group {
 namespace {
@@ -35,6 +36,17 @@ constexpr Field kWrite{.name = "write",
                        .help = "Also offer the tools that write (the default)",
                        .excludes = "read_only"};
 constexpr std::size_t kReadBytes = std::size_t{64} << 10U;
+
+/// Only a server knows its stored queries, so any tool that is not built in may write.
+bool may_write(const Value& message) {
+  if (const auto* const batch = message.as<Value::List>())
+    return std::ranges::any_of(*batch, may_write);
+  const auto* const members = message.as<Value::Object>();
+  if (members == nullptr || json::text_in(*members, "method") != "tools/call") return false;
+  const auto* const tool = routes::mcp::find_tool(
+      json::text_in(json::member<Value::Object>(*members, "params"), "name"));
+  return tool == nullptr || tool->writes();
+}
 
 /// Takes each message to where the graph is. It holds no lock between messages, so other agents and
 /// commands can use the directory, and a server can start or stop meanwhile.
@@ -52,7 +64,7 @@ class Relay {
   Status bind_policy(const Graph& graph);
   /// Takes an edit of the policy file. Fails while the file is invalid.
   Status follow_policy();
-  Result<std::string> ask_url(const std::string& line, const net::Headers& mirrored) const;
+  Result<std::string> ask_url(const std::string& line, const net::Headers& mirrored);
   Result<std::string> ask_directory(const std::string& line, bool writes);
   Result<std::string> run_here(const Graph& graph, const std::string& line,
                                bool is_relayed = false) const {
@@ -82,6 +94,8 @@ class Relay {
   server::Routes routes_;
   /// Whether the agent is under the policy of a server, which must not end with that server.
   bool needs_server_ = false;
+  /// Whether the current message may have reached a server.
+  bool is_sent_ = false;
 };
 
 Status Relay::prepare() {
@@ -145,7 +159,7 @@ Status Relay::follow_policy() {
   return bind_policy(graph);
 }
 
-Result<std::string> Relay::ask_url(const std::string& line, const net::Headers& mirrored) const {
+Result<std::string> Relay::ask_url(const std::string& line, const net::Headers& mirrored) {
   constexpr std::uint32_t kAnswerMs = 600'000;
   env::HttpRequest request{
       .method = "POST",
@@ -156,11 +170,13 @@ Result<std::string> Relay::ask_url(const std::string& line, const net::Headers& 
   request.headers.insert(mirrored.begin(), mirrored.end());
   if (!url_.graph_name.empty()) request.url += "&graph=" + url_.graph_name;
   const std::size_t bytes_max = request.response_bytes_max;
+  is_sent_ = true;
   BRAID_ASSIGN(const auto response,
                url_.open(std::move(request), base::as_view(base::sha256(line))));
   const int status = response->head().status;
   // The errors of a stateless request have these statuses, and the client needs their codes.
   const bool is_refused = !mirrored.empty() && (status == 400 || status == 404);
+  if (status / 100 == 4) is_sent_ = false;  // the server has refused it
   if (status / 100 != 2 && !is_refused) return remote::refusal_in(*response);
   std::string body;
   std::string piece(kReadBytes, '\0');
@@ -200,6 +216,7 @@ Result<std::string> Relay::ask_directory(const std::string& line, bool writes) {
     if (written.error().code() == ErrorCode::locked) holder = remote::Endpoint::of_directory(path_);
     if (!holder) return written.error();
   }
+  is_sent_ = true;
   BRAID_ASSIGN(const auto response, holder->exchange_json("/graphs/-/mcp-session",
                                                           json::to_text(session_.request(line))));
   needs_server_ = session_.policy.path.empty() && json::member<bool>(response, "has_policy");
@@ -215,12 +232,19 @@ std::string Relay::answer(const std::string& line) {
     if (const Value* given = json::find(*members, "id")) id = *given;
     if (id.is_null() && json::find(*members, "method") != nullptr) return "";
   }
+  is_sent_ = false;
   Result<std::string> text = routes::mcp::message_too_large();
   if (line.size() <= routes::mcp::kMessageBytesMax) {
     text = ops::is_server_url(path_)
                ? ask_url(line, routes::mcp::mirrored_headers(*message))
                : ask_directory(line, !session_.is_read_only &&
                                          routes::mcp::calls_writing_tool(*message, queries_));
+  }
+  if (!text && is_sent_ && !session_.is_read_only && may_write(*message)) {
+    text = Error(ErrorCode::outcome_unknown,
+                 "the server did not answer; the write may have been committed")
+               .with("cause", to_string(text.error()))
+               .with("remedy", "repeat the call with its idempotency_key, or check the data first");
   }
   if (!text)
     return json::to_text(

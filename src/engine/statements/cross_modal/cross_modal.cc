@@ -14,6 +14,9 @@ namespace braid {
 class CrossModalTransaction::Open : public engine::OpenTransaction {
  public:
   using OpenTransaction::OpenTransaction;
+
+  /// The `outcome_unknown` of an earlier commit.
+  std::optional<Error> doubt;
 };
 
 CrossModalTransaction::CrossModalTransaction(std::unique_ptr<Open> open) : open_(std::move(open)) {}
@@ -141,6 +144,11 @@ Result<std::vector<series::Window>> CrossModalTransaction::windows(
 
 Result<Receipt> CrossModalTransaction::commit() {
   Result<Receipt> receipt = while_open([&] { return open_->commit(); });
+  if (!receipt && open_ != nullptr) {
+    if (receipt.error().code() == ErrorCode::outcome_unknown) open_->doubt = receipt.error();
+    // A refusal of this attempt says nothing about the earlier one.
+    if (open_->doubt && receipt.error().kind() == ErrorKind::kUnavailable) return *open_->doubt;
+  }
   if (receipt || receipt.error().kind() != ErrorKind::kUnavailable) open_.reset();
   return receipt;
 }

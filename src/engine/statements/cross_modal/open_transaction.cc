@@ -180,6 +180,7 @@ Result<QueryResult> OpenTransaction::run_statement(const QueryText& query, const
     BRAID_ASSIGN(StagedCommand staged,
                  stage_command(core_, **compiled, query, parameters, options_));
     command_ = std::move(staged.commit);
+    has_committed_ = staged.has_committed;
     return std::move(staged.preview);
   }
   const auto returned = std::make_shared<QueryResult>();

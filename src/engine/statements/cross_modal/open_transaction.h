@@ -53,6 +53,8 @@ class OpenTransaction {
   StagingArea& area() { return *area_; }
   bool is_replay() const { return is_replay_; }
   bool has_writes() const;
+  /// As StagedCommand::has_committed.
+  bool has_committed() const { return has_committed_; }
   /// Whether the commit changes nothing but the rows in area().
   bool has_only_rows() const { return operations_.empty() && schema_edits_.empty() && !command_; }
   void set_purpose(std::string_view purpose) { options_.purpose = purpose; }
@@ -134,6 +136,7 @@ class OpenTransaction {
   /// Keeps the sweep away from their chunks.
   std::map<std::string, blob::Staged, std::less<>> blobs_;
   decltype(StagedCommand::commit) command_;
+  bool has_committed_ = false;
   std::shared_ptr<std::atomic<bool>> unrecorded_read_ = std::make_shared<std::atomic<bool>>();
   /// Of the operations and the schema edits.
   std::uint64_t request_bytes_ = 0;

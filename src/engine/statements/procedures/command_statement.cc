@@ -96,8 +96,12 @@ class CommandRun {
     }
     // An error would tell the client that nothing was committed.
     Result<QueryResult> result = result_of(done->returned.rows);
-    if (!result && !command.preview)  // such as a guard on the number of failed batches
-      return result.error().with("remedy", "the batches before this error are committed");
+    if (!result && !command.preview) {  // such as a guard on the number of failed batches
+      if (!done->receipt.commit) return result.error();
+      return result.error()
+          .with("committed", "true")
+          .with("remedy", "the batches before this error are committed");
+    }
     if (result && !command.replays_rows)
       store_command_rows(core_, options_, done->receipt, section_of(*result), read_at());
     done->returned.columns = compiled_.columns();
@@ -213,6 +217,7 @@ Result<StagedCommand> stage_command(GraphCore& core, const CompiledQuery& compil
     }
     BRAID_ASSIGN(StatementResult done, run.execute(command));
     staged.preview = std::move(done.returned);
+    staged.has_committed = done.receipt.commit.has_value();
     staged.commit = [receipt = done.receipt](GraphCore&, const MutateOptions&) {
       return Result<Receipt>(receipt);
     };

@@ -27,6 +27,8 @@ struct StagedCommand {
   QueryResult preview;
   /// Authorises and checks the command again, for MutateOptions::caller.
   std::function<Result<Receipt>(GraphCore&, const MutateOptions&)> commit;
+  /// The command has no preview, and has already committed a batch.
+  bool has_committed = false;
 };
 
 // Both authorise themselves: `read` on the branch, and what the command needs.

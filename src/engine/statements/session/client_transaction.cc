@@ -182,6 +182,7 @@ class SteppedTransaction final : public ClientTransaction {
 
   const std::string& branch() const override { return open_.options().branch; }
   bool has_writes() const override { return open_.has_writes(); }
+  bool has_committed() const override { return open_.has_committed(); }
   bool is_replay() const override { return open_.is_replay(); }
   void interrupt(const Error& reason) override { interruption_->raise(reason); }
 

@@ -78,6 +78,8 @@ class ClientTransaction {
   virtual const std::string& branch() const = 0;
   /// Whether commit() writes to the log.
   virtual bool has_writes() const = 0;
+  /// Whether a statement has committed batches of its own, which no rollback undoes.
+  virtual bool has_committed() const = 0;
   /// As CrossModalTransaction::is_replay().
   virtual bool is_replay() const = 0;
   /// As CrossModalTransaction::commit(), but without writes it ignores the key. After

@@ -11,6 +11,7 @@
 #include "engine/api/fields.h"
 #include "engine/api/shape.h"
 #include "engine/api/typed_json.h"
+#include "engine/operations/call.h"
 #include "engine/operations/common_fields.h"
 #include "formats/json/json.h"
 #include "server/pipeline/openapi.h"
@@ -287,9 +288,16 @@ Answer Tools::dispatch(std::string route, const Value::Object& arguments, bool w
   const auto parsed = is_text ? json::parse(response.body) : response.value;
   Value::Object body = parsed && parsed->is<Value::Object>() ? *parsed->as<Value::Object>()
                                                              : object({{"text", response.body}});
-  if (!writes && response.status >= 400 &&
-      member<std::string>(member<Value::Object>(body, "details"), "resource") == "response_bytes")
-    return result_too_large();
+  const auto& details = member<Value::Object>(body, "details");
+  const bool is_too_large =
+      response.status >= 400 && member<std::string>(details, "resource") == "response_bytes";
+  if (is_too_large && !writes) return result_too_large();
+  // GraphQL has a limit of its own, which applies before the commit.
+  if (is_too_large && !member<bool>(arguments, "dry_run") &&
+      member<std::string>(details, "limit") == std::to_string(kWriteResultBytesMax)) {
+    return failure(ops::unprinted_commit(
+        {}, Error(ErrorCode::resource_limit, member<std::string>(body, "error"))));
+  }
   return {response.status, std::move(body)};
 }
 
