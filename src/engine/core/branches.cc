@@ -13,7 +13,7 @@ Result<BranchReceipt> Graph::create_branch(std::string_view name, const BranchOp
   return engine::run_write(
       *this,
       {need::on_target(Action::kBranchCreate, options.from, name, "create_branch"),
-       need::revision(options.from)},
+       need::revision(options.from), need::resolved(options.resolved)},
       options,
       [&](const auto& writer, const auto& own) { return write::create_branch(writer, name, own); });
 }
@@ -41,7 +41,7 @@ Result<std::vector<BranchInfo>> Graph::branches() const {
 Result<BranchReceipt> Graph::create_tag(std::string_view name, const BranchOptions& options) {
   return engine::run_write(*this,
                            {need::action({.action = Action::kTagManage, .method = "create_tag"}),
-                            need::revision(options.from)},
+                            need::revision(options.from), need::resolved(options.resolved)},
                            options, [&](const auto& writer, const auto& own) {
                              return write::create_tag(writer, name, own);
                            });

@@ -69,12 +69,22 @@ Result<MergeResult> replay_revision(Graph& graph, write::Method method, std::str
                                     std::string_view revision, const MergeOptions& options) {
   const Graph bulk = Handles::for_bulk_work(graph);
   const Permit permit(bulk);
-  const auto replay = [&](const write::Writer& writer, merge::RevisionLock& lock) {
-    return merge::replay_commit(writer, lock, method, revision, *permit.options(options));
+  const auto replay = [&](GraphCore& core) {
+    MergeOptions own = *permit.options(options);
+    // Others may commit while this waits for the lock, and between its attempts. A failure is left
+    // to the plan, because a retry needs no commit.
+    if (const auto root = core.root(); root && !own.resolved) {
+      const history::Store store = history::with_budget(core.store(), own.caller.get());
+      const auto named = history::resolve(store, **root, revision, own.branch);
+      if (named && *named) own.resolved = (*named)->id;
+    }
+    return revise(core, own.branch, [&](const write::Writer& writer, merge::RevisionLock& lock) {
+      return merge::replay_commit(writer, lock, method, revision, own);
+    });
   };
   return permit.run({need::change(options.branch, name), need::revision(revision, options.branch),
-                     need::read(options.branch)},
-                    [&](GraphCore& core) { return revise(core, options.branch, replay); });
+                     need::resolved(options.resolved), need::read(options.branch)},
+                    replay);
 }
 
 }  // namespace

@@ -69,6 +69,8 @@ class Arguments {
   std::vector<FileGroup> file_groups;
 
   std::optional<Cancellation> cancellation;
+  /// Set by a procedure: WriteOptions::resolved for the field with Field::is_revision.
+  std::optional<CommitId> resolved;
   /// Set by the shell: the statement as the user typed it, for error positions.
   std::optional<Source> statement;
   /// Set by the shell: the parameters to use if no field gives any.

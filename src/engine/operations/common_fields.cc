@@ -121,6 +121,7 @@ WriteOptions write_options_of(const Arguments& arguments) {
   if (const auto commit = Ulid::parse(arguments.text(kIfCommit)))
     write.if_commit = CommitId{*commit};
   if (const auto version = arguments.number(kIfVersion)) write.if_version = Version{*version};
+  write.resolved = arguments.resolved;
   return write;
 }
 

@@ -60,6 +60,8 @@ struct Field {
   bool is_positional = false;
   /// It concerns the machine of the command line, so the JSON interfaces do not have it.
   bool is_local = false;
+  /// It names the commit that a write acts on. A procedure resolves it at its call.
+  bool is_revision = false;
   /// Replaces the result of spelled().
   std::string_view spelling = {};
   /// Makes the value optional on the command line, and replaces it where it is left out. The next
@@ -82,6 +84,11 @@ struct Field {
   constexpr Field with_check(ValueCheck other) const {
     Field copy = *this;
     copy.check = other;
+    return copy;
+  }
+  constexpr Field revision() const {
+    Field copy = *this;
+    copy.is_revision = true;
     return copy;
   }
   constexpr Field required() const {

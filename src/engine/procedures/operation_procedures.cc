@@ -168,6 +168,7 @@ Result<Value::Object> given_fields(const ops::Operation& row, apoc::Routine& cal
 Status add_write_options(const MutateOptions& how, ops::Arguments& arguments) {
   arguments.set(ops::kActor, {how.actor});
   arguments.cancellation = how.cancellation;
+  arguments.resolved = how.resolved;
   for (const auto& [name, value] : ops::fields_of(how)) {
     const ops::Field* const field = arguments.operation().find(name);
     const bool is_generated = name == ops::kKey.name && !stores_rows(how);
@@ -220,19 +221,45 @@ Status yield_values(const ops::Operation& row, apoc::Routine& call, StatementOri
   return emit_values(call, result.rows);
 }
 
+/// WriteOptions::resolved for a call with these fields.
+Result<std::optional<CommitId>> resolve_field(const ops::Operation& row,
+                                              const Value::Object& fields, const Graph& graph,
+                                              const MutateOptions& how) {
+  const auto field = std::ranges::find_if(row.fields, [&](const ops::Field& each) {
+    return each.is_revision && json::find(fields, each.name) != nullptr;
+  });
+  if (field == row.fields.end()) return std::optional<CommitId>();
+  const auto& branch = json::member<std::string>(fields, "branch");
+  const auto commit = graph.resolve(json::member<std::string>(fields, field->name),
+                                    branch.empty() ? how.branch : branch);
+  if (commit) return std::optional(commit->value_or(CommitId{}));
+  // A retry gets its receipt although the revision is gone.
+  if (!how.key.empty() && commit.error().kind() != ErrorKind::kDenied) {
+    BRAID_ASSIGN(const auto use, graph.find_key(how.key, how.actor));
+    if (use) return std::optional<CommitId>();
+  }
+  return base::spell(commit.error(), spell_in_cypher);
+}
+
 Result<BoundCommand> bind_row(const ops::Operation& row, apoc::Routine& call,
                               const StatementOrigin& origin) {
   BRAID_ASSIGN(const Value::Object fields, given_fields(row, call, origin));
   BoundCommand out;
   out.needs_auto_commit = row.takes_leases;
   out.replays_rows = true;
-  out.preview = [&row, fields](const Graph& graph,
-                               const MutateOptions& how) -> Result<runtime::Rows> {
-    BRAID_ASSIGN(QueryResult result,
-                 call_row(row, fields, graph, how, json::member<bool>(fields, "dry_run")));
+  const auto resolved = std::make_shared<std::optional<CommitId>>();
+  out.preview = [&row, fields, resolved](const Graph& graph,
+                                         const MutateOptions& how) -> Result<runtime::Rows> {
+    const bool is_dry_run = json::member<bool>(fields, "dry_run");
+    BRAID_ASSIGN(QueryResult result, call_row(row, fields, graph, how, is_dry_run));
+    if (!is_dry_run) {
+      BRAID_ASSIGN(*resolved, resolve_field(row, fields, graph, how));
+    }
     return std::move(result.rows);
   };
-  out.commit = [&row, fields](Graph& graph, const MutateOptions& how) -> Result<StatementResult> {
+  out.commit = [&row, fields, resolved](Graph& graph,
+                                        MutateOptions how) -> Result<StatementResult> {
+    how.resolved = *resolved;
     StatementResult done;
     BRAID_ASSIGN(done.returned, call_row(row, fields, graph, how, true));
     if (!done.returned.rows.empty())

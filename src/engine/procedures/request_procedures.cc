@@ -279,14 +279,22 @@ Result<BoundCommand> bind_verdict(apoc::Routine& call, const StatementOrigin& /*
   BRAID_ASSIGN(const std::uint64_t number, number_of(call[0]));
   BRAID_ASSIGN(const CommitId head, commit_id_argument(call[1], "sourceCommit"));
   BRAID_ASSIGN(const std::string text, text_of(call[2], "text"));
-  std::optional<CommitId> base;
+  const auto base = std::make_shared<std::optional<CommitId>>();
   if (kVerdict == review::Verdict::kApprove && !call[3].is_null()) {
-    BRAID_ASSIGN(base, commit_id_argument(call[3], "base"));
+    BRAID_ASSIGN(*base, commit_id_argument(call[3], "base"));
   }
-  return command_of(number, true,
-                    [number, head, text, base](Graph& graph, const WriteOptions& how) {
-                      return review::give_verdict(graph, number, kVerdict, head, text, how, base);
-                    });
+  BoundCommand out =
+      command_of(number, true, [number, head, text, base](Graph& graph, const WriteOptions& how) {
+        return review::give_verdict(graph, number, kVerdict, head, text, how, *base);
+      });
+  if (kVerdict != review::Verdict::kApprove || base->has_value()) return out;
+  // An approval covers the changes since the merge base at the call.
+  out.preview = [number, base](const Graph& graph, const MutateOptions&) -> Result<runtime::Rows> {
+    BRAID_ASSIGN(const review::Request request, review::get(graph, number));
+    *base = request.base;
+    return one_row({count_cell(number), Value()});
+  };
+  return out;
 }
 
 Result<BoundCommand> bind_close(apoc::Routine& call, const StatementOrigin& /*origin*/) {

@@ -188,7 +188,8 @@ Result<StatementResult> create_or_delete_branch(Graph& graph, const std::string&
   BranchOptions how{.actor = options.actor,
                     .purpose = options.purpose,
                     .key = options.key,
-                    .fence = options.fence};
+                    .fence = options.fence,
+                    .resolved = options.resolved};
   if (creates) how.from = *from;
   BRAID_ASSIGN(const BranchReceipt done,
                creates ? graph.create_branch(name, how) : graph.delete_branch(name, how));

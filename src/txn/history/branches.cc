@@ -73,10 +73,32 @@ BranchInfo info_of(const manifest::Branch& branch) {
   return info;
 }
 
+Result<Revision> resolve_once(const Store& store, const manifest::Root& root, std::string_view text,
+                              std::string_view head_branch,
+                              const std::optional<CommitId>& resolved) {
+  if (!resolved) return resolve(store, root, text, head_branch);
+  if (resolved->ulid.is_zero()) return Revision();
+  return find_by_prefix(root, resolved->to_string());
+}
+
+Status check_unmoved(std::string_view text, const Revision& now,
+                     const std::optional<CommitId>& resolved) {
+  const CommitId actual = now ? now->id : CommitId{};
+  if (!resolved || *resolved == actual) return Unit{};
+  return Error(ErrorCode::read_set_changed,
+               "a concurrent commit changed a branch that this call names; run it again")
+      .with("source", std::string(text))
+      .with("expected", resolved->to_string())
+      .with("actual", actual.to_string());
+}
+
 Result<manifest::Branch> forked_from(const Store& store, const manifest::Root& root,
-                                     std::string_view from) {
-  BRAID_ASSIGN(const Revision commit, resolve(store, root, from));
-  if (const auto branch = root.branch(from); branch != nullptr && !manifest::is_hidden(from))
+                                     std::string_view from,
+                                     const std::optional<CommitId>& resolved) {
+  BRAID_ASSIGN(const Revision commit,
+               resolve_once(store, root, from, manifest::kMainBranch, resolved));
+  if (const auto branch = root.branch(from);
+      branch != nullptr && !manifest::is_hidden(from) && branch->head == commit)
     return manifest::fork_of(*branch);
   if (!commit) return manifest::Branch();
   return forked_from(store, root, commit->id);

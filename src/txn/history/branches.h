@@ -4,6 +4,7 @@
 #pragma once
 
 #include <memory>
+#include <optional>
 #include <string_view>
 
 #include "braid/graph_types.h"
@@ -22,9 +23,18 @@ Result<const manifest::Branch*> find_branch(const manifest::Root& root, std::str
 manifest::Branch branch_or_name(const manifest::Root& root, std::string_view name);
 BranchInfo info_of(const manifest::Branch& branch);
 
-/// The initial state of a branch forked from `from`: any revision.
+/// As resolve(), but `resolved` (WriteOptions::resolved) takes the place of the text if it is set.
+Result<Revision> resolve_once(const Store& store, const manifest::Root& root, std::string_view text,
+                              std::string_view head_branch,
+                              const std::optional<CommitId>& resolved);
+/// `read_set_changed` if `resolved` is set, and the revision `text` is at another commit `now`.
+Status check_unmoved(std::string_view text, const Revision& now,
+                     const std::optional<CommitId>& resolved);
+
+/// The initial state of a branch forked from `from`: any revision. `resolved` is as above.
 Result<manifest::Branch> forked_from(const Store& store, const manifest::Root& root,
-                                     std::string_view from);
+                                     std::string_view from,
+                                     const std::optional<CommitId>& resolved = {});
 /// `not_found`; `history_reclaimed` if no existing branch contains the commit.
 Result<manifest::Branch> forked_from(const Store& store, const manifest::Root& root,
                                      const CommitId& commit);

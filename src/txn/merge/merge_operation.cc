@@ -5,6 +5,7 @@
 #include <string>
 #include <utility>
 
+#include "base/util/error_reason.h"
 #include "base/util/references.h"
 #include "txn/commit/conditions.h"
 #include "txn/commit/protection.h"
@@ -78,12 +79,11 @@ Error base_error(const Error& error) {
       .with("remedy", "<@cherry-pick|cherry-pick the commits of the source> instead"_refs);
 }
 
-Result<MergePlan> plan_branch_merge(const history::Store& store, const CommitView& target,
-                                    const MergeSession& session, MergeStrategy strategy,
-                                    const PlanContext& context = {}, bool ignores_pending = false) {
+Result<MergePlan> plan_commit_merge(const history::Store& store, const CommitView& target,
+                                    const MergeSession& session, const Revision& source,
+                                    MergeStrategy strategy, const PlanContext& context,
+                                    bool ignores_pending = false) {
   const manifest::Root& root = *target.root;
-  BRAID_ASSIGN(const Revision source,
-               history::resolve(store, root, session.source, target.branch.name));
   BranchIncarnation deleted;
   if (session.delete_source) {
     BRAID_ASSIGN(const manifest::Branch* const branch, branch_to_delete(target, session.source));
@@ -119,6 +119,14 @@ Result<MergePlan> plan_branch_merge(const history::Store& store, const CommitVie
     return (ignores_pending || !pending) && present == bases;
   };
   return plan;
+}
+
+Result<MergePlan> plan_branch_merge(const history::Store& store, const CommitView& target,
+                                    const MergeSession& session, MergeStrategy strategy,
+                                    const PlanContext& context = {}, bool ignores_pending = false) {
+  BRAID_ASSIGN(const Revision source,
+               history::resolve(store, *target.root, session.source, target.branch.name));
+  return plan_commit_merge(store, target, session, source, strategy, context, ignores_pending);
 }
 
 /// The pending session if it is of this source, otherwise a new one.
@@ -188,7 +196,10 @@ Result<MergeResult> with_receipt(const history::Store& store, MergeResult result
   if (!is_commit) result.outcome = Outcome::kAlreadyUpToDate;
   // A concurrent commit turns a fast-forward into a merge.
   if (!is_commit || (!is_replayed && result.outcome != Outcome::kFastForward)) return result;
-  BRAID_ASSIGN(const history::ReadCommit read, history::read_commit(store, position));
+  const Result<history::ReadCommit> found = history::read_commit(store, position);
+  if (!found)
+    return base::after_commit("the merge is committed, but cannot be read back", found.error());
+  const history::ReadCommit& read = *found;
   BRAID_ASSIGN(const history::CommitLinks links, history::links_of(read.record));
   result.outcome = links.is_fast_forward ? Outcome::kFastForward : Outcome::kMerged;
   if (!is_replayed) return result;
@@ -262,6 +273,7 @@ Result<MergeResult> merge_branch(const write::Writer& writer, RevisionLock& lock
   WriteOptions on_source = static_cast<const WriteOptions&>(options);
   on_source.branch = source;
   MergeResult result;
+  std::optional<Revision> merged;
   std::optional<manifest::Branch> merged_before;  // to be deleted although there is no commit
   const Planner planner = [&](const CommitView& target) -> Result<std::optional<PlannedCommit>> {
     BRAID_ASSIGN(const auto pending, find_session(target));
@@ -269,8 +281,16 @@ Result<MergeResult> merge_branch(const write::Writer& writer, RevisionLock& lock
     if (session.delete_source) BRAID_TRY(writer.authorise(write::Method::delete_branch, on_source));
     // Only the lock protects the session.
     if (pending || options.strategy == MergeStrategy::kManual) lock.keep();
+    BRAID_ASSIGN(const Revision now, history::resolve(store, *target.root, source, options.branch));
+    // Each attempt merges the same commit, but a branch that is deleted must be merged in full.
+    if (!merged || session.delete_source) merged.emplace(now);
+    if (const Status same = history::check_unmoved(source, *merged, options.resolved); !same) {
+      return Error(same.error().code(),
+                   "a concurrent commit changed the source of the merge; run it again",
+                   same.error().details());
+    }
     BRAID_ASSIGN(MergePlan plan,
-                 plan_branch_merge(store, target, session, options.strategy,
+                 plan_commit_merge(store, target, session, *merged, options.strategy,
                                    {writer.options().inline_budget, &lock, options.progress}));
     BRAID_TRY(check_source_commit(source, plan.result, options));
     if (!plan.commit)  // resolving the conflicts would be in vain
@@ -293,8 +313,13 @@ Result<MergeResult> merge_branch(const write::Writer& writer, RevisionLock& lock
                                options, planner, &lock, operations));
   if (!receipt) return result;
   if (merged_before && !receipt->replayed) {
-    BRAID_TRY(close_before_deletion(gateway, *merged_before, options));
-    BRAID_TRY(write::delete_if_unmoved(gateway, *merged_before, options));
+    Status deleted = close_before_deletion(gateway, *merged_before, options);
+    if (deleted) deleted = write::delete_if_unmoved(gateway, *merged_before, options);
+    if (!deleted && operations.empty()) return deleted.error();
+    if (!deleted) {
+      return base::after_commit("the change is committed, but its source branch was not deleted",
+                                deleted.error());
+    }
     close_late_requests(gateway, *merged_before, options);
   }
   return with_receipt(writer.store(), std::move(result), *std::move(receipt), operations.size());
@@ -316,6 +341,7 @@ Result<MergeResult> commit_planned(const write::Writer& writer, RevisionLock& lo
   bool is_retry = false;
   const Planner planner = [&](const CommitView& target) -> Result<std::optional<PlannedCommit>> {
     if (std::exchange(is_retry, true)) lock.keep();  // so that no other merge overtakes it again
+    BRAID_TRY(history::check_unmoved(options.branch, target.branch.head, options.resolved));
     BRAID_ASSIGN(MergePlan made,
                  plan(store, target, {writer.options().inline_budget, &lock, options.progress}));
     result = std::move(made.result);
@@ -341,8 +367,8 @@ Result<MergeResult> replay_commit(const write::Writer& writer, RevisionLock& loc
   const history::Store store = history::with_budget(writer.store(), options.caller.get());
   MergeResult result;
   const Planner planner = [&](const CommitView& target) -> Result<std::optional<PlannedCommit>> {
-    BRAID_ASSIGN(const Revision commit,
-                 history::resolve(store, *target.root, revision, options.branch));
+    BRAID_ASSIGN(const Revision commit, history::resolve_once(store, *target.root, revision,
+                                                              options.branch, options.resolved));
     if (!commit)
       return Error(ErrorCode::not_found, "the branch has no commit")
           .with("revision", std::string(revision));

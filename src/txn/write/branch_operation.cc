@@ -17,7 +17,7 @@ template <class Options>
 Result<manifest::Branch> fork_for(const Writer& writer, const manifest::Root& root,
                                   const Options& options) {
   return history::forked_from(history::with_budget(writer.store(), options.caller.get()), root,
-                              options.from);
+                              options.from, options.resolved);
 }
 
 BranchReceipt receipt_of(const commit::BranchOutcome& outcome) {
@@ -78,6 +78,7 @@ Result<BranchReceipt> change_branch(const Gateway& gateway, std::string_view nam
     }
   }
   BRAID_ASSIGN(change.change, plan(*present));
+  change.if_unmoved = options.resolved.has_value();
   BRAID_ASSIGN(const auto loan, gateway.writer().claim_space(change.change.kind ==
                                                              commit::BranchChange::Kind::deleted));
   BRAID_TRY(gateway.writer().store().names.remember(change.batch.context.principal, options.actor));
@@ -178,6 +179,7 @@ Result<commit::Outcome> commit_on_new_branch(const Gateway& gateway, commit::Mut
                                              const CommitOnRoot& commit) {
   BranchOptions who;
   who.from = options.from;
+  who.resolved = options.resolved;
   who.actor = options.actor;
   who.purpose = options.purpose;
   who.caller = options.caller;
@@ -241,6 +243,7 @@ Result<BranchReceipt> delete_branch(const Writer& writer, std::string_view name,
   std::optional<manifest::Branch> deleted;
   const auto plan = [&](const manifest::Root& root) -> Result<commit::BranchChange> {
     BRAID_ASSIGN(const manifest::Branch* branch, history::find_branch(root, name));
+    BRAID_TRY(history::check_unmoved(name, branch->head, options.resolved));
     BRAID_TRY(steps.before(gateway, deleted.emplace(*branch), who_of(name, options)));
     return commit::BranchChange{commit::BranchChange::Kind::deleted, *branch};
   };

@@ -346,14 +346,16 @@ bool may_begin_again(const Result<commit::Outcome>& outcome, const LoadOptions& 
   return gone != nullptr && *gone == options.branch;
 }
 
-/// `forking` is set if the load may create its branch.
+/// `forking` is set if the load may create its branch. `start` is the head that it was read for.
 Result<commit::Outcome> commit_rows(LoadAttempts& load, const std::optional<Gateway>& forking,
-                                    commit::MutationBatch& batch, const LoadOptions& options,
-                                    const std::shared_ptr<const manifest::Root>& root) {
+                                    commit::MutationBatch& batch, LoadOptions options,
+                                    const std::shared_ptr<const manifest::Root>& root,
+                                    const history::Revision& start) {
   const auto commit = [&](std::shared_ptr<const manifest::Root> on) {
     return load.run(batch, std::move(on));
   };
   const bool is_new = batch.scope.branch == BranchIncarnation{};
+  if (is_new) options.resolved = start ? start->id : CommitId{};
   auto outcome = is_new ? commit_on_new_branch(*forking, batch, options, commit) : commit(root);
   for (int attempt = 1; attempt < kAttemptsMax && may_begin_again(outcome, options); ++attempt) {
     batch.scope.branch = {};
@@ -530,8 +532,9 @@ Result<Receipt> commit_load(const Writer& writer, std::vector<LoadSource> source
   BRAID_TRY(load.prepare_rows(image(), bad_rows));
   // Lets the caller sync the skipped rows before the commit.
   if (options.skip_bad_rows) BRAID_TRY(progress.parsed_rows(0));
-  const auto outcome = options.dry_run ? load.dry_run(image(), branch)
-                                       : commit_rows(load, forking, batch, options, root);
+  const auto outcome = options.dry_run
+                           ? load.dry_run(image(), branch)
+                           : commit_rows(load, forking, batch, options, root, branch.head);
   if (outcome) store_load_topologies(writer, options, rows.size(), counter);
   if (outcome) return to_receipt(*outcome, options.dry_run ? options.key : batch.idempotency_key);
   if (outcome.error().detail("row") == nullptr) return outcome.error();

@@ -183,6 +183,112 @@ class SchemalessTest(FolderCase):
                          [[1, "Ouse"]])
 
 
+class RevisionTest(FolderCase):
+    """Another client commits between a call and the commit of its transaction."""
+
+    def create(self):
+        return braid.init(self.path, SCHEMA)
+
+    def setUp(self):
+        super().setUp()
+        self.main = self.enterContext(self.create())
+        self.add(self.main, "Ada")
+        self.graph = self.main.create_branch("draft")
+        self.add(self.graph, "Bob")
+
+    def add(self, graph, name):
+        graph.mutate("CREATE (:Person {name: $name})", {"name": name})
+
+    def beside_a_commit(self, graph, text, other, name, **write):
+        with graph.transaction(**write) as transaction:
+            values(transaction, text)
+            self.add(other, name)
+        return transaction.receipt
+
+    def test_a_revert_undoes_the_commit_of_its_call(self):
+        for text, other, left in [("revert('HEAD')", "Cy", ["Ada", "Cy"]),
+                                  ("revert('draft~1')", "Di", ["Ada", "Di"]),
+                                  ("revert('HEAD~1')", "Ed", ["Ada", "Ed"])]:
+            self.beside_a_commit(self.graph, text, self.graph, other)
+            self.assertEqual(names(self.graph), left)
+        self.beside_a_commit(self.graph, "revert('HEAD', {branch: 'main'})", self.main, "Flo")
+        self.assertEqual(names(self.main), ["Flo"])
+
+    def test_a_cherry_pick_takes_the_commit_of_its_call(self):
+        self.beside_a_commit(self.main, "cherryPick('draft')", self.graph, "Cy")
+        self.assertEqual(names(self.main), ["Ada", "Bob"])
+        values(self.graph, "tag.create('v')")
+        with self.main.transaction() as transaction:
+            values(transaction, "cherryPick('v')")
+            self.add(self.graph, "Di")
+            values(self.graph, "tag.delete('v')")
+            values(self.graph, "tag.create('v')")
+        self.assertEqual(names(self.main), ["Ada", "Bob", "Cy"])
+
+    def test_a_tag_or_branch_gets_the_commit_of_its_call(self):
+        seen = ["Ada", "Bob"]
+        for name, text in {"C": "tag.create('C')", "D": "tag.create('D', {at: 'HEAD'})",
+                           "E": "tag.create('E', {from: 'draft'})", "F": "branch.create('F')",
+                           "G": "branch.create('G', 'HEAD~0')"}.items():
+            self.beside_a_commit(self.graph, text, self.graph, name)
+            self.assertEqual(names(self.graph.at(name)), seen)
+            seen = [*seen, name]
+        self.add(self.graph.on("F"), "Z")
+        self.assertEqual(names(self.graph.on("F")), ["Ada", "Bob", *"CDEZ"])
+
+    def test_a_call_that_needs_the_head_of_a_branch_fails_if_that_has_moved(self):
+        values(self.main, "work.submit({queue: 'q', payload: 'p', id: 'w'})")
+        values(self.main, "work.claim(1, {lease: '1h'})")
+        bob = self.graph.query("MATCH (p:Person {name: 'Bob'}) RETURN p").scalar().id
+        for name, text in {"C": "branch.merge('draft')", "D": "branch.delete('draft')",
+                           "E": f"branch.discard('draft', {{node: ['Person', '{bob}']}})",
+                           "F": "branch.join('draft')",
+                           "G": "work.finish('w', 1, {merge: 'draft'})"}.items():
+            self.fails(braid.ReadSetChangedError, self.beside_a_commit, self.main, text,
+                       self.graph, name)
+        self.assertEqual((names(self.main), names(self.graph)),
+                         (["Ada"], ["Ada", "Bob", *"CDEFG"]))
+        self.beside_a_commit(self.main, "work.finish('w', 1, {merge: 'draft'})", self.main, "H")
+        self.assertEqual(names(self.main), ["Ada", "Bob", *"CDEFGH"])
+
+    def test_a_revision_must_exist_at_the_call(self):
+        with self.main.transaction() as transaction:
+            for text in "cherryPick('later')", "tag.create('v', {at: 'HEAD~9'})":
+                self.fails(braid.NotFoundError, values, transaction, text)
+
+    def test_a_retry_compares_the_revision_as_written(self):
+        calls = [(self.graph, "tag.create('v')"), (self.graph, "branch.create('leaf', 'HEAD')"),
+                 (self.graph, "revert('HEAD')"), (self.main, "cherryPick('v')")]
+        for key, (graph, text) in enumerate(calls):
+            with graph.transaction(key=f"k{key}") as transaction:
+                values(transaction, text)
+        values(self.graph, "tag.delete('v')")
+        for key, (graph, text) in enumerate(calls):
+            self.assertTrue(self.beside_a_commit(graph, text, self.graph, f"N{key}",
+                                                 key=f"k{key}").replayed)
+            self.assertTrue(graph.mutate(f"CALL braid.{text}", key=f"k{key}").replayed)
+        self.assertEqual((names(self.main), names(self.graph)),
+                         (["Ada", "Bob"], ["Ada", "N0", "N1", "N2", "N3"]))
+
+    def test_an_approval_fails_if_the_merge_base_has_moved(self):
+        head = self.graph.mutate("CREATE (:Person {name: 'Cy'})").commit
+        self.main.open_request("draft", "New")
+        with self.assertRaises(braid.PreconditionFailedError) as raised, \
+                self.main.transaction() as transaction:
+            values(transaction, "request.approve(1, $head)", head=head)
+            self.main.merge("draft~1")
+        self.assertEqual(raised.exception.details["reason"], "base_moved")
+
+
+class SchemalessRevisionTest(RevisionTest):
+    def create(self):
+        return braid.init(self.path)
+
+
+class ServedRevisionTest(Served, RevisionTest):
+    pass
+
+
 class ServedCallTest(Served, CallTest):
     pass
 

@@ -296,5 +296,22 @@ TEST(LoadFile, ThatIsNoneIsRefusedWithItsName) {
   EXPECT_EQ(count_of(*graph, "a"), 1);
 }
 
+TEST_F(LoadInput, CommitWhileItIsReadThenTheNewBranchBeginsBeforeThat) {
+  std::vector<LoadSource> sources = rows_of(item("second", 1));
+  bool has_committed = false;
+  sources.front().read = [&, read = sources.front().read](char* out, std::size_t size) {
+    if (!std::exchange(has_committed, true))
+      EXPECT_GOOD(handle_of(*core_).load(rows_of(item("later", 1)), {}));
+    return read(out, size);
+  };
+  LoadOptions options;
+  options.branch = "dev";
+  options.from = "main";
+
+  ASSERT_GOOD(handle_of(*core_).load(std::move(sources), options));
+
+  EXPECT_EQ(export_of(*core_, "dev"), item("first", 1) + item("second", 1));
+}
+
 }  // namespace
 }  // namespace braid::graph_test

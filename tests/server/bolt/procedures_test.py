@@ -19,6 +19,7 @@ CREATE = "CALL braid.branch.create('bot/a') YIELD branch"
 MERGE = "CALL braid.branch.merge('b') YIELD outcome, commit"
 SET_AGE = "MATCH (p:Person {name: 'Bob'}) SET p.age = $age"
 AGE = "MATCH (p:Person {name: 'Bob'}) RETURN p.age"
+COMMITTED = "DatabaseError.Statement.ExecutionFailed"
 
 
 class Procedures(BoltCase):
@@ -97,6 +98,51 @@ class Procedures(BoltCase):
         self.ada.begin()
         self.assertEqual((self.ada.run(text).rows, self.other.run(AGE).rows), ([[1]], [[7]]))
         self.ada.commit()
+
+    def terminate(self, condition):
+        self.assertEqual(self.other.run(
+            f"SHOW TRANSACTIONS YIELD transactionId AS id, currentQuery AS text WHERE {condition} "
+            "TERMINATE TRANSACTION id YIELD message RETURN message").rows,
+            [["Transaction terminated."]])
+
+    def test_a_transaction_whose_batches_are_committed_is_not_reported_as_rolled_back(self):
+        self.ada.begin()
+        self.ada.run("CALL apoc.periodic.iterate('MATCH (p:Person) RETURN p', 'SET p.age = 7', {})")
+        self.terminate("text = ''")
+        with self.failure(COMMITTED):
+            self.ada.commit()
+        self.assertEqual(self.other.run(AGE).rows, [[7]])
+
+    def test_a_statement_that_is_terminated_after_a_batch_says_so(self):
+        self.ada.send("RUN", "UNWIND [1, 99999] AS n CALL (n) { UNWIND range(1, n) AS a "
+                      "UNWIND range(1, n) AS b WITH sum((a + b) % 2) + 7 AS age "
+                      "MATCH (p:Person) SET p.age = age } IN TRANSACTIONS OF 1 ROW", {}, {})
+        self.wait_until(lambda: self.other.run(AGE).rows == [[7]])
+        self.terminate("text STARTS WITH 'UNWIND'")
+        with self.failure(COMMITTED, "transactions_committed: 1"):
+            self.ada.reply()
+
+    def test_a_write_that_is_terminated_after_its_commit_succeeds_or_says_so(self):
+        for age, ending, message in (1, "", "PULL"), (2, " RETURN 1", "DISCARD"):
+            self.ada.call("RUN", SET_AGE + ending, {"age": age}, {})
+            self.terminate("text STARTS WITH 'MATCH'")
+            self.assertIn("bookmark", self.ada.call(message, {"n": -1}))
+        self.ada.call("RUN", SET_AGE + " RETURN 1", {"age": 3}, {})
+        self.terminate("text STARTS WITH 'MATCH'")
+        with self.failure(COMMITTED, "is committed"):
+            self.ada.call("PULL", {"n": -1})
+        self.assertEqual(self.other.run(AGE).rows, [[3]])
+
+    def test_a_revision_is_resolved_at_the_call(self):
+        self.ada.run(SET_AGE, {"age": 1}, db="g1/b")
+        for name, text in ("Di", "tag.create('seen')"), ("Ed", "revert('HEAD~1')"):
+            self.ada.begin(db="g1/b")
+            self.ada.run(f"CALL braid.{text}")
+            self.other.run("CREATE (:Person {name: $name})", {"name": name}, db="g1/b")
+            self.ada.commit()
+        state = AGE + " AS age, COUNT { (:Person) } AS people"
+        self.assertEqual([self.other.run(state, db=db).rows for db in ("g1@seen", "g1/b")],
+                         [[[1, 3]], [[40, 5]]])
 
     def test_an_administrator_lists_and_terminates_transactions(self):
         for text in "SHOW TRANSACTIONS", "TERMINATE TRANSACTION 'a'":

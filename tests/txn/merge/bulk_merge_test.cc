@@ -237,6 +237,40 @@ TEST(BulkMerge, SourceMergedAndRevertedMeanwhileThenUpToDate) {
   EXPECT_EQ(count_matches(graph, "(:Item)"), 1);
 }
 
+TEST(BulkMerge, PlannedAgainThenTheSourceIsStillTheCommitOfTheCall) {
+  StagingGraph staging(Confirms::none);
+  prepare_side(staging);
+  Graph graph = handle_of(*staging.core);
+  MergeOptions options;
+  options.strategy = MergeStrategy::kTheirs;
+  const auto commit = [&] {
+    EXPECT_GOOD(put_rows(graph, "main", item("i000002", 77)));
+    EXPECT_GOOD(put_rows(graph, "side", item("later", 1)));
+  };
+
+  EXPECT_EQ(count_bulk_writes(staging, MergeResult::Outcome::kMerged, commit, options), 2);
+  EXPECT_EQ(count_matches(graph, "(:Item {slug: 'later'})"), 0);
+}
+
+TEST(BulkMerge, RevertOfHeadIsPlannedAgainThenItUndoesTheCommitOfTheCall) {
+  StagingGraph staging(Confirms::none);
+  Graph graph = handle_of(*staging.core);
+  ASSERT_GOOD(put_rows(graph, "main", many_items(0, 5)));
+  bool has_committed = false;
+  staging.core->failpoints().arm(env::Failpoint::staging_after_arm, [&]() -> Status {
+    if (!std::exchange(has_committed, true))
+      EXPECT_GOOD(put_rows(graph, "main", item("i000002", 77) + item("theirs", 1)));
+    return Unit{};
+  });
+  MergeOptions options;
+  options.strategy = MergeStrategy::kTheirs;
+
+  ASSERT_GOOD(graph.revert("HEAD", options));
+
+  EXPECT_EQ(count_matches(graph, "(:Item {slug: 'theirs'})"), 1);
+  EXPECT_EQ(count_matches(graph, "(:Item {slug: 'i000001'})"), 0);
+}
+
 TEST(BulkMerge, SourceDeletedAndCleanedUpMeanwhileThenTheTargetIsUnchanged) {
   StagingGraph staging(Confirms::none);
   prepare_side(staging);

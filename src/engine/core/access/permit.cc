@@ -87,6 +87,7 @@ Status Permit::decide(const Need& needed) const {
   switch (needed.kind) {
     case Need::Kind::kAction: return ask(needed.request);
     case Need::Kind::kRevision: return check_revision(needed);
+    case Need::Kind::kCommit: return check_revision(need::revision(needed.commit->to_string()));
     case Need::Kind::kAnyBranch: return check_commit(needed.request.action, std::nullopt);
     case Need::Kind::kAllBranches: return check_all_branches(needed.request.action);
     case Need::Kind::kOperations: return check_operations(needed);

@@ -30,6 +30,7 @@ struct Need {
   enum class Kind : std::uint8_t {
     kAction,
     kRevision,
+    kCommit,
     kAnyBranch,
     kAllBranches,
     kOperations,
@@ -40,6 +41,7 @@ struct Need {
   ActionRequest request = {};
   std::string_view revision = {};
   std::span<const DomainRequest> operations = {};
+  const CommitId* commit = nullptr;
 
   Need only_if(bool condition) const { return condition ? *this : Need{Kind::kNone}; }
 };
@@ -59,6 +61,11 @@ inline Need on_target(Action what, std::string_view source, std::string_view tar
 inline Need revision(std::string_view text, std::string_view head = manifest::kMainBranch,
                      Action what = Action::kRead) {
   return {text.empty() ? Need::Kind::kAction : Need::Kind::kRevision, {what, head}, text};
+}
+/// For the commit in WriteOptions::resolved, which must outlive the result.
+inline Need resolved(const std::optional<CommitId>& commit) {
+  if (!commit || commit->ulid.is_zero()) return {Need::Kind::kNone};
+  return {.kind = Need::Kind::kCommit, .commit = &*commit};
 }
 /// For a result that row-level security cannot filter.
 inline Need all_rows() { return {Need::Kind::kAllRows}; }

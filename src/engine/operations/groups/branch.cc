@@ -26,7 +26,7 @@ Status run_create(Call& call) {
         const BranchReceipt receipt,
         graph.create_branch(arguments.text(kName),
                             branch_options(write_options_of(arguments), arguments.text(kFrom))));
-    return call.reply(branch_receipt_object(receipt));
+    return call.reply_committed(branch_receipt_object(receipt));
   });
 }
 
@@ -46,7 +46,7 @@ Status run_delete(Call& call) {
                  graph.delete_branch(name, branch_options(write_options_of(arguments))));
     Value::Object object = branch_receipt_object(receipt);
     object.names.front() = "deleted";
-    return call.reply(object);
+    return call.reply_committed(object);
   });
 }
 
@@ -57,7 +57,8 @@ BranchOptions branch_options(const WriteOptions& write, const std::string& from)
           .actor = write.actor,
           .purpose = write.purpose,
           .key = write.key,
-          .fence = write.fence};
+          .fence = write.fence,
+          .resolved = write.resolved};
 }
 
 Result<MergeBase> find_merge_base(const Graph& graph, std::string_view source,

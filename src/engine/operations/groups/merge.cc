@@ -26,7 +26,7 @@ using columnar::make_fields;
 using Outcome = MergeResult::Outcome;
 
 constexpr Field kSource = argument_field("source", "The branch, tag or commit to merge");
-constexpr Field kRevision = argument_field("commit", "The commit");
+constexpr Field kRevision = argument_field("commit", "The commit").revision();
 /// --branch is accepted as by every other operation, and the shell supplies it.
 constexpr Field kTarget[] = {
     kInto,

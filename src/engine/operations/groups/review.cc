@@ -276,16 +276,16 @@ void declare_source_writes(Operations& table) {
       {.name = "branch discard",
        .summary = "Undo what a branch has changed in some rows",
        .examples = {"braid branch discard shop.braid trial --node Product lamp --property price"},
-       .fields = fields(kGraph, kSource, kInto, kNodes, kEdges, kProperty, kIfCommit, kFence,
-                        kWriteFields),
+       .fields = fields(kGraph, kSource.revision(), kInto, kNodes, kEdges, kProperty, kIfCommit,
+                        kFence, kWriteFields),
        .access = {{kChange, kRead}, {"revert"}},
        .run = run_discard});
   table.push_back(
       {.name = "branch join",
        .summary = "Give new rows of a branch the ids of the same entities in the target",
        .examples = {"braid branch join shop.braid trial --dry-run"},
-       .fields = fields(kGraph, kSource, kInto, kNodePairs, kEdgePairs, kAllEdges, kDryRun,
-                        kIfCommit, kFence, kWriteFields),
+       .fields = fields(kGraph, kSource.revision(), kInto, kNodePairs, kEdgePairs, kAllEdges,
+                        kDryRun, kIfCommit, kFence, kWriteFields),
        .access = {{kChange, kRead}, {"join"}},
        .run = run_join});
 }

@@ -14,8 +14,12 @@ constexpr Field kRevision{.name = "at",
                           .placeholder = "REVISION",
                           .help = "The branch, tag or commit to tag",
                           .default_value = "main",
-                          .excludes = "from"};
-constexpr Field kFrom{.name = "from", .placeholder = "REVISION", .help = "The same as <at>"_refs};
+                          .excludes = "from",
+                          .is_revision = true};
+constexpr Field kFrom{.name = "from",
+                      .placeholder = "REVISION",
+                      .help = "The same as <at>"_refs,
+                      .is_revision = true};
 
 using TagMethod = Result<BranchReceipt> (Graph::*)(std::string_view, const BranchOptions&);
 

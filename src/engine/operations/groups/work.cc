@@ -114,7 +114,8 @@ constexpr Field kReason{
     .name = "reason", .placeholder = "REF", .help = "A reference to the error or reason"};
 constexpr Field kMerge{.name = "merge",
                        .placeholder = "SOURCE",
-                       .help = "Merge this branch into <branch> in the same commit"_refs};
+                       .help = "Merge this branch into <branch> in the same commit"_refs,
+                       .is_revision = true};
 constexpr Field kDeleteSource{.name = "delete_branch",
                               .type = FieldType::kFlag,
                               .help = "Delete the merged branch",
@@ -194,7 +195,8 @@ Status submit_in_parts(Call& call, Graph& graph, std::string_view text,
           write.key = fmt::format("{}/{}", arguments.text(kKey), commits);
         const auto receipt =
             graph.commit({{work::submit_request(items, arguments.text(kTenant))}}, write);
-        if (!receipt) return receipt.error().with("submitted", submitted);
+        if (!receipt)
+          return receipt.error().with("submitted", submitted).with("parts_committed", commits - 1);
         submitted += items.size();
         is_replayed = is_replayed && receipt->replayed;
         return Unit{};

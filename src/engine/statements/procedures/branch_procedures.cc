@@ -118,16 +118,9 @@ Result<BoundCommand> bind_branch_merge(apoc::Routine& call, const StatementOrigi
   out.commit = [asked, previewed](Graph& graph,
                                   const MutateOptions& how) -> Result<StatementResult> {
     MergeOptions options = asked.options(how);
-    if (!asked.if_source) options.if_source = *previewed;
-    Result<MergeResult> done = graph.merge(asked.source, options);
     // A driver retries `read_set_changed`, which cannot help if the statement names the commit.
-    if (!done && !asked.if_source && done.error().code() == ErrorCode::precondition_failed &&
-        done.error().detail("source") != nullptr) {
-      return Error(ErrorCode::read_set_changed,
-                   "a concurrent commit changed the source of the merge; run it again",
-                   done.error().details());
-    }
-    BRAID_ASSIGN(const MergeResult merged, std::move(done));
+    if (!asked.if_source) options.resolved = *previewed;
+    BRAID_ASSIGN(const MergeResult merged, graph.merge(asked.source, options));
     if (asked.strategy != MergeStrategy::kManual)
       BRAID_TRY(check_no_conflicts(merged, kConflictRemedy));
     return with_merge_warnings({merged.receipt.value_or(Receipt()), {{}, asked.rows(merged)}},
@@ -158,8 +151,10 @@ Result<BranchInfo> preview_branch_change(const history::Store& store, const mani
 
 /// Without `from`, it deletes the branch.
 BoundCommand branch_command(const std::string& name, const std::optional<std::string>& from) {
+  const auto previewed = std::make_shared<std::optional<CommitId>>();
   BoundCommand out;
-  out.preview = [name, from](const Graph& graph, const MutateOptions&) -> Result<runtime::Rows> {
+  out.preview = [name, from, previewed](const Graph& graph,
+                                        const MutateOptions&) -> Result<runtime::Rows> {
     const auto check = [&](const history::Store& store, const auto& root) {
       return preview_branch_change(store, *root, name, from);
     };
@@ -168,11 +163,13 @@ BoundCommand branch_command(const std::string& name, const std::optional<std::st
                              : need::on_target(Action::kBranchDelete, {}, name, "delete_branch");
     BRAID_ASSIGN(const BranchInfo branch,
                  run_read(graph, {action, need::revision(start).only_if(from.has_value())}, check));
+    *previewed = branch.commit.value_or(CommitId{});
     runtime::Rows rows;
     rows.push_back({branch.name, commit_cell(branch.commit)});
     return rows;
   };
-  out.commit = [name, from](Graph& graph, const MutateOptions& how) -> Result<StatementResult> {
+  out.commit = [name, from, previewed](Graph& graph, MutateOptions how) -> Result<StatementResult> {
+    how.resolved = *previewed;
     BRAID_ASSIGN(StatementResult done, create_or_delete_branch(graph, name, from, how));
     std::vector<Value>& row = done.returned.rows.front();
     row.erase(row.begin());  // the column `kind`
