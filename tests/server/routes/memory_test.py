@@ -59,8 +59,9 @@ class Memory(ServerCase):
         for k in range(20):
             branch = {"lang": "cypher", "branch": f"b{k}"}
             self.post("commands/branch/create", {"name": f"b{k}"})
-            self.post("mutate", branch | {"query": f"""MATCH (a:Doc {{k: {k}}})
-                CREATE (a)-[:Link]->(:Doc {{k: -1, body: '{"x" * 5000}'}})"""})
+            self.post("mutate", branch | {
+                "query": "MATCH (a:Doc {k: $k}) CREATE (a)-[:Link]->(:Doc {k: -1, body: $body})",
+                "params": {"k": k, "body": "x" * 5000}})
             self.assertEqual(self.post("query", branch | {"query": count})["rows"], [{"v": 5000}])
         self.assertGreater(self.metric("cache_memory_bytes"), before + 20 * 5000)
         self.assertLess(self.metric("cache_memory_bytes"), before + 20 * 100_000)
