@@ -36,6 +36,8 @@ function(braid_add_precompiled_header header)
   target_link_libraries(${library} PUBLIC ${layers} fmt::fmt)
   if(header IN_LIST braid_test_headers)
     target_link_libraries(${library} PUBLIC GTest::gmock)
+    # GoogleTest's header has functions for char8_t that call what its library for C++17 lacks.
+    target_link_options(${library} INTERFACE LINKER:--gc-sections)
   else()
     set_property(GLOBAL APPEND PROPERTY BRAID_HEADER_OBJECTS $<TARGET_OBJECTS:${library}>)
   endif()
