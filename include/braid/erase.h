@@ -59,6 +59,8 @@ struct EraseReport {
   /// Remaining rows that MERGE created in one pattern with a row that is erased or has expired.
   /// Their ids can confirm a guess of its values, or of its endpoints.
   std::vector<RowName> derived_ids = {};
+  /// The schemaless rows that an id selected although they never had the given label.
+  std::vector<std::string> warnings = {};
 };
 
 /// A logged erasure. The log does not identify an erased row.
@@ -73,9 +75,9 @@ struct ErasureInfo {
 
 /// Succeeds if there is nothing to erase, and then finishes an interrupted erasure. Snapshots from
 /// before an erasure of rows fail with `history_reclaimed`. Needs the actions `reclaim` and
-/// `admin`. Errors: `bad_request` for an unknown type; `type_error` for an invalid key; `busy`
-/// during a bulk write or a multi-graph transaction; `unsupported` for rows of a graph in memory;
-/// those of a commit.
+/// `admin`. Errors: `bad_request` for an unknown type, and for a name that fits several schemaless
+/// rows; `type_error` for an invalid key; `busy` during a bulk write or a multi-graph transaction;
+/// `unsupported` for rows of a graph in memory; those of a commit.
 Result<EraseReport> erase(Graph& graph, const EraseOptions& options);
 
 /// Oldest first. Reads the whole log.

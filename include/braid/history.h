@@ -82,7 +82,9 @@ struct HistoryOptions {
   std::uint64_t limit = 0;
 };
 
-/// Names one node or edge.
+/// Names one node or edge. In a schemaless graph, `type` is a label or an edge type, and `id` is
+/// read first as a key of that label and then as an id. The type "*" selects by the id alone
+/// (docs/user/data/schemaless.md#naming-a-row).
 struct RowName {
   std::string type;
   std::string id;
@@ -99,6 +101,8 @@ struct RowHistory {
   /// Cleanup has removed earlier versions, so the list may be incomplete. The oldest entry may be
   /// an update without `before`.
   bool is_truncated = false;
+  /// Not empty if the id selected a schemaless row that lacks the given label.
+  std::vector<std::string> warnings = {};
 };
 
 struct TagInfo {

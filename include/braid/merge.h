@@ -151,6 +151,9 @@ struct MergeResult {
   std::vector<CombinedProperty> combined = {};
   /// Of a plan, the likely duplicates. Of review::join(), the rows that it joins.
   RowPairs duplicates = {};
+  /// Of review::discard() and review::join(), the selected rows that lack the given label. A
+  /// replayed result has none.
+  std::vector<std::string> warnings = {};
 };
 
 /// A merge that was started with MergeStrategy::kManual and is neither committed nor aborted.

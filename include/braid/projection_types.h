@@ -106,6 +106,8 @@ struct Lineage {
   std::vector<Entry> entries = {};
   /// Cleanup has removed the files of a bulk write that may have written the row.
   bool is_truncated = false;
+  /// Not empty if the id selected a schemaless row that lacks the given label.
+  std::vector<std::string> warnings = {};
 };
 
 /// Selects pairs of the transitive closure of an edge type that is marked @transitive.

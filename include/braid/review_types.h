@@ -174,7 +174,7 @@ struct PropertyChange {
 
 /// A part of a proposal that is to be undone.
 struct Discard {
-  /// As a diff names them. In a schemaless graph the id alone selects a row.
+  /// As a diff names them. A schemaless row may also be named by its label and key.
   std::vector<RowName> rows;
   /// Empty: the whole rows.
   std::vector<std::string> properties = {};

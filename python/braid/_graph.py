@@ -12,7 +12,7 @@ from collections.abc import Callable, Iterable, Mapping
 from typing import Any, Literal
 
 from . import _loading, _records, _review, _wording, errors
-from ._backend import Backend, Options, Params, domain_operation, given, milliseconds
+from ._backend import Backend, Options, Params, Response, domain_operation, given, milliseconds
 from ._braid import Cancellation, Export, language_of, parse_rows
 from ._directory import Directory
 from ._language import Arguments, Language, named, show_line, writes
@@ -25,6 +25,17 @@ from ._transaction import Transaction
 from ._work import Worker, WorkItem, WorkReport
 
 _COMMANDS_ON_FILES = ("backup/", "backups/", "restore/", "copy/", "lint/", "schema/infer/")
+
+
+def _result(response: Response, route: str, fields: Options) -> Any:
+    """Also warns if an id has selected a row with another label than the given one."""
+    result = response.decoded()
+    if route.endswith("erase") or fields.keys() & {"node", "edge"}:
+        in_headers = [notice.removeprefix("warning: ") for notice in response.notices
+                      if notice.startswith(("warning: ", '{"warning"'))]
+        for text in result.get("warnings", ()) if isinstance(result, dict) else in_headers:
+            _wording.warn(text, errors.QueryWarning)
+    return result
 
 
 def _limits(timeout: float | None, max_memory: int | None) -> Options:
@@ -172,7 +183,8 @@ class Graph:
         return options
 
     def _command(self, route: str, write: Options | None, /, **fields: Any) -> Any:
-        return self._backend.call(f"commands/{route}", given(**fields), write).decoded()
+        response = self._backend.call(f"commands/{route}", given(**fields), write)
+        return _result(response, route, fields)
 
     def command(self, name: str, /, **fields: Any) -> Any:
         """Runs a command such as "tag create", and returns its JSON. It ignores this view's branch.
@@ -193,7 +205,7 @@ class Graph:
         if route == "commands/branch/resolve":  # its value is stored
             fields.setdefault("typed_values", True)
         try:
-            return self._backend.call(route, fields, write, as_json=True).decoded()
+            return _result(self._backend.call(route, fields, write, as_json=True), route, fields)
         except errors.Error as error:
             _wording.reword(error, " ".join(name.split()))
             raise

@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "braid/blame.h"
 
+#include <array>
 #include <utility>
 
 #include "engine/core/graph_core.h"
+#include "engine/core/row_resolver.h"
 #include "engine/core/snapshot_core.h"
 #include "engine/core/written_key.h"
 #include "storage/schema/evolution.h"
@@ -17,7 +19,7 @@ struct BlamedRow {
   std::string id;
 };
 
-/// In a schemaless graph the id alone identifies a node or an edge.
+/// In a schemaless graph, `row` has the id that resolve_row() found.
 Result<BlamedRow> blamed_row(const table::Image& image, const RowName& row) {
   const std::string kind = row.is_edge ? "edge" : "node";
   bool is_declared = false;
@@ -54,12 +56,21 @@ Result<BlamedRow> blamed_row(const table::Image& image, const RowName& row) {
 }  // namespace
 
 Result<std::vector<PropertyBlame>> blame(const Snapshot& snapshot, const RowName& row) {
+  std::vector<std::string> warnings;
+  return blame(snapshot, row, warnings);
+}
+
+Result<std::vector<PropertyBlame>> blame(const Snapshot& snapshot, const RowName& row,
+                                         std::vector<std::string>& warnings) {
   return engine::guarded([&]() -> Result<std::vector<PropertyBlame>> {
     BRAID_ASSIGN(const auto* const read, engine::authorised_core(snapshot, Action::kRead));
-    BRAID_ASSIGN(const BlamedRow named, blamed_row(read->image(), row));
     BRAID_ASSIGN(const auto root, read->core()->root());
     const history::Store store = history::seen_by(read->core()->store(), read->caller().get());
     BRAID_TRY(store.poll());
+    BRAID_ASSIGN(const engine::FoundRow found,
+                 engine::resolve_row(store, std::array{&read->image()}, row));
+    BRAID_ASSIGN(const BlamedRow named,
+                 blamed_row(read->image(), {row.type, found.id, row.is_edge}));
     history::RowTracer tracer(store, *root, read->image(), read->branch().head);
     BRAID_ASSIGN(std::vector<history::BlamedValue> values, tracer.blame(named.type, named.id));
     std::vector<PropertyBlame> out;
@@ -68,6 +79,7 @@ Result<std::vector<PropertyBlame>> blame(const Snapshot& snapshot, const RowName
       out.push_back({std::move(one.property), std::move(one.value), *one.commit,
                      one.merge ? std::optional(*one.merge) : std::nullopt, one.is_complete});
     }
+    engine::warn_of_label(row, found, warnings);
     return out;
   });
 }

@@ -5,6 +5,7 @@
 #include "engine/core/diff_reading.h"
 #include "engine/core/graph_calls.h"
 #include "engine/core/readable_commits.h"
+#include "engine/core/row_resolver.h"
 #include "txn/history/ancestry.h"
 #include "txn/history/branches.h"
 #include "txn/history/diff.h"
@@ -41,8 +42,13 @@ Result<std::vector<CommitInfo>> Graph::history(const HistoryOptions& options) co
 }
 
 Result<RowHistory> Graph::row_history(const RowName& row, const HistoryOptions& options) const {
-  const auto read = [&](const auto& store, const auto& root) {
-    return history::row_history(store, *root, row, options);
+  const auto read = [&](const auto& store, const auto& root) -> Result<RowHistory> {
+    BRAID_ASSIGN(const history::Revision at, history::start_of(store, *root, options));
+    BRAID_ASSIGN(const engine::FoundRow found, engine::resolve_past_row(store, *root, at, row));
+    BRAID_ASSIGN(RowHistory past,
+                 history::row_history(store, *root, {row.type, found.id, row.is_edge}, options));
+    engine::warn_of_label(row, found, past.warnings);
+    return past;
   };
   return engine::run_read(*this, {need::revision(options.revision, options.branch)}, read);
 }

@@ -9,6 +9,7 @@
 #include "engine/core/graph_core.h"
 #include "engine/core/guarded.h"
 #include "engine/core/readable_commits.h"
+#include "engine/core/row_resolver.h"
 #include "engine/core/snapshot_core.h"
 #include "storage/search/segment_cache.h"
 #include "txn/projection/audit.h"
@@ -129,7 +130,15 @@ Result<Lineage> read_lineage(const Snapshot& snapshot, const RowName& row) {
   const engine::SnapshotCore& core = *readable;
   BRAID_TRY(core.permit().check(engine::need::all_rows()));
   const auto& lineage = core.core()->projections().get<projection::LineageProjection>();
-  return engine::guarded([&] { return lineage.read(core.root(), core.branch(), row); });
+  return engine::guarded([&]() -> Result<Lineage> {
+    const history::Store store = history::seen_by(core.core()->store(), core.caller().get());
+    BRAID_ASSIGN(const engine::FoundRow found,
+                 engine::resolve_past_row(store, core.root(), core.branch().head, row));
+    BRAID_ASSIGN(Lineage writes,
+                 lineage.read(core.root(), core.branch(), {row.type, found.id, row.is_edge}));
+    engine::warn_of_label(row, found, writes.warnings);
+    return writes;
+  });
 }
 
 Status read_closure(const Snapshot& snapshot, const ClosureFilter& filter,

@@ -64,35 +64,6 @@ std::optional<std::string> read_key_member(columnar::JsonCursor& cursor, std::st
   return std::string(text.substr(token.begin, frame.position()));
 }
 
-/// The text of each member of a composite key, in the order of `names`.
-std::optional<std::vector<std::string>> split_written_key(const std::vector<std::string>& names,
-                                                          std::string_view text) {
-  using Step = columnar::JsonCursor::Step;
-  columnar::JsonCursor cursor(text);
-  columnar::JsonToken token;
-  if (!cursor.value(token)) return std::nullopt;
-  const bool is_object = token.kind == columnar::JsonToken::Kind::object;
-  if (!is_object && token.kind != columnar::JsonToken::Kind::array) return std::nullopt;
-  std::vector<std::string> members(names.size());
-  std::set<std::size_t> seen;
-  for (;;) {
-    const Step step = is_object ? cursor.member(seen.empty(), token) : cursor.element(seen.empty());
-    if (step == Step::end) break;
-    if (step == Step::fault) return std::nullopt;
-    const std::size_t index =
-        is_object ? static_cast<std::size_t>(std::ranges::find(names, cursor.string(token)) -
-                                             names.begin())
-                  : seen.size();
-    std::optional<std::string> member = read_key_member(cursor, text);
-    if (!member || index == names.size() || !seen.insert(index).second) return std::nullopt;
-    members[index] = *std::move(member);
-  }
-  if (seen.size() < names.size() ||
-      text.find_first_not_of(" \t\r\n", cursor.position()) != std::string_view::npos)
-    return std::nullopt;
-  return members;
-}
-
 const schema::NodeType& key_endpoint(const schema::Schema& schema, const schema::RecordType& type,
                                      const schema::Member& member) {
   const schema::EdgeType& edge = *schema.edge_type(type.id);
@@ -137,6 +108,34 @@ std::set<TableId> tables_to_erase_from(const manifest::Root& root, const std::st
 }
 
 }  // namespace
+
+std::optional<std::vector<std::string>> split_written_key(const std::vector<std::string>& names,
+                                                          std::string_view text) {
+  using Step = columnar::JsonCursor::Step;
+  columnar::JsonCursor cursor(text);
+  columnar::JsonToken token;
+  if (!cursor.value(token)) return std::nullopt;
+  const bool is_object = token.kind == columnar::JsonToken::Kind::object;
+  if (!is_object && token.kind != columnar::JsonToken::Kind::array) return std::nullopt;
+  std::vector<std::string> members(names.size());
+  std::set<std::size_t> seen;
+  for (;;) {
+    const Step step = is_object ? cursor.member(seen.empty(), token) : cursor.element(seen.empty());
+    if (step == Step::end) break;
+    if (step == Step::fault) return std::nullopt;
+    const std::size_t index =
+        is_object ? static_cast<std::size_t>(std::ranges::find(names, cursor.string(token)) -
+                                             names.begin())
+                  : seen.size();
+    std::optional<std::string> member = read_key_member(cursor, text);
+    if (!member || index == names.size() || !seen.insert(index).second) return std::nullopt;
+    members[index] = *std::move(member);
+  }
+  if (seen.size() < names.size() ||
+      text.find_first_not_of(" \t\r\n", cursor.position()) != std::string_view::npos)
+    return std::nullopt;
+  return members;
+}
 
 std::string key_member_name(const schema::RecordType& type, const schema::Member& member) {
   if (member.kind == schema::Member::Kind::property) return type.properties[member.property].name;

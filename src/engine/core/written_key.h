@@ -3,6 +3,7 @@
 // Threads: pure functions.
 #pragma once
 
+#include <optional>
 #include <set>
 #include <span>
 #include <string>
@@ -19,6 +20,9 @@ namespace braid::engine {
 /// order of its id, or a JSON object. `type_error` if the text is not a key, or is ambiguous.
 Result<std::string> id_of_written_key(const schema::Schema& schema, const schema::RecordType& type,
                                       std::string_view text);
+/// The text of each member of a composite key, in the order of `names`. Requires: UTF-8.
+std::optional<std::vector<std::string>> split_written_key(const std::vector<std::string>& names,
+                                                          std::string_view text);
 /// "src", "dst" or the name of the property.
 std::string key_member_name(const schema::RecordType& type, const schema::Member& member);
 
@@ -50,6 +54,10 @@ struct NamedRow {
   std::set<TableRow> candidates;
   /// As in EraseReport, each with its schemaless row.
   std::vector<std::pair<TableRow, RowName>> namesakes = {};
+  /// The written text is the key of a schemaless row, and the candidates have that row's id.
+  bool is_key = false;
+  /// The schemaless row that has the written id but never had the label, with a warning about it.
+  std::optional<std::pair<TableRow, std::string>> other_label = {};
 };
 /// Omits repetitions. Errors: those of NamedType.
 Result<std::vector<NamedRow>> resolve_row_names(const manifest::Root& root,

@@ -216,7 +216,7 @@ BoundCommand command_of(std::uint64_t number, bool has_comment, Write write) {
                    "fence; leave it out");
     }
     BRAID_ASSIGN(const review::ReviewReceipt done, apply(graph, how));
-    return StatementResult{done.receipt, {{}, rows_of(done)}};
+    return StatementResult{done.receipt, {{}, rows_of(done), done.warnings}};
   };
   return out;
 }

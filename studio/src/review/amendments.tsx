@@ -9,6 +9,7 @@ import { reveal } from "../ui/contrast";
 import { Dialog, IconButton } from "../ui/controls";
 import { Failure } from "../ui/states";
 import type { Pin, Review } from "./hooks";
+import { exactTypes } from "./row_names";
 
 export function UpdateSource({ review: { request, pin } }: { review: Review }) {
   const update = useWrite((api, commit: string, key) =>
@@ -34,11 +35,12 @@ export function JoinRows({
   pin: Pin;
   pairs?: Pair[];
 }) {
-  const join = useWrite((api, chosen: Pair[], key) => {
+  const join = useWrite(async (api, chosen: Pair[], key) => {
+    const typeFor = await exactTypes(api, pin.shown.commit);
     const wordsOf = (kind: string) => {
       const own = chosen.filter((one) => typeOf(one).kind === kind);
       return own.length > 0
-        ? own.flatMap((one) => [typeOf(one).type, one.id, one.target_id])
+        ? own.flatMap((one) => [typeFor(typeOf(one).type), one.id, one.target_id])
         : undefined;
     };
     const rows = { node: wordsOf("node"), edge: wordsOf("edge") };
@@ -64,18 +66,19 @@ export function JoinRows({
 export function DiscardRow({ review, change }: { review: Review; change: Change }) {
   const { branches, pin, rights, request } = review;
   const [property, setProperty] = useState<string>();
-  const discard = useWrite((api, name: string, key) =>
-    api.post(
+  const discard = useWrite(async (api, name: string, key) => {
+    const typeFor = await exactTypes(api, pin.shown.commit);
+    return api.post(
       "commands/branch/discard",
       {
         ...branches,
-        [change.kind]: [change.type.name, change.id],
+        [change.kind]: [typeFor(change.type.name), change.id],
         property: name ? [name] : undefined,
         if_commit: pin.shown.commit ?? "",
       },
       { key },
-    ),
-  );
+    );
+  });
   if (request.state !== "open" || !rights.mayPropose || review.isRestricted) return null;
   const names =
     change.op === "insert" ? Object.keys(change.after?.properties ?? {}) : change.changed;

@@ -13,7 +13,7 @@ import { Failure } from "../ui/states";
 import { DiscardRow } from "./amendments";
 import type { Review } from "./hooks";
 import { Avatar, CommitId, Mark } from "./parts";
-import { useRowNames } from "./row_names";
+import { exactTypes, useRowNames } from "./row_names";
 
 const VERBS = {
   comment: "commented",
@@ -25,17 +25,20 @@ const VERBS = {
 function Composer({
   request,
   row,
+  commit = null,
   onClose,
 }: {
   request: number;
   row?: Change;
+  /** The commit whose changes include the row. */
+  commit?: string | null;
   onClose?: () => void;
 }) {
   const [text, setText] = useState("");
-  const about = row && { [row.kind]: [row.type.name, row.id] };
-  const send = useWrite((api, input: string, key) =>
-    api.post("commands/request/comment", { request, text: input, ...about }, { key }),
-  );
+  const send = useWrite(async (api, input: string, key) => {
+    const about = row && { [row.kind]: [(await exactTypes(api, commit))(row.type.name), row.id] };
+    return api.post("commands/request/comment", { request, text: input, ...about }, { key });
+  });
   const isDisabled = send.isPending || !text.trim();
   const onSuccess = () => {
     setText("");
@@ -184,7 +187,12 @@ export function DiscussedRow({
           <CommentCard key={comment.id} comment={comment} review={review} />
         ))}
       {isWriting && (
-        <Composer request={request} row={row.change} onClose={() => setWriting(false)} />
+        <Composer
+          request={request}
+          row={row.change}
+          commit={review.pin.shown.commit}
+          onClose={() => setWriting(false)}
+        />
       )}
     </ChangedRow>
   );

@@ -82,3 +82,9 @@ export function useRowNames(rows: Named[], commits: (string | null | undefined)[
     return b ? <Ends ends={[namedNode(a), namedNode(b)]} /> : <NodeName node={namedNode(a)} />;
   };
 }
+
+/** Gives the type to send with a row's id. With a schemaless label, the id could be read as a key. */
+export async function exactTypes(api: GraphApi, commit: string | null) {
+  const { isTyped } = await loadSchema(api.at(commit ?? ""));
+  return (type: string) => (isTyped ? type : "*");
+}

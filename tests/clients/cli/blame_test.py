@@ -1,10 +1,11 @@
 # SPDX-License-Identifier: Apache-2.0
 """`braid blame` and the Cypher procedures history.*."""
 
+import json
 import shutil
 import unittest
 
-from graph_case import SCHEMA, GraphCase, edge, node
+from graph_case import SCHEMA, GraphCase, edge, lines_of, node
 from tiers import extended
 
 BULK_ROWS = 4200  # more than a log record takes
@@ -318,6 +319,99 @@ class Procedures(BlameCase):
                      BOB + "CALL history.blame(p) YIELD actor SET p.city = actor")
         self.refused("bad_request", "blame --edge Person Bob")
         self.assertIn(b"--node TYPE ID", self.start("blame").stderr)
+
+
+class LabelsAndKeys(BlameCase):
+    """The customers have the ids 1 to 3, and the products with these keys have a prefix."""
+
+    def setUp(self):
+        super().setUp()
+        self.schemaless()
+        self.braid("load --infer --type Customer --data -", data="id,name\n1,Ann\n2,Bob\n3,Cy\n")
+        self.loaded = self.json("load --infer --type Product --data -",
+                                data="id,name\n1,Bolt\n2,Nut\n")["commit"]
+
+    def run_checked(self, command, *more, warning=None):
+        done = self.start(command, *more, "--json")
+        self.assertEqual(done.returncode, 0, done.stderr)
+        warnings = [line["warning"] for line in lines_of(done.stderr) if "warning" in line]
+        self.assertEqual([warning in text for text in warnings], [True] if warning else [])
+        return json.loads(done.stdout)
+
+    def name_of(self, options, *more, warning=None):
+        rows = self.run_checked(f"blame {options}", *more, warning=warning)["rows"]
+        return next(row["value"] for row in rows if row["property"] == "name")
+
+    def logged_ids(self, options, warning=None):
+        rows = self.run_checked(f"log {options}", warning=warning)["rows"]
+        return [row["row"]["id"] for row in rows]
+
+    def test_the_planned_key_comes_before_the_id(self):
+        self.assertEqual(self.name_of("--node Product 1"), "Bolt")
+        self.assertEqual(self.name_of("--node Product ~Product:1"), "Bolt")
+        self.assertEqual(self.name_of("--node Customer 1"), "Ann")
+        self.assertEqual(self.name_of("--node * 1"), "Ann")
+        self.assertEqual(self.logged_ids("--node Product 1"), ["~Product:1"])
+        [write] = self.run_checked("projection lineage --node Product 1")["rows"]
+        self.assertEqual(write["commit"], self.loaded)
+        self.refused("not_found", "blame --node Product 4")
+
+    def test_an_id_of_another_label_selects_with_a_warning(self):
+        warning = "Customer, not Product"
+        self.assertEqual(self.name_of("--node Product 3", warning=warning), "Cy")
+        self.assertEqual(self.name_of("--node Product 1 --at HEAD~1", warning=warning), "Ann")
+        self.run_checked("projection lineage --node Product 3", warning=warning)
+        self.mutate("main", "MATCH (c:Customer {id: 3}) DELETE c")
+        self.assertEqual(self.logged_ids("--node Product 3", warning), ["3", "3"])
+
+    def test_a_created_row_is_found_on_its_branch_and_after_its_deletion(self):
+        self.braid("branch create side")
+        self.put("side", {"labels": ["Product", "Sale"], "id": "x",
+                          "data": {"id": 3, "name": "Pin"}})
+        self.assertEqual(self.name_of("--node Product 3 --branch side"), "Pin")
+        self.assertEqual(self.name_of("--node Product:Sale x --branch side"), "Pin")
+        self.mutate("side", "MATCH (p:Product) DELETE p")
+        self.assertEqual(self.name_of("--node Product 3 --at side~1"), "Pin")
+        self.assertEqual(self.logged_ids("--node Product 3 --branch side"), ["x", "x"])
+        self.assertEqual(self.logged_ids("--node Product 1 --branch side"), ["~Product:1"] * 2)
+        self.assertEqual(self.logged_ids("--node Product 3", "Customer, not Product"), ["3"])
+
+    def test_constraints_give_keys_to_nodes_and_edges(self):
+        for rule in ("(s:Shop) REQUIRE s.code IS UNIQUE", "(s:Shop) REQUIRE s.rank IS UNIQUE",
+                     "(s:Stock) REQUIRE (s.shop, s.day) IS NODE KEY",
+                     "()-[s:SELLS]-() REQUIRE s.n IS UNIQUE"):
+            self.mutate("main", "CREATE CONSTRAINT FOR " + rule)
+        self.mutate("main", "CREATE (:Shop {name: 'A', code: 1, rank: 7})"
+                            "-[:SELLS {name: 'E', n: 5}]->"
+                            "(:Stock {name: 'S', shop: 'a', day: date('2020-01-31')}), "
+                            "(:Shop {name: 'B', code: '007'}), (:Shop {name: 'C', code: 7.0})")
+        self.put("main", edge("1", "2", "KNOWS", name="K") | {"id": "5"})
+        self.assertEqual(self.name_of("--node Shop 1"), "A")
+        self.assertEqual(self.name_of("--node Shop 007"), "B")
+        self.refused("bad_request", "blame --node Shop 7")
+        for key in ('["a", "2020-01-31"]', '{"day": "2020-01-31", "shop": "a"}'):
+            self.assertEqual(self.name_of("--node Stock", key), "S")
+        self.assertEqual(self.name_of("--edge SELLS 5"), "E")
+        self.assertEqual(self.name_of("--edge BUYS 5", warning="KNOWS, not BUYS"), "K")
+        self.refused("bad_request", "erase --edge SELLS 5 --yes")
+
+    def test_discards_joins_and_comments_take_the_same_names(self):
+        self.braid("branch create side")
+        self.mutate("side", "MATCH (n) SET n.name = toUpper(n.name)")
+        self.mutate("side", "MATCH (p:Product {id: 2}) DELETE p")
+        for branch in ("main", "side"):
+            self.put(branch, {"type": "Product", "id": branch, "data": {"id": 8, "name": "Peg"}})
+        self.braid("request open side --title Names")
+        self.run_checked("request comment 1 deleted --node Product 2")
+        self.run_checked("request comment 1 other --node Product 3", warning="Customer, not")
+        self.assertEqual([each["row"]["id"] for each in self.json("request show 1")["comments"]],
+                         ["~Product:2", "3"])
+        self.run_checked("branch discard side --node Product 1 --node Product 2")
+        self.run_checked("branch discard side --node Product 3", warning="Customer, not Product")
+        self.run_checked("branch join side --node Product 8 8")
+        self.assertEqual({row["id"]: row["data"]["name"] for row in self.export("--branch side")},
+                         {"1": "ANN", "2": "BOB", "3": "Cy", "~Product:1": "Bolt",
+                          "~Product:2": "Nut", "main": "Peg"})
 
 
 if __name__ == "__main__":

@@ -168,5 +168,64 @@ class ManyRows(KeyCase):
         self.assertEqual(len(self.export()), 1)
 
 
+class LabelsAndKeys(KeyCase):
+    """The customers have the ids 1 and 2, and the products with these keys have a prefix."""
+
+    def setUp(self):
+        super().setUp()
+        self.create("schemaless", None)
+        self.braid("load --infer --type Customer --data -", data="id,name\n1,Ann\n2,Bob\n")
+        self.braid("load --infer --type Product --data -", data="id,name\n1,Bolt\n2,Nut\n")
+
+    def names(self):
+        return sorted(row["data"]["name"] for row in self.export() if "edge" not in row)
+
+    def rivals(self, options, data=""):
+        error = self.refused("bad_request", f"erase {options} --yes", data=data)
+        return json.loads(error["details"]["ids"])
+
+    def test_a_key_that_is_the_id_of_another_row_is_refused_with_a_name_for_each(self):
+        remedy = self.refused("bad_request", "erase --node Product 1 --yes")["details"]["remedy"]
+        self.assertIn("--node '*' '~Product:1'", remedy)
+        self.assertIn("--node '*' '1'", remedy)
+        self.assertEqual(self.rivals("--node Customer 2 --type Product --data -", "id\n1\n"),
+                         ["~Product:1", "1"])
+        self.assertEqual(self.names(), ["Ann", "Bob", "Bolt", "Nut"])
+        done = self.start("erase --node * ~Product:1 --node Customer 2 --yes")
+        self.assertEqual((done.returncode, done.stderr), (0, b""))
+        self.assertEqual(self.counts("--node Product 2 --yes"), (1, 0, []))
+        self.assertEqual(self.names(), ["Ann"])
+        self.verify()
+
+    def test_deleted_rows_and_other_branches_count(self):
+        self.braid("branch create side")
+        self.mutate("side", "CREATE CONSTRAINT FOR (p:Product) REQUIRE p.name IS UNIQUE")
+        self.put("side", {"type": "Product", "id": "x", "data": {"id": 9, "name": "Pin"}})
+        self.mutate("side", "MATCH (p:Product {name: 'Pin'}) DELETE p")
+        self.put("main", {"type": "Product", "id": "y", "data": {"id": 9, "name": "Peg"}})
+        self.mutate("main", "MATCH (p {id: 1}) DELETE p")
+        self.braid("optimize --all")
+        self.assertEqual(self.rivals("--node Product 1"), ["~Product:1", "1"])
+        self.assertEqual(self.rivals("--node Product 9"), ["x", "y"])
+        self.assertEqual(self.counts("--node Product Pin --yes"), (1, 0, []))
+        self.assertEqual(self.log("--node * x --branch side"), [])
+        self.assertEqual(self.names(), ["Bob", "Nut", "Peg"])
+
+    def test_an_id_of_another_label_is_erased_with_a_warning(self):
+        for options in ("--dry-run", "--yes"):
+            done = self.start(f"erase --node Supplier 1 {options}")
+            self.assertRegex(done.stderr.decode(), "warning: .*Customer, not Supplier")
+        self.assertEqual(self.names(), ["Bob", "Bolt", "Nut"])
+
+    def test_the_names_in_a_refusal_work_after_a_conversion(self):
+        self.apply("node Customer { id: I64, name: String }\n"
+                   "node Product { id: I64, name: String }", "--convert --yes")
+        self.assertEqual(self.rivals("--node Product 1"), ["~Product:1", "1"])
+        self.assertEqual(self.counts("--node * ~Product:1 --node * 2 --yes"), (2, 0, []))
+        self.assertEqual(self.counts("--node Product 2 --yes"), (1, 0, []))
+        self.assertEqual(self.names(), ["Ann"])
+        self.verify()
+
+
 if __name__ == "__main__":
     unittest.main()

@@ -5,7 +5,7 @@ import datetime as dt
 import unittest
 
 import braid
-from python_case import Held, LocalCase, Served
+from python_case import FolderCase, Held, LocalCase, Served
 
 VALUES = {"n": 1, "huge": 2**64 - 1, "real": 2.0, "day": dt.date(2020, 1, 2), "data": b"\0\xff"}
 
@@ -80,6 +80,26 @@ class ServedRequests(Served, Requests):
 
 class HeldRequests(Held, Requests):
     pass
+
+
+class OtherLabels(FolderCase):
+    def test_each_way_to_name_a_row_warns(self) -> None:
+        graph = self.enterContext(braid.init(self.path, "schemaless"))
+        graph.load([{"id": 1, "name": "Ann"}], "Customer")
+        draft = graph.create_branch("draft")
+        draft.mutate("MATCH (c:Customer) SET c.name = 'Anna'")
+        request = graph.request(graph.open_request(draft, "Name"))
+        for call in (
+                lambda: graph.blame("Product", "1"),
+                lambda: request.comment("c", node=("Product", "1")),
+                lambda: graph.command("log", node=["Product", "1"], format="csv"),
+                lambda: graph.command("erase", node=["Product", "1"], dry_run=True),
+                lambda: graph.execute("CALL braid.request.comment(1, 'c', $row)",
+                                      {"row": {"type": "Product", "id": "1"}}),
+                lambda: graph.execute("CALL braid.branch.discard('draft', $options)",
+                                      {"options": {"node": ["Product", "1"]}})):
+            with self.assertWarnsRegex(braid.QueryWarning, "Customer, not Product"):
+                call()
 
 
 if __name__ == "__main__":

@@ -197,6 +197,31 @@ class SchemalessRowRules(RowRules):
         self.graph = self.folder / "g1"
         self.braid("init --schemaless")
 
+    def test_the_key_of_a_hidden_row_names_nothing(self) -> None:
+        self.ask("admin", "mutate", branch="side",
+                 query="CREATE CONSTRAINT FOR (d:Doc) REQUIRE d.code IS UNIQUE")
+        self.ask("admin", "mutate", branch="side",
+                 query=f"MATCH (d:Doc {{name: '{CANARY}'}}) SET d.code = 'n' "
+                       "CREATE (:Doc {owner: 'admin', code: 'open'})")
+        self.ask("admin", "load", branch="side", data=['{"type": "Note", "id": "n", "data": {}}'])
+        row = {"node": ["Doc", "n"], "branch": "side"}
+        self.assertIn(CANARY, str(self.ask("admin", "blame", **row)))
+        for path in ("blame", "log"):
+            [warning] = self.ask("restricted", path, **row)["warnings"]
+            self.assertIn("Note, not Doc", warning)
+            self.assertNotIn("warnings", self.ask("restricted", path, node=["Doc", "open"],
+                                                  branch="side"))
+        self.ask("restricted", "request/comment", request=1, text="c", node=["Doc", "n"])
+        [comment] = self.ask("restricted", "request/show", request=1)["comments"]
+        self.assertEqual(comment["row"]["id"], "n")
+        self.ask("admin", "mutate", branch="side",
+                 query="MATCH (d:Doc {code: 'n'}) DETACH DELETE d")
+        for actor, wanted in (("admin", CANARY), ("restricted", "n")):
+            self.assertEqual({each["row"]["id"] for each in self.ask(actor, "log", **row)["rows"]},
+                             {wanted})
+        hidden = self.attempt("restricted", "blame", node=["Note", CANARY])
+        self.assertEqual((hidden.status, b"Doc" in hidden.body), (404, False))
+
 
 if __name__ == "__main__":
     unittest.main()

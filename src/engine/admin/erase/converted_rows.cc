@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "engine/admin/erase/erased_entity.h"
+#include "engine/core/label_keys.h"
 #include "storage/schema/evolution.h"
 #include "storage/table/conversion_point.h"
 #include "storage/table/schemaless_row.h"
@@ -194,12 +195,13 @@ class ConvertedRow {
         if (!holders.is_exact && (is_named(type) || !names_a_type_)) copies_.push_back(row);
         continue;
       }
-      has_named = has_named || is_named(type);
+      has_named =
+          has_named || is_named(type) || (holders.is_exact && name_.written.type == kAnyLabel);
       if (is_named(type) || holders.is_exact) copies_.push_back(row);
       if (is_spared(type)) rival = type->name;
       other_type_ = type->name;
     }
-    if (has_named && !rival.empty()) {
+    if (has_named && !rival.empty() && !holders.is_exact) {
       return refusal("the type " + rival +
                          " has this id too, and the expired history does not show which of the two "
                          "rows was converted from the schemaless one",

@@ -82,7 +82,8 @@ Status visit_retained_comments(const history::Store& store, const manifest::Root
 }  // namespace
 
 Result<ErasedComments> ErasedComments::find(const history::Store& store, const manifest::Root& root,
-                                            const ErasedEntity& entity) {
+                                            const ErasedEntity& entity,
+                                            std::span<const NamedRow> names) {
   // Every name that an affected table has had; none for a schemaless one.
   std::set<std::tuple<TableId, bool, std::string>> tables;
   for (const auto& [position, version] : root.catalogs->versions()) {
@@ -91,11 +92,17 @@ Result<ErasedComments> ErasedComments::find(const history::Store& store, const m
         tables.emplace(type->id, type.is_edge, type->is_schemaless ? "" : type->name);
     }
   }
+  // A comment keeps a key as it was written if no row had that key at the time.
+  std::set<std::tuple<std::string_view, bool, std::string_view>> written_keys;
+  for (const NamedRow& name : names) {
+    if (name.is_key) written_keys.emplace(name.written.type, name.written.is_edge, name.written.id);
+  }
   ErasedComments found;
   const auto search = [&](std::string_view key, const std::string& stored) -> Status {
     BRAID_ASSIGN(const review::Comment comment, domain::decode_comment(stored));
     if (!comment.row) return Unit{};
     const RowName& row = *comment.row;
+    if (written_keys.contains({row.type, row.is_edge, row.id})) found.keys_.emplace(key);
     for (const auto& [id, is_edge, name] : tables) {
       if (is_edge != row.is_edge || (!name.empty() && !row.type.empty() && name != row.type))
         continue;

@@ -17,7 +17,7 @@ class ErasedComments {
  public:
   /// Includes the earlier versions of deleted comments. Requires: as find_entity().
   static Result<ErasedComments> find(const history::Store& store, const manifest::Root& root,
-                                     const ErasedEntity& entity);
+                                     const ErasedEntity& entity, std::span<const NamedRow> names);
 
   bool empty() const { return keys_.empty(); }
   bool mention(const TableRow& row) const { return mentioned_.contains(row); }

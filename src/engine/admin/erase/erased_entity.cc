@@ -5,7 +5,6 @@
 #include <utility>
 
 #include "engine/admin/erase/pattern_rows.h"
-#include "storage/manifest/commit_meta.h"
 #include "storage/state/keys.h"
 #include "txn/commit/record.h"
 
@@ -271,31 +270,6 @@ std::optional<TableId> ErasedEntity::endpoint_table(TableId table, state::Direct
 Result<ErasedEntity> find_entity(const history::Store& store, const manifest::Root& root,
                                  std::span<const NamedRow> names) {
   return EntityFinder(store, root, names).run();
-}
-
-Result<const schema::Schema*> schema_of_changes(const manifest::Root& root,
-                                                const log::Record& record) {
-  const auto* const bound = record.section(state::number_of(state::SectionTag::bound));
-  // The change set of a confirmed bulk write has no rows.
-  if (bound == nullptr) return &root.catalogs->schema_at(manifest::kFirstCatalog);
-  BRAID_ASSIGN(const manifest::CommitMeta meta, manifest::decode_commit_meta(*bound));
-  if (root.catalogs->has(meta.catalog)) return &root.catalogs->schema_at(meta.catalog);
-  return Error(ErrorCode::corrupt, "a commit names a schema that does not exist")
-      .with("position", record.position.value);
-}
-
-Status visit_logged_rows(const manifest::Root& root, const log::Record& record,
-                         const RowVersionVisitor& visit) {
-  const auto* const body = record.section(state::number_of(state::SectionTag::changes));
-  if (body == nullptr || body->empty() || commit::is_reduced(record, state::SectionTag::changes) ||
-      record.type == state::number_of(state::RecordType::intent_confirmed))
-    return Unit{};
-  BRAID_ASSIGN(const schema::Schema* const schema, schema_of_changes(root, record));
-  BRAID_ASSIGN(const table::ChangeSet changes, table::decode_change_set(*body, *schema));
-  for (const table::TableChanges& changed : changes.tables) {
-    for (const table::RowChange& change : changed.rows) visit(changed.table, change.row);
-  }
-  return Unit{};
 }
 
 Status visit_state(const state::State& state, std::string_view prefix,

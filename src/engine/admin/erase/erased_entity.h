@@ -16,6 +16,7 @@
 #include <vector>
 
 #include "braid/graph.h"
+#include "engine/core/row_resolver.h"
 #include "engine/core/written_key.h"
 #include "txn/commit/revision_change.h"
 #include "txn/history/store.h"
@@ -69,15 +70,6 @@ struct ErasedEntity {
 Result<ErasedEntity> find_entity(const history::Store& store, const manifest::Root& root,
                                  std::span<const NamedRow> names);
 
-/// The schema that a record's change set was written under.
-Result<const schema::Schema*> schema_of_changes(const manifest::Root& root,
-                                                const log::Record& record);
-
-using RowVersionVisitor = std::function<void(TableId table, const table::RowImage& row)>;
-/// Visits the row versions that a log record holds itself, not those in its data files.
-Status visit_logged_rows(const manifest::Root& root, const log::Record& record,
-                         const RowVersionVisitor& visit);
-
 using StateEntryVisitor = std::function<Status(std::string_view key, std::string_view value)>;
 Status visit_state(const state::State& state, std::string_view prefix,
                    const StateEntryVisitor& visit);
@@ -88,6 +80,14 @@ std::string table_key_prefix(state::KeyFamily family, TableId table);
 /// key; errors have `file` and `line`. Needs the action `admin`.
 Result<std::vector<RowName>> read_row_list(const Graph& graph, LoadSource source,
                                            const std::string& type, bool is_edge);
+
+/// Gives a name the id of the schemaless row that has its label and key in any retained version.
+/// `bad_request` if there are several, or if another row has the key as its id.
+Status follow_keys(const history::Store& store, const manifest::Root& root,
+                   std::span<NamedRow> names);
+/// EraseReport::warnings.
+std::vector<std::string> label_warnings(const ErasedEntity& entity,
+                                        std::span<const NamedRow> names);
 
 /// Adds the other ids of each named row. One that may belong to another entity is a namesake.
 Status follow_joins(const history::Store& store, const manifest::Root& root,

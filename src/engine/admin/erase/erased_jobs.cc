@@ -263,6 +263,7 @@ Result<ErasedJobs> ErasedJobs::find(const history::Store& store, const manifest:
   for (const NamedRow& name : names) {
     for (const auto& [table, id] : name.candidates) {
       found.add_text(table, id);
+      if (name.is_key) found.add_text(table, name.written.id);
       if (!name.written.is_edge) found.sources_[table].insert(id);
     }
   }

@@ -159,13 +159,15 @@ Status Eraser::erase_rows(const write::Gateway& gateway, const std::vector<RowNa
   const auto root = core_.roots_.get();
   BRAID_TRY(refuse_unfinished_writes(*root));
   BRAID_ASSIGN(std::vector<NamedRow> names, resolve_row_names(*root, rows));
+  BRAID_TRY(follow_keys(core_.store(), *root, names));
   BRAID_TRY(follow_conversions(core_.store(), *root, names));
   BRAID_ASSIGN(const auto stamp, backend::GraphDirectory(core_.env(), core_.path()).read_format());
   if (stamp.format >= commit::kJoinedRowsFormat)
     BRAID_TRY(follow_joins(core_.store(), *root, names));
   BRAID_ASSIGN(const ErasedEntity entity, find_entity(core_.store(), *root, names));
   BRAID_ASSIGN(const ErasedJobs jobs, ErasedJobs::find(core_.store(), *root, entity, names));
-  BRAID_ASSIGN(const ErasedComments comments, ErasedComments::find(core_.store(), *root, entity));
+  BRAID_ASSIGN(const ErasedComments comments,
+               ErasedComments::find(core_.store(), *root, entity, names));
   for (const NamedRow& name : names) {
     const auto is_found = [&](const TableRow& row) {
       return entity.has(row.first, row.second) || entity.endpoints.contains(row) ||
@@ -176,6 +178,7 @@ Status Eraser::erase_rows(const write::Gateway& gateway, const std::vector<RowNa
       if (!entity.has(row.first, row.second)) report_.namesakes.push_back(namesake);
     }
   }
+  report_.warnings = label_warnings(entity, names);
   report_.derived_ids = entity.derived_ids;
   report_.jobs.assign(jobs.ids().begin(), jobs.ids().end());
   report_.erased.nodes = erasure_.nodes = entity.nodes;

@@ -1,9 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 // The functions of review.h that open, comment on, review and close a request.
+#include <deque>
 #include <string>
 #include <utility>
 
 #include "base/value/fields.h"
+#include "engine/core/label_keys.h"
+#include "engine/core/row_resolver.h"
 #include "engine/data/review/approvers.h"
 #include "engine/data/review/reserved_number.h"
 #include "txn/domain/review/review_domain.h"
@@ -78,6 +81,27 @@ struct RequestWrite {
     return Unit{};
   }
 
+  /// Looks for a schemaless row in the source, the merge base and the target, in that order.
+  Result<engine::FoundRow> find_row(const RowName& row) const {
+    if (!root.catalogs->schema_at(manifest::kFirstCatalog).is_schemaless())
+      return engine::FoundRow{.id = row.id};
+    const history::Store store = history::seen_by(core.store(), permit.caller().get());
+    BRAID_ASSIGN(const auto present, engine::present_request(store, root, request));
+    std::vector<std::optional<CommitId>> commits{present.request.commit, present.request.base};
+    if (const auto* const target = root.branch(request.target_branch); target && target->head)
+      commits.emplace_back(target->head->id);
+    std::deque<history::CommitView> views;
+    std::vector<const table::Image*> images;
+    for (const std::optional<CommitId>& commit : commits) {
+      if (!commit) continue;
+      BRAID_ASSIGN(const history::Revision at, history::find_by_prefix(root, commit->to_string()));
+      Result<history::CommitView> view = history::view_of(store, root, at);
+      if (!view && view.error().code() != ErrorCode::history_reclaimed) return view.error();
+      if (view) images.push_back(&views.emplace_back(*std::move(view)).image);
+    }
+    return engine::resolve_row(store, images, row);
+  }
+
   Status keep_source() const {
     const auto own = permit.options(options);
     BRAID_ASSIGN(const write::Gateway gateway, core.enter(write::Method::review, *own));
@@ -146,11 +170,25 @@ Result<ReviewReceipt> comment(Graph& graph, std::uint64_t number, std::string_vi
     BRAID_TRY(require_text(text, "comment"));
     if (row && row->id.empty()) BRAID_TRY(require_text(row->id, "id"));
     const RowName about = row.value_or(RowName{});
-    return to.submit("comment", columnar::make_fields({{"request", number},
-                                                       {"text", std::string(text)},
-                                                       {"type", about.type},
-                                                       {"id", about.id},
-                                                       {"is_edge", about.is_edge}}));
+    const auto fields_for = [&](const std::string& type, const std::string& id) {
+      return columnar::make_fields({{"request", number},
+                                    {"text", std::string(text)},
+                                    {"type", type},
+                                    {"id", id},
+                                    {"is_edge", about.is_edge}});
+    };
+    // The comment stores the row's id. A retry is compared with the name as it was written.
+    engine::FoundRow found;
+    const auto resolve = [&](Value::Object& arguments) -> Status {
+      if (!row) return Unit{};
+      BRAID_ASSIGN(found, to.find_row(about));
+      arguments = fields_for(about.type == engine::kAnyLabel ? found.labels : about.type, found.id);
+      return Unit{};
+    };
+    BRAID_ASSIGN(ReviewReceipt done,
+                 to.submit("comment", fields_for(about.type, about.id), resolve));
+    engine::warn_of_label(about, found, done.warnings);
+    return done;
   };
   return write_to_request(graph, number, options, work);
 }

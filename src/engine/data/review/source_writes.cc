@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // review::update(), discard() and join(), which commit to the source of a proposal.
+#include <array>
 #include <string>
 #include <utility>
 
@@ -9,6 +10,7 @@
 #include "base/value/fields.h"
 #include "engine/core/handles.h"
 #include "engine/core/merges.h"
+#include "engine/core/row_resolver.h"
 #include "engine/data/review/request_access.h"
 #include "storage/schema/evolution.h"
 #include "txn/domain/review/review_domain.h"
@@ -80,11 +82,53 @@ std::string identity_of_join(const Join& what) {
   return (what.all_edges ? "join edges" : "join") + identity_of_discard(named);
 }
 
+// The merge base has the rows that the branch has deleted.
+Result<merge::MergePlan> plan_named_discard(const history::Store& store,
+                                            const history::CommitView& source, Discard what) {
+  std::vector<std::string> warnings;
+  if (source.image.schema().is_schemaless() && !what.rows.empty()) {
+    BRAID_ASSIGN(const auto* const target, history::find_branch(*source.root, what.target));
+    BRAID_ASSIGN(const history::Revision commit,
+                 history::merge_base(store, target->head, source.branch.head));
+    BRAID_ASSIGN(const history::CommitView base, history::view_of(store, *source.root, commit));
+    for (RowName& row : what.rows) {
+      BRAID_ASSIGN(const engine::FoundRow found,
+                   engine::resolve_row(store, std::array{&source.image, &base.image}, row));
+      engine::warn_of_label(row, found, warnings);
+      row.id = found.id;
+    }
+  }
+  BRAID_ASSIGN(merge::MergePlan plan, merge::plan_discard(store, source, what));
+  plan.result.warnings = std::move(warnings);
+  return plan;
+}
+
+Result<merge::MergePlan> plan_named_join(const history::Store& store,
+                                         const history::CommitView& source, Join what) {
+  std::vector<std::string> warnings;
+  const auto resolve = [&](const table::Image& image, const RowName& row) -> Result<std::string> {
+    BRAID_ASSIGN(const engine::FoundRow found, engine::resolve_row(store, std::array{&image}, row));
+    engine::warn_of_label(row, found, warnings);
+    return found.id;
+  };
+  if (source.image.schema().is_schemaless() && !what.pairs.empty()) {
+    BRAID_ASSIGN(const auto* const target, history::find_branch(*source.root, what.target));
+    const table::Image theirs = history::image_of(store, source.root, *target);
+    for (auto& [row, target_id, subject] : what.pairs) {
+      BRAID_ASSIGN(row.id, resolve(source.image, row));
+      BRAID_ASSIGN(target_id, resolve(theirs, {row.type, target_id, row.is_edge}));
+    }
+  }
+  BRAID_ASSIGN(merge::MergePlan plan, merge::plan_join(store, source, what));
+  plan.result.warnings = std::move(warnings);
+  return plan;
+}
+
 // With a key, the reviewed rows would have merged in the same way.
 Result<merge::MergePlan> plan_join_with_verdicts(const history::Store& store,
                                                  const history::CommitView& source,
                                                  const Join& what) {
-  BRAID_ASSIGN(merge::MergePlan plan, merge::plan_join(store, source, what));
+  BRAID_ASSIGN(merge::MergePlan plan, plan_named_join(store, source, what));
   if (!plan.commit || plan.commit->joined.empty() || what.all_edges || !what.pairs.empty())
     return plan;
   const std::string key = domain::open_request_key(source.branch.incarnation,
@@ -130,7 +174,7 @@ Result<MergeResult> discard(Graph& graph, const Discard& what, const WriteOption
   const engine::Permit permit(bulk);
   const auto plan = [&](const history::Store& store, const history::CommitView& source,
                         const merge::PlanContext&) {
-    return merge::plan_discard(store, source, what);
+    return plan_named_discard(store, source, what);
   };
   const auto land = [&](const write::Writer& writer, merge::RevisionLock& lock) {
     return merge::commit_planned(writer, lock, identity_of_discard(what),
@@ -160,7 +204,7 @@ Result<MergeResult> join(Graph& graph, const Join& what, const WriteOptions& opt
     BRAID_ASSIGN(auto root, core.root());
     const history::Store store = history::with_budget(core.store(), permit.caller().get());
     BRAID_ASSIGN(const auto source, merge::head_view(store, std::move(root), options.branch));
-    BRAID_ASSIGN(merge::MergePlan made, merge::plan_join(store, source, what));
+    BRAID_ASSIGN(merge::MergePlan made, plan_named_join(store, source, what));
     return std::move(made.result);
   };
   return permit.run({need::all_rows(), need::change(options.branch, "join").only_if(!what.dry_run),

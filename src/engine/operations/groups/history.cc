@@ -9,6 +9,7 @@
 #include "engine/operations/changes.h"
 #include "engine/operations/common_fields.h"
 #include "engine/operations/reports.h"
+#include "engine/operations/row_warnings.h"
 #include "engine/operations/table.h"
 #include "engine/operations/text/commit_graph.h"
 #include "engine/operations/text/text.h"
@@ -59,6 +60,7 @@ std::string check_log(const Arguments& arguments) {
 }
 
 Status reply_row_history(Call& call, const RowHistory& row) {
+  warn_of_rows(call, row.warnings);
   if (row.is_truncated)
     call.note("cleanup has removed earlier history; the list may be incomplete");
   std::string text;

@@ -9,6 +9,7 @@
 #include "engine/operations/progress_meter.h"
 #include "engine/operations/reports.h"
 #include "engine/operations/review_reports.h"
+#include "engine/operations/row_warnings.h"
 #include "engine/operations/table.h"
 #include "engine/operations/words.h"
 
@@ -103,6 +104,7 @@ template <class Work>
 Status write_request(Call& call, const Work& work) {
   return call.write_graph([&](Graph& graph) -> Status {
     BRAID_ASSIGN(const review::ReviewReceipt done, work(graph, write_options_of(call.arguments())));
+    warn_of_rows(call, done.warnings);
     Value::Object object = columnar::make_fields({{"request", done.number}});
     if (done.comment != 0) append_field(object, "comment", done.comment);
     return call.reply_committed(review_receipt_object(std::move(object), done.receipt));
@@ -224,6 +226,7 @@ Status run_discard(Call& call) {
   how.branch = given.text(kSource);
   return call.write_graph([&](Graph& graph) -> Status {
     BRAID_ASSIGN(const MergeResult result, review::discard(graph, what, how));
+    warn_of_rows(call, result.warnings);
     return call.reply_committed(receipt_object(result.receipt.value_or(Receipt{})));
   });
 }
@@ -242,6 +245,7 @@ Status run_join(Call& call) {
   how.branch = given.text(kSource);
   const auto work = [&](Graph& graph) -> Status {
     BRAID_ASSIGN(const MergeResult result, review::join(graph, what, how));
+    warn_of_rows(call, result.warnings);
     Value::Object object = result.receipt ? receipt_object(*result.receipt)
                                           : columnar::make_fields({{"dry_run", true}});
     if (wants_json(given)) append_field(object, "joined", row_pairs_object(result.duplicates));
