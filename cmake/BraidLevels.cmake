@@ -10,17 +10,27 @@
 set(BRAID_PATHS_O3
   base/util base/value base/columns
   storage/state storage/table storage/index storage/search
-  formats/json
   query/datum query/runtime
   engine/api
   server/http server/packstream server/pipeline server/bolt)
 
 # No load, query, commit, merge or search spends much time in these.
 set(BRAID_PATHS_Og
-  clients)
+  storage/directory storage/remote/store storage/schema storage/search/embedding
+  formats/input/tabular/infer
+  txn/domain/job txn/domain/multi_graph txn/domain/review txn/maintenance txn/projection txn/recovery
+  query/lang/gq query/lang/graphql query/lang/sql
+  engine/admin engine/data engine/local engine/operations engine/procedures
+  engine/statements/graphql engine/statements/multi_graph engine/statements/procedures
+  server
+  clients/cli clients/ros2)
 
-# These are the exceptions within the folders above.
-set(BRAID_PATHS_O2)
+# These are the exceptions within the cold folders.
+set(BRAID_PATHS_O2
+  storage/schema/schema.cc
+  formats/input/tabular/infer/read_table.cc formats/input/tabular/infer/value_set.cc
+  txn/maintenance/early_flush.cc txn/maintenance/image_writer.cc txn/maintenance/maintenance.cc
+  engine/admin/export.cc)
 
 # Flags that the user chose stay as they are.
 set(BRAID_HAS_LEVELS OFF)

@@ -2,19 +2,39 @@
 # Precompiled headers, for builds by clang without optimisation
 # (docs/decisions/0018-sources-are-compiled-in-groups.md).
 #
-# Each file of cmake/precompiled/ becomes a library. Its object file has the code of the header's
-# inline functions and templates, which the units that use the header then omit. The library links
-# the layers that the header includes, so only a target that depends on those layers uses it.
+# Each precompiled header becomes a library. Its object file has the code of the header's inline
+# functions and templates, which the units that use the header then omit. The library links the
+# layers that the header includes, so only a target that depends on those layers uses it.
 
-# The headers, smallest first, and the layers that each needs.
+# The precompiled headers, smallest first.
 set(braid_source_headers util schema commit core)
 set(braid_test_headers util_test core_test)
+
+# Each has the files that about half of its users include anyway, and needs these layers.
 set(braid_header_util util)
+set(braid_includes_util
+  algorithm array atomic bit charconv chrono cmath compare condition_variable cstring deque functional
+  limits list map memory mutex optional set span string string_view tuple unordered_map unordered_set
+  utility variant vector fmt/format.h fmt/ranges.h
+  base/util/assert.h base/util/coding.h base/util/hash.h braid/ids.h braid/result.h)
+
 set(braid_header_schema env schema)
+set(braid_includes_schema ${braid_includes_util}
+  base/env/env.h base/env/mutex.h braid/value.h storage/schema/schema.h)
+
 set(braid_header_commit commit)
+set(braid_includes_commit ${braid_includes_schema}
+  base/budget/budget.h storage/manifest/root.h txn/commit/change_source.h txn/commit/record.h)
+
 set(braid_header_core core)
+set(braid_includes_core ${braid_includes_commit}
+  braid/caller.h braid/graph.h query/runtime/views.h txn/history/store.h)
+
 set(braid_header_util_test env)
+set(braid_includes_util_test ${braid_includes_util} base/env/env.h base/env/mutex.h gmock/gmock.h)
+
 set(braid_header_core_test core)
+set(braid_includes_core_test ${braid_includes_core} gmock/gmock.h)
 
 set(braid_precompiles OFF)
 if(BRAID_PRECOMPILE AND CMAKE_CXX_COMPILER_ID STREQUAL Clang AND CMAKE_BUILD_TYPE STREQUAL Debug)
@@ -25,9 +45,11 @@ endif()
 
 function(braid_add_precompiled_header header)
   set(library braid_${header}_header)
-  set(source ${PROJECT_SOURCE_DIR}/cmake/precompiled/object.cc)
+  set(source ${PROJECT_BINARY_DIR}/units/empty.cc)
+  file(CONFIGURE OUTPUT ${source} CONTENT "")
   add_library(${library} STATIC EXCLUDE_FROM_ALL ${source})
-  target_precompile_headers(${library} PRIVATE ${PROJECT_SOURCE_DIR}/cmake/precompiled/${header}.h)
+  list(TRANSFORM braid_includes_${header} REPLACE ".+" "<\\0>" OUTPUT_VARIABLE includes)
+  target_precompile_headers(${library} PRIVATE ${includes})
   # Without a time stamp, ccache can reuse the header.
   target_compile_options(${library} PRIVATE -fpch-codegen "SHELL:-Xclang -fno-pch-timestamp")
   set_property(SOURCE ${source} PROPERTY COMPILE_OPTIONS -Xclang -building-pch-with-obj)

@@ -30,7 +30,7 @@ class Configure(unittest.TestCase):
                       f"-DFETCHCONTENT_SOURCE_DIR_BRAID={ROOT}", f"-DBRAID_URL={ROOT}",
                       CXXFLAGS="", CMAKE_BUILD_TYPE="")
         commands = self.run_tool("ninja", "-t", "commands", "all")
-        self.assertIn("libbraid_core.a", commands)
+        self.assertIn("libbraid_engine_layers.a", commands)
         self.assertNotRegex(commands, r"(_test|braid_(bench|cli|python))\.dir")
         compile_line, link_line = re.findall(r".*consumer\.dir.*", commands)
         self.assertIn("++20", compile_line)

@@ -1,2 +1,0 @@
-// SPDX-License-Identifier: Apache-2.0
-// The compiler puts the code of a precompiled header into the object file of this source.
