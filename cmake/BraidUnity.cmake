@@ -6,7 +6,7 @@
 if(CMAKE_BUILD_TYPE STREQUAL Debug AND NOT BRAID_SANITIZE)
   set(BRAID_GROUP_FILES 12)
 else()
-  set(BRAID_GROUP_FILES 100)
+  set(BRAID_GROUP_FILES 80)
 endif()
 
 # An optimised build joins the layers of each group of src/, and the suites of each group of tests/.

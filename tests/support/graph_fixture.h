@@ -19,17 +19,14 @@
 #include "braid/graph.h"
 #include "engine/core/graph_core.h"
 #include "engine/core/snapshot_core.h"
+#include "support/expect_good.h"
 #include "support/handle_of.h"
 #include "support/sim_file_system.h"
 #include "support/sim_time.h"
 
 namespace braid::graph_test {
 
-/// For messages: what went wrong, if something did.
-template <class T>
-std::string text_of(const Result<T>& result) {
-  return result ? "success" : to_string(result.error());
-}
+using test_support::text_of;
 
 /// The code of what must have failed; nullopt if it succeeded.
 template <class T>
@@ -196,14 +193,3 @@ class ScratchDirectory {
 };
 
 }  // namespace braid::graph_test
-
-#define EXPECT_GOOD(expression)                                                 \
-  do {                                                                          \
-    const auto& good_result = (expression);                                     \
-    EXPECT_TRUE(good_result.ok()) << ::braid::graph_test::text_of(good_result); \
-  } while (false)
-#define ASSERT_GOOD(expression)                                                 \
-  do {                                                                          \
-    const auto& good_result = (expression);                                     \
-    ASSERT_TRUE(good_result.ok()) << ::braid::graph_test::text_of(good_result); \
-  } while (false)

@@ -11,4 +11,6 @@ braid_layer(ros2 ALONE DEPS util env value config http identity json LIBS fmt::f
 
 add_executable(braid-ros2 main.cc)
 target_include_directories(braid-ros2 PRIVATE ${PROJECT_SOURCE_DIR}/src)
+braid_level_options(Og options)
+target_compile_options(braid-ros2 PRIVATE ${options})
 target_link_libraries(braid-ros2 PRIVATE braid_ros2 CLI11::CLI11)

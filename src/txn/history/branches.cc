@@ -95,11 +95,12 @@ Status check_unmoved(std::string_view text, const Revision& now,
 Result<manifest::Branch> forked_from(const Store& store, const manifest::Root& root,
                                      std::string_view from,
                                      const std::optional<CommitId>& resolved) {
+  const auto branch = manifest::is_hidden(from) ? nullptr : root.branch(from);
+  if (branch != nullptr && branch->head && branch->head->id == resolved)
+    return manifest::fork_of(*branch);
   BRAID_ASSIGN(const Revision commit,
                resolve_once(store, root, from, manifest::kMainBranch, resolved));
-  if (const auto branch = root.branch(from);
-      branch != nullptr && !manifest::is_hidden(from) && branch->head == commit)
-    return manifest::fork_of(*branch);
+  if (branch != nullptr && branch->head == commit) return manifest::fork_of(*branch);
   if (!commit) return manifest::Branch();
   return forked_from(store, root, commit->id);
 }

@@ -9,16 +9,13 @@
 
 #include "base/env/env.h"
 #include "storage/log/log.h"
+#include "support/expect_good.h"
 #include "support/sim_file_system.h"
 #include "support/sim_time.h"
 
 namespace braid::log {
 
-/// For messages: what went wrong, if something did.
-template <class T>
-std::string text_of(const Result<T>& result) {
-  return result ? "success" : to_string(result.error());
-}
+using test_support::text_of;
 
 inline GraphId test_graph(std::uint8_t number = 1) {
   return GraphId{Ulid::make(1'700'000'000'000, {number})};
@@ -78,14 +75,3 @@ struct SimMachine {
 };
 
 }  // namespace braid::log
-
-#define EXPECT_GOOD(expression)                                          \
-  do {                                                                   \
-    const auto good_result = (expression);                               \
-    EXPECT_TRUE(good_result.ok()) << ::braid::log::text_of(good_result); \
-  } while (false)
-#define ASSERT_GOOD(expression)                                          \
-  do {                                                                   \
-    const auto good_result = (expression);                               \
-    ASSERT_TRUE(good_result.ok()) << ::braid::log::text_of(good_result); \
-  } while (false)

@@ -4,11 +4,9 @@
 
 #include <string>
 
-#include "support/graph_fixture.h"
+#include "support/staging_graph.h"
 
 namespace braid::graph_test {
-
-inline constexpr const char* kPath = "/g";
 
 /// The items i<from> to i<to - 1>, as they are loaded, and as they are exported.
 inline std::string items(int from, int to, int count = 1) {
