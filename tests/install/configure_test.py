@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Configures Braid as its users do. Nothing of Braid is compiled."""
 
+import itertools
 import json
 import os
 import pathlib
@@ -48,6 +49,23 @@ class Configure(unittest.TestCase):
                                *(f"-D{name}=ON" for name in retired))
         for name in retired:
             self.assertIn(f"{name} is retired", output)
+
+    def test_a_release_build_optimises_by_folder_and_links_cold_code_last(self):
+        self.run_tool("cmake", "-GNinja", "-B.", "-S", ROOT, "-DBRAID_TESTS=OFF",
+                      CXXFLAGS="", CMAKE_BUILD_TYPE="")
+        *steps, link = self.run_tool("ninja", "-t", "commands", "braid").splitlines()
+        levels = {}
+        for step in steps:
+            if unit := re.search(r".* (-O\w) .* -c (\S+/units/\S+)", step):
+                sources = re.findall(r'"(.*)"', pathlib.Path(unit[2]).read_text())
+                levels |= dict.fromkeys(sources, unit[1])
+        expected = {"storage/table/image.cc": "-O3", "query/runtime/pipeline.cc": "-O3",
+                    "txn/commit/sequencer.cc": "-O2", "txn/merge/merge_operation.cc": "-O2",
+                    "txn/maintenance/image_writer.cc": "-O2", "txn/maintenance/cleanup.cc": "-Og",
+                    "server/bolt/session.cc": "-O3", "server/cluster/cluster.cc": "-Og"}
+        self.assertEqual({name: levels[name] for name in expected}, expected)
+        linked = re.findall(r"_(O\w)_\d+\.cc\.o", link)
+        self.assertEqual([level for level, _ in itertools.groupby(linked)], ["O3", "O2", "Og"])
 
     def test_missing_libraries_are_named_together(self):
         output = self.run_tool("cmake", "-GNinja", "-B.", "-S", ROOT, "-DBRAID_TESTS=OFF",

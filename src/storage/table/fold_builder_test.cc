@@ -6,6 +6,7 @@
 
 #include "base/env/seeded_random.h"
 #include "support/pinned_world.h"
+#include "support/tiers.h"
 
 namespace braid::table {
 namespace {
@@ -258,7 +259,7 @@ class FoldingRun {
 
 // T4 T11 T15 T16
 TEST(Fold, AgreesWithAModelOverForksLoadsFoldsAndFloors) {
-  for (std::uint64_t seed = 1; seed <= 300; ++seed) {
+  for (std::uint64_t seed = 1; seed <= test_support::sized(60U, 300U); ++seed) {
     FoldingRun run(seed);
     for (std::uint64_t p = 1; p <= run.world.last().value; ++p) {
       const Position at{p};

@@ -7,6 +7,7 @@
 #include "base/env/seeded_random.h"
 #include "support/fragment_fixture.h"
 #include "support/table_fixture.h"
+#include "support/tiers.h"
 
 namespace braid::table {
 namespace {
@@ -299,7 +300,7 @@ class RandomHistory {
 
 // T4 T11 T12
 TEST(ImageEdges, AgreeWithAModelAndAScanOverForksDeltasFragmentsAndFolds) {
-  for (std::uint64_t seed = 1; seed <= 80; ++seed) {
+  for (std::uint64_t seed = 1; seed <= test_support::sized(20U, 80U); ++seed) {
     const RandomHistory history(seed);
     for (std::size_t branch = 0; branch < history.branches(); ++branch) {
       const Image present = history.world.image_at(history.lineage_of(branch));

@@ -11,6 +11,7 @@
 #include "support/deadline.h"
 #include "support/forwarding_log.h"
 #include "support/signal_fixture.h"
+#include "support/tiers.h"
 #include "txn/commit/own_rows.h"
 
 namespace braid::commit {
@@ -332,6 +333,7 @@ TEST(StagedCommit, BehindAGroupThatIsRefusedDoesNotConflictWithItself) {
 
 // Others wait for a short look: one record may pin more rows than thousands of others hold.
 TEST(LookAtOwnRows, IsShortByTheRecordsAndThePinnedRowsSince) {
+  BRAID_EXTENDED_ONLY();
   Bench bench;
   std::vector<table::RowWrite> many;
   while (many.size() < kShortLookPinnedRowsMax / 4)

@@ -149,6 +149,7 @@ function writeTheirs(scratch, name, table) {
 }
 
 const [program, scratch] = process.argv.slice(2);
+const isExtended = process.env.BRAID_TIER !== 'first';
 rmSync(scratch, { recursive: true, force: true });
 mkdirSync(scratch, { recursive: true });
 
@@ -159,12 +160,12 @@ const narrow = COLUMNS.filter((column) => wide.includes(column.name));
 checkOurs(scratch, 'plain', batches, COLUMNS);
 checkOurs(scratch, 'empty', [], COLUMNS);
 checkOurs(scratch, 'zero', [0], COLUMNS);
-checkOurs(scratch, 'huge', [1000000], narrow);
-console.log('interop.mjs: 8 files of ours are right');
+if (isExtended) checkOurs(scratch, 'huge', [1000000], narrow);
+console.log('interop.mjs: our files are right');
 
 writeTheirs(scratch, 'one', tableOf(COLUMNS, [1000]));
 writeTheirs(scratch, 'none', tableOf(COLUMNS, [0]));
-writeTheirs(scratch, 'huge', tableOf(narrow, [1000000]));
+if (isExtended) writeTheirs(scratch, 'huge', tableOf(narrow, [1000000]));
 writeTheirs(scratch, 'many', tableOf(COLUMNS, [5, 1, 700, 3]));
 execFileSync(program, ['check', scratch], { stdio: 'inherit' });
 rmSync(scratch, { recursive: true, force: true });

@@ -4,7 +4,7 @@ if(NOT TARGET braid_python)
   return()
 endif()
 add_dependencies(braid_python braid_c)  # the type matrix loads it
-set(options LABELS process python PACKAGE MAY_SKIP
+set(options LABELS process python PACKAGE MAY_SKIP IMPORTS support
   ENVIRONMENT BRAID_C_LIBRARY=$<TARGET_FILE:braid_c>)
 braid_python_tests(python ${options})
 braid_python_test(python.tour ${PROJECT_SOURCE_DIR}/examples/tour.py ${options})

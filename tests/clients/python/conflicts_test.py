@@ -6,6 +6,7 @@ import random
 import unittest
 
 import braid
+from tiers import sized
 
 SCHEMA = "schemaless\n" + "".join(
     f'index t{label} on node {label} (t) fulltext("standard")\n'
@@ -71,7 +72,7 @@ def some_write(chance):
 
 class Conflicts(unittest.TestCase):
     def test_commit_order_is_a_serial_order(self):
-        for seed in range(int(os.environ.get("BRAID_CONFLICT_SEEDS", "2"))):
+        for seed in range(int(os.environ.get("BRAID_CONFLICT_SEEDS", sized("1", "2")))):
             with self.subTest(seed=seed), braid.init(":memory:", SCHEMA) as graph:
                 self.history(graph, random.Random(seed))
 

@@ -11,6 +11,7 @@ import warnings
 
 import braid
 from branches_case import BranchesCase
+from tiers import extended
 import data_tools
 
 data_tools.restart()
@@ -128,6 +129,7 @@ class LaterLoads(PlanCase):
                 self.load(newer, transaction, mode="merge")
             self.assertEqual(self.rows(BUYERS), [(11, "Bob"), (13, "Ann")])
 
+    @extended
     def test_a_load_in_pieces_moves_and_deletes_edges(self):
         def orders(count, shift):
             keys = ["1", "2", "", "1"]  # a shift leaves some unchanged

@@ -58,7 +58,7 @@ class Teamwork(BranchesCase):
         self.assertEqual(self.size()[0], len(people) + 2)
 
     def test_twenty_requests_need_one_approval_each(self):
-        for seed, setting in enumerate(SETTINGS):
+        for seed, setting in enumerate(sized(["keyed", "open"], SETTINGS)):
             with self.subTest(setting):
                 self.run_agents(setting, seed, agents=20, rows=6)
 

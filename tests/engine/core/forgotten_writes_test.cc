@@ -3,6 +3,7 @@
 // prepared before are judged as if it had not: a disk's error is no conflict, and hides none.
 #include "support/interleaving.h"
 #include "support/staging_graph.h"
+#include "support/tiers.h"
 #include "txn/commit/recent_writes.h"
 
 namespace braid::graph_test {
@@ -70,6 +71,7 @@ TEST(ForgottenWrites, TheLogFailsOnceUnderALoneStagedChangeThenItIsCommitted) { 
 }
 
 TEST(ForgottenWrites, ALoadHadMoreRowsThanAreRememberedThenOnlyItsRowsAreRefused) {  // C22
+  BRAID_EXTENDED_ONLY();
   Interleaving graph;
   ASSERT_GOOD(handle_of(graph.core()).load(rows_of(item("a", 1) + item("z", 1)), {}));
   const auto load_and_fail = [&] {

@@ -15,6 +15,7 @@
 #include "query/runtime/run_query.h"
 #include "support/ir/printer.h"
 #include "support/ir/verify.h"
+#include "support/tiers.h"
 
 namespace braid::query_test {
 namespace {
@@ -125,7 +126,7 @@ void check(std::uint64_t seed) {
 TEST(RandomQueries, AnswerAsThePlainEvaluatorDoes) {
   const std::uint64_t one = setting("BRAID_QUERY_SEED", 0);
   if (one != 0) return check(one);
-  const std::uint64_t cases = setting("BRAID_QUERY_CASES", 10'000);
+  const std::uint64_t cases = setting("BRAID_QUERY_CASES", test_support::sized(2'000U, 10'000U));
   const std::uint64_t first = setting("BRAID_QUERY_FIRST", 1);
   for (std::uint64_t seed = first; seed < first + cases && !HasFailure(); ++seed) check(seed);
 }

@@ -10,6 +10,7 @@
 
 #include "crash_run.h"
 #include "support/lying_file_system.h"
+#include "support/tiers.h"
 
 namespace braid::log {
 namespace {
@@ -38,7 +39,9 @@ int faulty_lives(LyingFileSystem::Lie lie) {
 TEST(LogCrash, NothingAcknowledgedOrShownIsEverLost) {  // L3, L4, L5, L6, L9, L11, L13, L14
   const std::uint64_t one = number_from_environment("BRAID_CRASH_SEED", 0);
   const std::uint64_t first = one != 0 ? one : 1;
-  const std::uint64_t last = one != 0 ? one : number_from_environment("BRAID_CRASH_SEEDS", 2'000);
+  const std::uint64_t last =
+      one != 0 ? one
+               : number_from_environment("BRAID_CRASH_SEEDS", test_support::sized(500U, 2'000U));
   CrashRunCounts counts;
   for (std::uint64_t seed = first; seed <= last; ++seed) {
     const std::string wrong = run_crashes({.seed = seed, .wrap = {}}, counts);

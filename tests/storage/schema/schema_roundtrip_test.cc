@@ -13,6 +13,7 @@
 #include "storage/schema/catalog.h"
 #include "storage/schema/parser.h"
 #include "storage/schema/printer.h"
+#include "support/tiers.h"
 
 namespace braid::schema {
 namespace {
@@ -290,7 +291,7 @@ class Generator {
   Chance chance_;
 };
 
-constexpr std::uint64_t kSchemas = 4000;
+const std::uint64_t kSchemas = test_support::sized(500U, 4000U);
 
 TEST(SchemaRoundtrip, PrintingLosesNothing) {  // P1
   for (std::uint64_t seed = 1; seed <= kSchemas; ++seed) {

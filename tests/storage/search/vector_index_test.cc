@@ -6,6 +6,7 @@
 #include "braid/cross_modal.h"
 #include "storage/search/incremental_fixture.h"
 #include "storage/search/segment_cache.h"
+#include "support/tiers.h"
 
 namespace braid::incremental_test {
 namespace {
@@ -66,6 +67,7 @@ TEST_P(VectorIndexWork, EachUnflushedVectorIsReadOnce) {
 }
 
 TEST_P(VectorIndexWork, OneGraphServesManyFragmentsAndEarlierSnapshots) {
+  BRAID_EXTENDED_ONLY();
   for (int part = 0; part < 6; ++part) {
     if (part == 4) {
       ASSERT_GOOD(graph_.create_branch("early"));

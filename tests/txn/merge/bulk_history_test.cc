@@ -8,6 +8,7 @@
 #include "base/env/terminal.h"
 #include "braid/erase.h"
 #include "braid/schemaless.h"
+#include "support/tiers.h"
 #include "txn/merge/bulk_fixture.h"
 
 namespace braid::graph_test {
@@ -209,8 +210,9 @@ class TwinGraphs {
 TEST(BulkHistory, EqualsMergesInMemory) {
   const std::uint64_t first =
       std::stoull(env::environment_variable("BRAID_MERGE_SEED").value_or("1"));
-  const std::uint64_t count =
-      std::stoull(env::environment_variable("BRAID_MERGE_CASES").value_or("300")) / 10;
+  const std::uint64_t count = std::stoull(env::environment_variable("BRAID_MERGE_CASES")
+                                              .value_or(test_support::sized("100", "300"))) /
+                              10;
   for (std::uint64_t seed = first; seed < first + count; ++seed) {
     TwinGraphs(seed).run();
     ASSERT_FALSE(HasFailure()) << "BRAID_MERGE_SEED=" << seed;

@@ -9,6 +9,7 @@
 #include "base/env/terminal.h"
 #include "base/value/value_text.h"
 #include "support/graph_fixture.h"
+#include "support/tiers.h"
 #include "txn/merge/merge_model.h"
 
 namespace braid::merge_model {
@@ -407,7 +408,7 @@ std::uint64_t setting(const char* name, std::uint64_t default_value) {
 
 TEST(RandomHistory, MatchesTheModel) {
   const std::uint64_t first = setting("BRAID_MERGE_SEED", 1);
-  const std::uint64_t count = setting("BRAID_MERGE_CASES", 400);
+  const std::uint64_t count = setting("BRAID_MERGE_CASES", test_support::sized(120U, 400U));
   std::map<std::string, int> seen;
   for (std::uint64_t seed = first; seed < first + count; ++seed) {
     History history(seed, seen);

@@ -5,6 +5,7 @@
 #include <sys/mount.h>
 
 #include "process_support.h"
+#include "support/tiers.h"
 
 namespace braid::graph_test {
 namespace {
@@ -193,6 +194,7 @@ TEST_F(FullDisk, GraphOpensToWriteWhereAStateThatIsMadeAgainFindsNoRoom) {
   };
   // At once, or only after what RocksDB holds in memory: two write buffers.
   for (const Case& of : {Case{0, 1}, Case{1U << 20, 100}}) {
+    if (of.loads > 1 && test_support::is_first_tier()) continue;
     SCOPED_TRACE(of.loads);
     const SmallDisk disk(scratch_.path(fmt::format("disk{}", of.loads)), "size=64m");
     auto made = Graph::init(disk.path("g"), kSchema);

@@ -8,6 +8,7 @@
 
 #include "loop_request.h"
 #include "process_support.h"
+#include "support/tiers.h"
 
 namespace braid::graph_test {
 namespace {
@@ -173,7 +174,7 @@ class KillTest : public testing::Test {
 
 TEST_F(KillTest, EveryKeyGivesItsReceiptExactlyOnceApplied) {  // C6, C8, R1, G4, G8
   const std::string wanted = from_environment("BRAID_KILLS");
-  const int kills = wanted.empty() ? 20 : std::stoi(wanted);
+  const int kills = wanted.empty() ? test_support::sized(10, 20) : std::stoi(wanted);
   const std::string seed = from_environment("BRAID_KILL_SEED");
   random_.seed(seed.empty() ? 1 : std::stoull(seed));
 

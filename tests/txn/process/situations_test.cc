@@ -4,6 +4,7 @@
 #include <gmock/gmock.h>
 
 #include "process_support.h"
+#include "support/tiers.h"
 
 namespace braid::graph_test {
 namespace {
@@ -93,7 +94,8 @@ void read_beside_writer() {
 // twice.
 TEST(Situation26, ReadersBesideAnActiveWriterSeeWhatIsDurable) {
   // A graph that grows all the time would soon take long to verify.
-  for (int graph = 0; graph < 3 && !testing::Test::HasFailure(); ++graph) read_beside_writer();
+  for (int graph = 0; graph < test_support::sized(1, 3) && !testing::Test::HasFailure(); ++graph)
+    read_beside_writer();
 }
 
 }  // namespace

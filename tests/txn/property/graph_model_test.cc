@@ -9,6 +9,7 @@
 #include <iostream>
 
 #include "support/graph_fixture.h"
+#include "support/tiers.h"
 #include "txn/property/compare.h"
 #include "txn/property/history.h"
 #include "txn/property/model.h"
@@ -542,7 +543,8 @@ std::uint64_t number_from_environment(const char* name, std::uint64_t otherwise)
 TEST(GraphModel, AnswersAndRowsAreThoseOfAPlainModel) {
   const std::uint64_t one = number_from_environment("BRAID_MODEL_SEED", 0);
   const std::uint64_t first = one != 0 ? one : 1;
-  const std::uint64_t last = one != 0 ? one : number_from_environment("BRAID_MODEL_CASES", 100);
+  const std::uint64_t last =
+      one != 0 ? one : number_from_environment("BRAID_MODEL_CASES", test_support::sized(25U, 100U));
   Tally tally;
   for (std::uint64_t seed = first; seed <= last; ++seed) {
     const std::string wrong = ModelRun(seed, tally).run();

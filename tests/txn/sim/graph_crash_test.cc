@@ -9,6 +9,7 @@
 #include <iostream>
 
 #include "support/graph_fixture.h"
+#include "support/tiers.h"
 #include "txn/write/intent_recovery.h"
 
 namespace braid::graph_test {
@@ -546,7 +547,10 @@ TEST(GraphCrash, AcknowledgedCommitsStayWithTheirReceiptsExactlyOnce) {  // D1, 
   const std::uint64_t one = number_from_environment("BRAID_CRASH_SEED", 0);
   const std::uint64_t first = one != 0 ? one : number_from_environment("BRAID_CRASH_FIRST", 1);
   const std::uint64_t last =
-      one != 0 ? one : first + number_from_environment("BRAID_CRASH_SEEDS", 500) - 1;
+      one != 0
+          ? one
+          : first + number_from_environment("BRAID_CRASH_SEEDS", test_support::sized(150U, 500U)) -
+                1;
   Counts counts;
   for (std::uint64_t seed = first; seed <= last; ++seed) {
     const std::string wrong = CrashRun({.seed = seed}, counts).run();

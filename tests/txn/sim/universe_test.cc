@@ -12,6 +12,8 @@
 
 #include <gtest/gtest.h>
 
+#include "support/tiers.h"
+
 namespace braid::sim {
 namespace {
 
@@ -51,7 +53,8 @@ Tally run(Plan plan, std::uint64_t count) {
 TEST(Universe, ClientsAtOnceOnAFailingMachineSeeOneHistory) {
   const std::uint64_t one = number_from_environment("BRAID_SIM_SEED", 0);
   const std::uint64_t first = one != 0 ? one : number_from_environment("BRAID_SIM_FIRST", 1);
-  const std::uint64_t count = one != 0 ? 1 : number_from_environment("BRAID_SIM_SEEDS", 2'000);
+  const std::uint64_t count =
+      one != 0 ? 1 : number_from_environment("BRAID_SIM_SEEDS", test_support::sized(500U, 2'000U));
   Tally tally = run({.seed = first, .tells_story = one != 0}, count);
   if (count < 2'000) return;
   for (const char* const what : {"branches deleted",
