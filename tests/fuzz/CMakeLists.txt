@@ -47,7 +47,7 @@ if(BRAID_FUZZ)
   add_custom_target(fuzz_replay_unbuilt SOURCES replay_main.cc)
   return()
 endif()
-file(CONFIGURE OUTPUT harnesses.cc CONTENT "#include \"harnesses.h\"
+file(CONFIGURE OUTPUT harnesses.cc CONTENT "#include \"fuzz/harnesses.h\"
 ${declarations}Harness* find_harness(std::string_view name) {\n${table}  return nullptr;\n}\n")
 braid_group_tests(fuzz harnesses)
 braid_fuzz_program(fuzz_replay ${harnesses} replay_main.cc ${CMAKE_CURRENT_BINARY_DIR}/harnesses.cc)
