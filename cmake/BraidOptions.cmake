@@ -22,10 +22,10 @@ if(NOT CMAKE_EXE_LINKER_FLAGS MATCHES "-fuse-ld=|--ld-path=" AND NOT CMAKE_LINKE
   endif()
 endif()
 
-# A compiler needs up to 2.5 GiB for a group of sources, so Ninja starts no more than fit.
+# A compiler needs up to 3 GiB for a group of sources, so Ninja starts no more than fit.
 if(PROJECT_IS_TOP_LEVEL AND NOT DEFINED CMAKE_JOB_POOL_COMPILE)
   cmake_host_system_information(RESULT memory_mib QUERY TOTAL_PHYSICAL_MEMORY)
-  math(EXPR compilers "(${memory_mib} + 1280) / 2560")
+  math(EXPR compilers "(${memory_mib} + 1280) / 3072")
   if(compilers LESS 1)
     set(compilers 1)
   endif()
@@ -55,10 +55,9 @@ if(CMAKE_CXX_COMPILER_ID MATCHES "Clang")
 else()
   # g++ 12 sees an overlap in every optimised `"text" + std::string` (GCC bug 105651).
   target_compile_options(braid_options INTERFACE -Wno-restrict)
-  if(CMAKE_CXX_COMPILER_VERSION VERSION_GREATER_EQUAL 13)
-    # g++ 14 reports the contents of an empty std::optional or Result as uninitialised.
-    target_compile_options(braid_options INTERFACE -Wno-maybe-uninitialized)
-  endif()
+  # g++ reports the contents of a checked std::optional or Result as uninitialised, depending on
+  # what it inlines, and so on which files share a unit.
+  target_compile_options(braid_options INTERFACE -Wno-maybe-uninitialized)
 endif()
 if(BRAID_SANITIZE)
   string(REPLACE ";" "," braid_sanitize "${BRAID_SANITIZE}")
