@@ -8,7 +8,6 @@
 #include <iostream>
 
 #include "support/graph_fixture.h"
-#include "support/tiers.h"
 #include "txn/property/history.h"
 #include "txn/property/model.h"
 #include "txn/property/random_change.h"
@@ -325,8 +324,7 @@ std::uint64_t number_from_environment(const char* name, std::uint64_t otherwise)
 TEST(ModelCrash, WhatIsAskedForUntilItIsHeardHappensOnce) {  // C8, G1
   const std::uint64_t one = number_from_environment("BRAID_MODEL_CRASH_SEED", 0);
   const std::uint64_t last =
-      one != 0 ? one
-               : number_from_environment("BRAID_MODEL_CRASH_SEEDS", test_support::sized(60U, 200U));
+      one != 0 ? one : number_from_environment("BRAID_MODEL_CRASH_SEEDS", 200);
   Tally tally;
   for (std::uint64_t seed = one != 0 ? one : 1; seed <= last; ++seed) {
     const std::string wrong = ModelCrashRun(seed, tally).run();
