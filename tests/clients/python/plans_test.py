@@ -4,8 +4,11 @@
 
 import concurrent.futures
 import contextlib
+import os
+import pathlib
 import re
 import sqlite3
+import tempfile
 import unittest
 import warnings
 
@@ -155,6 +158,16 @@ class LaterLoads(PlanCase):
             graph.load({"customers": pd.DataFrame({"id": [8, 9], "name": list("YZ")})},
                        mode="merge")
             self.assertEqual((self.rows(BUYERS), self.size()), ([(11, "Y"), (12, "Z")], (6, 2)))
+
+    @unittest.skipUnless(os.access("/dev/shm", os.W_OK), "/dev/shm is not writable")
+    def test_a_file_in_shared_memory_is_known_by_its_name(self):
+        folder = self.enterContext(tempfile.TemporaryDirectory(dir="/dev/shm"))
+        facts = pathlib.Path(folder, "facts.csv")
+        facts.write_text("subject,predicate,object\na,likes,b\nb,likes,c\na,knows,c\n")
+        for graph in self.graphs([facts]):
+            with self.listening():
+                self.assertIsNone(graph.load([facts], mode="merge", infer=False).commit)
+            self.assertEqual(self.size(), (3, 3))
 
     def test_other_shapes_are_read_as_before(self):
         for tables, first, later in (

@@ -201,7 +201,7 @@ class DeclarationWriter {
       });
       if (type.tables.size() > kFilesMax) break;
       if (!is_shared && !is_graph_table(file) && !is_placeholder_name(file) &&
-          !file.starts_with("/dev/") &&
+          !file_stem(file).empty() &&
           !is_same_type_name(join_words(file_words(file)), plan.labels.front()))
         declare_clause(plan, "file", {file_stem(file)});
     }
