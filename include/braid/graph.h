@@ -180,8 +180,9 @@ class Graph {
   Result<MergeResult> plan_merge(std::string_view source, const MergeOptions& options = {}) const;
   /// `not_found` if no manual merge is pending on the branch.
   Result<PendingMerge> pending_merge(std::string_view branch = "main") const;
-  /// Durably records resolutions for the merge that is pending on `options.branch`. Call merge()
-  /// again to commit it. `not_found` for the merge or a conflict; `type_error` for a value.
+  /// Durably records resolutions for the merge that is pending on `options.branch`. Call merge(),
+  /// undo() or cherry_pick() again to commit it. `not_found` for the merge or a conflict;
+  /// `type_error` for a value.
   Result<PendingMerge> resolve_conflicts(const std::vector<ConflictResolution>& resolutions,
                                          const WriteOptions& options = {});
   /// Discards the pending merge and its resolutions. `not_found`.
@@ -190,11 +191,21 @@ class Graph {
   /// common ancestor. Absent if they have none.
   Result<std::optional<CommitId>> merge_base(std::string_view first, std::string_view second) const;
 
-  /// Commits the inverse of a commit's change against its first parent. Conflicts are handled as by
-  /// merge(), except that MergeStrategy::kManual is `unsupported`.
+  /// Computes the history of `options.branch` again without some commits, and commits the
+  /// difference. Conflicts are handled as by merge(): *ours* keeps the later work, and *theirs*
+  /// undoes it too. Undo::Kind::kActor fails with `history_reclaimed` or `unsupported` if the
+  /// history cannot be computed again.
+  Result<MergeResult> undo(const Undo& what, const MergeOptions& options = {});
+  /// What undo() would return, without writing.
+  Result<MergeResult> plan_undo(const Undo& what, const MergeOptions& options = {}) const;
+  /// undo() of one commit.
   Result<MergeResult> revert(std::string_view revision, const MergeOptions& options = {});
-  /// Commits a commit's change against its first parent to `options.branch`; otherwise as revert().
+  /// Commits a commit's change against its first parent to `options.branch`. Conflicts are handled
+  /// as by merge().
   Result<MergeResult> cherry_pick(std::string_view revision, const MergeOptions& options = {});
+  /// What cherry_pick() would return, without writing.
+  Result<MergeResult> plan_cherry_pick(std::string_view revision,
+                                       const MergeOptions& options = {}) const;
 
   /// Replaces the schema of `options.branch` with one commit. Errors of the text carry a span.
   /// `constraint_violation` with the first violating rows; `unsupported` {code} for a change of

@@ -74,6 +74,8 @@ struct MergeConflict {
   std::string theirs_deletes = {};
   /// Each side has inserted one of the rows, so review::join() can keep both.
   bool can_join = false;
+  /// The statement that declares a merge rule for this property, if one seems to fit its values.
+  std::string suggested_rule = {};
   friend bool operator==(const MergeConflict&, const MergeConflict&) = default;
 };
 /// "divergent_insert", "schema_conflict" and so on.
@@ -127,6 +129,39 @@ struct MergeOptions : WriteOptions {
   ProgressFunction progress = {};
 };
 
+/// What Graph::undo() takes back (docs/user/versions/undo.md).
+struct Undo {
+  enum class Kind : std::uint8_t {
+    kCommit,   ///< the commit `revision`; of a merge, the commits that it brought
+    kActor,    ///< the commits of `actor` that `revision` does not contain, except merges
+    kVersion,  ///< every difference from `revision`, in rows and schema
+  };
+  std::string revision;
+  Kind kind = Kind::kCommit;
+  std::string actor = {};
+  friend bool operator==(const Undo&, const Undo&) = default;
+};
+
+/// The work that ran on a version with the undone commits, and so may depend on them.
+struct BuiltOn {
+  static constexpr std::size_t kListed = 100;
+  /// Sorted. An actor whose name was erased is given by its pseudonym.
+  std::vector<std::string> actors = {};
+  /// The newest kListed commits of the branch, newest first. Merges and undos are left out.
+  std::vector<CommitId> commits = {};
+  std::uint64_t commit_count = 0;
+  /// The other branches that contain an undone commit, unless this branch has merged them or the
+  /// caller may not read them. Sorted.
+  std::vector<std::string> branches = {};
+};
+
+struct UndoReport {
+  /// False if the history could not be computed again, so that the commit's change was inverted
+  /// instead. That also removes what other work has only repeated. A warning gives the cause.
+  bool is_complete = true;
+  BuiltOn built_on = {};
+};
+
 struct MergeResult {
   enum class Outcome : std::uint8_t {
     kAlreadyUpToDate,  ///< there is nothing to bring in, and no commit
@@ -151,18 +186,26 @@ struct MergeResult {
   std::vector<CombinedProperty> combined = {};
   /// Of a plan, the likely duplicates. Of review::join(), the rows that it joins.
   RowPairs duplicates = {};
-  /// Of review::discard() and review::join(), the selected rows that lack the given label. A
-  /// replayed result has none.
+  /// Of review::discard() and review::join(), the selected rows that lack the given label. Of a
+  /// merge, the sums that have turned negative. A replayed result has none.
   std::vector<std::string> warnings = {};
+  /// The conflicts that a strategy has resolved, and that were too many to list in `conflicts`.
+  std::uint64_t unlisted_conflicts = 0;
+  /// Of a revert. A replayed result has none.
+  std::optional<UndoReport> undo = {};
 };
 
-/// A merge that was started with MergeStrategy::kManual and is neither committed nor aborted.
+/// A merge, revert or cherry-pick that was started with MergeStrategy::kManual, and is neither
+/// committed nor aborted.
 struct PendingMerge {
-  /// As it was passed to Graph::merge().
+  /// As it was passed to Graph::merge(). Of a revert or cherry-pick, the id of the named commit.
   std::string source;
   bool delete_source = false;
   /// What the merge would do now, with the resolutions so far.
   MergeResult plan = {};
+  /// Set if it is a revert.
+  std::optional<Undo> undo = {};
+  bool is_cherry_pick = false;
 };
 
 /// A row that does not satisfy a new schema.

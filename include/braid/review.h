@@ -38,6 +38,14 @@ struct ReviewReceipt {
   std::vector<std::string> warnings = {};
 };
 
+struct UndoRequest {
+  /// Of the undo on the new branch.
+  MergeResult result = {};
+  /// Empty and 0 if there is nothing to undo, or a conflict is unresolved. Nothing is created then.
+  std::string branch = {};
+  std::uint64_t number = 0;
+};
+
 struct ListOptions {
   /// Absent: all.
   std::optional<State> state = State::kOpen;
@@ -57,6 +65,9 @@ struct CheckOptions {
 /// `already_exists` {request} if these branches have an open request.
 Result<ReviewReceipt> open(Graph& graph, const Proposal& proposal,
                            const WriteOptions& options = {});
+/// Runs Graph::undo() on a new branch of `options.branch`, and opens a request to merge that. A
+/// retry with the same key completes the same steps. The strategy is kFail, kOurs or kTheirs.
+Result<UndoRequest> open_undo(Graph& graph, const Undo& what, const MergeOptions& options = {});
 /// Newest first.
 Result<std::vector<Request>> list(const Graph& graph, const ListOptions& options = {});
 Result<Request> get(const Graph& graph, std::uint64_t number);

@@ -12,6 +12,7 @@ from ._records import (
     THEIRS,
     Blame,
     Branch,
+    BuiltOn,
     Change,
     Commit,
     Conflict,
@@ -70,8 +71,8 @@ from .errors import (
 
 __version__ = _braid.version
 __all__ = [
-    "AlreadyExistsError", "Blame", "Blocker", "Branch", "Cancellation", "CancelledError", "Change",
-    "CheckResult", "ClosedError", "Comment", "Commit", "Conflict", "ConflictError",
+    "AlreadyExistsError", "Blame", "Blocker", "Branch", "BuiltOn", "Cancellation", "CancelledError",
+    "Change", "CheckResult", "ClosedError", "Comment", "Commit", "Conflict", "ConflictError",
     "ConstraintViolationError", "CorruptError", "DeadlineExceededError", "DeniedError", "Diff",
     "Edge", "Error", "ExhaustedError", "ExportWarning", "FencedError", "GoneError", "Graph",
     "IdempotencyConflictError", "Input", "InvalidError", "KeyConflictError", "LoadWarning",

@@ -397,12 +397,41 @@ class Graph:
         revision = source._revision() if isinstance(source, Graph) else source
         return self.diff(self._revision(), revision, merge_base=True, types=types)
 
-    def revert(self, commit: str | Commit, *, strategy: Literal["ours", "theirs"] | None = None,
-               **write: str | int | None) -> MergeResult:
-        """Undoes a commit, such as "HEAD", with a new one, or raises MergeConflictsError."""
+    def revert(self, commit: str | Commit | None = None, *, actor: str | None = None,
+               since: str | Commit | None = None, to: str | Commit | None = None,
+               strategy: Literal["ours", "theirs", "manual"] | None = None,
+               resolve: Callable[[Conflict], Any] | None = None, dry_run: bool = False,
+               request: bool = False, **write: str | int | None) -> MergeResult:
+        """Undoes a commit, the commits of `actor` after `since`, or all that follows `to`.
+
+        Conflicts are handled as by `merge`, where OURS keeps the later work. With `request`, it
+        reverts on a new branch and opens a merge request.
+        """
+        named = {name: getattr(value, "id", value)
+                 for name, value in {"commit": commit, "since": since, "to": to}.items()}
+        return self._replay("revert", {**named, "actor": actor, "request": request or None},
+                            strategy, resolve, dry_run, write)
+
+    def cherry_pick(self, commit: str | Commit, *,
+                    strategy: Literal["ours", "theirs", "manual"] | None = None,
+                    resolve: Callable[[Conflict], Any] | None = None, dry_run: bool = False,
+                    **write: str | int | None) -> MergeResult:
+        """Applies the changes of one commit to this branch. Conflicts are handled as by `merge`."""
+        return self._replay("cherry-pick", {"commit": getattr(commit, "id", commit)}, strategy,
+                            resolve, dry_run, write)
+
+    def _replay(self, command: str, fields: Options, strategy: str | None,
+                resolve: Callable[[Conflict], Any] | None, dry_run: bool,
+                write: Options) -> MergeResult:
+        if resolve is not None:
+            if strategy or dry_run:
+                raise errors.InvalidError("resolve cannot be combined with strategy or dry_run")
+            return self._merge_resolving(
+                resolve, lambda: self._replay(command, fields, "manual", None, False, write),
+                write.get("fence"))
         return _records.command_merge(lambda: self._command(
-            "revert", self._write(write), commit=getattr(commit, "id", commit), strategy=strategy,
-            branch=self.branch, typed_values=True))
+            command, self._write(write), **fields, strategy=strategy, dry_run=dry_run or None,
+            branch=self.branch, typed_values=True), dry_run)
 
     def merge(self, source: "str | Graph", *,
               strategy: Literal["ours", "theirs", "manual"] | None = None,
@@ -456,7 +485,7 @@ class Graph:
             raise
 
     def conflicts(self) -> list[Conflict]:
-        """The conflicts of the merge that is pending on this branch."""
+        """The conflicts of the merge, revert or cherry-pick that is pending on this branch."""
         return _records.conflicts(
             self._command("branch/conflicts", None, into=self.branch, typed_values=True))
 

@@ -8,7 +8,7 @@ from collections.abc import Callable
 from dataclasses import dataclass, field
 from typing import Any, ClassVar
 
-from . import _html, errors
+from . import _html, _wording, errors
 from ._braid import parse_rows, to_json
 from ._rows import Rows
 
@@ -188,6 +188,19 @@ class Conflict:
     theirs_deletes: str = field(default="", repr=False)
     can_join: bool = field(default=False, repr=False)
     """Whether `Graph.command("branch join", source=...)` would keep the rows of both sides."""
+    suggested_rule: str = field(default="", repr=False)
+    """The statement that declares a merge rule for the property, if one seems to fit."""
+
+
+@dataclass(frozen=True)
+class BuiltOn:
+    """The work that ran on a version with the undone commits, and so may depend on them."""
+
+    actors: list[str]
+    commits: list[str]
+    """The newest 100."""
+    commit_count: int
+    branches: list[str]
 
 
 @dataclass(frozen=True)
@@ -207,6 +220,15 @@ class MergeResult:
     """Of a dry run: the `count` and the first `pairs` of rows that may be one entity."""
     changes: list[Json] = field(default_factory=list, repr=False)
     """The totals by type. `receipt` has their sums, also in a dry run without open conflicts."""
+    warnings: list[str] = field(default_factory=list, repr=False)
+    unlisted_conflicts: int = field(default=0, repr=False)
+    """The conflicts that a strategy resolved, and that were too many to list."""
+    complete: bool | None = field(default=None, repr=False)
+    """Of a revert: False if it could only invert the commit's change. A retry has None."""
+    built_on: BuiltOn | None = field(default=None, repr=False)
+    request: int | None = field(default=None, repr=False)
+    """The number of the merge request that a revert opened, and in `branch` its source."""
+    branch: str | None = field(default=None, repr=False)
 
     @property
     def commit(self) -> str | None:
@@ -257,7 +279,7 @@ def diff(body: Json) -> Diff:
 
 
 def _description(row: Json) -> Json:
-    names = ("subject", "ours_deletes", "theirs_deletes", "can_join")
+    names = ("subject", "ours_deletes", "theirs_deletes", "can_join", "suggested_rule")
     return {name: row[name] for name in names if name in row}
 
 
@@ -268,28 +290,41 @@ def conflicts(body: Json) -> list[Conflict]:
             for row in body["conflicts"]]
 
 
-def command_merge(run: Callable[[], Any]) -> MergeResult:
+def _with_totals(body: Json) -> Json:
+    """Gives the result of a dry run the counts of a receipt."""
+    return body | {f"{noun}_{verb}": sum(each[verb] for each in body.get("changes", ())
+                                         if member in each)
+                   for noun, member in (("nodes", "type"), ("edges", "edge"))
+                   for verb in ("inserted", "updated", "deleted")}
+
+
+def _merged(body: Json, listed: list[Conflict], source: str | None) -> MergeResult:
+    for text in body.get("warnings", ()):
+        _wording.warn(text, errors.QueryWarning)
+    return MergeResult(
+        body["outcome"], receipt(body), listed, source, body.get("combined", []),
+        body.get("equal_updates", []), body.get("duplicates"), body.get("changes", []),
+        body.get("warnings", []), body.get("unlisted_conflicts", 0), body.get("complete"),
+        BuiltOn(**body["built_on"]) if "built_on" in body else None, body.get("request"),
+        body.get("branch") if "request" in body else None)
+
+
+def command_merge(run: Callable[[], Any], dry_run: bool = False) -> MergeResult:
     """Runs a command that merges, whose result differs from that of the route."""
     try:
         body = run()
     except errors.MergeConflictsError as error:
-        error.conflicts = tuple(conflicts(error._values["result"]))
+        body = error._values["result"]
         del error._values
-        raise
-    return MergeResult(body["outcome"], receipt(body), conflicts(body), body["source"],
-                       body.get("combined", []), body.get("equal_updates", []),
-                       changes=body["changes"])
+        if not dry_run:
+            error.conflicts = tuple(each for each in conflicts(body) if not each.resolved)
+            raise
+    return _merged(_with_totals(body) if dry_run else body, conflicts(body), body["source"])
 
 
 def merge_result(body: Json) -> MergeResult:
-    changes = body.get("changes", [])
-    if "receipt" not in body:  # nothing was written
-        body = body | {f"{noun}_{verb}": sum(each[verb] for each in changes if member in each)
-                       for noun, member in (("nodes", "type"), ("edges", "edge"))
-                       for verb in ("inserted", "updated", "deleted")}
-    return MergeResult(body["outcome"], receipt(body), [
+    return _merged(body if "receipt" in body else _with_totals(body), [
         Conflict(row["conflict"], row["kind"], row["type_name"], row["entity_id"], row["property"],
                  row["base"], row["ours"], row["theirs"], row["message"], row["resolved"],
                  **_description(row))
-        for row in body["merge_conflicts"]], body.get("source_commit_id"),
-        body.get("combined", []), body.get("equal_updates", []), body.get("duplicates"), changes)
+        for row in body["merge_conflicts"]], body.get("source_commit_id"))

@@ -42,11 +42,11 @@ _METHODS = {
     "branch protect": "protect", "branch unprotect": "unprotect",
     "branch protections": "protections", "request open": "open_request", "request list": "requests",
     "request show": "request", "request check": "check", "request approve": "approve",
-    "request update": "update", "revert": "revert"}
+    "request update": "update", "revert": "revert", "cherry-pick": "cherry_pick"}
 _METHOD_FIELDS = {
     "rejects": _Field("skip_bad_rows", True), "idempotency_key": _Field("key"),
     "output": _Field("path"), "schemaless": _Field("schemaless", True),
-    "if_not_exists": _Field("exist_ok", True)}
+    "if_not_exists": _Field("exist_ok", True), "request": _Field("request", True)}
 _PHRASES = {"make one with init": "make one with braid.connect() or braid.init()",
             "name the commit that it shows": "review the new commit"}
 _ONLY_ON_THE_COMMAND_LINE = ("accept_clock", "up_to", "query_file")

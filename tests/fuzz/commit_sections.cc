@@ -11,9 +11,11 @@
 #include "storage/manifest/commit_meta.h"
 #include "storage/manifest/intent.h"
 #include "storage/schema/catalog.h"
+#include "storage/state/keys.h"
 #include "storage/table/change_set.h"
 #include "storage/table/effects.h"
 #include "storage/table/erased_rows.h"
+#include "storage/table/marks.h"
 #include "txn/commit/batch.h"
 #include "txn/commit/checkpoint.h"
 #include "txn/commit/intent_change.h"
@@ -84,6 +86,11 @@ void check_transaction_section(std::uint8_t pick, std::string_view bytes) {
       return require(!source || encode(*source) == bytes);
     }
     case 17: {
+      const auto marks = table::decode_marks(bytes);
+      require(!marks || encode(*marks) == bytes);
+      const auto entry = table::mark_version_prefix({1}, {1}, table::MarkKind::kReplayed, 1);
+      if (const auto read = table::marks_of_entry(entry + state::version_suffix({1}), bytes))
+        require(table::replays_in(read->front().detail).size() <= bytes.size());
       const auto joined = commit::decode_joined_rows(bytes);
       require(!joined || encode(*joined) == bytes);
       const auto edges = commit::decode_moved_edges(bytes);

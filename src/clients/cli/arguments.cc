@@ -260,7 +260,12 @@ std::string assign_positionals(WordList words, WordList trailing, const Surround
   if (words.size() > count)
     return fmt::format("too many arguments: {}", printable_location(words.back()));
   if (command.find(ops::kGraphArgument.name) != nullptr) {
-    std::string problem = supply_graph(arguments, surroundings, count, words);
+    const auto replaces_argument = [&](const Field& option) {
+      const Field* const other = option.excludes.empty() ? nullptr : command.find(option.excludes);
+      return other != nullptr && other->is_positional && arguments.has(option);
+    };
+    const bool has_fewer = std::ranges::any_of(command.fields, replaces_argument);
+    std::string problem = supply_graph(arguments, surroundings, count - (has_fewer ? 1 : 0), words);
     if (!problem.empty()) return problem;
   }
   std::size_t next = 0;

@@ -151,7 +151,9 @@ void add_merge_routes(Routes& routes) {
       list(object("changes", {}, "The totals by type")),
       list(object("combined", {}, "The properties that a merge rule combined")),
       list(object("equal_updates", {}, "Numbers without a rule that both sides set alike")),
-      object("duplicates", {}, "Of a dry run: rows that are likely to be one entity")};
+      object("duplicates", {}, "Of a dry run: rows that are likely to be one entity"),
+      shape::integer("unlisted_conflicts", "Resolved conflicts that were too many to list"),
+      list(text("warnings", "Such as a sum that has turned negative"))};
   routes.push_back({.name = "branches_merge",
                     .method = "POST",
                     .path = "/graphs/{graph}/branches/merge",

@@ -9,6 +9,7 @@
 #include "storage/directory/directory_leases.h"
 #include "storage/search/segment_cache.h"
 #include "txn/maintenance/holders.h"
+#include "txn/maintenance/mark_keeper.h"
 #include "txn/maintenance/origin_keeper.h"
 #include "txn/projection/runner.h"
 #include "txn/write/branch_operation.h"
@@ -61,6 +62,8 @@ Result<std::optional<maintenance::RetentionPlan>> begin_cleanup(
     const maintenance::ShouldYield& should_yield) {
   const auto cache = core.maintenance()->load_cleanup_cache(options);
   if (cache != nullptr) {
+    const Status indexed = maintenance::index_earlier_commits(gateway);
+    if (!indexed && indexed.error().code() != ErrorCode::no_space) return indexed.error();
     BRAID_ASSIGN(const bool is_kept,
                  maintenance::keep_origins(gateway, options, *cache, should_yield));
     if (!is_kept) return std::optional<maintenance::RetentionPlan>();

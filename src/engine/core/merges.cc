@@ -56,35 +56,76 @@ Result<std::string> check_pending_merge(const Permit& permit, GraphCore& core,
   if (!permit.is_checked()) return std::string();
   BRAID_ASSIGN(const auto root, core.root());
   // A merge whose source is gone can still be aborted.
-  std::string source;
+  merge::PendingSource pending;
   if (const auto target = merge::head_view(core.store(), root, branch)) {
-    BRAID_ASSIGN(source, merge::pending_source(core.store(), *target));
+    BRAID_ASSIGN(pending, merge::pending_source(core.store(), *target));
   }
-  BRAID_TRY(permit.check(need::on_target(Action::kBranchMerge, source, branch, method)));
-  BRAID_TRY(permit.check(need::revision(source, branch)));
-  return source;
+  BRAID_TRY(permit.check(
+      pending.is_replay ? need::change(branch, method)
+                        : need::on_target(Action::kBranchMerge, pending.source, branch, method)));
+  BRAID_TRY(permit.check(need::revision(pending.source, branch)));
+  return pending.source;
 }
 
-Result<MergeResult> replay_revision(Graph& graph, write::Method method, std::string_view name,
-                                    std::string_view revision, const MergeOptions& options) {
+Status hide_unreadable_branches(const Permit& permit, MergeResult& result) {
+  if (!result.undo) return Unit{};
+  return permit.filter(result.undo->built_on.branches,
+                       [](const std::string& name) { return need::read(name); });
+}
+
+/// `what` is null for a cherry-pick.
+Result<merge::ReplayKind> replay_kind(const history::Store& store, const Undo* what) {
+  if (what == nullptr) return merge::ReplayKind();
+  if (what->actor.empty() == (what->kind == Undo::Kind::kActor)) {
+    return Error(ErrorCode::bad_request, "name an actor to undo its commits, and none otherwise")
+        .with("field", "actor");
+  }
+  return merge::ReplayKind{
+      what->kind, what->actor.empty() ? "" : store.names.principal_of(store.graph, what->actor)};
+}
+
+Result<MergeResult> replay_revision(Graph& graph, std::string_view revision, const Undo* what,
+                                    const MergeOptions& options) {
   const Graph bulk = Handles::for_bulk_work(graph);
   const Permit permit(bulk);
-  const auto replay = [&](GraphCore& core) {
+  const auto replay = [&](GraphCore& core) -> Result<MergeResult> {
+    BRAID_ASSIGN(const merge::ReplayKind kind, replay_kind(core.store(), what));
     MergeOptions own = *permit.options(options);
     // Others may commit while this waits for the lock, and between its attempts. A failure is left
     // to the plan, because a retry needs no commit.
     if (const auto root = core.root(); root && !own.resolved) {
       const history::Store store = history::with_budget(core.store(), own.caller.get());
       const auto named = history::resolve(store, **root, revision, own.branch);
-      if (named && *named) own.resolved = (*named)->id;
+      if (named) own.resolved = *named ? (*named)->id : CommitId{};
     }
-    return revise(core, own.branch, [&](const write::Writer& writer, merge::RevisionLock& lock) {
-      return merge::replay_commit(writer, lock, method, revision, own);
-    });
+    const auto commit = [&](const write::Writer& writer, merge::RevisionLock& lock) {
+      return merge::replay_commit(writer, lock, kind, revision, own);
+    };
+    BRAID_ASSIGN(MergeResult result, revise(core, own.branch, commit));
+    // The commit stands, whatever the policy answers.
+    if (!hide_unreadable_branches(permit, result)) result.undo->built_on.branches.clear();
+    return result;
   };
-  return permit.run({need::change(options.branch, name), need::revision(revision, options.branch),
-                     need::resolved(options.resolved), need::read(options.branch)},
+  return permit.run({need::change(options.branch, what != nullptr ? "revert" : "cherry_pick"),
+                     need::revision(revision, options.branch), need::resolved(options.resolved),
+                     need::read(options.branch)},
                     replay);
+}
+
+Result<MergeResult> preview_revision(const Graph& graph, std::string_view revision,
+                                     const Undo* what, const MergeOptions& options) {
+  const auto plan = [&](const auto& store, const auto& root) -> Result<MergeResult> {
+    BRAID_ASSIGN(const merge::ReplayKind kind, replay_kind(store, what));
+    BRAID_ASSIGN(const history::CommitView target, merge::head_view(store, root, options.branch));
+    BRAID_ASSIGN(MergeResult result, merge::preview_replay(store, target, kind, revision, options));
+    BRAID_TRY(hide_unreadable_branches(Permit(graph), result));
+    return result;
+  };
+  return engine::run_read(
+      Handles::for_bulk_work(graph),
+      {need::all_rows(), need::read(options.branch), need::revision(revision, options.branch),
+       need::resolved(options.resolved)},
+      plan);
 }
 
 }  // namespace
@@ -133,6 +174,7 @@ Result<PendingMerge> Graph::pending_merge(std::string_view branch) const {
     BRAID_ASSIGN(const history::CommitView target, merge::head_view(store, root, branch));
     BRAID_ASSIGN(PendingMerge pending, merge::pending_merge(store, target));
     BRAID_TRY(Permit(*this).check(need::revision(pending.source, branch)));
+    BRAID_TRY(hide_unreadable_branches(Permit(*this), pending.plan));
     return pending;
   };
   return engine::run_read(Handles::for_bulk_work(*this), {need::all_rows(), need::read(branch)},
@@ -153,6 +195,7 @@ Result<PendingMerge> Graph::resolve_conflicts(const std::vector<ConflictResoluti
         BRAID_ASSIGN(PendingMerge pending, revise(core, resolve_all));
         if (pending.source != source)
           BRAID_TRY(permit.check(need::revision(pending.source, options.branch)));
+        BRAID_TRY(hide_unreadable_branches(permit, pending.plan));
         return pending;
       });
 }
@@ -167,12 +210,25 @@ Status Graph::abort_merge(const WriteOptions& options) {
   });
 }
 
+Result<MergeResult> Graph::undo(const Undo& what, const MergeOptions& options) {
+  return replay_revision(*this, what.revision, &what, options);
+}
+
+Result<MergeResult> Graph::plan_undo(const Undo& what, const MergeOptions& options) const {
+  return preview_revision(*this, what.revision, &what, options);
+}
+
 Result<MergeResult> Graph::revert(std::string_view revision, const MergeOptions& options) {
-  return replay_revision(*this, write::Method::revert, "revert", revision, options);
+  return undo({std::string(revision)}, options);
 }
 
 Result<MergeResult> Graph::cherry_pick(std::string_view revision, const MergeOptions& options) {
-  return replay_revision(*this, write::Method::cherry_pick, "cherry_pick", revision, options);
+  return replay_revision(*this, revision, nullptr, options);
+}
+
+Result<MergeResult> Graph::plan_cherry_pick(std::string_view revision,
+                                            const MergeOptions& options) const {
+  return preview_revision(*this, revision, nullptr, options);
 }
 
 Result<SchemaResult> Graph::apply_schema(std::string_view schema, const SchemaOptions& options) {

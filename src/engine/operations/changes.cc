@@ -2,6 +2,7 @@
 #include "engine/operations/changes.h"
 
 #include <optional>
+#include <set>
 #include <string_view>
 #include <utility>
 
@@ -80,6 +81,14 @@ Value resolution_value(const std::optional<ConflictResolution>& resolution,
     case ConflictResolution::Choice::kValue: break;
   }
   return make_fields({{"value", as_exported(resolution->value, keeps_blobs)}});
+}
+
+/// Only the user knows what a property means.
+const char* when_rule_fits(const MergeConflict& conflict) {
+  const std::string& statement = conflict.suggested_rule;
+  if (statement.ends_with("SUM")) return "this is a counter";
+  if (statement.ends_with("UNION")) return "this list is a set";
+  return statement.ends_with("LEAST") ? "the earlier time should win" : "the later time should win";
 }
 
 }  // namespace
@@ -241,7 +250,8 @@ Value::Object review_changes_object(const review::Changes& changes) {
 Value::Object with_description(Value::Object object, const MergeConflict& conflict) {
   for (const auto& [name, text] :
        {std::pair("subject", &conflict.subject), std::pair("ours_deletes", &conflict.ours_deletes),
-        std::pair("theirs_deletes", &conflict.theirs_deletes)}) {
+        std::pair("theirs_deletes", &conflict.theirs_deletes),
+        std::pair("suggested_rule", &conflict.suggested_rule)}) {
     if (!text->empty()) append_field(object, name, *text);
   }
   if (conflict.can_join) append_field(object, "can_join", true);
@@ -296,6 +306,7 @@ Value conflicts_value(const std::vector<MergeConflict>& conflicts, bool keeps_bl
 std::string conflicts_text(const std::vector<MergeConflict>& conflicts) {
   std::string out;
   const auto add_line = [&](const std::string& line) { out += printable(line) + '\n'; };
+  std::set<std::string_view> suggested;
   for (const MergeConflict& conflict : conflicts) {
     std::string subject = type_text(conflict.type);
     for (const std::string* const part : {&conflict.row, &conflict.property}) {
@@ -314,6 +325,10 @@ std::string conflicts_text(const std::vector<MergeConflict>& conflicts) {
       add_line("  choosing theirs deletes " + conflict.theirs_deletes);
     if (conflict.can_join && !conflict.resolution)
       add_line(base::plain("  \"<@branch join>\" keeps both"_refs));
+    if (!conflict.suggested_rule.empty() && suggested.insert(conflict.suggested_rule).second) {
+      add_line(fmt::format("  if {}, declare a merge rule:", when_rule_fits(conflict)));
+      add_line("    " + conflict.suggested_rule);
+    }
     if (conflict.resolution)
       add_line("  resolved: " + cell_text(resolution_value(conflict.resolution)));
   }
@@ -344,6 +359,10 @@ void append_combined(Value::Object& object, const MergeResult& result, bool keep
   if (!equal.empty()) append_field(object, "equal_updates", std::move(equal));
   if (result.duplicates.count > 0 || !result.duplicates.is_complete)
     append_field(object, "duplicates", row_pairs_object(result.duplicates));
+  if (result.unlisted_conflicts > 0)
+    append_field(object, "unlisted_conflicts", result.unlisted_conflicts);
+  if (!result.warnings.empty())
+    append_field(object, "warnings", Value::List(result.warnings.begin(), result.warnings.end()));
 }
 
 std::string combined_text(const MergeResult& result) {
@@ -360,6 +379,11 @@ std::string combined_text(const MergeResult& result) {
   if (result.duplicates.count > 0 || !result.duplicates.is_complete)
     out += row_pairs_text(base::plain("likely duplicates, for \"<@branch join>\""_refs),
                           result.duplicates);
+  for (const std::string& warning : result.warnings) out += "warning: " + printable(warning) + '\n';
+  if (result.unlisted_conflicts > 0) {
+    out += fmt::format("the strategy resolved {} more conflicts than are listed\n",
+                       result.unlisted_conflicts);
+  }
   return out;
 }
 

@@ -71,14 +71,16 @@ Value conflicts_value(const std::vector<MergeConflict>& conflicts, bool keeps_bl
 /// A paragraph per conflict.
 std::string conflicts_text(const std::vector<MergeConflict>& conflicts);
 
-/// Appends `subject`, `ours_deletes`, `theirs_deletes` and `can_join`, each if it is set.
+/// Appends those of `subject`, `ours_deletes`, `theirs_deletes`, `suggested_rule` and `can_join`
+/// that are set.
 Value::Object with_description(Value::Object object, const MergeConflict& conflict);
 
 /// `count`, `complete` and `pairs`.
 Value::Object row_pairs_object(const RowPairs& pairs);
 std::string row_pairs_text(std::string_view title, const RowPairs& pairs);
 
-/// Appends `combined`, `equal_updates` and `duplicates`, each unless it is empty.
+/// Appends `combined`, `equal_updates`, `duplicates`, `unlisted_conflicts` and `warnings`, each
+/// unless it is empty.
 void append_combined(Value::Object& object, const MergeResult& result, bool keeps_blobs);
 std::string combined_text(const MergeResult& result);
 

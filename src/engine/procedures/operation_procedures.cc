@@ -31,6 +31,11 @@ constexpr std::string_view kNoOptions[] = {
     "as", "idempotency_key", "format", "json_safe_integers", "raw", "split"};
 constexpr std::string_view kRevisionFields[] = {"at", "from", "commit", "source", "into"};
 
+/// A revision that options can replace stays an argument, which is then null.
+bool is_argument(const ops::Field& field) {
+  return !field.is_local && (field.is_required || (field.is_positional && field.is_revision));
+}
+
 std::string procedure_name(const ops::Operation& row) {
   std::string name = "braid.";
   for (char before = 0; const char c : row.name) {
@@ -109,9 +114,12 @@ class ProcedureCall final : public ops::Call {
 Status add_origin(const ops::Operation& row, StatementOrigin origin, Value::Object& fields) {
   const auto has = [&](std::string_view name) { return json::find(fields, name) != nullptr; };
   if (has("branch")) origin.branch = json::member<std::string>(fields, "branch");
-  for (const std::string_view name : kRevisionFields) {
+  for (const ops::Field& field : row.fields) {
+    const std::string_view name = field.name;
     const auto given = json::member<std::string>(fields, name);
-    if (!given.starts_with("HEAD")) continue;
+    if (!given.starts_with("HEAD") ||
+        (!field.is_revision && std::ranges::count(kRevisionFields, name) == 0))
+      continue;
     BRAID_ASSIGN(std::string revision, revision_argument(apoc::text_value(given), name, origin));
     json::set(fields, name, std::move(revision));
   }
@@ -146,14 +154,14 @@ Result<Value::Object> given_fields(const ops::Operation& row, apoc::Routine& cal
   declared.request = procedure_fields(row);
   Value::Object fields;
   for (const api::Field& field : declared.request) {
-    if (!field.is_required) continue;
+    if (!is_argument(row.named(field.name))) continue;
     BRAID_ASSIGN(Value argument, call.graph.to_value(call[fields.names.size()]));
     json::set(fields, field.name, std::move(argument));
   }
   BRAID_ASSIGN(const Value options, call.graph.to_value(call[fields.names.size()]));
   const auto* const map = options.as<Value::Object>();
   for (std::size_t i = 0; map != nullptr && i < map->names.size(); ++i) {
-    if (json::find(fields, map->names[i]) != nullptr)
+    if (is_argument(row.named(map->names[i])) || json::find(fields, map->names[i]) != nullptr)
       return api::field_error(map->names[i], "is an argument, not an option");
     const auto* const time = map->values[i].as<DateTime>();
     const bool is_text = time != nullptr && row.named(map->names[i]).type == ops::FieldType::kText;
@@ -282,7 +290,7 @@ ProcedureFamily derive_procedures() {
     };
     if (!ops::is_offered(row, &ops::Omissions::cypher) || is_in(all) || is_in(below)) continue;
     for (const ops::Field& field : row.fields) {
-      if (!field.is_required || field.is_local) continue;
+      if (!is_argument(field)) continue;
       const bool is_integer = field.type == ops::FieldType::kInteger;
       signature.arguments.push_back(
           {std::string(field.name), is_integer ? datum::Type::integer : datum::Type::string});

@@ -163,6 +163,8 @@ StatementResult with_merge_warnings(StatementResult done, const MergeResult& mer
                     "the merge rule sum",
                     each.type, each.property));
   }
+  done.returned.warnings.insert(done.returned.warnings.end(), merged.warnings.begin(),
+                                merged.warnings.end());
   return done;
 }
 

@@ -33,7 +33,7 @@ Value commit_cell(const std::optional<CommitId>& commit);
 Value changes_cell(const MergeResult& plan);
 /// The unresolved ones.
 Value conflicts_cell(const MergeResult& plan);
-/// Warns of the increments that the merge may have lost.
+/// Warns of the increments that the merge may have lost, and repeats its own warnings.
 StatementResult with_merge_warnings(StatementResult done, const MergeResult& merged);
 const char* merge_outcome_name(MergeResult::Outcome outcome);
 Result<QueryResult> branch_rows(const Graph& graph);

@@ -97,7 +97,7 @@ class NodeMerger {
       runtime::GraphWriter::PropertyName name{text};
       BRAID_TRY(call_.writer().set_property(into, name, std::move(value), /*is_copied=*/true));
     }
-    return call_.writer().remove(from, /*detach=*/false);
+    return call_.writer().remove_absorbed(from, into);
   }
 
   Result<Datum> combined(const Datum& first, const Datum& second) {

@@ -64,6 +64,13 @@ std::optional<Branch> fork_at(const BranchMap& branches, const CommitMeta& meta,
   return std::nullopt;
 }
 
+bool are_all_forked_from_main(const BranchMap& branches) {
+  return std::ranges::all_of(branches.unordered(), [](const Branch* branch) {
+    return branch->incarnation == kMainIncarnation ||
+           (!branch->forks.empty() && branch->forks.back().branch == kMainIncarnation);
+  });
+}
+
 std::optional<Branch> branch_or_ancestor(const BranchMap& branches, BranchIncarnation incarnation) {
   if (const Branch* const living = branches.find(incarnation)) return *living;
   std::optional<Branch> ancestor;

@@ -31,6 +31,9 @@ table::Readers readers_of(const BranchMap& branches);
 /// What a branch is at first that is forked from the commit; nullopt if none of these branches has
 /// it in its history.
 std::optional<Branch> fork_at(const BranchMap& branches, const CommitMeta& meta, Position position);
+/// If so, every commit that can be read contains the oldest readable one of main.
+bool are_all_forked_from_main(const BranchMap& branches);
+
 /// The branch with this incarnation. Of a deleted one that others were forked from, the result has
 /// only the incarnation, the forks, and a catalog whose as_of() gives its schemas. Nullopt if no
 /// branch reads it.

@@ -103,6 +103,7 @@ struct NamedDeclaration {
   bool is_unique() const { return kind == Kind::unique || kind == Kind::key; }
   /// Whether table::validate_row() checks it.
   bool constrains_values() const { return restricts_rows() && kind != Kind::unique; }
+  bool is_greatest_rule() const { return kind == Kind::merge && rule == MergeRule::greatest; }
 
   friend bool operator==(const NamedDeclaration& a, const NamedDeclaration& b) {
     return a.name == b.name && a.kind == b.kind && a.is_edge == b.is_edge && a.labels == b.labels &&

@@ -182,6 +182,7 @@ void attach_to_label(const NamedPointer& declaration, RecordType& type) {
 void attach_to_table(const NamedPointer& declaration, RecordType& type) {
   type.named.push_back(declaration);
   if (declaration->constrains_values()) type.has_named_value_constraints = true;
+  if (declaration->is_greatest_rule()) type.has_greatest_rule = true;
   if (type.is_schemaless) {
     if (declaration->restricts_rows()) attach_to_label(declaration, type);
   } else if (declaration->is_unique()) {
@@ -206,6 +207,8 @@ void detach_from_table(const NamedPointer& gone, RecordType& type) {
   type.has_named_value_constraints =
       type.has_named_value_constraints &&
       std::ranges::any_of(type.named, &NamedDeclaration::constrains_values);
+  if (gone->is_greatest_rule())
+    type.has_greatest_rule = std::ranges::any_of(type.named, &NamedDeclaration::is_greatest_rule);
   const auto has_same_tuple = [&](const NamedPointer& other) {
     return gone->is_unique() && other->is_unique() && other->labels == gone->labels &&
            std::ranges::is_permutation(other->properties, gone->properties);

@@ -151,6 +151,8 @@ struct RecordType {
   std::size_t named_index_count = 0;
   /// Whether one of `named` is a key, required or type constraint.
   bool has_named_value_constraints = false;
+  /// Whether one of `named` is a merge rule GREATEST.
+  bool has_greatest_rule = false;
 
   /// The index into `properties`, or nothing.
   std::optional<std::size_t> property_index(std::string_view property_name) const;

@@ -77,6 +77,7 @@ class KeyReader {
     if (reader_.failed() || !family) return reader_.fail();
     switch (*family) {
       case KeyFamily::row: reader_.raw(16); return skip_id();
+      case KeyFamily::mark: reader_.raw(25); return;
       case KeyFamily::unique: reader_.raw(20); return skip_id();
       case KeyFamily::index: reader_.raw(8); [[fallthrough]];
       case KeyFamily::out_adjacency:

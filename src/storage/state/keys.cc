@@ -255,7 +255,8 @@ std::optional<std::pair<TableId, BranchIncarnation>> table_of_versioned_key(std:
   const auto family = key_family_of(key.front());
   const bool has_versions = family == KeyFamily::row || family == KeyFamily::unique ||
                             family == KeyFamily::out_adjacency ||
-                            family == KeyFamily::in_adjacency || family == KeyFamily::index;
+                            family == KeyFamily::in_adjacency || family == KeyFamily::index ||
+                            family == KeyFamily::mark;
   if (!has_versions) return std::nullopt;
   return std::pair(TableId{base::big_endian_u64(key.substr(1, 8))},
                    BranchIncarnation{base::big_endian_u64(key.substr(9, 8))});
@@ -270,6 +271,25 @@ Result<RowKey> decode_row_key(std::string_view key) {
   out.id = reader.id();
   out.position = reader.position();
   BRAID_TRY(reader.finish("a row key"));
+  return out;
+}
+
+std::string mark_prefix(TableId table, BranchIncarnation branch) {
+  std::string key = begin_key(KeyFamily::mark, 34);
+  put_table(key, table, branch);
+  return key;
+}
+
+Result<MarkKey> decode_mark_key(std::string_view key) {
+  KeyReader reader(key);
+  MarkKey out;
+  reader.family(KeyFamily::mark);
+  out.table = TableId{reader.u64()};
+  out.branch = BranchIncarnation{reader.u64()};
+  out.kind = reader.array<std::array<std::uint8_t, 1>>().front();
+  out.row = reader.u64();
+  out.position = reader.position();
+  BRAID_TRY(reader.finish("a mark key"));
   return out;
 }
 

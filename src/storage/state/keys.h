@@ -156,6 +156,20 @@ Result<RowKey> decode_row_key(std::string_view key);
 /// Without a look at the rest of the key; nullopt if it is of another family.
 std::optional<std::pair<TableId, BranchIncarnation>> table_of_row_key(std::string_view key);
 
+// ---- mark: the rest of the key and the value are owned by table ---------------------------------
+
+struct MarkKey {
+  TableId table;
+  BranchIncarnation branch;
+  std::uint8_t kind = 0;
+  std::uint64_t row = 0;
+  Position position;
+};
+
+/// All marks of a table on a branch.
+std::string mark_prefix(TableId table, BranchIncarnation branch);
+Result<MarkKey> decode_mark_key(std::string_view key);
+
 // ---- unique -------------------------------------------------------------------------------------
 
 /// All values of one constraint.

@@ -96,7 +96,8 @@ class alignas(kCacheLineBytes) Part {
         rows_(&rows),
         begin_(begin),
         end_(end),
-        hash_(options.hash_salt) {}
+        hash_(options.hash_salt),
+        marker_(stored.image(), options.hash_salt) {}
 
   void count() {
     for (std::size_t index = begin_; index < end_; ++index) ++share_of(rows_->type(index)).rows;
@@ -130,11 +131,13 @@ class alignas(kCacheLineBytes) Part {
   }
 
   std::optional<Failure>& failure() { return failure_; }
-  void take(BuiltChanges& out, RowHash& hash, std::vector<std::string>& edge_keys) {
+  void take(BuiltChanges& out, RowHash& hash, RowMarker& marker,
+            std::vector<std::string>& edge_keys) {
     append(std::exchange(keys_[0], {}), out.footprint.keys);
     append(std::exchange(keys_[1], {}), edge_keys);
     std::move(moved_.begin(), moved_.end(), std::back_inserter(out.moved));
     hash.add(std::move(hash_));
+    marker.add_rows(std::move(marker_));
     out.counts.nodes_inserted += counts_.nodes_inserted;
     out.counts.nodes_updated += counts_.nodes_updated;
     out.counts.edges_inserted += counts_.edges_inserted;
@@ -168,7 +171,12 @@ class alignas(kCacheLineBytes) Part {
     const WriteMode mode = options_->mode_of(write.ordinal);
     if (mode == WriteMode::append) return exists_already(write, change.row.id);
     BRAID_ASSIGN(const StoredRow stored, stored_->image().read(table, *pointer));
+    RowNote note = note_of_load(write, mode, stored.row, change.row);
     BRAID_ASSIGN(const bool changes, lay_over(write, mode, stored, change));
+    if (!note.assigned.empty()) {
+      marker_.add_row(*write.type, std::move(note), marker_.times_of(*write.type, stored.row),
+                      change.row);
+    }
     BRAID_TRY(validate_row({*write.type, change, write.ordinal}, stored_->poll()));
     if (changes) {
       count(write, &stored.row, change);
@@ -215,6 +223,7 @@ class alignas(kCacheLineBytes) Part {
   Share* last_share_ = nullptr;
   std::vector<std::string> keys_[2];  // of nodes, of edges
   RowHash hash_;
+  RowMarker marker_;
   RowCounts counts_;
   std::optional<Failure> failure_;
 };
@@ -393,6 +402,20 @@ Result<bool> lay_over(const RowWrite& write, WriteMode mode, const StoredRow& st
   return change.row != stored.row;
 }
 
+RowNote note_of_load(const RowWrite& write, WriteMode mode, const RowImage& stored,
+                     const RowImage& made) {
+  RowNote note;
+  const schema::RecordType& type = *write.type;
+  if (!type.has_greatest_rule) return note;
+  if (type.is_schemaless) {
+    note.assign_all(type, made);
+  } else {
+    for (const auto& [index, value] : write.assigned) note.assign(type.properties[index].name);
+  }
+  if (mode != WriteMode::merge) note.assign_all(type, stored);
+  return note;
+}
+
 bool can_change_table(const schema::EdgeType& type) {
   return type.table_count > 1 && std::ranges::all_of(type.key, [](const schema::Member& member) {
            return member.kind == schema::Member::Kind::property;
@@ -518,7 +541,9 @@ Result<BuiltChanges> build_changes(const RowSource& rows, const BuildOptions& op
   BuiltChanges out;
   RowHash hash(options.hash_salt);
   std::vector<std::string> edge_keys;
-  for (Part& part : parts) part.take(out, hash, edge_keys);
+  RowMarker marker(image, options.hash_salt);
+  for (Part& part : parts) part.take(out, hash, marker, edge_keys);
+  BRAID_TRY(std::move(marker).finish(out.marks, out.notes));
   append(std::move(edge_keys), out.footprint.keys);
   if (options.mode == WriteMode::replace)
     BRAID_TRY(remove_from_old_tables(image, tables, hash, out));

@@ -23,6 +23,8 @@
 #include "storage/table/change_set.h"
 #include "storage/table/footprint.h"
 #include "storage/table/image.h"
+#include "storage/table/marks.h"
+#include "storage/table/row_marker.h"
 #include "storage/table/row_source.h"
 
 namespace braid::table {
@@ -66,6 +68,10 @@ struct BuiltChanges {
   /// The commit must record them (commit::MovedEdge).
   std::vector<EdgeMove> moved = {};
   WrittenTerms terms = {};
+  /// They are logged if the change makes a commit.
+  std::vector<Mark> marks = {};
+  /// They take the place of `marks` on the private fork of a transaction.
+  WriteNotes notes = {};
 };
 
 /// A type that an overwrite replaces although it loads no row of it.
@@ -135,6 +141,9 @@ Status make_row(RowWrite& write, RowImage& row);
 /// nothing changes. `key_conflict` if the mode does not allow the update.
 Result<bool> lay_over(const RowWrite& write, WriteMode mode, const StoredRow& stored,
                       RowChange& change);
+/// The properties that lay_over() is about to assign or remove. `made` is from make_row().
+RowNote note_of_load(const RowWrite& write, WriteMode mode, const RowImage& stored,
+                     const RowImage& made);
 /// Whether WriteMode::replace can move an edge of this type to another of the type's tables.
 bool can_change_table(const schema::EdgeType& type);
 /// `type_error` unless the value is null or one of the property's type.

@@ -47,7 +47,10 @@ UnknownEndpoints resolve_endpoint_keys(const schema::Schema& schema, RowWrite& r
 }  // namespace
 
 MutationBuilder::MutationBuilder(const Image& image, const Options& options)
-    : image_(image), vectors_(options.vectors), hash_(options.hash_salt) {}
+    : image_(image),
+      vectors_(options.vectors),
+      hash_(options.hash_salt),
+      marker_(image, options.hash_salt) {}
 
 MutationBuilder::Table& MutationBuilder::table_of(TableId table) {
   Table& found = tables_[table];
@@ -164,16 +167,17 @@ Status MutationBuilder::insert(const RowWrite& row) {
   Table& table = table_of(row.type->id);
   table.has_unchecked_endpoints = true;
   BRAID_ASSIGN(const Row found, claim_id(table, write, made.id));
-  return put(table, found, write, made);
+  return put(table, found, write, made, Successor::kSameEnds);
 }
 
-Result<std::optional<std::string>> MutationBuilder::create(RowWrite& row) {
+Result<std::optional<std::string>> MutationBuilder::create(RowWrite& row, bool is_move) {
   RowImage made;
   BRAID_TRY(make_row(row, made));
   Table& table = table_of(row.type->id);
   BRAID_ASSIGN(const Row found, claim_id(table, row, made.id));
   if (found.now) return std::optional(std::move(made.id));
-  BRAID_TRY(put(table, found, row, made, row.id.has_value()));
+  const Successor other = row.id ? Successor::kAnyEnds : Successor::kSameEnds;
+  BRAID_TRY(put(table, found, row, made, is_move ? Successor::kMovedEdge : other));
   return std::optional<std::string>();
 }
 
@@ -190,13 +194,22 @@ Result<MutationBuilder::Row> MutationBuilder::claim_id(Table& table, const RowWr
 }
 
 Status MutationBuilder::put(Table& table, Row found, RowWrite& write, RowImage& made,
-                            bool may_move) {
+                            Successor successor) {
+  const bool may_move = successor != Successor::kSameEnds;
   const bool is_stored = found.before.stamp != Position{};
   const RowImage* const other = found.now ? &*found.now : is_stored ? &found.before.row : nullptr;
   if (other != nullptr && !may_move && (other->src != made.src || other->dst != made.dst)) {
     return other_ends(write, *other);
   }
   found.before.ordinal = write.ordinal;
+  if (found.now) {
+    note_assigned(table, found, write.assigned, nullptr);
+  } else if (is_stored && successor != Successor::kMovedEdge) {
+    table.notes[found.position].is_recreated = true;
+  } else if (is_stored && table.type->has_greatest_rule) {
+    // Its copied properties cannot be told from those that were set after the move.
+    table.notes[found.position].assign_all(*table.type, made);
+  }
   if (const schema::NodeType* const node = embedding_type(write.type->id)) {
     // make_row() has taken these.
     write.fresh_id = made.id;
@@ -386,6 +399,8 @@ Status MutationBuilder::settle(Table& table, Row row, PendingRows::Table& out) {
     BRAID_ASSIGN(const bool is_hidden, image_.hides(type.id, id));
     if (!is_hidden) (table.is_edge ? counts_.edges_deleted : counts_.nodes_deleted) += 1;
   } else {
+    if (const auto note = table.notes.find(position); note != table.notes.end())
+      marker_.add_row(type, std::move(note->second), marker_.times_of(type, before.row), *now);
     const bool has_moved = was_there && note_move(type.id, before.row, *now, moved_);
     if (was_there && !has_moved && same_values(*now, before.row)) return Unit{};
     hash_.replace(type, table.is_edge, was_there ? &before.row : nullptr, &*now);
@@ -443,6 +458,7 @@ Result<BuiltChanges> MutationBuilder::finish() && {
   out.changes.hash_parts = hash_.parts();
   out.terms = written_terms(hash_.labels(), out, image_.schema());
   out.counts = counts_;
+  BRAID_TRY(std::move(marker_).finish(out.marks, out.notes));
   return out;
 }
 

@@ -55,8 +55,9 @@ class MutationBuilder {
   /// Adds a row, and takes the values of `row`. If a visible row has its key, it adds nothing and
   /// returns that row's id. Requires: the ends of an edge are the ids of nodes that exist, and the
   /// caller has reported reading them. Errors: as insert().
-  /// An edge whose `id` is that of a removed edge moves it. No node may be removed afterwards.
-  Result<std::optional<std::string>> create(RowWrite& row);
+  /// An edge with the `id` of a removed edge may have other ends. `is_move` says that it is the
+  /// same edge, and not one that was created again. No node may be removed afterwards.
+  Result<std::optional<std::string>> create(RowWrite& row, bool is_move = false);
   /// Of a keyed type an upsert by id: named properties are set, others keep their value. Of another
   /// type a new row, with row.fresh_id unless row.id is given; `key_conflict` if it is there.
   /// Errors: as build_changes().
@@ -66,8 +67,11 @@ class MutationBuilder {
   Status insert_resolving_endpoints(const RowWrite& row);
   /// Sets the assigned properties, by index; null clears. `constraint_violation` {constraint: key}
   /// for another value of a member of the row's key, `type_error`, `not_found`.
+  /// `named`, unless null, has the properties that the client set. Otherwise, assigning the column
+  /// of a schemaless row's properties sets all of them.
   Status update(TableId table, std::string_view id,
-                const std::vector<std::pair<std::size_t, Value>>& assigned);
+                const std::vector<std::pair<std::size_t, Value>>& assigned,
+                const std::vector<std::string>* named = nullptr);
   /// What edit() changes.
   struct Edit {
     /// As for update().
@@ -86,6 +90,8 @@ class MutationBuilder {
   /// As remove() of each. Of many nodes, the edges are found by going over each type of them once,
   /// where that is less than to look each node up.
   Status remove_all(TableId table, std::span<const std::string> ids);
+  /// Only for the commit's marks: the caller changes and removes the rows itself.
+  void note_absorption(Absorption absorption) { marker_.add_absorption(std::move(absorption)); }
 
   /// Where the rows stand that statements have looked at or changed; nullopt: not there.
   using Pending = RowsById;
@@ -132,6 +138,8 @@ class MutationBuilder {
     Pending rows;
     /// One for each of `rows`.
     std::vector<Before> before;
+    /// Of some of the stored rows, by their position in `rows`.
+    std::map<std::size_t, RowNote> notes;
     /// The results of edit().
     std::vector<RowChange> edited;
     /// Whether an update gives a row other unique tuples.
@@ -169,8 +177,10 @@ class MutationBuilder {
   Result<Row> row_of(Table& table, std::string_view id);
   /// row_of() for the id of a row that is about to be inserted.
   Result<Row> claim_id(Table& table, const RowWrite& write, std::string_view id);
+  /// What a row is that takes the id of a removed one.
+  enum class Successor : std::uint8_t { kSameEnds, kAnyEnds, kMovedEdge };
   /// Inserts or upserts `made`, which make_row() has made of `write`.
-  Status put(Table& table, Row found, RowWrite& write, RowImage& made, bool may_move = false);
+  Status put(Table& table, Row found, RowWrite& write, RowImage& made, Successor successor);
   /// A row that was removed comes back: its values count again.
   Status bring_back(const Table& table, Before& before);
   void take_away(Table& table, Row row);
@@ -190,6 +200,10 @@ class MutationBuilder {
   // mutation_edits.cc
   static Status check_update(const schema::RecordType& type, const RowImage& row, std::size_t index,
                              const Value& value);
+  /// Call it before the row gets the values. `named` is as for update().
+  static void note_assigned(Table& table, Row row,
+                            const std::vector<std::pair<std::size_t, Value>>& assigned,
+                            const std::vector<std::string>* named);
   /// These two return whether the row has changed.
   Result<bool> edit_values(const Table& table, RowImage& row, Edit& changes);
   Result<bool> edit_members(const Table& table, RowImage& row, Edit& changes);
@@ -202,6 +216,7 @@ class MutationBuilder {
   std::set<TableId> tables_read_;
   Footprint footprint_;
   RowHash hash_;
+  RowMarker marker_;
   RowCounts counts_;
   std::vector<EdgeMove> moved_;
   std::function<Status()> poll_;

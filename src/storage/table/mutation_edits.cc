@@ -43,7 +43,37 @@ void set_members(Value::Object& object, std::span<std::pair<std::string_view, Va
   object = std::move(out);
 }
 
+RowNote note_of_edit(const schema::RecordType& type, const MutationBuilder::Edit& changes) {
+  RowNote note;
+  if (type.is_schemaless) {
+    for (const auto& [name, value] : changes.members) note.assign(name);
+  } else {
+    for (const auto& [index, value] : changes.assigned) note.assign(type.properties[index].name);
+  }
+  return note;
+}
+
 }  // namespace
+
+void MutationBuilder::note_assigned(Table& table, Row row,
+                                    const std::vector<std::pair<std::size_t, Value>>& assigned,
+                                    const std::vector<std::string>* named) {
+  const schema::RecordType& type = *table.type;
+  if (!type.has_greatest_rule || row.before.stamp == Position{}) return;
+  RowNote& note = table.notes[row.position];
+  if (named != nullptr) {
+    for (const std::string& name : *named) note.assign(name);
+    return;
+  }
+  for (const auto& [index, value] : assigned) {
+    if (!type.is_schemaless) {
+      note.assign(type.properties[index].name);
+    } else if (const auto* const properties = value.as<Value::Object>()) {
+      note.assign_all(type, *row.now);
+      for (const std::string& name : properties->names) note.assign(name);
+    }
+  }
+}
 
 Status MutationBuilder::check_update(const schema::RecordType& type, const RowImage& row,
                                      std::size_t index, const Value& value) {
@@ -59,12 +89,14 @@ Status MutationBuilder::check_update(const schema::RecordType& type, const RowIm
 }
 
 Status MutationBuilder::update(TableId table_id, std::string_view id,
-                               const std::vector<std::pair<std::size_t, Value>>& assigned) {
+                               const std::vector<std::pair<std::size_t, Value>>& assigned,
+                               const std::vector<std::string>* named) {
   Table& table = table_of(table_id);
   const schema::RecordType& type = *table.type;
   read_key(table_id, id);
   BRAID_ASSIGN(const Row row, row_of(table, id));
   if (!row.now) return no_row_to_update(type, id);
+  note_assigned(table, row, assigned, named);
   std::vector<std::pair<std::size_t, Value>> with_vectors;
   if (const schema::NodeType* const node = embedding_type(table_id)) {
     with_vectors = assigned;
@@ -122,8 +154,12 @@ Result<std::uint64_t> MutationBuilder::edit(TableId table_id, std::string_view i
   if (!stored || known(table, id)) return no_row_to_update(*table.type, id);
   RowImage& row = stored->row;
   const std::string tuples = all_unique_tuples(*table.type, row);
+  RowNote note;
+  if (table.type->has_greatest_rule) note = note_of_edit(*table.type, changes);
+  const RowMarker::Times times = marker_.times_of(*table.type, row);
   BRAID_ASSIGN(const bool has_new_values, edit_values(table, row, changes));
   BRAID_ASSIGN(const bool has_new_members, edit_members(table, row, changes));
+  if (!note.assigned.empty()) marker_.add_row(*table.type, std::move(note), times, row);
   std::uint64_t bytes = 0;
   if (!has_new_values && !has_new_members) return bytes;
   if (tuples != all_unique_tuples(*table.type, row)) table.changes_tuples = true;

@@ -16,6 +16,7 @@
 #include "txn/commit/fences.h"
 #include "txn/commit/hold.h"
 #include "txn/commit/intent_change.h"
+#include "txn/commit/marks_record.h"
 #include "txn/commit/own_rows.h"
 #include "txn/commit/predicate_check.h"
 #include "txn/commit/protection.h"
@@ -33,7 +34,9 @@ bool has_branch(const PreparedChange& change) {
 }
 
 bool is_graph_commit(const PreparedChange& change) {
-  return !change.revision.empty() || !change.built.changes.empty() || !change.pins.empty();
+  // An undo that changes no row still decides what later ones omit.
+  return !change.revision.empty() || !change.built.changes.empty() || !change.pins.empty() ||
+         std::ranges::count(change.built.marks, table::MarkKind::kOmitted, &table::Mark::kind) > 0;
 }
 
 }  // namespace
@@ -219,7 +222,9 @@ Result<std::optional<GroupDecision::Verdict>> GroupDecision::decide(BranchReques
   }
   request.batch.scope.branch = branch.incarnation;
   log::RecordDraft draft = make_branch_changed(request.batch, request.change, parts_.env.random);
+  append_marks(request.marks, draft, parts_.env.random);
   if (!fits(draft)) return std::optional<Verdict>();
+  if (!request.marks.empty()) require_format(table::kMarksFormat);
   const std::size_t writes_before = writes_.size();
   BRAID_TRY(advance_branches(heads_, request, position, writes_));
   if (manifest::is_hidden(branch.name)) require_format(2);
@@ -252,6 +257,11 @@ Result<std::optional<GroupDecision::Verdict>> GroupDecision::decide(const log::R
   note_last();
   if (!fits(note)) return std::optional<Verdict>();
   if (note.type == state::number_of(state::RecordType::truncation)) require_format(6);
+  if (note.type == state::number_of(state::RecordType::marks)) {
+    BRAID_ASSIGN(const auto marks, table::decode_marks(note.sections.front().body));
+    table::append_mark_effects(marks, {}, writes_);
+    require_format(table::kMarksFormat);
+  }
   return std::optional(add_bare(note, nullptr));
 }
 
@@ -383,6 +393,7 @@ GroupDecision::Verdict GroupDecision::add(Member member, log::RecordDraft draft,
   if (const auto& stored = member.change->revision.catalog;
       stored && schema::is_stored_as_edit(*stored))
     require_format(schema::kManyNamedFormat);
+  if (member.commit && !member.change->built.marks.empty()) require_format(table::kMarksFormat);
   if (member.change->returned) require_format(kReturnedRowsFormat);
   if (!member.change->revision.joined.empty()) require_format(kJoinedRowsFormat);
   if (stores_point(*member.change)) require_format(columnar::kPointFormat);
@@ -450,6 +461,8 @@ void GroupDecision::note_commit(Member& member) {
     if (change.unique_entries != nullptr) bulk_.push_back({member.position, change.unique_entries});
     heads_.layers = heads_.layers->with(member.position, meta.branch, change.pins);
   }
+  append_commit_marks(change.built.marks, change.revision.joined, schema, parts_.log.graph(),
+                      {meta.branch, member.position}, writes_);
   member.changes = std::make_shared<const std::string>(std::move(change.encoded.bytes));
   source_.add(member.position, member.changes);
 }
@@ -494,6 +507,7 @@ std::optional<GroupDecision::Verdict> GroupDecision::bind_commit(PreparedChange&
   log::RecordDraft draft =
       make_commit({change.batch, meta, member.receipt, outbox, part},
                   std::move(change.changes_section), change.pins, parts_.env.random);
+  append_marks(change.built.marks, draft, parts_.env.random);
   if (change.returned) draft.sections.push_back(*change.returned);
   change.batch.authoritative_state.reset();  // it may be decided again, as no commit at all (C10)
   if (!fits(draft)) {

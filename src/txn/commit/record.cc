@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 
 #include "base/util/coding.h"
+#include "txn/commit/marks_record.h"
 
 namespace braid::commit {
 namespace {
@@ -116,6 +117,10 @@ Status decode_section(const log::Record& record, const log::Section& section,
   const auto tag = static_cast<SectionTag>(section.tag);
   if (tag == SectionTag::batch || tag == SectionTag::changes || tag == SectionTag::returned)
     return Unit{};
+  if (tag == SectionTag::marks) {
+    BRAID_ASSIGN(commit.marks, marks_of(record));
+    return Unit{};
+  }
   if ((tag == SectionTag::moved_edges || tag == SectionTag::joined) &&
       (section.reduced || (section.replaced && section.body.empty())))
     return Unit{};
@@ -329,6 +334,7 @@ Result<bool> changes_rows(const log::Record& record) {
     case RecordType::checkpoint:
     case RecordType::truncation:
     case RecordType::erasure:
+    case RecordType::marks:
     case RecordType::fold:
     case RecordType::floor_raised:
     case RecordType::intent_armed:
@@ -340,6 +346,8 @@ Result<bool> changes_rows(const log::Record& record) {
 
 Result<CommitRecord> decode_commit(const log::Record& record, const GraphId& graph) {
   BRAID_ASSIGN(std::vector<SectionTag> tags, commit_sections(record));
+  if (has_section(record, SectionTag::bound) && has_section(record, SectionTag::marks))
+    tags.push_back(SectionTag::marks);
   if (has_section(record, SectionTag::returned)) tags.push_back(SectionTag::returned);
   BRAID_TRY(expect_tags(record, tags));
   CommitRecord commit;
@@ -387,14 +395,17 @@ log::RecordDraft make_branch_changed(const MutationBatch& batch, const BranchCha
 }
 
 Result<BranchRequest> decode_branch_changed(const log::Record& record, const GraphId& graph) {
-  BRAID_TRY(expect_sections(record, {SectionTag::batch, SectionTag::branch}));
+  std::vector tags{SectionTag::batch, SectionTag::branch};
+  if (has_section(record, SectionTag::marks)) tags.push_back(SectionTag::marks);
+  BRAID_TRY(expect_tags(record, tags));
+  BRAID_ASSIGN(std::vector<table::Mark> marks, marks_of(record));
   BRAID_ASSIGN(MutationBatch batch, batch_of(record, graph));
   BRAID_ASSIGN(const std::string* body, section_of(record, state::number_of(SectionTag::branch)));
   BRAID_ASSIGN(BranchChange change, decode_branch_change(*body));
   if (batch.scope.name != change.branch.name) {
     return wrong_record(record, "its batch names another branch");
   }
-  return BranchRequest{std::move(batch), std::move(change)};
+  return BranchRequest{std::move(batch), std::move(change), false, std::move(marks)};
 }
 
 LayersRequest::Basis LayersRequest::basis_of(const table::Layers& layers, TableId table,

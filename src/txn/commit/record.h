@@ -20,6 +20,7 @@
 #include "storage/schema/catalog.h"
 #include "storage/state/registry.h"
 #include "storage/table/layers.h"
+#include "storage/table/marks.h"
 #include "txn/commit/batch.h"
 #include "txn/commit/outbox.h"
 #include "txn/commit/receipt.h"
@@ -45,6 +46,8 @@ struct CommitRecord {
   std::vector<table::Pin> pins;
   /// Only of a transaction.
   std::optional<TransactionPart> transaction = {};
+  /// As marks_of() returns them.
+  std::vector<table::Mark> marks = {};
 };
 
 log::RecordDraft make_graph_created(const MutationBatch& batch, const schema::Catalog& catalog,
@@ -101,6 +104,8 @@ struct BranchRequest {
   BranchChange change;
   /// To delete: only if its head is still that of `change`, or `precondition_failed`.
   bool if_unmoved = false;
+  /// The first branch begins the ancestry index with a mark.
+  std::vector<table::Mark> marks = {};
 };
 log::RecordDraft make_branch_changed(const MutationBatch& batch, const BranchChange& change,
                                      env::Random& random);

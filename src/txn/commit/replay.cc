@@ -21,6 +21,7 @@
 #include "txn/commit/fences.h"
 #include "txn/commit/fragment_uniques.h"
 #include "txn/commit/intent_change.h"
+#include "txn/commit/marks_record.h"
 
 namespace braid::commit {
 namespace {
@@ -78,6 +79,9 @@ Result<ReplayedCommit> advance_over(Heads& heads, const log::Record& record, con
     BRAID_TRY(
         advance(heads, *commit.meta, record.position, out.changes, commit.outbox.size(), revision));
     if (revision != nullptr) append_moved_edges(revision->moved_edges, place, writes);
+    const std::vector<JoinedRow> none;
+    append_commit_marks(commit.marks, revision != nullptr ? revision->joined : none, schema, graph,
+                        {place.branch, place.position}, writes);
     if (revision != nullptr && revision->merge) {
       if (!check_merge(heads, *revision->merge, commit.batch))
         return does_not_follow(record.position, "merge");
@@ -328,6 +332,12 @@ Status Replay::apply(const log::Record& record, std::vector<state::StateWrite>& 
     case RecordType::intent_confirmed:
     case RecordType::intent_moved: return apply_intent(record, graph_, heads_, writes);
     case RecordType::erasure: return check_erasure_applied(record, *heads_.layers);
+    case RecordType::marks: {
+      BRAID_TRY(expect_sections(record, {SectionTag::marks}));
+      BRAID_ASSIGN(const std::vector<table::Mark> marks, marks_of(record));
+      table::append_mark_effects(marks, {}, writes);
+      return Unit{};
+    }
     case RecordType::truncation: return expect_sections(record, {SectionTag::archive});
     case RecordType::checkpoint: BRAID_TRY(checkpoint_of(record)); return Unit{};
   }

@@ -214,18 +214,6 @@ Result<std::optional<Ancestor>> AncestorWalk::next(Position lowest) {
   return std::optional<Ancestor>();
 }
 
-Status visit_own_commits(const Store& store, const Revision& head, const Revision& other,
-                         const std::function<Result<bool>(Ancestor&)>& visit) {
-  AncestorWalk walk(store);
-  walk.start_at(head);
-  walk.exclude(other);
-  for (;;) {
-    BRAID_ASSIGN(auto own, walk.next());
-    BRAID_ASSIGN(const bool continues, own ? visit(*own) : Result<bool>(false));
-    if (!continues) return Unit{};
-  }
-}
-
 Result<CommitLinks> links_of(const log::Record& record) {
   const std::string* const bound = record.section(state::number_of(state::SectionTag::bound));
   if (bound == nullptr) {
@@ -247,33 +235,6 @@ Result<CommitLinks> links_of(const log::Record& record) {
 Result<CommitLinks> links_at(const log::CommitLog& log, Position position) {
   BRAID_ASSIGN(const log::Record record, log::read_one(log, position));
   return links_of(record);
-}
-
-Result<Revision> merge_base(const Store& store, const Revision& first, const Revision& second) {
-  BRAID_ASSIGN(const auto bases, merge_bases(store, first, second));
-  return bases.empty() ? Revision() : bases.front();
-}
-
-Result<std::vector<manifest::CommitRef>> merge_bases(const Store& store, const Revision& first,
-                                                     const Revision& second) {
-  if (!first || !second) return std::vector<manifest::CommitRef>();
-  return merge_bases(store, std::span(&*first, 1), *second);
-}
-
-Result<std::vector<manifest::CommitRef>> merge_bases(const Store& store,
-                                                     std::span<const manifest::CommitRef> merged,
-                                                     const manifest::CommitRef& other) {
-  AncestorWalk walk(store);
-  for (const manifest::CommitRef& commit : merged) walk.start_at(commit);
-  walk.start_at(other, AncestorWalk::kSecondSide);
-  std::vector<manifest::CommitRef> bases;
-  for (;;) {
-    BRAID_ASSIGN(const auto at, walk.next());
-    if (!at) return bases;
-    if (at->sides != (AncestorWalk::kFirstSide | AncestorWalk::kSecondSide)) continue;
-    bases.push_back({at->links.meta.id, at->record.position});
-    for (const manifest::CommitRef& parent : at->links.parents) walk.exclude(parent);
-  }
 }
 
 Status check_revision_size(std::string_view text) {

@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "braid/history.h"
+#include "txn/history/ancestry_index.h"
 #include "txn/history/store.h"
 
 namespace braid::history {
@@ -66,14 +67,20 @@ class AncestorWalk {
   std::map<Position, unsigned> frontier_;
 };
 
+// The following functions ask ancestry_index.h. They walk the log where that has no answer.
+
 /// The common ancestor, over all parents, that was committed last. No other common ancestor
-/// descends from it. Reads the commits of both sides since then.
+/// descends from it.
 Result<Revision> merge_base(const Store& store, const Revision& first, const Revision& second);
 
 /// The common ancestors from which no other common ancestor descends, newest first. There are
 /// several after two branches have each merged the other.
 Result<std::vector<manifest::CommitRef>> merge_bases(const Store& store, const Revision& first,
                                                      const Revision& second);
+/// The same for the heads of two branches at `root`, whose records it need not read.
+Result<std::vector<manifest::CommitRef>> merge_bases(const Store& store, const manifest::Root& root,
+                                                     const manifest::Branch& first,
+                                                     const manifest::Branch& second);
 /// The same between a merge of the commits `merged`, which need not exist, and `other`.
 Result<std::vector<manifest::CommitRef>> merge_bases(const Store& store,
                                                      std::span<const manifest::CommitRef> merged,
@@ -82,6 +89,10 @@ Result<std::vector<manifest::CommitRef>> merge_bases(const Store& store,
 /// Visits the ancestors of `head` that `other` lacks, newest first, until `visit` returns false.
 Status visit_own_commits(const Store& store, const Revision& head, const Revision& other,
                          const std::function<Result<bool>(Ancestor&)>& visit);
+
+/// The same for the commits of spans, which AncestryIndex::own_commits() gives.
+Status visit_commits(const Store& store, std::span<const CommitSpan> spans,
+                     const std::function<Result<bool>(Ancestor&)>& visit);
 
 /// `bad_request` for a text that is too long to be a revision.
 Status check_revision_size(std::string_view text);

@@ -5,6 +5,7 @@
 
 #include "txn/commit/committed_rows.h"
 #include "txn/commit/replay.h"
+#include "txn/history/ancestry_index.h"
 
 namespace braid::history {
 namespace {
@@ -29,6 +30,64 @@ Result<Revision> walk_to_common_ancestor(const Store& store, Revision from, Revi
     newer = links.first_parent();
   }
   return from;
+}
+
+/// The commits of a side that its base lacks, if no others can make a row differ between the two.
+struct OwnCommits {
+  std::vector<CommitSpan> spans;
+  /// The merges among them that only combine the others' changes.
+  std::set<Position> clean_merges;
+};
+
+/// A conflict can undo a change that the base has, and no commit of the side then writes that row.
+Result<bool> brings_part_of(const AncestryIndex& index, const MergeFacts& merge,
+                            const Lineage& base) {
+  const CommitSpan at{merge.merge.branch, {merge.merge.position.value - 1}, merge.merge.position};
+  BRAID_ASSIGN(const auto brought, index.marks(table::MarkKind::kBrought, {}, 0, at));
+  for (const table::Mark& mark : brought) {
+    BRAID_ASSIGN(const Position known, index.newest(base, mark.origin.branch));
+    if (known != Position{}) return true;
+  }
+  return false;
+}
+
+// The paths over first parents are the same commits if the base is on that of the side. Otherwise
+// they reach back to the first fork, however often the two have merged since.
+Result<std::optional<OwnCommits>> own_commits_of(const Store& store, const manifest::Root& root,
+                                                 const CommitView& from, const CommitView& to) {
+  const Lineage base = lineage_of(from.branch);
+  const Lineage side = lineage_of(to.branch);
+  const auto has_base = [&](const CommitPlace& step) { return step.branch == base.front().branch; };
+  if (base.empty() || side.empty()) return std::optional<OwnCommits>();
+  const auto step = std::ranges::find_if(side, has_base);
+  if ((step != side.end() && step->position >= base.front().position) ||
+      !from.image.schema().shares_types_with(to.image.schema()))
+    return std::optional<OwnCommits>();
+  const AncestryIndex index(store, root);
+  BRAID_ASSIGN(const bool is_ancestor, index.contains(side, base.front()));
+  BRAID_ASSIGN(const bool is_covered, is_ancestor ? index.covers(side, base) : Result<bool>(false));
+  if (!is_covered) return std::optional<OwnCommits>();
+  OwnCommits own;
+  BRAID_ASSIGN(own.spans, index.own_commits(side, base));
+  for (const CommitSpan& span : own.spans) {
+    BRAID_ASSIGN(const auto merges, index.merges_in(span));
+    for (const MergeFacts& merge : merges) {
+      if (merge.is_clean) own.clean_merges.insert(merge.merge.position);
+      BRAID_ASSIGN(const bool may_hide_a_change,
+                   merge.is_clean ? Result<bool>(false) : brings_part_of(index, merge, base));
+      if (may_hide_a_change) return std::optional<OwnCommits>();
+    }
+  }
+  return std::optional(std::move(own));
+}
+
+/// Calls `visit(record)` while it returns true.
+template <class Visit>
+Status walk_own_commits(const Store& store, const OwnCommits& own, const Visit& visit) {
+  return visit_commits(store, own.spans, [&](const Ancestor& commit) -> Result<bool> {
+    if (own.clean_merges.contains(commit.record.position)) return true;
+    return visit(commit.record);
+  });
 }
 
 /// By the tags of its sections, because cleanup may have removed the list of moved edges.
@@ -172,6 +231,32 @@ Result<WrittenRows> WrittenRows::between(const Store& store, const manifest::Roo
   return rows;
 }
 
+Result<WrittenRows> WrittenRows::for_merge(const Store& store, const manifest::Root& root,
+                                           const CommitView& from, const CommitView& to,
+                                           std::uint64_t id_bytes_max) {
+  BRAID_ASSIGN(const auto own, own_commits_of(store, root, from, to));
+  if (!own) return between(store, root, from, to, id_bytes_max);
+  WrittenRows rows(store, from, to);
+  rows.common_ = &from.image.schema();
+  BRAID_TRY(walk_own_commits(store, *own, [&](const log::Record& record) -> Result<bool> {
+    BRAID_TRY(rows.add_commit(root, record, true));
+    rows.limit_ids(id_bytes_max);
+    return true;
+  }));
+  const auto is_known = [&](const auto& entry) {
+    return table::type_of(to.image.schema(), entry.first) != nullptr;
+  };
+  // A merge may have moved the rows of another branch's table into one of these.
+  if (std::ranges::all_of(rows.extents_, is_known)) return rows;
+  return between(store, root, from, to, id_bytes_max);
+}
+
+void WrittenRows::limit_ids(std::uint64_t id_bytes_max) {
+  if (id_bytes_ <= id_bytes_max) return;
+  for (const auto& entry : std::exchange(written_, {})) unknown_.insert(entry.first);
+  id_bytes_ = 0;
+}
+
 Result<WrittenRows> WrittenRows::for_diff(const Store& store, const manifest::Root& root,
                                           const CommitView& from, const CommitView& to) {
   WrittenRows rows(store, from, to);
@@ -201,10 +286,7 @@ Status WrittenRows::add_commits(const manifest::Root& root, std::uint64_t id_byt
   const auto add = [&](const log::Record& record, bool is_forward) -> Result<bool> {
     BRAID_TRY(add_commit(root, record, is_forward));
     if (may_scan) BRAID_TRY(forget_large_parts());
-    if (id_bytes_ > id_bytes_max) {
-      for (const auto& entry : std::exchange(written_, {})) unknown_.insert(entry.first);
-      id_bytes_ = 0;
-    }
+    limit_ids(id_bytes_max);
     return true;
   };
   BRAID_ASSIGN(const Revision common,
@@ -245,12 +327,13 @@ Result<bool> WrittenRows::prefers_scan(schema::TypeRef from, schema::TypeRef to)
   return is_large_part(to->id, lookups);
 }
 
-Result<bool> WrittenRows::exceed(const Store& store, const CommitView& from, const CommitView& to,
+Result<bool> WrittenRows::exceed(const Store& store, const manifest::Root& root,
+                                 const CommitView& from, const CommitView& to,
                                  std::uint64_t rows_max, std::uint64_t file_bytes_max) {
   std::uint64_t rows = 0;
   std::uint64_t file_bytes = 0;
   const auto is_within = [&] { return rows <= rows_max && file_bytes <= file_bytes_max; };
-  const auto add = [&](const log::Record& record, bool) -> Result<bool> {
+  const auto add = [&](const log::Record& record, bool = true) -> Result<bool> {
     BRAID_ASSIGN(const commit::CommitRecord commit, commit::decode_commit(record, store.graph));
     if (!commit.meta) return commit::does_not_follow(record.position, "parent");
     for (const manifest::TableCounts& counts : commit.meta->tables)
@@ -258,7 +341,12 @@ Result<bool> WrittenRows::exceed(const Store& store, const CommitView& from, con
     for (const table::Pin& pin : commit.pins) file_bytes += pin.size_bytes;
     return is_within();
   };
-  BRAID_TRY(walk_to_common_ancestor(store, from.branch.head, to.branch.head, add));
+  BRAID_ASSIGN(const auto own, own_commits_of(store, root, from, to));
+  if (own) {
+    BRAID_TRY(walk_own_commits(store, *own, add));
+  } else {
+    BRAID_TRY(walk_to_common_ancestor(store, from.branch.head, to.branch.head, add));
+  }
   return !is_within();
 }
 
@@ -277,6 +365,7 @@ Status WrittenRows::add_commit(const manifest::Root& root, const log::Record& re
   BRAID_ASSIGN(const commit::CommitRecord commit, commit::decode_commit(record, store_->graph));
   if (!commit.meta) return commit::does_not_follow(record.position, "parent");
   const bool is_reduced = commit::is_reduced(record, state::SectionTag::changes);
+  if (is_forward) BRAID_TRY(add_marked(record, commit.marks));
   // A schema change may alter the hash of a table without writing its rows.
   bool is_needed = commit.meta->catalog == record.position;
   for (const manifest::TableCounts& counts : commit.meta->tables) {
@@ -294,11 +383,7 @@ Status WrittenRows::add_commit(const manifest::Root& root, const log::Record& re
                commit::inline_rows_of(record, root.catalogs->schema_at(commit.meta->catalog)));
   for (const table::TableChanges& table : changes.tables) {
     if (unknown_.contains(table.table)) continue;
-    std::shared_ptr<ChargedIds>& ids = written_[table.table].in_records;
-    if (ids == nullptr) ids = std::make_shared<ChargedIds>(*store_);
-    id_bytes_ -= ids->bytes();
-    for (const table::RowChange& change : table.rows) BRAID_TRY(ids->insert(change.row.id));
-    id_bytes_ += ids->bytes();
+    for (const table::RowChange& change : table.rows) BRAID_TRY(add_id(table.table, change.row.id));
   }
   add_files(root, commit, is_forward && changes_only_rows(record));
   if (!hash_change_) return Unit{};
@@ -308,6 +393,28 @@ Status WrittenRows::add_commit(const manifest::Root& root, const log::Record& re
     } else {
       hash_change_->remove({part.table, part.property}, part.delta);
     }
+  }
+  return Unit{};
+}
+
+Status WrittenRows::add_id(TableId table, std::string_view id) {
+  std::shared_ptr<ChargedIds>& ids = written_[table].in_records;
+  if (ids == nullptr) ids = std::make_shared<ChargedIds>(*store_);
+  id_bytes_ -= ids->bytes();
+  Status added = ids->insert(id);
+  id_bytes_ += ids->bytes();
+  return added;
+}
+
+Status WrittenRows::add_marked(const log::Record& record, const std::vector<table::Mark>& marks) {
+  const bool is_reduced = commit::is_reduced(record, state::SectionTag::marks);
+  for (const table::Mark& mark : marks) {
+    if (mark.table == TableId{} || (mark.id.empty() && !is_reduced)) continue;
+    Extent& sum = extents_[mark.table];
+    ++sum.rows;
+    ++sum.removed;
+    if (is_reduced) unknown_.insert(mark.table);
+    if (!unknown_.contains(mark.table)) BRAID_TRY(add_id(mark.table, mark.id));
   }
   return Unit{};
 }

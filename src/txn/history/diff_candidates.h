@@ -97,6 +97,11 @@ class WrittenRows {
                                      const CommitView& from, const CommitView& to,
                                      std::uint64_t id_bytes_max = UINT64_MAX);
 
+  /// As between(), for a merge of `to` with the base `from`. It may leave out the commits that `to`
+  /// has merged from the base's side. Then only add_candidates() and extent() can be used.
+  static Result<WrittenRows> for_merge(const Store& store, const manifest::Root& root,
+                                       const CommitView& from, const CommitView& to,
+                                       std::uint64_t id_bytes_max);
   /// As between(), but it also gives up the ids of a table once a scan of it is cheaper.
   static Result<WrittenRows> for_diff(const Store& store, const manifest::Root& root,
                                       const CommitView& from, const CommitView& to);
@@ -115,9 +120,11 @@ class WrittenRows {
   Status add_written(TableId table, std::size_t tag, IdMerge& ids,
                      std::span<const RowChange::Kind> kinds = {}) const;
 
-  /// Whether the commits wrote more rows, or more bytes of files, than this. Reads no rows.
-  static Result<bool> exceed(const Store& store, const CommitView& from, const CommitView& to,
-                             std::uint64_t rows_max, std::uint64_t file_bytes_max);
+  /// Whether the commits of for_merge() wrote more rows, or more bytes of files, than this. Reads
+  /// no rows.
+  static Result<bool> exceed(const Store& store, const manifest::Root& root, const CommitView& from,
+                             const CommitView& to, std::uint64_t rows_max,
+                             std::uint64_t file_bytes_max);
 
   /// Upper bounds on the change of a table from `from` to `to`.
   struct Extent {
@@ -157,6 +164,10 @@ class WrittenRows {
   Status forget_large_parts();
   /// `is_forward`: the commit is on the path of `to`.
   Status add_commit(const manifest::Root& root, const log::Record& record, bool is_forward);
+  /// Adds the rows that a commit has marked without writing them.
+  Status add_marked(const log::Record& record, const std::vector<table::Mark>& marks);
+  Status add_id(TableId table, std::string_view id);
+  void limit_ids(std::uint64_t id_bytes_max);
   void add_files(const manifest::Root& root, const commit::CommitRecord& commit,
                  bool is_plain_change);
   /// Adds the edges of the written nodes that row-level security hides in only one of the commits.

@@ -15,6 +15,7 @@
 #include "txn/history/topologies.h"
 #include "txn/maintenance/cleanup_cache.h"
 #include "txn/maintenance/maintenance.h"
+#include "txn/maintenance/mark_keeper.h"
 #include "txn/maintenance/sweeper.h"
 #include "txn/recovery/image.h"
 #include "txn/write/intent_recovery.h"
@@ -175,7 +176,9 @@ Status Maintenance::purge(const CleanupOptions& options, CleanupReport& report) 
     const std::string uniques = state::unique_prefix(key.first, key.second, 0);
     BRAID_ASSIGN(const std::uint64_t count,
                  erase_if(uniques.substr(0, state::kTablePrefixBytes), is_dead));
-    report.entries_erased += count;
+    BRAID_ASSIGN(const std::uint64_t marks,
+                 erase_if(state::mark_prefix(key.first, key.second), is_dead));
+    report.entries_erased += count + marks;
   }
   BRAID_TRY(looked);
   // On a full disk the state store is in memory, and its files are still those of before.
@@ -212,6 +215,7 @@ Result<std::uint64_t> Maintenance::raise_floors(Confirmed confirmed) {
   for (int attempt = 1;; ++attempt) {
     BRAID_ASSIGN(std::vector<table::Floor> floors, floors_to_raise(confirmed));
     BRAID_TRY(check_folds(floors));
+    BRAID_TRY(keep_removals(parts_.writer.store(), parts_.sequencer, floors));
     std::set<Table> tables;
     for (const table::Floor& floor : floors) tables.emplace(floor.table, floor.branch);
     const std::uint64_t count = tables.size();
@@ -355,7 +359,7 @@ Result<std::uint64_t> Maintenance::erase_deleted_branches() {
   using state::KeyFamily;
   std::uint64_t erased = 0;
   for (const KeyFamily family : {KeyFamily::row, KeyFamily::unique, KeyFamily::out_adjacency,
-                                 KeyFamily::in_adjacency, KeyFamily::index}) {
+                                 KeyFamily::in_adjacency, KeyFamily::index, KeyFamily::mark}) {
     const std::string all(1, static_cast<char>(family));
     std::optional<std::string> from = all;
     while (from) {

@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 
 #include "base/value/derived_id.h"
+#include "txn/commit/marks_record.h"
 #include "txn/commit/returned_rows.h"
 #include "txn/domain/outbox/consumer.h"
 #include "txn/history/history.h"
@@ -136,6 +137,37 @@ bool RecordReducer::needs_rows(const manifest::CommitMeta& meta, Position positi
   });
 }
 
+void RecordReducer::hold_rows(const manifest::CommitMeta& meta, Position position,
+                              Reduction& out) const {
+  std::string& reason = out.hold(Reduction::kVersion, fmt::format("rows {}", meta.branch.value));
+  for (const manifest::TableCounts& counts : meta.tables) {
+    // The commits on each side of a gap expire independently.
+    const auto& gaps = root_.layers->of(counts.table, meta.branch).gaps;
+    const auto next = std::ranges::lower_bound(gaps, position, {}, &table::Gap::after);
+    reason += fmt::format(" {}/{}", counts.table.value, next - gaps.begin());
+  }
+}
+
+// The index keeps the marks that merges still need.
+Status RecordReducer::reduce_marks(log::Record& record, manifest::CommitMeta meta,
+                                   Reduction& out) const {
+  const auto section =
+      std::ranges::find(record.sections, state::number_of(SectionTag::marks), &log::Section::tag);
+  if (section == record.sections.end() || section->reduced) return Unit{};
+  BRAID_ASSIGN(std::vector<table::Mark> marks, commit::marks_of(record));
+  const auto marked =
+      std::ranges::find_if(marks, [](const auto& mark) { return mark.table != TableId{}; });
+  if (marked == marks.end()) return Unit{};
+  if (meta.tables.empty()) meta.tables.push_back({marked->table});
+  if (needs_rows(meta, record.position)) {
+    hold_rows(meta, record.position, out);
+    return Unit{};
+  }
+  marks = commit::lasting_marks(std::move(marks));
+  reduce_to(marks.empty() ? std::nullopt : std::optional(table::encode(marks)), *section, out);
+  return Unit{};
+}
+
 Status RecordReducer::reduce_rows(log::Record& record, const manifest::CommitMeta& meta,
                                   Reduction& out) const {
   const bool is_staged = record.section(state::number_of(SectionTag::pins)) != nullptr;
@@ -145,14 +177,7 @@ Status RecordReducer::reduce_rows(log::Record& record, const manifest::CommitMet
                          section.tag == state::number_of(SectionTag::joined);
     if (section.reduced || meta.tables.empty() || (!has_rows && !has_ids)) continue;
     if (needs_rows(meta, record.position)) {
-      std::string& reason =
-          out.hold(Reduction::kVersion, fmt::format("rows {}", meta.branch.value));
-      for (const manifest::TableCounts& counts : meta.tables) {
-        // The commits on each side of a gap expire independently.
-        const auto& gaps = root_.layers->of(counts.table, meta.branch).gaps;
-        const auto next = std::ranges::lower_bound(gaps, record.position, {}, &table::Gap::after);
-        reason += fmt::format(" {}/{}", counts.table.value, next - gaps.begin());
-      }
+      hold_rows(meta, record.position, out);
     } else if (has_ids) {
       BRAID_ASSIGN(auto kept, lasting_entries(section, root_.catalogs->schema_at(meta.catalog)));
       reduce_to(std::move(kept), section, out);
@@ -251,7 +276,8 @@ Result<bool> RecordReducer::needs_purge(log::Record record) const {
   BRAID_TRY(reduce(record));
   return std::ranges::any_of(record.sections, [](const log::Section& section) {
     return section.reduced && section.tag != state::number_of(SectionTag::folds) &&
-           section.tag != state::number_of(SectionTag::archive);
+           section.tag != state::number_of(SectionTag::archive) &&
+           section.tag != state::number_of(SectionTag::marks);
   });
 }
 
@@ -280,12 +306,14 @@ Result<Reduction> RecordReducer::reduce(log::Record& record) const {
   if (const std::string* const bound = record.section(state::number_of(SectionTag::bound))) {
     BRAID_ASSIGN(const manifest::CommitMeta meta, manifest::decode_commit_meta(*bound));
     BRAID_TRY(reduce_rows(record, meta, out));
+    BRAID_TRY(reduce_marks(record, meta, out));
   }
   const bool confirms = record.type == state::number_of(state::RecordType::intent_confirmed);
   for (log::Section& section : record.sections) {
     const auto tag = static_cast<SectionTag>(section.tag);
     if (section.erased) continue;
     if (tag == SectionTag::folds || tag == SectionTag::archive ||
+        record.type == state::number_of(state::RecordType::marks) ||
         (confirms && tag != SectionTag::intent)) {
       if (position > retention_.up_to || retention_.confirmed.contains(position)) {
         out.hold(Reduction::kOther,

@@ -67,6 +67,8 @@ class RecordReducer {
 
  private:
   bool needs_rows(const manifest::CommitMeta& meta, Position position) const;
+  void hold_rows(const manifest::CommitMeta& meta, Position position, Reduction& out) const;
+  Status reduce_marks(log::Record& record, manifest::CommitMeta meta, Reduction& out) const;
   Status reduce_rows(log::Record& record, const manifest::CommitMeta& meta, Reduction& out) const;
   Status reduce_pins(Position position, log::Section& section, Reduction& out) const;
   Status reduce_effects(const log::Record& record, log::Section& section, Reduction& out) const;

@@ -220,11 +220,10 @@ class RetentionPlanner {
 
   /// Any kept commit can become the head of a branch, so the bases of all pairs are kept.
   Status hold_merge_bases() {
-    // Bases of bases resolve criss-cross merges. A long series of these must not keep all history.
-    constexpr int kRoundsMax = 3;
+    // Criss-cross merges need the bases of bases, back to the last merge without crossing.
     BRAID_ASSIGN(const bool has_work, may_have_other_bases());
     std::unordered_set<std::uint64_t> seen;
-    for (int round = 0; has_work && round < kRoundsMax && ends_.size() > searched_; ++round) {
+    while (has_work && ends_.size() > searched_) {
       std::ranges::stable_sort(ends_, {}, &Position::value);
       ends_.erase(std::ranges::unique(ends_).begin(), ends_.end());
       if (std::exchange(searched_, ends_.size()) == ends_.size()) break;

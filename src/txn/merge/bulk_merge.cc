@@ -9,7 +9,6 @@
 #include "base/env/random.h"
 #include "storage/table/edge_tables.h"
 #include "txn/commit/committed_rows.h"
-#include "txn/merge/hidden_changes.h"
 #include "txn/merge/row_merge.h"
 #include "txn/write/working_memory.h"
 
@@ -56,7 +55,7 @@ BulkMerge::BulkMerge(Token, history::Store store, const MergeInputs& inputs, Mer
                CommitInput(*inputs.ours->commits().front()),
                CommitInput(*inputs.theirs->commits().front())},
       inputs_{has_one_base(inputs) ? BaseVersions{&commits_[kBase]} : inputs.bases,
-              &commits_[kOurs], &commits_[kTheirs]},
+              &commits_[kOurs], &commits_[kTheirs], inputs.facts},
       merged_(std::move(merged)),
       tables_(tables_of_result(merged_, inputs_)),
       changes_(store_, *view(kOurs).root),
@@ -206,7 +205,8 @@ Status BulkMerge::choose_adopted_files() {
   return Unit{};
 }
 
-Result<std::optional<Deadlock>> BulkMerge::plan(Conflicts& conflicts) {
+Result<std::optional<Deadlock>> BulkMerge::plan(Conflicts& conflicts,
+                                                const std::function<Status(Draft&)>& correct) {
   ChangeCheck check(rows_, draft_, &new_holders_);
   for (const TypeSlot& slot : merged_.slots) {
     if (!slot.merged) continue;
@@ -219,7 +219,7 @@ Result<std::optional<Deadlock>> BulkMerge::plan(Conflicts& conflicts) {
   }
   BRAID_TRY(progress_.begin("checking constraints"));
   BRAID_TRY(cross_check(rows_, writes_of(kOurs), writes_of(kTheirs), draft_));
-  BRAID_TRY(resolve_hidden_changes(inputs_, tables_, draft_, conflicts));
+  BRAID_TRY(correct(draft_));
   BRAID_ASSIGN(std::optional<Deadlock> deadlock, resolve_violations(draft_, tables_, conflicts));
   BRAID_TRY(choose_adopted_files());
   return deadlock;

@@ -10,6 +10,7 @@
 // Threads: one.
 #pragma once
 
+#include <functional>
 #include <memory>
 #include <optional>
 #include <vector>
@@ -36,8 +37,10 @@ class BulkMerge {
   BulkMerge(Token, history::Store store, const MergeInputs& inputs, MergedSchema merged,
             const Conflicts& conflicts, ProgressFunction report);
 
-  /// Reports all conflicts, and resolves them as resolve_violations() does. Call it once, first.
-  Result<std::optional<Deadlock>> plan(Conflicts& conflicts);
+  /// Reports all conflicts, and resolves them as resolve_violations() does, after `correct` has
+  /// changed the merged rows. Call it once, first.
+  Result<std::optional<Deadlock>> plan(Conflicts& conflicts,
+                                       const std::function<Status(Draft&)>& correct);
 
   struct SourceFile {
     const table::Pin* pin = nullptr;

@@ -2,11 +2,18 @@
 #include "txn/merge/conflicts.h"
 
 #include <algorithm>
+#include <type_traits>
+
+#include <fmt/format.h>
 
 #include "base/budget/budget.h"
+#include "base/env/real.h"
+#include "base/util/ascii.h"
 #include "base/util/coding.h"
 #include "base/util/hash.h"
 #include "base/value/fields.h"
+#include "base/value/value_text.h"
+#include "storage/schema/named_declaration.h"
 
 namespace braid {
 
@@ -26,6 +33,47 @@ const char* name_of(MergeConflict::Kind kind) {
 }
 
 namespace merge {
+namespace {
+
+constexpr std::size_t kDescribedConflictsMax = 10'000;
+
+std::uint64_t number_of_conflict(const std::string& id) {
+  return base::parse_number<std::uint64_t>(id, 16).value_or(0);
+}
+
+bool is_below_zero(const Value& value) {
+  return std::visit(
+      [](const auto& held) {
+        if constexpr (std::is_signed_v<std::decay_t<decltype(held)>>) {
+          return held < 0;
+        } else {
+          return false;
+        }
+      },
+      value.variant());
+}
+
+bool has_turned_negative(const CombinedProperty::Example& row) {
+  return is_below_zero(row.result) && !is_below_zero(row.ours) && !is_below_zero(row.theirs);
+}
+
+std::string negative_sum_warning(const CombinedProperty& sum, std::uint64_t rows,
+                                 const CombinedProperty::Example& first) {
+  const auto text = [](const Value& number) {
+    std::string out;
+    columnar::append_json(out, number);
+    return out;
+  };
+  return fmt::format(
+      "the merge rule sum makes {}.{} negative in {} {}{} (base {}, ours {}, theirs {}, result "
+      "{}), because both sides subtracted from it; if that is wrong, correct the value, and forbid "
+      "it with @range or a check of the target",
+      sum.type, sum.property, rows == 1 ? "the row" : fmt::format("{} rows,", rows),
+      rows == 1 ? "" : "such as ", first.row, text(first.base), text(first.ours),
+      text(first.theirs), text(first.result));
+}
+
+}  // namespace
 
 MergeConflict Conflicts::resolved(MergeConflict conflict) const {
   constexpr std::size_t kIdDigits = 12;
@@ -53,12 +101,67 @@ std::uint64_t memory_of(const MergeConflict& conflict) {
          base::memory_of(conflict.theirs);
 }
 
+bool Conflicts::is_decided_by_strategy(const MergeConflict& conflict) const {
+  return conflict.resolution && !given_->contains(conflict.id);
+}
+
+// A bulk merge allows a quarter for its conflicts, its cursors and the combined values.
+std::uint64_t Conflicts::listed_bytes_max() const {
+  constexpr std::uint64_t kOtherBytes = std::uint64_t{2} << 20U;
+  const std::uint64_t share = std::min(working_bytes_, env::memory_bytes() / 2) / 4;
+  return share - std::min(share / 2, kOtherBytes);
+}
+
 void Conflicts::add(MergeConflict conflict, std::optional<TableId> table) {
-  constexpr std::size_t kDescribedMax = 10'000;
-  new_bytes_ += memory_of(conflict);
-  const auto [known, is_new] = index_by_id_.emplace(conflict.id, all_.size());
-  (is_new ? all_.emplace_back() : all_[known->second]) = std::move(conflict);
-  if (table && known->second < kDescribedMax) tables_[known->second] = *table;
+  auto known = index_by_id_.find(conflict.id);
+  if (known == index_by_id_.end()) {
+    const std::uint64_t bytes = memory_of(conflict);
+    if (!all_.empty() && is_decided_by_strategy(conflict)) {
+      if (!unlisted_ids_ && listed_bytes_ + bytes > listed_bytes_max()) shorten_list();
+      if (unlisted_ids_) return add_unlisted(conflict.id);
+    }
+    listed_bytes_ += bytes;
+    new_bytes_ += bytes;
+    known = index_by_id_.emplace(conflict.id, all_.size()).first;
+    all_.emplace_back();
+  }
+  all_[known->second] = std::move(conflict);
+  if (table && known->second < kDescribedConflictsMax) tables_[known->second] = *table;
+}
+
+void Conflicts::shorten_list() {
+  std::size_t kept = 1;
+  for (std::uint64_t bytes = 0; kept < std::min(all_.size(), kDescribedConflictsMax); ++kept) {
+    bytes += memory_of(all_[kept]);
+    if (bytes > listed_bytes_max() / 2) break;
+  }
+  tables_.erase(tables_.lower_bound(kept), tables_.end());
+  index_by_id_.clear();
+  unlisted_ids_.emplace();
+  for (MergeConflict& conflict : std::exchange(all_, {})) {
+    if (all_.size() >= kept && is_decided_by_strategy(conflict)) {
+      add_unlisted(conflict.id);
+      continue;
+    }
+    index_by_id_.emplace(conflict.id, all_.size());
+    all_.push_back(std::move(conflict));
+  }
+}
+
+void Conflicts::add_unlisted(const std::string& id) {
+  unlisted_ids_->push_back(number_of_conflict(id));
+  if (unlisted_ids_->size() * sizeof(std::uint64_t) > listed_bytes_max() / 2) count_unlisted();
+}
+
+void Conflicts::count_unlisted() {
+  std::deque<std::uint64_t>& ids = *unlisted_ids_;
+  std::ranges::sort(ids);
+  ids.erase(std::unique(ids.begin(), ids.end()), ids.end());
+  unlisted_count_ += ids.size();
+  // One that has turned out to be unresolved is listed after all.
+  for (const MergeConflict& listed : all_)
+    unlisted_count_ -= std::ranges::binary_search(ids, number_of_conflict(listed.id)) ? 1 : 0;
+  ids.clear();
 }
 
 std::optional<ConflictResolution> Conflicts::report(MergeConflict conflict,
@@ -72,17 +175,28 @@ std::optional<ConflictResolution> Conflicts::report(MergeConflict conflict,
 void Conflicts::add_combined(CombinedProperty subject, CombinedProperty::Example example) {
   constexpr std::size_t kExamplesMax = 5;
   const std::tuple key(subject.is_edge, subject.type, subject.property, subject.rule);
-  CombinedProperty& total = combined_[key];
+  Combined& combined = combined_[key];
+  CombinedProperty& total = combined.property;
   if (total.rows == 0) total = std::move(subject);
+  if (total.rule == schema::word_of(schema::MergeRule::sum) && has_turned_negative(example) &&
+      ++combined.negative_rows == 1)
+    combined.first_negative = example;
   if (++total.rows > kExamplesMax) return;
   new_bytes_ += sizeof(total) + sizeof(example) + 4 * base::memory_of(example.result);
   total.examples.push_back(std::move(example));
 }
 
-std::vector<CombinedProperty> Conflicts::take_combined() {
-  std::vector<CombinedProperty> all;
-  for (auto& [key, total] : std::exchange(combined_, {})) all.push_back(std::move(total));
-  return all;
+void Conflicts::finish(MergeResult& result) && {
+  if (unlisted_ids_) count_unlisted();
+  result.unlisted_conflicts = unlisted_count_;
+  result.conflicts = std::move(all_);
+  for (auto& [key, each] : combined_) {
+    if (each.negative_rows > 0) {
+      result.warnings.push_back(
+          negative_sum_warning(each.property, each.negative_rows, each.first_negative));
+    }
+    result.combined.push_back(std::move(each.property));
+  }
 }
 
 bool Conflicts::are_all_resolved() const {

@@ -1,10 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 // Collects the conflicts and the combined values of one merge, and looks up its resolutions.
+//
+// All conflicts are listed while they fit in memory. Beyond that, only the first ones are, and the
+// others that the strategy decides are counted. The list is empty only if there is no conflict.
 // Threads: one.
 #pragma once
 
 #include <array>
 #include <cstddef>
+#include <cstdint>
+#include <deque>
 #include <map>
 #include <optional>
 #include <string>
@@ -31,6 +36,9 @@ class Conflicts {
   Conflicts(MergeStrategy strategy, const Resolutions& given, bool is_replay = false)
       : strategy_(strategy), is_replay_(is_replay), given_(&given) {}
 
+  /// Sizes the list for write::working_bytes(), if that is less than the process allows.
+  void limit_memory(std::uint64_t working_bytes) { working_bytes_ = working_bytes; }
+
   /// Gives the conflict its id and, if there is one, its resolution.
   MergeConflict resolved(MergeConflict conflict) const;
   /// Replaces an earlier conflict with the same id. `table` is that of the result, if it is about
@@ -45,25 +53,48 @@ class Conflicts {
 
   /// Counts one row of a property. `subject` has no rows or examples.
   void add_combined(CombinedProperty subject, CombinedProperty::Example example);
-  std::vector<CombinedProperty> take_combined();
 
   /// PlanContext::is_replay.
   bool is_replay() const { return is_replay_; }
   MergeStrategy strategy() const { return strategy_; }
   const Resolutions& resolutions() const { return *given_; }
+  /// True if no conflict was reported, whether it is listed or only counted.
+  bool empty() const { return all_.empty(); }
   bool are_all_resolved() const;
   /// The memory of the conflicts that were added since the last call.
   std::uint64_t take_new_bytes() { return std::exchange(new_bytes_, 0); }
-  std::vector<MergeConflict> take() && { return std::move(all_); }
+  /// Moves the conflicts and the combined values to the result, and adds its warnings.
+  void finish(MergeResult& result) &&;
 
  private:
+  struct Combined {
+    CombinedProperty property;
+    /// The sums that are negative although no input is, and the first of them.
+    std::uint64_t negative_rows = 0;
+    CombinedProperty::Example first_negative = {};
+  };
+
+  bool is_decided_by_strategy(const MergeConflict& conflict) const;
+  std::uint64_t listed_bytes_max() const;
+  /// Frees half of the memory of the list, which `unlisted_ids_` may then use.
+  void shorten_list();
+  void add_unlisted(const std::string& id);
+  /// Moves `unlisted_ids_` into `unlisted_count_`.
+  void count_unlisted();
+
   MergeStrategy strategy_;
   bool is_replay_;
   const Resolutions* given_;
   std::vector<MergeConflict> all_;
   std::map<std::string, std::size_t> index_by_id_;
   std::map<std::size_t, TableId> tables_;
-  std::map<std::tuple<bool, std::string, std::string, std::string>, CombinedProperty> combined_;
+  std::map<std::tuple<bool, std::string, std::string, std::string>, Combined> combined_;
+  std::uint64_t working_bytes_ = UINT64_MAX;
+  std::uint64_t listed_bytes_ = 0;
+  /// Set once the list is shortened. A conflict may be reported twice, so its id is kept as a
+  /// number while there is room.
+  std::optional<std::deque<std::uint64_t>> unlisted_ids_;
+  std::uint64_t unlisted_count_ = 0;
   std::uint64_t new_bytes_ = 0;
 };
 

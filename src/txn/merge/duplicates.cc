@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Finds the rows that a merge would keep twice although they are likely to be one entity.
+// Finds the rows that a merge would keep twice although they are likely to be one entity. It reads
+// the source's new rows, and of the target a number of rows that is in proportion to those.
 #include <algorithm>
 #include <functional>
 #include <map>
@@ -7,146 +8,392 @@
 #include <unordered_map>
 #include <utility>
 
+#include "storage/index/secondary.h"
+#include "storage/table/index_definition.h"
 #include "storage/table/schemaless_row.h"
 #include "storage/table/sort_key.h"
 #include "txn/merge/draft.h"
 #include "txn/merge/join.h"
 #include "txn/merge/merge_rules.h"
 #include "txn/merge/new_rows.h"
+#include "txn/merge/table_sample.h"
 
 namespace braid::merge {
 namespace {
 
-/// Searches one table.
-class DuplicateFinder {
- public:
-  DuplicateFinder(NewRows& rows, const TypeSlot& slot, RowPairs& out)
-      : rows_(rows), slot_(slot), out_(out), memory_(rows.store()) {}
+constexpr std::uint64_t kDuplicateEntryBytes = 192;
+constexpr std::uint64_t kComparedRowsMax = 50'000;
+/// Beyond this many new rows, reading the target's costs less than a look-up for each.
+constexpr std::uint64_t kLookedUpRowsMax = 1'000;
 
-  Status find_edges() {
-    EdgesByPlace places;
-    BRAID_TRY(for_each_new([&](Side side, table::RowImage&& edge) -> Status {
-      const EdgePlace place = place_of(slot_, edge);
-      if (side == kOurs && !places.contains(place)) return Unit{};
-      return memory_.grow(kEntryBytes +
-                          memory_of(places[place][side].emplace_back(std::move(edge))));
-    }));
-    for (auto& [place, edges] : places) {
-      std::vector<table::RowImage>& ours = edges[kOurs];
-      const bool are_alone = ours.size() == 1 && edges[kTheirs].size() == 1;
-      for (const table::RowImage& theirs : edges[kTheirs]) {
-        BRAID_TRY(rows_.store().step_commit());
-        constexpr std::ptrdiff_t kComparedMax = 100;
-        const auto end = ours.rbegin() + std::min(kComparedMax, std::ssize(ours));
-        const auto twin = std::find_if(ours.rbegin(), end, [&](const table::RowImage& edge) {
-          return are_alone || values_agree(slot_, edge, theirs);
-        });
-        if (twin == end) {
-          out_.is_complete = out_.is_complete && end == ours.rend();
-          continue;
-        }
-        BRAID_TRY(rows_.report(slot_, twin->id, theirs.id, out_));
-        ours.erase(std::next(twin).base());
+/// One table of the two sides, and what its search may cost.
+class TableSearch {
+ public:
+  TableSearch(NewRows& searched, const TypeSlot& table, RowPairs& found,
+              std::pair<history::Revision, history::Revision> target_and_source)
+      : rows(searched),
+        slot(table),
+        out(found),
+        memory(searched.store()),
+        heads_(std::move(target_and_source)) {}
+
+  const table::Image& target() const { return rows.image(kOurs); }
+  TableId target_table() const { return slot.types[kOurs]->id; }
+  bool is_source_small() const { return source_rows_ <= kLookedUpRowsMax; }
+  /// How many rows of the target each step may read.
+  std::uint64_t rows_max() const { return std::min(kComparedRowsMax, 256 + (64 * source_rows_)); }
+
+  /// Call it once, first. It may stop early if the target has no new rows.
+  Status for_each_of_source(const std::function<Status(table::RowImage&&)>& visit) {
+    const auto limited = [&](table::RowImage&& row) -> Result<bool> {
+      if (++source_rows_ > kComparedRowsMax) return out.is_complete = false;
+      if (source_rows_ == kLookedUpRowsMax + 1) {
+        BRAID_ASSIGN(const auto writes, target_writes());
+        if (writes && writes->new_rows == 0) return false;
       }
-    }
-    return Unit{};
+      BRAID_TRY(visit(std::move(row)));
+      return true;
+    };
+    return rows.for_each(slot, kTheirs, limited, /*with_moved=*/true);
   }
 
-  Status find_nodes() {
-    BRAID_TRY(for_each_new([&](Side side, const table::RowImage& node) -> Status {
-      for (const std::size_t mark : marks_of(in_columns(slot_, side, kOurs, node))) {
-        if (side == kOurs && !holders_.contains(mark)) continue;
-        Holders& holders = holders_[mark];
-        holders.has_third = holders.has_third || !holders.ids[side].empty();
-        if (!holders.has_third) BRAID_TRY(memory_.grow(kEntryBytes));
-        holders.ids[side] = node.id;
+  /// Upper bounds on what the target has done to the table since the merge bases.
+  struct Writes {
+    std::uint64_t rows = 0;
+    std::uint64_t new_rows = 0;
+  };
+  /// Nullopt if that takes too many commits to tell.
+  Result<std::optional<Writes>> target_writes() const {
+    const history::Store& store = rows.store();
+    BRAID_ASSIGN(const auto found, history::merge_bases(store, heads_.first, heads_.second));
+    std::vector<history::Revision> bases(found.begin(), found.end());
+    if (bases.empty()) bases.emplace_back();
+    Writes writes;
+    std::uint64_t commits_left = 32 + source_rows_;
+    for (history::Revision& base : bases) {
+      for (history::Revision head = heads_.first; head != base;) {
+        if (commits_left-- == 0) return std::optional<Writes>();
+        BRAID_TRY(store.step_commit());
+        const bool is_of_target = head && (!base || base->position < head->position);
+        history::Revision& newer = is_of_target ? head : base;
+        BRAID_ASSIGN(const auto links, history::links_at(store.log, newer->position));
+        add_writes(links.meta, is_of_target, writes);
+        newer = links.first_parent();
       }
-      return Unit{};
-    }));
-    std::erase_if(holders_, [](const auto& each) {
-      return each.second.has_third || each.second.ids[kOurs].empty();
-    });
-    if (!holders_.empty()) BRAID_TRY(drop_values_of_others());
-    std::map<Sides<std::string>, int> scores;
-    for (const auto& [mark, holders] : holders_) ++scores[holders.ids];
-    std::multimap<int, const Sides<std::string>*, std::greater<>> ranked;
-    for (const auto& [ids, score] : scores) ranked.emplace(score, &ids);
-    std::set<std::string_view> listed;
-    for (const auto& [score, ids] : ranked) {
-      if (listed.contains((*ids)[kOurs]) || !listed.insert((*ids)[kTheirs]).second) continue;
-      listed.insert((*ids)[kOurs]);
-      BRAID_TRY(rows_.report(slot_, (*ids)[kOurs], (*ids)[kTheirs], out_));
     }
+    return std::optional(writes);
+  }
+
+  NewRows& rows;
+  const TypeSlot& slot;
+  RowPairs& out;
+  history::Charge memory;
+
+ private:
+  void add_writes(const manifest::CommitMeta& commit, bool is_of_target, Writes& writes) const {
+    for (const manifest::TableCounts& counts : commit.tables) {
+      if (counts.table != target_table()) continue;
+      writes.rows += counts.inserted + counts.updated + counts.removed;
+      writes.new_rows += is_of_target ? counts.inserted : counts.removed;
+      if (slot.is_edge) writes.new_rows += counts.updated;  // it may have moved
+    }
+  }
+
+  std::pair<history::Revision, history::Revision> heads_;
+  std::uint64_t source_rows_ = 0;
+};
+
+/// Looks at the target's edges at one endpoint of each new edge of the source.
+class DuplicateEdges {
+ public:
+  explicit DuplicateEdges(TableSearch& search) : search_(search), slot_(search.slot) {}
+
+  Status find() {
+    BRAID_TRY(search_.for_each_of_source([&](table::RowImage&& edge) {
+      Sides<std::vector<table::RowImage>>& edges = places_[place_of(slot_, edge)];
+      return keep(std::move(edge), edges[kTheirs]);
+    }));
+    entries_left_ = 16 * search_.rows_max();
+    if (dynamic_cast<const CommitInput*>(&search_.rows.input(kOurs)) == nullptr) {
+      BRAID_TRY(read_renamed_edges());
+    } else {
+      for (const auto& [place, edges] : places_) BRAID_TRY(choose_end(place[0], place[1]));
+      for (const auto& [end, others] : ends_) BRAID_TRY(read_target_edges(end, others));
+    }
+    for (auto& [place, edges] : places_) BRAID_TRY(pair_up(edges[kOurs], edges[kTheirs]));
     return Unit{};
   }
 
  private:
-  static constexpr std::uint64_t kEntryBytes = 192;
-  static constexpr std::uint64_t kRowsMax = 50'000;
-  struct Holders {
-    Sides<std::string> ids;
-    bool has_third = false;
-  };
+  using End = std::pair<std::string, state::Direction>;
 
-  /// The source's rows, then the target's, if both have any.
-  Status for_each_new(const std::function<Status(Side, table::RowImage&&)>& visit) {
-    for (const Side side : {kTheirs, kOurs}) {
-      bool has_any = false;
-      const auto note = [&](const table::RowImage&) { return std::exchange(has_any, true); };
-      BRAID_TRY(rows_.for_each(slot_, side, note, /*with_moved=*/true));
-      if (!has_any) return Unit{};
+  Status keep(table::RowImage&& edge, std::vector<table::RowImage>& edges) {
+    return search_.memory.grow(kDuplicateEntryBytes +
+                               memory_of(edges.emplace_back(std::move(edge))));
+  }
+
+  /// Chooses an endpoint that has few edges in the target, without counting those of a hub.
+  Status choose_end(const std::string& from, const std::string& to) {
+    const std::array<std::pair<End, std::string>, 2> choices{
+        {{{from, state::Direction::kOut}, to}, {{to, state::Direction::kIn}, from}}};
+    for (const auto& [end, other] : choices) {
+      const auto chosen = ends_.find(end);
+      if (chosen == ends_.end()) continue;
+      chosen->second.insert(other);
+      return Unit{};
     }
-    for (const Side side : {kTheirs, kOurs}) {
-      std::uint64_t count = 0;
-      const auto limited = [&](table::RowImage&& row) -> Result<bool> {
-        if (++count > kRowsMax) return out_.is_complete = false;
-        BRAID_TRY(visit(side, std::move(row)));
-        return true;
-      };
-      BRAID_TRY(rows_.for_each(slot_, side, limited, /*with_moved=*/true));
+    for (std::uint64_t limit = 8; limit <= entries_left_; limit *= 8) {
+      for (const auto& [end, other] : choices) {
+        BRAID_TRY(search_.rows.store().step_row());
+        BRAID_ASSIGN(
+            const std::uint64_t degree,
+            search_.target().estimate_degree(search_.target_table(), end.first, end.second, limit));
+        if (degree == limit) continue;
+        if (degree > 0) ends_[end].insert(other);
+        entries_left_ -= degree;
+        return Unit{};
+      }
+    }
+    entries_left_ -= entries_left_ / 8;  // so that many pairs of hubs do not multiply the cost
+    search_.out.is_complete = false;
+    return Unit{};
+  }
+
+  Status read_target_edges(const End& end, const std::set<std::string, std::less<>>& others) {
+    const auto visit = [&](const table::AdjacentEdge& edge) -> Status {
+      if (!edge.other.empty() && !others.contains(edge.other))
+        return search_.rows.store().step_row();
+      return add_target_edge(std::string(edge.id));
+    };
+    return search_.target().edges(search_.target_table(), end.first, end.second, visit);
+  }
+
+  /// The stored edges do not have the ids that joins give to the target's rows.
+  Status read_renamed_edges() {
+    std::set<std::string_view> sources;
+    for (const auto& [place, edges] : places_) {
+      if (!sources.insert(place[0]).second) continue;
+      BRAID_ASSIGN(const auto ids,
+                   search_.rows.input(kOurs).edges_from(search_.target_table(), place[0]));
+      if (ids.size() > entries_left_) {
+        search_.out.is_complete = false;
+        break;
+      }
+      entries_left_ -= ids.size();
+      for (const std::string& id : ids) BRAID_TRY(add_target_edge(id));
     }
     return Unit{};
   }
 
-  /// A hash for each label with each string or integer property.
-  std::vector<std::size_t> marks_of(const table::RowImage& node) const {
-    const schema::RecordType& type = *slot_.types[kOurs].record;
-    auto labels = type.is_schemaless ? table::labels_or_type(node) : std::vector<std::string>();
+  Status add_target_edge(const std::string& id) {
+    BRAID_TRY(search_.rows.store().step_row());
+    BRAID_ASSIGN(MaybeRow edge, search_.rows.find(slot_, kOurs, id, /*with_moved=*/true));
+    const auto place = edge ? places_.find(place_of(slot_, *edge)) : places_.end();
+    if (place == places_.end() || !read_.insert(id).second) return Unit{};
+    return keep(*std::move(edge), place->second[kOurs]);
+  }
+
+  Status pair_up(std::vector<table::RowImage>& ours, const std::vector<table::RowImage>& theirs) {
+    const bool are_alone = ours.size() == 1 && theirs.size() == 1;
+    for (const table::RowImage& own : theirs) {
+      BRAID_TRY(search_.rows.store().step_commit());
+      constexpr std::ptrdiff_t kComparedMax = 100;
+      const auto end = ours.rbegin() + std::min(kComparedMax, std::ssize(ours));
+      const auto twin = std::find_if(ours.rbegin(), end, [&](const table::RowImage& edge) {
+        return are_alone || values_agree(slot_, edge, own);
+      });
+      if (twin == end) {
+        if (end != ours.rend()) search_.out.is_complete = false;
+        continue;
+      }
+      BRAID_TRY(search_.rows.report(slot_, twin->id, own.id, search_.out));
+      ours.erase(std::next(twin).base());
+    }
+    return Unit{};
+  }
+
+  TableSearch& search_;
+  const TypeSlot& slot_;
+  EdgesByPlace places_;
+  /// The endpoints whose edges are read, each with the other endpoints that matter.
+  std::map<End, std::set<std::string, std::less<>>> ends_;
+  std::set<std::string> read_;
+  std::uint64_t entries_left_ = 0;
+};
+
+/// Pairs the new nodes that share a label and a string or integer value, which no third node has.
+class DuplicateNodes {
+ public:
+  explicit DuplicateNodes(TableSearch& search)
+      : search_(search), slot_(search.slot), type_(*slot_.types[kOurs].record) {}
+
+  Status find() {
+    BRAID_TRY(search_.for_each_of_source([&](const table::RowImage& node) {
+      return add_of_source(in_columns(slot_, kTheirs, kOurs, node));
+    }));
+    if (!search_.is_source_small()) lookups_.clear();
+    for (const auto& [key, lookup] : lookups_) BRAID_TRY(look_up(lookup));
+    if (std::ranges::any_of(holders_, [](const auto& each) { return each.second.is_open(); }))
+      BRAID_TRY(search_without_index());
+    return report_pairs();
+  }
+
+ private:
+  /// The nodes with one label and value.
+  struct Holders {
+    Sides<std::string> ids;
+    bool has_third = false;
+    bool is_looked_up = false;
+
+    bool is_open() const { return !has_third && !is_looked_up; }
+  };
+  struct ValueLookup {
+    std::string property;
+    Value value;
+    /// In `holders_`.
+    std::set<std::size_t> hashes = {};
+  };
+
+  /// Calls `visit(hash, key, name, value)` for each label with each string or integer property.
+  template <class Visit>
+  void for_each_value(const table::RowImage& node, const Visit& visit) const {
+    auto labels = type_.is_schemaless ? table::labels_or_type(node) : std::vector<std::string>();
     if (labels.empty()) labels.emplace_back();
-    std::vector<std::size_t> marks;
-    for (const auto& [name, value] : plain_values(type, node)) {
-      const bool is_integer = is_number(*value) && !value->is<double>() && !value->is<float>();
-      if (!is_integer && !value->is<std::string>()) continue;
+    for (const auto& [name, value] : plain_values(type_, node)) {
+      const bool is_integer =
+          is_number(*value) && !value->template is<double>() && !value->template is<float>();
+      if (!is_integer && !value->template is<std::string>()) continue;
       std::string key;
       table::append_text_key(key, name);
       table::append_sort_key(key, *value);
       for (const std::string& label : labels)
-        marks.push_back(std::hash<std::string>()(key + label));
+        visit(std::hash<std::string>()(key + label), key, name, *value);
     }
-    return marks;
   }
 
-  /// A value that a third node has identifies nothing. In a large table, a sample shows that.
-  Status drop_values_of_others() {
-    std::uint64_t count = 0;
-    const auto drop = [&](const table::StoredRow& node) -> Status {
-      if (++count > kRowsMax) return Error(ErrorCode::cancelled, "the sample is complete");
-      for (const std::size_t mark : marks_of(node.row)) {
-        const auto found = holders_.find(mark);
-        if (found != holders_.end() && found->second.ids[kOurs] != node.row.id)
-          holders_.erase(found);
-      }
-      return rows_.store().step_row();
+  /// Whether one value of the property is found without reading all unflushed rows.
+  bool has_index(std::string_view property) const {
+    if (type_.is_schemaless) return true;
+    const std::size_t column = *type_.property_index(property);
+    const std::vector<schema::Member> alone{{schema::Member::Kind::property, column}};
+    const auto starts_with_it = [&](const std::vector<schema::Member>& members) {
+      return members.front() == alone.front();
     };
-    const Status scanned = rows_.image(kOurs).uncached().scan(slot_.types[kOurs]->id, drop);
-    return count > kRowsMax ? Status(Unit{}) : scanned;
+    return std::ranges::count(type_.uniques, alone) > 0 ||
+           std::ranges::any_of(type_.indexes, starts_with_it);
   }
 
-  NewRows& rows_;
+  Status add_of_source(const table::RowImage& node) {
+    std::uint64_t bytes = 0;
+    for_each_value(node, [&](std::size_t hash, const std::string& key, std::string_view name,
+                             const Value& value) {
+      const auto [holders, is_new] = holders_.try_emplace(hash);
+      holders->second.has_third = !is_new;
+      if (!is_new) return;
+      holders->second.ids[kTheirs] = node.id;
+      bytes += kDuplicateEntryBytes;
+      if (!search_.is_source_small() || !has_index(name)) return;
+      lookups_.try_emplace(key, ValueLookup{std::string(name), value})
+          .first->second.hashes.insert(hash);
+      bytes += kDuplicateEntryBytes + (2 * key.size());
+    });
+    return search_.memory.grow(bytes);
+  }
+
+  Status add_of_target(const table::RowImage& node) {
+    for_each_value(node, [&](std::size_t hash, const auto&...) {
+      const auto found = holders_.find(hash);
+      if (found == holders_.end()) return;
+      std::string& id = found->second.ids[kOurs];
+      if (!id.empty() && id != node.id) found->second.has_third = true;
+      id = node.id;
+    });
+    return search_.rows.store().step_row();
+  }
+
+  Status look_up(const ValueLookup& wanted) {
+    constexpr std::uint64_t kHoldersMax = 64;
+    const auto is_settled = [&] {
+      return std::ranges::all_of(wanted.hashes,
+                                 [&](std::size_t hash) { return holders_.at(hash).has_third; });
+    };
+    if (is_settled()) return Unit{};
+    BRAID_TRY(search_.rows.store().step_commit());
+    const index::Lookup lookup{search_.target_table(), false, {wanted.property}, {wanted.value}};
+    index::IndexStore& indexes = search_.rows.store().fragments.indexes();
+    BRAID_ASSIGN(const std::uint64_t estimate, index::estimate(search_.target(), lookup, indexes));
+    // The index has only the start of a long text, which different texts may share.
+    const auto* const text = wanted.value.as<std::string>();
+    const bool is_cut =
+        text != nullptr && wanted.property.size() + text->size() + 8 > table::kIndexKeyBytesMax;
+    if (estimate > kHoldersMax && is_cut) return Unit{};
+    for (const std::size_t hash : wanted.hashes) {
+      holders_.at(hash).is_looked_up = true;
+      if (estimate > kHoldersMax) holders_.at(hash).has_third = true;  // whatever their labels
+    }
+    if (estimate == 0 || estimate > kHoldersMax) return Unit{};
+    BRAID_ASSIGN(const auto cursor, index::open(search_.target(), lookup, indexes));
+    while (!is_settled()) {
+      BRAID_ASSIGN(const auto match, cursor->next());
+      if (!match) break;
+      BRAID_ASSIGN(const auto node, search_.target().read(search_.target_table(), match->pointer));
+      BRAID_TRY(add_of_target(node.row));
+    }
+    return Unit{};
+  }
+
+  /// Reads the target's new rows if they are few. A sample of the table then shows which values
+  /// are common, or, if it is the whole table, makes up for the new rows.
+  Status search_without_index() {
+    BRAID_ASSIGN(const auto writes, search_.target_writes());
+    if (writes && writes->new_rows == 0) return Unit{};
+    const bool reads_new_rows = writes && writes->rows <= search_.rows_max();
+    if (reads_new_rows) {
+      BRAID_TRY(search_.rows.for_each(slot_, kOurs, [&](table::RowImage&& node) -> Result<bool> {
+        BRAID_TRY(add_of_target(node));
+        return true;
+      }));
+      const auto may_pair = [](const auto& each) {
+        return each.second.is_open() && !each.second.ids[kOurs].empty();
+      };
+      if (std::ranges::none_of(holders_, may_pair)) return Unit{};
+    }
+    BRAID_ASSIGN(const bool is_whole,
+                 visit_sample(search_.target(), search_.target_table(), search_.rows_max(),
+                              [&](const table::RowImage& node) { return add_of_target(node); }));
+    if (!is_whole && !reads_new_rows) search_.out.is_complete = false;
+    return Unit{};
+  }
+
+  /// Those that share the most values first.
+  Status report_pairs() {
+    std::map<Sides<std::string>, int> scores;
+    for (const auto& [hash, holders] : holders_) {
+      if (!holders.has_third && !holders.ids[kOurs].empty()) ++scores[holders.ids];
+    }
+    std::multimap<int, const Sides<std::string>*, std::greater<>> ranked;
+    for (const auto& [ids, score] : scores) ranked.emplace(score, &ids);
+    std::set<std::string_view> listed;
+    for (const auto& [score, ids] : ranked) {
+      const std::string& ours = (*ids)[kOurs];
+      const std::string& theirs = (*ids)[kTheirs];
+      if (listed.contains(ours) || listed.contains(theirs)) continue;
+      BRAID_TRY(search_.rows.store().step_row());
+      BRAID_ASSIGN(const MaybeRow new_row, search_.rows.find(slot_, kOurs, ours));
+      if (!new_row) continue;
+      listed.insert({ours, theirs});
+      BRAID_TRY(search_.rows.report(slot_, ours, theirs, search_.out));
+    }
+    return Unit{};
+  }
+
+  TableSearch& search_;
   const TypeSlot& slot_;
-  RowPairs& out_;
-  history::Charge memory_;
+  const schema::RecordType& type_;
+  /// By a hash of the label, the property and the value.
   std::unordered_map<std::size_t, Holders> holders_;
+  /// By the property and the value.
+  std::map<std::string, ValueLookup> lookups_;
 };
 
 }  // namespace
@@ -159,8 +406,8 @@ Status find_duplicates(const history::Store& store, const history::CommitView& t
   NewRows rows(store, target, source);
   BRAID_TRY(rows.find_bases());
   for (const TypeSlot& slot : rows.slots()) {
-    DuplicateFinder finder(rows, slot, plan.duplicates);
-    Status searched = slot.is_edge ? finder.find_edges() : finder.find_nodes();
+    TableSearch search(rows, slot, plan.duplicates, {target.branch.head, head});
+    Status searched = slot.is_edge ? DuplicateEdges(search).find() : DuplicateNodes(search).find();
     if (searched) continue;
     if (searched.error().code() != ErrorCode::resource_limit) return searched;
     plan.duplicates.is_complete = false;

@@ -11,224 +11,148 @@
 #include "base/value/derived_id.h"
 #include "base/value/value_codec.h"
 #include "storage/table/schemaless_row.h"
-#include "txn/history/history.h"
+#include "txn/merge/moved_edges.h"
 #include "txn/merge/new_rows.h"
 
 namespace braid::merge {
 namespace {
 
-/// Examines the commits of one side.
+/// Whether every pattern that matches `row` also matches `other`.
+bool is_part_of(const schema::RecordType& type, const MaybeRow& row, const MaybeRow& other) {
+  if (!row || !other) return true;
+  if (type.is_schemaless &&
+      !std::ranges::includes(table::labels_or_type(*other), table::labels_or_type(*row)))
+    return false;
+  const auto others = plain_values(type, *other);
+  return std::ranges::all_of(plain_values(type, *row), [&](const auto& own) {
+    return others.contains(own.first) && columnar::same_value(*own.second, *others.at(own.first));
+  });
+}
+
+/// Examines what one side did to one table.
 class HiddenChanges {
  public:
-  HiddenChanges(const MergeInputs& inputs, const MergedTables& tables, Side side, Draft& draft,
+  HiddenChanges(const CorrectedSides& sides, const MergedTable& table, Side side, Draft& draft,
                 Conflicts& conflicts)
-      : inputs_(inputs), tables_(tables), side_(side), draft_(draft), conflicts_(conflicts) {
-    for (const auto& [id, table] : tables) {
-      const Sides<schema::TypeRef>& types = table.slot().types;
-      if (!types[kBase] || !types[kOurs] || !types[kTheirs]) continue;
-      if (types[side].is_edge ? std::ranges::any_of(types[side]->key, &schema::Member::is_endpoint)
-                              : !types[side]->is_keyed())
-        watched_[types[side]->id] = &table;
-    }
-  }
+      : sides_(sides), table_(table), side_(side), draft_(draft), conflicts_(conflicts) {}
 
   Status run() {
-    if (watched_.empty()) return Unit{};
-    std::set<Position> commits;
-    const auto note = [&](const history::Ancestor& own) {
-      if (own.links.parents.size() == 1 &&
-          std::ranges::any_of(own.links.meta.tables,
-                              [this](const auto& counts) { return is_suspect(counts); }))
-        commits.insert(own.record.position);
-      return true;
-    };
-    BRAID_TRY(history::visit_own_commits(draft_.store(), head(side_).branch.head,
-                                         head(opposite(side_)).branch.head, note));
-    for (const Position position : commits) {  // oldest first, because an edge may move again
-      Status read = read_commit(position);
-      if (!read && read.error().code() != ErrorCode::history_reclaimed) return read;
-    }
-    for (const auto& [id, row] : suspects_) {
-      const MergedTable& table = *watched_.at(id);
-      BRAID_ASSIGN(const Sides<MaybeRow> rows, table.rows(row));
-      BRAID_TRY(table.type().is_edge ? resolve_edge(table, row, rows)
-                                     : resolve_node(table, row, rows));
+    BRAID_TRY(resolve_absorbing_rows());
+    if (!table_.type().is_edge)
+      return table_.type()->is_keyed() ? Unit{} : resolve_returned_nodes();
+    BRAID_ASSIGN(const auto moved, find_moved_edges(sides_, table_, side_));
+    for (const std::string& id : moved) {
+      BRAID_ASSIGN(const Sides<MaybeRow> rows, table_.rows(id));
+      BRAID_TRY(resolve(id, rows, "moved the edge from a deleted node", "deleted it there"));
     }
     return Unit{};
   }
 
  private:
-  using LeftEdges = std::multimap<std::pair<std::string, std::string>, std::vector<Value>>;
-
-  const history::CommitView& head(Side side) const { return *inputs_.of(side).commits().front(); }
-
-  bool is_suspect(const manifest::TableCounts& counts) const {
-    return counts.removed > 0 && watched_.contains(counts.table) &&
-           (counts.inserted > 0 || !watched_.at(counts.table)->type().is_edge);
-  }
-
-  Status add_suspect(TableId table, const std::string& id) {
-    suspects_.emplace(table, id);
-    return draft_.hold(sizeof(table::RowImage) + id.size());
-  }
-
-  Status read_commit(Position position) {
-    const history::Store& store = draft_.store();
-    const manifest::Root& root = *head(kOurs).root;
-    BRAID_ASSIGN(const history::ReadCommit read, history::read_commit(store, position));
-    BRAID_ASSIGN(const history::CommitLinks links, history::links_of(read.record));
-    BRAID_ASSIGN(const auto before, history::view_of(store, root, links.first_parent()));
-    BRAID_ASSIGN(const auto after,
-                 history::view_of(store, root, manifest::CommitRef{links.meta.id, position}));
-    if (before.branch.catalog != after.branch.catalog) return Unit{};
-    BRAID_ASSIGN(const auto written, history::WrittenRows::between(store, root, before, after));
-    for (const manifest::TableCounts& counts : links.meta.tables) {
-      if (!is_suspect(counts)) continue;
-      const schema::TypeRef type{table::type_of(after.image.schema(), counts.table),
-                                 watched_.at(counts.table)->type().is_edge};
-      if (type.is_edge && read.commit.batch.operations.front().surface == "load") continue;
-      history::IdMerge ids(std::string(type.is_edge ? "" : columnar::DerivedId::kPrefix));
-      BRAID_TRY(written.add_candidates(type, type, 0, ids));
-      BRAID_TRY(type.is_edge ? find_moves(before.image, after.image, type, ids)
-                             : find_returns(after.image, type->id, ids));
-    }
-    return Unit{};
-  }
-
-  Status find_returns(const table::Image& after, TableId table, history::IdMerge& ids) {
-    for (;;) {
-      BRAID_TRY(draft_.store().step_row());
-      BRAID_ASSIGN(const auto entry, ids.next());
-      if (!entry || !entry->first.starts_with(columnar::DerivedId::kPrefix)) return Unit{};
-      BRAID_ASSIGN(const auto now, head(side_).image.find(table, entry->first));
-      if (!now || !columnar::DerivedId::parse(entry->first)) continue;
-      BRAID_ASSIGN(const auto then, after.find(table, entry->first));
-      if (!then) BRAID_TRY(add_suspect(table, entry->first));
-    }
-  }
-
-  /// A move deletes an edge with one or both of its nodes, and inserts one that is otherwise equal.
-  Status find_moves(const table::Image& before, const table::Image& after, schema::TypeRef type,
-                    history::IdMerge& ids) {
-    const MergedTable& table = *watched_.at(type->id);
-    history::Charge memory(draft_.store());
-    // The edges that the other side has deleted too, without their deleted endpoints.
-    LeftEdges left;
-    const history::IdMerge all = ids;
-    for (;;) {
-      BRAID_ASSIGN(const auto entry, ids.next());
-      if (!entry) break;
-      BRAID_ASSIGN(auto was, before.row(type->id, entry->first));
-      BRAID_ASSIGN(auto is, after.row(type->id, entry->first));
-      BRAID_ASSIGN(const Sides<MaybeRow> rows, table.rows(entry->first));
-      const bool other_lacks_it = !rows[opposite(side_)];
-      BRAID_TRY(draft_.store().step_row());
-      if (is || !was || !other_lacks_it ||
-          (!rows[kBase] && !suspects_.contains({type->id, entry->first})))
-        continue;
-      BRAID_ASSIGN(
-          const auto from,
-          after.find(end_table(after.schema(), type, state::Direction::kOut), was->row.src));
-      BRAID_ASSIGN(const auto to, after.find(end_table(after.schema(), type, state::Direction::kIn),
-                                             was->row.dst));
-      if (from && to) continue;
-      BRAID_TRY(memory.grow(sizeof(LeftEdges::value_type) + memory_of(was->row)));
-      left.emplace(std::pair(from ? was->row.src : "", to ? was->row.dst : ""), was->row.values);
-    }
-    // The inserted edges that the other side has too come first: it has made the same move.
-    for (const bool is_new : {false, true})
-      BRAID_TRY(match_moves(before, after, type, all, is_new, left));
-    return Unit{};
-  }
-
-  Status match_moves(const table::Image& before, const table::Image& after, schema::TypeRef type,
-                     history::IdMerge ids, bool is_new, LeftEdges& left) {
-    while (!left.empty()) {
-      BRAID_TRY(draft_.store().step_row());
-      BRAID_ASSIGN(const auto entry, ids.next());
-      if (!entry) break;
-      BRAID_ASSIGN(const auto was, before.find(type->id, entry->first));
-      BRAID_ASSIGN(const auto is, after.row(type->id, entry->first));
-      if (was || !is) continue;
-      BRAID_ASSIGN(const Sides<MaybeRow> rows, watched_.at(type->id)->rows(entry->first));
-      if (rows[opposite(side_)].has_value() == is_new) continue;
-      const table::RowImage& edge = is->row;
-      using Ends = std::pair<std::string, std::string>;
-      for (const Ends& kept : {Ends(edge.src, ""), Ends("", edge.dst), Ends()}) {
-        auto [at, end] = left.equal_range(kept);
-        for (; at != end && at->second != edge.values; ++at) BRAID_TRY(draft_.store().step_row());
-        if (at == end) continue;
-        // Any of several equal edges may be the moved one, so only the other side's move settles
-        // it.
-        if (is_new) BRAID_TRY(add_suspect(type->id, edge.id));
-        if (!is_new) left.erase(at);
-        break;
-      }
-    }
-    return Unit{};
-  }
-
   /// Gives the row the winner's version, and returns the winner.
-  Result<Side> resolve(const MergedTable& table, const std::string& id, const Sides<MaybeRow>& rows,
-                       const char* own_change, const char* other_change, const char* loss = "") {
+  Result<Side> resolve(const std::string& id, const Sides<MaybeRow>& rows, const char* own_change,
+                       const char* other_change, const char* loss = "") {
     const Sides<const char*> names{"", "ours", "theirs"};
     const Side winner = winner_of(conflicts_.report(
         {.kind = MergeConflict::Kind::kDeleteVsUpdate,
-         .type = table.type_name(rows),
-         .is_edge = table.type().is_edge,
+         .type = table_.type_name(rows),
+         .is_edge = table_.type().is_edge,
          .row = id,
-         .base = table.row_value(rows[kBase]),
-         .ours = table.row_value(rows[kOurs]),
-         .theirs = table.row_value(rows[kTheirs]),
+         .base = table_.row_value(rows[kBase]),
+         .ours = table_.row_value(rows[kOurs]),
+         .theirs = table_.row_value(rows[kTheirs]),
          .message = fmt::format("{} {}, and {} {}{}", names[side_], own_change,
-                                names[opposite(side_)], other_change, table.pair_note()),
+                                names[opposite(side_)], other_change, table_.pair_note()),
          .ours_deletes = loss,
          .theirs_deletes = loss},
-        table.type()->id));
+        table_.type()->id));
     BRAID_TRY(draft_.hold(conflicts_.take_new_bytes()));
-    BRAID_ASSIGN(Draft::Row* const row, draft_.row(table.type()->id, id));
+    BRAID_ASSIGN(Draft::Row* const row, draft_.row(table_.type()->id, id));
     row->after = rows[winner];
     return winner;
   }
 
-  Status resolve_edge(const MergedTable& table, const std::string& id,
-                      const Sides<MaybeRow>& rows) {
-    if (rows[side_] && !rows[kBase])
-      BRAID_TRY(resolve(table, id, rows, "moved the edge from a deleted node", "deleted it there"));
-    return Unit{};
-  }
-
-  /// Whether every pattern that matches `row` also matches `other`.
-  static bool is_part_of(const schema::RecordType& type, const MaybeRow& row,
-                         const MaybeRow& other) {
-    if (!row || !other) return true;
-    if (type.is_schemaless &&
-        !std::ranges::includes(table::labels_or_type(*other), table::labels_or_type(*row)))
-      return false;
-    const auto others = plain_values(type, *other);
-    return std::ranges::all_of(plain_values(type, *row), [&](const auto& own) {
-      return others.contains(own.first) && columnar::same_value(*own.second, *others.at(own.first));
+  Status resolve_absorbing_rows() {
+    const std::optional<history::SideMarks>& marks = sides_.history.marks[side_];
+    const TableId own_table = table_.slot().types[side_]->id;
+    BRAID_ASSIGN(const bool may_have, marks ? marks->may_have(table::MarkKind::kAbsorbed, own_table)
+                                            : Result<bool>(false));
+    if (!may_have) return Unit{};
+    const bool has_crossed = sides_.inputs.of(kBase).commits().size() > 1;
+    const auto counts = [&](const table::Mark& mark) {
+      return has_crossed || mark.detail != kChosenByMerge;
+    };
+    BRAID_ASSIGN(history::IdMerge ids, sides_.candidates(table_, kTheirs));
+    return visit_ids(draft_.store(), ids, [&](const std::string& id) -> Status {
+      BRAID_ASSIGN(const auto found, sides_.marks(table::MarkKind::kAbsorbed, table_, side_, id));
+      if (std::ranges::none_of(found, counts)) return Unit{};
+      BRAID_ASSIGN(const Sides<MaybeRow> rows, table_.rows(id));
+      // If the side has changed the row as well, the conflict is reported already.
+      if (!rows[kBase] || rows[opposite(side_)] || rows[side_] != rows[kBase]) return Unit{};
+      BRAID_TRY(resolve(id, rows, "kept the row in place of another", "deleted it"));
+      return Unit{};
     });
   }
 
-  Status resolve_node(const MergedTable& table, const std::string& id,
-                      const Sides<MaybeRow>& rows) {
-    const schema::RecordType& type = *table.type().record;
+  /// The nodes at the ends of the edges that theirs wrote.
+  Status add_endpoints(history::ChargedIds& nodes) const {
+    const schema::Schema& schema = sides_.inputs.theirs->schema();
+    for (const auto& entry : sides_.tables) {
+      const schema::TypeRef type = entry.second.slot().types[kTheirs];
+      if (!type || !type.is_edge) continue;
+      const TableId own = table_.slot().types[kTheirs]->id;
+      const bool has_sources = end_table(schema, type, state::Direction::kOut) == own;
+      const bool has_targets = end_table(schema, type, state::Direction::kIn) == own;
+      if (!has_sources && !has_targets) continue;
+      BRAID_ASSIGN(history::IdMerge ids, sides_.candidates(entry.second, kTheirs));
+      BRAID_TRY(visit_ids(draft_.store(), ids, [&](const std::string& id) -> Status {
+        BRAID_ASSIGN(const MaybeRow edge, sides_.inputs.theirs->row(type->id, id));
+        if (edge && has_sources) BRAID_TRY(nodes.insert(edge->src));
+        return edge && has_targets ? nodes.insert(edge->dst) : Unit{};
+      }));
+    }
+    return Unit{};
+  }
+
+  Status resolve_returned_nodes() {
+    BRAID_ASSIGN(const bool may_have, sides_.may_have_deleted(table_, side_));
+    if (!may_have) return Unit{};
+    const Side listed = sides_.history.is_large ? side_ : kTheirs;
+    BRAID_ASSIGN(history::IdMerge ids, sides_.candidates(table_, listed));
+    if (listed != side_) {
+      auto endpoints = std::make_shared<history::ChargedIds>(draft_.store());
+      BRAID_TRY(add_endpoints(*endpoints));
+      ids.add(0, std::move(endpoints));
+    }
+    return visit_ids(draft_.store(), ids, [&](const std::string& id) -> Status {
+      if (!columnar::DerivedId::parse(id)) return Unit{};
+      BRAID_ASSIGN(const bool is_changed, table_.may_be_changed(side_, id));
+      return is_changed ? resolve_node(id) : Unit{};
+    });
+  }
+
+  Status resolve_node(const std::string& id) {
+    const schema::RecordType& type = *table_.type().record;
     const Side other = opposite(side_);
+    BRAID_ASSIGN(const Sides<MaybeRow> rows, table_.rows(id));
     if (is_part_of(type, rows[side_], rows[kBase]) || is_part_of(type, rows[side_], rows[other]))
       return Unit{};
+    BRAID_ASSIGN(const bool is_recreated, sides_.has_recreated(table_, side_, id));
+    if (!is_recreated) return Unit{};
     Sides<NodeEdges> edges;
     for (const Side side : {kOurs, kTheirs}) {
-      BRAID_ASSIGN(edges[side], own_edges(draft_.store(), inputs_, tables_, side, table, id));
+      BRAID_ASSIGN(edges[side],
+                   own_edges(draft_.store(), sides_.inputs, sides_.tables, side, table_, id));
     }
     bool is_touched = rows[other] != rows[kBase];
     for (auto at = edges[other].begin(); !is_touched && at != edges[other].end(); ++at) {
-      BRAID_ASSIGN(const BaseRow earlier, tables_.at(at->first.first).base_row(at->first.second));
+      BRAID_ASSIGN(const BaseRow earlier,
+                   sides_.tables.at(at->first.first).base_row(at->first.second));
       is_touched = !earlier.row;
     }
     if (!is_touched) return Unit{};
     BRAID_ASSIGN(const Side winner,
-                 resolve(table, id, rows, "deleted the node and merged one with its id",
+                 resolve(id, rows, "deleted the node and merged one with its id",
                          "updated it or gave it an edge", "the other side's values and new edges"));
     for (const auto& [edge, end] : edges[opposite(winner)]) {
       BRAID_ASSIGN(Draft::Row* const row, draft_.row(edge.first, edge.second));
@@ -237,24 +161,21 @@ class HiddenChanges {
     return Unit{};
   }
 
-  const MergeInputs& inputs_;
-  const MergedTables& tables_;
+  const CorrectedSides& sides_;
+  const MergedTable& table_;
   Side side_;
   Draft& draft_;
   Conflicts& conflicts_;
-  /// Both have the table ids of the side.
-  std::map<TableId, const MergedTable*> watched_;
-  std::set<std::pair<TableId, std::string>> suspects_;
 };
 
 }  // namespace
 
-Status resolve_hidden_changes(const MergeInputs& inputs, const MergedTables& tables, Draft& draft,
-                              Conflicts& conflicts) {
-  const auto head_of = [&](Side side) { return inputs.of(side).commits().front()->branch.head; };
-  if (conflicts.is_replay() || head_of(kBase) == head_of(kOurs)) return Unit{};
-  for (const Side side : {kOurs, kTheirs})
-    BRAID_TRY(HiddenChanges(inputs, tables, side, draft, conflicts).run());
+Status resolve_hidden_changes(const CorrectedSides& sides, Draft& draft, Conflicts& conflicts) {
+  for (const Side side : {kOurs, kTheirs}) {
+    for (const auto& [id, table] : sides.tables) {
+      if (is_shared(table)) BRAID_TRY(HiddenChanges(sides, table, side, draft, conflicts).run());
+    }
+  }
   return Unit{};
 }
 

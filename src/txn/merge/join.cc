@@ -240,6 +240,7 @@ Result<MergePlan> plan_join(const history::Store& store, const history::CommitVi
   if (!violations.empty())
     return Error(ErrorCode::constraint_violation, "nothing was joined: " + violations[0].message);
   PlannedCommit commit{.rows = std::move(draft).finish(), .joined = joiner.take_joined()};
+  if (!commit.joined.empty()) commit.marks.push_back({table::MarkKind::kJoined});
   MergeResult result{.changes = commit.rows.totals, .duplicates = joiner.take_report()};
   if (!commit.joined.empty()) result.outcome = MergeResult::Outcome::kMerged;
   return MergePlan{std::move(result), std::move(commit)};

@@ -6,9 +6,7 @@
 #include <utility>
 
 #include "storage/table/effects.h"
-#include "storage/table/schemaless_row.h"
-#include "txn/commit/revision_change.h"
-#include "txn/history/history.h"
+#include "storage/table/row_hash.h"
 #include "txn/merge/draft.h"
 
 namespace braid::merge {
@@ -63,7 +61,10 @@ class RenamedInput final : public MergeInput {
         BRAID_ASSIGN(const auto key, table::key_id(*type.record, *row));
         row->id = key.value_or(new_id(type->id, id));
         BRAID_TRY(memory_.grow(2 * memory_of(*row)));
-        if (type.is_edge) leaving_[{type->id, row->src}].push_back(row->id);
+        if (type.is_edge) {
+          leaving_[{type->id, row->src}].push_back(row->id);
+          arriving_[{type->id, row->dst}].push_back(row->id);
+        }
         if (row->id != id) renamed_.push_back({type->id, row->id, id});
         rows_.try_emplace({type->id, id});
         rows_[{type->id, row->id}] = row;
@@ -87,204 +88,264 @@ class RenamedInput final : public MergeInput {
 
   Result<std::vector<std::string>> edges_from(TableId table,
                                               const std::string& node) const override {
-    BRAID_ASSIGN(std::vector<std::string> ids, original_.edges_from(table, node));
-    std::erase_if(ids, [&](const std::string& id) { return rows_.contains({table, id}); });
-    if (const auto found = leaving_.find({table, node}); found != leaving_.end())
+    return with_moved_edges(original_.edges_from(table, node), leaving_, {table, node});
+  }
+
+  Result<std::vector<std::string>> edges_to(TableId table, const std::string& node) const override {
+    return with_moved_edges(original_.edges_to(table, node), arriving_, {table, node});
+  }
+
+ private:
+  using EdgeLists = std::map<TableRow, std::vector<std::string>>;
+
+  Result<std::vector<std::string>> with_moved_edges(Result<std::vector<std::string>> stored,
+                                                    const EdgeLists& moved,
+                                                    const TableRow& node) const {
+    BRAID_ASSIGN(std::vector<std::string> ids, std::move(stored));
+    std::erase_if(ids, [&](const std::string& id) { return rows_.contains({node.first, id}); });
+    if (const auto found = moved.find(node); found != moved.end())
       ids.insert(ids.end(), found->second.begin(), found->second.end());
     return ids;
   }
 
- private:
   const MergeInput& original_;
   history::Charge memory_;
   std::map<TableRow, MaybeRow> rows_;
   std::vector<commit::JoinedRow> renamed_;
-  std::map<TableRow, std::vector<std::string>> leaving_;
+  EdgeLists leaving_;
+  EdgeLists arriving_;
 };
 
-class JoinFollower {
- public:
-  JoinFollower(const history::Store& store, const MergeInputs& inputs)
-      : store_(store), inputs_(inputs), memory_(store) {}
+history::Lineage lineage_of_input(const MergeInput& commit) {
+  return history::lineage_of(commit.commits().front()->branch);
+}
 
-  Result<JoinedInputs> run() {
-    for (const Side side : {kOurs, kTheirs}) BRAID_TRY(read_joins(side));
-    for (const Row& row : joined_) BRAID_TRY(follow(row));
-    JoinedInputs out{inputs_};
-    if (renamed_[kBase].empty()) return out;
-    for (std::size_t i = 0; i < inputs_.bases.size(); ++i)
-      BRAID_TRY(replace(kBase, i, out.inputs.bases[i], out));
-    BRAID_TRY(replace(kOurs, 0, out.inputs.ours, out));
-    BRAID_TRY(replace(kTheirs, 0, out.inputs.theirs, out));
-    return out;
-  }
-
- private:
-  using Row = std::pair<const TypeSlot*, std::string>;
-
-  Status read_joins(Side side) {
-    const auto visit = [&](const history::Ancestor& own) -> Result<bool> {
-      const history::CommitLinks& links = own.links;
-      if (links.parents.size() == 1 && std::ranges::any_of(links.meta.tables, [](const auto& rows) {
-            return rows.removed > 0 && rows.removed == rows.inserted;
-          }))
-        BRAID_TRY(read_join(side, own.record, links.meta));
-      return true;
-    };
-    for (const history::CommitView* const head : inputs_.of(side).commits()) {
-      BRAID_TRY(history::visit_own_commits(
-          store_, head->branch.head, inputs_.of(kBase).commits().front()->branch.head, visit));
-    }
-    return Unit{};
-  }
-
-  Status read_join(Side side, const log::Record& record, const manifest::CommitMeta& meta) {
-    BRAID_ASSIGN(const auto entries, commit::joined_rows_of(record));
-    if (entries.empty()) return Unit{};
-    if (slots_.empty()) {
-      std::vector<const schema::Schema*> bases(inputs_.bases.size());
-      std::ranges::transform(inputs_.bases, bases.begin(),
-                             [](const MergeInput* base) { return &base->schema(); });
-      slots_ = align_schemas({bases.front(), &inputs_.ours->schema(), &inputs_.theirs->schema()},
-                             std::span(bases).subspan(1));
-    }
-    const auto then =
-        schema::types_of(inputs_.ours->commits().front()->root->catalogs->schema_at(meta.catalog));
-    const auto now = schema::types_of(inputs_.of(side).schema());
-    const schema::Pairing pairing = schema::pair_types(then, now);
-    std::map<TableId, const TypeSlot*> slots;
-    for (std::size_t i = 0; i < now.size(); ++i) {
-      if (const auto index = pairing[i]; index && !now[i]->is_keyed())
-        slots[then[*index]->id] = slot_of(side, now[i]->id);
-    }
-    for (const commit::JoinedRow& entry : entries) {
-      const Row row{slots[entry.table], entry.earlier_id};
-      if (row.first == nullptr || !row.first->types[kBase]) continue;
-      BRAID_TRY(memory_.grow(2 * commit::moved_edge_memory(entry.id, entry.earlier_id)));
-      later_ids_[side].emplace(row, entry.id);
-      has_named_pairs_ = has_named_pairs_ || entry.is_named;
-      joined_.insert(row);
-    }
-    return Unit{};
-  }
-
-  /// Null unless both sides have the table.
-  const TypeSlot* slot_of(Side side, TableId table) const {
-    const auto found = std::ranges::find_if(slots_, [&](const TypeSlot& slot) {
-      return slot.types[kOurs] && slot.types[kTheirs] && slot.types[side] &&
-             slot.types[side]->id == table;
-    });
-    return found == slots_.end() ? nullptr : &*found;
-  }
-
-  Result<MaybeRow> read(Side side, const Row& row) const {
-    BRAID_TRY(store_.step_row());
-    if (row.first == nullptr || !row.first->types[side]) return MaybeRow();
-    return inputs_.of(side).row(row.first->types[side]->id, row.second);
-  }
-
-  /// Empty if the side has deleted the row.
-  Result<std::string> present_id(Side side, const Row& row) const {
-    std::vector<std::string> ids{row.second};
-    for (std::size_t i = 0; i < ids.size(); ++i) {
-      BRAID_ASSIGN(const MaybeRow found, read(side, {row.first, ids[i]}));
-      if (found) return ids[i];
-      for (auto [at, end] = later_ids_[side].equal_range({row.first, ids[i]}); at != end; ++at) {
-        if (std::ranges::count(ids, at->second) == 0) ids.push_back(at->second);
-      }
-    }
-    return std::string();
-  }
-
-  /// Whether the row or one of its edges differs from the base.
-  Result<bool> is_changed(Side side, const Row& row) const {
-    std::set<Row> compared{row};
-    for (const Side each : {kBase, side}) {
-      BRAID_ASSIGN(const auto edges,
-                   edges_at(inputs_.of(each), {row.first->types[each]->id, row.second}));
-      for (const TableRow& edge : edges) compared.emplace(slot_of(each, edge.first), edge.second);
-    }
-    for (const Row& each : compared) {
-      BRAID_ASSIGN(const MaybeRow was, read(kBase, each));
-      BRAID_ASSIGN(const MaybeRow is, read(side, each));
-      if (each.first == nullptr || was != is) return true;
-    }
-    return false;
-  }
-
-  Status follow(const Row& row) {
-    BRAID_ASSIGN(const MaybeRow in_base, read(kBase, row));
-    if (!in_base) return Unit{};
-    Sides<std::string> ids{row.second};
-    std::set<std::string> new_ids;
-    for (const Side side : {kOurs, kTheirs}) {
-      BRAID_ASSIGN(ids[side], present_id(side, row));
-      if (!ids[side].empty() && ids[side] != row.second) new_ids.insert(ids[side]);
-      BRAID_ASSIGN(const bool has_changed, ids[side] == row.second ? is_changed(side, row) : true);
-      if (!has_changed) return Unit{};
-    }
-    if (new_ids.empty()) return Unit{};
-    const auto refuse = [&](const char* message, const char* remedy) {
-      return Error(ErrorCode::unsupported, message)
-          .with("type", table::shown_type_name(*row.first->types[kBase].record, *in_base))
-          .with("id", row.second)
-          .with("remedy", remedy);
-    };
-    if (new_ids.size() > 1) {
-      return refuse("the two sides have joined this row with different rows",
-                    "join the source with the target first")
-          .with("ours", ids[kOurs])
-          .with("theirs", ids[kTheirs]);
-    }
-    const Row renamed{row.first, *new_ids.begin()};
-    const bool is_first = taken_.insert(renamed).second;
-    for (const Side side : {kBase, kOurs, kTheirs}) {
-      if (ids[side] == renamed.second) continue;
-      BRAID_ASSIGN(const MaybeRow other, read(side, renamed));
-      if (other || !is_first) {
-        return refuse("one side has joined this row with one that the other side kept apart",
-                      "revert the join, or repeat the changes on a new branch of the target");
-      }
-      if (!ids[side].empty()) renamed_[side][row] = renamed.second;
-    }
-    return Unit{};
-  }
-
-  Status replace(Side side, std::size_t version, const MergeInput*& input, JoinedInputs& out) {
-    std::map<TableRow, std::string> ids;
-    for (const auto& [row, id] : renamed_[side]) {
-      const auto type = side == kBase ? row.first->base_type(version) : row.first->types[side];
-      if (type) ids[{type->id, row.second}] = id;
-    }
-    auto renamed = std::make_unique<RenamedInput>(store_, *input);
-    BRAID_TRY(renamed->rename(ids));
-    for (const auto& [row, image] : renamed->replaced()) out.affected[row.first].insert(row.second);
-    for (const commit::JoinedRow& row : renamed->renamed()) {
-      if (side != kBase) out.renamed.insert({row.table, row.id, row.earlier_id, has_named_pairs_});
-    }
-    input = out.owned.emplace_back(std::move(renamed)).get();
-    return Unit{};
-  }
-
-  const history::Store& store_;
-  const MergeInputs& inputs_;
-  history::Charge memory_;
-  std::vector<TypeSlot> slots_;
-  std::set<Row> joined_;
-  std::set<Row> taken_;
-  bool has_named_pairs_ = false;
-  Sides<std::multimap<Row, std::string>> later_ids_;
-  Sides<std::map<Row, std::string>> renamed_;
-};
+constexpr history::CommitSpan kAllJoins{manifest::kMainIncarnation, {}, table::kNoLimit};
 
 }  // namespace
 
-Result<JoinedInputs> follow_joins(const history::Store& store, const MergeInputs& inputs) {
-  const auto bases = inputs.of(kBase).commits();
-  const auto ours = inputs.ours->commits();
-  if (bases.size() == 1 && ours.size() == 1 && bases[0]->branch.head == ours[0]->branch.head)
-    return JoinedInputs{inputs};
-  return JoinFollower(store, inputs).run();
+Result<bool> JoinedInputs::has_unshared_joins(bool is_large) const {
+  if (!is_large) return index_.has_marks(table::MarkKind::kJoined, {}, kAllJoins.branch);
+  BRAID_ASSIGN(const auto joins, index_.marks(table::MarkKind::kJoined, {}, 0, kAllJoins));
+  for (const table::Mark& join : joins) {
+    std::set<bool> answers;
+    for (const Side side : {kBase, kOurs, kTheirs}) {
+      BRAID_ASSIGN(const bool is_contained, index_.contains(lineages_[side], join.origin));
+      answers.insert(is_contained);
+    }
+    if (answers.size() > 1 || (answers.contains(true) && commits_.bases.size() > 1)) return true;
+  }
+  return false;
+}
+
+Status JoinedInputs::find(const MergeInputs& commits, bool is_large) {
+  commits_ = commits;
+  for (const Side side : {kBase, kOurs, kTheirs})
+    lineages_[side] = lineage_of_input(commits.of(side));
+  if (lineages_[kBase] == lineages_[kOurs]) return Unit{};
+  BRAID_ASSIGN(const bool has_joins, has_unshared_joins(is_large));
+  std::vector<const schema::Schema*> bases;
+  for (const MergeInput* const base : commits.bases) bases.push_back(&base->schema());
+  const auto is_of_other_kind = [&](const schema::Schema* other) {
+    return other->is_schemaless() != commits.ours->schema().is_schemaless();
+  };
+  if (!has_joins || is_of_other_kind(&commits.theirs->schema()) ||
+      std::ranges::any_of(bases, is_of_other_kind))
+    return Unit{};
+  salt_ = table::content_hash_salt(index_.store().graph);
+  slots_ = align_schemas({bases.front(), &commits.ours->schema(), &commits.theirs->schema()},
+                         std::span(bases).subspan(1));
+  for (const TypeSlot& slot : slots_) {
+    BRAID_ASSIGN(auto tables, tables_with_joins(slot));
+    if (!tables.empty()) marked_tables_[&slot] = std::move(tables);
+  }
+  for (const TypeSlot& slot : slots_) BRAID_TRY(add_changed_rows(slot));
+  for (Entity& entity : entities_) {
+    BRAID_ASSIGN(entity.chosen_id, choose_id(entity));
+  }
+  return Unit{};
+}
+
+Result<std::vector<TableId>> JoinedInputs::tables_with_joins(const TypeSlot& slot) const {
+  std::vector<TableId> tables;
+  if (!slot.types[kOurs] || !slot.types[kTheirs]) return tables;
+  for (const schema::TypeRef type : slot.types) {
+    if (!type || type->is_keyed() || std::ranges::count(tables, type->id) > 0) continue;
+    BRAID_ASSIGN(const bool has_any,
+                 index_.has_marks(table::MarkKind::kJoined, type->id, kAllJoins.branch));
+    if (has_any) tables.push_back(type->id);
+  }
+  return tables;
+}
+
+const TypeSlot* JoinedInputs::slot_of(Side side, TableId table) const {
+  const auto found = std::ranges::find_if(slots_, [&](const TypeSlot& slot) {
+    return slot.types[kOurs] && slot.types[kTheirs] && slot.types[side] &&
+           slot.types[side]->id == table;
+  });
+  return found == slots_.end() ? nullptr : &*found;
+}
+
+Status JoinedInputs::add_changed_rows(const TypeSlot& slot) {
+  const schema::TypeRef type = slot.types[kTheirs];
+  if (!type) return Unit{};
+  const auto end_slot = [&](state::Direction end) {
+    return type.is_edge ? slot_of(kTheirs, end_table(commits_.theirs->schema(), type, end))
+                        : nullptr;
+  };
+  const TypeSlot* const sources = end_slot(state::Direction::kOut);
+  const TypeSlot* const targets = end_slot(state::Direction::kIn);
+  const bool reads_ends = marked_tables_.contains(sources) || marked_tables_.contains(targets);
+  if (!reads_ends && !marked_tables_.contains(&slot)) return Unit{};
+  BRAID_ASSIGN(history::IdMerge ids, changes_.candidates(commits_, kTheirs, type));
+  return visit_ids(index_.store(), ids, [&](const std::string& id) -> Status {
+    BRAID_TRY(add_entity(&slot, id));
+    for (std::size_t i = 0; reads_ends && i <= commits_.bases.size(); ++i) {
+      const bool is_base = i < commits_.bases.size();
+      const schema::TypeRef own = is_base ? slot.base_type(i) : type;
+      if (!own) continue;
+      BRAID_ASSIGN(const MaybeRow edge,
+                   (is_base ? commits_.bases[i] : commits_.theirs)->row(own->id, id));
+      if (!edge) continue;
+      BRAID_TRY(add_entity(sources, edge->src));
+      BRAID_TRY(add_entity(targets, edge->dst));
+    }
+    return Unit{};
+  });
+}
+
+Status JoinedInputs::add_entity(const TypeSlot* slot, const std::string& id) {
+  const auto tables = marked_tables_.find(slot);
+  if (tables == marked_tables_.end() || seen_.contains({slot, id})) return Unit{};
+  Entity entity{slot, {id}, {}, false, {}};
+  for (std::vector<std::string> open{id}; !open.empty();) {
+    const std::string own = std::move(open.back());
+    open.pop_back();
+    for (const TableId table : tables->second) {
+      BRAID_ASSIGN(const auto marks, index_.marks(table::MarkKind::kJoined, table,
+                                                  table::row_mark_hash(salt_, own), kAllJoins));
+      for (const table::Mark& mark : marks) {
+        BRAID_ASSIGN(const bool is_ours, index_.contains(lineages_[kOurs], mark.origin));
+        BRAID_ASSIGN(const bool is_theirs, index_.contains(lineages_[kTheirs], mark.origin));
+        if (!is_ours && !is_theirs) continue;
+        const table::JoinEnd end = table::JoinEnd::decode(mark.detail);
+        entity.joins.insert(end.is_earlier ? Join{own, end.other_id, mark.origin}
+                                           : Join{end.other_id, own, mark.origin});
+        entity.has_named_pairs = entity.has_named_pairs || end.is_named;
+        if (entity.ids.insert(end.other_id).second) open.push_back(end.other_id);
+      }
+    }
+  }
+  if (entity.joins.empty()) return Unit{};
+  for (const std::string& each : entity.ids) {
+    seen_.emplace(slot, each);
+    BRAID_TRY(memory_.grow(commit::moved_edge_memory(each, id)));
+  }
+  entities_.push_back(std::move(entity));
+  return Unit{};
+}
+
+// An id that the commit's latest join has given up is that of another row if it is there again.
+Result<std::vector<std::string>> JoinedInputs::ids_in(const MergeInput& input,
+                                                      const Entity& entity) const {
+  std::vector<std::string> found;
+  const schema::TypeRef type =
+      changes_.counterpart(input.schema(), commits_.ours->schema(), entity.slot->types[kOurs]);
+  const history::Lineage lineage = lineage_of_input(input);
+  for (const std::string& id : entity.ids) {
+    BRAID_TRY(index_.store().step_row());
+    BRAID_ASSIGN(const MaybeRow row, type ? input.row(type->id, id) : Result<MaybeRow>(MaybeRow()));
+    if (!row) continue;
+    const Join* latest = nullptr;
+    for (const Join& join : entity.joins) {
+      if ((join.id != id && join.earlier_id != id) ||
+          (latest != nullptr && latest->commit.position > join.commit.position))
+        continue;
+      BRAID_ASSIGN(const bool is_contained, index_.contains(lineage, join.commit));
+      if (is_contained) latest = &join;
+    }
+    if (latest == nullptr || latest->id == id) found.push_back(id);
+  }
+  return found;
+}
+
+Result<bool> JoinedInputs::leads_to(const Entity& entity, Side side,
+                                    const Sides<std::string>& ids) const {
+  std::vector<std::string> reached{ids[opposite(side)]};
+  for (std::size_t i = 0; i < reached.size(); ++i) {
+    for (const Join& join : entity.joins) {
+      if (join.earlier_id != reached[i] || std::ranges::count(reached, join.id) > 0) continue;
+      BRAID_ASSIGN(const bool is_known, index_.contains(lineages_[opposite(side)], join.commit));
+      if (!is_known) reached.push_back(join.id);
+    }
+  }
+  return std::ranges::count(reached, ids[side]) > 0;
+}
+
+// Whether the row or one of its edges differs from the base.
+Result<bool> JoinedInputs::is_changed(Side side, const TypeSlot& slot,
+                                      const std::string& id) const {
+  std::set<std::pair<const TypeSlot*, std::string>> compared{{&slot, id}};
+  for (const Side each : {kBase, side}) {
+    BRAID_ASSIGN(const auto edges, edges_at(commits_.of(each), {slot.types[each]->id, id}));
+    for (const TableRow& edge : edges) compared.emplace(slot_of(each, edge.first), edge.second);
+  }
+  for (const auto& [table, row] : compared) {
+    BRAID_TRY(index_.store().step_row());
+    if (table == nullptr || !table->types[kBase]) return true;
+    BRAID_ASSIGN(const MaybeRow was, commits_.of(kBase).row(table->types[kBase]->id, row));
+    BRAID_ASSIGN(const MaybeRow is, commits_.of(side).row(table->types[side]->id, row));
+    if (was != is) return true;
+  }
+  return false;
+}
+
+Result<std::string> JoinedInputs::choose_id(const Entity& entity) const {
+  std::vector<const MergeInput*> inputs = commits_.bases;
+  inputs.insert(inputs.end(), {commits_.ours, commits_.theirs});
+  Sides<std::string> ids;
+  for (const MergeInput* const input : inputs) {
+    BRAID_ASSIGN(const auto own, ids_in(*input, entity));
+    if (own.size() > 1) return std::string();
+    const Side side = input == commits_.ours ? kOurs : kTheirs;
+    if (!own.empty()) ids[input == &commits_.of(side) ? side : kBase] = own.front();
+  }
+  if (ids[kOurs].empty() || ids[kOurs] == ids[kTheirs]) return ids[kTheirs];
+  if (ids[kTheirs].empty()) return ids[kOurs];
+  for (const Side side : {kOurs, kTheirs}) {
+    if (commits_.bases.size() > 1 || ids[side] != ids[kBase]) continue;
+    // The other side's deletion and insertion then merge as they are, and in bulk.
+    BRAID_ASSIGN(const bool has_changed, is_changed(side, *entity.slot, ids[side]));
+    if (!has_changed) return std::string();
+  }
+  BRAID_ASSIGN(const bool has_theirs_replaced, leads_to(entity, kTheirs, ids));
+  BRAID_ASSIGN(const bool has_ours_replaced, leads_to(entity, kOurs, ids));
+  return ids[has_theirs_replaced && !has_ours_replaced ? kTheirs : kOurs];
+}
+
+Result<const MergeInput*> JoinedInputs::rename(const MergeInput& input, Side side) {
+  std::map<TableRow, std::string> ids;
+  bool has_named_pairs = false;
+  for (const Entity& entity : entities_) {
+    if (entity.chosen_id.empty()) continue;
+    BRAID_ASSIGN(const auto own, ids_in(input, entity));
+    if (own.size() != 1 || own.front() == entity.chosen_id) continue;
+    const TableId table =
+        changes_.counterpart(input.schema(), commits_.ours->schema(), entity.slot->types[kOurs])
+            ->id;
+    BRAID_ASSIGN(const MaybeRow other, input.row(table, entity.chosen_id));
+    if (other) continue;
+    ids[{table, own.front()}] = entity.chosen_id;
+    has_named_pairs = has_named_pairs || entity.has_named_pairs;
+  }
+  if (ids.empty()) return &input;
+  auto renamed = std::make_unique<RenamedInput>(index_.store(), input);
+  BRAID_TRY(renamed->rename(ids));
+  for (const auto& [row, image] : renamed->replaced()) affected_[row.first].insert(row.second);
+  for (const commit::JoinedRow& row : renamed->renamed()) {
+    if (side != kBase) renamed_.insert({row.table, row.id, row.earlier_id, has_named_pairs});
+  }
+  return static_cast<const MergeInput*>(owned_.emplace_back(std::move(renamed)).get());
 }
 
 }  // namespace braid::merge

@@ -35,6 +35,16 @@ Result<bool> has_values_beyond(const history::Store& store, const MergeInput& ba
   return false;
 }
 
+Result<std::vector<std::string>> stored_edge_ids(const table::Image& image, TableId table,
+                                                 const std::string& node, state::Direction end) {
+  std::vector<std::string> ids;
+  BRAID_TRY(image.edges(table, node, end, [&](const table::AdjacentEdge& edge) -> Status {
+    ids.emplace_back(edge.id);
+    return Unit{};
+  }));
+  return ids;
+}
+
 }  // namespace
 
 std::uint64_t written_id_bytes_max(const history::Store& store) {
@@ -47,15 +57,31 @@ Result<MaybeRow> CommitInput::row(TableId table, const std::string& id) const {
   return stored ? MaybeRow(std::move(stored->row)) : MaybeRow();
 }
 
+Result<std::vector<std::string>> MergeInput::edges_to(TableId table,
+                                                      const std::string& node) const {
+  std::set<std::string> either;
+  for (const history::CommitView* const commit : commits()) {
+    if (table::type_of(commit->image.schema(), table) == nullptr) continue;
+    BRAID_ASSIGN(const auto stored,
+                 stored_edge_ids(commit->image, table, node, state::Direction::kIn));
+    either.insert(stored.begin(), stored.end());
+  }
+  std::vector<std::string> ids;
+  for (const std::string& id : either) {
+    BRAID_ASSIGN(const MaybeRow edge, row(table, id));
+    if (edge && edge->dst == node) ids.push_back(id);
+  }
+  return ids;
+}
+
 Result<std::vector<std::string>> CommitInput::edges_from(TableId table,
                                                          const std::string& node) const {
-  std::vector<std::string> ids;
-  BRAID_TRY(view_.image.edges(table, node, state::Direction::kOut,
-                              [&](const table::AdjacentEdge& edge) -> Status {
-                                ids.emplace_back(edge.id);
-                                return Unit{};
-                              }));
-  return ids;
+  return stored_edge_ids(view_.image, table, node, state::Direction::kOut);
+}
+
+Result<std::vector<std::string>> CommitInput::edges_to(TableId table,
+                                                       const std::string& node) const {
+  return stored_edge_ids(view_.image, table, node, state::Direction::kIn);
 }
 
 schema::TypeRef SideChanges::counterpart(const schema::Schema& from, const schema::Schema& to,
@@ -76,17 +102,16 @@ schema::TypeRef SideChanges::counterpart(const schema::Schema& from, const schem
 Result<const history::WrittenRows*> SideChanges::written_between(const View& from, const View& to) {
   auto found = written_.find({&from, &to});
   if (found == written_.end()) {
-    BRAID_ASSIGN(auto written, history::WrittenRows::between(store_, root_, from, to,
-                                                             written_id_bytes_max(store_)));
+    BRAID_ASSIGN(auto written, history::WrittenRows::for_merge(store_, root_, from, to,
+                                                               written_id_bytes_max(store_)));
     found = written_.emplace(std::pair(&from, &to), std::move(written)).first;
   }
   return &found->second;
 }
 
-Result<history::IdMerge> SideChanges::candidates(const MergeInputs& inputs, Side side,
-                                                 schema::TypeRef type) {
-  history::IdMerge merged;
-  if (!type) return merged;
+Status SideChanges::visit_written(const MergeInputs& inputs, Side side, schema::TypeRef type,
+                                  const WrittenVisitor& visit) {
+  if (!type) return Unit{};
   std::set<const View*> bases;
   for (const MergeInput* const base : inputs.bases) {
     for (const View* const commit : base->commits()) bases.insert(commit);
@@ -97,11 +122,29 @@ Result<history::IdMerge> SideChanges::candidates(const MergeInputs& inputs, Side
     if (!own) continue;
     for (const View* const base : bases) {
       BRAID_ASSIGN(const history::WrittenRows* const written, written_between(*base, *commit));
-      BRAID_TRY(
-          written->add_candidates(counterpart(base->image.schema(), schema, own), own, 0, merged));
+      BRAID_TRY(visit(*written, counterpart(base->image.schema(), schema, own), own));
     }
   }
+  return Unit{};
+}
+
+Result<history::IdMerge> SideChanges::candidates(const MergeInputs& inputs, Side side,
+                                                 schema::TypeRef type) {
+  history::IdMerge merged;
+  BRAID_TRY(visit_written(inputs, side, type, [&](const auto& written, auto from, auto to) {
+    return written.add_candidates(from, to, 0, merged);
+  }));
   return merged;
+}
+
+Result<bool> SideChanges::may_remove(const MergeInputs& inputs, Side side, schema::TypeRef type) {
+  bool has_any = false;
+  BRAID_TRY(
+      visit_written(inputs, side, type, [&](const auto& written, auto from, auto to) -> Status {
+        has_any = has_any || written.extent(to->id).removed > 0 || (from && from->id != to->id);
+        return Unit{};
+      }));
+  return has_any;
 }
 
 Result<MergedSchema> merge_schemas(const MergeInputs& inputs, SideChanges& changes,

@@ -3,6 +3,7 @@
 // Threads: one.
 #pragma once
 
+#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
@@ -33,6 +34,10 @@ class MergeInput {
   /// The ids of the edges that leave a node.
   virtual Result<std::vector<std::string>> edges_from(TableId table,
                                                       const std::string& node) const = 0;
+  /// The same for those that reach it.
+  virtual Result<std::vector<std::string>> edges_to(TableId table, const std::string& node) const;
+  /// Null unless it has exactly the rows of a commit.
+  virtual const table::Image* image() const { return nullptr; }
   /// The commits that it merges. A row on which they all agree is its own.
   virtual std::vector<const history::CommitView*> commits() const = 0;
 
@@ -49,6 +54,8 @@ class CommitInput final : public MergeInput {
   Result<MaybeRow> row(TableId table, const std::string& id) const override;
   Result<std::vector<std::string>> edges_from(TableId table,
                                               const std::string& node) const override;
+  Result<std::vector<std::string>> edges_to(TableId table, const std::string& node) const override;
+  const table::Image* image() const override { return &view_.image; }
   std::vector<const history::CommitView*> commits() const override { return {&view_}; }
 
  private:
@@ -58,10 +65,25 @@ class CommitInput final : public MergeInput {
 /// The versions of a merge base. There are several if it is a merge of commits (virtual_base.h).
 using BaseVersions = std::vector<const MergeInput*>;
 
+/// What the marks say about a row that both sides changed (row_facts.h).
+struct RowFacts {
+  /// Both sides have deleted it and created it again.
+  bool is_recreated = false;
+  /// Both sides have applied or reverted the same commit's change of a number.
+  bool repeats_a_commit = false;
+  /// For each side, the table::confirmed_item() of each property that it set with a later time.
+  Sides<std::string> confirmed = {};
+  friend bool operator==(const RowFacts&, const RowFacts&) = default;
+};
+/// By the table of the result and the id.
+using RowFactMap = std::map<std::pair<TableId, std::string>, RowFacts>;
+
 struct MergeInputs {
   BaseVersions bases;
   const MergeInput* ours = nullptr;
   const MergeInput* theirs = nullptr;
+  /// May be null.
+  std::shared_ptr<const RowFactMap> facts = nullptr;
 
   /// kBase is the first version of the base.
   const MergeInput& of(Side side) const {
@@ -74,6 +96,17 @@ struct MergeInputs {
 inline TableId end_table(const schema::Schema& types, schema::TypeRef edges, state::Direction end) {
   return end == state::Direction::kOut ? types.from_type(*edges.edge()).id
                                        : types.to_type(*edges.edge()).id;
+}
+
+/// Calls `visit(id)` for each id that is left, until it fails.
+template <class Visit>
+Status visit_ids(const history::Store& store, history::IdMerge& ids, const Visit& visit) {
+  for (;;) {
+    BRAID_TRY(store.step_row());
+    BRAID_ASSIGN(const auto entry, ids.next());
+    if (!entry) return Unit{};
+    BRAID_TRY(visit(entry->first));
+  }
 }
 
 /// For the ids that one side wrote in log records. Beyond it, their tables are scanned.
@@ -89,12 +122,19 @@ class SideChanges {
   const history::Store& store() const { return store_; }
   /// The ids of the rows of `type`, a type of the side, that may differ from a version of the base.
   Result<history::IdMerge> candidates(const MergeInputs& inputs, Side side, schema::TypeRef type);
-
- private:
-  using View = history::CommitView;
+  /// False if the side's commits have removed no row of the type.
+  Result<bool> may_remove(const MergeInputs& inputs, Side side, schema::TypeRef type);
   /// Null if `from` has no counterpart of `type`, a type of `to`.
   schema::TypeRef counterpart(const schema::Schema& from, const schema::Schema& to,
                               schema::TypeRef type);
+
+ private:
+  using View = history::CommitView;
+  /// Visits what a commit of the side wrote since one of the base, and the type in each.
+  using WrittenVisitor =
+      std::function<Status(const history::WrittenRows&, schema::TypeRef from, schema::TypeRef to)>;
+  Status visit_written(const MergeInputs& inputs, Side side, schema::TypeRef type,
+                       const WrittenVisitor& visit);
   Result<const history::WrittenRows*> written_between(const View& from, const View& to);
 
   const history::Store& store_;

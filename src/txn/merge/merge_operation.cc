@@ -10,14 +10,11 @@
 #include "txn/commit/conditions.h"
 #include "txn/commit/protection.h"
 #include "txn/history/history.h"
-#include "txn/merge/bulk_writer.h"
 #include "txn/merge/join.h"
-#include "txn/merge/merge_rules.h"
-#include "txn/merge/merge_session.h"
 #include "txn/merge/request_endings.h"
 #include "txn/merge/schema_operation.h"
-#include "txn/merge/three_way.h"
-#include "txn/merge/virtual_base.h"
+#include "txn/merge/undo.h"
+#include "txn/merge/undo_staleness.h"
 #include "txn/write/branch_operation.h"
 #include "txn/write/write_operation.h"
 
@@ -32,27 +29,6 @@ std::optional<CommitId> id_of(const Revision& commit) {
   return commit ? std::optional(commit->id) : std::nullopt;
 }
 
-/// `base`: the commit that the result names as its base.
-Result<MergePlan> plan_three_way(const history::Store& store, const Revision& base,
-                                 const BaseVersions& bases, const CommitView& ours,
-                                 const CommitView& theirs, MergeStrategy strategy,
-                                 const Resolutions& resolutions, const PlanContext& context) {
-  BRAID_ASSIGN(ThreeWayResult merged,
-               three_way(store, bases, ours, theirs, strategy, resolutions, context));
-  MergePlan plan{
-      {Outcome::kConflicts, id_of(base), id_of(theirs.branch.head), std::move(merged.conflicts)},
-      std::move(merged.commit)};
-  plan.result.combined = std::move(merged.combined);
-  if (!plan.commit) return plan;
-  plan.result.outcome = Outcome::kMerged;
-  plan.result.schema = std::move(merged.schema);
-  plan.result.changes = plan.commit->rows.totals;
-  if (plan.commit->bulk != nullptr && context.lock == nullptr) {
-    BRAID_ASSIGN(plan.result.changes, count_merge(*plan.commit->bulk));
-  }
-  return plan;
-}
-
 /// The branch that `source` names, which the merge is to delete.
 Result<const manifest::Branch*> branch_to_delete(const CommitView& target,
                                                  std::string_view source) {
@@ -63,60 +39,27 @@ Result<const manifest::Branch*> branch_to_delete(const CommitView& target,
       .with("source", std::string(source));
 }
 
-/// Whether the source is only a fast-forward to the target's own head. Merging that back would add
-/// nothing, and two branches that merge each other would never be up to date.
-Result<bool> is_own_head(const history::Store& store, const manifest::CommitRef& source,
-                         const Revision& head) {
-  BRAID_ASSIGN(const history::CommitLinks links, history::links_at(store.log, source.position));
-  return links.is_fast_forward && links.parents.back() == head;
-}
-
-Error base_error(const Error& error) {
-  const std::string* const commit = error.detail("commit");
-  if (error.code() != ErrorCode::history_reclaimed || commit == nullptr) return error;
-  return Error(ErrorCode::history_reclaimed, "cleanup has removed the merge base")
-      .with("commit", *commit)
-      .with("remedy", "<@cherry-pick|cherry-pick the commits of the source> instead"_refs);
-}
-
 Result<MergePlan> plan_commit_merge(const history::Store& store, const CommitView& target,
                                     const MergeSession& session, const Revision& source,
                                     MergeStrategy strategy, const PlanContext& context,
                                     bool ignores_pending = false) {
-  const manifest::Root& root = *target.root;
   BranchIncarnation deleted;
   if (session.delete_source) {
     BRAID_ASSIGN(const manifest::Branch* const branch, branch_to_delete(target, session.source));
     deleted = branch->incarnation;
   }
-  BRAID_ASSIGN(const auto bases, history::merge_bases(store, target.branch.head, source));
-  const Revision base = bases.empty() ? Revision() : bases.front();
-  bool is_up_to_date = base == source;
-  if (!is_up_to_date && base == target.branch.head) {
-    BRAID_ASSIGN(is_up_to_date, is_own_head(store, *source, base));
-  }
-  if (is_up_to_date) {
-    return MergePlan{
-        {.base = id_of(base), .source = id_of(source), .source_deleted = session.delete_source},
-        PlannedCommit{}};
-  }
-  BRAID_ASSIGN(const CommitView theirs, history::view_of(store, root, source));
-  const auto virtual_bases = std::make_shared<VirtualBases>(
-      store, root, has_sum_rule(target.image.schema()) || has_sum_rule(theirs.image.schema()));
-  const Result<BaseVersions> versions = virtual_bases->of(bases);
-  if (!versions) return base_error(versions.error());
-  BRAID_ASSIGN(MergePlan plan, plan_three_way(store, base, *versions, target, theirs, strategy,
-                                              session.resolutions, context));
+  BRAID_ASSIGN(MergePlan plan,
+               plan_merge_of(store, target, source, {strategy, &session.resolutions}, context));
   if (!plan.commit) return plan;
-  if (base == target.branch.head) plan.result.outcome = Outcome::kFastForward;
   plan.result.source_deleted = session.delete_source;
-  plan.commit->bases = virtual_bases;
-  plan.commit->merge = commit::MergeSource{theirs.branch, base, deleted};
-  plan.commit->fits_head = [&store, source, bases,
-                            ignores_pending](const CommitView& head) -> Result<bool> {
+  if (!plan.commit->merge) return plan;
+  BRAID_TRY(undo::check_merged_undos(store, target, plan));
+  plan.commit->merge->deleted = deleted;
+  if (ignores_pending) return plan;
+  plan.commit->fits_head =
+      [has_same_bases = std::move(plan.commit->fits_head)](const CommitView& head) -> Result<bool> {
     BRAID_ASSIGN(const auto pending, find_session(head));
-    BRAID_ASSIGN(const auto present, history::merge_bases(store, head.branch.head, source));
-    return (ignores_pending || !pending) && present == bases;
+    return pending ? Result<bool>(false) : has_same_bases(head);
   };
   return plan;
 }
@@ -129,17 +72,88 @@ Result<MergePlan> plan_branch_merge(const history::Store& store, const CommitVie
   return plan_commit_merge(store, target, session, source, strategy, context, ignores_pending);
 }
 
+Result<MergePlan> plan_session_replay(const history::Store& store, const CommitView& target,
+                                      const MergeSession& session, MergeStrategy strategy,
+                                      const PlanContext& context = {}) {
+  BRAID_ASSIGN(const Revision commit, session.source.empty()
+                                          ? Revision()
+                                          : history::find_by_prefix(*target.root, session.source));
+  const Decisions decisions{strategy, &session.resolutions};
+  const ReplayKind& kind = *session.replay;
+  if (!kind.undo)
+    return undo::plan_commit_replay(store, target, *commit, false, decisions, context);
+  return undo::plan_undo(store, target, {*kind.undo, commit, kind.principal}, decisions, context);
+}
+
+Result<PendingMerge> plan_pending(const history::Store& store, const CommitView& target,
+                                  const MergeSession& session) {
+  BRAID_ASSIGN(MergePlan plan,
+               session.replay ? plan_session_replay(store, target, session, MergeStrategy::kManual)
+                              : plan_branch_merge(store, target, session, MergeStrategy::kManual));
+  PendingMerge pending{session.source, session.delete_source, std::move(plan.result)};
+  if (!session.replay) return pending;
+  const auto& [kind, principal] = *session.replay;
+  pending.is_cherry_pick = !kind;
+  if (kind) pending.undo = Undo{session.source, *kind};
+  if (kind == Undo::Kind::kActor)
+    pending.undo->actor = history::signer_of(store, principal).value_or(principal);
+  return pending;
+}
+
+Error other_is_pending(const MergeSession& pending, const MergeOptions& options) {
+  const std::string what = !pending.replay        ? "merge"
+                           : pending.replay->undo ? "revert"
+                                                  : "cherry-pick";
+  return Error(ErrorCode::already_exists,
+               pending.replay ? "a manual " + what + " is pending on this branch"
+                              : "a manual merge of another source is pending on this branch")
+      .with("branch", options.branch)
+      .with("source", pending.source)
+      .with("remedy", pending.replay ? "finish it, or <@branch abort|abort it>"_refs
+                                     : "finish that merge, or <@branch abort|abort it>"_refs);
+}
+
 /// The pending session if it is of this source, otherwise a new one.
 Result<MergeSession> session_for(const std::optional<MergeSession>& pending,
                                  std::string_view source, const MergeOptions& options) {
   MergeSession session = pending.value_or(MergeSession{std::string(source)});
   session.delete_source = session.delete_source || options.delete_source;
-  if (session.source == source) return session;
-  return Error(ErrorCode::already_exists,
-               "a manual merge of another source is pending on this branch")
-      .with("branch", options.branch)
-      .with("source", session.source)
-      .with("remedy", "finish that merge, or <@branch abort|abort it>"_refs);
+  if (session.source == source && !session.replay) return session;
+  return other_is_pending(session, options);
+}
+
+struct ReplaySession {
+  MergeSession session;
+  bool is_pending = false;
+  /// Another one that is pending. It hinders only a manual replay.
+  std::optional<MergeSession> other = {};
+};
+
+Result<ReplaySession> replay_session(const history::Store& store, const CommitView& target,
+                                     const ReplayKind& kind, std::string_view revision,
+                                     const MergeOptions& options) {
+  if (options.delete_source) {
+    return Error(ErrorCode::unsupported, "only a merge can delete its source")
+        .with("remedy", "delete the branch afterwards");
+  }
+  BRAID_ASSIGN(const Revision commit, history::resolve_once(store, *target.root, revision,
+                                                            options.branch, options.resolved));
+  if (!commit && kind.undo.value_or(Undo::Kind::kCommit) == Undo::Kind::kCommit) {
+    return Error(ErrorCode::not_found, "the branch has no commit")
+        .with("revision", std::string(revision));
+  }
+  MergeSession own{.source = commit ? commit->id.to_string() : "", .replay = kind};
+  BRAID_ASSIGN(std::optional<MergeSession> pending, find_session(target));
+  if (pending && pending->replay == kind && pending->source == own.source)
+    return ReplaySession{*std::move(pending), true};
+  return ReplaySession{std::move(own), false, std::move(pending)};
+}
+
+Error with_undo_remedy(const Error& error) {
+  const std::string* const reason = error.detail("reason");
+  if (reason == nullptr || *reason != "protected") return error;
+  return base::without_detail(error, "remedy")
+      .with("remedy", "add <request> to revert on a new branch and open a merge request"_refs);
 }
 
 Status check_source_commit(std::string_view source, const MergeResult& plan,
@@ -253,9 +267,9 @@ Status check_resolution(const ConflictResolution& resolution,
 Result<MergeResult> plan_merge(const history::Store& store, const CommitView& target,
                                std::string_view source, const MergeOptions& options) {
   BRAID_ASSIGN(const auto pending, find_session(target));
-  BRAID_ASSIGN(
-      const MergeSession session,
-      session_for(pending && pending->source == source ? pending : std::nullopt, source, options));
+  const bool is_pending = pending && !pending->replay && pending->source == source;
+  BRAID_ASSIGN(const MergeSession session,
+               session_for(is_pending ? pending : std::nullopt, source, options));
   BRAID_ASSIGN(MergePlan plan, plan_branch_merge(store, target, session, options.strategy,
                                                  {.progress = options.progress}));
   BRAID_TRY(check_source_commit(source, plan.result, options));
@@ -355,62 +369,72 @@ Result<MergeResult> commit_planned(const write::Writer& writer, RevisionLock& lo
   return with_receipt(writer.store(), std::move(result), *std::move(receipt));
 }
 
+Result<MergeResult> preview_replay(const history::Store& store, const CommitView& target,
+                                   const ReplayKind& kind, std::string_view revision,
+                                   const MergeOptions& options) {
+  BRAID_ASSIGN(const ReplaySession found, replay_session(store, target, kind, revision, options));
+  BRAID_ASSIGN(MergePlan plan, plan_session_replay(store, target, found.session, options.strategy,
+                                                   {.progress = options.progress}));
+  if (plan.commit && plan.result.changes.empty() && plan.commit->catalog == nullptr &&
+      std::ranges::count(plan.commit->marks, table::MarkKind::kOmitted, &table::Mark::kind) == 0)
+    plan.result.outcome = Outcome::kAlreadyUpToDate;
+  return std::move(plan.result);
+}
+
 Result<MergeResult> replay_commit(const write::Writer& writer, RevisionLock& lock,
-                                  write::Method method, std::string_view revision,
+                                  const ReplayKind& kind, std::string_view revision,
                                   const MergeOptions& options) {
+  const write::Method method = kind.undo ? write::Method::revert : write::Method::cherry_pick;
   BRAID_ASSIGN(const write::Gateway gateway, writer.enter(method, options));
-  if (options.strategy == MergeStrategy::kManual || options.delete_source) {
-    return Error(ErrorCode::unsupported,
-                 "only a merge can be resolved manually or delete its source")
-        .with("remedy", "choose ours or theirs, or do this on a new branch and merge that");
-  }
   const history::Store store = history::with_budget(writer.store(), options.caller.get());
+  const bool is_manual = options.strategy == MergeStrategy::kManual;
   MergeResult result;
   const Planner planner = [&](const CommitView& target) -> Result<std::optional<PlannedCommit>> {
-    BRAID_ASSIGN(const Revision commit, history::resolve_once(store, *target.root, revision,
-                                                              options.branch, options.resolved));
-    if (!commit)
-      return Error(ErrorCode::not_found, "the branch has no commit")
-          .with("revision", std::string(revision));
-    BRAID_ASSIGN(const history::CommitLinks links, history::links_at(store.log, commit->position));
-    BRAID_ASSIGN(const CommitView before,
-                 history::view_of(store, *target.root, links.first_parent()));
-    BRAID_ASSIGN(const CommitView after, history::view_of(store, *target.root, commit));
-    const bool is_revert = method == write::Method::revert;
-    const CommitView& base = is_revert ? after : before;
-    const CommitInput input(base);
+    BRAID_ASSIGN(const ReplaySession found, replay_session(store, target, kind, revision, options));
+    if (is_manual && found.other) return other_is_pending(*found.other, options);
+    if (is_manual || found.is_pending) lock.keep();  // only the lock protects the session
     BRAID_ASSIGN(MergePlan plan,
-                 plan_three_way(store, base.branch.head, {&input}, target,
-                                is_revert ? before : after, options.strategy, {},
-                                {writer.options().inline_budget, &lock, options.progress, true}));
+                 plan_session_replay(store, target, found.session, options.strategy,
+                                     {writer.options().inline_budget, &lock, options.progress}));
     result = std::move(plan.result);
-    if (plan.commit) plan.commit->totals = &result.changes;
-    return std::move(plan.commit);
+    if (plan.commit) {
+      plan.commit->totals = &result.changes;
+      if (found.is_pending)
+        plan.commit->operations.push_back(remove_session(target, found.session));
+      return std::move(plan.commit);
+    }
+    // Resolving the conflicts would be in vain.
+    BRAID_TRY(commit::check_unprotected(target.root->view(), target.root->position, target.branch));
+    if (is_manual && !found.is_pending)
+      BRAID_TRY(write_session(gateway, target, store_session(target, found.session), options));
+    return std::optional<PlannedCommit>();
   };
-  BRAID_ASSIGN(
-      std::optional<Receipt> receipt,
-      commit_revision(gateway, request_digest(method, revision, options), options, planner, &lock));
-  if (!receipt) return result;
-  return with_receipt(writer.store(), std::move(result), *std::move(receipt));
+  // No revision has a line break.
+  const bool is_of_one_commit = kind.undo.value_or(Undo::Kind::kCommit) == Undo::Kind::kCommit;
+  const std::string identity = std::string(revision) + (is_of_one_commit ? "" : "\n" + kind.text());
+  Result<std::optional<Receipt>> receipt =
+      commit_revision(gateway, request_digest(method, identity, options), options, planner, &lock);
+  if (!receipt) return kind.undo ? with_undo_remedy(receipt.error()) : receipt.error();
+  if (!*receipt) return result;
+  return with_receipt(writer.store(), std::move(result), **std::move(receipt));
 }
 
 Result<PendingMerge> pending_merge(const history::Store& store, const CommitView& target) {
   BRAID_ASSIGN(const MergeSession session, required_session(target));
   if (const auto source = history::resolve(store, *target.root, session.source, target.branch.name);
-      !source && source.error().code() == ErrorCode::not_found) {
+      !session.replay && !source && source.error().code() == ErrorCode::not_found) {
     return Error(ErrorCode::not_found, "the source of the pending merge no longer exists")
         .with("source", session.source)
         .with("remedy", "<@branch abort|abort the merge>"_refs);
   }
-  BRAID_ASSIGN(MergePlan plan, plan_branch_merge(store, target, session, MergeStrategy::kManual));
-  return PendingMerge{session.source, session.delete_source, std::move(plan.result)};
+  return plan_pending(store, target, session);
 }
 
-Result<std::string> pending_source(const history::Store& store, const CommitView& target) {
+Result<PendingSource> pending_source(const history::Store& store, const CommitView& target) {
   BRAID_ASSIGN(const auto session, find_session(target));
-  if (!session) return std::string();
+  if (!session) return PendingSource();
   const auto source = history::resolve(store, *target.root, session->source, target.branch.name);
-  return source ? session->source : std::string();
+  return PendingSource{source ? session->source : std::string(), session->replay.has_value()};
 }
 
 Result<PendingMerge> resolve_conflicts(const write::Writer& writer,
@@ -422,16 +446,16 @@ Result<PendingMerge> resolve_conflicts(const write::Writer& writer,
   BRAID_ASSIGN(const CommitView target, head_view(writer.store(), std::move(root), options.branch));
   BRAID_ASSIGN(MergeSession session, required_session(target));
   const history::Store store = history::with_budget(writer.store(), options.caller.get());
-  BRAID_ASSIGN(MergePlan plan, plan_branch_merge(store, target, session, MergeStrategy::kManual));
-  MergeSession added{session.source, session.delete_source};
+  BRAID_ASSIGN(PendingMerge pending, plan_pending(store, target, session));
+  MergeSession added{session.source, session.delete_source, {}, session.replay};
   for (const ConflictResolution& resolution : resolutions) {
-    BRAID_TRY(check_resolution(resolution, plan.result.conflicts, target.image.schema()));
+    BRAID_TRY(check_resolution(resolution, pending.plan.conflicts, target.image.schema()));
     added.resolutions[resolution.conflict] = session.resolutions[resolution.conflict] = resolution;
   }
   // Before it is stored, so that a value of the wrong type is refused.
-  BRAID_ASSIGN(plan, plan_branch_merge(store, target, session, MergeStrategy::kManual));
+  BRAID_ASSIGN(pending, plan_pending(store, target, session));
   BRAID_TRY(write_session(gateway, target, store_session(target, added), options));
-  return PendingMerge{session.source, session.delete_source, std::move(plan.result)};
+  return pending;
 }
 
 Status abort_merge(const write::Writer& writer, const WriteOptions& options) {

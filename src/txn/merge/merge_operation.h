@@ -11,8 +11,9 @@
 
 #include "braid/merge.h"
 #include "txn/history/branches.h"
+#include "txn/merge/merge_plan.h"
+#include "txn/merge/merge_session.h"
 #include "txn/merge/revision_lock.h"
-#include "txn/merge/three_way.h"
 #include "txn/write/writer.h"
 
 namespace braid::merge {
@@ -23,16 +24,15 @@ Result<MergeResult> merge_branch(const write::Writer& writer, RevisionLock& lock
                                  std::span<const DomainRequest> operations);
 Result<MergeResult> plan_merge(const history::Store& store, const history::CommitView& target,
                                std::string_view source, const MergeOptions& options);
-/// `method`: Method::revert or Method::cherry_pick.
+/// A revert or cherry-pick.
 Result<MergeResult> replay_commit(const write::Writer& writer, RevisionLock& lock,
-                                  write::Method method, std::string_view revision,
+                                  const ReplayKind& kind, std::string_view revision,
                                   const MergeOptions& options);
+/// What replay_commit() would return.
+Result<MergeResult> preview_replay(const history::Store& store, const history::CommitView& target,
+                                   const ReplayKind& kind, std::string_view revision,
+                                   const MergeOptions& options);
 
-struct MergePlan {
-  MergeResult result;
-  /// Absent if a conflict is unresolved.
-  std::optional<PlannedCommit> commit;
-};
 /// The plan of a merge request, which ignores a pending manual merge. `store` outlives it.
 Result<MergePlan> plan_requested_merge(const history::Store& store,
                                        const history::CommitView& target, std::string_view source,
@@ -47,8 +47,14 @@ Result<MergeResult> commit_planned(const write::Writer& writer, RevisionLock& lo
                                    write::Method method = write::Method::merge);
 
 Result<PendingMerge> pending_merge(const history::Store& store, const history::CommitView& target);
-/// PendingMerge::source, without planning. Empty if no merge is pending, or its source is gone.
-Result<std::string> pending_source(const history::Store& store, const history::CommitView& target);
+/// What is pending, without planning it.
+struct PendingSource {
+  /// PendingMerge::source. Empty if nothing is pending, or its source is gone.
+  std::string source = {};
+  bool is_replay = false;
+};
+Result<PendingSource> pending_source(const history::Store& store,
+                                     const history::CommitView& target);
 Result<PendingMerge> resolve_conflicts(const write::Writer& writer,
                                        const std::vector<ConflictResolution>& resolutions,
                                        const WriteOptions& options);

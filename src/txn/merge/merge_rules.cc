@@ -122,9 +122,13 @@ std::set<schema::MergeRule> rules_of(const schema::RecordType& type, const std::
   return rules;
 }
 
-bool has_sum_rule(const schema::RecordType& type) {
-  return std::ranges::any_of(type.named, [](const auto& each) { return is_sum_rule(*each); });
+bool has_rule(const schema::RecordType& type, schema::MergeRule rule) {
+  return std::ranges::any_of(type.named, [rule](const auto& each) {
+    return each->kind == schema::NamedDeclaration::Kind::merge && each->rule == rule;
+  });
 }
+
+bool has_sum_rule(const schema::RecordType& type) { return has_rule(type, schema::MergeRule::sum); }
 
 bool has_sum_rule(const schema::Schema& schema) {
   return std::ranges::any_of(schema.document().named, is_sum_rule);

@@ -15,6 +15,7 @@ namespace braid::merge {
 /// `labels` are those of a schemaless row on either side.
 std::set<schema::MergeRule> rules_of(const schema::RecordType& type, const std::string& property,
                                      const std::vector<std::string>& labels);
+bool has_rule(const schema::RecordType& type, schema::MergeRule rule);
 bool has_sum_rule(const schema::RecordType& type);
 bool has_sum_rule(const schema::Schema& schema);
 

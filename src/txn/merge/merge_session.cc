@@ -13,6 +13,15 @@ namespace {
 
 using Choice = ConflictResolution::Choice;
 
+constexpr std::string_view kActorUndoPrefix = "revert actor ";
+
+ReplayKind replay_kind_of(std::string_view text) {
+  if (text.starts_with(kActorUndoPrefix))
+    return {Undo::Kind::kActor, std::string(text.substr(kActorUndoPrefix.size()))};
+  if (text == "cherry-pick") return {};
+  return {text == "revert" ? Undo::Kind::kCommit : Undo::Kind::kVersion};
+}
+
 bool has_tag(const Value& value) {
   const auto* const list = value.as<Value::List>();
   return list == nullptr ? value.tag() != Value::Tag::kNone : std::ranges::any_of(*list, has_tag);
@@ -34,6 +43,7 @@ Value stored_resolution(const history::CommitView& target, const Value& value) {
 Value::Object session_fields(const history::CommitView& target, const MergeSession& session) {
   Value::Object fields =
       columnar::make_fields({{"source", session.source}, {"delete_source", session.delete_source}});
+  if (session.replay) columnar::append_field(fields, "replay", session.replay->text());
   for (const auto& [id, resolution] : session.resolutions) {
     fields.names.push_back(id);
     if (resolution.choice == Choice::kValue) {
@@ -47,6 +57,12 @@ Value::Object session_fields(const history::CommitView& target, const MergeSessi
 
 }  // namespace
 
+std::string ReplayKind::text() const {
+  if (!undo) return "cherry-pick";
+  if (*undo == Undo::Kind::kActor) return std::string(kActorUndoPrefix) + principal;
+  return *undo == Undo::Kind::kCommit ? "revert" : "revert to";
+}
+
 Result<std::optional<MergeSession>> find_session(const history::CommitView& target) {
   BRAID_ASSIGN(
       const Value::Object fields,
@@ -55,10 +71,12 @@ Result<std::optional<MergeSession>> find_session(const history::CommitView& targ
   const bool* const delete_source = columnar::find_field_as<bool>(fields, "delete_source");
   if (source == nullptr || delete_source == nullptr) return std::optional<MergeSession>();
   MergeSession session{*source, *delete_source};
+  if (const auto* const replay = columnar::find_field_as<std::string>(fields, "replay"))
+    session.replay = replay_kind_of(*replay);
   for (std::size_t i = 0; i < fields.names.size(); ++i) {
     const std::string& id = fields.names[i];
     const Value& stored = fields.values[i];
-    if (id == "source" || id == "delete_source") continue;
+    if (id == "source" || id == "delete_source" || id == "replay") continue;
     const auto* const list = stored.as<Value::List>();
     if (list != nullptr && list->size() == 1) {
       session.resolutions[id] = {id, Choice::kValue, list->front()};

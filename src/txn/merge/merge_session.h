@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The stored state of a manual merge that is pending on a branch.
+// The stored state of a manual merge, revert or cherry-pick that is pending on a branch.
 // Threads: any.
 #pragma once
 
@@ -12,12 +12,26 @@
 
 namespace braid::merge {
 
+/// What a revert or cherry-pick does with the commit that it names.
+struct ReplayKind {
+  /// Absent for a cherry-pick.
+  std::optional<Undo::Kind> undo = {};
+  /// The pseudonym of Undo::actor.
+  std::string principal = {};
+
+  /// "cherry-pick", "revert", "revert to", or "revert actor" and the pseudonym. It is stored.
+  std::string text() const;
+  friend bool operator==(const ReplayKind&, const ReplayKind&) = default;
+};
+
 struct MergeSession {
-  /// The revision as the caller gave it. It is resolved again each time; a resolution stops
-  /// applying if the values of its conflict change.
+  /// Of a merge, the revision as the caller gave it. It is resolved again each time; a resolution
+  /// stops applying if the values of its conflict change. Of a replay, a commit id, or empty.
   std::string source;
   bool delete_source = false;
   Resolutions resolutions = {};
+  /// Absent for a merge.
+  std::optional<ReplayKind> replay = {};
 };
 
 Result<std::optional<MergeSession>> find_session(const history::CommitView& target);

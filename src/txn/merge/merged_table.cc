@@ -162,11 +162,40 @@ Result<Sides<MaybeRow>> MergedTable::rows(const std::string& id) const {
   return out;
 }
 
-Result<std::vector<std::string>> MergedTable::edges_from(Side side, const std::string& node) const {
-  if (side != kBase && slot_.types[side])
-    return inputs_.of(side).edges_from(slot_.types[side]->id, node);
-  if (bases_.empty()) return std::vector<std::string>();
-  return bases_.front().input->edges_from(bases_.front().table, node);
+Result<std::vector<std::string>> MergedTable::edges_at(Side side, const std::string& node,
+                                                       state::Direction end) const {
+  const bool is_own = side != kBase && slot_.types[side];
+  if (!is_own && bases_.empty()) return std::vector<std::string>();
+  const MergeInput& input = is_own ? inputs_.of(side) : *bases_.front().input;
+  const TableId table = is_own ? slot_.types[side]->id : bases_.front().table;
+  return end == state::Direction::kOut ? input.edges_from(table, node)
+                                       : input.edges_to(table, node);
+}
+
+Result<bool> MergedTable::may_be_changed(Side side, const std::string& id) const {
+  const table::Image* const own = inputs_.of(side).image();
+  const table::Image* const base = bases_.size() == 1 ? bases_.front().input->image() : nullptr;
+  if (own == nullptr || base == nullptr || !slot_.types[side]) return true;
+  BRAID_ASSIGN(const auto is, own->find(slot_.types[side]->id, id));
+  BRAID_ASSIGN(const auto was, base->find(bases_.front().table, id));
+  return is && was ? is->stamp != was->stamp : is || was;
+}
+
+const RowFacts* MergedTable::facts(const std::string& id) const {
+  if (inputs_.facts == nullptr) return nullptr;
+  const auto found = inputs_.facts->find({type_->id, id});
+  return found == inputs_.facts->end() ? nullptr : &found->second;
+}
+
+std::set<std::string> MergedTable::names_of(const std::string& property) const {
+  std::set<std::string> names{property};
+  for (const PropertySlot& one : slot_.properties) {
+    if (type_->is_schemaless || !one.merged || one.merged->name != property) continue;
+    for (const auto& definition : one.sides) {
+      if (definition) names.insert(definition->name);
+    }
+  }
+  return names;
 }
 
 std::string MergedTable::type_name(const Sides<std::optional<table::RowImage>>& rows) const {

@@ -49,7 +49,17 @@ class MergedTable {
   /// For all sides.
   Result<Sides<MaybeRow>> rows(const std::string& id) const;
   /// The ids of the edges that leave a node on one side.
-  Result<std::vector<std::string>> edges_from(Side side, const std::string& node) const;
+  Result<std::vector<std::string>> edges_from(Side side, const std::string& node) const {
+    return edges_at(side, node, state::Direction::kOut);
+  }
+  Result<std::vector<std::string>> edges_at(Side side, const std::string& node,
+                                            state::Direction end) const;
+  /// False if the side is known to have the version of the base, or to lack the row as it does.
+  Result<bool> may_be_changed(Side side, const std::string& id) const;
+  /// Null if the marks say nothing about the row.
+  const RowFacts* facts(const std::string& id) const;
+  /// The names that a property of the result has in the inputs.
+  std::set<std::string> names_of(const std::string& property) const;
 
   /// Whether the plan of a side gives the nodes of this label the ids of their keys.
   bool has_planned_key(Side side, const std::string& label) const;

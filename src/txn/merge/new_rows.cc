@@ -9,6 +9,7 @@
 #include "storage/table/change_builder.h"
 #include "storage/table/schemaless_row.h"
 #include "storage/table/validators.h"
+#include "txn/history/earlier_marks.h"
 #include "txn/merge/merge_rules.h"
 #include "txn/merge/row_text.h"
 
@@ -16,12 +17,19 @@ namespace braid::merge {
 
 NewRows::NewRows(const history::Store& store, const history::CommitView& ours,
                  const history::CommitView& theirs)
-    : ours_(ours), theirs_(theirs), inputs_{{}, &ours_, &theirs_}, changes_(store, *ours.root) {}
+    : ours_(ours),
+      theirs_(theirs),
+      inputs_{{}, &ours_, &theirs_},
+      changes_(store, *ours.root),
+      index_(store, *ours.root),
+      joined_(index_, changes_) {}
 
 Status NewRows::find_bases() {
   const history::CommitView& target = *ours_.commits().front();
-  BRAID_ASSIGN(const auto found, history::merge_bases(store(), target.branch.head,
-                                                      theirs_.commits().front()->branch.head));
+  const manifest::Branch& source = theirs_.commits().front()->branch;
+  BRAID_ASSIGN(const auto found,
+               history::merge_bases(store(), *target.root, target.branch, source));
+  BRAID_TRY(history::index_unshared_commits(index_, target.branch, source));
   std::vector<history::Revision> commits(found.begin(), found.end());
   if (commits.empty()) commits.emplace_back();
   std::vector<const schema::Schema*> schemas;
@@ -39,6 +47,12 @@ Status NewRows::find_bases() {
     return !slot.types[kOurs] || !slot.types[kTheirs] || slot.types[kOurs]->is_keyed() ||
            slot.types[kTheirs]->is_keyed();
   });
+  BRAID_TRY(joined_.find(inputs_, false));
+  for (const MergeInput*& base : inputs_.bases) {
+    BRAID_ASSIGN(base, joined_.rename(*base, kBase));
+  }
+  BRAID_ASSIGN(inputs_.ours, joined_.rename(ours_, kOurs));
+  BRAID_ASSIGN(inputs_.theirs, joined_.rename(theirs_, kTheirs));
   return Unit{};
 }
 

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The rows that a target (ours) and a source (theirs) have each added since their merge bases.
+// Rows that joins have connected have one id, as in the merge.
 // Threads: one.
 #pragma once
 
@@ -10,6 +11,7 @@
 #include <string>
 #include <vector>
 
+#include "txn/merge/joined_inputs.h"
 #include "txn/merge/merge_input.h"
 #include "txn/merge/type_definition.h"
 
@@ -25,6 +27,8 @@ class NewRows {
 
   const history::Store& store() const { return changes_.store(); }
   const table::Image& image(Side side) const { return inputs_.of(side).commits().front()->image; }
+  /// The rows of a side, under the ids that the merge gives them.
+  const MergeInput& input(Side side) const { return inputs_.of(side); }
   /// The tables without a key that both sides have.
   const std::vector<TypeSlot>& slots() const { return slots_; }
 
@@ -46,6 +50,8 @@ class NewRows {
   std::deque<CommitInput> bases_;
   MergeInputs inputs_;
   SideChanges changes_;
+  history::AncestryIndex index_;
+  JoinedInputs joined_;
   std::vector<TypeSlot> slots_;
 };
 

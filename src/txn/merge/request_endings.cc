@@ -6,6 +6,7 @@
 #include "base/value/fields.h"
 #include "txn/commit/conditions.h"
 #include "txn/commit/protection.h"
+#include "txn/domain/review/request_targets.h"
 #include "txn/domain/review/review_records.h"
 #include "txn/history/ancestry.h"
 #include "txn/write/branch_operation.h"
@@ -33,7 +34,7 @@ Status append_closes(const write::Gateway& gateway, const manifest::Root& root,
                      const manifest::Branch& deleted, const WriteOptions& who,
                      std::vector<DomainRequest>& operations) {
   const commit::DomainView entries(root.view(), review::kDomain, root.position);
-  BRAID_ASSIGN(const auto numbers, domain::unfinished_requests(entries, deleted.incarnation));
+  BRAID_ASSIGN(const auto numbers, domain::requests_of_branch(entries, deleted.incarnation));
   for (const std::uint64_t number : numbers) {
     const auto ends_it = [&](const DomainRequest& each) {
       return each.domain == review::kDomain && each.arguments.values.front() == Value(number);

@@ -107,6 +107,7 @@ Result<commit::Outcome> commit_bulk(const write::Gateway& gateway, commit::Prepa
     BRAID_TRY(prepare_files(writer, bulk.store(), bulk.catalog(), written, change));
   }
   change.built.footprint.tables = bulk.tables_read();
+  change.built.marks = planned.marks;
   history::CommitView validated = target;
   for (int i = 0; i < kValidationsBeforeBarrier; ++i) {
     if (i + 1 == kValidationsBeforeBarrier) BRAID_TRY(relock(writer, lock, change, planned));
@@ -146,6 +147,7 @@ Result<commit::Outcome> commit_plan(const write::Gateway& gateway, commit::Prepa
     planned.rows.built.footprint = std::move(reads);
   }
   change.revision.moved_edges = std::move(planned.rows.moved_edges);
+  planned.rows.built.marks = std::move(planned.marks);
   // Called once: with kRefused the sequencer does not build again.
   change.build = [&](const table::Image&) -> Result<table::BuiltChanges> {
     return std::move(planned.rows.built);

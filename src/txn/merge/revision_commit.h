@@ -39,6 +39,7 @@ struct PlannedCommit {
   std::vector<commit::JoinedRow> joined = {};
   /// If set, it produces the rows at the commit, and `rows` has only further reads.
   std::shared_ptr<Migration> migration = nullptr;
+  std::vector<table::Mark> marks = {};
 };
 
 /// Plans on the head of the target branch. Nullopt: nothing is to be written.

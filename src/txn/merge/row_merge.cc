@@ -6,8 +6,11 @@
 #include <optional>
 #include <utility>
 
+#include <fmt/format.h>
+
 #include "base/value/derived_id.h"
 #include "base/value/value_codec.h"
+#include "storage/table/marks.h"
 #include "storage/table/schemaless_row.h"
 #include "txn/merge/constraint_resolver.h"
 #include "txn/merge/merge_rules.h"
@@ -24,7 +27,8 @@ class RowMerger {
         id_(id),
         rows_(std::move(rows)),
         rivals_(std::move(rivals)),
-        conflicts_(conflicts) {}
+        conflicts_(conflicts),
+        facts_(table.facts(id)) {}
 
   Result<MaybeRow> run() && {
     if (rivals_.empty() && rows_[kTheirs] == rows_[kBase]) return std::move(rows_[kOurs]);
@@ -43,13 +47,92 @@ class RowMerger {
                                      : MergeConflict::Kind::kDivergentInsert;
       return std::move(rows_[winner_of(report(kind, nullptr, "the two sides' rows differ"))]);
     }
+    return facts_ != nullptr && facts_->is_recreated ? merge_recreated() : merge_cells();
+  }
+
+ private:
+  Result<MaybeRow> merge_cells() {
     if (table_.type()->is_schemaless) return merge_schemaless();
     table::RowImage merged = *rows_[kOurs];
+    find_newer_side(table_.cells());
     for (const Cell& cell : table_.cells()) BRAID_TRY(merge_cell(cell, merged));
     return MaybeRow(std::move(merged));
   }
 
- private:
+  /// Whichever side deletes the row last decides all of it, so no mixture of the two is right.
+  Result<MaybeRow> merge_recreated() {
+    const Resolutions none;
+    Conflicts trial(MergeStrategy::kFail, none);
+    RowMerger by_cells(table_, id_, rows_, rivals_, trial);
+    by_cells.type_name_ = type_name_;
+    BRAID_ASSIGN(MaybeRow merged, by_cells.merge_cells());
+    if (trial.empty() && (merged == rows_[kOurs] || merged == rows_[kTheirs])) return merged;
+    return std::move(rows_[winner_of(
+        report(MergeConflict::Kind::kDivergentUpdate, nullptr,
+               "both sides deleted the row and created it with different values"))]);
+  }
+
+  /// Empty for a cell that cannot have a rule.
+  std::set<schema::MergeRule> rules_for(const Cell& cell) const {
+    const schema::RecordType& type = *table_.type().record;
+    const std::size_t column = cell.front().property;
+    if (cell.size() > 1 ||
+        (columns_ ? column < columns_->first_property() : type.is_key_member(column)))
+      return {};
+    std::set<schema::MergeRule> rules = rules_of(type, cell_name(cell), labels_);
+    if (facts_ != nullptr && facts_->is_recreated) rules.erase(schema::MergeRule::sum);
+    return rules;
+  }
+
+  /// Notes which side has the later time, if both have changed one.
+  void find_newer_side(const std::vector<Cell>& cells) {
+    if (facts_ == nullptr || !rows_[kBase]) return;
+    for (const Cell& cell : cells) {
+      if (is_unchanged(*rows_[kOurs], cell) || is_unchanged(*rows_[kTheirs], cell) ||
+          same_cell(*rows_[kOurs], *rows_[kTheirs], cell) ||
+          rules_for(cell) != std::set{schema::MergeRule::greatest})
+        continue;
+      const Value& ours = rows_[kOurs]->values[cell.front().property];
+      const auto later = apply_rule(schema::MergeRule::greatest, {}, ours,
+                                    rows_[kTheirs]->values[cell.front().property]);
+      if (later)
+        later_time_[columnar::same_value(*later, ours) ? kOurs : kTheirs] = cell_name(cell);
+    }
+  }
+
+  /// Whether the side has the later time, and wrote the cell's value together with a time.
+  bool is_confirmed(Side side, const Cell& cell) const {
+    if (later_time_[side].empty() || cell.front().is_endpoint() || !rules_for(cell).empty())
+      return false;
+    return std::ranges::any_of(table_.names_of(cell_name({cell.front()})), [&](const auto& name) {
+      return table::has_item(facts_->confirmed[side], table::confirmed_item(name));
+    });
+  }
+
+  /// Nullopt unless the cell conflicts.
+  std::optional<std::string> conflict_in(const Cell& cell, table::RowImage& merged) {
+    for (const Side side : {kTheirs, kOurs}) {
+      if (!is_unchanged(*rows_[side], cell)) continue;
+      if (!is_unchanged(*rows_[opposite(side)], cell) && is_confirmed(side, cell)) {
+        return fmt::format("{} changed the value, and {} confirmed it with a later {}",
+                           side == kOurs ? "theirs" : "ours", side == kOurs ? "ours" : "theirs",
+                           later_time_[side]);
+      }
+      if (side == kOurs) copy_cell(*rows_[kTheirs], merged, cell);
+      return std::nullopt;
+    }
+    if (facts_ != nullptr && facts_->repeats_a_commit &&
+        rules_for(cell).contains(schema::MergeRule::sum))
+      return "the sum would count one commit twice, because it was picked or reverted";
+    if (combine(cell, merged)) return std::nullopt;
+    // Both sides have run an undirected MERGE, from opposite ends.
+    if (cell.front().is_endpoint() && !rows_[kBase] && rows_[kOurs]->src == rows_[kTheirs]->dst &&
+        rows_[kOurs]->dst == rows_[kTheirs]->src && columnar::DerivedId::parse(id_))
+      return std::nullopt;
+    return rows_[kBase] ? "both sides changed the value differently"
+                        : "both sides inserted the row with different values";
+  }
+
   bool has_number(const MaybeRow& row) const {
     return row && std::ranges::any_of(table_.type()->is_schemaless
                                           ? table::schemaless_properties(*row).values
@@ -80,7 +163,9 @@ class RowMerger {
     for (MaybeRow& rival : rivals_) versions.push_back(&rival);
     const SchemalessColumns& columns = columns_.emplace(table_.type().is_edge, versions);
     table::RowImage merged = *rows_[kOurs];
-    for (const Cell& cell : columns.cells()) BRAID_TRY(merge_cell(cell, merged));
+    const std::vector<Cell> cells = columns.cells();
+    find_newer_side(cells);
+    for (const Cell& cell : cells) BRAID_TRY(merge_cell(cell, merged));
     columns.restore(merged);
     return MaybeRow(std::move(merged));
   }
@@ -91,31 +176,20 @@ class RowMerger {
   }
 
   Status merge_cell(const Cell& cell, table::RowImage& merged) {
-    const table::RowImage& ours = *rows_[kOurs];
-    const table::RowImage& theirs = *rows_[kTheirs];
-    if (is_unchanged(theirs, cell)) return Unit{};
-    if (!is_unchanged(ours, cell) && combine(cell, merged)) return Unit{};
-    // Both sides have run an undirected MERGE, from opposite ends.
-    if (cell.front().is_endpoint() && !rows_[kBase] && ours.src == theirs.dst &&
-        ours.dst == theirs.src && columnar::DerivedId::parse(id_))
-      return Unit{};
-    std::optional<ConflictResolution> resolution;
-    if (!is_unchanged(ours, cell)) {
-      resolution = rows_[kBase] ? report(MergeConflict::Kind::kDivergentUpdate, &cell,
-                                         "both sides changed the value differently")
-                                : report(MergeConflict::Kind::kDivergentInsert, &cell,
-                                         "both sides inserted the row with different values");
-      if (resolution && resolution->choice == ConflictResolution::Choice::kValue &&
-          cell.size() == 1) {
-        const std::size_t property = cell.front().property;
-        BRAID_ASSIGN(merged.values[property],
-                     columns_
-                         ? columns_->resolved_value(property, resolution->value)
-                         : resolution_value(*table_.type().record, property, resolution->value));
-      }
-      if (winner_of(resolution) == kOurs) return Unit{};
+    const std::optional<std::string> message = conflict_in(cell, merged);
+    if (!message) return Unit{};
+    const std::optional<ConflictResolution> resolution =
+        report(rows_[kBase] ? MergeConflict::Kind::kDivergentUpdate
+                            : MergeConflict::Kind::kDivergentInsert,
+               &cell, message->c_str());
+    if (resolution && resolution->choice == ConflictResolution::Choice::kValue &&
+        cell.size() == 1) {
+      const std::size_t property = cell.front().property;
+      BRAID_ASSIGN(merged.values[property],
+                   columns_ ? columns_->resolved_value(property, resolution->value)
+                            : resolution_value(*table_.type().record, property, resolution->value));
     }
-    copy_cell(theirs, merged, cell);
+    if (winner_of(resolution) == kTheirs) copy_cell(*rows_[kTheirs], merged, cell);
     return Unit{};
   }
 
@@ -137,7 +211,7 @@ class RowMerger {
       base = type.properties[column].default_value;  // each inserted row has started from it
     }
     CombinedProperty subject{type_name_, table_.type().is_edge, cell_name(cell)};
-    const std::set<schema::MergeRule> rules = rules_of(type, subject.property, labels_);
+    const std::set<schema::MergeRule> rules = rules_for(cell);
     const bool is_sum = rules.contains(schema::MergeRule::sum);
     if (is_same && !is_sum) {
       if (rules.empty() && !conflicts_.is_replay() && !columnar::same_value(base, ours))
@@ -190,6 +264,10 @@ class RowMerger {
   Sides<MaybeRow> rows_;
   std::vector<MaybeRow> rivals_;
   Conflicts& conflicts_;
+  /// May be null.
+  const RowFacts* facts_;
+  /// For each side, a property with the rule GREATEST in which it wins.
+  Sides<std::string> later_time_;
   std::string type_name_;
   /// Of a schemaless row, on either side.
   std::vector<std::string> labels_;

@@ -14,6 +14,7 @@
 #include "storage/table/schemaless_row.h"
 #include "txn/merge/merge_rules.h"
 #include "txn/merge/new_rows.h"
+#include "txn/merge/suggested_rule.h"
 
 namespace braid::merge {
 namespace {
@@ -77,6 +78,7 @@ class ConflictDescriber {
       const Side side = rows[kOurs] && table.slot().types[kOurs] ? kOurs : kTheirs;
       const MaybeRow& row = rows[side];
       if (!row || !table.slot().types[side]) continue;
+      conflict.suggested_rule = suggest_rule(table, rows, conflict, is_replay);
       places.insert({row->src, row->dst, {}});
       BRAID_ASSIGN(std::string text, row_text(image(side), table.slot().types[side], id));
       if (text.empty())  // it is stored with its id from before a join

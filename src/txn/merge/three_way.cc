@@ -7,11 +7,13 @@
 #include <string>
 #include <utility>
 
+#include "storage/table/schemaless_row.h"
 #include "txn/history/diff.h"
 #include "txn/merge/bulk_merge.h"
 #include "txn/merge/constraint_resolver.h"
 #include "txn/merge/hidden_changes.h"
-#include "txn/merge/joined_inputs.h"
+#include "txn/merge/merge_rules.h"
+#include "txn/merge/replaced_edges.h"
 #include "txn/merge/row_merge.h"
 #include "txn/merge/row_text.h"
 #include "txn/write/working_memory.h"
@@ -19,26 +21,33 @@
 namespace braid::merge {
 namespace {
 
+/// By the name or the column of the property.
+std::map<std::string, Value> numbers_in(const schema::RecordType& type,
+                                        const table::RowImage& row) {
+  const Value::Object* const fields =
+      type.is_schemaless ? &table::schemaless_properties(row) : nullptr;
+  const std::vector<Value>& values = fields != nullptr ? fields->values : row.values;
+  std::map<std::string, Value> numbers;
+  for (std::size_t i = 0; i < values.size(); ++i) {
+    if (is_number(values[i]))
+      numbers[fields != nullptr ? fields->names[i] : type.properties[i].name] = values[i];
+  }
+  return numbers;
+}
+
 class ThreeWay {
  public:
-  ThreeWay(const history::Store& store, const BaseVersions& bases, const history::CommitView& ours,
-           const history::CommitView& theirs, bool is_large, const PlanContext& context)
-      : store_(store),
-        ours_(ours),
-        theirs_(theirs),
-        our_input_(ours),
-        their_input_(theirs),
-        inputs_{bases, &our_input_, &their_input_},
-        changes_(store, *ours.root),
-        is_large_(is_large),
+  ThreeWay(const ThreeWaySides& sides, const PlanContext& context)
+      : store_(sides.changes.store()),
+        ours_(*sides.inputs.ours->commits().front()),
+        theirs_(*sides.inputs.theirs->commits().front()),
+        inputs_(sides.inputs),
+        joined_(sides.joined != nullptr && !sides.joined->affected().empty() ? sides.joined
+                                                                             : nullptr),
+        changes_(sides.changes),
+        history_(sides.history),
+        is_large_(sides.history.is_large),
         context_(context) {}
-
-  /// Call it once, first.
-  Status prepare() {
-    BRAID_ASSIGN(joined_, follow_joins(store_, inputs_));
-    inputs_ = joined_.inputs;
-    return Unit{};
-  }
 
   /// Nullopt if it must run again, with relaxed constraints or as a bulk merge.
   Result<std::optional<ThreeWayResult>> run(Conflicts conflicts) {
@@ -46,18 +55,28 @@ class ThreeWay {
     BRAID_ASSIGN(const MergedSchema merged,
                  merge_schemas(inputs_, changes_, relaxed_, relaxed_names_, supply, conflicts));
     const std::shared_ptr<const schema::Catalog>& catalog = merged.catalog;
+    const MergedTables tables = tables_of_result(merged, inputs_);
+    const CorrectedSides sides{inputs_, tables, history_, changes_};
+    history::Charge fact_memory(store_);
+    BRAID_ASSIGN(inputs_.facts, find_row_facts(sides, fact_memory));
+    std::vector<table::Mark> chosen;
+    const auto correct = [&](Draft& rows) -> Status {
+      if (!history_.is_merge()) return Unit{};
+      BRAID_TRY(resolve_hidden_changes(sides, rows, conflicts));
+      BRAID_ASSIGN(chosen, resolve_replaced_edges(sides, rows, conflicts));
+      return Unit{};
+    };
     std::shared_ptr<BulkMerge> bulk;
     BRAID_ASSIGN(const std::uint64_t affected, rows_affected_by_schema(inputs_, merged));
     // A bulk merge reads the stored rows, with their stored ids.
-    if (joined_.affected.empty() && (is_large_ || affected > context_.small.rows_max)) {
+    if (joined_ == nullptr && (is_large_ || affected > context_.small.rows_max)) {
       BRAID_ASSIGN(bulk, BulkMerge::open(store_, inputs_, merged, conflicts, context_.progress));
     }
     Draft draft(store_, ours_.image, catalog->schema());
-    MergedTables tables;
     // The commits do not show how wide the rows are.
-    if (!is_large_ && joined_.affected.empty())
-      draft.limit_memory(write::working_bytes(store_) / 3);
-    auto planned = bulk ? bulk->plan(conflicts) : plan_in_memory(merged, tables, draft, conflicts);
+    if (!is_large_ && joined_ == nullptr) draft.limit_memory(write::working_bytes(store_) / 3);
+    auto planned = bulk ? bulk->plan(conflicts, correct)
+                        : plan_in_memory(merged, tables, draft, conflicts, correct);
     if (draft.is_full()) {
       is_large_ = true;
       return std::optional<ThreeWayResult>();
@@ -75,15 +94,22 @@ class ThreeWay {
     }
     BRAID_TRY(describe_conflicts(store_, inputs_, bulk ? bulk->tables() : tables, conflicts));
     ThreeWayResult result;
-    result.schema = schema::list_changes(ours_.image.schema(), catalog->schema());
-    if (conflicts.are_all_resolved()) {
-      result.commit =
-          PlannedCommit{std::move(draft).finish(),
-                        catalog == ours_.version().catalog ? nullptr : catalog, std::move(bulk)};
-      if (!context_.is_replay) result.commit->joined = renamed_rows(tables);
+    result.is_clean = conflicts.empty() && chosen.empty() && joined_ == nullptr;
+    for (const auto& [id, table] : tables) {
+      if (const schema::TypeRef type = table.slot().types[kTheirs])
+        result.their_tables[type->id] = id;
+      if (history_.replay) BRAID_TRY(add_changed_numbers(table, bulk ? nullptr : &draft, result));
     }
-    result.combined = conflicts.take_combined();
-    result.conflicts = std::move(conflicts).take();
+    if (conflicts.are_all_resolved()) {
+      result.plan.result.schema = schema::list_changes(ours_.image.schema(), catalog->schema());
+      result.plan.commit =
+          PlannedCommit{.rows = std::move(draft).finish(),
+                        .catalog = catalog == ours_.version().catalog ? nullptr : catalog,
+                        .bulk = std::move(bulk),
+                        .joined = renamed_rows(tables),
+                        .marks = std::move(chosen)};
+    }
+    std::move(conflicts).finish(result.plan.result);
     return std::optional(std::move(result));
   }
 
@@ -96,23 +122,44 @@ class ThreeWay {
            });
   }
 
-  Result<std::optional<Deadlock>> plan_in_memory(const MergedSchema& merged, MergedTables& tables,
-                                                 Draft& draft, Conflicts& conflicts) {
+  Result<std::optional<Deadlock>> plan_in_memory(const MergedSchema& merged,
+                                                 const MergedTables& tables, Draft& draft,
+                                                 Conflicts& conflicts,
+                                                 const std::function<Status(Draft&)>& correct) {
     BRAID_TRY(draft.adopt_schema());
     for (const TypeSlot& slot : merged.slots) {
       if (!slot.merged) continue;
-      const schema::TypeRef type = type_for(draft.schema(), merged.slots, slot);
-      const MergedTable& table = tables.try_emplace(type->id, slot, type, inputs_).first->second;
-      BRAID_TRY(merge_rows(table, draft, conflicts));
+      const TableId table = type_for(draft.schema(), merged.slots, slot)->id;
+      BRAID_TRY(merge_rows(tables.at(table), draft, conflicts));
     }
-    BRAID_TRY(resolve_hidden_changes(inputs_, tables, draft, conflicts));
+    BRAID_TRY(correct(draft));
     return resolve_violations(draft, tables, conflicts);
+  }
+
+  /// `draft` is null for a bulk merge, whose rows are not read here.
+  Status add_changed_numbers(const MergedTable& table, Draft* draft, ThreeWayResult& result) {
+    const schema::RecordType& type = *table.type().record;
+    if (draft == nullptr) {
+      if (!has_sum_rule(type)) return Unit{};
+      BRAID_ASSIGN(auto ids, changes_.candidates(inputs_, kTheirs, table.slot().types[kTheirs]));
+      BRAID_ASSIGN(const auto first, ids.next());
+      if (first) result.changed_numbers.emplace_back(type.id, "");
+      return Unit{};
+    }
+    for (const auto& [id, row] : draft->rows(type.id)) {
+      if (!row.after) continue;
+      const auto numbers = numbers_in(type, *row.after);
+      if (row.before ? numbers != numbers_in(type, row.before->row) : !numbers.empty())
+        result.changed_numbers.emplace_back(type.id, id);
+    }
+    return Unit{};
   }
 
   /// Blame needs them to find the rows in the parent that has the earlier ids.
   std::vector<commit::JoinedRow> renamed_rows(const MergedTables& tables) const {
     std::set<commit::JoinedRow> rows;
-    for (const commit::JoinedRow& row : joined_.renamed) {
+    if (joined_ == nullptr) return {};
+    for (const commit::JoinedRow& row : joined_->renamed()) {
       const auto is_its_type = [&](schema::TypeRef type) { return type && type->id == row.table; };
       for (const auto& [id, table] : tables) {
         if (std::ranges::any_of(table.slot().types, is_its_type))
@@ -126,9 +173,11 @@ class ThreeWay {
   Result<std::set<std::string>> merge_joined_rows(const MergedTable& table, Draft& draft,
                                                   Conflicts& conflicts) const {
     std::set<std::string> ids;
+    if (joined_ == nullptr) return ids;
     for (const schema::TypeRef type : table.slot().types) {
-      const auto found = type ? joined_.affected.find(type->id) : joined_.affected.end();
-      if (found != joined_.affected.end()) ids.insert(found->second.begin(), found->second.end());
+      const auto found = type ? joined_->affected().find(type->id) : joined_->affected().end();
+      if (found != joined_->affected().end())
+        ids.insert(found->second.begin(), found->second.end());
     }
     for (const std::string& id : ids) {
       BRAID_ASSIGN(BaseRow base, table.base_row(id));
@@ -182,11 +231,11 @@ class ThreeWay {
   const history::Store& store_;
   const history::CommitView& ours_;
   const history::CommitView& theirs_;
-  CommitInput our_input_;
-  CommitInput their_input_;
   MergeInputs inputs_;
-  JoinedInputs joined_;
-  SideChanges changes_;
+  /// Null if no row is renamed.
+  const JoinedInputs* joined_;
+  SideChanges& changes_;
+  const SideHistory& history_;
   bool is_large_;
   const PlanContext& context_;
   std::map<std::size_t, Side> relaxed_;
@@ -195,26 +244,16 @@ class ThreeWay {
 
 }  // namespace
 
-Result<ThreeWayResult> three_way(const history::Store& store, const BaseVersions& bases,
-                                 const history::CommitView& ours, const history::CommitView& theirs,
-                                 MergeStrategy strategy, const Resolutions& resolutions,
+Result<ThreeWayResult> three_way(const ThreeWaySides& sides, const Decisions& decisions,
                                  const PlanContext& context) {
-  bool is_large = false;
-  for (const MergeInput* const base : bases) {
-    for (const history::CommitView* const commit : base->commits()) {
-      if (is_large) break;
-      BRAID_ASSIGN(is_large,
-                   history::WrittenRows::exceed(store, *commit, theirs, context.small.rows_max,
-                                                context.small.bytes_max));
-    }
-  }
-  if (is_large && context.lock != nullptr) context.lock->release();
-  ThreeWay merge(store, bases, ours, theirs, is_large, context);
-  BRAID_TRY(merge.prepare());
+  const Resolutions none;
+  const Resolutions& resolutions = decisions.resolutions != nullptr ? *decisions.resolutions : none;
+  ThreeWay merge(sides, context);
   for (;;) {  // each further round but one relaxes one more type or named constraint
-    BRAID_ASSIGN(std::optional<ThreeWayResult> result,
-                 merge.run(Conflicts(strategy, resolutions, context.is_replay)));
-    BRAID_TRY(store.poll());
+    BRAID_ASSIGN(
+        std::optional<ThreeWayResult> result,
+        merge.run(Conflicts(decisions.strategy, resolutions, sides.history.replay.has_value())));
+    BRAID_TRY(sides.changes.store().poll());
     if (result) return *std::move(result);
   }
 }

@@ -5,38 +5,38 @@
 // Threads: any.
 #pragma once
 
+#include <map>
+#include <string>
+#include <utility>
 #include <vector>
 
-#include "txn/history/branches.h"
-#include "txn/merge/conflicts.h"
-#include "txn/merge/merge_input.h"
-#include "txn/merge/revision_commit.h"
+#include "txn/merge/joined_inputs.h"
+#include "txn/merge/merge_plan.h"
+#include "txn/merge/row_facts.h"
 
 namespace braid::merge {
 
+struct ThreeWaySides {
+  /// Ours is the head of the target branch at its root.
+  MergeInputs inputs;
+  SideChanges& changes;
+  const SideHistory& history;
+  /// What has renamed rows of the inputs; may be null.
+  const JoinedInputs* joined = nullptr;
+};
+
 struct ThreeWayResult {
-  std::vector<MergeConflict> conflicts;
-  std::vector<CombinedProperty> combined;
-  std::vector<SchemaChange> schema;
-  /// Absent if a conflict is unresolved.
-  std::optional<PlannedCommit> commit;
+  /// Its result has no outcome and no commits yet.
+  MergePlan plan;
+  /// history::MergeFacts::is_clean.
+  bool is_clean = false;
+  /// The table of the result for each one of theirs.
+  std::map<TableId, TableId> their_tables = {};
+  /// Of a replay, the rows whose numbers change. An empty id stands for any row of the table.
+  std::vector<std::pair<TableId, std::string>> changed_numbers = {};
 };
 
-struct PlanContext {
-  /// If theirs wrote more than this, the merge is a bulk merge where the schemas allow it.
-  commit::InlineBudget small = {};
-  /// Released for a merge that is not small. Null for a plan that will not be committed.
-  RevisionLock* lock = nullptr;
-  /// Only a bulk merge reports to it.
-  ProgressFunction progress = {};
-  /// A revert or cherry-pick. It uses only the merge rule `sum`: `greatest` would cancel a revert.
-  bool is_replay = false;
-};
-
-/// `ours` is the head of the target branch at its root.
-Result<ThreeWayResult> three_way(const history::Store& store, const BaseVersions& bases,
-                                 const history::CommitView& ours, const history::CommitView& theirs,
-                                 MergeStrategy strategy, const Resolutions& resolutions,
+Result<ThreeWayResult> three_way(const ThreeWaySides& sides, const Decisions& decisions,
                                  const PlanContext& context);
 
 }  // namespace braid::merge

@@ -7,24 +7,49 @@
 #include <string>
 #include <utility>
 
-#include "txn/merge/joined_inputs.h"
+#include "txn/history/earlier_marks.h"
 #include "txn/merge/merge_rules.h"
 #include "txn/merge/row_merge.h"
 
 namespace braid::merge {
 namespace {
 
-/// Sets of bases that one merge combines. Branches that keep merging each other have bases of bases
-/// all the way back, and the older ones rarely decide anything.
-constexpr std::size_t kMergedSetsMax = 16;
-/// A sum depends on all of them.
-constexpr std::size_t kSummedSetsMax = 256;
+/// A commit that stands for the merge of its parents.
+class StoredMerge final : public MergeInput {
+ public:
+  StoredMerge(const MergeInput& merge, const BaseVersions& parents) : merge_(merge) {
+    for (const MergeInput* const parent : parents) parents_.push_back(parent->commits().front());
+  }
+
+  const std::shared_ptr<const schema::Catalog>& catalog() const override {
+    return merge_.catalog();
+  }
+  Result<MaybeRow> row(TableId table, const std::string& id) const override {
+    return merge_.row(table, id);
+  }
+  Result<std::vector<std::string>> edges_from(TableId table,
+                                              const std::string& node) const override {
+    return merge_.edges_from(table, node);
+  }
+  Result<std::vector<std::string>> edges_to(TableId table, const std::string& node) const override {
+    return merge_.edges_to(table, node);
+  }
+  std::vector<const history::CommitView*> commits() const override { return parents_; }
+
+ private:
+  const MergeInput& merge_;
+  std::vector<const history::CommitView*> parents_;
+};
 
 /// A merge that computes a row when it is read.
 class MergedInput final : public MergeInput {
  public:
-  MergedInput(MergeInputs inputs, MergedSchema merged, MergeStrategy strategy)
-      : inputs_(std::move(inputs)), merged_(std::move(merged)), strategy_(strategy) {
+  MergedInput(MergeInputs inputs, MergedSchema merged, MergeStrategy strategy,
+              VirtualBases::Evaluation& evaluation)
+      : inputs_(std::move(inputs)),
+        merged_(std::move(merged)),
+        strategy_(strategy),
+        evaluation_(evaluation) {
     for (const TypeSlot& slot : merged_.slots) {
       if (!slot.merged) continue;
       const schema::TypeRef type = type_for(merged_.catalog->schema(), merged_.slots, slot);
@@ -35,10 +60,18 @@ class MergedInput final : public MergeInput {
   const std::shared_ptr<const schema::Catalog>& catalog() const override { return merged_.catalog; }
 
   Result<MaybeRow> row(TableId table, const std::string& id) const override {
-    if (table != last_table_ || id != last_id_) {
-      BRAID_ASSIGN(last_row_, compute_row(tables_.at(table), id));
-      last_table_ = table;
-      last_id_ = id;
+    if (table == last_table_ && id == last_id_) return last_row_;
+    if (evaluation_.depth > 0) return nested_row(table, id);
+    // The bases can be thousands deep. Those that the stack cannot reach are computed first.
+    auto& postponed = evaluation_.postponed;
+    for (postponed = {{this, table}}; !postponed.empty();) {
+      const std::size_t count = postponed.size();
+      const auto [input, its_table] = postponed.back();
+      ++evaluation_.depth;
+      const Result<MaybeRow> computed = input->row(its_table, id);
+      --evaluation_.depth;
+      if (computed) postponed.pop_back();
+      if (!computed && postponed.size() == count) return computed.error();
     }
     return last_row_;
   }
@@ -65,6 +98,21 @@ class MergedInput final : public MergeInput {
   }
 
  private:
+  Result<MaybeRow> nested_row(TableId table, const std::string& id) const {
+    constexpr std::size_t kDepthMax = 32;
+    if (evaluation_.depth > kDepthMax) {
+      evaluation_.postponed.emplace_back(this, table);
+      return Error(ErrorCode::cancelled, "the row of an earlier merge base is needed first");
+    }
+    ++evaluation_.depth;
+    Result<MaybeRow> computed = compute_row(tables_.at(table), id);
+    --evaluation_.depth;
+    BRAID_ASSIGN(last_row_, std::move(computed));
+    last_table_ = table;
+    last_id_ = id;
+    return last_row_;
+  }
+
   Result<MaybeRow> compute_row(const MergedTable& table, const std::string& id) const {
     Sides<MaybeRow> rows;
     const auto read_sides = [&]() -> Status {
@@ -90,6 +138,7 @@ class MergedInput final : public MergeInput {
   MergeInputs inputs_;
   MergedSchema merged_;
   MergeStrategy strategy_;
+  VirtualBases::Evaluation& evaluation_;
   std::map<TableId, MergedTable> tables_;
   // Each later merge asks for the same row, which would otherwise take exponential time.
   mutable TableId last_table_;
@@ -100,36 +149,98 @@ class MergedInput final : public MergeInput {
 }  // namespace
 
 Result<const MergeInput*> VirtualBases::commit_input(const history::Revision& commit) {
-  std::unique_ptr<MergeInput>& input = commits_[commit ? commit->position : Position{}];
-  if (input == nullptr) {
-    BRAID_ASSIGN(history::CommitView view, history::view_of(store_, root_, commit));
-    input = std::make_unique<CommitInput>(std::move(view));
+  const Position position = commit ? commit->position : Position{};
+  if (!commits_.contains(position)) {
+    BRAID_ASSIGN(history::CommitView view, history::view_of(index_.store(), index_.root(), commit));
+    commits_[position] = std::make_unique<CommitInput>(std::move(view));
   }
-  return static_cast<const MergeInput*>(input.get());
+  return static_cast<const MergeInput*>(commits_[position].get());
+}
+
+VirtualBases::Key VirtualBases::add_set(std::vector<manifest::CommitRef> commits) {
+  Key key;
+  for (const manifest::CommitRef& commit : commits) key.push_back(commit.position);
+  sets_.try_emplace(key, BaseSet{std::move(commits)});
+  return key;
+}
+
+Result<Position> VirtualBases::find_merge_of(const BaseSet& set) {
+  for (std::size_t i = 0; set.commits.size() == 2 && i < 2; ++i) {
+    const manifest::CommitRef& own = set.commits[i];
+    const BranchIncarnation branch =
+        history::lineage_of(commits_.at(own.position)->commits().front()->branch).front().branch;
+    BRAID_ASSIGN(const auto merges,
+                 index_.merges_in({branch, own.position, index_.root().position}));
+    if (merges.empty()) continue;
+    const history::MergeFacts& next = merges.back();
+    if (!next.is_clean || next.first_parent != own.position ||
+        next.source.position != set.commits[1 - i].position)
+      continue;
+    BRAID_ASSIGN(const auto links, history::links_at(index_.store().log, next.merge.position));
+    const auto input = commit_input(manifest::CommitRef{links.meta.id, next.merge.position});
+    if (input) return next.merge.position;
+    if (input.error().code() != ErrorCode::history_reclaimed) return input.error();
+  }
+  return Position{};
+}
+
+Status VirtualBases::open_set(BaseSet& set) {
+  BaseVersions inputs;
+  if (set.commits.empty()) {
+    BRAID_ASSIGN(inputs.emplace_back(), commit_input(std::nullopt));
+  }
+  for (const manifest::CommitRef& commit : set.commits) {
+    BRAID_ASSIGN(inputs.emplace_back(), commit_input(commit));
+  }
+  set.versions = std::move(inputs);
+  BRAID_ASSIGN(set.merged_by, find_merge_of(set));
+  for (std::size_t i = 1; set.merged_by == Position{} && i < set.commits.size(); ++i) {
+    BRAID_ASSIGN(auto common, history::merge_bases(index_.store(), std::span(set.commits).first(i),
+                                                   set.commits[i]));
+    set.ancestors.push_back(add_set(std::move(common)));
+  }
+  return Unit{};
+}
+
+Result<BaseVersions> VirtualBases::open(const std::vector<manifest::CommitRef>& commits) {
+  BaseSet& newest = sets_.at(add_set(commits));
+  BRAID_TRY(open_set(newest));
+  for (auto set = std::prev(sets_.end()); set != sets_.begin();) {
+    BRAID_TRY(index_.store().step_commit());
+    const Status opened = open_set((--set)->second);
+    if (!opened && opened.error().code() != ErrorCode::history_reclaimed) return opened.error();
+  }
+  if (commits.size() > 1) BRAID_TRY(history::index_commits_after(index_, commits_.begin()->first));
+  return newest.versions.value_or(BaseVersions());
+}
+
+Result<const MergeInput*> VirtualBases::renamed_input(Position commit, JoinedInputs& joined) {
+  const MergeInput*& input = renamed_[commit];
+  if (input == nullptr) {
+    BRAID_ASSIGN(input, joined.rename(*commits_.at(commit), kBase));
+  }
+  return input;
 }
 
 Result<const MergeInput*> VirtualBases::merged_input(MergeInputs inputs, Side winner) {
   const MergeStrategy strategy = winner == kOurs ? MergeStrategy::kOurs : MergeStrategy::kTheirs;
   const Resolutions none;
   Conflicts conflicts(strategy, none);
-  BRAID_ASSIGN(JoinedInputs joined, follow_joins(store_, inputs));
-  inputs = std::move(joined.inputs);
-  for (auto& input : joined.owned) merges_.push_back(std::move(input));
   // Nothing is stored under these ids, so it keeps those of the sides wherever it can.
   BRAID_ASSIGN(MergedSchema merged,
                merge_schemas(inputs, changes_, {}, {}, {next_id_, nullptr}, conflicts));
   next_id_ = std::max(next_id_, merged.catalog->next_id());
-  merges_.push_back(std::make_unique<MergedInput>(std::move(inputs), std::move(merged), strategy));
+  merges_.push_back(
+      std::make_unique<MergedInput>(std::move(inputs), std::move(merged), strategy, evaluation_));
   return static_cast<const MergeInput*>(merges_.back().get());
 }
 
-Result<BaseVersions> VirtualBases::merge_all(const std::vector<manifest::CommitRef>& commits,
-                                             const BaseVersions& inputs) {
+Result<BaseVersions> VirtualBases::merge_all(const BaseSet& set, const BaseVersions& inputs) {
   BaseVersions versions{inputs.front()};
-  for (std::size_t i = 1; i < commits.size(); ++i) {
-    BRAID_ASSIGN(const auto common,
-                 history::merge_bases(store_, std::span(commits).first(i), commits[i]));
-    BRAID_ASSIGN(const BaseVersions ancestor, of(common));
+  for (std::size_t i = 1; i < inputs.size(); ++i) {
+    const std::optional<BaseVersions>& earlier = sets_.at(set.ancestors[i - 1]).versions;
+    if (!earlier) return Error(ErrorCode::history_reclaimed, "an earlier merge base has expired");
+    const BaseVersions& ancestor = *earlier;
     BRAID_ASSIGN(const MergeInput* const added,
                  merged_input({ancestor, versions.front(), inputs[i]}, kTheirs));
     for (const MergeInput*& version : versions) {
@@ -140,41 +251,36 @@ Result<BaseVersions> VirtualBases::merge_all(const std::vector<manifest::CommitR
   return versions;
 }
 
-Result<BaseVersions> VirtualBases::of(const std::vector<manifest::CommitRef>& commits) {
-  if (commits.empty()) {
-    BRAID_ASSIGN(const MergeInput* const empty, commit_input(std::nullopt));
-    return BaseVersions{empty};
+Result<BaseVersions> VirtualBases::versions_of(const BaseSet& set, JoinedInputs& joined) {
+  BaseVersions inputs;
+  if (set.commits.empty()) return BaseVersions{commits_.at({}).get()};
+  for (const manifest::CommitRef& commit : set.commits) {
+    BRAID_ASSIGN(inputs.emplace_back(), renamed_input(commit.position, joined));
   }
-  std::vector<Position> key;
-  BaseVersions versions;
-  for (const manifest::CommitRef& commit : commits) {
-    key.push_back(commit.position);
-    BRAID_ASSIGN(versions.emplace_back(), commit_input(commit));
+  if (set.merged_by != Position{}) {
+    BRAID_ASSIGN(const MergeInput* const stored, renamed_input(set.merged_by, joined));
+    return BaseVersions{merges_.emplace_back(std::make_unique<StoredMerge>(*stored, inputs)).get()};
   }
-  if (const auto found = known_.find(key); found != known_.end()) return found->second;
+  Result<BaseVersions> merged = merge_all(set, inputs);
+  if (merged || (merged.error().code() != ErrorCode::history_reclaimed &&
+                 merged.error().code() != ErrorCode::schema_conflict))
+    return merged;
   // Bases from before the rule were merged without it.
-  const bool must_be_exact = has_sums_ && std::ranges::any_of(versions, [](const MergeInput* base) {
-                               return has_sum_rule(base->schema());
-                             });
-  bool is_exact = commits.size() == 1;
-  if (!is_exact && ++merged_count_ <= (must_be_exact ? kSummedSetsMax : kMergedSetsMax)) {
-    Result<BaseVersions> merged = merge_all(commits, versions);
-    is_exact = merged.ok();
-    if (merged) {
-      versions = *std::move(merged);
-    } else if (merged.error().code() != ErrorCode::history_reclaimed &&
-               merged.error().code() != ErrorCode::schema_conflict) {
-      return merged.error();
-    }
+  const auto has_sums = [](const MergeInput* base) { return has_sum_rule(base->schema()); };
+  if (!has_sums_ || std::ranges::none_of(inputs, has_sums)) return inputs;
+  return Error(ErrorCode::unsupported,
+               "the branches have merged each other, and the rule `sum` needs earlier merge bases "
+               "that have expired or cannot be merged")
+      .with("remedy", "drop the rule on both branches, merge, and correct the sums");
+}
+
+Result<BaseVersions> VirtualBases::merge(JoinedInputs& joined) {
+  for (auto& [key, set] : sets_) {
+    BRAID_TRY(index_.store().step_commit());
+    if (!set.versions) continue;
+    BRAID_ASSIGN(set.versions, versions_of(set, joined));
   }
-  if (must_be_exact && !is_exact) {
-    return Error(ErrorCode::unsupported,
-                 "the branches have merged each other, and the rule `sum` needs earlier merge "
-                 "bases that have expired or are too many")
-        .with("remedy", "drop the rule on both branches, merge, and correct the sums");
-  }
-  known_.emplace(std::move(key), versions);
-  return versions;
+  return sets_.rbegin()->second.versions.value_or(BaseVersions());
 }
 
 }  // namespace braid::merge

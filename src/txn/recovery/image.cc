@@ -6,6 +6,7 @@
 #include "storage/archive/entry_file.h"
 #include "storage/state/memory_state.h"
 #include "storage/table/effects.h"
+#include "storage/table/marks.h"
 #include "txn/commit/committed_rows.h"
 
 namespace braid::recovery {
@@ -36,6 +37,13 @@ Result<bool> ObsoleteEntries::contains(std::string_view key, std::string_view va
   const table::Layers::Table& layers = root_.layers->of(table->first, table->second);
   const std::optional<table::Gap> gap = layers.expiry_of(written);
   if (!gap) return false;
+  if (state::key_family_of(key.front()) == state::KeyFamily::mark) {
+    // A mark is needed until every readable commit contains it. Joins stay.
+    BRAID_ASSIGN(const state::MarkKey mark, state::decode_mark_key(key));
+    return has_one_history_ && mark.branch == manifest::kMainIncarnation &&
+           gap->after == Position{} &&
+           mark.kind != static_cast<std::uint8_t>(table::MarkKind::kJoined);
+  }
   if (state::key_family_of(key.front()) != state::KeyFamily::unique) return true;
   // Each version of a row has its own unique entries.
   const auto fold = layers.fold_at(gap->until);

@@ -28,7 +28,8 @@ class ObsoleteEntries {
       : root_(root),
         log_(log),
         fragments_(fragments),
-        readers_(manifest::readers_of(root.branches)) {}
+        readers_(manifest::readers_of(root.branches)),
+        has_one_history_(manifest::are_all_forked_from_main(root.branches)) {}
 
   Result<bool> contains(std::string_view key, std::string_view value);
 
@@ -42,6 +43,7 @@ class ObsoleteEntries {
   const log::CommitLog& log_;
   const table::FragmentSource& fragments_;
   const table::Readers readers_;
+  const bool has_one_history_;
   /// By the position of a fold: its schema, and the position that stores it.
   std::map<Position, std::pair<std::shared_ptr<const schema::Schema>, Position>> schemas_;
 };

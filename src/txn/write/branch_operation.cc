@@ -6,6 +6,7 @@
 #include "base/util/coding.h"
 #include "storage/manifest/hidden_branch.h"
 #include "txn/commit/branch_change.h"
+#include "txn/history/ancestry_index.h"
 #include "txn/history/branches.h"
 #include "txn/write/write_operation.h"
 #include "txn/write/writer.h"
@@ -79,6 +80,10 @@ Result<BranchReceipt> change_branch(const Gateway& gateway, std::string_view nam
   }
   BRAID_ASSIGN(change.change, plan(*present));
   change.if_unmoved = options.resolved.has_value();
+  if (change.change.kind == commit::BranchChange::Kind::created && !manifest::is_hidden(name)) {
+    BRAID_ASSIGN(change.marks,
+                 history::AncestryIndex(gateway.writer().store(), *present).first_marks());
+  }
   BRAID_ASSIGN(const auto loan, gateway.writer().claim_space(change.change.kind ==
                                                              commit::BranchChange::Kind::deleted));
   BRAID_TRY(gateway.writer().store().names.remember(change.batch.context.principal, options.actor));

@@ -41,6 +41,8 @@ struct BuiltPiece {
   std::vector<std::string> keys;
   std::vector<table::EdgeMove> moved;
   std::set<table::Term> labels;
+  /// The properties that any row confirmed. A load in pieces has too many rows for a mark each.
+  table::RowNote confirmed;
 };
 
 /// What all pieces share.
@@ -115,6 +117,7 @@ class PieceBuilder {
   table::RowViewReader views_;
   table::RowCursor stored_;
   table::RowHash hash_;
+  table::RowMarker marker_;
   NodeChecks::Writer checks_;
   UniqueChecks::Writer uniques_;
   std::unique_ptr<fragments::FragmentFile> file_;

@@ -252,6 +252,7 @@ class Stager {
     move_to_end(std::move(piece.pins), out_.pins);
     move_to_end(std::move(piece.moved), out_.built.moved);
     out_.built.terms.labels->merge(piece.labels);
+    if (!piece.confirmed.assigned.empty()) confirmed_[id].add(piece.confirmed);
   }
 
   // No transaction relies on a row with a generated id before this commit is visible.
@@ -284,6 +285,8 @@ class Stager {
       if (!delta.is_zero())
         out_.built.changes.hash_parts.push_back({part.first, part.second, delta});
     }
+    for (const auto& [id, note] : confirmed_)
+      out_.built.marks.push_back({table::MarkKind::kConfirmed, id, 0, {}, note.assigned});
     std::vector<TableId>& read = out_.built.footprint.tables;
     std::set<TableId> tables(read.begin(), read.end());
     for (const auto& [id, table] : plan_.tables) {
@@ -303,6 +306,7 @@ class Stager {
   PieceContext context_;
   std::map<TableId, manifest::TableCounts> counts_;
   std::map<std::pair<TableId, PropertyId>, base::Hash128> hash_;
+  std::map<TableId, table::RowNote> confirmed_;
   StagedPieces out_;
 };
 

@@ -75,8 +75,12 @@ class OperationApplier {
 
   Status update(table::RowWrite& row, const table::RowImage& stored) {
     if (row.src != stored.src || row.dst != stored.dst) return table::other_ends(row, stored);
-    if (schema_.is_schemaless()) BRAID_TRY(merge_schemaless(row, &stored));
-    return builder_.update(row.type->id, stored.id, row.assigned);
+    if (!schema_.is_schemaless()) return builder_.update(row.type->id, stored.id, row.assigned);
+    std::vector<std::string> named;
+    if (row.type->has_greatest_rule)
+      named = row.assigned[schema::kPropertiesProperty].second.as<Value::Object>()->names;
+    BRAID_TRY(merge_schemaless(row, &stored));
+    return builder_.update(row.type->id, stored.id, row.assigned, &named);
   }
 
   // The ids of all edges that match, and possibly of others.

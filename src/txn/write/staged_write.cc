@@ -50,12 +50,12 @@ Result<commit::Outcome> StagedWrite::commit(commit::PreparedChange& change) {
   std::uint64_t bytes = writer_.fragments().chunked_bytes(id());
   for (const table::Pin& pin : change.pins) bytes += pin.size_bytes;
   Status confirmed = Unit{};
-  // Recovery would publish a confirmed write without its domain operations, second parent, schema
-  // or returned rows, so a write with one of these stays unconfirmed and is rolled back after a
-  // crash.
+  // Recovery would publish a confirmed write without its domain operations, second parent, schema,
+  // marks or returned rows, so a write with one of these stays unconfirmed and is rolled back after
+  // a crash.
   if (bytes >= writer_.options().confirm_bytes_min && change.operations.empty() &&
       change.revision.empty() && !change.has_domain_reads() && !change.returned &&
-      !change.built.footprint.has_declarations)
+      change.built.marks.empty() && !change.built.footprint.has_declarations)
     confirmed = confirm(change);
   auto outcome = confirmed ? publish(change) : Result<commit::Outcome>(confirmed.error());
   if (outcome) writer_.adjust_reserve();

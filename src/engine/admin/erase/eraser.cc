@@ -185,9 +185,11 @@ Status Eraser::erase_rows(const write::Gateway& gateway, const std::vector<RowNa
   report_.erased.edges = erasure_.edges = entity.edges;
   if (options_.dry_run) return Unit{};
   if (entity.nodes + entity.edges + jobs.ids().size() == 0 && comments.empty()) {
-    // A stored result may hold a row that no version has.
+    // A stored result or a mark may name a row that no version has.
+    std::vector<state::StateWrite> marks;
+    BRAID_TRY(ErasedMarks(core_.graph(), entity).append_removals(*root->state, marks));
     BRAID_ASSIGN(const bool has_rows, has_returned_rows(*root));
-    if (!has_rows) return Unit{};
+    if (!has_rows && marks.empty()) return Unit{};
   }
   BRAID_ASSIGN(erasure_.hash_of_rows, hash_on_main(core_.store(), entity));
   BRAID_TRY(core_.names_->remember(erasure_.principal, options_.actor));
@@ -205,7 +207,8 @@ Status Eraser::replace_history(const write::Gateway& gateway, const manifest::Ro
                                                 env::make_ulid(env.clock, env.random));
   BRAID_ASSIGN(const FileReplacements files,
                FileReplacements::write(core_.fragments(), operation.id(), *root.layers, entity));
-  const Redaction redaction{root, entity, files, jobs, comments};
+  const ErasedMarks marks(core_.graph(), entity);
+  const Redaction redaction{root, entity, files, jobs, comments, marks};
   const auto request = std::make_shared<commit::ErasureRequest>();
   const std::shared_ptr<table::Layers> layers = files.replace(*root.layers, request->writes);
   layers->set_erased_at(root.position.next());

@@ -95,6 +95,7 @@ Result<std::string> redacted_body(const Redaction& redaction, const log::Section
       });
       return rows.empty() ? std::string() : commit::encode(rows);
     }
+    case state::SectionTag::marks: return redaction.marks.redacted(section.body);
     case state::SectionTag::domain: return redacted_effects(redaction, section.body);
     default: return section.body;
   }
@@ -103,6 +104,7 @@ Result<std::string> redacted_body(const Redaction& redaction, const log::Section
 // These name rows too, and the image stands for them. No bulk write is in progress.
 bool is_only_for_replay(const log::Record& record, const log::Section& section) {
   return section.tag == state::number_of(state::SectionTag::folds) ||
+         record.type == state::number_of(state::RecordType::marks) ||
          (record.type == state::number_of(state::RecordType::intent_confirmed) &&
           section.tag != state::number_of(state::SectionTag::intent));
 }
@@ -166,6 +168,7 @@ Result<bool> Redaction::removes(std::string_view key, std::string_view value) co
       return entity.has(entry.edge_table, entry.edge) ||
              entity.is_endpoint(entry.edge_table, entry.direction, entry.endpoint);
     }
+    case state::KeyFamily::mark: return marks.is_in_entry(key, value);
     case state::KeyFamily::domain_entry: return is_chosen_value_entry(key, value);
     default: return false;
   }
@@ -183,6 +186,7 @@ Status Redaction::append_removals(std::vector<state::StateWrite>& writes) const 
     for (const auto& [table, ids] : entity.rows)
       BRAID_TRY(visit_state(*root.state, table_key_prefix(family, table), remove));
   }
+  BRAID_TRY(marks.append_removals(*root.state, writes));
   BRAID_TRY(jobs.append_writes(*root.state, writes));
   BRAID_TRY(comments.append_writes(*root.state, writes));
   // A tombstone, so that an earlier resolution of the conflict does not apply again.

@@ -9,6 +9,7 @@
 
 #include "engine/admin/erase/erased_comments.h"
 #include "engine/admin/erase/erased_jobs.h"
+#include "engine/admin/erase/erased_marks.h"
 #include "engine/admin/erase/file_replacements.h"
 
 namespace braid::engine {
@@ -20,6 +21,7 @@ struct Redaction {
   const FileReplacements& files;
   const ErasedJobs& jobs;
   const ErasedComments& comments;
+  const ErasedMarks& marks;
 
   /// Replaces section bodies and keeps their digests. Returns whether any has changed.
   Result<bool> rewrite(log::Record& record) const;

@@ -125,7 +125,7 @@ class Publication {
       BRAID_ASSIGN(const table::StoredRow stored, image.read(table_id, *pointer));
       BRAID_TRY(write::merge_schemaless(row, &stored.row));
     }
-    BRAID_TRY(builder.update(table_id, result.node.id, row.assigned));
+    BRAID_TRY(builder.update(table_id, result.node.id, row.assigned, &job_.definition.write));
     return true;
   }
 

@@ -30,11 +30,13 @@ Result<PresentRequest> present_request(const history::Store& store, const manife
   BRAID_ASSIGN(present.protection,
                domain::bring_up_to_date(request, review_entries(root), root.branches));
   if (request.state == review::State::kOpen) {
-    BRAID_ASSIGN(const auto bases,
-                 history::merge_bases(store, root.branch(request.target_branch)->head,
-                                      root.branch(request.source_branch)->head));
-    if (!bases.empty()) {
-      request.base = bases.front().id;
+    const manifest::Branch& target = *root.branch(request.target_branch);
+    const manifest::Branch& source = *root.branch(request.source_branch);
+    BRAID_ASSIGN(const auto bases, history::merge_bases(store, root, target, source));
+    if (!bases.empty()) request.base = bases.front().id;
+    if (bases.size() == 1 && target.catalog == source.catalog) {
+      present.base_catalog = target.catalog;
+    } else if (!bases.empty()) {
       BRAID_ASSIGN(const auto links, history::links_at(store.log, bases.front().position));
       present.base_catalog = links.meta.catalog;
     }

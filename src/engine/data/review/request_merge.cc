@@ -40,7 +40,7 @@ std::vector<Blocker> blockers_before_plan(const engine::PresentRequest& present)
 /// Whether the target has renamed a type that the merge changes, or one of its properties.
 Result<bool> changes_renamed_type(const engine::PresentRequest& present,
                                   const history::CommitView& target, const merge::MergePlan& plan) {
-  if (!plan.commit) return false;
+  if (!plan.commit || present.base_catalog == target.branch.catalog) return false;
   auto renames = schema::list_changes(target.root->catalogs->schema_at(present.base_catalog),
                                       target.image.schema());
   std::erase_if(renames, [](const auto& each) { return each.kind != SchemaChange::Kind::kRename; });

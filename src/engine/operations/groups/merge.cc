@@ -5,8 +5,10 @@
 #include <algorithm>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "base/value/fields.h"
+#include "braid/review.h"
 #include "engine/operations/call.h"
 #include "engine/operations/changes.h"
 #include "engine/operations/common_fields.h"
@@ -27,6 +29,29 @@ using Outcome = MergeResult::Outcome;
 
 constexpr Field kSource = argument_field("source", "The branch, tag or commit to merge");
 constexpr Field kRevision = argument_field("commit", "The commit").revision();
+constexpr Field kReverted{.name = kRevision.name,
+                          .help = "The commit; of a merge, the commits that it brought are undone",
+                          .is_positional = true,
+                          .is_revision = true};
+constexpr Field kUndoneActor{.name = "actor",
+                             .placeholder = "NAME",
+                             .help = "Undo the commits of this actor instead",
+                             .needs = "since"};
+constexpr Field kSince{.name = "since",
+                       .placeholder = "REVISION",
+                       .help = "The last version whose commits by <actor> stay"_refs,
+                       .needs = kUndoneActor.name,
+                       .excludes = kReverted.name,
+                       .is_revision = true};
+constexpr Field kTo{.name = "to",
+                    .placeholder = "REVISION",
+                    .help = "Return to the rows and schema of this version instead",
+                    .excludes = kReverted.name,
+                    .is_revision = true};
+constexpr Field kAsRequest{.name = "request",
+                           .type = FieldType::kFlag,
+                           .help = "Revert on a new branch, and open a merge request for it",
+                           .excludes = "dry_run"};
 /// --branch is accepted as by every other operation, and the shell supplies it.
 constexpr Field kTarget[] = {
     kInto,
@@ -36,6 +61,8 @@ constexpr Field kStrategy{.name = "strategy",
                           .help = "On conflicts: fail, ours (the target wins), theirs or manual",
                           .default_value = "fail",
                           .choices = std::span(kStrategyNames).first(4)};
+constexpr Field kReplayStrategy =
+    kStrategy.with_help("On conflicts: fail, ours (the branch wins), theirs or manual");
 constexpr Field kDryRun = flag_field("dry_run", "Show the result without writing");
 constexpr Field kIfSource{.name = "if_source",
                           .placeholder = "COMMIT",
@@ -64,6 +91,34 @@ std::uint64_t unresolved_count(const MergeResult& result) {
       result.conflicts, [](const MergeConflict& conflict) { return !conflict.resolution; }));
 }
 
+Value::Object built_on_object(const BuiltOn& work) {
+  Value::List commits;
+  for (const CommitId& commit : work.commits) commits.emplace_back(commit.to_string());
+  return make_fields({{"actors", Value::List(work.actors.begin(), work.actors.end())},
+                      {"commits", std::move(commits)},
+                      {"commit_count", work.commit_count},
+                      {"branches", Value::List(work.branches.begin(), work.branches.end())}});
+}
+
+std::string built_on_text(const MergeResult& result) {
+  constexpr std::size_t kCommitsShown = 5;
+  if (!result.undo) return {};
+  const BuiltOn& work = result.undo->built_on;
+  std::vector<std::string> lines;
+  if (work.commit_count > 0) {
+    lines.push_back(fmt::format("  {} commit{} by {}", work.commit_count,
+                                work.commit_count == 1 ? "" : "s", fmt::join(work.actors, ", ")));
+  }
+  for (std::size_t i = 0; i < std::min(work.commits.size(), kCommitsShown); ++i)
+    lines.push_back("    " + work.commits[i].to_string());
+  if (work.commit_count > kCommitsShown) lines.emplace_back("    ...");
+  if (!work.branches.empty())
+    lines.push_back(fmt::format("  open branches: {}", fmt::join(work.branches, ", ")));
+  std::string out = lines.empty() ? "" : "built on the undone work:\n";
+  for (const std::string& line : lines) out += printable(line) + '\n';
+  return out;
+}
+
 /// Replies with `object` followed by the result.
 Status reply_result(Call& call, Value::Object object, const MergeResult& result) {
   const bool is_json = wants_json(call.arguments());
@@ -77,7 +132,12 @@ Status reply_result(Call& call, Value::Object object, const MergeResult& result)
                      {"schema", schema_changes_value(result.schema)},
                      {"conflicts", conflicts_value(result.conflicts, call.keeps_types())}}));
     append_combined(object, result, call.keeps_types());
+    if (result.undo) {
+      append_fields(object, make_fields({{"complete", result.undo->is_complete},
+                                         {"built_on", built_on_object(result.undo->built_on)}}));
+    }
   } else {
+    if (result.undo && !result.undo->is_complete) append_field(object, "complete", false);
     if (result.source_deleted) append_field(object, "source_deleted", true);
     if (!result.changes.empty()) append_field(object, "changes", changes_text(result.changes));
   }
@@ -86,7 +146,7 @@ Status reply_result(Call& call, Value::Object object, const MergeResult& result)
                                                      : call.reply(object));
   if (is_json) return Unit{};
   return call.reply_bytes(schema_changes_text(result.schema) + combined_text(result) +
-                          conflicts_text(result.conflicts));
+                          built_on_text(result) + conflicts_text(result.conflicts));
 }
 
 Status run_merge(Call& call) {
@@ -125,14 +185,22 @@ Status run_merge_base(Call& call) {
                                  {"target", commit_value(found.target)}}));
 }
 
+std::string operation_of(const PendingMerge& pending) {
+  if (pending.undo) return "revert";
+  return pending.is_cherry_pick ? "cherry-pick" : "merge";
+}
+
 Status run_conflicts(Call& call) {
   BRAID_ASSIGN(const Graph graph, call.open_for_reading());
   BRAID_ASSIGN(const PendingMerge pending,
                graph.pending_merge(merge_options(call.arguments()).branch));
-  return reply_result(
-      call,
-      make_fields({{"merging", pending.source}, {"unresolved", unresolved_count(pending.plan)}}),
-      pending.plan);
+  Value::Object head =
+      make_fields({{"merging", pending.source}, {"unresolved", unresolved_count(pending.plan)}});
+  if (pending.undo || pending.is_cherry_pick)
+    append_field(head, "operation", operation_of(pending));
+  if (pending.undo && !pending.undo->actor.empty())
+    append_field(head, "actor", pending.undo->actor);
+  return reply_result(call, std::move(head), pending.plan);
 }
 
 std::string check_resolve(const Arguments& arguments) {
@@ -166,7 +234,10 @@ Status run_resolve(Call& call) {
     const std::uint64_t left = unresolved_count(pending.plan);
     BRAID_TRY(call.reply_committed(
         make_fields({{"resolved", resolution.conflict}, {"unresolved", left}})));
-    if (left == 0) {
+    if (left == 0 && (pending.undo || pending.is_cherry_pick)) {
+      call.note(fmt::format("all conflicts are resolved; repeat the {} to commit",
+                            operation_of(pending)));
+    } else if (left == 0) {
       call.note(fmt::format("all conflicts are resolved; merge {} again to commit",
                             printable(pending.source)));
     }
@@ -182,28 +253,9 @@ Status run_abort(Call& call) {
   });
 }
 
-using CommitMethod = Result<MergeResult> (Graph::*)(std::string_view, const MergeOptions&);
-
-Status apply_commit(Call& call, CommitMethod method) {
-  const Arguments& arguments = call.arguments();
-  return call.write_graph([&](Graph& graph) -> Status {
-    const auto work = [&](const MergeOptions& own) {
-      return (graph.*method)(arguments.text(kRevision), own);
-    };
-    BRAID_ASSIGN(const MergeResult result, ProgressMeter(call).run(merge_options(arguments), work));
-    return reply_outcome(call, result,
-                         "repeat the <=|command> with <strategy ours> or <= theirs>"_refs);
-  });
-}
-
-Status run_revert(Call& call) { return apply_commit(call, &Graph::revert); }
-Status run_cherry_pick(Call& call) { return apply_commit(call, &Graph::cherry_pick); }
-
-}  // namespace
-
-Status reply_outcome(Call& call, const MergeResult& result, std::string_view remedy) {
-  Value::Object head = make_fields({{"outcome", engine::merge_outcome_name(result.outcome)}});
-  if (call.arguments().has(kDryRun)) append_field(head, "dry_run", true);
+/// Replies with `head` followed by the result, or fails as reply_outcome() does.
+Status reply_with_head(Call& call, Value::Object head, const MergeResult& result,
+                       std::string_view remedy) {
   BRAID_TRY(reply_result(call, std::move(head), result));
   if (result.outcome != Outcome::kConflicts) return Unit{};
   BRAID_TRY(call.flush());
@@ -217,6 +269,86 @@ Status reply_outcome(Call& call, const MergeResult& result, std::string_view rem
                fmt::format("{} unresolved conflict{}; the branch is unchanged", count,
                            count == 1 ? "" : "s"))
       .with("remedy", std::string(remedy));
+}
+
+constexpr std::string_view kChooseStrategy =
+    "repeat the <=|command> with <strategy ours> or <= theirs>, or with <strategy manual> to "
+    "decide one by one"_refs;
+
+/// A revert or cherry-pick. `preview` and `commit` take the graph and the options.
+template <class Preview, class Commit>
+Status run_replay(Call& call, const Preview& preview, const Commit& commit) {
+  constexpr std::string_view kResolve =
+      "run \"<@branch resolve>\" for each conflict and then repeat the <=|command>, or run "
+      "\"<@branch abort>\""_refs;
+  const MergeOptions how = merge_options(call.arguments());
+  if (call.arguments().has(kDryRun)) {
+    BRAID_ASSIGN(const Graph graph, call.open_for_reading());
+    const auto work = [&](const MergeOptions& own) { return preview(graph, own); };
+    BRAID_ASSIGN(const MergeResult plan, ProgressMeter(call).run(how, work));
+    return reply_outcome(call, plan, kChooseStrategy);
+  }
+  return call.write_graph([&](Graph& graph) -> Status {
+    const auto work = [&](const MergeOptions& own) { return commit(graph, own); };
+    BRAID_ASSIGN(const MergeResult result, ProgressMeter(call).run(how, work));
+    return reply_outcome(call, result,
+                         how.strategy == MergeStrategy::kManual ? kResolve : kChooseStrategy);
+  });
+}
+
+Status run_cherry_pick(Call& call) {
+  const std::string commit = call.arguments().text(kRevision);
+  return run_replay(
+      call,
+      [&](const Graph& graph, const MergeOptions& how) {
+        return graph.plan_cherry_pick(commit, how);
+      },
+      [&](Graph& graph, const MergeOptions& how) { return graph.cherry_pick(commit, how); });
+}
+
+std::string check_revert(const Arguments& arguments) {
+  const bool given[] = {arguments.has(kReverted), arguments.has(kSince), arguments.has(kTo)};
+  if (std::ranges::count(given, true) == 1) return {};
+  return "specify one of a commit, <actor NAME> with <since REVISION>, and <to REVISION>"_refs;
+}
+
+Undo undo_of(const Arguments& arguments) {
+  if (arguments.has(kTo)) return {arguments.text(kTo), Undo::Kind::kVersion};
+  if (!arguments.has(kSince)) return {arguments.text(kReverted)};
+  return {arguments.text(kSince), Undo::Kind::kActor, arguments.text(kUndoneActor)};
+}
+
+Status request_revert(Call& call, const Undo& what) {
+  return call.write_graph([&](Graph& graph) -> Status {
+    review::UndoRequest opened;
+    const auto work = [&](const MergeOptions& own) -> Result<MergeResult> {
+      BRAID_ASSIGN(opened, review::open_undo(graph, what, own));
+      return std::move(opened.result);
+    };
+    BRAID_ASSIGN(const MergeResult result,
+                 ProgressMeter(call).run(merge_options(call.arguments()), work));
+    Value::Object head = make_fields({{"outcome", engine::merge_outcome_name(result.outcome)}});
+    if (opened.number != 0)
+      append_fields(head, make_fields({{"request", opened.number}, {"branch", opened.branch}}));
+    return reply_with_head(call, std::move(head), result,
+                           "repeat the <=|command> with <strategy ours> or <= theirs>"_refs);
+  });
+}
+
+Status run_revert(Call& call) {
+  const Undo what = undo_of(call.arguments());
+  if (call.arguments().has(kAsRequest)) return request_revert(call, what);
+  return run_replay(
+      call, [&](const Graph& graph, const MergeOptions& how) { return graph.plan_undo(what, how); },
+      [&](Graph& graph, const MergeOptions& how) { return graph.undo(what, how); });
+}
+
+}  // namespace
+
+Status reply_outcome(Call& call, const MergeResult& result, std::string_view remedy) {
+  Value::Object head = make_fields({{"outcome", engine::merge_outcome_name(result.outcome)}});
+  if (call.arguments().has(kDryRun)) append_field(head, "dry_run", true);
+  return reply_with_head(call, std::move(head), result, remedy);
 }
 
 void declare(Operations& table) {
@@ -250,7 +382,7 @@ void declare(Operations& table) {
                                 "braid branch resolve shop.braid 3fa85f64d717 --value 42"},
                    .fields = fields(kGraph, kConflict, kOurs, kTheirs, kValue, kTarget, kFence,
                                     kActor, kPurpose, kLockFields),
-                   .access = {{kBranchMerge, kRead}, {"resolve_conflicts"}},
+                   .access = {{kBranchMerge, kRead, kChange}, {"resolve_conflicts"}},
                    .check = check_resolve,
                    .run = run_resolve,
                    .has_property_values = true});
@@ -258,24 +390,29 @@ void declare(Operations& table) {
                    .summary = "Discard a pending manual merge",
                    .examples = {"braid branch abort shop.braid"},
                    .fields = fields(kGraph, kTarget, kFence, kActor, kPurpose, kLockFields),
-                   .access = {{kBranchMerge, kRead}, {"abort_merge"}},
+                   .access = {{kBranchMerge, kRead, kChange}, {"abort_merge"}},
                    .run = run_abort});
   table.push_back(
       {.name = "revert",
-       .summary = "Undo a commit with a new commit",
-       .examples = {"braid revert shop.braid HEAD"},
-       .fields = fields(kGraph, kRevision, kAutomaticStrategy, kBranchWriteFields, kWriteFields),
-       .access = {{kChange, kRead, kSchemaApply}, {"revert", "apply_schema"}},
+       .summary = "Undo a commit, a merge or an actor's work, or return to a version",
+       .examples = {"braid revert shop.braid HEAD",
+                    "braid revert shop.braid --actor ann --since main~5 --dry-run",
+                    "braid revert shop.braid --to v1 --request"},
+       .fields = fields(kGraph, kReverted, kUndoneActor, kSince, kTo, kReplayStrategy, kDryRun,
+                        kAsRequest, kBranchWriteFields, kWriteFields),
+       .access = {{kChange, kRead, kSchemaApply, kBranchCreate, kBranchDelete},
+                  {"revert", "apply_schema", "create_branch", "delete_branch", "review"}},
+       .check = check_revert,
        .run = run_revert,
        .has_property_values = true});
-  table.push_back(
-      {.name = "cherry-pick",
-       .summary = "Apply the changes of one commit to a branch",
-       .examples = {"braid cherry-pick shop.braid trial~1"},
-       .fields = fields(kGraph, kRevision, kAutomaticStrategy, kBranchWriteFields, kWriteFields),
-       .access = {{kChange, kRead, kSchemaApply}, {"cherry_pick", "apply_schema"}},
-       .run = run_cherry_pick,
-       .has_property_values = true});
+  table.push_back({.name = "cherry-pick",
+                   .summary = "Apply the changes of one commit to a branch",
+                   .examples = {"braid cherry-pick shop.braid trial~1"},
+                   .fields = fields(kGraph, kRevision, kReplayStrategy, kDryRun, kBranchWriteFields,
+                                    kWriteFields),
+                   .access = {{kChange, kRead, kSchemaApply}, {"cherry_pick", "apply_schema"}},
+                   .run = run_cherry_pick,
+                   .has_property_values = true});
 }
 
 }  // namespace braid::ops::merge_group

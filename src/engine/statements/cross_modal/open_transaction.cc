@@ -129,7 +129,10 @@ Result<Receipt> OpenTransaction::load(std::vector<LoadSource> sources, LoadOptio
           .with("remedy", "give the new edge another id, or load it outside the transaction");
     }
     outcome.receipt.counts = built.counts;
-    if (given.dry_run) built.changes = {};
+    if (given.dry_run) {
+      built.changes = {};
+      built.notes = {};
+    }
     return built;
   };
   const bool is_planned = !requested.empty();

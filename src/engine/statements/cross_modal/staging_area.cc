@@ -253,12 +253,33 @@ Status StagingArea::check_endpoints(const table::ChangeSet& changes) const {
   return Unit{};
 }
 
+bool StagingArea::add_written(TableId table, const std::string& id) {
+  const bool is_first = written_[table].insert(id).second;
+  if (is_first) bytes_ += kStagedItemBytes + id.size();
+  return is_first;
+}
+
+void StagingArea::add_note(table::NotedRow row, const table::RowNote& note) {
+  // A row that is created again with the same values is in no change set.
+  if (note.is_recreated) add_written(row.table, row.id);
+  const auto [entry, is_new] = notes_.try_emplace(std::move(row));
+  const std::size_t known = entry->second.assigned.size();
+  entry->second.add(note);
+  bytes_ += entry->second.assigned.size() - known;
+  if (is_new) bytes_ += kStagedItemBytes + entry->first.id.size();
+}
+
 Status StagingArea::stage_rows(const commit::BuildFunction& build) {
   const schema::Schema& schema = snapshot_.image().schema();
-  BRAID_ASSIGN(const table::BuiltChanges built, build_on(image(), build));
+  BRAID_ASSIGN(table::BuiltChanges built, build_on(image(), build));
   const table::ChangeSet& changes = built.changes;
-  if (changes.empty()) return Unit{};
   BRAID_TRY(check_endpoints(changes));
+  for (auto& [row, note] : built.notes.rows) add_note(std::move(row), note);
+  for (table::Absorption& each : built.notes.absorptions) {
+    bytes_ += kStagedItemBytes + each.survivor.id.size() + each.absorbed.id.size();
+    absorptions_.push_back(std::move(each));
+  }
+  if (changes.empty()) return Unit{};
   const table::RecordPlace place = fork_.add_record(changes, schema);
   if (!built.moved.empty()) {
     std::vector<state::StateWrite> moves;
@@ -267,8 +288,10 @@ Status StagingArea::stage_rows(const commit::BuildFunction& build) {
   }
   for (const table::TableChanges& changed : changes.tables) {
     for (const table::RowChange& change : changed.rows) {
-      if (written_[changed.table].insert(change.row.id).second)
-        bytes_ += kStagedItemBytes + change.row.id.size();
+      const std::string& id = change.row.id;
+      // If an earlier statement wrote the id of a new row, it deleted that row.
+      if (!add_written(changed.table, id) && change.kind == table::ChangeKind::insert)
+        add_note({changed.table, id}, {.is_recreated = true});
     }
   }
   return Unit{};
@@ -307,7 +330,9 @@ Result<table::BuiltChanges> StagingArea::net_changes() const {
   const table::Image staged = image();
   table::BuiltChanges out;
   table::RowCounts& counts = out.counts;
-  table::RowHash hash(table::content_hash_salt(store_.graph));
+  const std::uint64_t salt = table::content_hash_salt(store_.graph);
+  table::RowHash hash(salt);
+  table::RowMarker marker(snapshot_.image(), salt);
   for (const auto& [table_id, ids] : written_) {
     const schema::RecordType& type = *table::type_of(staged.schema(), table_id);
     const bool is_edge = staged.schema().edge_type(table_id) != nullptr;
@@ -316,6 +341,9 @@ Result<table::BuiltChanges> StagingArea::net_changes() const {
       BRAID_ASSIGN(auto before, snapshot_.image().whole().row(table_id, id));
       BRAID_ASSIGN(auto after, staged.row(table_id, id));
       if (before && after) {
+        if (const auto note = notes_.empty() ? notes_.end() : notes_.find({table_id, id});
+            note != notes_.end())
+          marker.add_row(type, note->second, marker.times_of(type, before->row), after->row);
         const bool has_moved = table::note_move(table_id, before->row, after->row, out.moved);
         if (!has_moved && table::same_values(before->row, after->row)) continue;
         hash.replace(type, is_edge, &before->row, &after->row);
@@ -335,6 +363,8 @@ Result<table::BuiltChanges> StagingArea::net_changes() const {
     }
     if (!rows.empty()) out.changes.tables.push_back({table_id, std::move(rows)});
   }
+  for (const table::Absorption& each : absorptions_) marker.add_absorption(each);
+  BRAID_TRY(std::move(marker).finish(out.marks, out.notes));
   out.changes.hash_parts = hash.parts();
   out.terms = table::written_terms(hash.labels(), out, staged.schema());
   for (const auto& [key, parts] : keys_read_) {

@@ -103,12 +103,18 @@ class StagingArea {
   Result<table::BuiltChanges> build_on(const table::Image& on, const commit::BuildFunction& build);
   void add_footprint(table::Footprint footprint, BranchIncarnation read_on);
   Status check_endpoints(const table::ChangeSet& changes) const;
+  /// Returns whether the row is written for the first time.
+  bool add_written(TableId table, const std::string& id);
+  void add_note(table::NotedRow row, const table::RowNote& note);
 
   const SnapshotCore& snapshot_;
   const history::Store& store_;
   Position position_;
   PrivateFork fork_;
   std::map<TableId, std::set<std::string>> written_;
+  /// What the statements did to rows besides leaving their values. It becomes the commit's marks.
+  std::map<table::NotedRow, table::RowNote> notes_;
+  std::vector<table::Absorption> absorptions_;
 
   /// With the parts that were read, as in table::PartialRead; none if it was read whole.
   std::map<std::string, std::vector<std::optional<table::Term>>> keys_read_;

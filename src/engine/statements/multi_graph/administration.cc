@@ -89,7 +89,7 @@ FoundInfo settle(Graph& graph, std::string_view transaction, std::string_view ac
     if (!open || !info) return std::optional<TransactionInfo>();
     const bool is_undecided = open->self == 0 && open->state == State::kPreparing;
     open->state = is_undecided ? State::kRolledBack : State::kSettled;
-    BRAID_TRY(site.step("release", *open, {}, {}, actor));
+    BRAID_TRY(site.step("release", *open, {}, actor));
     if (open->self == 0) BRAID_TRY(site.remove_key(open->id));
     info->state = open->state_name();
     return info;

@@ -264,7 +264,7 @@ class Coordinator {
       BRAID_TRY(drafts_[i].prepare(own, std::exchange(encrypted, {})));
     }
     may_be_decided_ = true;
-    return own_site().step("apply", parent_, images[0].after, images[0].counts);
+    return own_site().step("apply", parent_, {images[0].after, images[0].counts, images[0].marks});
   }
 
   Result<multi_graph::Committed> attempt() {

@@ -110,6 +110,8 @@ Result<multi_graph::Images> Draft::finish() {
   if (built.changes.empty()) return images;
   const table::Image& image = snapshot_->image().whole();
   if (commit::stores_point(built.changes)) BRAID_TRY(core().upgrade_format(columnar::kPointFormat));
+  if (!built.marks.empty()) BRAID_TRY(core().upgrade_format(table::kMarksFormat));
+  images.marks = std::move(built.marks);
   images.counts = built.counts;
   images.after = table::encode(built.changes, image.schema()).bytes;
   BRAID_TRY(reverse_changes(built.changes, image));

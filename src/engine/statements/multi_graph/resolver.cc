@@ -85,7 +85,8 @@ Result<bool> Resolver::apply(multi_graph::Entry& parent, std::size_t member,
   Part& part = *found;
   if (part.is_held && part.entry && part.entry->phase == multi_graph::Phase::kPrepared) {
     BRAID_ASSIGN(const multi_graph::Images* const own, images.of(member));
-    const Status applied = part.site->step("apply", *part.entry, own->after, own->counts);
+    const Status applied =
+        part.site->step("apply", *part.entry, {own->after, own->counts, own->marks});
     if (!applied) {
       const ErrorKind kind = applied.error().kind();
       if (kind == ErrorKind::kInvalid || kind == ErrorKind::kConflict) return false;
@@ -109,7 +110,7 @@ Result<bool> Resolver::undo(const multi_graph::Entry& parent, std::size_t member
     table::RowCounts counts = own->counts;
     std::swap(counts.nodes_inserted, counts.nodes_deleted);
     std::swap(counts.edges_inserted, counts.edges_deleted);
-    BRAID_TRY(part.site->step("undo", *part.entry, own->before, counts));
+    BRAID_TRY(part.site->step("undo", *part.entry, {own->before, counts}));
   } else if (part.entry->phase == multi_graph::Phase::kPrepared) {
     BRAID_TRY(part.site->step("undo", *part.entry));  // refuses a late `apply`
   }

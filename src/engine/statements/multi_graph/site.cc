@@ -88,8 +88,8 @@ Result<std::optional<multi_graph::Entry>> Site::open_entry(std::string_view id) 
   return open;
 }
 
-Status Site::step(const std::string& name, const multi_graph::Entry& open, std::string_view rows,
-                  const table::RowCounts& counts, std::string_view actor) const {
+Status Site::step(const std::string& name, const multi_graph::Entry& open, const StepRows& rows,
+                  std::string_view actor) const {
   BRAID_ASSIGN(const auto root, certain_root());
   BRAID_ASSIGN(const auto hold, commit::find_hold(root->view(), root->position));
   const manifest::Branch* const branch = hold ? root->branch(hold->branch) : nullptr;
@@ -114,8 +114,9 @@ Status Site::step(const std::string& name, const multi_graph::Entry& open, std::
   request.operations = {&operation, 1};
   const auto build = [&](const table::Image& image) -> Result<table::BuiltChanges> {
     table::BuiltChanges built;
-    BRAID_ASSIGN(built.changes, changes_of_image(rows, image, built.moved));
-    built.counts = counts;
+    BRAID_ASSIGN(built.changes, changes_of_image(rows.changes, image, built.moved));
+    built.counts = rows.counts;
+    built.marks.assign(rows.marks.begin(), rows.marks.end());
     return built;
   };
   request.plan = [&](const auto& /*catalog*/) -> Result<write::WriteRequest::Plan> {

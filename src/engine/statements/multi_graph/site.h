@@ -9,6 +9,7 @@
 #include <cstdint>
 #include <memory>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -22,6 +23,14 @@ namespace braid::engine {
 commit::DomainView multi_graph_view(const manifest::Root& root);
 /// The idempotency key of a step.
 std::string child_key(const multi_graph::Entry& entry, std::string_view step);
+
+/// What a step writes.
+struct StepRows {
+  /// An encoded change set, or empty.
+  std::string_view changes = {};
+  table::RowCounts counts = {};
+  std::span<const table::Mark> marks = {};
+};
 
 class Site {
  public:
@@ -40,10 +49,9 @@ class Site {
   /// Nothing unless this transaction is the unfinished one.
   Result<std::optional<multi_graph::Entry>> open_entry(std::string_view id) const;
 
-  /// Commits a step after `prepare`, with the rows of an encoded change set if one is given. The
-  /// actor is by default that of the transaction.
-  Status step(const std::string& name, const multi_graph::Entry& open, std::string_view rows = {},
-              const table::RowCounts& counts = {}, std::string_view actor = {}) const;
+  /// Commits a step after `prepare`. The actor is by default that of the transaction.
+  Status step(const std::string& name, const multi_graph::Entry& open, const StepRows& rows = {},
+              std::string_view actor = {}) const;
   /// Appends a record without effect. A deposed writer fails here, so success proves that an entry
   /// which this handle did not find does not exist.
   Status probe() const;

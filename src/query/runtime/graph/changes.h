@@ -42,6 +42,8 @@ struct Draft {
   bool is_detached = false;
   /// Of a new row without a key: another commit may use the same id.
   bool has_given_id = false;
+  /// Of a new edge: it continues a committed edge under that edge's id.
+  bool is_moved = false;
   /// Unless it is 0, the id may still change (derived_ids.h).
   std::uint32_t pattern = 0;
   /// Its position in TableChanges::rows.
@@ -54,8 +56,17 @@ struct Draft {
   std::string id;
   Element source = kNoElement;
   Element target = kNoElement;
+  /// Of a deleted edge: the new edge that has inherited its id.
+  const Draft* heir = nullptr;
   /// Where the statement last wrote it.
   SourceSpan span;
+
+  /// Whether the row is deleted, and no edge that has inherited its id exists.
+  bool has_freed_id() const {
+    const Draft* last = this;
+    while (last->heir != nullptr) last = last->heir;
+    return last->is_deleted;
+  }
 };
 
 struct TableChanges {
@@ -86,6 +97,8 @@ class Changes {
   std::set<std::vector<std::string>> label_sets;
   /// By the position of the table.
   std::map<std::size_t, TableChanges> tables;
+  /// Each row that has taken the place of another one, and that other row, in the order of events.
+  std::vector<std::pair<Element, Element>> absorptions;
   /// Grows with every change.
   std::uint64_t version = 0;
   /// Null unless the graph has branches that a merge could bring together.

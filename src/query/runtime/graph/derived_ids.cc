@@ -8,6 +8,7 @@
 #include "base/value/derived_id.h"
 #include "base/value/fields.h"
 #include "query/datum/compare.h"
+#include "query/runtime/graph/changed_rows.h"
 #include "storage/table/row_filter.h"
 #include "storage/table/schemaless_row.h"
 #include "storage/table/sort_key.h"
@@ -183,8 +184,23 @@ Result<bool> DerivedIds::matches(const Row& row, const table::RowImage& stored) 
   return row.labels == nullptr || std::ranges::includes(table::labels_or_type(stored), *row.labels);
 }
 
+Result<bool> DerivedIds::is_freed(const Row& row, const std::string& id) {
+  const std::size_t position = table_position(row.element);
+  const TableChanges& changed = graph_.changes().tables[position];
+  if (!changed.has_deleted) return false;
+  Deleted& deleted = deleted_[position];
+  const auto add = [&](Element element, const Draft& draft) -> Status {
+    if (draft.is_deleted && !draft.is_new)
+      deleted.by_id.emplace(graph_.table_of(element).id(element), &draft);
+    return Unit{};
+  };
+  BRAID_TRY(replay_changes(changed, deleted.log_size, graph_.context().budget, add));
+  const auto found = deleted.by_id.find(id);
+  return found != deleted.by_id.end() && found->second->has_freed_id();
+}
+
 // It records no read. Staging does that for the id that is chosen.
-Result<bool> DerivedIds::is_taken(const Row& row, std::string_view id) {
+Result<bool> DerivedIds::is_taken(const Row& row, const std::string& id) {
   const TableReader& reader = graph_.table_of(row.element);
   const table::Image& image = graph_.context().source.image;
   // The commit of a transaction would show a deletion and this insertion as one update.
@@ -194,26 +210,44 @@ Result<bool> DerivedIds::is_taken(const Row& row, std::string_view id) {
     BRAID_ASSIGN(const bool is_same, earlier ? matches(row, earlier->row) : Result<bool>(true));
     if (!is_same) return true;
   }
-  if (reader.shared_rows() != nullptr && !image.is_restricted())
-    return reader.shared_rows()->find(id) != table::kNoRow;
-  BRAID_ASSIGN(const auto found, image.whole().find(reader.type().id, id));
-  return found.has_value();
+  if (reader.shared_rows() != nullptr && !image.is_restricted()) {
+    if (reader.shared_rows()->find(id) == table::kNoRow) return false;
+  } else {
+    BRAID_ASSIGN(const auto found, image.whole().find(reader.type().id, id));
+    if (!found) return false;
+  }
+  BRAID_ASSIGN(const bool is_free, is_freed(row, id));
+  if (!is_free || row.is_edge()) return !is_free;
+  // A node that no longer matched the pattern stood for something else.
+  BRAID_ASSIGN(const auto stored, image.whole().row(reader.type().id, id));
+  BRAID_ASSIGN(const bool is_same, stored ? matches(row, stored->row) : Result<bool>(true));
+  return !is_same;
+}
+
+bool DerivedIds::is_held(std::uint64_t hash) const {
+  const auto holder = holders_.find(hash);
+  return holder != holders_.end() &&
+         std::ranges::any_of(rows_of(holder->second), [](const Row& row) {
+           return !row.is_keyed && !row.draft->has_freed_id();
+         });
 }
 
 // All rows take the same attempt, so the id of an edge also determines its endpoints.
-Status DerivedIds::assign_ids(const Encoding& encoding) {
+Status DerivedIds::assign_ids(const Encoding& encoding, std::uint32_t pattern) {
   BRAID_TRY(graph_.context().budget.step(16 + encoding.bytes.size() / 16));
   ids_.resize(encoding.rows.size());
   for (const std::string_view attempt : {"0", "1", "2", "3"}) {
     const base::Digest digest = base::sha256({salt_, attempt, encoding.bytes});
     columnar::DerivedId id{.rows = static_cast<std::uint8_t>(ids_.size())};
     std::copy_n(digest.begin(), id.hash.size(), id.hash.begin());
-    bool is_used = !tried_.insert(base::big_endian_u64(base::as_view(digest).substr(0, 8))).second;
+    const std::uint64_t hash = base::big_endian_u64(base::as_view(digest).substr(0, 8));
+    bool is_used = is_held(hash);
     for (; id.position < id.rows && !is_used; ++id.position) {
       ids_[id.position] = id.text();
       BRAID_ASSIGN(is_used, is_taken(*encoding.rows[id.position], ids_[id.position]));
     }
     if (is_used) continue;
+    holders_[hash] = pattern;
     for (std::size_t i = 0; i < ids_.size(); ++i) {
       const Row& row = *encoding.rows[i];
       if (row.is_keyed) continue;
@@ -226,6 +260,7 @@ Status DerivedIds::assign_ids(const Encoding& encoding) {
 }
 
 Status DerivedIds::derive(std::span<const Row> rows) {
+  const std::uint32_t pattern = rows.front().draft->pattern;
   const bool derives = std::ranges::all_of(rows, [this](const Row& row) { return may_recur(row); });
   for (const Row& row : rows) {
     row.draft->pattern = 0;
@@ -236,7 +271,8 @@ Status DerivedIds::derive(std::span<const Row> rows) {
   BRAID_TRY(encode(rows, false, forward_));
   const bool has_two_ends = rows.size() > 1 || rows.front().is_undirected;
   if (has_two_ends) BRAID_TRY(encode(rows, true, backward_));
-  BRAID_TRY(assign_ids(has_two_ends && backward_.bytes < forward_.bytes ? backward_ : forward_));
+  const bool is_reversed = has_two_ends && backward_.bytes < forward_.bytes;
+  BRAID_TRY(assign_ids(is_reversed ? backward_ : forward_, pattern));
   for (const Row& row : rows) {
     if (row.is_keyed && row.is_edge()) BRAID_TRY(rekey_(row.element, *row.draft));
   }

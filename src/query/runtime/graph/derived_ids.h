@@ -9,9 +9,10 @@
 #pragma once
 
 #include <functional>
+#include <map>
 #include <span>
 #include <string>
-#include <unordered_set>
+#include <unordered_map>
 #include <utility>
 #include <vector>
 
@@ -56,6 +57,11 @@ class DerivedIds {
     std::string bytes;
     std::vector<const Row*> rows;
   };
+  /// The committed rows of one table that the statement has deleted, as of a position in its log.
+  struct Deleted {
+    std::size_t log_size = 0;
+    std::unordered_map<std::string, const Draft*> by_id;
+  };
 
   std::span<const Row> rows_of(std::uint32_t pattern) const;
   std::span<Property> properties_of(const Row& row);
@@ -69,8 +75,12 @@ class DerivedIds {
   template <class Named, class Siblings>
   std::string_view lasting_name(const Named& named, const Siblings& siblings);
   Result<bool> matches(const Row& row, const table::RowImage& stored);
-  Result<bool> is_taken(const Row& row, std::string_view id);
-  Status assign_ids(const Encoding& encoding);
+  /// Whether the statement has deleted the committed row with this id, and not passed the id on.
+  Result<bool> is_freed(const Row& row, const std::string& id);
+  Result<bool> is_taken(const Row& row, const std::string& id);
+  /// Whether a row that an earlier pattern has created still has an id with this hash.
+  bool is_held(std::uint64_t hash) const;
+  Status assign_ids(const Encoding& encoding, std::uint32_t pattern);
   Status derive(std::span<const Row> rows);
 
   GraphView& graph_;
@@ -85,8 +95,10 @@ class DerivedIds {
   /// Where each pattern starts in `rows_`. The last one is open.
   std::vector<std::size_t> starts_ = {0};
   bool is_open_id_read_ = false;
-  /// The first bytes of the hashes that the statement has tried.
-  std::unordered_set<std::uint64_t> tried_;
+  /// The pattern that last got ids, by the first bytes of their hash.
+  std::unordered_map<std::uint64_t, std::uint32_t> holders_;
+  /// By the position of the table.
+  std::map<std::size_t, Deleted> deleted_;
   Encoding forward_;
   Encoding backward_;
   std::vector<std::string> ids_;

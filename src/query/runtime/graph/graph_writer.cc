@@ -134,9 +134,12 @@ Status GraphWriter::inherit_id(Element edge, Element replaced) {
       table_position(edge) != table_position(replaced))
     return Unit{};
   const Datum id = graph_.id(replaced);
+  BRAID_ASSIGN(Draft* const earlier, change(replaced));
   BRAID_ASSIGN(Draft* const draft, change(edge));
   draft->id = id.text();
   draft->has_given_id = true;
+  draft->is_moved = !earlier->is_new || earlier->is_moved;
+  earlier->heir = draft;
   return Unit{};
 }
 
@@ -276,6 +279,11 @@ Status GraphWriter::remove(Element element, bool detach) {
   BRAID_ASSIGN(const auto hops, edges_of(element));
   for (const Hop& hop : hops) BRAID_TRY(remove(hop.edge, false));
   return Unit{};
+}
+
+Status GraphWriter::remove_absorbed(Element element, Element survivor) {
+  graph_.changes().absorptions.emplace_back(survivor, element);
+  return remove(element, /*detach=*/false);
 }
 
 Status GraphWriter::check_deleted_nodes() {

@@ -56,6 +56,8 @@ class GraphWriter {
   bool has_property(Element element, std::string_view name);
   Status set_labels(Element node, const std::vector<std::string>& labels, bool are_present);
   Status remove(Element element, bool detach);
+  /// Deletes a row whose place `survivor` takes. A node is not detached.
+  Status remove_absorbed(Element element, Element survivor);
   /// `constraint_violation` if a deleted node still has an edge.
   Status check_deleted_nodes();
 

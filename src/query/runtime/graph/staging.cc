@@ -46,12 +46,18 @@ class Stager {
       const Status written = write(i);
       if (!written) return located(in_statement(written.error()), rows_[i].second->span);
     }
+    for (const auto& [survivor, absorbed] : graph_.changes().absorptions)
+      builder_.note_absorption({noted(survivor), noted(absorbed)});
     auto built = std::move(builder_).finish();
     if (!built) return in_statement(built.error());
     return built;
   }
 
  private:
+  table::NotedRow noted(Element element) {
+    return {graph_.table_of(element).type().id, std::string(graph_.id(element).text())};
+  }
+
   /// Replaces the builder's ordinal of a row by the position in the statement that wrote it.
   Error in_statement(const Error& error) const {
     const std::string* const ordinal = error.detail("row");
@@ -174,7 +180,7 @@ class Stager {
     // GraphWriter has checked that no edge ends at a deleted node.
     row_.src = row_.is_edge ? endpoint_id(draft->source) : "";
     row_.dst = row_.is_edge ? endpoint_id(draft->target) : "";
-    BRAID_ASSIGN(const std::optional<std::string> taken, builder_.create(row_));
+    BRAID_ASSIGN(const std::optional<std::string> taken, builder_.create(row_, draft->is_moved));
     if (!taken) return Unit{};
     return Error(ErrorCode::key_conflict,
                  fmt::format("{} \"{}\" already exists", row_.type->name, *taken),

@@ -115,7 +115,10 @@ constexpr Note kNotes[] = {
     {"request_approve", kModifies,
      "Pass `commit` and `base` from `request_show`. You cannot approve your own request."},
     {"blame", kReads, "It follows merges to the author. Give `node` or `edge` as [type, id]."},
-    {"revert", kModifies, "`commit` is a commit id from `commits_list`, a tag or a branch's head."},
+    {"revert", kModifies,
+     "Give `commit` from `commits_list`, or `actor` with `since`, or `to`. Try `dry_run` first, "
+     "and "
+     "read `built_on`. A protected branch needs `request`."},
     {"tag_create", kAdds, "Review and merge a tag to get exactly what you saw."},
     {"kv_put", kModifies, "Keys are outside the graph, and are the same on all branches."},
     {"schema_propose", kReads, "Review the text with `schema_plan`, then apply it with `convert`."},

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "txn/domain/multi_graph/images.h"
 
+#include <algorithm>
 #include <array>
 #include <memory>
 #include <utility>
@@ -52,6 +53,10 @@ Result<std::string> encrypt_images(const std::vector<Images>& images, std::strin
     writer.bytes(one.before);
     for (const auto count : kCounts) writer.varint(one.counts.*count);
   }
+  if (std::ranges::any_of(images, [](const Images& one) { return !one.marks.empty(); })) {
+    for (const Images& one : images)
+      writer.bytes(one.marks.empty() ? "" : table::encode(one.marks));
+  }
   std::string text = std::move(writer).take();
   text.resize(text.size() + kTagBytes);
   if (run_cipher(true, text, key, parent)) return text;
@@ -68,6 +73,14 @@ std::optional<std::vector<Images>> decrypt_images(std::string bytes, std::string
     one.after = reader.bytes();
     one.before = reader.bytes();
     for (const auto count : kCounts) one.counts.*count = reader.varint();
+  }
+  const bool has_marks = reader.remaining() > 0;
+  for (Images& one : images) {
+    const std::string_view encoded = has_marks ? reader.bytes() : std::string_view();
+    if (encoded.empty()) continue;
+    auto marks = table::decode_marks(encoded);
+    if (!marks) return std::nullopt;
+    one.marks = *std::move(marks);
   }
   if (!reader.finish("images")) return std::nullopt;
   return images;

@@ -23,6 +23,8 @@ struct Images {
   std::string before;
   /// Of `after`, without the rows that the caller may not see.
   table::RowCounts counts;
+  /// Of `after`.
+  std::vector<table::Mark> marks;
 };
 
 /// Binds the images to the transaction's id and digest. Requires: the key is used only once.

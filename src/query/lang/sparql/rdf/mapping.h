@@ -23,6 +23,20 @@ struct NodeName {
 struct SubjectChange {
   std::vector<Statement> removed;
   std::vector<Statement> added;
+  /// Stored literals that the request has inserted again. Only a merge rule GREATEST needs them.
+  std::vector<Statement> restated;
+
+  /// The properties of all literals. `name_of` gives the property of a predicate.
+  template <class NameOf>
+  std::vector<std::string> properties(const NameOf& name_of) const {
+    std::vector<std::string> names;
+    for (const std::vector<Statement>* quads : {&removed, &added, &restated}) {
+      for (const Statement& quad : *quads) {
+        if (quad.object.is_literal()) names.emplace_back(name_of(quad.predicate));
+      }
+    }
+    return names;
+  }
 };
 
 class Mapping {

@@ -29,6 +29,14 @@ Result<bool> QuadStore::has_graph(std::uint32_t graph) {
   return stored_.has_graph(graph);
 }
 
+Status QuadStore::note_restated(const IdQuad& quad, const Statement& terms) {
+  constexpr std::uint64_t kRestatedBytes = 128;
+  if (!terms.object.is_literal()) return Unit{};
+  const auto node = mapping_->node_of(terms.subject);
+  if (!node || !node->type->has_greatest_rule || !restated_.insert(quad).second) return Unit{};
+  return memory_.grow(kRestatedBytes);
+}
+
 Status QuadStore::set_present(const IdQuad& quad, bool is_present) {
   // An estimate for the sets here and for the row that the quad becomes.
   constexpr std::uint64_t kChangeBytes = 768;
@@ -36,6 +44,7 @@ Status QuadStore::set_present(const IdQuad& quad, bool is_present) {
   BRAID_TRY(budget_.step());
   BRAID_TRY(stored_.account());
   BRAID_ASSIGN(const bool is_stored, stored_.contains(quad));
+  if (is_stored && is_present) BRAID_TRY(note_restated(quad, terms));
   const std::size_t changes = removed_.size() + added_[0]->size();
   if (is_stored && is_present) removed_.erase(quad);
   if (is_stored && !is_present) removed_.insert(quad);
@@ -140,6 +149,10 @@ Status QuadStore::write_rows() {
     changes[quad[0]].removed.push_back(stored_.statement_of(quad));
   for (const IdQuad& quad : *added_[0])
     changes[quad[0]].added.push_back(stored_.statement_of(quad));
+  for (const IdQuad& quad : restated_) {
+    if (const auto change = changes.find(quad[0]); change != changes.end())
+      change->second.restated.push_back(stored_.statement_of(quad));
+  }
   for (const auto& [subject, change] : changes) {
     BRAID_TRY(budget_.step(change.added.size() + change.removed.size()));
     const auto node = mapping_->node_of(stored_.term(subject));

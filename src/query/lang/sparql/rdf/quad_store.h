@@ -93,6 +93,7 @@ class QuadStore {
   using Added = std::set<IdQuad, QuadOrder>;
   const Added& added_in(std::size_t order);
   Status set_present(const IdQuad& quad, bool is_present);
+  Status note_restated(const IdQuad& quad, const Statement& terms);
   Status write_markers();
 
   std::unique_ptr<Mapping> mapping_;
@@ -104,6 +105,8 @@ class QuadStore {
   std::array<std::optional<Added>, 4> added_{Added()};
   /// Quads that are stored.
   std::set<IdQuad> removed_;
+  /// For SubjectChange::restated.
+  std::set<IdQuad> restated_;
   /// Whether each created or dropped graph exists now.
   std::map<std::uint32_t, bool> graphs_;
   std::map<std::uint32_t, QuadStore*> mounts_;

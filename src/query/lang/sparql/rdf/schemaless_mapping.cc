@@ -171,7 +171,9 @@ class SchemalessMapping final : public Mapping {
         node_write(node.id, Value::List(labels.begin(), labels.end()),
                    changed_properties(
                        stored ? stored->row.values[schema::kPropertiesProperty] : none, change));
-    return stored ? builder.update(nodes().id, node.id, row.assigned) : builder.insert(row);
+    if (!stored) return builder.insert(row);
+    const std::vector<std::string> named = change.properties(name_of_term);
+    return builder.update(nodes().id, node.id, row.assigned, &named);
   }
 
   Status finish(table::MutationBuilder& builder) override {

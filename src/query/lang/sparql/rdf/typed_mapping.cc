@@ -130,7 +130,10 @@ class TypedMapping final : public Mapping {
     }
     if (!stored && !describes_node) return Unit{};  // validation reports the missing endpoint
     BRAID_ASSIGN(const table::RowWrite row, node_write(node, cells, !stored));
-    return stored ? builder.update(type.id, node.id, row.assigned) : builder.insert(row);
+    if (!stored) return builder.insert(row);
+    const std::vector<std::string> named = change.properties(
+        [](const Term& predicate) { return name_in(kSchemaNamespace, predicate); });
+    return builder.update(type.id, node.id, row.assigned, &named);
   }
 
   Status finish(table::MutationBuilder& builder) override {

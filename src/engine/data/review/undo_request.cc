@@ -1,0 +1,135 @@
+// SPDX-License-Identifier: Apache-2.0
+// review::open_undo(): a new branch, an undo on it, and a request. Each step has a key that follows
+// from the caller's, so a retry completes the steps that are missing.
+#include <string>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "base/util/hash.h"
+#include "base/util/references.h"
+#include "engine/data/review/request_access.h"
+
+namespace braid::review {
+namespace {
+
+/// The revision with `commit` in place of a leading HEAD or name of the target, which may move.
+std::string pinned_revision(const std::string& revision, std::string_view target,
+                            const std::optional<CommitId>& commit) {
+  const std::string_view start = std::string_view(revision).substr(0, revision.find_first_of("~^"));
+  if (!commit || (start != "HEAD" && start != target)) return revision;
+  return commit->to_string() + revision.substr(start.size());
+}
+
+/// A title cannot be erased, so only the description names the actor.
+Proposal undo_proposal(const Undo& what, std::string_view revision, const MergeOptions& options) {
+  constexpr std::size_t kRevisionBytesMax = 300;
+  if (revision.size() > kRevisionBytesMax) revision = "an earlier commit";
+  Proposal proposal{{}, options.branch, fmt::format("Revert {}", revision), options.purpose};
+  if (what.kind == Undo::Kind::kVersion) proposal.title = fmt::format("Return to {}", revision);
+  if (what.kind != Undo::Kind::kActor) return proposal;
+  proposal.title = fmt::format("Revert an actor's commits since {}", revision);
+  proposal.description = fmt::format("Undoes the commits of {}.{}{}", what.actor,
+                                     options.purpose.empty() ? "" : "\n\n", options.purpose);
+  return proposal;
+}
+
+class UndoSteps {
+ public:
+  /// `options` has a key.
+  UndoSteps(Graph& graph, const Undo& what, const MergeOptions& options)
+      : graph_(graph),
+        what_(what),
+        options_(options),
+        stem_(base::hex_of(base::sha256({options.actor, "\n", options.key}))),
+        branch_("revert-" + stem_.substr(0, 10)) {}
+
+  const std::string& branch() const { return branch_; }
+
+  Result<UndoRequest> run() {
+    BRAID_ASSIGN(const auto begun, graph_.find_key(stem_ + "/branch", options_.actor));
+    if (!begun) {
+      BRAID_ASSIGN(MergeResult plan, graph_.plan_undo(what_, options_));
+      if (plan.outcome != MergeResult::Outcome::kMerged) return UndoRequest{std::move(plan)};
+    }
+    BRAID_ASSIGN(const BranchReceipt fork, graph_.create_branch(branch_, step_options("/branch")));
+    Undo pinned = what_;
+    pinned.revision = pinned_revision(what_.revision, options_.branch, fork.commit);
+    MergeOptions own = options_;
+    own.branch = branch_;
+    own.key = stem_ + "/undo";
+    own.fence.reset();  // a new branch has none
+    Result<MergeResult> undone = graph_.undo(pinned, own);
+    if (undone && undone->receipt && undone->receipt->commit)
+      return open_request(pinned, *std::move(undone));
+    // A concurrent commit has changed the outcome, or a condition fails. A retry would not help.
+    if (!fork.replayed && (undone || undone.error().kind() != ErrorKind::kUnavailable)) {
+      BranchOptions unmoved = step_options("/delete");
+      unmoved.resolved = fork.commit.value_or(CommitId{});
+      if (!graph_.delete_branch(branch_, unmoved) && !undone)
+        return undone.error().with("left_branch", branch_);
+    }
+    if (!undone) return undone.error();
+    return UndoRequest{*std::move(undone)};
+  }
+
+ private:
+  BranchOptions step_options(std::string_view step) const {
+    return {.from = options_.branch,
+            .actor = options_.actor,
+            .purpose = options_.purpose,
+            .key = stem_ + std::string(step)};
+  }
+
+  Result<UndoRequest> open_request(const Undo& pinned, MergeResult undone) {
+    std::string revision = pinned.revision;
+    if (revision != what_.revision) {
+      BRAID_ASSIGN(const auto commit, graph_.resolve(revision));
+      if (commit) revision = commit->to_string();
+    }
+    Proposal proposal = undo_proposal(what_, revision, options_);
+    proposal.source = branch_;
+    WriteOptions own;
+    own.key = options_.key;
+    own.actor = options_.actor;
+    own.purpose = options_.purpose;
+    const Result<ReviewReceipt> opened = open(graph_, proposal, own);
+    if (!opened) return opened.error().with("left_branch", branch_);
+    undone.receipt->key = options_.key;
+    undone.receipt->replayed = opened->receipt.replayed;
+    return UndoRequest{std::move(undone), branch_, opened->number};
+  }
+
+  Graph& graph_;
+  const Undo& what_;
+  const MergeOptions& options_;
+  std::string stem_;
+  std::string branch_;
+};
+
+}  // namespace
+
+Result<UndoRequest> open_undo(Graph& graph, const Undo& what, const MergeOptions& options) {
+  const engine::Permit permit(graph);
+  const auto work = [&](engine::GraphCore& core) -> Result<UndoRequest> {
+    if (options.strategy > MergeStrategy::kTheirs || options.delete_source) {
+      return Error(ErrorCode::bad_request,
+                   "a revert that opens a request takes only the strategies fail, ours and theirs")
+          .with("remedy",
+                "to decide one by one, revert on a branch of your own and <@request open|open a "
+                "merge request>"_refs);
+    }
+    MergeOptions own = *permit.options(options);
+    env::Env& env = core.store().env;
+    if (own.key.empty()) own.key = env::make_ulid(env.clock, env.random).to_string();
+    UndoSteps steps(graph, what, own);
+    BRAID_TRY(permit.check(need::change(steps.branch(), "revert")));
+    BRAID_TRY(permit.check(need::read(steps.branch())));
+    return steps.run();
+  };
+  return permit.run(
+      {need::all_rows(), need::read(options.branch), need::revision(what.revision, options.branch)},
+      work);
+}
+
+}  // namespace braid::review

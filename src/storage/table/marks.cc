@@ -1,0 +1,203 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "storage/table/marks.h"
+
+#include <algorithm>
+#include <iterator>
+
+#include "base/util/coding.h"
+#include "base/util/hash.h"
+#include "storage/state/keys.h"
+
+namespace braid::table {
+namespace {
+
+constexpr std::uint8_t kMarksEncoding = 1;
+constexpr std::size_t kConfirmedItemBytes = 4;
+constexpr std::size_t kReplayedItemBytes = 17;
+/// An encoded mark without its texts, at most.
+constexpr std::uint64_t kFixedMarkBytes = 32;
+/// Joins and the coverage concern all branches. Their keys name main, which is never deleted.
+constexpr BranchIncarnation kSharedMarksBranch{1};
+
+void put_commit_place(base::ByteWriter& writer, CommitPlace place) {
+  writer.varint(place.branch.value);
+  writer.varint(place.position.value);
+}
+
+CommitPlace read_commit_place(base::ByteReader& reader) {
+  const BranchIncarnation branch{reader.varint()};
+  return {branch, Position{reader.varint()}};
+}
+
+MarkKind read_mark_kind(base::ByteReader& reader) {
+  const std::uint8_t kind = reader.u8();
+  if (kind == 0 || kind > static_cast<std::uint8_t>(MarkKind::kCovered)) reader.fail();
+  return static_cast<MarkKind>(kind);
+}
+
+}  // namespace
+
+std::uint64_t row_mark_hash(std::uint64_t salt, std::string_view id) {
+  return std::max<std::uint64_t>(base::xxh3_128(id, ~salt).low, 1);
+}
+
+std::string confirmed_item(std::string_view property) {
+  base::ByteWriter writer;
+  writer.u32(static_cast<std::uint32_t>(base::xxh3_128(property).low));
+  return std::move(writer).take();
+}
+
+std::string replayed_item(const Replay& replay) {
+  base::ByteWriter writer;
+  writer.u64(replay.commit.branch.value);
+  writer.u64(replay.commit.position.value);
+  writer.u8(replay.is_revert ? 1 : 0);
+  return std::move(writer).take();
+}
+
+std::vector<Replay> replays_in(std::string_view detail) {
+  std::vector<Replay> replays;
+  for (base::ByteReader reader(detail); reader.remaining() >= kReplayedItemBytes;) {
+    Replay& replay = replays.emplace_back();
+    replay.commit.branch.value = reader.u64();
+    replay.commit.position.value = reader.u64();
+    replay.is_revert = reader.u8() != 0;
+  }
+  return replays;
+}
+
+bool has_item(std::string_view detail, std::string_view item) {
+  for (; detail.size() >= item.size(); detail.remove_prefix(item.size())) {
+    if (detail.starts_with(item)) return true;
+  }
+  return false;
+}
+
+void MarkCollector::add_items(const Mark& mark, Group& group) {
+  if (mark.kind != MarkKind::kConfirmed && mark.kind != MarkKind::kReplayed) return;
+  const std::size_t size =
+      mark.kind == MarkKind::kConfirmed ? kConfirmedItemBytes : kReplayedItemBytes;
+  for (std::size_t at = 0; at + size <= mark.detail.size(); at += size)
+    group.items.insert(mark.detail.substr(at, size));
+}
+
+void MarkCollector::add(Mark mark) {
+  Group& group = groups_[{mark.kind, mark.table}];
+  if (group.is_widened) return add_items(mark, group);
+  const std::uint64_t bytes = kFixedMarkBytes + mark.detail.size() + mark.id.size();
+  group.marks.push_back(std::move(mark));
+  group.bytes += bytes;
+  bytes_ += bytes;
+  if (!is_full()) return;
+  const auto size_of = [](const auto& entry) { return entry.second.bytes; };
+  Group& largest = std::ranges::max_element(groups_, {}, size_of)->second;
+  for (const Mark& each : std::exchange(largest.marks, {})) add_items(each, largest);
+  bytes_ -= std::exchange(largest.bytes, 0);
+  largest.is_widened = true;
+}
+
+std::vector<Mark> MarkCollector::take() && {
+  std::vector<Mark> all;
+  for (auto& [key, group] : groups_) {
+    std::ranges::move(group.marks, std::back_inserter(all));
+    if (!group.is_widened) continue;
+    Mark& any = all.emplace_back(Mark{key.first, key.second, 0, common_origin_});
+    for (const std::string& item : group.items) any.detail += item;
+  }
+  std::sort(all.begin(), all.end());
+  all.erase(std::unique(all.begin(), all.end()), all.end());
+  return all;
+}
+
+std::string encode(const std::vector<Mark>& marks) {
+  base::ByteWriter writer;
+  writer.u8(kMarksEncoding);
+  writer.varint(marks.size());
+  for (const Mark& mark : marks) {
+    writer.u8(static_cast<std::uint8_t>(mark.kind));
+    writer.varint(mark.table.value);
+    writer.varint(mark.row);
+    put_commit_place(writer, mark.origin);
+    writer.bytes(mark.detail);
+    writer.bytes(mark.id);
+    put_commit_place(writer, mark.place);
+  }
+  return std::move(writer).take();
+}
+
+Result<std::vector<Mark>> decode_marks(std::string_view bytes) {
+  base::ByteReader reader(bytes);
+  std::vector<Mark> marks;
+  if (reader.u8() != kMarksEncoding) reader.fail();
+  for (std::uint64_t left = reader.varint(); left > 0 && !reader.failed(); --left) {
+    Mark& mark = marks.emplace_back();
+    mark.kind = read_mark_kind(reader);
+    mark.table = TableId{reader.varint()};
+    mark.row = reader.varint();
+    mark.origin = read_commit_place(reader);
+    mark.detail = reader.bytes();
+    mark.id = reader.bytes();
+    mark.place = read_commit_place(reader);
+  }
+  if (marks.empty()) reader.fail();
+  BRAID_TRY(reader.finish("marks section"));
+  return marks;
+}
+
+std::string mark_kind_prefix(TableId table, BranchIncarnation branch, MarkKind kind) {
+  return state::mark_prefix(table, branch) + static_cast<char>(kind);
+}
+
+std::string mark_version_prefix(TableId table, BranchIncarnation branch, MarkKind kind,
+                                std::uint64_t row) {
+  std::string key = mark_kind_prefix(table, branch, kind);
+  base::put_big_endian(key, row);
+  return key;
+}
+
+void append_mark_effects(const std::vector<Mark>& marks, CommitPlace own,
+                         std::vector<state::StateWrite>& writes) {
+  std::map<std::string, base::ByteWriter> entries;
+  for (const Mark& mark : marks) {
+    const CommitPlace place = mark.place.branch == BranchIncarnation{} ? own : mark.place;
+    const bool is_shared = mark.kind == MarkKind::kJoined || mark.kind == MarkKind::kCovered;
+    const auto add = [&](std::uint64_t row) {
+      base::ByteWriter& value =
+          entries[mark_version_prefix(mark.table, is_shared ? kSharedMarksBranch : place.branch,
+                                      mark.kind, row) +
+                  state::version_suffix(place.position)];
+      put_commit_place(value, mark.origin ? mark.origin : place);
+      value.bytes(mark.detail);
+    };
+    add(mark.row);
+    if (mark.kind == MarkKind::kBrought) add(mark.origin.branch.value);
+  }
+  for (auto& [key, value] : entries) writes.push_back({key, std::move(value).take()});
+}
+
+Result<std::vector<Mark>> marks_of_entry(std::string_view key, std::string_view value) {
+  BRAID_ASSIGN(const state::MarkKey entry, state::decode_mark_key(key));
+  std::vector<Mark> marks;
+  base::ByteReader reader(value);
+  do {
+    Mark& mark =
+        marks.emplace_back(Mark{static_cast<MarkKind>(entry.kind), entry.table, entry.row});
+    mark.place = {entry.branch, entry.position};
+    mark.origin = read_commit_place(reader);
+    mark.detail = reader.bytes();
+  } while (reader.remaining() > 0 && !reader.failed());
+  BRAID_TRY(reader.finish("a mark entry"));
+  return marks;
+}
+
+std::string JoinEnd::encode() const {
+  return static_cast<char>((is_earlier ? 1 : 0) + (is_named ? 2 : 0)) + other_id;
+}
+
+JoinEnd JoinEnd::decode(std::string_view detail) {
+  if (detail.empty()) return {};
+  const auto flags = static_cast<std::uint8_t>(detail.front());
+  return {std::string(detail.substr(1)), (flags & 1U) != 0, (flags & 2U) != 0};
+}
+
+}  // namespace braid::table

@@ -1,0 +1,151 @@
+// SPDX-License-Identifier: Apache-2.0
+// Marks say what a commit did that its rows cannot show. A counter that falls from 10 to 1 may have
+// lost nine, or have been created again, and a merge must know which. Marks without a table form
+// the ancestry index. The bytes are in docs/formats/marks.md.
+// Threads: values.
+#pragma once
+
+#include <compare>
+#include <cstdint>
+#include <map>
+#include <set>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "braid/ids.h"
+#include "braid/result.h"
+#include "storage/state/state.h"
+
+namespace braid::table {
+
+/// The format of a graph that has a mark.
+inline constexpr std::uint32_t kMarksFormat = 12;
+
+/// A commit, by the branch on which it was made.
+struct CommitPlace {
+  BranchIncarnation branch = {};
+  Position position = {};
+  explicit operator bool() const { return position != Position{}; }
+  friend auto operator<=>(const CommitPlace&, const CommitPlace&) = default;
+};
+
+/// The numbers are stored.
+enum class MarkKind : std::uint8_t {
+  /// The commit removed the row. Cleanup writes it in place of the expired row version.
+  kRemoved = 1,
+  /// The origin deleted the row, although the commit's change set may not say so.
+  kDeleted,
+  /// The row took the place of another one, which was deleted.
+  kAbsorbed,
+  /// The keyed edge got another id. `detail` has the hashes of its possible successors.
+  kMoved,
+  /// The origin raised a GREATEST property, and assigned the properties in `detail`.
+  kConfirmed,
+  /// The origin changed a number by picking or reverting the commits in `detail`.
+  kReplayed,
+  /// A join connected the id with the one in `detail`.
+  kJoined,
+  /// The commit is a merge of the origin.
+  kMerged,
+  /// The merge brought the origin and the earlier commits of its branch.
+  kBrought,
+  /// The commit undoes the commits of the origin's branch after `detail`, up to the origin.
+  kOmitted,
+  /// Every merge and join after the mark's place is in the index.
+  kCovered,
+};
+
+struct Mark {
+  MarkKind kind = MarkKind::kRemoved;
+  /// 0 for a mark about the whole commit.
+  TableId table = {};
+  /// row_mark_hash(). 0 stands for any row of the table.
+  std::uint64_t row = 0;
+  /// Empty for the commit that has the mark. A merge repeats marks of the commits that it brings.
+  CommitPlace origin = {};
+  std::string detail = {};
+  /// Set if a merge must look at the row, which the commit need not have written. Not indexed.
+  std::string id = {};
+  /// The commit that has the mark. Empty in that commit's own record.
+  CommitPlace place = {};
+  friend auto operator<=>(const Mark&, const Mark&) = default;
+};
+
+/// Never 0. `salt` is content_hash_salt() of the graph.
+std::uint64_t row_mark_hash(std::uint64_t salt, std::string_view id);
+
+/// The item for a property in the detail of a kConfirmed mark.
+std::string confirmed_item(std::string_view property);
+
+/// An item in the detail of a kReplayed mark.
+struct Replay {
+  /// Empty if the origin returned to an earlier version, and so reverted any number of commits.
+  CommitPlace commit;
+  bool is_revert = false;
+};
+std::string replayed_item(const Replay& replay);
+std::vector<Replay> replays_in(std::string_view detail);
+
+/// Whether the detail of a kConfirmed mark has this item.
+bool has_item(std::string_view detail, std::string_view item);
+
+/// Collects the marks of one commit. If they outgrow a record, those of one kind and table are
+/// replaced by a single mark for any row. That can add conflicts to a merge, but hides none.
+class MarkCollector {
+ public:
+  static constexpr std::uint64_t kBytesMax = std::uint64_t{1} << 20U;
+
+  /// A mark that stands for others of several origins gets `common_origin`.
+  explicit MarkCollector(CommitPlace common_origin = {}) : common_origin_(common_origin) {}
+
+  /// Requires: the kind is kDeleted, kAbsorbed, kMoved, kConfirmed or kReplayed.
+  void add(Mark mark);
+  bool is_full() const { return bytes_ > kBytesMax; }
+  std::vector<Mark> take() &&;
+
+ private:
+  struct Group {
+    std::vector<Mark> marks;
+    std::uint64_t bytes = 0;
+    bool is_widened = false;
+    std::set<std::string> items;
+  };
+  static void add_items(const Mark& mark, Group& group);
+
+  CommitPlace common_origin_;
+  std::map<std::pair<MarkKind, TableId>, Group> groups_;
+  std::uint64_t bytes_ = 0;
+};
+
+/// Section `marks`. Requires: there is at least one.
+std::string encode(const std::vector<Mark>& marks);
+Result<std::vector<Mark>> decode_marks(std::string_view bytes);
+
+/// The start of the state keys of a table's marks of one kind, on one branch.
+std::string mark_kind_prefix(TableId table, BranchIncarnation branch, MarkKind kind);
+/// All marks of one kind for one row: for state::newest_at().
+std::string mark_version_prefix(TableId table, BranchIncarnation branch, MarkKind kind,
+                                std::uint64_t row);
+
+/// Appends the state entries of the marks in the record of the commit `own`, which may be empty.
+void append_mark_effects(const std::vector<Mark>& marks, CommitPlace own,
+                         std::vector<state::StateWrite>& writes);
+
+/// The marks of one state entry. Each has its place and its origin, and none an id.
+Result<std::vector<Mark>> marks_of_entry(std::string_view key, std::string_view value);
+
+/// The detail of a kJoined mark.
+struct JoinEnd {
+  std::string other_id;
+  /// The join replaced the mark's id by the other one.
+  bool is_earlier = false;
+  /// commit::JoinedRow::is_named.
+  bool is_named = false;
+
+  std::string encode() const;
+  static JoinEnd decode(std::string_view detail);
+};
+
+}  // namespace braid::table

@@ -1,0 +1,206 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "txn/merge/row_facts.h"
+
+#include <algorithm>
+#include <map>
+#include <set>
+#include <string>
+#include <utility>
+
+#include "txn/merge/merge_rules.h"
+
+namespace braid::merge {
+namespace {
+
+using table::MarkKind;
+
+/// For each commit, how often a side has picked it, less how often it has reverted it.
+using ReplayCounts = std::map<table::CommitPlace, int>;
+
+class FactFinder {
+ public:
+  FactFinder(const CorrectedSides& sides, const MergedTable& table)
+      : sides_(sides), table_(table) {}
+
+  /// Whether any row of the table can have facts.
+  Result<bool> prepare() {
+    const schema::RecordType& type = *table_.type().record;
+    if (has_sum_rule(type)) {
+      BRAID_ASSIGN(wants_replays_, either_may_have(MarkKind::kReplayed));
+      wants_replays_ = wants_replays_ || sides_.history.replay.has_value();
+    }
+    if (!sides_.history.is_merge() || !is_shared(table_)) return wants_replays_;
+    if (has_rule(type, schema::MergeRule::greatest)) {
+      BRAID_ASSIGN(wants_confirmed_, either_may_have(MarkKind::kConfirmed));
+    }
+    BRAID_ASSIGN(wants_deletions_, sides_.may_both_have_deleted(table_));
+    return wants_replays_ || wants_confirmed_ || wants_deletions_;
+  }
+
+  Result<RowFacts> facts_of(const std::string& id) const {
+    RowFacts facts;
+    if (wants_deletions_) {
+      BRAID_ASSIGN(facts.is_recreated, have_both_recreated(id));
+    }
+    if (wants_replays_) {
+      BRAID_ASSIGN(facts.repeats_a_commit,
+                   sides_.history.replay ? is_replayed_again(id) : is_applied_by_both(id));
+    }
+    for (const Side side : {kOurs, kTheirs}) {
+      if (!wants_confirmed_) break;
+      BRAID_ASSIGN(const auto marks, sides_.marks(MarkKind::kConfirmed, table_, side, id));
+      std::set<std::string_view> details;
+      for (const table::Mark& mark : marks) {
+        if (details.insert(mark.detail).second) facts.confirmed[side] += mark.detail;
+      }
+    }
+    return facts;
+  }
+
+ private:
+  Result<bool> either_may_have(MarkKind kind) const {
+    for (const Side side : {kOurs, kTheirs}) {
+      const std::optional<history::SideMarks>& marks = sides_.history.marks[side];
+      if (!marks) continue;
+      BRAID_ASSIGN(const bool may_have, marks->may_have(kind, table_.slot().types[side]->id));
+      if (may_have) return true;
+    }
+    return false;
+  }
+
+  Result<bool> have_both_recreated(const std::string& id) const {
+    if (!history::may_return(*table_.type().record, id)) return false;
+    BRAID_ASSIGN(const MaybeRow theirs, table_.row(kTheirs, id, {}));
+    BRAID_ASSIGN(const BaseRow base, theirs ? table_.base_row(id) : Result<BaseRow>(BaseRow()));
+    if (!base.row) return false;
+    BRAID_ASSIGN(const bool by_theirs, sides_.has_recreated(table_, kTheirs, id));
+    return by_theirs ? sides_.has_recreated(table_, kOurs, id) : Result<bool>(false);
+  }
+
+  Result<ReplayCounts> replays_of(Side side, const std::string& id) const {
+    BRAID_ASSIGN(const auto marks, sides_.marks(MarkKind::kReplayed, table_, side, id));
+    // Several merges may have repeated a mark.
+    std::set<std::pair<table::CommitPlace, std::string_view>> seen;
+    ReplayCounts counts;
+    for (const table::Mark& mark : marks) {
+      if (!seen.emplace(mark.origin, mark.detail).second) continue;
+      for (const table::Replay& replay : table::replays_in(mark.detail))
+        counts[replay.commit] += replay.is_revert ? -1 : 1;
+    }
+    return counts;
+  }
+
+  /// How often the side has applied the commit's change since the base.
+  Result<int> times_applied(Side side, const ReplayCounts& counts,
+                            table::CommitPlace commit) const {
+    const auto found = counts.find(commit);
+    const std::optional<history::SideMarks>& marks = sides_.history.marks[side];
+    BRAID_ASSIGN(const bool is_own, commit&& marks ? marks->owns(commit) : Result<bool>(false));
+    return (found == counts.end() ? 0 : found->second) + (is_own ? 1 : 0);
+  }
+
+  Result<bool> is_applied_by_both(const std::string& id) const {
+    Sides<ReplayCounts> counts;
+    for (const Side side : {kOurs, kTheirs}) {
+      BRAID_ASSIGN(counts[side], replays_of(side, id));
+    }
+    for (const Side side : {kOurs, kTheirs}) {
+      const bool other_has_reset = counts[opposite(side)].contains({});
+      for (const auto& [commit, count] : counts[side]) {
+        BRAID_ASSIGN(const int own, times_applied(side, counts[side], commit));
+        BRAID_ASSIGN(const int other,
+                     times_applied(opposite(side), counts[opposite(side)], commit));
+        if (own * other > 0 || (own < 0 && other_has_reset)) return true;
+      }
+    }
+    return false;
+  }
+
+  Result<bool> is_replayed_again(const std::string& id) const {
+    const table::Replay replay = sides_.history.replay.value_or(table::Replay());
+    BRAID_ASSIGN(const ReplayCounts counts, replays_of(kOurs, id));
+    if (!replay.commit || counts.contains({})) return false;
+    BRAID_ASSIGN(const int times, times_applied(kOurs, counts, replay.commit));
+    return replay.is_revert ? times <= 0 && counts.contains(replay.commit) : times > 0;
+  }
+
+  const CorrectedSides& sides_;
+  const MergedTable& table_;
+  bool wants_deletions_ = false;
+  bool wants_confirmed_ = false;
+  bool wants_replays_ = false;
+};
+
+Status add_table_facts(const CorrectedSides& sides, const MergedTable& table, RowFactMap& all,
+                       history::Charge& memory) {
+  FactFinder finder(sides, table);
+  BRAID_ASSIGN(const bool may_have_any, finder.prepare());
+  if (!may_have_any) return Unit{};
+  BRAID_ASSIGN(history::IdMerge ids, sides.candidates(table, kTheirs));
+  for (;;) {
+    BRAID_TRY(sides.changes.store().step_row());
+    BRAID_ASSIGN(auto entry, ids.next());
+    if (!entry) return Unit{};
+    BRAID_ASSIGN(const bool is_contested, table.may_be_changed(kOurs, entry->first));
+    if (!is_contested) continue;
+    BRAID_ASSIGN(RowFacts facts, finder.facts_of(entry->first));
+    if (facts == RowFacts()) continue;
+    BRAID_TRY(memory.grow(sizeof(RowFactMap::value_type) + entry->first.size() +
+                          facts.confirmed[kOurs].size() + facts.confirmed[kTheirs].size()));
+    all.emplace(std::pair(table.type()->id, std::move(entry->first)), std::move(facts));
+  }
+}
+
+}  // namespace
+
+bool is_shared(const MergedTable& table) {
+  const Sides<schema::TypeRef>& types = table.slot().types;
+  return types[kBase] && types[kOurs] && types[kTheirs];
+}
+
+Result<bool> CorrectedSides::may_have_deleted(const MergedTable& table, Side side) const {
+  if (side == kOurs && !history.is_large) return true;
+  const schema::TypeRef type = table.slot().types[side];
+  BRAID_ASSIGN(const bool has_removed, changes.may_remove(inputs, side, type));
+  const std::optional<history::SideMarks>& own = history.marks[side];
+  if (has_removed || !own) return has_removed;
+  return own->may_have(MarkKind::kDeleted, type->id);
+}
+
+Result<bool> CorrectedSides::may_both_have_deleted(const MergedTable& table) const {
+  BRAID_ASSIGN(const bool by_theirs, may_have_deleted(table, kTheirs));
+  return by_theirs ? may_have_deleted(table, kOurs) : Result<bool>(false);
+}
+
+const history::SideMarks& CorrectedSides::marks_of(Side side) const {
+  const std::optional<history::SideMarks>& own = history.marks[side];
+  BRAID_ASSERT(own.has_value());
+  return *own;
+}
+
+Result<bool> CorrectedSides::has_recreated(const MergedTable& table, Side side,
+                                           const std::string& id) const {
+  const std::optional<history::SideMarks>& own = history.marks[side];
+  if (!own || !history::may_return(*table.type().record, id)) return false;
+  return own->has_deleted(table.slot().types[side]->id, id);
+}
+
+Result<std::vector<table::Mark>> CorrectedSides::marks(MarkKind kind, const MergedTable& table,
+                                                       Side side, const std::string& id) const {
+  const std::optional<history::SideMarks>& own = history.marks[side];
+  if (!own) return std::vector<table::Mark>();
+  return own->find(kind, table.slot().types[side]->id, own->hash_of(id));
+}
+
+Result<std::shared_ptr<const RowFactMap>> find_row_facts(const CorrectedSides& sides,
+                                                         history::Charge& memory) {
+  RowFactMap all;
+  for (const auto& [id, table] : sides.tables) {
+    if (sides.history.marks[kOurs] && table.slot().types[kOurs] && table.slot().types[kTheirs])
+      BRAID_TRY(add_table_facts(sides, table, all, memory));
+  }
+  if (all.empty()) return std::shared_ptr<const RowFactMap>();
+  return std::make_shared<const RowFactMap>(std::move(all));
+}
+
+}  // namespace braid::merge

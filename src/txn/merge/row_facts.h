@@ -1,0 +1,55 @@
+// SPDX-License-Identifier: Apache-2.0
+// What the marks of both sides say about the rows that both changed. It is collected before the
+// rows are merged, so that row_merge.h reads no history and can run on several threads. Threads:
+// one.
+#pragma once
+
+#include <optional>
+#include <vector>
+
+#include "txn/history/side_marks.h"
+#include "txn/merge/constraint_resolver.h"
+
+namespace braid::merge {
+
+/// What a merge knows about its sides besides their rows.
+struct SideHistory {
+  /// Of ours and theirs. A replay has only those of ours, without a base.
+  Sides<std::optional<history::SideMarks>> marks = {};
+  /// Set for a revert or cherry-pick.
+  std::optional<table::Replay> replay = {};
+  /// Theirs wrote so much that it is cheaper to read the commits of ours than to look rows up.
+  bool is_large = false;
+
+  bool is_merge() const { return marks[kTheirs].has_value(); }
+};
+
+/// The two sides of a merge, with everything that the rules about corrections read.
+struct CorrectedSides {
+  const MergeInputs& inputs;
+  const MergedTables& tables;
+  const SideHistory& history;
+  SideChanges& changes;
+
+  Result<history::IdMerge> candidates(const MergedTable& table, Side side) const {
+    return changes.candidates(inputs, side, table.slot().types[side]);
+  }
+  /// False if the side has deleted no row of the table. For ours it is true unless theirs is large.
+  Result<bool> may_have_deleted(const MergedTable& table, Side side) const;
+  Result<bool> may_both_have_deleted(const MergedTable& table) const;
+  /// Requires: history.is_merge().
+  const history::SideMarks& marks_of(Side side) const;
+  /// For a row that the base and the side have: whether the side has deleted and created it again.
+  Result<bool> has_recreated(const MergedTable& table, Side side, const std::string& id) const;
+  Result<std::vector<table::Mark>> marks(table::MarkKind kind, const MergedTable& table, Side side,
+                                         const std::string& id) const;
+};
+
+/// Whether the base and both sides have the table.
+bool is_shared(const MergedTable& table);
+
+/// Null if there are none. They count against `memory`.
+Result<std::shared_ptr<const RowFactMap>> find_row_facts(const CorrectedSides& sides,
+                                                         history::Charge& memory);
+
+}  // namespace braid::merge

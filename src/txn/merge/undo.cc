@@ -1,0 +1,338 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "txn/merge/undo.h"
+
+#include <algorithm>
+#include <array>
+#include <ranges>
+#include <set>
+#include <utility>
+
+#include "base/util/error_reason.h"
+#include "base/util/references.h"
+#include "txn/merge/undo_draft.h"
+#include "txn/merge/undo_losers.h"
+
+namespace braid::merge::undo {
+namespace {
+
+using Outcome = MergeResult::Outcome;
+
+std::string cause_of(const Error& obstacle) {
+  return obstacle.code() == ErrorCode::history_reclaimed ? "a version in between has expired"
+                                                         : obstacle.message();
+}
+
+MergePlan no_change() { return {{Outcome::kAlreadyUpToDate}, PlannedCommit()}; }
+
+/// Tells whether the inverse of one commit's change equals the recomputed history.
+class InverseCheck {
+ public:
+  InverseCheck(const Scope& scope, Versions& versions) : scope_(scope), versions_(versions) {}
+
+  Result<bool> run(Position named) {
+    const Result<bool> is_exact = examine(named);
+    return is_exact || !is_obstacle(is_exact.error()) ? is_exact : Result<bool>(false);
+  }
+
+ private:
+  Result<bool> examine(Position named) {
+    CommitGraph& graph = versions_.graph();
+    BRAID_ASSIGN(const Divergence sides, graph.diverge({named}, scope_.head()));
+    History history(scope_, versions_, false);
+    Losers losers(history);
+    std::vector<const Commit*> others;
+    for (const Position position : sides.brought) {
+      BRAID_ASSIGN(const Commit* const commit, graph.at(position));
+      if (!commit->is_merge() || !commit->joined.empty()) others.push_back(commit);
+      if (const Step* const step = scope_.find(position)) BRAID_TRY(losers.add_merge(*step));
+      if (!losers.empty()) return false;
+    }
+    // A later undo has written nothing where the named commit repeats what it omits.
+    const bool has_later_undo = std::ranges::any_of(others, &Commit::is_undo);
+    std::vector<const Commit*> own;
+    for (const auto& [position, step] : scope_.window()) {
+      if (step.is_selected || (step.is_toggled() && !step.commit->is_merge())) {
+        own.push_back(step.commit);
+      } else if (has_later_undo && step.is_omitted[kBefore] && !step.commit->is_merge()) {
+        others.push_back(step.commit);
+      }
+    }
+    return are_disjoint(own, others);
+  }
+
+  Result<bool> are_disjoint(const std::vector<const Commit*>& own,
+                            const std::vector<const Commit*>& others) {
+    constexpr std::size_t kCommitsAtOnce = 256;
+    std::set<TableId> tables;
+    for (const Commit* const commit : own)
+      tables.insert(commit->tables.begin(), commit->tables.end());
+    IdsByTable own_ids;
+    for (const Commit* const commit : others) {
+      for (const TableId table : tables) {
+        BRAID_TRY(versions_.check_ids(commit->catalog, table));
+        if (std::ranges::count(commit->tables, table) > 0) own_ids[table];
+      }
+    }
+    for (const Commit* const commit : own) {
+      BRAID_ASSIGN(const bool is_known, versions_.graph().add_written(*commit, 0, own_ids));
+      if (!is_known) return false;
+    }
+    for (std::size_t first = 0; first < others.size(); first += kCommitsAtOnce) {
+      IdsByTable ids = own_ids;
+      for (std::size_t i = first; i < std::min(others.size(), first + kCommitsAtOnce); ++i) {
+        BRAID_ASSIGN(const bool is_known, versions_.graph().add_written(*others[i], 1, ids));
+        if (!is_known) return false;
+      }
+      for (auto& [table, merged] : ids) {
+        constexpr std::array<std::size_t, 2> kGroups{0, 1};
+        std::vector<std::size_t> tags;
+        BRAID_ASSIGN(const auto shared,
+                     merged.next_shared(versions_.graph().store(), kGroups, tags));
+        if (shared) return false;
+      }
+    }
+    return true;
+  }
+
+  const Scope& scope_;
+  Versions& versions_;
+};
+
+class UndoPlanner {
+ public:
+  UndoPlanner(CommitGraph& graph, const history::CommitView& target, const Request& request,
+              const Scope& scope, const Decisions& decisions, const PlanContext& context)
+      : graph_(graph),
+        store_(graph.store()),
+        target_(target),
+        request_(request),
+        scope_(scope),
+        decisions_(decisions),
+        context_(context),
+        versions_(graph, target) {}
+
+  Result<MergePlan> run() {
+    if (request_.kind == Undo::Kind::kVersion) return return_to_version();
+    // The branch lacks the commit, so there is no history to leave it out of.
+    if (request_.kind == Undo::Kind::kCommit && scope_.window().empty()) return invert();
+    if (scope_.changes_nothing()) return without_effect();
+    return request_.kind == Undo::Kind::kActor ? undo_actor() : undo_commit();
+  }
+  bool is_complete() const { return is_complete_; }
+
+ private:
+  Status record_omissions(MergePlan& plan) const {
+    if (!plan.commit) return Unit{};
+    BRAID_ASSIGN(const std::vector<table::Mark> marks, scope_.marks());
+    plan.commit->marks.insert(plan.commit->marks.end(), marks.begin(), marks.end());
+    plan.result.outcome = Outcome::kMerged;
+    return Unit{};
+  }
+
+  Result<MergePlan> invert() const {
+    return plan_commit_replay(store_, target_, *request_.commit, true, decisions_, context_);
+  }
+
+  MergePlan without_effect() const {
+    MergePlan plan = no_change();
+    if (scope_.window().empty())
+      plan.result.warnings.emplace_back(
+          "the branch has no commit of this actor since that revision");
+    return plan;
+  }
+
+  Result<MergePlan> return_to_version() {
+    BRAID_ASSIGN(const history::CommitView version,
+                 history::view_of(store_, graph_.root(), request_.commit));
+    if (version.branch.content_hash == target_.branch.content_hash &&
+        schema::list_changes(target_.image.schema(), version.image.schema()).empty())
+      return no_change();
+    BRAID_ASSIGN(MergePlan plan,
+                 plan_replay(store_, target_, target_, version, {{}, true}, decisions_, context_));
+    // With too many omissions to record, it is an ordinary commit.
+    if (plan.result.outcome != Outcome::kAlreadyUpToDate && scope_.marks())
+      BRAID_TRY(record_omissions(plan));
+    return plan;
+  }
+
+  Result<MergePlan> recompute(const Landmarks& landmarks) {
+    for (const auto& [position, step] : scope_.window()) {
+      const table::SchemaVersion& version = *graph_.root().catalogs->at(step.commit->catalog);
+      if (step.is_toggled() && !step.commit->is_merge() && version.position == position &&
+          changes_types(version))
+        return Error(ErrorCode::unsupported, "one of the commits changed types or properties");
+      const auto is_selected = [this](Position inverted) {
+        return scope_.find(inverted) != nullptr && scope_.find(inverted)->is_selected;
+      };
+      // As after the cherry-pick of a revert. A sum would lose that change twice.
+      if (!step.is_skipped(kAfter) && std::ranges::any_of(step.commit->inverts, is_selected))
+        return Error(ErrorCode::unsupported, "a later commit has inverted one of the commits");
+    }
+    BRAID_ASSIGN(
+        const Changes changes,
+        compute_changes(scope_, versions_, decisions_.strategy == MergeStrategy::kWholeRows));
+    BRAID_ASSIGN(MergePlan plan, plan_changes(versions_, changes, landmarks, decisions_));
+    for (const auto& [position, id] : {std::pair(landmarks.after, &plan.result.base),
+                                       std::pair(landmarks.before, &plan.result.source)}) {
+      if (position == Position{}) continue;
+      BRAID_ASSIGN(const Commit* const commit, graph_.at(position));
+      *id = commit->id;
+    }
+    BRAID_TRY(record_omissions(plan));
+    return plan;
+  }
+
+  static bool changes_types(const table::SchemaVersion& version) {
+    if (version.keeps_types()) return false;
+    schema::Document before = version.previous->catalog->schema().document();
+    before.named = version.catalog->schema().document().named;
+    return before != version.catalog->schema().document();
+  }
+
+  Result<MergePlan> undo_actor() {
+    Position before = scope_.head();
+    while (scope_.find(before) != nullptr && scope_.find(before)->has_selected)
+      before = scope_.find(before)->commit->parent;
+    Result<MergePlan> plan = recompute({before, scope_.head()});
+    if (plan || !is_obstacle(plan.error())) return plan;
+    return base::rewritten(plan.error(),
+                           "the actor's commits cannot be undone: " + cause_of(plan.error()),
+                           plan.error().details())
+        .with("remedy",
+              "name a later revision in <since>, revert the commits one by one, or return to a "
+              "version with <to>"_refs);
+  }
+
+  Result<bool> is_large(const Commit& commit) {
+    const Result<Versions::View> before = versions_.view(commit.parent);
+    const Result<Versions::View> after = versions_.view(commit.position);
+    if (!before || !after) return false;
+    return history::WrittenRows::exceed(store_, graph_.root(), **before, **after,
+                                        context_.small.rows_max, context_.small.bytes_max);
+  }
+
+  // The lock is released for a large change. A merge that lands meanwhile may bring the same rows
+  // without writing them.
+  Result<MergePlan> invert_exactly() const {
+    BRAID_ASSIGN(MergePlan plan, invert());
+    if (!plan.commit) return plan;
+    plan.commit->fits_head = [&store = store_, request = request_, planned = target_.branch.head,
+                              fits = std::move(plan.commit->fits_head)](
+                                 const history::CommitView& head) -> Result<bool> {
+      if (head.branch.head != planned) {
+        CommitGraph graph(store, *head.root);
+        BRAID_ASSIGN(const Scope scope, Scope::of(graph, head.branch, request));
+        Versions versions(graph, head);
+        BRAID_ASSIGN(const bool is_exact,
+                     InverseCheck(scope, versions).run(request.commit->position));
+        if (!is_exact || scope.changes_nothing()) return false;
+      }
+      return fits ? fits(head) : Result<bool>(true);
+    };
+    return plan;
+  }
+
+  bool any_selected(bool (*test)(const Step&)) const {
+    return std::ranges::any_of(scope_.window() | std::views::values,
+                               [&](const Step& step) { return step.is_selected && test(step); });
+  }
+
+  Result<MergePlan> undo_commit() {
+    const Commit& commit = *scope_.find(request_.commit->position)->commit;
+    // The inverse would take back a second time what is omitted already.
+    const bool may_invert = !any_selected([](const Step& step) {
+      return step.is_omitted[kBefore] && !step.commit->is_merge();
+    }) || !has_later_undo(commit);
+    BRAID_ASSIGN(const bool streams, may_invert ? is_large(commit) : Result<bool>(false));
+    BRAID_ASSIGN(bool is_exact, streams ? InverseCheck(scope_, versions_).run(commit.position)
+                                        : Result<bool>(false));
+    if (is_exact) {
+      BRAID_ASSIGN(MergePlan plan, invert_exactly());
+      BRAID_TRY(record_omissions(plan));
+      return plan;
+    }
+    Result<MergePlan> whole =
+        recompute({commit.parent, commit.position, {commit.branch, commit.position}});
+    if (whole || !is_obstacle(whole.error())) return whole;
+    if (!may_invert) {
+      return base::rewritten(whole.error(),
+                             "a part of this merge is undone already, and the rest cannot be: " +
+                                 cause_of(whole.error()),
+                             whole.error().details())
+          .with("remedy", "revert its other commits one by one");
+    }
+    if (!streams) {
+      BRAID_ASSIGN(is_exact, InverseCheck(scope_, versions_).run(commit.position));
+    }
+    return invert_instead(whole.error(), is_exact);
+  }
+
+  /// Whether an undo that the commit does not contain omits one that it brought.
+  bool has_later_undo(const Commit& named) const {
+    return std::ranges::any_of(scope_.window() | std::views::values, [&](const Step& step) {
+      const auto omits_part = [&](const history::CommitSpan& span) {
+        for (auto at = scope_.window().upper_bound(span.after);
+             at != scope_.window().end() && at->first <= std::min(span.up_to, named.position);
+             ++at) {
+          if (at->second.is_selected && at->second.commit->branch == span.branch) return true;
+        }
+        return false;
+      };
+      return !step.is_selected && !step.is_omitted[kBefore] &&
+             std::ranges::any_of(step.commit->omits, omits_part);
+    });
+  }
+
+  // Omissions would make later undos need the same expired versions, or take an incomplete result
+  // for a resolution. But an undo that is inverted must stop being active.
+  Result<MergePlan> invert_instead(const Error& obstacle, bool is_exact) {
+    BRAID_ASSIGN(MergePlan plan, is_exact ? invert_exactly() : invert());
+    if ((is_exact && obstacle.code() != ErrorCode::history_reclaimed) ||
+        any_selected([](const Step& step) { return step.commit->is_undo(); }))
+      BRAID_TRY(record_omissions(plan));
+    is_complete_ = is_exact;
+    if (is_exact) return plan;
+    plan.result.warnings.push_back(
+        "the history cannot be computed again: " + cause_of(obstacle) +
+        ". The revert inverts the commit's change instead, which also takes back what other "
+        "commits only repeated");
+    return plan;
+  }
+
+  CommitGraph& graph_;
+  const history::Store& store_;
+  const history::CommitView& target_;
+  const Request& request_;
+  const Scope& scope_;
+  const Decisions& decisions_;
+  const PlanContext& context_;
+  Versions versions_;
+  bool is_complete_ = true;
+};
+
+}  // namespace
+
+Result<MergePlan> plan_commit_replay(const history::Store& store, const history::CommitView& target,
+                                     const manifest::CommitRef& commit, bool is_revert,
+                                     const Decisions& decisions, const PlanContext& context) {
+  BRAID_ASSIGN(const history::CommitLinks links, history::links_at(store.log, commit.position));
+  BRAID_ASSIGN(const auto before, history::view_of(store, *target.root, links.first_parent()));
+  BRAID_ASSIGN(const auto after, history::view_of(store, *target.root, commit));
+  return plan_replay(store, target, is_revert ? after : before, is_revert ? before : after,
+                     {{links.meta.branch, commit.position}, is_revert}, decisions, context);
+}
+
+Result<MergePlan> plan_undo(const history::Store& store, const history::CommitView& target,
+                            const Request& request, const Decisions& decisions,
+                            const PlanContext& context) {
+  CommitGraph graph(store, *target.root);
+  BRAID_ASSIGN(const Scope scope, Scope::of(graph, target.branch, request));
+  UndoPlanner planner(graph, target, request, scope, decisions, context);
+  BRAID_ASSIGN(MergePlan plan, planner.run());
+  UndoReport& report = plan.result.undo.emplace();
+  report.is_complete = planner.is_complete();
+  BRAID_ASSIGN(report.built_on, scope.built_on());
+  return plan;
+}
+
+}  // namespace braid::merge::undo

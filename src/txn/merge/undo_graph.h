@@ -1,0 +1,93 @@
+// SPDX-License-Identifier: Apache-2.0
+// The commits that an undo examines: their parents, what they omit, and the rows that they wrote.
+// Ancestry comes from the records, so the merges of every release are treated alike.
+// Threads: one.
+#pragma once
+
+#include <cstddef>
+#include <map>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "txn/history/ancestry_index.h"
+#include "txn/history/diff_candidates.h"
+
+namespace braid::merge::undo {
+
+/// Named declarations are recomputed as the rows of this table. Their ids are their names.
+inline constexpr TableId kDeclarations{};
+
+struct RowKey {
+  TableId table;
+  std::string id;
+  friend auto operator<=>(const RowKey&, const RowKey&) = default;
+};
+
+/// Position 0 stands for the empty graph before the first commit.
+using Commits = std::vector<Position>;
+
+struct Commit {
+  CommitId id;
+  Position position;
+  BranchIncarnation branch;
+  Position catalog;
+  Position parent;
+  /// Of a merge; otherwise 0.
+  Position source = {};
+  /// Those that it wrote.
+  std::vector<TableId> tables = {};
+  std::string principal = {};
+  /// Not empty for an undo.
+  std::vector<history::CommitSpan> omits = {};
+  /// The commits whose change of a number it has inverted without omitting them.
+  std::set<Position> inverts = {};
+  /// A merge that is known to have had no conflict.
+  bool is_clean = false;
+  std::vector<commit::JoinedRow> joined = {};
+
+  bool is_merge() const { return source != Position{}; }
+  bool is_undo() const { return !omits.empty(); }
+};
+
+/// How two sides of a merge relate. Each list has the newest commit first.
+struct Divergence {
+  Commits bases;
+  /// The commits that only the second side contains.
+  Commits brought;
+  /// Those that only the first side contains, down to the given floor at least.
+  Commits own;
+};
+
+using IdsByTable = std::map<TableId, history::IdMerge>;
+
+class CommitGraph {
+ public:
+  /// Both outlive it.
+  CommitGraph(const history::Store& store, const manifest::Root& root)
+      : store_(store), root_(root), memory_(store) {}
+
+  const history::Store& store() const { return store_; }
+  const manifest::Root& root() const { return root_; }
+
+  /// The result lives as long as the graph.
+  Result<const Commit*> at(Position position);
+  Result<Divergence> diverge(const Commits& first, Position second,
+                             Position floor = table::kNoLimit);
+  /// Adds the ids that the commit wrote, for the tables that `ids` has. Returns false if cleanup
+  /// has removed some of them.
+  Result<bool> add_written(const Commit& commit, std::size_t tag, IdsByTable& ids) const;
+
+ private:
+  Status add_changed_names(const Commit& commit, std::size_t tag, history::IdMerge& ids) const;
+
+  const history::Store& store_;
+  const manifest::Root& root_;
+  std::map<Position, Commit> commits_;
+  history::Charge memory_;
+};
+
+/// The kOmitted mark of a span.
+table::Mark omission_of(const history::CommitSpan& span);
+
+}  // namespace braid::merge::undo

@@ -1,0 +1,283 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "txn/merge/undo_history.h"
+
+#include <algorithm>
+#include <functional>
+#include <utility>
+
+#include "txn/merge/draft.h"
+#include "txn/merge/merge_rules.h"
+
+namespace braid::merge::undo {
+
+/// One row. It reads each recorded version once.
+class History::RowHistory {
+ public:
+  RowHistory(History& history, const RowKey& key)
+      : history_(history), key_(key), memory_(history.versions_.graph().store()) {}
+
+  Result<MaybeRow> run(const Track& track, Stage stage, RowSteps& steps, bool may_release,
+                       Position last) {
+    computed_.clear();
+    for (const Position position : track.steps) {
+      if (position > last) break;
+      const Step& step = *history_.scope_.find(position);
+      if (step.is_skipped(stage)) continue;
+      const bool is_released = may_release && track.released[stage].contains(position);
+      BRAID_ASSIGN(MaybeRow row, step.commit->is_merge() ? repeat(step, steps, is_released)
+                                                         : apply(*step.commit, steps));
+      BRAID_TRY(hold(row));
+      computed_[{step.commit->branch, position}] = std::move(row);
+    }
+    return computed(last);
+  }
+
+  Result<RecordedMerge> recorded_merge(const Step& merge) {
+    RecordedMerge found;
+    BRAID_ASSIGN(found.inputs, inputs_of(merge, &RowHistory::recorded));
+    BRAID_ASSIGN(found.result, recorded(merge.commit->position));
+    return found;
+  }
+
+ private:
+  using Reader = Result<MaybeRow> (RowHistory::*)(Position);
+
+  Status hold(const MaybeRow& row) {
+    return memory_.grow(2 * sizeof(MaybeRow) + (row ? memory_of(*row) : 0));
+  }
+
+  Result<MaybeRow> recorded(Position commit) {
+    if (const auto known = recorded_.find(commit); known != recorded_.end()) return known->second;
+    BRAID_ASSIGN(MaybeRow row, history_.versions_.row(commit, key_));
+    BRAID_TRY(hold(row));
+    return recorded_[commit] = std::move(row);
+  }
+
+  /// The result of the newest step among the commit and its first-parent ancestors.
+  Result<MaybeRow> computed(Position commit) {
+    for (;;) {
+      const Step* const step = history_.scope_.find(commit);
+      if (step == nullptr || !step->is_recomputed) return recorded(commit);
+      auto found = computed_.upper_bound({step->commit->branch, commit});
+      if (found != computed_.begin() && (--found)->first.branch == step->commit->branch)
+        return found->second;
+      commit = step->fork;
+    }
+  }
+
+  Result<MaybeRow> apply(const Commit& commit, RowSteps& steps) {
+    BRAID_ASSIGN(MaybeRow before, recorded(commit.parent));
+    BRAID_ASSIGN(MaybeRow after, recorded(commit.position));
+    BRAID_ASSIGN(MaybeRow onto, computed(commit.parent));
+    return steps.apply(std::move(before), std::move(after), std::move(onto));
+  }
+
+  Result<MaybeRow> repeat(const Step& merge, RowSteps& steps, bool is_released) {
+    BRAID_ASSIGN(Sides<MaybeRow> inputs, inputs_of(merge, &RowHistory::computed));
+    if (merge.commit->is_clean && inputs[kTheirs] == inputs[kBase]) return std::move(inputs[kOurs]);
+    if (merge.commit->is_clean && inputs[kOurs] == inputs[kBase]) return std::move(inputs[kTheirs]);
+    BRAID_ASSIGN(RecordedMerge then, recorded_merge(merge));
+    return steps.repeat(std::move(inputs), std::move(then),
+                        history_.type_at(*merge.commit, key_.table), is_released);
+  }
+
+  Result<Sides<MaybeRow>> inputs_of(const Step& merge, Reader read) {
+    Sides<MaybeRow> inputs;
+    BRAID_ASSIGN(inputs[kBase], merged(merge.bases, read));
+    BRAID_ASSIGN(inputs[kOurs], (this->*read)(merge.commit->parent));
+    BRAID_ASSIGN(inputs[kTheirs], (this->*read)(merge.commit->source));
+    return inputs;
+  }
+
+  /// The row in the merge of several bases, whose own bases may be several again.
+  Result<MaybeRow> merged(const Commits& bases, Reader read) {
+    const schema::TypeRef type = history_.versions_.type(key_.table);
+    const bool has_sum = type && has_sum_rule(*type.record);
+    std::map<Commits, MaybeRow> known{{Commits(), MaybeRow()}};
+    std::vector<Commits> open{bases};
+    const auto needs = [&](const Commits& part) {
+      if (!known.contains(part)) open.push_back(part);
+      return !known.contains(part);
+    };
+    while (!known.contains(bases)) {
+      BRAID_TRY(history_.versions_.graph().store().step_row());
+      const Commits all = open.back();
+      if (all.size() == 1) {
+        BRAID_ASSIGN(known[all], (this->*read)(all.front()));
+      } else {
+        const Commits first(all.begin(), all.end() - 1);
+        const Commits last{all.back()};
+        if (needs(first) || needs(last)) continue;
+        if (known[first] == known[last] && !(has_sum && known[last])) {
+          known[all] = known[last];
+        } else {
+          BRAID_ASSIGN(const Commits* const below, history_.bases_among(all));
+          if (needs(*below)) continue;
+          bool is_disputed = false;
+          known[all] =
+              RowSteps(history_.versions_, key_.table, kOurs)
+                  .merge({known[*below], known[first], known[last]}, type.record, is_disputed);
+        }
+      }
+      open.pop_back();
+    }
+    return std::move(known[bases]);
+  }
+
+  History& history_;
+  const RowKey& key_;
+  std::map<Position, MaybeRow> recorded_;
+  std::map<table::CommitPlace, MaybeRow> computed_;
+  history::Charge memory_;
+};
+
+Result<const Commits*> History::bases_among(const Commits& commits) {
+  if (const auto known = bases_.find(commits); known != bases_.end()) return &known->second;
+  BRAID_ASSIGN(Divergence sides,
+               versions_.graph().diverge({commits.begin(), commits.end() - 1}, commits.back()));
+  return &(bases_[commits] = std::move(sides.bases));
+}
+
+const schema::RecordType* History::type_at(const Commit& commit, TableId table) const {
+  return Versions::type_in(versions_.graph().root().catalogs->schema_at(commit.catalog), table)
+      .record;
+}
+
+Result<Sides<MaybeRow>> History::recompute(const RowKey& key, Stage stage, Position commit) {
+  const Track& track = tracks_.at(key);
+  RowHistory row(*this, key);
+  Sides<MaybeRow> results;
+  RowSteps later(versions_, key.table, kOurs, has_whole_rows_);
+  const bool is_contested = stage == kAfter && track.is_release_contested;
+  BRAID_ASSIGN(results[kOurs], row.run(track, stage, later, !is_contested, commit));
+  results[kTheirs] = results[kOurs];
+  if (!later.is_contested() && !is_contested) return results;
+  RowSteps undone(versions_, key.table, kTheirs, has_whole_rows_);
+  BRAID_ASSIGN(results[kTheirs], row.run(track, stage, undone, true, commit));
+  return results;
+}
+
+Result<RecordedMerge> History::recorded_merge(const RowKey& key, const Step& merge) {
+  return RowHistory(*this, key).recorded_merge(merge);
+}
+
+Result<Track*> History::track(const RowKey& key) {
+  const auto [found, is_new] = tracks_.try_emplace(key);
+  if (is_new) BRAID_TRY(memory_.grow(sizeof(*found) + 2 * sizeof(RowKey) + key.id.size()));
+  tables_.insert(key.table);
+  return &found->second;
+}
+
+Status History::add_affected(const RowKey& key, Position writer) {
+  BRAID_ASSIGN(Track* const row, track(key));
+  row->is_affected = true;
+  row->toggled.push_back(writer);
+  return memory_.grow(sizeof(writer));
+}
+
+Status History::find_affected() {
+  /// Consecutive toggled commits of one branch. Their ends can stand for expired ones in between.
+  struct Run {
+    Position from;
+    bool is_expired = false;
+  };
+  std::map<Position, Run> runs;  // by their last commits
+  CommitGraph& graph = versions_.graph();
+  for (const auto& entry : scope_.window()) {
+    if (!entry.second.is_toggled()) continue;
+    const Commit& commit = *entry.second.commit;
+    IdsByTable written;
+    for (const TableId table : commit.tables) {
+      BRAID_TRY(versions_.check_ids(commit.catalog, table));
+      if (table == kDeclarations || versions_.type(table)) written[table];
+    }
+    BRAID_ASSIGN(const bool is_known, graph.add_written(commit, 0, written));
+    for (auto& ids : written) {
+      BRAID_TRY(visit_ids(graph.store(), ids.second, [&](std::string id) {
+        return add_affected({ids.first, std::move(id)}, commit.position);
+      }));
+    }
+    Run run{commit.parent};
+    const auto earlier = runs.find(commit.parent);
+    if (earlier != runs.end() && scope_.find(commit.parent)->commit->branch == commit.branch)
+      run = runs.extract(earlier).mapped();
+    runs[commit.position] = {run.from, run.is_expired || !is_known};
+  }
+  for (const auto& run : runs) {
+    if (!run.second.is_expired) continue;
+    BRAID_TRY(versions_.visit_changed(run.second.from, run.first, [&](const RowKey& key) {
+      return add_affected(key, run.first);
+    }));
+  }
+  return Unit{};
+}
+
+Result<std::vector<Track*>> History::find_written(const Commit& commit) {
+  IdsByTable written;
+  for (const TableId table : tables_) {
+    BRAID_TRY(versions_.check_ids(commit.catalog, table));
+    if (std::ranges::count(commit.tables, table) > 0) written[table];
+  }
+  BRAID_ASSIGN(const bool is_known, versions_.graph().add_written(commit, 0, written));
+  std::vector<Track*> found;
+  for (auto& [table, ids] : written) {
+    auto at = tracks_.lower_bound({table, {}});
+    while (at != tracks_.end() && at->first.table == table) {
+      BRAID_TRY(versions_.graph().store().step_row());
+      if (is_known || table == kDeclarations) {
+        BRAID_TRY(ids.skip_to(at->first.id));
+        BRAID_ASSIGN(const auto next, ids.next());
+        if (!next) break;
+        const RowKey key{table, next->first};
+        at = tracks_.lower_bound(key);
+        if (at == tracks_.end() || at->first != key) continue;
+      }
+      found.push_back(&at++->second);
+    }
+  }
+  BRAID_TRY(memory_.grow(sizeof(Commit) + found.size() * sizeof(void*)));
+  return found;
+}
+
+// A join that gives other rows the id of an affected one is an ordinary write of that id.
+Status History::check_joins(const Step& step) const {
+  if (step.is_skipped(kBefore) && step.is_skipped(kAfter)) return Unit{};
+  if (!step.commit->is_merge() && step.is_toggled()) return Unit{};
+  const auto is_affected = [this](TableId table, const std::string& id) {
+    const auto found = tracks_.find({table, id});
+    return found != tracks_.end() && found->second.is_affected;
+  };
+  for (const commit::JoinedRow& row : step.commit->joined) {
+    if (is_affected(row.table, row.earlier_id) ||
+        (step.commit->is_merge() && is_affected(row.table, row.id)))
+      return Error(ErrorCode::unsupported, "a join has given one of the rows another id");
+  }
+  return Unit{};
+}
+
+Status History::find_steps() {
+  std::map<Position, std::vector<Track*>> written;
+  const auto add_step = [&](Position writer, Position step) -> Status {
+    if (!written.contains(writer)) {
+      BRAID_ASSIGN(const Commit* const commit, versions_.graph().at(writer));
+      BRAID_ASSIGN(written[writer], find_written(*commit));
+    }
+    for (Track* const row : written[writer]) {
+      if (!row->steps.empty() && row->steps.back() == step) continue;
+      row->steps.push_back(step);
+      BRAID_TRY(memory_.grow(2 * sizeof(step)));
+    }
+    return Unit{};
+  };
+  for (const auto& [position, step] : scope_.window()) {
+    if (!step.is_recomputed) continue;
+    BRAID_TRY(check_joins(step));
+    BRAID_TRY(add_step(position, position));
+    for (const Position brought : step.brought) BRAID_TRY(add_step(brought, position));
+    if (!step.is_skipped(kAfter) || step.is_toggled()) continue;
+    for (Track* const row : written[position]) row->has_earlier_undo = true;
+  }
+  return Unit{};
+}
+
+}  // namespace braid::merge::undo
