@@ -123,10 +123,14 @@ void RowMarker::add_row(const schema::RecordType& type, RowNote note, const Time
                         const RowImage& after) {
   if (keeps_notes()) {
     notes_.rows.emplace_back(NotedRow{type.id, after.id}, std::move(note));
-  } else if (note.is_recreated) {
+    return;
+  }
+  if (note.is_recreated) {
     marks_.push_back(
         {MarkKind::kDeleted, type.id, row_mark_hash(salt_, after.id), {}, {}, after.id});
-  } else if (std::string items = confirmed(type, note, before, after); !items.empty()) {
+    if (type.has_greatest_rule) note.assign_all(type, after);
+  }
+  if (std::string items = confirmed(type, note, before, after); !items.empty()) {
     marks_.push_back(
         {MarkKind::kConfirmed, type.id, row_mark_hash(salt_, after.id), {}, std::move(items)});
   }

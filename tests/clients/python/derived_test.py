@@ -3,6 +3,7 @@
 
 import concurrent.futures
 import hashlib
+import itertools
 import re
 import unittest
 from contextlib import nullcontext
@@ -95,6 +96,60 @@ class Ids(BranchesCase):
             steps.execute("MATCH ()-[r]->() DELETE r")
             steps.execute(BOTH + "MERGE (b)-[:R]-(a)")
         self.assertEqual(self.rows("MATCH (a:P)-->(b) RETURN a.n, b.n", one), [(2, 1)])
+
+    def test_a_statement_that_deletes_rows_and_merges_them_again_keeps_their_ids(self):
+        edge = "MERGE (a:P {n: 1}) MERGE (b:P {n: 2}) MERGE (a)-[r:R]->(b) "
+        path = "MERGE (:P {n: 1})-[r:R]->(:P {n: 2}) "
+        keyed = "MERGE (:P {n: 1})-[r:Keyed]->(:P {n: 2}) "
+        detach = "MATCH (p:P) DETACH DELETE p WITH count(*) AS gone "
+        ids = "MATCH (a)-[r]->(b) RETURN elementId(a), elementId(r), elementId(b)"
+        for schema, (merge, again) in itertools.product((None, TYPED), (
+                (edge, "MATCH ()-[old]->() DELETE old " + edge),
+                (edge, detach + edge), (path, detach + path), (keyed, detach + keyed),
+                (edge, "UNWIND range(1, 6) AS i CALL () { MATCH ()-[old]->() DELETE old "
+                       + edge + "RETURN elementId(r) AS id } FINISH"),
+                (path, "UNWIND range(1, 6) AS i CALL () { " + detach + path
+                       + "RETURN elementId(r) AS id } FINISH"))):
+            with self.subTest(again, typed=bool(schema)):
+                one, _ = self.start(schema=schema)
+                one.execute(merge)
+                before, commits = self.rows(ids, one), len(one.log())
+                one.execute(again)
+                with one.transaction() as steps:
+                    steps.execute(again)
+                self.assertEqual((self.rows(ids, one), len(one.log())), (before, commits))
+
+    def test_a_row_that_is_merged_again_has_only_its_new_values(self):
+        for schema in (None, TYPED):
+            self.start("CREATE CONSTRAINT FOR (p:P) REQUIRE p.n IS UNIQUE", schema=schema)
+            self.graph.execute("MERGE (p:P {n: 1}) SET p.seen = 5 CREATE (p)-[:R]->(p)")
+            [(old,)] = self.rows("MATCH (p) RETURN elementId(p)")
+            found = self.graph.execute(
+                "MATCH (p:P) DETACH DELETE p MERGE (q:P {n: 1}) WITH elementId(q) AS id "
+                "MATCH (x:P) WHERE elementId(x) = id "
+                "RETURN id, coalesce(x.seen, 0), COUNT { (x)--() }").fetchall()
+            self.assertEqual(found, [(old, 0, 0)])
+            self.assertEqual(self.rows("MATCH (p:P {n: 1}) RETURN properties(p)"),
+                             [({"n": 1, "seen": 0} if schema else {"n": 1},)])
+            self.assertEqual(self.size(), (1, 0))
+            with self.assertRaisesRegex(braid.Error, "constraint_violation|unique"):
+                self.graph.execute("CREATE (:P {n: 1})")
+
+    def test_a_deleted_node_that_no_longer_matched_keeps_its_id(self):
+        one, _ = self.start()
+        one.execute("MERGE (:P {k: 'a'})")
+        one.execute("MATCH (p) SET p.k = 'b'")
+        [(made,)] = one.execute("MATCH (p) DELETE p MERGE (q:P {k: 'a'}) "
+                                "RETURN elementId(q)").fetchall()
+        node = b"n" + text_key("", "P") + b"{" + text_key("k", "a") + b"}"
+        self.assertEqual(made, self.expected_id(node, 1))
+
+    def test_an_edge_that_the_statement_has_moved_keeps_its_id(self):
+        link = "MERGE (c:P {n: 2}) MERGE (q:Q) MERGE (c)-[:R]->(q)"
+        one, _ = self.start()
+        one.execute("MERGE (:P {n: 1}) " + link)
+        one.execute(JOIN.removesuffix("FINISH") + link)
+        self.assertEqual(self.rows("MATCH (p:P)-->() RETURN p.n ORDER BY p.n", one), [(1,), (2,)])
 
     def test_a_rename_in_the_schema_changes_no_id(self):
         one, _ = self.start(schema="node P { n: I64?  o: I64? }\nedge R: P -> P")
