@@ -16,7 +16,7 @@ class Stored(kv_test.StoredGraph):
 
     def assert_merges(self):
         refused = json.loads(self.braid("merge", "g", "grant", "--json", "--accept-clock", status=4))
-        self.assertEqual(refused["error"]["code"], "merge_conflicts")
+        self.assertEqual(refused["code"], "merge_conflicts")
         for branch in "counter", "late":
             self.write("merge", "g", branch)
         self.assertEqual(self.column("n", "query", "g", "-e", "MATCH (t:Topic) RETURN t.n AS n"), [1])
