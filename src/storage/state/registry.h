@@ -36,7 +36,7 @@ inline constexpr std::uint32_t kStateFormat = 8;
   X(11, intent_moved, 5, "a staged write was taken over, is rolled back, or was")              \
   X(12, transaction, 6, "domain operations, a merge or a schema change, with any rows")        \
   X(13, truncation, 8, "archive files replace the log up to a position")                       \
-  X(14, erasure, 8, "rows or an actor's name were removed from all earlier history") \
+  X(14, erasure, 8, "rows or an actor's name were removed from all earlier history")           \
   X(15, marks, 8, "marks of earlier commits: a position without a version")
 
 #define BRAID_SECTION_TAGS(X)                                                            \
@@ -60,7 +60,7 @@ inline constexpr std::uint32_t kStateFormat = 8;
   X(18, archive, 8, "the files of the archive, with their digests")                      \
   X(20, erasure, 8, "what an erasure removed, and the digest of the replacements")       \
   X(21, returned, 8, "the rows that a write returned, for a retry")                      \
-  X(22, joined, 8, "the earlier ids of rows that were given others") \
+  X(22, joined, 8, "the earlier ids of rows that were given others")                     \
   X(23, marks, 8, "what a commit did that its rows cannot show, and its ancestry")
 
 #define BRAID_KEY_FAMILIES(X)                                                  \
@@ -80,7 +80,7 @@ inline constexpr std::uint32_t kStateFormat = 8;
   X('p', pin, 1, "fragments by table, branch and position")                    \
   X('r', row, 1, "rows by id, every version")                                  \
   X('s', intent, 5, "staged writes under way, by operation")                   \
-  X('t', mark, 8, "marks by row, and the ancestry index") \
+  X('t', mark, 8, "marks by row, and the ancestry index")                      \
   X('u', unique, 1, "values of unique constraints, every version")             \
   X('x', index, 7, "indexed values of rows in the log, every version")         \
   X('y', erasure, 8, "the last erasure of rows that the state reflects")
