@@ -200,6 +200,9 @@ Result<Readiness> check(const Graph& graph, std::uint64_t number, const CheckOpt
                                                            code == ErrorCode::unsupported ||
                                                            code == ErrorCode::history_reclaimed) {
       add_blocker("unmergeable", plan.error(), "make the change on a new branch", found);
+    } else if (const std::string* const reason = plan.error().detail("reason");
+               code == ErrorCode::precondition_failed && reason != nullptr) {
+      add_blocker(reason->c_str(), plan.error(), "close the request, and open a new one", found);
     } else {
       return plan.error();
     }
