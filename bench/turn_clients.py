@@ -9,7 +9,6 @@ from typing import Any
 
 from turn_workload import DIMENSIONS, HITS, Turn, Workload
 
-psycopg = importlib.import_module("psycopg")
 Rows = Sequence[Sequence[Any]]
 Parameters = dict[str, Any]
 
@@ -143,8 +142,8 @@ class Pgvector(Client):
         self.connection = connection
         connection.execute("CREATE EXTENSION IF NOT EXISTS vector")
         oid = self.read("SELECT 'vector'::regtype::oid", {})[0][0]
-        connection.adapters.register_dumper(
-            bytes, type("VectorDumper", (psycopg.types.string.BytesBinaryDumper,), {"oid": oid}))
+        dumper = importlib.import_module("psycopg.types.string").BytesBinaryDumper
+        connection.adapters.register_dumper(bytes, type("VectorDumper", (dumper,), {"oid": oid}))
 
     def encoded(self, vector: list[float]) -> bytes:
         """pgvector's binary format."""
