@@ -1,0 +1,540 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Reverts of commits, merges and actors, and the return to a version."""
+
+import json
+import os
+import subprocess
+import unittest
+import warnings
+
+import braid
+from branches_case import BranchesCase
+from python_case import BRAID, SCHEMA, TIMEOUT, LocalCase, Served, names
+
+SUM = "CREATE CONSTRAINT FOR (x) REQUIRE x.n MERGES BY SUM"
+FIND = "MERGE (c:Firm {name: 'Alder'}) SET c.n = coalesce(c.n, 0) + 1"
+ADD = "MATCH (c:Firm) SET c.n = c.n + {}".format
+FIRMS = "MATCH (c:Firm) RETURN c.name, c.n ORDER BY c.name"
+EMAILS = "CREATE CONSTRAINT FOR (u:User) REQUIRE u.email IS UNIQUE"
+USERS = "MATCH (u:User) RETURN u.name, COUNT { (u)-->() }"
+EMPLOYERS = "MATCH (:Person)-[:AT]->(c) RETURN c.name ORDER BY c.name"
+
+
+def sign_up(name):
+    return f"CREATE (:User {{email: 'x', name: '{name}'}})-[:WROTE]->(:Note)"
+
+
+def move_to(firm):
+    return (f"MATCH (p:Person)-[r:AT]->() DELETE r MERGE (c:Firm {{name: '{firm}'}}) "
+            "MERGE (p)-[:AT]->(c)")
+
+
+class UndoCase(BranchesCase):
+    def setUp(self):
+        super().setUp()
+        self.enterContext(warnings.catch_warnings())
+        warnings.filterwarnings("ignore", "no node has")
+
+    def acting(self, actor):
+        return self.enterContext(braid.open(self.path, actor=actor))
+
+    def write(self, text, actor=None):
+        return (self.acting(actor) if actor else self.graph).mutate(text).commit
+
+    def team(self, *statements, strategy=None):
+        """Each statement runs on a branch of its own. Returns the merges."""
+        for number, text in enumerate(statements):
+            self.graph.create_branch(f"agent{number}").execute(text)
+        return [self.graph.merge(f"agent{number}", strategy=strategy).commit
+                for number in range(len(statements))]
+
+    def head(self, graph=None):
+        return (graph or self.graph).log(1)[0].id
+
+
+class Omissions(UndoCase):
+    def test_a_row_stays_until_its_last_finder_is_reverted(self):
+        self.start()
+        first, second = self.team(*["MERGE (:Firm {name: 'Alder'})"] * 2)
+        kept = self.graph.revert(first)
+        self.assertEqual((self.size(), kept.changes, kept.commit), ((1, 0), [], self.head()))
+        self.graph.revert(second)
+        self.assertEqual(self.size(), (0, 0))
+        self.graph.revert(kept.commit)
+        self.assertEqual(self.size(), (1, 0))
+
+    def test_a_second_revert_makes_no_commit(self):
+        self.start(SUM)
+        first, _ = self.team(FIND, FIND)
+        undo = self.graph.revert(first).commit
+        for again in first, "agent0":
+            self.assertEqual(self.graph.revert(again, dry_run=True).outcome, "already_up_to_date")
+            self.assertIsNone(self.graph.revert(again).commit)
+        self.assertEqual((self.rows(FIRMS), self.head()), ([("Alder", 1)], undo))
+
+    def test_each_revert_of_a_revert_toggles_the_work(self):
+        self.start(SUM)
+        last, _ = self.team(FIND, FIND)
+        for count in 1, 2, 1, 2:
+            last = self.graph.revert(last).commit
+            self.assertEqual(self.rows(FIRMS), [("Alder", count)])
+
+    def test_an_actor_loses_only_its_commits_after_the_revision(self):
+        self.start(SUM)
+        since = self.write(FIND, "ann")
+        self.write(ADD(10), "ann")
+        later = self.write(ADD(100), "bob")
+        self.write(ADD(1000), "ann")
+        self.graph.create_branch("draft").execute("CREATE (:Note)")
+        result = self.graph.revert(actor="ann", since=since)
+        self.assertEqual(self.rows(FIRMS), [("Alder", 101)])
+        self.assertEqual(result.built_on, braid.BuiltOn(["bob"], [later], 1, ["draft"]))
+
+    def test_an_actor_may_repeat_the_undo_of_its_own_work(self):
+        self.start(SUM, FIND)
+        since = self.head()
+        self.write(ADD(10), "ann")
+        for outcome in "merged", "already_up_to_date":
+            done = self.acting("ann").revert(actor="ann", since=since)
+            self.assertEqual((done.outcome, self.rows(FIRMS)), (outcome, [("Alder", 1)]))
+
+    def test_an_unknown_actor_gives_a_warning(self):
+        self.start(FIND)
+        with self.assertWarnsRegex(braid.QueryWarning, "no commit of this actor"):
+            self.assertIsNone(self.graph.revert(actor="nobody", since="HEAD").commit)
+
+    def test_an_undo_on_a_branch_stays_in_force_after_its_merge(self):
+        self.start(SUM)
+        first, second, _ = self.team(FIND, FIND, FIND)
+        side = self.graph.create_branch("side")
+        side.revert(first)
+        self.assertEqual([self.rows(FIRMS, each) for each in (side, self.graph)],
+                         [[("Alder", 2)], [("Alder", 3)]])
+        self.graph.execute(ADD(10))
+        landed = self.graph.merge(side).commit
+        self.assertIsNone(self.graph.revert(first).commit)
+        self.graph.revert(second)
+        self.assertEqual(self.rows(FIRMS), [("Alder", 11)])
+        self.graph.revert(landed)
+        self.assertEqual(self.rows(FIRMS), [("Alder", 12)])
+
+    def test_an_undo_that_other_work_has_overtaken_is_not_merged(self):
+        find = "MERGE (:Firm {name: 'Alder'})"
+        late, other = self.start(SUM)
+        late.execute(find)
+        other.execute("MERGE (:Firm {name: 'Birch'})")
+        [first] = self.team(find)
+        request = self.graph.request(self.graph.revert(first, request=True).request)
+        self.graph.merge(other)
+        self.assertTrue(request.check().ready)
+        second = self.graph.merge(late).commit
+        self.assertFalse(request.check().ready)
+        for step in request.merge, request.update:
+            error = self.fails(braid.PreconditionFailedError, step)
+            self.assertEqual(error.details["reason"], "stale_revert")
+        # Each of these alone keeps the row for the other agent.
+        one, two = (self.graph.revert(each, request=True).branch for each in (first, second))
+        self.graph.merge(one)
+        self.fails(braid.PreconditionFailedError, self.graph.merge, two)
+        stale = self.graph.on(two)
+        stale.revert("HEAD")
+        stale.merge("main")
+        stale.revert(second)
+        self.graph.merge(stale)
+        self.assertEqual(self.rows(FIRMS), [("Birch", None)])
+
+    def test_an_undo_of_a_count_merges_after_other_agents(self):
+        late, _ = self.start(SUM)
+        late.execute(FIND)
+        first, _ = self.team(FIND, FIND)
+        undo = self.graph.revert(first, request=True).branch
+        self.graph.merge(late)
+        self.graph.merge(undo)
+        self.assertEqual(self.rows(FIRMS), [("Alder", 2)])
+
+    def test_a_sum_does_not_lose_one_commit_twice(self):
+        self.start(SUM, FIND, branches=())
+        deposit = self.write(ADD(10))
+        side = self.graph.create_branch("side")
+        undo = side.revert(deposit).commit
+        picked = self.graph.create_branch("picked")
+        picked.cherry_pick(undo)
+        self.fails(braid.MergeConflictsError, picked.revert, deposit)
+        self.graph.revert(deposit)
+        self.fails(braid.MergeConflictsError, self.graph.merge, side)
+
+    def test_a_declaration_stays_while_another_agent_has_it(self):
+        self.start()
+        for merge, count in zip(self.team(EMAILS, EMAILS), (1, 0), strict=True):
+            self.assertTrue(self.graph.revert(merge).complete)
+            self.assertEqual(len(self.rows("SHOW CONSTRAINTS")), count)
+
+    def test_rows_are_followed_through_changes_of_other_properties(self):
+        self.start(schema="node Firm { name: String @key, city: String?, old: I32? }")
+        first, _ = self.team("CREATE (:Firm {name: 'Alder', city: 'Ayr'})",
+                             "CREATE (:Firm {name: 'Alder', old: 1})")
+        self.graph.apply_schema(
+            'node Firm { name: String @key, town: String? @rename_from("city"), n: I32? }',
+            allow_drop=True)
+        self.graph.execute("CREATE (:Firm {name: 'Birch', n: 2})")
+        self.assertTrue(self.graph.revert(first).complete)
+        self.assertEqual(self.rows("MATCH (c) RETURN c.name, c.town ORDER BY c.name"),
+                         [("Alder", None), ("Birch", None)])
+
+    def test_either_of_two_joined_agents_can_be_reverted(self):
+        one, two = self.start(EMAILS)
+        one.execute(sign_up("Ann"))
+        two.execute(sign_up("Ann").replace("}", ", age: 3}", 1))
+        merges = [self.graph.merge(one).commit]
+        self.graph.command("branch join", source="two")
+        merges.append(self.graph.merge(two).commit)
+        for merge, age in zip(merges, (3, None), strict=True):
+            side = self.graph.create_branch(f"age{age}")
+            self.assertTrue(side.revert(merge).complete)
+            self.assertEqual(self.rows("MATCH (u:User)-->(:Note) RETURN u.age", side), [(age,)])
+
+    def test_a_large_merge_that_another_agent_repeats(self):
+        self.start(SUM)
+        fill = "UNWIND range({}) AS i MERGE (c:Firm {{name: i}}) SET c.n = 1".format
+        first, second = self.team(fill("1, 4200"), fill("4101, 8300"))
+        total = "MATCH (c:Firm) RETURN count(*), sum(c.n)"
+        self.graph.revert(first)
+        self.assertEqual(self.rows(total), [(4200, 4200)])
+        self.graph.revert(second)
+        self.assertEqual(self.rows(total), [(0, 0)])
+
+    def test_two_writers_revert_at_once(self):
+        self.start(SUM)
+        merges = self.team(*[FIND] * 5)
+        writers = [self.spawn(BRAID, "revert", self.path, merge) for merge in merges[:3] * 2]
+        self.assertEqual([each.wait(TIMEOUT) for each in writers], [0] * 6)
+        self.assertEqual(self.rows(FIRMS), [("Alder", 2)])
+
+
+class LaterWork(UndoCase):
+    def conflicts(self, commit):
+        error = self.fails(braid.MergeConflictsError, self.graph.revert, commit)
+        return [(each.kind, each.property) for each in error.conflicts]
+
+    def results(self, commit, text):
+        """The rows of a query after the strategies ours and theirs."""
+        found = []
+        for strategy in "ours", "theirs":
+            side = self.graph.create_branch(strategy)
+            side.revert(commit, strategy=strategy)
+            found.append(self.rows(text, side))
+        return found
+
+    def test_an_update_keeps_the_row_without_the_undone_count(self):
+        self.start(SUM)
+        mistake = self.write(FIND)
+        self.write(ADD(10))
+        self.assertEqual(self.conflicts(mistake), [("delete_vs_update", None)])
+        self.assertEqual(self.results(mistake, FIRMS), [[("Alder", 10)], []])
+
+    def test_a_required_count_starts_from_zero(self):
+        self.start("CREATE CONSTRAINT FOR (x:Firm) REQUIRE x.n MERGES BY SUM",
+                   schema="node Firm { name: String @key, n: I32, city: String? }")
+        mistake = self.write("CREATE (:Firm {name: 'Alder', n: 5})")
+        self.write("MATCH (c:Firm) SET c.city = 'Ayr'")
+        self.assertEqual(self.results(mistake, FIRMS), [[("Alder", 0)], []])
+
+    def test_an_edge_keeps_its_node_until_it_is_reverted_too(self):
+        self.start(SUM)
+        mistake = self.write(FIND)
+        edge = self.write("MATCH (c:Firm) CREATE (:Person)-[:AT]->(c)")
+        self.assertEqual(self.conflicts(mistake), [("orphan_edge", None)])
+        self.assertEqual(self.results(mistake, FIRMS), [[("Alder", None)], []])
+        kept, removed = self.graph.on("ours"), self.graph.on("theirs")
+        kept.revert(edge)
+        removed.revert("HEAD")
+        self.assertEqual([self.size(kept), self.size(removed)], [(0, 0), (2, 1)])
+
+    def test_a_resolution_stays_when_another_commit_is_reverted(self):
+        for strategy, city in ("ours", "Cork"), ("theirs", "Ayr"):
+            self.start(SUM, "CREATE (:Firm {name: 'Alder', n: 1, city: 'Ayr'})")
+            mistake = self.write("MATCH (c) SET c.city = 'Bath'")
+            self.write("MATCH (c) SET c.city = 'Cork'")
+            deposit = self.write(ADD(10))
+            undo = self.graph.revert(mistake, strategy=strategy).commit
+            self.graph.revert(deposit)
+            self.assertEqual(self.rows("MATCH (c) RETURN c.city, c.n"), [(city, 1)])
+            self.graph.revert(undo)
+            self.assertEqual(self.rows("MATCH (c) RETURN c.city, c.n"), [("Cork", 1)])
+
+    def test_a_later_deletion_is_no_conflict(self):
+        self.start(FIND)
+        mistake = self.write(ADD(1))
+        self.write("MATCH (c) DELETE c")
+        self.assertEqual((self.graph.revert(mistake).conflicts, self.size()), ([], (0, 0)))
+
+    def test_a_restored_row_conflicts_with_a_later_unique_value(self):
+        self.start(EMAILS, sign_up("Ann"))
+        mistake = self.write("MATCH (u:User) DETACH DELETE u")
+        self.write(sign_up("Bob"))
+        self.assertEqual(self.conflicts(mistake), [("unique_violation", "email")])
+        self.assertEqual(self.results(mistake, USERS), [[("Bob", 1)], [("Ann", 1)]])
+
+    def test_a_restored_constraint_conflicts_with_later_rows(self):
+        self.start(EMAILS.replace("CONSTRAINT", "CONSTRAINT emails"), sign_up("Ann"))
+        mistake = self.write("DROP CONSTRAINT emails")
+        self.write(sign_up("Bob"))
+        self.assertEqual(self.conflicts(mistake), [("unique_violation", "email")])
+        self.assertEqual(self.results(mistake, "MATCH (u:User) RETURN count(*)"), [[(2,)], [(1,)]])
+
+    def test_the_loser_of_a_unique_value_returns_with_its_edges(self):
+        for strategy, winner, loser in ("ours", 0, "Bob"), ("theirs", 1, "Ann"):
+            self.start(EMAILS)
+            merges = self.team(sign_up("Ann"), sign_up("Bob"), strategy=strategy)
+            self.graph.revert(merges[winner])
+            self.assertEqual((self.rows(USERS), self.size()), ([(loser, 1)], (2, 1)))
+            self.graph.revert(merges[1 - winner])
+            self.assertEqual(self.size(), (0, 0))
+
+    def test_only_the_first_of_two_losers_returns(self):
+        self.start(EMAILS)
+        merges = self.team(*map(sign_up, ("Ann", "Bob", "Cat")), strategy="ours")
+        for merge, name in zip(merges, ("Bob", "Cat"), strict=False):
+            self.graph.revert(merge)
+            self.assertEqual(self.rows(USERS), [(name, 1)])
+
+    def test_a_replacement_that_lost_returns(self):
+        for strategy, winner, loser in ("ours", 0, "Cedar"), ("theirs", 1, "Birch"):
+            self.start("CREATE (:Person)-[:AT]->(:Firm {name: 'Alder'})")
+            merges = self.team(move_to("Birch"), move_to("Cedar"), strategy=strategy)
+            self.graph.revert(merges[winner])
+            self.assertEqual(self.rows(EMPLOYERS), [(loser,)])
+
+    def test_a_replacement_that_would_return_beside_another_conflicts(self):
+        self.start("CREATE (:Person)-[:AT]->(:Firm {name: 'Alder'})")
+        first, *_ = self.team(*map(move_to, ("Birch", "Cedar", "Birch")), strategy="ours")
+        self.assertEqual(self.conflicts(first), [("delete_vs_update", None)])
+        self.assertEqual(self.results(first, EMPLOYERS)[0], [("Birch",)])
+
+    def test_a_node_that_stayed_for_an_undone_edge_is_deleted(self):
+        self.start(FIND)
+        edge, _ = self.team("MATCH (c:Firm) CREATE (:Person)-[:AT]->(c)",
+                            "MATCH (c:Firm) DELETE c", strategy="ours")
+        self.graph.revert(edge)
+        self.assertEqual(self.size(), (0, 0))
+
+
+class Versions(UndoCase):
+    def test_a_return_restores_rows_and_schema_and_can_be_reverted(self):
+        self.start(SUM, FIND)
+        good = self.head()
+        self.write(EMAILS)
+        deposit = self.write(ADD(10))
+        self.team(sign_up("Ann"))
+        back = self.graph.revert(to=good).commit
+        state = [self.rows(FIRMS), self.size(), len(self.rows("SHOW CONSTRAINTS"))]
+        self.assertEqual(state, [[("Alder", 1)], (1, 0), 1])
+        self.assertIsNone(self.graph.revert(to=good).commit)
+        self.assertIsNone(self.graph.revert(deposit).commit)
+        self.graph.revert(back)
+        state = [self.rows(FIRMS), self.size(), len(self.rows("SHOW CONSTRAINTS"))]
+        self.assertEqual(state, [[("Alder", 11)], (3, 1), 2])
+
+    def test_a_return_needs_no_version_in_between(self):
+        self.start(FIND, branches=())
+        self.graph.command("tag create", name="good")
+        for amount in 1, 2, 3:
+            self.write(ADD(amount))
+        self.graph.command("cleanup", keep=1, yes=True)
+        self.graph.revert(to="good")
+        self.assertEqual(self.rows(FIRMS), [("Alder", 1)])
+
+    def test_a_version_of_another_branch_can_be_taken(self):
+        one, _ = self.start(FIND)
+        one.execute(ADD(5))
+        self.write("CREATE (:Note)")
+        self.graph.revert(to="one")
+        self.assertEqual((self.rows(FIRMS), self.size()), ([("Alder", 6)], (1, 0)))
+
+    def test_retained_history_is_recomputed_after_compaction_and_cleanup(self):
+        self.start(SUM, "CREATE (:Old)", "MATCH (o:Old) DELETE o", branches=())
+        merges = self.team(FIND, FIND, FIND)
+        self.graph.command("optimize")
+        self.graph.command("cleanup", keep=4, yes=True)
+        for merge, count in zip(merges, (2, 1), strict=False):
+            self.assertTrue(self.graph.revert(merge).complete)
+            self.assertEqual(self.rows(FIRMS), [("Alder", count)])
+
+    def test_expired_history_falls_back_with_a_warning(self):
+        self.start(SUM, FIND, branches=())
+        self.graph.command("tag create", name="before")
+        self.write(ADD(10), "ann")
+        self.graph.command("tag create", name="mistake")
+        for amount in 100, 200, 300:
+            self.write(ADD(amount))
+        self.graph.command("cleanup", keep=1, yes=True)
+        error = self.fails(braid.GoneError, self.graph.revert, actor="ann", since="before")
+        self.assertIn("to=", error.details["remedy"])
+        with self.assertWarnsRegex(braid.QueryWarning, "has expired"):
+            self.assertFalse(self.graph.revert("mistake").complete)
+        self.assertEqual(self.rows(FIRMS), [("Alder", 601)])
+
+    def test_a_change_of_types_is_inverted(self):
+        self.start(schema="node Firm { name: String @key }")
+        self.acting("ann").apply_schema("node Firm { name: String @key, n: I32? }")
+        self.write("CREATE (:Firm {name: 'Alder'})")
+        self.fails(braid.UnsupportedError, self.graph.revert, actor="ann", since="one")
+        self.assertTrue(self.graph.revert("HEAD~1").complete)
+        self.assertEqual(self.rows("MATCH (c) RETURN keys(c)"), [(["name"],)])
+
+    def test_an_actor_is_undone_after_another_has_joined_its_rows(self):
+        self.start(EMAILS, "CREATE (:Start)")
+        self.write("CREATE (:User {email: 'x', name: 'Ann'})")
+        self.acting("bob").on("one").execute(sign_up("Ann").replace("}", ", age: 3}", 1))
+        self.graph.command("branch join", source="one")
+        self.graph.merge("one")
+        self.graph.revert(actor="bob", since="two")
+        self.assertEqual((self.rows("MATCH (u:User) RETURN properties(u)"), self.size()),
+                         ([({"email": "x", "name": "Ann"},)], (2, 0)))
+
+    def test_a_fork_that_followed_an_undone_join_falls_back(self):
+        one, _ = self.start(EMAILS)
+        self.write("CREATE (:User {email: 'x'})")
+        one.execute("CREATE (:User {email: 'x', name: 'Ann'})")
+        one.create_branch("fork").execute("MATCH (u) SET u.age = 3")
+        self.graph.command("branch join", source="one")
+        merge = self.graph.merge("one").commit
+        self.graph.merge("fork")
+        with self.assertWarnsRegex(braid.QueryWarning, "a join"):
+            self.assertFalse(self.graph.revert(merge, dry_run=True).complete)
+
+    def test_erased_rows_never_return(self):
+        self.start("CREATE (:Person {name: 'Ada'})-[:Knows]->(:Person {name: 'Bob'})", schema=SCHEMA)
+        good = self.head()
+        deletion = self.write("MATCH (p:Person) DETACH DELETE p", "ann")
+        self.graph.command("erase", node=["Person", "Ada"], yes=True)
+        for number, what in enumerate(
+                [{"commit": deletion}, {"to": good}, {"actor": "ann", "since": good}]):
+            side = self.graph.create_branch(f"side{number}")
+            side.revert(**what)
+            self.assertEqual((names(side), self.size(side)), (["Bob"], (1, 0)))
+
+
+class Interface(LocalCase):
+    SET = "MATCH (p:Person {name: 'Ada'}) SET p.age = $age"
+
+    def set_age(self, age, graph=None):
+        return (graph or self.graph).mutate(self.SET, {"age": age}).commit
+
+    def age(self, graph=None):
+        return (graph or self.graph).query("MATCH (p {name: 'Ada'}) RETURN p.age").column()[0]
+
+    def test_a_dry_run_writes_nothing(self):
+        first, second = self.set_age(1), self.set_age(2)
+        plan = self.graph.revert(second, dry_run=True)
+        self.assertEqual((plan.outcome, plan.commit, plan.receipt.nodes_updated),
+                         ("merged", None, 1))
+        for plan in (self.graph.revert(first, dry_run=True),
+                     self.graph.cherry_pick(first, dry_run=True)):
+            self.assertEqual((plan.outcome, len(plan.conflicts)), ("conflicts", 1))
+        self.assertEqual(self.graph.revert(first, dry_run=True).built_on.commits, [second])
+        self.assertEqual(self.graph.log(1)[0].id, second)
+
+    def test_a_function_resolves_the_conflicts(self):
+        first = self.set_age(1)
+        self.set_age(2)
+        self.graph.revert(first, resolve=lambda each: each.base + each.ours + each.theirs)
+        self.assertEqual(self.age(), 1 + 2 + 36)
+        self.graph.cherry_pick(first, resolve=lambda _: braid.THEIRS)
+        self.assertEqual(self.age(), 1)
+        self.fails(braid.NotFoundError, self.graph.conflicts)
+
+    def test_a_pending_revert_is_durable_and_holds_back_merges(self):
+        side = self.graph.create_branch("side")
+        side.mutate("CREATE (:Person {name: 'Cy'})")
+        first = self.set_age(1)
+        self.set_age(2)
+        self.fails(braid.MergeConflictsError, self.graph.revert, "HEAD~1", strategy="manual")
+        pending = self.graph.command("branch conflicts")
+        self.assertEqual((pending["operation"], pending["merging"]), ("revert", first))
+        self.fails(braid.AlreadyExistsError, self.graph.merge, side)
+        self.fails(braid.AlreadyExistsError, self.graph.cherry_pick, first, strategy="manual")
+        self.graph.cherry_pick("side")
+        self.graph.resolve(self.graph.conflicts()[0], braid.THEIRS)
+        self.graph.revert(first)
+        self.assertEqual(self.age(), 36)
+        self.fails(braid.MergeConflictsError, self.graph.cherry_pick, "HEAD~2", strategy="manual")
+        self.graph.abort_merge()
+        self.graph.merge(side)
+
+    def test_a_retry_returns_the_first_receipt(self):
+        self.set_age(1)
+        done = self.graph.revert(to="HEAD~1", key="k")
+        self.set_age(2)
+        again = self.graph.revert(to="HEAD~1", key="k")
+        self.assertEqual((again.commit, again.receipt.replayed, self.age()), (done.commit, True, 2))
+        self.fails(braid.IdempotencyConflictError, self.graph.revert, "HEAD~1", key="k")
+
+    def test_exactly_one_thing_is_named(self):
+        for wrong in ({}, {"commit": "HEAD", "to": "HEAD"}, {"actor": "ann"}, {"since": "HEAD"},
+                      {"to": "HEAD", "actor": "ann", "since": "HEAD"},
+                      {"commit": "HEAD", "request": True, "dry_run": True},
+                      {"commit": "HEAD", "request": True, "strategy": "manual"}):
+            self.fails(braid.InvalidError, self.graph.revert, **wrong)
+
+    def test_a_protected_branch_gets_one_request_under_a_key(self):
+        mistake = self.set_age(1)
+        self.graph.protect(approvals=0)
+        error = self.fails(braid.PreconditionFailedError, self.graph.revert, "HEAD")
+        self.assertIn("request=True", error.details["remedy"])
+        opened = self.graph.revert("HEAD", request=True, key="k")
+        self.assertEqual((self.age(), self.age(self.graph.on(opened.branch))), (1, 36))
+        request = self.graph.request(opened.request)
+        self.assertEqual((request.title, request.source), (f"Revert {mistake}", opened.branch))
+        request.merge(delete_source=True)
+        again = self.graph.revert("HEAD", request=True, key="k")
+        self.assertEqual((again.request, again.commit, again.receipt.replayed),
+                         (opened.request, opened.commit, True))
+        self.assertEqual((self.age(), len(self.graph.branches())), (36, 1))
+        self.fails(braid.IdempotencyConflictError, self.graph.revert, to="HEAD", request=True,
+                   key="k")
+
+    def test_a_request_that_fails_or_has_no_change_leaves_no_branch(self):
+        first, second = self.set_age(1), self.set_age(2)
+        self.fails(braid.MergeConflictsError, self.graph.revert, first, request=True, key="k")
+        self.fails(braid.PreconditionFailedError, self.graph.revert, second, request=True,
+                   if_commit=first)
+        self.assertIsNone(self.graph.revert(to="HEAD", request=True).request)
+        self.assertEqual((len(self.graph.branches()), self.graph.requests()), (1, []))
+        self.assertEqual(self.graph.revert(first, request=True, strategy="ours", key="k").request, 1)
+
+    def test_the_procedure_takes_null_for_the_commit(self):
+        side = self.graph.create_branch("side")
+        self.set_age(1, side)
+        call = "CALL braid.revert(null, {to: 'HEAD~1', dry_run: $dry}) YIELD value RETURN value"
+        for is_dry_run, age in (True, 1), (False, 36):
+            [value] = side.execute(call, {"dry": is_dry_run}).column()
+            self.assertEqual((value["complete"], self.age(side)), (True, age))
+
+
+class ServedInterface(Served, Interface):
+    pass
+
+
+class CommandLine(UndoCase):
+    def test_the_text_says_who_built_on_the_work(self):
+        self.start(SUM, FIND, branches=())
+        self.write(ADD(10), "ann")
+        later = self.write(ADD(100), "bob")
+        self.graph.create_branch("draft")
+        text = self.cli("revert", self.path, "--actor", "ann", "--since", "HEAD~2", "--dry-run")
+        self.assertIn(f"1 commit by bob\n    {later}\n  open branches: draft\n", text)
+
+    def test_a_named_graph_overrides_the_environment(self):
+        self.start(FIND, ADD(1), ADD(2))
+        for graph, words, count in (("other", [self.path, "--to", "HEAD~1"], 2),
+                                    (self.path, ["HEAD"], 4), (self.path, ["--to", "HEAD~4"], 1)):
+            done = subprocess.run([BRAID, "revert", *words, "--json"], check=True, timeout=TIMEOUT,
+                                  env=os.environ | {"BRAID_GRAPH": str(graph)},
+                                  stdout=subprocess.PIPE)
+            self.assertEqual((json.loads(done.stdout)["outcome"], self.rows(FIRMS)),
+                             ("merged", [("Alder", count)]))
+
+
+if __name__ == "__main__":
+    unittest.main()
