@@ -52,6 +52,7 @@ class UndoSide final : public MergeInput {
     if (Versions::type_in(view_->image.schema(), table)) {
       BRAID_ASSIGN(ids, CommitInput(*view_).edges_from(table, node));
     }
+    for (std::string& id : ids) id = versions_.last_key({table, id}).id;
     if (side_ != kTheirs) return ids;
     for (auto at = changes_.rows.lower_bound({table, {}});
          at != changes_.rows.end() && at->first.table == table; ++at) {

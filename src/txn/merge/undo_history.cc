@@ -163,7 +163,11 @@ Result<RecordedMerge> History::recorded_merge(const RowKey& key, const Step& mer
 
 Result<Track*> History::track(const RowKey& key) {
   const auto [found, is_new] = tracks_.try_emplace(key);
-  if (is_new) BRAID_TRY(memory_.grow(sizeof(*found) + 2 * sizeof(RowKey) + key.id.size()));
+  if (!is_new) return &found->second;
+  for (std::string& id : versions_.ids_of(key)) {
+    BRAID_TRY(memory_.grow(sizeof(*found) + 4 * sizeof(RowKey) + 2 * id.size()));
+    by_stored_id_[{key.table, std::move(id)}] = &found->second;
+  }
   tables_.insert(key.table);
   return &found->second;
 }
@@ -183,6 +187,10 @@ Status History::find_affected() {
   };
   std::map<Position, Run> runs;  // by their last commits
   CommitGraph& graph = versions_.graph();
+  for (const auto& [position, step] : scope_.window()) {
+    if (step.commit->is_merge() || step.is_skipped(kBefore) || step.is_skipped(kAfter)) continue;
+    for (const commit::JoinedRow& row : step.commit->joined) versions_.add_join(row);
+  }
   for (const auto& entry : scope_.window()) {
     if (!entry.second.is_toggled()) continue;
     const Commit& commit = *entry.second.commit;
@@ -194,7 +202,7 @@ Status History::find_affected() {
     BRAID_ASSIGN(const bool is_known, graph.add_written(commit, 0, written));
     for (auto& ids : written) {
       BRAID_TRY(visit_ids(graph.store(), ids.second, [&](std::string id) {
-        return add_affected({ids.first, std::move(id)}, commit.position);
+        return add_affected(versions_.last_key({ids.first, std::move(id)}), commit.position);
       }));
     }
     Run run{commit.parent};
@@ -221,36 +229,37 @@ Result<std::vector<Track*>> History::find_written(const Commit& commit) {
   BRAID_ASSIGN(const bool is_known, versions_.graph().add_written(commit, 0, written));
   std::vector<Track*> found;
   for (auto& [table, ids] : written) {
-    auto at = tracks_.lower_bound({table, {}});
-    while (at != tracks_.end() && at->first.table == table) {
+    auto at = by_stored_id_.lower_bound({table, {}});
+    while (at != by_stored_id_.end() && at->first.table == table) {
       BRAID_TRY(versions_.graph().store().step_row());
       if (is_known || table == kDeclarations) {
         BRAID_TRY(ids.skip_to(at->first.id));
         BRAID_ASSIGN(const auto next, ids.next());
         if (!next) break;
         const RowKey key{table, next->first};
-        at = tracks_.lower_bound(key);
-        if (at == tracks_.end() || at->first != key) continue;
+        at = by_stored_id_.lower_bound(key);
+        if (at == by_stored_id_.end() || at->first != key) continue;
       }
-      found.push_back(&at++->second);
+      found.push_back(at++->second);
     }
   }
   BRAID_TRY(memory_.grow(sizeof(Commit) + found.size() * sizeof(void*)));
   return found;
 }
 
-// A join that gives other rows the id of an affected one is an ordinary write of that id.
+// A merge has followed a join that is omitted, or older than the window.
 Status History::check_joins(const Step& step) const {
-  if (step.is_skipped(kBefore) && step.is_skipped(kAfter)) return Unit{};
-  if (!step.commit->is_merge() && step.is_toggled()) return Unit{};
-  const auto is_affected = [this](TableId table, const std::string& id) {
-    const auto found = tracks_.find({table, id});
+  if (!step.commit->is_merge() || (step.is_skipped(kBefore) && step.is_skipped(kAfter)))
+    return Unit{};
+  const auto is_affected = [this](const RowKey& key) {
+    const auto found = tracks_.find(key);
     return found != tracks_.end() && found->second.is_affected;
   };
   for (const commit::JoinedRow& row : step.commit->joined) {
-    if (is_affected(row.table, row.earlier_id) ||
-        (step.commit->is_merge() && is_affected(row.table, row.id)))
-      return Error(ErrorCode::unsupported, "a join has given one of the rows another id");
+    const RowKey earlier = versions_.last_key({row.table, row.earlier_id});
+    const RowKey last = versions_.last_key({row.table, row.id});
+    if (earlier != last && (is_affected(earlier) || is_affected(last)))
+      return Error(ErrorCode::unsupported, "a merge has followed a join of one of the rows");
   }
   return Unit{};
 }

@@ -73,6 +73,8 @@ class History {
   Versions& versions_;
   bool has_whole_rows_;
   std::map<RowKey, Track> tracks_;
+  /// The tracks by all ids that their rows have had.
+  std::map<RowKey, Track*> by_stored_id_;
   std::set<TableId> tables_;
   std::map<Commits, Commits> bases_;
   history::Charge memory_;

@@ -91,7 +91,7 @@ Status Losers::find_holders(Loser& loser) {
     if (!tuple) continue;
     BRAID_ASSIGN(const auto holder, merged->image.unique_holder(table, constraint, *tuple));
     if (holder && *holder != row.id)
-      loser.causes.push_back({Cause::Kind::kUniqueValue, {{table, *holder}}});
+      loser.causes.push_back({Cause::Kind::kUniqueValue, {versions_.last_key({table, *holder})}});
   }
   return Unit{};
 }
@@ -102,7 +102,7 @@ Result<std::vector<RowKey>> Losers::edges_beyond(Position commit, Position other
   BRAID_ASSIGN(const Versions::View version, versions_.view(commit));
   if (table::type_of(version->image.schema(), table) == nullptr) return found;
   const auto add = [&](const table::AdjacentEdge& edge) -> Status {
-    RowKey key{table, std::string(edge.id)};
+    RowKey key = versions_.last_key({table, std::string(edge.id)});
     BRAID_ASSIGN(const MaybeRow known, versions_.row(other, key));
     if (known && node_at(*known, at.end) == at.node) return Unit{};
     BRAID_ASSIGN(const MaybeRow own, versions_.row(commit, key));

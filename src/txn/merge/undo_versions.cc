@@ -67,6 +67,52 @@ Status Versions::check_ids(Position catalog, TableId table) {
   return Error(ErrorCode::unsupported, "a type or one of its properties was replaced in between");
 }
 
+void Versions::add_join(const commit::JoinedRow& row) {
+  const RowKey earlier = last_key({row.table, row.earlier_id});
+  const RowKey last = last_key({row.table, row.id});
+  if (earlier == last) return;
+  for (const std::string& id : ids_of(earlier)) {
+    last_ids_[{row.table, id}] = last.id;
+    earlier_ids_[last].insert(id);
+  }
+  earlier_ids_.erase(earlier);
+}
+
+RowKey Versions::last_key(RowKey key) const {
+  if (const auto found = last_ids_.find(key); found != last_ids_.end()) key.id = found->second;
+  return key;
+}
+
+std::vector<std::string> Versions::ids_of(const RowKey& last) const {
+  std::vector<std::string> ids{last.id};
+  if (const auto found = earlier_ids_.find(last); found != earlier_ids_.end())
+    ids.insert(ids.end(), found->second.begin(), found->second.end());
+  return ids;
+}
+
+Result<MaybeRow> Versions::stored_row(const history::CommitView& version,
+                                      const RowKey& last) const {
+  MaybeRow found;
+  for (const std::string& id : ids_of(last)) {
+    BRAID_ASSIGN(auto stored, version.image.row(last.table, id));
+    if (!stored) continue;
+    if (found || (id != last.id && version.branch.head == head_.branch.head))
+      return Error(ErrorCode::unsupported, "a row has an id that a join had replaced");
+    found = std::move(stored->row);
+  }
+  if (!found || last_ids_.empty()) return found;
+  found->id = last.id;
+  const schema::TypeRef edges = type(last.table);
+  if (!edges.is_edge) return found;
+  for (const auto& [end, node] : {std::pair(state::Direction::kOut, &found->src),
+                                  std::pair(state::Direction::kIn, &found->dst)}) {
+    const RowKey renamed = last_key({end_table(head_.image.schema(), edges, end), *node});
+    if (renamed.id != *node) BRAID_TRY(stored_row(version, renamed));  // the id may be reused
+    *node = renamed.id;
+  }
+  return found;
+}
+
 Result<MaybeRow> Versions::row(Position commit, const RowKey& key) {
   BRAID_TRY(graph_.store().step_row());
   Position catalog = manifest::kFirstCatalog;
@@ -84,10 +130,10 @@ Result<MaybeRow> Versions::row(Position commit, const RowKey& key) {
   const schema::RecordType* const stored_type = table::type_of(schema, key.table);
   if (stored_type == nullptr) return MaybeRow();
   BRAID_ASSIGN(const View version, view(commit));
-  BRAID_ASSIGN(auto stored, version->image.row(key.table, key.id));
+  BRAID_ASSIGN(MaybeRow stored, stored_row(*version, last_key(key)));
   if (!stored) return MaybeRow();
   const schema::RecordType& shown_type = *type(key.table).record;
-  table::RowImage out = table::convert_row(std::move(stored->row), *stored_type, shown_type);
+  table::RowImage out = table::convert_row(*std::move(stored), *stored_type, shown_type);
   schema::fill_defaults(shown_type, out.values);
   return MaybeRow(std::move(out));
 }
@@ -105,7 +151,7 @@ Status Versions::visit_changed(Position from, Position to,
     BRAID_TRY(written.add_candidates(type_in(earlier->image.schema(), after->id), after, 0, ids));
     BRAID_TRY(visit_ids(store, ids, [&](std::string id) -> Status {
       BRAID_TRY(check_ids(later->branch.catalog, after->id));
-      return type(after->id) ? visit({after->id, std::move(id)}) : Unit{};
+      return type(after->id) ? visit(last_key({after->id, std::move(id)})) : Unit{};
     }));
   }
   return Unit{};

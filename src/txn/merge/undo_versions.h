@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Reads the recorded versions of rows and named declarations, in the columns of the head.
+// Reads the recorded versions of rows and named declarations, in the columns of the head. A row
+// that a join has renamed has its last id in all versions.
 // Errors: `history_reclaimed` for an expired version, and `unsupported` for one whose rows cannot
 // be read by the head's ids. Either means that the history cannot be computed again.
 // Threads: one.
@@ -10,6 +11,7 @@
 #include <memory>
 #include <set>
 #include <string>
+#include <vector>
 
 #include "txn/merge/merge_input.h"
 #include "txn/merge/undo_graph.h"
@@ -34,6 +36,12 @@ class Versions {
   schema::TypeRef type(TableId table) const { return type_in(head_.image.schema(), table); }
   static schema::TypeRef type_in(const schema::Schema& schema, TableId table);
 
+  /// Call it for each row of a join that stays in force, oldest first.
+  void add_join(const commit::JoinedRow& row);
+  RowKey last_key(RowKey key) const;
+  /// The last id of the row, and all its earlier ones.
+  std::vector<std::string> ids_of(const RowKey& last) const;
+
   Result<View> view(Position commit);
   Result<MaybeRow> row(Position commit, const RowKey& key);
   /// Fails if the table or one of its properties has another id in the catalog than in the head's.
@@ -48,9 +56,14 @@ class Versions {
   const schema::NamedDeclaration& declaration(const Value& text) const;
 
  private:
+  Result<MaybeRow> stored_row(const history::CommitView& version, const RowKey& last) const;
+
   CommitGraph& graph_;
   const history::CommitView& head_;
   std::map<Position, View> views_;
+  std::map<RowKey, std::string> last_ids_;
+  /// By the last key.
+  std::map<RowKey, std::set<std::string>> earlier_ids_;
   /// By catalog.
   std::map<Position, std::set<TableId>> replaced_;
   std::map<std::string, schema::NamedDeclaration> declarations_;

@@ -63,12 +63,16 @@ class Rules(BranchesCase):
                     side.merge(head)
                     self.assertEqual(self.rows(VALUE + ", count(*)", side), [(total, rows)])
 
-    def test_a_revert_uses_only_the_rule_sum(self):
+    def test_a_revert_uses_all_rules_and_a_cherry_pick_only_sum(self):
         self.start(rule("SUM"), "CREATE (:N {v: 0})", ADD, ADD, ADD)
         self.graph.command("revert", commit="HEAD~2")
         self.assertEqual(self.rows(VALUE), [(2,)])
         self.start(rule("GREATEST"), "CREATE (:N {v: 0})", ADD, ADD)
-        self.fails(braid.MergeConflictsError, self.graph.command, "revert", commit="HEAD~1")
+        self.fails(braid.MergeConflictsError, self.graph.cherry_pick, "HEAD~1")
+        first, second = (commit.id for commit in reversed(self.graph.log(2)))
+        for commit, value in (first, 2), (second, 0):
+            self.graph.revert(commit)
+            self.assertEqual(self.rows(VALUE), [(value,)])
 
     def test_two_rules_for_one_value_are_a_conflict(self):
         self.start(rule("SUM"), rule("LEAST", "(n:M)"), "CREATE (:N:M {v: 0})")

@@ -46,6 +46,10 @@ class JavaScriptTest(raw_case.BoltCase):
     def test_langchain(self):
         self.run_client("langchain_client.mjs")
 
+    @extended
+    def test_reverting_one_of_six_langchain_agents(self):
+        self.run_client("langchain_undo_client.mjs")
+
 
 if __name__ == "__main__":
     if not (HERE / "node_modules/neo4j-driver").exists():

@@ -118,6 +118,16 @@ class Tasks(ServerCase):
         self.tool("schema_apply", schema=narrow, yes=True)
         self.assertNotIn("size", self.tool("schema")["schema_source"])
 
+    def test_a_return_is_previewed_and_then_requested(self):
+        self.serve()
+        self.cypher("CREATE (:Town {name: 'Bath'})")
+        plan = self.tool("revert", to="HEAD~1", dry_run=True)
+        self.assertEqual((plan["changes"][0]["deleted"], plan["built_on"]["commits"]), (1, []))
+        opened = self.tool("revert", to="HEAD~1", request=True)
+        self.assertEqual(self.tool("request_show", request=opened["request"])["source"],
+                         opened["branch"])
+        self.assertIn("Bath", self.sizes())
+
     def test_each_write_records_its_purpose(self):
         self.serve("--queries", self.write_file(
             "q.gq", "query add($name: String) { insert Town { name: $name } }"))
