@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "braid/caller.h"
 #include "braid/cross_modal.h"
 #include "braid/multi_graph.h"
 #include "braid/schemaless.h"
@@ -191,6 +192,32 @@ TEST_P(WriteMarks, StatementOfATransactionFailsThenItLeavesNoMark) {
             ErrorCode::constraint_violation);
   EXPECT_GOOD(steps.execute(std::string(kHostA) + "SET h.at = 2"));
   EXPECT_EQ(marks_of([&] { return steps.commit(); }), Marks{});
+}
+
+TEST_P(WriteMarks, CallerWithRowRulesThenOnlyItsOwnDeletionFreesAnId) {
+  const auto policy = std::make_shared<const RowPolicy>(RowPolicy{{{"Twin", "row.age < 10"}}, {}});
+  Graph ann = *graph().as(std::make_shared<const Caller>(Caller{.actor = "ann", .rows = policy}));
+  const auto as_ann = [&](const std::string& text) {
+    return marks_of([&] { return ann.execute(text, {}, in_language(Language::kCypher)); });
+  };
+  const std::string again =
+      "OPTIONAL MATCH (t:Twin {k: 'z'}) DETACH DELETE t MERGE (u:Twin {k: 'z'}) SET u.age = ";
+  as_ann(again + "1");
+  const std::string id = id_of("(x:Twin {k: 'z'})");
+  EXPECT_EQ(as_ann(again + "2"), Marks{mark(MarkKind::kDeleted, "Twin", id)});
+
+  run("MATCH (t:Twin {k: 'z'}) SET t.age = 50");
+  as_ann("CREATE (:Twin {k: 'z', age: 3})");
+  EXPECT_EQ(as_ann(again + "4"), Marks{});
+  EXPECT_EQ(id_of("(x:Twin {age: 50})"), id);
+  EXPECT_NE(id_of("(x:Twin {age: 4})"), id);
+}
+
+TEST_P(WriteMarks, TransactionRunsAgainAfterAConflictThenItsMarksAreThoseOfThatRun) {
+  CrossModalTransaction steps = begin();
+  EXPECT_GOOD(steps.execute("MATCH (h:Host) SET h.state = 'up', h.at = 5"));
+  run(std::string(kHostA) + "SET h.at = 9");
+  EXPECT_EQ(marks_of([&] { return steps.commit(); }), Marks{confirmed("b", {"state"})});
 }
 
 TEST_P(WriteMarks, OperationsRemoveAndAddAnIdThenItIsMarked) {
