@@ -2,12 +2,15 @@
 #include "txn/merge/row_facts.h"
 
 #include <algorithm>
+#include <array>
 #include <map>
 #include <set>
 #include <string>
 #include <utility>
 
+#include "base/value/value_codec.h"
 #include "txn/merge/merge_rules.h"
+#include "txn/merge/new_rows.h"
 
 namespace braid::merge {
 namespace {
@@ -32,9 +35,13 @@ class FactFinder {
     if (!sides_.history.is_merge() || !is_shared(table_)) return wants_replays_;
     if (has_rule(type, schema::MergeRule::greatest)) {
       BRAID_ASSIGN(wants_confirmed_, either_may_have(MarkKind::kConfirmed));
+      for (const Side side : {kOurs, kTheirs}) {
+        BRAID_ASSIGN(wants_rewritten_[side], sides_.may_have_deleted(table_, side));
+      }
     }
     BRAID_ASSIGN(wants_deletions_, sides_.may_both_have_deleted(table_));
-    return wants_replays_ || wants_confirmed_ || wants_deletions_;
+    return wants_replays_ || wants_confirmed_ || wants_deletions_ || wants_rewritten_[kOurs] ||
+           wants_rewritten_[kTheirs];
   }
 
   Result<RowFacts> facts_of(const std::string& id) const {
@@ -54,10 +61,38 @@ class FactFinder {
         if (details.insert(mark.detail).second) facts.confirmed[side] += mark.detail;
       }
     }
+    BRAID_TRY(add_rewritten_values(id, facts));
     return facts;
   }
 
  private:
+  /// A side that deleted the row in one commit and created it in another has confirmed its values,
+  /// although neither commit raised a time. The rows are compared first, which is cheaper.
+  Status add_rewritten_values(const std::string& id, RowFacts& facts) const {
+    const schema::RecordType& type = *table_.type().record;
+    if (wants_rewritten_ == Sides<bool>{} || !history::may_return(type, id)) return Unit{};
+    BRAID_ASSIGN(const Sides<MaybeRow> rows, table_.rows(id));
+    if (!rows[kBase] || !rows[kOurs] || !rows[kTheirs]) return Unit{};
+    const std::array values{plain_values(type, *rows[kBase]), plain_values(type, *rows[kOurs]),
+                            plain_values(type, *rows[kTheirs])};
+    for (const Side side : {kOurs, kTheirs}) {
+      if (!wants_rewritten_[side] || rows[side] == rows[kBase]) continue;
+      std::string items;
+      for (const auto& own : values[side]) {
+        const auto is_in = [&](Side version) {
+          const auto found = values[version].find(own.first);
+          return found != values[version].end() &&
+                 columnar::same_value(*found->second, *own.second);
+        };
+        if (is_in(kBase) && !is_in(opposite(side))) items += table::confirmed_item(own.first);
+      }
+      if (items.empty()) continue;
+      BRAID_ASSIGN(const bool is_recreated, sides_.has_recreated(table_, side, id));
+      if (is_recreated) facts.confirmed[side] += items;
+    }
+    return Unit{};
+  }
+
   Result<bool> either_may_have(MarkKind kind) const {
     for (const Side side : {kOurs, kTheirs}) {
       const std::optional<history::SideMarks>& marks = sides_.history.marks[side];
@@ -129,6 +164,7 @@ class FactFinder {
   bool wants_deletions_ = false;
   bool wants_confirmed_ = false;
   bool wants_replays_ = false;
+  Sides<bool> wants_rewritten_ = {};
 };
 
 Status add_table_facts(const CorrectedSides& sides, const MergedTable& table, RowFactMap& all,

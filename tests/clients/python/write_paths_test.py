@@ -100,12 +100,13 @@ class WritePaths(BranchesCase):
                                      [("down", "Oslo", 3)])
 
     def test_a_row_that_is_created_again_under_its_key_confirms_its_values(self):
-        for write in (in_one_statement, in_a_transaction):
+        for write in GROUPINGS:
             with self.subTest(write.__name__):
                 one, two = self.begin(TYPED)
                 one.execute(HOST + "SET h.state = 'down', h.at = 2")
                 write(two, HOST + "DELETE h", "CREATE (:Host {k: 'a', state: 'up', at: 3})")
                 self.fails(braid.MergeConflictsError, one.merge, "two")
+                self.fails(braid.MergeConflictsError, two.merge, "one")
 
     def test_two_counters_that_restart_at_one_give_one(self):
         count = TWINS + "MERGE (a)-[u:Uses]->(b) SET u.n = coalesce(u.n, 0) + "
