@@ -211,8 +211,9 @@ async function blameAndRevert() {
   await page.locator(".commit").last().click();
   await page.getByRole("heading", { name: "Add the network" }).waitFor();
   await click("Revert");
-  await click("Commit to main");
   await see("Later commits changed the same data");
+  await see("Built on it: ");
+  assert.ok(await page.getByRole("button", { name: "Commit to main" }).isDisabled());
   await submit("Close");
   await picture("history");
 }
@@ -260,7 +261,12 @@ async function proposeEachWrite() {
   await page.locator(".commit").getByText("Revert").click();
   await page.getByRole("heading", { name: "Revert" }).waitFor();
   await click("Revert");
-  assert.equal(await propose("revert"), "PIER");
+  await field("Message").fill(`revert ${MESSAGE}`);
+  await picture("protected-revert");
+  await click("Open a request");
+  await page.waitForURL(/page=review/);
+  await see(`revert ${MESSAGE}`);
+  assert.equal(harbour("--branch", firstRow("request list").source).code, "PIER");
   assert.equal(harbour().code, "SPARQL");
 }
 

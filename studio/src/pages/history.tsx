@@ -174,7 +174,6 @@ function CommitPanel({
               <RevertDialog
                 id={commit.commit}
                 title={titleOf(commit)}
-                totals={commit.changes ?? []}
                 onClose={() => setReverting(false)}
               />
             )}

@@ -1,14 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
-// Shows the inverse of a commit, and applies it.
-import { TriangleAlert } from "lucide-react";
+// Shows what the revert of a commit would do, and commits it or opens a request for it.
+import { GitPullRequest, TriangleAlert } from "lucide-react";
 import { loadCommit } from "../api/changes";
 import { errorBody, type GraphApi } from "../api/client";
-import { useRead } from "../api/context";
+import { useRead, useWrite } from "../api/context";
 import type { Conflict } from "../api/merge";
 import type { Total } from "../api/transaction";
 import { Changes } from "../ui/changes";
 import { Dialog } from "../ui/controls";
-import { shorten } from "../ui/format";
+import { counted, shorten } from "../ui/format";
+import { navigate } from "../ui/location";
 import { Failure } from "../ui/states";
 import { CommitStatus, MessageInput, Totals, useCommit } from "./commit";
 
@@ -21,6 +22,33 @@ const OPPOSITES: Record<string, string> = {
   relax: "tighten",
   tighten: "relax",
 };
+const NOTHING_TO_REVERT = "the branch no longer has these changes, so there is nothing to revert";
+
+interface Plan {
+  changes: Total[];
+  schema: { change: string; type?: string; edge?: string; property?: string | null }[];
+  conflicts: Conflict[];
+  warnings?: string[];
+  built_on: { actors: string[]; commit_count: number; branches: string[] };
+}
+
+async function planRevert(api: GraphApi, id: string) {
+  try {
+    const fields = { commit: id, branch: api.branch, dry_run: true };
+    return (await api.post("commands/revert", fields)) as Plan;
+  } catch (error) {
+    const { code, result } = errorBody(error);
+    if (code !== "merge_conflicts") throw error;
+    return result as Plan;
+  }
+}
+
+async function isProtected(api: GraphApi) {
+  const { rows } = (await api.post("commands/branch/protections", {})) as {
+    rows: { branch: string }[];
+  };
+  return rows.some(({ branch }) => branch === api.branch);
+}
 
 async function inverseOf(api: GraphApi, id: string, range: { limit: number; page_token?: string }) {
   const page = await loadCommit(api, id, range);
@@ -58,58 +86,89 @@ function Conflicts({ conflicts }: { conflicts: Conflict[] }) {
   );
 }
 
+function Consequences({ plan }: { plan: Plan }) {
+  const { actors, commit_count: count, branches } = plan.built_on;
+  const notes = [
+    ...plan.schema.map(({ change, type, edge, property }) => {
+      const name = [type ?? edge, property].filter(Boolean).join(".");
+      return `Schema: ${change} ${name}${change === "drop" ? ", with its data" : ""}`;
+    }),
+    ...(count > 0 ? [`Built on it: ${counted(count, "commit")} by ${actors.join(", ")}`] : []),
+    ...(branches.length > 0 ? [`Open branches that have it: ${branches.join(", ")}`] : []),
+    ...(plan.warnings ?? []),
+  ];
+  return (
+    <>
+      <Totals totals={plan.changes} />
+      {notes.map((note) => (
+        <div key={note} className="notice warning">
+          <TriangleAlert />
+          {note}
+        </div>
+      ))}
+    </>
+  );
+}
+
 export function RevertDialog({
   id,
   title,
-  totals,
   onClose,
 }: {
   id: string;
   title: string;
-  totals: Total[];
   onClose: () => void;
 }) {
   const commit = useCommit(`Revert "${shorten(title, 60)}"`, onClose);
   const { api, save } = commit;
-  const first = useRead(["revert", id], () => inverseOf(api, id, { limit: 1 }));
-  const { conflicts } = (errorBody(save.error).result ?? {}) as { conflicts?: Conflict[] };
+  const plan = useRead(["revert plan", id], (selected) => planRevert(selected, id));
+  const protection = useRead(["is protected"], isProtected);
   const write = async (purpose: string, key: string) => {
-    const done = (await api.post(
-      "commands/revert",
-      { commit: id, branch: api.branch, purpose },
-      { key },
-    )) as { commit?: string | null };
-    if (!done.commit)
-      throw new Error("the branch no longer has these changes, so there is nothing to revert");
+    const fields = { commit: id, branch: api.branch, purpose };
+    const done = (await api.post("commands/revert", fields, { key })) as { commit?: string | null };
+    if (!done.commit) throw new Error(NOTHING_TO_REVERT);
   };
+  const propose = useWrite(async (selected, purpose: string, key) => {
+    const fields = { commit: id, branch: selected.branch, purpose, request: true };
+    const done = (await selected.post("commands/revert", fields, { key })) as { request?: number };
+    if (!done.request) throw new Error(NOTHING_TO_REVERT);
+    onClose();
+    navigate({ page: "review", request: String(done.request) });
+  });
+  // A policy may allow only certain names for new branches. CommitStatus then asks for one.
+  const opensRequest = protection.data === true && errorBody(propose.error).code !== "denied";
+  const failed = errorBody(opensRequest ? propose.error : save.error).result as Plan | undefined;
+  const conflicts = (failed ?? plan.data)?.conflicts ?? [];
+  const isBusy = save.isPending || propose.isPending || plan.isPending || protection.isPending;
   return (
     <Dialog
       title={commit.title}
-      action={commit.action}
-      disabled={save.isPending || !first.data}
-      onSubmit={() => commit.submit(write)}
+      action={opensRequest ? "Open a request" : commit.action}
+      disabled={isBusy || !plan.data || conflicts.length > 0}
+      onSubmit={() =>
+        opensRequest ? propose.mutate(commit.message.trim() || commit.title) : commit.submit(write)
+      }
       onClose={onClose}
     >
       <p className="muted">
-        A new commit makes these changes. The history and later commits are kept.
+        A new commit takes back these changes, except those that other work has made too. The
+        history and later commits are kept.
       </p>
-      <Totals
-        totals={totals.map((one) => ({ ...one, inserted: one.deleted, deleted: one.inserted }))}
-      />
-      {first.data?.schema_changes?.map(({ change, type_name, property }, index) => (
-        <div key={index} className="notice warning">
-          <TriangleAlert />
-          Schema: {change} {type_name}
-          {property && `.${property}`}
-          {change === "drop" && ", with its data"}
-        </div>
-      ))}
+      {plan.data && <Consequences plan={plan.data} />}
       <div className="card excerpt">
         <Changes cacheKey={["revert", id]} load={(_, page) => inverseOf(api, id, page)} />
       </div>
-      <Failure error={first.error} />
+      <Failure error={plan.error} />
       <MessageInput commit={commit} />
-      {conflicts?.length ? <Conflicts conflicts={conflicts} /> : <CommitStatus commit={commit} />}
+      {conflicts.length > 0 && <Conflicts conflicts={conflicts} />}
+      {conflicts.length === 0 && !save.error && <Failure error={propose.error} />}
+      {conflicts.length === 0 && !opensRequest && <CommitStatus commit={commit} />}
+      {conflicts.length === 0 && opensRequest && (
+        <div className="notice">
+          <GitPullRequest />
+          The branch {api.branch} is protected. The revert goes to a new branch, with a request.
+        </div>
+      )}
     </Dialog>
   );
 }
