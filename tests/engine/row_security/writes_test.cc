@@ -3,6 +3,7 @@
 // names contain "secret", which fails() rejects in any error.
 #include <thread>
 
+#include "braid/review.h"
 #include "engine/row_security/fixture.h"
 
 namespace braid::rows_test {
@@ -206,7 +207,14 @@ TEST_F(RowWrites, OperationsOnAllRowsAreDenied) {
   EXPECT_TRUE(fails(ann.resolve_conflicts({}), denied));
   EXPECT_TRUE(fails(ann.abort_merge(), denied));
   EXPECT_TRUE(fails(ann.revert("main"), denied));
+  for (const Undo& what : {Undo{"main"}, Undo{"side", Undo::Kind::kVersion},
+                           Undo{"side", Undo::Kind::kActor, "ann"}}) {
+    EXPECT_TRUE(fails(ann.undo(what), denied));
+    EXPECT_TRUE(fails(ann.plan_undo(what), denied));
+    EXPECT_TRUE(fails(review::open_undo(ann, what), denied));
+  }
   EXPECT_TRUE(fails(ann.cherry_pick("main"), denied));
+  EXPECT_TRUE(fails(ann.plan_cherry_pick("main"), denied));
   EXPECT_TRUE(fails(ann.replace({}, snapshot.version()), denied));
   EXPECT_TRUE(fails(ann.apply_schema(kOffice), denied));
   EXPECT_TRUE(fails(ann.plan_schema(kOffice), denied));

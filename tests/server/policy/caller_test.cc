@@ -92,6 +92,8 @@ TEST_F(Callers, EachListedActionIsNecessaryAndTogetherTheySuffice) {
       BRAID_CALL(g.load({LoadSource::from_text("in", R"({"type":"P","data":{"name":"d"}})")}),
                  kChange),
       BRAID_CALL(g.apply({AddNode{{"P"}, {{"name", "e"}}}}), kChange),
+      BRAID_CALL(g.plan_undo({"HEAD"}), kRead),
+      BRAID_CALL(review::open_undo(g, {"HEAD"}), kBranchCreate, kChange, kRead),
       BRAID_CALL(g.revert("HEAD"), kChange, kRead),
       BRAID_CALL(g.mutate("branch create other"), kBranchCreate, kRead),
       BRAID_CALL(g.execute("branch list"), kRead),
@@ -151,6 +153,11 @@ TEST_F(Callers, NoRevisionReachesAnUnreadableBranch) {
         BRAID_CALL(g.merge(name)),
         BRAID_CALL(g.plan_merge(name)),
         BRAID_CALL(g.cherry_pick(name)),
+        BRAID_CALL(g.plan_cherry_pick(name)),
+        BRAID_CALL(g.undo({name, Undo::Kind::kVersion})),
+        BRAID_CALL(g.undo({name, Undo::Kind::kActor, "ada"})),
+        BRAID_CALL(g.plan_undo({name, Undo::Kind::kVersion})),
+        BRAID_CALL(review::open_undo(g, {name, Undo::Kind::kVersion})),
         BRAID_CALL(g.create_branch("copy", {.from = name})),
         BRAID_CALL(g.create_tag("copy", {.from = name})),
         BRAID_CALL(g.load({}, forking)),
@@ -175,6 +182,29 @@ TEST_F(Callers, ListsAndSuggestionsOmitUnreadableNames) {
       *domain_snapshot(handle([](const ActionRequest& asked) { return asked.scope == "mine"; }));
   EXPECT_EQ(*kv::namespaces(keys), std::vector<std::string>{"mine"});
   EXPECT_EQ(keys.schema(), "");
+}
+
+TEST_F(Callers, AnUndoNamesOnlyReadableBranches) {
+  using Names = std::vector<std::string>;
+  ASSERT_TRUE(graph.create_branch("public"));
+  EXPECT_EQ(graph.plan_undo({"HEAD"})->undo->built_on.branches, (Names{"public", "secret"}));
+  EXPECT_EQ(outsider().plan_undo({"HEAD"})->undo->built_on.branches, Names{"public"});
+  EXPECT_EQ(outsider().revert("HEAD")->undo->built_on.branches, Names{"public"});
+}
+
+TEST_F(Callers, APendingRevertNeedsChangeInsteadOfBranchMerge) {
+  ASSERT_TRUE(graph.apply_schema("node P { name: String @key\n n: I64? }"));
+  for (const char* const text : {"MATCH (p) SET p.n = 1", "MATCH (p) SET p.n = 2"})
+    ASSERT_TRUE(graph.mutate(text, {}, on("main")));
+  Graph writer = only({Action::kChange, Action::kRead});
+  const auto started = writer.revert("HEAD~1", {{}, MergeStrategy::kManual});
+  ASSERT_EQ(started->conflicts.size(), 1U);
+  const ConflictResolution answer{started->conflicts.front().id};
+  Graph merger = only({Action::kBranchMerge, Action::kRead});
+  EXPECT_EQ(outcome(merger.resolve_conflicts({answer})), "denied");
+  EXPECT_EQ(outcome(merger.abort_merge()), "denied");
+  EXPECT_EQ(outcome(writer.resolve_conflicts({answer})), "ok");
+  EXPECT_EQ(outcome(writer.abort_merge()), "ok");
 }
 
 TEST_F(Callers, TheHandleKeepsItsActorAndRestrictions) {

@@ -177,8 +177,8 @@ class History {
     if (dice < 40) return put_row();
     if (dice < 50) return delete_row();
     if (dice < 65) return change_schema();
-    if (dice < 84) return merge(kBranches[below(3)]);
-    if (dice < 88) return merge_both_ways();
+    if (dice < 81) return merge(kBranches[below(3)]);
+    if (dice < 85) return merge_both_ways();
     if (dice < 94) return apply_commit(dice < 91);
     if (dice < 96) return compare_heads();
     maintain();
@@ -330,13 +330,37 @@ class History {
     ++seen_[bases.size() == 1 ? "merges" : "criss-cross merges"];
   }
 
+  /// The model does not compute a history again. But reverting the revert must restore the head.
+  void revert_and_restore(std::size_t index) {
+    Graph graph = handle_of(*core_);
+    ASSERT_GOOD(graph.create_branch("trial", {.from = branch_}));
+    MergeOptions options = merge_options();
+    options.branch = "trial";
+    log(fmt::format("revert {} strategy {} and restore", index,
+                    static_cast<int>(options.strategy)));
+    const auto undone = graph.revert(commits_[index].id.to_string(), options);
+    ASSERT_TRUE(undone || (is_cleaned_ && code_of(undone) == ErrorCode::history_reclaimed))
+        << text_of(undone);
+    if (undone && undone->receipt && undone->receipt->commit) {
+      options.strategy = MergeStrategy::kFail;
+      const auto restored = graph.revert("HEAD", options);
+      ASSERT_GOOD(restored);
+      EXPECT_EQ(labels_of(restored->conflicts), (std::pair<Words, Words>()));
+    }
+    expect_state("trial", head().state);
+    ASSERT_GOOD(graph.delete_branch("trial"));
+  }
+
   void apply_commit(bool is_revert) {
-    const std::size_t index = below(commits_.size());
+    const std::size_t index = is_revert && below(3) == 0 ? heads_[branch_] : below(commits_.size());
     if (index == 0) return;
     const Commit commit = commits_[index];
     const State& before = commits_[commit.parents.front()].state;
     // Narrowing gives the property a new identity, which the model does not track.
     if (is_revert && before.shape.is_a_wide != commit.state.shape.is_a_wide) return;
+    if (is_revert && index != heads_[branch_] &&
+        bases_of(commits_, {heads_[branch_]}, index).front() == index)
+      return revert_and_restore(index);
     const MergeOptions options = merge_options();
     log(fmt::format("{} {} strategy {}", is_revert ? "revert" : "cherry-pick", index,
                     static_cast<int>(options.strategy)));
