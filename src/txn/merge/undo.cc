@@ -203,10 +203,12 @@ class UndoPlanner {
               "version with <to>"_refs);
   }
 
-  Result<bool> is_large(const Commit& commit) {
+  /// An exact inverse streams its rows, and restores the resolutions of earlier undos.
+  Result<bool> prefers_inverse(const Commit& commit) {
     const Result<Versions::View> before = versions_.view(commit.parent);
     const Result<Versions::View> after = versions_.view(commit.position);
     if (!before || !after) return false;
+    if (selects_undo()) return true;
     return history::WrittenRows::exceed(store_, graph_.root(), **before, **after,
                                         context_.small.rows_max, context_.small.bytes_max);
   }
@@ -237,15 +239,20 @@ class UndoPlanner {
                                [&](const Step& step) { return step.is_selected && test(step); });
   }
 
+  bool selects_undo() const {
+    return any_selected([](const Step& step) { return step.commit->is_undo(); });
+  }
+
   Result<MergePlan> undo_commit() {
     const Commit& commit = *scope_.find(request_.commit->position)->commit;
     // The inverse would take back a second time what is omitted already.
     const bool may_invert = !any_selected([](const Step& step) {
       return step.is_omitted[kBefore] && !step.commit->is_merge();
     }) || !has_later_undo(commit);
-    BRAID_ASSIGN(const bool streams, may_invert ? is_large(commit) : Result<bool>(false));
-    BRAID_ASSIGN(bool is_exact, streams ? InverseCheck(scope_, versions_).run(commit.position)
-                                        : Result<bool>(false));
+    BRAID_ASSIGN(const bool is_preferred,
+                 may_invert ? prefers_inverse(commit) : Result<bool>(false));
+    BRAID_ASSIGN(bool is_exact, is_preferred ? InverseCheck(scope_, versions_).run(commit.position)
+                                             : Result<bool>(false));
     if (is_exact) {
       BRAID_ASSIGN(MergePlan plan, invert_exactly());
       BRAID_TRY(record_omissions(plan));
@@ -261,7 +268,7 @@ class UndoPlanner {
                              whole.error().details())
           .with("remedy", "revert its other commits one by one");
     }
-    if (!streams) {
+    if (!is_preferred) {
       BRAID_ASSIGN(is_exact, InverseCheck(scope_, versions_).run(commit.position));
     }
     return invert_instead(whole.error(), is_exact);
@@ -287,8 +294,7 @@ class UndoPlanner {
   // for a resolution. But an undo that is inverted must stop being active.
   Result<MergePlan> invert_instead(const Error& obstacle, bool is_exact) {
     BRAID_ASSIGN(MergePlan plan, is_exact ? invert_exactly() : invert());
-    if ((is_exact && obstacle.code() != ErrorCode::history_reclaimed) ||
-        any_selected([](const Step& step) { return step.commit->is_undo(); }))
+    if ((is_exact && obstacle.code() != ErrorCode::history_reclaimed) || selects_undo())
       BRAID_TRY(record_omissions(plan));
     is_complete_ = is_exact;
     if (is_exact) return plan;

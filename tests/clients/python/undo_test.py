@@ -335,6 +335,15 @@ class Versions(UndoCase):
         state = [self.rows(FIRMS), self.size(), len(self.rows("SHOW CONSTRAINTS"))]
         self.assertEqual(state, [[("Alder", 11)], (3, 1), 2])
 
+    def test_reverting_a_return_restores_earlier_resolutions(self):
+        self.start(SUM)
+        good = self.head()
+        mistake = self.write(FIND)
+        self.write(ADD(10))
+        self.graph.revert(mistake, strategy="ours")
+        self.graph.revert(self.graph.revert(to=good).commit)
+        self.assertEqual(self.rows(FIRMS), [("Alder", 10)])
+
     def test_a_return_needs_no_version_in_between(self):
         self.start(FIND, branches=())
         self.graph.command("tag create", name="good")
