@@ -144,7 +144,7 @@ class WriteMarks : public testing::TestWithParam<bool> {
 };
 
 INSTANTIATE_TEST_SUITE_P(Graphs, WriteMarks, testing::Bool(),
-                         [](const auto& info) { return info.param ? "Typed" : "Schemaless"; });
+                         [](const auto& each) { return each.param ? "Typed" : "Schemaless"; });
 
 TEST_P(WriteMarks, StatementCreatesItsDeletedRowsAgainThenEachIsMarked) {
   const std::string node = id_of("(x:Twin {k: 'x'})");
