@@ -18,6 +18,7 @@ namespace {
 using Outcome = MergeResult::Outcome;
 
 std::string cause_of(const Error& obstacle) {
+  if (obstacle.code() == ErrorCode::resource_limit) return "it exceeds the memory limit";
   return obstacle.code() == ErrorCode::history_reclaimed ? "a version in between has expired"
                                                          : obstacle.message();
 }
@@ -100,10 +101,11 @@ class InverseCheck {
 
 class UndoPlanner {
  public:
-  UndoPlanner(CommitGraph& graph, const history::CommitView& target, const Request& request,
-              const Scope& scope, const Decisions& decisions, const PlanContext& context)
+  UndoPlanner(const history::Store& store, CommitGraph& graph, const history::CommitView& target,
+              const Request& request, const Scope& scope, const Decisions& decisions,
+              const PlanContext& context)
       : graph_(graph),
-        store_(graph.store()),
+        store_(store),
         target_(target),
         request_(request),
         scope_(scope),
@@ -260,7 +262,8 @@ class UndoPlanner {
     }
     Result<MergePlan> whole =
         recompute({commit.parent, commit.position, {commit.branch, commit.position}});
-    if (whole || !is_obstacle(whole.error())) return whole;
+    if (whole || !(is_obstacle(whole.error()) || whole.error().code() == ErrorCode::resource_limit))
+      return whole;
     if (!may_invert) {
       return base::rewritten(whole.error(),
                              "a part of this merge is undone already, and the rest cannot be: " +
@@ -306,6 +309,7 @@ class UndoPlanner {
   }
 
   CommitGraph& graph_;
+  /// The caller's, which outlives the plan.
   const history::Store& store_;
   const history::CommitView& target_;
   const Request& request_;
@@ -333,7 +337,7 @@ Result<MergePlan> plan_undo(const history::Store& store, const history::CommitVi
                             const PlanContext& context) {
   CommitGraph graph(store, *target.root);
   BRAID_ASSIGN(const Scope scope, Scope::of(graph, target.branch, request));
-  UndoPlanner planner(graph, target, request, scope, decisions, context);
+  UndoPlanner planner(store, graph, target, request, scope, decisions, context);
   BRAID_ASSIGN(MergePlan plan, planner.run());
   UndoReport& report = plan.result.undo.emplace();
   report.is_complete = planner.is_complete();

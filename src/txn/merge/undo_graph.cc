@@ -8,9 +8,19 @@
 #include "base/util/coding.h"
 #include "txn/commit/committed_rows.h"
 #include "txn/commit/marks_record.h"
+#include "txn/write/working_memory.h"
 
 namespace braid::merge::undo {
 namespace {
+
+history::Store with_memory_limit(history::Store store) {
+  if (store.budget != nullptr) return store;
+  base::Budget::Limits limits;
+  limits.memory_bytes = write::working_bytes(store) / 2;
+  limits.subject = "revert";
+  store.budget = std::make_shared<base::Budget>(store.env.clock, limits);
+  return store;
+}
 
 Status read_marks(const log::Record& record, Commit& commit) {
   BRAID_ASSIGN(const std::vector<table::Mark> marks, commit::marks_of(record));
@@ -77,6 +87,9 @@ table::Mark omission_of(const history::CommitSpan& span) {
           .origin = {span.branch, span.up_to},
           .detail = std::move(after).take()};
 }
+
+CommitGraph::CommitGraph(const history::Store& store, const manifest::Root& root)
+    : store_(with_memory_limit(store)), root_(root), memory_(store_) {}
 
 Result<const Commit*> CommitGraph::at(Position position) {
   if (const auto known = commits_.find(position); known != commits_.end()) return &known->second;

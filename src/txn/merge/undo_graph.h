@@ -63,10 +63,10 @@ using IdsByTable = std::map<TableId, history::IdMerge>;
 
 class CommitGraph {
  public:
-  /// Both outlive it.
-  CommitGraph(const history::Store& store, const manifest::Root& root)
-      : store_(store), root_(root), memory_(store) {}
+  /// `root` outlives it.
+  CommitGraph(const history::Store& store, const manifest::Root& root);
 
+  /// It has a budget even if the call has none, because an undo holds its rows in memory.
   const history::Store& store() const { return store_; }
   const manifest::Root& root() const { return root_; }
 
@@ -81,7 +81,7 @@ class CommitGraph {
  private:
   Status add_changed_names(const Commit& commit, std::size_t tag, history::IdMerge& ids) const;
 
-  const history::Store& store_;
+  history::Store store_;
   const manifest::Root& root_;
   std::map<Position, Commit> commits_;
   history::Charge memory_;

@@ -58,9 +58,9 @@ class History::RowHistory {
     for (;;) {
       const Step* const step = history_.scope_.find(commit);
       if (step == nullptr || !step->is_recomputed) return recorded(commit);
-      auto found = computed_.upper_bound({step->commit->branch, commit});
-      if (found != computed_.begin() && (--found)->first.branch == step->commit->branch)
-        return found->second;
+      const auto next = computed_.upper_bound({step->commit->branch, commit});
+      if (next != computed_.begin() && std::prev(next)->first.branch == step->commit->branch)
+        return std::prev(next)->second;
       commit = step->fork;
     }
   }

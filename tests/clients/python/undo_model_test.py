@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Seeded teams of agents. Undoing some must give the graph of the others' statements in sequence."""
+"""Seeded teams of agents. Undoing some must give the graph of the others' work in sequence."""
 
 import collections
 import random

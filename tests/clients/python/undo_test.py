@@ -413,7 +413,8 @@ class Versions(UndoCase):
             self.assertFalse(self.graph.revert(merge, dry_run=True).complete)
 
     def test_erased_rows_never_return(self):
-        self.start("CREATE (:Person {name: 'Ada'})-[:Knows]->(:Person {name: 'Bob'})", schema=SCHEMA)
+        self.start("CREATE (:Person {name: 'Ada'})-[:Knows]->(:Person {name: 'Bob'})",
+                   schema=SCHEMA)
         good = self.head()
         deletion = self.write("MATCH (p:Person) DETACH DELETE p", "ann")
         self.graph.command("erase", node=["Person", "Ada"], yes=True)
@@ -510,7 +511,8 @@ class Interface(LocalCase):
                    if_commit=first)
         self.assertIsNone(self.graph.revert(to="HEAD", request=True).request)
         self.assertEqual((len(self.graph.branches()), self.graph.requests()), (1, []))
-        self.assertEqual(self.graph.revert(first, request=True, strategy="ours", key="k").request, 1)
+        opened = self.graph.revert(first, request=True, strategy="ours", key="k")
+        self.assertEqual(opened.request, 1)
 
     def test_the_procedure_takes_null_for_the_commit(self):
         side = self.graph.create_branch("side")

@@ -88,6 +88,40 @@ TEST_F(BoundedMemory, SidesChangedDifferentMembersOfAUniqueTupleThenMergedAndRev
   EXPECT_EQ(count_matches(graph(), "(i:Item {size: 1})"), 0);
 }
 
+TEST_F(BoundedMemory, OthersWroteOtherRowsThenALargeCommitIsReverted) {
+  load(kSchema);
+  ASSERT_GOOD(graph().create_branch("side"));
+  ASSERT_GOOD(run_cypher(graph(), "MATCH (i:Item) SET i.count = -1"));
+  ASSERT_GOOD(run_cypher(graph(), "CREATE (:Item {slug: 'side', count: -1})", "side"));
+  ASSERT_GOOD(run_cypher(graph(), "CREATE (:Item {slug: 'main', count: -1})"));
+  ASSERT_GOOD(graph().merge("side"));
+
+  ASSERT_GOOD(limited().revert("main~2"));
+  EXPECT_EQ(count_matches(graph(), "(i:Item {count: -1})"), 2);
+  EXPECT_EQ(limited().revert("main~3")->outcome, MergeResult::Outcome::kAlreadyUpToDate);
+}
+
+TEST_F(BoundedMemory, SmallCommitDeletedWideRowsThenReverted) {
+  load(kSchema);
+  ASSERT_GOOD(run_cypher(graph(), "MATCH (i:Item) WHERE i.count > 1 DELETE i"));
+
+  const auto reverted = limited().revert("main");
+  ASSERT_GOOD(reverted);
+  EXPECT_TRUE(reverted->undo->is_complete);
+  EXPECT_EQ(count_matches(graph(), "(:Item)"), kRows);
+}
+
+TEST_F(BoundedMemory, SharedRowsDoNotFitThenTheRevertIsIncomplete) {
+  load(kSchema);
+  ASSERT_GOOD(run_cypher(graph(), "MATCH (i:Item) SET i.count = -1"));
+  ASSERT_GOOD(run_cypher(graph(), "MATCH (i:Item {slug: 'i005'}) SET i.note = 'later'"));
+
+  const auto reverted = limited().revert("main~1");
+  ASSERT_GOOD(reverted);
+  EXPECT_FALSE(reverted->undo->is_complete);
+  EXPECT_EQ(count_matches(graph(), "(:Item {count: 5, note: 'later'})"), 1);
+}
+
 TEST_F(BoundedMemory, SmallCommitDeletedWideRowsThenMerged) {
   load(kSchema);
   ASSERT_GOOD(graph().create_branch("side"));

@@ -271,6 +271,25 @@ TEST(BulkMerge, RevertOfHeadIsPlannedAgainThenItUndoesTheCommitOfTheCall) {
   EXPECT_EQ(count_matches(graph, "(:Item {slug: 'i000001'})"), 0);
 }
 
+TEST(BulkMerge, AMergeRepeatsARowDuringALargeRevertThenTheRowStays) {
+  StagingGraph staging(Confirms::none);
+  Graph graph = handle_of(*staging.core);
+  ASSERT_GOOD(graph.create_branch("side"));
+  ASSERT_GOOD(put_rows(graph, "side", many_items(2, 3)));
+  ASSERT_GOOD(put_rows(graph, "main", many_items(0, 5)));
+  bool has_merged = false;
+  staging.core->failpoints().arm(env::Failpoint::staging_after_arm, [&]() -> Status {
+    if (!std::exchange(has_merged, true)) EXPECT_GOOD(graph.merge("side"));
+    return Unit{};
+  });
+
+  ASSERT_GOOD(graph.revert("HEAD"));
+
+  EXPECT_TRUE(has_merged);
+  EXPECT_EQ(count_matches(graph, "(:Item {slug: 'i000002'})"), 1);
+  EXPECT_EQ(count_matches(graph, "(:Item {slug: 'i000001'})"), 0);
+}
+
 TEST(BulkMerge, SourceDeletedAndCleanedUpMeanwhileThenTheTargetIsUnchanged) {
   StagingGraph staging(Confirms::none);
   prepare_side(staging);
