@@ -5,6 +5,7 @@
 #include <span>
 #include <utility>
 
+#include "base/value/derived_id.h"
 #include "storage/table/effects.h"
 #include "storage/table/row_hash.h"
 #include "txn/merge/draft.h"
@@ -138,8 +139,9 @@ Result<bool> JoinedInputs::has_unshared_joins(bool is_large) const {
   return false;
 }
 
-Status JoinedInputs::find(const MergeInputs& commits, bool is_large) {
+Status JoinedInputs::find(const MergeInputs& commits, bool is_large, bool is_replay) {
   commits_ = commits;
+  is_replay_ = is_replay;
   for (const Side side : {kBase, kOurs, kTheirs})
     lineages_[side] = lineage_of_input(commits.of(side));
   if (lineages_[kBase] == lineages_[kOurs]) return Unit{};
@@ -161,6 +163,12 @@ Status JoinedInputs::find(const MergeInputs& commits, bool is_large) {
   }
   for (const TypeSlot& slot : slots_) BRAID_TRY(add_changed_rows(slot));
   for (Entity& entity : entities_) {
+    bool is_new = true;
+    for (const MergeInput* const base : commits.bases) {
+      BRAID_ASSIGN(const auto own, ids_in(*base, entity));
+      is_new = is_new && own.empty();
+    }
+    entity.is_new = is_new;
     BRAID_ASSIGN(entity.chosen_id, choose_id(entity));
   }
   return Unit{};
@@ -227,7 +235,10 @@ Status JoinedInputs::add_entity(const TypeSlot* slot, const std::string& id) {
       for (const table::Mark& mark : marks) {
         BRAID_ASSIGN(const bool is_ours, index_.contains(lineages_[kOurs], mark.origin));
         BRAID_ASSIGN(const bool is_theirs, index_.contains(lineages_[kTheirs], mark.origin));
-        if (!is_ours && !is_theirs) continue;
+        BRAID_ASSIGN(const bool is_ignored, is_replay_
+                                                ? index_.contains(lineages_[kBase], mark.origin)
+                                                : Result<bool>(false));
+        if ((!is_ours && !is_theirs) || is_ignored) continue;
         const table::JoinEnd end = table::JoinEnd::decode(mark.detail);
         entity.joins.insert(end.is_earlier ? Join{own, end.other_id, mark.origin}
                                            : Join{end.other_id, own, mark.origin});
@@ -246,6 +257,7 @@ Status JoinedInputs::add_entity(const TypeSlot* slot, const std::string& id) {
 }
 
 // An id that the commit's latest join has given up is that of another row if it is there again.
+// An id that a user chose on an unrelated branch says nothing about the entity either.
 Result<std::vector<std::string>> JoinedInputs::ids_in(const MergeInput& input,
                                                       const Entity& entity) const {
   std::vector<std::string> found;
@@ -264,7 +276,8 @@ Result<std::vector<std::string>> JoinedInputs::ids_in(const MergeInput& input,
       BRAID_ASSIGN(const bool is_contained, index_.contains(lineage, join.commit));
       if (is_contained) latest = &join;
     }
-    if (latest == nullptr || latest->id == id) found.push_back(id);
+    const bool is_unrelated = entity.is_new && !Ulid::parse(id) && !columnar::DerivedId::parse(id);
+    if (latest == nullptr ? !is_unrelated : latest->id == id) found.push_back(id);
   }
   return found;
 }

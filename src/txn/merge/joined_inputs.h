@@ -29,7 +29,9 @@ class JoinedInputs {
 
   /// Finds the joined ids of the rows that theirs changed. Call it once, first. Each input is a
   /// commit, and outlives this. `is_large`: looking up each of those rows would be expensive.
-  Status find(const MergeInputs& commits, bool is_large);
+  /// `is_replay`: theirs need not descend from the base, whose joins are then no part of the
+  /// change.
+  Status find(const MergeInputs& commits, bool is_large, bool is_replay = false);
   /// A commit with those ids. It is `input` itself, or lives as long as this.
   Result<const MergeInput*> rename(const MergeInput& input, Side side);
 
@@ -53,6 +55,8 @@ class JoinedInputs {
     bool has_named_pairs = false;
     /// Empty if the inputs keep their ids.
     std::string chosen_id;
+    /// No base has it.
+    bool is_new = false;
   };
 
   Result<bool> has_unshared_joins(bool is_large) const;
@@ -73,6 +77,7 @@ class JoinedInputs {
   MergeInputs commits_;
   Sides<history::Lineage> lineages_;
   std::uint64_t salt_ = 0;
+  bool is_replay_ = false;
   std::vector<TypeSlot> slots_;
   /// The ids under which each slot with joins has marks.
   std::map<const TypeSlot*, std::vector<TableId>> marked_tables_;

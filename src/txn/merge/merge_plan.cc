@@ -223,14 +223,23 @@ Result<MergePlan> plan_replay(const history::Store& store, const history::Commit
   const CommitInput base(from);
   const CommitInput ours(target);
   const CommitInput theirs(to);
-  const MergeInputs inputs{{&base}, &ours, &theirs};
-  const history::AncestryIndex index(store, *target.root);
+  const MergeInputs commits{{&base}, &ours, &theirs};
+  history::AncestryIndex index(store, *target.root);
+  for (const history::CommitView* const side : {&target, &to})
+    BRAID_TRY(history::index_unshared_commits(index, side->branch, from.branch));
   SideChanges changes(store, *target.root);
   SideHistory history{.replay = replay};
-  BRAID_ASSIGN(history.is_large, begin_if_large(store, inputs, context));
+  BRAID_ASSIGN(history.is_large, begin_if_large(store, commits, context));
   BRAID_ASSIGN(history.marks[kOurs],
                history::SideMarks::of(index, history::lineage_of(target.branch), {}));
-  BRAID_ASSIGN(ThreeWayResult merged, three_way({inputs, changes, history}, decisions, context));
+  JoinedInputs joined(index, changes);
+  BRAID_TRY(joined.find(commits, history.is_large, /*is_replay=*/true));
+  MergeInputs inputs = commits;
+  BRAID_ASSIGN(inputs.bases.front(), joined.rename(base, kBase));
+  BRAID_ASSIGN(inputs.ours, joined.rename(ours, kOurs));
+  BRAID_ASSIGN(inputs.theirs, joined.rename(theirs, kTheirs));
+  BRAID_ASSIGN(ThreeWayResult merged,
+               three_way({inputs, changes, history, &joined}, decisions, context));
   if (merged.plan.commit) {
     BRAID_ASSIGN(merged.plan.commit->marks, replay_marks(store, replay, merged));
   }

@@ -304,9 +304,40 @@ class History {
 
   void merge(const std::string& branch) { merge(branch, heads_[branch]); }
 
+  /// The rows that the commits of `side` have removed, without those that `other` contains.
+  std::map<RowId, Row> removed_by(std::size_t side, std::size_t other) const {
+    std::map<RowId, Row> removed;
+    const std::set<std::size_t> shared = ancestors_of(commits_, {other});
+    for (const std::size_t own : ancestors_of(commits_, {side})) {
+      if (shared.contains(own)) continue;
+      for (const auto& [id, row] : commits_[commits_[own].parents.front()].state.rows) {
+        if (!commits_[own].state.rows.contains(id)) removed.emplace(id, row);
+      }
+    }
+    return removed;
+  }
+
+  /// Whether both sides have removed a row, and either has replaced it. The model has no rules for
+  /// that; corrections_test.py covers them.
+  bool is_contested_correction(std::size_t ours, std::size_t theirs, std::size_t base) const {
+    const std::map<RowId, Row> by_theirs = removed_by(theirs, ours);
+    return std::ranges::any_of(removed_by(ours, theirs), [&](const auto& removed) {
+      const auto replaces = [&](const auto& other) {
+        if (other.first == removed.first) return true;
+        return is_edge(removed.first.first) && other.first.first == removed.first.first &&
+               (by_theirs.contains(other.first) ||
+                commits_[base].state.row(other.first) != other.second);
+      };
+      return by_theirs.contains(removed.first) &&
+             (std::ranges::any_of(commits_[ours].state.rows, replaces) ||
+              std::ranges::any_of(commits_[theirs].state.rows, replaces));
+    });
+  }
+
   void merge(const std::string& source, std::size_t theirs) {
     const std::size_t ours = heads_[branch_];
     const std::vector<std::size_t> bases = bases_of(commits_, {ours}, theirs);
+    if (is_contested_correction(ours, theirs, bases.front())) return;
     const std::size_t base = bases.front();
     const MergeOptions options = merge_options();
     log(fmt::format("merge {}@{} base {} strategy {}", source, theirs, base,
