@@ -103,9 +103,8 @@ class Format1(StoredGraph):
                 self.unpack(packed)
                 rows = map(json.loads, self.braid("export", "g").splitlines())
                 node_type = next(row["type"] for row in rows if "type" in row)
-                self.write("branch", "create", "g", "fresh")
-                receipt = self.write("mutate", "g", "--branch", "fresh", "--yes",
-                                     "-e", f"delete {node_type}")
+                fence = ["--fence", "2:10"] if packed.parent.name == "fenced" else []
+                receipt = self.write("mutate", "g", *fence, "--yes", "-e", f"delete {node_type}")
                 self.assertIsNotNone(receipt["commit"])
                 self.assert_format(1)
                 self.write("optimize", "g", "--checkpoint")

@@ -133,8 +133,8 @@ class Constraints(PairsCase):
 
 class SchemaChanges(PairsCase):
     def test_widening_and_renaming_keep_the_edges(self):
-        self.fill(schema("Person -> Comment"), "c")
-        self.assertIn("format: 1", (self.graph / "FORMAT").read_text())
+        self.create(schema("Person -> Comment"), [likes("c"), *ROWS])
+        self.assertIn("format: 1\n", (self.graph / "FORMAT").read_text())
         self.apply(schema("Person -> Post, Person -> Comment"))
         self.assertIn("format: 3", (self.graph / "FORMAT").read_text())
         self.load([likes("p")])

@@ -26,7 +26,7 @@ class Marks(KillCase):
             self.clean()
             self.braid("merge grant", status=4)
             self.braid("merge counter")
-            self.assertEqual(self.query("MATCH (t:Topic) RETURN t.n AS n"), [{"n": 1}])
+            self.assertEqual(self.query("MATCH (t:Topic) RETURN t.n AS n"), [(1,)])
             self.assertEqual(self.json("verify")["findings"], [])
         self.assertEqual(formats, {"11", "12"})
 
@@ -42,7 +42,7 @@ class Marks(KillCase):
     def test_an_erasure_removes_the_id_from_marks(self):
         key = secret("erased")
         self.recreate(key)
-        self.braid(f"erase P {key} --yes")
+        self.braid(f"erase --node P {key} --yes")
         self.assertEqual(self.holders(key), {})
         self.assertEqual(self.json("verify")["findings"], [])
 
@@ -54,7 +54,7 @@ class Marks(KillCase):
             self.mutate("main", f"CREATE (:P {{k: '{number}'}})")
         self.clean()
         self.assertEqual(self.holders(key), {})
-        erasures = [self.json(f"erase P {key} --yes").get("position") for _ in range(2)]
+        erasures = [self.json(f"erase --node P {key} --yes").get("position") for _ in range(2)]
         self.assertEqual([position is not None for position in erasures], [True, False])
         self.assertEqual(self.json("verify")["findings"], [])
 
@@ -66,7 +66,7 @@ class Marks(KillCase):
         for number in range(2):
             self.mutate("main", f"CREATE (:P {{k: '{number}'}})")
         self.clean()
-        self.assertIsNone(self.json(f"erase P {key} --yes").get("position"))
+        self.assertIsNone(self.json(f"erase --node P {key} --yes").get("position"))
         self.assertEqual(self.json("verify")["findings"], [])
 
 

@@ -29,7 +29,7 @@ class Kills(RowsCase, KillCase):
             self.put("main", node("Gil"))  # recovers the log
             shown = self.json("request show 1")
             outcomes.add((shown["commit"] == head, shown["approvals"], self.format()))
-        self.assertEqual(outcomes, {(True, 1, 9), (False, 1, 9)})
+        self.assertEqual(outcomes, {(True, 1, 12), (False, 1, 12)})
 
     def propose_twin(self):
         self.create("node P { name: String @unique }", (), ["draft"])
@@ -37,13 +37,20 @@ class Kills(RowsCase, KillCase):
             self.braid(f"mutate --branch {branch} -e", "CREATE (:P {name: 'Ann'})")
         self.braid("request open draft --title t --as agent")
 
-    def test_a_join_and_an_independent_protection_come_after_their_format(self):
-        for command in ("branch join draft --key k", "branch protect main --independent --key k"):
-            self.graph = command.split()[1]
-            self.propose_twin()
-            outcomes = {(self.format(), self.json(command)["replayed"])
-                        for _ in self.each_kill(("pwrite", "sync"), command)}
-            self.assertEqual(outcomes, {(9, False), (11, False), (11, True)})
+    def formats_and_replays(self, command):
+        return {(self.format(), self.json(command)["replayed"])
+                for _ in self.each_kill(("pwrite", "sync"), command)}
+
+    def test_a_join_is_replayed_after_a_kill(self):
+        self.propose_twin()
+        self.assertEqual(self.formats_and_replays("branch join draft --key k"),
+                         {(12, False), (12, True)})
+
+    def test_an_independent_protection_comes_after_its_format(self):
+        self.create()
+        self.braid("branch protect main")
+        self.assertEqual(self.formats_and_replays("branch protect main --independent --key k"),
+                         {(9, False), (11, False), (11, True)})
 
     def test_no_deletion_leaves_a_request_without_its_ending(self):
         self.propose_twin()

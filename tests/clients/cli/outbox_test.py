@@ -142,7 +142,7 @@ class Outbox(GraphCase):
         }.items():
             for command in commands:
                 self.refused(code, f"outbox {command}")
-        self.assertIn("format: 1", (self.graph / "FORMAT").read_text())
+        self.assertIn("format: 1\n", (self.graph / "FORMAT").read_text())
 
 
 if __name__ == "__main__":

@@ -44,7 +44,7 @@ class Tags(RetentionCase):
         between = self.churn()
         self.clean()
         self.assertEqual(set(self.holders(OLD, GONE)), {OLD})
-        self.assertEqual(self.disk_format(), 7)
+        self.assertEqual(self.disk_format(), 12)  # a branch from the tag needs the deletion marked
         for _ in range(2):
             self.verify()
             self.assert_expired(between)

@@ -100,7 +100,6 @@ class Points(FolderCase):
         self.graph.mutate("MATCH (n) SET n.at = 2")
         self.fails(braid.MergeConflictsError, self.graph.merge, "side", strategy="manual")
         self.graph.resolve(self.graph.conflicts()[0], POINTS[1])
-        self.assertTrue(self.is_format_8())
         self.graph.merge("side", strategy="manual")
         self.assertEqual(self.graph.query("MATCH (n) RETURN n.at").column(), [POINTS[1]])
         self.assertIn(repr(POINTS[1].z), repr(self.graph.diff("main~1")[0].after))

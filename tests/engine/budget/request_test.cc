@@ -313,7 +313,6 @@ TEST_F(RequestBudget, LongHistoryThenEachWalkEnds) {
                           code_of(late.row_history({"Item", "first"})),
                           code_of(late.resolve("main~40")),
                           code_of(late.read(ReadAt{"main", {}, {}, "main~40"})),
-                          code_of(late.merge_base("main", "big")),
                           code_of(late.create_branch("old", {.from = "main~40"})),
                           code_of(late.create_tag("old", {.from = "main~40"}))};
   EXPECT_EQ(codes, decltype(codes)(codes.size(), ErrorCode::deadline_exceeded));

@@ -261,14 +261,15 @@ TEST_P(OperationCounts, OfSmallChangesDoNotGrowWithTheHistoryOfTheirTables) {
 // One record however large the graph is. Its key is looked up in the committer, too, which is not
 // told when that was done before.
 TEST_P(OperationCounts, OfBranchesAreOneWriteAndOneSync) {
+  ASSERT_GOOD(handle_of(*core_).create_branch("first", {}));  // raises the format
   BranchOptions options;
   options.actor = "tester";
   options.key = fresh_key();
   EXPECT_EQ(cost_of([&] { return handle_of(*core_).create_branch("b", options); }),
-            (Cost{1, 1, 0, 0, 2}));
+            (Cost{1, 1, 0, 0, 3}));  // also whether the ancestry index has begun
   options.key = fresh_key();
   EXPECT_EQ(cost_of([&] { return handle_of(*core_).delete_branch("b", options); }),
-            (Cost{1, 1, 0, 0, 6}));  // also a hold, a protection, and twice its requests
+            (Cost{1, 1, 0, 0, 12}));  // also a hold, a protection, and twice four for its requests
 }
 
 constexpr const char* kFourInserts = R"(
@@ -295,13 +296,15 @@ TEST_P(OperationCounts, OfStagedChangesAreARecordAndAFileMore) {
 // load is looked up again once the branch is there, and the row on it and on the one it was forked
 // from.
 TEST_P(OperationCounts, OfALoadThatMakesItsBranchAreARecordMore) {
+  ASSERT_GOOD(handle_of(*core_).create_branch("first", {}));  // raises the format
   LoadOptions options = keyed(fresh_key());
   options.branch = "b";
   options.from = "main";
   constexpr std::uint64_t kKeys = 1 + 2;
   constexpr std::uint64_t kRow = 2;
+  constexpr std::uint64_t kAncestryIndex = 1;
   EXPECT_EQ(cost_of([&] { return handle_of(*core_).load(rows_of(item("n", 1)), options); }),
-            (Cost{2, 2, 0, 0, kKeys + kRow}));
+            (Cost{2, 2, 0, 0, kKeys + kRow + kAncestryIndex}));
 }
 
 // One file for the edges, one for their adjacency. That can be made again: its name is not synced.
