@@ -13,6 +13,7 @@
 #include "txn/commit/protection.h"
 #include "txn/domain/arguments.h"
 #include "txn/domain/entry_buffer.h"
+#include "txn/domain/review/request_targets.h"
 #include "txn/domain/review/review_rules.h"
 
 namespace braid::domain {
@@ -133,6 +134,7 @@ class ReviewDecider {
           .with("member", "request number");
     }
     entries_.put(std::string(kLastRequestKey), encode_request_number(std::max(last, number)));
+    BRAID_TRY(note_request_target(view_, target->incarnation, std::max(last, number), entries_));
     entries_.put(pair, encode_request_number(number));
     entries_.put(comment_key(number, 0),
                  encode_comment({.by = by_, .text = argument("description")}));
