@@ -103,8 +103,8 @@ class Format1(StoredGraph):
                 self.unpack(packed)
                 rows = map(json.loads, self.braid("export", "g").splitlines())
                 node_type = next(row["type"] for row in rows if "type" in row)
-                fence = ["--fence", "2:10"] if packed.parent.name == "fenced" else []
-                receipt = self.write("mutate", "g", *fence, "--yes", "-e", f"delete {node_type}")
+                receipt = self.write("mutate", "g", "--fence", "99:99", "--yes",
+                                     "-e", f"delete {node_type}")
                 self.assertIsNotNone(receipt["commit"])
                 self.assert_format(1)
                 self.write("optimize", "g", "--checkpoint")
@@ -112,8 +112,8 @@ class Format1(StoredGraph):
                 # Only this store has a nullable vector, whose new data files need format 4.
                 self.assert_format(4 if packed.parent.name == "graph" else 1)
                 self.write("cleanup", "g", "--keep", "1", "--yes")
-                # Only this store has commits between a fork point and the last one.
-                self.assert_format(7 if packed.parent.name == "branches" else 6)
+                # Only in this store can a branch still merge with the expired deletion.
+                self.assert_format(12 if packed.parent.name == "branches" else 6)
                 self.assert_verifies()
 
 

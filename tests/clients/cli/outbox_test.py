@@ -133,6 +133,7 @@ class Outbox(GraphCase):
         self.refused("bad_request", "outbox claim")
 
     def test_bad_requests_are_refused(self):
+        self.create()  # without a branch, which raises the format
         for code, commands in {
             "bad_request": ["claim --limit 10001", "claim --lease 0s", "claim --lease 8d"],
             "not_found": ["claim --branch absent", "ack --epoch 1", "release --epoch 1", "status",
