@@ -285,6 +285,10 @@ Status check_is_no_revision(std::string_view name, std::string_view field) {
 }
 
 Result<Revision> find_by_prefix(const manifest::Root& root, std::string_view prefix) {
+  // Without the suggestion of a branch, which reads the names of all.
+  if (!lowest_id_with(prefix))
+    return Error(ErrorCode::not_found, "there is no such commit")
+        .with("commit", std::string(prefix));
   return commit_by_prefix(root, prefix);
 }
 

@@ -139,6 +139,13 @@ Status Permit::check_commit(Action what, const std::optional<manifest::CommitRef
     if (!read.commit.meta) return check_all_branches(what);
     meta = *read.commit.meta;
   }
+  // The branch of the commit, or main, usually answers, however many others there are.
+  const auto* const own = root->branch(meta ? meta->branch : manifest::kMainIncarnation);
+  if (own != nullptr && !manifest::is_hidden(own->name) &&
+      (!meta || history::is_in_history(*own, *meta, commit->position))) {
+    BRAID_ASSIGN(const bool is_allowed, allows(need::action({what, own->name})));
+    if (is_allowed) return Unit{};
+  }
   std::optional<history::Store> limited;
   // First parents are tested in constant time. Merged commits need a walk of the log.
   for (const bool follows_merges : {false, true}) {
