@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 
 #include "base/util/hash.h"
 #include "storage/search/segment_files.h"
@@ -126,10 +127,18 @@ class SearchProjection final : public Projection {
 
   Result<Needs> needed(const RootPointer& root) const {
     Needs out;
+    // Most branches have the schema and the files of another one.
+    std::map<Position, std::vector<std::pair<TableId, search::Field>>> fields_by_catalog;
+    std::set<std::pair<const search::Field*, std::vector<const table::Pin*>>> seen;
     for (const manifest::Branch* const branch : branch_heads(*root)) {
       const table::Image image = history::image_of(store_, root, *branch);
-      for (const auto& [table, field] : fields_of(image.schema())) {
+      const auto [fields, is_new] = fields_by_catalog.try_emplace(branch->catalog);
+      if (is_new) fields->second = fields_of(image.schema());
+      for (const auto& [table, field] : fields->second) {
         BRAID_ASSIGN(const auto fragments, image.fragments(table));
+        std::vector<const table::Pin*> pins;
+        for (const auto& each : fragments) pins.push_back(&*each.pin);
+        if (!seen.emplace(&field, std::move(pins)).second) continue;
         if (kind_ == search::Kind::vector && !add_head(fragments, field, out)) continue;
         for (const auto& each : fragments)
           out.segments.insert(
