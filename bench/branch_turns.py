@@ -99,7 +99,8 @@ def main() -> None:
         with braid.init(f"{folder}/loaded") as graph:
             graph.execute(COUNTER_RULE)
             Embedded(graph).load(workload)
-        print(f"{'waiting':>8}", *(f"{title:>9}" for title in ("main ms", "job ms", "ratio", *STEPS)))
+        titles = ["main ms", "job ms", "ratio", *STEPS]
+        print(f"{'waiting':>8}", *(f"{title:>9}" for title in titles))
         for case, waiting in enumerate(options.waiting):
             copies = [shutil.copytree(f"{folder}/loaded", f"{folder}/{name}{case}")
                       for name in ("plain", "reviewed")]
