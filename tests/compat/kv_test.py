@@ -112,8 +112,8 @@ class Format1(StoredGraph):
                 # Only this store has a nullable vector, whose new data files need format 4.
                 self.assert_format(4 if packed.parent.name == "graph" else 1)
                 self.write("cleanup", "g", "--keep", "1", "--yes")
-                # Only in this store can a branch still merge with the expired deletion.
-                self.assert_format(12 if packed.parent.name == "branches" else 6)
+                # Only in these stores can a branch still merge with the expired deletion.
+                self.assert_format(12 if packed.parent.name in ("branches", "trailing") else 6)
                 self.assert_verifies()
 
 
