@@ -133,8 +133,8 @@ struct CheckResult {
 /// Why a request cannot be merged.
 struct Blocker {
   /// "not_open", "source_moved", "rejected", "approvals", "no_changes", "merge_bases", "renamed",
-  /// "conflicts" or "checks". From check() also "unmergeable", "fence", "permission" and
-  /// "schema_policy", for which merge() has other errors.
+  /// "conflicts" or "checks". From check() also "unmergeable", "stale_revert", "fence",
+  /// "permission" and "schema_policy", for which merge() has other errors.
   std::string reason;
   std::string message;
   std::string remedy;

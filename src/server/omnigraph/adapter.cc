@@ -142,8 +142,9 @@ class OmnigraphCall final : public server::RouteCall {
     erase_members(kept, {"source_commit_id"});
     if (is({"load"})) erase_members(kept, {"bad_rows"});
     change_objects(kept, "merge_conflicts", [](Value::Object& conflict) {
-      erase_members(conflict, {"conflict", "property", "base", "ours", "theirs", "resolved",
-                               "subject", "ours_deletes", "theirs_deletes", "can_join"});
+      erase_members(conflict,
+                    {"conflict", "property", "base", "ours", "theirs", "resolved", "subject",
+                     "ours_deletes", "theirs_deletes", "can_join", "suggested_rule"});
     });
     return RouteCall::reply_error(with_entity_kind(error), kept);
   }

@@ -11,7 +11,7 @@
 namespace braid::table {
 namespace {
 
-using namespace std::string_literals;
+using std::string_literals::operator""s;  // NOLINT(misc-unused-using-decls): it is used
 
 constexpr CommitPlace kMarkedCommit{{5}, {9}};
 

@@ -9,9 +9,9 @@
 
 #include "base/util/assert.h"
 #include "storage/manifest/hidden_branch.h"
-#include "storage/schema/required_format.h"
 #include "storage/state/keys.h"
 #include "txn/commit/branch_change.h"
+#include "txn/commit/change_format.h"
 #include "txn/commit/conditions.h"
 #include "txn/commit/fences.h"
 #include "txn/commit/hold.h"
@@ -21,7 +21,6 @@
 #include "txn/commit/predicate_check.h"
 #include "txn/commit/protection.h"
 #include "txn/commit/returned_rows.h"
-#include "txn/commit/stored_points.h"
 
 namespace braid::commit {
 namespace {
@@ -386,17 +385,9 @@ GroupDecision::Verdict GroupDecision::add(Member member, log::RecordDraft draft,
   BRAID_ASSERT(is_last_noted_);
   is_last_noted_ = false;
   member.batch = &member.change->batch;
-  const schema::Catalog* const catalog = member.change->catalog.get();
-  if (catalog != nullptr) require_format(schema::required_format(catalog->schema()));
-  if (catalog != nullptr && heads_.catalogs->schema_at(manifest::kFirstCatalog).is_schemaless())
-    require_format(schema::kOpenGraphFormat);  // it may be a conversion
-  if (const auto& stored = member.change->revision.catalog;
-      stored && schema::is_stored_as_edit(*stored))
-    require_format(schema::kManyNamedFormat);
-  if (member.commit && !member.change->built.marks.empty()) require_format(table::kMarksFormat);
-  if (member.change->returned) require_format(kReturnedRowsFormat);
-  if (!member.change->revision.joined.empty()) require_format(kJoinedRowsFormat);
-  if (stores_point(*member.change)) require_format(columnar::kPointFormat);
+  const bool may_convert = member.change->catalog != nullptr &&
+                           heads_.catalogs->schema_at(manifest::kFirstCatalog).is_schemaless();
+  require_format(required_format(*member.change, may_convert, static_cast<bool>(member.commit)));
   for (const DomainRequest& request : member.change->operations) {
     require_format((*parts_.domains.requested(request.domain))->format());
     if (request.domain == kMultiGraphDomain) recent_.set_may_have_hold(true);

@@ -250,9 +250,9 @@ Result<ThreeWayResult> three_way(const ThreeWaySides& sides, const Decisions& de
   const Resolutions& resolutions = decisions.resolutions != nullptr ? *decisions.resolutions : none;
   ThreeWay merge(sides, context);
   for (;;) {  // each further round but one relaxes one more type or named constraint
-    BRAID_ASSIGN(
-        std::optional<ThreeWayResult> result,
-        merge.run(Conflicts(decisions.strategy, resolutions, sides.history.replay.has_value())));
+    Conflicts conflicts(decisions.strategy, resolutions, sides.history.replay.has_value());
+    conflicts.limit_memory(write::working_bytes(sides.changes.store()));
+    BRAID_ASSIGN(std::optional<ThreeWayResult> result, merge.run(std::move(conflicts)));
     BRAID_TRY(sides.changes.store().poll());
     if (result) return *std::move(result);
   }

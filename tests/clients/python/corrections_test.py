@@ -21,12 +21,14 @@ import services  # isort: skip
 VALUES = "n: I64?, at: I64?, state: String?, city: String?"
 SCHEMAS = {
     "schemaless": None,
-    "typed": f"node N {{ k: String, {VALUES} }} edge E: N -> N {{ {VALUES} }} node Pad {{ i: I64 }}",
+    "typed": f"node N {{ k: String, {VALUES} }} edge E: N -> N {{ {VALUES} }}"
+             " node Pad { i: I64 }",
     "keyed": f"node N {{ k: String @key, {VALUES} }} node Pad {{ i: I64 }}"
              f" edge E: N -> N {{ {VALUES}, @key(@src, @dst) }}"}
 KEYLESS = ("schemaless", "typed")
 RULES = [f"CREATE CONSTRAINT FOR {pattern} REQUIRE x.{name} MERGES BY {rule}"
-         for pattern in ("(x:N)", "()-[x:E]-()") for name, rule in (("n", "SUM"), ("at", "GREATEST"))]
+         for pattern in ("(x:N)", "()-[x:E]-()")
+         for name, rule in (("n", "SUM"), ("at", "GREATEST"))]
 BULK = "UNWIND range(1, 4200) AS i CREATE (:Pad {i: i})"
 CONFLICT = "conflict"
 # How the target gets its change, and whether the source is large.
@@ -179,7 +181,8 @@ class RecreatedRows(CorrectionCase):
             return f"MERGE (x:N {{k: 'al'}}) SET x.state = '{name}'"
         replace, grant = [delete("al"), user("Abe")], ["MATCH (x:N {k: 'al'}) SET x.city = 'admin'"]
         look = values("state", "city", k="al")
-        self.check([user("Ann")], replace, grant, look, CONFLICT, KEYLESS, with_ours=[("Abe", None)])
+        self.check([user("Ann")], replace, grant, look, CONFLICT, KEYLESS,
+                   with_ours=[("Abe", None)])
         self.check([user("Ann")], [link("role", source="al")], replace, look, CONFLICT, KEYLESS)
 
     def test_deletions_in_data_files_count(self):
@@ -188,7 +191,8 @@ class RecreatedRows(CorrectionCase):
         def look(graph):
             return graph.query("MATCH (x:N) RETURN min(x.n), max(x.n), count(*)").fetchall()[0][:]
         for route in "direct", "merged":
-            with self.subTest(route), self.diverged("keyed", [many + "10"], again, again, route) as graph:
+            diverged = self.diverged("keyed", [many + "10"], again, again, route)
+            with self.subTest(route), diverged as graph:
                 self.assertEqual(self.trial(graph, look), (1, 1, 4200))
                 self.expire(graph)
                 self.assertEqual(self.trial(graph, look), (1, 1, 4200))
@@ -208,7 +212,8 @@ class RecreatedRows(CorrectionCase):
         def keep(order):
             return [f"MATCH (t:N) WITH t ORDER BY t.city {order} WITH collect(t) AS twins CALL "
                     "apoc.refactor.mergeNodes(twins, {properties: 'discard'}) YIELD node RETURN 1"]
-        twins, look = ["UNWIND ['a', 'b'] AS c CREATE (:N {k: 't', city: c})"], values("city", k="t")
+        twins = ["UNWIND ['a', 'b'] AS c CREATE (:N {k: 't', city: c})"]
+        look = values("city", k="t")
         self.check(twins, keep("ASC"), keep("DESC"), look, CONFLICT, KEYLESS,
                    with_ours=[("a",)], with_theirs=[("b",)])
         self.check(twins, keep("ASC"), keep("ASC"), look, [("a",)], ("schemaless",))
@@ -289,7 +294,8 @@ class RandomPairs(CorrectionCase):
     def corrections(chance):
         def replacement():
             verb = chance.choice(["MERGE", "CREATE"])
-            return [UNLINK] + [link(firm, verb) for firm in chance.sample("abcd", chance.randrange(3))]
+            firms = chance.sample("abcd", chance.randrange(3))
+            return [UNLINK] + [link(firm, verb) for firm in firms]
         def counter():
             steps = chance.choice(["a", "d", "da", "ada"])
             return [delete("tea") if step == "d" else count(chance.randint(1, 2)) for step in steps]
@@ -341,7 +347,8 @@ class LongLivedBranches(CorrectionCase):
             return [count(1) + f", x.city = '{branch}{number}'"]
         with self.diverged("schemaless", [count(0)], [], []) as graph:
             self.cross(graph, rounds, work)
-            self.assertEqual(values("n", "city", k="tea")(graph), [(2 * rounds, f"main{rounds - 1}")])
+            self.assertEqual(values("n", "city", k="tea")(graph),
+                             [(2 * rounds, f"main{rounds - 1}")])
 
     def test_joins_in_any_direction_give_one_row(self):
         names = ("main", "one", "two")
@@ -359,7 +366,8 @@ class LongLivedBranches(CorrectionCase):
                     joined, into = (target, source) if source == "main" else (source, target)
                     graph.command("branch join", source=joined, into=into)
                     graph.on(target).merge(source)
-                self.assertEqual((values("n", k="ann")(graph), employers(graph)), ([(7,)], ["alder"]))
+                self.assertEqual((values("n", k="ann")(graph), employers(graph)),
+                                 ([(7,)], ["alder"]))
 
 
 if __name__ == "__main__":

@@ -15,11 +15,13 @@ class Stored(kv_test.StoredGraph):
         self.unpack(pathlib.Path(__file__).with_name("graph.tar.gz"))
 
     def assert_merges(self):
-        refused = json.loads(self.braid("merge", "g", "grant", "--json", "--accept-clock", status=4))
+        refused = json.loads(
+            self.braid("merge", "g", "grant", "--json", "--accept-clock", status=4))
         self.assertEqual(refused["code"], "merge_conflicts")
         for branch in "counter", "late":
             self.write("merge", "g", branch)
-        self.assertEqual(self.column("n", "query", "g", "-e", "MATCH (t:Topic) RETURN t.n AS n"), [1])
+        self.assertEqual(self.column("n", "query", "g", "-e", "MATCH (t:Topic) RETURN t.n AS n"),
+                         [1])
         self.assertEqual(self.column("seen", "query", "g", "-e", BOB), [[1, 1, 1]])
         self.assert_format(12)
         self.assert_verifies()
