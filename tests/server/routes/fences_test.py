@@ -58,6 +58,7 @@ class Clearing(FenceCase):
         return int((self.graph / "FORMAT").read_text().split()[3])
 
     def test_a_clear_is_audited_and_a_retry_leaves_a_newer_fence(self):
+        self.create(SCHEMA, [ROW])  # without a branch, which raises the format
         head = self.bump("--fence 9:18446744073709551615")
         error = self.refused("stale_fence", "mutate --lang cypher -e", BUMP)
         self.assertIn("braid fence clear", error["details"]["remedy"])
@@ -67,6 +68,7 @@ class Clearing(FenceCase):
         self.bump()
         self.bump("--fence 1:1")
         self.assertEqual(self.json(clear), first | {"replayed": True})
+        self.braid("branch create side")
         self.refused("idempotency_conflict", clear.replace("main", "side"))
         self.assertEqual(self.fences(), {"main": "1:1"})
         (row,) = self.json("fence log")["rows"]
@@ -77,8 +79,10 @@ class Clearing(FenceCase):
         self.verify()
 
     def test_a_refused_clear_keeps_the_format(self):
+        self.refused("not_found", "fence clear --key k --branch side")
+        self.create(SCHEMA, [ROW])  # without a branch, which raises the format
         self.bump("--fence 1:1")
-        for target in ("--branch side", "--branch none", "--domain kv --scope main"):
+        for target in ("--branch none", "--domain kv --scope main"):
             self.refused("not_found", f"fence clear --key k {target}")
         for target in ("", "--domain kv", "--scope s", "--branch main --domain kv --scope s"):
             self.braid(f"fence clear {target}", status=2)
