@@ -156,6 +156,8 @@ def check_journal(folder, model):
         allowed = {6}
     elif (folder / "graph/archive").exists():
         allowed.add(6)  # the format is raised before the record is written
+    if model.has_marks:
+        allowed = {12}
     demand(format_of(folder) in allowed, "format", f"{format_of(folder)}, not {allowed}")
     return records
 
@@ -184,7 +186,7 @@ def format_of(folder):
 def check_format(folder):
     """Of the graph as the fault left it: the next writer could put the format right."""
     for position, record in journal.read_survivors(folder).items():
-        demand(not record.needs_format_2 or format_of(folder) == 2, "format",
+        demand(not record.needs_format_2 or format_of(folder) >= 2, "format",
                f"{format_of(folder)}, and the record at {position} needs format 2")
 
 

@@ -119,9 +119,11 @@ def judge_boundary(arena, family, name):
     """One of the four, or a control: the change undisturbed, or refused."""
     calls = arena.trace(family)
     arena.fresh(family)
-    if family.uses_keys and family.format == 1:
+    before = arena.before(family)
+    is_format_1 = before is not None and before.format == 1 and not before.has_marks
+    if family.uses_keys and is_format_1:
         check_format_synced(calls)
-    if family.revises and arena.before(family).format == 1:
+    if family.revises and is_format_1:
         check_format_synced(calls, -1)  # the intent of a staged merge is a record of format 1
     if name == "undisturbed":
         arena.answer.write_text(arena.program.ask(family.arguments(), arena.folder).out)

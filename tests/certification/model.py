@@ -46,6 +46,7 @@ class Model:
         self.branches = {"main": Image()}
         self.version = 0
         self.format = 1
+        self.has_marks = False  # a branch was created, so the file says 12 whatever `format` is
         self.keys = {}         # (namespace, key): value; all branches share them
         self.key_history = []  # (idempotency key, kind of event) of each key-value commit
         self.has_revisions = False  # there was a merge, a schema change or a tag
@@ -65,6 +66,7 @@ class Model:
 
     def fork(self, name, source="main"):
         self.branches[name] = copy.deepcopy(self.branches[source])
+        self.has_marks = True
 
     def set_key(self, key, value, namespace="default"):
         self.keys[namespace, key] = value

@@ -196,7 +196,8 @@ def rebuild_without_keys(arena):
 
 def stamp(arena, number):
     path = arena.folder / "graph/FORMAT"
-    path.write_text(re.sub(r"format: \d", f"format: {number}", path.read_text()))
+    stamped = f"format: {number}\ngraph: "
+    path.write_text(re.sub(r"format: \d+\ngraph: ?", stamped, path.read_text()))
 
 
 def keep_the_format(arena, family, group):

@@ -49,7 +49,7 @@ def head_of_files(graph):
     with contextlib.redirect_stdout(io.StringIO()):
         for segment in sorted((graph / "log").glob("[0-9]*.seg")):
             state = check.read_segment(segment, state)
-    name = (graph / "FORMAT").read_text().split("graph: ")[1][:26]
+    name = (graph / "FORMAT").read_text().split("graph:")[1].lstrip()[:26]
     return {"position": len(hashes), "head": judge.head_of(name, hashes)}
 
 

@@ -26,10 +26,12 @@ Numbers sequences_of(const Result<outbox::Batch>& batch) {
 
 /// A graph with the branches main and side.
 struct SimGraph {
-  explicit SimGraph(std::uint64_t seed = 1)
+  /// A branch raises the format.
+  explicit SimGraph(std::uint64_t seed = 1, bool has_branch = true)
       : machine(seed),
         core(*engine::GraphCore::init(machine.env, "/g", kSchema, {}, manual_options())),
         graph(std::make_unique<Graph>(engine::Handles::graph(core))) {
+    if (!has_branch) return;
     EXPECT_GOOD(handle_of(*core).create_branch("side", {}));
   }
 
@@ -194,7 +196,7 @@ TEST(Consumers, ALeaseEndsExactlyAtItsDeadline) {
 }
 
 TEST(Consumers, AnEmptyClaimWritesNothingEvenWithAKey) {
-  SimGraph sim;
+  SimGraph sim(1, /*has_branch=*/false);
   const Position before = sim.position();
   EXPECT_EQ(sequences_of(outbox::claim(*sim.graph, "c", {}, with_key("k"))), Numbers{});
   EXPECT_EQ(sim.position(), before);
@@ -269,7 +271,7 @@ TEST(Consumers, APowerCutAtAnyCallLeavesTheAckWithItsWritesOrNeither) {
   for (std::uint64_t calls = 0; !is_answered; ++calls) {
     for (const env::CrashMode mode : {env::CrashMode::kLoseUnsynced, env::CrashMode::kRandom}) {
       SCOPED_TRACE(calls);
-      SimGraph sim(calls + 1);
+      SimGraph sim(calls + 1, /*has_branch=*/false);
       sim.commit(2);
       sim.machine.files.halt_after(calls);
       const bool was_claimed = outbox::claim(*sim.graph, "c", {}, with_key("claim")).ok();
