@@ -30,6 +30,14 @@ bool encodes_again(std::string_view key, const Result<T>& decoded, const Encode&
   return true;
 }
 
+bool is_mark_key(std::string_view key) {
+  const auto mark = decode_mark_key(key);
+  if (!mark) return false;
+  require(key.starts_with(mark_prefix(mark->table, mark->branch)));
+  check_versioned(key, key.substr(0, key.size() - sizeof(Position)), mark->position);
+  return true;
+}
+
 bool is_row_key(std::string_view key) {
   const auto row = decode_row_key(key);
   if (!row) return false;
@@ -82,6 +90,7 @@ bool is_key_of(KeyFamily family, std::string_view key) {
     case KeyFamily::recovery: return encodes_again(key, decode_recovery_key(key), recovery_key);
     case KeyFamily::index: return encodes_again(key, decode_index_key(key), index_key);
     case KeyFamily::row: return is_row_key(key);
+    case KeyFamily::mark: return is_mark_key(key);
     case KeyFamily::unique: return is_unique_key(key);
     case KeyFamily::out_adjacency: return is_adjacency_key(key, Direction::kOut);
     case KeyFamily::in_adjacency: return is_adjacency_key(key, Direction::kIn);

@@ -54,6 +54,7 @@ inline Status check_key(std::string_view key) {
     case KeyFamily::pin: return status_of(decode_pin_key(key));
     case KeyFamily::recovery: return status_of(decode_recovery_key(key));
     case KeyFamily::row: return status_of(decode_row_key(key));
+    case KeyFamily::mark: return status_of(decode_mark_key(key));
     case KeyFamily::index: return status_of(decode_index_key(key));
     case KeyFamily::unique: return status_of(decode_unique_key(key));
     case KeyFamily::in_adjacency:
