@@ -180,7 +180,7 @@ Status keep_removals(const history::Store& store, commit::Sequencer& sequencer,
     });
   }
   MarkWriter writer(store, sequencer);
-  const Status kept = keep_each_removal(history::AncestryIndex(store, *root), needed, writer);
+  Status kept = keep_each_removal(history::AncestryIndex(store, *root), needed, writer);
   // A full disk or a damaged file must not keep history from expiring. Any row may then have been
   // deleted, which can only add conflicts.
   if (kept ||
