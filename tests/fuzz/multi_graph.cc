@@ -17,7 +17,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   multi::Entry parent;
   parent.members.resize(1);
   BRAID_ASSERT(!multi::decrypt_images(bytes, key, parent));
-  const std::string encrypted = *multi::encrypt_images({{bytes, "", {}}}, key, parent);
+  const std::string encrypted = *multi::encrypt_images({{bytes, "", {}, {}}}, key, parent);
   const auto plain = multi::decrypt_images(encrypted, key, parent);
   BRAID_ASSERT(plain && plain->front().after == bytes);
   parent.id = "another";
