@@ -193,6 +193,15 @@ class EarlierForks(JoinCase):
             first=[UNIQUE, "CREATE CONSTRAINT FOR (p:P) REQUIRE p.a MERGES BY SUM"], schema=schema)
         return self.one.create_branch("fork")
 
+    def test_a_picked_commit_reaches_the_joined_row(self):
+        for schema in (None, TYPED):
+            with self.subTest(typed=bool(schema)):
+                commit = self.fork(schema).execute(self.ANN + "SET p.b = 5").receipt.commit
+                self.join()
+                self.graph.merge("one")
+                self.graph.command("cherry-pick", commit=commit)
+                self.assertEqual(self.rows(self.ANN + "RETURN p.a, p.b"), [(11, 5)])
+
     def test_changes_reach_the_joined_row(self):
         for schema, way in itertools.product((None, TYPED), ("up", "down", "both", "expired")):
             with self.subTest(typed=bool(schema), way=way):
