@@ -87,9 +87,10 @@ class Readiness:
     """With `schema`, what the merge would change on the target."""
     schema: list[Json]
     combined: list[Json] = field(default_factory=list, repr=False)
-    """This, `equal_updates` and `duplicates` are as in MergeResult."""
+    """This and the remaining members are as in MergeResult."""
     equal_updates: list[Json] = field(default_factory=list, repr=False)
     duplicates: Json | None = field(default=None, repr=False)
+    warnings: list[str] = field(default_factory=list, repr=False)
 
     def __bool__(self) -> bool:
         return self.ready

@@ -145,12 +145,17 @@ Value conflicts_cell(const MergeResult& plan) {
   Value::List conflicts;
   for (const MergeConflict& each : plan.conflicts) {
     if (each.resolution) continue;
-    conflicts.emplace_back(
-        Value::Object{{"kind", "type", "id", "property", "base", "ours", "theirs", "subject",
-                       "oursDeletes", "theirsDeletes"},
-                      {name_of(each.kind), each.type, text_cell(each.row), text_cell(each.property),
-                       each.base, each.ours, each.theirs, text_cell(each.subject),
-                       text_cell(each.ours_deletes), text_cell(each.theirs_deletes)}});
+    Value::Object cell{
+        {"kind", "type", "id", "property", "base", "ours", "theirs", "subject", "oursDeletes",
+         "theirsDeletes"},
+        {name_of(each.kind), each.type, text_cell(each.row), text_cell(each.property), each.base,
+         each.ours, each.theirs, text_cell(each.subject), text_cell(each.ours_deletes),
+         text_cell(each.theirs_deletes)}};
+    if (!each.suggested_rule.empty()) {
+      cell.names.emplace_back("suggestedRule");
+      cell.values.emplace_back(each.suggested_rule);
+    }
+    conflicts.emplace_back(std::move(cell));
   }
   return conflicts;
 }

@@ -171,12 +171,11 @@ class alignas(kCacheLineBytes) Part {
     const WriteMode mode = options_->mode_of(write.ordinal);
     if (mode == WriteMode::append) return exists_already(write, change.row.id);
     BRAID_ASSIGN(const StoredRow stored, stored_->image().read(table, *pointer));
-    RowNote note = note_of_load(write, mode, stored.row, change.row);
+    RowNote note;
+    if (stored_->image().notes_assignments(*write.type))
+      note = note_of_load(write, mode, stored.row, change.row);
     BRAID_ASSIGN(const bool changes, lay_over(write, mode, stored, change));
-    if (!note.assigned.empty()) {
-      marker_.add_row(*write.type, std::move(note), marker_.times_of(*write.type, stored.row),
-                      change.row);
-    }
+    if (!note.assigned.empty()) marker_.add_row(*write.type, std::move(note), change.row, changes);
     BRAID_TRY(validate_row({*write.type, change, write.ordinal}, stored_->poll()));
     if (changes) {
       count(write, &stored.row, change);
@@ -406,7 +405,6 @@ RowNote note_of_load(const RowWrite& write, WriteMode mode, const RowImage& stor
                      const RowImage& made) {
   RowNote note;
   const schema::RecordType& type = *write.type;
-  if (!type.has_greatest_rule) return note;
   if (type.is_schemaless) {
     note.assign_all(type, made);
   } else {

@@ -138,6 +138,13 @@ class Image {
     return image;
   }
 
+  /// Whether a write must note which properties it assigns (row_marker.h). While the graph has a
+  /// branch, any property may still get a GREATEST rule before the merge.
+  bool notes_assignments(const schema::RecordType& type) const {
+    return has_branches_ || type.has_greatest_rule;
+  }
+  void set_has_branches(bool has_branches) { has_branches_ = has_branches; }
+
   /// Row-level security: an image whose find(), row(), unique_holder(), edges(), degree() and
   /// scan() omit the rows that the filter rejects, and their edges. A null filter hides nothing.
   /// `reads` records the rows that were tested.
@@ -250,6 +257,7 @@ class Image {
   std::shared_ptr<const SchemaVersion> version_;
   const ChangeSource* source_;
   Pinned pinned_;
+  bool has_branches_ = false;
   // Null unless the image is restricted.
   std::shared_ptr<const RowFilter> filter_;
   std::shared_ptr<const Image> whole_;

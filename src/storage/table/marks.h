@@ -41,7 +41,8 @@ enum class MarkKind : std::uint8_t {
   kAbsorbed,
   /// The keyed edge got another id. `detail` has the hashes of its possible successors.
   kMoved,
-  /// The origin raised a GREATEST property, and assigned the properties in `detail`.
+  /// The origin changed the row, and assigned the properties in `detail` together. Without a
+  /// table: the commits up to this one may lack such marks.
   kConfirmed,
   /// The origin changed a number by picking or reverting the commits in `detail`.
   kReplayed,
@@ -55,6 +56,8 @@ enum class MarkKind : std::uint8_t {
   kOmitted,
   /// Every merge and join after the mark's place is in the index.
   kCovered,
+  /// The merge brought an undo from a branch other than main.
+  kBroughtUndo,
 };
 
 struct Mark {

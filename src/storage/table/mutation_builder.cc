@@ -203,10 +203,10 @@ Status MutationBuilder::put(Table& table, Row found, RowWrite& write, RowImage& 
   }
   found.before.ordinal = write.ordinal;
   if (found.now) {
-    note_assigned(table, found, write.assigned, nullptr);
+    if (image_.notes_assignments(*table.type)) note_assigned(table, found, write.assigned, nullptr);
   } else if (is_stored && successor != Successor::kMovedEdge) {
     table.notes[found.position].is_recreated = true;
-  } else if (is_stored && table.type->has_greatest_rule) {
+  } else if (is_stored && image_.notes_assignments(*table.type)) {
     // Its copied properties cannot be told from those that were set after the move.
     table.notes[found.position].assign_all(*table.type, made);
   }
@@ -399,10 +399,11 @@ Status MutationBuilder::settle(Table& table, Row row, PendingRows::Table& out) {
     BRAID_ASSIGN(const bool is_hidden, image_.hides(type.id, id));
     if (!is_hidden) (table.is_edge ? counts_.edges_deleted : counts_.nodes_deleted) += 1;
   } else {
-    if (const auto note = table.notes.find(position); note != table.notes.end())
-      marker_.add_row(type, std::move(note->second), marker_.times_of(type, before.row), *now);
     const bool has_moved = was_there && note_move(type.id, before.row, *now, moved_);
-    if (was_there && !has_moved && same_values(*now, before.row)) return Unit{};
+    const bool is_changed = !was_there || has_moved || !same_values(*now, before.row);
+    if (const auto note = table.notes.find(position); note != table.notes.end())
+      marker_.add_row(type, std::move(note->second), *now, is_changed);
+    if (!is_changed) return Unit{};
     hash_.replace(type, table.is_edge, was_there ? &before.row : nullptr, &*now);
     if (was_there && all_unique_tuples(type, before.row) != all_unique_tuples(type, *now))
       table.changes_tuples = true;

@@ -59,7 +59,7 @@ void MutationBuilder::note_assigned(Table& table, Row row,
                                     const std::vector<std::pair<std::size_t, Value>>& assigned,
                                     const std::vector<std::string>* named) {
   const schema::RecordType& type = *table.type;
-  if (!type.has_greatest_rule || row.before.stamp == Position{}) return;
+  if (row.before.stamp == Position{}) return;
   RowNote& note = table.notes[row.position];
   if (named != nullptr) {
     for (const std::string& name : *named) note.assign(name);
@@ -96,7 +96,7 @@ Status MutationBuilder::update(TableId table_id, std::string_view id,
   read_key(table_id, id);
   BRAID_ASSIGN(const Row row, row_of(table, id));
   if (!row.now) return no_row_to_update(type, id);
-  note_assigned(table, row, assigned, named);
+  if (image_.notes_assignments(*table.type)) note_assigned(table, row, assigned, named);
   std::vector<std::pair<std::size_t, Value>> with_vectors;
   if (const schema::NodeType* const node = embedding_type(table_id)) {
     with_vectors = assigned;
@@ -155,13 +155,13 @@ Result<std::uint64_t> MutationBuilder::edit(TableId table_id, std::string_view i
   RowImage& row = stored->row;
   const std::string tuples = all_unique_tuples(*table.type, row);
   RowNote note;
-  if (table.type->has_greatest_rule) note = note_of_edit(*table.type, changes);
-  const RowMarker::Times times = marker_.times_of(*table.type, row);
+  if (image_.notes_assignments(*table.type)) note = note_of_edit(*table.type, changes);
   BRAID_ASSIGN(const bool has_new_values, edit_values(table, row, changes));
   BRAID_ASSIGN(const bool has_new_members, edit_members(table, row, changes));
-  if (!note.assigned.empty()) marker_.add_row(*table.type, std::move(note), times, row);
+  const bool is_changed = has_new_values || has_new_members;
+  if (!note.assigned.empty()) marker_.add_row(*table.type, std::move(note), row, is_changed);
   std::uint64_t bytes = 0;
-  if (!has_new_values && !has_new_members) return bytes;
+  if (!is_changed) return bytes;
   if (tuples != all_unique_tuples(*table.type, row)) table.changes_tuples = true;
   for (const Value& value : row.values) bytes += base::memory_of(value);
   table.edited.push_back({ChangeKind::update, stored->stamp, std::move(row)});

@@ -5,9 +5,7 @@
 #include <iterator>
 #include <set>
 
-#include "base/value/document.h"
 #include "storage/table/schemaless_row.h"
-#include "storage/table/sort_key.h"
 
 namespace braid::table {
 namespace {
@@ -27,27 +25,6 @@ void insert_noted_item(std::string& items, std::string_view item) {
     }
   }
   items.insert(low * kNotedItemBytes, item);
-}
-
-/// Empty for null.
-std::string time_key_of(const schema::RecordType& type, const RowImage& row,
-                        std::string_view property) {
-  const Value* value = nullptr;
-  if (type.is_schemaless) {
-    value = columnar::find_member(schemaless_properties(row), property);
-  } else if (const auto index = type.property_index(property)) {
-    value = &row.values[*index];
-  }
-  std::string key;
-  if (value != nullptr && !value->is_null()) append_sort_key(key, *value);
-  return key;
-}
-
-bool any_rule_covers(const std::vector<const schema::NamedDeclaration*>& rules,
-                     const schema::RecordType& type, const RowImage& row) {
-  return std::ranges::any_of(rules, [&](const schema::NamedDeclaration* rule) {
-    return !type.is_schemaless || rule->labels.empty() || has_label_or_type(row, rule->labels);
-  });
 }
 
 }  // namespace
@@ -72,55 +49,24 @@ void RowNote::add(const RowNote& other) {
     insert_noted_item(assigned, std::string_view(other.assigned).substr(at, kNotedItemBytes));
 }
 
-const RowMarker::Rules& RowMarker::rules_of(const schema::RecordType& type) {
-  const auto [entry, is_new] = rules_.try_emplace(type.id);
-  Rules& rules = entry->second;
-  if (!is_new) return rules;
-  for (const auto& each : type.named) {
-    if (each->kind != schema::NamedDeclaration::Kind::merge) continue;
-    const std::string& property = each->properties.front();
-    rules.by_item[confirmed_item(property)].push_back(each.get());
-    if (each->is_greatest_rule()) rules.greatest[property].push_back(each.get());
-  }
+std::string RowNote::confirmed(const schema::RecordType& type) const {
+  std::string items;
+  if (assigned.size() < 2 * kNotedItemBytes) return items;
+  std::string key;
   for (const schema::Member& member : type.key) {
     if (member.kind == schema::Member::Kind::property)
-      rules.key += confirmed_item(type.properties[member.property].name);
+      key += confirmed_item(type.properties[member.property].name);
   }
-  return rules;
-}
-
-RowMarker::Times RowMarker::times_of(const schema::RecordType& type, const RowImage& row) {
-  Times times;
-  if (!type.has_greatest_rule) return times;
-  for (const auto& [property, rules] : rules_of(type).greatest)
-    times.push_back(time_key_of(type, row, property));
-  return times;
-}
-
-std::string RowMarker::confirmed(const schema::RecordType& type, const RowNote& note,
-                                 const Times& before, const RowImage& after) {
-  std::string items;
-  if (!type.has_greatest_rule || note.assigned.empty()) return items;
-  const Rules& rules = rules_of(type);
-  bool has_risen = false;
-  auto earlier = before.begin();
-  for (const auto& [property, greatest] : rules.greatest) {
-    has_risen =
-        time_key_of(type, after, property) > *earlier++ && any_rule_covers(greatest, type, after);
-    if (has_risen) break;
+  for (std::size_t at = 0; at < assigned.size(); at += kNotedItemBytes) {
+    const std::string_view item = std::string_view(assigned).substr(at, kNotedItemBytes);
+    if (!has_item(key, item)) items += item;
   }
-  if (!has_risen) return items;
-  for (std::size_t at = 0; at < note.assigned.size(); at += kNotedItemBytes) {
-    const std::string_view item = std::string_view(note.assigned).substr(at, kNotedItemBytes);
-    const auto own = rules.by_item.find(item);
-    if (own != rules.by_item.end() && any_rule_covers(own->second, type, after)) continue;
-    if (!has_item(rules.key, item)) items += item;
-  }
+  if (items.size() < 2 * kNotedItemBytes) items.clear();
   return items;
 }
 
-void RowMarker::add_row(const schema::RecordType& type, RowNote note, const Times& before,
-                        const RowImage& after) {
+void RowMarker::add_row(const schema::RecordType& type, RowNote note, const RowImage& after,
+                        bool is_changed) {
   if (keeps_notes()) {
     notes_.rows.emplace_back(NotedRow{type.id, after.id}, std::move(note));
     return;
@@ -128,9 +74,10 @@ void RowMarker::add_row(const schema::RecordType& type, RowNote note, const Time
   if (note.is_recreated) {
     marks_.push_back(
         {MarkKind::kDeleted, type.id, row_mark_hash(salt_, after.id), {}, {}, after.id});
-    if (type.has_greatest_rule) note.assign_all(type, after);
+    if (image_->notes_assignments(type)) note.assign_all(type, after);
   }
-  if (std::string items = confirmed(type, note, before, after); !items.empty()) {
+  if (!is_changed) return;
+  if (std::string items = note.confirmed(type); !items.empty()) {
     marks_.push_back(
         {MarkKind::kConfirmed, type.id, row_mark_hash(salt_, after.id), {}, std::move(items)});
   }

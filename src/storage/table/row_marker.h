@@ -7,7 +7,6 @@
 
 #include <compare>
 #include <cstdint>
-#include <map>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -29,14 +28,17 @@ struct NotedRow {
 struct RowNote {
   /// It deleted the row, and created it again.
   bool is_recreated = false;
-  /// The confirmed_item() of each property that it assigned or removed, sorted and distinct. Only
-  /// a table with RecordType::has_greatest_rule needs them.
+  /// The confirmed_item() of each property that it assigned or removed, sorted and distinct.
+  /// They are needed only if Image::notes_assignments().
   std::string assigned = {};
 
   void assign(std::string_view property);
   /// Of a schemaless row, its properties. Of a typed row, those that are not null.
   void assign_all(const schema::RecordType& type, const RowImage& row);
   void add(const RowNote& other);
+  /// The detail of the kConfirmed mark of a row that has changed. Empty if it gets none, because
+  /// fewer than two properties outside the key were assigned.
+  std::string confirmed(const schema::RecordType& type) const;
 };
 
 /// One row took the place of another. Either may be new.
@@ -53,20 +55,12 @@ struct WriteNotes {
 
 class RowMarker {
  public:
-  /// The sort keys of the values that a GREATEST rule of the table names. Null has an empty key.
-  using Times = std::vector<std::string>;
-
   /// `image` has the rows before the write, and outlives the marker. `salt` is content_hash_salt().
   RowMarker(const Image& image, std::uint64_t salt) : image_(&image), salt_(salt) {}
 
-  Times times_of(const schema::RecordType& type, const RowImage& row);
-  /// The detail of the row's kConfirmed mark. Empty if it gets none.
-  std::string confirmed(const schema::RecordType& type, const RowNote& note, const Times& before,
-                        const RowImage& after);
-
   /// Call it once for a row, also if its values end as they were.
-  void add_row(const schema::RecordType& type, RowNote note, const Times& before,
-               const RowImage& after);
+  void add_row(const schema::RecordType& type, RowNote note, const RowImage& after,
+               bool is_changed);
   void add_absorption(Absorption absorption);
   /// Adds the rows of another marker of the same image.
   void add_rows(RowMarker&& other);
@@ -75,23 +69,11 @@ class RowMarker {
   Status finish(std::vector<Mark>& marks, WriteNotes& notes) &&;
 
  private:
-  using Declarations = std::vector<const schema::NamedDeclaration*>;
-  struct Rules {
-    /// The GREATEST rules by property, in the order of Times.
-    std::map<std::string_view, Declarations> greatest;
-    /// All merge rules, by the confirmed_item() of their property.
-    std::map<std::string, Declarations, std::less<>> by_item;
-    /// The items of the key's members.
-    std::string key;
-  };
-
-  const Rules& rules_of(const schema::RecordType& type);
   bool keeps_notes() const { return image_->branch().value >= kPrivateFork; }
   Status mark_survivors();
 
   const Image* image_;
   std::uint64_t salt_;
-  std::map<TableId, Rules> rules_;
   std::vector<Mark> marks_;
   WriteNotes notes_;
 };

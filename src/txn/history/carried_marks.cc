@@ -37,7 +37,7 @@ class MarkCarrier {
   }
 
   CarriedMarks take() && {
-    CarriedMarks carried{std::move(marks_).take(), lists_deletions_};
+    CarriedMarks carried{std::move(marks_).take(), lists_deletions_, has_undo_};
     carried.marks.insert(carried.marks.end(), plain_deletions_.begin(), plain_deletions_.end());
     return carried;
   }
@@ -51,6 +51,8 @@ class MarkCarrier {
     const CommitPlace place{links.meta.branch, read.record.position};
     const schema::Schema& schema = root_.catalogs->schema_at(links.meta.catalog);
     const bool is_merge = read.commit.transaction && read.commit.transaction->revision.merge;
+    has_undo_ = has_undo_ || std::ranges::count(read.commit.marks, table::MarkKind::kOmitted,
+                                                &table::Mark::kind) > 0;
     if (commit::is_reduced(read.record, state::SectionTag::marks) ||
         (is_merge && read.commit.marks.empty())) {
       for (const schema::TypeRef type : schema::types_of(schema)) indexed.insert(type->id);
@@ -169,6 +171,7 @@ class MarkCarrier {
   /// Of rows that the source lacks.
   std::vector<table::Mark> plain_deletions_;
   bool lists_deletions_ = true;
+  bool has_undo_ = false;
 };
 
 }  // namespace

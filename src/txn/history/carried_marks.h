@@ -19,6 +19,8 @@ struct CarriedMarks {
   std::vector<table::Mark> marks;
   /// MergeFacts::lists_deletions.
   bool lists_deletions = true;
+  /// One of the commits is an undo.
+  bool has_undo = false;
 };
 
 /// `rows` are those of the source; null if it has expired.

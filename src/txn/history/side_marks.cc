@@ -105,6 +105,14 @@ Result<std::vector<table::Mark>> SideMarks::find(table::MarkKind kind, TableId t
   return found;
 }
 
+Result<bool> SideMarks::has_commit_with(table::MarkKind kind) const {
+  for (const CommitSpan& span : spans_) {
+    BRAID_ASSIGN(const auto marks, index_->marks(kind, {}, 0, span));
+    if (!marks.empty()) return true;
+  }
+  return false;
+}
+
 Status SideMarks::add_removals_in_files(const CommitSpan& span, TableId table, std::string_view id,
                                         std::vector<CommitPlace>& found) const {
   const auto& files = index_->root().layers->of(table, span.branch).pinned;

@@ -55,6 +55,7 @@ table::Image image_of(const Store& store, const std::shared_ptr<const manifest::
   const auto& version = root->catalogs->at(branch.catalog);
   table::Image image{
       root->view(), std::move(lineage), version, store.changes, {root->layers, &store.fragments}};
+  image.set_has_branches(root->branches.visible_count() > 1);
   if (store.rows != nullptr) image = image.restricted(store.row_filter(store, *version));
   return image;
 }

@@ -73,6 +73,8 @@ struct RowFacts {
   bool repeats_a_commit = false;
   /// For each side, the table::confirmed_item() of each property that it set with a later time.
   Sides<std::string> confirmed = {};
+  /// For each side, whether it is unknown what it set.
+  Sides<bool> may_confirm_all = {};
   friend bool operator==(const RowFacts&, const RowFacts&) = default;
 };
 /// By the table of the result and the id.

@@ -14,7 +14,6 @@
 #include "txn/merge/request_endings.h"
 #include "txn/merge/schema_operation.h"
 #include "txn/merge/undo.h"
-#include "txn/merge/undo_staleness.h"
 #include "txn/write/branch_operation.h"
 #include "txn/write/write_operation.h"
 
@@ -53,7 +52,6 @@ Result<MergePlan> plan_commit_merge(const history::Store& store, const CommitVie
   if (!plan.commit) return plan;
   plan.result.source_deleted = session.delete_source;
   if (!plan.commit->merge) return plan;
-  BRAID_TRY(undo::check_merged_undos(store, target, plan));
   plan.commit->merge->deleted = deleted;
   if (ignores_pending) return plan;
   plan.commit->fits_head =

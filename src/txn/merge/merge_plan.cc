@@ -97,8 +97,12 @@ class MergedHeads {
     BRAID_ASSIGN(inputs.bases, bases_.merge(joined_));
     BRAID_ASSIGN(inputs.ours, joined_.rename(ours_, kOurs));
     BRAID_ASSIGN(inputs.theirs, joined_.rename(theirs_, kTheirs));
+    BRAID_ASSIGN(const undo::OvertakenRows overtaken,
+                 undo::find_overtaken_rows(index_.store(), commits, history));
     BRAID_ASSIGN(ThreeWayResult merged,
-                 three_way({std::move(inputs), changes_, history, &joined_}, decisions, context));
+                 three_way({std::move(inputs), changes_, history, &joined_, &overtaken}, decisions,
+                           context));
+    if (!overtaken.warning.empty()) merged.plan.result.warnings.push_back(overtaken.warning);
     // Only a plan that will be committed has a lock.
     if (merged.plan.commit && context.lock != nullptr) {
       BRAID_TRY(append_merge_marks(merged, marks));
@@ -132,6 +136,7 @@ class MergedHeads {
       mark.table = table->second;
       marks.push_back(std::move(mark));
     }
+    if (carried.has_undo) marks.push_back({.kind = table::MarkKind::kBroughtUndo});
     BRAID_ASSIGN(auto brought, index_.brought_by(source, target));
     std::ranges::move(brought, std::back_inserter(marks));
     marks.push_back(

@@ -37,15 +37,17 @@ class FactFinder {
       BRAID_ASSIGN(wants_confirmed_, either_may_have(MarkKind::kConfirmed));
       for (const Side side : {kOurs, kTheirs}) {
         BRAID_ASSIGN(wants_rewritten_[side], sides_.may_have_deleted(table_, side));
+        BRAID_ASSIGN(lacks_marks_[side], may_lack_confirmed_marks(side));
       }
+      find_times(type);
     }
     BRAID_ASSIGN(wants_deletions_, sides_.may_both_have_deleted(table_));
     return wants_replays_ || wants_confirmed_ || wants_deletions_ || wants_rewritten_[kOurs] ||
-           wants_rewritten_[kTheirs];
+           wants_rewritten_[kTheirs] || lacks_marks_ != Sides<bool>{};
   }
 
   Result<RowFacts> facts_of(const std::string& id) const {
-    RowFacts facts;
+    RowFacts facts{.may_confirm_all = lacks_marks_};
     if (wants_deletions_) {
       BRAID_ASSIGN(facts.is_recreated, have_both_recreated(id));
     }
@@ -58,7 +60,8 @@ class FactFinder {
       BRAID_ASSIGN(const auto marks, sides_.marks(MarkKind::kConfirmed, table_, side, id));
       std::set<std::string_view> details;
       for (const table::Mark& mark : marks) {
-        if (details.insert(mark.detail).second) facts.confirmed[side] += mark.detail;
+        if (has_a_time(mark.detail) && details.insert(mark.detail).second)
+          facts.confirmed[side] += mark.detail;
       }
     }
     BRAID_TRY(add_rewritten_values(id, facts));
@@ -66,6 +69,25 @@ class FactFinder {
   }
 
  private:
+  void find_times(const schema::RecordType& type) {
+    for (const auto& rule : type.named) {
+      if (!rule->is_greatest_rule()) continue;
+      for (const std::string& name : table_.names_of(rule->properties.front()))
+        times_.insert(table::confirmed_item(name));
+    }
+  }
+
+  bool has_a_time(std::string_view detail) const {
+    return std::ranges::any_of(times_,
+                               [&](const auto& item) { return table::has_item(detail, item); });
+  }
+
+  /// Whether the side may have written while the graph had neither a branch nor the rule.
+  Result<bool> may_lack_confirmed_marks(Side side) const {
+    if (table_.slot().types[kBase]->has_greatest_rule) return false;
+    return sides_.marks_of(side).has_commit_with(MarkKind::kConfirmed);
+  }
+
   /// A side that deleted the row in one commit and created it in another has confirmed its values,
   /// although neither commit raised a time. The rows are compared first, which is cheaper.
   Status add_rewritten_values(const std::string& id, RowFacts& facts) const {
@@ -165,6 +187,9 @@ class FactFinder {
   bool wants_confirmed_ = false;
   bool wants_replays_ = false;
   Sides<bool> wants_rewritten_ = {};
+  Sides<bool> lacks_marks_ = {};
+  /// The confirmed_item() of each property with a GREATEST rule.
+  std::set<std::string> times_;
 };
 
 Status add_table_facts(const CorrectedSides& sides, const MergedTable& table, RowFactMap& all,

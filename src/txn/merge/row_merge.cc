@@ -104,6 +104,7 @@ class RowMerger {
   bool is_confirmed(Side side, const Cell& cell) const {
     if (later_time_[side].empty() || cell.front().is_endpoint() || !rules_for(cell).empty())
       return false;
+    if (facts_->may_confirm_all[side]) return true;
     return std::ranges::any_of(table_.names_of(cell_name({cell.front()})), [&](const auto& name) {
       return table::has_item(facts_->confirmed[side], table::confirmed_item(name));
     });
@@ -114,9 +115,9 @@ class RowMerger {
     for (const Side side : {kTheirs, kOurs}) {
       if (!is_unchanged(*rows_[side], cell)) continue;
       if (!is_unchanged(*rows_[opposite(side)], cell) && is_confirmed(side, cell)) {
-        return fmt::format("{} changed the value, and {} confirmed it with a later {}",
+        return fmt::format("{} changed the value, and {} {}confirmed it with a later {}",
                            side == kOurs ? "theirs" : "ours", side == kOurs ? "ours" : "theirs",
-                           later_time_[side]);
+                           facts_->may_confirm_all[side] ? "may have " : "", later_time_[side]);
       }
       if (side == kOurs) copy_cell(*rows_[kTheirs], merged, cell);
       return std::nullopt;

@@ -44,6 +44,7 @@ class ThreeWay {
         inputs_(sides.inputs),
         joined_(sides.joined != nullptr && !sides.joined->affected().empty() ? sides.joined
                                                                              : nullptr),
+        overtaken_(sides.overtaken),
         changes_(sides.changes),
         history_(sides.history),
         is_large_(sides.history.is_large),
@@ -62,6 +63,8 @@ class ThreeWay {
     std::vector<table::Mark> chosen;
     const auto correct = [&](Draft& rows) -> Status {
       if (!history_.is_merge()) return Unit{};
+      if (overtaken_ != nullptr)
+        BRAID_TRY(undo::correct_overtaken_rows(*overtaken_, sides, joined_ != nullptr, rows));
       BRAID_TRY(resolve_hidden_changes(sides, rows, conflicts));
       BRAID_ASSIGN(chosen, resolve_replaced_edges(sides, rows, conflicts));
       return Unit{};
@@ -234,6 +237,7 @@ class ThreeWay {
   MergeInputs inputs_;
   /// Null if no row is renamed.
   const JoinedInputs* joined_;
+  const undo::OvertakenRows* overtaken_;
   SideChanges& changes_;
   const SideHistory& history_;
   bool is_large_;

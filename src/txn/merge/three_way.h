@@ -12,6 +12,7 @@
 
 #include "txn/merge/joined_inputs.h"
 #include "txn/merge/merge_plan.h"
+#include "txn/merge/overtaken_undo.h"
 #include "txn/merge/row_facts.h"
 
 namespace braid::merge {
@@ -23,6 +24,8 @@ struct ThreeWaySides {
   const SideHistory& history;
   /// What has renamed rows of the inputs; may be null.
   const JoinedInputs* joined = nullptr;
+  /// May be null.
+  const undo::OvertakenRows* overtaken = nullptr;
 };
 
 struct ThreeWayResult {

@@ -17,10 +17,10 @@ class History::RowHistory {
       : history_(history), key_(key), memory_(history.versions_.graph().store()) {}
 
   Result<MaybeRow> run(const Track& track, Stage stage, RowSteps& steps, bool may_release,
-                       Position last) {
+                       const Commits& commits) {
     computed_.clear();
     for (const Position position : track.steps) {
-      if (position > last) break;
+      if (commits.empty() || position > commits.front()) break;
       const Step& step = *history_.scope_.find(position);
       if (step.is_skipped(stage)) continue;
       const bool is_released = may_release && track.released[stage].contains(position);
@@ -29,7 +29,11 @@ class History::RowHistory {
       BRAID_TRY(hold(row));
       computed_[{step.commit->branch, position}] = std::move(row);
     }
-    return computed(last);
+    return commits.size() == 1 ? computed(commits.front()) : merged(commits, &RowHistory::computed);
+  }
+
+  Result<MaybeRow> recorded_in(const Commits& commits) {
+    return merged(commits, &RowHistory::recorded);
   }
 
   Result<RecordedMerge> recorded_merge(const Step& merge) {
@@ -143,18 +147,22 @@ const schema::RecordType* History::type_at(const Commit& commit, TableId table) 
       .record;
 }
 
-Result<Sides<MaybeRow>> History::recompute(const RowKey& key, Stage stage, Position commit) {
+Result<Sides<MaybeRow>> History::recompute(const RowKey& key, Stage stage, const Commits& commits) {
   const Track& track = tracks_.at(key);
   RowHistory row(*this, key);
   Sides<MaybeRow> results;
   RowSteps later(versions_, key.table, kOurs, has_whole_rows_);
   const bool is_contested = stage == kAfter && track.is_release_contested;
-  BRAID_ASSIGN(results[kOurs], row.run(track, stage, later, !is_contested, commit));
+  BRAID_ASSIGN(results[kOurs], row.run(track, stage, later, !is_contested, commits));
   results[kTheirs] = results[kOurs];
   if (!later.is_contested() && !is_contested) return results;
   RowSteps undone(versions_, key.table, kTheirs, has_whole_rows_);
-  BRAID_ASSIGN(results[kTheirs], row.run(track, stage, undone, true, commit));
+  BRAID_ASSIGN(results[kTheirs], row.run(track, stage, undone, true, commits));
   return results;
+}
+
+Result<MaybeRow> History::recorded(const RowKey& key, const Commits& commits) {
+  return RowHistory(*this, key).recorded_in(commits);
 }
 
 Result<RecordedMerge> History::recorded_merge(const RowKey& key, const Step& merge) {

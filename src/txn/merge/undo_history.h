@@ -54,7 +54,12 @@ class History {
   Status find_steps();
 
   /// The row at a commit, for each winner: kOurs and kTheirs are set. Requires: find_steps().
-  Result<Sides<MaybeRow>> recompute(const RowKey& key, Stage stage, Position commit);
+  Result<Sides<MaybeRow>> recompute(const RowKey& key, Stage stage, Position commit) {
+    return recompute(key, stage, Commits{commit});
+  }
+  /// The same in the merge of several commits, of which the newest is the first.
+  Result<Sides<MaybeRow>> recompute(const RowKey& key, Stage stage, const Commits& commits);
+  Result<MaybeRow> recorded(const RowKey& key, const Commits& commits);
   Result<RecordedMerge> recorded_merge(const RowKey& key, const Step& merge);
   /// The table as the commit declares it, or null.
   const schema::RecordType* type_at(const Commit& commit, TableId table) const;

@@ -58,6 +58,23 @@ Error unknown_to_load(const Error& error, const commit::MutationBatch& batch) {
   return commit::with_key(out, batch);
 }
 
+/// Main's writes note their assignments only while the graph has a branch. A fork from the past may
+/// begin before that time, which a mark at main's head says.
+void mark_unnoted_commits(const manifest::Root& root, const manifest::Branch& created,
+                          std::vector<table::Mark>& marks) {
+  const auto left_main_at = [](const manifest::Branch& branch) {
+    return branch.forks.empty() ? Position{} : branch.forks.back().position;
+  };
+  const manifest::Branch* const main = root.branches.find(manifest::kMainIncarnation);
+  const Position fork = left_main_at(created);
+  if (!main->head || main->head->position <= fork) return;
+  for (const manifest::Branch* const other : root.branches.unordered()) {
+    if (other != main && !manifest::is_hidden(other->name) && left_main_at(*other) <= fork) return;
+  }
+  marks.push_back({.kind = table::MarkKind::kConfirmed,
+                   .place = {manifest::kMainIncarnation, main->head->position}});
+}
+
 /// What is to be done once the key is known to be unused.
 using BranchPlan = std::function<Result<commit::BranchChange>(const manifest::Root&)>;
 
@@ -83,6 +100,7 @@ Result<BranchReceipt> change_branch(const Gateway& gateway, std::string_view nam
   if (change.change.kind == commit::BranchChange::Kind::created && !manifest::is_hidden(name)) {
     BRAID_ASSIGN(change.marks,
                  history::AncestryIndex(gateway.writer().store(), *present).first_marks());
+    mark_unnoted_commits(*present, change.change.branch, change.marks);
   }
   BRAID_ASSIGN(const auto loan, gateway.writer().claim_space(change.change.kind ==
                                                              commit::BranchChange::Kind::deleted));

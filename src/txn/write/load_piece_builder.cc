@@ -42,7 +42,6 @@ PieceBuilder::PieceBuilder(PieceContext& context, const TablePlan& table, std::u
       views_(type_),
       stored_(plan_.image, table.stored),
       hash_(plan_.options.build.hash_salt),
-      marker_(plan_.image, plan_.options.build.hash_salt),
       checks_(context.checks),
       uniques_(context.uniques, type_),
       origin_{type_.id, number << 36U} {
@@ -161,12 +160,11 @@ Result<bool> PieceBuilder::make_change(const table::StoredRow* stored) {
   bool differs = true;
   if (stored != nullptr) {
     if (mode == table::WriteMode::append) return table::exists_already(write_, change_.row.id);
-    const table::RowNote note = table::note_of_load(write_, mode, stored->row, change_.row);
+    table::RowNote note;
+    if (plan_.image.notes_assignments(type_))
+      note = table::note_of_load(write_, mode, stored->row, change_.row);
     BRAID_ASSIGN(differs, table::lay_over(write_, mode, *stored, change_));
-    if (differs && !note.assigned.empty()) {
-      const table::RowMarker::Times times = marker_.times_of(type_, stored->row);
-      out_.confirmed.add({.assigned = marker_.confirmed(type_, note, times, change_.row)});
-    }
+    if (differs) out_.confirmed.add({.assigned = note.confirmed(type_)});
   } else if (type_.is_schemaless) {
     table::complete_schemaless_row(change_.row, nullptr);
   }

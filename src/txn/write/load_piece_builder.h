@@ -117,7 +117,6 @@ class PieceBuilder {
   table::RowViewReader views_;
   table::RowCursor stored_;
   table::RowHash hash_;
-  table::RowMarker marker_;
   NodeChecks::Writer checks_;
   UniqueChecks::Writer uniques_;
   std::unique_ptr<fragments::FragmentFile> file_;

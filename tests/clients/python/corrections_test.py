@@ -234,6 +234,61 @@ class ConfirmedValues(CorrectionCase):
                    values("state", "city", "at", k="db"), [("down", "Oslo", 3)])
 
 
+class LateRules(CorrectionCase):
+    """The rule is declared after the writes, as a conflict suggests it."""
+
+    def outcome(self, kind, ours, forks_from_the_past=False, route="direct"):
+        path = self.folder / f"g{next(self.numbers)}"
+        with braid.init(path, SCHEMAS[kind]) if SCHEMAS[kind] else braid.connect(path) as graph:
+            base = graph.mutate(HOST).commit
+            if not forks_from_the_past:
+                graph.create_branch("side")
+            writer = graph if route == "direct" else graph.create_branch("first")
+            with writer.transaction() as steps:
+                self.run_all(steps, ours)
+            if route == "merged":
+                graph.merge("first", delete_source=True)
+            if forks_from_the_past:
+                graph.command("branch/create", name="side", **{"from": base})
+            graph.on("side").execute(report("down", 2))
+            with self.assertRaises(braid.MergeConflictsError) as refused:
+                graph.merge("side")
+            [conflict] = refused.exception.conflicts
+            graph.execute(conflict.suggested_rule)
+            look = values("state", "city", "at", k="db")
+            first = self.trial(graph, look)
+            self.expire(graph)
+            self.assertEqual(self.trial(graph, look), first)
+            return first
+
+    def test_a_confirmed_value_conflicts(self):
+        for kind, route in itertools.product(SCHEMAS, ("direct", "merged")):
+            self.assertEqual(self.outcome(kind, [report("up", 3)], route=route), CONFLICT)
+        steps = ["MATCH (x:N) SET x.state = 'up'", "MATCH (x:N) SET x.at = 3"]
+        self.assertEqual(self.outcome("schemaless", steps), CONFLICT)
+
+    def test_other_properties_merge(self):
+        for kind in SCHEMAS:
+            self.assertEqual(self.outcome(kind, ["MATCH (x:N) SET x.city = 'Oslo', x.at = 3"]),
+                             [("down", "Oslo", 3)])
+
+    def test_a_write_before_the_first_branch_may_have_confirmed_any_value(self):
+        for kind in SCHEMAS:
+            self.assertEqual(self.outcome(kind, [report("up", 3)], True), CONFLICT)
+
+    def test_a_preview_names_the_rule_and_a_check_has_the_warnings(self):
+        with self.new_graph("schemaless", ["CREATE (:M {seenAt: 1}), (:N {n: 10})"]) as graph:
+            side = graph.create_branch("side")
+            for at, branch in enumerate((graph, side), 2):
+                branch.execute(f"MATCH (m:M), (x:N) SET m.seenAt = {at}, x.n = 0")
+            request = side.open_request("reset")
+            [[conflict]] = graph.query(
+                f"CALL braid.request.check({request.number}) YIELD conflicts").column()
+            graph.execute(conflict["suggestedRule"])
+            [warning] = graph.request(request.number).check().warnings
+            self.assertIn("negative", warning)
+
+
 class RepeatedCommits(CorrectionCase):
     def outcomes(self, graph):
         before = self.trial(graph, values("n", k="tea"))

@@ -118,31 +118,6 @@ class Omissions(UndoCase):
         self.graph.revert(landed)
         self.assertEqual(self.rows(FIRMS), [("Alder", 12)])
 
-    def test_an_undo_that_other_work_has_overtaken_is_not_merged(self):
-        find = "MERGE (:Firm {name: 'Alder'})"
-        late, other = self.start(SUM)
-        late.execute(find)
-        other.execute("MERGE (:Firm {name: 'Birch'})")
-        [first] = self.team(find)
-        request = self.graph.request(self.graph.revert(first, request=True).request)
-        self.graph.merge(other)
-        self.assertTrue(request.check().ready)
-        second = self.graph.merge(late).commit
-        self.assertFalse(request.check().ready)
-        for step in request.merge, request.update:
-            error = self.fails(braid.PreconditionFailedError, step)
-            self.assertEqual(error.details["reason"], "stale_revert")
-        # Each of these alone keeps the row for the other agent.
-        one, two = (self.graph.revert(each, request=True).branch for each in (first, second))
-        self.graph.merge(one)
-        self.fails(braid.PreconditionFailedError, self.graph.merge, two)
-        stale = self.graph.on(two)
-        stale.revert("HEAD")
-        stale.merge("main")
-        stale.revert(second)
-        self.graph.merge(stale)
-        self.assertEqual(self.rows(FIRMS), [("Birch", None)])
-
     def test_an_undo_of_a_count_merges_after_other_agents(self):
         late, _ = self.start(SUM)
         late.execute(FIND)
@@ -209,6 +184,93 @@ class Omissions(UndoCase):
         writers = [self.spawn(BRAID, "revert", self.path, merge) for merge in merges[:3] * 2]
         self.assertEqual([each.wait(TIMEOUT) for each in writers], [0] * 6)
         self.assertEqual(self.rows(FIRMS), [("Alder", 2)])
+
+
+class OvertakenUndos(UndoCase):
+    """Ann and Bob both find Alder, and an undo of Ann does not know of Bob."""
+
+    ALDER = "MERGE (:Firm {name: 'Alder'})"
+
+    def begin(self, schema=None):
+        """Returns Bob's open branch, and the merge of Ann."""
+        [bob] = self.start(SUM, schema=schema, branches=["bob"])
+        bob.execute(self.ALDER)
+        return bob, self.team(self.ALDER)[0]
+
+    def assert_alder_is_only_bobs(self):
+        self.assertEqual(self.size(), (1, 0))
+        self.graph.revert(self.found.commit)
+        self.assertEqual(self.size(), (0, 0))
+
+    def test_bob_is_merged_while_the_request_of_the_undo_waits(self):
+        for schema, updates in (None, False), ("node Firm { name: String, n: I64? }", True):
+            bob, ann = self.begin(schema)
+            request = self.graph.request(self.graph.revert(ann, request=True).request)
+            self.found = self.graph.merge(bob)
+            if updates:
+                request.update()
+            self.assertTrue(request.check().ready)
+            self.graph.merge(request.source)
+            self.assert_alder_is_only_bobs()
+
+    def test_two_undos_each_keep_the_row_for_the_other_agent(self):
+        bob, ann = self.begin()
+        merges = ann, self.graph.merge(bob).commit
+        for branch in [self.graph.revert(each, request=True).branch for each in merges]:
+            self.assertEqual(self.size(), (1, 0))
+            self.graph.merge(branch)
+        self.assertEqual(self.size(), (0, 0))
+
+    def test_bob_has_merged_ann_before_her_undo(self):
+        for place in "main", "third":
+            for updates_again in False, True:
+                with self.subTest(place=place, updates_again=updates_again):
+                    bob, ann = self.begin()
+                    bob.merge("main")
+                    if place == "main":
+                        self.graph.revert(ann)
+                    else:
+                        self.graph.create_branch(place).revert(ann)
+                        self.graph.merge(place, delete_source=True)
+                    self.assertEqual(self.size(), (0, 0))
+                    if updates_again:
+                        bob.merge("main")
+                    self.found = self.graph.merge(bob)
+                    self.assert_alder_is_only_bobs()
+
+    def test_a_branch_that_only_saw_the_row_loses_it(self):
+        [cat] = self.start(branches=["cat"])
+        cat.execute("MERGE (:Firm {name: 'Birch'})")
+        [ann] = self.team(self.ALDER)
+        cat.merge("main")
+        self.graph.revert(ann)
+        self.graph.merge(cat)
+        self.assertEqual(self.rows(FIRMS), [("Birch", None)])
+
+    def test_the_sides_have_several_bases(self):
+        bob, ann = self.begin()
+        other = self.graph.create_branch("other")
+        other.execute("CREATE (:Note)")
+        self.graph.execute("CREATE (:Note)")
+        before = self.head()
+        self.graph.merge(other)
+        other.merge(before)
+        other.revert(ann)
+        self.graph.merge(bob)
+        self.graph.merge(other)
+        self.assertEqual(self.rows(FIRMS), [("Alder", None)])
+
+    def test_a_merge_that_also_changes_the_columns_is_refused(self):
+        bob, ann = self.begin("node Firm { name: String, n: I64? }")
+        bob.merge("main")
+        bob.apply_schema("node Firm { name: String, n: I64?, city: String? }")
+        self.graph.revert(ann)
+        error = self.fails(braid.PreconditionFailedError, self.graph.merge, bob)
+        self.assertEqual(error.details["reason"], "stale_revert")
+        self.graph.revert("HEAD")
+        self.graph.merge(bob)
+        self.graph.revert(ann)
+        self.assertEqual(self.rows(FIRMS), [("Alder", None)])
 
 
 class LaterWork(UndoCase):

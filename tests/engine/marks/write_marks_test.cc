@@ -119,8 +119,9 @@ class WriteMarks : public testing::TestWithParam<bool> {
             .row = id.empty() ? 0 : table::row_mark_hash(salt, id),
             .id = id};
   }
+  /// The time and these properties were assigned together.
   Mark confirmed(const std::string& id, Texts properties, std::string_view type = "Host") {
-    std::set<std::string> items;
+    std::set<std::string> items{table::confirmed_item("at")};
     for (const char* property : properties) items.insert(table::confirmed_item(property));
     Mark out = mark(MarkKind::kConfirmed, type, id);
     out.id.clear();
@@ -262,7 +263,8 @@ TEST_P(WriteMarks, StoredNodeIsAbsorbedByWayOfANewOneThenTheSurvivorIsMarked) {
 
 TEST_P(WriteMarks, CypherRaisesTheTimeThenItsOtherAssignmentsAreConfirmed) {
   const std::string match = kHostA;
-  EXPECT_EQ(run(match + "SET h.state = 'up', h.at = 2, h.n = 1"), Marks{confirmed("a", {"state"})});
+  EXPECT_EQ(run(match + "SET h.state = 'up', h.at = 2, h.n = 1"),
+            Marks{confirmed("a", {"state", "n"})});
   EXPECT_EQ(run(match + "SET h += {state: 'down', at: 3} REMOVE h.city"),
             Marks{confirmed("a", {"state", "city"})});
   EXPECT_EQ(run(match + "SET h.city = null, h.at = 4"), Marks{confirmed("a", {"city"})});
@@ -276,14 +278,20 @@ TEST_P(WriteMarks, CypherRaisesTheTimeThenItsOtherAssignmentsAreConfirmed) {
             Marks{confirmed(id_of("()-[x]->()"), {"state"}, "Uses")});
 }
 
-TEST_P(WriteMarks, TimeDoesNotRiseOrIsAloneThenNoMark) {
+TEST_P(WriteMarks, RowIsUnchangedOrOnePropertyIsAssignedThenNoMark) {
   const std::string match = kHostA;
-  EXPECT_EQ(run(match + "SET h.state = 'down', h.at = 1"), Marks{});
-  EXPECT_EQ(run(match + "SET h.state = 'up', h.at = 0"), Marks{});
-  EXPECT_EQ(run(match + "SET h.at = 2, h.n = 1"), Marks{});
-  EXPECT_EQ(run(match + "SET h.state = 'up', h.at = null"), Marks{});
+  EXPECT_EQ(run(match + "SET h.state = 'up', h.at = 1 CREATE (:Twin)"), Marks{});
+  EXPECT_EQ(run(match + "SET h.at = 2"), Marks{});
+}
+
+TEST_P(WriteMarks, GraphHasNeitherARuleNorABranchThenNoMark) {
+  const std::string match = kHostA;
   run("DROP CONSTRAINT fresh");
+  EXPECT_EQ(run(match + "SET h.state = 'up', h.at = 2"), Marks{confirmed("a", {"state"})});
+  ASSERT_GOOD(graph().delete_branch("other"));
   EXPECT_EQ(run(match + "SET h.state = 'up', h.at = 3"), Marks{});
+  run("CREATE CONSTRAINT fresh FOR (h:Host) REQUIRE h.at MERGES BY GREATEST");
+  EXPECT_EQ(run(match + "SET h.state = 'up', h.at = 4"), Marks{confirmed("a", {"state"})});
 }
 
 TEST_P(WriteMarks, TransactionRaisesTheTimeThenAllItsAssignmentsAreConfirmed) {
@@ -292,7 +300,8 @@ TEST_P(WriteMarks, TransactionRaisesTheTimeThenAllItsAssignmentsAreConfirmed) {
       transact({match + "SET h.state = 'up'", match + "SET h.at = 2", match + "SET h.city = 'Oslo'",
                 "MATCH (h:Host {k: 'b'}) SET h.city = 'Rome'"}),
       Marks{confirmed("a", {"state", "city"})});
-  EXPECT_EQ(transact({match + "SET h.state = 'down', h.at = 9", match + "SET h.at = 2"}), Marks{});
+  EXPECT_EQ(transact({match + "SET h.state = 'down', h.at = 9", match + "SET h.at = 2"}),
+            Marks{confirmed("a", {"state"})});
 }
 
 TEST_P(WriteMarks, OperationRaisesTheTimeThenOnlyItsPropertiesAreConfirmed) {
@@ -388,16 +397,6 @@ TEST_P(TypedWriteMarks, OtherLanguagesRaiseTheTimeThenTheirAssignmentsAreConfirm
       run(R"(mutation { updateHost(where: {k: {eq: "a"}}, set: {state: "up", at: 4}) { k } })",
           Language::kGraphql),
       expected);
-}
-
-class SchemalessWriteMarks : public WriteMarks {};
-INSTANTIATE_TEST_SUITE_P(Graphs, SchemalessWriteMarks, testing::Values(false));
-
-TEST_P(SchemalessWriteMarks, RulesOfOtherLabelsThenTheyDoNotCount) {
-  EXPECT_EQ(run("MATCH (t:Twin) SET t.state = 'up', t.at = 2"), Marks{});
-  run("CREATE CONSTRAINT FOR (t:Twin) REQUIRE t.state MERGES BY LEAST");
-  EXPECT_EQ(run(std::string(kHostA) + "SET h.state = 'up', h.at = 2"),
-            Marks{confirmed("a", {"state"})});
 }
 
 }  // namespace

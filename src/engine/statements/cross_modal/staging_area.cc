@@ -136,7 +136,9 @@ table::Image PrivateFork::image(const std::shared_ptr<const table::SchemaVersion
                                 table::Pinned pinned) const {
   std::vector<table::LineageStep> lineage = snapshot_.root().lineage(snapshot_.branch());
   lineage.insert(lineage.begin(), {branch_, last()});
-  return {view(), std::move(lineage), version, *this, std::move(pinned)};
+  table::Image image{view(), std::move(lineage), version, *this, std::move(pinned)};
+  image.set_has_branches(snapshot_.root().branches.visible_count() > 1);
+  return image;
 }
 
 StagingArea::StagingArea(const SnapshotCore& snapshot)
@@ -341,11 +343,12 @@ Result<table::BuiltChanges> StagingArea::net_changes() const {
       BRAID_ASSIGN(auto before, snapshot_.image().whole().row(table_id, id));
       BRAID_ASSIGN(auto after, staged.row(table_id, id));
       if (before && after) {
+        const bool has_moved = table::note_move(table_id, before->row, after->row, out.moved);
+        const bool is_changed = has_moved || !table::same_values(before->row, after->row);
         if (const auto note = notes_.empty() ? notes_.end() : notes_.find({table_id, id});
             note != notes_.end())
-          marker.add_row(type, note->second, marker.times_of(type, before->row), after->row);
-        const bool has_moved = table::note_move(table_id, before->row, after->row, out.moved);
-        if (!has_moved && table::same_values(before->row, after->row)) continue;
+          marker.add_row(type, note->second, after->row, is_changed);
+        if (!is_changed) continue;
         hash.replace(type, is_edge, &before->row, &after->row);
         rows.push_back({table::ChangeKind::update, before->stamp, std::move(after->row)});
         ++(is_edge ? counts.edges_updated : counts.nodes_updated);

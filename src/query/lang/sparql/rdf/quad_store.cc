@@ -33,7 +33,8 @@ Status QuadStore::note_restated(const IdQuad& quad, const Statement& terms) {
   constexpr std::uint64_t kRestatedBytes = 128;
   if (!terms.object.is_literal()) return Unit{};
   const auto node = mapping_->node_of(terms.subject);
-  if (!node || !node->type->has_greatest_rule || !restated_.insert(quad).second) return Unit{};
+  if (!node || !mapping_->image().notes_assignments(*node->type) || !restated_.insert(quad).second)
+    return Unit{};
   return memory_.grow(kRestatedBytes);
 }
 
