@@ -9,11 +9,15 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "base/util/ascii.h"
 #include "storage/schema/evolution.h"
 #include "storage/schema/printer.h"
 
 namespace braid::schema {
 namespace {
+
+/// Format 11 has only kRule. A preference yields to what a file shows, so two cannot conflict.
+enum class Use : std::uint8_t { kRule, kTarget, kPreference, kNote };
 
 struct ClauseForm {
   std::string_view word;
@@ -24,33 +28,58 @@ struct ClauseForm {
   std::optional<bool> is_of_edges = {};
   /// Of the last argument; empty if it is free.
   std::span<const std::string_view> choices = {};
+  Use use = Use::kRule;
 };
 
 constexpr std::string_view kColumnTypeWords[] = {"string",   "long",      "double",   "boolean",
                                                  "date",     "datetime",  "string[]", "long[]",
                                                  "double[]", "boolean[]", "date[]",   "any"};
 
+constexpr std::string_view kSpellingWords[] = {".", ",", "dmy", "mdy"};
+constexpr std::string_view kFormatWords[] = {"csv"};
+constexpr std::string_view kQuotesWords[] = {"yes", "no"};
+constexpr std::string_view kSpacesWords[] = {"trim", "keep"};
+
 // In the order of printing. These words are stored.
-constexpr ClauseForm kClauseForms[] = {{"file", "PATTERN", true},
-                                       {"key", "COLUMN...", false, false},
-                                       {"id_space", "NAME", false, false},
-                                       {"branch_prefix", "", false, false},
-                                       {"from", "COLUMN, TYPE", false, true},
-                                       {"to", "COLUMN, TYPE", false, true},
-                                       {"create_nodes", "", false, true},
-                                       {"match", "COLUMN..."},
-                                       {"reference", "EDGE, TYPE, COLUMN...", true, false},
-                                       {"reverse", "EDGE", true, false},
-                                       {"split", "COLUMN, CHARACTER", true, false},
-                                       {"plain", "COLUMN", true, false},
-                                       {"columns", "COLUMN..."},
-                                       {"rename", "COLUMN, PROPERTY", true},
-                                       {"skip", "COLUMN", true},
-                                       {"null", "TEXT", true},
-                                       {"list_delimiter", "CHARACTER"},
-                                       {"time_unit", "UNIT", false, {}, kTimeUnitWords},
-                                       {"date_order", "ORDER", false, {}, kDateOrderWords},
-                                       {"column", "COLUMN, TYPE", true, {}, kColumnTypeWords}};
+constexpr ClauseForm kClauseForms[] = {
+    {"file", "PATTERN", true},
+    {"table", "FILE, NAME...", true, {}, {}, Use::kPreference},
+    {"key", "COLUMN...", false, false},
+    {"id_space", "NAME", false, false},
+    {"branch_prefix", "", false, false},
+    {"from", "COLUMN, TYPE", false, true},
+    {"to", "COLUMN, TYPE", false, true},
+    {"create_nodes", "", false, true},
+    {"match", "COLUMN..."},
+    {"reference", "EDGE, TYPE, COLUMN...", true, false},
+    {"target", "EDGE, COLUMN", true, false, {}, Use::kTarget},
+    {"reverse", "EDGE", true, false},
+    {"split", "COLUMN, CHARACTER", true, false},
+    {"plain", "COLUMN", true, false},
+    {"input_format", "FORMAT", false, {}, kFormatWords, Use::kPreference},
+    {"encoding", "NAME", false, {}, {}, Use::kPreference},
+    {"json_rows", "MEMBER", false, {}, {}, Use::kPreference},
+    {"delimiter", "CHARACTER", false, {}, {}, Use::kPreference},
+    {"quotes", "ANSWER", false, {}, kQuotesWords, Use::kPreference},
+    {"spaces", "ACTION", false, {}, kSpacesWords, Use::kPreference},
+    {"skip_lines", "NUMBER", false, {}, {}, Use::kPreference},
+    {"header", "COLUMN...", false, {}, {}, Use::kPreference},
+    {"no_header", "", false, {}, {}, Use::kPreference},
+    {"columns", "COLUMN..."},
+    {"rename", "COLUMN, PROPERTY", true},
+    {"skip", "COLUMN", true},
+    {"null", "TEXT", true},
+    {"list_delimiter", "CHARACTER"},
+    {"time_unit", "UNIT", false, {}, kTimeUnitWords},
+    {"date_order", "ORDER", false, {}, kDateOrderWords},
+    {"truncate_times", "", false, {}, {}, Use::kPreference},
+    {"decimal_mark", "CHARACTER", false, {}, std::span(kSpellingWords).first(2), Use::kPreference},
+    {"spelling", "COLUMN, MARK_OR_ORDER", true, {}, kSpellingWords, Use::kPreference},
+    {"column", "COLUMN, TYPE", true, {}, kColumnTypeWords},
+    {"inferred", "", false, {}, {}, Use::kNote},
+    {"guessed", "PROPERTY, TYPE", true, {}, {}, Use::kNote},
+    {"refreshed", "TEXT", false, {}, {}, Use::kNote},
+    {"supplied_by", "NAME...", false, {}, {}, Use::kNote}};
 
 const ClauseForm* form_of(const LoadClause& clause) {
   return std::ranges::find(kClauseForms, clause.word, &ClauseForm::word);
@@ -68,10 +97,43 @@ bool are_same_clause(const LoadClause* one, const LoadClause* other) {
 
 /// Whether both give a row the same id.
 bool have_same_ids(const NamedDeclaration& one, const NamedDeclaration& other) {
+  if (!describes_table(&one) || !describes_table(&other)) return true;
   return std::ranges::all_of(
       std::array{"key", "id_space", "branch_prefix"}, [&](std::string_view word) {
         return are_same_clause(find_clause(&one, word), find_clause(&other, word));
       });
+}
+
+/// Of two guesses for one property, the merged schema has the one with the higher rank.
+std::ptrdiff_t rank_of_guess(const LoadClause& clause) {
+  constexpr std::string_view kWider[] = {"I64", "U64", "F64", "DateTime", "String", "Json"};
+  if (clause.arguments[1] == kEmptyGuess) return -1;
+  const auto* const found = std::ranges::find(kWider, clause.arguments[1]);
+  return found == std::end(kWider) ? 0 : found - kWider + 1;
+}
+
+/// `plan` without the clauses that `newer` replaces.
+NamedDeclaration without_replaced(NamedDeclaration plan, const NamedDeclaration& newer) {
+  std::erase_if(plan.clauses, [&](const LoadClause& clause) {
+    return (is_note(clause) || clause.word == "match") && rival_of(clause, &newer) != nullptr;
+  });
+  return plan;
+}
+
+/// Lets `guessed` follow the properties that were renamed.
+void rename_guesses(const Schema& before, const Schema& after, NamedDeclaration& plan) {
+  const RecordType* is = after.node_type(plan.labels.front());
+  if (plan.is_edge) is = after.edge_type(plan.labels.front());
+  if (is == nullptr) return;
+  const RecordType* was = before.node_type(is->id);
+  if (plan.is_edge) was = before.edge_type(is->id);
+  for (LoadClause& clause : plan.clauses) {
+    if (was == nullptr || clause.word != "guessed") continue;
+    const Property* const earlier = was->property(clause.arguments[0]);
+    const Property* const later = earlier == nullptr ? nullptr : is->property(earlier->id);
+    if (later != nullptr && find_clause(&plan, clause.word, later->name) == nullptr)
+      clause.arguments[0] = later->name;
+  }
 }
 
 }  // namespace
@@ -117,7 +179,8 @@ std::string problem_of(const LoadClause& clause, bool is_edge) {
   if (std::ssize(given) < least ||
       (std::ssize(given) > least && !form->arguments.ends_with("...")) ||
       std::ranges::count(given, "") > 0 ||
-      (form->arguments.ends_with("CHARACTER") && given.back().size() != 1))
+      (form->arguments.ends_with("CHARACTER") && given.back().size() != 1) ||
+      (form->arguments == "NUMBER" && (given[0].size() > 9 || !base::is_digits(given[0]))))
     return least == 0 ? clause.word + " takes no arguments"
                       : fmt::format("write {}({})", form->word, form->arguments);
   if (form->choices.empty() || std::ranges::count(form->choices, given.back()) > 0) return {};
@@ -145,10 +208,40 @@ bool add_clause(NamedDeclaration& plan, LoadClause clause) {
   return true;
 }
 
+bool is_note(const LoadClause& clause) { return form_of(clause)->use == Use::kNote; }
+
+bool describes_table(const NamedDeclaration* plan) {
+  return plan != nullptr && (plan->clauses.empty() || !std::ranges::all_of(plan->clauses, is_note));
+}
+
+bool has_revisable_syntax(const NamedDeclaration& plan) {
+  return std::ranges::any_of(
+      plan.clauses, [](const LoadClause& clause) { return form_of(clause)->use != Use::kRule; });
+}
+
+std::string guess_word(columnar::PropertyType type) {
+  type.nullable = false;
+  return columnar::to_string(type);
+}
+
+Guess guess_of(const NamedDeclaration* plan, const RecordType& type, std::size_t property) {
+  const Property& own = type.properties[property];
+  const LoadClause* const clause = find_clause(plan, "guessed", own.name);
+  const auto is_its = [&](const Check& check) { return check.property == property; };
+  if (clause == nullptr || (!own.type.nullable && !type.is_key_member(property)) ||
+      !own.default_text.empty() || !own.from_interface.empty() ||
+      type.range_of(property) != nullptr || std::ranges::any_of(type.checks, is_its))
+    return Guess::kNone;
+  const std::string word = guess_word(own.type);
+  if (clause->arguments[1] == kEmptyGuess) return word == "String" ? Guess::kEmpty : Guess::kNone;
+  return clause->arguments[1] == word ? Guess::kType : Guess::kNone;
+}
+
 std::optional<NamedDeclaration> merge_plans(const NamedDeclaration* base,
                                             const NamedDeclaration& ours,
                                             const NamedDeclaration& theirs) {
-  if (!ours.is_plan() || !theirs.is_plan() || (base == nullptr && !have_same_ids(ours, theirs)))
+  if (!ours.is_plan() || !theirs.is_plan() ||
+      (!describes_table(base) && !have_same_ids(ours, theirs)))
     return std::nullopt;
   NamedDeclaration merged = load_declaration(ours.is_edge, ours.labels.front());
   for (const NamedDeclaration* const side : {&ours, &theirs}) {
@@ -156,10 +249,13 @@ std::optional<NamedDeclaration> merge_plans(const NamedDeclaration* base,
       const LoadClause* const was = rival_of(clause, base);
       const LoadClause* const other = rival_of(clause, side == &ours ? &theirs : &ours);
       if (are_same_clause(&clause, was) && !are_same_clause(other, was)) continue;
-      // The type of a column is only a preference, so ours stays.
-      if (!are_same_clause(&clause, other) && !are_same_clause(other, was) &&
-          clause.word != "column")
-        return std::nullopt;
+      if (!are_same_clause(&clause, other) && !are_same_clause(other, was)) {
+        const bool is_guess = clause.word == "guessed";
+        if (is_guess && other != nullptr && rank_of_guess(*other) > rank_of_guess(clause)) continue;
+        // The type of a column is only a preference too, so ours stays.
+        if (!is_guess && clause.word != "column" && form_of(clause)->use != Use::kPreference)
+          return std::nullopt;
+      }
       add_clause(merged, clause);
     }
   }
@@ -169,14 +265,20 @@ std::optional<NamedDeclaration> merge_plans(const NamedDeclaration* base,
 Result<NamedList> with_plan(NamedList list, const NamedList& more) {
   for (const NamedDeclaration& each : more) {
     const auto found = std::ranges::find(list, each.name, &NamedDeclaration::name);
-    std::optional<NamedDeclaration> merged =
-        found == list.end() ? each : merge_plans(nullptr, *found, each);
+    std::optional<NamedDeclaration> merged = each;
+    if (found != list.end()) {
+      const NamedDeclaration kept = without_replaced(*found, each);
+      if (!kept.is_plan() || !kept.clauses.empty()) merged = merge_plans(nullptr, kept, each);
+      // The order of the clauses is no reason for a new schema.
+      if (merged && found->is_plan() &&
+          std::ranges::is_permutation(found->clauses, merged->clauses))
+        continue;
+    }
     if (!merged) {
       return Error(ErrorCode::read_set_changed,
                    "the branch now has another plan for " + each.labels.front())
           .with("remedy", "load the files again; they will follow that plan");
     }
-    if (found != list.end() && *found == *merged) continue;
     if (found != list.end()) list.erase(found.index());
     list.push_back(*std::move(merged));
   }
@@ -204,9 +306,10 @@ NamedList with_inherited_plan(const Schema& before, const Schema& after) {
       rename(each.is_edge, each.labels.front());
       if (each.labels.front() != label) add_clause(each, {"file", {label}});
       each.name = load_declaration(each.is_edge, each.labels.front()).name;
+      rename_guesses(before, after, each);
     }
     for (auto& [word, arguments] : each.clauses) {
-      if (word == "reference" || word == "reverse") rename(true, arguments[0]);
+      if (word == "reference" || word == "reverse" || word == "target") rename(true, arguments[0]);
       if (word == "reference" || word == "from" || word == "to") rename(false, arguments[1]);
     }
     out.push_back(std::move(each));

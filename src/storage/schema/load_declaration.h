@@ -5,6 +5,8 @@
 // Threads: pure functions.
 #pragma once
 
+#include <cstddef>
+#include <cstdint>
 #include <optional>
 #include <span>
 #include <string>
@@ -19,6 +21,8 @@ inline constexpr std::string_view kPlanEndpoints[] = {"@src", "@dst"};
 /// The arguments of `time_unit` and `date_order`, in the order of their enumerations from 1.
 inline constexpr std::string_view kTimeUnitWords[] = {"days", "s", "ms", "us", "ns", "digits"};
 inline constexpr std::string_view kDateOrderWords[] = {"dmy", "mdy"};
+/// In `guessed`, a String that was chosen because the column had no value.
+inline constexpr std::string_view kEmptyGuess = "empty";
 
 /// Without clauses.
 NamedDeclaration load_declaration(bool is_edge, const std::string& label);
@@ -34,12 +38,25 @@ const LoadClause* find_clause(const NamedDeclaration* plan, std::string_view wor
 std::span<const std::string> arguments_of(const NamedDeclaration* plan, std::string_view word);
 /// Returns false, and adds nothing, if the plan already decides this matter.
 bool add_clause(NamedDeclaration& plan, LoadClause clause);
+/// Whether the clause only records what loads have done, and says nothing about reading a table.
+bool is_note(const LoadClause& clause);
+/// False for null, and for a declaration that has only notes.
+bool describes_table(const NamedDeclaration* plan);
+/// Whether a reader of format 11 lacks one of its clauses.
+bool has_revisable_syntax(const NamedDeclaration& plan);
+
+enum class Guess : std::uint8_t { kNone, kType, kEmpty };
+/// A property is guessed while it is as inference has written it. `plan` may be null.
+Guess guess_of(const NamedDeclaration* plan, const RecordType& type, std::size_t property);
+/// The type as `guessed` names it.
+std::string guess_word(columnar::PropertyType type);
 
 /// Clause by clause. Nothing if the sides contradict each other. `base` may be null.
 std::optional<NamedDeclaration> merge_plans(const NamedDeclaration* base,
                                             const NamedDeclaration& ours,
                                             const NamedDeclaration& theirs);
-/// `list` with the clauses of `more`. Errors: `read_set_changed` if they contradict it.
+/// `list` with the clauses of `more`, whose notes and `match` replace its own.
+/// Errors: `read_set_changed` if they contradict it.
 Result<NamedList> with_plan(NamedList list, const NamedList& more);
 /// The declarations of `after`. It inherits the plan if it has none, and the plan follows the types
 /// that were renamed.

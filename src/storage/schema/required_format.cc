@@ -6,6 +6,7 @@
 
 #include "storage/schema/annotation_rules.h"
 #include "storage/schema/default_value.h"
+#include "storage/schema/load_declaration.h"
 
 namespace braid::schema {
 namespace {
@@ -35,6 +36,10 @@ bool has_open_graph_syntax(const Document& document) {
   return std::ranges::any_of(document.declarations, [&](const Declaration& declaration) {
     return std::visit(is_new_type, declaration);
   });
+}
+
+bool has_revisable_plan(const Document& document) {
+  return std::ranges::any_of(document.named, has_revisable_syntax);
 }
 
 }  // namespace braid::schema

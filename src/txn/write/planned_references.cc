@@ -2,6 +2,7 @@
 // The edges of a foreign key follow from the property that holds it. A load settles them for its
 // own nodes, and for the stored nodes that refer to a node that it adds or deletes.
 #include <algorithm>
+#include <memory>
 #include <set>
 #include <utility>
 
@@ -10,11 +11,13 @@
 
 #include "base/util/hash.h"
 #include "formats/input/tabular/mapping/cells.h"
+#include "formats/input/tabular/mapping/column_profile.h"
 #include "formats/input/tabular/mapping/planned_input.h"
 #include "formats/input/tabular/mapping/type_lookup.h"
 #include "storage/schema/schemaless.h"
 #include "storage/table/conflict_terms.h"
 #include "txn/write/planned_rows.h"
+#include "txn/write/planned_targets.h"
 
 namespace braid::write {
 namespace {
@@ -27,6 +30,10 @@ struct PlannedReference {
   const schema::EdgeType* table = nullptr;
   std::vector<std::string> properties = {};
   char separator = 0;
+  /// Null if the values are keys of the target.
+  std::shared_ptr<TargetColumn> column = {};
+  /// Inference made the key of the target an integer, so 007 is not 7.
+  bool has_guessed_key = false;
   /// Its edges lead from the target to the owner.
   bool is_reversed = false;
   /// The stored nodes were loaded without it.
@@ -110,6 +117,10 @@ class ReferenceEdges {
       if (kind != nullptr && kind->type == emptied.type) overwritten_.insert(kind);
     }
     BRAID_TRY(for_each_node(&ReferenceEdges::note_loaded_node));
+    for (const PlannedReference& each : references_) {
+      if (each.column != nullptr && (loaded_.contains(each.owner) || concerns_stored(each)))
+        BRAID_TRY(each.column->add_stored(image_, overwritten_.contains(each.target)));
+    }
     if (has_generated_ids_) BRAID_TRY(rows_.rewrite(SIZE_MAX, state_node_ids));
     if (updated_rows_ > kLookupsMax && !image_.is_restricted()) BRAID_TRY(sum_stored_edges());
     BRAID_TRY(for_each_node(&ReferenceEdges::settle_loaded));
@@ -156,6 +167,7 @@ class ReferenceEdges {
       each.is_new = schema::find_clause(schema.named(plan.name), word, each.name) == nullptr;
       each.table = table_of_reference(schema, each);
       if (each.table != nullptr) {
+        describe_target(plan, each);
         if (!schema.is_schemaless()) each.name = each.table->name;
         BRAID_ASSIGN(each.is_first_load, load_.is_first_load(image_, each.table->id));
         references_.push_back(std::move(each));
@@ -170,6 +182,29 @@ class ReferenceEdges {
       }
     }
     return Unit{};
+  }
+
+  void describe_target(const schema::NamedDeclaration& plan, PlannedReference& reference) const {
+    const NodeKind& target = *reference.target;
+    if (const auto* const clause = schema::find_clause(&plan, "target", reference.name))
+      reference.column = std::make_shared<TargetColumn>(target, clause->arguments[1], load_.limits);
+    if (target.type->key.size() != 1) return;
+    const std::size_t key = target.type->key.front().property;
+    reference.has_guessed_key = columnar::is_integer(target.type->properties[key].type.kind) &&
+                                schema::guess_of(schema::find_plan(load_.plan, false, target.label),
+                                                 *target.type, key) == schema::Guess::kType;
+  }
+
+  /// The ids that the stored node with this key may have.
+  Result<std::vector<std::string>> ids_of(const PlannedReference& reference,
+                                          const std::string& key) {
+    if (reference.column != nullptr) {
+      BRAID_ASSIGN(std::string id, reference.column->id_before(key));
+      return std::vector<std::string>(id.empty() ? 0 : 1, id);
+    }
+    if (reference.has_guessed_key && !tabular::looks_like_number(key))
+      return std::vector<std::string>();
+    return lookup_.ids_of(*reference.target, key);
   }
 
   static void rely_on(const NodeKind& kind, table::Footprint& reads) {
@@ -244,6 +279,11 @@ class ReferenceEdges {
                           const std::string& id) {
     has_generated_ids_ = has_generated_ids_ || (!node.id && !node.type->is_keyed());
     if (load_.mode == table::WriteMode::overwrite) overwritten_.insert(&kind);
+    loaded_.insert(&kind);
+    for (const PlannedReference& each : references_) {
+      if (each.column != nullptr && each.target == &kind)
+        BRAID_TRY(each.column->add_loaded(RowFields(node), id, load_.mode));
+    }
     bool is_stored = false;
     if (load_.mode != table::WriteMode::append) {
       BRAID_ASSIGN(const auto pointer, image_.find(kind.type->id, id));
@@ -254,9 +294,15 @@ class ReferenceEdges {
     return map_.set({{}, id, kind.number}, is_stored ? kLoaded : kAdded);
   }
 
-  /// The id of the node that has this key after the load, or none, and whether it is new.
-  Result<std::pair<std::string, bool>> find_target(const NodeKind& kind, const std::string& key) {
-    BRAID_ASSIGN(std::vector<std::string> ids, lookup_.ids_of(kind, key));
+  /// The id of the node that has this key after the load, or none, and whether that is new.
+  Result<std::pair<std::string, bool>> find_target(const PlannedReference& reference,
+                                                   const std::string& key) {
+    const NodeKind& kind = *reference.target;
+    BRAID_ASSIGN(std::vector<std::string> ids, ids_of(reference, key));
+    if (reference.column != nullptr) {
+      BRAID_ASSIGN(const std::string id, reference.column->id_after(key));
+      return std::pair(id, id != (ids.empty() ? "" : ids.front()));
+    }
     for (std::string& id : ids) {
       BRAID_ASSIGN(std::uint64_t state, map_.get({{}, id, kind.number}));
       if (state == kUnknown && !overwritten_.contains(&kind)) {
@@ -304,7 +350,7 @@ class ReferenceEdges {
       if (each.owner != &kind) continue;
       BRAID_ASSIGN(std::uint64_t sum, map_.get(sum_key(each, id)));
       for (const std::string& key : each.keys_in(node, nullptr)) {
-        BRAID_ASSIGN(const auto target, find_target(*each.target, key));
+        BRAID_ASSIGN(const auto target, find_target(each, key));
         sum -= base::xxh3_128(target.first).low;
       }
       const auto is_absent = [&](const std::string& name) { return node.find(name) == nullptr; };
@@ -339,7 +385,7 @@ class ReferenceEdges {
       if (stored && image_.may_hide(each.target->type->id))
         BRAID_TRY(check_visible(each, earlier, keys, row.ordinal));
       for (const std::string& key : keys) {
-        BRAID_ASSIGN(auto target, find_target(*each.target, key));
+        BRAID_ASSIGN(auto target, find_target(each, key));
         if (!target.first.empty()) {
           wanted.insert(std::move(target.first));
         } else if (!std::exchange(dangles, true) && each.dangling_rows++ == 0) {
@@ -358,6 +404,7 @@ class ReferenceEdges {
   bool concerns_stored(const PlannedReference& reference) const {
     return !reference.is_stated &&
            (reference.is_new || extended_.contains(reference.target) ||
+            (reference.column != nullptr && loaded_.contains(reference.target)) ||
             overwritten_.contains(reference.target) || overwritten_.contains(reference.owner));
   }
 
@@ -373,8 +420,9 @@ class ReferenceEdges {
       Ids wanted;
       for (const std::string& key : each.keys_in(node, nullptr)) {
         if (is_deleted) break;
-        BRAID_ASSIGN(auto target, find_target(*each.target, key));
-        const bool is_lost = target.first.empty() && overwritten_.contains(each.target);
+        BRAID_ASSIGN(auto target, find_target(each, key));
+        const bool is_lost =
+            target.first.empty() && (target.second || overwritten_.contains(each.target));
         is_concerned = is_concerned || target.second || is_lost;
         if (is_lost && each.dangling_rows++ == 0)
           each.first_dangling = {{0, 0}, each.properties.front(), tabular::excerpt_of(key)};
@@ -406,7 +454,7 @@ class ReferenceEdges {
     }
     if (edges.empty()) return outdated;
     for (const std::string& key : reference.keys_in(earlier, nullptr)) {
-      BRAID_ASSIGN(const auto ids, lookup_.ids_of(*reference.target, key));
+      BRAID_ASSIGN(const auto ids, ids_of(reference, key));
       for (const std::string& id : ids) {
         while (auto entry = edges.extract(id)) outdated.push_back(std::move(entry.mapped()));
       }
@@ -479,7 +527,7 @@ class ReferenceEdges {
       if (std::ranges::count(keys, key) > 0) continue;
       // A missing node gives the same answer, which so reveals nothing.
       bool is_visible = false;
-      BRAID_ASSIGN(const auto ids, lookup_.ids_of(*reference.target, key));
+      BRAID_ASSIGN(const auto ids, ids_of(reference, key));
       for (const std::string& id : ids) {
         BRAID_ASSIGN(const bool is_stored, is_stored_as(image_, *reference.target, id));
         is_visible = is_visible || is_stored;
@@ -507,7 +555,8 @@ class ReferenceEdges {
   KeyLookup lookup_{image_, load_.limits};
   table::SpillMap map_;
   std::vector<PlannedReference> references_;
-  /// The kinds that gain nodes, and those that keep only the loaded ones.
+  /// The kinds that the load has, those that gain nodes, and those that keep only the loaded ones.
+  std::set<const NodeKind*> loaded_;
   std::set<const NodeKind*> extended_;
   std::set<const NodeKind*> overwritten_;
   load::BlockBuilder added_;

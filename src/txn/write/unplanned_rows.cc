@@ -29,6 +29,9 @@ class UnplannedRows {
       for (std::size_t i = 0; i < sample.size(); ++i) block.packed->read(i, sample[i]);
       if (sample.front().is_edge) loaded_edges_.emplace(RowFields(sample.front()).label());
     }
+    const bool is_inferred = std::ranges::any_of(load_.given, [](const auto& each) {
+      return schema::describes_table(&each) || schema::find_clause(&each, "inferred") != nullptr;
+    });
     for (const auto& [file, sample] : samples) {
       const table::RowWrite& first = sample.front();
       const PlannedTable* const table = load_.table_in(file);
@@ -39,7 +42,7 @@ class UnplannedRows {
         continue;
       }
       BRAID_TRY(check_doubled(sample, *table, plan));
-      if (first.is_edge || plan != nullptr || !load_.given.empty()) continue;
+      if (first.is_edge || schema::describes_table(plan) || is_inferred) continue;
       BRAID_TRY(check_unconnected(first, *table));
       BRAID_TRY(check_new_label(RowFields(first), *table));
     }
