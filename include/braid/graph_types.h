@@ -126,6 +126,8 @@ enum class LoadMode : std::uint8_t {
   /// Upsert by id that replaces the whole row: omitted properties become null, and an edge can
   /// move.
   kReplace,
+  /// Applies what has changed in the sources since their last refresh, and keeps other changes.
+  kRefresh,
 };
 
 /// Shuts out a writer that was superseded and does not know it (docs/user/versions/retries.md). A
@@ -165,6 +167,8 @@ struct WriteOptions {
   std::optional<CommitId> resolved = {};
 };
 
+struct RefreshOptions;
+
 struct LoadOptions : WriteOptions {
   LoadMode mode = LoadMode::kAppend;
   /// Where the branch begins if it is not there yet: another branch, as it is now, or a commit that
@@ -193,6 +197,15 @@ struct LoadOptions : WriteOptions {
   /// With kOverwrite, a table without rows empties its stated type instead of causing a warning.
   bool allow_empty = false;
   std::string plan = {};  ///< `load` declarations to follow and store; see SchemaProposal.
+  /// The whole schema under which the rows are read, and which the load's commit stores. It may
+  /// only add to the branch's schema and widen its types; otherwise `bad_request`. Empty: the
+  /// branch's schema.
+  std::string schema = {};
+  /// The branch's schema text from which `schema` was computed. If a commit has changed more than
+  /// its plan since, the load fails with `read_set_changed`. Set it whenever `schema` is inferred.
+  std::string base_schema = {};
+  /// Only for LoadMode::kRefresh. Null: the defaults (refresh.h).
+  std::shared_ptr<const RefreshOptions> refresh = {};
 };
 
 /// What a committed (or replayed) change is answered with.

@@ -16,6 +16,7 @@
 #include "engine/core/handles.h"
 #include "engine/core/load.h"
 #include "engine/core/snapshot_core.h"
+#include "txn/merge/schema_of_load.h"
 #include "txn/write/load_operation.h"
 
 namespace braid {
@@ -189,7 +190,8 @@ Result<Receipt> engine::load_in_stages(Graph& graph, std::vector<LoadSource> sou
        need::on_target(Action::kBranchCreate, options.from, options.branch, "load").only_if(forks),
        need::revision(options.from).only_if(forks)},
       options, [&](const auto& writer, const auto& own) {
-        return write::commit_load(writer, std::move(sources), own, stages, std::move(requested));
+        return write::commit_load(writer, std::move(sources), own, stages, std::move(requested),
+                                  merge::open_load_schema);
       });
 }
 

@@ -17,7 +17,8 @@ namespace {
 Value stored_form(const columnar::PropertyType& type, const Value& value) {
   using enum columnar::ScalarKind;
   if (type.kind == f32 || type.kind == f64 || type.kind == json) return {};
-  Value converted = columnar::convert_exactly(value, type.kind);
+  Value converted =
+      columnar::is_integer(type.kind) ? columnar::convert_exactly(value, type.kind) : value;
   if (!columnar::check_value(type, converted)) return {};
   return converted;
 }

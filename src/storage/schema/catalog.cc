@@ -108,9 +108,8 @@ class Assigner {
     BRAID_ASSIGN(const std::uint64_t id, continued_or_drawn(before, type.name, type.span));
     out.id = TableId{id};
     for (const Property& property : type.properties) {
-      const Property* property_before = predecessor(property, [&](const std::string& name) {
-        return before == nullptr ? nullptr : before->property(name);
-      });
+      const Property* const property_before =
+          before == nullptr ? nullptr : previous_property(*before, property);
       BRAID_ASSIGN(const std::uint64_t property_id,
                    continued_or_drawn(property_before, property.name, property.span));
       out.properties.push_back(PropertyId{property_id});
@@ -277,6 +276,10 @@ StableIds Catalog::ids() const {
   for (const NodeType& type : schema_.node_types()) out.nodes.push_back(ids_of(type));
   for (const EdgeType& type : schema_.edge_types()) out.edges.push_back(ids_of(type));
   return out;
+}
+
+const Property* previous_property(const RecordType& previous, const Property& property) {
+  return predecessor(property, [&](const std::string& name) { return previous.property(name); });
 }
 
 Result<Catalog> assign_identities(Schema schema, const IdentityOptions& options) {

@@ -88,6 +88,9 @@ struct IdentityOptions {
 /// Errors: type_error when two claim one predecessor; resource_limit when the ids run out.
 Result<Catalog> assign_identities(Schema schema, const IdentityOptions& options = {});
 
+/// The predecessor of a property in the previous version of its type; null if it is new.
+const Property* previous_property(const RecordType& previous, const Property& property);
+
 /// parse(), resolve() and assign_identities().
 Result<Catalog> make_catalog(std::string_view source, const IdentityOptions& options = {});
 

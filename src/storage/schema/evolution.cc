@@ -13,6 +13,7 @@
 
 #include "base/value/convert.h"
 #include "base/value/value_text.h"
+#include "storage/schema/catalog.h"
 #include "storage/schema/named_rules.h"
 #include "storage/schema/named_syntax.h"
 #include "storage/schema/printer.h"
@@ -48,6 +49,26 @@ bool is_renamed(const Named& first, const Named& second) {
 bool stores_alike(const Property& first, const Property& second) {
   return columnar::is_readable_as(first.type, second.type) ||
          columnar::is_readable_as(second.type, first.type);
+}
+
+bool is_either_wider(const Property& first, const Property& second) {
+  return columnar::is_widening(first.type, second.type) ||
+         columnar::is_widening(second.type, first.type);
+}
+
+/// In an id, a date is a number, and a float prints differently at another width.
+bool keeps_key_text(const columnar::PropertyType& from, const columnar::PropertyType& to) {
+  using enum columnar::ScalarKind;
+  if (!columnar::is_widening(from, to)) return false;
+  if (from.kind == to.kind) return true;
+  return (columnar::is_integer(from.kind) || from.kind == boolean) &&
+         (columnar::is_integer(to.kind) || to.kind == string);
+}
+
+/// Whether `renamed` has a @rename_from that names `original`, and `origin` has not applied it yet.
+bool is_newly_renamed(const RecordType& origin, const Property& original, const Property& renamed) {
+  return renamed.notes.rename_from == original.name &&
+         previous_property(origin, renamed) == &original;
 }
 
 std::string annotation_with(std::string name, const std::string& text,
@@ -193,7 +214,7 @@ class TypeComparison {
     const Property& after = later_->properties[later];
     add(Kind::kRename, after.name, before.name, after.name);
     const bool is_wider =
-        columnar::is_readable_as(before.type, after.type) && admits_all(after.type, before.type);
+        columnar::is_widening(before.type, after.type) && admits_all(after.type, before.type);
     add(is_wider ? Kind::kRelax : Kind::kTighten, after.name, to_string(before.type),
         to_string(after.type));
     compare(after.name, with_embed(earlier_, earlier, true), with_embed(later_, later, false),
@@ -285,7 +306,7 @@ Pairing pair_types(const std::vector<TypeRef>& earlier, const std::vector<TypeRe
   const auto is_alike = [&](TypeRef a, TypeRef b) {
     return a.is_edge == b.is_edge && a->is_schemaless == b->is_schemaless &&
            (!a.is_edge || joins_same_pair(*a.edge(), *b.edge())) &&
-           has_same_key(*a.record, *b.record) && has_same_key(*b.record, *a.record);
+           (has_same_key(*a.record, *b.record) || has_same_key(*b.record, *a.record));
   };
   return pair_up(
       earlier, later, [](TypeRef a, TypeRef b) { return a->id == b->id; },
@@ -297,7 +318,14 @@ Pairing pair_properties(const RecordType& earlier, const RecordType& later) {
   return pair_up(
       earlier.properties, later.properties,
       [](const Property& a, const Property& b) { return a.id == b.id; },
-      [](const Property& a, const Property& b) { return a.name == b.name && stores_alike(a, b); },
+      // It has lost its id, and another property may have taken its name.
+      [&](const Property& a, const Property& b) {
+        return (is_newly_renamed(earlier, a, b) || is_newly_renamed(later, b, a)) &&
+               !stores_alike(a, b) && is_either_wider(a, b);
+      },
+      [](const Property& a, const Property& b) {
+        return a.name == b.name && is_either_wider(a, b);
+      },
       [](const Property& a, const Property& b) { return is_renamed(a, b) && stores_alike(a, b); });
 }
 
@@ -305,11 +333,33 @@ bool has_same_key(const RecordType& earlier, const RecordType& later) {
   const Pairing pairing = pair_properties(earlier, later);
   return std::ranges::equal(earlier.key, later.key, [&](const Member& a, const Member& b) {
     if (a.kind != Member::Kind::property || b.kind != a.kind) return a.kind == b.kind;
-    const columnar::PropertyType& from = earlier.properties[a.property].type;
-    const columnar::PropertyType& to = later.properties[b.property].type;
-    // A float prints differently at another width.
-    return pairing[b.property] == a.property && columnar::is_readable_as(from, to) &&
-           (from.kind == to.kind || columnar::is_integer(from.kind));
+    return pairing[b.property] == a.property &&
+           keeps_key_text(earlier.properties[a.property].type, later.properties[b.property].type);
+  });
+}
+
+bool can_widen(const columnar::PropertyType& from, const columnar::PropertyType& to) {
+  columnar::PropertyType optional = to;
+  optional.nullable = true;
+  return columnar::is_widening(from, to) && admits_all(optional, from);
+}
+
+bool can_widen_key(const columnar::PropertyType& from, const columnar::PropertyType& to) {
+  return can_widen(from, to) && keeps_key_text(from, to);
+}
+
+bool has_converted_property(const Schema& earlier, const Schema& later) {
+  if (earlier.shares_types_with(later)) return false;
+  return std::ranges::any_of(types_of(later), [&](TypeRef type) {
+    const RecordType* was = earlier.node_type(type->id);
+    if (was == nullptr) was = earlier.edge_type(type->id);
+    if (was == nullptr) return false;
+    const Pairing pairing = pair_properties(*was, *type.record);
+    for (std::size_t i = 0; i < pairing.size(); ++i) {
+      const std::optional<std::size_t> paired = pairing[i];
+      if (paired && !stores_alike(was->properties[*paired], type->properties[i])) return true;
+    }
+    return false;
   });
 }
 

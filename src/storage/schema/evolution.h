@@ -5,6 +5,7 @@
 #pragma once
 
 #include <cstddef>
+#include <cstdint>
 #include <map>
 #include <optional>
 #include <string>
@@ -33,13 +34,25 @@ std::vector<TypeRef> types_of(const Schema& schema);
 using Pairing = std::vector<std::optional<std::size_t>>;
 
 // Counterparts have the same id. Failing that, they have the same name (or one was renamed from the
-// other's) and store alike: two branches that add the same thing give it different ids.
+// other's), and store alike or one is wider: two branches that add the same thing give it different
+// ids, and so does a widening that rewrites the values.
 Pairing pair_types(const std::vector<TypeRef>& earlier, const std::vector<TypeRef>& later);
 Pairing pair_properties(const RecordType& earlier, const RecordType& later);
 
 /// Whether rows of `earlier` keep their ids as rows of `later`: both have the same key members,
 /// with types that print alike.
 bool has_same_key(const RecordType& earlier, const RecordType& later);
+
+/// Whether a property can change from one type to the other without losing a value. Nullability is
+/// ignored. From an integer to F64, and between I64 and U64, each stored value must also fit.
+bool can_widen(const columnar::PropertyType& from, const columnar::PropertyType& to);
+/// The same for a member of a key, whose rows must keep their ids.
+bool can_widen_key(const columnar::PropertyType& from, const columnar::PropertyType& to);
+
+/// Older readers would take such a property for one that was dropped and one that was added.
+inline constexpr std::uint32_t kWidenedFormat = 12;
+/// Whether a property has a new id and a type that stores its values differently.
+bool has_converted_property(const Schema& earlier, const Schema& later);
 
 /// Annotations as the schema language writes them, under keys that identify what they say:
 /// "description", "range", "check PATTERN". Keys, tuples and @embed are not included.

@@ -6,6 +6,8 @@
 #include <algorithm>
 #include <cstdint>
 
+#include "storage/manifest/catalogs.h"
+#include "storage/schema/evolution.h"
 #include "storage/schema/required_format.h"
 #include "txn/commit/returned_rows.h"
 #include "txn/commit/stored_points.h"
@@ -26,6 +28,15 @@ inline std::uint32_t required_format(const PreparedChange& change, bool may_conv
   if (!change.revision.joined.empty()) require(kJoinedRowsFormat);
   if (stores_point(change)) require(columnar::kPointFormat);
   return format;
+}
+
+/// The same for the properties whose types it changes.
+inline std::uint32_t format_of_conversions(const PreparedChange& change,
+                                           const manifest::Catalogs& catalogs) {
+  const bool converts = change.catalog != nullptr &&
+                        schema::has_converted_property(catalogs.schema_at(change.token.catalog),
+                                                       change.catalog->schema());
+  return converts ? schema::kWidenedFormat : 1;
 }
 
 }  // namespace braid::commit

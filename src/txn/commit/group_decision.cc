@@ -388,6 +388,7 @@ GroupDecision::Verdict GroupDecision::add(Member member, log::RecordDraft draft,
   const bool may_convert = member.change->catalog != nullptr &&
                            heads_.catalogs->schema_at(manifest::kFirstCatalog).is_schemaless();
   require_format(required_format(*member.change, may_convert, static_cast<bool>(member.commit)));
+  require_format(format_of_conversions(*member.change, *heads_.catalogs));
   for (const DomainRequest& request : member.change->operations) {
     require_format((*parts_.domains.requested(request.domain))->format());
     if (request.domain == kMultiGraphDomain) recent_.set_may_have_hold(true);

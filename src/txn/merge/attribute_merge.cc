@@ -5,6 +5,8 @@
 #include <functional>
 #include <string>
 
+#include "base/value/convert.h"
+
 namespace braid::merge {
 namespace {
 
@@ -91,6 +93,35 @@ bool is_enum_definition(const PropertyDefinition* one) {
   return one->type.shape == columnar::Shape::enumeration;
 }
 
+/// Where both sides have changed the type: the one that the other widens to. Null if there is none.
+const PropertyDefinition* wider_of(const Attributes<PropertyDefinition>& all) {
+  const auto is_new_kind = [&](const PropertyDefinition* side) {
+    return std::ranges::any_of(all.bases, [&](const PropertyDefinition* base) {
+      return base->type.kind != side->type.kind;
+    });
+  };
+  const bool is_theirs = columnar::is_widening(all.ours->type, all.theirs->type);
+  if (!is_new_kind(all.ours) || !is_new_kind(all.theirs) ||
+      all.ours->type.kind == all.theirs->type.kind ||
+      is_theirs == columnar::is_widening(all.theirs->type, all.ours->type))
+    return nullptr;
+  return is_theirs ? all.theirs : all.ours;
+}
+
+/// Whether it has a default or a constraint that a side declared for another kind of value.
+bool has_foreign_annotation(const Attributes<PropertyDefinition>& all,
+                            const PropertyDefinition& merged) {
+  const columnar::ScalarKind ours = all.ours->type.kind;
+  const columnar::ScalarKind theirs = all.theirs->type.kind;
+  if (ours == theirs || (columnar::is_numeric(ours) && columnar::is_numeric(theirs))) return false;
+  const schema::Annotations& own = (ours == merged.type.kind ? all.ours : all.theirs)->annotations;
+  return std::ranges::any_of(merged.annotations, [&](const auto& entry) {
+    const auto found = own.find(entry.first);
+    return (entry.first == "=" || entry.first == "range" || entry.first.starts_with("check ")) &&
+           (found == own.end() || found->second != entry.second);
+  });
+}
+
 }  // namespace
 
 PropertyDefinition merge_property(const PropertySlot& slot, AttributeMerger& merger) {
@@ -106,7 +137,9 @@ PropertyDefinition merge_property(const PropertySlot& slot, AttributeMerger& mer
                  kAlwaysRemoved);
     std::ranges::sort(merged.type.enum_values);
   }
-  if (merged.type.enum_values.empty()) {
+  if (const PropertyDefinition* const wider = wider_of(all)) {
+    merged.type = wider->type;
+  } else if (merged.type.enum_values.empty()) {
     merged.type = all.value([](const PropertyDefinition& one) {
       columnar::PropertyType type = one.type;
       type.nullable = false;
@@ -121,7 +154,7 @@ PropertyDefinition merge_property(const PropertySlot& slot, AttributeMerger& mer
   const auto is_check = [](const auto& entry) { return entry.first.starts_with("check "); };
   const bool is_optional_with_default = merged.type.nullable && merged.annotations.contains("=");
   if ((is_enum_definition(&merged) && std::ranges::any_of(merged.annotations, is_check)) ||
-      is_optional_with_default) {
+      is_optional_with_default || has_foreign_annotation(all, merged)) {
     merger.has_conflict = true;
     return *slot.sides[merger.winner];
   }

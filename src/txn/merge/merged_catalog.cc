@@ -91,12 +91,16 @@ class IdChooser {
     for (const schema::Member& member : slot.merged->key) {
       if (member.kind == schema::Member::Kind::property) order.push_back(member.property);
     }
+    const std::size_t key_size = order.size();
     for (std::size_t i = 0; i < slot.properties.size(); ++i) order.push_back(i);
-    for (const std::size_t i : order) {
-      const PropertySlot& property = slot.properties[i];
+    PropertyId last_in_key;
+    for (std::size_t at = 0; at < order.size(); ++at) {
+      const PropertySlot& property = slot.properties[order[at]];
       if (!property.merged) continue;
       PropertyId& id = ids.properties[*type.property_index(property.merged->name)];
-      if (id == PropertyId{}) id = property_id(slot, property, owner);
+      if (id == PropertyId{})
+        id = property_id(slot, property, owner, at < key_size ? last_in_key : PropertyId{});
+      last_in_key = id;
       used_.insert(id.value);
     }
     return ids;
@@ -118,11 +122,19 @@ class IdChooser {
 
   bool can_keep(const TypeSlot& type, const PropertySlot& property, Side side) const {
     if (!property.sides[side]) return false;
-    if (side == kTheirs) return !used_.contains(id_in(type, property, side).value);
+    if (side == kTheirs)
+      return !used_.contains(id_in(type, property, side).value) && !is_converted(property, side);
     return columnar::is_readable_as(property.sides[side]->type, property.merged->type);
   }
 
-  /// The side whose table id, and key ids, the type keeps.
+  /// Whether the result differs from the side by more than the width of a number.
+  static bool is_converted(const PropertySlot& property, Side side) {
+    return property.sides[side] &&
+           !columnar::is_readable_as(property.sides[side]->type, property.merged->type) &&
+           !columnar::is_readable_as(property.merged->type, property.sides[side]->type);
+  }
+
+  /// The side whose table id the type keeps, with the key's ids unless a member is converted.
   std::optional<Side> owner_of(const TypeSlot& type) const {
     for (const Side side : {kOurs, kTheirs}) {
       if (!type.types[side] || (side == kTheirs && used_.contains(type.types[side]->id.value)))
@@ -130,17 +142,22 @@ class IdChooser {
       const bool keeps_key =
           std::ranges::all_of(type.merged->key, [&](const schema::Member& member) {
             return member.kind != schema::Member::Kind::property ||
-                   can_keep(type, type.properties[member.property], side);
+                   can_keep(type, type.properties[member.property], side) ||
+                   (side == kOurs && is_converted(type.properties[member.property], side));
           });
       if (keeps_key) return side;
     }
     return std::nullopt;
   }
 
+  /// The result is above `lower`.
   PropertyId property_id(const TypeSlot& type, const PropertySlot& property,
-                         std::optional<Side> owner) {
-    if (owner == kOurs && can_keep(type, property, kOurs)) return id_in(type, property, kOurs);
-    if (owner && can_keep(type, property, kTheirs)) return id_in(type, property, kTheirs);
+                         std::optional<Side> owner, PropertyId lower) {
+    const auto fits = [&](Side side) {
+      return can_keep(type, property, side) && id_in(type, property, side) > lower;
+    };
+    if (owner == kOurs && fits(kOurs)) return id_in(type, property, kOurs);
+    if (owner && fits(kTheirs)) return id_in(type, property, kTheirs);
     return PropertyId{next_id_++};
   }
 

@@ -46,10 +46,11 @@ MergedTable::MergedTable(const TypeSlot& slot, schema::TypeRef type, const Merge
     columns_[side] = columns_of([&](const PropertySlot& one) { return one.index[side]; });
   for (std::size_t i = 0; i < inputs.bases.size(); ++i) {
     if (!slot.base_type(i)) continue;
+    Columns columns = columns_of([&](const PropertySlot& one) {
+      return i == 0 ? one.index[kBase] : one.rivals[i - 1].index;
+    });
     bases_.push_back(
-        {inputs.bases[i], slot.base_type(i)->id, columns_of([&](const PropertySlot& one) {
-           return i == 0 ? one.index[kBase] : one.rivals[i - 1].index;
-         })});
+        {inputs.bases[i], slot.base_type(i)->id, std::move(columns), slot.base_type(i).record});
   }
   // With one side alone, nothing can be in dispute.
   if (bases_.size() > 1 && (!slot.types[kOurs] || !slot.types[kTheirs])) bases_.resize(1);
@@ -64,13 +65,29 @@ MergedTable::MergedTable(const TypeSlot& slot, schema::TypeRef type, const Merge
   }
 }
 
-table::RowImage MergedTable::convert(const table::RowImage& stored, const Columns& columns,
-                                     const MaybeRow& fallback) const {
+bool MergedTable::is_widened_base(const Value& value, const columnar::PropertyType& from,
+                                  std::size_t column, const table::RowImage& base) const {
+  const columnar::PropertyType& to = type_->properties[column].type;
+  if (from.kind == to.kind || to.kind != columnar::ScalarKind::string || bases_.empty())
+    return false;
+  const BaseTable& table = bases_.front();
+  const std::optional<std::size_t> index = table.columns[column];
+  if (!index) return false;
+  const columnar::PropertyType& first = table.type->properties[*index].type;
+  const Value original = columnar::convert_between(base.values[column], to, first);
+  return columnar::same_value(columnar::convert_between(original, first, from), value);
+}
+
+table::RowImage MergedTable::convert(const table::RowImage& stored, const schema::RecordType& from,
+                                     const Columns& columns, const MaybeRow& fallback) const {
   table::RowImage out{stored.id, stored.src, stored.dst, std::vector<Value>(columns.size())};
   for (std::size_t i = 0; i < columns.size(); ++i) {
     if (const std::optional<std::size_t>& index = columns[i]) {
-      out.values[i] =
-          columnar::convert_exactly(stored.values[*index], type_->properties[i].type.kind);
+      const Value& value = stored.values[*index];
+      const columnar::PropertyType& type = from.properties[*index].type;
+      out.values[i] = fallback && is_widened_base(value, type, i, *fallback)
+                          ? fallback->values[i]
+                          : columnar::convert_between(value, type, type_->properties[i].type);
     } else if (fallback) {
       out.values[i] = fallback->values[i];
     }
@@ -98,7 +115,7 @@ Result<BaseRow> MergedTable::base_row(const std::string& id) const {
   std::vector<MaybeRow> versions;
   for (const BaseTable& base : bases_) {
     BRAID_ASSIGN(MaybeRow stored, base.input->row(base.table, id));
-    if (stored) stored = convert(*stored, base.columns, std::nullopt);
+    if (stored) stored = convert(*stored, *base.type, base.columns, std::nullopt);
     if (bases_.size() == 1) return BaseRow{std::move(stored)};
     versions.push_back(std::move(stored));
   }
@@ -143,7 +160,7 @@ MaybeRow MergedTable::project(Side side, const table::RowImage* stored,
                               const MaybeRow& base) const {
   if (!slot_.types[side]) return base;
   if (stored == nullptr) return std::nullopt;
-  return convert(*stored, columns_[side], base);
+  return convert(*stored, *slot_.types[side].record, columns_[side], base);
 }
 
 Result<MaybeRow> MergedTable::row(Side side, const std::string& id, const MaybeRow& base) const {

@@ -82,10 +82,16 @@ class MergedTable {
     const MergeInput* input = nullptr;
     TableId table;
     Columns columns;
+    const schema::RecordType* type = nullptr;
   };
 
-  table::RowImage convert(const table::RowImage& stored, const Columns& columns,
-                          const MaybeRow& fallback) const;
+  /// `stored` is a row of `from`.
+  table::RowImage convert(const table::RowImage& stored, const schema::RecordType& from,
+                          const Columns& columns, const MaybeRow& fallback) const;
+  /// Whether a side's value is that of the base, widened to `from`. Widening it further may give
+  /// another text than the base's value does, as for a Date that was a DateTime in between.
+  bool is_widened_base(const Value& value, const columnar::PropertyType& from, std::size_t column,
+                       const table::RowImage& base) const;
   /// Leaves the versions of a row to differ only in what the sides can disagree about.
   void share_undisputed(std::vector<MaybeRow>& versions) const;
 

@@ -2,8 +2,13 @@
 #include "txn/merge/migration.h"
 
 #include <algorithm>
+#include <map>
 #include <utility>
 
+#include <fmt/format.h>
+
+#include "base/value/convert.h"
+#include "base/value/value_text.h"
 #include "storage/schema/default_value.h"
 #include "storage/table/effects.h"
 #include "storage/table/row_cursor.h"
@@ -13,9 +18,75 @@
 namespace braid::merge {
 namespace {
 
+/// Takes the rows of a table to its next version.
+class RowWidening {
+ public:
+  /// Both outlive it.
+  RowWidening(const schema::RecordType& before, const schema::RecordType& after)
+      : before_(before), after_(after) {
+    for (std::size_t i = 0; i < after.properties.size(); ++i) {
+      const schema::Property& property = after.properties[i];
+      const schema::Property* const was = schema::previous_property(before, property);
+      if (was != nullptr && after.property(was->id) == nullptr &&
+          before.property(property.id) == nullptr &&
+          columnar::is_widening(was->type, property.type))
+        columns_.emplace(*before.property_index(was->id), i);
+    }
+  }
+
+  /// The properties whose values move to a new id: their positions before and after.
+  const std::map<std::size_t, std::size_t>& columns() const { return columns_; }
+  bool has_values(const table::RowImage& stored) const {
+    return std::ranges::any_of(
+        columns_, [&](const auto& column) { return !stored.values[column.first].is_null(); });
+  }
+  /// A value that does not fit keeps its type.
+  table::RowImage convert(table::RowImage stored) const {
+    std::vector<Value> widened;
+    widened.reserve(columns_.size());
+    for (const auto& [from, to] : columns_) {
+      widened.push_back(columnar::convert_exactly(std::exchange(stored.values[from], Value()),
+                                                  after_.properties[to].type.kind));
+    }
+    table::RowImage row = table::convert_row(std::move(stored), before_, after_);
+    auto value = widened.begin();
+    for (const auto& column : columns_) row.values[column.second] = std::move(*value++);
+    return row;
+  }
+  /// The converted row without the values that have moved.
+  table::RowImage without_values(table::RowImage row) const {
+    for (const auto& column : columns_) row.values[column.second] = Value();
+    return row;
+  }
+  /// Names the first value of the converted row that does not fit.
+  std::optional<Violation> find_misfit(bool is_edge, const table::RowImage& row) const {
+    for (const auto& [from, to] : columns_) {
+      if (table::check_assigned(after_, to, row.values[to])) continue;
+      constexpr std::size_t kShownBytesMax = 80;
+      std::string shown;
+      columnar::append_json(shown, row.values[to]);
+      if (shown.size() > kShownBytesMax) shown = "a value";
+      const schema::Property& property = after_.properties[to];
+      Violation violation{Violation::Kind::kValue, "type", {&after_, is_edge}, row.id};
+      violation.members = {{schema::Member::Kind::property, to}};
+      violation.message =
+          fmt::format("{} of {} has {}, which {} cannot hold exactly", property.name, after_.name,
+                      shown, columnar::name_of(property.type.kind));
+      return violation;
+    }
+    return std::nullopt;
+  }
+
+ private:
+  const schema::RecordType& before_;
+  const schema::RecordType& after_;
+  std::map<std::size_t, std::size_t> columns_;
+};
+
 /// Adds "Type" or "Type.property" for the data of the row that `after` drops.
 void note_dropped(const schema::Schema& earlier, schema::TypeRef before, schema::TypeRef after,
-                  const table::RowImage& row, std::vector<std::string>& names) {
+                  const RowWidening& widening, const table::RowImage& row,
+                  std::vector<std::string>& names) {
   const auto note = [&](const std::string& name) {
     if (std::ranges::find(names, name) == names.end()) names.push_back(name);
   };
@@ -27,7 +98,8 @@ void note_dropped(const schema::Schema& earlier, schema::TypeRef before, schema:
   }
   for (std::size_t i = 0; i < row.values.size(); ++i) {
     const schema::Property& property = before->properties[i];
-    if (!row.values[i].is_null() && after->property(property.id) == nullptr)
+    if (!row.values[i].is_null() && after->property(property.id) == nullptr &&
+        !widening.columns().contains(i))
       note(before->name + "." + property.name);
   }
 }
@@ -90,6 +162,7 @@ Status Migration::scan(TableId table, const RowCheck& visit) {
 Status Migration::end_range(Range& range) {
   if (range.rows == 0) return Unit{};
   written_rows_ += range.rows;
+  tables_written_.insert(range.table);
   std::string key;
   base::put_big_endian(key, range.table.value);
   base::ByteWriter rows;
@@ -126,17 +199,25 @@ Status Migration::check_tables(MigrationChecks& checks, SchemaPlan& plan) {
     const TableId id = before->id;
     const schema::TypeRef after{table::type_of(schema_, id), before.is_edge};
     if (after.record == before.record && !checks.is_counted(id)) continue;
-    const TableStep step = change.of(id);
+    TableStep step = change.of(id);
     if (!step.needs_scan() && !checks.is_counted(id)) continue;
+    const RowWidening widening(*before.record, after ? *after.record : *before.record);
+    if (!widening.columns().empty()) step.tightens_values = true;
     BRAID_TRY(scan(id, [&](table::RowImage row) -> Result<std::optional<TableId>> {
       if (step.drops_values) {
         hash_.drop(*before.record, before.is_edge, row, after.record);
-        note_dropped(stored_.schema(), before, after, row, plan.dropped_data);
+        note_dropped(stored_.schema(), before, after, widening, row, plan.dropped_data);
       }
       if (!after) return std::optional<TableId>();
-      row = table::convert_row(std::move(row), *before.record, *after.record);
+      const bool is_widened = widening.has_values(row);
+      row = widening.convert(std::move(row));
+      if (std::optional<Violation> misfit = widening.find_misfit(after.is_edge, row)) {
+        BRAID_TRY(checks.add_to_counts(after, row));
+        BRAID_TRY(checks.report(*std::move(misfit)));
+        return std::optional<TableId>();
+      }
       BRAID_ASSIGN(const bool is_written, check_row(step, row, checks));
-      if (!is_written) return std::optional<TableId>();
+      if (!is_written && !is_widened) return std::optional<TableId>();
       written_bytes_ += stored_bytes(row);
       return std::optional(id);
     }));
@@ -187,12 +268,30 @@ Status Migration::check_endpoints(const schema::EdgeType& type, const table::Row
   return Unit{};
 }
 
+Status Migration::scan_migrated(TableId table,
+                                const std::function<Status(table::StoredRow)>& visit) const {
+  const schema::RecordType& type = *table::type_of(schema_, table);
+  const RowWidening widening(*table::type_of(stored_.schema(), table), type);
+  BRAID_ASSIGN(const table::TableParts parts, table::TableParts::of(stored_, table));
+  table::RowCursor cursor(stored_, parts);
+  BRAID_TRY(cursor.seek(""));
+  while (cursor.valid()) {
+    BRAID_TRY(store_.step_row());
+    BRAID_ASSIGN(table::StoredRow stored, take_row(stored_, table, cursor));
+    stored.row = widening.convert(std::move(stored.row));
+    schema::fill_defaults(type, stored.row.values);
+    BRAID_TRY(visit(std::move(stored)));
+  }
+  return Unit{};
+}
+
 Result<FinishedRows> Migration::produce(const ChangeSink& sink) {
   ChangeSummary summary;
   schema::TypeRef type;
   const schema::RecordType* source = nullptr;
   table::TableParts parts;
   std::unique_ptr<table::RowCursor> cursor;
+  std::unique_ptr<RowWidening> widening;
   BRAID_TRY(ranges_.scan([&](const TemporarySorter::Record& range) -> Status {
     const TableId id{base::big_endian_u64(range.key.substr(0, sizeof(TableId::value)))};
     if (!type || type->id != id) {
@@ -201,18 +300,24 @@ Result<FinishedRows> Migration::produce(const ChangeSink& sink) {
                               : table::type_of(stored_.schema(), id);
       BRAID_ASSIGN(parts, table::TableParts::of(stored_, source->id));
       cursor = std::make_unique<table::RowCursor>(stored_, parts);
+      if (!is_conversion_) widening = std::make_unique<RowWidening>(*source, *type.record);
     }
     BRAID_TRY(cursor->seek(range.key.substr(sizeof(TableId::value))));
     for (std::uint64_t left = base::ByteReader(range.payload).varint(); left > 0; --left) {
       BRAID_TRY(store_.step_row());
       BRAID_ASSIGN(table::StoredRow stored, take_row(stored_, source->id, *cursor));
-      table::RowImage after =
-          is_conversion_ ? typed_row(*type.record, stored.row)
-                         : table::convert_row(std::move(stored.row), *source, *type.record);
+      table::RowImage after = is_conversion_ ? typed_row(*type.record, stored.row)
+                                             : widening->convert(std::move(stored.row));
       std::optional<table::StoredRow> before;
       if (!is_conversion_) before = table::StoredRow{stored.stamp, after};
       schema::fill_defaults(*type.record, after.values);
-      hash_.replace(*type.record, type.is_edge, before ? &before->row : nullptr, &after);
+      // The first pass has taken the values under the old ids out of the hash.
+      const table::RowImage hashed =
+          before ? widening->without_values(before->row) : table::RowImage();
+      hash_.replace(*type.record, type.is_edge, before ? &hashed : nullptr, &after);
+      BRAID_ASSIGN(const bool is_omitted,
+                   is_written_ ? is_written_(id, after.id) : Result<bool>(false));
+      if (is_omitted) continue;
       BRAID_TRY(sink(type, summary.add(type, before, std::move(after))));
     }
     return Unit{};
@@ -239,7 +344,7 @@ Result<FinishedRows> Migration::build() {
 Result<WrittenMerge> Migration::write_files(const write::Writer& writer, const Ulid& operation) {
   WrittenMerge out;
   std::unique_ptr<RowFiles> files;
-  std::size_t ordinal = 0;
+  std::size_t ordinal = first_ordinal_;
   const auto append = [&](schema::TypeRef type, table::RowChange change) -> Status {
     if (out.tables.empty() || out.tables.back().table != type->id) {
       if (files != nullptr) BRAID_TRY(files->finish(out.pins));

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Takes the rows of a branch to a new schema without holding them. The first pass scans the tables
-// that lose values or get a stricter constraint, and notes the ranges of rows that must be written.
-// The second pass reads those rows again, table by table, and writes them.
+// that lose or convert values or get a stricter constraint, and notes the ranges of rows that must
+// be written. The second pass reads those rows again, table by table, and writes them.
 // Threads: one.
 #pragma once
 
@@ -11,6 +11,7 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "braid/merge.h"
@@ -35,6 +36,20 @@ class Migration {
   const history::Store& store() const { return store_; }
   bool fits(const commit::InlineBudget& budget) const {
     return written_rows_ <= budget.rows_max && written_bytes_ <= budget.bytes_max;
+  }
+  /// Of the new schema.
+  const std::set<TableId>& tables_written() const { return tables_written_; }
+  /// Visits all rows of such a table as the second pass leaves them, with their present stamps.
+  /// Requires: it is no conversion.
+  Status scan_migrated(TableId table, const std::function<Status(table::StoredRow)>& visit) const;
+
+  /// Asked for the rows of each table in the order of their ids.
+  using IsWritten = std::function<Result<bool>(TableId table, const std::string& id)>;
+  /// For a commit that also writes some of the rows itself, in files with lower ordinals. The
+  /// second pass adds their migration to the content hash, but omits them.
+  void share_commit(IsWritten is_written, std::size_t first_ordinal) {
+    is_written_ = std::move(is_written);
+    first_ordinal_ = first_ordinal;
   }
 
   // The second pass is one of these two. Requires: there are no violations.
@@ -73,6 +88,9 @@ class Migration {
   std::uint64_t written_rows_ = 0;
   std::uint64_t written_bytes_ = 0;
   std::set<TableId> tables_read_;
+  std::set<TableId> tables_written_;
+  IsWritten is_written_;
+  std::size_t first_ordinal_ = 0;
 };
 
 }  // namespace braid::merge

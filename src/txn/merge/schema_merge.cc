@@ -99,9 +99,12 @@ class DefinitionMerger {
     merged.type.nullable = merged.type.nullable || !winner || winner->type.nullable;
     if (merged.type.nullable) merged.annotations.erase("=");  // the default
     if (!winner) return;
-    if (!columnar::is_readable_as(winner->type, merged.type) ||
-        (merged.type.shape == columnar::Shape::enumeration &&
-         winner->type.shape != merged.type.shape)) {
+    // A number of the winner may not fit the merged type, but any other widening holds all values.
+    const bool holds_all = columnar::is_numeric(merged.type.kind)
+                               ? columnar::is_readable_as(winner->type, merged.type)
+                               : columnar::is_widening(winner->type, merged.type);
+    if (!holds_all || (merged.type.shape == columnar::Shape::enumeration &&
+                       winner->type.shape != merged.type.shape)) {
       const bool is_nullable = merged.type.nullable;
       merged.type = winner->type;
       merged.type.nullable = is_nullable;
@@ -115,7 +118,8 @@ class DefinitionMerger {
       return entry.first == "range" ||
              (entry.first.starts_with("check ") && !winner->annotations.contains(entry.first));
     });
-    if (has_range && winner->annotations.contains("range"))
+    if (has_range && winner->annotations.contains("range") &&
+        columnar::is_numeric(merged.type.kind))
       merged.annotations["range"] = winner->annotations.at("range");
   }
 

@@ -9,102 +9,16 @@
 #include <fmt/ranges.h>
 
 #include "base/util/references.h"
-#include "base/value/convert.h"
-#include "storage/schema/load_declaration.h"
 #include "storage/schema/named_syntax.h"
-#include "storage/schema/parser.h"
 #include "txn/merge/conversion.h"
 #include "txn/merge/migration.h"
 #include "txn/merge/revision_commit.h"
+#include "txn/merge/schema_successor.h"
 
 namespace braid::merge {
 namespace {
 
 constexpr std::size_t kViolationsListed = 10;
-
-Result<bool> has_rows(const table::Image& image, TableId table) {
-  const Status scanned = image.scan(table, [](const table::StoredRow&) -> Status {
-    return Error(ErrorCode::cancelled, "a row exists");
-  });
-  if (!scanned && scanned.error().code() != ErrorCode::cancelled) return scanned.error();
-  return !scanned;
-}
-
-Error cannot_change(std::string message, const schema::RecordType& type, std::string remedy,
-                    const SourceSpan& span) {
-  return Error(ErrorCode::unsupported, std::move(message))
-      .with("code", "OG-MF-106")
-      .with("type", type.name)
-      .with("remedy", std::move(remedy))
-      .at(span);
-}
-
-/// `unsupported` unless the stored rows of `before` are rows of `after`.
-Status check_evolution(const schema::RecordType& before, const schema::RecordType& after) {
-  if (!schema::has_same_key(before, after)) {
-    return cannot_change(
-        fmt::format("the key of {} cannot change while it has rows, because their ids would change",
-                    after.name),
-        after,
-        "add a type with the new key, copy the rows with export and load, then drop this type",
-        after.span);
-  }
-  for (const schema::Property& property : after.properties) {
-    const schema::Property* const was = before.property(property.id);
-    if (was == nullptr || columnar::is_readable_as(was->type, property.type)) continue;
-    return cannot_change(
-               fmt::format("{}.{} cannot change from {} to {} while the type has rows", after.name,
-                           property.name, to_string(was->type), to_string(property.type)),
-               after,
-               "add a property of the new type, copy the values with SET, then drop this one and "
-               "rename the new one with @rename_from(\"NAME\")",
-               property.span)
-        .with("field", property.name);
-  }
-  return Unit{};
-}
-
-bool converts(const history::CommitView& target, std::string_view text) {
-  if (!target.image.schema().is_schemaless()) return false;
-  const Result<schema::Document> document = schema::parse(text);
-  return document && !document->is_schemaless;
-}
-
-/// A type that cannot evolve, but has no rows, starts again under new ids.
-Result<std::shared_ptr<const schema::Catalog>> next_catalog(const history::CommitView& target,
-                                                            std::string_view text) {
-  const std::shared_ptr<const schema::Catalog>& current = target.version().catalog;
-  // No type continues a schemaless table, whatever its name.
-  const schema::Catalog* const previous = converts(target, text) ? nullptr : current.get();
-  BRAID_ASSIGN(const schema::Catalog given,
-               schema::make_catalog(text, {previous, target.root->catalogs->next_id()}));
-  BRAID_ASSIGN(const schema::Catalog catalog,
-               given.with_named(schema::with_inherited_plan(current->schema(), given.schema()),
-                                given.next_id()));
-  if (catalog.text() == current->text()) return current;
-  if (!current->schema().is_schemaless() && catalog.schema().is_schemaless()) {
-    return Error(ErrorCode::unsupported, "a typed graph cannot become schemaless")
-        .with("remedy", "create a new graph with init, and load the rows into it");
-  }
-  schema::StableIds ids = catalog.ids();
-  std::size_t index = 0;
-  for (const schema::TypeRef type : schema::types_of(catalog.schema())) {
-    schema::StableIds::OfType& of_type =
-        index < ids.nodes.size() ? ids.nodes[index] : ids.edges[index - ids.nodes.size()];
-    ++index;
-    const schema::RecordType* const before = table::type_of(current->schema(), type->id);
-    const Status evolves =
-        before == nullptr ? Status(Unit{}) : check_evolution(*before, *type.record);
-    if (evolves) continue;
-    BRAID_ASSIGN(const bool is_in_use, has_rows(target.image, type->id));
-    if (is_in_use) return evolves.error();
-    of_type.id = TableId{ids.next_id++};
-    for (PropertyId& property : of_type.properties) property = PropertyId{ids.next_id++};
-  }
-  BRAID_ASSIGN(schema::Schema schema, schema::resolve(catalog.schema().document()));
-  BRAID_ASSIGN(schema::Catalog made, schema::Catalog::make(std::move(schema), ids));
-  return std::make_shared<const schema::Catalog>(std::move(made));
-}
 
 std::vector<std::string> dropped_named(const schema::Schema& before, const schema::Schema& after) {
   std::vector<std::string> headings;
@@ -123,11 +37,12 @@ struct PlannedMigration {
 Result<PlannedMigration> plan_migration(const history::Store& store,
                                         const history::CommitView& target, std::string_view text) {
   PlannedMigration migration;
-  BRAID_ASSIGN(const auto catalog, next_catalog(target, text));
+  BRAID_ASSIGN(const auto catalog, next_catalog(store, target, text));
   if (catalog == target.version().catalog) return migration;
   migration.plan.changes = schema::list_changes(target.image.schema(), catalog->schema());
   auto rows = std::make_shared<Migration>(store, target.image, catalog);
-  const std::size_t listed_max = converts(target, text) ? kMisfitsListed : kViolationsListed;
+  const std::size_t listed_max =
+      is_conversion_to(target, text) ? kMisfitsListed : kViolationsListed;
   BRAID_ASSIGN(const ViolationList violations, rows->check(migration.plan, listed_max));
   migration.plan.violation_count += violations.count;
   for (const Violation& one : violations.first) {
@@ -188,7 +103,7 @@ Result<SchemaResult> apply_schema(const write::Writer& writer, std::string_view 
   const history::Store store = history::with_budget(writer.store(), options.caller.get());
   const Planner plan =
       [&](const history::CommitView& target) -> Result<std::optional<PlannedCommit>> {
-    const bool is_conversion = converts(target, text);
+    const bool is_conversion = is_conversion_to(target, text);
     if (is_conversion && !options.convert) {
       return Error(ErrorCode::unsupported, "the graph is schemaless, and this schema is typed")
           .with("remedy", "to convert the graph, use \"<@schema apply <convert>>\""_refs);

@@ -4,6 +4,7 @@
 #include "txn/write/load_operation.h"
 
 #include <algorithm>
+#include <functional>
 #include <tuple>
 
 #include <fmt/format.h>
@@ -20,7 +21,7 @@
 #include "txn/write/load_endpoints.h"
 #include "txn/write/load_input.h"
 #include "txn/write/load_pieces.h"
-#include "txn/write/load_request.h"
+#include "txn/write/load_retry.h"
 #include "txn/write/load_vectors.h"
 #include "txn/write/operation_rows.h"
 #include "txn/write/planned_load.h"
@@ -37,6 +38,7 @@ table::WriteMode write_mode_of(LoadMode mode) {
     case LoadMode::kMerge: return table::WriteMode::merge;
     case LoadMode::kReplace: return table::WriteMode::replace;
     case LoadMode::kOverwrite: return table::WriteMode::overwrite;
+    case LoadMode::kRefresh: break;  // check_load_options() refuses it
   }
   return table::WriteMode::append;
 }
@@ -81,16 +83,18 @@ StepLimits step_limits(const Writer& writer, const LoadOptions& options, const b
 /// A load that has been read and parsed: prepared and committed as often as it takes.
 class LoadAttempts {
  public:
-  /// The rows point into `catalog`.
+  /// The rows point into `catalog`, the branch's, or into that of `grown` unless it is null.
   LoadAttempts(const Gateway& gateway, const LoadOptions& options, PlannedRows& planned,
                std::shared_ptr<const schema::Catalog> catalog, const table::BuildOptions& build,
-               const base::Budget& budget, const StepLimits& limits)
+               const base::Budget& budget, const StepLimits& limits, LoadSchema* grown = nullptr)
       : writer_(gateway.writer()),
         gateway_(gateway),
         options_(options),
         rows_(planned.rows),
         planned_(planned),
-        catalog_(std::move(catalog)),
+        stored_catalog_(std::move(catalog)),
+        grown_(grown),
+        catalog_(grown != nullptr ? grown->catalog() : stored_catalog_),
         build_(build),
         budget_(budget),
         limits_(limits) {}
@@ -106,8 +110,9 @@ class LoadAttempts {
       BRAID_TRY(writer_.claim_space(/*only_deletes=*/false));
       return commit_pieces(change, image);
     };
-    return commit_attempts(gateway_, batch, options_, std::move(root),
-                           {when_touched(), commit, catalog_.get()});
+    Attempts attempts{when_touched(), commit, stored_catalog_.get()};
+    if (grown_ != nullptr) attempts.image = std::bind_front(&LoadSchema::image, grown_);
+    return commit_attempts(gateway_, batch, options_, std::move(root), attempts);
   }
 
   /// Builds the rows as run() does, and writes nothing.
@@ -258,14 +263,14 @@ class LoadAttempts {
 
   /// Before it is known whether all of its rows are written.
   commit::Reliance reliance(const table::Image& image) const {
-    if (image.is_restricted() || !are_rows_independent(image.schema()))
+    if (grown_ != nullptr || image.is_restricted() || !are_rows_independent(image.schema()))
       return commit::Reliance::kAnyRow;
     return build_.mode == table::WriteMode::append ? commit::Reliance::kOwnRows
                                                    : commit::Reliance::kOwnAndPresentRows;
   }
 
   bool is_one_piece(const table::Image& image) const {
-    if (!rows_.is_in_memory()) return false;
+    if (!rows_.is_in_memory() || (grown_ != nullptr && grown_->writes_rows())) return false;
     if (const std::size_t rows = writer_.options().load.piece_rows) return rows_.size() <= rows;
     if (rows_.size() <= kPieceRowsMin) return rows_.built_bytes() <= options_.memory_bytes / 2;
     // Pieces are faster, but they write files even if few rows change, and may have more conflicts.
@@ -281,15 +286,16 @@ class LoadAttempts {
     }
     if (std::ranges::any_of(rows_.types(), [](const auto* type) { return !type->uniques.empty(); }))
       change.reliance = commit::Reliance::kAnyRow;
-    BRAID_TRY(planned_.store(writer_, image, change));
+    BRAID_TRY(planned_.store(writer_, image, grown_, change));
     change.build = [rows = all_, build = build_, reads = planned_.reads(), &budget = budget_,
-                    kept_alive = catalog_](const table::Image& of) {
+                    grown = grown_, kept_alive = catalog_](const table::Image& of) {
       Result<table::BuiltChanges> built =
           table::build_changes(*rows, build, of, [&budget] { return budget.poll(); });
       if (built) built->footprint.add(reads);
+      if (built && grown != nullptr) grown->add_reads(built->footprint);
       return built;
     };
-    const bool needs_image = may_move_edges() || planned_.is_active();
+    const bool needs_image = may_move_edges() || planned_.is_active() || grown_ != nullptr;
     return commit_built(gateway_, change, image,
                         needs_image ? WhenTouched::kRefused : when_touched(), build_.crew);
   }
@@ -299,6 +305,7 @@ class LoadAttempts {
     BRAID_ASSIGN(auto answered, write.arm(change.batch));
     if (answered) return *std::move(answered);
     BRAID_ASSIGN(StagedPieces staged, stage(image, write.id()));
+    if (grown_ != nullptr && grown_->writes_rows()) BRAID_TRY(grown_->add_rows(write.id(), staged));
     BRAID_TRY(budget_.poll());
     BRAID_TRY(limits_.progress.begin("committing"));
     change.built = std::move(staged.built);
@@ -310,7 +317,8 @@ class LoadAttempts {
     if (written == rows_.size() && change.reliance == commit::Reliance::kOwnAndPresentRows)
       change.reliance = commit::Reliance::kOwnRows;
     change.built.footprint.add(planned_.reads());
-    BRAID_TRY(planned_.store(writer_, image, change));
+    if (grown_ != nullptr) grown_->add_reads(change.built.footprint);
+    BRAID_TRY(planned_.store(writer_, image, grown_, change));
     if (staged.pins.empty() && change.catalog != nullptr) {
       change.build = [built = change.built](const table::Image&) -> Result<table::BuiltChanges> {
         return built;
@@ -329,6 +337,8 @@ class LoadAttempts {
   const LoadOptions& options_;
   LoadRows& rows_;
   PlannedAttempts planned_;
+  const std::shared_ptr<const schema::Catalog> stored_catalog_;
+  LoadSchema* const grown_;
   const std::shared_ptr<const schema::Catalog> catalog_;
   table::BuildOptions build_;
   const base::Budget& budget_;
@@ -373,6 +383,10 @@ std::uint64_t allowed_memory_bytes(const LoadOptions& options) {
 }
 
 Status check_load_options(const LoadOptions& options) {
+  if (options.mode == LoadMode::kRefresh) {
+    return Error(ErrorCode::bad_request, "a refresh is not a load; call Graph::refresh()")
+        .with("field", "mode");
+  }
   if (options.mode == LoadMode::kOverwrite)
     BRAID_TRY(history::require_all_rows(options.caller.get(), "overwrite a type"));
   if (options.skip_bad_rows && options.mode == LoadMode::kOverwrite && !options.dry_run) {
@@ -413,17 +427,6 @@ Result<base::Digest> read_or_report(std::vector<LoadSource> sources, const LoadT
   return target.bad_rows.failure() != nullptr ? *target.bad_rows.failure() : request.error();
 }
 
-/// Reads the sources without parsing them.
-Result<LoadRequest> unparsed_request(std::vector<LoadSource>& sources, const LoadOptions& options,
-                                     ProgressTeller& progress) {
-  LoadRequest request(sources, options);
-  for (LoadSource& source : sources) {
-    BRAID_ASSIGN(const base::Digest content, digest_of(std::move(source), progress));
-    request.add_content(content);
-  }
-  return request;
-}
-
 Status check_fits_transaction(const LoadRows& rows, const LoadOptions& options,
                               std::uint64_t bytes_max) {
   const bool exceeds_memory = rows.built_bytes() > options.memory_bytes;
@@ -435,51 +438,24 @@ Status check_fits_transaction(const LoadRows& rows, const LoadOptions& options,
       .with("remedy", "load outside the transaction, or on a branch that you then merge");
 }
 
-base::Digest planned_digest(const LoadRequest& request) {
-  return base::sha256({"planned load\n", base::as_view(request.digest(/*with_file_names=*/true))});
-}
-
-// A retry is answered before anything is parsed; nothing: the key is unused.
-Result<std::optional<Receipt>> answered(const Gateway& gateway, const commit::MutationBatch& batch,
-                                        std::vector<LoadSource>& sources,
-                                        std::vector<LoadSource>& requested,
-                                        const LoadOptions& options, ProgressTeller& progress) {
-  if (options.key.empty()) return std::optional<Receipt>();
-  BRAID_ASSIGN(const auto root, gateway.root_for_key(batch));
-  BRAID_ASSIGN(const auto used, root->view().get(commit::idempotency_state_key(batch.batch_id)));
-  const bool is_planned = !requested.empty();
-  if (!used && is_planned && sources.empty())
-    return Error(ErrorCode::unavailable,
-                 "the idempotency key has just expired; nothing was loaded");
-  if (!used) return std::optional<Receipt>();
-  BRAID_ASSIGN(const LoadRequest request,
-               unparsed_request(is_planned ? requested : sources, options, progress));
-  const auto find = [&](bool with_file_names) {
-    commit::MutationBatch retry = batch;
-    retry.request_digest = is_planned ? planned_digest(request) : request.digest(with_file_names);
-    // On the same root: the graph may have been closed while the texts were read.
-    return commit::find_outcome(*root, gateway.writer().store().log, retry);
-  };
-  // Only parsing shows whether the file names count, so both digests are tried.
-  auto found = find(false);
-  const std::string* const differs = found ? nullptr : found.error().detail("differs");
-  if (differs != nullptr && *differs == "request") found = find(true);
-  BRAID_ASSIGN(const auto outcome, std::move(found));
-  BRAID_ASSERT(outcome.has_value());  // the key is in there
-  return std::optional(to_receipt(*outcome, batch.idempotency_key));
+/// The schema change of a load, if it has one.
+Result<std::unique_ptr<LoadSchema>> grown_schema(OpenLoadSchema open, const Writer& writer,
+                                                 const LoadOptions& options,
+                                                 const std::shared_ptr<const manifest::Root>& root,
+                                                 const manifest::Branch& branch) {
+  if (options.schema.empty()) return std::unique_ptr<LoadSchema>();
+  if (open != nullptr) return open(writer, options, root, branch);
+  return Error(ErrorCode::unsupported, "this load cannot change the schema")
+      .with("field", "schema");
 }
 
 }  // namespace
 
 Result<Receipt> commit_load(const Writer& writer, std::vector<LoadSource> sources,
-                            const LoadOptions& options, const ProgressFunction& stages,
-                            std::vector<LoadSource> requested) {
-  const std::uint64_t allowed = allowed_memory_bytes(options);
-  if (allowed < options.memory_bytes) {
-    LoadOptions limited = options;
-    limited.memory_bytes = allowed;
-    return commit_load(writer, std::move(sources), limited, stages, std::move(requested));
-  }
+                            const LoadOptions& given, const ProgressFunction& stages,
+                            std::vector<LoadSource> requested, OpenLoadSchema open_schema) {
+  LoadOptions options = given;
+  options.memory_bytes = std::min(given.memory_bytes, allowed_memory_bytes(given));
   BRAID_ASSIGN(const Gateway gateway, writer.enter(Method::load, options));
   std::optional<Gateway> forking;
   if (!options.from.empty()) {  // whether the branch is there or not (G14)
@@ -494,7 +470,8 @@ Result<Receipt> commit_load(const Writer& writer, std::vector<LoadSource> source
   manifest::Branch branch = history::branch_or_name(*root, options.branch);
   if (!options.from.empty()) branch.incarnation = {};  // the branch is meant by its name
   BRAID_ASSIGN(commit::MutationBatch batch, gateway.make_batch(Method::load, branch, options));
-  BRAID_ASSIGN(auto receipt, answered(gateway, batch, sources, requested, options, progress));
+  BRAID_ASSIGN(auto receipt,
+               answer_of_retry(gateway, batch, sources, requested, options, progress));
   if (receipt) return *std::move(receipt);
   // Not before the key is known to be unused: a retry may come when all of it is gone.
   BRAID_ASSIGN(branch, target_of(writer, *root, options));
@@ -503,7 +480,11 @@ Result<Receipt> commit_load(const Writer& writer, std::vector<LoadSource> source
   if (!options.dry_run)
     BRAID_TRY(writer.store().names.remember(batch.context.principal, options.actor));
 
-  const auto catalog = root->catalogs->at(branch.catalog)->catalog;
+  BRAID_ASSIGN(const auto grown, grown_schema(open_schema, writer, options, root, branch));
+  BRAID_ASSIGN(const table::Image image,
+               grown != nullptr
+                   ? grown->image(root, branch)
+                   : history::image_seen_by(writer.store(), options.caller.get(), root, branch));
   const env::Crew crew(writer.env().workers, options.threads);
   const std::uint64_t forced_bytes = writer.options().load.rows_bytes;
   const std::uint64_t rows_bytes = forced_bytes != 0 ? forced_bytes : share_of(options, kRowsShare);
@@ -514,31 +495,30 @@ Result<Receipt> commit_load(const Writer& writer, std::vector<LoadSource> source
   PlannedRows planned{
       rows, bad_rows, limits, write_mode_of(options.mode), root->branches.size() == 1 && !forking,
       true};
-  BRAID_TRY(read_plan(options, catalog->schema(), planned));
-  const auto image = [&] {
-    return history::image_seen_by(writer.store(), options.caller.get(), root, branch);
-  };
+  BRAID_TRY(read_plan(options, image.schema(), planned));
   BRAID_ASSIGN(
       batch.request_digest,
-      read_or_report(std::move(sources),
-                     {writer.env(), catalog->schema(), options, crew, progress, rows, bad_rows,
-                      planned, limits, memory, [&writer] { return writer.check_open(); }, image}));
+      read_or_report(
+          std::move(sources),
+          {writer.env(), image.schema(), options, crew, progress, rows, bad_rows, planned, limits,
+           memory, [&writer] { return writer.check_open(); }, [&image] { return image; }}));
   if (!requested.empty()) {
     BRAID_ASSIGN(const LoadRequest request, unparsed_request(requested, options, progress));
     batch.request_digest = planned_digest(request);
   }
-  LoadAttempts load(gateway, options, planned, catalog,
-                    {planned.mode, writer.hash_salt(), crew, rows.emptied()}, budget, limits);
-  BRAID_TRY(load.prepare_rows(image(), bad_rows));
+  LoadAttempts load(gateway, options, planned, root->catalogs->at(branch.catalog)->catalog,
+                    {planned.mode, writer.hash_salt(), crew, rows.emptied()}, budget, limits,
+                    grown.get());
+  BRAID_TRY(load.prepare_rows(image, bad_rows));
   // Lets the caller sync the skipped rows before the commit.
   if (options.skip_bad_rows) BRAID_TRY(progress.parsed_rows(0));
   const auto outcome = options.dry_run
-                           ? load.dry_run(image(), branch)
+                           ? load.dry_run(image, branch)
                            : commit_rows(load, forking, batch, options, root, branch.head);
   if (outcome) store_load_topologies(writer, options, rows.size(), counter);
   if (outcome) return to_receipt(*outcome, options.dry_run ? options.key : batch.idempotency_key);
   if (outcome.error().detail("row") == nullptr) return outcome.error();
-  return load.fail(rows.locate(outcome.error()), image(), bad_rows);
+  return load.fail(rows.locate(outcome.error()), image, bad_rows);
 }
 
 Result<table::BuiltChanges> build_load(const Writer& writer, std::vector<LoadSource> sources,
@@ -546,6 +526,11 @@ Result<table::BuiltChanges> build_load(const Writer& writer, std::vector<LoadSou
                                        base::Digest& request) {
   BRAID_ASSIGN(const Gateway gateway, writer.enter(Method::apply, options));
   BRAID_TRY(check_load_options(options));
+  if (!options.schema.empty()) {
+    return Error(ErrorCode::unsupported, "a load in a transaction cannot change the schema")
+        .with("field", "schema")
+        .with("remedy", "load outside the transaction, or change the schema before it begins");
+  }
   options.memory_bytes = allowed_memory_bytes(options);
   const env::Clock& clock = writer.env().clock;
   base::Budget budget(clock, base::request_limits(clock, options.caller.get()));

@@ -11,15 +11,18 @@
 #include "braid/graph_types.h"
 #include "braid/progress.h"
 #include "txn/write/gateway.h"
+#include "txn/write/load_schema.h"
 
 namespace braid::write {
 
 /// `stages` reports the work that follows the reading. If `sources` are the steps of a plan,
 /// `requested` has the sources that it was made from. They identify the request, because a retry
 /// finds another graph and may make another plan. A retry may also have no steps.
+/// LoadOptions::schema needs `open_schema`.
 Result<Receipt> commit_load(const Writer& writer, std::vector<LoadSource> sources,
-                            const LoadOptions& options, const ProgressFunction& stages = {},
-                            std::vector<LoadSource> requested = {});
+                            const LoadOptions& given, const ProgressFunction& stages = {},
+                            std::vector<LoadSource> requested = {},
+                            OpenLoadSchema open_schema = nullptr);
 
 /// The transaction that a load is part of.
 struct EnclosingTransaction {

@@ -52,17 +52,22 @@ Result<std::shared_ptr<const table::DerivedEdges>> PlannedAttempts::derive(
 }
 
 Status PlannedAttempts::store(const Writer& writer, const table::Image& image,
-                              commit::PreparedChange& change) const {
+                              const LoadSchema* grown, commit::PreparedChange& change) const {
   if (!reads_.predicates.empty() || (derived_ != nullptr && !derived_->removed.empty()))
     change.reliance = commit::Reliance::kAnyRow;
-  if (rows_.given.empty() || image.is_restricted()) return Unit{};
+  if (grown == nullptr && (rows_.given.empty() || image.is_restricted())) return Unit{};
   BRAID_ASSIGN(const auto root, writer.root());
+  if (grown != nullptr &&
+      (!grown->has_free_ids(*root) || !root->catalogs->has(change.token.catalog)))
+    return overtaken_load_schema();
   if (!root->catalogs->has(change.token.catalog)) return Unit{};  // the commit will fail
   const schema::Catalog& previous = *root->catalogs->at(change.token.catalog)->catalog;
-  const schema::NamedList& stored = previous.schema().document().named;
+  const schema::Catalog& types = grown != nullptr ? *grown->catalog() : previous;
+  const schema::NamedList& stored = types.schema().document().named;
   BRAID_ASSIGN(const schema::NamedList all, schema::with_plan(stored, rows_.given));
-  if (all == stored) return Unit{};
-  BRAID_ASSIGN(const schema::Catalog next, previous.with_named(all, root->catalogs->next_id()));
+  if (grown == nullptr && all == stored) return Unit{};
+  BRAID_ASSIGN(const schema::Catalog next,
+               types.with_named(all, std::max(types.next_id(), root->catalogs->next_id())));
   change.newest_catalog = root->catalogs->newest();
   return set_catalog(change, next, previous);
 }

@@ -6,6 +6,7 @@
 
 #include <memory>
 
+#include "txn/write/load_schema.h"
 #include "txn/write/planned_rows.h"
 #include "txn/write/write_operation.h"
 
@@ -28,8 +29,8 @@ class PlannedAttempts {
   bool is_active() const { return !rows_.plan.empty() && !rows_.tables.empty(); }
   const table::Footprint& reads() const { return reads_; }
   /// Lets the change store the plan, unless its caller has row rules: it would steer the loads of
-  /// others.
-  Status store(const Writer& writer, const table::Image& image,
+  /// others. It also stores the catalog of `grown`, unless that is null.
+  Status store(const Writer& writer, const table::Image& image, const LoadSchema* grown,
                commit::PreparedChange& change) const;
 
  private:

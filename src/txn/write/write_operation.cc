@@ -213,13 +213,19 @@ Result<commit::Outcome> commit_attempts(const Gateway& gateway, commit::Mutation
       branch = &earlier.emplace(*branch);
       earlier->catalog = change.token.catalog;
     }
-    const table::Image image =
-        history::image_seen_by(writer.store(), options.caller.get(), root, *branch);
-    auto outcome = attempts.commit(change, image);
+    const Result<table::Image> image =
+        attempts.image
+            ? attempts.image(root, *branch)
+            : history::image_seen_by(writer.store(), options.caller.get(), root, *branch);
+    if (!image) {
+      batch = std::move(change.batch);
+      return image.error();
+    }
+    auto outcome = attempts.commit(change, *image);
     const bool is_conflict = !outcome && outcome.error().code() == ErrorCode::read_set_changed;
     if (is_conflict) {
       retry.note_conflict(change, conflict_place(outcome.error()));
-      outcome = with_conflicting_type(outcome.error(), image);
+      outcome = with_conflicting_type(outcome.error(), *image);
     }
     batch = std::move(change.batch);
     if (!is_conflict || attempts.when_touched == WhenTouched::kRefused || !retry.may_repeat())

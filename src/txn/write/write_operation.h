@@ -63,6 +63,10 @@ struct Attempts {
   const schema::Catalog* catalog = nullptr;
   /// Null: the attempts have one of their own.
   Retry* retry = nullptr;
+  /// If set, it makes the image of each attempt.
+  std::function<Result<table::Image>(const std::shared_ptr<const manifest::Root>&,
+                                     const manifest::Branch&)>
+      image = nullptr;
 };
 /// Commits on the batch's branch as `root` has it, and on later roots as often as it takes and is
 /// allowed. `not_found` if the branch has gone; otherwise what the last attempt said.
