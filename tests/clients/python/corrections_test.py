@@ -281,11 +281,11 @@ class LateRules(CorrectionCase):
             side = graph.create_branch("side")
             for at, branch in enumerate((graph, side), 2):
                 branch.execute(f"MATCH (m:M), (x:N) SET m.seenAt = {at}, x.n = 0")
-            request = side.open_request("reset")
+            number = graph.open_request("side", "reset")
             [[conflict]] = graph.query(
-                f"CALL braid.request.check({request.number}) YIELD conflicts").column()
+                f"CALL braid.request.check({number}) YIELD conflicts").column()
             graph.execute(conflict["suggestedRule"])
-            [warning] = graph.request(request.number).check().warnings
+            [warning] = graph.request(number).check().warnings
             self.assertIn("negative", warning)
 
 

@@ -263,7 +263,7 @@ class OvertakenUndos(UndoCase):
     def test_a_merge_that_also_changes_the_columns_is_refused(self):
         bob, ann = self.begin("node Firm { name: String, n: I64? }")
         bob.merge("main")
-        bob.apply_schema("node Firm { name: String, n: I64?, city: String? }")
+        bob.apply_schema(bob.schema().replace("n: I64?", "n: I64?, city: String?"))
         self.graph.revert(ann)
         error = self.fails(braid.PreconditionFailedError, self.graph.merge, bob)
         self.assertEqual(error.details["reason"], "stale_revert")
