@@ -6,16 +6,17 @@ import shutil
 
 import checks
 import families
+import journal
 import tracing
 from checks import demand
-from model import Model
+from model import MARKS_FORMAT, Model
 
-FIXTURES = {1: "fixture", 2: "fixture2"}  # by format
+FIXTURES = {1: "fixture1", 2: "fixture2", MARKS_FORMAT: "fixture"}  # by format
 
 
 class Arena:
-    """`graph` is the graph under test, `fixture` what each of them is a copy of, and
-    `fixture2` the same with keys. A family with a setup gets a fixture of its own."""
+    """`graph` is the graph under test, a copy of one of FIXTURES.
+    A family with a setup gets a fixture of its own."""
 
     def __init__(self, program, folder, answer=None):
         self.program, self.folder = program, folder
@@ -23,28 +24,31 @@ class Arena:
         self.trials = {}     # matrix.py
         self.powered = None  # power.py
         (folder / "schema.pg").write_text(families.SCHEMA)
-        for family in [*families.FIXTURE, *families.FAMILIES]:
+        for family in [*families.BASE, *families.FAMILIES]:
             for name, text in family.files.items():
                 (folder / name).write_text(text)
-        program.ask(["init", "graph", "--schema", "schema.pg", "--json"], folder)
-        self.model = Model()
-        for family in families.FIXTURE:
-            program.ask(family.arguments(), folder)
-            self.model = family.expected(self.model)
-        checks.check_rows(checks.rows_now(program, folder), self.model, "the fixture")
-        self.anchors = {}
-        for branch in self.model.branches:
-            self.anchors |= checks.check_history(program, folder, self.model, branch, {})
-        self.records_count = len(checks.check_journal(folder, self.model))
-        shutil.copytree(folder / "graph", folder / "fixture")
-        self.models = {1: self.model, 2: self.model}  # by format
-        for family in families.KEYS:
-            program.ask(family.arguments(), folder)
-            self.models[2] = family.expected(self.models[2])
-        (folder / "graph").rename(folder / "fixture2")
+        self.models, self.hashes = {}, {}  # by format
+        for number in FIXTURES:
+            self.make_fixture(number)
+        self.model, self.anchors = self.models[MARKS_FORMAT], self.hashes[MARKS_FORMAT]
+        self.records_count = len(journal.read(folder, store="fixture"))
         self.inventories, self.traces = {}, {}
         self.prepared = {}       # name of a family with a setup: the model after that
         self.origin = "fixture"  # what `graph` was last copied from
+
+    def make_fixture(self, number):
+        program, folder = self.program, self.folder
+        program.ask(["init", "graph", "--schema", "schema.pg", "--json"], folder)
+        model, hashes = Model(), {}
+        for step in families.FIXTURES[number]:
+            program.ask(step.arguments(), folder)
+            model = step.expected(model)
+        demand(checks.format_of(folder) == number, "format", f"the fixture of format {number}")
+        checks.check_rows(checks.rows_now(program, folder), model, "the fixture")
+        for branch in model.branches:
+            hashes |= checks.check_history(program, folder, model, branch, {})
+        (folder / "graph").rename(folder / FIXTURES[number])
+        self.models[number], self.hashes[number] = model, hashes
 
     def prepare(self, family):
         """Makes the fixture of a family with a setup, once, and leaves `graph` alone."""
@@ -96,6 +100,9 @@ class Arena:
 
     def after(self, family):
         return Model() if family.name == "init" else family.expected(self.before(family))
+
+    def raises_format(self, family):
+        return family.name != "init" and self.after(family).format > self.before(family).format
 
     def command(self, family):
         return [self.program.binary, *family.arguments()]
@@ -153,7 +160,7 @@ class Arena:
         the fault's place says so. `retry` replaces the method. Gives whether it was."""
         program, folder, branch = self.program, self.folder, family.branch
         after, retry = self.after(family), retry or self.retry
-        if family.uses_keys or family.revises:
+        if self.raises_format(family):
             checks.check_format(folder)
         warnings = []
         seen = self.look(family, after, warnings)
@@ -181,7 +188,7 @@ class Arena:
             demand(not any(warnings), "seen", "readers are warned after the retry")
         if branch in after.branches:
             checks.check_history(program, folder, after, branch,
-                                 {} if family.name == "init" else self.anchors)
+                                 {} if family.name == "init" else self.hashes[family.format])
         checks.check_verify(program, folder)
         files = checks.tidy(program, folder)
         expected = self.inventories.setdefault(family.name, files)

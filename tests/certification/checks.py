@@ -25,7 +25,7 @@ NAMES = {
     "decided": "the fault's place decides whether the change is there",
     "chain": "the log's hashes line up, for a reader that shares no code; old commits keep theirs",
     "outbox": "one event a commit, in their order, without a hole, each naming its branch's last",
-    "format": "the format is 2 before any record needs that, and 1 without a write that needs it",
+    "format": "the format is 2 or 12 before any record needs that, and no higher than is needed",
     "time": "no commit is older than one before it",
     "takeover": "the next writer finishes what was confirmed, and clears away what was not",
     "verify": "verify finds nothing",
@@ -136,7 +136,7 @@ def difference(state, expected):
 def check_rebuilt(program, folder, model):
     """The state is derived from the log and the fragments."""
     shutil.rmtree(folder / "graph/state")
-    more = {"with_keys": model.format == 2, "with_revisions": model.has_revisions}
+    more = {"with_keys": model.uses_keys, "with_revisions": model.has_revisions}
     state = rows_now(program, folder, **more)
     expected = expected_rows(model, **more)
     if state != expected:
@@ -153,11 +153,9 @@ def check_journal(folder, model):
     check_records(records, model)
     allowed = {model.format}
     if any(record.kind == journal.TRUNCATION for record in records.values()):
-        allowed = {6}
+        allowed = {max(model.format, 6)}
     elif (folder / "graph/archive").exists():
-        allowed.add(6)  # the format is raised before the record is written
-    if model.has_marks:
-        allowed = {12}
+        allowed.add(max(model.format, 6))  # the format is raised before the record is written
     demand(format_of(folder) in allowed, "format", f"{format_of(folder)}, not {allowed}")
     return records
 
@@ -186,8 +184,8 @@ def format_of(folder):
 def check_format(folder):
     """Of the graph as the fault left it: the next writer could put the format right."""
     for position, record in journal.read_survivors(folder).items():
-        demand(not record.needs_format_2 or format_of(folder) >= 2, "format",
-               f"{format_of(folder)}, and the record at {position} needs format 2")
+        demand((format_of(folder) or 0) >= record.format, "format",
+               f"{format_of(folder)}, and the record at {position} needs format {record.format}")
 
 
 def check_key_history(program, folder, model, records):
@@ -223,7 +221,7 @@ def check_history(program, folder, model, branch, anchors):
                f"{row['key']} was changed")
         demand(bool(record.effects) == (row["key"] in dict(model.key_history)), "state",
                f"rows and keys of {row['key']} are not in one record")
-    if model.format == 2:
+    if model.uses_keys:
         check_key_history(program, folder, model, records)
     return {row["key"]: row["record_hash"] for row in listed}
 
@@ -264,8 +262,10 @@ def tidy(program, folder):
 
 def stored_part(family, answer):
     """What a retry must repeat. The log does not store the conflicts that were resolved, nor the
-    commits that a revert or cherry-pick compared."""
+    commits that a revert or cherry-pick compared, nor what an undo found about later work."""
     unstored = {"conflicts"} if family.source else {"conflicts", "base", "source"}
+    if family.undoes:
+        unstored |= {"complete", "built_on"}
     return {name: value for name, value in answer.items() if name not in unstored}
 
 

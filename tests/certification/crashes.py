@@ -107,24 +107,20 @@ def check_maintenance(arena, family, landed):
     demand(is_there == landed, "decided", f"records of the types {made}")
 
 
-def check_format_synced(calls, group=0):
-    """The raised format is on the disk before that group is written. A kill cannot show it."""
-    kinds = [call.kind for call in calls[:groups(calls)[group]]
+def check_format_synced(calls):
+    """The raised format is on the disk before the first group is written. A kill cannot show it."""
+    kinds = [call.kind for call in calls[:groups(calls)[0]]
              if is_change(call) and call.place == "FORMAT" and call.kind != "openat"]
     demand("pwrite64" in kinds and kinds[-1] in ("fdatasync", "fsync"), "format",
-           f"before group {group} FORMAT has only had {kinds}")
+           f"before the first group FORMAT has only had {kinds}")
 
 
 def judge_boundary(arena, family, name):
     """One of the four, or a control: the change undisturbed, or refused."""
     calls = arena.trace(family)
     arena.fresh(family)
-    before = arena.before(family)
-    is_format_1 = before is not None and before.format == 1 and not before.has_marks
-    if family.uses_keys and is_format_1:
+    if arena.raises_format(family):
         check_format_synced(calls)
-    if family.revises and is_format_1:
-        check_format_synced(calls, -1)  # the intent of a staged merge is a record of format 1
     if name == "undisturbed":
         arena.answer.write_text(arena.program.ask(family.arguments(), arena.folder).out)
     elif name == "refused":

@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
 """Every kind of change that Braid knows, as data: its command, what it must do, how it is refused.
 
-A new kind of change is one more entry of FAMILIES. The graph that each of them starts from is made
-by FIXTURE, whose steps are entries of the same form. KEYS takes that graph on to format 2.
+A new kind of change is one more entry of FAMILIES. Its `format` selects the graph that it starts
+from, which the steps in FIXTURES make. They are entries of the same form.
 A family's `setup` lists further steps of its own.
 """
 
@@ -11,6 +11,7 @@ import json
 import typing
 
 import journal
+from model import MARKS_FORMAT
 
 SCHEMA = """
 node Person { slug: String @key  name: String  note: String?  count: I64? }
@@ -59,7 +60,8 @@ class Family:
     route: str = "inline"              # "staged": by files of its own; "confirmed": large ones
     uses_keys: bool = False            # it has a key-value operation
     event: str = None                  # the outbox event of that operation, if it changes a key
-    format: int = 1                    # of the graph that it starts from; 2: after KEYS
+    format: int = MARKS_FORMAT         # of the graph that it starts from: a key of FIXTURES
+    undoes: bool = False               # its commit has marks, also without a branch
     setup: tuple = ()                  # steps between that graph and the command
     revises: bool = False              # it merges, or changes a schema, a tag or a pending merge
     source: str = None                 # the branch whose head becomes the second parent
@@ -84,7 +86,10 @@ class Family:
         if self.source:
             _, after.merges[f"key-{self.name}"] = before[self.source].history[-1]
         if self.uses_keys or self.revises:
-            after.format = 2
+            after.format = max(after.format, 2)
+        if self.undoes:
+            after.format = MARKS_FORMAT
+        after.uses_keys |= self.uses_keys
         after.has_revisions |= self.revises
         if self.event:
             after.key_history.append((f"key-{self.name}", self.event))
@@ -113,7 +118,7 @@ def key_write(name, words, change, **fields):
     """`braid kv WORDS`. With -e among them it is a commit of the graph, too."""
     operation, *rest = words
     fields = {"event": f"kv.{operation}", "refused": (["--if-version", "99"], "stale_version"),
-              **fields}
+              "format": 1, **fields}
     return Family(name, ["kv", operation, "graph", *rest], change, commits="-e" in rest,
                   uses_keys=True, **fields)
 
@@ -124,10 +129,10 @@ def merge(name, change, *options, **fields):
                   source="side", **fields)
 
 
-def schema_change(name, branch):
+def schema_change(name, branch, **fields):
     return Family(name, ["schema", "apply", "graph", "--schema", "next.pg", "--yes", "--branch",
                          branch], lambda m: evolve(m[branch]), files={"next.pg": NEXT_SCHEMA},
-                  branch=branch, revises=True)
+                  branch=branch, revises=True, **fields)
 
 
 # --- the graph that each family starts from
@@ -154,19 +159,23 @@ def nothing(_model):
     pass
 
 
-FIXTURE = [
+BASE = [
     load("base", base_text(), base),
     Family("fold", ["optimize", "graph", "--all"], nothing, has_key=False, commits=False),
     mutation("young", 'insert Person { slug: "young", name: "Young" } '
                       'insert Knows { from: "young", to: "p0" }',
              lambda m: (m["main"].put("Person", "young", name="Young"),
                         m["main"].join("Knows", "young", "p0"))),
+]
+
+SIDE = [
     Family("side", ["branch", "create", "graph", "side"], lambda m: m.fork("side"), commits=False),
     mutation("aside", 'insert City { slug: "aside" }', lambda m: m["side"].put("City", "aside"),
              "--branch", "side", branch="side"),
-    mutation("later", 'update Person set { note: "seen" } where slug = "p1"',
-             lambda m: m["main"].put("Person", "p1", note="seen")),
 ]
+
+LATER = mutation("later", 'update Person set { note: "seen" } where slug = "p1"',
+                 lambda m: m["main"].put("Person", "p1", note="seen"))
 
 KEYS = [
     key_write("cursor", ["put", "cursor", "0"], lambda m: m.set_key("cursor", "0")),
@@ -174,6 +183,9 @@ KEYS = [
     key_write("mobile", ["put", "theme", "light", "--namespace", "mobile"],
               lambda m: m.set_key("theme", "light", "mobile")),
 ]
+
+# By format. Creating a branch raises it to 12, so the other two have only main.
+FIXTURES = {1: [*BASE, LATER], 2: [*BASE, LATER, *KEYS], MARKS_FORMAT: [*BASE, *SIDE, LATER]}
 
 
 # --- the families
@@ -317,7 +329,7 @@ RESOLVE = Family("resolve", ["branch", "resolve", "graph", CONFLICT, "--value", 
                  revises=True, setup=PENDING)
 ADD_INDEX = Family("schema_index", ["schema", "apply", "graph", "--schema", "indexed.pg"],
                    lambda m: setattr(m["main"], "schema", INDEXED_SCHEMA),
-                   files={"indexed.pg": INDEXED_SCHEMA}, revises=True)
+                   files={"indexed.pg": INDEXED_SCHEMA}, revises=True, format=1)
 CYPHER = """MATCH (gone:Person {slug: 'p4'}), (friend:Person {slug: 'p0'})
             MERGE (new:Person {slug: 'cy', name: 'Cy'})
             CREATE (new)-[:Knows]->(friend)
@@ -348,11 +360,11 @@ FAMILIES = [
     mutation("insert_edges", 'insert Knows { from: "p1", to: "p7" } '
                              'insert Lives { from: "young", to: "c1" }',
              lambda m: (m["main"].join("Knows", "p1", "p7"),
-                        m["main"].join("Lives", "young", "c1"))),
+                        m["main"].join("Lives", "young", "c1")), format=1),
     mutation("update_edges", 'update Knows set { note: "new" } where from = "p2"', relabel_edges),
     mutation("delete_nodes", 'delete Person where slug = "p4"',
              lambda m: m["main"].remove("Person", "p4")),
-    mutation("delete_edges", 'delete Lives where to = "c1"', drop_edges),
+    mutation("delete_edges", 'delete Lives where to = "c1"', drop_edges, format=1),
     mutation("on_a_branch", 'delete City where slug = "c0"',
              lambda m: m["side"].remove("City", "c0"), "--branch", "side", branch="side"),
     mutation("fenced", 'insert City { slug: "fenced" }', lambda m: m["main"].put("City", "fenced"),
@@ -362,21 +374,22 @@ FAMILIES = [
                     m["main"].join("Knows", "lea", "p0", note="x"))),
     load("load_merge", node("Person", "p1", name="One") + node("City", "c7"),
          lambda m: (m["main"].put("Person", "p1", name="One"), m["main"].put("City", "c7")),
-         "--mode", "merge"),
+         "--mode", "merge", format=1),
     load("load_overwrite", edge("Lives", "p3", "c2"), overwrite_lives,
          "--mode", "overwrite", "--yes"),
     load("load_new_branch", node("City", "c8"), load_to_new_branch,
-         "--branch", "fresh", "--from", "main", branch="fresh", first=lambda m: m.fork("fresh")),
+         "--branch", "fresh", "--from", "main", branch="fresh", first=lambda m: m.fork("fresh"),
+         format=1),
     load("load_staged", LONG_PEOPLE, long_people, route="staged"),
     load("load_staged_edges", "".join(edge("Knows", f"p{i % 12}", "p5", note=f"{i} {LONG}")
-                                      for i in range(30)), long_edges, route="staged"),
+                                      for i in range(30)), long_edges, route="staged", format=1),
     Family("update_staged", ["mutate", "graph", "--yes", "--params-file", "long.json", "-e",
                              "query q($t: String) { update Person set { note: $t } }"],
            long_notes, files={"long.json": json.dumps({"t": LONG * 3})}, route="staged"),
     load("load_confirmed", "".join(node("Person", f"huge{i}", name="H", note=f"{i} {HUGE}")
                                    for i in range(17)), huge_people, route="confirmed"),
     Family("branch_create", ["branch", "create", "graph", "new"], lambda m: m.fork("new"),
-           refused=(["--from", "nowhere"], "not_found"), commits=False),
+           refused=(["--from", "nowhere"], "not_found"), commits=False, format=1),
     Family("branch_delete", ["branch", "delete", "graph", "side", "--yes"],
            lambda m: m.branches.pop("side"), refused=WITHOUT_YES, commits=False),
     Family("optimize", ["optimize", "graph", "--all"], nothing, refused=None, has_key=False,
@@ -405,12 +418,12 @@ FAMILIES = [
     merge("merge_staged", lambda m: (merge_aside(m), long_people(m)), setup=SIDE_LONG,
           route="staged"),
     RESOLVE,
-    schema_change("schema_apply", "main"),
+    schema_change("schema_apply", "main", format=1),
     Family("tag_create", ["tag", "create", "graph", "v1"],
            lambda m: m.tags.update(v1=m["main"].history[-1][1]),
-           refused=(["--at", "nowhere"], "not_found"), commits=False, revises=True),
+           refused=(["--at", "nowhere"], "not_found"), commits=False, revises=True, format=1),
     Family("revert", ["revert", "graph", "HEAD"],
-           lambda m: m["main"].nodes["Person", "p1"].pop("note")),
+           lambda m: m["main"].nodes["Person", "p1"].pop("note"), format=1, undoes=True),
     Family("cherry_pick", ["cherry-pick", "graph", "side"], merge_aside),
     Family("cypher", ["mutate", "graph", "--lang", "cypher", "-e", CYPHER], cypher_writes),
     Family("apoc", ["mutate", "graph", "--lang", "cypher", "-e", APOC], cypher_writes),

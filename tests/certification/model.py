@@ -3,6 +3,8 @@
 
 import copy
 
+MARKS_FORMAT = 12  # docs/formats/directory.md
+
 
 class Image:
     """The rows of one branch; key and version of its commits, oldest first."""
@@ -46,7 +48,7 @@ class Model:
         self.branches = {"main": Image()}
         self.version = 0
         self.format = 1
-        self.has_marks = False  # a branch was created, so the file says 12 whatever `format` is
+        self.uses_keys = False  # there was a key-value operation
         self.keys = {}         # (namespace, key): value; all branches share them
         self.key_history = []  # (idempotency key, kind of event) of each key-value commit
         self.has_revisions = False  # there was a merge, a schema change or a tag
@@ -66,7 +68,7 @@ class Model:
 
     def fork(self, name, source="main"):
         self.branches[name] = copy.deepcopy(self.branches[source])
-        self.has_marks = True
+        self.format = MARKS_FORMAT
 
     def set_key(self, key, value, namespace="default"):
         self.keys[namespace, key] = value

@@ -72,9 +72,6 @@ def judge(arena, subject, index):
     demand(again.error == "constraint_violation", "typed", f"sent again: {again.error}")
     demand(not takeover.staged(arena), "takeover", f"files were left: {takeover.staged(arena)}")
     checks.check_rows(checks.rows_now(program, folder), arena.model, "after a refusal")
-    model = arena.model.copy()
-    if checks.format_of(folder) == 5:  # raised before the first compressed file, and never lowered
-        model.format = 5
-    checks.check_history(program, folder, model, "main", arena.anchors)
+    checks.check_history(program, folder, arena.model, "main", arena.anchors)
     checks.check_verify(program, folder)
     return False

@@ -30,6 +30,9 @@ FIRST_PUT = next(family for family in FAMILIES if family.name == "kv_put")
 MERGE = next(family for family in FAMILIES if family.name == "merge_delete")
 SCHEMA_CHANGE = next(family for family in FAMILIES if family.name == "schema_apply")
 TAG = next(family for family in FAMILIES if family.name == "tag_create")
+FIRST_BRANCH = next(family for family in FAMILIES if family.name == "branch_create")
+FIRST_UNDO = next(family for family in FAMILIES if family.name == "revert")
+PLAIN_WRITE = next(family for family in FAMILIES if family.name == "insert_edges")
 RESOLVE = next(family for family in FAMILIES if family.name == "resolve")
 WARN = "echo are not visible yet >&2"
 WARN_ONCE = f'[ "$1" != mutate ] || : >graph/retried; [ -e graph/retried ] || {WARN}'
@@ -176,8 +179,9 @@ def show_half_a_batch(arena, old_part):
 
 
 def show_the_old_schema(arena):
+    arena.fresh(SCHEMA_CHANGE)
     arena.answer.write_text(arena.program.ask(SCHEMA_CHANGE.arguments(), arena.folder).out)
-    lie(arena, '[ "$1 $2" != "schema show" ] || set -- $(echo "$@" | sed s/graph/fixture/)',
+    lie(arena, '[ "$1 $2" != "schema show" ] || set -- $(echo "$@" | sed s/graph/fixture1/)',
         lambda: arena.settle(SCHEMA_CHANGE))
 
 
@@ -196,27 +200,37 @@ def rebuild_without_keys(arena):
 
 def stamp(arena, number):
     path = arena.folder / "graph/FORMAT"
-    stamped = f"format: {number}\ngraph: "
+    stamped = f"format: {number}\ngraph:" + " " * (number < 10)
     path.write_text(re.sub(r"format: \d+\ngraph: ?", stamped, path.read_text()))
 
 
-def keep_the_format(arena, family, group):
-    """The process dies before that group is written, or after all, and the format is still 1."""
+def keep_the_format(arena, family, group, number=1):
+    """The process dies before that group is written, or after all, and the format is `number`."""
+    checks.demand(arena.raises_format(family), "selftest", f"{family.name} raises no format")
     calls = arena.trace(family)
     arena.strike(family, [*crashes.groups(calls), crashes.answer_point(calls)][group], tracing.KILL)
-    stamp(arena, 1)
+    stamp(arena, number)
     arena.settle(family)
 
 
-def raise_the_format(arena):
-    stamp(arena, 2)
+def raise_the_format(arena, number):
+    checks.demand(arena.after(PLAIN_WRITE).format < number, "selftest", "the format is needed")
+    arena.fresh(PLAIN_WRITE)
+    stamp(arena, number)
     arena.answer.write_bytes(b"")
-    arena.settle(FAMILY)
+    arena.settle(PLAIN_WRITE)
 
 
-def leave_the_format_unsynced(arena):
-    crashes.check_format_synced([call for call in arena.trace(FIRST_PUT)
-                                 if call.place != "FORMAT" or "sync" not in call.kind])
+def sync_the_format_amiss(arena, family, is_late):
+    """FORMAT is synced after the first group, or never."""
+    calls = arena.trace(family)
+    syncs = [call for call in calls if call.place == "FORMAT" and "sync" in call.kind]
+    checks.demand(syncs, "selftest", f"{family.name} raises no format")
+    calls = [call for call in calls if call not in syncs]
+    if is_late:
+        at = crashes.groups(calls)[0] + 1
+        calls[at:at] = syncs
+    crashes.check_format_synced(calls)
 
 
 def lose_a_stream(arena):
@@ -327,8 +341,15 @@ FAULTS = {
     "rebuilt: keys": rebuild_without_keys,
     "format: a transaction": lambda arena: keep_the_format(arena, FIRST_PUT, -1),
     "format: an intent": lambda arena: keep_the_format(arena, FIRST_STAGED_BATCH, -2),
-    "format: raised without need": raise_the_format,
-    "format: not synced": leave_the_format_unsynced,
+    "format: marks of a branch": lambda arena: keep_the_format(arena, FIRST_BRANCH, -1, 11),
+    "format: marks of an undo": lambda arena: keep_the_format(arena, FIRST_UNDO, -1, 11),
+    "format: raised without need": lambda arena: raise_the_format(arena, 2),
+    "format: raised to 12 without need": lambda arena: raise_the_format(arena, 12),
+    "format: not synced": lambda arena: sync_the_format_amiss(arena, FIRST_PUT, is_late=False),
+    "format: 12 is not synced": lambda arena: sync_the_format_amiss(
+        arena, FIRST_UNDO, is_late=False),
+    "format: 12 is synced late": lambda arena: sync_the_format_amiss(
+        arena, FIRST_BRANCH, is_late=True),
     "takeover": leave_it_to_nobody,
     "time": lambda arena: forge_records(arena, make_older),
     "typed: any clock": take_any_clock,
