@@ -27,6 +27,7 @@
 #include "braid/projections.h"
 #include "braid/query_warnings.h"
 #include "braid/rdf.h"
+#include "braid/refresh.h"
 #include "braid/result.h"
 #include "braid/review.h"
 #include "braid/row_security.h"

@@ -71,6 +71,8 @@ struct ValueOptions {
   char list_delimiter = ';';
   IdStyle ids = IdStyle::kDefault;
   OuterSpaces spaces = OuterSpaces::kDefault;
+  /// The currency of amounts, such as "$" or "EUR", or "%". Another gets a warning. Empty: detect.
+  std::string unit = {};
 };
 
 /// The layout of a CSV file. What is not set is detected.

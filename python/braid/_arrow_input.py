@@ -155,8 +155,19 @@ def _python_column(name: str, values_of: Callable[[slice], list[Any]], count: in
     return _Column(pyarrow.field(name, found), lambda rows: pyarrow.array(values_of(rows), found))
 
 
-def of_dictionaries(rows: list[dict[str, Any]]) -> Pieces:
+def _sparse_column(name: str, rows: list[dict[str, Any]]) -> _Column:
+    """An empty text stands for a missing key, which differs from null in a merge."""
+    pyarrow = require_pyarrow()
+    field = pyarrow.field(name, pyarrow.large_string(), metadata={"braid.extended_json": "Any"})
+    return _Column(field, lambda part: pyarrow.array(
+        [_extended_json(row[name], name, line) if name in row else b""
+         for line, row in enumerate(rows[part], part.start + 1)], field.type))
+
+
+def of_dictionaries(rows: list[dict[str, Any]], *, keeps_missing_keys: bool) -> Pieces:
     def column(name: str) -> _Column:
+        if keeps_missing_keys and not all(name in row for row in rows):
+            return _sparse_column(name, rows)
         return _python_column(name, lambda part: [row.get(name) for row in rows[part]], len(rows))
 
     names = dict.fromkeys(itertools.chain.from_iterable(rows))

@@ -95,15 +95,23 @@ class Readers:
 
 
 class Command:
-    """`files` is the field that lists the inputs. Sources with one name have one content."""
+    """`files` is the field that lists the inputs. Sources with one name have one content.
+
+    Another option may be a list of sources too. Their settings are not sent.
+    """
 
     def __init__(self, operation: str, files: str, options: dict[str, Any],
                  sources: list[Source]) -> None:
         fields = fields_of(operation)
         self.route = "/".join(["commands", *operation.split()])
-        self._contents = {source.name: source.content for source in sources}
-        words = {name: _words(name, fields[name], value) for name, value in options.items()}
-        words[files] = [source.name for source in sources]
+        self._contents: dict[str, pathlib.Path | Pieces] = {}
+        words = {}
+        for name, value in (options | {files: sources}).items():
+            if isinstance(value, list) and all(isinstance(each, Source) for each in value):
+                self._contents |= {source.name: source.content for source in value}
+                words[name] = [source.name for source in value]
+            else:
+                words[name] = _words(name, fields[name], value)
         frames = [_frame("O", "--json"), _frame("G")]
         for source in sources:
             frames.append(_frame("G", source.name))
@@ -142,24 +150,27 @@ class Command:
 
 
 def unframed(answer: Answer) -> Answer:
-    """Turns frames into JSON: an error, or the result with `warnings` and `bad_rows`."""
+    """Turns frames into JSON: the result with `warnings` and `bad_rows`, or an error with it."""
     if answer[1] != FRAMES_TYPE:
         return answer
     *frames, (_, (_, *failure)) = _braid.response_frames(answer[2])
     notices = [json.loads(parts[0]) for kind, parts in frames
                if kind == "m" and parts[0].startswith(b"{")]
-    if failure:
-        body = json.loads(failure[0])
-        if notices and "bad_rows" in notices[-1]:
-            body["bad_rows"] = [{"error": row["message"], **row["details"], **row}
-                                for row in notices[-1]["bad_rows"]]
-    else:
-        body = json.loads(b"".join(parts[0] for kind, parts in frames if kind == "o"))
-        body["warnings"] = [notice for notice in notices if "warning" in notice]
+    result: Any = None
+    if output := b"".join(parts[0] for kind, parts in frames if kind == "o"):
+        result = json.loads(output)
+        result["result_warnings"] = result.get("warnings", [])
+        result["warnings"] = [notice for notice in notices if "warning" in notice]
         skipped = ((parts[1], errors.from_response(parts[3]))
                    for kind, parts in frames if kind == "b")
-        body["bad_rows"] = [
+        result["bad_rows"] = [
             {"error": error.message, **error.details, "text": text.decode(errors="replace")}
             for text, error in skipped]
+    body = json.loads(failure[0]) if failure else result
+    if failure and result is not None:
+        body["result"] = result
+    if failure and notices and "bad_rows" in notices[-1]:
+        body["bad_rows"] = [{"error": row["message"], **row["details"], **row}
+                            for row in notices[-1]["bad_rows"]]
     status = max(answer[0], 400) if failure else 200
     return status, "application/json", json.dumps(body).encode(), []

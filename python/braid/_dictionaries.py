@@ -124,6 +124,15 @@ def _singular(name: str) -> str:
                  if name.endswith(plural)), name)
 
 
+def has_plan(schema: str, type_name: Any) -> bool:
+    """A type in lower case also finds the plan of its singular."""
+    name = str(type_name)
+    loose = _loose(name)
+    alike = {loose, loose.removesuffix("s"), loose.removesuffix("es"), _singular(loose)}
+    return any(label == name or (name.islower() and _loose(label) in alike)
+               for label in re.findall(r'^load \w+ "?(.*?)"? \{', schema, re.MULTILINE))
+
+
 def _declared_types(schema: str) -> dict[str, dict[str, bool]]:
     """For each type, whether each property is a String, by its name and by its description.
 
@@ -194,7 +203,7 @@ def _typed_line(row: Options, text: bytes | None, types: dict[str, dict[str, boo
 
 
 def json_lines(rows: list[Options], schema: Callable[[], str], fields: Options,
-               infers: bool) -> bytes | None:
+               needs_table: Callable[[], bool]) -> bytes | None:
     """None if the values would lose their types. Removes the fields that it applies."""
     lines = [None if Decimal in map(type, row.values()) else to_json(row, True) for row in rows]
     text = b"\n".join(filter(None, lines))
@@ -202,7 +211,7 @@ def json_lines(rows: list[Options], schema: Callable[[], str], fields: Options,
         return text
     are_records = fields.get("type") is None and any(
         isinstance(row.get("data"), dict) and row.keys() <= _RECORD_MEMBERS for row in rows)
-    if infers and not are_records:
+    if not are_records and needs_table():
         return None
     # Some values have types that JSON lacks. A schema restores them from plain text. Without one,
     # only Braid's own format keeps them.

@@ -275,7 +275,7 @@ class Graph:
         return _records.receipt(response.decoded())
 
     def load(self, data: Any, type: str | None = None, *,
-             mode: Literal["append", "merge", "replace", "overwrite"] = "append",
+             mode: Literal["append", "merge", "replace", "overwrite", "refresh"] = "append",
              infer: bool | None = None, **options: Any) -> Receipt:
         """Commits files, frames, dictionaries or NetworkX graphs, or a list or mapping of these.
 

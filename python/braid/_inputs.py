@@ -51,6 +51,8 @@ class Part:
     settings: Options
     body_name: str | None = None
     """Its name in /load/file or in the JSON of /commands/load, if it could have been sent there."""
+    key: str | None = None
+    """Of the dictionary, if the input has no name of its own."""
 
     def frame_size(self) -> tuple[int, float] | None:
         """The rows and the approximate bytes of a frame."""
@@ -135,10 +137,11 @@ def _content_of(file: Any) -> Iterator[bytes]:
 class Inputs(contextlib.ExitStack):
     """The parts of one call. A `with` block owns their temporary files."""
 
-    def __init__(self, infers: bool) -> None:
+    def __init__(self, infers: bool, *, is_refresh: bool = False) -> None:
         super().__init__()
         self.parts: list[Part] = []
         self.has_mapping = False
+        self.is_refresh = is_refresh
         self._infers = infers
 
     def add(self, data: Any, settings: Options, body_name: str | None = "<body>") -> None:
@@ -156,6 +159,24 @@ class Inputs(contextlib.ExitStack):
             raise errors.TypeCheckError(
                 f"cannot load a value of type {type(data).__name__}",
                 remedy="pass a path, a data frame, a list of dictionaries or a NetworkX graph")
+
+    def name_by_type(self, *, is_required: bool) -> None:
+        """A refresh finds the rows of an input by its name, which must not depend on its place."""
+        for part in self.parts:
+            if part.kind is Kind.NETWORK and self.is_refresh:
+                raise errors.UnsupportedError("a refresh cannot read a NetworkX graph",
+                                              remedy="pass its nodes and edges as frames")
+            if part.key is None and not part.name.startswith("<"):
+                continue
+            name = part.key or part.settings.get("type")
+            if is_required and not name:
+                raise errors.InvalidError("a refresh needs a name for an input that is not a file",
+                                          remedy="pass type, source or a dictionary of the inputs")
+            # Without a type, a retry depends on the name. So do the ids of `@row`.
+            is_free = (part.settings.get("type") and str(name).isidentifier()
+                       and "@row" not in str(part.settings))
+            if name and (is_free or self.is_refresh):
+                part.name = str(name)
 
     def copy_pipes(self) -> None:
         """Lets every part be read again."""
@@ -182,7 +203,12 @@ class Inputs(contextlib.ExitStack):
             is_table_name = self._infers and key.islower()
             self.add(data, settings if is_table_name else {**settings, "type": key}, key)
             for number, part in enumerate(self.parts[first:], 1):
-                if is_table_name or part.name.startswith("<"):
+                if part.name.startswith("<"):
+                    part.key = key
+                elif self.is_refresh:  # the files of one table must keep their own names
+                    part.settings = {"type": key, **part.settings}
+                    continue
+                if is_table_name or part.key:
                     suffix = pathlib.Path(part.name).suffix
                     part.name = (key if number == 1 else f"{key}_{number}") + suffix
 

@@ -5,28 +5,21 @@ import contextlib
 import dataclasses
 import functools
 import os
-import pathlib
-import re
-from collections.abc import Callable
+from collections.abc import Callable, Mapping
 from typing import Any
 
 from . import _records, errors
 from ._backend import Options, Response
 from ._command import Command, Source, fields_of
 from ._inputs import Inputs, Kind, Part, readable, split_options
-from ._sources import Target, sources_of, whole_sources
+from ._sources import Target, earlier_sources, sources_of
 from ._wording import warn
 
 Send = Callable[[Command], Response]
-_UNNAMED = "<unnamed>"
-"""The loader takes no type from this name."""
-_TABLE_SUFFIXES = {"", ".csv", ".tsv", ".psv", ".json", ".jsonl", ".ndjson", ".parquet", ".pq",
-                   ".arrow", ".arrows", ".feather", ".ipc"}
 _SMALL_LOAD_ROWS = 1 << 18
 _MEMORY_PER_FRAME_BYTE = 2.5
 """The loader uses about two thirds of its limit at a time."""
 _MEBIBYTES_MIN, _MEBIBYTES_DEFAULT = 72, 1024
-_RDF = {".ttl", ".nt", ".nq", ".trig", "turtle", "ntriples", "nquads", "trig"}
 
 
 def schema_text(schema: str | os.PathLike[str]) -> str:
@@ -36,23 +29,6 @@ def schema_text(schema: str | os.PathLike[str]) -> str:
         return readable(schema).read_text("utf-8-sig")
     except UnicodeError as error:
         raise errors.ParseError("the schema is not UTF-8", file=str(schema)) from error
-
-
-def _suffix(part: Part) -> str:
-    return pathlib.Path(re.sub(r"\.(gz|zst|bz2|xz)$", "", part.name.lower())).suffix
-
-
-def _needs_plan(part: Part) -> bool:
-    return (part.settings.get("type") is None and part.kind is not Kind.NETWORK
-            and (part.settings.get("input_format") or _suffix(part)) not in _RDF)
-
-
-def _with_name(value: Any, name: str) -> Any:
-    if isinstance(value, dict):
-        return {key: _with_name(member, name) for key, member in value.items()}
-    if isinstance(value, list):
-        return [_with_name(item, name) for item in value]
-    return value.replace(_UNNAMED, name) if isinstance(value, str) else value
 
 
 def plan_of(body: Options) -> _records.Plan:
@@ -80,7 +56,7 @@ def report(body: Options, parts: list[Part]) -> None:
 
 def receipt_of(body: Options, parts: list[Part]) -> _records.Receipt:
     report(body, parts)
-    receipt = _records.receipt(body)
+    receipt = _records.refresh_receipt(body) if "outcome" in body else _records.receipt(body)
     vars(receipt).update(plan=plan_of(body), bad_rows=tuple(body["bad_rows"]))
     return receipt
 
@@ -108,93 +84,115 @@ def _memory_for(parts: list[Part], fields: Options) -> str | None:
     return f"{max(mebibytes, _MEBIBYTES_MIN)}M" if mebibytes < _MEBIBYTES_DEFAULT else None
 
 
-def _run_unnamed(send: Send, fields: Options, part: Part, target: Target) -> Options:
-    sources = sources_of([dataclasses.replace(part, name=_UNNAMED)], target)
+def _lacks_type(part: Part) -> bool:
+    return part.settings.get("type") is None and part.kind is not Kind.NETWORK
+
+
+def _has_missing_keys(part: Part, mode: str | None) -> bool:
+    """An older server cannot read these as a table."""
+    return mode == "merge" and part.kind is Kind.DICTIONARIES and any(
+        row.keys() != part.data[0].keys() for row in part.data)
+
+
+def _left_to_engine(inputs: Inputs, infer: bool | None, mode: str | None) -> list[str]:
+    """The values of the field `auto`. With types, "rows" only reveals an older server."""
+    parts, lacks_type = inputs.parts, any(map(_lacks_type, inputs.parts))
+    applies = {
+        "infer": infer is None and (lacks_type or inputs.has_mapping or len(parts) > 1),
+        "rows": not infer and (len(parts) == 1 and parts[0].body_name if lacks_type
+                               else any(_has_missing_keys(part, mode) for part in parts)),
+        "tables": inputs.has_mapping and not lacks_type and (not infer or inputs.is_refresh)}
+    return [choice for choice in applies if applies[choice]]
+
+
+def _run_anywhere(send: Send, fields: Options, sources: list[Source], parts: list[Part],
+                  target: Target) -> Options:
+    """An older server lacks the field `auto`."""
     try:
-        return dict(_with_name(run(send, fields, sources), part.name))
-    except errors.Error as error:
-        error.message, error.details, error.response = _with_name(
-            [error.message, error.details, error.response], part.name)
-        error.args = (error.message,)
-        raise
+        return run(send, fields, sources)
+    except errors.InvalidError as error:
+        if error.details.get("option") != fields_of("load")["auto"].spelling:
+            raise
+    infers = target.is_inferred and ("tables" in fields["auto"] or any(map(_lacks_type, parts)))
+    if any(_has_missing_keys(part, target.mode) for part in parts):
+        sources = sources_of(parts, target._replace(ignores_plans=True))
+    if not infers and len(parts) == 1 and _lacks_type(parts[0]) and parts[0].name.startswith("<"):
+        sources = [sources[0]._replace(name="<unnamed>")]  # this name gives no type
+    return run(send, {**fields, "auto": None, "infer": infers}, sources)
 
 
-def _is_schemaless(target: Target) -> bool:
-    with contextlib.suppress(errors.DeniedError):  # a caller may write without reading
-        return target.is_schemaless
-    return False
-
-
-def _is_new_table(part: Part, target: Target) -> bool:
-    name = re.escape(str(part.settings.get("type")))
-    return (part.kind is not Kind.NETWORK
-            and not re.search(rf'^load \w+ "?{name}"? {{', target.schema(), re.MULTILINE))
-
-
-def _run_with_types(send: Send, fields: Options, inputs: Inputs, target: Target) -> Options:
-    """A dictionary of tables is examined as files are, unless the graph has a plan for each."""
-    inputs.copy_pipes()
-    infers = inputs.has_mapping and any(_is_new_table(part, target) for part in inputs.parts)
-    try:
-        return _run_planned(send, fields, inputs, target, infers)
-    except errors.Error as error:
-        if infers:  # the options may state what inference cannot find
-            may_succeed = isinstance(error, errors.InvalidError) and "line" not in error.details
-        else:  # a plan separates tables that all count from 1
-            may_succeed = bool(re.search(r'Node ".*" occurs twice', error.message))
-        if may_succeed or error.code == "idempotency_conflict":
-            with contextlib.suppress(errors.InvalidError):
-                return _run_planned(send, fields, inputs, target, not infers)
-        raise
-
-
-def _run_planned(send: Send, fields: Options, inputs: Inputs, target: Target,
-                 infer: bool | None) -> Options:
-    """Without `infer`, the types in the rows of a single input come before a plan."""
-    parts, first = inputs.parts, inputs.parts[0]
-    if (not infer and first.body_name and len(parts) == 1 and _needs_plan(first)
-            and _suffix(first) in _TABLE_SUFFIXES):
-        inputs.copy_pipes()
-        try:
-            return _run_unnamed(send, fields, first, target)
-        except (errors.InvalidError, errors.IdempotencyConflictError) as error:
-            can_plan = not first.name.startswith("<") or (infer is None and _is_schemaless(target))
-            if not error.response or "bad_rows" in error.response or not can_plan:
-                raise
-    if infer is None:
-        infer = any(map(_needs_plan, parts)) and _is_schemaless(target)
-        if not infer and (len(parts) > 1 or inputs.has_mapping) and _is_schemaless(target):
-            return _run_with_types(send, fields, inputs, target)
-    sources = sources_of(parts, target._replace(infers=infer))
-    if target.saves_memory and not infer and (memory := _memory_for(parts, fields)):
+def _run_parts(send: Send, fields: Options, inputs: Inputs, target: Target) -> Options:
+    sources = sources_of(inputs.parts, target)
+    if (not inputs.has_mapping and not any(map(_lacks_type, inputs.parts))
+            and not all(each.settings.get("type") for each in sources)):
+        fields = {**fields, "auto": None}  # records need no plan
+    memory = _memory_for(inputs.parts, fields) if target.saves_memory else None
+    if memory and not target.is_inferred:
         with contextlib.suppress(errors.ExhaustedError):  # such as one very large row
             return run(send, {**fields, "memory": memory}, sources)
-    return run(send, {**fields, "infer": True} if infer else fields, sources)
+    try:
+        return _run_anywhere(send, fields, sources, inputs.parts, target)
+    except errors.IdempotencyConflictError:
+        for earlier, is_whole in earlier_sources(inputs.parts, target):
+            with contextlib.suppress(errors.IdempotencyConflictError):
+                own = {**fields, "auto": None} if is_whole else fields
+                return _run_anywhere(send, own, earlier, inputs.parts, target)
+        raise
+
+
+def _previous_sources(previous: Any, data: Any, inputs: Inputs, target: Target) -> list[Source]:
+    """The engine reads each with the options of the input at the same place."""
+    if isinstance(data, Mapping) and isinstance(previous, Mapping):
+        if data.keys() != previous.keys():
+            raise errors.InvalidError("previous must have the same keys as the data",
+                                      field="previous")
+        previous = {key: previous[key] for key in data}
+    old = inputs.enter_context(Inputs(target.infers))
+    old.add(previous, {})
+    if len(old.parts) != len(inputs.parts):
+        raise errors.InvalidError(
+            f"previous has {len(old.parts)} inputs, and the data has {len(inputs.parts)}",
+            field="previous", remedy="give the earlier version of each input, in the same order")
+    pairs = enumerate(zip(old.parts, inputs.parts, strict=True), 1)
+    copies = [dataclasses.replace(part, name=f"<previous {number}>", settings=new.settings)
+              for number, (part, new) in pairs]
+    # A file that is named twice has one earlier copy.
+    names = [source.name for source in sources_of(inputs.parts, target)]
+    return sources_of([copies[names.index(name)] for name in dict.fromkeys(names)], target)
 
 
 def load(send: Send, schema: Callable[[], str], data: Any, infer: bool | None,
-         options: Options, *, saves_memory: bool = False) -> _records.Receipt:
+         options: Options, *, saves_memory: bool = False,
+         is_staged: bool = False) -> _records.Receipt:
     settings, fields = split_options(
-        options, fields_of("load").keys() - {"data", "infer"} | {"skip_bad_rows"})
+        options, fields_of("load").keys() - {"data", "infer", "auto"} | {"skip_bad_rows"})
     if not isinstance(fields.get("rejects", False), bool):
         raise errors.InvalidError("a load from Python writes no file of rejected rows",
                                   remedy="pass skip_bad_rows=True, and read receipt.bad_rows")
-    target = Target(functools.cache(schema), merges=fields.get("mode") == "merge",
-                    saves_memory=saves_memory)
-    with Inputs(bool(infer)) as inputs:
+    mode = fields.get("mode")
+    with Inputs(bool(infer), is_refresh=mode == "refresh") as inputs:
         inputs.add(data, settings)
-        parts = inputs.parts
-        if not parts:
+        if not inputs.parts:
             raise errors.InvalidError("the dictionary has no inputs")
+        if not is_staged:
+            inputs.name_by_type(is_required=inputs.is_refresh and "source" not in fields)
+        fields |= {"infer": bool(infer), "auto": _left_to_engine(inputs, infer, mode)}
+        target = Target(functools.cache(schema), bool(infer), "infer" in fields["auto"], mode,
+                        saves_memory)
+        if "previous" in fields:
+            fields["previous"] = _previous_sources(fields["previous"], data, inputs, target)
+        if fields["auto"]:
+            inputs.copy_pipes()
         try:
-            body = _run_planned(send, fields, inputs, target, infer)
+            body = _run_parts(send, fields, inputs, target)
         except errors.KeyConflictError as error:
-            if fields.get("mode") == "append":
+            if mode == "append":
                 error.details.setdefault("remedy", 'mode="merge" updates existing rows')
             raise
-        except errors.IdempotencyConflictError:
-            if infer or not all(part.body_name and (part.kind is not Kind.FILE
-                                                    or part.data.is_file()) for part in parts):
+        except errors.MergeConflictsError as error:
+            body = error.response.get("result", {"conflicts": []})
+            if not fields.get("dry_run") or "outcome" not in body:
+                error.conflicts = tuple(each for each in _records.conflicts(body)
+                                        if not each.resolved)
                 raise
-            body = run(send, fields, whole_sources(parts, target))
-    return receipt_of(body, parts)
+    return receipt_of(body, inputs.parts)

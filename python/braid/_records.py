@@ -65,6 +65,12 @@ class Receipt:
     plan: ClassVar[Plan] = Plan()
     bad_rows: ClassVar[tuple[Json, ...]] = ()
     """The skipped rows. Each has its `text`, its `error`, and details such as `file` and `line`."""
+    # The receipt of a refresh overrides these, which are as in MergeResult.
+    outcome: ClassVar[str | None] = None
+    conflicts: ClassVar[tuple["Conflict", ...]] = ()
+    changes: ClassVar[tuple[Json, ...]] = ()
+    request: ClassVar[int | None] = None
+    branch: ClassVar[str | None] = None
 
     @property
     def rows_unavailable(self) -> bool:
@@ -307,6 +313,17 @@ def _merged(body: Json, listed: list[Conflict], source: str | None) -> MergeResu
         body.get("warnings", []), body.get("unlisted_conflicts", 0), body.get("complete"),
         BuiltOn(**body["built_on"]) if "built_on" in body else None, body.get("request"),
         body.get("branch") if "request" in body else None)
+
+
+def refresh_receipt(body: Json) -> Receipt:
+    for text in body["result_warnings"]:
+        _wording.warn(text, errors.QueryWarning)
+    made = receipt(_with_totals(body) if body.get("dry_run") and "changes" in body else body)
+    vars(made).update(
+        outcome=body["outcome"], conflicts=tuple(conflicts({"conflicts": []} | body)),
+        changes=tuple(body.get("changes", ())), request=body.get("request"),
+        branch=body.get("branch") if body.get("request") else None)
+    return made
 
 
 def command_merge(run: Callable[[], Any], dry_run: bool = False) -> MergeResult:

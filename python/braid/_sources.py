@@ -20,25 +20,45 @@ class Target(NamedTuple):
     schema: Callable[[], str]
     """Empty for a typed schema that is yet to be inferred."""
     infers: bool = False
-    merges: bool = False
+    may_infer: bool = False
+    """The engine decides."""
+    mode: str | None = None
     saves_memory: bool = False
     """The loader shares this process with the frames, and can spill."""
+    ignores_plans: bool = False
+    """As earlier versions did, for the bytes to which their idempotency keys are bound."""
 
     @property
     def is_schemaless(self) -> bool:
         return self.schema().startswith("schemaless")
 
+    @property
+    def is_inferred(self) -> bool:
+        """Whether the load will or may infer."""
+        with contextlib.suppress(errors.DeniedError):  # a caller may write without reading
+            return self.infers or (self.may_infer and self.is_schemaless)
+        return False
+
+
+def _needs_table(settings: Options, target: Target) -> bool:
+    """Records would bypass the plan of a schemaless graph."""
+    if target.infers or target.ignores_plans or not target.is_schemaless:
+        return target.infers
+    if target.mode == "refresh" or _dictionaries.has_plan(target.schema(), settings.get("type")):
+        return True
+    with contextlib.suppress(errors.MissingDependencyError):
+        return target.may_infer and bool(require_pyarrow())
+    return False
+
 
 def _of_dictionaries(rows: list[Options], settings: Options, target: Target) -> Pieces:
     """Removes the settings that it applies."""
-    text = _dictionaries.json_lines(rows, target.schema, settings, target.infers)
+    text = _dictionaries.json_lines(rows, target.schema, settings,
+                                    lambda: _needs_table(settings, target))
     if text is not None:
         return [text].copy
-    if target.merges and any(row.keys() != rows[0].keys() for row in rows):
-        raise errors.UnsupportedError(
-            "these dictionaries are sent as a table, where a missing key would remove a property",
-            remedy="give all of them the same keys, or pass only their type")
-    return _arrow_input.of_dictionaries(_dictionaries.without_missing(rows))
+    return _arrow_input.of_dictionaries(_dictionaries.without_missing(rows),
+                                        keeps_missing_keys=target.mode == "merge")
 
 
 def _rows_of(part: Part) -> Any:
@@ -86,7 +106,8 @@ def sources_of(parts: list[Part], target: Target) -> list[Source]:
         if settings.pop("edge_type", None):
             raise errors.InvalidError("edge_type applies only to a NetworkX graph",
                                       remedy="pass type")
-        if part.body_name and not target.infers and "=" in name.rpartition("/")[0]:
+        if (part.body_name and "=" in name.rpartition("/")[0] and target.mode != "refresh"
+                and not target.is_inferred):
             name = name.rpartition("/")[2]  # one file alone gains no columns from its directories
         sources.append(Source(name, _content(part, settings, target), settings))
     contents: dict[str, Any] = {}
@@ -98,7 +119,19 @@ def sources_of(parts: list[Part], target: Target) -> list[Source]:
     return sources
 
 
-def whole_sources(parts: list[Part], target: Target) -> list[Source]:
+def earlier_sources(parts: list[Part], target: Target) -> Iterator[tuple[list[Source], bool]]:
+    """What earlier versions sent for these inputs, and whether it is the form of version 0.1."""
+    if target.infers or target.mode == "refresh" or not all(
+            part.kind is not Kind.FILE or part.data.is_file() for part in parts):
+        return
+    target = target._replace(may_infer=False, ignores_plans=True)
+    if any(part.kind is Kind.DICTIONARIES or "=" in part.name for part in parts):
+        yield sources_of(parts, target), False
+    if all(part.body_name for part in parts):
+        yield _whole_sources(parts, target), True
+
+
+def _whole_sources(parts: list[Part], target: Target) -> list[Source]:
     """The bytes that version 0.1 sent for these inputs, to which its idempotency keys are bound."""
     sources = []
     for part in parts:

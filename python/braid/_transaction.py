@@ -161,7 +161,7 @@ class Transaction:
              **options: Any) -> _records.Receipt:
         """Stages what `Graph.load` would commit. The receipt has the counts, but no commit."""
         return _loading.load(self._steps.run_command, self._schema, data, infer,
-                             dict(type=type, **options))
+                             dict(type=type, **options), is_staged=True)
 
     def stage(self, op: str, **arguments: Any) -> None:
         """Adds a domain operation, such as `stage("kv.put", key="a", value="b")`."""

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Any text in a cell is refused or becomes a value that fits the property. So does that value when
 // it is converted to another type. A time that the strict parser accepts keeps its meaning.
+// Amounts, the literals of Python and points are read here too.
 #include "formats/input/tabular/cell_value.h"
 
 #include <cstddef>
@@ -10,6 +11,7 @@
 #include <vector>
 
 #include "base/util/utf8.h"
+#include "base/value/document.h"
 #include "base/value/value_codec.h"
 #include "base/value/value_text.h"
 
@@ -43,6 +45,20 @@ braid::Value converted(const Cell& cell, const braid::tabular::Column& column,
   return value;
 }
 
+void check_schemaless_types(std::string_view text, const braid::tabular::Column& column) {
+  using braid::tabular::point_type;
+  using braid::tabular::with_null_elements;
+  for (const PropertyType& type : {point_type("", false), point_type("WGS-84", true),
+                                   with_null_elements({ScalarKind::i64, Shape::list, 0, {}}),
+                                   with_null_elements({ScalarKind::string, Shape::list, 0, {}})}) {
+    braid::load::Warnings warnings;
+    braid::Value value;
+    if (!braid::tabular::read_cell({Cell::Kind::kText, text}, column, type, 1, warnings, value) &&
+        !braid::columnar::check_document(value))
+      std::abort();
+  }
+}
+
 }  // namespace
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
@@ -51,6 +67,8 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   braid::tabular::Column column;
   column.values.decimal_mark = ".,"[size % 3];
   column.values.time_unit = static_cast<braid::TimeUnit>(size % 7);
+  column.values.unit = size % 5 == 0 ? "%" : "";
+  check_schemaless_types(text, column);
   const std::vector<PropertyType> types = all_types();
   for (const PropertyType& type : types) {
     converted({Cell::Kind::kJson, text}, column, type);

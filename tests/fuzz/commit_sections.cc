@@ -91,6 +91,14 @@ void check_transaction_section(std::uint8_t pick, std::string_view bytes) {
       const auto entry = table::mark_version_prefix({1}, {1}, table::MarkKind::kReplayed, 1);
       if (const auto read = table::marks_of_entry(entry + state::version_suffix({1}), bytes))
         require(table::replays_in(read->front().detail).size() <= bytes.size());
+      if (const auto inputs = write::Suppliers::decode(bytes))
+        require(*write::Suppliers::decode(inputs->encode()) == *inputs);
+      if (const auto ids = write::decode_supplier_ids(bytes))
+        require(write::encode_supplier_ids(*ids) == bytes);
+      if (const auto traced = write::parse_input_trace("inputs=" + base::hex(bytes)))
+        require(traced->size() <= bytes.size());
+      if (const auto version = merge::SourceVersion::decode(bytes))
+        require(merge::SourceVersion::decode(version->encode())->commit == version->commit);
       const auto joined = commit::decode_joined_rows(bytes);
       require(!joined || encode(*joined) == bytes);
       const auto edges = commit::decode_moved_edges(bytes);

@@ -11,6 +11,8 @@
 
 #include "base/value/value_codec.h"
 #include "braid/infer.h"
+#include "formats/input/tabular/amount_columns.h"
+#include "formats/input/tabular/exported_tables.h"
 #include "formats/input/tabular/row_mapper.h"
 #include "storage/schema/catalog.h"
 
@@ -53,7 +55,11 @@ braid::Status map_rows(std::string_view schema, braid::LoadSource source) {
   braid::load::Warnings warnings;
   BRAID_ASSIGN(auto input, braid::tabular::input_of(std::move(source)));
   BRAID_TRY(mapper.begin(input));
-  BRAID_ASSIGN(const auto opened, opener.open(std::move(input), warnings));
+  BRAID_ASSIGN(auto opened, opener.open(input, warnings));
+  opened.table = braid::tabular::with_amount_spelling(
+      braid::tabular::ExportedTables().read(std::move(opened.table), input.name,
+                                            {input.is_schemaless, input.memory_bytes}),
+      input.options.values);
   for (bool is_first = true; opened.table != nullptr; is_first = false) {
     BRAID_ASSIGN(const auto chunk, opened.table->next());
     if (chunk == nullptr) break;

@@ -15,7 +15,6 @@
 #include "engine/statements/result_types.h"
 #include "formats/input/tabular/parquet/parquet_writer.h"
 #include "formats/output/writers.h"
-#include "storage/table/schemaless_row.h"
 #include "txn/write/callers_function.h"
 
 namespace braid::engine {
@@ -74,25 +73,27 @@ class ExportRun {
     };
     table::MayGoOn may_go_on = snapshot_.permit().interruption();
     if (!may_go_on) may_go_on = table::go_on;
-    BRAID_ASSIGN(const auto found, label_tables(snapshot_.source(), is_wanted, may_go_on));
+    BRAID_ASSIGN(auto found, label_tables(snapshot_.source(), is_wanted, may_go_on));
     for (const std::string& name : options_.types) {
       if (std::ranges::count(found, name, &LabelTable::name) == 0)
         return Error(ErrorCode::bad_request, "no row has this label or type").with("type", name);
     }
+    if (options_.types.empty()) {
+      BRAID_ASSIGN(LabelTable unlabelled, unlabelled_table(image, may_go_on));
+      if (unlabelled.count > 0) found.push_back(std::move(unlabelled));
+    }
+    const bool is_text = format_ == ExportFormat::kCsv || format_ == ExportFormat::kCsvExcel;
     std::vector<output::ExportTable> tables;
     for (const LabelTable& rows : found) {
       std::vector<output::ExportTable::Column> columns;
       columns.reserve(rows.columns.size());
       for (const LabelTable::Column& each : rows.columns)
-        columns.push_back({each.name, each.type, std::bind_front(&LabelTable::Column::cell, each)});
-      tables.emplace_back(image, *rows.type, std::vector{rows.name}).spread(std::move(columns));
+        columns.push_back({each.name, each.type, std::bind_front(&LabelTable::Column::cell, each),
+                           rows.sparse_columns.contains(each.name)});
+      std::vector<std::string> labels;
+      if (rows.rows != nullptr) labels.push_back(rows.name);
+      tables.emplace_back(image, *rows.type, std::move(labels)).spread(std::move(columns), is_text);
     }
-    if (!options_.types.empty()) return tables;
-    BRAID_TRY(image.uncached().scan(image.schema().node_types()[0].id, [&](const auto& stored) {
-      if (report_.warnings.empty() && table::labels_or_type(stored.row).empty())
-        report_.warnings.emplace_back("nodes without a label are in none of the files");
-      return may_go_on();
-    }));
     return tables;
   }
 

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // /load, /load/ndjson and /load/file.
+#include <span>
 #include <utility>
 
 #include "braid/input.h"
@@ -176,12 +177,14 @@ Status handle_load_file(Call& call) {
 void add_load_routes(Routes& routes) {
   using shape::Fields, shape::branch, shape::choice, shape::flag, shape::integer, shape::join,
       shape::list, shape::nullable, shape::object, shape::required, shape::text;
-  const Fields common{
-      branch(), text("from", "Create the branch from this revision if it does not exist"),
-      choice("mode", {std::begin(ops::kLoadModeNames), std::end(ops::kLoadModeNames)},
-             "How existing rows are treated; merge by default"),
-      flag("dry_run", "Check the rows and commit nothing"),
-      flag("skip_bad_rows", "Commit the valid rows instead of failing")};
+  // A refresh has fields and results of its own, which /commands/load has.
+  const auto modes = std::span(ops::kLoadModeNames).first(std::size(ops::kLoadModeNames) - 1);
+  const Fields common{branch(),
+                      text("from", "Create the branch from this revision if it does not exist"),
+                      choice("mode", {modes.begin(), modes.end()},
+                             "How existing rows are treated; merge by default"),
+                      flag("dry_run", "Check the rows and commit nothing"),
+                      flag("skip_bad_rows", "Commit the valid rows instead of failing")};
   const Fields loaded{required(text("name")), required(integer("entities_loaded"))};
   const Fields response{text("uri"),
                         required(text("branch")),

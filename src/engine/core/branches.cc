@@ -29,7 +29,8 @@ Result<std::vector<BranchInfo>> Graph::branches() const {
                         const auto& root) -> Result<std::vector<BranchInfo>> {
     std::vector<BranchInfo> all;
     for (const manifest::Branch* const branch : root->branches.list()) {
-      if (!manifest::is_hidden(branch->name)) all.push_back(history::info_of(*branch));
+      if (!manifest::is_hidden(branch->name) && !manifest::is_of_refresh(branch->name))
+        all.push_back(history::info_of(*branch));
     }
     BRAID_TRY(engine::Permit(*this).filter(
         all, [](const BranchInfo& each) { return need::read(each.name); }));
@@ -60,7 +61,7 @@ Result<std::vector<TagInfo>> Graph::tags() const {
     std::vector<TagInfo> all;
     for (const manifest::Branch* const branch : root->branches.list()) {
       const auto name = manifest::tag_name_of(branch->name);
-      if (name && branch->head)
+      if (name && branch->head && !manifest::is_of_refresh(*name))
         all.push_back(
             {std::string(*name), branch->head->id, branch->version, branch->committed_ms});
     }

@@ -15,6 +15,7 @@
 #include "engine/core/guarded.h"
 #include "engine/core/handles.h"
 #include "engine/core/load.h"
+#include "engine/core/refresh.h"
 #include "engine/core/snapshot_core.h"
 #include "txn/merge/schema_of_load.h"
 #include "txn/write/load_operation.h"
@@ -181,6 +182,8 @@ Result<Receipt> Graph::load(std::vector<LoadSource> sources, const LoadOptions& 
 Result<Receipt> engine::load_in_stages(Graph& graph, std::vector<LoadSource> sources,
                                        const LoadOptions& options, const ProgressFunction& stages,
                                        std::vector<LoadSource> requested) {
+  if (options.mode == LoadMode::kRefresh)
+    return refresh_in_stages(graph, std::move(sources), options, stages, std::move(requested));
   for (LoadSource& source : sources) source = Permit(graph).interruptible(std::move(source));
   const bool forks = !options.from.empty();
   Graph bulk = engine::Handles::for_bulk_work(graph);

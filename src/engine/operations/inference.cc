@@ -4,6 +4,9 @@
 #include <algorithm>
 #include <utility>
 
+#include <fmt/format.h>
+
+#include "base/util/ascii.h"
 #include "engine/operations/changes.h"
 #include "engine/operations/common_fields.h"
 #include "engine/operations/load_report.h"
@@ -48,6 +51,20 @@ Result<StoredTypes> stored_types(const Call& call, Graph& graph, const Snapshot&
     if (rows.empty()) return stored;
     add(rows);
   }
+}
+
+Result<bool> has_stored_values(const Call& call, Graph& graph, const Snapshot& head,
+                               const schema::RecordType& type, bool is_edge, std::size_t property) {
+  const std::string name = base::in_backticks(type.name);
+  const std::string query = fmt::format("MATCH {} WHERE x.{} IS NOT NULL RETURN 1 LIMIT 1",
+                                        is_edge ? "()-[x:" + name + "]->()" : "(x:" + name + ")",
+                                        base::in_backticks(type.properties[property].name));
+  const QueryOptions options{
+      .name = {}, .language = Language::kCypher, .cancellation = call.arguments().cancellation};
+  const auto& staging = call.host().staging();
+  BRAID_ASSIGN(const QueryResult found,
+               staging ? staging->peek(graph, query) : head.query(query, {}, options));
+  return !found.rows.empty();
 }
 
 void drop_undeclared_foreign_keys(const schema::Schema& schema, const std::vector<InputFile>& files,
@@ -134,13 +151,20 @@ Result<Inference> Inference::for_graph(Call& call, const std::vector<InputFile>&
   tabular::infer::Context context;
   BRAID_ASSIGN(context.stored, stored_types(call, graph, *head, load, is_schemaless));
   context.plan = {&catalog.schema(), schema::plan_of(catalog.schema())};
+  context.has_values = [&](const schema::RecordType& type, bool is_edge, std::size_t property) {
+    return has_stored_values(call, graph, *head, type, is_edge, property);
+  };
   BRAID_ASSIGN(Inference inference, of_files(call, files, is_schemaless, std::move(context)));
+  inference.grown_schema_ = inference.proposal_.schema;
+  BRAID_ASSIGN(const auto grown, inference.grown_schema_.empty()
+                                     ? catalog
+                                     : schema::make_catalog(inference.grown_schema_));
   std::erase_if(inference.proposal_.warnings,
                 [](const LoadWarning& each) { return each.kind == "schemaless"; });
-  if (!is_schemaless) drop_undeclared_foreign_keys(catalog.schema(), files, inference.proposal_);
+  if (!is_schemaless) drop_undeclared_foreign_keys(grown.schema(), files, inference.proposal_);
   for (const LoadStep& step : inference.proposal_.plan) {
     const std::string& type = step.options.type;
-    if (is_schemaless || type.empty() || !tabular::find_types(catalog.schema(), type).empty())
+    if (is_schemaless || type.empty() || !tabular::find_types(grown.schema(), type).empty())
       continue;
     return Error(ErrorCode::type_error, "the schema has no type " + type + " for these rows")
         .with("file", step.name)
@@ -201,10 +225,12 @@ Result<Receipt> Inference::load(Call& call, Graph& graph, LoadOptions options) c
     paths.push_back(paths_[step.source]);
     InputOptions input = step.options;
     // The plan asks for it, in the modes that allow it.
-    if (options.mode > LoadMode::kMerge) input.create_nodes = source.options->create_nodes;
+    if (options.mode > LoadMode::kMerge && options.mode != LoadMode::kRefresh)
+      input.create_nodes = source.options->create_nodes;
     sources.push_back(source.with(std::move(input)));
   }
   options.plan = proposal_.declarations;
+  if (!grown_schema_.empty()) options.schema = grown_schema_;
   BRAID_ASSIGN(const std::unique_ptr<Rejects> rejects, open_rejects(call, paths, options));
   std::vector<LoadSource> requested;
   for (std::size_t i = 0; i < paths_.size(); ++i) requested.push_back(open_(i));

@@ -51,6 +51,8 @@ class Inference {
 
  private:
   SchemaProposal proposal_;
+  /// For LoadOptions::schema.
+  std::string grown_schema_;
   SourceOpener open_;
   std::vector<std::string> paths_;
 };

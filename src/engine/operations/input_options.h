@@ -19,7 +19,8 @@
 namespace braid::ops {
 
 /// By LoadMode.
-inline constexpr std::string_view kLoadModeNames[] = {"append", "merge", "overwrite", "replace"};
+inline constexpr std::string_view kLoadModeNames[] = {"append", "merge", "overwrite", "replace",
+                                                      "refresh"};
 
 /// --type, --delimiter and the others. Each applies to the files before it, or to all files if it
 /// precedes the first one.

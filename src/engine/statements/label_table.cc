@@ -9,6 +9,7 @@
 #include "query/datum/temporal.h"
 #include "query/runtime/schemaless/derived_views.h"
 #include "storage/schema/schemaless.h"
+#include "storage/table/schemaless_row.h"
 
 namespace braid::engine {
 namespace {
@@ -32,8 +33,10 @@ struct PropertyTypeChoice {
   ColumnTypeChoice choice{{}, 0};
   bool has_instants = true;
   bool has_milliseconds = true;
+  std::uint64_t count = 0;
 
   void add(const Value& value) {
+    ++count;
     // Only JSON holds a list with a null in every format.
     const auto* const list = value.as<Value::List>();
     if (list != nullptr && std::ranges::any_of(*list, &Value::is_null)) choice.add(Value::Object());
@@ -45,12 +48,24 @@ struct PropertyTypeChoice {
   }
 };
 
+using PropertyTypeChoices = std::map<std::string, PropertyTypeChoice>;
+
+void add_chosen_columns(const PropertyTypeChoices& choices, LabelTable& out) {
+  for (const auto& [name, seen] : choices) {
+    columnar::PropertyType type = seen.choice.type();
+    if (seen.has_milliseconds) type.kind = columnar::ScalarKind::date_time;
+    type.nullable = true;
+    out.columns.push_back({name, type, seen.has_instants});
+    if (seen.count < out.count) out.sparse_columns.insert(name);
+  }
+}
+
 Status choose_label_columns(const runtime::Source& source, const table::MayGoOn& may_go_on,
                             LabelTable& out) {
   const auto key = exec::DerivedViews::labelled_rows(out.type->id, {{out.name}});
   BRAID_ASSIGN(out.rows, exec::DerivedViews(source, may_go_on).get<index::LabelledRows>(key));
   BRAID_ASSIGN(const auto visible, source.views.rows(source.image, out.type->id, may_go_on));
-  std::map<std::string, PropertyTypeChoice> choices;
+  PropertyTypeChoices choices;
   const table::RowNumber end = visible->end();
   for (auto row = out.rows->next(0, end); row < end; row = out.rows->next(row + 1, end)) {
     if (!visible->is_live(row)) continue;
@@ -67,12 +82,7 @@ Status choose_label_columns(const runtime::Source& source, const table::MayGoOn&
     for (std::size_t i = 0; members != nullptr && i < members->names.size(); ++i)
       choices[members->names[i]].add(members->values[i]);
   }
-  for (const auto& [name, seen] : choices) {
-    columnar::PropertyType type = seen.choice.type();
-    if (seen.has_milliseconds) type.kind = columnar::ScalarKind::date_time;
-    type.nullable = true;
-    out.columns.push_back({name, type, seen.has_instants});
-  }
+  add_chosen_columns(choices, out);
   return Unit{};
 }
 
@@ -107,6 +117,21 @@ Result<std::vector<LabelTable>> label_tables(
     }
   }
   return tables;
+}
+
+Result<LabelTable> unlabelled_table(const table::Image& image, const table::MayGoOn& may_go_on) {
+  LabelTable out{&image.schema().node_types()[0], false, ""};
+  PropertyTypeChoices choices;
+  BRAID_TRY(image.uncached().scan(out.type->id, [&](const table::StoredRow& stored) {
+    if (table::labels_or_type(stored.row).empty()) {
+      ++out.count;
+      const auto& [names, values] = table::schemaless_properties(stored.row);
+      for (std::size_t i = 0; i < names.size(); ++i) choices[names[i]].add(values[i]);
+    }
+    return may_go_on();
+  }));
+  add_chosen_columns(choices, out);
+  return out;
 }
 
 }  // namespace braid::engine

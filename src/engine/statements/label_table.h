@@ -3,6 +3,7 @@
 // property. Threads: values.
 #pragma once
 
+#include <set>
 #include <string>
 #include <vector>
 
@@ -29,11 +30,16 @@ struct LabelTable {
   index::LabelledRows::Pointer rows = nullptr;
   std::uint64_t count = 0;
   std::vector<Column> columns = {};
+  /// The properties that some of the rows lack.
+  std::set<std::string> sparse_columns = {};
 };
 
 /// The wanted labels, then the wanted edge types, that have visible rows. Reads all of those rows.
 Result<std::vector<LabelTable>> label_tables(
     const runtime::Source& source, const std::function<bool(const std::string&)>& is_wanted,
     const table::MayGoOn& may_go_on);
+
+/// The nodes without a label. The result has neither a name nor `rows`.
+Result<LabelTable> unlabelled_table(const table::Image& image, const table::MayGoOn& may_go_on);
 
 }  // namespace braid::engine

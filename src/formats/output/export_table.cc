@@ -2,13 +2,16 @@
 #include "formats/output/export_table.h"
 
 #include <algorithm>
+#include <iterator>
 #include <utility>
 
-#include "base/util/ascii.h"
 #include "base/util/percent.h"
 #include "base/util/similar_name.h"
 #include "base/value/document.h"
 #include "base/value/document_text.h"
+#include "formats/input/tabular/exported_columns.h"
+#include "formats/input/tabular/type_note.h"
+#include "formats/output/field_text.h"
 #include "storage/table/schemaless_row.h"
 
 namespace braid::output {
@@ -84,11 +87,17 @@ Result<bool> ExportTable::has_rows() const {
 
 std::string ExportTable::file_stem() const {
   const char* const kind = is_edge() ? "edges" : "nodes";
+  if (spread_ && labels_.empty()) return "no.label";  // the point of a label would be encoded
   if (spread_) {
-    return base::percent_encode_if(
-        labels_.front(), [](char c) { return c == '\0' || c == '/' || c == '.' || c == '%'; });
+    bool is_first = true;
+    return base::percent_encode_if(labels_.front(), [&](char c) {
+      // Braid and Spark pass over such files in a directory.
+      const bool hides_file = std::exchange(is_first, false) && (c == '_' || c == '~');
+      return hides_file || c == '\0' || c == '/' || c == '.' || c == '%';
+    });
   }
   if (type_->is_schemaless) return kind;
+  if (type_->name.starts_with('_')) return kind + ('.' + type_->name);
   const schema::Schema& schema = image_.schema();
   const bool is_shared =
       schema.node_type(type_->name) != nullptr && schema.edge_type(type_->name) != nullptr;
@@ -97,11 +106,10 @@ std::string ExportTable::file_stem() const {
 
 std::vector<ExportTable::Column> ExportTable::columns() const {
   std::vector<Column> list;
+  std::vector<std::string> spread_names;
+  if (spread_) std::ranges::transform(*spread_, std::back_inserter(spread_names), &Column::name);
   const auto add_system = [&](std::string name) {
-    while (spread_ && std::ranges::any_of(*spread_, [&](const Column& column) {
-             return base::lower_case(column.name) == name;
-           }))
-      name.insert(0, 1, '@');
+    if (spread_) name = tabular::exported_column_name(name, spread_names);
     list.push_back({type_->property_index(name) ? "@" + name : name});
   };
   add_system("id");
@@ -111,6 +119,9 @@ std::vector<ExportTable::Column> ExportTable::columns() const {
   }
   if (spread_) {
     list.insert(list.end(), spread_->begin(), spread_->end());
+    add_system(is_edge() ? "type" : "labels");
+    add_system("types");
+    list.back().type.nullable = true;
     return list;
   }
   for (const schema::Property& property : type_->properties)
@@ -131,6 +142,7 @@ Status ExportTable::scan_stored(
         is_edge() ? &image_.schema().tables_of(*edge_)[i] : nullptr;
     const auto visit_selected = [&](const table::StoredRow& stored) -> Status {
       if (!labels_.empty() && !table::has_label_or_type(stored.row, labels_)) return Unit{};
+      if (labels_.empty() && spread_ && !table::labels_or_type(stored.row).empty()) return Unit{};
       return visit(stored.row, edge);
     };
     BRAID_TRY(image_.scan(edge != nullptr ? edge->id : type_->id, visit_selected,
@@ -157,11 +169,7 @@ Status ExportTable::scan_from(
       values.emplace_back(row.dst);
     }
     if (spread_) {
-      for (const Column& column : *spread_) {
-        const Value* const member =
-            columnar::find_member(table::schemaless_properties(row), column.name);
-        values.push_back(member != nullptr ? column.cell(*member) : Value());
-      }
+      append_spread_cells(row, values);
     } else {
       values.insert(values.end(), row.values.begin(), row.values.end());
     }
@@ -172,6 +180,30 @@ Status ExportTable::scan_from(
     return visit(values, static_cast<std::size_t>(edge - first));
   };
   return scan_stored(visit_values, start);
+}
+
+void ExportTable::append_spread_cells(const table::RowImage& row, std::vector<Value>& cells) const {
+  const auto is_evident = [this](const Column& column, const Value& stored, const Value& cell) {
+    // pandas turns the integers of a column with gaps into floats.
+    if (column.has_gaps && stored.is<std::int64_t>()) return false;
+    if (!is_text_) return cell == stored;
+    return tabular::is_evident_in_csv(field_text(cell, {.blob_prefix = true}), stored);
+  };
+  Value::Object notes;
+  for (const Column& column : *spread_) {
+    const Value* const stored =
+        columnar::find_member(table::schemaless_properties(row), column.name);
+    cells.push_back(stored != nullptr ? column.cell(*stored) : Value());
+    const bool is_json = column.type.kind == columnar::ScalarKind::json;
+    if (stored == nullptr || (!is_json && is_evident(column, *stored, cells.back()))) continue;
+    notes.names.push_back(column.name);
+    notes.values.push_back(is_json ? Value(std::string(tabular::kJsonNote))
+                                   : tabular::type_note_of(*stored));
+  }
+  const std::vector<std::string> names = table::labels_or_type(row);
+  cells.emplace_back(is_edge() ? names.front()
+                               : field_text(Value::List(names.begin(), names.end())));
+  cells.push_back(notes.names.empty() ? Value() : Value(field_text(std::move(notes))));
 }
 
 std::string ExportTable::json_text(const Value& value) const {

@@ -24,6 +24,8 @@ class ExportTable {
     columnar::PropertyType type = {};
     /// For spread(): converts a value of the property to the type.
     std::function<Value(const Value&)> cell = {};
+    /// For spread(): some rows lack the property.
+    bool has_gaps = false;
   };
   /// Where a scan begins: one of the type's tables, counted from 0, and the first id in it.
   struct Start {
@@ -42,14 +44,19 @@ class ExportTable {
               std::vector<std::string> labels);
 
   /// Gives the rows of one label these properties as columns, in place of the stored columns.
-  void spread(std::vector<Column> properties) { spread_ = std::move(properties); }
+  /// Without a label, the rows are the nodes that have none. `is_text`: the cells are for CSV.
+  void spread(std::vector<Column> properties, bool is_text) {
+    spread_ = std::move(properties);
+    is_text_ = is_text;
+  }
   bool is_spread() const { return spread_.has_value(); }
 
   const schema::RecordType& type() const { return *type_; }
   bool is_edge() const { return edge_ != nullptr; }
   /// The name of its file in a directory, without the extension.
   std::string file_stem() const;
-  /// The id, an edge's endpoints, the properties, and the endpoints' types if they vary.
+  /// The id, an edge's endpoints, the properties, and the endpoints' types if they vary. After
+  /// spread(), the last two have the labels or the type, and the notes of tabular/type_note.h.
   std::vector<Column> columns() const;
   /// Visits one value for each column.
   Status scan(const std::function<Status(std::span<const Value>)>& visit) const;
@@ -65,12 +72,14 @@ class ExportTable {
 
  private:
   Result<bool> has_rows() const;
+  void append_spread_cells(const table::RowImage& row, std::vector<Value>& cells) const;
 
   table::Image image_;
   const schema::RecordType* type_;
   const schema::EdgeType* edge_;
   std::vector<std::string> labels_;
   std::optional<std::vector<Column>> spread_;
+  bool is_text_ = false;
 };
 
 }  // namespace braid::output

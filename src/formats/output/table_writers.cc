@@ -4,7 +4,9 @@
 
 #include <fmt/format.h>
 
+#include "formats/input/tabular/exported_columns.h"
 #include "formats/input/tabular/parquet/parquet_writer.h"
+#include "formats/input/tabular/written_number.h"
 #include "formats/output/arrow_batches.h"
 #include "formats/output/buffered_sink.h"
 #include "formats/output/field_text.h"
@@ -86,11 +88,14 @@ Status write_csv(const ExportTable& rows, bool for_excel, const ExportSink& sink
   // Includes what a reader that detects the dialect could take for a delimiter or a comment.
   constexpr std::string_view kSpecial = ",\"\r\n;\t|#";
   const std::vector<ExportTable::Column> columns = rows.columns();
+  // A load removes the apostrophes from the columns of properties, so none may be ambiguous.
+  const auto is_formula =
+      rows.is_spread() && for_excel ? tabular::needs_apostrophe : looks_like_formula;
   BufferedSink out(sink);
   std::string line = for_excel ? "\xEF\xBB\xBF" : "";  // Excel needs it to read UTF-8
   for (const ExportTable::Column& column : columns) {
     if (&column != columns.data()) line += ',';
-    const bool is_escaped = for_excel && looks_like_formula(column.name);
+    const bool is_escaped = for_excel && is_formula(column.name);
     append_csv_field(line, is_escaped ? "'" + column.name : column.name, kSpecial);
   }
   BRAID_TRY(out.append(line += "\r\n"));
@@ -105,11 +110,13 @@ Status write_csv(const ExportTable& rows, bool for_excel, const ExportSink& sink
       if (row[i].is_null()) continue;
       std::string text = is_json_column(columns[i]) ? rows.json_text(row[i])
                                                     : field_text(row[i], {.blob_prefix = true});
-      if (!columnar::is_numeric(columns[i].type.kind) && looks_like_formula(text)) {
+      if (!columnar::is_numeric(columns[i].type.kind) && is_formula(text)) {
         has_formulas = true;
         if (for_excel) text.insert(0, 1, '\'');
       }
-      append_csv_field(line, text, kSpecial);
+      // Quotes tell the string NULL or \N from a missing value.
+      const bool is_null_word = row[i].is<std::string>() && tabular::is_missing_word(text);
+      append_csv_field(line, text, is_null_word ? std::string_view(text) : kSpecial);
     }
     if (const std::size_t comma = line.find(','); line == header && comma != std::string::npos)
       line.insert(comma, 1, '"').insert(0, 1, '"');
@@ -119,6 +126,12 @@ Status write_csv(const ExportTable& rows, bool for_excel, const ExportSink& sink
     warnings.push_back(
         fmt::format("some text in {} begins with =, +, - or @, which a spreadsheet runs as a "
                     "formula; use the format csv-excel for spreadsheets",
+                    rows.file_stem()));
+  }
+  if (has_formulas && for_excel && !rows.is_spread()) {
+    warnings.push_back(
+        fmt::format("some text in {} got a leading apostrophe, which a load would keep; use the "
+                    "format csv to load the rows again",
                     rows.file_stem()));
   }
   return out.flush();

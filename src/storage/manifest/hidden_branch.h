@@ -23,6 +23,11 @@ inline constexpr std::string_view kClosedReferencePrefix = "\001merged/closed/";
 
 inline bool is_hidden(std::string_view branch_name) { return branch_name.starts_with('\001'); }
 
+/// The branch that holds what the inputs of refreshes said (docs/refresh.md). Tags that begin with
+/// this name keep its commits. No user can choose such a name, and lists leave them out.
+inline constexpr std::string_view kSourceBranch = "-source";
+inline bool is_of_refresh(std::string_view name) { return name.starts_with(kSourceBranch); }
+
 inline std::string tag_branch_name(std::string_view tag) {
   return std::string(kTagPrefix).append(tag);
 }

@@ -43,7 +43,6 @@ constexpr std::string_view kSpacesWords[] = {"trim", "keep"};
 // In the order of printing. These words are stored.
 constexpr ClauseForm kClauseForms[] = {
     {"file", "PATTERN", true},
-    {"table", "FILE, NAME...", true, {}, {}, Use::kPreference},
     {"key", "COLUMN...", false, false},
     {"id_space", "NAME", false, false},
     {"branch_prefix", "", false, false},
@@ -56,6 +55,7 @@ constexpr ClauseForm kClauseForms[] = {
     {"reverse", "EDGE", true, false},
     {"split", "COLUMN, CHARACTER", true, false},
     {"plain", "COLUMN", true, false},
+    {"table", "FILE, NAME...", true, {}, {}, Use::kPreference},
     {"input_format", "FORMAT", false, {}, kFormatWords, Use::kPreference},
     {"encoding", "NAME", false, {}, {}, Use::kPreference},
     {"json_rows", "MEMBER", false, {}, {}, Use::kPreference},
@@ -215,8 +215,11 @@ bool describes_table(const NamedDeclaration* plan) {
 }
 
 bool has_revisable_syntax(const NamedDeclaration& plan) {
-  return std::ranges::any_of(
-      plan.clauses, [](const LoadClause& clause) { return form_of(clause)->use != Use::kRule; });
+  constexpr std::size_t kEarlierClausesMax = 8'192;
+  return plan.clauses.size() > kEarlierClausesMax ||
+         std::ranges::any_of(plan.clauses, [](const LoadClause& clause) {
+           return form_of(clause)->use != Use::kRule;
+         });
 }
 
 std::string guess_word(columnar::PropertyType type) {

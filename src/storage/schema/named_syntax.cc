@@ -150,7 +150,7 @@ Result<NamedDeclaration> parse_named(TokenReader& tokens, bool is_constraint) {
 }
 
 Result<NamedDeclaration> parse_load(TokenReader& tokens) {
-  constexpr std::size_t kClausesMax = 8'192;
+  constexpr std::size_t kClausesMax = 16'384;
   BRAID_ASSIGN(const std::size_t element, read_choice(tokens, kElementWords));
   BRAID_ASSIGN(const Token label, read_quotable(tokens, "a label or edge type"));
   NamedDeclaration out = load_declaration(element == 1, label.text);

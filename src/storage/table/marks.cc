@@ -31,7 +31,7 @@ CommitPlace read_commit_place(base::ByteReader& reader) {
 
 MarkKind read_mark_kind(base::ByteReader& reader) {
   const std::uint8_t kind = reader.u8();
-  if (kind == 0 || kind > static_cast<std::uint8_t>(MarkKind::kBroughtUndo)) reader.fail();
+  if (kind == 0 || kind > static_cast<std::uint8_t>(MarkKind::kSupplied)) reader.fail();
   return static_cast<MarkKind>(kind);
 }
 

@@ -58,6 +58,10 @@ enum class MarkKind : std::uint8_t {
   kCovered,
   /// The merge brought an undo from a branch other than main.
   kBroughtUndo,
+  /// The origin is a refresh. `detail` says what the inputs said then.
+  kRefreshed,
+  /// `detail` has the inputs of a refresh that supply the row. Without a table it describes them.
+  kSupplied,
 };
 
 struct Mark {

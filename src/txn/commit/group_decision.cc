@@ -33,9 +33,13 @@ bool has_branch(const PreparedChange& change) {
 }
 
 bool is_graph_commit(const PreparedChange& change) {
-  // An undo that changes no row still decides what later ones omit.
+  // An undo or a refresh that changes no row still decides what later ones do.
+  const auto decides = [](const table::Mark& mark) {
+    return mark.kind == table::MarkKind::kOmitted || mark.kind == table::MarkKind::kRefreshed ||
+           mark.kind == table::MarkKind::kSupplied;
+  };
   return !change.revision.empty() || !change.built.changes.empty() || !change.pins.empty() ||
-         std::ranges::count(change.built.marks, table::MarkKind::kOmitted, &table::Mark::kind) > 0;
+         std::ranges::any_of(change.built.marks, decides);
 }
 
 }  // namespace

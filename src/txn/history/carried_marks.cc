@@ -37,7 +37,8 @@ class MarkCarrier {
   }
 
   CarriedMarks take() && {
-    CarriedMarks carried{std::move(marks_).take(), lists_deletions_, has_undo_};
+    CarriedMarks carried{std::move(marks_).take(), lists_deletions_, has_undo_,
+                         std::move(refreshes_)};
     carried.marks.insert(carried.marks.end(), plain_deletions_.begin(), plain_deletions_.end());
     return carried;
   }
@@ -51,8 +52,11 @@ class MarkCarrier {
     const CommitPlace place{links.meta.branch, read.record.position};
     const schema::Schema& schema = root_.catalogs->schema_at(links.meta.catalog);
     const bool is_merge = read.commit.transaction && read.commit.transaction->revision.merge;
-    has_undo_ = has_undo_ || std::ranges::count(read.commit.marks, table::MarkKind::kOmitted,
-                                                &table::Mark::kind) > 0;
+    for (const table::Mark& mark : read.commit.marks) {
+      has_undo_ = has_undo_ || mark.kind == table::MarkKind::kOmitted;
+      if (mark.kind == table::MarkKind::kRefreshed && !is_merge)
+        refreshes_.push_back({.kind = mark.kind, .origin = place, .detail = mark.detail});
+    }
     if (commit::is_reduced(read.record, state::SectionTag::marks) ||
         (is_merge && read.commit.marks.empty())) {
       for (const schema::TypeRef type : schema::types_of(schema)) indexed.insert(type->id);
@@ -172,6 +176,7 @@ class MarkCarrier {
   std::vector<table::Mark> plain_deletions_;
   bool lists_deletions_ = true;
   bool has_undo_ = false;
+  std::vector<table::Mark> refreshes_;
 };
 
 }  // namespace

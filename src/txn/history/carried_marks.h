@@ -21,6 +21,8 @@ struct CarriedMarks {
   bool lists_deletions = true;
   /// One of the commits is an undo.
   bool has_undo = false;
+  /// The marks of the refreshes among them.
+  std::vector<table::Mark> refreshes = {};
 };
 
 /// `rows` are those of the source; null if it has expired.

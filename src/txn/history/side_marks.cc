@@ -105,12 +105,18 @@ Result<std::vector<table::Mark>> SideMarks::find(table::MarkKind kind, TableId t
   return found;
 }
 
-Result<bool> SideMarks::has_commit_with(table::MarkKind kind) const {
+Result<std::vector<table::Mark>> SideMarks::of_commits(table::MarkKind kind) const {
+  std::vector<table::Mark> all;
   for (const CommitSpan& span : spans_) {
-    BRAID_ASSIGN(const auto marks, index_->marks(kind, {}, 0, span));
-    if (!marks.empty()) return true;
+    BRAID_ASSIGN(auto marks, index_->marks(kind, {}, 0, span));
+    std::ranges::move(marks, std::back_inserter(all));
   }
-  return false;
+  return all;
+}
+
+Result<bool> SideMarks::has_commit_with(table::MarkKind kind) const {
+  BRAID_ASSIGN(const auto marks, of_commits(kind));
+  return !marks.empty();
 }
 
 Status SideMarks::add_removals_in_files(const CommitSpan& span, TableId table, std::string_view id,

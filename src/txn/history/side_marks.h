@@ -36,7 +36,8 @@ class SideMarks {
   /// Includes the marks for any row.
   Result<std::vector<table::Mark>> find(table::MarkKind kind, TableId table,
                                         std::uint64_t row) const;
-  /// Whether one of the side's commits on its lineage or on main has such a mark without a table.
+  /// The marks without a table of the side's commits on its lineage and on main.
+  Result<std::vector<table::Mark>> of_commits(table::MarkKind kind) const;
   Result<bool> has_commit_with(table::MarkKind kind) const;
   /// Whether the side has deleted the row, even if it has it again.
   Result<bool> has_deleted(TableId table, std::string_view id) const;

@@ -14,42 +14,13 @@
 #include "txn/history/earlier_marks.h"
 #include "txn/history/edge_moves.h"
 #include "txn/history/side_marks.h"
+#include "txn/write/marks_writer.h"
 #include "txn/write/writer.h"
 
 namespace braid::maintenance {
 namespace {
 
-/// Appends marks to the log, many in each record.
-class MarkWriter {
- public:
-  MarkWriter(const history::Store& store, commit::Sequencer& sequencer)
-      : store_(store), sequencer_(sequencer) {}
-
-  /// Requires: they have their places, and no later call adds to their state entries.
-  Status add(const std::vector<table::Mark>& marks) {
-    constexpr std::size_t kMarksPerRecord = 8'192;
-    for (const table::Mark& mark : marks) {
-      const bool is_same_entry = !waiting_.empty() && waiting_.back().row == mark.row;
-      if (waiting_.size() >= kMarksPerRecord && !is_same_entry) BRAID_TRY(flush());
-      waiting_.push_back(mark);
-    }
-    return Unit{};
-  }
-
-  Status flush(bool makes_room = false) {
-    if (waiting_.empty()) return Unit{};
-    log::RecordDraft draft =
-        commit::make_marks_record(std::exchange(waiting_, {}), store_.env.random);
-    draft.makes_room = makes_room;
-    BRAID_TRY(sequencer_.record_note(draft));
-    return Unit{};
-  }
-
- private:
-  const history::Store& store_;
-  commit::Sequencer& sequencer_;
-  std::vector<table::Mark> waiting_;
-};
+using write::MarkWriter;
 
 /// The removals of one table that one floor expires.
 class RemovalKeeper {

@@ -194,9 +194,36 @@ base::Digest request_digest(write::Method method, std::string_view source,
   return base::sha256({write::traits_of(method).surface, "\n", flags, source});
 }
 
-/// Completes the result from the record, which also serves a retry that has planned nothing.
+Status check_resolution(const ConflictResolution& resolution,
+                        const std::vector<MergeConflict>& conflicts, const schema::Schema& schema) {
+  using Kind = MergeConflict::Kind;
+  const auto conflict = std::ranges::find(conflicts, resolution.conflict, &MergeConflict::id);
+  if (conflict == conflicts.end()) {
+    return Error(ErrorCode::not_found, "the pending merge has no conflict with this id")
+        .with("conflict", resolution.conflict)
+        .with("remedy",
+              "<@branch conflicts|list the conflicts> again; an id changes when one of its values "
+              "does"_refs);
+  }
+  const bool is_about_a_value = conflict->kind == Kind::kDivergentInsert ||
+                                conflict->kind == Kind::kDivergentUpdate ||
+                                conflict->kind == Kind::kValueConstraintViolation;
+  // The name of a schemaless property may contain a comma.
+  const bool is_about_several = schema.is_schemaless()
+                                    ? conflict->is_edge && conflict->property == "from, to"
+                                    : conflict->property.find(',') != std::string::npos;
+  if (resolution.choice != ConflictResolution::Choice::kValue ||
+      (is_about_a_value && !is_about_several))
+    return Unit{};
+  return Error(ErrorCode::bad_request,
+               "this conflict is not about the value of one property; choose ours or theirs")
+      .with("conflict", resolution.conflict);
+}
+
+}  // namespace
+
 Result<MergeResult> with_receipt(const history::Store& store, MergeResult result, Receipt receipt,
-                                 std::size_t callers_operations = 0) {
+                                 std::size_t callers_operations) {
   const bool is_replayed = receipt.replayed;
   const bool is_commit = receipt.sequence != Sequence{};
   const Position position = receipt.position;
@@ -233,34 +260,6 @@ Result<MergeResult> with_receipt(const history::Store& store, MergeResult result
   }
   return result;
 }
-
-Status check_resolution(const ConflictResolution& resolution,
-                        const std::vector<MergeConflict>& conflicts, const schema::Schema& schema) {
-  using Kind = MergeConflict::Kind;
-  const auto conflict = std::ranges::find(conflicts, resolution.conflict, &MergeConflict::id);
-  if (conflict == conflicts.end()) {
-    return Error(ErrorCode::not_found, "the pending merge has no conflict with this id")
-        .with("conflict", resolution.conflict)
-        .with("remedy",
-              "<@branch conflicts|list the conflicts> again; an id changes when one of its values "
-              "does"_refs);
-  }
-  const bool is_about_a_value = conflict->kind == Kind::kDivergentInsert ||
-                                conflict->kind == Kind::kDivergentUpdate ||
-                                conflict->kind == Kind::kValueConstraintViolation;
-  // The name of a schemaless property may contain a comma.
-  const bool is_about_several = schema.is_schemaless()
-                                    ? conflict->is_edge && conflict->property == "from, to"
-                                    : conflict->property.find(',') != std::string::npos;
-  if (resolution.choice != ConflictResolution::Choice::kValue ||
-      (is_about_a_value && !is_about_several))
-    return Unit{};
-  return Error(ErrorCode::bad_request,
-               "this conflict is not about the value of one property; choose ours or theirs")
-      .with("conflict", resolution.conflict);
-}
-
-}  // namespace
 
 Result<MergeResult> plan_merge(const history::Store& store, const CommitView& target,
                                std::string_view source, const MergeOptions& options) {

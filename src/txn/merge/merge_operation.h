@@ -33,6 +33,10 @@ Result<MergeResult> preview_replay(const history::Store& store, const history::C
                                    const ReplayKind& kind, std::string_view revision,
                                    const MergeOptions& options);
 
+/// Completes the result from the record, which also serves a retry that has planned nothing.
+Result<MergeResult> with_receipt(const history::Store& store, MergeResult result, Receipt receipt,
+                                 std::size_t callers_operations = 0);
+
 /// The plan of a merge request, which ignores a pending manual merge. `store` outlives it.
 Result<MergePlan> plan_requested_merge(const history::Store& store,
                                        const history::CommitView& target, std::string_view source,

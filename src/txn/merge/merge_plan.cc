@@ -136,6 +136,7 @@ class MergedHeads {
       mark.table = table->second;
       marks.push_back(std::move(mark));
     }
+    std::ranges::move(carried.refreshes, std::back_inserter(marks));
     if (carried.has_undo) marks.push_back({.kind = table::MarkKind::kBroughtUndo});
     BRAID_ASSIGN(auto brought, index_.brought_by(source, target));
     std::ranges::move(brought, std::back_inserter(marks));

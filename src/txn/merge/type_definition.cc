@@ -1,9 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "txn/merge/type_definition.h"
 
+#include <algorithm>
+
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "base/value/convert.h"
 #include "storage/schema/named_rules.h"
 #include "txn/merge/edge_groups.h"
 
@@ -38,6 +41,38 @@ std::vector<Indexes> align(const Sides<std::size_t>& sizes, const Pair& pair) {
     if (!slot_of_base[i]) slots.push_back({i, std::nullopt, std::nullopt});
   }
   return slots;
+}
+
+// What both sides added with different kinds of values has no common origin that one has widened.
+// It stays two declarations, so the resolution of their conflict keeps one with its values.
+schema::Pairing pair_added_types(const std::vector<schema::TypeRef>& ours,
+                                 const std::vector<schema::TypeRef>& theirs) {
+  schema::Pairing pairing = schema::pair_types(ours, theirs);
+  for (std::size_t i = 0; i < pairing.size(); ++i) {
+    const std::optional<std::size_t> paired = pairing[i];
+    if (!paired || ours[*paired]->id == theirs[i]->id) continue;
+    const auto has_same_kind = [&](const schema::Member& a, const schema::Member& b) {
+      return a.is_endpoint() || ours[*paired]->properties[a.property].type.kind ==
+                                    theirs[i]->properties[b.property].type.kind;
+    };
+    if (!std::ranges::equal(ours[*paired]->key, theirs[i]->key, has_same_kind)) pairing[i].reset();
+  }
+  return pairing;
+}
+
+schema::Pairing pair_added_properties(const TypeSlot& slot) {
+  const schema::RecordType& ours = *slot.types[kOurs].record;
+  const schema::RecordType& theirs = *slot.types[kTheirs].record;
+  schema::Pairing pairing = schema::pair_properties(ours, theirs);
+  if (!slot.types[kBase] && ours.id == theirs.id) return pairing;  // a side has picked the type
+  for (std::size_t i = 0; i < pairing.size(); ++i) {
+    const std::optional<std::size_t> paired = pairing[i];
+    if (!paired || ours.properties[*paired].id == theirs.properties[i].id) continue;
+    const columnar::PropertyType& a = ours.properties[*paired].type;
+    const columnar::PropertyType& b = theirs.properties[i].type;
+    if (!columnar::is_readable_as(a, b) && !columnar::is_readable_as(b, a)) pairing[i].reset();
+  }
+  return pairing;
 }
 
 /// For each item of a side, its slot.
@@ -168,8 +203,10 @@ std::vector<TypeSlot> align_schemas(const Sides<const schema::Schema*>& schemas,
   Sides<std::vector<schema::TypeRef>> types;
   for (const Side side : {kBase, kOurs, kTheirs}) types[side] = schema::types_of(*schemas[side]);
   const std::vector<Indexes> aligned =
-      align({types[kBase].size(), types[kOurs].size(), types[kTheirs].size()},
-            [&](Side a, Side b) { return schema::pair_types(types[a], types[b]); });
+      align({types[kBase].size(), types[kOurs].size(), types[kTheirs].size()}, [&](Side a, Side b) {
+        return a == kOurs ? pair_added_types(types[a], types[b])
+                          : schema::pair_types(types[a], types[b]);
+      });
   Sides<std::vector<std::size_t>> type_slots;
   for (const Side side : {kBase, kOurs, kTheirs})
     type_slots[side] = slots_of(aligned, side, types[side].size());
@@ -185,6 +222,7 @@ std::vector<TypeSlot> align_schemas(const Sides<const schema::Schema*>& schemas,
     }
     const std::vector<Indexes> properties = align(sizes, [&](Side a, Side b) {
       if (!slot.types[a] || !slot.types[b]) return schema::Pairing(sizes[b]);
+      if (a == kOurs) return pair_added_properties(slot);
       return schema::pair_properties(*slot.types[a].record, *slot.types[b].record);
     });
     for (const Indexes& property : properties) slot.properties.push_back({property, {}, {}});

@@ -235,7 +235,8 @@ Result<BuiltOn> Scope::built_on() const {
   }
   std::map<Position, bool> known;
   for (const manifest::Branch* const branch : graph_->root().branches.list()) {
-    if (manifest::is_hidden(branch->name) || branch->incarnation == branch_ || !branch->head)
+    if (manifest::is_hidden(branch->name) || manifest::is_of_refresh(branch->name) ||
+        branch->incarnation == branch_ || !branch->head)
       continue;
     const Step* const merged = find(branch->head->position);
     if (merged != nullptr && merged->commit->branch == branch->incarnation) continue;

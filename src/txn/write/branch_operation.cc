@@ -69,7 +69,9 @@ void mark_unnoted_commits(const manifest::Root& root, const manifest::Branch& cr
   const Position fork = left_main_at(created);
   if (!main->head || main->head->position <= fork) return;
   for (const manifest::Branch* const other : root.branches.unordered()) {
-    if (other != main && !manifest::is_hidden(other->name) && left_main_at(*other) <= fork) return;
+    if (other != main && !manifest::is_hidden(other->name) &&
+        !manifest::is_of_refresh(other->name) && left_main_at(*other) <= fork)
+      return;
   }
   marks.push_back({.kind = table::MarkKind::kConfirmed,
                    .place = {manifest::kMainIncarnation, main->head->position}});
@@ -100,7 +102,8 @@ Result<BranchReceipt> change_branch(const Gateway& gateway, std::string_view nam
   if (change.change.kind == commit::BranchChange::Kind::created && !manifest::is_hidden(name)) {
     BRAID_ASSIGN(change.marks,
                  history::AncestryIndex(gateway.writer().store(), *present).first_marks());
-    mark_unnoted_commits(*present, change.change.branch, change.marks);
+    if (!manifest::is_of_refresh(name))
+      mark_unnoted_commits(*present, change.change.branch, change.marks);
   }
   BRAID_ASSIGN(const auto loan, gateway.writer().claim_space(change.change.kind ==
                                                              commit::BranchChange::Kind::deleted));
@@ -157,6 +160,24 @@ Result<BranchReceipt> create_tag(const Writer& writer, std::string_view name,
     return change;
   };
   return change_branch(gateway, stored, options, options.from, plan);
+}
+
+Status create_internal(const Writer& writer, std::string_view stored_name,
+                       const std::optional<manifest::CommitRef>& commit,
+                       const WriteOptions& options) {
+  BRAID_ASSIGN(const Gateway gateway, writer.enter(Method::create_branch, options));
+  const BranchOptions who{.actor = options.actor,
+                          .purpose = options.purpose,
+                          .caller = options.caller,
+                          .resolved = commit ? commit->id : CommitId{}};
+  const auto plan = [&](const manifest::Root& root) -> Result<commit::BranchChange> {
+    commit::BranchChange change;
+    BRAID_ASSIGN(change.branch, fork_for(writer, root, who));
+    change.branch.name = stored_name;
+    return change;
+  };
+  BRAID_TRY(change_branch(gateway, stored_name, who, {}, plan));
+  return Unit{};
 }
 
 Result<BranchReceipt> delete_tag(const Writer& writer, std::string_view name,

@@ -30,6 +30,10 @@ Status keep_closed_source(const Gateway& gateway, const manifest::Branch& source
 /// Graph::create_tag().
 Result<BranchReceipt> create_tag(const Writer& writer, std::string_view name,
                                  const BranchOptions& options);
+/// Forks a branch or tag with a reserved name (hidden_branch.h) from a commit, or from nothing.
+Status create_internal(const Writer& writer, std::string_view stored_name,
+                       const std::optional<manifest::CommitRef>& commit,
+                       const WriteOptions& options);
 /// Graph::delete_tag().
 Result<BranchReceipt> delete_tag(const Writer& writer, std::string_view name,
                                  const BranchOptions& options);

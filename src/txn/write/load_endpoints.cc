@@ -37,7 +37,8 @@ Status collect_loaded_nodes(const LoadRows& rows, const std::set<const schema::R
 }
 
 Status resolve_endpoint_types(LoadRows& rows, const table::Image& image,
-                              const table::BuildOptions& options, const StepLimits& limits) {
+                              const table::BuildOptions& options, const StepLimits& limits,
+                              const table::NodeExists& exists_elsewhere) {
   const std::set<const schema::RecordType*> types = candidate_node_types(rows, image.schema());
   BRAID_TRY(limits.progress.begin("finding endpoints", rows.size()));
   table::SpillMap loaded(limits.seed, limits.map_bytes);
@@ -52,9 +53,11 @@ Status resolve_endpoint_types(LoadRows& rows, const table::Image& image,
   const table::NodeExists exists = [&](TableId nodes, std::string_view id) -> Result<bool> {
     BRAID_ASSIGN(const bool is_loaded, loaded.contains({nodes, id}));
     if (is_loaded) return true;
-    if (!with_stored_rows.contains(nodes)) return false;
-    BRAID_ASSIGN(const auto stored, image.find(nodes, id));
-    return stored.has_value();
+    if (with_stored_rows.contains(nodes)) {
+      BRAID_ASSIGN(const auto stored, image.find(nodes, id));
+      if (stored) return true;
+    }
+    return exists_elsewhere ? exists_elsewhere(nodes, id) : Result<bool>(false);
   };
   const auto choose = [&](const table::RowWrite& edge,
                           table::UnknownEndpoints unknown) -> Result<const schema::EdgeType*> {

@@ -9,6 +9,7 @@
 #include <string_view>
 
 #include "storage/table/change_builder.h"
+#include "storage/table/edge_tables.h"
 #include "storage/table/spill_map.h"
 #include "txn/write/load_bad_rows.h"
 #include "txn/write/load_rows.h"
@@ -26,6 +27,7 @@ Status collect_loaded_nodes(const LoadRows& rows, const std::set<const schema::R
 /// Assigns each edge to the table whose node types hold its endpoints, in `image` or in the load
 /// itself. Errors: those of table::choose_edge_table() and of the spill file.
 Status resolve_endpoint_types(LoadRows& rows, const table::Image& image,
-                              const table::BuildOptions& options, const StepLimits& limits);
+                              const table::BuildOptions& options, const StepLimits& limits,
+                              const table::NodeExists& exists_elsewhere = {});
 
 }  // namespace braid::write

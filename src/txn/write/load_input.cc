@@ -17,6 +17,7 @@
 #include "txn/write/load_nodes.h"
 #include "txn/write/load_request.h"
 #include "txn/write/load_table.h"
+#include "txn/write/refresh_load.h"
 
 namespace braid::write {
 namespace {
@@ -147,7 +148,9 @@ class SourceReader {
         mapper_(
             target.schema,
             [&target](const std::string& prefix) {
-              return has_node_with_prefix(target.image(), prefix);
+              Result<bool> found = has_node_with_prefix(target.image(), prefix);
+              if (!found || *found || target.planned.refresh == nullptr) return found;
+              return has_node_with_prefix(target.planned.refresh->target(), prefix);
             },
             target.planned.plan) {}
 
@@ -161,7 +164,7 @@ class SourceReader {
     };
     BRAID_ASSIGN(tabular::Input input, guarded_input(std::move(source)));
     const LoadMode mode = target_.options.mode;
-    if (input.options.create_nodes && mode != LoadMode::kAppend && mode != LoadMode::kMerge)
+    if (input.options.create_nodes && (mode == LoadMode::kOverwrite || mode == LoadMode::kReplace))
       return Error(ErrorCode::bad_request,
                    "<create_nodes> requires <mode append> or <= merge>"_refs)
           .with("remedy", "load the files with <mode merge> first"_refs);
@@ -192,8 +195,9 @@ class SourceReader {
         BRAID_TRY(read_table(*each.table, bytes, input.options));
         if (mapper_.has_implied_label()) with_implied_label_.insert(index_);
         const InputOptions& planned = mapper_.planned().options;
-        target_.planned.tables[index_] = {name_, planned};
-        if (planned.create_nodes && mode != LoadMode::kOverwrite) creating_nodes_[index_] = planned;
+        target_.planned.tables[index_] = {name_, planned,
+                                          !planned.type.empty() || mapper_.has_implied_label()};
+        if (planned.create_nodes) creating_nodes_[index_] = planned;
       } else {
         BRAID_TRY(read_records(std::move(each.records), input.options));
       }
@@ -210,12 +214,20 @@ class SourceReader {
 
   /// Call it after the last source.
   Status finish() const {
+    RefreshLoad* const refresh = target_.planned.refresh;
+    if (refresh != nullptr) refresh->name_inputs(target_.planned);
     BRAID_TRY(settle_empty_tables(target_, stated_));
     if (!target_.planned.plan.empty()) BRAID_TRY(apply_keys(target_.planned, target_.image()));
     const bool may_update = target_.options.mode != LoadMode::kAppend;
     if (may_update && !with_implied_label_.empty())
       BRAID_TRY(check_implied_labels(target_.rows, target_.image(), with_implied_label_));
+    if (refresh != nullptr && !with_implied_label_.empty())
+      BRAID_TRY(check_implied_labels(target_.rows, refresh->target(), with_implied_label_));
     if (creating_nodes_.empty()) return Unit{};
+    if (target_.options.mode == LoadMode::kOverwrite) {
+      if (target_.rows.size(false) > 0) return Unit{};  // the files state the nodes
+      target_.planned.first_created = target_.rows.size();
+    }
     return create_missing_nodes(target_, target_.image(), creating_nodes_);
   }
 
@@ -244,6 +256,9 @@ class SourceReader {
     for (const schema::NodeType& type : target_.schema.node_types()) {
       BRAID_ASSIGN(const auto stored, image.find(type.id, id));
       if (stored) return true;
+      if (target_.planned.refresh == nullptr) continue;
+      BRAID_ASSIGN(const bool is_in_target, target_.planned.refresh->is_in_target(type.id, id));
+      if (is_in_target) return true;
     }
     return false;
   }

@@ -25,6 +25,7 @@
 #include "txn/write/load_vectors.h"
 #include "txn/write/operation_rows.h"
 #include "txn/write/planned_load.h"
+#include "txn/write/refresh_load.h"
 #include "txn/write/staged_write.h"
 #include "txn/write/write_operation.h"
 #include "txn/write/writer.h"
@@ -36,9 +37,9 @@ table::WriteMode write_mode_of(LoadMode mode) {
   switch (mode) {
     case LoadMode::kAppend: return table::WriteMode::append;
     case LoadMode::kMerge: return table::WriteMode::merge;
+    case LoadMode::kRefresh:
     case LoadMode::kReplace: return table::WriteMode::replace;
     case LoadMode::kOverwrite: return table::WriteMode::overwrite;
-    case LoadMode::kRefresh: break;  // check_load_options() refuses it
   }
   return table::WriteMode::append;
 }
@@ -138,8 +139,12 @@ class LoadAttempts {
 
   /// Adds what depends on the image: the tables of edges, and the edges of foreign keys.
   Status complete_rows(const table::Image& image) {
-    if (rows_.has_unknown_endpoints())
-      BRAID_TRY(resolve_endpoint_types(rows_, image, build_, limits_));
+    if (rows_.has_unknown_endpoints()) {
+      table::NodeExists in_target;
+      if (const RefreshLoad* const refresh = planned_.refresh())
+        in_target = std::bind_front(&RefreshLoad::is_in_target, refresh);
+      BRAID_TRY(resolve_endpoint_types(rows_, image, build_, limits_, in_target));
+    }
     BRAID_ASSIGN(build_.derived, planned_.derive(image));
     if (planned_.is_active()) all_ = nullptr;
     return Unit{};
@@ -383,10 +388,6 @@ std::uint64_t allowed_memory_bytes(const LoadOptions& options) {
 }
 
 Status check_load_options(const LoadOptions& options) {
-  if (options.mode == LoadMode::kRefresh) {
-    return Error(ErrorCode::bad_request, "a refresh is not a load; call Graph::refresh()")
-        .with("field", "mode");
-  }
   if (options.mode == LoadMode::kOverwrite)
     BRAID_TRY(history::require_all_rows(options.caller.get(), "overwrite a type"));
   if (options.skip_bad_rows && options.mode == LoadMode::kOverwrite && !options.dry_run) {
@@ -395,8 +396,10 @@ Status check_load_options(const LoadOptions& options) {
         .with("field", "skip_bad_rows")
         .with("remedy", "add <dry_run> to collect the bad rows, or use <mode replace>"_refs);
   }
-  if (options.allow_empty && options.mode != LoadMode::kOverwrite) {
-    return Error(ErrorCode::bad_request, "<allow_empty> requires <mode overwrite>"_refs)
+  if (options.allow_empty && options.mode != LoadMode::kOverwrite &&
+      options.mode != LoadMode::kRefresh) {
+    return Error(ErrorCode::bad_request,
+                 "<allow_empty> requires <mode overwrite> or <= refresh>"_refs)
         .with("field", "allow_empty");
   }
   if (options.memory_bytes >= kLoadMemoryBytesMin) return Unit{};
@@ -453,7 +456,8 @@ Result<std::unique_ptr<LoadSchema>> grown_schema(OpenLoadSchema open, const Writ
 
 Result<Receipt> commit_load(const Writer& writer, std::vector<LoadSource> sources,
                             const LoadOptions& given, const ProgressFunction& stages,
-                            std::vector<LoadSource> requested, OpenLoadSchema open_schema) {
+                            std::vector<LoadSource> requested, OpenLoadSchema open_schema,
+                            RefreshLoad* refresh) {
   LoadOptions options = given;
   options.memory_bytes = std::min(given.memory_bytes, allowed_memory_bytes(given));
   BRAID_ASSIGN(const Gateway gateway, writer.enter(Method::load, options));
@@ -494,7 +498,7 @@ Result<Receipt> commit_load(const Writer& writer, std::vector<LoadSource> source
   BadRows bad_rows(options, limits);
   PlannedRows planned{
       rows, bad_rows, limits, write_mode_of(options.mode), root->branches.size() == 1 && !forking,
-      true};
+      true, refresh};
   BRAID_TRY(read_plan(options, image.schema(), planned));
   BRAID_ASSIGN(
       batch.request_digest,
@@ -506,6 +510,12 @@ Result<Receipt> commit_load(const Writer& writer, std::vector<LoadSource> source
     BRAID_ASSIGN(const LoadRequest request, unparsed_request(requested, options, progress));
     batch.request_digest = planned_digest(request);
   }
+  if (refresh != nullptr) {
+    refresh->set_request(batch.request_digest);
+  } else {
+    BRAID_ASSIGN(const auto inputs, inputs_of(planned, writer.hash_salt()));
+    batch.context.trace_id = input_trace(inputs);
+  }
   LoadAttempts load(gateway, options, planned, root->catalogs->at(branch.catalog)->catalog,
                     {planned.mode, writer.hash_salt(), crew, rows.emptied()}, budget, limits,
                     grown.get());
@@ -515,7 +525,7 @@ Result<Receipt> commit_load(const Writer& writer, std::vector<LoadSource> source
   const auto outcome = options.dry_run
                            ? load.dry_run(image, branch)
                            : commit_rows(load, forking, batch, options, root, branch.head);
-  if (outcome) store_load_topologies(writer, options, rows.size(), counter);
+  if (outcome && refresh == nullptr) store_load_topologies(writer, options, rows.size(), counter);
   if (outcome) return to_receipt(*outcome, options.dry_run ? options.key : batch.idempotency_key);
   if (outcome.error().detail("row") == nullptr) return outcome.error();
   return load.fail(rows.locate(outcome.error()), image, bad_rows);
@@ -526,6 +536,11 @@ Result<table::BuiltChanges> build_load(const Writer& writer, std::vector<LoadSou
                                        base::Digest& request) {
   BRAID_ASSIGN(const Gateway gateway, writer.enter(Method::apply, options));
   BRAID_TRY(check_load_options(options));
+  if (options.mode == LoadMode::kRefresh) {
+    return Error(ErrorCode::unsupported, "a refresh cannot be part of a transaction")
+        .with("field", "mode")
+        .with("remedy", "refresh a branch, and then merge it");
+  }
   if (!options.schema.empty()) {
     return Error(ErrorCode::unsupported, "a load in a transaction cannot change the schema")
         .with("field", "schema")

@@ -15,6 +15,8 @@
 
 namespace braid::write {
 
+class RefreshLoad;
+
 /// `stages` reports the work that follows the reading. If `sources` are the steps of a plan,
 /// `requested` has the sources that it was made from. They identify the request, because a retry
 /// finds another graph and may make another plan. A retry may also have no steps.
@@ -22,7 +24,7 @@ namespace braid::write {
 Result<Receipt> commit_load(const Writer& writer, std::vector<LoadSource> sources,
                             const LoadOptions& given, const ProgressFunction& stages = {},
                             std::vector<LoadSource> requested = {},
-                            OpenLoadSchema open_schema = nullptr);
+                            OpenLoadSchema open_schema = nullptr, RefreshLoad* refresh = nullptr);
 
 /// The transaction that a load is part of.
 struct EnclosingTransaction {

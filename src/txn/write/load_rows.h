@@ -45,6 +45,8 @@ class LoadRows {
   void resume_file(std::size_t file) { file_ = file; }
   /// The index of the file that has the row with this ordinal.
   std::size_t file_of(std::size_t row) const { return block_of(row).file; }
+  std::size_t file_of_block(std::size_t index) const { return blocks_[index].file; }
+  const std::vector<std::string>& files() const { return files_; }
   std::size_t current_file() const { return file_; }
   Result<load::RowPlace> place_of(std::size_t row) const;
   /// add() fails with the error of `check`, which sees the added rows.

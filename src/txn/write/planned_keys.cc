@@ -8,6 +8,7 @@
 #include <fmt/ranges.h>
 
 #include "txn/write/planned_rows.h"
+#include "txn/write/refresh_load.h"
 
 namespace braid::write {
 namespace {
@@ -59,11 +60,21 @@ class KeyedIds {
       BRAID_ASSIGN(const bool is_stored, is_stored_as(image_, kind, id));
       if (is_stored) return take(kind, id);
     }
+    if (load_.refresh != nullptr) {
+      BRAID_ASSIGN(const auto id, load_.refresh->find_in_target(load_, kind, key));
+      if (id) return take(kind, *id);
+    }
     if (kind.is_prefixed || (kind.has_branch_prefix && !load_.is_only_branch))
       return take(kind, kind.prefix + key);
     BRAID_ASSIGN(const bool is_loaded, owners_.contains({table, key}));
-    BRAID_ASSIGN(const auto other, image_.find(table, key));
-    return take(kind, is_loaded || other ? kind.prefix + key : key);
+    BRAID_ASSIGN(const bool is_taken, is_used(table, key));
+    return take(kind, is_loaded || is_taken ? kind.prefix + key : key);
+  }
+
+  Result<bool> is_used(TableId table, const std::string& id) const {
+    BRAID_ASSIGN(const auto stored, image_.find(table, id));
+    if (stored || load_.refresh == nullptr) return stored.has_value();
+    return load_.refresh->is_in_target(table, id);
   }
 
   Result<std::string> take(const NodeKind& kind, const std::string& id) {
@@ -80,8 +91,8 @@ class KeyedIds {
     std::vector<std::string> found;
     for (std::string& each : ids) {
       BRAID_ASSIGN(const bool is_loaded, owners_.contains({table, each}));
-      BRAID_ASSIGN(const auto stored, image_.find(table, each));
-      if (is_loaded || stored) found.push_back(std::move(each));
+      BRAID_ASSIGN(const bool is_taken, is_used(table, each));
+      if (is_loaded || is_taken) found.push_back(std::move(each));
       if (!found.empty() && found.front() == id) return Unit{};
     }
     if (found.size() != 1) return Unit{};

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "storage/schema/parser.h"
+#include "txn/write/refresh_load.h"
 #include "txn/write/writer.h"
 
 namespace braid::write {
@@ -22,6 +23,13 @@ Status read_plan(const LoadOptions& options, const schema::Schema& schema, Plann
 }
 
 Status PlannedAttempts::identify(const table::Image& image, bool warns) {
+  if (rows_.refresh != nullptr) {
+    BRAID_TRY(match_rows(rows_, image));
+    if (rows_.rows.has_unknown_endpoints()) return Unit{};
+    // The rows are checked next, which needs their endpoints.
+    BRAID_TRY(rows_.refresh->survey(rows_, image));
+    return rows_.refresh->borrow_endpoints(rows_, image);
+  }
   if (warns && !(rows_.plan.empty() && rows_.tables.empty()))
     BRAID_TRY(warn_of_unplanned(rows_, image));
   return is_active() ? match_rows(rows_, image) : Unit{};
@@ -37,6 +45,9 @@ Status PlannedAttempts::drop_derived() {
 
 Result<std::shared_ptr<const table::DerivedEdges>> PlannedAttempts::derive(
     const table::Image& image) {
+  if (rows_.refresh != nullptr) return derive_for_refresh(image);
+  if (rows_.first_created)
+    return std::make_shared<const table::DerivedEdges>(table::DerivedEdges{*rows_.first_created});
   if (std::exchange(is_repeated_, true) && !rows_.tables.empty()) {
     BRAID_TRY(drop_derived());
     BRAID_TRY(rows_.follow(image.schema()));
@@ -47,6 +58,18 @@ Result<std::shared_ptr<const table::DerivedEdges>> PlannedAttempts::derive(
   if (is_active()) {
     derived_ = std::make_shared<table::DerivedEdges>();
     BRAID_TRY(add_reference_edges(rows_, image, *derived_, reads_));
+  }
+  return std::shared_ptr<const table::DerivedEdges>(derived_);
+}
+
+// Nothing else writes to the source branch, so a second attempt has the same rows.
+Result<std::shared_ptr<const table::DerivedEdges>> PlannedAttempts::derive_for_refresh(
+    const table::Image& image) {
+  if (!std::exchange(is_repeated_, true)) {
+    BRAID_TRY(rows_.refresh->survey(rows_, image));
+    derived_ = std::make_shared<table::DerivedEdges>();
+    if (is_active()) BRAID_TRY(add_reference_edges(rows_, image, *derived_, reads_));
+    BRAID_TRY(rows_.refresh->borrow_endpoints(rows_, image));
   }
   return std::shared_ptr<const table::DerivedEdges>(derived_);
 }

@@ -27,6 +27,8 @@ class PlannedAttempts {
   Status drop_derived();
   /// Whether the rows hold only for the image that derive() saw.
   bool is_active() const { return !rows_.plan.empty() && !rows_.tables.empty(); }
+  /// Null unless it is a refresh.
+  const RefreshLoad* refresh() const { return rows_.refresh; }
   const table::Footprint& reads() const { return reads_; }
   /// Lets the change store the plan, unless its caller has row rules: it would steer the loads of
   /// others. It also stores the catalog of `grown`, unless that is null.
@@ -34,6 +36,8 @@ class PlannedAttempts {
                commit::PreparedChange& change) const;
 
  private:
+  Result<std::shared_ptr<const table::DerivedEdges>> derive_for_refresh(const table::Image& image);
+
   PlannedRows& rows_;
   std::shared_ptr<table::DerivedEdges> derived_;
   table::Footprint reads_;

@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // Rows without a key may repeat, so each stored row stands for one loaded row at most. Rows with
 // all values equal are paired first, and then those that agree in the columns of `match`.
+//
+// A refresh matches every row without a key: edges by their endpoints and nodes by all columns,
+// unless the plan says otherwise. It prefers the rows that the same inputs have supplied. Other
+// stored rows, and those that only its target has, wait in *second* queues.
 #include <algorithm>
 #include <set>
 #include <utility>
@@ -9,6 +13,7 @@
 #include <fmt/ranges.h>
 
 #include "txn/write/planned_rows.h"
+#include "txn/write/refresh_load.h"
 
 namespace braid::write {
 namespace {
@@ -27,6 +32,9 @@ class RowMatcher {
     BRAID_TRY(load_.limits.progress.begin("matching rows"));
     BRAID_TRY(for_each_row(&RowMatcher::survey));
     if (row_count_ == 0) return Unit{};
+    for (auto& [name, type] : types_) {
+      if (type.match.empty()) type.match = type.columns;
+    }
     if (load_.mode != table::WriteMode::append) {
       for (const schema::RecordType* const table : scanned_) {
         BRAID_TRY(image_.scan(table->id, [&](const table::StoredRow& stored) {
@@ -34,6 +42,7 @@ class RowMatcher {
         }));
       }
       BRAID_TRY(for_each_row(&RowMatcher::pair_equal));
+      if (load_.refresh != nullptr && has_unpaired_) BRAID_TRY(add_rows_of_target());
     }
     BRAID_TRY(load_.rows.rewrite(SIZE_MAX, [&](std::span<table::RowWrite> group) -> Status {
       for (table::RowWrite& row : group)
@@ -55,6 +64,7 @@ class RowMatcher {
     kTaken,
     kPaired,
     kSource,
+    kTargetSource,
     kNumber
   };
 
@@ -84,6 +94,8 @@ class RowMatcher {
         is_needed = is_needed || !is_first;
       }
     }
+    const auto lacks_key = [](const schema::RecordType* table) { return !table->is_keyed(); };
+    if (load_.refresh != nullptr) return std::ranges::any_of(load_.rows.types(), lacks_key);
     return is_needed && !load_.tables.empty();
   }
 
@@ -96,10 +108,26 @@ class RowMatcher {
     return nullptr;
   }
 
+  Type* add_unplanned_type(const table::RowWrite& row) {
+    const std::string& label = *labels_.emplace(RowFields(row).label()).first;
+    if (const auto* const plan = schema::find_plan(load_.plan, row.is_edge, label);
+        row.id && schema::find_clause(plan, "key") != nullptr)
+      return nullptr;
+    Type& type = types_.try_emplace({row.is_edge, label}, Type{label, {}}).first->second;
+    if (row.is_edge)
+      type.match.assign(std::begin(schema::kPlanEndpoints), std::end(schema::kPlanEndpoints));
+    return &type;
+  }
+
   Status visit(table::RowWrite& row, std::size_t file, Step step) {
     BRAID_TRY(load_.limits.poll(row.ordinal));
-    PlannedTable* const table = load_.table_in(file);
-    Type* const type = table == nullptr ? nullptr : type_of(RowFields(row), row.is_edge);
+    PlannedTable* table = load_.table_in(file);
+    if (table == nullptr && load_.refresh != nullptr) table = &records_[file];
+    if (table == nullptr || row.type->is_keyed()) return Unit{};
+    Type* type = type_of(RowFields(row), row.is_edge);
+    if (type == nullptr && load_.refresh != nullptr &&
+        (!row.id || load_.has_placeholder_ids(*table)))
+      type = add_unplanned_type(row);
     if (type == nullptr) return Unit{};
     // On a later attempt, the ids are those of the earlier one.
     if (!table->has_matched_ids && row.id && !load_.has_placeholder_ids(*table))
@@ -147,19 +175,47 @@ class RowMatcher {
            row.text_of(is_whole ? type.columns : type.match);
   }
 
-  Status add_stored(const schema::RecordType& table, const table::RowImage& stored) {
+  static std::string second(const std::string& text) { return '2' + text; }
+
+  Status add_stored(const schema::RecordType& table, const table::RowImage& stored,
+                    bool is_of_target = false) {
     BRAID_TRY(load_.limits.poll(++stored_count_));
     const RowFields row(table, stored);
     Type* const type = type_of(row, !stored.src.empty());
     if (type == nullptr || type->columns.empty()) return Unit{};
     ++type->stored;
+    const RefreshLoad* const refresh = load_.refresh;
+    const bool is_own =
+        refresh == nullptr || (!is_of_target && refresh->is_supplied(table, stored));
+    bool is_first = is_own;
+    if (is_own && refresh != nullptr && refresh->is_from_loads()) {
+      BRAID_ASSIGN(is_first, refresh->is_in_target(table.id, stored.id));
+    }
+    if (is_of_target) {
+      BRAID_ASSIGN(const auto known, image_.find(table.id, stored.id));
+      if (known) return Unit{};
+    }
     for (const bool is_whole : {true, false}) {
-      const std::string text = text_of(row, *type, is_whole);
+      if (!is_whole && !is_own && !is_of_target) break;  // it is a row of another file
+      const std::string own = text_of(row, *type, is_whole);
+      const std::string text = is_first ? own : second(own);
       BRAID_ASSIGN(const std::uint64_t size, map_.get({{}, text, kQueueSize}));
       BRAID_TRY(map_.set({{}, text, kQueueSize}, size + 1));
       BRAID_TRY(map_.set_text({{}, std::to_string(size) + text, kQueueItem}, stored.id));
     }
     return Unit{};
+  }
+
+  Status add_rows_of_target() {
+    const table::Image& target = load_.refresh->target();
+    for (const schema::RecordType* const scanned : scanned_) {
+      const schema::RecordType* const table = table::type_of(target.schema(), scanned->id);
+      if (table == nullptr) continue;
+      BRAID_TRY(target.scan(table->id, [&](const table::StoredRow& stored) {
+        return add_stored(*table, stored.row, true);
+      }));
+    }
+    return for_each_row(&RowMatcher::pair_second);
   }
 
   /// The id of a stored row that no other loaded row has taken.
@@ -176,27 +232,42 @@ class RowMatcher {
     }
   }
 
-  Status add_edges_of_source(const table::RowWrite& row) {
-    for (const schema::EdgeType& table : tables_of(row)) {
-      if (scanned_.contains(&table)) continue;
-      BRAID_ASSIGN(const bool is_known, map_.contains({table.id, row.src, kSource}));
+  Status add_edges_of_source(const table::RowWrite& row, bool of_target) {
+    const table::Image& image = of_target ? load_.refresh->target() : image_;
+    const Space space = of_target ? kTargetSource : kSource;
+    for (const schema::EdgeType& each : tables_of(row)) {
+      const schema::RecordType* const table = table::type_of(image.schema(), each.id);
+      if (table == nullptr || scanned_.contains(&each)) continue;
+      BRAID_ASSIGN(const bool is_known, map_.contains({each.id, row.src, space}));
       if (is_known) continue;
-      BRAID_TRY(map_.set({table.id, row.src, kSource}));
+      BRAID_TRY(map_.set({each.id, row.src, space}));
       const auto add = [&](const table::AdjacentEdge& edge) -> Status {
-        BRAID_ASSIGN(const table::StoredRow stored, image_.read(table.id, edge.pointer));
-        return add_stored(table, stored.row);
+        BRAID_ASSIGN(const table::StoredRow stored, image.read(each.id, edge.pointer));
+        return add_stored(*table, stored.row, of_target);
       };
-      BRAID_TRY(image_.edges(table.id, row.src, state::Direction::kOut, add));
+      BRAID_TRY(image.edges(each.id, row.src, state::Direction::kOut, add));
     }
     return Unit{};
   }
 
-  Status pair_equal(table::RowWrite& row, Type& type) {
-    if (row.is_edge) BRAID_TRY(add_edges_of_source(row));
-    BRAID_ASSIGN(const auto id, take(row, text_of(RowFields(row), type, true)));
+  Status pair(const table::RowWrite& row, Type& type, const std::string& text) {
+    BRAID_ASSIGN(const auto id, take(row, text));
+    has_unpaired_ = has_unpaired_ || !id;
     if (!id) return Unit{};
     ++type.equal;
     return map_.set_text({{}, std::to_string(row.ordinal), kPaired}, *id);
+  }
+
+  Status pair_equal(table::RowWrite& row, Type& type) {
+    if (row.is_edge) BRAID_TRY(add_edges_of_source(row, false));
+    return pair(row, type, text_of(RowFields(row), type, true));
+  }
+
+  Status pair_second(table::RowWrite& row, Type& type) {
+    BRAID_ASSIGN(const bool is_paired, map_.contains({{}, std::to_string(row.ordinal), kPaired}));
+    if (is_paired) return Unit{};
+    if (row.is_edge) BRAID_TRY(add_edges_of_source(row, true));
+    return pair(row, type, second(text_of(RowFields(row), type, true)));
   }
 
   Status identify(table::RowWrite& row, Type& type) {
@@ -206,6 +277,9 @@ class RowMatcher {
     // Columns that no row has would make all rows match each other.
     if (!missing_column(type)) {
       BRAID_ASSIGN(row.id, take(row, text));
+    }
+    if (!row.id && load_.refresh != nullptr && !missing_column(type)) {
+      BRAID_ASSIGN(row.id, take(row, second(text)));
     }
     ++(row.id ? type.updated : type.added);
     if (row.id) return Unit{};
@@ -222,7 +296,7 @@ class RowMatcher {
   }
 
   Status report(const Type& type) {
-    if (load_.mode == table::WriteMode::overwrite) return Unit{};
+    if (load_.mode == table::WriteMode::overwrite || load_.refresh != nullptr) return Unit{};
     if (type.updated > 0 && type.added >= type.equal) {
       return load_.warn({"matched_rows",
                          fmt::format("{} of the rows update a stored {} with the same {}; if they "
@@ -250,6 +324,10 @@ class RowMatcher {
   std::set<const schema::RecordType*> scanned_;
   std::uint64_t row_count_ = 0;
   std::uint64_t stored_count_ = 0;
+  bool has_unpaired_ = false;
+  /// Only of a refresh: the labels without a plan, and the files of Braid's own records.
+  std::set<std::string> labels_;
+  std::map<std::size_t, PlannedTable> records_;
 };
 
 }  // namespace

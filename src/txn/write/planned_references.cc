@@ -18,6 +18,7 @@
 #include "storage/table/conflict_terms.h"
 #include "txn/write/planned_rows.h"
 #include "txn/write/planned_targets.h"
+#include "txn/write/refresh_load.h"
 
 namespace braid::write {
 namespace {
@@ -312,7 +313,9 @@ class ReferenceEdges {
       }
       if (state >= kStored) return std::pair(std::move(id), state == kAdded);
     }
-    return std::pair(std::string(), false);
+    if (load_.refresh == nullptr) return std::pair(std::string(), false);
+    BRAID_ASSIGN(const auto id, load_.refresh->find_in_target(load_, kind, key));
+    return std::pair(id.value_or(""), false);
   }
 
   table::SpillMap::Key sum_key(const PlannedReference& reference, std::string_view node) const {
@@ -467,6 +470,30 @@ class ReferenceEdges {
     return outdated;
   }
 
+  /// The edge that the target of a refresh already has for this key, unless the image has it too.
+  Result<std::optional<std::string>> edge_of_target(const PlannedReference& reference,
+                                                    const std::string& node,
+                                                    const std::string& other, bool is_list) const {
+    std::optional<std::string> found;
+    const table::Image& target = load_.refresh->target();
+    const schema::RecordType* const type = table::type_of(target.schema(), reference.table->id);
+    if (type == nullptr) return found;
+    const auto consider = [&](const table::AdjacentEdge& edge) -> Status {
+      BRAID_ASSIGN(const auto known, image_.find(type->id, edge.id));
+      if (known) return Unit{};
+      BRAID_ASSIGN(table::StoredRow stored, target.read(type->id, edge.pointer));
+      const bool is_same = (reference.is_reversed ? stored.row.src : stored.row.dst) == other;
+      if ((!type->is_schemaless || RowFields(*type, stored.row).has_label(reference.name)) &&
+          (is_same || (!is_list && !found)))
+        found = std::move(stored.row.id);
+      return Unit{};
+    };
+    BRAID_TRY(target.edges(type->id, node,
+                           reference.is_reversed ? state::Direction::kIn : state::Direction::kOut,
+                           consider));
+    return found;
+  }
+
   /// `earlier` is null for a new node.
   Status settle(const PlannedReference& reference, const std::string& node, Ids wanted,
                 const RowFields* earlier, bool is_list) {
@@ -493,7 +520,10 @@ class ReferenceEdges {
       if (!is_list && !outdated.empty() && !type.is_keyed() && load_.can_move_edges) {
         edge.id = std::move(outdated.back().id);
         outdated.pop_back();
-      } else if (!reference.is_first_load) {
+      } else if (load_.refresh != nullptr && !type.is_keyed()) {
+        BRAID_ASSIGN(edge.id, edge_of_target(reference, node, target, is_list));
+      }
+      if (!edge.id && !reference.is_first_load) {
         // Without the target in the id, two branches that give one row different keys conflict.
         std::uint64_t number = 0;
         BRAID_ASSIGN(edge.id, unused_id(image_, type.id,

@@ -19,11 +19,15 @@
 
 namespace braid::write {
 
+class RefreshLoad;
+
 /// A file of a load that is not in Braid's own format.
 struct PlannedTable {
   std::string name;
   /// With those of the plan.
   InputOptions options;
+  /// In a schemaless graph, all its rows have the same label or edge type.
+  bool has_one_label = false;
   /// Set by match_rows().
   bool has_own_ids = false;
   bool has_matched_ids = false;
@@ -38,9 +42,13 @@ struct PlannedRows {
   bool is_only_branch = false;
   /// Otherwise an edge is deleted and inserted again, as it must be in a transaction.
   bool can_move_edges = false;
+  /// Set if the image is that of the source branch of a refresh.
+  RefreshLoad* refresh = nullptr;
   /// LoadOptions::plan, and that together with the branch's.
   schema::NamedList given = {};
   schema::NamedList plan = {};
+  /// In an overwrite, the ordinal of the first node that the plan creates. They replace no others.
+  std::optional<std::size_t> first_created = {};
   /// By LoadRows::file_of().
   std::map<std::size_t, PlannedTable> tables = {};
   /// Those that were reported.

@@ -192,7 +192,7 @@ class Plans(GraphCase):
 
     def test_changes_of_type_or_key_are_refused(self):
         self.create()
-        for old, new in (("age: I32?", "age: String?"), ("String @key", "String")):
+        for old, new in (("age: I32?", "age: Date?"), ("String @key", "String")):
             self.refused("unsupported", "schema apply --yes --schema -",
                          data=SCHEMA.replace(old, new))
 

@@ -236,13 +236,14 @@ class SchemalessTest(FolderCase):
         for kind, read in readers.items():
             self.cli("export", self.path, "--columns", "--format", kind, "--output", kind)
             self.assertCountEqual([path.stem for path in (self.folder / kind).iterdir()],
-                                  ["P.nodes", "P.edges", '%2E%2E%2Fé "x"'])
+                                  ["P.nodes", "P.edges", "no.label", '%2E%2E%2Fé "x"'])
             nodes = read(self.folder / kind / f"P.nodes.{kind}").sort("id")
-            self.assertEqual(nodes.columns, ["@id", "a,b", "day", "id", "mix", "t", "tags"])
+            self.assertEqual(nodes.columns, ["@id", "a,b", "day", "id", "mix", "t", "tags",
+                                             "@labels", "@types"])
             self.assertEqual(nodes.select("a,b", "t").rows(),
                              [(1.0, "2024-01-01T00:00:00.000001Z"), (1.5, None)])
             edges = read(self.folder / kind / f"P.edges.{kind}")
-            self.assertEqual(edges.drop("id").rows(), [(*nodes["@id"], 2)])
+            self.assertEqual(edges.drop("id").rows(), [(*nodes["@id"], 2, "P", None)])
 
 
 if __name__ == "__main__":

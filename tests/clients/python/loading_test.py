@@ -74,6 +74,49 @@ class PlacesTest(LoadCase):
         graph.load(SHOP, infer=True)
         self.assertEqual(list(graph.query(ORDERS)), ORDERED)
 
+    def test_a_load_is_one_request(self):
+        graph, data = self.create(), self.write(FILES)
+        counters = [braid.Input([{"id": 7}], "A"), braid.Input([{"id": 7}], "B")]
+        for given in data / "people.csv", [{"type": "Tag", "data": {"id": "t"}}], counters:
+            with mock.patch("braid._loading.run", wraps=braid._loading.run) as run:
+                replays = [graph.load(given, key=repr(given)).replayed for _ in range(2)]
+            self.assertEqual((replays, run.call_count), ([False, True], 2))
+        self.assertCountEqual(graph.query("MATCH (n) RETURN labels(n)[0]").column(),
+                              ["Person", "Person", "Tag", "A", "B"])
+
+    def test_tables_that_exist_are_not_appended_again(self):
+        graph = self.create()
+        tables = [braid.Input([{"id": 1, "code": "a"}], "A"), braid.Input([{"id": 2}], "B")]
+        graph.load(tables)
+        self.fails(braid.KeyConflictError, graph.load, tables)
+
+    def test_many_streams_that_count_from_one(self):
+        graph = self.create()
+        graph.load([braid.Input([{"id": n // 2, "text": WIDE * 80}], "AB"[n % 2])
+                    for n in range(20)])
+        self.assertEqual(graph.query("MATCH (n) RETURN count(*), sum(n.id)").fetchall(), [(20, 90)])
+
+    def test_messages_name_a_file_whose_rows_have_types(self):
+        graph = self.create(SCHEMA)
+        file = self.write({"items.csv": "type,name,age\nPerson,Ada,1\nPerson,Bo,x\n"}) / "items.csv"
+        error = self.fails(braid.TypeCheckError, graph.load, file)
+        bad, = graph.load(file, skip_bad_rows=True).bad_rows
+        self.assertEqual([error.details["file"], error.response["bad_rows"][0]["file"],
+                          bad["file"]], [str(file)] * 3)
+
+    def test_a_property_may_be_called_label(self):
+        graph = self.create("node Album { id: I64 @key, label: String }")
+        file = self.write({"albums.csv": "id,label\n1,Verve\n"}) / "albums.csv"
+        self.assertEqual(graph.load(file, skip_bad_rows=True).nodes_inserted, 1)
+
+    def test_dictionaries_with_dates_follow_the_plan(self):
+        graph = self.create()
+        graph.load(SHOP, infer=True)
+        later = DAY.replace(year=2025)
+        graph.load([{"id": 1, "day": later}, {"id": 2, "customer_id": 1}, {"id": 3, "day": None}],
+                   "Order", mode="merge")
+        self.assertEqual(list(graph.query(ORDERS)), [(later, "Bob"), (DAY, "Ada"), (None, "Ada")])
+
     def test_a_failed_load_keeps_its_warnings(self):
         graph = self.create()
         data = self.write(FILES | {"knows.csv": "source,target\n1,2\n2,1\n1,9\n"})
@@ -172,6 +215,21 @@ class ServerTest(PlacesTest):
         return self.enterContext(braid.open(self.serve(self.path).url))
 
 
+class OlderServerTest(LoadCase):
+    def test_a_load_falls_back(self):
+        def run(send, fields, sources, current=braid._loading.run):
+            if fields.get("auto"):
+                raise braid.InvalidError("the server does not know this option", option="--auto")
+            return current(send, fields, sources)
+
+        graph = self.create()
+        with mock.patch("braid._loading.run", run):
+            graph.load({"Customer": SHOP["customers"], "Order": SHOP["orders"]})
+            graph.load(self.write(FILES))
+            self.fails(braid.TypeCheckError, graph.load, SHOP["customers"], infer=False)
+        self.assertEqual((list(graph.query(ORDERS)), names(graph)), (ORDERED, ["Ada", "Bob"]))
+
+
 class HolderTest(PlacesTest):
     test_a_transaction_stages_loads = None  # a holder has none
 
@@ -244,6 +302,38 @@ class FramesTest(LoadCase):
         graph, frames = self.create(), {"Customer": SHOP["customers"], "Order": SHOP["orders"]}
         self.assertEqual(graph.load(frames, key="k").commit, graph.load(frames, key="k").commit)
         self.assertEqual(graph.execute(ORDERS).fetchall(), ORDERED)
+
+    def test_the_key_that_created_a_type_reloads_it(self):
+        triples = pd.DataFrame({"subject": list("aba"), "predicate": ["likes", "likes", "knows"],
+                                "object": list("bcc")})
+        for key, frame in ("sales_2025", SHOP["customers"]), ("facts", triples):
+            frame.to_csv(file := self.folder / "any.csv", index=False)
+            for schemaless in False, True:
+                with braid.init(":memory:", infer={key: frame}, schemaless=schemaless) as graph:
+                    for data in frame, file:
+                        receipt = graph.load({key: data}, mode="merge")
+                        self.assertEqual((receipt.nodes_inserted, receipt.edges_inserted), (0, 0))
+
+    def test_a_key_is_the_label_unless_the_call_asks_for_inference(self):
+        for infer, label in (None, "customers"), (False, "customers"), (True, "Customer"):
+            (graph := self.create()).load({"customers": SHOP["customers"]}, infer=infer)
+            self.assertEqual(graph.query("MATCH (n) RETURN DISTINCT labels(n)").scalar(), [label])
+
+    def test_a_refresh_needs_a_name_for_each_frame(self):
+        for data in SHOP["customers"], {"A": nx.DiGraph([(1, 2)])}:
+            error = self.fails(braid.InvalidError, self.create().load, data, mode="refresh")
+            self.assertIn("a refresh", error.message)
+
+    def test_a_frame_is_named_by_its_key_or_else_its_type(self):
+        frame = SHOP["customers"]
+        for data, name in [(frame, "A"), ([braid.Input(frame, "A")], None), ({"A": frame}, None)]:
+            self.assertEqual(self.create().load(data, name, infer=True).plan[0].file, "A")
+
+    def test_a_key_that_was_used_for_records_replays(self):
+        graph, record = self.create(), {"id": 9, "day": DAY}
+        graph.load({"Order": SHOP["orders"]})
+        graph.load([{"id": 9, "data": record, "type": "Order"}], key="k")
+        self.assertTrue(graph.load([record], "Order", key="k").replayed)
 
     def stored(self, data, **options):
         graph = self.create()

@@ -256,7 +256,7 @@ class Values(CsvCase):
             ("day", ["2024-03-05 12:00"], "--truncate-times"),
             ("time", ["1709640000"], "--time-unit"),
             ("real", ["1,234"], "--decimal-mark"), ("real", ["1.5", "2,5"], "--decimal-mark"),
-            ("real", ["5%"], "percent"), ("whole", ["1.000"], "--decimal-mark"),
+            ("whole", ["5%"], "percent"), ("whole", ["1.000"], "--decimal-mark"),
             ("whole", ["1.23E+11"], "rounded"), ("whole", ["1.5"], "fraction"),
             ("whole", [str(2**63)], "out of range"), ("words", ["['a', None]"], "null"),
             ("counts", ["1,234"], "--list-delimiter"),

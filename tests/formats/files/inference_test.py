@@ -256,7 +256,7 @@ class Inference(FileCase):
         self.assertIn("key name", self.check({"t.csv": ",name\n0,a\n2,b\n"}, {"T": 2}, []))
 
     def test_a_column_that_is_not_what_its_header_says(self):
-        for text, word in [("id,price:double\n1,$1\n2,$2\n3,$3\n", "is String"),
+        for text, word in [("id,price:double\n1,1 kg\n2,2 kg\n3,3 kg\n", "is String"),
                            ("id,born\n1,32904\n", "spreadsheet")]:
             self.assertIn(word, self.init("--infer", *self.write({"t.csv": text})))
 

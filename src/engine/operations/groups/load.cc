@@ -6,12 +6,14 @@
 #include <vector>
 
 #include "braid/rdf.h"
+#include "engine/operations/automatic_load.h"
 #include "engine/operations/call.h"
 #include "engine/operations/changes.h"
 #include "engine/operations/common_fields.h"
 #include "engine/operations/inference.h"
 #include "engine/operations/input_options.h"
 #include "engine/operations/load_report.h"
+#include "engine/operations/refresh.h"
 #include "engine/operations/reports.h"
 #include "engine/operations/words.h"
 #include "formats/input/omnigraph_id.h"
@@ -34,13 +36,14 @@ constexpr Field kData{
     .is_required = true,
     .repeats = true,
     .is_file_list = true};
-constexpr std::string_view kModes[] = {"append", "merge", "replace", "overwrite"};
+constexpr std::string_view kModes[] = {"append", "merge", "replace", "overwrite", "refresh"};
 constexpr Field kMode{.name = "mode",
                       .placeholder = "MODE",
                       .help =
                           "append: reject existing ids; merge: update existing ids; "
                           "replace: replace the whole row of existing ids; "
-                          "overwrite: replace all rows of the types in the files",
+                          "overwrite: replace all rows of the types in the files; "
+                          "refresh: apply what has changed in the files, and keep other changes",
                       .default_value = "append",
                       .choices = kModes};
 constexpr Field kFrom{.name = "from",
@@ -67,7 +70,8 @@ std::string check_load(const Arguments& arguments) {
     return "<mode overwrite> with <rejects> would delete the stored versions of the bad rows; add "
            "<dry_run> to collect them, or use <mode replace>"_refs;
   }
-  return check_input_fields(arguments, kData);
+  const std::string problem = check_refresh_fields(arguments);
+  return problem.empty() ? check_input_fields(arguments, kData) : problem;
 }
 
 LoadOptions load_options_of(const Arguments& arguments) {
@@ -81,18 +85,16 @@ LoadOptions load_options_of(const Arguments& arguments) {
   return load;
 }
 
-/// `rejects` is null without --rejects.
-Status reply_outcome(Call& call, const Receipt& receipt, Rejects* rejects) {
+/// `plan` has the members that inference adds to a result in JSON.
+Status reply_outcome(Call& call, const Receipt& receipt, const Value::Object& plan = {}) {
   const Arguments& arguments = call.arguments();
-  if (!arguments.has(kRejects) && !arguments.has(kDryRun))
+  if (!arguments.has(kRejects) && !arguments.has(kDryRun) && plan.names.empty())
     return call.reply_receipt(receipt, "the input has no rows, or all already had these values");
   Value::Object object = receipt_object(receipt);
   if (arguments.has(kDryRun)) append_field(object, "dry_run", true);
-  if (receipt.replayed) {
+  append_fields(object, plan);
+  if (receipt.replayed && plan.names.empty())
     call.note("this load was committed earlier; its rows were not checked or saved again");
-  } else if (rejects != nullptr) {
-    rejects->finish(call);
-  }
   return receipt.commit ? call.reply_committed(object) : call.reply(object);
 }
 
@@ -121,6 +123,7 @@ Result<Receipt> load_files(Call& call, Graph& graph, std::vector<InputFile> file
 Status load_rdf_files(Call& call, const std::vector<InputFile>& files, const LoadOptions& load) {
   const Arguments& arguments = call.arguments();
   std::string unusable = load.mode == LoadMode::kReplace ? "<mode replace>"_refs : "";
+  if (load.mode == LoadMode::kRefresh) unusable = "<mode refresh>"_refs;
   for (const Field& field : fields(input_fields(), kRejects, kFrom, kAllowEmpty)) {
     if (arguments.has(field) && field.name != "input_format") unusable = field.reference();
   }
@@ -146,23 +149,38 @@ Status load_rdf_files(Call& call, const std::vector<InputFile>& files, const Loa
       sources.push_back({call.stream_input(file.path), *file.rdf_syntax, arguments.text(kBase)});
     }
     BRAID_ASSIGN(const RdfLoadResult result, load_rdf(graph, std::move(sources), settings));
-    return reply_outcome(call, result.receipt, nullptr);
+    return reply_outcome(call, result.receipt);
   });
 }
 
-Status load_inferred(Call& call, Graph& graph, const std::vector<InputFile>& files,
-                     const LoadOptions& load) {
-  BRAID_ASSIGN(const Inference inference, Inference::for_graph(call, files, graph, load));
-  BRAID_ASSIGN(const Receipt receipt, inference.load(call, graph, load));
-  if (!wants_json(call.arguments())) return reply_outcome(call, receipt, nullptr);
-  Value::Object object = receipt_object(receipt);
-  if (load.dry_run) append_field(object, "dry_run", true);
-  inference.add_plan(call, object);
-  return receipt.commit ? call.reply_committed(object) : call.reply(object);
+Result<Receipt> load_plainly(Call& call, Graph& graph, const std::vector<InputFile>& files,
+                             LoadOptions load) {
+  BRAID_ASSIGN(const std::unique_ptr<Rejects> rejects, open_rejects(call, paths_of(files), load));
+  BRAID_ASSIGN(Receipt receipt, load_files(call, graph, files, load));
+  if (rejects != nullptr && !receipt.replayed) rejects->finish(call);
+  return receipt;
+}
+
+/// Everything up to the receipt. `plan`: see reply_outcome().
+Result<Receipt> load_step(Call& call, Graph& graph, const std::vector<InputFile>& files,
+                          const LoadOptions& load, Value::Object& plan) {
+  const auto read = [&](Call& inputs, const std::vector<InputFile>& chosen,
+                        bool infers) -> Result<Receipt> {
+    if (!infers) return load_plainly(inputs, graph, chosen, load);
+    BRAID_ASSIGN(const Inference inference, Inference::for_graph(inputs, chosen, graph, load));
+    BRAID_ASSIGN(Receipt receipt, inference.load(inputs, graph, load));
+    inference.add_plan(inputs, plan);
+    return receipt;
+  };
+  const auto has_references = [](const InputFile& file) {
+    return !file.options.references.empty();
+  };
+  const bool infers = call.arguments().has(kInfer) || std::ranges::any_of(files, has_references);
+  return load_automatically(call, graph, files, load, infers, read);
 }
 
 Status run_load(Call& call) {
-  LoadOptions load = load_options_of(call.arguments());
+  const LoadOptions load = load_options_of(call.arguments());
   BRAID_ASSIGN(const std::vector<InputFile> files, input_files(call, kData));
   const bool is_rdf =
       call.arguments().has(kBase) || call.arguments().has(kRdfGraph) ||
@@ -173,15 +191,18 @@ Status run_load(Call& call) {
                : "rows of the loaded types that are not in the files will be deleted"));
   }
   if (is_rdf) return load_rdf_files(call, files, load);
-  const auto has_references = [](const InputFile& file) {
-    return !file.options.references.empty();
-  };
-  if (call.arguments().has(kInfer) || std::ranges::any_of(files, has_references))
-    return call.write_graph([&](Graph& graph) { return load_inferred(call, graph, files, load); });
-  BRAID_ASSIGN(const std::unique_ptr<Rejects> rejects, open_rejects(call, paths_of(files), load));
+  if (load.mode == LoadMode::kRefresh) {
+    const auto step = [&](Graph& graph, const std::vector<InputFile>& inputs,
+                          const LoadOptions& options) {
+      Value::Object unused;
+      return load_step(call, graph, inputs, options, unused);
+    };
+    return run_refresh(call, files, load, step);
+  }
   return call.write_graph([&](Graph& graph) -> Status {
-    BRAID_ASSIGN(const Receipt receipt, load_files(call, graph, files, load));
-    return reply_outcome(call, receipt, rejects.get());
+    Value::Object plan;
+    BRAID_ASSIGN(const Receipt receipt, load_step(call, graph, files, load, plan));
+    return reply_outcome(call, receipt, plan);
   });
 }
 
@@ -196,9 +217,9 @@ void declare(Operations& table) {
            {"braid load shop.braid --data people.jsonl --data orders.jsonl --key import-7",
             "braid load shop.braid --data people.csv --type Person --rejects bad.csv",
             "braid load shop.braid --data knows.csv --type Knows --from-column a --to-column b"},
-       .fields = fields(kGraph, kData, kInfer, input_fields(), kBase, kRdfGraph, kMode, kAllowEmpty,
-                        kDryRun, kRejects, kFrom, kMemory,
-                        kYes.with_help("Allow <mode overwrite> to delete rows"_refs),
+       .fields = fields(kGraph, kData, kInfer, kAuto, input_fields(), kBase, kRdfGraph, kMode,
+                        kAllowEmpty, kDryRun, kRejects, kFrom, kMemory, refresh_fields(),
+                        kYes.with_help("Allow <mode overwrite> or <= refresh> to delete rows"_refs),
                         kBranchWriteFields, kWriteFields),
        .access = {{kChange, kRead, kBranchCreate}, {"load", "create_branch"}},
        .check = check_load,

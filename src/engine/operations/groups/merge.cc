@@ -119,36 +119,6 @@ std::string built_on_text(const MergeResult& result) {
   return out;
 }
 
-/// Replies with `object` followed by the result.
-Status reply_result(Call& call, Value::Object object, const MergeResult& result) {
-  const bool is_json = wants_json(call.arguments());
-  append_fields(object, make_fields({{"base", commit_value(result.base)},
-                                     {"source", commit_value(result.source)}}));
-  if (is_json) {
-    append_fields(
-        object,
-        make_fields({{"source_deleted", result.source_deleted},
-                     {"changes", changes_value(result.changes)},
-                     {"schema", schema_changes_value(result.schema)},
-                     {"conflicts", conflicts_value(result.conflicts, call.keeps_types())}}));
-    append_combined(object, result, call.keeps_types());
-    if (result.undo) {
-      append_fields(object, make_fields({{"complete", result.undo->is_complete},
-                                         {"built_on", built_on_object(result.undo->built_on)}}));
-    }
-  } else {
-    if (result.undo && !result.undo->is_complete) append_field(object, "complete", false);
-    if (result.source_deleted) append_field(object, "source_deleted", true);
-    if (!result.changes.empty()) append_field(object, "changes", changes_text(result.changes));
-  }
-  if (result.receipt) append_fields(object, receipt_object(*result.receipt));
-  BRAID_TRY(result.receipt && result.receipt->commit ? call.reply_committed(object)
-                                                     : call.reply(object));
-  if (is_json) return Unit{};
-  return call.reply_bytes(schema_changes_text(result.schema) + combined_text(result) +
-                          built_on_text(result) + conflicts_text(result.conflicts));
-}
-
 Status run_merge(Call& call) {
   constexpr std::string_view kChoose =
       "merge with <strategy ours> or <= theirs>, or with <strategy manual> to decide one by "
@@ -344,6 +314,37 @@ Status run_revert(Call& call) {
 }
 
 }  // namespace
+
+Status reply_result(Call& call, Value::Object object, const MergeResult& result, bool has_commits) {
+  const bool is_json = wants_json(call.arguments());
+  if (has_commits) {
+    append_fields(object, make_fields({{"base", commit_value(result.base)},
+                                       {"source", commit_value(result.source)}}));
+  }
+  if (is_json) {
+    append_fields(
+        object,
+        make_fields({{"source_deleted", result.source_deleted},
+                     {"changes", changes_value(result.changes)},
+                     {"schema", schema_changes_value(result.schema)},
+                     {"conflicts", conflicts_value(result.conflicts, call.keeps_types())}}));
+    append_combined(object, result, call.keeps_types());
+    if (result.undo) {
+      append_fields(object, make_fields({{"complete", result.undo->is_complete},
+                                         {"built_on", built_on_object(result.undo->built_on)}}));
+    }
+  } else {
+    if (result.undo && !result.undo->is_complete) append_field(object, "complete", false);
+    if (result.source_deleted) append_field(object, "source_deleted", true);
+    if (!result.changes.empty()) append_field(object, "changes", changes_text(result.changes));
+  }
+  if (result.receipt) append_fields(object, receipt_object(*result.receipt));
+  BRAID_TRY(result.receipt && result.receipt->commit ? call.reply_committed(object)
+                                                     : call.reply(object));
+  if (is_json) return Unit{};
+  return call.reply_bytes(schema_changes_text(result.schema) + combined_text(result) +
+                          built_on_text(result) + conflicts_text(result.conflicts));
+}
 
 Status reply_outcome(Call& call, const MergeResult& result, std::string_view remedy) {
   Value::Object head = make_fields({{"outcome", engine::merge_outcome_name(result.outcome)}});

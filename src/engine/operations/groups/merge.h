@@ -24,6 +24,9 @@ inline constexpr Field kAutomaticStrategy{
 inline constexpr Field kDeleteBranch =
     flag_field("delete_branch", "Delete the source branch in the same commit");
 
+/// Replies with `object` followed by the result, and with its base and source if it `has_commits`.
+Status reply_result(Call& call, Value::Object object, const MergeResult& result,
+                    bool has_commits = true);
 /// `merge_conflicts`, with `remedy`, if a conflict is unresolved.
 Status reply_outcome(Call& call, const MergeResult& result, std::string_view remedy);
 

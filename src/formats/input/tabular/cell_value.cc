@@ -16,8 +16,11 @@
 #include "base/value/value_codec.h"
 #include "base/value/value_text.h"
 #include "formats/input/tabular/mapping/cells.h"
+#include "formats/input/tabular/python_literal.h"
+#include "formats/input/tabular/written_amount.h"
 #include "formats/input/tabular/written_list.h"
 #include "formats/input/tabular/written_number.h"
+#include "formats/input/tabular/written_point.h"
 #include "formats/input/time_reader.h"
 
 namespace braid::tabular {
@@ -30,6 +33,28 @@ using load::Refusal;
 using load::Refused;
 
 constexpr const char* kDecimalMarkRemedy = "pass <decimal_mark .> or <decimal_mark ,>"_refs;
+
+// A type that is no enumeration has no members of its own, so these can mark it.
+constexpr std::string_view kPointMark = "point";
+constexpr std::string_view kNullElementsMark = "null elements";
+
+bool has_type_mark(const PropertyType& type, std::string_view mark) {
+  return !type.enum_values.empty() && type.shape != Shape::enumeration &&
+         type.enum_values.front() == mark;
+}
+
+Refused read_points(const Cell& cell, char delimiter, const PropertyType& type, Value& out) {
+  std::string buffer;
+  const std::string_view text = base::trim_blanks(cell_text(cell, buffer));
+  out = Value();
+  if (text.empty() || is_missing_word(text)) return std::nullopt;
+  const std::string& crs = type.enum_values.back();
+  Result<Value> read = type.shape == Shape::list ? read_written_points(text, delimiter, crs)
+                                                 : read_written_point(text, crs);
+  if (!read) return Refusal{.message = read.error().message()};
+  out = *std::move(read);
+  return std::nullopt;
+}
 
 /// Converts one cell. A missing value becomes null; read() then checks that the type allows it.
 class CellConverter {
@@ -121,6 +146,8 @@ class CellConverter {
 
   Refused from_cell(const Cell& cell, const PropertyType& type, Value& out) {
     if (cell.kind == Cell::Kind::kNull) return store({}, out);
+    if (has_type_mark(type, kPointMark))
+      return read_points(cell, column_.values.list_delimiter, type, out);
     if (type.kind == ScalarKind::json && (cell.kind == Cell::Kind::kValue || column_.restore) &&
         has_non_finite(cell.value)) {
       const auto number = number_in(cell.value);
@@ -172,9 +199,10 @@ class CellConverter {
     if (text.empty()) return store({}, out);
     if (type.kind == ScalarKind::json) {
       Refused refused = from_json(text, type, out);
-      if (!refused || refused->code != ErrorCode::parse_error || text.find_first_of("[{\"") == 0)
-        return refused;
-      return from_string(text, out);
+      if (!refused || refused->code != ErrorCode::parse_error) return refused;
+      if (text.find_first_of("[{\"") != 0) return from_string(text, out);
+      const auto json = python_as_json(text);
+      return json ? from_json(*json, type, out) : refused;
     }
     if (!base::is_digit(text.front()) && type.kind != ScalarKind::string && is_missing_word(text)) {
       const bool is_nan = is_float(type.kind) && !is_sequence(type) && base::same_name(text, "nan");
@@ -231,12 +259,14 @@ class CellConverter {
   }
 
   Refused to_number(std::string_view text, const PropertyType& type, Value& out) {
+    if (column_.values.unit == kPercentUnit) check_percent_sign(text, context_);
     if (parse_plain(text, type.kind, out)) return std::nullopt;
+    if (const auto amount = split_amount(text)) return from_amount(text, *amount, type, out);
     if (base::is_one_of(text, {"inf", "+inf", "infinity", "+infinity"}))
       return from_json("Infinity", type, out);
     if (base::is_one_of(text, {"-inf", "-infinity"})) return from_json("-Infinity", type, out);
     std::string number;
-    if (Refused refused = choose_reading(text, type.kind, number)) return refused;
+    if (Refused refused = choose_reading(text, is_float(type.kind), number)) return refused;
     if (!is_float(type.kind) && number.find('e') != std::string::npos) {
       double real = 0;
       std::from_chars(number.data(), number.data() + number.size(), real);
@@ -250,7 +280,23 @@ class CellConverter {
     return from_json(number, type, out);
   }
 
-  Refused choose_reading(std::string_view text, ScalarKind kind, std::string& number) const {
+  Refused from_amount(std::string_view text, const WrittenAmount& amount, const PropertyType& type,
+                      Value& out) {
+    const bool is_percent = amount.unit == kPercentUnit;
+    if (is_percent && !is_float(type.kind))
+      return Refusal{.message = "found a percentage", .remedy = "load it into a float"};
+    // Few prices have three decimal places.
+    const bool may_have_fraction = is_float(type.kind) && (is_percent || amount.unit.empty());
+    std::string number;
+    if (Refused refused = choose_reading(amount.number, may_have_fraction, number)) return refused;
+    if (is_percent) number += "e-2";
+    if (Refused refused = from_json(number, type, out)) return refused;
+    if (is_float(type.kind)) check_digits(number, out);
+    check_amount_unit(text, amount.unit, context_);
+    return std::nullopt;
+  }
+
+  Refused choose_reading(std::string_view text, bool may_have_fraction, std::string& number) const {
     const auto with_point = plain_number(text, '.');
     const auto with_comma = plain_number(text, ',');
     if (!with_point && !with_comma) {
@@ -259,7 +305,7 @@ class CellConverter {
           .remedy =
               text.starts_with('#') || text.find_first_of("0123456789") == std::string_view::npos
                   ? "use the digits 0 to 9, or name the text with <null> if it means null"_refs
-                  : "write it like -1234.5, without a unit, currency or percent sign"};
+                  : "write it like -1234.5, $9.50 or 12%, without any other unit"};
     }
     if (const char mark = column_.values.decimal_mark; mark != 0) {
       number = (mark == ',' ? with_comma : with_point).value_or("");
@@ -272,7 +318,7 @@ class CellConverter {
     number = with_point ? *with_point : *with_comma;
     if (!with_comma || with_point == with_comma) return std::nullopt;
     // 1,234 is probably an integer and 1.234 a float. In the other type, neither reading is likely.
-    if (with_point && is_float(kind) == (text.find(',') != std::string_view::npos)) {
+    if (with_point && may_have_fraction == (text.find(',') != std::string_view::npos)) {
       return Refusal{
           .message = "the number is ambiguous: it may be " + *with_point + " or " + *with_comma,
           .remedy = kDecimalMarkRemedy};
@@ -285,15 +331,17 @@ class CellConverter {
   }
 
   /// Completes the reading of the last element of `list`.
-  Refused check_element(Refused refused, const Value::List& list) {
-    if (!refused && list.back().is_null())
-      refused = Refusal{.message = "an element is missing or null"};
+  Refused check_element(Refused refused, const Value::List& list, const PropertyType& type) {
+    if (!refused && list.back().is_null() && !has_type_mark(type, kNullElementsMark))
+      refused = Refusal{.message = "an element is missing or null",
+                        .remedy = "remove it, or load the list into a Json property"};
     if (list.size() > columnar::kValueBytesMax / sizeof(std::uint64_t)) refused = too_large();
     if (refused) element_ = list.size() - 1;
     return refused;
   }
 
   static Refused store_sequence(Value::List list, const PropertyType& type, Value& out) {
+    if (has_type_mark(type, kNullElementsMark)) return store(std::move(list), out);
     if (type.shape == Shape::list) return store_checked(std::move(list), type, out);
     Value::Vector vector;
     for (const Value& number : list) vector.push_back(*number.as<float>());
@@ -315,6 +363,8 @@ class CellConverter {
 
   Refused to_sequence(std::string_view text, const PropertyType& type, Value& out) {
     if (is_bracketed_list(text)) return from_bracketed(text, type, out);
+    if (Refused refused; from_python(text, type, out, refused)) return refused;
+    if (text.starts_with("array([")) return malformed_list();
     if (text.starts_with("[\"") || text.starts_with("['"))
       return Refusal{.message = "the list is not closed: ']' is missing"};
     const char delimiter = column_.values.list_delimiter;
@@ -334,7 +384,8 @@ class CellConverter {
     while (!text.empty()) {
       const std::string part = take_element(text);
       if (Refused refused = check_element(
-              from_text(base::trim_blanks(part), scalar(type.kind), list.emplace_back()), list)) {
+              from_text(base::trim_blanks(part), scalar(type.kind), list.emplace_back()), list,
+              type)) {
         if (part.find_first_of(",| ") != std::string_view::npos)
           refused->remedy = "give the separator of the elements with <list_delimiter>"_refs;
         return refused;
@@ -348,23 +399,53 @@ class CellConverter {
     if (!refused || refused->code == ErrorCode::resource_limit) return refused;
     refused.reset();
     element_.reset();
-    // Programs write such lists, so their numbers have a decimal point.
-    Column plain{.name = column_.name, .values = column_.values};
-    plain.values.decimal_mark = '.';
+    // Without quotes or commas, [555 1234] may be one string.
+    const bool may_be_text = type.kind == ScalarKind::string &&
+                             text.find_first_of("'\",") == std::string_view::npos &&
+                             std::ranges::any_of(text, base::is_digit);
+    if (!may_be_text && from_python(text, type, out, refused)) return refused;
+    const Column plain = column_of_program();
     CellConverter elements(plain, context_.line, context_.warnings);
     Value::List list;
     const auto add = [&](std::string_view part, bool is_quoted) {
       list.emplace_back();
       if (is_quoted || (part != "null" && part != "NULL" && part != "None"))
         refused = elements.from_text(part, scalar(type.kind), list.back());
-      refused = check_element(refused, list);
+      refused = check_element(refused, list, type);
       return !refused;
     };
     if (split_bracketed_list(text, columnar::is_numeric(type.kind), add))
       return store_sequence(std::move(list), type, out);
-    if (refused) return refused;
-    return Refusal{.message = "the list is malformed, nested or abbreviated",
-                   .remedy = "write it as a JSON array"};
+    return refused ? refused : malformed_list();
+  }
+
+  static Refusal malformed_list() {
+    return {.message = "the list is malformed, nested or abbreviated",
+            .remedy = "write it as a JSON array"};
+  }
+
+  /// Programs write the lists in brackets, so their numbers have a decimal point.
+  Column column_of_program() const {
+    Column plain{.name = column_.name, .values = column_.values};
+    plain.values.decimal_mark = '.';
+    return plain;
+  }
+
+  /// Returns false if the text is not a sequence of Python.
+  bool from_python(std::string_view text, const PropertyType& type, Value& out, Refused& refused) {
+    using Kind = PythonElement::Kind;
+    const Column plain = column_of_program();
+    CellConverter elements(plain, context_.line, context_.warnings);
+    Value::List list;
+    const bool is_list = visit_python_list(text, [&](const PythonElement& element) {
+      if (refused) return;
+      list.emplace_back();
+      if (element.kind != Kind::kNone && (element.kind != Kind::kNaN || is_float(type.kind)))
+        refused = elements.from_text(element.text, scalar(type.kind), list.back());
+      refused = check_element(refused, list, type);
+    });
+    if (is_list && !refused) refused = store_sequence(std::move(list), type, out);
+    return is_list;
   }
 
   /// A long double holds every 64-bit integer exactly.
@@ -428,7 +509,7 @@ class CellConverter {
     list.reserve(members->size());
     for (const Value& member : *members) {
       if (Refused refused =
-              check_element(from_value(member, scalar(type.kind), list.emplace_back()), list))
+              check_element(from_value(member, scalar(type.kind), list.emplace_back()), list, type))
         return refused;
     }
     return store_sequence(std::move(list), type, out);
@@ -479,13 +560,24 @@ class CellConverter {
 
 }  // namespace
 
+PropertyType point_type(std::string crs, bool is_list) {
+  return {.shape = is_list ? Shape::list : Shape::scalar,
+          .enum_values = {std::string(kPointMark), std::move(crs)}};
+}
+
+PropertyType with_null_elements(PropertyType list) {
+  list.enum_values = {std::string(kNullElementsMark)};
+  return list;
+}
+
 std::optional<load::ValueProblem> read_cell(const Cell& cell, const Column& column,
                                             const PropertyType& type, std::uint64_t line,
                                             load::Warnings& warnings, Value& out) {
   CellConverter converter(column, line, warnings);
   Refused refused = converter.read(cell, type, out);
   if (!refused) return std::nullopt;
-  const std::string expected = columnar::to_string(type);
+  const std::string expected =
+      has_type_mark(type, kPointMark) ? "a point" : columnar::to_string(type);
   return load::ValueProblem{refused->code,
                             "expected " + expected + ": " + refused->message,
                             expected,

@@ -17,7 +17,9 @@
 #include "formats/input/tabular/json/json_source.h"
 #include "formats/input/tabular/lookahead.h"
 #include "formats/input/tabular/mapping/cells.h"
+#include "formats/input/tabular/mapping/planned_input.h"
 #include "formats/input/tabular/partitions.h"
+#include "formats/input/tabular/planned_reading.h"
 #include "formats/input/tabular/row_ids.h"
 #include "formats/input/tabular/sqlite/journals.h"
 #include "formats/input/tabular/table_choice.h"
@@ -152,6 +154,8 @@ Result<InputFormat> format_of_text(Lookahead& head, const Input& input) {
     return InputFormat::kCsv;
   if (named == InputFormat::kCsv || layout.has_header.has_value() || !layout.columns.empty())
     return InputFormat::kCsv;
+  if ((input.planned.is_csv || input.planned.csv.delimiter != 0) && marks[0] != '{')
+    return InputFormat::kCsv;
   if (marks[0] == '{' || marks[0] == '[' || text.find("\n{\"") != std::string_view::npos)
     return InputFormat::kJson;
   const bool is_table = !input.options.type.empty() || !input.known_columns().empty() ||
@@ -184,6 +188,10 @@ Result<InputFormat> detect_and_decode(Input& input, load::Warnings& warnings) {
                  transcoded(std::move(head).into_source(), encoding, input.name));
     head = Lookahead(std::move(text));
     input.path.clear();
+  } else if (!is_binary_format(format) && encoding.empty() && !input.planned.csv.encoding.empty()) {
+    encoding = input.planned.csv.encoding;
+    head = Lookahead(utf8_or_planned(std::move(head).into_source(), encoding, input.name));
+    input.path.clear();
   }
   if (format == InputFormat::kDetect) {
     BRAID_ASSIGN(format, format_of_text(head, input));
@@ -193,6 +201,66 @@ Result<InputFormat> detect_and_decode(Input& input, load::Warnings& warnings) {
   if (format == InputFormat::kCsv && encoding.empty())
     input.bytes = utf8_or_windows_1252(std::move(input.bytes), input.name, warnings);
   return format;
+}
+
+/// Whether the text is one object that names this member near its beginning.
+Result<bool> begins_with_member(Input& input, std::string_view path) {
+  Lookahead head(std::move(input.bytes));
+  BRAID_ASSIGN(const std::string marks, first_marks(head));
+  BRAID_TRY(head.fill(std::size_t{1} << 20U));
+  const std::string name = '"' + std::string(path.substr(0, path.find('.')));
+  bool is_found = false;
+  const std::string_view text = head.text();
+  for (std::size_t at = text.find(name); at != std::string_view::npos && !is_found;
+       at = text.find(name, at + 1)) {
+    const std::size_t end = std::min(text.find('"', at + 1), text.size() - 1);
+    const std::size_t value = text.find_first_not_of(": \t\r\n", end + 1);
+    is_found = value != std::string_view::npos && (text[value] == '[' || text[value] == '{');
+  }
+  input.bytes = std::move(head).into_source();
+  return is_found && marks.starts_with('{');
+}
+
+Result<OpenedInput> open_planned_json(Input input, load::Warnings& warnings) {
+  InputOptions& options = input.options;
+  if (input.plans == nullptr || !options.json_rows.empty() || !options.table.empty())
+    return open_json(std::move(input), &warnings);
+  const std::vector<std::string> tables = input.plans->tables_of(input.name, options);
+  const std::string member = tables.empty() ? input.planned.json_rows : tables.front();
+  if (member.empty()) return open_json(std::move(input), &warnings);
+  BRAID_ASSIGN(const bool has_member, begins_with_member(input, member));
+  const Input settings{.name = input.name, .bytes = {}, .options = options, .plans = input.plans};
+  if (has_member) (tables.empty() ? options.json_rows : options.table) = member;
+  BRAID_ASSIGN(OpenedInput opened, open_json(std::move(input), &warnings));
+  if (opened.tables != nullptr) {
+    BRAID_ASSIGN(opened.tables, with_planned_tables(std::move(opened.tables), settings, warnings));
+  }
+  return opened;
+}
+
+/// Only the CSV reader compares the plan with the file, so the others get it as options.
+void adopt_planned(InputFormat format, Input& input) {
+  const Reading& planned = input.planned;
+  CsvOptions& csv = input.options.csv;
+  if (input.options.values.decimal_mark == 0)
+    input.options.values.decimal_mark = planned.decimal_mark;
+  if (format == InputFormat::kSqlite && csv.encoding.empty()) csv.encoding = planned.csv.encoding;
+  if (format != InputFormat::kXlsx) return;
+  if (!csv.skip_lines) csv.skip_lines = planned.csv.skip_lines;
+  if (csv.has_header.has_value() || !csv.columns.empty()) return;
+  csv.columns = planned.csv.columns;
+  if (csv.columns.empty()) csv.has_header = planned.csv.has_header;
+}
+
+Result<std::unique_ptr<TableSet>> open_set(env::Env& env, InputFormat format, Input input,
+                                           load::Warnings& warnings) {
+  const auto open = [&env, format, &warnings](Input each) {
+    adopt_planned(format, each);
+    return format == InputFormat::kSqlite ? open_sqlite(env, std::move(each), warnings)
+                                          : open_xlsx(env, std::move(each), warnings);
+  };
+  if (input.plans == nullptr) return open(std::move(input));
+  return open_planned_set(env, std::move(input), warnings, open);
 }
 
 /// Names the file in an error about its content. Other errors, such as the caller's, pass.
@@ -318,6 +386,7 @@ Status InputOpener::read_later_header(const Input& input) {
   if (later == files_.end()) return Unit{};
   BRAID_ASSIGN(Input header, reopen(*later, input));
   header.known_columns = input.known_columns;
+  header.planned = input.planned;
   load::Warnings ignored;  // they recur when the file is loaded
   BRAID_ASSIGN(const InputFormat format, detect_and_decode(header, ignored));
   if (format == InputFormat::kCsv) BRAID_TRY(csv::open_csv(std::move(header), series_, ignored));
@@ -327,12 +396,14 @@ Status InputOpener::read_later_header(const Input& input) {
 Result<OpenedInput> InputOpener::open_reader(Input input, load::Warnings& warnings) {
   BRAID_ASSIGN(const InputFormat format, detect_and_decode(input, warnings));
   const std::vector<Partition> partitions = partitions_of(input.name);
+  const bool is_set = format == InputFormat::kSqlite || format == InputFormat::kXlsx;
+  if (format != InputFormat::kCsv && !is_set) adopt_planned(format, input);
   const ValueOptions values = input.options.values;
   const bool names_table = !input.options.table.empty();
   if (format == InputFormat::kJson || is_graph_format(format)) share_nodes(input);
   OpenedInput opened;
   if (format == InputFormat::kJson) {
-    BRAID_ASSIGN(opened, open_json(std::move(input), &warnings));
+    BRAID_ASSIGN(opened, open_planned_json(std::move(input), warnings));
   } else if (format == InputFormat::kCsv) {
     BRAID_TRY(read_later_header(input));
     BRAID_ASSIGN(opened.table, csv::open_csv(std::move(input), series_, warnings));
@@ -340,10 +411,8 @@ Result<OpenedInput> InputOpener::open_reader(Input input, load::Warnings& warnin
     BRAID_ASSIGN(opened.table, open_parquet(env_, input));
   } else if (format == InputFormat::kArrow) {
     BRAID_ASSIGN(opened.table, open_arrow(env_, input));
-  } else if (format == InputFormat::kSqlite) {
-    BRAID_ASSIGN(opened.tables, open_sqlite(env_, std::move(input), warnings));
-  } else if (format == InputFormat::kXlsx) {
-    BRAID_ASSIGN(opened.tables, open_xlsx(env_, std::move(input), warnings));
+  } else if (is_set) {
+    BRAID_ASSIGN(opened.tables, open_set(env_, format, std::move(input), warnings));
   } else {
     BRAID_ASSIGN(opened.tables, open_graph_file(std::move(input), format, warnings));
   }

@@ -24,6 +24,21 @@
 
 namespace braid::tabular {
 
+struct InputPlan;
+
+/// How an earlier file of a table was read. Unlike an option, it yields to what this file shows,
+/// because a later copy may have been saved by another program.
+struct Reading {
+  bool is_csv = false;
+  /// Its `columns` replace the names in `header`.
+  CsvOptions csv = {};
+  std::vector<std::string> header = {};
+  std::string json_rows = {};
+  char decimal_mark = 0;
+  /// The argument of `spelling`, by the match key of the column.
+  std::map<std::string, std::string> spellings = {};
+};
+
 struct Input {
   std::string name;
   /// The decompressed bytes. A reader need not read them to the end.
@@ -49,6 +64,11 @@ struct Input {
   std::optional<bool> is_schemaless = {};
   /// The `load` declaration that the table follows. Only RowMapper sets it.
   const schema::NamedDeclaration* plan = nullptr;
+  /// InputPlan::add_reading() sets these two. Null if the graph has no plan.
+  const InputPlan* plans = nullptr;
+  Reading planned = {};
+  /// If set, the CSV reader gives it the layout that it has used.
+  Reading* found = nullptr;
   /// Whether a node with this id exists outside this graph file. The caller answers for the stored
   /// nodes, and InputOpener adds those of the other graph files. `is_unlabelled`: this file has
   /// nodes, and none has a label.

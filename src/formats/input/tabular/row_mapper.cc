@@ -21,7 +21,7 @@ RowMapper::RowMapper(const schema::Schema& schema, IdPrefixTest has_ids, schema:
   state_->plan = {&schema, std::move(plan)};
   state_->is_schemaless = schema.is_schemaless();
   state_->mapper = schema.is_schemaless() ? make_schemaless_mapper(schema, std::move(has_ids))
-                                          : make_typed_mapper(schema);
+                                          : make_typed_mapper(schema, state_->plan.declarations);
 }
 
 RowMapper::~RowMapper() = default;
@@ -29,7 +29,7 @@ RowMapper::~RowMapper() = default;
 Status RowMapper::begin(Input& input) {
   state_->file = input.name;
   input.is_schemaless = state_->is_schemaless;
-  state_->plan.add_value_options(input.name, input.options);
+  state_->plan.add_reading(input);
   state_->planned = {.name = input.name,
                      .bytes = {},
                      .options = input.options,
@@ -42,10 +42,13 @@ const Input& RowMapper::planned() const { return state_->planned; }
 
 Result<bool> RowMapper::prepare(Chunk& first, load::Warnings& warnings) {
   Input& input = state_->planned;
-  const auto plan = state_->plan.add_column_options(input.name, first, input.options);
+  const bool had_id = !input.options.id_column.empty();
+  const auto plan = state_->plan.add_column_options(input.name, first, input.options, warnings);
   if (!plan) return naming_file(plan.error(), input.name);
   input.plan = *plan;
-  if (input.plan != nullptr) BRAID_TRY(state_->mapper->begin(input));
+  const Status keyed = state_->plan.drop_composite_id(input.name, first, input.options);
+  if (!keyed) return naming_file(keyed.error(), input.name);
+  if (input.plan != nullptr || had_id) BRAID_TRY(state_->mapper->begin(input));
   const Result<bool> is_parallel = state_->mapper->prepare(first, warnings);
   if (is_parallel) return *is_parallel;
   Error error = naming_file(is_parallel.error(), state_->file);

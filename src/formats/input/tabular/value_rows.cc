@@ -11,6 +11,7 @@
 #include "formats/input/tabular/mapping/cells.h"
 #include "formats/input/tabular/mapping/column_profile.h"
 #include "formats/input/tabular/mapping/names.h"
+#include "formats/input/tabular/written_amount.h"
 #include "formats/input/tabular/written_number.h"
 #include "formats/input/written_time.h"
 
@@ -66,12 +67,8 @@ std::string kind_names(unsigned kinds) {
 }
 
 bool spells_number(std::string_view text) {
-  for (const std::string_view sign : {"$", "€", "£", "%"}) {
-    if (text.starts_with(sign)) text.remove_prefix(sign.size());
-    if (text.ends_with(sign)) text.remove_suffix(sign.size());
-  }
   text = base::trim_blanks(text);
-  return !text.empty() && looks_like_number(text);
+  return !text.empty() && (looks_like_number(text) || split_amount(text));
 }
 
 bool spells_local_date(std::string_view text) {

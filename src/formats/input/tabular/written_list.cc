@@ -17,9 +17,9 @@ bool take_list_escape(std::string_view& text, std::string& out) {
   if (text.empty()) return false;
   const char letter = text.front();
   text.remove_prefix(1);
-  if (const std::size_t at = std::string_view("nrt\\'\"").find(letter);
+  if (const std::size_t at = std::string_view("bfnrt\\'\"").find(letter);
       at != std::string_view::npos) {
-    out += "\n\r\t\\'\""[at];
+    out += "\b\f\n\r\t\\'\""[at];
     return true;
   }
   const std::size_t width = std::string_view("xuU").find(letter);
@@ -76,7 +76,7 @@ bool split_bracketed_list(std::string_view text, bool has_numbers,
       const std::string_view element =
           text.substr(0, text.find_first_of(is_spaced ? " \t\r\n" : ","));
       if (element.empty() || element.find_first_of("[]{}") != std::string_view::npos ||
-          element == "...")
+          element == "..." || element.starts_with("... '") || element.starts_with("...\n"))
         return false;
       if (!visit(base::trim_blanks(element), false)) return false;
       text.remove_prefix(element.size());

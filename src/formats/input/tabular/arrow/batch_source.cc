@@ -57,7 +57,7 @@ const Field& value_field(const Field& field) {
 }
 
 std::optional<PropertyType> property_type_of(const Field& field) {
-  if (field.kind == Kind::kNull) return std::nullopt;
+  if (field.kind == Kind::kNull || field.extended_type == "Any") return std::nullopt;
   PropertyType type;
   type.nullable = true;
   type.kind = scalar_kind_of(field);
@@ -128,6 +128,7 @@ bool is_skipped(const std::string& name, const std::vector<Field>& fields,
 
 /// Makes a value of each cell that plain JSON would misread. Numbers keep their digits.
 Status read_extended_cell(Cell& cell) {
+  if (cell.kind == Cell::Kind::kJson && cell.text.empty()) cell.kind = Cell::Kind::kAbsent;
   if (!cell.text.starts_with('"') && cell.text.find("\"$") == std::string_view::npos) return Unit{};
   columnar::JsonCursor cursor(cell.text);
   columnar::JsonToken token;
@@ -245,10 +246,11 @@ class BatchChunk final : public Chunk {
   std::string text_of(const Row& row) override {
     std::string out = "{";
     for (std::size_t i = 0; i < row.cells.size(); ++i) {
-      if (i > 0) out += ',';
+      const Cell& cell = row.cells[i];
+      if (cell.kind == Cell::Kind::kAbsent) continue;
+      if (out.size() > 1) out += ',';
       columnar::append_json_string(out, selection_.columns[i].name);
       out += ':';
-      const Cell& cell = row.cells[i];
       if (cell.kind == Cell::Kind::kString) {
         columnar::append_json_string(out, cell.text);
       } else if (cell.kind == Cell::Kind::kJson) {

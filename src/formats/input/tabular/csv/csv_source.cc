@@ -15,6 +15,7 @@
 #include "formats/input/tabular/csv/edge_attributes.h"
 #include "formats/input/tabular/csv/edge_list.h"
 #include "formats/input/tabular/csv/layout.h"
+#include "formats/input/tabular/csv/planned_layout.h"
 #include "formats/input/tabular/csv/quoting.h"
 #include "formats/input/tabular/csv/spelling.h"
 #include "formats/input/tabular/csv/splitter.h"
@@ -225,9 +226,11 @@ class CsvSource final : public TableSource {
 
   Status read_layout(std::vector<Series>& all_series) {
     BRAID_TRY(skip_preamble());
-    BRAID_ASSIGN(const Sample sample, read_table_sample());
     const InputOptions& options = input_.options;
     Series* const series = find_series(all_series, input_.name, options.type);
+    BRAID_ASSIGN(const bool is_at_header, follow_plan());
+    BRAID_ASSIGN(Sample sample, read_table_sample());
+    if (is_at_header) sample.begins_with_header = true;
     BRAID_TRY(detect_layout_and_quotes(sample, series));
     const Layout& layout = file_.layout;
     file_.name = input_.name;
@@ -245,7 +248,9 @@ class CsvSource final : public TableSource {
           .with("value", row_excerpt(spelling_line_))
           .with("remedy", "remove the line, and pass <decimal_mark> and <date_order>"_refs);
     }
-    if (!file_.has_attributes()) detect_spelling(rows, layout.dialect, file_.columns);
+    if (!file_.has_attributes())
+      detect_spelling(rows, layout.dialect, input_, file_.columns, warnings_);
+    if (input_.found != nullptr) *input_.found = found_reading(layout, file_.edge_list.has_value());
     if (layout.is_continuation) {
       series->file = input_.name;
     } else if (!layout.header.empty()) {
@@ -375,6 +380,28 @@ class CsvSource final : public TableSource {
     if (text.size() <= size) return Sample{text, line_, true};
     const std::size_t end = text.find_last_of("\r\n", size - 1);
     return Sample{text.substr(0, end + (base::ends_line(text, end) ? 1 : 2)), line_, false};
+  }
+
+  /// Returns true if the next line is the header of the plan.
+  Result<bool> follow_plan() {
+    if (input_.plans == nullptr) return false;
+    CsvOptions& options = input_.options.csv;
+    const CsvOptions& planned = input_.planned.csv;
+    BRAID_ASSIGN(const Sample sample, read_sample());
+    const std::optional<PlannedHeader> header = find_planned_header(sample, input_);
+    std::size_t offset = header ? header->offset : 0;
+    if (input_.planned.header.empty() && planned.skip_lines && !options.skip_lines) {
+      offset = offset_of_line(sample, std::uint64_t{*planned.skip_lines} + 1).value_or(0);
+      options.skip_lines = 0;
+    }
+    const std::uint64_t lines = line_ + base::count_line_ends(sample.text.substr(0, offset)) - 1;
+    if (offset > 0 && (!header || planned.skip_lines != lines))
+      warnings_.add(skipped_lines_warning(sample, lines, input_.name));
+    if (header) options.skip_lines = 0;
+    if (header) options.delimiter = header->delimiter;
+    adopt_dialect(sample.text.substr(offset), input_.planned, options);
+    skip(offset);
+    return header.has_value();
   }
 
   /// Skips the comments above an edge list.

@@ -11,6 +11,7 @@
 #include "base/util/utf8.h"
 #include "formats/input/tabular/csv/edge_list.h"
 #include "formats/input/tabular/csv/first_row.h"
+#include "formats/input/tabular/csv/planned_layout.h"
 #include "formats/input/tabular/csv/splitter.h"
 #include "formats/input/tabular/row_ids.h"
 
@@ -162,6 +163,9 @@ class LayoutDetector {
     if (header) {
       BRAID_TRY(read_header(row));
       if (has_row_names(first)) layout_.names.emplace(layout_.names.begin());
+      layout_.written_names = layout_.names;
+      layout_.header_lines = sample_.first_line + row.lines - 1;
+      replace_planned_names(input_.planned, layout_.names);
     } else if (layout_.is_continuation) {
       layout_.names = series_->names;
       layout_.header = series_->header;
@@ -368,6 +372,10 @@ class LayoutDetector {
     const std::size_t index = find_table();
     const SampledRow& row = trial_.rows[index];
     if (options_.has_header == true) return index;
+    const SampledRow& top = trial_.rows[count_comments()];
+    if (input_.planned.csv.has_header == false && top.matches * 2 <= top.filled &&
+        (top.values > 0 || trial_.rows.back().values == 0))
+      return std::nullopt;
     if (options_.columns.empty()) {
       if (row.matches > 0) {
         // Data can have a value such as ID, for Idaho.

@@ -33,6 +33,9 @@ struct Layout {
   std::vector<std::string> names;
   /// The header row of this file or of its series.
   std::string header;
+  /// The names in that row, which an option may have replaced, and the lines above it.
+  std::vector<std::string> written_names;
+  std::uint64_t header_lines = 0;
   /// The offset of the data in the sample.
   std::size_t data_offset = 0;
   /// Rows may have empty fields after the last column.

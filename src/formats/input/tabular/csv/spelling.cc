@@ -5,10 +5,12 @@
 #include <charconv>
 #include <cstddef>
 #include <map>
+#include <utility>
 #include <vector>
 
 #include "base/util/ascii.h"
 #include "formats/input/tabular/csv/splitter.h"
+#include "formats/input/tabular/mapping/names.h"
 #include "formats/input/tabular/written_number.h"
 #include "formats/input/written_time.h"
 
@@ -72,6 +74,72 @@ void apply_votes(const SpellingVotes& own, const SpellingVotes& file, char delim
   }
 }
 
+/// One of the two questions that the votes decide.
+struct Question {
+  std::string_view first_word, second_word;
+  std::size_t SpellingVotes::* first;
+  std::size_t SpellingVotes::* second;
+  const char* kind;
+  const char* message;
+};
+constexpr Question kQuestions[] = {
+    {".", ",", &SpellingVotes::point, &SpellingVotes::comma, "decimal_mark",
+     "the numbers have another decimal mark than the plan, and were read with theirs; "
+     "<decimal_mark> confirms it"_refs},
+    {"dmy", "mdy", &SpellingVotes::day_first, &SpellingVotes::month_first, "date_order",
+     "the dates have another order than the plan, and were read in theirs; <date_order> confirms "
+     "it"_refs}};
+
+/// A column without evidence votes as the plan says, unless the evidence of the others is all
+/// against the plan.
+void add_planned_votes(const Question& question, const std::vector<std::string>& words,
+                       const Columns& columns, const std::string& file,
+                       std::vector<SpellingVotes>& votes, load::Warnings& warnings) {
+  bool agrees = false;
+  bool disagrees = false;
+  std::vector<std::size_t*> open;
+  for (std::size_t i = 0; i < votes.size(); ++i) {
+    const bool is_first = words[i] == question.first_word;
+    const ValueOptions& given = columns[i].values;
+    if ((!is_first && words[i] != question.second_word) ||
+        (&question == kQuestions ? given.decimal_mark != 0
+                                 : given.date_order != DateOrder::kDetect))
+      continue;
+    std::size_t& planned = votes[i].*(is_first ? question.first : question.second);
+    const std::size_t other = votes[i].*(is_first ? question.second : question.first);
+    if (planned + other == 0) {
+      open.push_back(&planned);
+    } else if (planned >= other) {
+      agrees = true;
+    } else if (!std::exchange(disagrees, true)) {
+      warnings.add({question.kind, question.message, file, 0, columns[i].name});
+    }
+  }
+  if (disagrees && !agrees) return;
+  for (std::size_t* const count : open) *count = 1;
+}
+
+/// The argument of `spelling` for each column, or else the decimal mark of the table.
+std::vector<std::string> planned_words(const Reading& planned, const Columns& columns,
+                                       const std::vector<SpellingVotes>& votes) {
+  const bool has_marks = std::ranges::any_of(
+      planned.spellings, [](const auto& each) { return each.second.size() == 1; });
+  std::vector<std::string> words(columns.size());
+  for (std::size_t i = 0;
+       i < columns.size() && (planned.decimal_mark != 0 || !planned.spellings.empty()); ++i) {
+    const std::string& name = columns[i].name;
+    const auto found =
+        planned.spellings.find(name.empty() ? "column" + std::to_string(i + 1) : match_key(name));
+    if (found != planned.spellings.end()) {
+      words[i] = found->second;
+    } else if (planned.decimal_mark != 0 && votes[i].other == 0 &&
+               (!has_marks || votes[i].point + votes[i].comma == 0)) {
+      words[i] = planned.decimal_mark;
+    }
+  }
+  return words;
+}
+
 struct SpellingName {
   std::string_view name;
   char decimal_mark = 0;
@@ -89,7 +157,8 @@ constexpr SpellingName kSpellingNames[] = {{" decimal-comma=", ','},
 
 }  // namespace
 
-void detect_spelling(std::string_view rows, Dialect dialect, Columns& columns) {
+void detect_spelling(std::string_view rows, Dialect dialect, const Input& input, Columns& columns,
+                     load::Warnings& warnings) {
   std::vector<SpellingVotes> votes(columns.size());
   Splitter splitter(rows, dialect);
   std::vector<Cell> cells;
@@ -99,6 +168,9 @@ void detect_spelling(std::string_view rows, Dialect dialect, Columns& columns) {
       if (!votes[i].is_settled()) votes[i].add(base::trim_blanks(cells[i].text));
     }
   }
+  const std::vector<std::string> words = planned_words(input.planned, columns, votes);
+  for (const Question& question : kQuestions)
+    add_planned_votes(question, words, columns, input.name, votes, warnings);
   SpellingVotes file;
   std::map<char, SpellingVotes> dates;
   for (const SpellingVotes& column : votes) {
@@ -112,6 +184,7 @@ void detect_spelling(std::string_view rows, Dialect dialect, Columns& columns) {
     file.day_first = dates[votes[i].date_separator].day_first;
     file.month_first = dates[votes[i].date_separator].month_first;
     apply_votes(votes[i], file, dialect.delimiter, columns[i]);
+    if (words[i] == ",") columns[i].comma = Column::Comma::kDecimal;
   }
 }
 

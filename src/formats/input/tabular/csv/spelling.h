@@ -8,12 +8,14 @@
 #include <string_view>
 
 #include "formats/input/tabular/csv/splitter.h"
-#include "formats/input/tabular/table_source.h"
+#include "formats/input/tabular/open_input.h"
 
 namespace braid::tabular::csv {
 
-/// Sets what Column::values leaves open and `rows` settle.
-void detect_spelling(std::string_view rows, Dialect dialect, Columns& columns);
+/// Sets what Column::values leaves open and `rows` settle, or else Input::planned. It warns if the
+/// two disagree.
+void detect_spelling(std::string_view rows, Dialect dialect, const Input& input, Columns& columns,
+                     load::Warnings& warnings);
 
 /// Begins the line that gives saved bad rows the spelling of the file that they came from.
 inline constexpr std::string_view kSpellingLinePrefix = "# braid:";

@@ -67,7 +67,11 @@ class CompositeFinder {
   void run() {
     for (std::size_t i = 0; i < types_.size(); ++i) {
       const TypeSurvey& type = types_[i];
-      if (type.tables.empty() || type.has_records || type.plan != nullptr) continue;
+      if (type.tables.empty() || type.has_records) continue;
+      const bool has_given_key = !survey_.table_of(type).key_columns.empty();
+      if (type.is_edge ? type.plan != nullptr && !has_given_key
+                       : type.plan != nullptr || has_given_key)
+        continue;
       if (type.is_edge) {
         identify_edges(i);
       } else if (type.key == nullptr && !type.has_composite_key &&
@@ -125,7 +129,7 @@ class CompositeFinder {
     const auto has_it = [&](const TypeSurvey& other) {
       return &other != &type && !tuple_named(other, std::array{column.field.name}).empty();
     };
-    return is_id_name(column.field.name) || is_time_of_event(column) ||
+    return is_id_name(column.field.name) || is_time_of_event(column) || numbers_lines(column) ||
            is_one_of(column.field.key,
                      {"line", "seq", "position", "version", "year", "month", "day", "season"}) ||
            std::ranges::count(type.references, &column, &Reference::column) > 0 ||
@@ -156,7 +160,42 @@ class CompositeFinder {
       if (tuple.size() > 1 && numbers_parts(column.field.name)) break;
     }
     const ValueSet* const values = tuple.size() > 1 ? values_of(index, tuple) : nullptr;
-    if (values != nullptr && !values->has_duplicates()) type.identity = columns_in(type, tuple);
+    if (values != nullptr && !values->has_duplicates()) {
+      type.identity = columns_in(type, tuple);
+    } else if (values != nullptr || tuple.size() < 2) {
+      identify_lines(index);
+    }
+  }
+
+  /// Like "Line Item". Unlike a count of lines, it starts again and again.
+  static bool numbers_lines(const ColumnSurvey& column) {
+    return column.values.has_only_integers() && column.values.has_duplicates() &&
+           is_one_of(column.field.key,
+                     {"line", "lineitem", "lineno", "linenumber", "linenum", "lineid", "orderline",
+                      "orderlinenumber", "orderitem", "orderitemid", "invoiceline", "itemno",
+                      "itemnumber", "pos", "position", "seq", "sequence"});
+  }
+
+  /// The number of a line, wherever it stands, with that of its order or invoice.
+  void identify_lines(std::size_t index) {
+    TypeSurvey& type = types_[index];
+    std::optional<std::size_t> document;
+    for (std::size_t i = 0; i < type.columns.size(); ++i) {
+      const ColumnSurvey& column = type.columns[i];
+      if (!can_be_member(type, column)) continue;
+      const bool names_document =
+          std::ranges::any_of(lower_words(column.field.name), [](const std::string& word) {
+            return is_one_of(word,
+                             {"order", "ordernumber", "orderid", "invoice", "receipt", "document"});
+          });
+      if (document && numbers_lines(column)) {
+        const Tuple tuple{*document, i};
+        const ValueSet* const values = values_of(index, tuple);
+        if (values != nullptr && !values->has_duplicates()) type.identity = columns_in(type, tuple);
+        return;
+      }
+      if (!document && names_document && may_hold_ids(column)) document = i;
+    }
   }
 
   /// Like "line_no", which completes a key.
@@ -275,8 +314,20 @@ Status add_given_reference(Survey& survey, TypeSurvey& type, const Tuple& tuple,
     return each.column == &column && each.type == index;
   });
   Reference& added = add_reference(type, tuple, index, Reference::Evidence::kDeclared);
-  added.is_list = tuple.size() == 1 && column.elements.count_shared(target->id_values()) > 0 &&
-                  column.values.share_in(target->id_values()) < 1;
+  added.is_given = true;
+  if (tuple.size() > 1) return Unit{};
+  const auto has_values = [&](const ValueSet& ids) {
+    return column.values.count_shared(ids) + column.elements.count_shared(ids) > 0;
+  };
+  for (const ColumnSurvey& other : target->columns) {
+    if (added.is_by_column || has_values(target->id_values()) || &other == &column ||
+        !other.is_text() || !can_be_key(*target, other) || !has_values(other.values))
+      continue;
+    added.key = &other;
+    added.is_by_column = true;
+  }
+  const ValueSet& ids = added.is_by_column ? added.key->values : target->id_values();
+  added.is_list = column.elements.count_shared(ids) > 0 && column.values.share_in(ids) < 1;
   return Unit{};
 }
 

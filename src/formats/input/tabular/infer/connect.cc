@@ -34,7 +34,11 @@ class TypeConnector {
     for (std::size_t i = 0; i < count; ++i) {
       TypeSurvey& type = types_[i];
       report_declared_keys(type);
-      std::erase_if(type.references, [&](const Reference& each) { return !accept(type, each); });
+      std::vector<Reference> accepted;
+      for (Reference& each : type.references) {
+        if (accept(type, each)) accepted.push_back(std::move(each));
+      }
+      type.references = std::move(accepted);
     }
     for (TypeSurvey& type : types_) {
       const bool needs_key = !type.references.empty() && type.key == nullptr && !type.is_key_fixed;
@@ -208,7 +212,7 @@ class TypeConnector {
   }
 
   /// Returns whether the foreign key becomes edges.
-  bool accept(const TypeSurvey& type, const Reference& reference) {
+  bool accept(const TypeSurvey& type, Reference& reference) {
     const ColumnSurvey& column = *reference.column;
     TypeSurvey& target = types_[reference.type];
     const bool is_given = std::ranges::any_of(survey_.tables, [&](const TableSurvey& table) {
@@ -226,7 +230,7 @@ class TypeConnector {
     // The plan was made from the same types, and a few more rows are no reason to change it.
     constexpr std::uint64_t kTellingRows = 20;
     const bool is_settled =
-        type.plan != nullptr && target.is_stored &&
+        type.plan != nullptr && target.is_stored && !column.is_new &&
         reference.evidence <
             (type.rows < kTellingRows ? Reference::Evidence::kName : Reference::Evidence::kValues);
     if (is_given || has_own_table || is_stated || is_settled) return false;
@@ -244,7 +248,7 @@ class TypeConnector {
       problem = "it refers to " + name +
                 ", but the rows are edges; <id_column @row> makes them nodes, with an edge for "
                 "each foreign key"_refs;
-    } else if (reference.key != target.key && target.is_key_fixed) {
+    } else if (reference.key == nullptr && target.key != nullptr && target.is_key_fixed) {
       problem =
           "it refers to a column of " + name + " other than the key; <id_column> sets the key"_refs;
     }
@@ -259,7 +263,8 @@ class TypeConnector {
                        "; if it does not, name the columns with <columns>"_refs,
                    column.file, column.field.column);
     }
-    target.key = reference.key;
+    reference.is_by_column = reference.key != target.key && target.is_key_fixed;
+    if (!reference.is_by_column) target.key = reference.key;
     target.is_key_fixed = true;
     return true;
   }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Writes what later loads must know of a survey as `load` declarations. Those that the graph has
-// only gain columns and references.
+// only gain columns, references and what the files show of their layout.
 #include <algorithm>
 
 #include <fmt/format.h>
@@ -8,6 +8,7 @@
 #include "base/util/utf8.h"
 #include "formats/input/tabular/infer/hints.h"
 #include "formats/input/tabular/infer/survey.h"
+#include "formats/input/tabular/mapping/binding.h"
 #include "formats/input/tabular/mapping/type_lookup.h"
 #include "formats/input/tabular/row_ids.h"
 #include "storage/schema/named_syntax.h"
@@ -20,13 +21,6 @@ using Declaration = schema::NamedDeclaration;
 bool is_declarable(const std::string& text) {
   return !text.empty() && text.find('\0') == std::string::npos &&
          base::utf8_end(text) == text.size();
-}
-
-void declare_clause(Declaration& plan, std::string word, std::vector<std::string> arguments = {}) {
-  schema::LoadClause clause{std::move(word), std::move(arguments)};
-  if (std::ranges::all_of(clause.arguments, is_declarable) &&
-      schema::problem_of(clause, plan.is_edge).empty())
-    schema::add_clause(plan, std::move(clause));
 }
 
 std::string type_word_of(const ColumnSurvey& column) {
@@ -44,7 +38,9 @@ class DeclarationWriter {
       : survey_(survey),
         stored_(survey.context.plan),
         typed_(stored_.graph != nullptr && !stored_.graph->is_schemaless() ? stored_.graph
-                                                                           : nullptr) {}
+                                                                           : nullptr) {
+    if (typed_ != nullptr && survey.catalog) typed_ = &survey.catalog->schema();
+  }
 
   void run() {
     for (const TypeSurvey& type : survey_.types) {
@@ -53,30 +49,43 @@ class DeclarationWriter {
         continue;
       if (type.is_edge && add_stated_reference(type)) continue;
       Declaration& plan = plan_of(type.is_edge, label_of(type));
-      if (schema::find_plan(stored_.declarations, type.is_edge, label_of(type)) == nullptr) {
-        type.is_edge ? describe_edges(type, plan) : describe_nodes(type, plan);
-        if (describes_table(type)) describe_input(type, plan);
-      }
+      const bool is_first = !schema::describes_table(
+          schema::find_plan(stored_.declarations, type.is_edge, label_of(type)));
+      if (is_first) type.is_edge ? describe_edges(type, plan) : describe_nodes(type, plan);
       if (type.tables.empty()) continue;
+      describe_files(type, is_first, plan);
+      if (!survey_.table_of(type).key_columns.empty() &&
+          schema::find_clause(&plan, "match") != nullptr) {
+        std::erase_if(plan.clauses, [](const auto& clause) { return clause.word == "match"; });
+        declare_clause(plan, "match", identity_of(type));
+      }
       for (const Reference& each : type.references) add_reference(each, plan);
       if (!survey_.is_schemaless || survey_.table_of(type).has_row_types ||
           survey_.table_of(type).states_ids)
         continue;
       for (const ColumnSurvey& column : type.columns) {
-        if (column.is_property || is_edge_id(type, column))
-          declare_clause(plan, "column", {column.field.name, type_word_of(column)});
+        if (!column.is_property && !is_edge_id(type, column)) continue;
+        if (type_word_of(column) == "boolean" &&
+            schema::find_clause(&plan, "column", column.field.name) == nullptr)
+          declare_clause(plan, "guessed", {column.field.name, "Bool"});
+        declare_clause(plan, "column", {column.field.name, type_word_of(column)});
       }
     }
     for (const TypeSurvey& type : survey_.types) {
       if (type.is_stored || type.tables.empty() || type.plan != nullptr) continue;
       if (type.is_named_by_file) compare_columns(type);
-      if (survey_.is_schemaless && type.key != nullptr) add_stored_references(type);
+      if (type.key != nullptr && (survey_.is_schemaless || is_added(type)))
+        add_stored_references(type);
+    }
+    for (const auto& [type, notes] : survey_.notes) {
+      for (const auto& [word, arguments] : notes)
+        declare_clause(plan_of(type.first, type.second), word, arguments);
     }
     SchemaProposal& proposal = survey_.proposal;
     for (const Declaration& plan : plans_) {
       if (!plan.clauses.empty()) proposal.declarations += schema::print(plan) + '\n';
     }
-    if (!survey_.is_schemaless && !proposal.declarations.empty())
+    if (stored_.graph == nullptr && !survey_.is_schemaless && !proposal.declarations.empty())
       proposal.schema += '\n' + proposal.declarations;
   }
 
@@ -94,8 +103,36 @@ class DeclarationWriter {
       if (plan.is_edge == is_edge && plan.labels.front() == label) return plan;
     }
     const Declaration* const stored = schema::find_plan(stored_.declarations, is_edge, label);
-    return plans_.emplace_back(stored != nullptr ? *stored
-                                                 : schema::load_declaration(is_edge, label));
+    Declaration& plan =
+        plans_.emplace_back(stored != nullptr ? *stored : schema::load_declaration(is_edge, label));
+    // They would replace those that another commit stores meanwhile.
+    std::erase_if(plan.clauses, schema::is_note);
+    return plan;
+  }
+
+  /// Whether the load adds the nodes to the schema of a typed graph.
+  bool is_added(const TypeSurvey& type) const {
+    return typed_ != nullptr && !type.is_edge && typed_->node_type(type.name) != nullptr &&
+           stored_.graph->node_type(type.name) == nullptr;
+  }
+
+  void describe_files(const TypeSurvey& type, bool is_first, Declaration& plan) const {
+    if (describes_table(type)) {
+      if (is_first) describe_input(type, plan);
+      describe_reading(survey_, type, is_first, plan);
+      return;
+    }
+    // The rows name their types, and the first of these keeps the options of the file.
+    const auto has_table = [&](const TypeSurvey& each) {
+      return each.tables.contains(*type.tables.begin());
+    };
+    const InputOptions& options = survey_.table_of(type).options;
+    if (!is_first || !options.rename.empty() ||
+        &*std::ranges::find_if(survey_.types, has_table) != &type)
+      return;
+    const std::size_t count = plan.clauses.size();
+    describe_reading(survey_, type, is_first, plan);
+    if (plan.clauses.size() > count) describe_input(type, plan);
   }
 
   /// Of the types in a table of triples, the first says how to read it.
@@ -190,7 +227,7 @@ class DeclarationWriter {
     if (table.options.create_nodes) declare_clause(plan, "create_nodes");
   }
 
-  /// What belongs to the data, and not to how one copy of it was saved.
+  /// The names of its files and columns.
   void describe_input(const TypeSurvey& type, Declaration& plan) const {
     constexpr std::size_t kFilesMax = 4;
     for (const std::size_t index : type.tables) {
@@ -209,15 +246,6 @@ class DeclarationWriter {
     for (const auto& [column, property] : options.rename)
       declare_clause(plan, "rename", {column, property});
     for (const std::string& column : options.skip) declare_clause(plan, "skip", {column});
-    if (options.csv.has_header == false) declare_clause(plan, "columns", options.csv.columns);
-    const ValueOptions& values = options.values;
-    for (const std::string& word : values.null_values) declare_clause(plan, "null", {word});
-    if (values.list_delimiter != ValueOptions().list_delimiter)
-      declare_clause(plan, "list_delimiter", {std::string(1, values.list_delimiter)});
-    if (const auto unit = static_cast<std::size_t>(values.time_unit))
-      declare_clause(plan, "time_unit", {std::string(schema::kTimeUnitWords[unit - 1])});
-    if (const auto order = static_cast<std::size_t>(values.date_order))
-      declare_clause(plan, "date_order", {std::string(schema::kDateOrderWords[order - 1])});
   }
 
   void add_reference(const Reference& reference, Declaration& plan) const {
@@ -229,6 +257,8 @@ class DeclarationWriter {
     std::vector<std::string> arguments = {reference.name, target, column.field.name};
     for (const ColumnSurvey* each : reference.further) arguments.push_back(each->field.name);
     declare_clause(plan, "reference", std::move(arguments));
+    if (reference.is_by_column)
+      declare_clause(plan, "target", {reference.name, reference.key->field.name});
     if (reference.is_list && column.is_text())
       declare_clause(plan, "split", {column.field.name, std::string(1, column.separator)});
   }
@@ -261,26 +291,23 @@ class DeclarationWriter {
   /// The orders were loaded before their customers. Only the plainest name counts, as the values
   /// are not known here.
   void add_stored_references(const TypeSurvey& target) {
-    for (const Declaration& stored : stored_.declarations) {
-      for (const auto& [word, arguments] : stored.clauses) {
-        if (stored.is_edge || word != "column" || !is_id_name(arguments[0]) ||
-            !target.is_called(stem_of(arguments[0])))
-          continue;
-        Declaration& plan = plan_of(false, stored.labels.front());
-        if (is_planned_column(&plan, arguments[0])) continue;
-        const std::string name = edge_name_of(arguments[0], target.name);
-        declare_clause(plan, "reference", {name, target.name, arguments[0]});
-        const TableSurvey& table = survey_.table_of(target);
-        survey_.proposal.plan.push_back(
-            {table.source,
-             {},
-             table.name,
-             LoadStep::Role::kForeignKey,
-             {name},
-             0,
-             fmt::format("{}: edges {}, from the stored {} ({}), a foreign key by its name",
-                         table.name, name, stored.labels.front(), arguments[0])});
-      }
+    for (const auto& [owner, column] : waiting_references(survey_, target)) {
+      const std::string name = edge_name_of(column, target.name);
+      if (typed_ != nullptr && find_edge_table(*typed_, name, owner, target.name) == nullptr)
+        continue;
+      Declaration& plan = plan_of(false, owner);
+      if (is_planned_column(&plan, column)) continue;
+      declare_clause(plan, "reference", {name, target.name, column});
+      const TableSurvey& table = survey_.table_of(target);
+      survey_.proposal.plan.push_back(
+          {table.source,
+           {.type = name, .from_type = owner, .to_type = target.name},
+           table.name,
+           LoadStep::Role::kForeignKey,
+           {name},
+           0,
+           fmt::format("{}: edges {}, from the stored {} ({}), a foreign key by its name",
+                       table.name, name, owner, column)});
     }
   }
 
@@ -303,6 +330,14 @@ class DeclarationWriter {
           has_columns_of(stored, names_of(type), true))
         other = stored.labels.front();
     }
+    for (std::size_t i = 0; is_added(type) && i < stored_.graph->node_types().size(); ++i) {
+      const schema::NodeType& stored = stored_.graph->node_types()[i];
+      const auto has_it = [&](const std::string& name) {
+        return property_of_column(stored, name).has_value();
+      };
+      if (may_be_parts(type.name, stored.name) && std::ranges::all_of(names_of(type), has_it))
+        other = stored.name;
+    }
     if (!other.empty())
       survey_.proposal.warnings.push_back(same_columns_warning(type.name, other, type.file));
   }
@@ -315,6 +350,14 @@ class DeclarationWriter {
 };
 
 }  // namespace
+
+void declare_clause(schema::NamedDeclaration& plan, std::string word,
+                    std::vector<std::string> arguments) {
+  schema::LoadClause clause{std::move(word), std::move(arguments)};
+  if (std::ranges::all_of(clause.arguments, is_declarable) &&
+      schema::problem_of(clause, plan.is_edge).empty())
+    schema::add_clause(plan, std::move(clause));
+}
 
 bool is_planned_column(const schema::NamedDeclaration* plan, const std::string& column) {
   return plan != nullptr && std::ranges::any_of(plan->clauses, [&](const schema::LoadClause& each) {

@@ -11,6 +11,7 @@
 #include "base/env/spool.h"
 #include "formats/input/tabular/infer/keys.h"
 #include "formats/input/tabular/mapping/binding.h"
+#include "formats/input/tabular/mapping/cells.h"
 #include "formats/input/tabular/mapping/type_lookup.h"
 #include "formats/input/tabular/row_mapper.h"
 
@@ -144,6 +145,37 @@ void follow_planned_key(const schema::Schema& graph, TypeSurvey& type) {
   if (type.has_composite_key) type.identity = std::move(key);
 }
 
+/// Applies an `id_column` of several columns.
+Status take_given_key(const Survey& survey, TypeSurvey& type) {
+  const TableSurvey& table = survey.table_of(type);
+  if (table.key_columns.empty()) return Unit{};
+  std::vector<const ColumnSurvey*> key;
+  for (const std::string& name : table.key_columns) {
+    for (const ColumnSurvey& column : type.columns) {
+      if (column.field.name == name) key.push_back(&column);
+    }
+  }
+  const schema::Schema* const graph = survey.context.plan.graph;
+  const schema::NodeType* const declared = graph == nullptr || graph->is_schemaless()
+                                               ? nullptr
+                                               : find_node_type(*graph, type.source_name);
+  if ((declared != nullptr && declared->is_keyed()) ||
+      schema::find_clause(type.plan, "key") != nullptr) {
+    if (type.has_composite_key && type.identity && std::ranges::is_permutation(*type.identity, key))
+      return Unit{};
+    return column_error(ErrorCode::bad_request, "the graph has another key for these nodes",
+                        table.options.id_column, "remove <id_column>"_refs)
+        .with("file", table.name);
+  }
+  type.key = nullptr;
+  type.is_key_fixed = true;
+  // Stored rows keep their ids, and are only matched by the columns.
+  type.has_composite_key =
+      declared == nullptr && schema::find_clause(type.plan, "match") == nullptr;
+  type.identity = std::move(key);
+  return Unit{};
+}
+
 /// Returns early if the sources must be read again.
 Status decide(Survey& survey, const StoredTypes& stored) {
   revise_null_words(survey);
@@ -154,6 +186,7 @@ Status decide(Survey& survey, const StoredTypes& stored) {
     if (type.is_edge) continue;
     choose_key(survey, type);
     if (survey.context.plan.graph != nullptr) follow_planned_key(*survey.context.plan.graph, type);
+    BRAID_TRY(take_given_key(survey, type));
   }
   add_stored_types(survey, stored);
   BRAID_TRY(classify_types(survey));
@@ -171,6 +204,7 @@ Status decide(Survey& survey, const StoredTypes& stored) {
   BRAID_TRY(add_given_references(survey));
   name_types(survey);
   BRAID_TRY(write_schema(survey));
+  BRAID_TRY(grow_schema(survey));
   write_plan(survey);
   write_declarations(survey);
   return Unit{};
@@ -179,7 +213,8 @@ Status decide(Survey& survey, const StoredTypes& stored) {
 /// The load of a plan is told what these warnings doubt, so it does not repeat them.
 void keep_settled_warnings(SchemaProposal& proposal) {
   std::erase_if(proposal.input_warnings, [&](const LoadWarning& warning) {
-    const bool is_settled = is_one_of(warning.kind, {"header", "no_header", "skipped_table"});
+    const bool is_settled =
+        is_one_of(warning.kind, {"header", "no_header", "skipped_table", "missing_column"});
     if (is_settled) proposal.warnings.push_back(warning);
     return is_settled;
   });
@@ -200,6 +235,7 @@ Result<SchemaProposal> run_passes(std::size_t count, const SourceOpener& open,
     }
     Survey survey(revisions, context);
     survey.is_schemaless = options.is_schemaless;
+    survey.skips_bad_rows = options.skip_bad_rows;
     survey.proposal.warnings = revisions.warnings;
     BRAID_TRY(survey_sources(std::move(sources), options, survey));
     context.bad_row = nullptr;

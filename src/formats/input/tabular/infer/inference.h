@@ -32,10 +32,14 @@ struct StoredTypes {
 };
 
 struct Context {
-  /// The nodes that the files may refer to. With any, only the plan is of use, not the schema.
+  /// The nodes that the files may refer to.
   StoredTypes stored = {};
-  /// Of the graph, if there is one.
+  /// Of the graph, if there is one. SchemaProposal::schema is then what its schema must become, or
+  /// empty if that stays.
   InputPlan plan = {};
+  /// Whether a stored row of a typed graph has a value for this property.
+  std::function<Result<bool>(const schema::RecordType&, bool is_edge, std::size_t property)>
+      has_values = {};
   /// Counts further memory.
   std::function<Status(std::uint64_t)> hold = [](std::uint64_t) -> Status { return Unit{}; };
   /// Optional. Receives each row that InferOptions::skip_bad_rows passes over, once.

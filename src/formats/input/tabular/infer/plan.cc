@@ -100,6 +100,7 @@ class TablePlanner {
   LoadStep new_step() const {
     LoadStep step{table_.source, table_.options, table_.name};
     if (!table_.info.name.empty()) step.options.table = table_.info.name;
+    if (!table_.key_columns.empty()) step.options.id_column.clear();
     step.summary = table_.name + ": ";
     return step;
   }
@@ -159,7 +160,7 @@ class TablePlanner {
     }
     std::vector<std::string> key;
     if (type.key != nullptr) key.push_back(type.key->field.name);
-    if (type.has_composite_key && type.identity) {
+    if ((type.has_composite_key || !table_.key_columns.empty()) && type.identity) {
       for (const ColumnSurvey* column : *type.identity) key.push_back(column->field.name);
     }
     step.summary += fmt::format("{} {}, {}", counted(step.rows, "node"), listed(step.types),
@@ -237,7 +238,8 @@ class TablePlanner {
                                  : reference.evidence == Reference::Evidence::kName
                                      ? ", a foreign key by its name and values"
                                      : ", a foreign key guessed from its values";
-    if (reference.is_list || !reference.further.empty() || type.has_composite_key) {
+    if (reference.is_list || reference.is_by_column || !reference.further.empty() ||
+        type.has_composite_key) {
       std::vector<std::string> columns = {reference.column->field.column};
       for (const ColumnSurvey* each : reference.further) columns.push_back(each->field.column);
       LoadStep declared =

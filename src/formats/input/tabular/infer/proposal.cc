@@ -62,7 +62,7 @@ class ProposalWriter {
   void run() {
     std::map<std::string, std::vector<std::string>> references;
     for (const bool is_edge : {false, true}) {
-      for (const TypeSurvey& type : survey_.types) {
+      for (TypeSurvey& type : survey_.types) {
         if (type.is_edge != is_edge) continue;
         write_type(type, type.name);
         for (const Reference& each : type.references)
@@ -81,7 +81,7 @@ class ProposalWriter {
     return out + ')';
   }
 
-  void write_type(const TypeSurvey& type, const std::string& name) {
+  void write_type(TypeSurvey& type, const std::string& name) {
     out_ += fmt::format("{}{} {}", out_.empty() ? "" : "\n", type.is_edge ? "edge" : "node", name);
     std::string_view separator = ": ";
     for (const auto& [from, to] : type.pairs)
@@ -92,7 +92,7 @@ class ProposalWriter {
     out_ += body.empty() && type.is_edge ? "\n" : " {\n" + body + "}\n";
   }
 
-  std::string properties_of(const TypeSurvey& type) {
+  std::string properties_of(TypeSurvey& type) {
     std::set<std::string> taken = {"_rowid",
                                    "_rowaddr",
                                    "_rowoffset",
@@ -114,7 +114,7 @@ class ProposalWriter {
     if (type.has_composite_key && type.identity) members = *type.identity;
     std::vector<std::string> key(members.size());
     for (std::size_t i = 0; i < type.columns.size(); ++i) {
-      const ColumnSurvey& column = type.columns[i];
+      ColumnSurvey& column = type.columns[i];
       if (!column.is_property) continue;
       std::string name = property_name_of(column.field.name);
       std::string annotations = &column == type.key ? " @key" : "";
@@ -124,6 +124,7 @@ class ProposalWriter {
         if (match_key(name) != column.field.key || keys.count(column.field.key) > 1)
           annotations += description(column.field.name);
       }
+      column.property = name;
       columnar::PropertyType held = column.profile.type();
       const auto member = std::ranges::find(members, &column);
       if (member != members.end()) key[static_cast<std::size_t>(member - members.begin())] = name;
@@ -196,6 +197,7 @@ Status write_schema(Survey& survey) {
   ProposalWriter(survey).run();
   if (survey.is_schemaless) survey.proposal.schema = "schemaless\n";
   const auto checked = schema::make_catalog(survey.proposal.schema);
+  if (checked) survey.catalog = *checked;
   if (checked) return Unit{};
   return Error(checked.error().code(), "cannot infer a valid schema: " + checked.error().message())
       .with("remedy", "use <type>, <rename> or <skip_column>, or a schemaless graph"_refs);

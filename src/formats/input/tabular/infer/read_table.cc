@@ -6,7 +6,11 @@
 #include "formats/input/tabular/infer/hints.h"
 #include "formats/input/tabular/infer/keys.h"
 #include "formats/input/tabular/json/json_chunk.h"
+#include "formats/input/tabular/mapping/binding.h"
 #include "formats/input/tabular/mapping/cells.h"
+#include "formats/input/tabular/mapping/guessed_types.h"
+#include "formats/input/tabular/mapping/type_lookup.h"
+#include "formats/input/tabular/row_ids.h"
 
 namespace braid::tabular::infer {
 namespace {
@@ -32,8 +36,14 @@ class InputSurveyor {
   Status read(Chunk& chunk, const TableSource& source) {
     columns_ = &chunk.columns();
     if (header_.fields.empty() && !has_records_) {
-      BRAID_ASSIGN(plan_, survey_.context.plan.add_column_options(file_, chunk, options_));
+      BRAID_ASSIGN(plan_,
+                   survey_.context.plan.add_column_options(file_, chunk, options_, warnings_));
       if (plan_ != nullptr) table_.options = options_;
+      if (table_.key_columns.empty()) table_.key_columns = composite_id_columns(chunk, options_);
+      if (!table_.key_columns.empty()) {
+        table_.info.primary_key = table_.key_columns;
+        options_.id_column.clear();
+      }
     }
     if (!table_.is_opaque && (header_.fields.empty() || chunk.is_json()))
       BRAID_TRY(read_header(chunk));
@@ -136,6 +146,9 @@ class InputSurveyor {
     if (header_.fields.empty()) return;
     for (std::size_t i = 0; is_csv_ && i < columns_->size(); ++i)
       table_.header.push_back((*columns_)[i].name);
+    for (std::size_t i = 0; !is_csv_ && !header_.is_json && i < columns_->size(); ++i) {
+      if ((*columns_)[i].name != kRowIdColumn) table_.found.header.push_back((*columns_)[i].name);
+    }
     table_.id_column = spelling_of(header_.id != kNoColumn ? header_.id : header_.identity);
     table_.states_ids = !table_.id_column.empty() && options_.id_column.empty();
     table_.endpoint_columns = {spelling_of(header_.from), spelling_of(header_.to)};
@@ -247,7 +260,9 @@ class InputSurveyor {
       type.is_named_by_file = is_named_by_file;
       type.is_edge = is_edge;
     }
-    if (is_edge || header_.has_row_types() || header_.id != kNoColumn) type.is_undecided = false;
+    if (is_edge || header_.has_row_types() || header_.id != kNoColumn ||
+        !table_.key_columns.empty())
+      type.is_undecided = false;
     if (plan_ != nullptr) type.plan = plan_;
     if (is_new) {
       for (const Tuple& tuple : survey_.revisions.tuples[types.size() - 1]) type.tuples[tuple];
@@ -280,6 +295,28 @@ class InputSurveyor {
     return similar;
   }
 
+  void compare_with_graph(const TypeSurvey& type, ColumnSurvey& column) const {
+    const InputPlan& stored = survey_.context.plan;
+    if (stored.graph == nullptr) return;
+    if (stored.graph->is_schemaless()) {
+      const auto* const clause = schema::find_clause(plan_, "column", column.field.name);
+      column.is_new = clause == nullptr || clause->arguments[1] == "any";
+      return;
+    }
+    const NamedTypes named = find_types(*stored.graph, type.source_name);
+    const bool is_edge = type.is_edge || named.node == nullptr;
+    const schema::RecordType* record = named.node;
+    if (is_edge) record = named.edge;
+    const auto index =
+        record == nullptr ? std::nullopt : property_of_column(*record, column.field.name);
+    const schema::Guess guess =
+        index ? schema::guess_of(schema::find_plan(stored.declarations, is_edge, record->name),
+                                 *record, *index)
+              : schema::Guess::kNone;
+    column.is_new = !index || guess == schema::Guess::kEmpty;
+    if (guess == schema::Guess::kType) column.guessed = &record->properties[*index];
+  }
+
   Status bind(std::size_t index) {
     const HeaderField& field = header_.fields[index];
     TypeSurvey& type = *target_->type;
@@ -292,6 +329,7 @@ class InputSurveyor {
       column = &type.columns.emplace_back();
       column->field = field;
       column->file = file_;
+      compare_with_graph(type, *column);
       const bool may_identify = type.columns.size() <= kLeadingColumns ||
                                 key_name_rank(type, field) > 0 || is_id_name(field.name) ||
                                 !table_.info.primary_key.empty() || is_endpoint_name(field.key);
@@ -304,6 +342,8 @@ class InputSurveyor {
     }
     column->profile.declare(field, (*columns_)[index]);
     column->spellings[index_] = spelling_of(index);
+    const Column& read = (*columns_)[index];
+    column->readings[index_] = {read.values.decimal_mark, read.values.date_order, read.has_commas};
     target_->columns[index] = column;
     return Unit{};
   }
@@ -401,6 +441,9 @@ class InputSurveyor {
       if (is_null) continue;
       ColumnSurvey& column = *target_->columns[i];
       column.profile.add(cell, header_.fields[i], (*columns_)[i], row_.line);
+      if (column.guessed != nullptr && column.misfit.empty() &&
+          needs_wider_type(cell, header_.fields[i], (*columns_)[i], column.guessed->type))
+        column.misfit = '"' + excerpt_of(cell_text(cell, buffer_)) + '"';
       if (!column.is_tracked) continue;
       const std::string_view id = cell_id(cell, buffer_);
       if (cell.kind == Cell::Kind::kValue && cell.value.is<double>() && id == "NaN") continue;

@@ -75,17 +75,18 @@ class ReferenceFinder {
     std::optional<Reference> found;
     for (std::size_t i = 0; i < survey_.types.size(); ++i) {
       const TypeSurvey& other = survey_.types[i];
-      const ValueSet& ids = other.id_values();
-      if (other.is_edge || elements.count_shared(ids) == 0 || column_.values.share_in(ids) >= 1)
-        continue;
-      const double share = elements.share_in(ids);
+      if (other.is_edge) continue;
       const bool is_named = ends_with_type(stem_of(name), other, true) ||
                             names_a_person_of(name, other.source_name) ||
                             (&other == &type_ && are_of_one_kind("", name));
+      const ColumnSurvey* const key = is_named ? column_of_elements(other) : other.key;
+      const ValueSet& ids = key != nullptr ? key->values : other.ids;
+      if (elements.count_shared(ids) == 0 || column_.values.share_in(ids) >= 1) continue;
+      const double share = elements.share_in(ids);
       if (is_named && (share >= kNamedShare || is_id_name(name)))
         return Reference{.column = &column_,
                          .type = i,
-                         .key = other.key,
+                         .key = key,
                          .evidence = Evidence::kName,
                          .is_list = true};
       if (share >= kUnnamedShare && !ids.has_only_integers() && &other != &type_ &&
@@ -116,6 +117,18 @@ class ReferenceFinder {
   }
 
  private:
+  /// The key of the type, unless only another of its unique columns has the elements.
+  const ColumnSurvey* column_of_elements(const TypeSurvey& other) const {
+    if (column_.elements.count_shared(other.id_values()) > 0) return other.key;
+    for (const ColumnSurvey& each : other.columns) {
+      if (&each != &column_ && can_be_key(other, each) &&
+          (each.is_text() || key_name_rank(other, each.field) > 0) &&
+          column_.elements.share_in(each.values) >= kNamedShare)
+        return &each;
+    }
+    return other.key;
+  }
+
   bool is_named(const TypeSurvey& other, const ColumnSurvey* key, bool is_main) const {
     const bool is_self = &other == &type_;
     if (is_self && names_own_table(name_)) return is_main || column_.is_text();

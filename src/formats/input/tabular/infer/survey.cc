@@ -42,7 +42,9 @@ class SourceSurveyor {
   Status read(std::size_t index, LoadSource source) {
     if (!source.read) return Error(ErrorCode::bad_request, "the source has no read function");
     BRAID_ASSIGN(Input input, input_of(std::move(source)));
-    survey_.context.plan.add_value_options(input.name, input.options);
+    survey_.context.plan.add_reading(input);
+    found_ = {};
+    input.found = &found_;
     survey_.proposal.options[index].values = input.options.values;
     input.elements_max = options_.memory_bytes / load::kElementPeakBytes;
     input.memory_bytes = set_bytes_max();
@@ -83,6 +85,7 @@ class SourceSurveyor {
     TableSurvey& table = survey_.tables.emplace_back();
     table.source = index;
     table.name = input.name;
+    table.found = found_;
     if (input.info != nullptr) table.info = *input.info;
     const auto revised = survey_.revisions.options.find({index, table.info.name});
     table.options = revised == survey_.revisions.options.end() ? survey_.proposal.options[index]
@@ -107,6 +110,7 @@ class SourceSurveyor {
       return report();
     };
     BRAID_TRY(survey_table(*rows, options_, std::move(names), warnings, after_chunk, survey_));
+    table.has_doubtful_header = warnings.has("header", "");
     for (const LoadWarning& warning : warnings.all()) {
       LoadWarning& kept = survey_.proposal.input_warnings.emplace_back(warning);
       if (kept.file.empty()) kept.file = table.name;
@@ -118,6 +122,7 @@ class SourceSurveyor {
   Survey& survey_;
   InputOpener opener_;
   std::set<std::string> names_;
+  Reading found_;
   LoadProgress progress_;
   std::uint64_t held_bytes_ = 0;
 };

@@ -20,6 +20,7 @@
 #include "formats/input/tabular/mapping/column_profile.h"
 #include "formats/input/tabular/mapping/names.h"
 #include "formats/input/tabular/table_set.h"
+#include "storage/schema/catalog.h"
 
 namespace braid::tabular::infer {
 
@@ -36,6 +37,12 @@ struct TableSurvey {
   std::uint64_t rows = 0;
   /// The names in a CSV header; empty for other formats.
   std::vector<std::string> header;
+  /// The layout of a CSV file. Of a sheet, only the header.
+  Reading found;
+  /// The first row was taken for the header with a warning.
+  bool has_doubtful_header = false;
+  /// The columns of an `id_column` that has several.
+  std::vector<std::string> key_columns;
   /// The columns to which the header or an option gives a role, as an option names them.
   std::string id_column, index_column;
   std::array<std::string, 2> endpoint_columns;
@@ -69,6 +76,20 @@ struct ColumnSurvey {
   std::uint64_t copies = 0;
   /// False for an endpoint or a row's id.
   bool is_property = true;
+  /// Set by write_schema(): its name there.
+  std::string property;
+  /// Its decimal mark and date order in each of those tables.
+  struct Spelling {
+    char decimal_mark = 0;
+    DateOrder date_order = DateOrder::kDetect;
+    bool has_commas = false;
+  };
+  std::map<std::size_t, Spelling> readings;
+  /// The graph has no value of it.
+  bool is_new = false;
+  /// The stored property, if its type is a guess, and the first value that does not fit it.
+  const schema::Property* guessed = nullptr;
+  std::string misfit;
 
   bool is_text() const { return profile.type() == columnar::PropertyType(); }
 };
@@ -98,6 +119,10 @@ struct Reference {
   /// Of a composite key: the columns after `column`.
   std::vector<const ColumnSurvey*> further = {};
   bool is_list = false;
+  /// `key` is a unique column other than the key of its type.
+  bool is_by_column = false;
+  /// An option states it.
+  bool is_given = false;
 };
 
 /// Indexes into TypeSurvey::columns. None: the endpoints that a header or an option states.
@@ -182,7 +207,12 @@ struct Survey {
   std::deque<TableSurvey> tables;
   std::deque<TypeSurvey> types;
   bool is_schemaless = false;
+  bool skips_bad_rows = false;
   SchemaProposal proposal;
+  /// That of SchemaProposal::schema. After grow_schema(), only of a typed graph.
+  std::optional<schema::Catalog> catalog;
+  /// The notes for the plan, by whether the type is of edges and by its name.
+  std::map<std::pair<bool, std::string>, std::vector<schema::LoadClause>> notes;
 
   /// Requires: the type has a table.
   const TableSurvey& table_of(const TypeSurvey& type) const { return tables[*type.tables.begin()]; }
@@ -216,6 +246,19 @@ void name_types(Survey& survey);
 void write_declarations(Survey& survey);
 /// Sets the text of the proposal.
 Status write_schema(Survey& survey);
+/// Notes the guesses in it. For a graph that exists, it becomes that graph's schema with what the
+/// files need. Errors: `type_error` if a guess cannot be widened.
+Status grow_schema(Survey& survey);
+/// The labels and columns of stored nodes that are named like foreign keys to this new type.
+std::vector<std::pair<std::string, std::string>> waiting_references(const Survey& survey,
+                                                                    const TypeSurvey& target);
+/// Adds the clauses that say how the files of the type are read. `is_first`: the graph has no plan
+/// for it.
+void describe_reading(const Survey& survey, const TypeSurvey& type, bool is_first,
+                      schema::NamedDeclaration& plan);
+/// Adds the clause if it is valid, and the plan does not yet decide its matter.
+void declare_clause(schema::NamedDeclaration& plan, std::string word,
+                    std::vector<std::string> arguments = {});
 /// Sets its steps.
 void write_plan(Survey& survey);
 

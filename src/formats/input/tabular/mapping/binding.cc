@@ -112,7 +112,7 @@ bool ColumnBinding::fills(std::size_t property) const {
                      [property](const Assignment& each) { return each.property == property; });
 }
 
-Error ColumnBinding::unknown_column(const HeaderField& field) const {
+Error ColumnBinding::unknown_column(const HeaderField& field, bool is_inferred) const {
   const std::string name = excerpt_of(field.column);
   if (const auto property = PropertyFinder(*type).find(field.name)) {
     return column_error(
@@ -130,10 +130,10 @@ Error ColumnBinding::unknown_column(const HeaderField& field) const {
   if (!unfilled.empty()) expected += ": " + excerpt_of(join_words(unfilled, ", "));
   std::string remedy = fmt::format(
       "{0}load it into an existing property with <rename '{1}={2}'>, or leave it out with "
-      "<skip_column '{1}'>; to add a property, edit the text of \"<@schema show>\" and pass it to "
-      "\"<@schema apply>\""_refs,
-      similar ? fmt::format("did you mean {}? ", *similar) : "", name,
-      similar.value_or("PROPERTY"));
+      "<skip_column '{1}'>; to add a property, {3}"_refs,
+      similar ? fmt::format("did you mean {}? ", *similar) : "", name, similar.value_or("PROPERTY"),
+      is_inferred ? "pass <infer>"_refs
+                  : "edit the text of \"<@schema show>\" and pass it to \"<@schema apply>\""_refs);
   return column_error(ErrorCode::type_error,
                       fmt::format("column \"{}\" matches no property of {}", name, type->name),
                       name, std::move(remedy))

@@ -24,7 +24,7 @@ struct ColumnBinding {
 
   bool fills(std::size_t property) const;
   /// The error for a member of `unknown`.
-  Error unknown_column(const HeaderField& field) const;
+  Error unknown_column(const HeaderField& field, bool is_inferred) const;
 
   const schema::RecordType* type = nullptr;
   std::vector<Assignment> assignments;

@@ -12,6 +12,8 @@
 #include "formats/input/tabular/cell_value.h"
 #include "formats/input/tabular/mapping/cells.h"
 #include "formats/input/tabular/mapping/names.h"
+#include "formats/input/tabular/python_literal.h"
+#include "formats/input/tabular/written_amount.h"
 #include "formats/input/tabular/written_number.h"
 #include "formats/input/written_time.h"
 
@@ -145,7 +147,10 @@ Set of_header(const HeaderField& field) {
   if (field.declared == "boolean") set |= kBool;
   if (field.declared == "date") set |= kDate;
   if (field.declared.ends_with("datetime")) set |= kDateTime;
-  return field.is_list ? lists_of(set) | kString : set;
+  if (!field.is_list) return set;
+  // Only a document holds a list with a null.
+  const bool may_be_document = field.is_requested && field.declared != "point";
+  return lists_of(set) | kString | (may_be_document ? kDocument : 0);
 }
 
 Set of_cell(const Cell& cell) {
@@ -203,26 +208,21 @@ std::string outlier_cause(const Cell& cell, const HeaderField& field, const Colu
                      declaring_option(field, "string"));
 }
 
-/// Whether the text is a number with a currency, a percent sign or a unit, or is negative as
-/// accountants write it.
-bool is_amount(std::string_view text) {
-  constexpr std::string_view kSigns[] = {"US$", "R$",  "$",      "€",     "£",   "¥",
-                                         "₹",   "₩",   "₽",      "%",     "USD", "EUR",
-                                         "GBP", "CHF", "\u00A0", "\u202F"};
-  if (text.starts_with('-') || text.starts_with('+')) text.remove_prefix(1);
-  const std::size_t size = text.size();
-  if (text.starts_with('(') && text.ends_with(')')) text = text.substr(1, size - 2);
-  if (text.ends_with('-')) text.remove_suffix(1);
-  if (const std::size_t space = text.rfind(' ');
-      space != std::string_view::npos && text.size() - space <= 4 &&
-      std::ranges::none_of(text.substr(space), base::is_digit))
-    text = text.substr(0, space);
-  for (const std::string_view sign : kSigns) {
-    if (text.starts_with(sign)) text.remove_prefix(sign.size());
-    if (text.ends_with(sign)) text.remove_suffix(sign.size());
-  }
-  text = base::trim_blanks(text);
-  return text.size() < size && (plain_number(text, '.') || plain_number(text, ','));
+/// Whether the text is a number or an amount with a short word after it, such as "12 kg".
+bool has_unit(std::string_view text) {
+  const std::size_t space = text.rfind(' ');
+  if (space == std::string_view::npos || text.size() - space > 4 ||
+      std::ranges::any_of(text.substr(space), base::is_digit))
+    return false;
+  text = base::trim_blanks(text.substr(0, space));
+  return plain_number(text, '.') || plain_number(text, ',') || split_amount(text);
+}
+
+/// A document is inferred only from strict JSON.
+Cell as_document(const Cell& cell, const HeaderField& field) {
+  const bool is_text = cell.kind == Cell::Kind::kText || cell.kind == Cell::Kind::kQuoted;
+  if (!is_text || !field.declared.empty()) return cell;
+  return {.kind = Cell::Kind::kJson, .text = base::trim_blanks(cell.text)};
 }
 
 /// The type as which a load would accept a text that may also be a code; empty if there is none.
@@ -289,12 +289,23 @@ bool looks_like_number(std::string_view text) {
          (plain_number(text, '.') || plain_number(text, ','));
 }
 
+bool is_surely_text(std::string_view text) {
+  text = base::trim_blanks(text);
+  return candidate::of_text(text) == 0 && !is_missing_word(text);
+}
+
 void ColumnProfile::declare(const HeaderField& field, const Column& column) {
   std::optional<columnar::PropertyType> stated = column.type;
   if (stated) stated->nullable = false;
   if (!field.declared.empty()) {
     stated.reset();
     candidates_ &= candidate::of_header(field);
+  }
+  if (field.is_requested && field.declared == "point") {
+    requested_ = point_type(field.crs, field.is_list);
+  } else if (field.is_requested && field.is_list) {
+    requested_ =
+        with_null_elements(candidate::type_at(candidate::first_of(candidate::of_header(field))));
   }
   declared_ = !is_declared_ || declared_ == stated ? stated : std::nullopt;
   is_declared_ = true;
@@ -325,6 +336,11 @@ void ColumnProfile::add(const Cell& cell, const HeaderField& field, const Column
   if (candidates_ == candidate::kString && !field.declared.empty()) return;
   const Candidates before = candidates_;
   Candidates shown = field.declared.empty() ? candidate::of_cell(cell) : candidates_;
+  if (field.declared.empty() && (is_text || cell.kind == Cell::Kind::kString)) {
+    add_list(base::trim_blanks(cell.text), field, line);
+  } else if (field.is_list && cell.kind != Cell::Kind::kValue && !cell.text.starts_with('[')) {
+    shown &= ~candidate::kDocument;
+  }
   // pandas writes 1.0 for the integers of a column that has had a missing value.
   if ((shown & candidate::kFloat) != 0 && cell.text.ends_with(".0") &&
       (field.key == "id" || field.name.ends_with("_id") || field.role == ColumnRole::kId))
@@ -350,7 +366,9 @@ void ColumnProfile::add(const Cell& cell, const HeaderField& field, const Column
   if (is_integer) unproven &= ~(candidate::kSigned | candidate::kUnsigned | candidate::kFloat);
   if (cell.kind == Cell::Kind::kString || (shown & candidate::kSigned) != 0)
     unproven &= ~candidate::kJson;
-  try_candidates(unproven, cell, column, line);
+  try_candidates(unproven & ~candidate::kDocument, cell, column, line);
+  if ((unproven & candidate::kDocument) != 0)
+    try_candidates(candidate::kDocument, candidate::as_document(cell, field), column, line);
   // 1,234 may be an integer, but 12,00 is not.
   if (is_text && !is_integer && column.values.decimal_mark == ',' &&
       cell.text.find(',') != std::string_view::npos)
@@ -410,8 +428,9 @@ void ColumnProfile::add_text(std::string_view text, const HeaderField& field, st
       ++placeholders_;
     return;
   }
-  const std::string_view type = candidate::possible_type(text);
-  if (type.empty() && !candidate::is_amount(text)) return;
+  const bool is_amount = split_amount(text).has_value();
+  const std::string_view type = is_amount ? "double" : candidate::possible_type(text);
+  if (type.empty() && !candidate::has_unit(text)) return;
   if (formatted_values_++ > 0) return;
   formatted_ = {
       .kind = "mixed_values",
@@ -420,10 +439,32 @@ void ColumnProfile::add_text(std::string_view text, const HeaderField& field, st
               ? fmt::format("\"{}\" is not a plain number, so it compares as text and toFloat() "
                             "gives null; write it like -1234.5 in the file, or confirm with {}",
                             text, candidate::declaring_option(field, "string"))
-              : fmt::format("\"{}\" may be a code; to convert it, pass {}, and otherwise "
-                            "the same with :string",
-                            text, candidate::declaring_option(field, type)),
+              : fmt::format(
+                    "\"{}\" {}; to convert it, pass {}, and otherwise the same with :string", text,
+                    is_amount ? "is not a plain number" : "may be a code",
+                    candidate::declaring_option(field, type)),
       .line = line};
+}
+
+void ColumnProfile::add_list(std::string_view text, const HeaderField& field, std::uint64_t line) {
+  // The first lists are enough to tell whether the column is worth a warning.
+  constexpr std::uint64_t kSampledMax = 1'000;
+  if (values_ > kSampledMax) return;
+  ++list_samples_;
+  if (split_amount(text) || !list_suffix_.add(text)) return;
+  ++lists_;
+  if (first_list_.line == 0 || (first_list_.text.size() <= 2 && text.size() > 2))
+    first_list_ = {excerpt_of(text), {.column = field.column, .name = field.name}, line};
+}
+
+LoadWarning ColumnProfile::list_warning() const {
+  return {.kind = "mixed_values",
+          .message = fmt::format(
+              "lists such as \"{}\" were read as text; to convert them, pass {}, and otherwise the "
+              "same with :string",
+              first_list_.text,
+              candidate::declaring_option(first_list_.field, list_suffix_.narrowest())),
+          .line = first_list_.line};
 }
 
 void ColumnProfile::check_spelling(std::string_view text, const HeaderField& field,
@@ -459,13 +500,14 @@ void ColumnProfile::add_date_number(const Cell& cell, const Column& column) {
 
 columnar::PropertyType ColumnProfile::type() const {
   if (declared_) return *declared_;
+  if (requested_ && values_ == 0) return *requested_;
   if (values_ > 0 && formatted_values_ == values_) return {};
   if (values_ > 0 && digit_dates_ == values_ && (candidates_ & candidate::kSigned) != 0)
     return candidate::type_at(
         candidate::first_of(has_digit_times_ ? candidate::kDateTime : candidate::kDate));
   if (candidates_ == 0 || candidates_ == ~Candidates{0}) return {};
   const Candidates any_list = candidate::lists_of(candidate::kBool | candidate::kString);
-  const bool has_only_empty_lists = (candidates_ & any_list) == any_list;
+  const bool has_only_empty_lists = !is_stated_ && (candidates_ & any_list) == any_list;
   return candidate::type_at(
       candidate::first_of(has_only_empty_lists ? candidate::kStringList : candidates_));
 }
@@ -508,6 +550,8 @@ std::vector<LoadWarning> ColumnProfile::warnings() const {
   std::vector<LoadWarning> out;
   const bool has_serials = doubt_.kind == "date_serial";
   if (has_serials && columnar::is_numeric(type().kind)) out.push_back(doubt_);
+  if (lists_ > 0 && lists_ * 2 >= list_samples_ && type() == columnar::PropertyType())
+    out.push_back(list_warning());
   if (declared_) return out;
   if (!warnings_.empty() && candidates_ != 0)
     std::ranges::copy(warnings_[candidate::first_of(candidates_)].all(), std::back_inserter(out));

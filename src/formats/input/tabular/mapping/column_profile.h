@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "formats/input/tabular/mapping/header.h"
+#include "formats/input/tabular/python_literal.h"
 #include "formats/input/warnings.h"
 
 namespace braid::tabular {
@@ -21,6 +22,9 @@ namespace braid::tabular {
 /// Whether the text is a number that loses nothing when stored as one. "007", "+4912" and "12e5"
 /// are not.
 bool looks_like_number(std::string_view text);
+
+/// Whether a field with this text is a string, whatever the spelling of numbers and dates.
+bool is_surely_text(std::string_view text);
 
 class ColumnProfile {
  public:
@@ -30,7 +34,8 @@ class ColumnProfile {
   void add(const Cell& cell, const HeaderField& field, const Column& column, std::uint64_t line);
 
   bool is_blank() const { return values_ == 0; }
-  /// Never nullable.
+  /// Never nullable. Before add(), a type that an option gave may be one that only a schemaless
+  /// graph can store (cell_value.h).
   columnar::PropertyType type() const;
   /// How many of the cells are not null when read as type().
   std::uint64_t value_count() const;
@@ -56,12 +61,15 @@ class ColumnProfile {
   void add_decimal(const Cell& cell, const HeaderField& field, const Column& column,
                    std::uint64_t line);
   void add_text(std::string_view text, const HeaderField& field, std::uint64_t line);
+  void add_list(std::string_view text, const HeaderField& field, std::uint64_t line);
+  LoadWarning list_warning() const;
   void add_date_number(const Cell& cell, const Column& column);
   void check_spelling(std::string_view text, const HeaderField& field, const Column& column,
                       std::uint64_t line);
 
   Candidates candidates_ = ~Candidates{0};
   std::optional<columnar::PropertyType> declared_;
+  std::optional<columnar::PropertyType> requested_;
   bool is_declared_ = false;
   /// A header or a file's schema states a type.
   bool is_stated_ = false;
@@ -74,6 +82,15 @@ class ColumnProfile {
   /// Values such as $9.50 and 1/31/26, which are not inferred as numbers or dates, and the first.
   std::uint64_t formatted_values_ = 0;
   LoadWarning formatted_;
+  /// How many of the first texts are lists of Python or JSON, and an example.
+  std::uint64_t list_samples_ = 0;
+  std::uint64_t lists_ = 0;
+  ListSuffix list_suffix_;
+  struct {
+    std::string text;
+    HeaderField field;
+    std::uint64_t line = 0;
+  } first_list_;
   std::uint64_t date_numbers_ = 0;
   /// With TimeUnit::kDigits: how many of those are valid, and whether any has a time.
   std::uint64_t digit_dates_ = 0;

@@ -11,6 +11,7 @@
 #include "formats/input/endpoint_id.h"
 #include "formats/input/tabular/cell_value.h"
 #include "formats/input/tabular/mapping/cells.h"
+#include "formats/input/tabular/mapping/guessed_types.h"
 #include "formats/input/tabular/mapping/names.h"
 #include "storage/schema/endpoint_keys.h"
 
@@ -51,6 +52,9 @@ EndpointReader::Side EndpointReader::make_side(bool is_from) const {
       ids_.is_read_as_key[is_from ? pair.from : pair.to] = true;
     }
     if (type->key.size() != 1) continue;
+    if (schema::guess_of(schema::find_plan(*table_.plan, false, type->name), *type,
+                         type->key.front().property) == schema::Guess::kType)
+      side.guessed.push_back(type);
     const ScalarKind kind = type->properties[type->key.front().property].type.kind;
     // The id of a Date or DateTime key is its number, and exports have it in that form.
     const bool is_count = (kind == ScalarKind::date || kind == ScalarKind::date_time) &&
@@ -178,10 +182,21 @@ EndpointReader::Problem EndpointReader::convert(const Side& side, const schema::
   }
   // An export has every endpoint as a string, whatever the key's type.
   const Cell as_text{.kind = Cell::Kind::kQuoted, .text = cell.text};
+  constexpr const char* kNewKeyRemedy =
+      "correct the value, or load its node with <infer>, which widens the key"_refs;
+  const bool is_guessed =
+      columnar::is_integer(key.type.kind) && std::ranges::count(side.guessed, &type) > 0;
   Value value;
   if (Problem problem = read_cell(cell.kind == Cell::Kind::kString ? as_text : cell,
                                   columns_[side.column], key.type, row.line, warnings_, value)) {
     problem->message = type.name + '.' + key.name + ": " + problem->message;
+    if (is_guessed) problem->remedy = kNewKeyRemedy;
+    return problem;
+  }
+  if (is_guessed && !keeps_cell(cell, table_.header.fields[side.column], columns_[side.column],
+                                key.type, value)) {
+    Problem problem = misfit_problem(type.name + '.' + key.name, key.type);
+    problem->remedy = kNewKeyRemedy;
     return problem;
   }
   if (const auto* text = value.as<std::string>()) {

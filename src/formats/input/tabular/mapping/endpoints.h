@@ -35,6 +35,8 @@ class EndpointReader {
     /// An integer in its plain form is the node's id.
     bool keeps_integers = true;
     bool has_other_spellings = false;
+    /// Those of `types` whose key has a guessed type.
+    std::vector<const schema::NodeType*> guessed = {};
     bool is_translated = false;
     /// In the current row; nullptr if the load must look the id up.
     const schema::NodeType* type = nullptr;

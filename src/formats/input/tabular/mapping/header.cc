@@ -5,8 +5,11 @@
 #include <map>
 #include <utility>
 
+#include <fmt/format.h>
+
 #include "base/util/ascii.h"
 #include "base/value/json_text.h"
+#include "formats/input/tabular/exported_columns.h"
 #include "formats/input/tabular/mapping/cells.h"
 #include "formats/input/tabular/mapping/names.h"
 #include "formats/input/tabular/row_ids.h"
@@ -123,6 +126,29 @@ void recognise_apoc_columns(TableHeader& header) {
   }
 }
 
+/// In an export with a column for each property, no other name has a special meaning.
+bool recognise_exported_columns(TableHeader& header, const Columns& columns,
+                                const InputOptions& options) {
+  const auto roles = find_exported_columns(columns);
+  if (!roles) return false;
+  for (std::size_t i = 0; i < columns.size(); ++i) {
+    if (!columns[i].name.empty())
+      header.fields[i] = {.column = columns[i].name, .name = columns[i].name};
+  }
+  const auto assign = [&](std::optional<std::size_t> column, ColumnRole role) {
+    if (column) header.fields[*column] = {.role = role, .column = columns[*column].name};
+  };
+  const auto unless_chosen = [](const std::string& option, ColumnRole role) {
+    return option.empty() ? role : ColumnRole::kIgnored;
+  };
+  assign(roles->id, unless_chosen(options.id_column, ColumnRole::kId));
+  assign(roles->from, unless_chosen(options.from_column, ColumnRole::kFrom));
+  assign(roles->to, unless_chosen(options.to_column, ColumnRole::kTo));
+  assign(roles->names, roles->from ? ColumnRole::kEdgeType : ColumnRole::kLabel);
+  assign(roles->notes, ColumnRole::kIgnored);
+  return true;
+}
+
 /// Renames of one column add up, so that an id can have both a type and an ID space.
 void rename_field(HeaderField& field, const std::string& target, bool was_renamed) {
   HeaderField renamed = parse_header_field(target);
@@ -139,6 +165,8 @@ void rename_field(HeaderField& field, const std::string& target, bool was_rename
   } else if (renamed.role == ColumnRole::kId && !field.is_list) {
     renamed.declared = field.declared;
   }
+  renamed.is_requested = renamed.role == ColumnRole::kProperty && !renamed.declared.empty();
+  if (renamed.crs.empty()) renamed.crs = field.crs;
   renamed.scope = field.scope;
   field = std::move(renamed);
 }
@@ -272,6 +300,30 @@ void warn_of_misplaced_role(const TableHeader& header, load::Warnings& warnings)
                 .column = header.fields[column].column});
 }
 
+/// Graphs have text from such columns, so only an option makes them points.
+void warn_of_points(const TableHeader& header, load::Warnings& warnings) {
+  for (const HeaderField& field : header.fields) {
+    if (field.declared != "point" || field.is_requested || field.role != ColumnRole::kProperty)
+      continue;
+    warnings.add({.kind = "stored_as_text",
+                  .message = fmt::format(
+                      "the points were stored as text; to store points in a schemaless graph, pass "
+                      "<rename '{}={}:point{}'>, and otherwise the same with :string"_refs,
+                      excerpt_of(field.column), excerpt_of(field.name), field.is_list ? "[]" : ""),
+                  .column = field.column});
+  }
+}
+
+/// The value of `crs` in settings such as `{crs:WGS-84}`.
+std::string crs_in_settings(std::string_view settings) {
+  for (const std::string_view setting : base::split_at(base::trim(settings, "{}"), ',')) {
+    const std::size_t colon = setting.find(':');
+    if (colon != std::string_view::npos && match_key(setting.substr(0, colon)) == "crs")
+      return std::string(base::trim(setting.substr(colon + 1), " '\""));
+  }
+  return {};
+}
+
 std::size_t* slot_of_role(TableHeader& header, ColumnRole role) {
   switch (role) {
     case ColumnRole::kIdentity: return &header.identity;
@@ -313,7 +365,7 @@ HeaderField parse_header_field(std::string_view text) {
   HeaderField plain{.column = std::string(text), .name = std::string(text)};
   HeaderField field{.column = plain.column};
   for (const auto& [name, role] : kExportRoles) {
-    if (text == name) return {.role = role, .column = plain.column};
+    if (without_apostrophe(text) == name) return {.role = role, .column = plain.column};
   }
   const auto take_suffix = [&text](char open, char close) {
     const std::size_t at = text.rfind(open);
@@ -345,6 +397,7 @@ HeaderField parse_header_field(std::string_view text) {
                   "point", "date", "time", "localtime", "datetime", "localdatetime", "duration"}))
     return plain;
   field.declared = suffix;
+  field.crs = crs_in_settings(settings);
   field.has_time_zone = match_key(settings).find("timezone") != std::string::npos;
   return field;
 }
@@ -368,8 +421,10 @@ Result<TableHeader> TableHeader::of(Chunk& chunk, const InputOptions& options,
     if (field.is_unnamed)
       field.column = field.name = "column_" + std::to_string(header.fields.size());
   }
-  recognise_apoc_columns(header);
-  recognise_gremlin_columns(header);
+  if (!recognise_exported_columns(header, columns, options)) {
+    recognise_apoc_columns(header);
+    recognise_gremlin_columns(header);
+  }
   const std::size_t counter = recognise_index_columns(header, chunk, options);
   apply_column_options(header, options, warnings);
   if (counter != kNoColumn) skip_row_counter(header.fields[counter], warnings);
@@ -394,6 +449,7 @@ Result<TableHeader> TableHeader::of(Chunk& chunk, const InputOptions& options,
     header.assign(i, field.role);
   }
   warn_of_misplaced_role(header, warnings);
+  warn_of_points(header, warnings);
   return header;
 }
 

@@ -46,7 +46,11 @@ struct HeaderField {
   std::string space = {};
   /// Neo4j's type in lower case, such as "int"; of a list, that of its elements.
   std::string declared = {};
+  /// Of points, as in `place:point{crs:WGS-84}`.
+  std::string crs = {};
   bool is_list = false;
+  /// An option gave the type, not the file.
+  bool is_requested = false;
   bool has_time_zone = false;
   bool is_unnamed = false;
   /// A data frame's unnamed index that holds data. A type need not have a property for it.

@@ -26,7 +26,9 @@ class InputMapper {
   virtual std::vector<std::string> unchecked_columns() const { return {}; }
 };
 
-std::unique_ptr<InputMapper> make_typed_mapper(const schema::Schema& schema);
+/// `plan` outlives the result.
+std::unique_ptr<InputMapper> make_typed_mapper(const schema::Schema& schema,
+                                               const schema::NamedList& plan);
 std::unique_ptr<InputMapper> make_schemaless_mapper(const schema::Schema& schema,
                                                     IdPrefixTest has_ids);
 

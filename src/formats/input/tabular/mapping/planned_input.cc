@@ -7,6 +7,7 @@
 #include <fnmatch.h>
 
 #include "base/util/ascii.h"
+#include "formats/input/tabular/mapping/binding.h"
 #include "formats/input/tabular/mapping/cells.h"
 #include "formats/input/tabular/mapping/header.h"
 #include "formats/input/tabular/mapping/input_mapper.h"
@@ -18,14 +19,35 @@ namespace {
 
 using Declaration = schema::NamedDeclaration;
 
-/// 2 if the plan names the table exactly, 1 if their names are alike, and otherwise 0.
+/// `pattern` is the first argument of `table`.
+bool is_planned_set(const std::string& pattern, const std::string& file) {
+  const std::string stem = file_stem(file);
+  return pattern == (stem.empty() ? "-" : stem) ||
+         fnmatch(pattern.c_str(), stem.c_str(), FNM_CASEFOLD) == 0 ||
+         is_same_type_name(join_words(file_words(pattern)), join_words(file_words(file)));
+}
+
+/// Whether the clause names a table such as "shop.db/orders".
+bool names_table(const schema::LoadClause& clause, const std::string& path) {
+  const std::size_t slash = path.rfind('/');
+  return clause.word == "table" && slash != std::string::npos &&
+         std::ranges::count(std::span(clause.arguments).subspan(1), path.substr(slash + 1)) > 0 &&
+         is_planned_set(clause.arguments[0], path.substr(0, slash));
+}
+
+/// 3 if the plan names the table and its file, 2 if it names the table exactly, 1 if their names
+/// are alike, and otherwise 0.
 int fit_of(const Declaration& plan, const schema::Schema& graph, const std::string& file,
            const InputOptions& options) {
   const std::string& label = plan.labels.front();
-  if (!plan.is_edge && has_edge_options(options)) return 0;
+  if (!schema::describes_table(&plan) || (!plan.is_edge && has_edge_options(options))) return 0;
   if (!graph.is_schemaless() &&
       (plan.is_edge ? graph.edge_type(label) == nullptr : graph.node_type(label) == nullptr))
     return 0;
+  if (options.type.empty() && std::ranges::any_of(plan.clauses, [&](const auto& clause) {
+        return names_table(clause, file);
+      }))
+    return 3;
   const std::string words = join_words(file_words(file));
   const auto names_file = [&](const schema::LoadClause& clause) {
     return clause.word == "file" &&
@@ -58,6 +80,11 @@ const Declaration* declaration_for(const InputPlan& plan, const std::string& fil
     best_fit = std::max(fit, best_fit);
   }
   return best;
+}
+
+/// A file that is named again for a foreign key is read like its nodes.
+InputOptions reading_options(const InputOptions& options) {
+  return options.foreign_key ? InputOptions{.type = options.from_type} : options;
 }
 
 std::size_t planned_column(const TableHeader& header, const std::string& name) {
@@ -124,7 +151,8 @@ Status add_planned_endpoints(const Declaration& plan, const schema::Schema& grap
 /// The plan is of a file without a header, and this one may have one.
 Status check_first_row(const Declaration& plan, Chunk& first) {
   const auto names = schema::arguments_of(&plan, "columns");
-  if (names.empty() || !first.rewind()) return Unit{};
+  if (names.empty() || schema::find_clause(&plan, "header") != nullptr || !first.rewind())
+    return Unit{};
   Row row;
   BRAID_ASSIGN(const bool has_row, first.next(row));
   const auto is_name = [&](const Cell& cell) {
@@ -144,28 +172,213 @@ void adopt_word(const std::string_view (&words)[N], const std::string& word, Enu
   if (option == Enum{}) option = static_cast<Enum>(std::ranges::find(words, word) - words + 1);
 }
 
-}  // namespace
+/// Both return whether the clause is one of theirs.
+bool add_value_option(const schema::LoadClause& clause, ValueOptions& values) {
+  const auto& [word, arguments] = clause;
+  if (word == "null") values.null_values.push_back(arguments[0]);
+  if (word == "list_delimiter" && values.list_delimiter == ValueOptions().list_delimiter)
+    values.list_delimiter = arguments[0].front();
+  if (word == "time_unit") adopt_word(schema::kTimeUnitWords, arguments[0], values.time_unit);
+  if (word == "date_order") adopt_word(schema::kDateOrderWords, arguments[0], values.date_order);
+  if (word == "truncate_times") values.truncate_times = true;
+  if (word == "spaces" && values.spaces == OuterSpaces::kDefault)
+    values.spaces = arguments[0] == "keep" ? OuterSpaces::kKeep : OuterSpaces::kTrim;
+  return is_one_of(
+      word, {"null", "list_delimiter", "time_unit", "date_order", "truncate_times", "spaces"});
+}
 
-void InputPlan::add_value_options(const std::string& file, InputOptions& options) const {
-  const Declaration* const plan = declaration_for(*this, file, options);
-  if (plan == nullptr) return;
-  ValueOptions& values = options.values;
-  const bool has_nulls = !values.null_values.empty();
-  for (const auto& [word, arguments] : plan->clauses) {
-    if (word == "columns" && !options.csv.has_header.has_value() && options.csv.columns.empty()) {
-      options.csv.has_header = false;
-      options.csv.columns = arguments;
+bool add_planned_layout(const schema::LoadClause& clause, Reading& planned) {
+  const auto& [word, arguments] = clause;
+  if (word == "input_format") planned.is_csv = true;
+  if (word == "encoding") planned.csv.encoding = arguments[0];
+  if (word == "json_rows") planned.json_rows = arguments[0];
+  if (word == "delimiter") planned.csv.delimiter = arguments[0].front();
+  if (word == "quotes") planned.csv.has_quotes = arguments[0] == "yes";
+  if (word == "skip_lines")
+    planned.csv.skip_lines = static_cast<std::uint32_t>(std::stoul(arguments[0]));
+  if (word == "header") planned.header = arguments;
+  if (word == "header" || word == "no_header") planned.csv.has_header = word == "header";
+  if (word == "columns") planned.csv.columns = arguments;
+  if (word == "decimal_mark") planned.decimal_mark = arguments[0].front();
+  if (word == "spelling") planned.spellings[match_key(arguments[0])] = arguments[1];
+  return is_one_of(word,
+                   {"encoding", "skip_lines", "header", "no_header", "columns", "decimal_mark"});
+}
+
+/// A sheet whose title rows have changed would lose its first rows.
+Status check_planned_header(const Declaration& plan, const Chunk& first, const TableHeader& header,
+                            const InputOptions& options) {
+  const auto lines = schema::arguments_of(&plan, "skip_lines");
+  const auto names = schema::arguments_of(&plan, "header");
+  const auto is_present = [&](const std::string& name) {
+    return planned_column(header, name) != kNoColumn;
+  };
+  if (lines.empty() || names.empty() || first.is_json() || options.csv.skip_lines ||
+      !options.csv.columns.empty() || !options.rename.empty() ||
+      schema::find_clause(&plan, "columns") != nullptr || std::ranges::any_of(names, is_present))
+    return Unit{};
+  return Error(ErrorCode::type_error, "the header has none of the columns of the plan")
+      .with("expected", excerpt_of(join_words(names, ", ")))
+      .with("remedy", "give the number of lines above the header with <skip_lines>"_refs);
+}
+
+/// The name of a column that the plan does not know; empty if there is none.
+std::string unplanned_column(const Declaration& plan, const schema::Schema& graph,
+                             const TableHeader& header) {
+  const schema::RecordType* type = graph.node_type(plan.labels.front());
+  if (plan.is_edge) type = graph.edge_type(plan.labels.front());
+  for (const HeaderField& field : header.fields) {
+    if (field.role == ColumnRole::kProperty &&
+        (graph.is_schemaless() ? schema::find_clause(&plan, "column", field.name) == nullptr
+                               : !property_of_column(*type, field.name)))
+      return field.column;
+  }
+  return {};
+}
+
+void warn_of_missing_columns(const Declaration& plan, const schema::Schema& graph,
+                             const TableHeader& header, load::Warnings& warnings) {
+  const std::string other = unplanned_column(plan, graph, header);
+  // JSON objects omit the members that have no value.
+  if (header.is_headerless || (header.is_json && other.empty())) return;
+  const schema::NodeType* const type =
+      plan.is_edge || graph.is_schemaless() ? nullptr : graph.node_type(plan.labels.front());
+  const auto check = [&](const std::string& name, const std::string& use) {
+    const auto index = type == nullptr ? std::nullopt : property_of_column(*type, name);
+    const auto fills_it = [&](const HeaderField& field) {
+      return index && property_of_column(*type, field.name) == index;
+    };
+    if (planned_column(header, name) != kNoColumn || std::ranges::any_of(header.fields, fills_it) ||
+        std::ranges::count(schema::kPlanEndpoints, name) > 0)
+      return;
+    warnings.add(
+        {.kind = "missing_column",
+         .message = fmt::format(
+             "the table lacks this column, {}; if it was renamed, pass <rename '{}={}'>"_refs,
+             use, other.empty() ? "COLUMN" : excerpt_of(other), excerpt_of(name)),
+         .column = name});
+  };
+  for (const auto& [word, arguments] : plan.clauses) {
+    for (std::size_t i = 0; i < arguments.size(); ++i) {
+      if (word == "reference" && i >= 2)
+        check(arguments[i], "so new rows get no " + arguments[0] + " edges");
+      if (word == "match") check(arguments[i], "by which a row finds its stored version");
     }
-    if (word == "null" && !has_nulls) values.null_values.push_back(arguments[0]);
-    if (word == "list_delimiter" && values.list_delimiter == ValueOptions().list_delimiter)
-      values.list_delimiter = arguments[0].front();
-    if (word == "time_unit") adopt_word(schema::kTimeUnitWords, arguments[0], values.time_unit);
-    if (word == "date_order") adopt_word(schema::kDateOrderWords, arguments[0], values.date_order);
+    if (word == "rename" && planned_column(header, arguments[0]) == kNoColumn) {
+      const HeaderField target = parse_header_field(arguments[1]);
+      if (!target.name.empty() && !other.empty())
+        check(target.name, "which the plan fills from " + excerpt_of(arguments[0]));
+    }
   }
 }
 
+}  // namespace
+
+bool InputPlan::add_reading(Input& input) const {
+  input.plans = declarations.empty() ? nullptr : this;
+  input.planned = {};
+  const Declaration* const plan =
+      declaration_for(*this, input.name, reading_options(input.options));
+  if (plan == nullptr) return false;
+  const bool has_nulls = !input.options.values.null_values.empty();
+  bool has_any = false;
+  for (const schema::LoadClause& clause : plan->clauses) {
+    if (clause.word == "null" && has_nulls) continue;
+    const bool is_used =
+        add_value_option(clause, input.options.values) || add_planned_layout(clause, input.planned);
+    has_any = has_any || is_used;
+  }
+  // Without `header`, the names are those of a file that has none.
+  CsvOptions& csv = input.options.csv;
+  if (input.planned.header.empty() && !input.planned.csv.columns.empty() &&
+      !csv.has_header.has_value() && csv.columns.empty()) {
+    csv.has_header = false;
+    csv.columns = input.planned.csv.columns;
+  }
+  return has_any;
+}
+
+std::vector<std::string> InputPlan::tables_of(const std::string& file,
+                                              const InputOptions& options) const {
+  std::vector<std::string> names;
+  if (!options.table.empty()) return names;
+  const Declaration* const named = declaration_for(*this, file, options);
+  for (const Declaration& plan : declarations) {
+    for (const auto& [word, arguments] : plan.clauses) {
+      if (word == "table" &&
+          (options.type.empty() ? is_planned_set(arguments[0], file) : &plan == named))
+        names.insert(names.end(), arguments.begin() + 1, arguments.end());
+    }
+  }
+  return names;
+}
+
+bool InputPlan::knows(const std::string& table) const {
+  return declaration_for(*this, table, {}) != nullptr ||
+         (!graph->is_schemaless() && !types_of_file(*graph, table).empty());
+}
+
+std::vector<std::string> composite_id_columns(Chunk& first, const InputOptions& options) {
+  if (options.id_column.find(',') == std::string::npos) return {};
+  InputOptions others = options;
+  others.id_column.clear();
+  load::Warnings repeated_later;
+  const Result<TableHeader> header = TableHeader::of(first, others, repeated_later);
+  const auto is_whole = [&](const HeaderField& field) {
+    return field.column == options.id_column || field.name == options.id_column;
+  };
+  if (!header || std::ranges::any_of(header->fields, is_whole)) return {};
+  std::vector<std::string> names;
+  for (const std::string_view part : split_keys(options.id_column, ',')) {
+    std::size_t at = planned_column(*header, std::string(part));
+    if (at == kNoColumn) at = planned_column(*header, '#' + std::string(part));
+    if (at == kNoColumn) return {};
+    if (std::ranges::count(names, header->fields[at].name) == 0)
+      names.push_back(header->fields[at].name);
+  }
+  return names.size() > 1 ? names : std::vector<std::string>();
+}
+
+Status InputPlan::drop_composite_id(const std::string& file, Chunk& first,
+                                    InputOptions& options) const {
+  const std::vector<std::string> given = composite_id_columns(first, options);
+  if (given.empty()) return Unit{};
+  const Declaration* const plan = declaration_for(*this, file, options);
+  std::vector<std::string> key;
+  for (const std::string& name :
+       schema::arguments_of(plan, schema::find_clause(plan, "key") != nullptr ? "key" : "match")) {
+    if (std::ranges::count(schema::kPlanEndpoints, name) == 0) key.push_back(name);
+  }
+  const schema::NodeType* type = nullptr;
+  if (!graph->is_schemaless())
+    type = options.type.empty() ? types_of_file(*graph, file).node
+                                : find_node_type(*graph, options.type);
+  if (plan != nullptr && !graph->is_schemaless() && !plan->is_edge)
+    type = graph->node_type(plan->labels.front());
+  const bool is_keyed = type != nullptr && type->is_keyed();
+  if (is_keyed) key.clear();
+  for (std::size_t i = 0; is_keyed && i < type->key.size(); ++i)
+    key.push_back(type->properties[type->key[i].property].name);
+  const auto comparable = [&](const std::string& name) {
+    const auto index = type == nullptr ? std::nullopt : property_of_column(*type, name);
+    return match_key(index ? type->properties[*index].name : name);
+  };
+  if (std::ranges::is_permutation(given, key, {}, comparable, comparable)) {
+    options.id_column.clear();
+    return Unit{};
+  }
+  const bool is_fixed = is_keyed || schema::find_clause(plan, "key") != nullptr;
+  return column_error(
+      ErrorCode::bad_request,
+      is_fixed ? "these nodes have another key: " + join_words(key, ", ")
+               : "the plan does not identify the rows by these columns",
+      options.id_column,
+      is_fixed ? "remove <id_column>"_refs : "pass <infer> to store this key in the plan"_refs);
+}
+
 Result<const Declaration*> InputPlan::add_column_options(const std::string& file, Chunk& first,
-                                                         InputOptions& options) const {
+                                                         InputOptions& options,
+                                                         load::Warnings& warnings) const {
   const Declaration* const plan = declaration_for(*this, file, options);
   if (plan == nullptr || first.columns().empty()) return nullptr;
   load::Warnings repeated_later;
@@ -175,6 +388,7 @@ Result<const Declaration*> InputPlan::add_column_options(const std::string& file
       (options.type.empty() && is_generic_file_name(file) && header.find("type") != kNoColumn))
     return nullptr;
   BRAID_TRY(check_first_row(*plan, first));
+  BRAID_TRY(check_planned_header(*plan, first, header, options));
   add_planned_names(*plan, header, options);
   BRAID_ASSIGN(header, TableHeader::of(first, options, repeated_later));
   if (!header.has_row_types()) options.type = plan->labels.front();
@@ -184,6 +398,9 @@ Result<const Declaration*> InputPlan::add_column_options(const std::string& file
       std::min(header.id, header.identity) == kNoColumn &&
       planned_column(header, key[0]) != kNoColumn)
     options.id_column = key[0];
+  BRAID_ASSIGN(header, TableHeader::of(first, options, repeated_later));
+  if (plan->is_edge) header.find_endpoints();
+  warn_of_missing_columns(*plan, *graph, header, warnings);
   return plan;
 }
 

@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "braid/load_types.h"
-#include "formats/input/tabular/table_source.h"
+#include "formats/input/tabular/open_input.h"
 #include "storage/schema/load_declaration.h"
 
 namespace braid::tabular {
@@ -20,13 +20,24 @@ struct InputPlan {
   const schema::Schema* graph = nullptr;
   schema::NamedList declarations = {};
 
-  /// Adds the options that the reader of the file needs.
-  void add_value_options(const std::string& file, InputOptions& options) const;
+  /// Adds what the reader of the file needs. Returns false if the plan has nothing for it.
+  bool add_reading(Input& input) const;
+  /// The tables of this file that earlier loads have selected. Empty if they have read all.
+  std::vector<std::string> tables_of(const std::string& file, const InputOptions& options) const;
+  /// Whether the graph has a type for a table of this name.
+  bool knows(const std::string& table) const;
   /// Adds those that name the type and the columns. Returns the declaration, or null if none
   /// applies. Errors: `type_error` if the edges lack their endpoints.
   Result<const schema::NamedDeclaration*> add_column_options(const std::string& file, Chunk& first,
-                                                             InputOptions& options) const;
+                                                             InputOptions& options,
+                                                             load::Warnings& warnings) const;
+  /// Drops an `id_column` of several columns, which the key of the graph must have.
+  /// Errors: `bad_request`.
+  Status drop_composite_id(const std::string& file, Chunk& first, InputOptions& options) const;
 };
+
+/// The columns of an `id_column` such as "order,line". Empty if it names fewer than two.
+std::vector<std::string> composite_id_columns(Chunk& first, const InputOptions& options);
 
 /// Whether the names differ only in a word such as a month, as OrdersJan and Order do.
 bool may_be_parts(std::string_view type, std::string_view other);

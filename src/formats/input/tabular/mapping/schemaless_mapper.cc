@@ -19,6 +19,7 @@
 #include "formats/input/tabular/cell_value.h"
 #include "formats/input/tabular/mapping/cells.h"
 #include "formats/input/tabular/mapping/column_profile.h"
+#include "formats/input/tabular/mapping/guessed_types.h"
 #include "formats/input/tabular/mapping/input_mapper.h"
 #include "formats/input/tabular/mapping/names.h"
 #include "formats/input/tabular/row_ids.h"
@@ -46,6 +47,8 @@ struct SchemalessTable {
   std::vector<std::size_t> properties;
   /// For each column: the type of its text cells, unless the sample had none.
   std::vector<std::optional<columnar::PropertyType>> types;
+  /// The columns that the user has made booleans in the plan, so that "yes" is true.
+  std::set<std::size_t> declared_booleans;
 };
 
 /// In pandas, integers become floats when one of them is missing.
@@ -252,7 +255,10 @@ class SchemalessRows {
       const bool is_number = looks_like_number(base::trim_blanks(cell.text));
       const bool fits =
           usual->kind == ScalarKind::string || columnar::is_numeric(usual->kind) == is_number;
-      if (fits && !read_as(column, *usual, out)) return std::nullopt;
+      if (fits && !read_as(column, *usual, out) &&
+          (keeps_cell(cell, field, columns_[column], *usual, out) ||
+           table_.declared_booleans.contains(column)))
+        return std::nullopt;
     }
     ColumnProfile profile;
     profile.add(cell, field, columns_[column], row_.line);
@@ -379,6 +385,9 @@ class SchemalessMapper final : public InputMapper {
              .column = field.column});
       }
       table_.types[i] = wanted;
+      if (clause->arguments[1] == "boolean" &&
+          schema::find_clause(plan_, "guessed", field.name) == nullptr)
+        table_.declared_booleans.insert(i);
       if (columns[i].type || table_.header.is_json) continue;
       // Only a declared column keeps the zones of its times, and is split at the list delimiter.
       if (fits && own && (stated.is_list || stated.declared == "datetime")) {

@@ -5,6 +5,7 @@
 
 #include "formats/input/tabular/mapping/binding.h"
 #include "formats/input/tabular/mapping/cells.h"
+#include "formats/input/tabular/mapping/guessed_types.h"
 #include "formats/input/tabular/mapping/input_mapper.h"
 #include "formats/input/tabular/mapping/names.h"
 #include "formats/input/tabular/mapping/typed_rows.h"
@@ -14,7 +15,8 @@ namespace {
 
 class TypedMapper final : public InputMapper {
  public:
-  explicit TypedMapper(const schema::Schema& schema) : schema_(schema) {
+  TypedMapper(const schema::Schema& schema, const schema::NamedList& plan)
+      : schema_(schema), plan_(plan) {
     ids_.is_read_as_key = std::vector<std::atomic<bool>>(schema.node_types().size());
   }
 
@@ -55,7 +57,7 @@ class TypedMapper final : public InputMapper {
 
   Status map(Chunk& chunk, const MappedRows& out, load::Warnings& warnings) override {
     if (!chunk.is_json()) return map_typed_rows(schema_, table_, ids_, chunk, out, warnings);
-    TypedTable table{.file = file_, .header = {}, .types = named_};
+    TypedTable table{.file = file_, .header = {}, .types = named_, .plan = &plan_};
     if (!chunk.columns().empty()) {
       BRAID_ASSIGN(table, describe(chunk, warnings));
     }
@@ -86,7 +88,17 @@ class TypedMapper final : public InputMapper {
   Error unknown_type(const std::string& option, const std::string& name) const {
     return Error(ErrorCode::type_error, option + " names a type that the schema does not have")
         .with("type", excerpt_of(name))
-        .with("remedy", suggest_type(schema_, name));
+        .with("remedy", suggest_type(schema_, name) + growth_remedy());
+  }
+
+  std::string growth_remedy() const {
+    return has_inferred_types(plan_) ? "; to add a type, pass <infer>"_refs : "";
+  }
+
+  Error missing_type() const {
+    if (growth_remedy().empty()) return missing_type_error();
+    return Error(ErrorCode::type_error, missing_type_error().message())
+        .with("remedy", "name the type with <type>"_refs + growth_remedy());
   }
 
   Status find_endpoint_type(const std::string& option, const std::string& name,
@@ -145,7 +157,7 @@ class TypedMapper final : public InputMapper {
     }
     if (types.empty() && !header.has_row_types()) {
       types = types_of_role(header);
-      if (types.empty() && !header.find_type_columns()) return missing_type_error();
+      if (types.empty() && !header.find_type_columns()) return missing_type();
     }
     if (header.is_mixed) return Unit{};
     if (types.node != nullptr && types.edge != nullptr && !header.find_endpoints() &&
@@ -165,7 +177,7 @@ class TypedMapper final : public InputMapper {
 
   Result<TypedTable> describe(Chunk& chunk, load::Warnings& warnings) const {
     BRAID_ASSIGN(TableHeader parsed, TableHeader::of(chunk, options_, warnings));
-    TypedTable table{.file = file_, .header = std::move(parsed), .types = named_};
+    TypedTable table{.file = file_, .header = std::move(parsed), .types = named_, .plan = &plan_};
     if (is_without_foreign_key(table.header, options_)) return table;
     BRAID_TRY(choose_type(table));
     TableHeader& header = table.header;
@@ -188,7 +200,7 @@ class TypedMapper final : public InputMapper {
       const HeaderField& field = header.fields[column];
       // These are reported at the first row that has a value for them.
       if (header.is_json || field.is_unnamed || field.key == "type") continue;
-      const Error error = binding.unknown_column(field);
+      const Error error = binding.unknown_column(field, is_inferred(plan_, is_edge, type->name));
       if (!is_edge || options_.from_column.empty() || options_.foreign_key) return error;
       return column_error(error.code(), error.message(), field.column,
                           base::marked_text(error, *error.detail("remedy")) +
@@ -205,6 +217,7 @@ class TypedMapper final : public InputMapper {
   }
 
   const schema::Schema& schema_;
+  const schema::NamedList& plan_;
   ImportIds ids_;
   InputOptions options_;
   std::string file_;
@@ -216,8 +229,9 @@ class TypedMapper final : public InputMapper {
 
 }  // namespace
 
-std::unique_ptr<InputMapper> make_typed_mapper(const schema::Schema& schema) {
-  return std::make_unique<TypedMapper>(schema);
+std::unique_ptr<InputMapper> make_typed_mapper(const schema::Schema& schema,
+                                               const schema::NamedList& plan) {
+  return std::make_unique<TypedMapper>(schema, plan);
 }
 
 }  // namespace braid::tabular

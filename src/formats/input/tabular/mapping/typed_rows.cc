@@ -2,16 +2,22 @@
 #include "formats/input/tabular/mapping/typed_rows.h"
 
 #include <algorithm>
+#include <cmath>
 #include <optional>
 #include <utility>
 
+#include <fmt/format.h>
+
 #include "base/columns/packed/text_page.h"
+#include "base/util/ascii.h"
 #include "base/value/value_codec.h"
 #include "base/value/value_text.h"
 #include "formats/input/tabular/cell_value.h"
 #include "formats/input/tabular/mapping/binding.h"
 #include "formats/input/tabular/mapping/cells.h"
+#include "formats/input/tabular/mapping/column_profile.h"
 #include "formats/input/tabular/mapping/endpoints.h"
+#include "formats/input/tabular/mapping/guessed_types.h"
 #include "formats/input/tabular/mapping/names.h"
 #include "storage/schema/default_value.h"
 
@@ -32,7 +38,7 @@ class TypedRows {
   Status run(Chunk& chunk, const MappedRows& out) {
     for (;;) {
       BRAID_ASSIGN(const bool has_row, chunk.next(row_));
-      if (!has_row) return Unit{};
+      if (!has_row) return check_empty_guesses();
       if (header_.skips(row_)) continue;
       const Fault fault = row_.fault ? row_.fault : convert();
       if (fault && is_fatal_) return *fault;
@@ -50,7 +56,42 @@ class TypedRows {
     std::optional<EndpointReader> endpoints;
     /// Whether the key may be missing or invalid, or its text is needed.
     bool needs_key = false;
+    /// By property.
+    std::vector<schema::Guess> guesses;
+    bool is_inferred = false;
+    bool may_be_inferred = false;
   };
+
+  /// The values of a column whose property is a String only for lack of values.
+  struct FirstValues {
+    ColumnProfile profile;
+    std::optional<Error> first;
+  };
+
+  void add_first_value(std::size_t column, const schema::Property& property) {
+    const Cell& cell = row_.cells[column];
+    if (header_.lacks(cell) || (cell.value.is<double>() && std::isnan(*cell.value.as<double>())))
+      return;
+    const auto [entry, is_new] = first_values_.try_emplace(&property);
+    FirstValues& values = entry->second;
+    if (is_new) values.profile.declare(header_.fields[column], columns_[column]);
+    values.profile.add(cell, header_.fields[column], columns_[column], row_.line);
+    if (values.first || values.profile.is_blank()) return;
+    values.first = fault_at(
+        column,
+        cell_problem(fmt::format("{}.{} is a String only because it had no value, and these "
+                                 "values are not text",
+                                 out_.type().name, property.name),
+                     "String", "pass <infer> to give it their type"_refs));
+  }
+
+  /// One number does not show that a column is not text, so the whole chunk decides.
+  Status check_empty_guesses() const {
+    for (const auto& [property, values] : first_values_) {
+      if (values.first && values.profile.type() != columnar::PropertyType()) return *values.first;
+    }
+    return Unit{};
+  }
 
   Error fault_at(std::size_t column, const load::ValueProblem& problem) const {
     return cell_error(table_.file, row_, header_.fields[column].column, row_.cells[column],
@@ -82,7 +123,7 @@ class TypedRows {
     out_.id.reset();
     for (const std::size_t column : binding.unknown) {
       if (is_redundant(column)) continue;
-      return fatal(binding.unknown_column(header_.fields[column]));
+      return fatal(binding.unknown_column(header_.fields[column], target_->is_inferred));
     }
     if (auto& endpoints = target_->endpoints) {
       if (Fault fault = endpoints->read(row_, out_)) return fault;
@@ -150,6 +191,11 @@ class TypedRows {
     target_->binding = ColumnBinding::of(header_, type, out_.is_edge);
     const ColumnBinding& binding = target_->binding;
     warn_of_skipped_index();
+    const auto* const plan = schema::find_plan(*table_.plan, out_.is_edge, type.name);
+    for (std::size_t i = 0; i < type.properties.size(); ++i)
+      target_->guesses.push_back(schema::guess_of(plan, type, i));
+    target_->is_inferred = schema::find_clause(plan, "inferred") != nullptr;
+    target_->may_be_inferred = !has_inferred_types(*table_.plan) && resembles_inferred(type);
     if (out_.is_edge)
       target_->endpoints.emplace(schema_, *out_.edge_type, table_, columns_, ids_, warnings_);
     const std::string_view space = header_.space_of(header_.id);
@@ -233,7 +279,8 @@ class TypedRows {
       if (kind == Cell::Kind::kAbsent || (skips_nulls && header_.lacks(cell))) continue;
       const schema::Property& property = binding.type->properties[index];
       if (binding.has_aliases && assigned(index) != nullptr)
-        return fatal(binding.unknown_column(header_.fields[column]));
+        return fatal(binding.unknown_column(header_.fields[column], false));
+      if (target_->guesses[index] == schema::Guess::kEmpty) add_first_value(column, property);
       if (assign_plain(cell, property.type, index)) continue;
       auto& [position, value] = out_.assigned.emplace_back();
       position = index;
@@ -245,12 +292,46 @@ class TypedRows {
       auto problem = read_cell(cell, columns_[column], schema::written_type(property, storage),
                                row_.line, warnings_, value);
       cell.kind = kind;
-      if (problem) {
+      if (problem)
         problem->message = binding.type->name + '.' + property.name + ": " + problem->message;
-        return fault_at(column, *problem);
+      if (target_->guesses[index] == schema::Guess::kType) {
+        check_guess(column, property, value, problem);
+      } else if (!problem && target_->may_be_inferred) {
+        warn_of_leading_zero(column, property);
       }
+      if (problem) return fault_at(column, *problem);
     }
     return std::nullopt;
+  }
+
+  void check_guess(std::size_t column, const schema::Property& property, const Value& value,
+                   std::optional<load::ValueProblem>& problem) const {
+    const Cell& cell = row_.cells[column];
+    const HeaderField& field = header_.fields[column];
+    if (!problem) {
+      if (!keeps_cell(cell, field, columns_[column], property.type, value))
+        problem = misfit_problem(out_.type().name + '.' + property.name, property.type);
+    } else if (needs_wider_type(cell, field, columns_[column], property.type)) {
+      problem->remedy = "pass <infer> to widen the type"_refs +
+                        (problem->remedy.empty() ? "" : ", or " + problem->remedy);
+    }
+  }
+
+  /// The type may be a guess of a release that did not note its guesses.
+  void warn_of_leading_zero(std::size_t column, const schema::Property& property) {
+    const std::string_view text = row_.cells[column].text;
+    const HeaderField& field = header_.fields[column];
+    if (text.size() < 2 || text[0] != '0' || property.type.kind != columnar::ScalarKind::i64 ||
+        !base::is_digits(text) || !field.declared.empty() ||
+        warnings_.has("leading_zero", field.column))
+      return;
+    warnings_.add(
+        {.kind = "leading_zero",
+         .message = fmt::format("{} was read as a number, without its leading zero; if it is "
+                                "a code, make {}.{} a String with \"<@schema apply>\""_refs,
+                                excerpt_of(text), out_.type().name, property.name),
+         .line = row_.line,
+         .column = field.column});
   }
 
   Fault store_labels() {
@@ -359,6 +440,7 @@ class TypedRows {
   load::Warnings& warnings_;
   std::map<const schema::RecordType*, Target> targets_;
   std::map<std::string, const schema::NodeType*> label_types_;
+  std::map<const schema::Property*, FirstValues> first_values_;
   Target* target_ = nullptr;
   std::vector<std::string> names_;
   /// The names that selected `target_`, and those of them that are not its type.

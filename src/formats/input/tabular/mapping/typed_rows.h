@@ -40,6 +40,8 @@ struct TypedTable {
   /// `types` applies whatever a node's labels are.
   bool is_forced = false;
   bool records_ids = false;
+  /// Never null.
+  const schema::NamedList* plan = nullptr;
 };
 
 Status map_typed_rows(const schema::Schema& schema, const TypedTable& table, ImportIds& ids,

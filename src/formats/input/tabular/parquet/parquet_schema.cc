@@ -11,6 +11,7 @@
 #include "formats/input/tabular/arrow/batch_source.h"
 #include "formats/input/tabular/arrow/ipc_schema.h"
 #include "formats/input/tabular/parquet/duckdb_vectors.h"
+#include "formats/input/tabular/parquet/spark_schema.h"
 
 namespace braid::tabular::parquet {
 namespace {
@@ -109,6 +110,7 @@ Result<FileSchema> read_file_schema(const Database& database, const env::FileHan
   }
   BRAID_TRY(apply_elements(database, path, schema));
   for (const std::vector<std::string>& pair : metadata) {
+    if (pair[0] == kSparkSchemaKey) apply_spark_schema(pair[1], schema.fields);
     if (!pair[0].starts_with(kJsonKeyPrefix)) continue;
     const auto field =
         std::ranges::find(schema.fields, pair[0].substr(kJsonKeyPrefix.size()), &Field::name);

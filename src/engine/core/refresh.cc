@@ -1,0 +1,103 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "engine/core/refresh.h"
+
+#include <algorithm>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "base/util/references.h"
+#include "engine/core/graph_calls.h"
+#include "engine/core/handles.h"
+#include "engine/core/merges.h"
+#include "txn/merge/refresh.h"
+#include "txn/write/callers_function.h"
+
+namespace braid::engine {
+namespace {
+
+Status check_refresh_options(const LoadOptions& options) {
+  if (options.refresh != nullptr && options.refresh->strategy > MergeStrategy::kTheirs) {
+    return Error(ErrorCode::bad_request,
+                 "a refresh takes only the strategies fail, ours and theirs")
+        .with("field", "strategy");
+  }
+  if (!options.from.empty()) {
+    return Error(ErrorCode::bad_request, "a refresh does not create its branch")
+        .with("field", "from")
+        .with("remedy", "<@branch create|create the branch> first"_refs);
+  }
+  if (!options.skip_bad_rows || options.dry_run) return Unit{};
+  return Error(ErrorCode::bad_request,
+               "a refresh cannot skip bad rows: it would delete their stored versions")
+      .with("field", "skip_bad_rows")
+      .with("remedy", "add <dry_run> to collect the bad rows, and correct them"_refs);
+}
+
+Result<MergeResult> run_refresh(GraphCore& core, merge::Refresh& refresh,
+                                std::vector<LoadSource> sources, std::vector<LoadSource> requested,
+                                const LoadOptions& options, const RefreshDetour* detour) {
+  const bool forks = detour != nullptr && detour->create;
+  const std::string& written = detour != nullptr ? detour->branch : options.branch;
+  const std::string& read = forks ? options.branch : written;
+  BRAID_TRY(refresh.prepare(read, std::move(sources), std::move(requested)));
+  if (options.dry_run || forks) {
+    BRAID_ASSIGN(MergeResult plan, refresh.preview(read));
+    if (options.dry_run || plan.outcome != MergeResult::Outcome::kMerged) return plan;
+    BRAID_TRY(detour->create());
+  }
+  return run_merge(core, written, [&](const write::Writer& /*writer*/, merge::RevisionLock& lock) {
+    return refresh.commit(written, lock);
+  });
+}
+
+Result<Receipt> report_refresh(MergeResult result, const LoadOptions& options) {
+  const auto unresolved = std::ranges::count_if(
+      result.conflicts, [](const MergeConflict& conflict) { return !conflict.resolution; });
+  if (unresolved > 0) result.receipt.reset();
+  const std::optional<Receipt> receipt = result.receipt;
+  if (options.refresh != nullptr && options.refresh->report) {
+    const Status told = write::call_out("report", [&]() -> Status {
+      options.refresh->report({std::move(result)});
+      return Unit{};
+    });
+    if (!told && !(receipt && receipt->commit)) return told.error();
+  }
+  if (receipt) return *receipt;
+  return Error(ErrorCode::merge_conflicts,
+               fmt::format("{} unresolved conflict{}; the branch is unchanged", unresolved,
+                           unresolved == 1 ? "" : "s"))
+      .with("remedy",
+            "repeat the <=|command> with <strategy ours> to keep the graph's version, or with "
+            "<strategy theirs> to take that of the files"_refs);
+}
+
+}  // namespace
+
+Result<Receipt> refresh_in_stages(Graph& graph, std::vector<LoadSource> sources,
+                                  const LoadOptions& options, const ProgressFunction& stages,
+                                  std::vector<LoadSource> requested, const RefreshDetour* detour) {
+  const Graph bulk = Handles::for_bulk_work(graph);
+  const Permit permit(bulk);
+  for (LoadSource& source : sources) source = permit.interruptible(std::move(source));
+  const std::string& written = detour != nullptr ? detour->branch : options.branch;
+  const auto work = [&](GraphCore& core) -> Result<Receipt> {
+    BRAID_TRY(check_refresh_options(options));
+    BRAID_ASSIGN(const write::Writer* const writer, core.writer());
+    const LoadOptions own = *permit.options(options);
+    const env::Lock no_cleanup_or_other_refresh(core.pin_mutex());
+    merge::Refresh refresh(*writer, core.revision_mutex(), own, stages);
+    BRAID_ASSIGN(auto answer, refresh.answer(written, sources, requested));
+    if (answer) return report_refresh(*std::move(answer), own);
+    Result<MergeResult> result =
+        run_refresh(core, refresh, std::move(sources), std::move(requested), own, detour);
+    static_cast<void>(refresh.release().ok());  // the next refresh repeats it
+    BRAID_TRY(result);
+    return report_refresh(*std::move(result), own);
+  };
+  return permit.run({need::change(written, "load"), need::read(options.branch), need::read(written),
+                     need::all_rows()},
+                    work);
+}
+
+}  // namespace braid::engine

@@ -1,0 +1,19 @@
+// SPDX-License-Identifier: Apache-2.0
+// A refresh that opens a merge request if its branch is protected.
+// Threads: any.
+#pragma once
+
+#include <vector>
+
+#include "braid/graph.h"
+#include "braid/progress.h"
+
+namespace braid::engine {
+
+/// As refresh_in_stages(). While the actor's request of an earlier refresh is open, it adds to
+/// that.
+Result<Receipt> refresh_or_request(Graph& graph, std::vector<LoadSource> sources,
+                                   const LoadOptions& options, const ProgressFunction& stages,
+                                   std::vector<LoadSource> requested);
+
+}  // namespace braid::engine

@@ -1,0 +1,28 @@
+// SPDX-License-Identifier: Apache-2.0
+// The mode `refresh` of the operation `load`: its fields, and its reply.
+// Layer: operations.
+// Threads: one thread.
+#pragma once
+
+#include <functional>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "engine/operations/input_options.h"
+
+namespace braid::ops {
+
+/// `strategy`, and `previous`: a repeatable list of files, one for each file of `data` and in the
+/// same order. They are read with the options and under the names of those.
+std::span<const Field> refresh_fields();
+/// Empty, or what is wrong with them.
+std::string check_refresh_fields(const Arguments& arguments);
+
+/// Loads the files and reports their warnings, but does not reply.
+using LoadFiles =
+    std::function<Result<Receipt>(Graph&, const std::vector<InputFile>&, const LoadOptions&)>;
+Status run_refresh(Call& call, const std::vector<InputFile>& files, const LoadOptions& load,
+                   const LoadFiles& step);
+
+}  // namespace braid::ops

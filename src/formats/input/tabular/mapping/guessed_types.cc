@@ -1,0 +1,176 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "formats/input/tabular/mapping/guessed_types.h"
+
+#include <algorithm>
+#include <cmath>
+
+#include <fmt/format.h>
+
+#include "base/util/ascii.h"
+#include "base/value/convert.h"
+#include "base/value/value_codec.h"
+#include "formats/input/tabular/cell_value.h"
+#include "formats/input/tabular/mapping/cells.h"
+#include "formats/input/tabular/mapping/column_profile.h"
+
+namespace braid::tabular {
+namespace guessed {
+namespace {
+
+using columnar::PropertyType;
+using columnar::ScalarKind;
+using columnar::Shape;
+
+bool is_time(ScalarKind kind) { return kind == ScalarKind::date || kind == ScalarKind::date_time; }
+
+bool has_only_digits_and_points(std::string_view text) {
+  return std::ranges::all_of(text.substr(text.starts_with('-') ? 1 : 0),
+                             [](char c) { return base::is_digit(c) || c == '.'; });
+}
+
+bool keeps_float(const Cell& cell, const Column& column, ScalarKind kind, const Value& value) {
+  constexpr std::size_t kExactDigitsMax = 15;
+  if (cell.kind == Cell::Kind::kValue) {
+    const bool is_nan =
+        value.is<double>() ? std::isnan(*value.as<double>()) : std::isnan(*value.as<float>());
+    return is_nan || columnar::holds(kind, columnar::convert_exactly(cell.value, kind));
+  }
+  const std::string_view text = base::trim_blanks(cell.text);
+  if (kind == ScalarKind::f64)
+    return text.size() <= kExactDigitsMax || !is_plain_integer(text) ||
+           fmt::format("{:.0f}", *value.as<double>()) == text;
+  load::Warnings warnings;
+  Value again;
+  return !read_cell(cell, column, {.kind = kind, .enum_values = {}}, 0, warnings, again) &&
+         !warnings.has("float_precision", column.name);
+}
+
+/// The fast path, for cells that inference would plainly give such a type.
+bool is_plainly(const Cell& cell, const Column& column, const PropertyType& type) {
+  const std::string_view text = base::trim_blanks(cell.text);
+  const bool is_value = cell.kind == Cell::Kind::kValue;
+  if (type.shape == Shape::list) {
+    if (type.kind == ScalarKind::string && text.starts_with('[')) return true;
+    return cell.kind == Cell::Kind::kJson && columnar::is_numeric(type.kind) &&
+           text.find('"') == std::string_view::npos;
+  }
+  if (is_time(type.kind)) {
+    if (column.values.time_unit != TimeUnit::kDefault) return true;
+    return is_value ? cell.value.is<Date>() || cell.value.is<DateTime>()
+                    : !has_only_digits_and_points(text);
+  }
+  if (type.kind == ScalarKind::boolean) return base::is_one_of(text, {"true", "false"});
+  if (is_value) return false;
+  const std::string_view digits = text.substr(text.starts_with('-') ? 1 : 0);
+  const bool is_padded = digits.size() > 1 && digits[0] == '0' && base::is_digit(digits[1]);
+  return (!is_padded && has_only_digits_and_points(text)) || looks_like_number(text);
+}
+
+bool is_readable(const Cell& cell, const Column& column, ScalarKind kind) {
+  load::Warnings unused;
+  Value value;
+  return !read_cell(cell, column, {.kind = kind, .enum_values = {}}, 0, unused, value);
+}
+
+bool needs_option(const Cell& cell, Column column, ScalarKind kind) {
+  if (!is_time(kind) && !(columnar::is_numeric(kind) && looks_like_number(cell.text))) return false;
+  const ScalarKind wide = is_time(kind) ? ScalarKind::date_time : ScalarKind::f64;
+  if (is_readable(cell, column, wide)) return false;
+  for (const auto& [mark, order] :
+       {std::pair('.', DateOrder::kMonthFirst), std::pair(',', DateOrder::kDayFirst)}) {
+    column.values.decimal_mark = mark;
+    column.values.date_order = order;
+    if (is_readable(cell, column, wide)) return true;
+  }
+  return false;
+}
+
+}  // namespace
+}  // namespace guessed
+
+bool keeps_cell(const Cell& cell, const HeaderField& field, const Column& column,
+                const columnar::PropertyType& type, const Value& value) {
+  using columnar::ScalarKind;
+  const bool is_scalar = type.shape == columnar::Shape::scalar;
+  if (value.is_null() || (!is_scalar && type.shape != columnar::Shape::list) ||
+      type.kind == ScalarKind::json || type.kind == ScalarKind::blob ||
+      (is_scalar && type.kind == ScalarKind::string) ||
+      (cell.kind == Cell::Kind::kValue && cell.value == value))
+    return true;
+  if (is_scalar && columnar::is_numeric(type.kind) && !columnar::is_integer(type.kind) &&
+      field.declared.empty() && !holds_decimals(cell, column) &&
+      !guessed::keeps_float(cell, column, type.kind, value))
+    return false;
+  if (guessed::is_plainly(cell, column, type)) return true;
+  if (!is_scalar && value.as<Value::List>()->empty()) return true;
+  ColumnProfile profile;
+  profile.declare(field, {});
+  profile.add(cell, field, column, 0);
+  const columnar::PropertyType own = profile.type();
+  return profile.is_blank() ||
+         (own.shape == type.shape &&
+          (own.kind == type.kind || type.kind == ScalarKind::string ||
+           (columnar::is_numeric(own.kind) && columnar::is_numeric(type.kind)) ||
+           (guessed::is_time(own.kind) && guessed::is_time(type.kind))));
+}
+
+bool needs_wider_type(const Cell& cell, const HeaderField& field, const Column& column,
+                      const columnar::PropertyType& type) {
+  columnar::PropertyType optional = type;
+  optional.nullable = true;
+  load::Warnings unused;
+  Value value;
+  if (!read_cell(cell, column, optional, 0, unused, value))
+    return !keeps_cell(cell, field, column, type, value);
+  return !field.declared.empty() || !guessed::needs_option(cell, column, type.kind);
+}
+
+columnar::PropertyType wider_type(const columnar::PropertyType& one,
+                                  const columnar::PropertyType& other) {
+  using columnar::ScalarKind;
+  using columnar::Shape;
+  const auto has = [&](ScalarKind kind) { return one.kind == kind || other.kind == kind; };
+  const auto is_sequence = [](Shape shape) {
+    return shape == Shape::list || shape == Shape::vector;
+  };
+  columnar::PropertyType wider;
+  if (has(ScalarKind::json)) wider.kind = ScalarKind::json;
+  if (is_sequence(one.shape) != is_sequence(other.shape)) return wider;
+  if (is_sequence(one.shape)) wider.shape = Shape::list;
+  if (one.kind == other.kind) {
+    wider.kind = one.kind;
+  } else if (columnar::is_integer(one.kind) && columnar::is_integer(other.kind)) {
+    wider.kind = other.kind == ScalarKind::u64 ? ScalarKind::u64 : ScalarKind::i64;
+  } else if (columnar::is_numeric(one.kind) && columnar::is_numeric(other.kind)) {
+    wider.kind = ScalarKind::f64;
+  } else if (guessed::is_time(one.kind) && guessed::is_time(other.kind)) {
+    wider.kind = ScalarKind::date_time;
+  }
+  return wider;
+}
+
+load::ValueProblem misfit_problem(const std::string& subject, const columnar::PropertyType& type) {
+  return cell_problem(
+      fmt::format("{} was inferred as {}, which cannot hold this value as it is written", subject,
+                  schema::guess_word(type)),
+      columnar::to_string(type), "pass <infer> to widen the type, or correct the value"_refs);
+}
+
+bool is_inferred(const schema::NamedList& plan, bool is_edge, const std::string& type) {
+  return schema::find_clause(schema::find_plan(plan, is_edge, type), "inferred") != nullptr;
+}
+
+bool has_inferred_types(const schema::NamedList& plan) {
+  return std::ranges::any_of(plan, [](const schema::NamedDeclaration& each) {
+    return schema::find_clause(&each, "inferred") != nullptr;
+  });
+}
+
+bool resembles_inferred(const schema::RecordType& type) {
+  for (std::size_t i = 0; i < type.properties.size(); ++i) {
+    if (!type.properties[i].type.nullable && !type.is_key_member(i)) return false;
+  }
+  return type.uniques.empty() && type.ranges.empty() && type.checks.empty();
+}
+
+}  // namespace braid::tabular

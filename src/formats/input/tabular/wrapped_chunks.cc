@@ -1,0 +1,43 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "formats/input/tabular/wrapped_chunks.h"
+
+namespace braid::tabular {
+namespace {
+
+class WrappingSource final : public TableSource {
+ public:
+  WrappingSource(std::unique_ptr<TableSource> table, std::function<ChunkWrapper(Chunk&)> choose)
+      : table_(std::move(table)), choose_(std::move(choose)) {}
+
+  Result<std::unique_ptr<Chunk>> next() override {
+    BRAID_ASSIGN(std::unique_ptr<Chunk> chunk, table_->next());
+    if (chunk == nullptr) return chunk;
+    if (choose_) wrap_ = std::exchange(choose_, nullptr)(*chunk);
+    if (wrap_) return wrap_(std::move(chunk));
+    return chunk;
+  }
+  std::string header() const override { return table_->header(); }
+  char delimiter() const override { return table_->delimiter(); }
+
+ private:
+  std::unique_ptr<TableSource> table_;
+  std::function<ChunkWrapper(Chunk&)> choose_;
+  ChunkWrapper wrap_;
+};
+
+}  // namespace
+
+const Columns& WrappedChunk::columns() {
+  if (!columns_.empty()) return columns_;
+  columns_ = chunk_->columns();
+  adjust(columns_);
+  return columns_;
+}
+
+std::unique_ptr<TableSource> with_wrapped_chunks(std::unique_ptr<TableSource> table,
+                                                 std::function<ChunkWrapper(Chunk&)> choose) {
+  if (table == nullptr) return table;
+  return std::make_unique<WrappingSource>(std::move(table), std::move(choose));
+}
+
+}  // namespace braid::tabular

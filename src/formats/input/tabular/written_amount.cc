@@ -1,0 +1,220 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "formats/input/tabular/written_amount.h"
+
+#include <algorithm>
+#include <cstddef>
+#include <utility>
+
+#include <fmt/format.h>
+#include <utf8proc.h>
+
+#include "base/util/ascii.h"
+#include "base/util/utf8.h"
+#include "formats/input/tabular/written_number.h"
+
+namespace braid::tabular {
+namespace {
+
+/// ISO 4217, with some codes that it has withdrawn.
+constexpr std::string_view kCurrencyCodes =
+    " AED AFN ALL AMD ANG AOA ARS AUD AWG AZN BAM BBD BDT BGN BHD BIF BMD BND BOB BRL BSD BTN BWP "
+    "BYN BZD CAD CDF CHF CLP CNY COP CRC CUP CVE CZK DEM DJF DKK DOP DZD EGP ERN ETB EUR FJD FKP "
+    "FRF GBP GEL GHS GIP GMD GNF GTQ GYD HKD HNL HRK HTG HUF IDR ILS INR IQD IRR ISK JMD JOD JPY "
+    "KES KGS KHR KMF KPW KRW KWD KYD KZT LAK LBP LKR LRD LSL LYD MAD MDL MGA MKD MMK MNT MOP MRU "
+    "MUR MVR MWK MXN MYR MZN NAD NGN NIO NOK NPR NZD OMR PAB PEN PGK PHP PKR PLN PYG QAR RON RSD "
+    "RUB RWF SAR SBD SCR SDG SEK SGD SHP SLE SOS SRD SSP STN SVC SYP SZL THB TJS TMT TND TOP TRY "
+    "TTD TWD TZS UAH UGX USD UYU UZS VES VND VUV WST XAF XCD XCG XOF XPF YER ZAR ZMW ZWG ";
+/// A point may follow each.
+constexpr std::string_view kCurrencyWords =
+    " kr Kr Fr fr SFr zł Kč Ft lei Lei лв руб грн Rs Rp RM RMB TL S/ R 円 元 원 ";
+constexpr std::pair<std::string_view, std::string_view> kCodesOfSigns[] = {
+    {"€", "EUR"}, {"£", "GBP"}, {"US$", "USD"}, {"$US", "USD"}, {"₹", "INR"}, {"R$", "BRL"}};
+
+/// What ends a unit.
+constexpr std::string_view kNumberBytes = "0123456789 +-()";
+
+bool is_listed_currency(std::string_view list, std::string_view text) {
+  return !text.empty() && list.find(' ' + std::string(text) + ' ') != std::string_view::npos;
+}
+
+/// Whether the text is a currency's sign, perhaps with a country, as in HK$.
+bool is_currency_sign(std::string_view text) {
+  constexpr std::string_view kCapitals = "ABCDEFGHIJKLMNOPQRSTUVWXYZ";
+  const std::string_view sign = base::trim(text, kCapitals);
+  const base::CodePoint point = base::decode_utf8(sign);
+  if (sign.empty() || point.size != sign.size() || point.value == U'¢' ||
+      utf8proc_category(static_cast<utf8proc_int32_t>(point.value)) != UTF8PROC_CATEGORY_SC)
+    return false;
+  // Another single letter may multiply, as in 5M$ and 5 T€.
+  const std::size_t letters = text.size() - sign.size();
+  return letters == 1 ? base::is_one_of(text, {"A$", "C$", "N$", "R$", "S$", "E£"}) : letters <= 2;
+}
+
+/// Empty if the text is no unit.
+std::string_view unit_written_as(std::string_view text) {
+  for (const auto& [sign, code] : kCodesOfSigns) {
+    if (text == sign) return code;
+  }
+  const std::string_view word = text.substr(0, text.size() - (text.ends_with('.') ? 1 : 0));
+  if (is_listed_currency(kCurrencyWords, word)) return word;
+  const bool is_unit =
+      text == kPercentUnit || is_listed_currency(kCurrencyCodes, text) || is_currency_sign(text);
+  return is_unit ? text : std::string_view();
+}
+
+std::string with_ascii_marks(std::string_view text) {
+  std::string out;
+  while (!text.empty()) {
+    const base::CodePoint point = base::decode_utf8(text);
+    const std::size_t size = std::max<std::size_t>(point.size, 1);
+    const auto is_among = [&](std::u32string_view set) {
+      return set.find(point.value) != std::u32string_view::npos;
+    };
+    if (is_among(U"\t\u00A0\u202F\u2009")) {
+      out += ' ';
+    } else if (is_among(U"\u2212\u2013\u2014")) {
+      out += '-';
+    } else if (is_among(U"\uFF05")) {
+      out += '%';
+    } else if (!is_among(U"\u200E\u200F")) {  // the marks of writing direction
+      out += text.substr(0, size);
+    }
+    text.remove_prefix(size);
+  }
+  return out;
+}
+
+/// Removes the units and signs around a number, from the outside in.
+class AmountPeeler {
+ public:
+  explicit AmountPeeler(std::string_view text) : rest_(text) {}
+
+  std::optional<WrittenAmount> run() {
+    do {
+      rest_ = base::trim_blanks(rest_);
+    } while (take_first_unit() || take_last_unit() || take_sign());
+    const bool has_unit = !first_unit_.empty() || !last_unit_.empty();
+    // A spreadsheet's accounting format shows zero as "$ -".
+    if (has_unit && rest_.empty() && signs_ == "-") return with_unit("0");
+    if (signs_.size() > 1 || !(has_unit || has_own_form_) ||
+        rest_.find_first_of("eE+-") != std::string_view::npos)
+      return std::nullopt;
+    std::string number(rest_);
+    if (is_whole_) number += '0';
+    if (!plain_number(number, '.') && !plain_number(number, ',')) return std::nullopt;
+    return with_unit(signs_ == "-" || signs_ == "(" ? '-' + number : number);
+  }
+
+ private:
+  std::optional<WrittenAmount> with_unit(std::string number) const {
+    if (first_unit_.empty() || last_unit_.empty()) {
+      return WrittenAmount{
+          std::move(number),
+          std::string(unit_written_as(first_unit_.empty() ? last_unit_ : first_unit_))};
+    }
+    // In "$5 CAD", the code tells which dollar it is.
+    for (const auto& [sign, code] :
+         {std::pair(first_unit_, last_unit_), std::pair(last_unit_, first_unit_)}) {
+      if (is_currency_sign(sign) && is_listed_currency(kCurrencyCodes, code))
+        return WrittenAmount{std::move(number), std::string(code)};
+    }
+    return std::nullopt;
+  }
+
+  bool take_first_unit() {
+    if (!first_unit_.empty()) return false;
+    std::string_view text = rest_.substr(0, rest_.find_first_of(kNumberBytes));
+    // The point of $.50 belongs to the number, and that of Rs.50 does not.
+    if (text.size() > 1 && (text.ends_with('.') || text.ends_with(',')) &&
+        is_currency_sign(text.substr(0, text.size() - 1)))
+      text.remove_suffix(1);
+    if (text == "R" && !rest_.starts_with("R ")) return false;  // R12 is a code
+    if (unit_written_as(text).empty()) return false;
+    first_unit_ = text;
+    rest_.remove_prefix(text.size());
+    return true;
+  }
+
+  bool take_last_unit() {
+    if (!last_unit_.empty()) return false;
+    const std::string_view text = rest_.substr(rest_.find_last_of(kNumberBytes) + 1);
+    if (text == "R" || unit_written_as(text).empty()) return false;
+    last_unit_ = text;
+    rest_.remove_suffix(text.size());
+    return true;
+  }
+
+  bool take_sign() {
+    if (rest_.starts_with('-') || rest_.starts_with('+')) {
+      signs_ += rest_.front();
+      rest_.remove_prefix(1);
+      return true;
+    }
+    if (rest_.starts_with('(') && rest_.ends_with(')')) {
+      signs_ += '(';
+      rest_.remove_prefix(1);
+    } else if (rest_.ends_with(",-") || rest_.ends_with(".-")) {
+      is_whole_ = true;  // the dash of "5,-" stands for no cents
+    } else if (rest_.ends_with('-')) {
+      signs_ += '-';
+    } else {
+      return false;
+    }
+    rest_.remove_suffix(1);
+    has_own_form_ = true;
+    return true;
+  }
+
+  std::string_view rest_;
+  std::string_view first_unit_;
+  std::string_view last_unit_;
+  std::string signs_;
+  bool is_whole_ = false;
+  /// Even without a unit, the text is not a plain number.
+  bool has_own_form_ = false;
+};
+
+}  // namespace
+
+std::optional<WrittenAmount> split_amount(std::string_view text) {
+  constexpr std::size_t kAmountBytesMax = 64;
+  if (text.size() < 2 || text.size() > kAmountBytesMax ||
+      (base::is_digit(text.front()) && base::is_digit(text.back())) ||
+      text.find_first_of("0123456789-") == std::string_view::npos)
+    return std::nullopt;
+  return AmountPeeler(with_ascii_marks(text)).run();
+}
+
+void check_amount_unit(std::string_view text, std::string_view unit,
+                       const load::ValueContext& context) {
+  const std::string& usual = context.options.unit;
+  if (unit.empty() || unit == usual) return;
+  if (usual.empty()) {
+    const std::string message = fmt::format("amounts in {} were stored as plain numbers", unit);
+    context.warn("unit", [&] { return std::string(message); });
+    const auto is_same = [&](const LoadWarning& warning) {
+      return warning.column == context.column && warning.message == message;
+    };
+    if (std::ranges::any_of(context.warnings.all(), is_same)) return;
+  }
+  context.warn("mixed_units", [&] {
+    return fmt::format(
+        "\"{}\" is in {}, unlike earlier amounts, so the stored numbers cannot be compared or "
+        "added; convert the amounts in the file, or store the column as a String",
+        text, unit);
+  });
+}
+
+void check_percent_sign(std::string_view text, const load::ValueContext& context) {
+  if (text.find_first_of("123456789") == std::string_view::npos ||
+      (!plain_number(text, '.') && !plain_number(text, ',')))
+    return;
+  context.warn("mixed_units", [&] {
+    return fmt::format(
+        "{} has no percent sign, unlike other values, so it was not divided by 100; write all "
+        "values alike",
+        text.substr(0, 40));
+  });
+}
+
+}  // namespace braid::tabular

@@ -1,0 +1,460 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "txn/merge/refresh.h"
+
+#include <algorithm>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "base/util/references.h"
+#include "braid/caller.h"
+#include "braid/input.h"
+#include "formats/input/warnings.h"
+#include "storage/manifest/hidden_branch.h"
+#include "storage/table/mutation_builder.h"
+#include "txn/commit/conditions.h"
+#include "txn/commit/protection.h"
+#include "txn/merge/merge_operation.h"
+#include "txn/merge/migration.h"
+#include "txn/merge/schema_of_load.h"
+#include "txn/merge/source_schema.h"
+#include "txn/write/branch_operation.h"
+#include "txn/write/callers_function.h"
+#include "txn/write/load_operation.h"
+#include "txn/write/load_retry.h"
+#include "txn/write/marks_writer.h"
+#include "txn/write/write_operation.h"
+
+namespace braid::merge {
+namespace {
+
+/// Each costs a merge. Later loads than these count as other people's changes.
+constexpr std::size_t kReplayedLoadsMax = 256;
+
+std::string keeper_name(Position version) {
+  return manifest::tag_branch_name(fmt::format("{}-{}", manifest::kSourceBranch, version.value));
+}
+
+/// The caller's limits apply to the source branch, but its permissions only to the target.
+WriteOptions source_options(const WriteOptions& options) {
+  WriteOptions own;
+  own.branch = manifest::kSourceBranch;
+  own.actor = options.actor;
+  own.purpose = options.purpose;
+  if (options.caller == nullptr) return own;
+  Caller caller = *options.caller;
+  caller.authorise = nullptr;
+  caller.check_schema = nullptr;
+  caller.nonce.reset();
+  own.caller = std::make_shared<const Caller>(std::move(caller));
+  return own;
+}
+
+bool is_expired(const Error& error) {
+  return error.code() == ErrorCode::history_reclaimed || error.code() == ErrorCode::not_found;
+}
+
+std::uint64_t count_of(const write::RowIds& rows) {
+  std::uint64_t count = 0;
+  for (const auto& entry : rows) count += entry.second.size();
+  return count;
+}
+
+}  // namespace
+
+Refresh::Refresh(const write::Writer& writer, env::Mutex& revisions, const LoadOptions& options,
+                 const ProgressFunction& stages)
+    : writer_(writer),
+      revisions_(revisions),
+      options_(options),
+      stages_(stages),
+      settings_(options.refresh != nullptr ? *options.refresh : RefreshOptions()),
+      store_(history::with_budget(writer.store(), options.caller.get())),
+      own_(source_options(options)) {}
+
+WriteOptions Refresh::options_on(std::string_view target) const {
+  WriteOptions options = static_cast<const WriteOptions&>(options_);
+  if (target == options.branch) return options;
+  // The conditions are about the protected branch.
+  options.branch = target;
+  options.fence.reset();
+  options.if_commit.reset();
+  options.if_version.reset();
+  return options;
+}
+
+Result<std::optional<MergeResult>> Refresh::answer(std::string_view target,
+                                                   std::vector<LoadSource>& sources,
+                                                   std::vector<LoadSource>& requested) const {
+  const WriteOptions options = options_on(target);
+  BRAID_ASSIGN(const write::Gateway gateway, writer_.enter(write::Method::load, options));
+  BRAID_ASSIGN(const auto root, writer_.root());
+  BRAID_ASSIGN(
+      const commit::MutationBatch batch,
+      gateway.make_batch(write::Method::load, history::branch_or_name(*root, target), options));
+  const base::Budget budget(store_.env.clock,
+                            base::request_limits(store_.env.clock, options.caller.get()));
+  write::ProgressTeller progress(options_.progress, budget);
+  BRAID_ASSIGN(auto receipt,
+               write::answer_of_retry(gateway, batch, sources, requested, options_, progress));
+  if (receipt) {
+    BRAID_ASSIGN(MergeResult result, with_receipt(store_, {}, *std::move(receipt)));
+    return std::optional(std::move(result));
+  }
+  BRAID_ASSIGN(const manifest::Branch* const branch, history::find_branch(*root, options_.branch));
+  WriteOptions conditions;
+  conditions.if_version = options_.if_version;
+  conditions.fence = options.fence;
+  BRAID_ASSIGN(const auto own, gateway.make_batch(write::Method::load, *branch, conditions));
+  const Status holds = commit::check_conditions(own, options_.if_commit, *branch);
+  if (!holds && (target == options_.branch || holds.error().code() != ErrorCode::stale_fence))
+    return holds.error();
+  if (target == options_.branch && !options_.dry_run)
+    BRAID_TRY(commit::check_unprotected(root->view(), root->position, *branch));
+  return std::optional<MergeResult>();
+}
+
+Result<history::CommitView> Refresh::head_of(std::string_view branch) const {
+  BRAID_ASSIGN(auto root, writer_.root());
+  return head_view(store_, std::move(root), branch);
+}
+
+Status Refresh::commit_on_source(const Planner& plan) {
+  BRAID_ASSIGN(const write::Gateway gateway, writer_.enter(write::Method::load, own_));
+  RevisionLock lock(revisions_);
+  const auto planner = [&](const history::CommitView& source) {
+    return plan(source, {writer_.options().inline_budget, &lock, stages_});
+  };
+  BRAID_TRY(commit_revision(gateway, base::sha256({"refresh\n"}), own_, planner, &lock));
+  return Unit{};
+}
+
+Result<bool> Refresh::replay_on_source(const history::Revision& from, const history::Revision& to) {
+  bool fits = true;
+  BRAID_TRY(
+      commit_on_source([&](const history::CommitView& source,
+                           const PlanContext& context) -> Result<std::optional<PlannedCommit>> {
+        BRAID_ASSIGN(const auto earlier, history::view_of(store_, *source.root, from));
+        BRAID_ASSIGN(const auto later, history::view_of(store_, *source.root, to));
+        BRAID_ASSIGN(MergePlan plan, plan_replay(store_, source, earlier, later, {},
+                                                 {MergeStrategy::kTheirs}, context));
+        // Another kind of resolution would bring in whole rows, with what people have added to
+        // them.
+        fits = plan.commit && plan.result.unlisted_conflicts == 0 &&
+               std::ranges::all_of(plan.result.conflicts, [](const MergeConflict& conflict) {
+                 return !conflict.property.empty() &&
+                        (conflict.kind == MergeConflict::Kind::kDivergentUpdate ||
+                         conflict.kind == MergeConflict::Kind::kDivergentInsert);
+               });
+        if (!fits) return std::optional<PlannedCommit>();
+        plan.commit->marks.clear();
+        return std::move(plan.commit);
+      }));
+  return fits;
+}
+
+Status Refresh::move_source_to(const history::Revision& commit) {
+  BRAID_ASSIGN(const auto root, writer_.root());
+  BRAID_TRY(history::view_of(store_, *root, commit));
+  const manifest::Branch* const source = root->branch(manifest::kSourceBranch);
+  if (source == nullptr)
+    return write::create_internal(writer_, manifest::kSourceBranch, commit, own_);
+  if (source->head == commit) return Unit{};
+  BRAID_ASSIGN(const bool fits, replay_on_source(source->head, commit));
+  if (fits) return Unit{};
+  return Error(ErrorCode::history_reclaimed, "an earlier version of the inputs cannot be restored");
+}
+
+Result<bool> Refresh::adopt_schema(const std::shared_ptr<const schema::Catalog>& catalog) {
+  bool fits = true;
+  BRAID_TRY(
+      commit_on_source([&](const history::CommitView& source,
+                           const PlanContext& /*context*/) -> Result<std::optional<PlannedCommit>> {
+        BRAID_ASSIGN(const auto wanted, source_catalog(catalog, source.root->catalogs->next_id()));
+        const schema::Catalog& present = *source.version().catalog;
+        const schema::StableIds ids = present.ids();
+        if (wanted->text() == present.text() && wanted->ids().nodes == ids.nodes &&
+            wanted->ids().edges == ids.edges)
+          return std::optional<PlannedCommit>();
+        auto rows = std::make_shared<Migration>(store_, source.image, wanted);
+        fits = !source.branch.head || source.branch.content_hash == base::Hash128() ||
+               keeps_rows(present.schema(), wanted->schema());
+        if (!fits) return std::optional<PlannedCommit>();
+        SchemaPlan plan;
+        BRAID_ASSIGN(const ViolationList violations, rows->check(plan, 1));
+        fits = violations.count == 0 && plan.violation_count == 0;
+        if (!fits) return std::optional<PlannedCommit>();
+        return std::optional(PlannedCommit{.catalog = wanted, .migration = std::move(rows)});
+      }));
+  return fits;
+}
+
+Result<bool> Refresh::restore_versions(const history::CommitView& target) {
+  const manifest::Branch* const source = target.root->branch(manifest::kSourceBranch);
+  if (source == nullptr) return false;
+  const history::AncestryIndex index(store_, *target.root);
+  for (const SourceVersion& version : versions_.current) {
+    history::CommitSpan span{source->incarnation, {}, version.commit.position};
+    if (&version == &versions_.current.front()) {
+      BRAID_TRY(move_source_to(version.commit));
+    } else {
+      BRAID_ASSIGN(const bool fits, replay_on_source(version.before, version.commit));
+      if (!fits) return false;
+      if (!version.supersedes.empty()) span.after = version.supersedes.back();
+    }
+    BRAID_TRY(read_supply_state(index, span, state_));
+  }
+  return adopt_schema(target.version().catalog);
+}
+
+Result<bool> Refresh::restore_loads(const history::CommitView& target) {
+  BRAID_ASSIGN(std::vector<PastLoad> loads, past_loads(store_, target));
+  const auto later = std::ranges::find(loads, false, &PastLoad::follows_only_loads);
+  std::vector<PastLoad> restored(loads.begin(), later);
+  Status moved = move_source_to(restored.empty() ? history::Revision() : restored.back().commit);
+  if (!moved && is_expired(moved.error())) {
+    restored.clear();
+    moved = move_source_to({});
+  }
+  BRAID_TRY(std::move(moved));
+  const std::size_t count_max = restored.size() + kReplayedLoadsMax;
+  for (auto load = later; load != loads.end() && restored.size() < count_max; ++load) {
+    const Result<history::CommitView> parent = history::view_of(store_, *target.root, load->parent);
+    if (!parent && is_expired(parent.error())) continue;
+    BRAID_TRY(parent);
+    BRAID_ASSIGN(bool fits, adopt_schema(parent->version().catalog));
+    if (fits) {
+      BRAID_ASSIGN(fits, replay_on_source(load->parent, load->commit));
+    }
+    if (fits) restored.push_back(*load);
+  }
+  BRAID_ASSIGN(const bool fits, adopt_schema(target.version().catalog));
+  if (!fits) return false;
+  BRAID_ASSIGN(const history::CommitView source, head_of(manifest::kSourceBranch));
+  BRAID_ASSIGN(state_, supply_state_of(store_, *target.root, restored, source.image));
+  return restored.size() == loads.size();
+}
+
+Status Refresh::restore_base(const history::CommitView& target) {
+  BRAID_ASSIGN(versions_, source_versions(store_, target));
+  const bool is_first = versions_.current.empty();
+  const Result<bool> is_whole = is_first ? restore_loads(target) : restore_versions(target);
+  if (!is_whole && !is_expired(is_whole.error())) return is_whole.error();
+  if (is_whole && *is_whole) return Unit{};
+  if (!is_whole || !state_.is_from_loads) {
+    state_ = {};
+    BRAID_TRY(move_source_to({}));
+    BRAID_TRY(adopt_schema(target.version().catalog));
+  }
+  if (!options_.warn || settings_.previous) return Unit{};
+  return write::call_out("warn", [&]() -> Status {
+    options_.warn(load::published(
+        {"unknown_source",
+         "Braid no longer knows what some earlier loads supplied, so it deletes none of their "
+         "rows, "
+         "and values that differ conflict; <previous> names the earlier files"_refs}));
+    return Unit{};
+  });
+}
+
+Status Refresh::load(const history::CommitView& target, std::vector<LoadSource> sources,
+                     std::vector<LoadSource> requested,
+                     const write::RefreshLoad::Settings& settings) {
+  LoadOptions options = options_;
+  static_cast<WriteOptions&>(options) = own_;
+  options.dry_run = false;
+  if (!options.schema.empty()) {
+    BRAID_ASSIGN(options.schema, source_schema_text(options_.schema));
+    options.base_schema.clear();
+  }
+  write::RefreshLoad rows(store_, target.image, state_, settings);
+  BRAID_TRY(write::commit_load(writer_, std::move(sources), options, stages_, std::move(requested),
+                               open_load_schema, &rows));
+  request_ = rows.request();
+  leaving_ = rows.leaving();
+  for (const auto& [table, ids] : rows.borrowed())
+    borrowed_[table].insert(borrowed_[table].end(), ids.begin(), ids.end());
+  return Unit{};
+}
+
+Status Refresh::load_previous(const history::CommitView& target,
+                              const std::vector<LoadSource>& sources,
+                              write::RefreshLoad::Settings settings) {
+  std::vector<LoadSource> copies;
+  for (const LoadSource& source : sources) {
+    std::optional<LoadSource> copy = settings_.previous(source.name);
+    if (!copy) continue;
+    settings.earlier_names[source.name] = std::exchange(copy->name, source.name);
+    copy->options = source.options;
+    copies.push_back(*std::move(copy));
+  }
+  if (const Status loaded = load(target, std::move(copies), {}, settings); !loaded)
+    return loaded.error().with("while", "reading the previous files");
+  state_.is_from_loads = false;
+  return close_version(leaving_);
+}
+
+Status Refresh::close_version(const write::RowIds& leaving) {
+  std::string suppliers = state_.suppliers.encode();
+  if (suppliers.size() > table::MarkCollector::kBytesMax) {
+    return Error(ErrorCode::resource_limit, "the graph has been refreshed from too many files")
+        .with("limit", table::MarkCollector::kBytesMax)
+        .with("remedy", "load files that never change with <mode append>"_refs);
+  }
+  write::WriteRequest request;
+  request.method = write::Method::load;
+  request.digest = base::sha256({"refresh\n"});
+  request.plan = [&](const auto& /*catalog*/) -> Result<write::WriteRequest::Plan> {
+    const auto build = [&](const table::Image& image) -> Result<table::BuiltChanges> {
+      table::MutationBuilder builder(image, {writer_.hash_salt()});
+      builder.watch([this] { return store_.poll(); });
+      for (const auto& [table, ids] : leaving) BRAID_TRY(builder.remove_all(table, ids));
+      BRAID_ASSIGN(table::BuiltChanges built, std::move(builder).finish());
+      built.marks = {{.kind = table::MarkKind::kSupplied, .detail = suppliers}};
+      return built;
+    };
+    return write::WriteRequest::Plan{build, write::WhenTouched::kPreparedOutside};
+  };
+  BRAID_TRY(write::commit_request(writer_, request, own_));
+  return Unit{};
+}
+
+Status Refresh::prepare(std::string_view target_name, std::vector<LoadSource> sources,
+                        std::vector<LoadSource> requested) {
+  BRAID_TRY(release());
+  BRAID_ASSIGN(const history::CommitView target, head_of(target_name));
+  BRAID_TRY(restore_base(target));
+  const write::RefreshLoad::Settings settings{settings_.source, options_.allow_empty};
+  if (settings_.previous) BRAID_TRY(load_previous(target, sources, settings));
+  BRAID_ASSIGN(const history::CommitView base, head_of(manifest::kSourceBranch));
+  before_ = base.branch.head;
+  const write::SupplyState earlier = state_;
+  BRAID_TRY(load(target, std::move(sources), std::move(requested), settings));
+  BRAID_ASSIGN(const history::CommitView loaded, head_of(manifest::kSourceBranch));
+  if (loaded.branch.head == before_ && leaving_.empty() && versions_.current.size() == 1 &&
+      !settings_.previous && state_.suppliers == earlier.suppliers &&
+      claim_marks(earlier.claims, state_.claims, {}).empty())
+    return Unit{};
+  if (!leaving_.empty() && !options_.dry_run && settings_.confirm)
+    BRAID_TRY(write::call_out("confirm", [&] { return settings_.confirm(count_of(leaving_)); }));
+  BRAID_TRY(close_version(leaving_));
+  BRAID_ASSIGN(const history::CommitView closed, head_of(manifest::kSourceBranch));
+  after_ = closed.branch.head;
+  return Unit{};
+}
+
+Status Refresh::keep_version() {
+  BRAID_ASSIGN(const history::CommitView source, head_of(manifest::kSourceBranch));
+  if (!after_ || source.root->branch(keeper_name(after_->position)) != nullptr) return Unit{};
+  const table::CommitPlace place{source.branch.incarnation, after_->position};
+  write::Claims stored;
+  BRAID_TRY(read_claims(history::AncestryIndex(store_, *source.root),
+                        {place.branch, {}, place.position}, stored));
+  BRAID_ASSIGN(const write::Gateway gateway, writer_.enter(write::Method::load, own_));
+  write::MarkWriter marks(store_, *gateway.operator->());
+  BRAID_TRY(marks.add(claim_marks(stored, state_.claims, place)));
+  BRAID_TRY(marks.flush());
+  return write::create_internal(writer_, keeper_name(after_->position), after_, own_);
+}
+
+Status Refresh::check_unchanged(const history::CommitView& target) const {
+  BRAID_ASSIGN(const SourceVersions now, source_versions(store_, target));
+  bool is_unchanged = now == versions_;
+  for (const auto& [table, ids] : borrowed_) {
+    is_unchanged = is_unchanged && table::type_of(target.image.schema(), table) != nullptr;
+    for (auto id = ids.begin(); is_unchanged && id != ids.end(); ++id) {
+      BRAID_ASSIGN(const auto found, target.image.find(table, *id));
+      is_unchanged = found.has_value();
+    }
+  }
+  if (is_unchanged) return Unit{};
+  return Error(ErrorCode::read_set_changed,
+               "a concurrent commit has merged or reverted a refresh, or deleted an endpoint")
+      .with("remedy", "repeat the refresh");
+}
+
+Result<MergePlan> Refresh::plan(const history::CommitView& target,
+                                const PlanContext& context) const {
+  if (!after_) return MergePlan{{}, PlannedCommit{}};
+  BRAID_TRY(check_unchanged(target));
+  BRAID_ASSIGN(const auto from, history::view_of(store_, *target.root, before_));
+  BRAID_ASSIGN(const auto to, history::view_of(store_, *target.root, after_));
+  BRAID_ASSIGN(MergePlan made,
+               plan_replay(store_, target, from, to, {}, {settings_.strategy}, context));
+  made.result.base.reset();
+  made.result.source.reset();
+  // The source branch lacks the target's constraints, so `theirs` would remove those that it
+  // breaks.
+  for (MergeConflict& conflict : made.result.conflicts) {
+    if (conflict.kind != MergeConflict::Kind::kSchemaConflict ||
+        settings_.strategy != MergeStrategy::kTheirs)
+      continue;
+    conflict.resolution.reset();
+    made.result.outcome = MergeResult::Outcome::kConflicts;
+    made.commit.reset();
+  }
+  if (!made.commit) {
+    made.result.changes.clear();
+    made.result.schema.clear();
+    return made;
+  }
+  made.commit->marks = {
+      {.kind = table::MarkKind::kRefreshed,
+       .detail = SourceVersion{*after_, before_, versions_.to_supersede}.encode()}};
+  return made;
+}
+
+Result<MergeResult> Refresh::preview(std::string_view target_name) const {
+  BRAID_ASSIGN(const history::CommitView target, head_of(target_name));
+  BRAID_ASSIGN(MergePlan made, plan(target, {.progress = stages_}));
+  if (made.commit && made.result.changes.empty() && made.commit->catalog == nullptr &&
+      made.result.conflicts.empty())
+    made.result.outcome = MergeResult::Outcome::kAlreadyUpToDate;
+  Receipt& receipt = made.result.receipt.emplace();
+  receipt.version = target.branch.version;
+  receipt.key = options_.key;
+  for (const TypeChange& change : made.result.changes) {
+    (change.is_edge ? receipt.edges_inserted : receipt.nodes_inserted) += change.inserted;
+    (change.is_edge ? receipt.edges_updated : receipt.nodes_updated) += change.updated;
+    (change.is_edge ? receipt.edges_deleted : receipt.nodes_deleted) += change.deleted;
+  }
+  return std::move(made.result);
+}
+
+Result<MergeResult> Refresh::commit(std::string_view target_name, RevisionLock& lock) {
+  BRAID_TRY(keep_version());
+  const WriteOptions options = options_on(target_name);
+  BRAID_ASSIGN(const write::Gateway gateway, writer_.enter(write::Method::load, options));
+  MergeResult result;
+  const auto planner =
+      [&](const history::CommitView& target) -> Result<std::optional<PlannedCommit>> {
+    BRAID_ASSIGN(MergePlan made, plan(target, {writer_.options().inline_budget, &lock, stages_}));
+    result = std::move(made.result);
+    if (made.commit) made.commit->totals = &result.changes;
+    return std::move(made.commit);
+  };
+  BRAID_ASSIGN(std::optional<Receipt> receipt,
+               commit_revision(gateway, request_, options, planner, &lock));
+  if (!receipt) return result;
+  return with_receipt(writer_.store(), std::move(result), *std::move(receipt));
+}
+
+Status Refresh::release() const {
+  BRAID_ASSIGN(const auto root, writer_.root());
+  BRAID_ASSIGN(const std::set<Position> needed,
+               needed_source_versions(history::AncestryIndex(writer_.store(), *root)));
+  BRAID_ASSIGN(const write::Gateway gateway, writer_.enter(write::Method::delete_branch, own_));
+  bool keeps_any = false;
+  for (const manifest::Branch* const branch : root->branches.list()) {
+    if (!manifest::is_of_refresh(manifest::tag_name_of(branch->name).value_or(""))) continue;
+    if (branch->head && needed.contains(branch->head->position)) {
+      keeps_any = true;
+    } else {
+      BRAID_TRY(write::delete_if_unmoved(gateway, *branch, own_));
+    }
+  }
+  const manifest::Branch* const source = root->branch(manifest::kSourceBranch);
+  return source == nullptr || keeps_any ? Unit{} : write::delete_if_unmoved(gateway, *source, own_);
+}
+
+}  // namespace braid::merge

@@ -1,0 +1,201 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "txn/write/suppliers.h"
+
+#include <algorithm>
+#include <charconv>
+#include <iterator>
+
+#include "base/util/ascii.h"
+#include "base/util/coding.h"
+#include "storage/table/marks.h"
+#include "storage/table/schemaless_row.h"
+
+namespace braid::write {
+namespace {
+
+constexpr std::string_view kInputTracePrefix = "inputs=";
+constexpr std::size_t kInputTraceBytesMax = 4'096;
+
+std::string_view without_format(std::string_view file) {
+  for (const std::string_view suffix :
+       {".gz", ".zst", ".bz2", ".xz", ".csv", ".tsv", ".psv", ".txt", ".json", ".jsonl", ".ndjson",
+        ".parquet", ".pq", ".arrow", ".arrows", ".feather", ".ipc"}) {
+    if (file.ends_with(suffix)) file.remove_suffix(suffix.size());
+  }
+  return file;
+}
+
+void put_kind(base::ByteWriter& out, const RowKind& kind) {
+  out.varint(kind.table.value);
+  out.varint(kind.label);
+}
+
+RowKind read_kind(base::ByteReader& in) {
+  const TableId table{in.varint()};
+  return {table, in.varint()};
+}
+
+template <class Numbers>
+void put_numbers(base::ByteWriter& out, const Numbers& numbers) {
+  out.varint(numbers.size());
+  for (const std::uint64_t number : numbers) out.varint(number);
+}
+
+std::vector<std::uint64_t> read_ascending(base::ByteReader& in) {
+  std::vector<std::uint64_t> numbers;
+  for (std::uint64_t left = in.varint(); left > 0 && !in.failed(); --left) {
+    const std::uint64_t number = in.varint();
+    if (!numbers.empty() && number <= numbers.back()) in.fail();
+    numbers.push_back(number);
+  }
+  return numbers;
+}
+
+void put_supplier(base::ByteWriter& out, const Supplier& supplier) {
+  out.u64(supplier.name.file);
+  out.u64(supplier.name.folder);
+  out.varint(supplier.rows);
+  out.varint(supplier.columns.size());
+  for (const auto& [kind, columns] : supplier.columns) {
+    put_kind(out, kind);
+    put_numbers(out, columns);
+  }
+}
+
+Supplier read_supplier(base::ByteReader& in) {
+  Supplier supplier;
+  supplier.name.file = in.u64();
+  supplier.name.folder = in.u64();
+  supplier.rows = in.varint();
+  for (std::uint64_t left = in.varint(); left > 0 && !in.failed(); --left) {
+    const RowKind kind = read_kind(in);
+    const std::vector<std::uint64_t> columns = read_ascending(in);
+    supplier.columns[kind] = {columns.begin(), columns.end()};
+  }
+  return supplier;
+}
+
+}  // namespace
+
+std::vector<RowKind> kinds_of(std::uint64_t salt, const schema::RecordType& type,
+                              const table::RowImage& row) {
+  if (!type.is_schemaless) return {{type.id}};
+  std::vector<RowKind> kinds;
+  for (const std::string& label : table::labels_or_type(row))
+    kinds.push_back({type.id, table::row_mark_hash(salt, label)});
+  if (kinds.empty()) kinds.push_back({type.id, table::row_mark_hash(salt, "")});
+  return kinds;
+}
+
+InputName InputName::of(std::uint64_t salt, std::string_view path) {
+  while (path.starts_with("./")) path.remove_prefix(2);
+  const std::size_t begin = path.rfind('/') + 1;
+  return {table::row_mark_hash(salt, without_format(base::lower_case(path.substr(begin)))),
+          table::row_mark_hash(salt, path.substr(0, begin))};
+}
+
+SupplierIds united(const SupplierIds& one, const SupplierIds& other) {
+  SupplierIds all;
+  std::ranges::set_union(one, other, std::back_inserter(all));
+  return all;
+}
+
+std::string encode_supplier_ids(const SupplierIds& ids) {
+  base::ByteWriter out;
+  put_numbers(out, ids);
+  return std::move(out).take();
+}
+
+Result<SupplierIds> decode_supplier_ids(std::string_view bytes) {
+  base::ByteReader in(bytes);
+  SupplierIds ids = read_ascending(in);
+  BRAID_TRY(in.finish("a list of suppliers"));
+  return ids;
+}
+
+std::optional<std::uint64_t> Suppliers::find(const InputName& name) const {
+  for (const auto& [id, supplier] : by_id) {
+    if (supplier.name == name) return id;
+  }
+  return std::nullopt;
+}
+
+// The id follows from the name, so that two branches give one input the same.
+std::uint64_t Suppliers::id_of(const InputName& name) {
+  if (const auto known = find(name)) return *known;
+  auto id = static_cast<std::uint32_t>(name.file ^ (name.folder >> 1U));
+  while (id == kUnknownSupplier || by_id.contains(id)) ++id;
+  by_id[id].name = name;
+  return id;
+}
+
+SupplierIds Suppliers::default_of(const std::vector<RowKind>& kinds) const {
+  SupplierIds all;
+  for (const RowKind& kind : kinds) {
+    auto found = defaults.find(kind);
+    if (found == defaults.end()) found = defaults.find({kind.table});
+    if (found != defaults.end()) all = united(all, found->second);
+  }
+  return all;
+}
+
+std::string Suppliers::encode() const {
+  base::ByteWriter out;
+  out.varint(by_id.size());
+  for (const auto& [id, supplier] : by_id) {
+    out.varint(id);
+    put_supplier(out, supplier);
+  }
+  out.varint(defaults.size());
+  for (const auto& [kind, ids] : defaults) {
+    put_kind(out, kind);
+    put_numbers(out, ids);
+  }
+  return std::move(out).take();
+}
+
+Result<Suppliers> Suppliers::decode(std::string_view bytes) {
+  base::ByteReader in(bytes);
+  Suppliers all;
+  for (std::uint64_t left = in.varint(); left > 0 && !in.failed(); --left) {
+    const std::uint64_t id = in.varint();
+    all.by_id[id] = read_supplier(in);
+  }
+  for (std::uint64_t left = in.varint(); left > 0 && !in.failed(); --left) {
+    const RowKind kind = read_kind(in);
+    all.defaults[kind] = read_ascending(in);
+  }
+  BRAID_TRY(in.finish("the inputs of a refresh"));
+  return all;
+}
+
+const SupplierIds* find_claim(const Claims& claims, TableId table, std::uint64_t row) {
+  const auto rows = claims.find(table);
+  if (rows == claims.end()) return nullptr;
+  const auto found = rows->second.find(row);
+  return found == rows->second.end() ? nullptr : &found->second;
+}
+
+std::optional<std::string> input_trace(const std::vector<Supplier>& inputs) {
+  base::ByteWriter out;
+  for (const Supplier& input : inputs) put_supplier(out, input);
+  std::string text = std::string(kInputTracePrefix) + base::hex(out.view());
+  return text.size() <= kInputTraceBytesMax ? std::optional(std::move(text)) : std::nullopt;
+}
+
+std::optional<std::vector<Supplier>> parse_input_trace(std::string_view text) {
+  if (!text.starts_with(kInputTracePrefix)) return std::nullopt;
+  std::string bytes;
+  for (text.remove_prefix(kInputTracePrefix.size()); text.size() >= 2; text.remove_prefix(2)) {
+    std::uint8_t byte = 0;
+    if (std::from_chars(text.data(), text.data() + 2, byte, 16).ptr != text.data() + 2)
+      return std::nullopt;
+    bytes += static_cast<char>(byte);
+  }
+  std::vector<Supplier> inputs;
+  base::ByteReader in(bytes);
+  while (in.remaining() > 0 && !in.failed()) inputs.push_back(read_supplier(in));
+  return text.empty() && !in.failed() ? std::optional(std::move(inputs)) : std::nullopt;
+}
+
+}  // namespace braid::write

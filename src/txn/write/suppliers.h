@@ -1,0 +1,89 @@
+// SPDX-License-Identifier: Apache-2.0
+// Which input has supplied which rows. A refresh deletes a row when its last supplier has dropped
+// it (docs/refresh.md). The bytes are in docs/formats/marks.md.
+//
+// Most types have one input, which is then the *default* supplier of their rows. Only a row with
+// other suppliers needs a *claim* that lists them.
+// Layer: write.
+// Threads: values.
+#pragma once
+
+#include <compare>
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <string_view>
+#include <unordered_map>
+#include <vector>
+
+#include "braid/result.h"
+#include "storage/table/change_set.h"
+
+namespace braid::write {
+
+/// A type, or one label or edge type of a schemaless table.
+struct RowKind {
+  TableId table;
+  /// A salted hash. 0 in a typed table; in a schemaless one, 0 stands for any label.
+  std::uint64_t label = 0;
+  friend auto operator<=>(const RowKind&, const RowKind&) = default;
+};
+std::vector<RowKind> kinds_of(std::uint64_t salt, const schema::RecordType& type,
+                              const table::RowImage& row);
+
+/// Salted hashes of the parts of an input's path.
+struct InputName {
+  /// Without the suffixes of its format, and in lower case.
+  std::uint64_t file = 0;
+  std::uint64_t folder = 0;
+
+  static InputName of(std::uint64_t salt, std::string_view path);
+  friend auto operator<=>(const InputName&, const InputName&) = default;
+};
+
+struct Supplier {
+  /// Among the columns of a kind: it has supplied every value of its rows.
+  static constexpr std::uint64_t kAllColumns = 0;
+
+  InputName name = {};
+  std::uint64_t rows = 0;
+  /// The columns are property ids, or salted hashes of the names of schemaless properties.
+  std::map<RowKind, std::set<std::uint64_t>> columns = {};
+  friend bool operator==(const Supplier&, const Supplier&) = default;
+};
+
+/// Ascending ids of suppliers.
+using SupplierIds = std::vector<std::uint64_t>;
+/// The id that stands for the inputs of a load that has not recorded them.
+inline constexpr std::uint64_t kUnknownSupplier = 0;
+SupplierIds united(const SupplierIds& one, const SupplierIds& other);
+std::string encode_supplier_ids(const SupplierIds& ids);
+Result<SupplierIds> decode_supplier_ids(std::string_view bytes);
+
+struct Suppliers {
+  std::map<std::uint64_t, Supplier> by_id = {};
+  std::map<RowKind, SupplierIds> defaults = {};
+
+  std::optional<std::uint64_t> find(const InputName& name) const;
+  /// Adds it if necessary.
+  std::uint64_t id_of(const InputName& name);
+  SupplierIds default_of(const std::vector<RowKind>& kinds) const;
+
+  std::string encode() const;
+  static Result<Suppliers> decode(std::string_view bytes);
+  friend bool operator==(const Suppliers&, const Suppliers&) = default;
+};
+
+/// By table and table::row_mark_hash().
+using Claims = std::map<TableId, std::unordered_map<std::uint64_t, SupplierIds>>;
+const SupplierIds* find_claim(const Claims& claims, TableId table, std::uint64_t row);
+
+/// The inputs of an ordinary load, without their columns, for its batch's `trace_id`. Nullopt if
+/// they do not fit.
+std::optional<std::string> input_trace(const std::vector<Supplier>& inputs);
+/// Nullopt unless input_trace() has made the text.
+std::optional<std::vector<Supplier>> parse_input_trace(std::string_view text);
+
+}  // namespace braid::write

@@ -1,0 +1,143 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Tables give the same keys, matches, rows and edges as files, as frames and as dictionaries."""
+# ruff: noqa: E402, I001
+
+import csv
+import datetime as dt
+import os
+import random
+import re
+import unittest
+import warnings
+
+import braid
+from python_case import FolderCase
+from tiers import sized
+import data_tools
+
+data_tools.restart()
+
+import pandas as pd
+import polars as pl
+import pyarrow.csv
+
+SEEDS = int(os.environ.get("BRAID_FRAME_SEEDS", sized("4", "16")))
+FORMATS = ["%Y-%m-%d", "%d.%m.%Y", "%Y-%m-%d %H:%M:%S", "%m/%d/%Y"]
+LABELS = {"teams": "Team", "players": "Player", "visits": "Visit", "games": "Games"}
+PLAN = {"Team": [], "Player": ["reference(HasTeam, Team, team)"],
+        "Visit": ["match(date, team_id)", "reference(HasTeam, Team, team_id)"],
+        "Games": ['match("@src", "@dst", date)']}
+
+
+def months(choose):
+    """Each month has new rows, and corrects a value in some rows of the month before."""
+    teams = [{"id": n, "name": f"Team {n % 4}"} for n in range(1, 7)]
+    pairs = choose.sample([(a, b) for a in range(1, 7) for b in range(1, 7) if a != b], 8)
+    earlier = {}
+    for month in range(3):
+        # The days and the pairs are unique in the first month, but not in all of them together.
+        days = [dt.date(2026, 1, day) for day in range(13, 21)]
+        tables = {
+            "players": [{"id": 100 + 10 * month + n, "name": f"Player {n % 3}",
+                         "team": None if n == 2 else choose.randint(1, 6)} for n in range(8)],
+            "visits": [{"date": day, "team_id": (n + month) % 6 + 1, "fans": choose.randint(50, 52)}
+                       for n, day in enumerate(days)],
+            "games": [{"source": a, "target": b, "date": day.replace(month=month + 1),
+                       "goals": choose.randint(20, 22)}
+                      for (a, b), day in zip(pairs, days, strict=True)]}
+        changes = {"players": {"name": "Other"}, "visits": {"fans": 99}, "games": {"goals": 99}}
+        corrected = {name: [row | changes[name] for row in choose.sample(rows, 2)]
+                     for name, rows in earlier.items()}
+        yield {"teams": teams} | {name: rows + corrected.get(name, [])
+                                  for name, rows in tables.items()}
+        earlier = tables
+
+
+class Model:
+    def __init__(self):
+        self.rows = {}
+
+    def merge(self, tables):
+        for name, rows in tables.items():
+            for row in rows:
+                identity = [row.get(each) for each in ("id", "date", "team_id", "source", "target")]
+                self.rows[name, *identity] = {key: row[key] for key in row if row[key] is not None}
+
+    def content(self):
+        nodes, edges = [], []
+        for (name, *_), row in self.rows.items():
+            if name == "games":
+                edges.append((row["source"], "Games", row["target"], row["date"], row["goals"]))
+                continue
+            nodes.append((LABELS[name], row))
+            if team := row.get("team") or row.get("team_id"):
+                edges.append((row.get("id"), "HasTeam", team, row.get("date"), None))
+        return nodes, edges
+
+
+class FramesAsFiles(FolderCase):
+    maxDiff = None
+
+    def inputs(self, route, name, rows):
+        texts = [row | {"date": row["date"].strftime(self.format)} if "date" in row else row
+                 for row in rows]
+        with (path := self.folder / f"{name}.csv").open("w", newline="") as file:
+            writer = csv.DictWriter(file, rows[0])
+            writer.writeheader()
+            writer.writerows(texts)
+        return {"file": str, "pandas": pd.read_csv, "polars": pl.read_csv,
+                "arrow": pyarrow.csv.read_csv, "texts": lambda _: texts,
+                "dates": lambda _: rows}[route](path)
+
+    def day(self, value):
+        if isinstance(value, str):
+            value = dt.datetime.strptime(value, self.format)  # noqa: DTZ007 (only the day counts)
+        return value.date() if isinstance(value, dt.datetime) else value
+
+    def check(self, graph, model):
+        nodes, edges = model.content()
+        self.assertCountEqual(
+            [(label, {key: self.day(row[key]) if key == "date" else row[key]
+                      for key in row if row[key] is not None})
+             for label, row in graph.query("MATCH (n) RETURN labels(n)[0], properties(n)")], nodes)
+        found = graph.query("MATCH (a)-[e]->(b) RETURN properties(a), type(e), b.id, properties(e)")
+        self.assertCountEqual([(a.get("id"), name, b, self.day(e.get("date") or a.get("date")),
+                                e.get("goals")) for a, name, b, e in found], edges)
+
+    def check_plan(self, schema):
+        for label, clauses in PLAN.items():
+            plan = re.search(rf"^load \w+ {label} {{(.*?)}}", schema, re.MULTILINE | re.DOTALL)
+            self.assertCountEqual(
+                re.findall(r"(?:match|reference)\(.*?\)", plan[1] if plan else ""), clauses)
+
+    def run_route(self, seed, route, location, is_typed):
+        graph, model = None, Model()
+        for tables in months(random.Random(seed)):
+            data = {LABELS[name]: self.inputs(route, name, rows) for name, rows in tables.items()}
+            if graph is None:
+                graph = self.enterContext(braid.init(location, infer=data) if is_typed
+                                          else braid.init(location))
+            graph.load(data, mode="merge")
+            self.check_plan(graph.schema())
+            model.merge(tables)
+            self.check(graph, model)
+        for label, table in data.items():
+            self.assertIsNone(graph.load(table, label, mode="merge").commit)
+        graph.close()
+
+    def test_three_months(self):
+        warnings.simplefilter("ignore")
+        braid.init(self.path).close()
+        url = self.serve(self.path).url
+        for seed in range(SEEDS):
+            self.format = FORMATS[seed % len(FORMATS)]
+            for number, route in enumerate(["file", "pandas", "polars", "arrow", "texts", "dates"]):
+                for is_typed in False, True:
+                    is_served = (seed + seed // len(FORMATS) + number) % 4 == 0
+                    location = f"{url}/graphs/{route}{seed}{is_typed:d}"
+                    with self.subTest(seed=seed, route=route, is_typed=is_typed):
+                        self.run_route(seed, route, location if is_served else ":memory:", is_typed)
+
+
+if __name__ == "__main__":
+    unittest.main()

@@ -1,0 +1,349 @@
+# SPDX-License-Identifier: Apache-2.0
+"""A property gets a wider type, and the graph's history works across that change."""
+
+import datetime as dt
+import random
+import unittest
+import warnings
+
+import braid
+from branches_case import BranchesCase
+
+DAY = dt.date(2026, 1, 2)
+MIDNIGHT = dt.datetime(2026, 1, 2, tzinfo=dt.UTC)
+NOON = MIDNIGHT.replace(hour=12)
+# More rows than one log record holds.
+BULK = 4200
+
+
+def shop(kind, key="I64", more=""):
+    return (f"node C {{ k: {key} @key  v: {kind}? {more} other: I64? }}\n"
+            "edge Refers: C -> C { share: I64? }")
+
+
+class WideningCase(BranchesCase):
+    def fill(self, kind, values, more="", branches=("one", "two")):
+        self.start(schema=shop(kind, more=more), branches=())
+        self.graph.load([{"k": k, "v": v} for k, v in enumerate(values)], "C")
+        return [self.graph.create_branch(name) for name in branches]
+
+    def values(self, graph=None):
+        return [v for v, in self.rows("MATCH (c:C) RETURN c.v ORDER BY c.k", graph)]
+
+    def assert_values(self, expected, graph=None):
+        """Also compares the types, because 1 equals 1.0."""
+        self.assertEqual(repr(self.values(graph)), repr(expected))
+
+    def put(self, graph, k, v):
+        graph.load([{"k": k, "v": v}], "C", mode="merge")
+
+    def head(self, graph=None):
+        return (graph or self.graph).log(1)[0].id
+
+    def verify(self):
+        self.assertEqual(self.graph.command("verify")["findings"], [])
+
+
+class Apply(WideningCase):
+    def test_values_are_kept_in_the_log_in_files_and_in_the_past(self):
+        for narrow, wide, before, after in (
+                ("I32", "F64", -7, -7.0), ("I64", "F64", 2**53, 2.0**53), ("U64", "F64", 7, 7.0),
+                ("I64", "U64", 7, 7), ("U64", "I64", 7, 7), ("I32", "U64", 7, 7),
+                ("Date", "DateTime", DAY, MIDNIGHT), ("I64", "String", -7, "-7"),
+                ("U64", "String", 2**64 - 1, "18446744073709551615"),
+                ("F64", "String", 3.5, "3.5"), ("F64", "String", 100000.0, "100000"),
+                ("F32", "String", 0.5, "0.5"), ("Bool", "String", True, "true"),
+                ("Date", "String", DAY, "2026-01-02"),
+                ("DateTime", "String", NOON, "2026-01-02T12:00:00.000Z"),
+                ("I32", "Json", 7, 7), ("String", "Json", "7", "7"), ("[U32]", "Json", [1], [1]),
+                ("[I64]", "[F64]", [1, 2], [1.0, 2.0]), ("[I64]", "[String]", [1], ["1"]),
+                ("[Date]", "[DateTime]", [DAY], [MIDNIGHT])):
+            with self.subTest(narrow=narrow, wide=wide):
+                self.fill(narrow, [before, None], branches=())
+                self.graph.command("optimize")
+                self.put(self.graph, 2, before)
+                past = self.head()
+                self.graph.apply_schema(shop(wide))
+                self.assertEqual(self.values(), [after, None, after])
+                self.assertEqual(type(self.values()[0]), type(after))
+                self.assertEqual(self.values(self.graph.at(past)), [before, None, before])
+                diff = self.graph.diff(past)
+                self.assertEqual(diff, [])
+                self.assertEqual([each["change"] for each in diff.schema], ["relax"])
+                self.graph.revert(self.head())
+                self.assertEqual(self.values(), [before, None, before])
+                self.assertIn(f"v: {narrow}?", self.graph.schema())
+                self.verify()
+
+    def test_a_value_that_does_not_fit_is_refused_with_its_row(self):
+        for narrow, wide, fits, misfit in (
+                ("I64", "F64", 1, 2**53 + 1), ("I64", "F64", 1, 2**63 - 1), ("I64", "U64", 1, -1),
+                ("U64", "I64", 1, 2**63), ("[I64]", "[F64]", [1], [1, 2**53 + 1])):
+            with self.subTest(narrow=narrow, wide=wide):
+                self.fill(narrow, [fits, misfit], branches=())
+                error = self.fails(braid.ConstraintViolationError, self.graph.apply_schema,
+                                   shop(wide))
+                self.assertEqual(error.details["id"], "1")
+                self.assert_values([fits, misfit])
+
+    def test_a_narrowing_is_refused(self):
+        for wide, narrow, value in (("F64", "I64", 1.0), ("String", "I64", "1"),
+                                    ("DateTime", "Date", MIDNIGHT), ("I64", "[I64]", 1)):
+            with self.subTest(wide=wide, narrow=narrow):
+                self.fill(wide, [None, value], branches=())
+                self.fails(braid.UnsupportedError, self.graph.apply_schema, shop(narrow))
+
+    def test_a_property_without_values_takes_any_type(self):
+        for kind, value in (("I64", 72), ("Date", DAY), ("[F64]", [0.5]), ("Blob", b"x")):
+            with self.subTest(kind):
+                [one] = self.fill("String", ["gone", None], branches=["one"])
+                self.graph.command("optimize")
+                self.graph.execute("MATCH (c:C) SET c.v = null")
+                self.graph.apply_schema(shop(kind))
+                self.put(self.graph, 1, value)
+                one.execute("MATCH (c:C) SET c.other = 1")
+                self.graph.merge(one)
+                self.assert_values([None, value])
+                self.verify()
+
+    def test_indexes_and_unique_constraints_find_the_widened_values(self):
+        for more in ("@index", "@unique"):
+            for count in (3, BULK):
+                with self.subTest(more, count=count):
+                    self.fill("I64", range(count), more, branches=())
+                    self.graph.apply_schema(shop("String", more=more))
+                    for _ in range(2):
+                        self.assertEqual(self.rows("MATCH (c:C {v: '2'}) RETURN c.k"), [(2,)])
+                        self.assertEqual(self.rows("MATCH (c:C) WHERE c.v < '1' RETURN c.k"),
+                                         [(0,)])
+                        if more == "@unique":
+                            self.fails(braid.ConstraintViolationError, self.put, self.graph, -1,
+                                       "2")
+                        self.verify()
+                        self.graph.command("optimize")
+                        self.graph.command("cleanup", keep=1, yes=True)
+
+    def test_blame_names_the_write_and_not_the_widening(self):
+        self.fill("I64", [1], branches=())
+        self.graph.load([{"k": 0, "v": 2}], "C", mode="merge")
+        author = self.head()
+        for kind in ("F64", "String"):
+            self.graph.apply_schema(shop(kind))
+            [blamed] = [each for each in self.graph.blame("C", "0") if each.property == "v"]
+            self.assertEqual(blamed.commit, author)
+        self.assertEqual(blamed.value, "2")
+
+    def test_a_rename_in_the_same_step_keeps_the_values(self):
+        [one] = self.fill("I64", [1, 2], branches=["one"])
+        self.graph.apply_schema(shop("String", more='@rename_from("v")').replace("v:", "w:"))
+        self.put(one, 1, 5)
+        self.put(one, 2, 6)
+        self.graph.merge(one)
+        self.assertEqual(self.rows("MATCH (c:C) RETURN c.w ORDER BY c.k"),
+                         [("1",), ("5",), ("6",)])
+
+
+class Keys(WideningCase):
+    EDGES = "MATCH (a:C)-->(b:C) RETURN a.k, b.k ORDER BY a.k"
+
+    def setUp(self):
+        super().setUp()
+        self.start("CREATE (:C {k: 7, v: 1})-[:Refers]->(:C {k: 8, v: 2})", schema=shop("I64"),
+                   branches=["one"])
+        self.one = self.graph.on("one")
+
+    def test_a_padded_key_joins_the_number_and_erasure_finds_all_versions(self):
+        past = self.head()
+        self.graph.apply_schema(shop("I64", key="String"))
+        self.graph.execute("MATCH (c:C {k: '7'}) CREATE (:C {k: '007'})-[:Refers]->(c)")
+        self.assertEqual(self.rows(self.EDGES), [("007", "7"), ("7", "8")])
+        self.fails(braid.Error, self.graph.execute, "CREATE (:C {k: '7'})")
+        self.graph.command("erase", node=["C", "7"], yes=True)
+        keys = "MATCH (c:C) RETURN c.k ORDER BY c.k"
+        self.assertEqual(self.rows(keys), [("007",), ("8",)])
+        self.assertEqual(self.rows(keys, self.graph.at(past)), [(8,)])
+        self.assertEqual(self.rows(keys, self.one), [(8,)])
+        self.verify()
+
+    def test_it_merges_in_both_directions(self):
+        self.one.apply_schema(shop("I64", key="String"))
+        self.one.execute("MATCH (c:C {k: '7'}) CREATE (:C {k: '007'})-[:Refers]->(c)")
+        self.graph.execute("MATCH (c:C {k: 7}) CREATE (:C {k: 9})-[:Refers]->(c)")
+        narrow = self.graph.create_branch("narrow")
+        self.graph.merge(self.one)
+        self.one.merge(narrow)
+        for graph in (self.graph, self.one):
+            self.assertEqual(self.rows(self.EDGES, graph), [("007", "7"), ("7", "8"), ("9", "7")])
+        self.assertEqual(self.graph.diff("one"), [])
+        self.verify()
+
+    def test_it_is_reverted_unless_a_key_needs_it(self):
+        self.graph.apply_schema(shop("I64", key="String"))
+        widening = self.head()
+        self.graph.execute("MATCH (c:C {k: '7'}) CREATE (:C {k: '007'})-[:Refers]->(c)")
+        self.fails(braid.MergeConflictsError, self.graph.revert, widening)
+        self.graph.execute("MATCH (c:C {k: '007'}) DETACH DELETE c")
+        with warnings.catch_warnings(action="ignore", category=braid.QueryWarning):
+            self.graph.revert(widening)
+        self.assertEqual(self.rows(self.EDGES), [(7, 8)])
+        self.verify()
+
+    def test_a_key_whose_ids_would_change_is_refused(self):
+        self.fails(braid.UnsupportedError, self.graph.apply_schema, shop("I64", key="F64"))
+        self.start("CREATE (:C {k: date('2026-01-02')})", schema=shop("I64", key="Date"))
+        for key in ("DateTime", "String"):
+            self.fails(braid.UnsupportedError, self.graph.apply_schema, shop("I64", key=key))
+
+    def test_each_member_of_a_key_keeps_its_place_in_the_id(self):
+        text = "node L {{ a: {}  b: {}  c: I64  v: I64?  @key(a, b, c) }}"
+        one, two = self.start("CREATE (:L {a: 1, b: 2, c: 3})", schema=text.format("I64", "I64"))
+        one.apply_schema(text.format("I64", "String"))
+        two.apply_schema(text.format("String", "I64"))
+        self.graph.merge(one)
+        self.graph.merge(two)
+        two.merge(one)
+        for graph in (self.graph, two):
+            graph.load([{"a": "1", "b": "2", "c": 3, "v": 4}], "L", mode="merge")
+            self.assertEqual(self.rows("MATCH (l:L) RETURN l.a, l.b, l.c, l.v", graph),
+                             [("1", "2", 3, 4)])
+        self.verify()
+
+
+class Merges(WideningCase):
+    def test_edits_of_both_sides_are_kept_whichever_side_is_wider(self):
+        casts = {"I64": int, "F64": float, "String": str}
+        order = list(casts)
+        for count, ours, theirs in (
+                *((8, a, b) for a in casts for b in casts if (a, b) != ("I64", "I64")),
+                (BULK, "I64", "F64"), (BULK, "String", "I64"), (BULK, "F64", "String")):
+            with self.subTest(count=count, ours=ours, theirs=theirs):
+                model = dict(enumerate(range(100, 100 + count)))
+                [one] = self.fill("I64", model.values(), "@unique", branches=["one"])
+                keys = random.Random(count).sample(range(count), 4)
+                for at, (side, kind) in enumerate(((self.graph, ours), (one, theirs))):
+                    side.apply_schema(shop(kind, more="@unique"))
+                    for k in (keys[at], count + at):
+                        model[k] = -k - 1
+                        self.put(side, k, casts[kind](model[k]))
+                    del model[keys[2 + at]]
+                    side.execute("MATCH (c:C {k: $k}) DELETE c", {"k": keys[2 + at]})
+                self.graph.merge(one)
+                cast = casts[max(ours, theirs, key=order.index)]
+                self.assert_values([cast(model[k]) for k in sorted(model)])
+                self.fails(braid.ConstraintViolationError, self.put, self.graph, -5,
+                           cast(model[count + 1]))
+                one.merge("main")
+                self.assertEqual(self.graph.diff("one"), [])
+                self.verify()
+
+    def test_a_date_that_was_a_time_in_between_is_no_change(self):
+        one, two = self.fill("Date", [DAY, DAY, DAY])
+        one.apply_schema(shop("DateTime"))
+        self.put(one, 1, NOON)
+        two.apply_schema(shop("String"))
+        self.put(two, 2, "unknown")
+        self.graph.merge(two)
+        self.graph.merge(one)
+        two.merge(one)
+        one.merge(two)
+        for graph in (self.graph, one, two):
+            self.assert_values(["2026-01-02", "2026-01-02T12:00:00.000Z", "unknown"], graph)
+
+    def test_a_value_that_the_other_type_cannot_hold_is_a_conflict(self):
+        for first, second, stored, written in (("I64", "F64", 1, 2**53 + 1),
+                                               ("String", "I64", None, "007")):
+            with self.subTest(first=first, second=second):
+                [one] = self.fill(first, [stored], branches=["one"])
+                self.graph.apply_schema(shop(second))
+                self.put(one, 1, written)
+                self.fails(braid.MergeConflictsError, self.graph.merge, one)
+                self.fails(braid.MergeConflictsError, one.merge, "main")
+                self.graph.merge(one, strategy="theirs")
+                self.assert_values([stored, written])
+                self.verify()
+
+    def test_a_type_that_both_sides_added_is_widened_later(self):
+        [one] = self.start(schema="node Other { n: I64 }", branches=["one"])
+        for k, side in enumerate((self.graph, one)):
+            side.apply_schema(shop("I64"), allow_drop=True)
+            self.put(side, k, k)
+        self.graph.merge(one)
+        self.graph.apply_schema(shop("F64", key="String"))
+        self.put(one, 2, 2)
+        self.graph.merge(one)
+        self.assertEqual(repr(self.rows("MATCH (c:C) RETURN c.k, c.v ORDER BY c.k")),
+                         repr([("0", 0.0), ("1", 1.0), ("2", 2.0)]))
+        self.verify()
+
+    def test_a_range_against_text_is_a_conflict(self):
+        [one] = self.fill("I64", [1], branches=["one"])
+        self.graph.apply_schema(shop("I64", more="@range(0..9)"))
+        one.apply_schema(shop("String"))
+        self.fails(braid.MergeConflictsError, self.graph.merge, one)
+        self.graph.merge(one, strategy="theirs")
+        self.assert_values(["1"])
+
+    def test_a_merge_after_cleanup_needs_no_expired_commit(self):
+        [one] = self.fill("I64", [1, 2], branches=["one"])
+        one.apply_schema(shop("F64"))
+        self.put(one, 0, 0.5)
+        self.put(self.graph, 1, 3)
+        self.put(self.graph, 2, 4)
+        self.graph.command("cleanup", keep=1, yes=True)
+        self.graph.merge(one)
+        self.assert_values([0.5, 3.0, 4.0])
+        self.verify()
+
+
+class Replays(WideningCase):
+    def test_an_earlier_commit_is_reverted_and_picked_in_the_wider_type(self):
+        [one] = self.fill("I64", [1, 2], branches=["one"])
+        self.put(self.graph, 0, 5)
+        earlier = self.head()
+        self.put(one, 1, 6)
+        self.graph.apply_schema(shop("String"))
+        with warnings.catch_warnings(action="ignore", category=braid.QueryWarning):
+            self.graph.revert(earlier)
+        self.graph.cherry_pick(self.head(one))
+        self.assert_values(["1", "6"])
+        self.verify()
+
+    def test_a_later_commit_is_picked_only_if_its_value_fits(self):
+        [one] = self.fill("I64", [1, 2], branches=["one"])
+        one.apply_schema(shop("F64"))
+        widening = self.head(one)
+        self.put(one, 0, 5.0)
+        self.graph.cherry_pick(self.head(one))
+        self.assert_values([5, 2])
+        self.put(one, 1, 2.5)
+        self.fails(braid.MergeConflictsError, self.graph.cherry_pick, self.head(one))
+        self.graph.cherry_pick(widening)
+        self.graph.cherry_pick(self.head(one))
+        self.assert_values([5.0, 2.5])
+        self.verify()
+
+    def test_a_widening_is_not_reverted_over_a_value_that_needs_it(self):
+        self.fill("I64", [7], branches=())
+        self.graph.apply_schema(shop("String"))
+        widening = self.head()
+        self.put(self.graph, 1, "8")
+        self.put(self.graph, 2, "007")
+        self.fails(braid.MergeConflictsError, self.graph.revert, widening)
+        self.graph.revert(self.head())
+        self.graph.revert(widening)
+        self.assert_values([7, 8])
+        self.verify()
+
+
+class ThroughAServer(WideningCase):
+    def test_a_widening_is_applied(self):
+        braid.init(self.path, shop("I64")).close()
+        self.graph = self.enterContext(braid.open(self.serve(self.path).url))
+        self.put(self.graph, 0, 1)
+        self.graph.apply_schema(shop("F64"))
+        self.put(self.graph, 1, 3.5)
+        self.assert_values([1.0, 3.5])
+
+
+if __name__ == "__main__":
+    unittest.main()
