@@ -221,7 +221,8 @@ void declare(Operations& table) {
                         kAllowEmpty, kDryRun, kRejects, kFrom, kMemory, refresh_fields(),
                         kYes.with_help("Allow <mode overwrite> or <= refresh> to delete rows"_refs),
                         kBranchWriteFields, kWriteFields),
-       .access = {{kChange, kRead, kBranchCreate}, {"load", "create_branch"}},
+       .access = {{kChange, kRead, kBranchCreate, kSchemaApply},
+                  {"load", "create_branch", "apply_schema"}},
        .check = check_load,
        .run = run_load,
        .not_in = {.cypher = "it reads files; Cypher has LOAD CSV"}});
