@@ -3,6 +3,7 @@
 
 import contextlib
 import os
+import re
 import shutil
 from collections.abc import Callable
 from typing import Any
@@ -79,6 +80,19 @@ def _remove_new_entries(directory: str, before: list[str] | None) -> None:
         os.rmdir(directory)
 
 
+def _without_readings(schema: str) -> str:
+    """Of the plan, keeps only the clauses that say which types are guesses."""
+    types, start, plan = schema.partition("\nload ")
+    return types + start + re.sub(r"\n  (?!inferred\b|guessed\().*", "", plan)
+
+
+def _create_anywhere(create: Callable[[str], Graph], schema: str) -> Graph:
+    try:
+        return create(schema)
+    except errors.ParseError:  # an older server lacks the clauses for guesses
+        return create(schema.partition("\nload ")[0])
+
+
 def create_loaded(location: str, create: Callable[[str], Graph], data: Any,
                   options: Options) -> Graph:
     """`create` makes the graph from a schema, and fails if it exists."""
@@ -90,7 +104,7 @@ def create_loaded(location: str, create: Callable[[str], Graph], data: Any,
         schema = _SCHEMALESS
         if not fields.pop("schemaless", False):
             # The load finds the plan again, and reports its guesses.
-            schema = _propose(fields, sources)["schema"].partition("\nload ")[0]
+            schema = _without_readings(_propose(fields, sources)["schema"])
             if schema.startswith(_SCHEMALESS):
                 sources = _sources(inputs, {"schemaless": True})
         fields["infer"] = True
@@ -100,7 +114,7 @@ def create_loaded(location: str, create: Callable[[str], Graph], data: Any,
                 _loading.run(_sender(trial, {}), {**fields, "dry_run": True}, sources)
         directory = os.path.abspath(location)
         before = os.listdir(directory) if os.path.isdir(directory) else None
-        graph = create(schema)
+        graph = _create_anywhere(create, schema)
         try:
             body = _loading.run(_sender(graph._backend, {}), fields, sources)
             graph.receipt = _loading.receipt_of(body, inputs.parts)

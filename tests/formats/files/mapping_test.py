@@ -259,7 +259,8 @@ class Inference(FileCase):
     def test_standard_input(self):
         self.graph = "-"
         self.assertEqual(self.braid("schema infer --type Person", data=PEOPLE),
-                         "node Person {\n  id: I64 @key\n  firstName: String?\n}\n")
+                         "node Person {\n  id: I64 @key\n  firstName: String?\n}\n"
+                         "\nload node Person {\n  inferred\n  guessed(id, I64)\n}\n")
         self.graph = self.folder / "g"
         self.refused("type_error", "init --infer -", data=PEOPLE)
         self.braid("init --infer - --type Person", data=PEOPLE)
