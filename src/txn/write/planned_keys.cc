@@ -2,6 +2,7 @@
 // All labels of a schemaless graph share one set of ids. A new node therefore gets the prefix of
 // its label if another label has its key as an id, and a converted graph keeps these ids.
 #include <algorithm>
+#include <map>
 #include <utility>
 
 #include <fmt/format.h>
@@ -40,6 +41,7 @@ class KeyedIds {
         return correct(row, load_.table_in(rows.file_of(row.ordinal)));
       }));
     }
+    BRAID_TRY(check_renamed_keys());
     if (!has_changes_) return Unit{};
     return rows.rewrite(SIZE_MAX, [&](std::span<table::RowWrite> group) -> Status {
       for (table::RowWrite& row : group)
@@ -49,6 +51,32 @@ class KeyedIds {
   }
 
  private:
+  /// The row lacks a column of the key, and has one that the stored plan does not know.
+  bool may_have_renamed_key(const RowFields& node, const NodeKind& kind) const {
+    const auto* const plan = schema::find_plan(image_.schema().document().named, false, kind.label);
+    const auto is_absent = [&](const std::string& name) { return node.find(name) == nullptr; };
+    const auto is_new = [&](const std::string& name) {
+      return schema::find_clause(plan, "column", name) == nullptr;
+    };
+    return schema::find_clause(plan, "column") != nullptr &&
+           std::ranges::any_of(kind.key, is_absent) && std::ranges::any_of(node.names(), is_new);
+  }
+
+  /// A merge would add every stored node of such a table again.
+  Status check_renamed_keys() const {
+    if (load_.mode != table::WriteMode::merge && load_.refresh == nullptr) return Unit{};
+    for (const auto& [rows, lacks_key] : lacks_key_) {
+      if (!lacks_key) continue;
+      const auto& [table, kind] = rows;
+      return Error(ErrorCode::type_error, "the table lacks the key of " + kind->label)
+          .with("file", table->name)
+          .with("column", fmt::format("{}", fmt::join(kind->key, ", ")))
+          .with("remedy",
+                "take the key from another column with <rename>, or use <mode append>"_refs);
+    }
+    return Unit{};
+  }
+
   Result<std::string> id_for(const NodeKind& kind, const std::string& key) {
     const TableId table = kind.type->id;
     BRAID_ASSIGN(const std::vector<std::string> ids, lookup_.ids_of(kind, key));
@@ -143,6 +171,8 @@ class KeyedIds {
     if (row.id && !load_.has_placeholder_ids(*table) &&
         (table->options.type.empty() || (*row.id != key && *row.id != kind->prefix + key)))
       return Unit{};
+    bool& lacks_key = lacks_key_.try_emplace({table, kind}, true).first->second;
+    lacks_key = lacks_key && key.empty() && may_have_renamed_key(node, *kind);
     if (key.empty()) {
       return load_.warn({"planned_key",
                          fmt::format("some rows lack the key of {}, so each load adds them again; "
@@ -164,6 +194,8 @@ class KeyedIds {
   KeyLookup lookup_{image_, load_.limits};
   const bool has_unknown_endpoints_ = load_.rows.has_unknown_endpoints();
   bool has_changes_ = false;
+  /// Whether may_have_renamed_key() holds for all rows.
+  std::map<std::pair<const PlannedTable*, const NodeKind*>, bool> lacks_key_;
 };
 
 }  // namespace

@@ -6,17 +6,50 @@
 // unless the plan says otherwise. It prefers the rows that the same inputs have supplied. Other
 // stored rows, and those that only its target has, wait in *second* queues.
 #include <algorithm>
+#include <chrono>
 #include <set>
 #include <utility>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "base/util/ascii.h"
+#include "formats/input/written_time.h"
 #include "txn/write/planned_rows.h"
 #include "txn/write/refresh_load.h"
 
 namespace braid::write {
 namespace {
+
+DateOrder planned_date_order(const load::WrittenTime& time, const schema::NamedDeclaration* plan,
+                             const std::string& column) {
+  if (time.evident_order() != DateOrder::kDetect) return time.evident_order();
+  const schema::LoadClause* clause = schema::find_clause(plan, "spelling", column);
+  if (clause == nullptr) clause = schema::find_clause(plan, "date_order");
+  if (clause == nullptr)
+    return time.local_separator == '.' ? DateOrder::kDayFirst : DateOrder::kDetect;
+  return clause->arguments.back() == "mdy" ? DateOrder::kMonthFirst : DateOrder::kDayFirst;
+}
+
+/// Milliseconds since 1970. A schemaless graph gets one time as a date from a file, as text from a
+/// frame, and without a zone from Parquet.
+std::optional<std::int64_t> instant_in(const Value* value, const schema::NamedDeclaration* plan,
+                                       const std::string& column) {
+  if (value == nullptr || value->is<std::int64_t>() || value->is<double>()) return std::nullopt;
+  const std::string text = key_text_of(value);
+  auto time = base::is_digits(text) ? std::nullopt : load::split_time(text);
+  if (!time || time->is_finer || time->has_short_year) return std::nullopt;
+  if (time->local_separator != 0) {
+    const DateOrder order = planned_date_order(*time, plan, column);
+    if (order == DateOrder::kDetect) return std::nullopt;
+    if (order == DateOrder::kMonthFirst) std::swap(time->day, time->month);
+  }
+  const auto date = std::chrono::year(time->year) / time->month / time->day;
+  if (!date.ok()) return std::nullopt;
+  const std::int64_t days = std::chrono::sys_days(date).time_since_epoch().count();
+  const std::int64_t minutes = (days * 24 + time->hour) * 60 + time->minute - time->offset_minutes;
+  return (minutes * 60 + time->second) * 1000 + time->millisecond;
+}
 
 class RowMatcher {
  public:
@@ -34,6 +67,7 @@ class RowMatcher {
     if (row_count_ == 0) return Unit{};
     for (auto& [name, type] : types_) {
       if (type.match.empty()) type.match = type.columns;
+      type.plan = schema::find_plan(load_.plan, name.first, type.label);
     }
     if (load_.mode != table::WriteMode::append) {
       for (const schema::RecordType* const table : scanned_) {
@@ -74,6 +108,7 @@ class RowMatcher {
     /// All that its loaded rows state. Empty if it has none.
     std::vector<std::string> columns = {};
     std::string file = {};
+    const schema::NamedDeclaration* plan = nullptr;
     std::uint64_t stored = 0, equal = 0, updated = 0, added = 0;
   };
   using Step = Status (RowMatcher::*)(table::RowWrite&, Type&);
@@ -165,14 +200,24 @@ class RowMatcher {
     return Unit{};
   }
 
-  std::string text_of(const RowFields& row, const Type& type, bool is_whole) const {
+  std::string prefix_of(const RowFields& row, const Type& type, bool is_whole) const {
     std::string text = (is_whole ? "=" : "~") + type.label + '\n';
     const schema::Schema& schema = image_.schema();
     const schema::EdgeType* const edge = schema.edge_type(row.type().id);
     if (edge != nullptr && edge->table_count > 1 && knows_tables_)
       text += schema.from_type(*edge).name + '>' + schema.to_type(*edge).name;
-    return text + (edge == nullptr ? "\n" : ">") +
-           row.text_of(is_whole ? type.columns : type.match);
+    return text + (edge == nullptr ? "\n" : ">");
+  }
+
+  std::string text_of(const RowFields& row, const Type& type, bool is_whole) const {
+    std::string text = prefix_of(row, type, is_whole);
+    const std::vector<std::string>& columns = is_whole ? type.columns : type.match;
+    if (!row.type().is_schemaless) return text + row.text_of(columns);
+    for (const std::string& column : columns) {
+      const auto instant = instant_in(row.find(column), type.plan, column);
+      text += instant ? fmt::format("t{};", *instant) : 'v' + row.text_of({&column, 1});
+    }
+    return text;
   }
 
   static std::string second(const std::string& text) { return '2' + text; }
@@ -283,9 +328,11 @@ class RowMatcher {
     }
     ++(row.id ? type.updated : type.added);
     if (row.id) return Unit{};
-    BRAID_ASSIGN(std::uint64_t number, map_.get({{}, text, kNumber}));
-    BRAID_ASSIGN(row.id, unused_id(image_, row.type->id, text, number));
-    return map_.set({{}, text, kNumber}, number);
+    const RowFields fields(row);
+    const std::string seed = prefix_of(fields, type, false) + fields.text_of(type.match);
+    BRAID_ASSIGN(std::uint64_t number, map_.get({{}, seed, kNumber}));
+    BRAID_ASSIGN(row.id, unused_id(image_, row.type->id, seed, number));
+    return map_.set({{}, seed, kNumber}, number);
   }
 
   static std::optional<std::string> missing_column(const Type& type) {

@@ -2,7 +2,6 @@
 // The edges of a foreign key follow from the property that holds it. A load settles them for its
 // own nodes, and for the stored nodes that refer to a node that it adds or deletes.
 #include <algorithm>
-#include <memory>
 #include <set>
 #include <utility>
 
@@ -12,81 +11,14 @@
 #include "base/util/hash.h"
 #include "formats/input/tabular/mapping/cells.h"
 #include "formats/input/tabular/mapping/column_profile.h"
-#include "formats/input/tabular/mapping/planned_input.h"
-#include "formats/input/tabular/mapping/type_lookup.h"
 #include "storage/schema/schemaless.h"
 #include "storage/table/conflict_terms.h"
+#include "txn/write/planned_foreign_key.h"
 #include "txn/write/planned_rows.h"
-#include "txn/write/planned_targets.h"
 #include "txn/write/refresh_load.h"
 
 namespace braid::write {
 namespace {
-
-struct PlannedReference {
-  std::string name;
-  const NodeKind* owner = nullptr;
-  const NodeKind* target = nullptr;
-  /// Null if the schema has no such edges.
-  const schema::EdgeType* table = nullptr;
-  std::vector<std::string> properties = {};
-  char separator = 0;
-  /// Null if the values are keys of the target.
-  std::shared_ptr<TargetColumn> column = {};
-  /// Inference made the key of the target an integer, so 007 is not 7.
-  bool has_guessed_key = false;
-  /// Its edges lead from the target to the owner.
-  bool is_reversed = false;
-  /// The stored nodes were loaded without it.
-  bool is_new = false;
-  bool is_first_load = false;
-  /// The load has edges of this type, or even states all of them.
-  bool has_loaded_edges = false;
-  bool is_stated = false;
-  std::uint64_t dangling_rows = 0;
-  DanglingKey first_dangling = {};
-  std::string dangling_file = {};
-
-  /// `fallback` has the values that `node` does not state.
-  std::vector<std::string> keys_in(const RowFields& node, const RowFields* fallback) const {
-    std::vector<std::string> keys;
-    const Value* value = nullptr;
-    for (const std::string& property : properties) {
-      value = node.find(property);
-      if (value == nullptr && fallback != nullptr) value = fallback->find(property);
-      keys.push_back(key_text_of(value));
-    }
-    if (keys.size() > 1) {
-      keys = {joined_key(keys)};
-    } else if (value != nullptr && value->is<Value::List>()) {
-      keys.clear();
-      for (const Value& each : *value->as<Value::List>()) keys.push_back(key_text_of(&each));
-    } else if (separator != 0) {
-      const std::vector<std::string_view> parts = tabular::split_keys(keys.front(), separator);
-      keys = std::vector<std::string>(parts.begin(), parts.end());
-    }
-    std::erase(keys, "");
-    return keys;
-  }
-
-  bool is_list(const RowFields& node) const {
-    const Value* const value = node.find(properties.front());
-    return separator != 0 || (value != nullptr && value->is<Value::List>());
-  }
-};
-
-const schema::EdgeType* table_of_reference(const schema::Schema& schema,
-                                           const PlannedReference& reference) {
-  if (schema.is_schemaless()) return &schema.edge_types().front();
-  const auto is_missing = [&](const std::string& name) {
-    return !reference.owner->type->property_index(name);
-  };
-  if (reference.target == nullptr || std::ranges::any_of(reference.properties, is_missing))
-    return nullptr;
-  std::pair ends(reference.owner->type, reference.target->type);
-  if (reference.is_reversed) std::swap(ends.first, ends.second);
-  return tabular::find_edge_table(schema, reference.name, ends.first->name, ends.second->name);
-}
 
 /// The builders assume that no edge refers to a generated id.
 Status state_node_ids(std::span<table::RowWrite> rows) {
@@ -107,7 +39,7 @@ class ReferenceEdges {
         map_(load.limits.seed, load.limits.map_bytes) {}
 
   Status run(table::Footprint& reads) {
-    for (const schema::NamedDeclaration& plan : load_.plan) BRAID_TRY(add_references(plan));
+    BRAID_ASSIGN(references_, resolve_references(load_, image_, kinds_));
     if (references_.empty()) return Unit{};
     BRAID_TRY(load_.limits.progress.begin("matching foreign keys"));
     BRAID_TRY(note_loaded_edges());
@@ -153,48 +85,6 @@ class ReferenceEdges {
   using Ids = std::set<std::string>;
   using NodeStep = Status (ReferenceEdges::*)(const table::RowWrite&, const NodeKind&,
                                               const std::string&);
-
-  Status add_references(const schema::NamedDeclaration& plan) {
-    const schema::Schema& schema = image_.schema();
-    for (const auto& [word, arguments] : plan.clauses) {
-      if (word != "reference") continue;
-      PlannedReference each{arguments[0], kinds_.find(plan.labels.front()),
-                            kinds_.find(arguments[1])};
-      if (each.owner == nullptr) continue;
-      each.properties = properties_of(*each.owner->type, std::span(arguments).subspan(2));
-      if (const auto* const split = schema::find_clause(&plan, "split", arguments[2]))
-        each.separator = split->arguments[1].front();
-      each.is_reversed = schema::find_clause(&plan, "reverse", each.name) != nullptr;
-      each.is_new = schema::find_clause(schema.named(plan.name), word, each.name) == nullptr;
-      each.table = table_of_reference(schema, each);
-      if (each.table != nullptr) {
-        describe_target(plan, each);
-        if (!schema.is_schemaless()) each.name = each.table->name;
-        BRAID_ASSIGN(each.is_first_load, load_.is_first_load(image_, each.table->id));
-        references_.push_back(std::move(each));
-      } else if (rows_.types().contains(each.owner->type) && load_.given.empty()) {
-        BRAID_TRY(
-            load_.warn({"not_a_foreign_key",
-                        fmt::format("the column gives no edges, because the schema lacks it or "
-                                    "\"edge {}: {} -> {}\"; correct the reference in \"{}\"",
-                                    each.name, each.is_reversed ? arguments[1] : each.owner->label,
-                                    each.is_reversed ? each.owner->label : arguments[1], plan.name),
-                        "", 0, arguments[2]}));
-      }
-    }
-    return Unit{};
-  }
-
-  void describe_target(const schema::NamedDeclaration& plan, PlannedReference& reference) const {
-    const NodeKind& target = *reference.target;
-    if (const auto* const clause = schema::find_clause(&plan, "target", reference.name))
-      reference.column = std::make_shared<TargetColumn>(target, clause->arguments[1], load_.limits);
-    if (target.type->key.size() != 1) return;
-    const std::size_t key = target.type->key.front().property;
-    reference.has_guessed_key = columnar::is_integer(target.type->properties[key].type.kind) &&
-                                schema::guess_of(schema::find_plan(load_.plan, false, target.label),
-                                                 *target.type, key) == schema::Guess::kType;
-  }
 
   /// The ids that the stored node with this key may have.
   Result<std::vector<std::string>> ids_of(const PlannedReference& reference,

@@ -139,5 +139,56 @@ class FramesAsFiles(FolderCase):
                         self.run_route(seed, route, location if is_served else ":memory:", is_typed)
 
 
+class LaterTables(FolderCase):
+    def table(self, read, text):
+        warnings.simplefilter("ignore")
+        (path := self.folder / "rows.csv").write_text(text.replace(" ", "\n").replace("_", " "))
+        return {"Row": read(path)}
+
+    def test_the_types_of_init_are_guesses(self):
+        braid.init(self.path).close()
+        served = self.serve(self.path).url + "/graphs/rows"
+        for location, read in (":memory:", str), (":memory:", pl.read_csv), (served, pd.read_csv):
+            with braid.init(location, infer=self.table(read, "id,aces,price 7,,1")) as graph:
+                later = self.table(read, "id,aces,price,tier 007,9,3.5,a A,24,1,b")
+                self.assertRaises(braid.InvalidError, graph.load, later)
+                graph.load(later, infer=True)
+                found = graph.query("MATCH (r) RETURN max(r.aces), sum(r.price), count(r.tier)")
+                self.assertEqual([tuple(row) for row in found], [(24, 5.5, 2)])
+
+    def total(self, first, later, pattern="()-[x]->()", **options):
+        with braid.connect() as graph:
+            graph.load(self.table(*first), mode="merge")
+            graph.load(self.table(*later), mode="merge", **options)
+            return graph.execute(f"MATCH {pattern} RETURN sum(x.n)").scalar()
+
+    def test_a_period_tells_edges_apart(self):
+        for name, *values in (("season", 2025, 2026), ("Season", "2025/26", "2026/27"),
+                              ("date", 20250301, 20260301), ("played", "3/1/25", "3/1/26")):
+            for read in str, pd.read_csv:
+                tables = [(read, f"source,target,{name},n a,b,{x},1 b,c,{x},2") for x in values]
+                self.assertEqual(self.total(*tables), 6, name)
+
+    def test_a_time_finds_its_row_in_any_form(self):
+        def parsed(path):
+            return pl.read_csv(path, try_parse_dates=True)
+
+        for time in "2026-01-13_10:00:00", "13.01.2026":
+            text = f"source,target,date,n a,b,{time},1 b,c,{time},"
+            for first, later in (str, pd.read_csv), (parsed, str), (pd.read_csv, parsed):
+                self.assertEqual(self.total((first, text + "50"), (later, text + "5")), 6)
+
+    def test_a_leading_date_is_the_key_only_of_a_series(self):
+        for store, other, total in ("a", "b", 7), ("1.5", "2.5", 6):
+            first = f"date,x,n 2026-01-01,{store},1 2026-01-02,{store},2"
+            later = f"date,x,n 2026-01-01,{other},4"
+            self.assertEqual(self.total((pd.read_csv, first), (pd.read_csv, later), "(x)"), total)
+
+    def test_a_renamed_key_doubles_no_node(self):
+        tables = (str, "id,n 1,1 2,2"), (pd.read_csv, "nr,n 1,1 2,5")
+        self.assertRaises(braid.InvalidError, self.total, *tables, "(x)")
+        self.assertEqual(self.total(*tables, "(x)", rename={"nr": "id"}), 6)
+
+
 if __name__ == "__main__":
     unittest.main()

@@ -53,11 +53,18 @@ Reference& add_reference(TypeSurvey& type, const Tuple& tuple, std::size_t targe
 /// When something happened, as opposed to how long it holds or when its row was written.
 bool is_time_of_event(const ColumnSurvey& column) {
   const columnar::ScalarKind kind = column.profile.type().kind;
-  return (kind == columnar::ScalarKind::date || kind == columnar::ScalarKind::date_time) &&
+  return (kind == columnar::ScalarKind::date || kind == columnar::ScalarKind::date_time ||
+          column.has_times_as_text()) &&
          std::ranges::none_of(lower_words(column.field.name), [](const std::string& word) {
            return is_one_of(word, {"since", "until", "to", "end", "last", "update", "updated",
                                    "modified", "changed"});
          });
+}
+
+/// Like "season", whether its values are 2025 or "2025/26".
+bool names_period(const ColumnSurvey& column) {
+  return is_one_of(column.field.key,
+                   {"season", "year", "quarter", "month", "week", "day", "date", "period"});
 }
 
 class CompositeFinder {
@@ -118,7 +125,9 @@ class CompositeFinder {
       const ValueSet* const pairs = values_of(index, endpoints);
       if (pairs == nullptr || pairs->has_duplicates()) return;
       for (const ColumnSurvey& column : type.columns) {
-        if (is_time_of_event(column)) members.push_back(&column);
+        if (is_time_of_event(column) ||
+            (names_period(column) && column.profile.value_count() == type.rows))
+          members.push_back(&column);
       }
     }
     std::erase_if(members, [](const ColumnSurvey* column) { return !column->is_property; });
@@ -130,8 +139,8 @@ class CompositeFinder {
       return &other != &type && !tuple_named(other, std::array{column.field.name}).empty();
     };
     return is_id_name(column.field.name) || is_time_of_event(column) || numbers_lines(column) ||
-           is_one_of(column.field.key,
-                     {"line", "seq", "position", "version", "year", "month", "day", "season"}) ||
+           names_period(column) ||
+           is_one_of(column.field.key, {"line", "seq", "position", "version"}) ||
            std::ranges::count(type.references, &column, &Reference::column) > 0 ||
            (!names_an_attribute(column.field.name) && !column.field.is_unnamed &&
             std::ranges::any_of(types_, has_it));

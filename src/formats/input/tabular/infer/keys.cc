@@ -53,6 +53,18 @@ bool is_flawed_key(const TypeSurvey& type, const ColumnSurvey& column) {
   return &column == &type.columns.front() && column.values.distinct() * 10 >= type.rows * 9;
 }
 
+/// Whether all other columns are measures, so that no second row can be expected for a time.
+bool is_time_series(const Survey& survey, const TypeSurvey& type, const ColumnSurvey& time) {
+  return std::ranges::all_of(type.columns, [&](const ColumnSurvey& column) {
+    const std::string& name = column.field.name;
+    const auto is_named = [&](const TypeSurvey& other) {
+      return &other != &type && other.is_called(name);
+    };
+    return &column == &time || (columnar::is_numeric(column.profile.type().kind) &&
+                                !is_id_name(name) && std::ranges::none_of(survey.types, is_named));
+  });
+}
+
 }  // namespace
 
 int key_name_rank(const TypeSurvey& type, const HeaderField& field) {
@@ -110,7 +122,9 @@ void choose_key(const Survey& survey, TypeSurvey& type) {
     } else if (&column ==
                &type.columns[is_frame_index(type.columns.front()) && type.columns.size() > 1 ? 1
                                                                                              : 0]) {
-      if (column.is_text() || column.field.key.ends_with("id") || is_id_name(column.field.name))
+      const bool names_rows =
+          column.has_times_as_text() ? is_time_series(survey, type, column) : column.is_text();
+      if (names_rows || column.field.key.ends_with("id") || is_id_name(column.field.name))
         rank = std::max(rank, 1);
     } else if (rank == 1) {
       rank = 0;

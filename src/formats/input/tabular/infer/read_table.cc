@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <span>
 
+#include "base/util/ascii.h"
+#include "formats/input/tabular/cell_value.h"
 #include "formats/input/tabular/infer/hints.h"
 #include "formats/input/tabular/infer/keys.h"
 #include "formats/input/tabular/json/json_chunk.h"
@@ -11,9 +13,21 @@
 #include "formats/input/tabular/mapping/guessed_types.h"
 #include "formats/input/tabular/mapping/type_lookup.h"
 #include "formats/input/tabular/row_ids.h"
+#include "formats/input/written_time.h"
 
 namespace braid::tabular::infer {
 namespace {
+
+/// True also for a missing value. Text such as 12-10-31 is more often a code.
+bool may_be_written_time(const Cell& cell) {
+  if (cell.kind == Cell::Kind::kValue) return false;
+  const std::string_view text = base::trim_blanks(cell.text);
+  if (text.empty() || is_missing_word(text)) return true;
+  if (text.find_first_of("-/. ") == std::string_view::npos) return false;
+  const auto time = load::split_time(text);
+  return time && (!time->has_short_year || time->local_separator == '/') &&
+         std::min(time->day, time->month) <= 12 && std::max(time->day, time->month) <= 31;
+}
 
 /// Reads the rows of the last table into the survey.
 class InputSurveyor {
@@ -441,6 +455,8 @@ class InputSurveyor {
       if (is_null) continue;
       ColumnSurvey& column = *target_->columns[i];
       column.profile.add(cell, header_.fields[i], (*columns_)[i], row_.line);
+      if (column.has_only_written_times && !may_be_written_time(cell))
+        column.has_only_written_times = false;
       if (column.guessed != nullptr && column.misfit.empty() &&
           needs_wider_type(cell, header_.fields[i], (*columns_)[i], column.guessed->type))
         column.misfit = '"' + excerpt_of(cell_text(cell, buffer_)) + '"';

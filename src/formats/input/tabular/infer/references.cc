@@ -102,7 +102,8 @@ class ReferenceFinder {
 
   std::optional<Reference> guessed() {
     if (std::optional<Reference> list = listed()) return list;
-    if (!may_hold_ids(column_) || column_.values.size() == 0) return std::nullopt;
+    if (!(may_hold_ids(column_) || has_integers_as_floats()) || column_.values.size() == 0)
+      return std::nullopt;
     if (&column_ == type_.key && key_name_rank(type_, column_.field) >= kCertainKeyRank)
       return std::nullopt;
     for (std::size_t i = 0; i < survey_.types.size(); ++i) {
@@ -117,6 +118,12 @@ class ReferenceFinder {
   }
 
  private:
+  /// In pandas, integers become floats when one of them is missing.
+  bool has_integers_as_floats() const {
+    return column_.profile.type().kind == columnar::ScalarKind::f64 &&
+           column_.values.has_only_integers() && column_.values.count() < type_.rows;
+  }
+
   /// The key of the type, unless only another of its unique columns has the elements.
   const ColumnSurvey* column_of_elements(const TypeSurvey& other) const {
     if (column_.elements.count_shared(other.id_values()) > 0) return other.key;

@@ -74,6 +74,8 @@ struct ColumnSurvey {
   std::uint64_t last_row = 0;
   /// The rows in which it repeats the value of the first column.
   std::uint64_t copies = 0;
+  /// Every value so far is the text of a date or a time.
+  bool has_only_written_times = true;
   /// False for an endpoint or a row's id.
   bool is_property = true;
   /// Set by write_schema(): its name there.
@@ -92,6 +94,10 @@ struct ColumnSurvey {
   std::string misfit;
 
   bool is_text() const { return profile.type() == columnar::PropertyType(); }
+  /// As in a frame whose reader has not parsed its dates.
+  bool has_times_as_text() const {
+    return has_only_written_times && is_text() && !profile.is_blank();
+  }
 };
 
 struct EndpointSurvey {

@@ -160,6 +160,17 @@ Set of_cell(const Cell& cell) {
   return of_text(base::trim_blanks(cell.text)) | kString;
 }
 
+/// For a cell that looks like a float.
+bool may_be_integer(const Cell& cell, const HeaderField& field, const Column& column, Set shown) {
+  // pandas writes 1.0 for the integers of a column that has had a missing value.
+  if ((shown & kFloat) != 0 && cell.text.ends_with(".0") &&
+      (field.key == "id" || field.name.ends_with("_id") || field.role == ColumnRole::kId))
+    return true;
+  // With a decimal comma, 12.000 is an integer.
+  return (cell.kind == Cell::Kind::kText || cell.kind == Cell::Kind::kQuoted) &&
+         shown == (kFloat | kString) && field.declared.empty() && column.values.decimal_mark == ',';
+}
+
 bool is_blank_or_missing(std::string_view text) {
   return base::trim_blanks(text).empty() || is_missing_word(text);
 }
@@ -341,14 +352,7 @@ void ColumnProfile::add(const Cell& cell, const HeaderField& field, const Column
   } else if (field.is_list && cell.kind != Cell::Kind::kValue && !cell.text.starts_with('[')) {
     shown &= ~candidate::kDocument;
   }
-  // pandas writes 1.0 for the integers of a column that has had a missing value.
-  if ((shown & candidate::kFloat) != 0 && cell.text.ends_with(".0") &&
-      (field.key == "id" || field.name.ends_with("_id") || field.role == ColumnRole::kId))
-    shown |= candidate::kSigned;
-  // With a decimal comma, 12.000 is an integer.
-  if (is_text && shown == (candidate::kFloat | candidate::kString) && field.declared.empty() &&
-      column.values.decimal_mark == ',')
-    shown |= candidate::kSigned;
+  if (candidate::may_be_integer(cell, field, column, shown)) shown |= candidate::kSigned;
   // A telephone number has the digits of a date, and gives no cause for a warning.
   const bool is_false_date = is_text && (shown & candidate::kDateTime) != 0 &&
                              field.declared.empty() &&

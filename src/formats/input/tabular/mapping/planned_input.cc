@@ -254,8 +254,8 @@ void warn_of_missing_columns(const Declaration& plan, const schema::Schema& grap
     warnings.add(
         {.kind = "missing_column",
          .message = fmt::format(
-             "the table lacks this column, {}; if it was renamed, pass <rename '{}={}'>"_refs,
-             use, other.empty() ? "COLUMN" : excerpt_of(other), excerpt_of(name)),
+             "the table lacks this column, {}; if it was renamed, pass <rename '{}={}'>"_refs, use,
+             other.empty() ? "COLUMN" : excerpt_of(other), excerpt_of(name)),
          .column = name});
   };
   for (const auto& [word, arguments] : plan.clauses) {
