@@ -103,6 +103,8 @@ def split_options(options: Options, others: Iterable[str] = ()) -> tuple[Options
         elif name in ("rename", "reference", "null", "skip_column"):
             is_one = isinstance(value, (str, int, float))
             settings[name] = list(map(str, [value] if is_one else value))
+        elif name == "id_column" and isinstance(value, (list, tuple)):
+            settings[name] = ",".join(map(str, value))
         elif name == "columns" and not isinstance(value, str):
             settings[name] = json.dumps(list(map(str, value)))
         elif isinstance(value, str) and value in ("", _DETECTED.get(name)):

@@ -35,14 +35,19 @@ std::string suffix_of(std::string_view path) {
   return dot == 0 || dot == std::string_view::npos ? "" : std::string(path.substr(dot));
 }
 
-/// False for the name of an edge list, a graph file, a database or a workbook.
-bool may_be_one_table(const std::string& path) {
+/// In lower case, and before that of a compression.
+std::string format_suffix_of(const std::string& path) {
   std::string name = base::lower_case(path);
   if (tabular::is_one_of(suffix_of(name), {".gz", ".zst", ".bz2", ".xz"}))
     name.resize(name.rfind('.'));
-  return tabular::is_one_of(
-      suffix_of(name), {"", ".csv", ".tsv", ".psv", ".json", ".jsonl", ".ndjson", ".parquet", ".pq",
-                        ".arrow", ".arrows", ".feather", ".ipc"});
+  return suffix_of(name);
+}
+
+/// False for the name of an edge list, a graph file, a database or a workbook.
+bool may_be_one_table(const std::string& path) {
+  return tabular::is_one_of(format_suffix_of(path),
+                            {"", ".csv", ".tsv", ".psv", ".json", ".jsonl", ".ndjson", ".parquet",
+                             ".pq", ".arrow", ".arrows", ".feather", ".ipc"});
 }
 
 /// Whether the first rows can be loaded without a name for the input.
@@ -94,7 +99,10 @@ Result<RowTypes> find_row_types(Call& call, const InputFile& file, const schema:
   };
   load::Warnings repeated_later;
   BRAID_TRY(tabular::InputOpener(env::real_env()).for_each_table(input, repeated_later, visit));
-  return found;
+  // Without its name, a table of one column passes for records.
+  const bool is_delimited =
+      tabular::is_one_of(format_suffix_of(file.path), {".csv", ".tsv", ".psv"});
+  return found == RowTypes::kInRecords && is_delimited ? RowTypes::kNone : found;
 }
 
 /// Whether the name of a table could give its rows another type than their columns do.

@@ -34,13 +34,14 @@ DateOrder planned_date_order(const load::WrittenTime& time, const schema::NamedD
 /// Milliseconds since 1970. A schemaless graph gets one time as a date from a file, as text from a
 /// frame, and without a zone from Parquet.
 std::optional<std::int64_t> instant_in(const Value* value, const schema::NamedDeclaration* plan,
-                                       const std::string& column) {
+                                       const std::string& column, DateOrder assumed) {
   if (value == nullptr || value->is<std::int64_t>() || value->is<double>()) return std::nullopt;
   const std::string text = key_text_of(value);
   auto time = base::is_digits(text) ? std::nullopt : load::split_time(text);
   if (!time || time->is_finer || time->has_short_year) return std::nullopt;
   if (time->local_separator != 0) {
-    const DateOrder order = planned_date_order(*time, plan, column);
+    DateOrder order = planned_date_order(*time, plan, column);
+    if (order == DateOrder::kDetect) order = assumed;
     if (order == DateOrder::kDetect) return std::nullopt;
     if (order == DateOrder::kMonthFirst) std::swap(time->day, time->month);
   }
@@ -209,12 +210,13 @@ class RowMatcher {
     return text + (edge == nullptr ? "\n" : ">");
   }
 
-  std::string text_of(const RowFields& row, const Type& type, bool is_whole) const {
+  std::string text_of(const RowFields& row, const Type& type, bool is_whole,
+                      DateOrder assumed = DateOrder::kDetect) const {
     std::string text = prefix_of(row, type, is_whole);
     const std::vector<std::string>& columns = is_whole ? type.columns : type.match;
     if (!row.type().is_schemaless) return text + row.text_of(columns);
     for (const std::string& column : columns) {
-      const auto instant = instant_in(row.find(column), type.plan, column);
+      const auto instant = instant_in(row.find(column), type.plan, column, assumed);
       text += instant ? fmt::format("t{};", *instant) : 'v' + row.text_of({&column, 1});
     }
     return text;
@@ -329,10 +331,52 @@ class RowMatcher {
     ++(row.id ? type.updated : type.added);
     if (row.id) return Unit{};
     const RowFields fields(row);
+    if (load_.mode == table::WriteMode::merge && load_.refresh == nullptr && type.stored > 0) {
+      BRAID_TRY(check_renamed_column(fields, type));
+      BRAID_TRY(check_date_orders(fields, type, text));
+    }
     const std::string seed = prefix_of(fields, type, false) + fields.text_of(type.match);
     BRAID_ASSIGN(std::uint64_t number, map_.get({{}, seed, kNumber}));
     BRAID_ASSIGN(row.id, unused_id(image_, row.type->id, seed, number));
     return map_.set({{}, seed, kNumber}, number);
+  }
+
+  /// Fails if the row has a stored version, were one of its columns the one that it lacks.
+  Status check_renamed_column(const RowFields& row, const Type& type) {
+    const std::optional<std::string> missing = missing_column(type);
+    if (!missing) return Unit{};
+    for (const std::string& name : type.columns) {
+      if (std::ranges::count(type.match, name) > 0 || key_text_of(row.find(name)).empty()) continue;
+      Type renamed{.label = type.label, .match = type.match, .plan = type.plan};
+      std::ranges::replace(renamed.match, *missing, name);
+      BRAID_ASSIGN(const bool is_stored,
+                   map_.contains({{}, text_of(row, renamed, false), kQueueSize}));
+      if (!is_stored) continue;
+      return Error(ErrorCode::type_error,
+                   "the table lacks a column by which a row finds its stored version")
+          .with("file", type.file)
+          .with("column", *missing)
+          .with("remedy",
+                fmt::format("pass <rename '{}={}'>, or use <mode append>"_refs, name, *missing));
+    }
+    return Unit{};
+  }
+
+  /// Fails if the row has a stored version in one of the readings of a date such as 02/01/2026.
+  Status check_date_orders(const RowFields& row, const Type& type, const std::string& text) {
+    if (!row.type().is_schemaless || text.find_first_of("/-") == std::string::npos) return Unit{};
+    for (const DateOrder order : {DateOrder::kDayFirst, DateOrder::kMonthFirst}) {
+      const std::string other = text_of(row, type, false, order);
+      if (other == text) break;
+      BRAID_ASSIGN(const bool is_stored, map_.contains({{}, other, kQueueSize}));
+      if (!is_stored) continue;
+      return Error(
+                 ErrorCode::type_error,
+                 "a row cannot be matched, because the day or the month of its date may come first")
+          .with("file", type.file)
+          .with("remedy", "write the dates as YYYY-MM-DD, or add date_order to the plan");
+    }
+    return Unit{};
   }
 
   static std::optional<std::string> missing_column(const Type& type) {

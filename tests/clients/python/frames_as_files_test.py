@@ -189,6 +189,25 @@ class LaterTables(FolderCase):
         self.assertRaises(braid.InvalidError, self.total, *tables, "(x)")
         self.assertEqual(self.total(*tables, "(x)", rename={"nr": "id"}), 6)
 
+    def test_a_row_that_may_be_stored_is_not_added_again(self):
+        first = str, "source,target,date,n a,b,2026-01-02,1 b,c,2026-01-03,2"
+        renamed = str, "source,target,played,n a,b,2026-01-02,4"
+        for later in renamed, (pd.read_csv, "source,target,date,n a,b,02/01/2026,4"):
+            self.assertRaises(braid.InvalidError, self.total, first, later)
+        self.assertEqual(self.total(first, renamed, rename={"played": "date"}), 6)
+
+    def test_a_file_of_one_column_gets_a_key(self):
+        with braid.connect() as graph:
+            for text in "name Alder Birch", "name Alder Cedar":
+                graph.load(self.table(str, text)["Row"], mode="merge")
+            self.assertEqual(graph.execute("MATCH (n) RETURN count(*)").scalar(), 3)
+
+    def test_a_list_names_the_columns_of_a_key(self):
+        with braid.connect() as graph:
+            graph.load(self.table(pd.read_csv, "a,b,n 1,1,1 1,2,50"), id_column=["a", "b"])
+            graph.load(self.table(pd.read_csv, "a,b,n 1,2,5"), mode="merge")
+            self.assertEqual(graph.execute("MATCH (x) RETURN sum(x.n)").scalar(), 6)
+
 
 if __name__ == "__main__":
     unittest.main()

@@ -116,6 +116,22 @@ class Guesses(LaterCase):
                       self.load({"items.csv": "id,note 4,12"}, "--infer"))
         self.load({"items.csv": "id,note 5,13"})
 
+    def test_another_spelling_fits(self):
+        self.init({"items.csv": "id,x,day 1,1.5,2026-01-31"})
+        self.load({"items.csv": "id,x 2,(20.25) 3,1.25- 4,1\u00a0200"})
+        self.load({"items.json": '{"id":5,"day":"13.02.2026"}'})
+        self.assertEqual(self.rows("MATCH (i) RETURN sum(i.x), max(i.day)"), "1180,2026-02-13")
+
+    def test_a_foreign_key_may_be_empty_at_first(self):
+        files = {"customers.csv": "id,name a,Ann b,Bob", "orders.csv": "id,customer_id 1, 2,"}
+        for _ in self.both(files):
+            self.load({"orders.csv": "id,customer_id 3,b"})
+            self.assertEqual(self.rows(BUYERS), "3,Bob")
+
+    def test_a_json_string_among_numbers_is_reported(self):
+        self.init({"items.json": lines((1, 24))}, "--schemaless")
+        self.assertIn('"9" is a string', self.load({"items.json": lines((2, "9"))}))
+
     def test_a_doubtful_date_needs_an_option_and_no_other_type(self):
         self.init({"items.csv": "id,x 1,2026-01-31"})
         said = self.load({"items.csv": "id,x 2,01/02/2026"}, "--infer", fails=True)

@@ -102,6 +102,7 @@ class ReferenceFinder {
 
   std::optional<Reference> guessed() {
     if (std::optional<Reference> list = listed()) return list;
+    if (column_.profile.is_blank()) return expected();
     if (!(may_hold_ids(column_) || has_integers_as_floats()) || column_.values.size() == 0)
       return std::nullopt;
     if (&column_ == type_.key && key_name_rank(type_, column_.field) >= kCertainKeyRank)
@@ -118,6 +119,19 @@ class ReferenceFinder {
   }
 
  private:
+  /// A column such as customer_id that has no value yet gives edges in later loads.
+  std::optional<Reference> expected() const {
+    if (is_for_edges_ || type_.is_edge || type_.plan != nullptr || !is_id_name(name_))
+      return std::nullopt;
+    for (std::size_t i = 0; i < survey_.types.size(); ++i) {
+      const TypeSurvey& other = survey_.types[i];
+      if (&other != &type_ && !other.is_edge && other.key != nullptr &&
+          other.is_called(stem_of(name_)) && column_.field.key.ends_with(other.key->field.key))
+        return Reference{&column_, i, other.key, Evidence::kName};
+    }
+    return std::nullopt;
+  }
+
   /// In pandas, integers become floats when one of them is missing.
   bool has_integers_as_floats() const {
     return column_.profile.type().kind == columnar::ScalarKind::f64 &&

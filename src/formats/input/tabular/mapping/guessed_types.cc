@@ -45,6 +45,15 @@ bool keeps_float(const Cell& cell, const Column& column, ScalarKind kind, const 
          !warnings.has("float_precision", column.name);
 }
 
+/// As a spreadsheet or a ledger formats it, unlike a code or a telephone number.
+bool is_formatted_number(std::string_view text) {
+  for (const std::string_view separator : {"\u00A0", "\u202F", "'", "\u2019"}) {
+    if (text.find(separator) != std::string_view::npos) return !text.starts_with('+');
+  }
+  return text.find_first_of(".,") != std::string_view::npos &&
+         looks_like_number(base::trim(text, "()-"));
+}
+
 /// The fast path, for cells that inference would plainly give such a type.
 bool is_plainly(const Cell& cell, const Column& column, const PropertyType& type) {
   const std::string_view text = base::trim_blanks(cell.text);
@@ -57,13 +66,14 @@ bool is_plainly(const Cell& cell, const Column& column, const PropertyType& type
   if (is_time(type.kind)) {
     if (column.values.time_unit != TimeUnit::kDefault) return true;
     return is_value ? cell.value.is<Date>() || cell.value.is<DateTime>()
-                    : !has_only_digits_and_points(text);
+                    : !has_only_digits_and_points(text) || std::ranges::count(text, '.') == 2;
   }
   if (type.kind == ScalarKind::boolean) return base::is_one_of(text, {"true", "false"});
   if (is_value) return false;
   const std::string_view digits = text.substr(text.starts_with('-') ? 1 : 0);
   const bool is_padded = digits.size() > 1 && digits[0] == '0' && base::is_digit(digits[1]);
-  return (!is_padded && has_only_digits_and_points(text)) || looks_like_number(text);
+  return (!is_padded && has_only_digits_and_points(text)) || looks_like_number(text) ||
+         (!is_padded && is_formatted_number(text));
 }
 
 bool is_readable(const Cell& cell, const Column& column, ScalarKind kind) {

@@ -49,6 +49,8 @@ struct SchemalessTable {
   std::vector<std::optional<columnar::PropertyType>> types;
   /// The columns that the user has made booleans in the plan, so that "yes" is true.
   std::set<std::size_t> declared_booleans;
+  /// The members of JSON objects that the plan has as numbers.
+  std::set<std::size_t> planned_numbers;
 };
 
 /// In pandas, integers become floats when one of them is missing.
@@ -206,6 +208,17 @@ class SchemalessRows {
     return read_cell(row_.cells[column], columns_[column], type, row_.line, warnings_, out);
   }
 
+  void warn_of_string(std::size_t column) {
+    const std::string& name = header_.fields[column].column;
+    if (warnings_.has("planned_type", name)) return;
+    warnings_.add({.kind = "planned_type",
+                   .message = fmt::format(
+                       "the plan has this column as numbers, but \"{}\" is a string and stays one",
+                       excerpt_of(row_.cells[column].text)),
+                   .line = row_.line,
+                   .column = name});
+  }
+
   Problem read_property(std::size_t column, Value& out) {
     const Cell& cell = row_.cells[column];
     if (cell.kind == Cell::Kind::kNull) return std::nullopt;
@@ -214,7 +227,10 @@ class SchemalessRows {
       return take(columnar::canonical_document(restore(cell.value)), "a value", out);
     if (cell.kind == Cell::Kind::kValue)
       return take(columnar::canonical_document(cell.value), "a value", out);
-    if (cell.kind == Cell::Kind::kString) return read_as(column, {}, out);
+    if (cell.kind == Cell::Kind::kString) {
+      if (table_.planned_numbers.contains(column)) warn_of_string(column);
+      return read_as(column, {}, out);
+    }
     if (cell.kind != Cell::Kind::kJson) return read_text(column, out);
     const bool is_float = is_one_of(cell.text, {"NaN", "Infinity", "-Infinity"});
     columnar::PropertyType type;
@@ -322,6 +338,11 @@ class SchemalessMapper final : public InputMapper {
       return SchemalessRows(schema_, table_, chunk.columns(), warnings).run(chunk, out);
     BRAID_ASSIGN(SchemalessTable table, describe(chunk, warnings));
     use_inferred_spaces(table);
+    for (const std::size_t i : table.properties) {
+      const auto* const clause = schema::find_clause(plan_, "column", table.header.fields[i].name);
+      if (clause != nullptr && is_one_of(clause->arguments[1], {"long", "double"}))
+        table.planned_numbers.insert(i);
+    }
     if (!table_.header.fields.empty() && !options_.foreign_key &&
         table.header.has_endpoints() != table_.header.has_endpoints())
       return missing_endpoints_error();
