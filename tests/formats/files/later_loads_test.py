@@ -26,9 +26,9 @@ class LaterCase(unittest.TestCase):
             if isinstance(content, dict):
                 write_workbook(self.folder / name, content)
                 continue
-            if isinstance(content, str) and "\n" not in content:
-                content = content.replace(" ", "\n") + "\n"
             data = content if isinstance(content, bytes) else content.encode()
+            if isinstance(content, str) and "\n" not in content:
+                data = data.replace(b" ", b"\n") + b"\n"
             (self.folder / name).write_bytes(data)
         return list(files)
 
