@@ -39,7 +39,7 @@ Result<std::vector<FenceInfo>> read_fences(engine::GraphCore& core) {
   const state::StateView view = root->view();
   std::vector<FenceInfo> fences;
   for (const manifest::Branch* const branch : root->branches.list()) {
-    if (manifest::is_hidden(branch->name)) continue;
+    if (manifest::is_hidden(branch->name) || manifest::is_of_refresh(branch->name)) continue;
     BRAID_ASSIGN(const commit::FenceClear found, commit::fences_of(*branch, view));
     if (found.fence.epoch != 0) fences.push_back({{branch->name}, public_fence(found.fence)});
   }

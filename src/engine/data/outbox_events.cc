@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "base/util/references.h"
+#include "storage/manifest/hidden_branch.h"
 #include "txn/commit/effect_secret.h"
 #include "txn/commit/event_index.h"
 #include "txn/commit/record.h"
@@ -76,7 +77,8 @@ class EventReader {
       event.commit = meta.id;
       event.committed_ms = meta.committed_ms;
       event.branch = decoded.batch.scope.name;
-      if (range_.with_changes) BRAID_TRY(read_changes(meta, record.position, event));
+      if (range_.with_changes && !manifest::is_of_refresh(decoded.batch.scope.name))
+        BRAID_TRY(read_changes(meta, record.position, event));
       if (!is_done_) BRAID_TRY(add(record, stored, std::move(event)));
     }
     return Unit{};

@@ -36,7 +36,7 @@ bool is_graph_commit(const PreparedChange& change) {
   // An undo or a refresh that changes no row still decides what later ones do.
   const auto decides = [](const table::Mark& mark) {
     return mark.kind == table::MarkKind::kOmitted || mark.kind == table::MarkKind::kRefreshed ||
-           mark.kind == table::MarkKind::kSupplied;
+           (mark.kind == table::MarkKind::kSupplied && mark.table == TableId{});
   };
   return !change.revision.empty() || !change.built.changes.empty() || !change.pins.empty() ||
          std::ranges::any_of(change.built.marks, decides);

@@ -44,8 +44,9 @@ Error no_branch(const manifest::Root& root, std::string_view name) {
                       "this is a tag: read it with <at>, or create a branch from it"_refs);
   }
   std::vector<const manifest::Branch*> branches = root.branches.branches_and_tags();
-  std::erase_if(branches,
-                [](const manifest::Branch* branch) { return manifest::is_hidden(branch->name); });
+  std::erase_if(branches, [](const manifest::Branch* branch) {
+    return manifest::is_hidden(branch->name) || manifest::is_of_refresh(branch->name);
+  });
   return base::suggesting(error, name, branches, [](const manifest::Branch* branch) {
     return std::string_view(branch->name);
   });

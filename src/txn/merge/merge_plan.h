@@ -37,6 +37,8 @@ struct Decisions {
   MergeStrategy strategy = MergeStrategy::kFail;
   /// Outlives the call; may be null.
   const Resolutions* resolutions = nullptr;
+  /// A node that ours deleted, and that a resolution restores, gets its edges of theirs back.
+  bool restores_edges = false;
 };
 
 /// Merges `source` into `target`, the head of a branch. PlannedCommit::merge is absent if there is

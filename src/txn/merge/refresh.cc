@@ -14,6 +14,7 @@
 #include "storage/table/mutation_builder.h"
 #include "txn/commit/conditions.h"
 #include "txn/commit/protection.h"
+#include "txn/merge/adopted_loads.h"
 #include "txn/merge/merge_operation.h"
 #include "txn/merge/migration.h"
 #include "txn/merge/schema_of_load.h"
@@ -138,8 +139,7 @@ Result<bool> Refresh::replay_on_source(const history::Revision& from, const hist
         BRAID_ASSIGN(const auto later, history::view_of(store_, *source.root, to));
         BRAID_ASSIGN(MergePlan plan, plan_replay(store_, source, earlier, later, {},
                                                  {MergeStrategy::kTheirs}, context));
-        // Another kind of resolution would bring in whole rows, with what people have added to
-        // them.
+        // Other resolutions would bring in whole rows, with what people have added to them.
         fits = plan.commit && plan.result.unlisted_conflicts == 0 &&
                std::ranges::all_of(plan.result.conflicts, [](const MergeConflict& conflict) {
                  return !conflict.property.empty() &&
@@ -193,55 +193,71 @@ Result<bool> Refresh::restore_versions(const history::CommitView& target) {
   const manifest::Branch* const source = target.root->branch(manifest::kSourceBranch);
   if (source == nullptr) return false;
   const history::AncestryIndex index(store_, *target.root);
-  for (const SourceVersion& version : versions_.current) {
+  for (const SourceVersions::Current& version : versions_.current) {
     history::CommitSpan span{source->incarnation, {}, version.commit.position};
     if (&version == &versions_.current.front()) {
       BRAID_TRY(move_source_to(version.commit));
     } else {
-      BRAID_ASSIGN(const bool fits, replay_on_source(version.before, version.commit));
+      BRAID_ASSIGN(const bool fits, replay_on_source(version.common, version.commit));
       if (!fits) return false;
-      if (!version.supersedes.empty()) span.after = version.supersedes.back();
+      if (version.common) span.after = version.common->position;
     }
     BRAID_TRY(read_supply_state(index, span, state_));
   }
-  return adopt_schema(target.version().catalog);
+  return true;
 }
 
-Result<bool> Refresh::restore_loads(const history::CommitView& target) {
-  BRAID_ASSIGN(std::vector<PastLoad> loads, past_loads(store_, target));
-  const auto later = std::ranges::find(loads, false, &PastLoad::follows_only_loads);
-  std::vector<PastLoad> restored(loads.begin(), later);
-  Status moved = move_source_to(restored.empty() ? history::Revision() : restored.back().commit);
-  if (!moved && is_expired(moved.error())) {
-    restored.clear();
-    moved = move_source_to({});
+Result<bool> Refresh::replay_load(const manifest::Root& root, const PastLoad& load) {
+  const Result<history::CommitView> parent = history::view_of(store_, root, load.parent);
+  Result<bool> fits = parent ? adopt_schema(parent->version().catalog) : parent.error();
+  if (fits && *fits) fits = replay_on_source(load.parent, load.commit);
+  return !fits && is_expired(fits.error()) ? false : fits;
+}
+
+Result<bool> Refresh::adopt_loads(const history::CommitView& target,
+                                  std::span<const LoadSource> sources) {
+  const manifest::Root& root = *target.root;
+  BRAID_ASSIGN(std::vector<PastLoad> loads, past_loads(store_, target, versions_.loads));
+  auto [adopted, waiting] = choose_loads(store_, std::move(loads), state_.suppliers, sources);
+  loads_ = {target.branch.head.value_or(manifest::CommitRef()).position, std::move(waiting)};
+  // The first loads need no copy: the source branch begins at the last of them.
+  history::Revision fork;
+  for (const AdoptedLoad& each : adopted) {
+    if (each.load.follows_only_loads && versions_.current.empty()) fork = each.load.commit;
   }
-  BRAID_TRY(std::move(moved));
-  const std::size_t count_max = restored.size() + kReplayedLoadsMax;
-  for (auto load = later; load != loads.end() && restored.size() < count_max; ++load) {
-    const Result<history::CommitView> parent = history::view_of(store_, *target.root, load->parent);
-    if (!parent && is_expired(parent.error())) continue;
-    BRAID_TRY(parent);
-    BRAID_ASSIGN(bool fits, adopt_schema(parent->version().catalog));
-    if (fits) {
-      BRAID_ASSIGN(fits, replay_on_source(load->parent, load->commit));
+  if (const auto view = history::view_of(store_, root, fork); !view && is_expired(view.error()))
+    fork.reset();
+  if (versions_.current.empty()) BRAID_TRY(move_source_to(fork));
+  bool is_whole = true;
+  std::size_t replays = 0;
+  for (const AdoptedLoad& each : adopted) {
+    bool is_restored = fork && each.load.follows_only_loads;
+    if (!is_restored && replays < kReplayedLoadsMax) {
+      BRAID_ASSIGN(is_restored, replay_load(root, each.load));
+      replays += is_restored ? 1 : 0;
     }
-    if (fits) restored.push_back(*load);
+    is_whole = is_whole && (is_restored || !(each.is_named || each.load.follows_only_loads));
+    if (!is_restored) continue;
+    BRAID_ASSIGN(const history::CommitView source, head_of(manifest::kSourceBranch));
+    BRAID_TRY(add_suppliers(store_, root, each, source.image, state_));
   }
-  BRAID_ASSIGN(const bool fits, adopt_schema(target.version().catalog));
-  if (!fits) return false;
-  BRAID_ASSIGN(const history::CommitView source, head_of(manifest::kSourceBranch));
-  BRAID_ASSIGN(state_, supply_state_of(store_, *target.root, restored, source.image));
-  return restored.size() == loads.size();
+  return is_whole;
 }
 
-Status Refresh::restore_base(const history::CommitView& target) {
+Status Refresh::restore_base(const history::CommitView& target,
+                             std::span<const LoadSource> sources) {
   BRAID_ASSIGN(versions_, source_versions(store_, target));
-  const bool is_first = versions_.current.empty();
-  const Result<bool> is_whole = is_first ? restore_loads(target) : restore_versions(target);
-  if (!is_whole && !is_expired(is_whole.error())) return is_whole.error();
-  if (is_whole && *is_whole) return Unit{};
-  if (!is_whole || !state_.is_from_loads) {
+  const Result<bool> restored = versions_.current.empty() ? true : restore_versions(target);
+  if (!restored && !is_expired(restored.error())) return restored.error();
+  bool fits = restored && *restored;
+  bool is_whole = false;
+  loads_ = versions_.loads;
+  if (fits) {
+    BRAID_ASSIGN(is_whole, adopt_loads(target, sources));
+    BRAID_ASSIGN(fits, adopt_schema(target.version().catalog));
+  }
+  if (fits && is_whole) return Unit{};
+  if (!fits) {
     state_ = {};
     BRAID_TRY(move_source_to({}));
     BRAID_TRY(adopt_schema(target.version().catalog));
@@ -251,8 +267,7 @@ Status Refresh::restore_base(const history::CommitView& target) {
     options_.warn(load::published(
         {"unknown_source",
          "Braid no longer knows what some earlier loads supplied, so it deletes none of their "
-         "rows, "
-         "and values that differ conflict; <previous> names the earlier files"_refs}));
+         "rows, and values that differ conflict; <previous> names the earlier files"_refs}));
     return Unit{};
   });
 }
@@ -280,11 +295,12 @@ Status Refresh::load(const history::CommitView& target, std::vector<LoadSource> 
 Status Refresh::load_previous(const history::CommitView& target,
                               const std::vector<LoadSource>& sources,
                               write::RefreshLoad::Settings settings) {
+  settings.is_previous = true;
   std::vector<LoadSource> copies;
   for (const LoadSource& source : sources) {
     std::optional<LoadSource> copy = settings_.previous(source.name);
     if (!copy) continue;
-    settings.earlier_names[source.name] = std::exchange(copy->name, source.name);
+    copy->name = source.name;
     copy->options = source.options;
     copies.push_back(*std::move(copy));
   }
@@ -323,16 +339,18 @@ Status Refresh::prepare(std::string_view target_name, std::vector<LoadSource> so
                         std::vector<LoadSource> requested) {
   BRAID_TRY(release());
   BRAID_ASSIGN(const history::CommitView target, head_of(target_name));
-  BRAID_TRY(restore_base(target));
-  const write::RefreshLoad::Settings settings{settings_.source, options_.allow_empty};
+  BRAID_TRY(restore_base(target, sources));
+  write::RefreshLoad::Settings settings{settings_.source, options_.allow_empty,
+                                        options_.skip_bad_rows};
   if (settings_.previous) BRAID_TRY(load_previous(target, sources, settings));
+  settings.follows_previous = settings_.previous != nullptr;
   BRAID_ASSIGN(const history::CommitView base, head_of(manifest::kSourceBranch));
   before_ = base.branch.head;
   const write::SupplyState earlier = state_;
   BRAID_TRY(load(target, std::move(sources), std::move(requested), settings));
   BRAID_ASSIGN(const history::CommitView loaded, head_of(manifest::kSourceBranch));
   if (loaded.branch.head == before_ && leaving_.empty() && versions_.current.size() == 1 &&
-      !settings_.previous && state_.suppliers == earlier.suppliers &&
+      !settings_.previous && !state_.is_from_loads && state_.suppliers == earlier.suppliers &&
       claim_marks(earlier.claims, state_.claims, {}).empty())
     return Unit{};
   if (!leaving_.empty() && !options_.dry_run && settings_.confirm)
@@ -379,12 +397,12 @@ Result<MergePlan> Refresh::plan(const history::CommitView& target,
   BRAID_TRY(check_unchanged(target));
   BRAID_ASSIGN(const auto from, history::view_of(store_, *target.root, before_));
   BRAID_ASSIGN(const auto to, history::view_of(store_, *target.root, after_));
-  BRAID_ASSIGN(MergePlan made,
-               plan_replay(store_, target, from, to, {}, {settings_.strategy}, context));
+  const Decisions decisions{.strategy = settings_.strategy,
+                            .restores_edges = settings_.strategy == MergeStrategy::kTheirs};
+  BRAID_ASSIGN(MergePlan made, plan_replay(store_, target, from, to, {}, decisions, context));
   made.result.base.reset();
   made.result.source.reset();
-  // The source branch lacks the target's constraints, so `theirs` would remove those that it
-  // breaks.
+  // The source branch lacks the target's constraints, so `theirs` would remove a broken one.
   for (MergeConflict& conflict : made.result.conflicts) {
     if (conflict.kind != MergeConflict::Kind::kSchemaConflict ||
         settings_.strategy != MergeStrategy::kTheirs)
@@ -400,7 +418,7 @@ Result<MergePlan> Refresh::plan(const history::CommitView& target,
   }
   made.commit->marks = {
       {.kind = table::MarkKind::kRefreshed,
-       .detail = SourceVersion{*after_, before_, versions_.to_supersede}.encode()}};
+       .detail = SourceVersion{*after_, versions_.to_supersede, loads_}.encode()}};
   return made;
 }
 

@@ -5,6 +5,7 @@
 #pragma once
 
 #include <optional>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -49,8 +50,10 @@ class Refresh {
   Result<bool> replay_on_source(const history::Revision& from, const history::Revision& to);
 
   Result<bool> restore_versions(const history::CommitView& target);
-  Result<bool> restore_loads(const history::CommitView& target);
-  Status restore_base(const history::CommitView& target);
+  Result<bool> replay_load(const manifest::Root& root, const PastLoad& load);
+  /// False if a load that may have one of the sources cannot be adopted.
+  Result<bool> adopt_loads(const history::CommitView& target, std::span<const LoadSource> sources);
+  Status restore_base(const history::CommitView& target, std::span<const LoadSource> sources);
   Status load(const history::CommitView& target, std::vector<LoadSource> sources,
               std::vector<LoadSource> requested, const write::RefreshLoad::Settings& settings);
   Status load_previous(const history::CommitView& target, const std::vector<LoadSource>& sources,
@@ -70,6 +73,7 @@ class Refresh {
   /// For the writes to the source branch.
   WriteOptions own_;
   SourceVersions versions_;
+  LoadsSeen loads_;
   write::SupplyState state_;
   write::RowIds leaving_;
   write::RowIds borrowed_;

@@ -6,28 +6,13 @@
 #include <utility>
 
 #include "storage/manifest/hidden_branch.h"
-#include "storage/table/row_hash.h"
 #include "txn/history/history.h"
 #include "txn/history/side_marks.h"
-#include "txn/merge/merge_input.h"
 #include "txn/merge/undo_scope.h"
 #include "txn/write/gateway.h"
 
 namespace braid::merge {
 namespace {
-
-void put_source_commit(base::ByteWriter& out, const manifest::CommitRef& commit) {
-  out.varint(commit.position.value);
-  if (commit.position != Position{}) out.bytes(commit.id.to_string());
-}
-
-history::Revision read_source_commit(base::ByteReader& in) {
-  const Position position{in.varint()};
-  if (position == Position{}) return std::nullopt;
-  const std::optional<Ulid> id = Ulid::parse(in.bytes());
-  if (!id) in.fail();
-  return manifest::CommitRef{CommitId{id.value_or(Ulid())}, position};
-}
 
 /// Tells which commits of a branch are undone. It reads no commit unless there is a later undo.
 class UndoneCommits {
@@ -63,124 +48,94 @@ class UndoneCommits {
   std::optional<undo::Scope> scope_;
 };
 
-/// Makes the suppliers of rows from the inputs that loads have recorded.
-class LoadedSuppliers {
- public:
-  LoadedSuppliers(const history::Store& store, const manifest::Root& root, const table::Image& rows)
-      : store_(store), root_(root), rows_(rows), salt_(table::content_hash_salt(store.graph)) {}
+/// The versions of the refreshes that a commit contains, with the positions of those refreshes.
+using VersionMap = std::map<Position, std::pair<SourceVersion, Position>, std::greater<>>;
 
-  Result<write::SupplyState> run(const std::vector<PastLoad>& loads) && {
-    std::vector<write::Suppliers> by_load;
-    for (const PastLoad& load : loads) by_load.push_back(add_inputs(load));
-    write::Suppliers& all = state_.suppliers;
-    for (const write::Suppliers& each : by_load) {
-      for (const auto& entry : each.defaults) all.defaults[entry.first];
-    }
-    std::set<TableId> mixed;
-    for (auto& [kind, ids] : all.defaults) {
-      std::set<write::SupplierIds> groups;
-      for (const write::Suppliers& each : by_load) groups.insert(each.default_of({kind}));
-      groups.erase(write::SupplierIds());
-      for (const write::SupplierIds& group : groups) ids = write::united(ids, group);
-      if (groups.size() > 1) mixed.insert(kind.table);
-    }
-    for (auto& [id, supplier] : all.by_id) {
-      for (auto& [kind, columns] : supplier.columns) {
-        if (!mixed.contains(kind.table)) columns.insert(write::Supplier::kAllColumns);
-      }
-    }
-    for (std::size_t i = 0; i < loads.size(); ++i) {
-      for (const TableId table : loads[i].tables) {
-        if (mixed.contains(table)) BRAID_TRY(claim_written(loads[i], by_load[i], table));
-      }
-    }
-    drop_default_claims();
-    state_.is_from_loads = true;
-    return std::move(state_);
+Result<VersionMap> versions_in(const history::SideMarks& side) {
+  BRAID_ASSIGN(const auto marks, side.of_commits(table::MarkKind::kRefreshed));
+  VersionMap versions;
+  for (const table::Mark& mark : marks) {
+    BRAID_ASSIGN(SourceVersion version, SourceVersion::decode(mark.detail));
+    const Position position = version.commit.position;
+    versions.try_emplace(position, std::move(version), mark.origin.position);
   }
+  return versions;
+}
 
- private:
-  /// Returns the defaults of this load alone.
-  write::Suppliers add_inputs(const PastLoad& load) {
-    write::Suppliers own;
-    if (!load.inputs) {
-      for (const TableId table : load.tables) own.defaults[{table}] = {write::kUnknownSupplier};
-      return own;
-    }
-    for (const write::Supplier& input : *load.inputs) {
-      const std::uint64_t id = state_.suppliers.id_of(input.name);
-      write::Supplier& supplier = state_.suppliers.by_id.at(id);
-      supplier.rows = std::max(supplier.rows, input.rows);
-      for (const auto& entry : input.columns) {
-        supplier.columns[entry.first];
-        own.defaults[entry.first] = write::united(own.defaults[entry.first], {id});
-      }
-    }
-    for (auto& [kind, ids] : own.defaults) {
-      if (const auto any = own.defaults.find({kind.table}); any != own.defaults.end())
-        ids = write::united(ids, any->second);
-    }
-    return own;
+/// The newest version that both supersede, directly or not.
+history::Revision common_version(const VersionMap& versions, Position one, Position other) {
+  constexpr unsigned kBoth = 3;
+  std::map<Position, unsigned> reached{{one, 1}, {other, 2}};
+  for (const auto& [position, entry] : versions) {
+    if (reached[position] == kBoth) return entry.first.commit;
+    for (const Position earlier : entry.first.supersedes) reached[earlier] |= reached[position];
   }
+  return std::nullopt;
+}
 
-  Status claim_written(const PastLoad& load, const write::Suppliers& own, TableId table) {
-    const schema::RecordType* const type = table::type_of(rows_.schema(), table);
-    if (type == nullptr) return Unit{};
-    undo::CommitGraph graph(store_, root_);
-    BRAID_ASSIGN(const undo::Commit* const commit, graph.at(load.commit.position));
-    undo::IdsByTable written;
-    written[table];
-    BRAID_ASSIGN(const bool is_known, graph.add_written(*commit, 0, written));
-    if (!is_known) has_unknown_rows_.insert(table);
-    return visit_ids(store_, written[table], [&](const std::string& id) -> Status {
-      BRAID_ASSIGN(const auto stored, rows_.row(table, id));
-      if (!stored) return Unit{};
-      const std::vector<write::RowKind> kinds = write::kinds_of(salt_, *type, stored->row);
-      const std::uint64_t row = table::row_mark_hash(salt_, id);
-      write::SupplierIds& ids = state_.claims[table][row];
-      ids = write::united(ids, own.default_of(kinds));
-      if (ids == state_.suppliers.default_of(kinds)) defaulted_.emplace_back(table, row);
-      return Unit{};
-    });
-  }
-
-  /// If some writes have expired, every input of the table may have supplied each row.
-  void drop_default_claims() {
-    for (const auto& [table, row] : defaulted_) {
-      if (state_.claims[table][row].size() == 1) state_.claims[table].erase(row);
+Status add_needed_versions(const history::AncestryIndex& index, const history::Lineage& commit,
+                           std::set<Position>& needed) {
+  BRAID_ASSIGN(const auto side, history::SideMarks::of(index, commit, {}));
+  BRAID_ASSIGN(const VersionMap versions, versions_in(side));
+  std::set<Position> superseded;
+  std::vector<Position> current;
+  for (const auto& [position, entry] : versions) {
+    const std::vector<Position>& earlier = entry.first.supersedes;
+    superseded.insert(earlier.begin(), earlier.end());
+    if (superseded.contains(position)) continue;
+    needed.insert(position);
+    needed.insert(earlier.begin(), earlier.end());
+    for (const Position other : current) {
+      if (const auto common = common_version(versions, position, other))
+        needed.insert(common->position);
     }
-    for (const TableId table : has_unknown_rows_) state_.claims.erase(table);
+    current.push_back(position);
   }
+  return Unit{};
+}
 
-  const history::Store& store_;
-  const manifest::Root& root_;
-  const table::Image& rows_;
-  std::uint64_t salt_;
-  write::SupplyState state_;
-  std::vector<std::pair<TableId, std::uint64_t>> defaulted_;
-  std::set<TableId> has_unknown_rows_;
-};
+/// Nullopt unless the commit is an ordinary load.
+std::optional<PastLoad> past_load_of(const history::ReadCommit& read,
+                                     const history::CommitLinks& links) {
+  const commit::MutationBatch& batch = read.commit.batch;
+  if (batch.operations.front().surface != write::traits_of(write::Method::load).surface)
+    return std::nullopt;
+  PastLoad load{{links.meta.id, read.record.position},
+                links.first_parent(),
+                links.meta.tables,
+                write::parse_input_trace(batch.context.trace_id.value_or(""))};
+  for (const table::Mark& mark : read.commit.marks) {
+    if (mark.kind == table::MarkKind::kRefreshed) return std::nullopt;
+  }
+  return load;
+}
 
 }  // namespace
 
 std::string SourceVersion::encode() const {
   base::ByteWriter out;
-  put_source_commit(out, commit);
-  put_source_commit(out, before.value_or(manifest::CommitRef()));
-  out.varint(supersedes.size());
-  for (const Position position : supersedes) out.varint(position.value);
+  out.varint(commit.position.value);
+  out.bytes(commit.id.to_string());
+  out.varint(loads.seen.value);
+  for (const auto* const list : {&supersedes, &loads.waiting}) {
+    out.varint(list->size());
+    for (const Position position : *list) out.varint(position.value);
+  }
   return std::move(out).take();
 }
 
 Result<SourceVersion> SourceVersion::decode(std::string_view detail) {
   base::ByteReader in(detail);
   SourceVersion version;
-  const history::Revision commit = read_source_commit(in);
-  if (!commit) in.fail();
-  version.commit = commit.value_or(manifest::CommitRef());
-  version.before = read_source_commit(in);
-  for (std::uint64_t left = in.varint(); left > 0 && !in.failed(); --left)
-    version.supersedes.push_back(Position{in.varint()});
+  version.commit.position = Position{in.varint()};
+  const std::optional<Ulid> id = Ulid::parse(in.bytes());
+  if (!id) in.fail();
+  version.commit.id = CommitId{id.value_or(Ulid())};
+  version.loads.seen = Position{in.varint()};
+  for (auto* const list : {&version.supersedes, &version.loads.waiting}) {
+    for (std::uint64_t left = in.varint(); left > 0 && !in.failed(); --left)
+      list->push_back(Position{in.varint()});
+  }
   BRAID_TRY(in.finish("the mark of a refresh"));
   return version;
 }
@@ -190,42 +145,38 @@ Result<SourceVersions> source_versions(const history::Store& store,
   const history::AncestryIndex index(store, *target.root);
   BRAID_ASSIGN(const auto own,
                history::SideMarks::of(index, history::lineage_of(target.branch), {}));
-  BRAID_ASSIGN(const auto marks, own.of_commits(table::MarkKind::kRefreshed));
-  std::map<Position, std::pair<SourceVersion, Position>, std::greater<>> newest_first;
-  for (const table::Mark& mark : marks) {
-    BRAID_ASSIGN(SourceVersion version, SourceVersion::decode(mark.detail));
-    const Position position = version.commit.position;
-    newest_first.try_emplace(position, std::move(version), mark.origin.position);
-  }
+  BRAID_ASSIGN(const VersionMap newest_first, versions_in(own));
   UndoneCommits undone(store, target);
   BRAID_TRY(undone.find_undos(own));
   SourceVersions found;
   std::set<Position> superseded;
-  for (auto& [position, entry] : newest_first) {
-    auto& [version, refresh] = entry;
+  for (const auto& [position, entry] : newest_first) {
+    const auto& [version, refresh] = entry;
     if (!superseded.contains(position)) {
       found.to_supersede.insert(found.to_supersede.begin(), position);
       BRAID_ASSIGN(const bool is_undone, undone.has(refresh));
       if (is_undone) continue;
-      found.current.insert(found.current.begin(), version);
+      found.current.insert(found.current.begin(), {version.commit, {}});
+      if (found.loads.seen < version.loads.seen) found.loads = version.loads;
     }
     superseded.insert(version.supersedes.begin(), version.supersedes.end());
+  }
+  for (SourceVersions::Current& each : found.current) {
+    each.common =
+        common_version(newest_first, found.current.front().commit.position, each.commit.position);
   }
   return found;
 }
 
 Result<std::set<Position>> needed_source_versions(const history::AncestryIndex& index) {
-  constexpr std::size_t kNewest = 2;
   std::set<Position> needed;
+  std::set<history::CommitPlace> seen;
   for (const manifest::Branch* const branch : index.root().branches.unordered()) {
-    if (!branch->head || manifest::is_hidden(branch->name)) continue;
-    BRAID_ASSIGN(const auto marks, index.marks(table::MarkKind::kRefreshed, {}, 0,
-                                               {branch->incarnation, {}, branch->head->position}));
-    for (std::size_t i = 0; i < std::min(marks.size(), kNewest); ++i) {
-      BRAID_ASSIGN(const SourceVersion version, SourceVersion::decode(marks[i].detail));
-      needed.insert(version.commit.position);
-      if (i == 0) needed.insert(version.supersedes.begin(), version.supersedes.end());
-    }
+    if (manifest::is_hidden(branch->name) || manifest::is_of_refresh(branch->name)) continue;
+    // The version at a fork is the common one after a merge.
+    for (history::Lineage commit = history::lineage_of(*branch);
+         !commit.empty() && seen.insert(commit.front()).second; commit.erase(commit.begin()))
+      BRAID_TRY(add_needed_versions(index, commit, needed));
   }
   return needed;
 }
@@ -304,31 +255,29 @@ std::vector<table::Mark> claim_marks(const write::Claims& from, const write::Cla
 }
 
 Result<std::vector<PastLoad>> past_loads(const history::Store& store,
-                                         const history::CommitView& target) {
+                                         const history::CommitView& target,
+                                         const LoadsSeen& earlier) {
   std::vector<PastLoad> loads;
-  std::size_t after_other_writes = 0;
-  for (history::Revision at = target.branch.head; at;) {
+  std::set<Position, std::greater<>> unread(earlier.waiting.begin(), earlier.waiting.end());
+  Position on_path = target.branch.head ? target.branch.head->position : Position{};
+  if (on_path > earlier.seen) unread.insert(on_path);
+  Position first_other_write = table::kNoLimit;
+  while (!unread.empty()) {
+    const Position at = unread.extract(unread.begin()).value();
     BRAID_TRY(store.step_commit());
-    BRAID_ASSIGN(const history::ReadCommit read, history::read_commit(store, at->position));
+    BRAID_ASSIGN(const history::ReadCommit read, history::read_commit(store, at));
     BRAID_ASSIGN(const history::CommitLinks links, history::links_of(read.record));
-    const commit::MutationBatch& batch = read.commit.batch;
-    if (batch.operations.front().surface == write::traits_of(write::Method::load).surface &&
-        std::ranges::count(read.commit.marks, table::MarkKind::kRefreshed, &table::Mark::kind) ==
-            0) {
-      PastLoad& load = loads.emplace_back(
-          PastLoad{*at,
-                   links.first_parent(),
-                   {},
-                   write::parse_input_trace(batch.context.trace_id.value_or(""))});
-      for (const manifest::TableCounts& counts : links.meta.tables)
-        load.tables.push_back(counts.table);
-    } else if (!links.meta.tables.empty()) {
-      after_other_writes = loads.size();
+    if (std::optional<PastLoad> load = past_load_of(read, links)) {
+      load->is_own = at == on_path || links.meta.branch == target.branch.incarnation;
+      loads.push_back(*std::move(load));
+    } else if (at == on_path && !links.meta.tables.empty()) {
+      first_other_write = at;
     }
-    at = links.first_parent();
+    if (at == on_path) on_path = links.first_parent().value_or(manifest::CommitRef()).position;
+    for (const manifest::CommitRef& parent : links.parents) {
+      if (parent.position > earlier.seen) unread.insert(parent.position);
+    }
   }
-  for (std::size_t i = after_other_writes; i < loads.size(); ++i)
-    loads[i].follows_only_loads = true;
   std::ranges::reverse(loads);
   const history::AncestryIndex index(store, *target.root);
   BRAID_ASSIGN(const auto own,
@@ -340,16 +289,10 @@ Result<std::vector<PastLoad>> past_loads(const history::Store& store,
   for (PastLoad& load : loads) {
     BRAID_ASSIGN(const bool is_undone, undone.has(load.commit.position));
     has_gap = has_gap || is_undone;
-    load.follows_only_loads = load.follows_only_loads && !has_gap;
+    load.follows_only_loads = load.is_own && load.commit.position < first_other_write && !has_gap;
     if (!is_undone) kept.push_back(std::move(load));
   }
   return kept;
-}
-
-Result<write::SupplyState> supply_state_of(const history::Store& store, const manifest::Root& root,
-                                           const std::vector<PastLoad>& loads,
-                                           const table::Image& rows) {
-  return LoadedSuppliers(store, root, rows).run(loads);
 }
 
 }  // namespace braid::merge

@@ -15,23 +15,36 @@
 
 namespace braid::merge {
 
-/// The detail of a kRefreshed mark. The positions are those of commits on the source branch.
+/// Which ordinary loads of the target a version has considered.
+struct LoadsSeen {
+  /// All up to this commit.
+  Position seen = {};
+  /// Of those, the ones that count as people's changes until a refresh names their inputs.
+  std::vector<Position> waiting = {};
+};
+
+/// The detail of a kRefreshed mark.
 struct SourceVersion {
-  /// It has what the inputs said.
+  /// The commit of the source branch that has what the inputs said.
   manifest::CommitRef commit = {};
-  /// The refresh has applied the change from here to `commit`. Absent for the empty graph.
-  history::Revision before = {};
   /// The earlier versions that it takes the place of.
   std::vector<Position> supersedes = {};
+  LoadsSeen loads = {};
 
   std::string encode() const;
   static Result<SourceVersion> decode(std::string_view detail);
 };
 
 struct SourceVersions {
+  struct Current {
+    manifest::CommitRef commit;
+    /// The newest version from which both this and the first one descend.
+    history::Revision common;
+  };
   /// Oldest first. There are several if the branch has merged refreshes that were made side by
   /// side.
-  std::vector<SourceVersion> current = {};
+  std::vector<Current> current = {};
+  LoadsSeen loads = {};
   /// Those, and the versions whose refresh was undone. Ascending.
   std::vector<Position> to_supersede = {};
   friend bool operator==(const SourceVersions& one, const SourceVersions& other) {
@@ -56,18 +69,17 @@ std::vector<table::Mark> claim_marks(const write::Claims& from, const write::Cla
 struct PastLoad {
   manifest::CommitRef commit;
   history::Revision parent;
-  std::vector<TableId> tables;
+  std::vector<manifest::TableCounts> tables;
   /// Absent if it has not recorded them.
   std::optional<std::vector<write::Supplier>> inputs;
+  /// Otherwise a merge has brought it.
+  bool is_own = false;
   /// Only loads have written rows before it.
   bool follows_only_loads = false;
 };
-/// The ordinary loads on the first-parent path that are not undone, oldest first.
+/// The target's ordinary loads that are new or waiting, and not undone, oldest first.
 Result<std::vector<PastLoad>> past_loads(const history::Store& store,
-                                         const history::CommitView& target);
-/// The suppliers of `rows`, which are those that the loads have written.
-Result<write::SupplyState> supply_state_of(const history::Store& store, const manifest::Root& root,
-                                           const std::vector<PastLoad>& loads,
-                                           const table::Image& rows);
+                                         const history::CommitView& target,
+                                         const LoadsSeen& earlier);
 
 }  // namespace braid::merge

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "base/value/convert.h"
+#include "storage/schema/default_value.h"
 #include "storage/schema/evolution.h"
 #include "storage/schema/parser.h"
 #include "storage/schema/printer.h"
@@ -42,7 +43,9 @@ void drop_constraints(Type& type, const std::set<std::string>& keys) {
       const std::string& name = annotation.name.text;
       return name == "unique" || name == "index" || name == "range" || name == "check";
     });
-    property.type.nullable = property.type.nullable || !keys.contains(property.name.text);
+    if (!keys.contains(property.name.text) &&
+        std::ranges::none_of(property.annotations, schema::is_default))
+      property.type.nullable = true;
   }
   if constexpr (requires { type.constraints; }) {
     std::erase_if(type.constraints, [](const schema::Constraint& constraint) {

@@ -14,6 +14,7 @@
 #include "txn/merge/hidden_changes.h"
 #include "txn/merge/merge_rules.h"
 #include "txn/merge/replaced_edges.h"
+#include "txn/merge/restored_edges.h"
 #include "txn/merge/row_merge.h"
 #include "txn/merge/row_text.h"
 #include "txn/write/working_memory.h"
@@ -51,7 +52,7 @@ class ThreeWay {
         context_(context) {}
 
   /// Nullopt if it must run again, with relaxed constraints or as a bulk merge.
-  Result<std::optional<ThreeWayResult>> run(Conflicts conflicts) {
+  Result<std::optional<ThreeWayResult>> run(Conflicts conflicts, bool restores_edges) {
     const IdSupply supply{ours_.root->catalogs->next_id(), ours_.version().previous.get()};
     BRAID_ASSIGN(const MergedSchema merged,
                  merge_schemas(inputs_, changes_, relaxed_, relaxed_names_, supply, conflicts));
@@ -62,7 +63,7 @@ class ThreeWay {
     BRAID_ASSIGN(inputs_.facts, find_row_facts(sides, fact_memory));
     std::vector<table::Mark> chosen;
     const auto correct = [&](Draft& rows) -> Status {
-      if (!history_.is_merge()) return Unit{};
+      if (!history_.is_merge()) return restores_edges ? restore_edges(sides, rows) : Unit{};
       if (overtaken_ != nullptr)
         BRAID_TRY(undo::correct_overtaken_rows(*overtaken_, sides, joined_ != nullptr, rows));
       BRAID_TRY(resolve_hidden_changes(sides, rows, conflicts));
@@ -256,7 +257,8 @@ Result<ThreeWayResult> three_way(const ThreeWaySides& sides, const Decisions& de
   for (;;) {  // each further round but one relaxes one more type or named constraint
     Conflicts conflicts(decisions.strategy, resolutions, sides.history.replay.has_value());
     conflicts.limit_memory(write::working_bytes(sides.changes.store()));
-    BRAID_ASSIGN(std::optional<ThreeWayResult> result, merge.run(std::move(conflicts)));
+    BRAID_ASSIGN(std::optional<ThreeWayResult> result,
+                 merge.run(std::move(conflicts), decisions.restores_edges));
     BRAID_TRY(sides.changes.store().poll());
     if (result) return *std::move(result);
   }

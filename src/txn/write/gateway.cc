@@ -10,6 +10,7 @@
 #include "base/util/utf8.h"
 #include "base/value/fields.h"
 #include "braid/caller.h"
+#include "storage/manifest/hidden_branch.h"
 #include "storage/state/keys.h"
 #include "txn/commit/fences.h"
 #include "txn/commit/protection.h"
@@ -109,6 +110,11 @@ Status Writer::authorise(Method method, const WriteOptions& options) const {
 Result<Gateway> Writer::enter(Method method, const WriteOptions& options,
                               std::span<const DomainRequest> operations) const {  // G13
   BRAID_TRY(check_writable());
+  // A refresh itself uses these three methods. The engine refuses the name for a user's call of
+  // them.
+  if (manifest::is_of_refresh(options.branch) && method != Method::load &&
+      method != Method::create_branch && method != Method::delete_branch)
+    return Error(ErrorCode::not_found, "there is no such branch").with("branch", options.branch);
   // Only content: what deletes and cleans up may be what lets the state go on.
   const Writes writes = traits_of(method).writes;
   if (writes == Writes::rows || writes == Writes::domains) BRAID_TRY(parts_.sequencer.admit());

@@ -18,11 +18,13 @@
 #include "txn/history/visible_domains.h"
 #include "txn/write/branch_operation.h"
 #include "txn/write/embedded_write.h"
+#include "txn/write/load_checks.h"
 #include "txn/write/load_endpoints.h"
 #include "txn/write/load_input.h"
 #include "txn/write/load_pieces.h"
 #include "txn/write/load_retry.h"
 #include "txn/write/load_vectors.h"
+#include "txn/write/loaded_inputs.h"
 #include "txn/write/operation_rows.h"
 #include "txn/write/planned_load.h"
 #include "txn/write/refresh_load.h"
@@ -93,6 +95,7 @@ class LoadAttempts {
         options_(options),
         rows_(planned.rows),
         planned_(planned),
+        inputs_(planned, writer_.hash_salt()),
         stored_catalog_(std::move(catalog)),
         grown_(grown),
         catalog_(grown != nullptr ? grown->catalog() : stored_catalog_),
@@ -115,6 +118,8 @@ class LoadAttempts {
     if (grown_ != nullptr) attempts.image = std::bind_front(&LoadSchema::image, grown_);
     return commit_attempts(gateway_, batch, options_, std::move(root), attempts);
   }
+
+  Status record_inputs(commit::MutationBatch& batch) { return inputs_.record(batch); }
 
   /// Builds the rows as run() does, and writes nothing.
   Result<commit::Outcome> dry_run(const table::Image& image, const manifest::Branch& branch) {
@@ -177,6 +182,11 @@ class LoadAttempts {
     static_cast<void>(screen(image, bad_rows, vectors).ok());  // an error only ends the search
     bad_rows.report();
     return error;
+  }
+
+  /// The same for an error of the builders, which need not be about a row.
+  Error fail_at_row(const Error& error, const table::Image& image, BadRows& bad_rows) {
+    return error.detail("row") == nullptr ? error : fail(rows_.locate(error), image, bad_rows);
   }
 
  private:
@@ -292,11 +302,13 @@ class LoadAttempts {
     if (std::ranges::any_of(rows_.types(), [](const auto* type) { return !type->uniques.empty(); }))
       change.reliance = commit::Reliance::kAnyRow;
     BRAID_TRY(planned_.store(writer_, image, grown_, change));
-    change.build = [rows = all_, build = build_, reads = planned_.reads(), &budget = budget_,
+    BRAID_ASSIGN(const auto marks, inputs_.marks());
+    change.build = [marks, rows = all_, build = build_, reads = planned_.reads(), &budget = budget_,
                     grown = grown_, kept_alive = catalog_](const table::Image& of) {
       Result<table::BuiltChanges> built =
           table::build_changes(*rows, build, of, [&budget] { return budget.poll(); });
       if (built) built->footprint.add(reads);
+      if (built) built->marks.insert(built->marks.end(), marks.begin(), marks.end());
       if (built && grown != nullptr) grown->add_reads(built->footprint);
       return built;
     };
@@ -314,6 +326,8 @@ class LoadAttempts {
     BRAID_TRY(budget_.poll());
     BRAID_TRY(limits_.progress.begin("committing"));
     change.built = std::move(staged.built);
+    BRAID_ASSIGN(const auto marks, inputs_.marks());
+    change.built.marks.insert(change.built.marks.end(), marks.begin(), marks.end());
     change.unique_entries = std::move(staged.unique_entries);
     if (change.unique_entries != nullptr) change.reliance = commit::Reliance::kAnyRow;
     change.revision.moved_edges = commit::moved_edges_of(std::move(change.built.moved));
@@ -342,6 +356,7 @@ class LoadAttempts {
   const LoadOptions& options_;
   LoadRows& rows_;
   PlannedAttempts planned_;
+  LoadedInputs inputs_;
   const std::shared_ptr<const schema::Catalog> stored_catalog_;
   LoadSchema* const grown_;
   const std::shared_ptr<const schema::Catalog> catalog_;
@@ -379,36 +394,6 @@ Result<commit::Outcome> commit_rows(LoadAttempts& load, const std::optional<Gate
   return outcome;
 }
 
-/// A load leaves a quarter of its caller's pool to the other requests.
-std::uint64_t allowed_memory_bytes(const LoadOptions& options) {
-  std::uint64_t bytes = env::within_group_limit(options.memory_bytes);
-  if (options.caller != nullptr && options.caller->memory != nullptr)
-    bytes = std::min(bytes, options.caller->memory->bytes_max / 4 * 3);
-  return std::max(bytes, kLoadMemoryBytesMin);
-}
-
-Status check_load_options(const LoadOptions& options) {
-  if (options.mode == LoadMode::kOverwrite)
-    BRAID_TRY(history::require_all_rows(options.caller.get(), "overwrite a type"));
-  if (options.skip_bad_rows && options.mode == LoadMode::kOverwrite && !options.dry_run) {
-    return Error(ErrorCode::bad_request,
-                 "an overwrite cannot skip bad rows: it would delete their stored versions")
-        .with("field", "skip_bad_rows")
-        .with("remedy", "add <dry_run> to collect the bad rows, or use <mode replace>"_refs);
-  }
-  if (options.allow_empty && options.mode != LoadMode::kOverwrite &&
-      options.mode != LoadMode::kRefresh) {
-    return Error(ErrorCode::bad_request,
-                 "<allow_empty> requires <mode overwrite> or <= refresh>"_refs)
-        .with("field", "allow_empty");
-  }
-  if (options.memory_bytes >= kLoadMemoryBytesMin) return Unit{};
-  return Error(ErrorCode::bad_request, "a load needs more memory than that")
-      .with("field", "memory_bytes")
-      .with("limit", kLoadMemoryBytesMin)
-      .with("actual", options.memory_bytes);
-}
-
 // The limit on the edges keeps the work proportional to the load, so that many small loads into a
 // large graph do not rebuild its topology each time.
 void store_load_topologies(const Writer& writer, const LoadOptions& options, std::uint64_t rows,
@@ -428,17 +413,6 @@ Result<base::Digest> read_or_report(std::vector<LoadSource> sources, const LoadT
   if (request) return request;
   target.bad_rows.report();
   return target.bad_rows.failure() != nullptr ? *target.bad_rows.failure() : request.error();
-}
-
-Status check_fits_transaction(const LoadRows& rows, const LoadOptions& options,
-                              std::uint64_t bytes_max) {
-  const bool exceeds_memory = rows.built_bytes() > options.memory_bytes;
-  if (!exceeds_memory && rows.bytes() <= bytes_max) return Unit{};
-  return Error(ErrorCode::resource_limit,
-               "the load is too large for a transaction, which keeps its rows in memory")
-      .with("resource", exceeds_memory ? "memory_bytes" : "transaction_bytes")
-      .with("limit", exceeds_memory ? options.memory_bytes : bytes_max)
-      .with("remedy", "load outside the transaction, or on a branch that you then merge");
 }
 
 /// The schema change of a load, if it has one.
@@ -510,15 +484,10 @@ Result<Receipt> commit_load(const Writer& writer, std::vector<LoadSource> source
     BRAID_ASSIGN(const LoadRequest request, unparsed_request(requested, options, progress));
     batch.request_digest = planned_digest(request);
   }
-  if (refresh != nullptr) {
-    refresh->set_request(batch.request_digest);
-  } else {
-    BRAID_ASSIGN(const auto inputs, inputs_of(planned, writer.hash_salt()));
-    batch.context.trace_id = input_trace(inputs);
-  }
   LoadAttempts load(gateway, options, planned, root->catalogs->at(branch.catalog)->catalog,
                     {planned.mode, writer.hash_salt(), crew, rows.emptied()}, budget, limits,
                     grown.get());
+  BRAID_TRY(load.record_inputs(batch));
   BRAID_TRY(load.prepare_rows(image, bad_rows));
   // Lets the caller sync the skipped rows before the commit.
   if (options.skip_bad_rows) BRAID_TRY(progress.parsed_rows(0));
@@ -527,8 +496,7 @@ Result<Receipt> commit_load(const Writer& writer, std::vector<LoadSource> source
                            : commit_rows(load, forking, batch, options, root, branch.head);
   if (outcome && refresh == nullptr) store_load_topologies(writer, options, rows.size(), counter);
   if (outcome) return to_receipt(*outcome, options.dry_run ? options.key : batch.idempotency_key);
-  if (outcome.error().detail("row") == nullptr) return outcome.error();
-  return load.fail(rows.locate(outcome.error()), image, bad_rows);
+  return load.fail_at_row(outcome.error(), image, bad_rows);
 }
 
 Result<table::BuiltChanges> build_load(const Writer& writer, std::vector<LoadSource> sources,
@@ -573,8 +541,7 @@ Result<table::BuiltChanges> build_load(const Writer& writer, std::vector<LoadSou
   const bool has_other_reads = rows.size() < parsed_rows || rows.has_unknown_endpoints();
   const Status completed = load.complete_rows(image);
   Result<table::BuiltChanges> built = completed ? load.build_in_memory(image) : completed.error();
-  if (!built && built.error().detail("row") == nullptr) return built;
-  if (!built) return load.fail(rows.locate(built.error()), image, bad_rows);
+  if (!built) return load.fail_at_row(built.error(), image, bad_rows);
   BRAID_TRY(budget.poll());
   BRAID_TRY(transaction.go_on());
   if (has_other_reads || (!planned.plan.empty() && !planned.tables.empty())) {

@@ -35,8 +35,11 @@ class RefreshLoad {
     /// RefreshOptions::source.
     std::string source = {};
     bool allow_empty = false;
-    /// For the name of a source, one that it had earlier.
-    std::map<std::string, std::string> earlier_names = {};
+    bool skips_bad_rows = false;
+    /// The inputs are those of RefreshOptions::previous.
+    bool is_previous = false;
+    /// Those were loaded just before, under the names of these inputs.
+    bool follows_previous = false;
   };
 
   /// All arguments but `settings` outlive it. It updates `state`.
@@ -70,17 +73,21 @@ class RefreshLoad {
   const RowIds& borrowed() const { return borrowed_; }
 
  private:
+  static constexpr std::uint64_t kRowEntryBytes = 96;
+  class Naming;
   class Survey;
   struct Input {
     std::string path;
     InputName name;
-    std::optional<std::uint64_t> id;
   };
 
   std::uint64_t hash_of(std::string_view text) const;
   SupplierIds suppliers_of(const schema::RecordType& type, const table::RowImage& stored) const;
-  Status borrow(PlannedRows& load, const schema::NodeType& type, const std::string& id,
-                load::BlockBuilder& nodes);
+  /// Gives the supplier of each input its name, and fills `absorbed_`.
+  Status choose_suppliers(PlannedRows& load, const table::Image& image);
+  /// Adds rows that come from no input.
+  Status add_own_rows(PlannedRows& load, load::BlockBuilder rows);
+  Status borrow(const schema::NodeType& type, const std::string& id, load::BlockBuilder& nodes);
 
   const table::Image& target_;
   SupplyState& state_;
@@ -89,17 +96,17 @@ class RefreshLoad {
   history::Charge memory_;
   /// By LoadRows::file_of().
   std::vector<Input> inputs_;
+  /// The suppliers that have the names of the inputs.
   std::set<std::uint64_t> known_ids_;
+  /// Further suppliers whose place the inputs take.
+  std::set<std::uint64_t> absorbed_;
   std::optional<NodeKinds> target_kinds_;
   std::optional<KeyLookup> target_keys_;
-  std::optional<std::size_t> borrowing_file_;
+  std::optional<std::size_t> own_file_;
   bool is_surveyed_ = false;
   RowIds leaving_;
   RowIds borrowed_;
   base::Digest request_{};
 };
-
-/// The inputs of an ordinary load, for input_trace(). Call it once they are read.
-Result<std::vector<Supplier>> inputs_of(const PlannedRows& load, std::uint64_t salt);
 
 }  // namespace braid::write

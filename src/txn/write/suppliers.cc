@@ -139,6 +139,11 @@ SupplierIds Suppliers::default_of(const std::vector<RowKind>& kinds) const {
   return all;
 }
 
+bool Suppliers::is_default_unsure(const std::vector<RowKind>& kinds) const {
+  return std::ranges::any_of(kinds,
+                             [&](const RowKind& kind) { return default_of({kind}).size() > 1; });
+}
+
 std::string Suppliers::encode() const {
   base::ByteWriter out;
   out.varint(by_id.size());

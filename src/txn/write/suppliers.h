@@ -43,8 +43,13 @@ struct InputName {
   friend auto operator<=>(const InputName&, const InputName&) = default;
 };
 
+/// The name of a frame has no folder and no suffix. Different tables often share it.
+inline bool is_frame_name(std::string_view path) {
+  return path.find_first_of("/.") == std::string_view::npos;
+}
+
 struct Supplier {
-  /// Among the columns of a kind: it has supplied every value of its rows.
+  /// Among the columns of a kind: it has supplied the values that its rows have now.
   static constexpr std::uint64_t kAllColumns = 0;
 
   InputName name = {};
@@ -69,7 +74,11 @@ struct Suppliers {
   std::optional<std::uint64_t> find(const InputName& name) const;
   /// Adds it if necessary.
   std::uint64_t id_of(const InputName& name);
+  /// Frees the name of a supplier for another one. It then counts as a file in an unknown folder.
+  void set_aside(std::uint64_t id) { by_id.at(id).name.folder += id; }
   SupplierIds default_of(const std::vector<RowKind>& kinds) const;
+  /// Whether the default lists several inputs, because it is not known which one has a row.
+  bool is_default_unsure(const std::vector<RowKind>& kinds) const;
 
   std::string encode() const;
   static Result<Suppliers> decode(std::string_view bytes);

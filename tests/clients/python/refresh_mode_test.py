@@ -3,71 +3,18 @@
 
 import itertools
 import json
+import os
 import shutil
 import subprocess
 import threading
 import unittest
-import warnings
+from unittest import mock
 
 import braid
 from python_case import BRAID, TIMEOUT, FolderCase
+from refresh_case import FEBRUARY, FIRMS, JANUARY, OWNS, SCHEMA, RefreshCase, Typed
 
-FIRMS = "id,name\n1,Alder\n2,Birch\n3,Cedar\n"
-SCHEMA = """node Firm { id: I64 @key, name: String?, city: String?, summary: String? }
-            node Note { text: String? }
-            edge About: Note -> Firm
-            edge Owns: Firm -> Firm { share: I64?, checked: Bool? }"""
-ROWS = "MATCH (f:Firm) RETURN f.id, f.name, f.summary ORDER BY f.id"
-OWNS = "MATCH (a)-[o:Owns]->(b) RETURN a.id, b.id, o.share, o.checked ORDER BY a.id, b.id, o.share"
-
-
-class RefreshCase(FolderCase):
-    schema = None
-
-    def setUp(self):
-        super().setUp()
-        self.warned = self.enterContext(warnings.catch_warnings(record=True))
-        warnings.simplefilter("always")
-        self.graph = self.enterContext(self.create())
-        self.addCleanup(lambda: self.assertEqual(self.graph.command("verify")["findings"], []))
-
-    def create(self):
-        return braid.init(self.path, self.schema) if self.schema else braid.connect(self.path)
-
-    def file(self, name, text):
-        path = self.folder / name
-        path.parent.mkdir(exist_ok=True)
-        path.write_text(text)
-        return path
-
-    def load(self, text=FIRMS, name="firms.csv", type="Firm", graph=None, **options):
-        return (graph or self.graph).load(self.file(name, text), type, **options)
-
-    def refresh(self, text=FIRMS, name="firms.csv", type="Firm", graph=None, **options):
-        return self.load(text, name, type, graph, mode="refresh", **options)
-
-    def owns(self, text, name="owns.csv", mode="refresh"):
-        return self.load("source,target,share\n" + text, name, "Owns", mode=mode)
-
-    def rows(self, text=ROWS, graph=None):
-        return [tuple(row) for row in (graph or self.graph).query(text).fetchall()]
-
-    def ids(self, graph=None):
-        return [row[0] for row in self.rows(graph=graph)]
-
-    def set(self, id, assignment):
-        self.graph.execute(f"MATCH (f:Firm {{id: {id}}}) SET {assignment}")
-
-    def expire(self):
-        self.graph.execute("CREATE (:Note {text: 'later'})")
-        self.graph.command("optimize", all=True)
-        self.graph.command("cleanup", keep=1, yes=True)
-
-    def head(self):
-        return self.graph.log(1)[0].id
-
-    def has_warning(self, text):
-        return any(text in str(each.message) for each in self.warned)
+import services  # isort: skip
 
 
 class Rows(RefreshCase):
@@ -77,14 +24,15 @@ class Rows(RefreshCase):
         self.graph.execute("MATCH (f:Firm {id: 2}) DELETE f CREATE (:Firm {id: 9, name: 'Own'})")
         for _ in range(2):
             receipt = self.refresh("id,name\n1,Alder\n2,Birch\n4,Damson\n")
-            self.assertEqual(self.rows(), [(1, "Alder Ltd", "old"), (4, "Damson", None), (9, "Own", None)])
+            self.assertEqual(self.rows(),
+                             [(1, "Alder Ltd", "old"), (4, "Damson", None), (9, "Own", None)])
             self.expire()
         self.assertEqual((receipt.commit, receipt.outcome), (None, "already_up_to_date"))
         receipt = self.refresh("id,name\n1,Alder\n4,Damson plc\n")
         self.assertEqual(self.rows()[1], (4, "Damson plc", None))
         self.assertEqual((receipt.nodes_updated, receipt.nodes_deleted), (1, 0))
         self.assertEqual([each.name for each in self.graph.branches()], ["main"])
-        self.assertEqual(self.graph.tags(), [])
+        self.assertEqual(self.graph.command("tag list")["rows"], [])
 
     def test_a_disagreement_conflicts_once(self):
         self.refresh()
@@ -92,7 +40,8 @@ class Rows(RefreshCase):
         self.set(2, "f.summary = 'kept'")
         newer, before = "id,name\n1,Alder plc\n3,Cedar Inc\n", self.head()
         error = self.fails(braid.MergeConflictsError, self.refresh, newer)
-        self.assertEqual(sorted((each.kind, each.theirs) for each in error.conflicts if each.property),
+        self.assertEqual(sorted((each.kind, each.theirs) for each in error.conflicts
+                                if each.property),
                          [("divergent_update", "Alder plc")])
         self.assertEqual((len(error.conflicts), self.head()), (2, before))
         self.expire()
@@ -115,7 +64,8 @@ class Rows(RefreshCase):
         for _ in range(2):
             before = self.head()
             plan = self.refresh("id,name\n1,Alder plc\n4,Damson\n", dry_run=True)
-            self.assertEqual((plan.nodes_inserted, plan.nodes_updated, plan.nodes_deleted), (1, 1, 2))
+            self.assertEqual((plan.nodes_inserted, plan.nodes_updated, plan.nodes_deleted),
+                             (1, 1, 2))
             self.assertEqual((plan.commit, self.head()), (None, before))
             self.refresh()
             self.assertEqual(self.ids(), [1, 2, 3])
@@ -146,7 +96,8 @@ class Rows(RefreshCase):
         first = self.refresh("id,name\n1,Alder\n", key="k")
         self.refresh()
         again = self.refresh("id,name\n1,Alder\n", key="k")
-        self.assertEqual((again.commit, again.replayed, again.nodes_deleted), (first.commit, True, 2))
+        self.assertEqual((again.commit, again.replayed, again.nodes_deleted),
+                         (first.commit, True, 2))
         self.assertEqual(self.ids(), [1, 2, 3])
         self.fails(braid.IdempotencyConflictError, self.refresh, key="k")
 
@@ -160,13 +111,18 @@ class Rows(RefreshCase):
     def test_an_erased_row_returns_only_from_the_file(self):
         self.refresh()
         self.refresh("id,name\n1,Alder\n2,Birch\n3,Secret\n")
-        self.graph.command("erase", type="Firm", id="3", yes=True)
+        self.graph.command("erase", node=["Firm", "3"], yes=True)
         self.refresh("id,name\n1,Alder\n2,Birch plc\n")
         self.assertEqual(self.ids(), [1, 2])
         self.assertFalse([path for path in self.path.rglob("*")
                           if path.is_file() and b"Secret" in path.read_bytes()])
         self.refresh()
         self.assertEqual(self.ids(), [1, 2, 3])
+
+    def test_a_repeated_key_is_refused(self):
+        self.load()
+        error = self.fails(braid.KeyConflictError, self.refresh, FIRMS + "2,Other\n")
+        self.assertEqual(int(error.details["line"]), 5)
 
     def test_many_rows_change(self):
         def text(numbers, word):
@@ -175,8 +131,8 @@ class Rows(RefreshCase):
         self.load(text(range(12000), "a"))
         self.set(7000, "f.summary = 'kept'")
         self.refresh(text(range(5000, 17000), "b"))
-        self.assertEqual(self.rows("MATCH (f:Firm) WHERE f.name STARTS WITH 'b' "
-                                   "RETURN count(*), min(f.id), count(f.summary), COUNT { (:Firm) }"),
+        self.assertEqual(self.rows("MATCH (f:Firm) WHERE f.name STARTS WITH 'b' RETURN count(*), "
+                                   "min(f.id), count(f.summary), COUNT { (:Firm) }"),
                          [(12000, 5000, 1, 12000)])
 
     def test_two_writers_refresh_different_files(self):
@@ -191,84 +147,6 @@ class Rows(RefreshCase):
         for thread in threads:
             thread.join()
         self.assertEqual(self.ids(), [10, 20])
-
-
-class Inputs(RefreshCase):
-    JANUARY, FEBRUARY = "id,name\n1,A\n2,B\n", "id,name\n3,C\n4,D\n"
-
-    def months(self, mode):
-        for name, text in ("firms_jan.csv", self.JANUARY), ("firms_feb.csv", self.FEBRUARY):
-            self.load(text, name, mode=mode)
-
-    def assert_each_month_drops_only_its_rows(self):
-        self.refresh("id,name\n3,C\n", "firms_feb.csv")
-        self.assertEqual(self.ids(), [1, 2, 3])
-        self.expire()
-        self.refresh("id,name\n2,B\n", "firms_jan.csv")
-        self.assertEqual(self.ids(), [2, 3])
-
-    def test_months_that_were_refreshed(self):
-        self.months("refresh")
-        self.assert_each_month_drops_only_its_rows()
-
-    def test_months_that_were_loaded(self):
-        self.months("append")
-        self.assert_each_month_drops_only_its_rows()
-
-    def test_a_month_that_was_loaded_after_an_edit(self):
-        self.load(self.JANUARY, "firms_jan.csv")
-        self.set(2, "f.summary = 'kept'")
-        self.load(self.FEBRUARY, "firms_feb.csv")
-        self.assert_each_month_drops_only_its_rows()
-        self.assertEqual(self.rows()[0], (2, "B", "kept"))
-
-    def test_months_of_one_load_need_the_previous_file(self):
-        old = self.file("old/firms_feb.csv", self.FEBRUARY)
-        self.graph.load([self.file("firms_jan.csv", self.JANUARY),
-                         self.file("firms_feb.csv", self.FEBRUARY)], "Firm")
-        self.refresh("id,name\n3,C\n", "firms_feb.csv")
-        self.assertEqual(self.ids(), [1, 2, 3, 4])
-        self.refresh("id,name\n3,C\n", "firms_feb.csv", previous=old)
-        self.assertEqual(self.ids(), [1, 2, 3])
-
-    def test_a_row_stays_while_one_file_has_it(self):
-        self.months("refresh")
-        self.refresh(self.FEBRUARY + "1,A2\n", "firms_feb.csv")
-        self.refresh("id,name\n2,B\n", "firms_jan.csv")
-        self.assertEqual(self.rows()[0], (1, "A2", None))
-        self.refresh(self.FEBRUARY, "firms_feb.csv")
-        self.assertEqual(self.ids(), [2, 3, 4])
-
-    def test_a_file_in_another_folder_is_a_copy_if_it_repeats_most_rows(self):
-        self.load(FIRMS, "v1/firms.csv")
-        self.refresh("id,name\n1,Alder\n2,Birch\n4,Damson\n", "v2/firms.csv")
-        self.assertEqual(self.ids(), [1, 2, 4])
-        self.refresh("id,name\n4,Damson\n5,Elm\n6,Fir\n", "march/firms.csv")
-        self.assertEqual(self.ids(), [1, 2, 4, 5, 6])
-
-    def test_a_source_names_files_whose_names_change(self):
-        self.refresh(FIRMS, "firms_01.csv", source="firms")
-        self.refresh("id,name\n7,Gum\n", "firms_02.csv", source="firms")
-        self.assertEqual(self.ids(), [7])
-
-    def test_another_file_keeps_its_columns(self):
-        self.load()
-        self.load("id,summary\n1,from a file\n", "summaries.csv", mode="merge")
-        self.refresh("id,name\n1,Alder plc\n2,Birch\n")
-        self.assertEqual(self.rows(), [(1, "Alder plc", "from a file"), (2, "Birch", None)])
-        self.refresh("id,summary\n1,newer\n", "summaries.csv")
-        self.assertEqual(self.rows()[0], (1, "Alder plc", "newer"))
-
-    def test_without_history_nothing_is_deleted(self):
-        old = self.file("old.csv", FIRMS)
-        self.load()
-        self.set(1, "f.name = 'Alder Ltd'")
-        self.expire()
-        newer = "id,name\n1,Alder\n2,Birch plc\n4,Damson\n"
-        error = self.fails(braid.MergeConflictsError, self.refresh, newer)
-        self.assertEqual(len(error.conflicts), 2)
-        self.refresh(newer, previous=old)
-        self.assertEqual([row[1] for row in self.rows()], ["Alder Ltd", "Birch plc", "Damson"])
 
 
 class Edges(RefreshCase):
@@ -315,6 +193,25 @@ class Edges(RefreshCase):
         error = self.fails(braid.MergeConflictsError, self.refresh, "id,name\n1,Alder\n")
         self.assertEqual([each.kind for each in error.conflicts], ["orphan_edge"])
 
+    def test_a_node_that_the_files_restore_gets_their_edges(self):
+        self.refresh()
+        self.owns("1,2,10\n2,3,5\n")
+        self.graph.execute("MATCH (f:Firm) WHERE f.id > 1 DETACH DELETE f")
+        self.refresh(FIRMS.replace("Birch", "Birch plc"), strategy="theirs")
+        self.assertEqual((self.ids(), self.rows(OWNS)), ([1, 2], [(1, 2, 10, None)]))
+
+    def test_an_edge_list_leaves_the_nodes_that_another_one_needs(self):
+        def routes(month, text, mode):
+            self.load("source,target\n" + text, f"owns_{month}.csv", "Owns", mode=mode,
+                      create_nodes=True, from_type="Firm", to_type="Firm")
+
+        routes("jan", "1,2\n1,3\n1,4\n", "append")
+        routes("feb", "3,5\n", "append")
+        routes("jan", "1,2\n", "refresh")
+        self.assertEqual([row[:2] for row in self.rows(OWNS)], [(1, 2), (3, 5)])
+        routes("feb", "2,5\n", "refresh")
+        self.assertEqual(self.ids(), [1, 2, 5])
+
     def test_an_edge_cannot_keep_a_node_that_has_left(self):
         self.refresh()
         tables = {"Firm": self.file("firms.csv", "id,name\n1,Alder\n"),
@@ -343,20 +240,50 @@ class Branches(RefreshCase):
         self.owns("2,3,5\n")
         self.assertEqual((self.ids(), self.rows(OWNS)), ([1, 2, 3], [(2, 3, 5, None)]))
 
+    def test_branches_that_are_refreshed_side_by_side_keep_their_bases(self):
+        self.refresh()
+        draft = self.graph.create_branch("draft")
+        for share in range(3):
+            self.owns(f"1,2,{share}\n")
+        self.expire()
+        self.refresh("id,name\n1,Alder\n2,Birch\n", graph=draft)
+        for name in "XYZ":
+            self.refresh(f"id,name\n1,Alder\n2,{name}\n", graph=draft)
+        self.graph.merge(draft, delete_source=True)
+        self.assertEqual(self.ids(), [1, 2])
+        self.refresh(dry_run=True)
+        self.expire()
+        self.refresh()
+        self.assertEqual([row[1] for row in self.rows()], ["Alder", "Birch", "Cedar"])
+
+    def test_the_source_branch_cannot_be_changed(self):
+        self.load()
+        self.refresh("id,name\n1,Alder\n")
+        source, create = self.graph.on("-source"), "CREATE (:Firm {id: 7})"
+        self.fails(braid.NotFoundError, source.execute, create)
+        self.fails(braid.NotFoundError, self.load, graph=source, mode="merge")
+        with self.assertRaises(braid.NotFoundError), source.transaction() as transaction:
+            transaction.execute(create)
+        self.fails(braid.NotFoundError, self.graph.merge, "-source")
+        self.fails(braid.NotFoundError, self.graph.delete_branch, "-source")
+        events = self.graph.command("outbox claim", consumer="c", changes=True)["events"]
+        self.assertEqual({each["branch"] for each in events if each.get("rows")}, {"main"})
+
     def test_a_protected_branch_gets_one_request(self):
         self.load()
         self.graph.protect(approvals=0)
         self.assertIsNone(self.refresh().request)
         first = self.refresh("id,name\n1,Alder\n2,Birch\n", key="k")
-        self.assertEqual(self.refresh("id,name\n1,Alder\n2,Birch\n", key="k").request, first.request)
+        self.assertEqual(self.refresh("id,name\n1,Alder\n2,Birch\n", key="k").request,
+                         first.request)
         self.assertEqual(self.owns("1,2,10\n").request, first.request)
         self.assertEqual(self.ids(), [1, 2, 3])
         self.graph.request(first.request).close()
         second = self.graph.request(self.refresh("id,name\n1,Alder\n3,Cedar\n").request)
-        second.merge(commit=second.commit)
+        second.merge()
         self.assertEqual((self.ids(), self.rows(OWNS)), ([1, 3], []))
         third = self.graph.request(self.refresh("id,name\n1,Alder\n").request)
-        third.merge(commit=third.commit)
+        third.merge()
         self.assertEqual(self.ids(), [1])
 
     def test_constraints_of_the_graph_hold_under_each_strategy(self):
@@ -364,22 +291,19 @@ class Branches(RefreshCase):
         self.graph.execute("CREATE CONSTRAINT one FOR (f:Firm) REQUIRE f.name IS UNIQUE")
         self.refresh("id,name\n1,Alder\n2,Birch\n4,Cedar\n")
         for strategy in "fail", "theirs":
-            self.fails(braid.MergeConflictsError, self.refresh, "id,name\n1,Alder\n2,Alder\n", strategy=strategy)
+            self.fails(braid.MergeConflictsError, self.refresh, "id,name\n1,Alder\n2,Alder\n",
+                       strategy=strategy)
         self.assertEqual(self.ids(), [1, 2, 4])
 
     def test_a_restored_backup_knows_the_files(self):
-        self.refresh(Inputs.JANUARY, "firms_jan.csv")
-        self.refresh(Inputs.FEBRUARY, "firms_feb.csv")
+        self.refresh(JANUARY, "firms_jan.csv")
+        self.refresh(FEBRUARY, "firms_feb.csv")
         self.expire()
         self.cli("backup", self.path, "saved")
         self.cli("restore", "saved", "restored")
         with braid.open(self.folder / "restored") as restored:
             self.refresh("id,name\n4,D\n", "firms_feb.csv", graph=restored)
             self.assertEqual(self.ids(restored), [1, 2, 4])
-
-
-class Typed:
-    schema = SCHEMA
 
 
 class TypedRows(Typed, Rows):
@@ -391,10 +315,6 @@ class TypedRows(Typed, Rows):
         self.refresh("id,title\n1,Alder\n3,Birch\n")
         self.assertEqual(self.rows("MATCH (f:Firm) RETURN f.title, f.tier ORDER BY f.id"),
                          [("Alder Ltd", 2), ("Birch", 1)])
-
-
-class TypedInputs(Typed, Inputs):
-    pass
 
 
 class TypedEdges(Typed, Edges):
@@ -415,8 +335,51 @@ class ThroughAServer(RefreshCase):
         self.set(1, "f.name = 'Alder Ltd'")
         error = self.fails(braid.MergeConflictsError, self.refresh, "id,name\n1,Alder plc\n")
         self.assertEqual([each.ours for each in error.conflicts], ["Alder Ltd"])
-        self.refresh("id,name\n1,Alder plc\n", strategy="ours", previous=self.file("old.csv", FIRMS))
+        self.refresh("id,name\n1,Alder plc\n", strategy="ours",
+                     previous=self.file("old.csv", FIRMS))
         self.assertEqual(self.rows(), [(1, "Alder Ltd", None)])
+
+
+class SharedStorage(RefreshCase):
+    def test_another_machine_knows_the_files(self):
+        for kind in services.Minio, services.Postgres:
+            with (self.subTest(kind.__name__), kind() as service,
+                  mock.patch.dict(os.environ, service.env, BRAID_CACHE_DIR=str(self.folder / "a"))):
+                with braid.init(service.url("g")) as graph:
+                    self.load(JANUARY, "firms_jan.csv", graph=graph)
+                    self.refresh(FEBRUARY, "firms_feb.csv", graph=graph)
+                    graph.execute("MATCH (f:Firm {id: 4}) SET f.name = 'corrected'")
+                    graph.command("cleanup", keep=1, yes=True)
+                os.environ["BRAID_CACHE_DIR"] = str(self.folder / "b")
+                with braid.open(service.url("g")) as graph:
+                    self.refresh("id,name\n4,D\n", "firms_feb.csv", graph=graph)
+                    self.assertEqual([row[1] for row in self.rows(graph=graph)],
+                                     ["A", "B", "corrected"])
+                    self.assertEqual(graph.command("verify")["findings"], [])
+
+
+class UnderAPolicy(RefreshCase):
+    def test_the_source_branch_reveals_nothing_of_main(self):
+        path = self.folder / "served"
+        with braid.connect(path) as graph:
+            first = self.load(graph=graph).commit
+        self.file("policy.yaml", json.dumps({"version": 1, "rules": [
+            {"id": "all", "allow": {"actors": "*", "actions": ["*"]}},
+            {"id": "no", "deny": {"actors": {"actor": "ann"}, "actions": ["read"],
+                                  "branches": ["main"]}}],
+            "row_rules": [{"actors": {"actor": "bob"}, "type": "Firm", "where": "row.id = 1"}],
+            "row_rules_exempt": [{"actor": "lead"}, {"actor": "ann"}]}))
+        tokens = {name: json.loads(self.cli("identity", "add-token", "ids.yaml", "--actor", name,
+                                            "--json"))["token"] for name in ("lead", "ann", "bob")}
+        server = self.serve(path, "--identities", "ids.yaml", "--policy", "policy.yaml")
+        lead, ann, bob = (self.enterContext(braid.open(server.url, token=token))
+                          for token in tokens.values())
+        self.refresh("id,name\n1,Alder\n", graph=lead)
+        self.fails(braid.DeniedError, self.ids, ann.on("-source"))
+        for revision in first, "-source~1":
+            self.fails(braid.DeniedError, ann.at, revision)
+        for graph in ann, bob:
+            self.fails(braid.DeniedError, self.refresh, graph=graph, dry_run=True)
 
 
 class CommandLine(FolderCase):
@@ -427,7 +390,8 @@ class CommandLine(FolderCase):
         return done
 
     def cells(self, text):
-        return [list(row.values()) for row in json.loads(self.cli("query", "g", "-e", text, "--json"))["rows"]]
+        return [list(row.values())
+                for row in json.loads(self.cli("query", "g", "-e", text, "--json"))["rows"]]
 
     def test_deletions_need_consent(self):
         (self.folder / "firms.csv").write_text(FIRMS)
@@ -443,14 +407,18 @@ class CommandLine(FolderCase):
 
     def test_an_edge_list_brings_and_takes_its_nodes(self):
         many = "".join(f"N{i},N{i + 1}\n" for i in range(20000))
-        for flags, mode, more in itertools.product(([], ["--schemaless"]), ("refresh", "overwrite"), ("", many)):
+        for flags, mode, more in itertools.product(([], ["--schemaless"]), ("refresh", "overwrite"),
+                                                   ("", many)):
             shutil.rmtree(self.folder / "g", ignore_errors=True)
             (self.folder / "routes.csv").write_text("source,target\nOSL,BGO\nOSL,TRD\n")
             self.run_braid("init", "g", "--infer", "routes.csv", *flags)
             (self.folder / "routes.csv").write_text("source,target\nOSL,BGO\nOSL,SVG\n" + more)
-            self.run_braid("load", "g", "--data", "routes.csv", "--mode", mode, "--yes", "--memory", "64M")
-            self.assertEqual(self.cells("MATCH ({id: 'OSL'})-->(b) RETURN b.id ORDER BY b.id"), [["BGO"], ["SVG"]])
-            self.assertEqual(self.cells("MATCH (n {id: 'TRD'}) RETURN count(*)"), [[int(mode == "overwrite")]])
+            self.run_braid("load", "g", "--data", "routes.csv", "--mode", mode, "--yes",
+                           "--memory", "64M")
+            self.assertEqual(self.cells("MATCH ({id: 'OSL'})-->(b) RETURN b.id ORDER BY b.id"),
+                             [["BGO"], ["SVG"]])
+            self.assertEqual(self.cells("MATCH (n {id: 'TRD'}) RETURN count(*)"),
+                             [[int(mode == "overwrite")]])
 
 
 if __name__ == "__main__":

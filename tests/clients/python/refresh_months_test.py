@@ -70,7 +70,8 @@ class Sources:
         self.add_rows(2, 3)
 
     def said(self):
-        return {(LABELS[table], id): dict(row) for table, rows in self.tables.items() for id, row in rows.items()}
+        return {(LABELS[table], id): dict(row)
+                for table, rows in self.tables.items() for id, row in rows.items()}
 
     def write(self, folder, as_frames):
         paths = {}
@@ -108,7 +109,7 @@ class Months(FolderCase):
     def edit(self, chance, graph, model):
         for label, id in chance.sample(sorted(model), 3):
             match = f"MATCH (n:{label} {{id: {id}}}) "
-            column = chance.choice(["name", "summary"] if label == "Customer" else ["summary", None])
+            column = chance.choice(["summary", "name" if label == "Customer" else None])
             if column:
                 value = model[label, id][column] = f"edit {chance.randint(1, 900)}"
                 graph.execute(match + f"SET n.{column} = $value", {"value": value})
@@ -119,11 +120,13 @@ class Months(FolderCase):
     def assert_equal(self, graph, model):
         rows = graph.query("MATCH (n) RETURN labels(n)[0], n.id, properties(n)").fetchall()
         self.assertEqual(len(rows), len(model))
-        self.assertEqual({(label, id): {name: value for name, value in row.items() if name != "id" and value is not None}
+        self.assertEqual({(label, id): {name: value for name, value in row.items()
+                                        if name != "id" and value is not None}
                           for label, id, row in rows}, model)
         edges = graph.query("MATCH (o)-->(c) RETURN o.id, c.id ORDER BY o.id").fetchall()
         self.assertEqual([tuple(edge) for edge in edges],
-                         sorted((id, row["customer_id"]) for (label, id), row in model.items() if label == "Order"))
+                         sorted((id, row["customer_id"])
+                                for (label, id), row in model.items() if label == "Order"))
 
     def run_months(self, seed, is_typed, as_frames):
         chance = random.Random(seed)
@@ -155,7 +158,7 @@ class Months(FolderCase):
 
     def test_the_graph_equals_the_model(self):
         self.enterContext(warnings.catch_warnings(action="ignore"))
-        for seed, is_typed, as_frames in itertools.product(range(SEEDS), (True, False), (False, True)):
+        for seed, is_typed, as_frames in itertools.product(range(SEEDS), *[(True, False)] * 2):
             with self.subTest(seed=seed, is_typed=is_typed, as_frames=as_frames):
                 self.run_months(seed + 100 * as_frames, is_typed, as_frames)
 

@@ -38,11 +38,23 @@ bool lists_scopes(const DomainRequest& request) {
          (request.domain == series::kDomain && request.operation == "list");
 }
 
+/// The source branch has rows of every branch that was refreshed, and only a refresh may write it.
+Status check_not_of_refresh(const Need& needed) {
+  for (const std::string_view name :
+       {needed.request.branch, needed.request.target_branch, needed.revision}) {
+    if (manifest::is_of_refresh(name))
+      return Error(ErrorCode::not_found, "there is no such branch")
+          .with("branch", std::string(name));
+  }
+  return Unit{};
+}
+
 }  // namespace
 
 Permit::Permit(const Graph& graph) : Permit(*Handles::core(graph), Handles::caller(graph)) {}
 
 Result<GraphCore*> Permit::core(std::initializer_list<Need> needs) const {
+  for (const Need& needed : needs) BRAID_TRY(check_not_of_refresh(needed));
   if (caller_ == nullptr) return &core_;
   for (const Need& needed : needs) BRAID_TRY(check(needed));
   if (caller_->cancellation && caller_->cancellation->is_cancelled()) return cancelled_by_caller();
@@ -50,6 +62,7 @@ Result<GraphCore*> Permit::core(std::initializer_list<Need> needs) const {
 }
 
 Status Permit::ask(const ActionRequest& request) const {
+  if (manifest::is_of_refresh(request.branch)) return check_all_branches(request.action);
   return write::call_out("authorise", [&] { return caller_->authorise(request); });
 }
 
@@ -121,7 +134,7 @@ Status Permit::check_all_branches(Action what) const {
   BRAID_TRY(ask({what}));
   BRAID_ASSIGN(const auto root, core_.root());
   for (const manifest::Branch* const branch : root->branches.branches_and_tags()) {
-    if (manifest::is_hidden(branch->name)) continue;
+    if (manifest::is_hidden(branch->name) || manifest::is_of_refresh(branch->name)) continue;
     BRAID_ASSIGN(const bool is_allowed, allows(need::action({what, branch->name})));
     if (is_allowed) continue;
     return Error(ErrorCode::denied, "this request needs permission on every branch")

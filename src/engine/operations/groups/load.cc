@@ -222,7 +222,7 @@ void declare(Operations& table) {
                         kYes.with_help("Allow <mode overwrite> or <= refresh> to delete rows"_refs),
                         kBranchWriteFields, kWriteFields),
        .access = {{kChange, kRead, kBranchCreate, kSchemaApply},
-                  {"load", "create_branch", "apply_schema"}},
+                  {"load", "create_branch", "apply_schema", "review"}},
        .check = check_load,
        .run = run_load,
        .not_in = {.cypher = "it reads files; Cypher has LOAD CSV"}});

@@ -1,0 +1,502 @@
+// SPDX-License-Identifier: Apache-2.0
+// One pass over the loaded rows notes their inputs and their content. One pass over the stored rows
+// of the same types then settles the suppliers of each. Rows that are unchanged leave the load, so
+// that its later steps cost what has changed.
+#include <algorithm>
+#include <deque>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "storage/schema/schemaless.h"
+#include "txn/write/loaded_inputs.h"
+#include "txn/write/refresh_load.h"
+#include "txn/write/supplied_values.h"
+
+namespace braid::write {
+
+class RefreshLoad::Survey {
+ public:
+  Survey(RefreshLoad& refresh, PlannedRows& load, const table::Image& image)
+      : refresh_(refresh),
+        suppliers_(refresh.state_.suppliers),
+        load_(load),
+        image_(image),
+        memory_(refresh.memory_),
+        numbers_(load.limits.seed, load.limits.map_bytes),
+        is_unchanged_(load.rows.size()) {}
+
+  Status run() {
+    name_inputs();
+    for (const bool of_edges : {false, true})
+      BRAID_TRY(for_each_row(of_edges, &Survey::note_loaded));
+    BRAID_TRY(choose_released_kinds());
+    for (const TableId table : tables_) {
+      const schema::RecordType& type = *table::type_of(image_.schema(), table);
+      BRAID_TRY(learn_columns(type));
+      BRAID_TRY(scan(type, &Survey::settle_stored));
+    }
+    for (const Entry& entry : entries_) {
+      if (!entry.is_stored && entry.kinds != nullptr)
+        BRAID_TRY(claim(entry.kinds->front().table, entry.row, *entry.kinds, *entry.inputs));
+    }
+    BRAID_TRY(settle_created_nodes());
+    if (has_leaving_nodes_) BRAID_TRY(for_each_row(true, &Survey::check_endpoints));
+    BRAID_TRY(rewrite_rows());
+    BRAID_TRY(report_kept_rows());
+    for (auto& [id, input] : named_) store_supplier(id, input);
+    return Unit{};
+  }
+
+ private:
+  /// A row that is loaded, or that leaves.
+  struct Entry {
+    /// table::row_mark_hash().
+    std::uint64_t row = 0;
+    std::uint64_t content = 0;
+    std::size_t ordinal = 0;
+    const SupplierIds* inputs = nullptr;
+    /// Null if it is only the endpoint of an input that creates nodes.
+    const std::vector<RowKind>* kinds = nullptr;
+    /// Its suppliers before the load, if it has values of others.
+    const SupplierIds* earlier = nullptr;
+    bool is_stored = false;
+    bool is_repeated = false;
+    bool is_leaving = false;
+  };
+  struct Named {
+    Supplier now = {};
+    /// Its rows of these kinds are exactly the loaded ones.
+    std::set<RowKind> released = {};
+    std::uint64_t stored_rows = 0;
+    /// Standard input and the like, whose name does not tell one table from another.
+    bool is_nameless = false;
+    bool creates_nodes = false;
+    /// Some stored rows may be its own or those of an input that is not named.
+    bool is_unsure = false;
+  };
+  /// What follows from the type and the labels of a row, which its neighbours mostly share.
+  struct Labelled {
+    const schema::RecordType* type = nullptr;
+    Value labels;
+    const std::vector<RowKind>* kinds = nullptr;
+    SupplierIds default_ids;
+  };
+  using RowStep = Status (Survey::*)(table::RowWrite&, std::size_t file);
+  using StoredStep = Status (Survey::*)(const schema::RecordType&, const table::RowImage&);
+
+  Status for_each_row(bool of_edges, RowStep step) {
+    const auto each = [&](table::RowWrite& row, table::UnknownEndpoints) -> Status {
+      BRAID_TRY(load_.limits.poll(row.ordinal));
+      const std::size_t file = load_.rows.file_of(row.ordinal);
+      return file < refresh_.inputs_.size() ? (this->*step)(row, file) : Unit{};
+    };
+    return load_.rows.for_each(of_edges, each);
+  }
+
+  Status scan(const schema::RecordType& type, StoredStep step) {
+    std::size_t count = 0;
+    last_ = {};
+    return image_.scan(type.id, [&](const table::StoredRow& stored) -> Status {
+      BRAID_TRY(load_.limits.poll(++count));
+      const table::RowImage& row = stored.row;
+      if (!is_like_last(type,
+                        type.is_schemaless ? &row.values[schema::kLabelsProperty] : nullptr)) {
+        last_.kinds = &*kind_lists_.insert(kinds_of(refresh_.salt_, type, row)).first;
+        last_.default_ids = suppliers_.default_of(*last_.kinds);
+      }
+      return (this->*step)(type, row);
+    });
+  }
+
+  /// If not, the caller completes `last_`.
+  bool is_like_last(const schema::RecordType& type, const Value* labels) {
+    if (last_.type == &type &&
+        (labels == nullptr ? last_.labels.is_null() : *labels == last_.labels))
+      return true;
+    last_.type = &type;
+    last_.labels = labels == nullptr ? Value() : *labels;
+    return false;
+  }
+
+  void name_inputs() {
+    for (const Input& input : refresh_.inputs_) {
+      const std::uint64_t id = suppliers_.id_of(input.name);
+      named_[id].is_nameless = input.path.starts_with('<') || input.path == "standard input" ||
+                               !refresh_.settings_.source.empty();
+      ids_by_file_.push_back(&*id_lists_.insert({id}).first);
+    }
+    for (const std::uint64_t id : refresh_.absorbed_) named_.try_emplace(id);
+  }
+
+  std::set<std::uint64_t>& note_kind(Named& input, const RowKind& kind, std::uint64_t id) {
+    const auto [columns, is_new] = input.now.columns.try_emplace(kind);
+    if (is_new && suppliers_.default_of({kind}).empty()) suppliers_.defaults[kind] = {id};
+    return columns->second;
+  }
+
+  /// Null if there is none.
+  Result<Entry*> find(TableId table, std::string_view id) {
+    BRAID_ASSIGN(const std::uint64_t number, numbers_.get({table, id}));
+    return number == 0 ? nullptr : &entries_[number - 1];
+  }
+
+  Result<Entry*> enter(TableId table, std::string_view id, const SupplierIds* inputs) {
+    BRAID_ASSIGN(Entry* const known, find(table, id));
+    if (known == nullptr) {
+      BRAID_TRY(memory_.grow(sizeof(Entry)));
+      BRAID_TRY(numbers_.set({table, id}, entries_.size() + 1));
+      return &entries_.emplace_back(Entry{.row = refresh_.hash_of(id), .inputs = inputs});
+    }
+    if (known->inputs != inputs)
+      known->inputs = &*id_lists_.insert(united(*known->inputs, *inputs)).first;
+    return known;
+  }
+
+  Status note_loaded(table::RowWrite& row, std::size_t file) {
+    const std::uint64_t id = ids_by_file_[file]->front();
+    Named& input = named_.at(id);
+    ++input.now.rows;
+    const Value* labels = nullptr;
+    for (const auto& [index, value] : row.assigned) {
+      if (row.type->is_schemaless && index == schema::kLabelsProperty) labels = &value;
+    }
+    if (!is_like_last(*row.type, labels))
+      last_.kinds = &*kind_lists_.insert(kinds_of(refresh_.salt_, row)).first;
+    for (const RowKind& kind : *last_.kinds)
+      add_columns(refresh_.salt_, row, note_kind(input, kind, id));
+    BRAID_ASSIGN(Entry* const entry, enter(row.type->id, final_id_of(row), ids_by_file_[file]));
+    entry->is_repeated = std::exchange(entry->kinds, last_.kinds) != nullptr;
+    entry->content = content_of(row);
+    entry->ordinal = row.ordinal;
+    const PlannedTable* const table = row.is_edge ? load_.table_in(file) : nullptr;
+    if (table == nullptr || !table->options.create_nodes) return Unit{};
+    input.creates_nodes = true;
+    const schema::Schema& schema = image_.schema();
+    const schema::EdgeType& edge = *schema.edge_type(row.type->id);
+    for (const bool is_source : {true, false}) {
+      const schema::NodeType& type = is_source ? schema.from_type(edge) : schema.to_type(edge);
+      const std::string& label = is_source ? table->options.from_type : table->options.to_type;
+      note_kind(input, kind_of_created(refresh_.salt_, type, label), id);
+      BRAID_TRY(enter(type.id, is_source ? row.src : row.dst, ids_by_file_[file]));
+    }
+    return Unit{};
+  }
+
+  /// An input also gives up its earlier kinds, unless its name now stands for another table.
+  Status choose_released_kinds() {
+    for (auto& [id, input] : named_) {
+      const Supplier& earlier = suppliers_.by_id.at(id);
+      const auto is_earlier = [&](const auto& each) {
+        return earlier.columns.contains(each.first) || earlier.columns.contains({each.first.table});
+      };
+      const bool is_emptied = input.now.rows == 0 &&
+                              (refresh_.settings_.allow_empty || refresh_.absorbed_.contains(id));
+      const bool continues = is_emptied || std::ranges::any_of(input.now.columns, is_earlier);
+      for (const auto& each : input.now.columns) input.released.insert(each.first);
+      for (const auto& each : earlier.columns) {
+        if (is_emptied || (continues && !input.is_nameless)) input.released.insert(each.first);
+      }
+      for (const RowKind& kind : input.released) {
+        if (table::type_of(image_.schema(), kind.table) != nullptr) tables_.insert(kind.table);
+      }
+    }
+    for (const Input& input : refresh_.inputs_) {
+      const Named& named = named_.at(suppliers_.id_of(input.name));
+      if (!named.released.empty()) continue;
+      BRAID_TRY(
+          load_.warn({"empty_table",
+                      refresh_.settings_.allow_empty
+                          ? "the table has no rows and has supplied none, so it deletes nothing"
+                          : "the table has no rows, so it deletes nothing; <allow_empty> "
+                            "deletes the rows that it has supplied"_refs,
+                      input.path}));
+    }
+    for (const schema::NamedDeclaration& plan : load_.plan) {
+      for (const auto& [word, arguments] : plan.clauses) {
+        if (word == "reference") references_.insert(refresh_.hash_of(arguments.front()));
+      }
+    }
+    return Unit{};
+  }
+
+  /// The edges of a foreign key belong to its column, and not to an input with "any" edges.
+  bool releases(const Named& input, const std::vector<RowKind>& kinds) const {
+    return std::ranges::any_of(kinds, [&](const RowKind& kind) {
+      return input.released.contains(kind) ||
+             (input.released.contains({kind.table}) && !references_.contains(kind.label));
+    });
+  }
+
+  Status claim(TableId table, std::uint64_t row, const std::vector<RowKind>& kinds,
+               const SupplierIds& ids) {
+    Claims& claims = refresh_.state_.claims;
+    if (ids == suppliers_.default_of(kinds)) {
+      if (const auto rows = claims.find(table); rows != claims.end()) rows->second.erase(row);
+      return Unit{};
+    }
+    return claims[table].insert_or_assign(row, ids).second ? memory_.grow(kRowEntryBytes) : Unit{};
+  }
+
+  /// Replaces Supplier::kAllColumns of the other inputs, before their rows get further columns.
+  Status learn_columns(const schema::RecordType& type) {
+    learning_.clear();
+    for (auto& [id, supplier] : suppliers_.by_id) {
+      for (auto& [kind, columns] : supplier.columns) {
+        if (kind.table == type.id && !named_.contains(id) &&
+            (kind.label == 0 || is_released({kind})) && columns.erase(Supplier::kAllColumns) > 0)
+          learning_.emplace(id, std::pair(kind, &columns));
+      }
+    }
+    return learning_.empty() ? Unit{} : scan(type, &Survey::learn_from);
+  }
+
+  Status learn_from(const schema::RecordType& type, const table::RowImage& row) {
+    for (const std::uint64_t id : refresh_.suppliers_of(type, row)) {
+      for (auto [at, end] = learning_.equal_range(id); at != end; ++at) {
+        const auto& [kind, columns] = at->second;
+        if (kind.label == 0 || std::ranges::count(*last_.kinds, kind) > 0)
+          add_columns(refresh_.salt_, type, row, *columns);
+      }
+    }
+    return Unit{};
+  }
+
+  bool is_released(const std::vector<RowKind>& kinds) const {
+    return std::ranges::any_of(named_,
+                               [&](const auto& each) { return releases(each.second, kinds); });
+  }
+
+  RowSuppliers row_suppliers(const SupplierIds& before, const SupplierIds& inputs) const {
+    RowSuppliers all;
+    for (const std::uint64_t id : inputs) all.now.push_back(&named_.at(id).now);
+    for (const std::uint64_t id : before) {
+      const auto supplier = suppliers_.by_id.find(id);
+      if (supplier != suppliers_.by_id.end())
+        (named_.contains(id) ? all.earlier : all.others).push_back(&supplier->second);
+    }
+    return all;
+  }
+
+  Status settle_stored(const schema::RecordType& type, const table::RowImage& row) {
+    const std::vector<RowKind>& kinds = *last_.kinds;
+    BRAID_ASSIGN(Entry* const entry, find(type.id, row.id));
+    const std::uint64_t hash = entry != nullptr ? entry->row : refresh_.hash_of(row.id);
+    const SupplierIds* const claimed = find_claim(refresh_.state_.claims, type.id, hash);
+    const SupplierIds& before = claimed != nullptr ? *claimed : last_.default_ids;
+    if (entry != nullptr && note_stored(*entry, type, row) && before == *entry->inputs)
+      return Unit{};
+    SupplierIds after = before;
+    std::erase_if(after, [&](std::uint64_t id) {
+      return named_.contains(id) && releases(named_.at(id), kinds);
+    });
+    const bool is_unsure =
+        claimed == nullptr && after != before && suppliers_.is_default_unsure(kinds);
+    if (entry != nullptr) {
+      // The inputs of one load share a default, but no row.
+      if (is_unsure) after.clear();
+      return settle_loaded(*entry, type, row, is_unsure ? *entry->inputs : before,
+                           std::move(after));
+    }
+    if (!after.empty() && after.front() == kUnknownSupplier && is_released(kinds)) ++unknown_rows_;
+    if (after == before) return Unit{};
+    if (after.empty()) {
+      const auto creates = [&](std::uint64_t id) { return named_.at(id).creates_nodes; };
+      if (!row.src.empty() || !std::ranges::all_of(before, creates)) return leave(type, row.id);
+      unnamed_nodes_.emplace_back(&type, row.id);
+      return memory_.grow(kRowEntryBytes + row.id.size());
+    }
+    if (is_unsure) {
+      for (auto& [id, input] : named_) input.is_unsure |= std::ranges::binary_search(before, id);
+      return Unit{};
+    }
+    const RowSuppliers suppliers = row_suppliers(before, {});
+    auto rest = SuppliedValues(refresh_.salt_, image_.schema(), type, row, suppliers).remainder();
+    if (rest && !suppliers.others.empty()) {
+      const std::size_t bytes = remainders_.size_bytes();
+      remainders_.add(*rest, std::nullopt);
+      BRAID_TRY(memory_.grow(remainders_.size_bytes() - bytes));
+    }
+    return claim(type.id, hash, kinds, after);
+  }
+
+  /// Returns whether the load leaves the row as it is.
+  bool note_stored(Entry& entry, const schema::RecordType& type, const table::RowImage& row) {
+    entry.is_stored = true;
+    if (entry.kinds == nullptr) return true;
+    for (const std::uint64_t id : *entry.inputs) ++named_.at(id).stored_rows;
+    if (entry.is_repeated || entry.content != content_of(type, row)) return false;
+    // Edges that are stated take the place of those of a foreign key.
+    is_unchanged_[entry.ordinal] =
+        row.src.empty() || !references_.contains(type.is_schemaless ? entry.kinds->front().label
+                                                                    : refresh_.hash_of(type.name));
+    return true;
+  }
+
+  Status settle_loaded(Entry& entry, const schema::RecordType& type, const table::RowImage& row,
+                       const SupplierIds& before, SupplierIds after) {
+    std::erase(after, kUnknownSupplier);
+    for (const std::uint64_t id : *entry.inputs) {
+      if (entry.kinds != nullptr || releases(named_.at(id), *last_.kinds))
+        after = united(after, {id});
+    }
+    if (entry.kinds == nullptr) return claim(type.id, entry.row, *last_.kinds, after);
+    const RowSuppliers suppliers = row_suppliers(before, *entry.inputs);
+    if (SuppliedValues(refresh_.salt_, image_.schema(), type, row, suppliers).has_kept()) {
+      entry.earlier = &*id_lists_.insert(before).first;
+      has_kept_values_ = true;
+    }
+    if (entry.kinds == last_.kinds) return claim(type.id, entry.row, *entry.kinds, after);
+    // The row gets other labels, and so perhaps another default.
+    refresh_.state_.claims[type.id][entry.row] = std::move(after);
+    return memory_.grow(kRowEntryBytes);
+  }
+
+  Status leave(const schema::RecordType& type, const std::string& id) {
+    BRAID_ASSIGN(Entry* const entry, enter(type.id, id, &*id_lists_.emplace().first));
+    entry->is_leaving = true;
+    has_leaving_nodes_ = has_leaving_nodes_ || image_.schema().edge_type(type.id) == nullptr;
+    refresh_.leaving_[type.id].push_back(id);
+    refresh_.state_.claims[type.id].erase(entry->row);
+    return memory_.grow(kRowEntryBytes + id.size());
+  }
+
+  /// The suppliers of the edges at a node that stay.
+  Result<SupplierIds> suppliers_at(const schema::RecordType& type, const std::string& node) {
+    SupplierIds ids;
+    const schema::Schema& schema = image_.schema();
+    for (const schema::EdgeType& edges : schema.edge_types()) {
+      const auto add = [&](const table::AdjacentEdge& edge) -> Status {
+        BRAID_ASSIGN(const Entry* const entry, find(edges.id, edge.id));
+        if (entry != nullptr) return Unit{};
+        BRAID_ASSIGN(const table::StoredRow stored, image_.read(edges.id, edge.pointer));
+        ids = united(ids, refresh_.suppliers_of(edges, stored.row));
+        return Unit{};
+      };
+      if (schema.from_type(edges).id == type.id)
+        BRAID_TRY(image_.edges(edges.id, node, state::Direction::kOut, add));
+      if (schema.to_type(edges).id == type.id)
+        BRAID_TRY(image_.edges(edges.id, node, state::Direction::kIn, add));
+    }
+    return ids;
+  }
+
+  /// A node that an edge list has created stays as long as the edges of another input need it.
+  Status settle_created_nodes() {
+    for (const auto& [type, id] : unnamed_nodes_) {
+      BRAID_TRY(load_.limits.go_on());
+      BRAID_ASSIGN(SupplierIds ids, suppliers_at(*type, id));
+      if (ids.empty()) {
+        BRAID_TRY(leave(*type, id));
+      } else {
+        refresh_.state_.claims[type->id][refresh_.hash_of(id)] = std::move(ids);
+      }
+    }
+    return Unit{};
+  }
+
+  Status check_endpoints(table::RowWrite& row, std::size_t /*file*/) {
+    const schema::Schema& schema = image_.schema();
+    const schema::EdgeType& edge = *schema.edge_type(row.type->id);
+    for (const bool is_source : {true, false}) {
+      const std::string& id = is_source ? row.src : row.dst;
+      BRAID_ASSIGN(const Entry* const node,
+                   find((is_source ? schema.from_type(edge) : schema.to_type(edge)).id, id));
+      if (node == nullptr || !node->is_leaving) continue;
+      return load_.rows.locate(
+          Error(ErrorCode::constraint_violation,
+                fmt::format("the edge refers to the node \"{}\", which has left its file", id))
+              .with("constraint", "endpoint")
+              .with("row", row.ordinal)
+              .with("remedy", "remove the edge, or put the node back"));
+    }
+    return Unit{};
+  }
+
+  Status add_kept_values(table::RowWrite& row) {
+    const std::string id = final_id_of(row);
+    BRAID_ASSIGN(const Entry* const entry, find(row.type->id, id));
+    if (entry == nullptr || entry->earlier == nullptr) return Unit{};
+    BRAID_ASSIGN(const auto stored, image_.row(row.type->id, id));
+    if (!stored) return Unit{};
+    const RowSuppliers suppliers = row_suppliers(*entry->earlier, *entry->inputs);
+    SuppliedValues(refresh_.salt_, image_.schema(), *row.type, stored->row, suppliers)
+        .add_kept(row);
+    return Unit{};
+  }
+
+  Status rewrite_rows() {
+    // Rows that are skipped are known by their ordinals.
+    if (!refresh_.settings_.skips_bad_rows && !load_.bad_rows.foreign_keys().skips_dangling() &&
+        std::find(is_unchanged_.begin(), is_unchanged_.end(), true) != is_unchanged_.end())
+      BRAID_TRY(load_.rows.remove(is_unchanged_));
+    if (has_kept_values_) {
+      BRAID_TRY(load_.rows.rewrite(SIZE_MAX, [&](std::span<table::RowWrite> group) -> Status {
+        for (table::RowWrite& row : group) BRAID_TRY(add_kept_values(row));
+        return load_.limits.go_on();
+      }));
+    }
+    return refresh_.add_own_rows(load_, std::move(remainders_));
+  }
+
+  Status report_kept_rows() {
+    std::uint64_t count = unknown_rows_;
+    for (const auto& [id, input] : named_) {
+      const std::uint64_t earlier = suppliers_.by_id.at(id).rows;
+      if (input.is_unsure && earlier > input.stored_rows) count += earlier - input.stored_rows;
+    }
+    if (count == 0 || refresh_.settings_.is_previous || refresh_.settings_.follows_previous)
+      return Unit{};
+    return load_.warn(
+        {"unknown_source",
+         fmt::format("{} loaded rows are not in the input, but stay, because Braid "
+                     "does not know their file; <previous> names its earlier copy"_refs,
+                     count)});
+  }
+
+  void store_supplier(std::uint64_t id, Named& input) {
+    Supplier& supplier = suppliers_.by_id.at(id);
+    if (input.released.empty()) return;
+    std::erase_if(supplier.columns,
+                  [&](const auto& each) { return input.released.contains(each.first); });
+    supplier.columns.merge(input.now.columns);
+    supplier.rows = input.now.rows;
+  }
+
+  RefreshLoad& refresh_;
+  Suppliers& suppliers_;
+  PlannedRows& load_;
+  const table::Image& image_;
+  history::Charge& memory_;
+  std::map<std::uint64_t, Named> named_;
+  /// These two hold each distinct list once.
+  std::set<SupplierIds> id_lists_;
+  std::set<std::vector<RowKind>> kind_lists_;
+  std::vector<const SupplierIds*> ids_by_file_;
+  std::deque<Entry> entries_;
+  /// The place of a row in `entries_`, from 1.
+  table::SpillMap numbers_;
+  /// By ordinal.
+  std::vector<bool> is_unchanged_;
+  Labelled last_;
+  std::set<TableId> tables_;
+  /// The hashes of the plan's edge types for foreign keys.
+  std::set<std::uint64_t> references_;
+  /// By supplier.
+  std::multimap<std::uint64_t, std::pair<RowKind, std::set<std::uint64_t>*>> learning_;
+  /// The nodes that their edge lists no longer name.
+  std::vector<std::pair<const schema::RecordType*, std::string>> unnamed_nodes_;
+  load::BlockBuilder remainders_;
+  std::uint64_t unknown_rows_ = 0;
+  bool has_kept_values_ = false;
+  bool has_leaving_nodes_ = false;
+};
+
+Status RefreshLoad::survey(PlannedRows& load, const table::Image& image) {
+  if (std::exchange(is_surveyed_, true)) return Unit{};
+  BRAID_TRY(load.limits.progress.begin("comparing"));
+  BRAID_TRY(choose_suppliers(load, image));
+  return Survey(*this, load, image).run();
+}
+
+}  // namespace braid::write

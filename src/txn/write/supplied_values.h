@@ -1,0 +1,65 @@
+// SPDX-License-Identifier: Apache-2.0
+// Several inputs may give one row different columns. A refresh of one input then replaces only the
+// columns of that input.
+// Layer: write.
+// Threads: one.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <set>
+#include <vector>
+
+#include "formats/input/text_rows.h"
+#include "storage/table/change_builder.h"
+#include "txn/write/suppliers.h"
+
+namespace braid::write {
+
+/// Equal for a loaded row and a stored one that it would leave unchanged, or else different.
+std::uint64_t content_of(const table::RowWrite& row);
+std::uint64_t content_of(const schema::RecordType& type, const table::RowImage& row);
+
+/// Add to Supplier::columns.
+void add_columns(std::uint64_t salt, const table::RowWrite& row, std::set<std::uint64_t>& columns);
+void add_columns(std::uint64_t salt, const schema::RecordType& type, const table::RowImage& row,
+                 std::set<std::uint64_t>& columns);
+
+/// The suppliers of one stored row.
+struct RowSuppliers {
+  using List = std::vector<const Supplier*>;
+  /// The inputs of the refresh that have the row, as they are now.
+  List now = {};
+  /// The inputs of the refresh that had it, as they were.
+  List earlier = {};
+  List others = {};
+};
+
+class SuppliedValues {
+ public:
+  /// All outlive it.
+  SuppliedValues(std::uint64_t salt, const schema::Schema& schema, const schema::RecordType& type,
+                 const table::RowImage& stored, const RowSuppliers& suppliers);
+
+  /// Whether the stored row has values or labels that the refresh must leave.
+  bool has_kept() const { return !kept_columns_.empty() || !kept_labels_.empty(); }
+  /// Gives them to the loaded row.
+  void add_kept(table::RowWrite& row) const;
+  /// For a row that is not loaded: the row with only those. Nullopt if it loses no value.
+  std::optional<load::LoadRow> remainder() const;
+
+ private:
+  bool has_column(const RowSuppliers::List& suppliers, std::uint64_t column) const;
+  const schema::Embed* embed_of(std::size_t property) const;
+
+  const schema::Schema& schema_;
+  const schema::RecordType& type_;
+  const table::RowImage& stored_;
+  std::vector<RowKind> kinds_;
+  /// Positions in the row's values, or in its schemaless properties.
+  std::vector<std::size_t> kept_columns_;
+  std::vector<std::string> kept_labels_;
+  bool loses_values_ = false;
+};
+
+}  // namespace braid::write

@@ -1,0 +1,29 @@
+# SPDX-License-Identifier: Apache-2.0
+"""A stored graph still knows which file has supplied which rows (make.sh)."""
+
+import pathlib
+import unittest
+
+import kv_test
+
+
+class Stored(kv_test.StoredGraph):
+    def totals(self):
+        return self.column("t", "query", "g", "-e", "MATCH (o) RETURN o.total AS t ORDER BY o.id")
+
+    def test_each_file_drops_its_own_row(self):
+        self.unpack(pathlib.Path(__file__).with_name("graph.tar.gz"))
+        self.assert_format(12)
+        self.assertEqual(self.totals(), [11, 20, 33, 40, 50, 60, 70, 80])
+        for month, row, totals in (("_feb", "3,30.5", [11, 20, 33, 50, 60, 70, 80]),
+                                   ("_apr", "8,88", [11, 20, 33, 50, 70, 88]),
+                                   ("", "2,20", [20, 33, 50, 70, 88])):
+            name = f"orders{month}.csv"
+            (self.folder / name).write_text(f"id,total\n{row}\n")
+            self.write("load", "g", "--data", name, "--type", "Order", "--mode", "refresh", "--yes")
+            self.assertEqual(self.totals(), totals)
+        self.assert_verifies()
+
+
+if __name__ == "__main__":
+    unittest.main()
