@@ -53,7 +53,7 @@ class Amounts(CellCase):
                     "CHF 1'234.50": 1234.5, "Fr. 5.\u2013": 5, "800円": 800, "NA": None}, "F64")
         self.check({"1.200,50 €": 1200.5, "9,5€": 9.5, "EUR 2,25": 2.25, "R$ 1.234,56": 1234.56,
                     "1\u202f200,50\u00a0€": 1200.5, "12,- kr.": 12, "1.200,- €": 1200,
-                    "3,10 zł": 3.1, "R 4,50": 4.5}, "F64")
+                    "3,10 zł": 3.1, "R 4,50": 4.5, "5,-- €": 5}, "F64")
 
     def test_negative_amounts(self):
         self.check({"-$5.25": -5.25, "$-5.25": -5.25, "($1,200.50)": -1200.5, "$ (7.00)": -7,
@@ -67,7 +67,8 @@ class Amounts(CellCase):
 
     def test_other_text_is_refused(self):
         self.check_refused(["$5M", "5M$", "$1.2k", "12 kg", "R12", "50¢", "$5%", "$5€", "-($5)",
-                            "($5", "$1e3", "$1,23.4", "$", "5 ABC", "$5-$9"], "F64")
+                            "($5", "$1e3", "$1,23.4", "$", "5 ABC", "$5-$9", "5 MM$", "2 BN€",
+                            "Fr. -.50", "-,50 €", "-%"], "F64")
         self.check_refused(["100%", "$9.50"], "I64")
 
     def test_three_digits_after_the_only_mark(self):
@@ -139,7 +140,8 @@ class Lists(CellCase):
                 with self.subTest(suffix=suffix, options=options):
                     self.assertIn(f"--rename 'v=v:{suffix}'", self.infer(cases, options))
                     self.check_stored(cases)
-                    self.assertNotIn("warning", self.infer(cases, f"{options} --rename v=v:{suffix}"))
+                    messages = self.infer(cases, f"{options} --rename v=v:{suffix}")
+                    self.assertNotIn("warning", messages)
                     self.braid(f"load --mode merge --data {self.write([*cases, *cases])}")
                     self.check_stored([*cases.values()] * 2)
 

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "base/util/ascii.h"
+#include "formats/input/tabular/mapping/names.h"
 #include "formats/input/tabular/wrapped_chunks.h"
 #include "formats/input/tabular/written_amount.h"
 #include "formats/input/tabular/written_number.h"
@@ -23,6 +24,8 @@ struct AmountVotes {
   /// The amounts that can be read with only one decimal mark.
   std::size_t points = 0;
   std::size_t commas = 0;
+  char planned_mark = 0;
+  bool has_commas = false;
 
   void add(std::string_view text) {
     constexpr std::size_t kOthersMax = 100;
@@ -30,6 +33,7 @@ struct AmountVotes {
     const auto amount = split_amount(text);
     ++(amount ? amounts : others);
     if (!amount) return;
+    has_commas = has_commas || amount->number.find(',') != std::string::npos;
     if (unit.empty()) unit = amount->unit;
     if (!plain_number(amount->number, ',')) ++points;
     if (!plain_number(amount->number, '.')) ++commas;
@@ -79,6 +83,8 @@ class AmountChunk final : public WrappedChunk {
       const AmountVotes& votes = found->second;
       ValueOptions& values = columns[i].values;
       if (values.unit.empty()) values.unit = votes.unit;
+      if (values.decimal_mark == 0) values.decimal_mark = votes.planned_mark;
+      columns[i].has_commas = columns[i].has_commas || votes.has_commas;
       if (!has_given_mark_ && votes.points + votes.commas > 0)
         values.decimal_mark = votes.points >= votes.commas ? '.' : ',';
     }
@@ -91,11 +97,18 @@ class AmountChunk final : public WrappedChunk {
 
 }  // namespace
 
-std::unique_ptr<TableSource> with_amount_spelling(std::unique_ptr<TableSource> table,
-                                                  const ValueOptions& given) {
-  const auto choose = [has_given_mark = given.decimal_mark != 0](Chunk& first) -> ChunkWrapper {
+std::unique_ptr<TableSource> with_amount_spelling(
+    std::unique_ptr<TableSource> table, const ValueOptions& given,
+    const std::map<std::string, std::string>& spellings) {
+  const auto choose = [has_given_mark = given.decimal_mark != 0,
+                       spellings](Chunk& first) -> ChunkWrapper {
     AmountColumns found = find_amount_columns(first);
     if (found.empty()) return {};
+    for (auto& [name, votes] : found) {
+      const auto planned = spellings.find(match_key(name));
+      if (planned != spellings.end() && planned->second.size() == 1)
+        votes.planned_mark = planned->second.front();
+    }
     return [found = std::move(found), has_given_mark](std::unique_ptr<Chunk> chunk) {
       return std::make_unique<AmountChunk>(std::move(chunk), found, has_given_mark);
     };

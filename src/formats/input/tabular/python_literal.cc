@@ -134,7 +134,7 @@ class PythonScanner {
 
   /// Reads what follows `name(`.
   bool call(std::string_view name, std::size_t depth) {
-    if (name == "date" || name == "datetime") return time(name == "date");
+    if (name == "date" || name == "datetime") return date_arguments(name == "date");
     if (name == "set" && take(")")) return on_mark_('[') && on_mark_(']');
     if (name == "Decimal") {
       std::string text;
@@ -158,7 +158,7 @@ class PythonScanner {
   }
 
   /// Reads the arguments of datetime.date or datetime.datetime.
-  bool time(bool is_date) {
+  bool date_arguments(bool is_date) {
     std::array<unsigned, 7> parts{};
     std::size_t count = 0;
     do {
@@ -167,6 +167,7 @@ class PythonScanner {
       if (!part || count == parts.size()) return false;
       parts[count++] = *part;
     } while (take(","));
+    if (parts[6] > 999'999) return false;
     std::string text = fmt::format("{:04}-{:02}-{:02}", parts[0], parts[1], parts[2]);
     if (!is_date) text += fmt::format("T{:02}:{:02}:{:02}", parts[3], parts[4], parts[5]);
     if (parts[6] != 0) text += fmt::format(".{:06}", parts[6]);

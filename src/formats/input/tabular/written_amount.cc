@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <cstddef>
+#include <initializer_list>
 #include <utility>
 
 #include <fmt/format.h>
@@ -45,6 +46,9 @@ bool is_currency_sign(std::string_view text) {
   if (sign.empty() || point.size != sign.size() || point.value == U'¢' ||
       utf8proc_category(static_cast<utf8proc_int32_t>(point.value)) != UTF8PROC_CATEGORY_SC)
     return false;
+  for (const std::string_view scale : {"MM", "MN", "ML", "MD", "BN", "TN", "TH", "CR"}) {
+    if (text.find(scale) != std::string_view::npos) return false;
+  }
   // Another single letter may multiply, as in 5M$ and 5 T€.
   const std::size_t letters = text.size() - sign.size();
   return letters == 1 ? base::is_one_of(text, {"A$", "C$", "N$", "R$", "S$", "E£"}) : letters <= 2;
@@ -95,7 +99,11 @@ class AmountPeeler {
     } while (take_first_unit() || take_last_unit() || take_sign());
     const bool has_unit = !first_unit_.empty() || !last_unit_.empty();
     // A spreadsheet's accounting format shows zero as "$ -".
-    if (has_unit && rest_.empty() && signs_ == "-") return with_unit("0");
+    if (has_unit && rest_.empty() && signs_ == "-" && !is_in({kPercentUnit})) return with_unit("0");
+    // The dash of "-,50 €" and "Fr. -.50" may stand for a zero.
+    if (signs_ == "-" &&
+        (rest_.starts_with(',') || (rest_.starts_with('.') && is_in({"Fr", "SFr", "CHF"}))))
+      return std::nullopt;
     if (signs_.size() > 1 || !(has_unit || has_own_form_) ||
         rest_.find_first_of("eE+-") != std::string_view::npos)
       return std::nullopt;
@@ -106,6 +114,10 @@ class AmountPeeler {
   }
 
  private:
+  bool is_in(std::initializer_list<std::string_view> units) const {
+    return base::is_one_of(unit_written_as(first_unit_.empty() ? last_unit_ : first_unit_), units);
+  }
+
   std::optional<WrittenAmount> with_unit(std::string number) const {
     if (first_unit_.empty() || last_unit_.empty()) {
       return WrittenAmount{
@@ -150,6 +162,7 @@ class AmountPeeler {
       rest_.remove_prefix(1);
       return true;
     }
+    if (rest_.ends_with(",--") || rest_.ends_with(".--")) rest_.remove_suffix(1);
     if (rest_.starts_with('(') && rest_.ends_with(')')) {
       signs_ += '(';
       rest_.remove_prefix(1);
