@@ -13,6 +13,7 @@
 #include "engine/statements/label_table.h"
 #include "engine/statements/query_run.h"
 #include "engine/statements/result_types.h"
+#include "formats/input/tabular/exported_columns.h"
 #include "formats/input/tabular/parquet/parquet_writer.h"
 #include "formats/output/writers.h"
 #include "txn/write/callers_function.h"
@@ -57,6 +58,9 @@ class ExportRun {
       report_.files.push_back(env::join(directory, stem + extension));
       BRAID_TRY(files.write(report_.files.back(),
                             [&](const ExportSink& sink) { return write_table(rows, sink); }));
+      if (is_spread() || !stem.starts_with('_')) continue;
+      BRAID_TRY(files.write(env::join(directory, tabular::table_marker_name(stem + extension)),
+                            [](const ExportSink&) { return Status(Unit{}); }));
     }
     if (options_.types.empty()) BRAID_TRY(warn_of_other_files(files, directory));
     BRAID_TRY(files.publish());

@@ -89,15 +89,10 @@ std::string ExportTable::file_stem() const {
   const char* const kind = is_edge() ? "edges" : "nodes";
   if (spread_ && labels_.empty()) return "no.label";  // the point of a label would be encoded
   if (spread_) {
-    bool is_first = true;
-    return base::percent_encode_if(labels_.front(), [&](char c) {
-      // Braid and Spark pass over such files in a directory.
-      const bool hides_file = std::exchange(is_first, false) && (c == '_' || c == '~');
-      return hides_file || c == '\0' || c == '/' || c == '.' || c == '%';
-    });
+    return base::percent_encode_if(
+        labels_.front(), [](char c) { return c == '\0' || c == '/' || c == '.' || c == '%'; });
   }
   if (type_->is_schemaless) return kind;
-  if (type_->name.starts_with('_')) return kind + ('.' + type_->name);
   const schema::Schema& schema = image_.schema();
   const bool is_shared =
       schema.node_type(type_->name) != nullptr && schema.edge_type(type_->name) != nullptr;

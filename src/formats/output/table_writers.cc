@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
+#include <algorithm>
 #include <memory>
 #include <utility>
 
 #include <fmt/format.h>
 
+#include "base/util/ascii.h"
 #include "formats/input/tabular/exported_columns.h"
 #include "formats/input/tabular/parquet/parquet_writer.h"
 #include "formats/input/tabular/written_number.h"
@@ -78,6 +80,12 @@ Status write_parquet(const ExportTable& rows, const ExportSink& sink) {
   std::vector<tabular::ParquetColumn> columns;
   for (const ExportTable::Column& column : rows.columns())
     columns.push_back({column.name, column.type, rows.type().is_schemaless});
+  // Parquet cannot have `id` beside a property `ID`.
+  const auto properties = columns.begin() + (rows.is_edge() ? 3 : 1);
+  for (auto own = columns.begin(); own != properties; ++own) {
+    const auto clashes = [&](const auto& other) { return base::same_name(other.name, own->name); };
+    if (std::any_of(properties, columns.end(), clashes)) own->name.insert(0, 1, '@');
+  }
   BRAID_ASSIGN(const auto writer, tabular::ParquetWriter::open(std::move(columns), sink));
   BRAID_TRY(rows.scan([&](std::span<const Value> row) { return writer->add(row); }));
   return writer->finish();
@@ -88,9 +96,8 @@ Status write_csv(const ExportTable& rows, bool for_excel, const ExportSink& sink
   // Includes what a reader that detects the dialect could take for a delimiter or a comment.
   constexpr std::string_view kSpecial = ",\"\r\n;\t|#";
   const std::vector<ExportTable::Column> columns = rows.columns();
-  // A load removes the apostrophes from the columns of properties, so none may be ambiguous.
-  const auto is_formula =
-      rows.is_spread() && for_excel ? tabular::needs_apostrophe : looks_like_formula;
+  // A load removes the apostrophes, so none may be ambiguous.
+  const auto is_formula = for_excel ? tabular::needs_apostrophe : looks_like_formula;
   BufferedSink out(sink);
   std::string line = for_excel ? "\xEF\xBB\xBF" : "";  // Excel needs it to read UTF-8
   for (const ExportTable::Column& column : columns) {
@@ -126,12 +133,6 @@ Status write_csv(const ExportTable& rows, bool for_excel, const ExportSink& sink
     warnings.push_back(
         fmt::format("some text in {} begins with =, +, - or @, which a spreadsheet runs as a "
                     "formula; use the format csv-excel for spreadsheets",
-                    rows.file_stem()));
-  }
-  if (has_formulas && for_excel && !rows.is_spread()) {
-    warnings.push_back(
-        fmt::format("some text in {} got a leading apostrophe, which a load would keep; use the "
-                    "format csv to load the rows again",
                     rows.file_stem()));
   }
   return out.flush();

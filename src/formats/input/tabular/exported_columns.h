@@ -31,13 +31,20 @@ struct ExportedColumns {
   /// The file is for a spreadsheet: see needs_apostrophe().
   bool has_apostrophes = false;
 
+  /// pandas adds its index before or after the exported columns.
+  bool encloses(std::size_t column) const { return id < column && column < notes; }
   bool is_property(std::size_t column) const {
     return column != id && column != from && column != to && column != names && column != notes;
   }
 };
 
-/// Nothing unless the table is such an export. The columns may have any order.
+/// Nothing unless the table is such an export. The columns may have any order, unless a property
+/// has a name such as `@id`.
 std::optional<ExportedColumns> find_exported_columns(const Columns& columns);
+
+/// The load of a directory skips a file such as `_Draft.csv`, unless it has the columns above or an
+/// empty file of this name is beside it.
+std::string table_marker_name(std::string_view file);
 
 /// Whether the text is a formula, perhaps after apostrophes. In a file for a spreadsheet, such text
 /// has one apostrophe more.

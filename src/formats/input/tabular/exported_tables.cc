@@ -138,6 +138,10 @@ class ExportedChunk final : public WrappedChunk {
     for (std::size_t i = 0; i < row.cells.size(); ++i) {
       Cell& cell = row.cells[i];
       if (!roles_->is_property(i) || cell.kind <= Cell::Kind::kNull) continue;
+      if (columns()[i].name.empty() && roles_->encloses(i)) {
+        return fault_at(i, cell_problem("the column has no name", "a named column",
+                                        "name it in the file, or load an export as JSON Lines"));
+      }
       const Value* const note =
           columnar::find_member(*notes.as<Value::Object>(), columns()[i].name);
       Value value;
@@ -156,7 +160,8 @@ class ExportedChunk final : public WrappedChunk {
     std::uint64_t content = base::xxh3_128(labels).low;
     for (std::size_t i = 0; i < row.cells.size() && !is_for_inference(); ++i) {
       const std::string& name = columns()[i].name;
-      const bool is_frame_index = name.empty() || name == "__index_level_0__";
+      const bool is_frame_index =
+          !roles_->encloses(i) && (name.empty() || name == "__index_level_0__");
       if (!roles_->is_property(i) || row.cells[i].kind <= Cell::Kind::kNull || is_frame_index)
         continue;
       content +=
@@ -186,15 +191,38 @@ class ExportedChunk final : public WrappedChunk {
   std::string buffer_;
 };
 
+class SpreadsheetChunk final : public WrappedChunk {
+ public:
+  using WrappedChunk::WrappedChunk;
+
+  Result<bool> next(Row& row) override {
+    BRAID_ASSIGN(const bool has_row, inner().next(row));
+    if (!has_row || row.fault) return has_row;
+    for (Cell& cell : row.cells) cell.text = without_apostrophe(cell.text);
+    return true;
+  }
+
+ protected:
+  void adjust(Columns& columns) override {
+    for (Column& column : columns) column.name = std::string(without_apostrophe(column.name));
+  }
+};
+
+std::unique_ptr<Chunk> as_spreadsheet_chunk(std::unique_ptr<Chunk> chunk) {
+  return std::make_unique<SpreadsheetChunk>(std::move(chunk));
+}
+
 }  // namespace
 
 std::unique_ptr<TableSource> ExportedTables::read(std::unique_ptr<TableSource> table,
                                                   std::string name, const Settings& settings) {
   if (table == nullptr || settings.is_foreign_key) return table;
   if (seen_ == nullptr) seen_ = std::make_shared<SeenNodes>();
-  auto choose = [file = ExportedFile{std::move(name), settings.is_schemaless, settings.memory_bytes,
-                                     seen_}](Chunk& first) mutable -> ChunkWrapper {
-    if (!find_exported_columns(first.columns())) return {};
+  auto choose =
+      [file = ExportedFile{std::move(name), settings.is_schemaless, settings.memory_bytes, seen_},
+       settings](Chunk& first) mutable -> ChunkWrapper {
+    if (!find_exported_columns(first.columns()))
+      return settings.has_apostrophes ? as_spreadsheet_chunk : ChunkWrapper();
     file.number = file.seen->add_table(file.name);
     return [file](std::unique_ptr<Chunk> chunk) {
       return std::make_unique<ExportedChunk>(std::move(chunk), file);

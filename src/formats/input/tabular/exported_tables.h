@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Reads the tables of an export with a column for each property (docs/user/data/exporting.md).
 // Cells get the types that `@types` notes. A node with several labels is in several tables, and is
-// passed on from the first of them.
-// Layer: input.
-// Threads: as for TableSource.
+// passed on from the first of them. Any export for a spreadsheet loses the apostrophes that it
+// added. Layer: input. Threads: as for TableSource.
 #pragma once
 
 #include <cstdint>
@@ -23,6 +22,7 @@ class ExportedTables {
     std::optional<bool> is_schemaless;
     std::uint64_t memory_bytes = 0;
     bool is_foreign_key = false;
+    bool has_apostrophes = false;
   };
 
   /// Leaves any other table as it is; `table` may be null. Reading fails with `resource_limit` if

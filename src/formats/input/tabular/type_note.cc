@@ -186,6 +186,8 @@ Value type_note_of(const Value& stored) {
 bool is_evident_in_csv(std::string_view field, const Value& stored) {
   if (stored.is<std::string>()) return stored.tag() == Value::Tag::kNone && is_surely_text(field);
   if (stored.is<std::int64_t>()) return is_plain_integer(field);
+  // pandas reads dates and lists as strings.
+  if (!stored.is<double>() && !stored.is<bool>()) return false;
   Value read;
   return !read_noted_cell({.kind = Cell::Kind::kQuoted, .text = field}, {}, nullptr, read) &&
          read == stored;
