@@ -57,8 +57,9 @@ braid::Status map_rows(std::string_view schema, braid::LoadSource source) {
   BRAID_TRY(mapper.begin(input));
   BRAID_ASSIGN(auto opened, opener.open(input, warnings));
   opened.table = braid::tabular::with_amount_spelling(
-      braid::tabular::ExportedTables().read(std::move(opened.table), input.name,
-                                            {input.is_schemaless, input.memory_bytes}),
+      braid::tabular::ExportedTables().read(
+          std::move(opened.table), input.name,
+          {input.is_schemaless, input.memory_bytes, false, input.has_apostrophes}),
       input.options.values);
   for (bool is_first = true; opened.table != nullptr; is_first = false) {
     BRAID_ASSIGN(const auto chunk, opened.table->next());

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <cstddef>
+#include <cstdint>
 #include <map>
 #include <string_view>
 #include <tuple>
@@ -13,6 +14,7 @@
 #include <fnmatch.h>
 
 #include "base/util/ascii.h"
+#include "formats/input/tabular/exported_columns.h"
 #include "formats/input/tabular/partitions.h"
 
 namespace braid::load {
@@ -53,6 +55,25 @@ bool may_be_text_data(std::string_view name) {
   return true;
 }
 
+/// Whether the header or footer has the names that find_exported_columns() looks for.
+bool has_exported_columns(env::FileSystem& files, const std::string& path) {
+  constexpr std::uint64_t kSchemaBytesMax = std::uint64_t{1} << 20U;
+  const bool is_parquet = path.ends_with(".parquet");
+  if (!is_parquet && !path.ends_with(".csv") && !path.ends_with(".arrow")) return false;
+  const auto info = files.stat(path);
+  if (!info || info->is_directory || info->size_bytes == 0) return false;
+  const auto file = files.open(path, env::OpenMode::kRead);
+  std::string text(std::min(info->size_bytes, kSchemaBytesMax), '\0');
+  if (!file ||
+      !(*file)->read_at(is_parquet ? info->size_bytes - text.size() : 0, text.data(), text.size()))
+    return false;
+  bool has_notes = false;
+  bool has_names = text.find("@labels") != std::string::npos;
+  for (auto at = text.find("@type"); at != std::string::npos; at = text.find("@type", at + 1))
+    (std::string_view(text).substr(at).starts_with("@types") ? has_notes : has_names) = true;
+  return has_notes && has_names;
+}
+
 /// Adds a file, or the data files in a directory and its partitions.
 Status add_path(env::FileSystem& files, const std::string& path, InputPaths& out) {
   const auto is_directory = [&](const std::string& entry) {
@@ -66,8 +87,10 @@ Status add_path(env::FileSystem& files, const std::string& path, InputPaths& out
   const std::string prefix = path.ends_with('/') ? path : path + '/';
   BRAID_ASSIGN(Paths names, files.list(path));
   // Excel keeps a lock file ~$NAME beside an open workbook.
-  std::erase_if(names, [](const std::string& name) {
-    return name.starts_with('.') || name.starts_with('_') || name.starts_with("~$");
+  std::erase_if(names, [&](const std::string& name) {
+    if (!name.starts_with('_') && !name.starts_with("~$")) return name.starts_with('.');
+    return !files.stat(prefix + tabular::table_marker_name(name)) &&
+           !has_exported_columns(files, prefix + name);
   });
   const auto is_data = [&](const std::string& name) {
     return has_data_suffix(name) ||

@@ -91,6 +91,23 @@ class Amounts(CellCase):
             self.braid(f"load --mode merge --data {self.write([*cases, '$3'])}")
             self.check_stored([*cases.values(), 3])
 
+    def test_the_other_amounts_and_the_plan_give_the_decimal_mark(self):
+        def write_json(cells):
+            rows = [{"id": i, "v": cell} for i, cell in enumerate(cells, 1)]
+            (self.folder / "T.json").write_text(json.dumps(rows))
+            return "T.json"
+
+        for write in (self.write, write_json):
+            for first, later in ((["1.200,50 €", "1.300 €"], ["1.500 €", "1,250 €"]),
+                                 (["$1,200.50", "$1,300"], ["$1,500", "$1.250"])):
+                with self.subTest(write=write.__name__, first=first):
+                    self.graph_count += 1
+                    self.graph = self.folder / f"g{self.graph_count}"
+                    self.braid(f"init --infer {write(first)} --rename v=v:double")
+                    self.check_stored([1200.5, 1300])
+                    self.braid(f"load --mode merge --data {write(later)}")
+                    self.check_stored([1500, 1.25])
+
     def test_strings_of_json(self):
         self.create("node T { id: I64 @key  v: F64? }", rows=None)
         self.braid("load --type T --data -", data='{"id": 1, "v": "12.5%"}')

@@ -9,6 +9,7 @@
 #include "base/env/real.h"
 #include "base/util/ascii.h"
 #include "formats/input/decompress.h"
+#include "formats/input/tabular/amount_columns.h"
 #include "formats/input/tabular/arrow/arrow_source.h"
 #include "formats/input/tabular/csv/csv_source.h"
 #include "formats/input/tabular/csv/edge_list.h"
@@ -441,7 +442,12 @@ Status InputOpener::for_each_table(Input input, load::Warnings& warnings,
                                    const std::function<Status(InputTable&)>& visit) {
   const std::string file = input.name;
   const InputOptions options = input.options;
+  const ExportedTables::Settings settings{input.is_schemaless, input.memory_bytes,
+                                          options.foreign_key, input.has_apostrophes};
+  const auto spellings = input.planned.spellings;
   const auto deliver = [&](InputTable each) {
+    each.table = with_amount_spelling(exported_.read(std::move(each.table), each.name, settings),
+                                      options.values, spellings);
     if (each.table != nullptr) each.table = with_row_ids(std::move(each.table), each.name, options);
     return visit(each);
   };

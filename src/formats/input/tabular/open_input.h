@@ -17,6 +17,7 @@
 #include "base/env/env.h"
 #include "formats/input/jsonl_reader.h"
 #include "formats/input/tabular/csv/series.h"
+#include "formats/input/tabular/exported_tables.h"
 #include "formats/input/tabular/table_set.h"
 #include "formats/input/tabular/table_source.h"
 #include "formats/input/warnings.h"
@@ -78,6 +79,8 @@ struct Input {
   std::vector<std::size_t>* node_hashes = nullptr;
   /// The input is one of several from which a plan is being inferred.
   bool is_inferred_with_others = false;
+  /// The input is an export for a spreadsheet. choose_reading() sets it.
+  bool has_apostrophes = false;
 };
 
 /// Reads the first bytes, to recognise compression whatever the name.
@@ -133,6 +136,7 @@ class InputOpener {
   /// The announced sources that have a path, without their `read`.
   std::vector<LoadSource> files_;
   std::vector<csv::Series> series_;
+  ExportedTables exported_;
   /// Input::node_hashes, by the name of the input.
   std::map<std::string, std::vector<std::size_t>> node_hashes_;
 };

@@ -1,12 +1,124 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "formats/input/tabular/row_mapper.h"
 
+#include <algorithm>
+#include <cstdint>
 #include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
 
+#include "formats/input/tabular/encoding.h"
+#include "formats/input/tabular/exported_columns.h"
+#include "formats/input/tabular/lookahead.h"
 #include "formats/input/tabular/mapping/cells.h"
 #include "formats/input/tabular/mapping/input_mapper.h"
+#include "formats/input/tabular/mapping/type_lookup.h"
+#include "storage/schema/load_declaration.h"
 
 namespace braid::tabular {
+namespace {
+
+/// `edge` is null for a node type.
+bool are_exported_from(const Columns& columns, const schema::RecordType& type,
+                       const schema::EdgeType* edge) {
+  std::vector<std::string> names = {"id"};
+  if (edge != nullptr) names.insert(names.end(), {"src", "dst"});
+  for (std::string& name : names) {
+    if (type.property_index(name)) name.insert(0, 1, '@');
+  }
+  for (const schema::Property& property : type.properties) names.push_back(property.name);
+  if (edge != nullptr && edge->table_count > 1)
+    names.insert(names.end(), {"@from_type", "@to_type"});
+  return std::ranges::equal(columns, names, [](const Column& column, const std::string& name) {
+    return without_apostrophe(column.name) == name || column.name == '@' + name;
+  });
+}
+
+/// Whether the plan shows that its files do not begin with the column `id` of an export.
+bool has_other_sources(const schema::NamedDeclaration& plan) {
+  bool is_shown = false;
+  for (const auto& [word, arguments] : plan.clauses) {
+    const std::string first = arguments.empty() ? "" : arguments.front();
+    if (first == "id") return false;
+    // Inference makes a property of a node's `id`.
+    is_shown = is_shown || word == "match" || word == "no_header" || word == "columns" ||
+               (word == "inferred" && !plan.is_edge) || (word == "from" && first != "src") ||
+               (word == "delimiter" && first != ",");
+  }
+  return is_shown;
+}
+
+enum class TableOrigin : std::uint8_t { kSource, kSourceOrExport, kExport };
+
+TableOrigin origin_of_table(const Columns& columns, const std::string& file,
+                            const InputOptions& options, const InputPlan& plan) {
+  if (find_exported_columns(columns)) return TableOrigin::kExport;
+  TableOrigin origin = TableOrigin::kSource;
+  if (plan.graph == nullptr || columns.empty() || !columns.front().name.ends_with("id"))
+    return origin;
+  const auto compare = [&](const schema::RecordType& type, const schema::EdgeType* edge) {
+    if (!are_exported_from(columns, type, edge)) return;
+    const auto* const own = schema::find_plan(plan.declarations, edge != nullptr, type.name);
+    const bool is_certain = type.is_schemaless || columns.front().name != "id" || own == nullptr ||
+                            has_other_sources(*own);
+    origin = is_certain ? TableOrigin::kExport : TableOrigin::kSourceOrExport;
+  };
+  const schema::Schema& graph = *plan.graph;
+  // Another type's source may have the same columns.
+  NamedTypes types;
+  if (graph.is_schemaless()) {
+    types = {&graph.node_types().front(), &graph.edge_types().front()};
+  } else {
+    types = options.type.empty() ? types_of_file(graph, file) : find_types(graph, options.type);
+  }
+  if (types.node != nullptr) compare(*types.node, nullptr);
+  if (types.edge != nullptr) compare(*types.edge, types.edge);
+  return origin;
+}
+
+/// The names in the first row, if it begins like the header of a CSV export.
+Result<Columns> peek_exported_header(Lookahead& head) {
+  constexpr std::size_t kHeaderBytesMax = std::size_t{1} << 20U;
+  BRAID_TRY(head.fill(kUtf8Bom.size()));
+  Columns columns(1);
+  bool is_quoted = false;
+  for (std::size_t at = head.text().starts_with(kUtf8Bom) ? kUtf8Bom.size() : 0;
+       at < kHeaderBytesMax; ++at) {
+    BRAID_TRY(head.fill(at + 1));
+    if (at >= head.text().size()) break;
+    const char c = head.text()[at];
+    if (c == '"') {
+      is_quoted = !is_quoted;
+    } else if (!is_quoted && (c == '\r' || c == '\n')) {
+      return columns;
+    } else if (!is_quoted && c == ',') {
+      columns.emplace_back();
+    } else if (columns.size() > 1 || std::string_view("'@id").find(c) != std::string_view::npos) {
+      columns.back().name += c;
+    } else {
+      break;
+    }
+  }
+  return Columns();
+}
+
+}  // namespace
+
+bool is_exported_table(const Columns& columns, const std::string& file, const InputOptions& options,
+                       const InputPlan& plan) {
+  return origin_of_table(columns, file, options, plan) == TableOrigin::kExport;
+}
+
+Status choose_reading(Input& input, const InputPlan& plan) {
+  Lookahead head(std::move(input.bytes));
+  BRAID_ASSIGN(const Columns columns, peek_exported_header(head));
+  const TableOrigin origin = origin_of_table(columns, input.name, input.options, plan);
+  input.has_apostrophes = origin != TableOrigin::kSource && head.text().starts_with(kUtf8Bom);
+  input.bytes = std::move(head).into_source();
+  if (origin != TableOrigin::kExport) plan.add_reading(input);
+  return Unit{};
+}
 
 struct RowMapper::State {
   std::unique_ptr<InputMapper> mapper;
@@ -28,8 +140,13 @@ RowMapper::~RowMapper() = default;
 
 Status RowMapper::begin(Input& input) {
   state_->file = input.name;
+  // The tables of a set come here again, when the input is already open.
+  if (input.bytes && !input.is_schemaless.has_value()) {
+    BRAID_TRY(choose_reading(input, state_->plan));
+  } else {
+    state_->plan.add_reading(input);
+  }
   input.is_schemaless = state_->is_schemaless;
-  state_->plan.add_reading(input);
   state_->planned = {.name = input.name,
                      .bytes = {},
                      .options = input.options,

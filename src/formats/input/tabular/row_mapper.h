@@ -32,6 +32,14 @@ inline std::string inferred_space(const std::string& label) { return '~' + label
 /// Whether the graph has a node whose id begins with this text.
 using IdPrefixTest = std::function<Result<bool>(const std::string& prefix)>;
 
+/// Whether the table is an export of the graph. The plan's reading and names are for the
+/// source files, which may have other names for the columns or write 1.500 for 1500.
+bool is_exported_table(const Columns& columns, const std::string& file, const InputOptions& options,
+                       const InputPlan& plan);
+/// Calls InputPlan::add_reading() unless the input is such a table in CSV, and sets
+/// Input::has_apostrophes. Call it before the input is opened.
+Status choose_reading(Input& input, const InputPlan& plan);
+
 /// Maps the inputs of one load, in order.
 class RowMapper {
  public:

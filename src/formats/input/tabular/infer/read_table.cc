@@ -5,6 +5,7 @@
 
 #include "base/util/ascii.h"
 #include "formats/input/tabular/cell_value.h"
+#include "formats/input/tabular/exported_columns.h"
 #include "formats/input/tabular/infer/hints.h"
 #include "formats/input/tabular/infer/keys.h"
 #include "formats/input/tabular/json/json_chunk.h"
@@ -13,6 +14,7 @@
 #include "formats/input/tabular/mapping/guessed_types.h"
 #include "formats/input/tabular/mapping/type_lookup.h"
 #include "formats/input/tabular/row_ids.h"
+#include "formats/input/tabular/row_mapper.h"
 #include "formats/input/written_time.h"
 
 namespace braid::tabular::infer {
@@ -193,15 +195,30 @@ class InputSurveyor {
                : shared == std::ssize(type.columns);
   }
 
+  /// The ids in an export may fit other types too.
+  void state_exported_endpoints() {
+    const InputPlan& plan = survey_.context.plan;
+    if (plan.graph == nullptr || plan.graph->is_schemaless() ||
+        !is_exported_table(*columns_, file_, options_, plan))
+      return;
+    const schema::Schema& graph = *plan.graph;
+    const auto [node, edge, from, to] =
+        options_.type.empty() ? types_of_file(graph, file_) : find_types(graph, options_.type);
+    if (node == nullptr && edge != nullptr && edge->table_count == 1)
+      stated_ = {graph.from_type(*edge).name, graph.to_type(*edge).name};
+  }
+
   Status read_header(Chunk& chunk) {
     BRAID_ASSIGN(header_, TableHeader::of(chunk, options_, warnings_));
     targets_.clear();
     target_ = nullptr;
-    if (header_.is_schemaless_export()) {
+    if (header_.is_schemaless_export() ||
+        (survey_.is_schemaless && find_exported_columns(*columns_))) {
       survey_.is_schemaless = table_.is_opaque = true;
       return Unit{};
     }
     const bool names_endpoints = read_file_name() && !header_.is_mixed && header_.id == kNoColumn;
+    state_exported_endpoints();
     if (!options_.from_type.empty()) stated_[0] = options_.from_type;
     if (!options_.to_type.empty()) stated_[1] = options_.to_type;
     const bool is_generic = options_.type.empty() && is_generic_file_name(file_);

@@ -59,7 +59,7 @@ std::string spelling_in(const Survey& survey, const TypeSurvey& type, const Colu
   const TableSurvey& table = survey.tables[index];
   const ColumnSurvey::Spelling& read = column.readings.at(index);
   const columnar::ScalarKind kind = column.profile.type().kind;
-  if (!table.found.is_csv) return {};
+  if (!table.found.is_csv && !read.has_commas) return {};  // other formats can have amounts
   if (kind == columnar::ScalarKind::date || kind == columnar::ScalarKind::date_time) {
     const auto order = static_cast<std::size_t>(read.date_order);
     if (order == 0 || table.options.values.date_order != DateOrder::kDetect) return {};
@@ -91,7 +91,8 @@ void describe_spellings(const Survey& survey, const TypeSurvey& type,
   const TableSurvey& table = survey.table_of(type);
   if (const char given = table.options.values.decimal_mark) {
     declare_clause(plan, "decimal_mark", {std::string(1, given)});
-  } else if (marks == std::set<std::string>{","} && table.found.csv.delimiter != ',') {
+  } else if (marks == std::set<std::string>{","} && table.found.is_csv &&
+             table.found.csv.delimiter != ',') {
     declare_clause(plan, "decimal_mark", {","});
   }
 }

@@ -10,6 +10,7 @@
 #include "formats/input/tabular/json/json_source.h"
 #include "formats/input/tabular/mapping/cells.h"
 #include "formats/input/tabular/mapping/names.h"
+#include "formats/input/tabular/row_mapper.h"
 
 namespace braid::tabular::infer {
 namespace {
@@ -42,7 +43,8 @@ class SourceSurveyor {
   Status read(std::size_t index, LoadSource source) {
     if (!source.read) return Error(ErrorCode::bad_request, "the source has no read function");
     BRAID_ASSIGN(Input input, input_of(std::move(source)));
-    survey_.context.plan.add_reading(input);
+    load::count_decoder_memory(input.bytes, survey_.context.hold);
+    BRAID_TRY(choose_reading(input, survey_.context.plan));
     found_ = {};
     input.found = &found_;
     survey_.proposal.options[index].values = input.options.values;
@@ -50,7 +52,6 @@ class SourceSurveyor {
     input.memory_bytes = set_bytes_max();
     input.record_bytes_max = std::clamp<std::uint64_t>(
         options_.memory_bytes / 4, kLoadMemoryBytesMin / 4, input.record_bytes_max);
-    load::count_decoder_memory(input.bytes, survey_.context.hold);
     input.poll = [this] { return report(); };
     input.bytes = [this, next = std::move(input.bytes)](char* out,
                                                         std::size_t size) -> Result<std::size_t> {

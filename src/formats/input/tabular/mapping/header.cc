@@ -260,8 +260,10 @@ std::size_t recognise_index_columns(TableHeader& header, Chunk& chunk,
                                     const InputOptions& options) {
   std::vector<HeaderField>& fields = header.fields;
   std::size_t counter = kNoColumn;
+  const auto exported = find_exported_columns(chunk.columns());
   for (std::size_t i = 0; i < fields.size() && !header.is_headerless; ++i) {
     HeaderField& field = fields[i];
+    if (exported && exported->encloses(i)) continue;
     const bool is_first = i == 0 && !header.is_json;
     field.is_index = (is_first && (field.is_unnamed || field.name == "Unnamed: 0")) ||
                      field.name == "__index_level_0__";

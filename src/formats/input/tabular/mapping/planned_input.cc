@@ -13,6 +13,7 @@
 #include "formats/input/tabular/mapping/input_mapper.h"
 #include "formats/input/tabular/mapping/names.h"
 #include "formats/input/tabular/mapping/type_lookup.h"
+#include "formats/input/tabular/row_mapper.h"
 
 namespace braid::tabular {
 namespace {
@@ -387,9 +388,11 @@ Result<const Declaration*> InputPlan::add_column_options(const std::string& file
       (!plan->is_edge && header.has_endpoints()) ||
       (options.type.empty() && is_generic_file_name(file) && header.find("type") != kNoColumn))
     return nullptr;
-  BRAID_TRY(check_first_row(*plan, first));
-  BRAID_TRY(check_planned_header(*plan, first, header, options));
-  add_planned_names(*plan, header, options);
+  if (!is_exported_table(first.columns(), file, options, *this)) {
+    BRAID_TRY(check_first_row(*plan, first));
+    BRAID_TRY(check_planned_header(*plan, first, header, options));
+    add_planned_names(*plan, header, options);
+  }
   BRAID_ASSIGN(header, TableHeader::of(first, options, repeated_later));
   if (!header.has_row_types()) options.type = plan->labels.front();
   if (plan->is_edge) BRAID_TRY(add_planned_endpoints(*plan, *graph, header, options));
