@@ -10,7 +10,7 @@ if(TARGET braid)
     erase_keys job_removal conversion defaults import_kill load_csv
     work work_kill fleet languages rdf foreign_keys help
     branch_statement cypher_commands cypher_functions merge schema_change history
-    blame blame_model returned_rows empty_overwrite merge_kill undo_kill marks
+    blame blame_model returned_rows empty_overwrite merge_kill undo_kill refresh_kill marks
     series broker schemaless json_property projection blob edge_pairs spill)
   braid_python_tests(cli job job_stream MAY_SKIP)
   if(CMAKE_SYSTEM_NAME STREQUAL "Linux" AND CMAKE_SYSTEM_PROCESSOR STREQUAL "x86_64")
@@ -21,7 +21,7 @@ if(TARGET braid)
       target_link_libraries(cli_striker PRIVATE braid_options)
     endif()
     set_property(TEST cli.erase_kill cli.import_kill cli.truncation_kill cli.returned_rows cli.merge_kill cli.marks
-      cli.undo_kill APPEND PROPERTY ENVIRONMENT BRAID_STRIKER=$<TARGET_FILE:cli_striker>)
+      cli.undo_kill cli.refresh_kill APPEND PROPERTY ENVIRONMENT BRAID_STRIKER=$<TARGET_FILE:cli_striker>)
   endif()
   braid_label_tests(cli extended fleet)
   braid_label_tests(cli storage blob damage fork_files packed_storage truncation truncation_kill)
@@ -29,7 +29,7 @@ if(TARGET braid)
   braid_label_tests(cli txn blame blame_model blob broker conversion damage defaults edge_pairs
     erase erase_keys erase_kill erase_model history import_kill marks job job_removal job_stream
     json_property kv merge outbox projection retention retention_model schema_change schemaless
-    series truncation truncation_kill truncation_model undo_kill work work_kill)
+    series truncation truncation_kill truncation_model undo_kill refresh_kill work work_kill)
   braid_label_tests(cli query algorithms cypher_functions languages load_csv rdf spill)
   braid_label_tests(cli engine branch_statement conversion erase erase_keys foreign_keys history
     import_kill job job_stream languages load_csv work)
