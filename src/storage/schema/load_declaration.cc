@@ -75,6 +75,7 @@ constexpr ClauseForm kClauseForms[] = {
     {"truncate_times", "", false, {}, {}, Use::kPreference},
     {"decimal_mark", "CHARACTER", false, {}, std::span(kSpellingWords).first(2), Use::kPreference},
     {"spelling", "COLUMN, MARK_OR_ORDER", true, {}, kSpellingWords, Use::kPreference},
+    {"options", "FILE...", true, {}, {}, Use::kPreference},
     {"column", "COLUMN, TYPE", true, {}, kColumnTypeWords},
     {"inferred", "", false, {}, {}, Use::kNote},
     {"guessed", "PROPERTY, TYPE", true, {}, {}, Use::kNote},
@@ -107,15 +108,41 @@ bool have_same_ids(const NamedDeclaration& one, const NamedDeclaration& other) {
 /// Of two guesses for one property, the merged schema has the one with the higher rank.
 std::ptrdiff_t rank_of_guess(const LoadClause& clause) {
   constexpr std::string_view kWider[] = {"I64", "U64", "F64", "DateTime", "String", "Json"};
-  if (clause.arguments[1] == kEmptyGuess) return -1;
+  if (clause.arguments[1] == kEmptyGuess) return -2;
+  if (clause.arguments[1] == kBlankGuess || clause.arguments[1] == kEmptyListsGuess) return -1;
   const auto* const found = std::ranges::find(kWider, clause.arguments[1]);
   return found == std::end(kWider) ? 0 : found - kWider + 1;
+}
+
+/// Whether a `rename` of `newer` states the type of the clause's column.
+bool has_stated_type(const LoadClause& clause, const NamedDeclaration& newer) {
+  return std::ranges::any_of(newer.clauses, [&](const LoadClause& each) {
+    if (each.word != "rename" || each.arguments[1].find(':', 1) == std::string::npos) return false;
+    if (clause.word == "column") return each.arguments[1].starts_with(clause.arguments[0] + ':');
+    return clause.word == "rename" && each.arguments[0] == clause.arguments[0];
+  });
+}
+
+std::string problem_of_options(const LoadClause& options) {
+  constexpr std::string_view kWords[] = {"encoding",   "delimiter",   "spaces",
+                                         "null",       "time_unit",   "list_delimiter",
+                                         "date_order", "decimal_mark"};
+  if (options.arguments.size() % 2 == 0) return "write options(FILE, CLAUSE, VALUE, ...)";
+  for (const LoadClause& each : clauses_in_options(options)) {
+    if (std::ranges::count(kWords, each.word) == 0)
+      return fmt::format("options takes the clauses {}", fmt::join(kWords, ", "));
+    if (std::string problem = problem_of(each, false); !problem.empty()) return problem;
+  }
+  return {};
 }
 
 /// `plan` without the clauses that `newer` replaces.
 NamedDeclaration without_replaced(NamedDeclaration plan, const NamedDeclaration& newer) {
   std::erase_if(plan.clauses, [&](const LoadClause& clause) {
-    return (is_note(clause) || clause.word == "match") && rival_of(clause, &newer) != nullptr;
+    return rival_of(clause, &newer) != nullptr &&
+           (is_note(clause) || clause.word == "match" || clause.word == "options" ||
+            ((clause.word == "rename" || clause.word == "column") &&
+             has_stated_type(clause, newer)));
   });
   return plan;
 }
@@ -183,6 +210,7 @@ std::string problem_of(const LoadClause& clause, bool is_edge) {
       (form->arguments == "NUMBER" && (given[0].size() > 9 || !base::is_digits(given[0]))))
     return least == 0 ? clause.word + " takes no arguments"
                       : fmt::format("write {}({})", form->word, form->arguments);
+  if (clause.word == "options") return problem_of_options(clause);
   if (form->choices.empty() || std::ranges::count(form->choices, given.back()) > 0) return {};
   return fmt::format("{} takes one of {}", form->word, fmt::join(form->choices, ", "));
 }
@@ -206,6 +234,13 @@ bool add_clause(NamedDeclaration& plan, LoadClause clause) {
   const auto place = std::ranges::upper_bound(plan.clauses, form_of(clause), {}, form_of);
   plan.clauses.insert(place, std::move(clause));
   return true;
+}
+
+std::vector<LoadClause> clauses_in_options(const LoadClause& options) {
+  std::vector<LoadClause> clauses;
+  for (std::size_t i = 1; i + 1 < options.arguments.size(); i += 2)
+    clauses.push_back({options.arguments[i], {options.arguments[i + 1]}});
+  return clauses;
 }
 
 bool is_note(const LoadClause& clause) { return form_of(clause)->use == Use::kNote; }
@@ -236,8 +271,11 @@ Guess guess_of(const NamedDeclaration* plan, const RecordType& type, std::size_t
       type.range_of(property) != nullptr || std::ranges::any_of(type.checks, is_its))
     return Guess::kNone;
   const std::string word = guess_word(own.type);
-  if (clause->arguments[1] == kEmptyGuess) return word == "String" ? Guess::kEmpty : Guess::kNone;
-  return clause->arguments[1] == word ? Guess::kType : Guess::kNone;
+  const std::string& guess = clause->arguments[1];
+  if (guess == kEmptyGuess || guess == kBlankGuess)
+    return word == "String" ? Guess::kEmpty : Guess::kNone;
+  if (guess == kEmptyListsGuess) return word == "[String]" ? Guess::kEmpty : Guess::kNone;
+  return guess == word ? Guess::kType : Guess::kNone;
 }
 
 std::optional<NamedDeclaration> merge_plans(const NamedDeclaration* base,

@@ -23,6 +23,9 @@ inline constexpr std::string_view kTimeUnitWords[] = {"days", "s", "ms", "us", "
 inline constexpr std::string_view kDateOrderWords[] = {"dmy", "mdy"};
 /// In `guessed`, a String that was chosen because the column had no value.
 inline constexpr std::string_view kEmptyGuess = "empty";
+/// The same if it had cells such as "" and NA, which are stored, and for a list without elements.
+inline constexpr std::string_view kBlankGuess = "blank";
+inline constexpr std::string_view kEmptyListsGuess = "[]";
 
 /// Without clauses.
 NamedDeclaration load_declaration(bool is_edge, const std::string& label);
@@ -38,6 +41,8 @@ const LoadClause* find_clause(const NamedDeclaration* plan, std::string_view wor
 std::span<const std::string> arguments_of(const NamedDeclaration* plan, std::string_view word);
 /// Returns false, and adds nothing, if the plan already decides this matter.
 bool add_clause(NamedDeclaration& plan, LoadClause clause);
+/// The clauses that `options` has for its file.
+std::vector<LoadClause> clauses_in_options(const LoadClause& options);
 /// Whether the clause only records what loads have done, and says nothing about reading a table.
 bool is_note(const LoadClause& clause);
 /// False for null, and for a declaration that has only notes.
@@ -55,7 +60,8 @@ std::string guess_word(columnar::PropertyType type);
 std::optional<NamedDeclaration> merge_plans(const NamedDeclaration* base,
                                             const NamedDeclaration& ours,
                                             const NamedDeclaration& theirs);
-/// `list` with the clauses of `more`, whose notes and `match` replace its own.
+/// `list` with the clauses of `more`, whose notes, `match`, `options` and stated types replace its
+/// own.
 /// Errors: `read_set_changed` if they contradict it.
 Result<NamedList> with_plan(NamedList list, const NamedList& more);
 /// The declarations of `after`. It inherits the plan if it has none, and the plan follows the types

@@ -4,6 +4,7 @@
 import contextlib
 import csv
 import io
+import itertools
 import json
 import pathlib
 import sqlite3
@@ -128,6 +129,72 @@ class Guesses(LaterCase):
             self.load({"orders.csv": "id,customer_id 3,b"})
             self.assertEqual(self.rows(BUYERS), "3,Bob")
 
+    def test_empty_lists_give_no_type(self):
+        for name, first, later in (("items.csv", "id,x 1,[]", 'id,x 2,"[9,24]"'),
+                                   ("items.json", lines((1, [])), lines((2, [9, 24])))):
+            for is_schemaless in self.both({name: first}):
+                self.load({name: first}, "--infer", "--mode", "merge")
+                if not is_schemaless:
+                    self.assertIn("--infer", self.load({name: later}, fails=True))
+                self.load({name: later}, "--infer")
+                self.assertEqual(self.rows("MATCH (i) RETURN i.x ORDER BY i.id"), "[] [9,24]")
+
+    def test_a_list_and_a_scalar_share_a_document(self):
+        self.check_widening("items.csv", "id,x 1,[7]", "id,x 2,9", "Json", "[7] 9")
+
+    def test_text_in_place_of_values_must_be_settled(self):
+        later = {"items.csv": "id,x 2,9 3,24"}
+        for cell in '""', "NA":
+            self.init({"items.csv": f"id,x 1,{cell}"})
+            for infer in [], ["--infer"]:
+                self.assertIn("set those to null", self.load(later, *infer, fails=True))
+            self.run_braid("mutate", "g", "-e", "MATCH (i:Item) SET i.x = null")
+            self.load(later, "--infer")
+            self.assertEqual(self.rows("MATCH (i) RETURN max(i.x)"), "24")
+        self.init({"items.csv": "id,x 1,NA"})
+        self.load(later, "--infer", "--rename", "x=x:string")
+        self.assertEqual(self.rows("MATCH (i) RETURN max(i.x)"), "NA")
+
+    def test_an_export_has_digits_as_text(self):
+        self.init({"items.csv": "id,x 1, 2,"})
+        self.run_braid("mutate", "g", "-e", "MATCH (i:Item {id: 1}) SET i.x = '12'")
+        self.run_braid("export", "g", "--format", "csv", "--output", "tables/")
+        self.write({"s.pg": self.schema()})
+        for graph, infer in ("one", []), ("two", ["--infer"]):
+            self.run_braid("init", graph, "--schema", "s.pg")
+            self.run_braid("load", graph, "--data", "tables", *infer)
+            self.assertIn('"x":"12"', self.run_braid("export", graph))
+
+    def test_a_stated_type_is_declared(self):
+        zoned = ('"[datetime.datetime(2026, 1, 1, 13, 0, '
+                 'tzinfo=datetime.timezone(datetime.timedelta(seconds=3600)))]"')
+        for kind, cell in ("double", "-"), ("int[]", "[0 1 ... 8 9]"), ("datetime[]", zoned):
+            self.new_folder()
+            self.write({"items.csv": f"id,x\n1,{cell}\n"})
+            self.run_braid("init", "g", "--infer", "items.csv", "--rename", f"x=x:{kind}",
+                           fails=True)
+            self.assertIn("Item.x: expected", self.said)
+
+    def test_a_later_load_states_a_type(self):
+        first = {"items.csv": "id,x 1,$9.50 2,$24.00"}
+        for is_schemaless in self.both(first):
+            name = "x" if is_schemaless else "x_value"
+            for infer in [] if is_schemaless else ([], ["--infer"]):
+                said = self.load(first, "--mode", "merge", "--rename", "x=x:double", *infer,
+                                 fails=True)
+                self.assertIn("--rename 'x=x_value:double'", said)
+            self.load(first, "--mode", "merge", "--infer", "--rename", f"x={name}:double")
+            self.load({"items.csv": "id,x 3,$100.00"})
+            self.assertEqual(self.rows(f"MATCH (i) RETURN sum(i.{name})"), "133.5")
+            self.assertNotIn("column(x, string)", self.schema())
+
+    def test_a_foreign_key_follows_its_key(self):
+        self.init(SHOP)
+        self.load({"customers.csv": "id,name 007,Cy"}, "--infer")
+        text = "MATCH (o:Order), (c:Customer) WHERE o.customer_id = c.id RETURN count(*)"
+        self.assertEqual(self.rows(text), "2")
+        self.assertEqual(self.rows(BUYERS), "1,Ann 2,Bob")
+
     def test_a_json_string_among_numbers_is_reported(self):
         self.init({"items.json": lines((1, 24))}, "--schemaless")
         self.assertIn('"9" is a string', self.load({"items.json": lines((2, "9"))}))
@@ -243,6 +310,64 @@ class Reading(LaterCase):
         options = ["--skip-lines", "1", "--no-header", "--columns", "id,x"]
         self.check("items.csv", "a,b 1,a", options, "a,b 3,c", "c", False)
 
+    def test_a_stored_date_order_yields_to_the_file(self):
+        self.check("items.csv", "id,x 1,01.02.2026", ["--date-order", "mdy"],
+                   "id,x 3,03.04.2026 4,13.04.2026", "2026-04-03", False)
+        self.check("items.csv", "id,x 1,01.02.2026", ["--date-order", "mdy"],
+                   "id,x 3,03.04.2026", "2026-03-04")
+
+    def test_another_delimiter_casts_doubt_on_the_spelling(self):
+        self.check("items.csv", "id;x 1;9,5", [], "id,x 3,1.500", "1500", False)
+
+    def test_each_source_has_its_options(self):
+        files = {"sales_de.csv": "id;total;day 1;1.234,50;13/01/2026",
+                 "sales_us.csv": 'id,total,day 2,"1,234.50",01/13/2026'}
+        german = ["--date-order", "dmy", "--decimal-mark", ","]
+        american = ["--date-order", "mdy", "--decimal-mark", "."]
+        later = {"sales_de.csv": "id;total;day 3;1.125;01/02/2026",
+                 "sales_us_2.csv": "id,total,day 4,1.125,01/02/2026"}
+        for is_told, is_together in itertools.product([True, False], repeat=2):
+            first = ["--type", "Sale", *german * is_told]
+            second = ["sales_us.csv", "--type", "Sale", *american * is_told]
+            for kind in [], ["--schemaless"]:
+                self.new_folder()
+                self.write(files)
+                self.run_braid("init", "g", *kind, "--infer", "sales_de.csv", *first,
+                               *["--infer", *second] * is_together)
+                if not is_together:
+                    self.run_braid("load", "g", "--infer", "--data", *second)
+                self.assertNotIn("warning", self.load(later, "--type", "Sale"))
+                self.assertEqual(self.rows("MATCH (s) WHERE s.id > 2 RETURN s.total, s.day "
+                                           "ORDER BY s.id"), "1125,2026-02-01 1.125,2026-01-02")
+                said = self.load({"other.csv": "id,total 5,1.125"}, "--type", "Sale")
+                self.assertIn("--decimal-mark", said)
+
+    def test_a_later_decimal_mark_replaces_the_first(self):
+        for _ in self.both({"items.csv": "id;x 1;1.5"}):
+            self.load({"items.csv": "id;x 2;1.500,5"}, "--infer", "--decimal-mark", ",")
+            self.load({"items.csv": "id;x 3;1.500"})
+            self.assertEqual(self.rows("MATCH (i) RETURN i.x ORDER BY i.id"), "1.5 1500.5 1500")
+
+    def test_options_may_number_their_columns(self):
+        options = "--skip-column", "2", "--rename", "3=x"
+        for _ in self.both({"items.csv": "id,ssn,n 1,a,7"}, *options):
+            self.assertNotIn("warning", self.load({"items.csv": "id,n,ssn 2,8,b"}))
+            self.edit_schema("skip(ssn)", 'skip("2")')
+            self.load({"items.csv": "id,ssn,n 3,c,9"})
+            self.assertEqual(self.rows("MATCH (i) RETURN size(keys(i)), i.x ORDER BY i.id"),
+                             "2,7 2,8 2,9")
+
+    def test_a_renamed_endpoint_is_refused(self):
+        options = "--from-column", "whom", "--to-column", "who"
+        for _ in self.both({"pays.csv": "who,whom 1,2 2,3"}, *options):
+            for header in "who,whom_id", "payer,payee":
+                said = self.load({"pays.csv": f"{header} 1,3"}, fails=True)
+                self.assertIn("has as an endpoint", said)
+
+    def test_a_sheet_with_a_stated_type_gets_no_warning(self):
+        books = [{"Sheet1": sheet(["id", "x"], [number, "$9.50"])} for number in (1, 3)]
+        self.check("items.xlsx", books[0], ["--rename", "x=x:double"], books[1], "9.5")
+
     def test_rows_of_json(self):
         def wrapped(number):
             return json.dumps({"next": 1, "data": [{"id": number, "x": "a"}]}) + "\n"
@@ -260,8 +385,11 @@ class Reading(LaterCase):
         self.assertEqual(self.rows("MATCH (n) RETURN count(*)"), "2")
         said = self.load({"book.xlsx": {"Other": sheet(["id"], [4])}}, fails=True)
         self.assertIn("which the file lacks", said)
-        untitled = {"Data": sheet(["id", "x"], ["d", "e"], [5, "f"])}
-        said = self.load({"book.xlsx": untitled}, fails=True)
+        for titles in [], [["a", "b"], ["by", "me"]]:
+            self.load({"book.xlsx": {"Data": sheet(*titles, ["id", "x"], [5 + len(titles), "f"])}})
+        self.assertEqual(self.rows("MATCH (n) RETURN n.id ORDER BY n.id"), "1 3 5 7")
+        renamed = {"Data": sheet(["a", "b"], ["d", "e"], [6, "f"])}
+        said = self.load({"book.xlsx": renamed}, fails=True)
         self.assertIn("--skip-lines", said)
 
     def test_each_table_of_a_database_has_its_options(self):
@@ -293,6 +421,12 @@ class Keys(LaterCase):
                 for more in [], options, ["--infer", *options]:
                     self.load({"sales.csv": f"{header},n 101,1,z,5"}, "--mode", "merge", *more)
                     self.assertEqual(self.rows("MATCH (s:Sale) RETURN count(*), sum(s.n)"), "3,8")
+
+    def test_a_series_is_matched_by_its_dates(self):
+        text = "date,temp 2026-03-01,2 2026-03-02,2 2026-03-03,{}"
+        for _ in self.both({"readings.csv": text.format(1)}):
+            self.load({"readings.csv": text.format(5)}, "--mode", "merge")
+            self.assertEqual(self.rows("MATCH (r) RETURN count(*), sum(r.temp)"), "3,9")
 
     def test_the_line_may_stand_anywhere(self):
         text = "item,order_no,n,line x,100,1,1 x,100,2,2 y,101,{},1"

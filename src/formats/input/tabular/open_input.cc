@@ -247,7 +247,9 @@ void adopt_planned(InputFormat format, Input& input) {
     input.options.values.decimal_mark = planned.decimal_mark;
   if (format == InputFormat::kSqlite && csv.encoding.empty()) csv.encoding = planned.csv.encoding;
   if (format != InputFormat::kXlsx) return;
-  if (!csv.skip_lines) csv.skip_lines = planned.csv.skip_lines;
+  // With the names of its header, a sheet finds the lines above it.
+  if (!csv.skip_lines && (planned.header.empty() || csv.has_header == false))
+    csv.skip_lines = planned.csv.skip_lines;
   if (csv.has_header.has_value() || !csv.columns.empty()) return;
   csv.columns = planned.csv.columns;
   if (csv.columns.empty()) csv.has_header = planned.csv.has_header;

@@ -12,6 +12,7 @@
 #include <optional>
 #include <span>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "base/env/env.h"
@@ -38,6 +39,12 @@ struct Reading {
   char decimal_mark = 0;
   /// The argument of `spelling`, by the match key of the column.
   std::map<std::string, std::string> spellings = {};
+  /// Set if ValueOptions::date_order comes from the plan.
+  DateOrder date_order = DateOrder::kDetect;
+  /// The files of the type have different decimal marks, and the plan does not know this one.
+  bool has_both_marks = false;
+  /// As InputOptions::rename, which gets them only after the table is open.
+  std::vector<std::pair<std::string, std::string>> rename = {};
 };
 
 struct Input {

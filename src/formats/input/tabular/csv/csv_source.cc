@@ -238,8 +238,11 @@ class CsvSource final : public TableSource {
     file_.keeps_spaces = options.values.spaces == OuterSpaces::kKeep;
     file_.skips_repeated_headers =
         !layout.header.empty() && layout.names.size() > 1 && !options.csv.has_header.has_value();
+    ValueOptions values = options.values;
+    if (input_.planned.date_order != DateOrder::kDetect && !file_.has_attributes())
+      values.date_order = DateOrder::kDetect;  // it yields to the rows
     for (const std::string& name : layout.names)
-      file_.columns.push_back({.name = name, .values = options.values});
+      file_.columns.push_back({.name = name, .values = values});
     const std::string_view rows = sample.text.substr(layout.data_offset);
     if (!rows.empty() && !apply_spelling_line(spelling_line_, file_.columns)) {
       return Error(ErrorCode::parse_error,

@@ -27,6 +27,9 @@ struct SpellingVotes {
   std::size_t other = 0;
   char date_separator = 0;
   bool has_commas = false;
+  /// Some value can be read in two ways.
+  bool has_open_number = false;
+  bool has_open_date = false;
 
   bool is_settled() const { return point + comma + day_first + month_first + other >= 100; }
 
@@ -36,6 +39,7 @@ struct SpellingVotes {
       if (time->evident_order() == DateOrder::kDayFirst) ++day_first;
       if (time->evident_order() == DateOrder::kMonthFirst) ++month_first;
       if (time->local_separator == 0) ++other;
+      if (time->local_separator != 0 && time->day != time->month) has_open_date = true;
       if (date_separator == 0) date_separator = time->local_separator;
       return;
     }
@@ -43,6 +47,8 @@ struct SpellingVotes {
     const bool fits_comma = plain_number(text, ',').has_value();
     if (fits_point != fits_comma) ++(fits_point ? point : comma);
     if (!fits_point && !fits_comma) ++other;
+    if (fits_point && fits_comma && text.find_first_of(".,") != std::string_view::npos)
+      has_open_number = true;
     if ((fits_point || fits_comma) && text.find(',') != std::string_view::npos) has_commas = true;
   }
 };
@@ -79,25 +85,34 @@ struct Question {
   std::string_view first_word, second_word;
   std::size_t SpellingVotes::* first;
   std::size_t SpellingVotes::* second;
+  bool SpellingVotes::* is_open;
   const char* kind;
   const char* message;
+  const char* doubt;
 };
 constexpr Question kQuestions[] = {
-    {".", ",", &SpellingVotes::point, &SpellingVotes::comma, "decimal_mark",
+    {".", ",", &SpellingVotes::point, &SpellingVotes::comma, &SpellingVotes::has_open_number,
+     "decimal_mark",
      "the numbers have another decimal mark than the plan, and were read with theirs; "
-     "<decimal_mark> confirms it"_refs},
-    {"dmy", "mdy", &SpellingVotes::day_first, &SpellingVotes::month_first, "date_order",
+     "<decimal_mark> confirms it"_refs,
+     "the file has another delimiter than the plan, but its ambiguous numbers were read with the "
+     "decimal mark of the plan; <decimal_mark> sets it"_refs},
+    {"dmy", "mdy", &SpellingVotes::day_first, &SpellingVotes::month_first,
+     &SpellingVotes::has_open_date, "date_order",
      "the dates have another order than the plan, and were read in theirs; <date_order> confirms "
-     "it"_refs}};
+     "it"_refs,
+     "the file has another delimiter than the plan, but its ambiguous dates were read in the order "
+     "of the plan; <date_order> sets it"_refs}};
 
 /// A column without evidence votes as the plan says, unless the evidence of the others is all
-/// against the plan.
+/// against the plan. `is_other_layout`: another program may have written the file.
 void add_planned_votes(const Question& question, const std::vector<std::string>& words,
-                       const Columns& columns, const std::string& file,
+                       const Columns& columns, const std::string& file, bool is_other_layout,
                        std::vector<SpellingVotes>& votes, load::Warnings& warnings) {
   bool agrees = false;
   bool disagrees = false;
   std::vector<std::size_t*> open;
+  const Column* doubtful = nullptr;
   for (std::size_t i = 0; i < votes.size(); ++i) {
     const bool is_first = words[i] == question.first_word;
     const ValueOptions& given = columns[i].values;
@@ -109,13 +124,17 @@ void add_planned_votes(const Question& question, const std::vector<std::string>&
     const std::size_t other = votes[i].*(is_first ? question.second : question.first);
     if (planned + other == 0) {
       open.push_back(&planned);
+      if (doubtful == nullptr && votes[i].*question.is_open) doubtful = &columns[i];
     } else if (planned >= other) {
       agrees = true;
+      if (planned == other) ++planned;
     } else if (!std::exchange(disagrees, true)) {
       warnings.add({question.kind, question.message, file, 0, columns[i].name});
     }
   }
   if (disagrees && !agrees) return;
+  if (is_other_layout && !agrees && doubtful != nullptr)
+    warnings.add({question.kind, question.doubt, file, 0, doubtful->name});
   for (std::size_t* const count : open) *count = 1;
 }
 
@@ -168,9 +187,16 @@ void detect_spelling(std::string_view rows, Dialect dialect, const Input& input,
       if (!votes[i].is_settled()) votes[i].add(base::trim_blanks(cells[i].text));
     }
   }
-  const std::vector<std::string> words = planned_words(input.planned, columns, votes);
+  const Reading& planned = input.planned;
+  const std::vector<std::string> words = planned_words(planned, columns, votes);
+  std::vector<std::string> orders = words;
+  if (planned.date_order != DateOrder::kDetect)
+    orders.assign(words.size(), planned.date_order == DateOrder::kDayFirst ? "dmy" : "mdy");
+  const char delimiter = planned.csv.delimiter == 0 ? ',' : planned.csv.delimiter;
+  const bool is_other_layout = columns.size() > 1 && dialect.delimiter != delimiter;
   for (const Question& question : kQuestions)
-    add_planned_votes(question, words, columns, input.name, votes, warnings);
+    add_planned_votes(question, &question == kQuestions ? words : orders, columns, input.name,
+                      is_other_layout, votes, warnings);
   SpellingVotes file;
   std::map<char, SpellingVotes> dates;
   for (const SpellingVotes& column : votes) {
@@ -185,6 +211,8 @@ void detect_spelling(std::string_view rows, Dialect dialect, const Input& input,
     file.month_first = dates[votes[i].date_separator].month_first;
     apply_votes(votes[i], file, dialect.delimiter, columns[i]);
     if (words[i] == ",") columns[i].comma = Column::Comma::kDecimal;
+    if (planned.has_both_marks && columns[i].values.decimal_mark == 0)
+      columns[i].may_group_with_point = true;
   }
 }
 

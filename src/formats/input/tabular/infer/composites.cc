@@ -146,6 +146,13 @@ class CompositeFinder {
             std::ranges::any_of(types_, has_it));
   }
 
+  /// A frame that has these times as text gets them as its key.
+  bool identifies_series(const TypeSurvey& type, const ColumnSurvey& time) const {
+    return is_time_of_event(time) && time.is_tracked && !time.values.has_duplicates() &&
+           type.columns.size() > 1 && type.references.empty() &&
+           is_time_series(survey_, type, time);
+  }
+
   void identify_nodes(std::size_t index) {
     constexpr std::size_t kMembersMax = 4;
     TypeSurvey& type = types_[index];
@@ -167,6 +174,10 @@ class CompositeFinder {
         break;
       tuple.push_back(tuple.size());
       if (tuple.size() > 1 && numbers_parts(column.field.name)) break;
+    }
+    if (tuple.size() == 1 && identifies_series(type, type.columns.front())) {
+      type.identity = columns_in(type, tuple);
+      return;
     }
     const ValueSet* const values = tuple.size() > 1 ? values_of(index, tuple) : nullptr;
     if (values != nullptr && !values->has_duplicates()) {

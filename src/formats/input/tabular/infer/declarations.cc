@@ -25,11 +25,40 @@ bool is_declarable(const std::string& text) {
 
 std::string type_word_of(const ColumnSurvey& column) {
   const columnar::PropertyType type = column.profile.type();
+  if (column.profile.has_only_empty_lists()) return "any";
   std::string word = column.profile.declaration();
   if (!word.empty()) return word;
   if (column.profile.is_blank() || type.shape != columnar::Shape::scalar) return "any";
   if (columnar::is_numeric(type.kind)) return columnar::is_integer(type.kind) ? "long" : "double";
   return column.is_text() ? "string" : "any";
+}
+
+void erase_clause(Declaration& plan, std::string_view word, const std::string& subject) {
+  std::erase_if(plan.clauses, [&](const schema::LoadClause& each) {
+    return each.word == word && each.arguments.front() == subject;
+  });
+}
+
+/// The name of a column that an option gives, perhaps by its number.
+const std::string& column_named(const TableSurvey& table, const std::string& name) {
+  const auto found = table.numbered_columns.find(name);
+  return found == table.numbered_columns.end() ? name : found->second;
+}
+
+/// A later load may state the type of a column.
+void add_stated_types(const TableSurvey& table, Declaration& plan) {
+  for (const auto& [name, target] : table.options.rename) {
+    if (parse_header_field(target).declared.empty()) continue;
+    std::string column = column_named(table, name);
+    for (const auto& [word, arguments] : plan.clauses) {
+      if (word == "rename" && !match_key(column).empty() &&
+          match_key(arguments[0]) == match_key(column) &&
+          schema::find_clause(&plan, word, column) == nullptr)
+        column = arguments[0];
+    }
+    erase_clause(plan, "rename", column);
+    declare_clause(plan, "rename", {column, target});
+  }
 }
 
 class DeclarationWriter {
@@ -68,6 +97,7 @@ class DeclarationWriter {
         if (type_word_of(column) == "boolean" &&
             schema::find_clause(&plan, "column", column.field.name) == nullptr)
           declare_clause(plan, "guessed", {column.field.name, "Bool"});
+        if (column.field.is_requested) erase_clause(plan, "column", column.field.name);
         declare_clause(plan, "column", {column.field.name, type_word_of(column)});
       }
     }
@@ -119,6 +149,9 @@ class DeclarationWriter {
   void describe_files(const TypeSurvey& type, bool is_first, Declaration& plan) const {
     if (describes_table(type)) {
       if (is_first) describe_input(type, plan);
+      for (const std::size_t index : type.tables) {
+        if (!is_first) add_stated_types(survey_.tables[index], plan);
+      }
       describe_reading(survey_, type, is_first, plan);
       return;
     }
@@ -242,10 +275,29 @@ class DeclarationWriter {
           !is_same_type_name(join_words(file_words(file)), plan.labels.front()))
         declare_clause(plan, "file", {file_stem(file)});
     }
-    const InputOptions& options = survey_.table_of(type).options;
-    for (const auto& [column, property] : options.rename)
-      declare_clause(plan, "rename", {column, property});
-    for (const std::string& column : options.skip) declare_clause(plan, "skip", {column});
+    for (const std::size_t index : type.tables) describe_names(type, index, plan);
+  }
+
+  /// The options of a further table count for the columns that no table loads under their names.
+  void describe_names(const TypeSurvey& type, std::size_t index, Declaration& plan) const {
+    const TableSurvey& table = survey_.tables[index];
+    const auto counts = [&](const std::string& column) {
+      return index == *type.tables.begin() ||
+             (!column.starts_with('#') &&
+              std::ranges::none_of(type.columns, [&](const ColumnSurvey& each) {
+                return each.field.key == match_key(column);
+              }));
+    };
+    for (const auto& [name, property] : table.options.rename) {
+      const std::string& column = column_named(table, name);
+      if (counts(column) && (index == *type.tables.begin() ||
+                             parse_header_field(property).role == ColumnRole::kProperty))
+        declare_clause(plan, "rename", {column, property});
+    }
+    for (const std::string& name : table.options.skip) {
+      const std::string& column = column_named(table, name);
+      if (counts(column)) declare_clause(plan, "skip", {column});
+    }
   }
 
   void add_reference(const Reference& reference, Declaration& plan) const {

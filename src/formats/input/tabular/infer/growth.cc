@@ -36,6 +36,14 @@ std::size_t position_of(const schema::Document& document, const std::string& nam
       .index();
 }
 
+/// The second argument of `guessed`.
+std::string guess_for(const ColumnSurvey& column) {
+  const ColumnProfile& profile = column.profile;
+  if (profile.has_only_empty_lists()) return std::string(schema::kEmptyListsGuess);
+  if (!column.is_text() || !profile.is_blank()) return schema::guess_word(profile.type());
+  return std::string(profile.value_count() == 0 ? schema::kEmptyGuess : schema::kBlankGuess);
+}
+
 class SchemaGrower {
  public:
   explicit SchemaGrower(Survey& survey)
@@ -59,6 +67,11 @@ class SchemaGrower {
       }
     }
     for (const TypeSurvey& type : survey_.types) BRAID_TRY(add_foreign_keys(type));
+    while (!text_keys_.empty()) {
+      const Change key = text_keys_.back();
+      text_keys_.pop_back();
+      widen_foreign_keys(key);
+    }
     survey_.proposal.schema = document_ == graph_->document() ? "" : schema::print(document_);
     if (survey_.proposal.schema.empty()) {
       survey_.catalog.reset();
@@ -74,6 +87,14 @@ class SchemaGrower {
   }
 
  private:
+  struct Change {
+    bool is_edge = false;
+    const schema::RecordType& type;
+    std::size_t property = 0;
+    std::string file;
+    std::string column;
+  };
+
   void note(bool is_edge, const std::string& type, schema::LoadClause clause) {
     survey_.notes[{is_edge, type}].push_back(std::move(clause));
   }
@@ -86,10 +107,7 @@ class SchemaGrower {
                   const std::string& property) {
     if (!column.field.declared.empty() && !type.tables.empty()) return;
     if (column.is_text() && (!column.profile.is_blank() || type.tables.empty())) return;
-    note(type.is_edge, owner,
-         {"guessed",
-          {property, column.is_text() ? std::string(schema::kEmptyGuess)
-                                      : schema::guess_word(column.profile.type())}});
+    note(type.is_edge, owner, {"guessed", {property, guess_for(column)}});
   }
 
   void note_new_type(const TypeSurvey& type) {
@@ -238,24 +256,24 @@ class SchemaGrower {
 
   Status revise_property(const TypeSurvey& type, const ColumnSurvey& column,
                          const schema::RecordType& stored, std::size_t index) {
-    const schema::Guess guess =
-        schema::guess_of(schema::find_plan(plan_, type.is_edge, stored.name), stored, index);
-    if (guess == schema::Guess::kNone || column.profile.is_blank()) return Unit{};
+    const auto* const plan = schema::find_plan(plan_, type.is_edge, stored.name);
+    const schema::Guess guess = schema::guess_of(plan, stored, index);
+    const Change change{type.is_edge, stored, index, column.file, column.field.column};
+    if (guess == schema::Guess::kEmpty) return revise_empty(change, column, *plan);
+    if (const Status fits = check_stated_type(plan, stored, index, column.field); !fits)
+      return naming_file(fits.error(), column.file);
     const schema::Property& property = stored.properties[index];
+    if (guess == schema::Guess::kNone || column.profile.is_blank() ||
+        (column.profile.has_only_empty_lists() && property.type.shape == columnar::Shape::list))
+      return Unit{};
     const PropertyType own = column.profile.type();
     const std::string word = schema::guess_word(property.type);
-    if (schema::guess_word(own) == word && column.misfit.empty()) {
-      if (guess == schema::Guess::kEmpty)
-        note(type.is_edge, stored.name, {"guessed", {property.name, word}});
-      return Unit{};
-    }
+    if (schema::guess_word(own) == word && column.misfit.empty()) return Unit{};
     // The rows were not compared if the name of their type was settled later.
-    const bool needs_change =
-        guess == schema::Guess::kEmpty ||
-        (column.guessed == &property ? !column.misfit.empty()
-                                     : schema::guess_word(wider_type(property.type, own)) != word);
+    const bool needs_change = column.guessed == &property
+                                  ? !column.misfit.empty()
+                                  : schema::guess_word(wider_type(property.type, own)) != word;
     if (!needs_change && (!type.is_stored || stored.is_key_member(index))) return Unit{};
-    const Change change{type.is_edge, stored, index, column.file, column.field.column};
     BRAID_ASSIGN(const bool has_values, survey_.context.has_values(stored, type.is_edge, index));
     if (!has_values && schema::guess_word(own) != word &&
         (!stored.is_key_member(index) || own.kind == columnar::ScalarKind::string ||
@@ -263,30 +281,84 @@ class SchemaGrower {
       apply(change, own, "it had no value");
       return Unit{};
     }
-    if (guess == schema::Guess::kEmpty) {
-      note(type.is_edge, stored.name, {"guessed", {property.name, word}});
-      survey_.warn("mixed_values",
-                   fmt::format("the values are stored as text, because {}.{} already holds text",
-                               stored.name, property.name),
-                   column.file, column.field.column);
-      return Unit{};
-    }
     if (!needs_change) return Unit{};
     return widen(change, own, column.misfit.empty() ? "its new values" : column.misfit);
   }
 
-  struct Change {
-    bool is_edge = false;
-    const schema::RecordType& type;
-    std::size_t property = 0;
-    std::string file;
-    std::string column;
-  };
+  /// The property is text only because its column had no value, or its lists no element.
+  Status revise_empty(const Change& change, const ColumnSurvey& column,
+                      const schema::NamedDeclaration& plan) {
+    const schema::Property& property = change.type.properties[change.property];
+    const std::string& was = schema::find_clause(&plan, "guessed", property.name)->arguments[1];
+    const std::string word = schema::guess_word(property.type);
+    const std::string own = guess_for(column);
+    const auto settle = [&](const std::string& guess) -> Status {
+      note(change.is_edge, change.type.name, {"guessed", {property.name, guess}});
+      return Unit{};
+    };
+    if (own == schema::kBlankGuess && was == schema::kEmptyGuess) return settle(own);
+    if (column.profile.is_blank() || own == was) return Unit{};
+    if (own == word || column.is_exported) return settle(word);
+    BRAID_ASSIGN(const bool has_values,
+                 survey_.context.has_values(change.type, change.is_edge, change.property));
+    if (!has_values) {
+      apply(change, column.profile.type(), "it had no value", own);
+      return Unit{};
+    }
+    if (was == schema::kEmptyListsGuess)
+      return widen(change, column.profile.type(), "values that are not lists of text");
+    if (was == schema::kBlankGuess) {
+      const auto problem = empty_guess_problem(&plan, change.type, change.property, column.field);
+      return column_error(ErrorCode::type_error, problem.message, change.column, problem.remedy)
+          .with("file", change.file);
+    }
+    const Status fits = check_stated_type(&plan, change.type, change.property, column.field);
+    if (!fits) return naming_file(fits.error(), change.file);
+    survey_.warn("mixed_values",
+                 fmt::format("the values are stored as text, because {}.{} already holds text",
+                             change.type.name, property.name),
+                 change.file, change.column);
+    return settle(word);
+  }
+
+  /// The position of the changed property among those that a `reference` refers to.
+  static std::optional<std::size_t> referred_member(const Change& key,
+                                                    const schema::LoadClause* target) {
+    if (target != nullptr) {
+      if (property_of_column(key.type, target->arguments[1]) == key.property) return 0;
+      return std::nullopt;
+    }
+    for (std::size_t i = 0; i < key.type.key.size(); ++i) {
+      if (key.type.key[i].property == key.property) return i;
+    }
+    return std::nullopt;
+  }
+
+  /// An integer would no longer equal the key that it refers to.
+  void widen_foreign_keys(const Change& key) {
+    for (const schema::NamedDeclaration& plan : plan_) {
+      const schema::NodeType* const owner = graph_->node_type(plan.labels.front());
+      for (const auto& [word, arguments] : plan.clauses) {
+        if (word != "reference" || owner == nullptr || arguments[1] != key.type.name) continue;
+        const auto at = referred_member(key, schema::find_clause(&plan, "target", arguments[0]));
+        if (!at || *at + 2 >= arguments.size()) continue;
+        const auto index = property_of_column(*owner, arguments[*at + 2]);
+        if (!index || schema::guess_of(&plan, *owner, *index) != schema::Guess::kType) continue;
+        const PropertyType& was = owner->properties[*index].type;
+        if (columnar::is_integer(was.kind))
+          apply({false, *owner, *index, key.file, key.column},
+                {.shape = was.shape, .enum_values = {}}, "it refers to " + key.type.name);
+      }
+    }
+  }
 
   Status widen(const Change& change, const PropertyType& own, const std::string& cause) {
     const schema::Property& property = change.type.properties[change.property];
     const bool is_key = change.type.is_key_member(change.property);
-    for (const PropertyType& wider : {wider_type(property.type, own), PropertyType()}) {
+    // Only a document holds both lists and other values.
+    PropertyType last;
+    if (property.type.shape == columnar::Shape::list) last.kind = columnar::ScalarKind::json;
+    for (const PropertyType& wider : {wider_type(property.type, own), last}) {
       const bool is_possible = is_key ? wider.kind != columnar::ScalarKind::f64 &&
                                             schema::can_widen_key(property.type, wider)
                                       : schema::can_widen(property.type, wider);
@@ -305,16 +377,19 @@ class SchemaGrower {
         .with("file", change.file);
   }
 
-  void apply(const Change& change, const PropertyType& wider, const std::string& reason) {
+  void apply(const Change& change, const PropertyType& wider, const std::string& reason,
+             const std::string& guess = {}) {
     const schema::Property& property = change.type.properties[change.property];
     if (!changed_.insert(&property).second) return;
+    if (!change.is_edge && wider == PropertyType()) text_keys_.push_back(change);
     for (schema::PropertyDeclaration& each : properties_of(change.is_edge, change.type.name)) {
       if (each.name.text != property.name) continue;
       each.type.kind = wider.kind;
       each.type.shape = wider.shape;
       each.type.vector_size = wider.vector_size;
     }
-    note(change.is_edge, change.type.name, {"guessed", {property.name, schema::guess_word(wider)}});
+    note(change.is_edge, change.type.name,
+         {"guessed", {property.name, guess.empty() ? schema::guess_word(wider) : guess}});
     report(fmt::format("changed {}.{} from {} to {}, because {}", change.type.name, property.name,
                        schema::guess_word(property.type), schema::guess_word(wider), reason),
            change.file, change.column);
@@ -378,6 +453,8 @@ class SchemaGrower {
   std::set<const TypeSurvey*> new_;
   std::set<std::string> added_edges_;
   std::set<const schema::Property*> changed_;
+  /// The properties that have become text, until the foreign keys to them have followed.
+  std::vector<Change> text_keys_;
 };
 
 }  // namespace

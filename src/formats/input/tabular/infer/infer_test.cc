@@ -28,8 +28,10 @@ TEST(Infer, ValuesExceedTheMemoryThenASampleFindsKeysAndEndpoints) {
   ASSERT_TRUE(proposal.ok());
   EXPECT_EQ(proposal->schema,
             "node Person {\n  id: I64 @key\n}\n\nnode Pet {\n  id: I64 @key\n}\n\n"
-            "edge Owns: Person -> Pet\n\nload edge Owns {\n  from(from, Person)\n"
-            "  to(to, Pet)\n  match(\"@src\", \"@dst\")\n}\n");
+            "edge Owns: Person -> Pet\n\nload node Person {\n  inferred\n  guessed(id, I64)\n}\n"
+            "load node Pet {\n  inferred\n  guessed(id, I64)\n}\n"
+            "load edge Owns {\n  from(from, Person)\n"
+            "  to(to, Pet)\n  match(\"@src\", \"@dst\")\n  inferred\n}\n");
   ASSERT_EQ(proposal->warnings.size(), 1U);
   EXPECT_EQ(proposal->warnings.front().kind, "sampled");
 }

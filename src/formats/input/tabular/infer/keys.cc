@@ -53,18 +53,6 @@ bool is_flawed_key(const TypeSurvey& type, const ColumnSurvey& column) {
   return &column == &type.columns.front() && column.values.distinct() * 10 >= type.rows * 9;
 }
 
-/// Whether all other columns are measures, so that no second row can be expected for a time.
-bool is_time_series(const Survey& survey, const TypeSurvey& type, const ColumnSurvey& time) {
-  return std::ranges::all_of(type.columns, [&](const ColumnSurvey& column) {
-    const std::string& name = column.field.name;
-    const auto is_named = [&](const TypeSurvey& other) {
-      return &other != &type && other.is_called(name);
-    };
-    return &column == &time || (columnar::is_numeric(column.profile.type().kind) &&
-                                !is_id_name(name) && std::ranges::none_of(survey.types, is_named));
-  });
-}
-
 }  // namespace
 
 int key_name_rank(const TypeSurvey& type, const HeaderField& field) {
@@ -105,6 +93,17 @@ bool can_be_key(const TypeSurvey& type, const ColumnSurvey& column) {
   const columnar::PropertyType held = column.profile.type();
   return may_hold_ids(column) || (held.shape == columnar::Shape::scalar &&
                                   held.kind == columnar::ScalarKind::date && !type.has_records);
+}
+
+bool is_time_series(const Survey& survey, const TypeSurvey& type, const ColumnSurvey& time) {
+  return std::ranges::all_of(type.columns, [&](const ColumnSurvey& column) {
+    const std::string& name = column.field.name;
+    const auto is_named = [&](const TypeSurvey& other) {
+      return &other != &type && other.is_called(name);
+    };
+    return &column == &time || (columnar::is_numeric(column.profile.type().kind) &&
+                                !is_id_name(name) && std::ranges::none_of(survey.types, is_named));
+  });
 }
 
 void choose_key(const Survey& survey, TypeSurvey& type) {

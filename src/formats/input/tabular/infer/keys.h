@@ -21,6 +21,8 @@ bool may_hold_ids(const ColumnSurvey& column);
 /// Whether it holds the row numbers that are left in a filtered data frame.
 bool is_frame_index(const ColumnSurvey& column);
 bool can_be_key(const TypeSurvey& type, const ColumnSurvey& column);
+/// Whether all other columns are measures, so that no second row can be expected for a time.
+bool is_time_series(const Survey& survey, const TypeSurvey& type, const ColumnSurvey& time);
 void choose_key(const Survey& survey, TypeSurvey& type);
 
 /// A way to read the values of an endpoint.

@@ -158,8 +158,17 @@ class InputSurveyor {
     return &*first == &header_.fields[index] ? name : '#' + std::to_string(index + 1);
   }
 
+  void name_numbered_column(const std::string& name) {
+    if (std::ranges::count(header_.fields, name, &HeaderField::column) > 0) return;
+    for (std::size_t i = 0; i < header_.fields.size() && base::is_digits(name); ++i) {
+      if (name == std::to_string(i + 1)) table_.numbered_columns.try_emplace(name, spelling_of(i));
+    }
+  }
+
   void describe_table() {
     if (header_.fields.empty()) return;
+    for (const auto& [name, property] : options_.rename) name_numbered_column(name);
+    for (const std::string& name : options_.skip) name_numbered_column(name);
     for (std::size_t i = 0; is_csv_ && i < columns_->size(); ++i)
       table_.header.push_back((*columns_)[i].name);
     for (std::size_t i = 0; !is_csv_ && !header_.is_json && i < columns_->size(); ++i) {
@@ -201,6 +210,7 @@ class InputSurveyor {
     if (plan.graph == nullptr || plan.graph->is_schemaless() ||
         !is_exported_table(*columns_, file_, options_, plan))
       return;
+    is_export_ = true;
     const schema::Schema& graph = *plan.graph;
     const auto [node, edge, from, to] =
         options_.type.empty() ? types_of_file(graph, file_) : find_types(graph, options_.type);
@@ -374,6 +384,7 @@ class InputSurveyor {
     column->profile.declare(field, (*columns_)[index]);
     column->spellings[index_] = spelling_of(index);
     const Column& read = (*columns_)[index];
+    if (is_export_ && !read.type) column->is_exported = true;
     column->readings[index_] = {read.values.decimal_mark, read.values.date_order, read.has_commas};
     target_->columns[index] = column;
     return Unit{};
@@ -516,6 +527,7 @@ class InputSurveyor {
   /// The type of rows that name none, or of all rows if `is_forced_`.
   std::string name_;
   bool is_forced_ = false;
+  bool is_export_ = false;
   std::array<std::string, 2> stated_;
   std::map<std::pair<bool, std::string>, Target> targets_;
   Target* target_ = nullptr;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Writes the clauses for what the first load was told or found out about reading a type's files.
 #include <algorithm>
+#include <array>
 
 #include "base/util/ascii.h"
 #include "formats/input/tabular/infer/survey.h"
@@ -76,25 +77,152 @@ std::string spelling_in(const Survey& survey, const TypeSurvey& type, const Colu
 }
 
 void describe_spellings(const Survey& survey, const TypeSurvey& type,
-                        schema::NamedDeclaration& plan) {
+                        const std::set<std::size_t>& tables, schema::NamedDeclaration& plan) {
+  if (tables.empty()) return;
+  const bool has_order = schema::find_clause(&plan, "date_order") != nullptr;
   std::set<std::string> marks;
   for (const ColumnSurvey& column : type.columns) {
     std::set<std::string> words;
-    for (const auto& [index, read] : column.readings)
-      words.insert(spelling_in(survey, type, column, index));
-    words.erase("");
+    for (const auto& [index, read] : column.readings) {
+      if (tables.contains(index)) words.insert(spelling_in(survey, type, column, index));
+    }
+    std::erase_if(words, [&](const std::string& word) {
+      return word.empty() || (has_order && word.size() > 1);
+    });
     if (words.size() == 1) declare_clause(plan, "spelling", {column.field.column, *words.begin()});
     for (const std::string& word : words) {
       if (word.size() == 1) marks.insert(word);
     }
   }
-  const TableSurvey& table = survey.table_of(type);
+  const TableSurvey& table = survey.tables[*tables.begin()];
   if (const char given = table.options.values.decimal_mark) {
     declare_clause(plan, "decimal_mark", {std::string(1, given)});
   } else if (marks == std::set<std::string>{","} && table.found.is_csv &&
              table.found.csv.delimiter != ',') {
     declare_clause(plan, "decimal_mark", {","});
   }
+}
+
+void describe_encoding(const TableSurvey& table, schema::NamedDeclaration& plan) {
+  // Any file in a Unicode encoding shows that itself.
+  if (!base::lower_case(table.options.csv.encoding).starts_with("utf"))
+    declare_clause(plan, "encoding", {table.options.csv.encoding});
+}
+
+/// What one table was told, in clauses that `options` can hold.
+schema::NamedDeclaration told_options(const TableSurvey& table) {
+  schema::NamedDeclaration own;
+  ValueOptions values = table.options.values;
+  values.truncate_times = false;
+  describe_values(values, own);
+  describe_encoding(table, own);
+  declare_clause(own, "decimal_mark", {std::string(1, values.decimal_mark)});
+  return own;
+}
+
+/// Adds the decimal mark and the date order, if all columns of the table agree.
+void add_found_options(const TypeSurvey& type, std::size_t index, schema::NamedDeclaration& own) {
+  using columnar::ScalarKind;
+  std::set<std::string> marks;
+  std::set<std::string> orders;
+  for (const ColumnSurvey& column : type.columns) {
+    const auto found = column.readings.find(index);
+    if (found == column.readings.end()) continue;
+    const ColumnSurvey::Spelling& read = found->second;
+    const ScalarKind kind = column.profile.type().kind;
+    const auto order = static_cast<std::size_t>(read.date_order);
+    if (order != 0 && (kind == ScalarKind::date || kind == ScalarKind::date_time))
+      orders.emplace(schema::kDateOrderWords[order - 1]);
+    if (read.decimal_mark != 0 && columnar::is_numeric(kind)) marks.emplace(1, read.decimal_mark);
+  }
+  if (marks.size() == 1) declare_clause(own, "decimal_mark", {*marks.begin()});
+  if (orders.size() == 1) declare_clause(own, "date_order", {*orders.begin()});
+}
+
+void declare_options(const Survey& survey, const TypeSurvey& type, std::size_t index,
+                     schema::NamedDeclaration own, schema::NamedDeclaration& plan) {
+  const TableSurvey& table = survey.tables[index];
+  const bool is_shared = std::ranges::any_of(type.tables, [&](std::size_t other) {
+    return other != index && file_stem(survey.tables[other].name) == file_stem(table.name);
+  });
+  std::vector<std::string> arguments = {options_name(table.name, is_shared)};
+  declare_clause(own, "delimiter", {std::string(1, table.found.csv.delimiter)});
+  for (const auto& [word, values] : own.clauses)
+    arguments.insert(arguments.end(), {word, values.front()});
+  std::erase_if(plan.clauses, [&](const schema::LoadClause& each) {
+    return each.word == "options" && each.arguments.front() == arguments.front();
+  });
+  declare_clause(plan, "options", std::move(arguments));
+}
+
+/// If the files of a first load disagree, each gets `options`.
+void describe_first_files(const Survey& survey, const TypeSurvey& type,
+                          schema::NamedDeclaration& plan) {
+  describe_spellings(survey, type, type.tables, plan);
+  std::map<std::size_t, schema::NamedDeclaration> files;
+  std::vector<schema::LoadClause> all;
+  for (const std::size_t index : type.tables) {
+    schema::NamedDeclaration& own = files[index] = told_options(survey.tables[index]);
+    add_found_options(type, index, own);
+    all.insert(all.end(), own.clauses.begin(), own.clauses.end());
+  }
+  bool disagree = false;
+  for (const std::string_view matter : {"decimal_mark", "date_order"}) {
+    if (planned_values(all, matter).size() < 2) continue;
+    disagree = true;
+    std::erase_if(plan.clauses, [&](const auto& each) { return matter_of(each) == matter; });
+  }
+  const auto first = told_options(survey.table_of(type)).clauses;
+  const auto has_other = [&](std::size_t index) {
+    const auto told = told_options(survey.tables[index]).clauses;
+    const auto differs = [&](std::string_view matter) {
+      const std::set<std::string> values = planned_values(told, matter);
+      const bool is_open = values.empty() && is_one_of(matter, {"decimal_mark", "date_order"});
+      return !is_open && values != planned_values(first, matter);
+    };
+    return std::ranges::any_of(std::array{"decimal_mark", "date_order", "null", "list_delimiter",
+                                          "time_unit", "spaces", "encoding"},
+                               differs);
+  };
+  if (!disagree && std::ranges::none_of(type.tables, has_other)) return;
+  for (auto& [index, own] : files) declare_options(survey, type, index, std::move(own), plan);
+}
+
+/// Whether the plan would read the next file of this name otherwise.
+bool departs_from(const schema::NamedDeclaration& own, const FilePlan& planned,
+                  const schema::NamedDeclaration& plan) {
+  return std::ranges::any_of(own.clauses, [&](const schema::LoadClause& clause) {
+    const std::string& value = clause.arguments.front();
+    if (!is_one_of(clause.word, {"decimal_mark", "date_order", "time_unit"})) return false;
+    if (value == "." && !planned_values(plan.clauses, clause.word).contains(",")) return false;
+    return planned_values(planned.clauses, clause.word) != std::set<std::string>{value};
+  });
+}
+
+/// A later file gets `options` if it is told something new, or has a new name and shows it.
+void describe_later_files(const Survey& survey, const TypeSurvey& type,
+                          schema::NamedDeclaration& plan) {
+  const schema::NamedDeclaration stored = plan;
+  std::set<std::size_t> others;
+  for (const std::size_t index : type.tables) {
+    const FilePlan planned = plan_of_file(stored, survey.tables[index].name);
+    schema::NamedDeclaration own = told_options(survey.tables[index]);
+    if (!planned.has_options && !planned.is_usual) add_found_options(type, index, own);
+    if (!departs_from(own, planned, stored)) {
+      if (!planned.has_options) others.insert(index);
+      continue;
+    }
+    add_found_options(type, index, own);
+    const bool has_nulls = schema::find_clause(&own, "null") != nullptr;
+    for (const auto& [word, arguments] : planned.clauses) {
+      if ((word == "null" && !has_nulls) ||
+          is_one_of(word, {"list_delimiter", "time_unit", "spaces"}) ||
+          (planned.has_options && is_one_of(word, {"decimal_mark", "date_order", "encoding"})))
+        declare_clause(own, word, arguments);
+    }
+    declare_options(survey, type, index, std::move(own), plan);
+  }
+  describe_spellings(survey, type, others, plan);
 }
 
 /// A workbook or a database of which only some tables were selected.
@@ -130,10 +258,8 @@ void describe_reading(const Survey& survey, const TypeSurvey& type, bool is_firs
     describe_values(table.options.values, plan);
     describe_layout(table, plan);
   }
-  // Any file in a Unicode encoding shows that itself.
-  if (!base::lower_case(table.options.csv.encoding).starts_with("utf"))
-    declare_clause(plan, "encoding", {table.options.csv.encoding});
-  describe_spellings(survey, type, plan);
+  describe_encoding(table, plan);
+  is_first ? describe_first_files(survey, type, plan) : describe_later_files(survey, type, plan);
 }
 
 }  // namespace braid::tabular::infer

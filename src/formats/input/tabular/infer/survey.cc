@@ -47,7 +47,10 @@ class SourceSurveyor {
     BRAID_TRY(choose_reading(input, survey_.context.plan));
     found_ = {};
     input.found = &found_;
-    survey_.proposal.options[index].values = input.options.values;
+    ValueOptions& values = survey_.proposal.options[index].values;
+    values = input.options.values;
+    // As an option, the order of the plan would no longer yield to the file.
+    if (input.planned.date_order != DateOrder::kDetect) values.date_order = DateOrder::kDetect;
     input.elements_max = options_.memory_bytes / load::kElementPeakBytes;
     input.memory_bytes = set_bytes_max();
     input.record_bytes_max = std::clamp<std::uint64_t>(

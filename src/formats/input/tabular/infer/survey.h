@@ -46,6 +46,8 @@ struct TableSurvey {
   /// The columns to which the header or an option gives a role, as an option names them.
   std::string id_column, index_column;
   std::array<std::string, 2> endpoint_columns;
+  /// The names of the columns that `rename` and `skip` give by their numbers.
+  std::map<std::string, std::string> numbered_columns;
   /// Some of the labels that are not the first of their node.
   std::set<std::string> further_labels;
   bool has_records = false;
@@ -89,6 +91,8 @@ struct ColumnSurvey {
   std::map<std::size_t, Spelling> readings;
   /// The graph has no value of it.
   bool is_new = false;
+  /// An export of the graph has it as text.
+  bool is_exported = false;
   /// The stored property, if its type is a guess, and the first value that does not fit it.
   const schema::Property* guessed = nullptr;
   std::string misfit;

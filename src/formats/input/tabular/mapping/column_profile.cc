@@ -11,6 +11,7 @@
 #include "base/value/json_text.h"
 #include "formats/input/tabular/cell_value.h"
 #include "formats/input/tabular/mapping/cells.h"
+#include "formats/input/tabular/mapping/guessed_types.h"
 #include "formats/input/tabular/mapping/names.h"
 #include "formats/input/tabular/python_literal.h"
 #include "formats/input/tabular/written_amount.h"
@@ -175,6 +176,18 @@ bool is_blank_or_missing(std::string_view text) {
   return base::trim_blanks(text).empty() || is_missing_word(text);
 }
 
+bool accepts(const columnar::PropertyType& type, const Cell& cell, const Column& column) {
+  load::Warnings unused;
+  Value value;
+  return !read_cell(cell, column, type, 0, unused, value);
+}
+
+bool is_empty_list(const Cell& cell) {
+  if (cell.kind != Cell::Kind::kValue) return cell.kind != Cell::Kind::kString && cell.text == "[]";
+  const auto* const list = cell.value.as<Value::List>();
+  return list != nullptr && list->empty();
+}
+
 /// R's readr writes 1000 as 1e3. Without other numbers in its column, that is taken for a code.
 bool is_short_exponent(std::string_view text) {
   return text.size() == 3 && text[1] == 'e' && text[0] != '0' && plain_number(text, '.');
@@ -247,26 +260,6 @@ std::string_view possible_type(std::string_view text) {
   return plain_number(text, '.') || plain_number(text, ',') ? "double" : "";
 }
 
-/// A spreadsheet shows a date that has lost its format as the days since 1900. Empty for any other
-/// value, or if the column is not named like a date.
-LoadWarning date_serial_warning(const Cell& cell, const HeaderField& field, std::uint64_t line) {
-  std::string buffer;
-  const std::string_view text = cell_text(cell, buffer);
-  const std::string_view days = text.substr(0, text.find('.'));
-  if (days.size() != 5 || !is_plain_integer(days) || days < "10000" || days > "60000") return {};
-  for (const std::string& word : lower_words(field.name)) {
-    if (!is_one_of(word, {"date", "day", "born", "birthday", "birthdate", "dob", "since", "created",
-                          "updated", "hired", "joined", "datum"}))
-      continue;
-    return {.kind = "date_serial",
-            .message = fmt::format("{} was read as a number; if it is a spreadsheet's date, format "
-                                   "the column as dates and save it again",
-                                   excerpt_of(text)),
-            .line = line};
-  }
-  return {};
-}
-
 }  // namespace
 }  // namespace candidate
 
@@ -318,9 +311,28 @@ void ColumnProfile::declare(const HeaderField& field, const Column& column) {
     requested_ =
         with_null_elements(candidate::type_at(candidate::first_of(candidate::of_header(field))));
   }
+  if (field.is_requested && field.declared != "point") require_type(field);
   declared_ = !is_declared_ || declared_ == stated ? stated : std::nullopt;
   is_declared_ = true;
   is_stated_ = is_stated_ || stated || !field.declared.empty();
+}
+
+void ColumnProfile::require_type(const HeaderField& field) {
+  Candidates types = candidate::of_header(field) & ~(candidate::kString | candidate::kDocument);
+  if (types != candidate::kStringList) types &= ~candidate::kStringList;
+  if (types == 0) return;
+  required_ = types;
+  candidates_ &= types | candidate::kDocument;
+  if (candidates_ == 0) candidates_ = types;
+}
+
+bool ColumnProfile::keep_required(const Cell& cell, const Column& column, Candidates before) {
+  if (candidates_ == candidate::kDocument && requested_ &&
+      !candidate::accepts(*requested_, cell, column))
+    candidates_ = 0;
+  if (candidates_ != 0) return false;
+  candidates_ = (before & required_) != 0 ? before & required_ : required_;
+  return true;
 }
 
 void ColumnProfile::add(const Cell& cell, const HeaderField& field, const Column& column,
@@ -337,12 +349,12 @@ void ColumnProfile::add(const Cell& cell, const HeaderField& field, const Column
     return;
   }
   ++values_;
+  if (candidate::is_empty_list(cell)) ++empty_lists_;
   if (field.declared.empty() && holds_decimals(cell, column)) {
     add_decimal(cell, field, column, line);
     return;
   }
-  if (values_ == 1 && field.declared.empty())
-    doubt_ = candidate::date_serial_warning(cell, field, line);
+  if (values_ == 1 && field.declared.empty()) doubt_ = date_serial_warning(cell, field, line);
   if (is_integer && candidate::is_date_number(cell.text)) add_date_number(cell, column);
   if (candidates_ == candidate::kString && !field.declared.empty()) return;
   const Candidates before = candidates_;
@@ -377,11 +389,10 @@ void ColumnProfile::add(const Cell& cell, const HeaderField& field, const Column
   if (is_text && !is_integer && column.values.decimal_mark == ',' &&
       cell.text.find(',') != std::string_view::npos)
     candidates_ &= ~candidate::kSigned;
-  if (declared_ && declared_->shape != columnar::Shape::scalar) {
-    load::Warnings unused;
-    Value value;
-    if (read_cell(cell, column, *declared_, line, unused, value)) declared_.reset();
-  }
+  if (declared_ && declared_->shape != columnar::Shape::scalar &&
+      !candidate::accepts(*declared_, cell, column))
+    declared_.reset();
+  if (required_ != 0 && keep_required(cell, column, before)) return;
   // A leading zero is no doubtful case: it marks a code.
   if ((before & candidate::kScalars) != 0 && (candidates_ & candidate::kScalars) == 0 &&
       (!cell.text.starts_with('0') ||
@@ -494,10 +505,8 @@ void ColumnProfile::check_spelling(std::string_view text, const HeaderField& fie
 void ColumnProfile::add_date_number(const Cell& cell, const Column& column) {
   ++date_numbers_;
   if (column.values.time_unit != TimeUnit::kDigits) return;
-  load::Warnings unused;
-  Value value;
-  if (!read_cell(cell, column, candidate::type_at(candidate::first_of(candidate::kDateTime)), 0,
-                 unused, value))
+  if (candidate::accepts(candidate::type_at(candidate::first_of(candidate::kDateTime)), cell,
+                         column))
     ++digit_dates_;
   has_digit_times_ = has_digit_times_ || cell.text.size() > 8;
 }
@@ -511,9 +520,14 @@ columnar::PropertyType ColumnProfile::type() const {
         candidate::first_of(has_digit_times_ ? candidate::kDateTime : candidate::kDate));
   if (candidates_ == 0 || candidates_ == ~Candidates{0}) return {};
   const Candidates any_list = candidate::lists_of(candidate::kBool | candidate::kString);
-  const bool has_only_empty_lists = !is_stated_ && (candidates_ & any_list) == any_list;
+  const bool lacks_elements = !is_stated_ && (candidates_ & any_list) == any_list;
   return candidate::type_at(
-      candidate::first_of(has_only_empty_lists ? candidate::kStringList : candidates_));
+      candidate::first_of(lacks_elements ? candidate::kStringList : candidates_));
+}
+
+bool ColumnProfile::has_only_empty_lists() const {
+  return values_ > 0 && empty_lists_ == values_ && !requested_ &&
+         type() == candidate::type_at(candidate::first_of(candidate::kStringList));
 }
 
 std::uint64_t ColumnProfile::value_count() const {

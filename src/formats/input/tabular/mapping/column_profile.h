@@ -34,6 +34,8 @@ class ColumnProfile {
   void add(const Cell& cell, const HeaderField& field, const Column& column, std::uint64_t line);
 
   bool is_blank() const { return values_ == 0; }
+  /// Whether type() is a list of strings only because no list has an element.
+  bool has_only_empty_lists() const;
   /// Never nullable. Before add(), a type that an option gave may be one that only a schemaless
   /// graph can store (cell_value.h).
   columnar::PropertyType type() const;
@@ -54,6 +56,9 @@ class ColumnProfile {
   /// A set of indexes into the candidate types.
   using Candidates = std::uint32_t;
 
+  void require_type(const HeaderField& field);
+  /// Undoes what a cell has ruled out if no requested type holds it. The load will refuse it.
+  bool keep_required(const Cell& cell, const Column& column, Candidates before);
   bool means_null(std::string_view word) const;
   /// Removes the candidates of `unproven` that do not accept the cell.
   void try_candidates(Candidates unproven, const Cell& cell, const Column& column,
@@ -70,10 +75,13 @@ class ColumnProfile {
   Candidates candidates_ = ~Candidates{0};
   std::optional<columnar::PropertyType> declared_;
   std::optional<columnar::PropertyType> requested_;
+  /// The types that an option allows; 0 if text may take their place.
+  Candidates required_ = 0;
   bool is_declared_ = false;
   /// A header or a file's schema states a type.
   bool is_stated_ = false;
   std::uint64_t values_ = 0;
+  std::uint64_t empty_lists_ = 0;
   /// Cells such as "" and NA, which are values only in a text column.
   std::uint64_t blanks_ = 0;
   std::set<std::string, std::less<>> missing_words_;

@@ -12,6 +12,7 @@
 #include "formats/input/tabular/cell_value.h"
 #include "formats/input/tabular/mapping/cells.h"
 #include "formats/input/tabular/mapping/column_profile.h"
+#include "formats/input/tabular/mapping/names.h"
 
 namespace braid::tabular {
 namespace guessed {
@@ -164,6 +165,75 @@ load::ValueProblem misfit_problem(const std::string& subject, const columnar::Pr
       fmt::format("{} was inferred as {}, which cannot hold this value as it is written", subject,
                   schema::guess_word(type)),
       columnar::to_string(type), "pass <infer> to widen the type, or correct the value"_refs);
+}
+
+load::ValueProblem empty_guess_problem(const schema::NamedDeclaration* plan,
+                                       const schema::RecordType& type, std::size_t property,
+                                       const HeaderField& field) {
+  const schema::Property& own = type.properties[property];
+  const std::string& guess = schema::find_clause(plan, "guessed", own.name)->arguments[1];
+  std::string cause = "had no value";
+  std::string remedy =
+      "pass <infer>, which gives it their type, or confirms String if it holds text by now"_refs;
+  if (guess == schema::kEmptyListsGuess) {
+    cause = "had only empty lists";
+    remedy = "pass <infer> to give it a type that holds them"_refs;
+  } else if (guess == schema::kBlankGuess) {
+    cause = "had only cells such as \"\" and NA, which were stored as text";
+    remedy = fmt::format(
+        "set those to null with a statement, and then pass <infer>; or keep text "
+        "with <infer> and <rename '{}={}:string'>"_refs,
+        excerpt_of(field.column), excerpt_of(field.name));
+  }
+  const std::string word = schema::guess_word(own.type);
+  return cell_problem(fmt::format("{}.{} was inferred as {} when it {}, and these values are of "
+                                  "another type",
+                                  type.name, own.name, word, cause),
+                      word, std::move(remedy));
+}
+
+Status check_stated_type(const schema::NamedDeclaration* plan, const schema::RecordType& type,
+                         std::size_t property, const HeaderField& field) {
+  const schema::Property& own = type.properties[property];
+  if (!field.is_requested || own.type.kind != columnar::ScalarKind::string ||
+      schema::find_clause(plan, "inferred") == nullptr)
+    return Unit{};
+  ColumnProfile stated;
+  stated.declare(field, {});
+  const auto states_it = [&](const schema::LoadClause& clause) {
+    if (clause.word != "rename") return false;
+    const HeaderField planned = parse_header_field(clause.arguments[1]);
+    return planned.name == field.name && planned.declared == field.declared;
+  };
+  if (stated.type().kind == columnar::ScalarKind::string ||
+      std::ranges::any_of(plan->clauses, states_it))
+    return Unit{};
+  const std::string suffix = field.declared + (field.is_list ? "[]" : "");
+  return column_error(ErrorCode::type_error,
+                      fmt::format("{}.{} is {}, and a load cannot change text to {}", type.name,
+                                  own.name, schema::guess_word(own.type), suffix),
+                      field.column,
+                      fmt::format("load the column into a new property with <infer> and <rename "
+                                  "'{}={}_value:{}'>, or infer a new graph from all files"_refs,
+                                  excerpt_of(field.column), own.name, suffix));
+}
+
+LoadWarning date_serial_warning(const Cell& cell, const HeaderField& field, std::uint64_t line) {
+  std::string buffer;
+  const std::string_view text = cell_text(cell, buffer);
+  const std::string_view days = text.substr(0, text.find('.'));
+  if (days.size() != 5 || !is_plain_integer(days) || days < "10000" || days > "60000") return {};
+  for (const std::string& word : lower_words(field.name)) {
+    if (!is_one_of(word, {"date", "day", "born", "birthday", "birthdate", "dob", "since", "created",
+                          "updated", "hired", "joined", "datum"}))
+      continue;
+    return {.kind = "date_serial",
+            .message = fmt::format("{} was read as a number; if it is a spreadsheet's date, format "
+                                   "the column as dates and save it again",
+                                   excerpt_of(text)),
+            .line = line};
+  }
+  return {};
 }
 
 bool is_inferred(const schema::NamedList& plan, bool is_edge, const std::string& type) {

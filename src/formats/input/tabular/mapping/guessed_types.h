@@ -5,6 +5,8 @@
 // Threads: pure functions.
 #pragma once
 
+#include <cstddef>
+#include <cstdint>
 #include <string>
 
 #include "formats/input/tabular/mapping/header.h"
@@ -25,6 +27,18 @@ columnar::PropertyType wider_type(const columnar::PropertyType& one,
                                   const columnar::PropertyType& other);
 /// `subject` is like "Customer.zip".
 load::ValueProblem misfit_problem(const std::string& subject, const columnar::PropertyType& type);
+
+/// For values that are not text, if schema::guess_of() the property is kEmpty.
+load::ValueProblem empty_guess_problem(const schema::NamedDeclaration* plan,
+                                       const schema::RecordType& type, std::size_t property,
+                                       const HeaderField& field);
+/// Fails if an option asks for another type where inference has chosen text. `plan` may be null.
+Status check_stated_type(const schema::NamedDeclaration* plan, const schema::RecordType& type,
+                         std::size_t property, const HeaderField& field);
+
+/// A spreadsheet shows a date that has lost its format as the days since 1900. Empty for any other
+/// value, or if the column is not named like a date.
+LoadWarning date_serial_warning(const Cell& cell, const HeaderField& field, std::uint64_t line);
 
 /// Whether inference may add properties to the type.
 bool is_inferred(const schema::NamedList& plan, bool is_edge, const std::string& type);

@@ -36,6 +36,31 @@ bool names_table(const schema::LoadClause& clause, const std::string& path) {
          is_planned_set(clause.arguments[0], path.substr(0, slash));
 }
 
+bool names_file(const Declaration& plan, const std::string& file) {
+  const std::string words = join_words(file_words(file));
+  return std::ranges::any_of(plan.clauses, [&](const schema::LoadClause& clause) {
+    return clause.word == "file" &&
+           (fnmatch(clause.arguments[0].c_str(), file_stem(file).c_str(), FNM_CASEFOLD) == 0 ||
+            is_same_type_name(clause.arguments[0], words));
+  });
+}
+
+/// The `options` with the name of the file, or else all whose names are like it.
+std::vector<const schema::LoadClause*> options_for(const Declaration& plan,
+                                                   const std::string& file) {
+  for (const bool has_directory : {true, false}) {
+    if (const auto* const own =
+            schema::find_clause(&plan, "options", options_name(file, has_directory)))
+      return {own};
+  }
+  std::vector<const schema::LoadClause*> found;
+  for (const schema::LoadClause& clause : plan.clauses) {
+    if (clause.word == "options" && is_planned_set(clause.arguments[0], file))
+      found.push_back(&clause);
+  }
+  return found;
+}
+
 /// 3 if the plan names the table and its file, 2 if it names the table exactly, 1 if their names
 /// are alike, and otherwise 0.
 int fit_of(const Declaration& plan, const schema::Schema& graph, const std::string& file,
@@ -50,14 +75,7 @@ int fit_of(const Declaration& plan, const schema::Schema& graph, const std::stri
       }))
     return 3;
   const std::string words = join_words(file_words(file));
-  const auto names_file = [&](const schema::LoadClause& clause) {
-    return clause.word == "file" &&
-           (fnmatch(clause.arguments[0].c_str(), file_stem(file).c_str(), FNM_CASEFOLD) == 0 ||
-            is_same_type_name(clause.arguments[0], words));
-  };
-  if (options.type.empty() && !is_graph_table(file) &&
-      std::ranges::any_of(plan.clauses, names_file))
-    return 2;
+  if (options.type.empty() && !is_graph_table(file) && names_file(plan, file)) return 2;
   if (graph.is_schemaless() && options.type == label) return 2;
   // A type in lower case, such as a key of a dictionary of frames, counts as a file name.
   if (graph.is_schemaless() && options.type != base::lower_case(options.type)) return 0;
@@ -97,14 +115,21 @@ std::size_t planned_column(const TableHeader& header, const std::string& name) {
   return match_key(name).empty() ? kNoColumn : header.find(match_key(name));
 }
 
+/// As in an option, the name may be a number. Plans before format 12 have such names.
+std::size_t option_column(const TableHeader& header, const std::string& name) {
+  const std::size_t at = planned_column(header, name);
+  return at == kNoColumn && base::is_digits(name) ? planned_column(header, '#' + name) : at;
+}
+
 void add_planned_names(const Declaration& plan, const TableHeader& header, InputOptions& options) {
   for (const auto& [word, arguments] : plan.clauses) {
     if (!is_one_of(word, {"rename", "skip", "column"})) continue;
-    const std::size_t at = planned_column(header, arguments[0]);
+    const std::size_t at = word == "column" ? planned_column(header, arguments[0])
+                                            : option_column(header, arguments[0]);
     if (at == kNoColumn) continue;
     const HeaderField& field = header.fields[at];
     const auto renames_it = [&](const auto& names) {
-      return names.first == field.column || planned_column(header, names.first) == at;
+      return names.first == field.column || option_column(header, names.first) == at;
     };
     if (std::ranges::any_of(options.rename, renames_it) ||
         std::ranges::count(options.skip, arguments[0]) > 0)
@@ -119,8 +144,16 @@ void add_planned_names(const Declaration& plan, const TableHeader& header, Input
   }
 }
 
+/// Whether the columns of a table may be named after other node types than those of the plan.
+bool may_join_others(const Declaration& plan, const schema::Schema& graph, const std::string& file,
+                     const InputOptions& options) {
+  if (graph.is_schemaless()) return false;
+  return graph.edge_type(plan.labels.front())->table_count > 1 || !options.from_type.empty() ||
+         !options.to_type.empty() || types_of_file(graph, file).from != nullptr;
+}
+
 Status add_planned_endpoints(const Declaration& plan, const schema::Schema& graph,
-                             TableHeader& header, InputOptions& options) {
+                             const std::string& file, TableHeader& header, InputOptions& options) {
   const auto from = schema::arguments_of(&plan, "from");
   const auto to = schema::arguments_of(&plan, "to");
   if (from.empty() || to.empty()) return Unit{};
@@ -132,7 +165,8 @@ Status add_planned_endpoints(const Declaration& plan, const schema::Schema& grap
   if (source != kNoColumn && target != kNoColumn) {
     options.from_column = from[0];
     options.to_column = to[0];
-  } else if (graph.is_schemaless() && !header.find_endpoints()) {
+  } else if (!header.find_endpoints() && (graph.is_schemaless() || !header.is_headerless) &&
+             !may_join_others(plan, graph, file, options)) {
     return column_error(
         ErrorCode::type_error,
         fmt::format("the table lacks a column that the plan of {} has as an endpoint",
@@ -202,8 +236,9 @@ bool add_planned_layout(const schema::LoadClause& clause, Reading& planned) {
   if (word == "columns") planned.csv.columns = arguments;
   if (word == "decimal_mark") planned.decimal_mark = arguments[0].front();
   if (word == "spelling") planned.spellings[match_key(arguments[0])] = arguments[1];
-  return is_one_of(word,
-                   {"encoding", "skip_lines", "header", "no_header", "columns", "decimal_mark"});
+  if (word == "rename") planned.rename.emplace_back(arguments[0], arguments[1]);
+  return is_one_of(
+      word, {"encoding", "skip_lines", "header", "no_header", "columns", "decimal_mark", "rename"});
 }
 
 /// A sheet whose title rows have changed would lose its first rows.
@@ -265,7 +300,7 @@ void warn_of_missing_columns(const Declaration& plan, const schema::Schema& grap
         check(arguments[i], "so new rows get no " + arguments[0] + " edges");
       if (word == "match") check(arguments[i], "by which a row finds its stored version");
     }
-    if (word == "rename" && planned_column(header, arguments[0]) == kNoColumn) {
+    if (word == "rename" && option_column(header, arguments[0]) == kNoColumn) {
       const HeaderField target = parse_header_field(arguments[1]);
       if (!target.name.empty() && !other.empty())
         check(target.name, "which the plan fills from " + excerpt_of(arguments[0]));
@@ -275,6 +310,55 @@ void warn_of_missing_columns(const Declaration& plan, const schema::Schema& grap
 
 }  // namespace
 
+std::string_view matter_of(const schema::LoadClause& clause) {
+  if (clause.word != "spelling") return clause.word;
+  return clause.arguments[1].size() == 1 ? "decimal_mark" : "date_order";
+}
+
+std::set<std::string> planned_values(std::span<const schema::LoadClause> clauses,
+                                     std::string_view matter) {
+  std::set<std::string> values;
+  for (const schema::LoadClause& clause : clauses) {
+    if (matter_of(clause) == matter) values.insert(clause.arguments.back());
+    if (clause.word == "options")
+      values.merge(planned_values(schema::clauses_in_options(clause), matter));
+  }
+  return values;
+}
+
+std::string options_name(const std::string& file, bool has_directory) {
+  std::string stem = file_stem(file);
+  if (stem.empty()) return "-";
+  const std::size_t slash = file.rfind('/');
+  if (!has_directory || slash == std::string::npos) return stem;
+  return file_stem(file.substr(0, slash)) + '/' + stem;
+}
+
+FilePlan plan_of_file(const Declaration& plan, const std::string& file) {
+  const std::vector<const schema::LoadClause*> found = options_for(plan, file);
+  FilePlan out;
+  if (!found.empty()) out.clauses = schema::clauses_in_options(*found.front());
+  out.has_options = !found.empty() && std::ranges::all_of(found, [&](const auto* each) {
+    return schema::clauses_in_options(*each) == out.clauses;
+  });
+  if (!out.has_options) out.clauses.clear();
+  out.is_usual =
+      found.empty() && (is_placeholder_name(file) || names_file(plan, file) ||
+                        is_same_type_name(join_words(file_words(file)), plan.labels.front()));
+  std::set<std::string, std::less<>> settled = {"options"};
+  for (const schema::LoadClause& clause : out.clauses) settled.insert(clause.word);
+  if (out.has_options) settled.insert({"null", "list_delimiter", "time_unit", "spaces"});
+  // Where the files disagree, nothing is known about another one.
+  const bool has_others = !out.is_usual && schema::find_clause(&plan, "options") != nullptr;
+  for (const char* const matter : {"decimal_mark", "date_order"}) {
+    if (has_others && planned_values(plan.clauses, matter).size() > 1) settled.insert(matter);
+  }
+  for (const schema::LoadClause& clause : plan.clauses) {
+    if (!settled.contains(matter_of(clause))) out.clauses.push_back(clause);
+  }
+  return out;
+}
+
 bool InputPlan::add_reading(Input& input) const {
   input.plans = declarations.empty() ? nullptr : this;
   input.planned = {};
@@ -283,12 +367,17 @@ bool InputPlan::add_reading(Input& input) const {
   if (plan == nullptr) return false;
   const bool has_nulls = !input.options.values.null_values.empty();
   bool has_any = false;
-  for (const schema::LoadClause& clause : plan->clauses) {
+  const bool has_order = input.options.values.date_order != DateOrder::kDetect;
+  const std::vector<schema::LoadClause> clauses = plan_of_file(*plan, input.name).clauses;
+  for (const schema::LoadClause& clause : clauses) {
     if (clause.word == "null" && has_nulls) continue;
     const bool is_used =
         add_value_option(clause, input.options.values) || add_planned_layout(clause, input.planned);
     has_any = has_any || is_used;
   }
+  if (!has_order) input.planned.date_order = input.options.values.date_order;
+  input.planned.has_both_marks = planned_values(clauses, "decimal_mark").empty() &&
+                                 planned_values(plan->clauses, "decimal_mark").size() > 1;
   // Without `header`, the names are those of a file that has none.
   CsvOptions& csv = input.options.csv;
   if (input.planned.header.empty() && !input.planned.csv.columns.empty() &&
@@ -395,7 +484,7 @@ Result<const Declaration*> InputPlan::add_column_options(const std::string& file
   }
   BRAID_ASSIGN(header, TableHeader::of(first, options, repeated_later));
   if (!header.has_row_types()) options.type = plan->labels.front();
-  if (plan->is_edge) BRAID_TRY(add_planned_endpoints(*plan, *graph, header, options));
+  if (plan->is_edge) BRAID_TRY(add_planned_endpoints(*plan, *graph, file, header, options));
   const auto key = schema::arguments_of(plan, "key");
   if (graph->is_schemaless() && key.size() == 1 && options.id_column.empty() &&
       std::min(header.id, header.identity) == kNoColumn &&

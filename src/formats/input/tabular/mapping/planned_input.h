@@ -4,6 +4,8 @@
 // Threads: the const methods from any.
 #pragma once
 
+#include <set>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -35,6 +37,24 @@ struct InputPlan {
   /// Errors: `bad_request`.
   Status drop_composite_id(const std::string& file, Chunk& first, InputOptions& options) const;
 };
+
+/// `decimal_mark` or `date_order` for a `spelling`, and otherwise the word of the clause.
+std::string_view matter_of(const schema::LoadClause& clause);
+/// The values that the clauses give for a matter, including those within `options`.
+std::set<std::string> planned_values(std::span<const schema::LoadClause> clauses,
+                                     std::string_view matter);
+/// The first argument of `options` for a file.
+std::string options_name(const std::string& file, bool has_directory);
+
+/// How the plan of a type reads one of its files.
+struct FilePlan {
+  /// The file's `options` have replaced the general clauses.
+  std::vector<schema::LoadClause> clauses;
+  bool has_options = false;
+  /// Without `options`, it has the name of the type or of a `file`.
+  bool is_usual = false;
+};
+FilePlan plan_of_file(const schema::NamedDeclaration& plan, const std::string& file);
 
 /// The columns of an `id_column` such as "order,line". Empty if it names fewer than two.
 std::vector<std::string> composite_id_columns(Chunk& first, const InputOptions& options);

@@ -8,6 +8,7 @@
 #include "formats/input/tabular/mapping/guessed_types.h"
 #include "formats/input/tabular/mapping/input_mapper.h"
 #include "formats/input/tabular/mapping/names.h"
+#include "formats/input/tabular/mapping/planned_input.h"
 #include "formats/input/tabular/mapping/typed_rows.h"
 
 namespace braid::tabular {
@@ -175,10 +176,24 @@ class TypedMapper final : public InputMapper {
     return Unit{};
   }
 
+  Status check_stated_types(const TableHeader& header, const ColumnBinding& binding,
+                            bool is_edge) const {
+    const auto* const plan = schema::find_plan(plan_, is_edge, binding.type->name);
+    for (const auto& [column, property] : binding.assignments) {
+      const HeaderField& field = header.fields[column];
+      if (field.is_requested &&
+          schema::guess_of(plan, *binding.type, property) != schema::Guess::kEmpty)
+        BRAID_TRY(check_stated_type(plan, *binding.type, property, field));
+    }
+    return Unit{};
+  }
+
   Result<TypedTable> describe(Chunk& chunk, load::Warnings& warnings) const {
     BRAID_ASSIGN(TableHeader parsed, TableHeader::of(chunk, options_, warnings));
     TypedTable table{.file = file_, .header = std::move(parsed), .types = named_, .plan = &plan_};
     if (is_without_foreign_key(table.header, options_)) return table;
+    table.is_export = !chunk.is_json() && !plan_.empty() &&
+                      is_exported_table(chunk.columns(), file_, options_, {&schema_, plan_});
     BRAID_TRY(choose_type(table));
     TableHeader& header = table.header;
     const schema::EdgeType* const edge = header.is_mixed ? nullptr : table.types.edge;
@@ -193,6 +208,7 @@ class TypedMapper final : public InputMapper {
     table.records_ids = header.id != kNoColumn && (!is_edge || header.is_mixed);
     if (type == nullptr || header.has_row_types()) return table;
     const ColumnBinding binding = ColumnBinding::of(header, *type, is_edge);
+    BRAID_TRY(check_stated_types(header, binding, is_edge));
     const std::string_view space = header.space_of(header.id);
     if (!binding.translates_ids && (space.empty() || find_type_of_ids(schema_, space) == type))
       table.records_ids = false;

@@ -68,8 +68,10 @@ class TypedRows {
     std::optional<Error> first;
   };
 
-  void add_first_value(std::size_t column, const schema::Property& property) {
+  void add_first_value(std::size_t column, std::size_t index) {
+    const schema::Property& property = out_.type().properties[index];
     const Cell& cell = row_.cells[column];
+    if (table_.is_export && !columns_[column].type) return;
     if (header_.lacks(cell) || (cell.value.is<double>() && std::isnan(*cell.value.as<double>())))
       return;
     const auto [entry, is_new] = first_values_.try_emplace(&property);
@@ -77,18 +79,17 @@ class TypedRows {
     if (is_new) values.profile.declare(header_.fields[column], columns_[column]);
     values.profile.add(cell, header_.fields[column], columns_[column], row_.line);
     if (values.first || values.profile.is_blank()) return;
-    values.first = fault_at(
-        column,
-        cell_problem(fmt::format("{}.{} is a String only because it had no value, and these "
-                                 "values are not text",
-                                 out_.type().name, property.name),
-                     "String", "pass <infer> to give it their type"_refs));
+    const auto* const plan = schema::find_plan(*table_.plan, out_.is_edge, out_.type().name);
+    values.first =
+        fault_at(column, empty_guess_problem(plan, out_.type(), index, header_.fields[column]));
   }
 
   /// One number does not show that a column is not text, so the whole chunk decides.
   Status check_empty_guesses() const {
     for (const auto& [property, values] : first_values_) {
-      if (values.first && values.profile.type() != columnar::PropertyType()) return *values.first;
+      if (values.first &&
+          schema::guess_word(values.profile.type()) != schema::guess_word(property->type))
+        return *values.first;
     }
     return Unit{};
   }
@@ -280,7 +281,7 @@ class TypedRows {
       const schema::Property& property = binding.type->properties[index];
       if (binding.has_aliases && assigned(index) != nullptr)
         return fatal(binding.unknown_column(header_.fields[column], false));
-      if (target_->guesses[index] == schema::Guess::kEmpty) add_first_value(column, property);
+      if (target_->guesses[index] == schema::Guess::kEmpty) add_first_value(column, index);
       if (assign_plain(cell, property.type, index)) continue;
       auto& [position, value] = out_.assigned.emplace_back();
       position = index;
@@ -294,7 +295,7 @@ class TypedRows {
       cell.kind = kind;
       if (problem)
         problem->message = binding.type->name + '.' + property.name + ": " + problem->message;
-      if (target_->guesses[index] == schema::Guess::kType) {
+      if (target_->guesses[index] != schema::Guess::kNone) {
         check_guess(column, property, value, problem);
       } else if (!problem && target_->may_be_inferred) {
         warn_of_leading_zero(column, property);

@@ -42,6 +42,8 @@ struct TypedTable {
   bool records_ids = false;
   /// Never null.
   const schema::NamedList* plan = nullptr;
+  /// Its cells have the types of the schema, whatever they look like.
+  bool is_export = false;
 };
 
 Status map_typed_rows(const schema::Schema& schema, const TypedTable& table, ImportIds& ids,

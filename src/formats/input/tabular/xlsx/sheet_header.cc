@@ -172,6 +172,19 @@ Result<SheetHeader> find_sheet_header(SheetRows rows, std::span<const CellRange>
   return header;
 }
 
+std::optional<std::uint32_t> rows_above_header(SheetRows rows, const Reading& planned) {
+  std::set<std::string> names;
+  for (const std::string& name : planned.header) names.insert(match_key(name));
+  std::optional<std::uint32_t> first;
+  for (const SheetRow& row : rows) {
+    std::set<std::string> missing = names;
+    for (const SheetCell& cell : row.cells) missing.erase(match_key(shown_text(cell)));
+    if (missing.size() * 2 >= names.size()) continue;
+    if (!first || planned.csv.skip_lines == row.number - 1) first = row.number - 1;
+  }
+  return first ? first : planned.csv.skip_lines;
+}
+
 std::string shown_text(const SheetCell& cell) {
   std::string buffer;
   const Cell value{.kind = Cell::Kind::kValue, .value = cell.value};

@@ -6,9 +6,11 @@
 
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <span>
 #include <string>
 
+#include "formats/input/tabular/open_input.h"
 #include "formats/input/tabular/xlsx/sheet_reader.h"
 
 namespace braid::tabular::xlsx {
@@ -24,6 +26,11 @@ struct SheetHeader {
 Result<SheetHeader> find_sheet_header(std::span<const SheetRow> rows,
                                       std::span<const CellRange> merged, const CsvOptions& options,
                                       load::Warnings& warnings);
+
+/// The number of rows above the one with most names of Reading::header, which is preferably in its
+/// planned place. If there is none, the number in the plan.
+std::optional<std::uint32_t> rows_above_header(std::span<const SheetRow> rows,
+                                               const Reading& planned);
 
 /// The value as text, without spaces around it.
 std::string shown_text(const SheetCell& cell);

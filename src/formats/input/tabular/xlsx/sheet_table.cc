@@ -9,6 +9,8 @@
 
 #include "base/util/ascii.h"
 #include "formats/input/tabular/mapping/cells.h"
+#include "formats/input/tabular/mapping/header.h"
+#include "formats/input/tabular/mapping/names.h"
 #include "formats/input/tabular/value_rows.h"
 #include "formats/input/tabular/xlsx/sheet_header.h"
 
@@ -37,28 +39,47 @@ Result<SheetShape> survey_sheet(const SheetInput& in) {
   };
   std::vector<SheetRow> sample;
   std::uint64_t sample_bytes = 0;
+  CsvOptions layout = options.csv;
+  const Reading& planned = in.input.planned;
+  const bool seeks_header = !layout.skip_lines && !planned.header.empty();
+  const std::size_t sample_rows =
+      kSampleRows + (seeks_header ? planned.csv.skip_lines.value_or(0) : 0);
   for (SheetRow row;;) {
     BRAID_ASSIGN(const bool has_row, reader.next(row));
     if (!has_row) break;
     if (row.number <= options.csv.skip_lines.value_or(0)) continue;
-    if (sample.size() < kSampleRows && sample_bytes <= in.input.memory_bytes / 4) {
+    if (sample.size() < sample_rows && sample_bytes <= in.input.memory_bytes / 4) {
       sample_bytes += row.size_bytes;
       sample.push_back(row);
     } else {
       tally(row);
     }
   }
+  if (seeks_header) layout.skip_lines = rows_above_header(sample, planned);
+  std::erase_if(sample,
+                [&](const SheetRow& row) { return row.number <= layout.skip_lines.value_or(0); });
   if (sample.empty()) {
     return Error(ErrorCode::bad_request, "<skip_lines> skips all rows of the sheet"_refs)
         .with("remedy", "skip fewer rows, or choose another sheet with <table>"_refs);
   }
   shape.merged = reader.merged();
-  BRAID_ASSIGN(shape.header, find_sheet_header(sample, shape.merged, options.csv, in.warnings));
+  BRAID_ASSIGN(shape.header, find_sheet_header(sample, shape.merged, layout, in.warnings));
   for (const SheetRow& row : sample) {
     if (row.number > shape.header.last_row) tally(row);
   }
   for (const auto& [column, name] : shape.header.names) shape.tallies.try_emplace(column);
   return shape;
+}
+
+/// Whether an option or the plan gives the column a type, so that its text is no cause for doubt.
+bool has_stated_type(const std::string& name, std::size_t index, const Input& input) {
+  const std::string number = std::to_string(index + 1);
+  const auto states_it = [&](const std::pair<std::string, std::string>& names) {
+    return (match_key(names.first) == match_key(name) || match_key(names.first) == number) &&
+           !parse_header_field(names.second).declared.empty();
+  };
+  return std::ranges::any_of(input.options.rename, states_it) ||
+         std::ranges::any_of(input.planned.rename, states_it);
 }
 
 /// The second pass, over the rows below the header.
@@ -211,6 +232,7 @@ Result<std::unique_ptr<TableSource>> open_sheet(const SheetInput& in) {
   for (auto& [column, tally] : shape.tallies) {
     const std::string& name = given.empty() ? shape.header.names[column] : given[columns.size()];
     if (is_unused_column(name, options)) tally = {};
+    if (!tally.kind() && has_stated_type(name, columns.size(), in.input)) tally = {};
     columns.push_back(tally.column(name, options.values, in.warnings));
   }
   BRAID_ASSIGN(auto xml, in.package.read(in.sheet.part));
