@@ -107,6 +107,66 @@ std::set<TableId> tables_to_erase_from(const manifest::Root& root, const std::st
   return named;
 }
 
+/// Any other change of a key gives the type another table.
+WidenedKeys widened_keys_in(std::span<const schema::Schema* const> schemas) {
+  struct History {
+    bool was_text = false;
+    bool was_other = false;
+    WidenedKeys names;
+  };
+  std::map<std::pair<TableId, std::size_t>, History> members;
+  for (const schema::Schema* const schema : schemas) {
+    for (const schema::TypeRef type : schema::types_of(*schema)) {
+      for (std::size_t i = 0; i < type->key.size(); ++i) {
+        if (type->key[i].kind != schema::Member::Kind::property) continue;
+        const schema::Property& property = type->properties[type->key[i].property];
+        History& member = members[{type->id, i}];
+        const bool is_text = property.type.kind == columnar::ScalarKind::string;
+        (is_text ? member.was_text : member.was_other) = true;
+        member.names.emplace(type->name, property.name);
+      }
+    }
+  }
+  WidenedKeys widened;
+  for (auto& [place, member] : members) {
+    if (member.was_text && member.was_other) widened.merge(member.names);
+  }
+  return widened;
+}
+
+Result<std::string> read_written_key(const schema::Schema& schema, const schema::RecordType& type,
+                                     std::string_view text, const WidenedKeys& widened) {
+  if (base::utf8_end(text) != text.size()) return Error(ErrorCode::type_error, "it is not UTF-8");
+  if (!type.is_keyed()) return std::string(text);
+  std::vector<std::string> names;
+  names.reserve(type.key.size());
+  for (const schema::Member& member : type.key) names.push_back(key_member_name(type, member));
+  const auto texts = names.size() == 1 ? std::optional(std::vector{std::string(text)})
+                                       : split_written_key(names, text);
+  if (!texts) {
+    return Error(ErrorCode::type_error,
+                 fmt::format("expected a JSON array or object of {}", fmt::join(names, ", ")));
+  }
+  const columnar::PropertyType text_type;
+  std::vector<Value> values(names.size());
+  std::vector<columnar::KeyMember> members;
+  for (std::size_t i = 0; i < values.size(); ++i) {
+    const schema::Member& member = type.key[i];
+    if (member.kind == schema::Member::Kind::property && widened.contains({type.name, names[i]})) {
+      values[i] = (*texts)[i];
+      members.push_back({&text_type, &values[i]});
+    } else if (member.kind == schema::Member::Kind::property) {
+      BRAID_ASSIGN(values[i], written_key_value(type.properties[member.property], (*texts)[i]));
+      members.push_back({&type.properties[member.property].type, &values[i]});
+    } else {
+      BRAID_ASSIGN(values[i], read_written_key(schema, key_endpoint(schema, type, member),
+                                               (*texts)[i], widened));
+      members.push_back({&text_type, &values[i]});
+    }
+  }
+  return columnar::key_text(members);
+}
+
 }  // namespace
 
 std::optional<std::vector<std::string>> split_written_key(const std::vector<std::string>& names,
@@ -144,32 +204,7 @@ std::string key_member_name(const schema::RecordType& type, const schema::Member
 
 Result<std::string> id_of_written_key(const schema::Schema& schema, const schema::RecordType& type,
                                       std::string_view text) {
-  if (base::utf8_end(text) != text.size()) return Error(ErrorCode::type_error, "it is not UTF-8");
-  if (!type.is_keyed()) return std::string(text);
-  std::vector<std::string> names;
-  names.reserve(type.key.size());
-  for (const schema::Member& member : type.key) names.push_back(key_member_name(type, member));
-  const auto texts = names.size() == 1 ? std::optional(std::vector{std::string(text)})
-                                       : split_written_key(names, text);
-  if (!texts) {
-    return Error(ErrorCode::type_error,
-                 fmt::format("expected a JSON array or object of {}", fmt::join(names, ", ")));
-  }
-  const columnar::PropertyType endpoint_type;
-  std::vector<Value> values(names.size());
-  std::vector<columnar::KeyMember> members;
-  for (std::size_t i = 0; i < values.size(); ++i) {
-    const schema::Member& member = type.key[i];
-    if (member.kind == schema::Member::Kind::property) {
-      BRAID_ASSIGN(values[i], written_key_value(type.properties[member.property], (*texts)[i]));
-      members.push_back({&type.properties[member.property].type, &values[i]});
-    } else {
-      BRAID_ASSIGN(values[i],
-                   id_of_written_key(schema, key_endpoint(schema, type, member), (*texts)[i]));
-      members.push_back({&endpoint_type, &values[i]});
-    }
-  }
-  return columnar::key_text(members);
+  return read_written_key(schema, type, text, {});
 }
 
 Result<NamedType> NamedType::find(const manifest::Root& root, const std::string& name,
@@ -186,6 +221,7 @@ Result<NamedType> NamedType::find(const manifest::Root& root, const std::string&
     schemas.push_back(&version->catalog->schema());
   std::ranges::reverse(schemas);
   NamedType named;
+  named.widened_ = widened_keys_in(schemas);
   std::set<std::pair<TableId, std::string>> seen;
   for (const schema::Schema* const schema : schemas) {
     for (const TableId table : tables) {
@@ -200,7 +236,7 @@ Result<NamedType> NamedType::find(const manifest::Root& root, const std::string&
 Result<std::set<TableRow>> NamedType::rows_of(std::string_view text) const {
   std::set<TableRow> rows;
   for (const auto& [schema, type] : versions_) {
-    const Result<std::string> id = id_of_written_key(*schema, *type, text);
+    const Result<std::string> id = read_written_key(*schema, *type, text, widened_);
     if (id) rows.insert({{type->id, *id}, {type->id, std::string(text)}});
   }
   if (!rows.empty()) return rows;
@@ -208,7 +244,7 @@ Result<std::set<TableRow>> NamedType::rows_of(std::string_view text) const {
   const std::string shown(text.substr(0, base::utf8_end(text)));
   return Error(ErrorCode::type_error,
                fmt::format("\"{}\" is not a key of {}: {}", shown, type->name,
-                           id_of_written_key(*schema, *type, text).error().message()))
+                           read_written_key(*schema, *type, text, widened_).error().message()))
       .with("type", type->name)
       .with("id", shown)
       .with("expected", key_declaration(*schema, *type))

@@ -29,6 +29,9 @@ std::string key_member_name(const schema::RecordType& type, const schema::Member
 /// A table and an id.
 using TableRow = std::pair<TableId, std::string>;
 
+/// Names of types, each with that of a key member which was widened to String.
+using WidenedKeys = std::set<std::pair<std::string, std::string>>;
+
 /// The tables that a type's name stands for, with each form that their keys have had.
 class NamedType {
  public:
@@ -42,11 +45,13 @@ class NamedType {
 
   /// Newest first. Not empty.
   const std::vector<Version>& versions() const { return versions_; }
-  /// `type_error` if the text is not a key in any version.
+  /// `type_error` if the text is not a key in any version. A member that was widened to String is
+  /// text in all of them, so that 007 does not also name 7.
   Result<std::set<TableRow>> rows_of(std::string_view text) const;
 
  private:
   std::vector<Version> versions_;
+  WidenedKeys widened_;
 };
 
 struct NamedRow {

@@ -137,7 +137,8 @@ PropertyDefinition merge_property(const PropertySlot& slot, AttributeMerger& mer
                  kAlwaysRemoved);
     std::ranges::sort(merged.type.enum_values);
   }
-  if (const PropertyDefinition* const wider = wider_of(all)) {
+  if (const PropertyDefinition* const wider =
+          slot.prevailing ? &*slot.sides[*slot.prevailing] : wider_of(all)) {
     merged.type = wider->type;
   } else if (merged.type.enum_values.empty()) {
     merged.type = all.value([](const PropertyDefinition& one) {
@@ -154,7 +155,7 @@ PropertyDefinition merge_property(const PropertySlot& slot, AttributeMerger& mer
   const auto is_check = [](const auto& entry) { return entry.first.starts_with("check "); };
   const bool is_optional_with_default = merged.type.nullable && merged.annotations.contains("=");
   if ((is_enum_definition(&merged) && std::ranges::any_of(merged.annotations, is_check)) ||
-      is_optional_with_default || has_foreign_annotation(all, merged)) {
+      is_optional_with_default || slot.is_disputed || has_foreign_annotation(all, merged)) {
     merger.has_conflict = true;
     return *slot.sides[merger.winner];
   }

@@ -44,6 +44,10 @@ MergedTable::MergedTable(const TypeSlot& slot, schema::TypeRef type, const Merge
   };
   for (const Side side : {kOurs, kTheirs})
     columns_[side] = columns_of([&](const PropertySlot& one) { return one.index[side]; });
+  for (const PropertySlot& property : slot.properties) {
+    if (property.merged && property.is_disputed)
+      disputed_.push_back(*type->property_index(property.merged->name));
+  }
   for (std::size_t i = 0; i < inputs.bases.size(); ++i) {
     if (!slot.base_type(i)) continue;
     Columns columns = columns_of([&](const PropertySlot& one) {
@@ -91,6 +95,9 @@ table::RowImage MergedTable::convert(const table::RowImage& stored, const schema
     } else if (fallback) {
       out.values[i] = fallback->values[i];
     }
+  }
+  for (const std::size_t i : disputed_) {
+    if (!columnar::check_value(type_->properties[i].type, out.values[i])) out.values[i] = Value();
   }
   // On all sides alike, so that a default which a schema change has stored is no update.
   schema::fill_defaults(*type_.record, out.values);

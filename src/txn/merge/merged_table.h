@@ -99,6 +99,8 @@ class MergedTable {
   schema::TypeRef type_;
   const MergeInputs& inputs_;
   Sides<Columns> columns_;
+  /// The columns with PropertySlot::is_disputed.
+  std::vector<std::size_t> disputed_;
   std::vector<BaseTable> bases_;
   std::vector<Cell> cells_;
 };

@@ -50,6 +50,17 @@ bool has_changed(const Slot& slot, Side side) {
                      [&](const auto& base) { return plain(slot.sides[side]) != plain(base); });
 }
 
+/// Whether the tuple came only with a declaration that has lost to the other side's.
+bool is_of_loser(const TypeSlot& type, const Tuple& tuple,
+                 std::vector<Tuple> TypeDefinition::* list) {
+  return std::ranges::any_of(tuple, [&](const schema::Member& member) {
+    if (member.kind != schema::Member::Kind::property) return false;
+    const PropertySlot& property = type.properties[member.property];
+    const Side winner = property.merged == property.sides[kOurs] ? kOurs : kTheirs;
+    return property.is_disputed && !contains((*type.sides[winner]).*list, tuple);
+  });
+}
+
 Value text_or_null(std::string text) { return text.empty() ? Value() : Value(std::move(text)); }
 
 class DefinitionMerger {
@@ -258,11 +269,11 @@ class DefinitionMerger {
       }
     }
     separate_names(type.properties, index);
-    const auto lacks_a_member = [&](const Tuple& tuple) {
-      return !has_members(type, tuple, std::nullopt);
-    };
-    std::erase_if(type.merged->uniques, lacks_a_member);
-    std::erase_if(type.merged->indexes, lacks_a_member);
+    for (const auto list : {&TypeDefinition::uniques, &TypeDefinition::indexes}) {
+      std::erase_if((*type.merged).*list, [&](const Tuple& tuple) {
+        return !has_members(type, tuple, std::nullopt) || is_of_loser(type, tuple, list);
+      });
+    }
     return Unit{};
   }
 

@@ -7,6 +7,7 @@
 #include <fmt/ranges.h>
 
 #include "base/value/convert.h"
+#include "storage/schema/load_declaration.h"
 #include "storage/schema/named_rules.h"
 #include "txn/merge/edge_groups.h"
 
@@ -43,36 +44,63 @@ std::vector<Indexes> align(const Sides<std::size_t>& sizes, const Pair& pair) {
   return slots;
 }
 
-// What both sides added with different kinds of values has no common origin that one has widened.
-// It stays two declarations, so the resolution of their conflict keeps one with its values.
-schema::Pairing pair_added_types(const std::vector<schema::TypeRef>& ours,
+struct AddedProperty {
+  AddedProperty(const schema::Schema& schema, schema::TypeRef owner, std::size_t index)
+      : type(&owner->properties[index].type),
+        guess(
+            schema::guess_of(schema::find_plan(schema.document().named, owner.is_edge, owner->name),
+                             *owner.record, index)) {}
+
+  /// Whether a load would revise its type for the values of the other.
+  bool gives_way_to(const AddedProperty& other) const {
+    if (other.guess == schema::Guess::kEmpty) return false;
+    return guess == schema::Guess::kEmpty ||
+           (guess == schema::Guess::kType && columnar::is_widening(*type, *other.type) &&
+            !columnar::is_widening(*other.type, *type));
+  }
+
+  const columnar::PropertyType* type;
+  schema::Guess guess;
+};
+
+// A key cannot lose a value. So types that both sides added with different kinds of keys stay two
+// declarations, unless a guess gives way, and the resolution of their conflict keeps one.
+schema::Pairing pair_added_types(const Sides<const schema::Schema*>& schemas,
+                                 const std::vector<schema::TypeRef>& ours,
                                  const std::vector<schema::TypeRef>& theirs) {
   schema::Pairing pairing = schema::pair_types(ours, theirs);
   for (std::size_t i = 0; i < pairing.size(); ++i) {
     const std::optional<std::size_t> paired = pairing[i];
     if (!paired || ours[*paired]->id == theirs[i]->id) continue;
-    const auto has_same_kind = [&](const schema::Member& a, const schema::Member& b) {
-      return a.is_endpoint() || ours[*paired]->properties[a.property].type.kind ==
-                                    theirs[i]->properties[b.property].type.kind;
+    const auto agree = [&](const schema::Member& a, const schema::Member& b) {
+      if (a.is_endpoint()) return true;
+      const AddedProperty own(*schemas[kOurs], ours[*paired], a.property);
+      const AddedProperty other(*schemas[kTheirs], theirs[i], b.property);
+      return own.type->kind == other.type->kind || own.gives_way_to(other) ||
+             other.gives_way_to(own);
     };
-    if (!std::ranges::equal(ours[*paired]->key, theirs[i]->key, has_same_kind)) pairing[i].reset();
+    if (!std::ranges::equal(ours[*paired]->key, theirs[i]->key, agree)) pairing[i].reset();
   }
   return pairing;
 }
 
-schema::Pairing pair_added_properties(const TypeSlot& slot) {
-  const schema::RecordType& ours = *slot.types[kOurs].record;
-  const schema::RecordType& theirs = *slot.types[kTheirs].record;
-  schema::Pairing pairing = schema::pair_properties(ours, theirs);
-  if (!slot.types[kBase] && ours.id == theirs.id) return pairing;  // a side has picked the type
-  for (std::size_t i = 0; i < pairing.size(); ++i) {
-    const std::optional<std::size_t> paired = pairing[i];
-    if (!paired || ours.properties[*paired].id == theirs.properties[i].id) continue;
-    const columnar::PropertyType& a = ours.properties[*paired].type;
-    const columnar::PropertyType& b = theirs.properties[i].type;
-    if (!columnar::is_readable_as(a, b) && !columnar::is_readable_as(b, a)) pairing[i].reset();
+void compare_added_properties(TypeSlot& slot, const Sides<const schema::Schema*>& schemas) {
+  const auto has_it = [](const PropertySlot::Rival& rival) { return rival.index.has_value(); };
+  for (PropertySlot& property : slot.properties) {
+    const std::optional<std::size_t> ours = property.index[kOurs];
+    const std::optional<std::size_t> theirs = property.index[kTheirs];
+    if (!ours || !theirs || property.index[kBase] || std::ranges::any_of(property.rivals, has_it))
+      continue;
+    const AddedProperty own(*schemas[kOurs], slot.types[kOurs], *ours);
+    const AddedProperty other(*schemas[kTheirs], slot.types[kTheirs], *theirs);
+    if (own.type->kind == other.type->kind) continue;
+    if (own.gives_way_to(other)) property.prevailing = kTheirs;
+    if (other.gives_way_to(own)) property.prevailing = kOurs;
+    const bool is_picked = !slot.types[kBase] && slot.types[kOurs]->id == slot.types[kTheirs]->id;
+    property.is_disputed = !property.prevailing && !is_picked &&
+                           !columnar::is_readable_as(*own.type, *other.type) &&
+                           !columnar::is_readable_as(*other.type, *own.type);
   }
-  return pairing;
 }
 
 /// For each item of a side, its slot.
@@ -204,7 +232,7 @@ std::vector<TypeSlot> align_schemas(const Sides<const schema::Schema*>& schemas,
   for (const Side side : {kBase, kOurs, kTheirs}) types[side] = schema::types_of(*schemas[side]);
   const std::vector<Indexes> aligned =
       align({types[kBase].size(), types[kOurs].size(), types[kTheirs].size()}, [&](Side a, Side b) {
-        return a == kOurs ? pair_added_types(types[a], types[b])
+        return a == kOurs ? pair_added_types(schemas, types[a], types[b])
                           : schema::pair_types(types[a], types[b]);
       });
   Sides<std::vector<std::size_t>> type_slots;
@@ -222,7 +250,6 @@ std::vector<TypeSlot> align_schemas(const Sides<const schema::Schema*>& schemas,
     }
     const std::vector<Indexes> properties = align(sizes, [&](Side a, Side b) {
       if (!slot.types[a] || !slot.types[b]) return schema::Pairing(sizes[b]);
-      if (a == kOurs) return pair_added_properties(slot);
       return schema::pair_properties(*slot.types[a].record, *slot.types[b].record);
     });
     for (const Indexes& property : properties) slot.properties.push_back({property, {}, {}});
@@ -233,6 +260,7 @@ std::vector<TypeSlot> align_schemas(const Sides<const schema::Schema*>& schemas,
   }
   group_edge_tables(slots, schemas, type_slots);
   for (const schema::Schema* const rival : rivals) add_rival(slots, aligned, types, *rival);
+  for (TypeSlot& slot : slots) compare_added_properties(slot, schemas);
   return slots;
 }
 

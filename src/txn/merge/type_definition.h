@@ -70,6 +70,13 @@ struct PropertySlot {
     std::optional<PropertyDefinition> definition;
   };
   std::vector<Rival> rivals = {};
+
+  // Only if both sides added it, with different kinds of values.
+
+  /// The side whose type the result takes, because that of the other is a guess that gives way.
+  std::optional<Side> prevailing = {};
+  /// Otherwise one declaration wins a conflict, and keeps the other's values that it can hold.
+  bool is_disputed = false;
 };
 
 /// One table.

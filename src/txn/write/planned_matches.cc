@@ -5,6 +5,9 @@
 // A refresh matches every row without a key: edges by their endpoints and nodes by all columns,
 // unless the plan says otherwise. It prefers the rows that the same inputs have supplied. Other
 // stored rows, and those that only its target has, wait in *second* queues.
+//
+// If a column was widened to String, each comparison is repeated *loosely* for the rows that are
+// left, with its texts read as the values that they once were.
 #include <algorithm>
 #include <chrono>
 #include <set>
@@ -14,9 +17,11 @@
 #include <fmt/ranges.h>
 
 #include "base/util/ascii.h"
+#include "braid/refresh.h"
 #include "formats/input/written_time.h"
 #include "txn/write/planned_rows.h"
 #include "txn/write/refresh_load.h"
+#include "txn/write/widened_columns.h"
 
 namespace braid::write {
 namespace {
@@ -54,9 +59,10 @@ std::optional<std::int64_t> instant_in(const Value* value, const schema::NamedDe
 
 class RowMatcher {
  public:
-  RowMatcher(PlannedRows& load, const table::Image& image)
+  RowMatcher(PlannedRows& load, const table::Image& image, const WidenedColumns& widened)
       : load_(load),
         image_(image),
+        widened_(widened),
         map_(load.limits.seed, load.limits.map_bytes),
         knows_tables_(!load.rows.has_unknown_endpoints()) {}
 
@@ -77,7 +83,9 @@ class RowMatcher {
         }));
       }
       BRAID_TRY(for_each_row(&RowMatcher::pair_equal));
+      BRAID_TRY(if_widened(&RowMatcher::pair_loosely));
       if (load_.refresh != nullptr && has_unpaired_) BRAID_TRY(add_rows_of_target());
+      BRAID_TRY(if_widened(&RowMatcher::pair_matching));
     }
     BRAID_TRY(load_.rows.rewrite(SIZE_MAX, [&](std::span<table::RowWrite> group) -> Status {
       for (table::RowWrite& row : group)
@@ -85,7 +93,7 @@ class RowMatcher {
       return Unit{};
     }));
     for (const auto& [name, type] : types_) BRAID_TRY(report(type));
-    return Unit{};
+    return report_shared_rows();
   }
 
  private:
@@ -182,6 +190,10 @@ class RowMatcher {
     return load_.rows.for_each(true, each);
   }
 
+  Status if_widened(Step step) {
+    return has_unpaired_ && !widened_.empty() ? for_each_row(step) : Unit{};
+  }
+
   std::span<const schema::EdgeType> tables_of(const table::RowWrite& edge) const {
     return image_.schema().tables_of(*image_.schema().edge_type(edge.type->id));
   }
@@ -222,7 +234,20 @@ class RowMatcher {
     return text;
   }
 
+  std::string loose_text_of(const RowFields& row, const Type& type, bool is_whole,
+                            WidenedColumns::Origin origin = WidenedColumns::Origin::kFile) const {
+    return '%' + prefix_of(row, type, is_whole) +
+           widened_.text_of(row, is_whole ? type.columns : type.match, origin);
+  }
+
   static std::string second(const std::string& text) { return '2' + text; }
+
+  Status enqueue(const std::string& own, bool is_first, const std::string& id) {
+    const std::string text = is_first ? own : second(own);
+    BRAID_ASSIGN(const std::uint64_t size, map_.get({{}, text, kQueueSize}));
+    BRAID_TRY(map_.set({{}, text, kQueueSize}, size + 1));
+    return map_.set_text({{}, std::to_string(size) + text, kQueueItem}, id);
+  }
 
   Status add_stored(const schema::RecordType& table, const table::RowImage& stored,
                     bool is_of_target = false) {
@@ -244,11 +269,10 @@ class RowMatcher {
     }
     for (const bool is_whole : {true, false}) {
       if (!is_whole && !is_own && !is_of_target) break;  // it is a row of another file
-      const std::string own = text_of(row, *type, is_whole);
-      const std::string text = is_first ? own : second(own);
-      BRAID_ASSIGN(const std::uint64_t size, map_.get({{}, text, kQueueSize}));
-      BRAID_TRY(map_.set({{}, text, kQueueSize}, size + 1));
-      BRAID_TRY(map_.set_text({{}, std::to_string(size) + text, kQueueItem}, stored.id));
+      BRAID_TRY(enqueue(text_of(row, *type, is_whole), is_first, stored.id));
+      if (!widened_.has(table)) continue;
+      BRAID_TRY(enqueue(loose_text_of(row, *type, is_whole, WidenedColumns::Origin::kGraph),
+                        is_first, stored.id));
     }
     return Unit{};
   }
@@ -262,7 +286,8 @@ class RowMatcher {
         return add_stored(*table, stored.row, true);
       }));
     }
-    return for_each_row(&RowMatcher::pair_second);
+    BRAID_TRY(for_each_row(&RowMatcher::pair_second));
+    return if_widened(&RowMatcher::pair_second_loosely);
   }
 
   /// The id of a stored row that no other loaded row has taken.
@@ -297,30 +322,63 @@ class RowMatcher {
     return Unit{};
   }
 
-  Status pair(const table::RowWrite& row, Type& type, const std::string& text) {
+  Result<bool> is_paired(const table::RowWrite& row) {
+    return map_.contains({{}, std::to_string(row.ordinal), kPaired});
+  }
+
+  Status pair(const table::RowWrite& row, const std::string& text, std::uint64_t& count) {
     BRAID_ASSIGN(const auto id, take(row, text));
     has_unpaired_ = has_unpaired_ || !id;
     if (!id) return Unit{};
-    ++type.equal;
+    ++count;
+    if (text.starts_with(second(""))) BRAID_TRY(note_if_shared(row, *id));
     return map_.set_text({{}, std::to_string(row.ordinal), kPaired}, *id);
   }
 
   Status pair_equal(table::RowWrite& row, Type& type) {
     if (row.is_edge) BRAID_TRY(add_edges_of_source(row, false));
-    return pair(row, type, text_of(RowFields(row), type, true));
+    return pair(row, text_of(RowFields(row), type, true), type.equal);
+  }
+
+  Status pair_loosely(table::RowWrite& row, Type& type) {
+    BRAID_ASSIGN(const bool is_done, is_paired(row));
+    if (is_done || !widened_.has(*row.type)) return Unit{};
+    return pair(row, loose_text_of(RowFields(row), type, true), type.equal);
   }
 
   Status pair_second(table::RowWrite& row, Type& type) {
-    BRAID_ASSIGN(const bool is_paired, map_.contains({{}, std::to_string(row.ordinal), kPaired}));
-    if (is_paired) return Unit{};
+    BRAID_ASSIGN(const bool is_done, is_paired(row));
+    if (is_done) return Unit{};
     if (row.is_edge) BRAID_TRY(add_edges_of_source(row, true));
-    return pair(row, type, second(text_of(RowFields(row), type, true)));
+    return pair(row, second(text_of(RowFields(row), type, true)), type.equal);
+  }
+
+  Status pair_second_loosely(table::RowWrite& row, Type& type) {
+    BRAID_ASSIGN(const bool is_done, is_paired(row));
+    if (is_done || !widened_.has(*row.type)) return Unit{};
+    return pair(row, second(loose_text_of(RowFields(row), type, true)), type.equal);
+  }
+
+  /// So that identify() gives no row's exact match to one that matches it only loosely.
+  Status pair_matching(table::RowWrite& row, Type& type) {
+    BRAID_ASSIGN(const bool is_done, is_paired(row));
+    if (is_done || !widened_.has(*row.type) || missing_column(type)) return Unit{};
+    return pair(row, text_of(RowFields(row), type, false), type.updated);
+  }
+
+  Status note_if_shared(const table::RowWrite& row, const std::string& id) {
+    BRAID_ASSIGN(const auto stored, image_.row(row.type->id, id));
+    if (stored && !load_.refresh->is_supplied(*row.type, stored->row))
+      ++shared_rows_[load_.rows.file_of(row.ordinal)];
+    return Unit{};
   }
 
   Status identify(table::RowWrite& row, Type& type) {
     BRAID_ASSIGN(row.id, map_.get_text({{}, std::to_string(row.ordinal), kPaired}));
     if (row.id) return Unit{};
-    const std::string text = text_of(RowFields(row), type, false);
+    const RowFields fields(row);
+    const std::string text =
+        widened_.has(*row.type) ? loose_text_of(fields, type, false) : text_of(fields, type, false);
     // Columns that no row has would make all rows match each other.
     if (!missing_column(type)) {
       BRAID_ASSIGN(row.id, take(row, text));
@@ -330,7 +388,6 @@ class RowMatcher {
     }
     ++(row.id ? type.updated : type.added);
     if (row.id) return Unit{};
-    const RowFields fields(row);
     if (load_.mode == table::WriteMode::merge && load_.refresh == nullptr && type.stored > 0) {
       BRAID_TRY(check_renamed_column(fields, type));
       BRAID_TRY(check_date_orders(fields, type, text));
@@ -406,8 +463,25 @@ class RowMatcher {
                        type.file});
   }
 
+  /// The rows cannot tell a copy from a coincidence.
+  Status report_shared_rows() {
+    const auto& settings = load_.bad_rows.options().refresh;
+    if (settings != nullptr && settings->previous) return Unit{};
+    for (const auto& [file, count] : shared_rows_) {
+      BRAID_TRY(load_.warn(
+          {"matched_rows",
+           fmt::format("{} of the rows have no key and equal rows of another input, so they count "
+                       "as the same rows; if they are further rows, revert the refresh, and give "
+                       "the table a key or a column that tells them apart",
+                       count),
+           load_.rows.files()[file]}));
+    }
+    return Unit{};
+  }
+
   PlannedRows& load_;
   const table::Image& image_;
+  const WidenedColumns& widened_;
   table::SpillMap map_;
   const bool knows_tables_;
   /// By whether they are edges, and by label.
@@ -419,12 +493,16 @@ class RowMatcher {
   /// Only of a refresh: the labels without a plan, and the files of Braid's own records.
   std::set<std::string> labels_;
   std::map<std::size_t, PlannedTable> records_;
+  /// By file, the rows that were paired with those of another input.
+  std::map<std::size_t, std::uint64_t> shared_rows_;
 };
 
 }  // namespace
 
 Status match_rows(PlannedRows& load, const table::Image& image) {
-  return RowMatcher(load, image).run();
+  const WidenedColumns widened(load, image);
+  BRAID_TRY(RowMatcher(load, image, widened).run());
+  return load.refresh == nullptr ? Unit{} : widened.keep_edited_cells(load, image);
 }
 
 }  // namespace braid::write

@@ -341,7 +341,7 @@ class Merges(GraphCase):
         self.assertIn("String?", conflict["ours"])
         self.assertIn("I32?", conflict["theirs"])
         self.assertEqual((self.values("nick", "--branch ours"), self.values("nick")),
-                         ({"Alice": "A"}, {"Bob": 7}))
+                         ({"Alice": "A", "Bob": "7"}, {"Bob": 7}))
 
     @extended
     def test_renames_meet_edits_under_the_old_names(self):

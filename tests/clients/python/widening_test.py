@@ -40,6 +40,22 @@ class WideningCase(BranchesCase):
     def head(self, graph=None):
         return (graph or self.graph).log(1)[0].id
 
+    def file(self, name, lines):
+        path = self.folder / name
+        path.write_text(lines.replace("|", "\n") + "\n")
+        return path
+
+    def infer(self, name, lines):
+        self.path = self.folder / f"g{next(self.serial)}"
+        self.cli("init", self.path, "--infer", self.file(name, lines))
+        self.graph = self.enterContext(braid.open(self.path))
+
+    def load(self, name, lines, graph=None, **options):
+        """Returns the warnings."""
+        with warnings.catch_warnings(record=True, action="always") as caught:
+            (graph or self.graph).load(self.file(name, lines), infer=True, **options)
+        return [str(each.message) for each in caught]
+
     def verify(self):
         self.assertEqual(self.graph.command("verify")["findings"], [])
 
@@ -164,6 +180,31 @@ class Keys(WideningCase):
         self.assertEqual(self.rows(keys, self.graph.at(past)), [(8,)])
         self.assertEqual(self.rows(keys, self.one), [(8,)])
         self.verify()
+
+    def test_erasing_a_padded_key_leaves_the_number(self):
+        keys = "MATCH (c:C) RETURN c.k ORDER BY c.k"
+        self.one.apply_schema(shop("I64", key="String"))
+        for options in ({"node": ["C", "007"]}, {"type": "C", "data": "k\n007\n"}):
+            self.one.execute("CREATE (:C {k: '007'})")
+            self.graph.command("erase", yes=True, **options)
+            self.assertEqual(self.rows(keys, self.one), [("7",), ("8",)])
+            self.assertEqual(self.rows(self.EDGES), [(7, 8)])
+        self.assertEqual(len(self.graph.command("erase", node=["C", "08"], yes=True)["unmatched"]),
+                         1)
+
+    def test_a_key_that_was_always_a_number_is_erased_with_padding(self):
+        self.graph.command("erase", node=["C", "007"], yes=True)
+        self.assertEqual(self.rows("MATCH (c:C) RETURN c.k"), [(8,)])
+
+    def test_erasure_reads_only_the_widened_members_and_endpoints_as_text(self):
+        text = "node L {{ a: {}  b: I64  @key(a, b) }}\nedge E: L -> L {{ @key(@src, @dst) }}"
+        self.start("CREATE (l:L {a: 1, b: 1})-[:E]->(l)", schema=text.format("I64"))
+        self.graph.apply_schema(text.format("String"))
+        self.graph.execute("CREATE (l:L {a: '01', b: 1})-[:E]->(l)")
+        self.graph.command("erase", edge=["E", '[["01", 1], ["01", 1]]'], yes=True)
+        self.assertEqual(self.size(), (2, 1))
+        self.graph.command("erase", node=["L", '["01", "01"]'], yes=True)
+        self.assertEqual(self.rows("MATCH (l:L) RETURN l.a, COUNT { (l)-->() }"), [("1", 1)])
 
     def test_it_merges_in_both_directions(self):
         self.one.apply_schema(shop("I64", key="String"))
@@ -293,6 +334,132 @@ class Merges(WideningCase):
         self.graph.merge(one)
         self.assert_values([0.5, 3.0, 4.0])
         self.verify()
+
+
+class AddedOnBothSides(WideningCase):
+    def test_a_guess_gives_way(self):
+        for ours, theirs, expected in (
+                ("1", "2.5", [1.0, 2.5]), ("2.5", "1", [2.5, 1.0]), ("1", "x", ["1", "x"]),
+                ("", "72", [None, 72]), ("2026-01-02", "2026-01-02T12:00:00Z", [MIDNIGHT, NOON])):
+            with self.subTest(ours=ours, theirs=theirs):
+                self.infer("items.csv", "id,v|1,1|2,2")
+                one = self.graph.create_branch("one")
+                self.load("items.csv", f"id,v,n|3,9,{ours}")
+                self.load("items.csv", f"id,v,n|4,9,{theirs}", one)
+                self.graph.merge(one)
+                found = self.rows("MATCH (i:Item) WHERE i.id > 2 RETURN i.n ORDER BY i.id")
+                self.assertEqual([(type(n), n) for n, in found], [(type(n), n) for n in expected])
+                one.merge("main")
+                self.assertEqual(self.graph.diff("one"), [])
+                self.verify()
+
+    def test_a_guessed_key_gives_way(self):
+        self.infer("items.csv", "id,v|1,1|2,2")
+        one = self.graph.create_branch("one")
+        self.load("shops.csv", "id,name|7,A|8,B")
+        self.load("shops.csv", "id,name|007,C|8,B", one)
+        self.graph.merge(one)
+        self.assertEqual(self.rows("MATCH (s:Shop) RETURN s.id, s.name ORDER BY s.id"),
+                         [("007", "C"), ("7", "A"), ("8", "B")])
+        self.verify()
+
+    def test_declared_types_conflict_and_the_winner_keeps_what_it_can_hold(self):
+        for count in (1, BULK):
+            for strategy, expected in (("theirs", [1.0, 2.0, 2.5]), ("ours", [1, 2, None])):
+                with self.subTest(strategy, count=count):
+                    [one] = self.start(schema=shop("I64").replace("v: I64?", ""), branches=["one"])
+                    self.graph.apply_schema(shop("I64"))
+                    one.apply_schema(shop("F64", more="@unique"))
+                    self.put(self.graph, 0, 1)
+                    one.load([{"k": k, "v": k + 0.5 if k > 1 else 2.0}
+                              for k in range(1, count + 2)], "C")
+                    error = self.fails(braid.MergeConflictsError, self.graph.merge, one)
+                    self.assertEqual([each.kind for each in error.conflicts], ["schema_conflict"])
+                    self.graph.merge(one, strategy=strategy)
+                    self.assertEqual(repr(self.values()[:3]), repr(expected))
+                    self.assertEqual(self.size(), (count + 2, 0))
+                    self.assertEqual("@unique" in self.graph.schema(), strategy == "theirs")
+                    self.verify()
+
+
+class RowsWithoutKeys(WideningCase):
+    SALES = "qty,price|1,9.50|1,2.50|2,9.50|2,2.50"
+
+    def sales(self):
+        return self.rows("MATCH (s:Sale) RETURN s.qty, s.price ORDER BY s.qty, s.price")
+
+    def test_the_rows_of_a_file_are_found_after_their_column_became_text(self):
+        for one, two in (("9.50", "2.50"), ("9,50", "1.002,50"), ("1,234", "2,50"),
+                         ("TRUE", "FALSE"), ("2025-01-01 18:00", "2025-01-02 18:00"),
+                         ("13/01/2025", "01/02/2025"), ("31.01.2025", "30.01.2025")):
+            for mode in ("merge", "refresh"):
+                with self.subTest(mode, one=one):
+                    lines = f"qty;price|1;{one}|1;{two}|2;{one}|2;{two}"
+                    self.infer("sales.csv", lines)
+                    ids = set(self.rows("MATCH (s:Sale) RETURN elementId(s)"))
+                    for _ in range(2):
+                        self.load("sales.csv", lines + "|3;call", mode=mode)
+                        self.assertEqual(self.sales(), sorted(
+                            [(1, one), (1, two), (2, one), (2, two), (3, "call")]))
+                        self.assertLess(ids, set(self.rows("MATCH (s:Sale) RETURN elementId(s)")))
+
+    def test_edges_are_found_by_a_time_that_became_text(self):
+        lines = ("source,target,date,goals|A,B,2025-01-01 18:00,1|B,C,2025-01-02 18:00,1|"
+                 "C,A,2025-01-03 19:00,{}")
+        self.infer("games.csv", lines.format(2))
+        self.load("games.csv", lines.format(3) + "|A,C,TBD,0", mode="merge")
+        self.assertEqual(self.rows("MATCH ()-[e]->() RETURN count(*), sum(e.goals)"), [(4, 5)])
+
+    def test_a_later_load_finds_them_too(self):
+        for way in ("load", "apply", "branch"):
+            with self.subTest(way):
+                self.infer("sales.csv", self.SALES)
+                if way == "apply":
+                    self.graph.apply_schema(self.graph.schema().replace("F64?", "String?"))
+                side = self.graph.create_branch("one") if way == "branch" else self.graph
+                self.load("sales.csv", "qty,price|3,call", side)
+                if way == "branch":
+                    self.graph.merge(side)
+                self.graph.command("cleanup", keep=1, yes=True)
+                self.load("sales.csv", self.SALES, mode="merge")
+                self.assertEqual(self.size(), (5, 0))
+
+    def test_a_text_that_was_never_the_number_is_another_row(self):
+        self.infer("sales.csv", "qty,price|1,7|1,8|2,7|2,8")
+        self.load("sales.csv", "qty,price|1,007", mode="merge")
+        self.assertEqual(self.sales(), [(1, "007"), (1, "7"), (1, "8"), (2, "7"), (2, "8")])
+
+    def test_a_refresh_keeps_a_deletion_and_a_correction(self):
+        self.infer("sales.csv", self.SALES)
+        self.graph.execute("MATCH (s:Sale {qty: 1, price: 9.5}) DELETE s")
+        self.graph.execute("MATCH (s:Sale {qty: 2, price: 9.5}) SET s.price = 8.5")
+        for _ in range(2):
+            self.load("sales.csv", self.SALES + "|3,call", mode="refresh")
+            self.assertEqual(self.sales(), [(1, "2.50"), (2, "2.50"), (2, "8.5"), (3, "call")])
+
+    def test_only_a_changed_value_conflicts_with_a_correction_of_a_keyed_row(self):
+        lines = "id,date|1,{}|2,30.01.2025"
+        self.infer("games.csv", lines.format("31.01.2025"))
+        self.graph.execute("MATCH (g:Game {id: 1}) SET g.date = date('2025-01-29')")
+        self.load("games.csv", lines.format("31.01.2025") + "|3,TBD", mode="refresh")
+        self.assertEqual(self.rows("MATCH (g:Game) RETURN g.date ORDER BY g.id"),
+                         [("2025-01-29",), ("30.01.2025",), ("TBD",)])
+        self.fails(braid.MergeConflictsError, self.load, "games.csv",
+                   lines.format("28.01.2025") + "|3,TBD", mode="refresh")
+
+    def test_a_refresh_warns_once_of_rows_that_equal_those_of_another_file(self):
+        def shared(name, lines, **options):
+            return [each for each in self.load(name, lines, mode="refresh", **options)
+                    if "equal rows of another input" in each]
+
+        self.infer("sales_01.csv", self.SALES)
+        self.assertEqual(shared("sales_01.csv", self.SALES), [])
+        [warning] = shared("sales_02.csv", "qty,price|1,9.50|2,2.50|7,1.25")
+        self.assertRegex(warning, "2 of the rows.*a key or a column")
+        self.assertEqual(shared("sales_02.csv", "qty,price|1,9.50|2,2.50|7,1.25"), [])
+        self.assertEqual(self.size(), (5, 0))
+        self.assertEqual(shared("sales_03.csv", self.SALES + "|8,0.5",
+                                previous=self.folder / "sales_01.csv"), [])
 
 
 class Replays(WideningCase):
