@@ -121,6 +121,10 @@ struct InputOptions {
   std::string table = {};
   /// For inference: pairs of a foreign key, with commas between its columns, and its node type.
   std::vector<std::pair<std::string, std::string>> references = {};
+  /// Where a relative name of the source begins. A refresh recognises a file by its whole path.
+  std::string directory = {};
+  /// The load has all data files of the source's own directory.
+  bool is_listed = false;
 };
 
 }  // namespace braid

@@ -3,6 +3,7 @@
 
 import functools
 import json
+import os
 import pathlib
 from collections.abc import Callable, Iterable, Iterator
 from typing import Any, NamedTuple
@@ -26,6 +27,8 @@ class Source(NamedTuple):
     name: str
     content: pathlib.Path | Pieces
     settings: dict[str, Any]
+    is_listed: bool = False
+    """It was found in a directory that the caller named."""
 
 
 @functools.cache
@@ -47,6 +50,15 @@ def _frame(kind: str, *parts: str) -> bytes:
         return _braid.make_frame(kind, [part.encode() for part in parts])
     except UnicodeError as error:
         raise errors.InvalidError(f"{parts!r} is not valid Unicode") from error
+
+
+def _place_frame(sources: list[Source]) -> bytes:
+    try:
+        directory = os.getcwdb()
+    except OSError:  # it has been deleted
+        directory = b""
+    listed = {os.path.dirname(source.name).encode() for source in sources if source.is_listed}
+    return _braid.make_frame("T", [b"0", b"0", b"0", directory, *sorted(listed)])
 
 
 def _words(name: str, field: Field, value: Any) -> list[str]:
@@ -112,7 +124,7 @@ class Command:
                 words[name] = [source.name for source in value]
             else:
                 words[name] = _words(name, fields[name], value)
-        frames = [_frame("O", "--json"), _frame("G")]
+        frames = [_place_frame(sources), _frame("O", "--json"), _frame("G")]
         for source in sources:
             frames.append(_frame("G", source.name))
             for name, value in source.settings.items():

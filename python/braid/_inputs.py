@@ -53,6 +53,7 @@ class Part:
     """Its name in /load/file or in the JSON of /commands/load, if it could have been sent there."""
     key: str | None = None
     """Of the dictionary, if the input has no name of its own."""
+    is_listed: bool = False
 
     def frame_size(self) -> tuple[int, float] | None:
         """The rows and the approximate bytes of a frame."""
@@ -222,8 +223,10 @@ class Inputs(contextlib.ExitStack):
         files, notes = expand_paths(names)
         for note in notes:
             warn(_label(note), errors.LoadWarning)
+        folders = tuple(os.path.join(name, b"") for name in names if os.path.isdir(name))
         self.parts += (Part(Kind.FILE, readable(os.fsdecode(file)), _label(file), settings,
-                            body_name if files == names else None) for file in files)
+                            body_name if files == names else None,
+                            is_listed=file.startswith(folders)) for file in files)
 
     def _add_items(self, data: Iterable[Any], settings: Options, body_name: str | None) -> None:
         items = iter(data)

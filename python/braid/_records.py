@@ -82,6 +82,7 @@ class Receipt:
                   for verb in ("inserted", "updated", "deleted")
                   if (count := getattr(self, f"{noun}s_{verb}"))]
         commit = f"; commit {self.commit}" if self.commit else ""
+        commit += f"; waits in request {self.request}" if self.request else ""
         return (", ".join(counts) or "no node or edge changed") + commit + (
             " (replayed)" * self.replayed + " (rows unavailable)" * self.rows_unavailable)
 

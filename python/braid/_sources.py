@@ -109,7 +109,7 @@ def sources_of(parts: list[Part], target: Target) -> list[Source]:
         if (part.body_name and "=" in name.rpartition("/")[0] and target.mode != "refresh"
                 and not target.is_inferred):
             name = name.rpartition("/")[2]  # one file alone gains no columns from its directories
-        sources.append(Source(name, _content(part, settings, target), settings))
+        sources.append(Source(name, _content(part, settings, target), settings, part.is_listed))
     contents: dict[str, Any] = {}
     for index, source in enumerate(sources):
         name = source.name

@@ -23,6 +23,8 @@
 #include "txn/commit/receipt.h"
 #include "txn/commit/record.h"
 #include "txn/commit/revision_change.h"
+#include "txn/merge/refresh_history.h"
+#include "txn/write/suppliers.h"
 
 namespace braid {
 namespace {

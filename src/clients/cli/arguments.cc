@@ -294,6 +294,7 @@ void set_file_groups(std::vector<ops::FileGroup> groups, Arguments& arguments) {
     files.insert(files.end(), group.files.begin(), group.files.end());
   if (!files.empty()) arguments.set(*list, std::move(files));
   arguments.file_groups = std::move(groups);
+  if (const auto directory = env::real_env().files.canonical(".")) arguments.directory = *directory;
 }
 
 std::string check_combination(const Arguments& arguments) {

@@ -48,6 +48,7 @@ constexpr HelpGroup kOptionGroups[] = {
     {"File layout",
      "input_format table json_rows delimiter quotes encoding header no_header skip_lines columns"},
     {"Values", "spaces decimal_mark date_order time_unit truncate_times null list_delimiter ids"},
+    {"Refresh", "strategy previous source"},
     {"RDF", "base rdf_graph"},
     {"Commit", "branch from if_commit if_version fence idempotency_key as purpose"},
     {"Limits and storage", "memory objects wait accept_clock"}};

@@ -23,6 +23,9 @@ Status take_request_frame(const Frame& frame, CommandRequest& request, const jso
   switch (frame.kind) {
     case FrameKind::kTerminal:
       request.terminal = {number(0) != 0, number(1) != 0, number(2) != 0};
+      arguments.directory = frame.part(3);
+      for (std::size_t i = 4; i < frame.parts.size(); ++i)
+        arguments.listed_directories.push_back(frame.parts[i]);
       return Unit{};
     case FrameKind::kOption: {
       const ops::Field* const option =

@@ -67,6 +67,9 @@ class Arguments {
 
   /// Set if the operation has a file list. The first group has no files, only the settings of all.
   std::vector<FileGroup> file_groups;
+  /// The client's working directory, and the directories that it has replaced with their files.
+  std::string directory;
+  std::vector<std::string> listed_directories;
 
   std::optional<Cancellation> cancellation;
   /// Set by a procedure: WriteOptions::resolved for the field with Field::is_revision.

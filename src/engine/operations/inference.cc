@@ -224,6 +224,8 @@ Result<Receipt> Inference::load(Call& call, Graph& graph, LoadOptions options) c
     if (step.role == LoadStep::Role::kForeignKey && !source.options->foreign_key) continue;
     paths.push_back(paths_[step.source]);
     InputOptions input = step.options;
+    input.directory = source.options->directory;
+    input.is_listed = source.options->is_listed;
     // The plan asks for it, in the modes that allow it.
     if (options.mode > LoadMode::kMerge && options.mode != LoadMode::kRefresh)
       input.create_nodes = source.options->create_nodes;

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
+#include <set>
 #include <string_view>
 #include <utility>
 
@@ -292,6 +293,16 @@ std::string check_placement(const std::vector<FileGroup>& groups, const Field& f
       name, files.reference());
 }
 
+using NameSet = std::set<std::string_view>;
+
+bool is_below_one_of(std::string_view path, const NameSet& directories) {
+  for (auto end = path.find('/'); end != std::string_view::npos; end = path.find('/', end + 1)) {
+    if (directories.contains(path.substr(0, end)) || directories.contains(path.substr(0, end + 1)))
+      return true;
+  }
+  return false;
+}
+
 }  // namespace
 
 std::span<const Field> input_fields() {
@@ -329,8 +340,12 @@ Result<std::vector<InputFile>> input_files(const Call& call, const Field& files)
   std::vector<InputFile> inputs;
   if (!call.arguments().has(files)) return inputs;
   const std::vector<FileGroup>& groups = call.arguments().file_groups;
+  const std::vector<std::string>& expanded = call.arguments().listed_directories;
+  const NameSet listed(expanded.begin(), expanded.end());
   for (const FileGroup& group : groups) {
+    const NameSet given(group.files.begin(), group.files.end());
     InputOptions input;
+    input.directory = call.arguments().directory;
     BRAID_ASSIGN(std::vector<std::string> paths, call.expand_inputs(group.files));
     std::string_view format;
     for (const FileGroup* each : {&groups.front(), &group}) {
@@ -347,6 +362,7 @@ Result<std::vector<InputFile>> input_files(const Call& call, const Field& files)
             .with("file", path)
             .with("remedy", "use <@init <schemaless>>, and then <@load>"_refs);
       }
+      input.is_listed = is_below_one_of(path, given) || is_below_one_of(path, listed);
       inputs.push_back({std::move(path), input, syntax});
     }
   }

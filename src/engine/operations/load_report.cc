@@ -98,7 +98,9 @@ Result<Receipt> load_and_report(Call& call, Graph& graph, std::vector<LoadSource
       call.host().load(graph, std::move(sources), load, stages, std::move(requested));
   meter.clear();
   call.set_bad_rows(std::move(bad_rows));
-  if (!receipt && wants_json(call.arguments()))
+  // A refresh with conflicts has a result.
+  if (!receipt && receipt.error().code() != ErrorCode::merge_conflicts &&
+      wants_json(call.arguments()))
     return with_warnings(with_warnings(receipt.error(), reported), deferred);
   for (const LoadWarning& warning : deferred) warn_of_input(call, warning);
   return receipt;

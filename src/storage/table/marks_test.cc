@@ -30,7 +30,7 @@ TEST(Marks, SectionHasTheDocumentedBytes) {
   for (std::size_t size = 0; size < bytes.size(); ++size)
     EXPECT_FALSE(decode_marks(bytes.substr(0, size)).ok()) << size;
   EXPECT_FALSE(decode_marks(bytes + '\0').ok());
-  EXPECT_FALSE(decode_marks("\x01\x01\x0C" + bytes.substr(3)).ok());
+  EXPECT_FALSE(decode_marks("\x01\x01\x7F" + bytes.substr(3)).ok());
 }
 
 TEST(Marks, MarksOfOneRowShareAnEntry) {

@@ -6,6 +6,7 @@
 #include <set>
 #include <utility>
 
+#include "braid/input.h"
 #include "storage/table/row_hash.h"
 #include "txn/history/history.h"
 #include "txn/merge/merge_input.h"
@@ -23,13 +24,17 @@ bool only_inserts(const PastLoad& load) {
 
 class LoadChooser {
  public:
-  LoadChooser(std::uint64_t salt, const write::Suppliers& known,
-              std::span<const LoadSource> sources) {
+  LoadChooser(std::uint64_t salt, const write::Suppliers& known, const Refresher& refresher)
+      : refresher_(refresher) {
     for (const auto& entry : known.by_id) note(entry.second);
-    for (const LoadSource& source : sources) {
-      const std::uint64_t file = write::InputName::of(salt, source.name).file;
-      (write::is_frame_name(source.name) ? frames_ : files_).insert(file);
-      folders_.insert(write::InputName::of(salt, source.name + '/').folder);  // of its sheets
+    for (const LoadSource& source : refresher.sources) {
+      const InputOptions options = source.options != nullptr ? *source.options : InputOptions();
+      const std::string path = write::whole_path(options.directory, source.name);
+      const write::InputName name = write::InputName::of(salt, path);
+      (write::is_frame_name(path) ? frames_ : files_).insert(name.file);
+      if (!write::is_frame_name(path)) paths_.insert(name);
+      if (options.is_listed) folders_.insert(name.folder);
+      folders_.insert(write::InputName::of(salt, path + '/').folder);  // of its sheets
     }
   }
 
@@ -44,7 +49,10 @@ class LoadChooser {
     bool is_unbroken = is_first;
     for (PastLoad& load : loads) {
       const bool named = is_named(load);
-      const bool is_source = only_inserts(load) || has_input(load, &LoadChooser::is_newer_copy);
+      const bool has_same_file = has_input(load, &LoadChooser::is_same_file);
+      const bool is_addition = !is_of_pipeline(load) && !has_same_file;
+      const bool is_source = only_inserts(load) || has_same_file ||
+                             (!is_addition && has_input(load, &LoadChooser::is_newer_copy));
       if (load.is_own) is_unbroken = is_unbroken && is_source && load.follows_only_loads;
       load.follows_only_loads = load.is_own && is_unbroken;
       if (is_source && (named || load.follows_only_loads ||
@@ -52,8 +60,8 @@ class LoadChooser {
         for (const write::Supplier& input : load.inputs.value_or(std::vector<write::Supplier>()))
           note(input);
         const bool may_enrich = !only_inserts(load) && !has_input(load, &LoadChooser::is_file);
-        choice.adopted.push_back({std::move(load), named, may_enrich});
-      } else if (!named) {
+        choice.adopted.push_back({std::move(load), named, may_enrich, is_addition});
+      } else if (!has_input(load, &LoadChooser::is_frame)) {
         choice.waiting.push_back(load.commit.position);
       }
     }
@@ -73,8 +81,23 @@ class LoadChooser {
     if (!load.inputs) return load.is_own;
     return std::ranges::any_of(*load.inputs, [&](const auto& each) { return (this->*test)(each); });
   }
+  /// Whether it was made as the refresh is now: by the same actor or by the one who first loaded
+  /// its input, and before the branch was ever refreshed.
+  bool is_of_pipeline(const PastLoad& load) {
+    bool is_same_actor = load.principal == refresher_.principal;
+    for (const write::Supplier& input : load.inputs.value_or(std::vector<write::Supplier>())) {
+      const std::string& first =
+          loaders_.try_emplace(input.name.file, load.principal).first->second;
+      is_same_actor = is_same_actor || first == load.principal;
+    }
+    return is_same_actor && (refresher_.first_refresh == Position{} ||
+                             load.commit.position < refresher_.first_refresh);
+  }
+  bool is_same_file(const write::Supplier& input) const {
+    return paths_.contains(input.name) || folders_.contains(input.name.folder);
+  }
   bool is_file(const write::Supplier& input) const {
-    return files_.contains(input.name.file) || folders_.contains(input.name.folder);
+    return files_.contains(input.name.file) || is_same_file(input);
   }
   bool is_frame(const write::Supplier& input) const { return frames_.contains(input.name.file); }
   bool is_named(const PastLoad& load) const {
@@ -87,12 +110,16 @@ class LoadChooser {
            (earlier == rows_.end() ? is_frame(input) : 10 * input.rows >= 9 * earlier->second);
   }
 
-  /// Parts of the names of the refresh's inputs.
+  const Refresher& refresher_;
+  /// The names of the refresh's inputs, and their parts.
+  std::set<write::InputName> paths_;
   std::set<std::uint64_t> files_;
   std::set<std::uint64_t> frames_;
   std::set<std::uint64_t> folders_;
   /// The size of the largest input so far, by InputName::file.
   std::map<std::uint64_t, std::uint64_t> rows_;
+  /// The principal of the first load, likewise.
+  std::map<std::uint64_t, std::string> loaders_;
 };
 
 class LoadedSuppliers {
@@ -141,7 +168,7 @@ class LoadedSuppliers {
     std::set<TableId> tables;
     std::uint64_t given = 0;
     for (const write::Supplier& input : *load_.inputs) {
-      given += input.rows;
+      given += input.rows + input.created_nodes;
       for (const auto& entry : input.columns) tables.insert(entry.first.table);
     }
     std::uint64_t inserted = 0;
@@ -152,9 +179,14 @@ class LoadedSuppliers {
 
   void add_input(const write::Supplier& input) {
     write::Suppliers& all = state_.suppliers;
-    if (const auto earlier = all.find(input.name); earlier && has_only_new_rows())
+    write::InputName name = input.name;
+    const std::optional<std::uint64_t> earlier = all.find(name);
+    if (earlier && adopted_.is_addition && name.folder == write::InputName::of(salt_, "").folder) {
+      name.folder += 2 * load_.commit.position.value;
+    } else if (earlier && has_only_new_rows()) {
       all.set_aside(*earlier);
-    const std::uint64_t id = ids_.emplace_back(all.id_of(input.name));
+    }
+    const std::uint64_t id = ids_.emplace_back(all.id_of(name));
     write::Supplier& supplier = all.by_id.at(id);
     supplier.rows = std::max(supplier.rows, input.rows);
     for (const auto& [kind, none] : input.columns) {
@@ -252,8 +284,8 @@ class LoadedSuppliers {
 }  // namespace
 
 LoadChoice choose_loads(const history::Store& store, std::vector<PastLoad> loads,
-                        const write::Suppliers& known, std::span<const LoadSource> sources) {
-  return LoadChooser(table::content_hash_salt(store.graph), known, sources)
+                        const write::Suppliers& known, const Refresher& refresher) {
+  return LoadChooser(table::content_hash_salt(store.graph), known, refresher)
       .run(std::move(loads), known.by_id.empty());
 }
 

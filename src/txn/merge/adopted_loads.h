@@ -5,6 +5,7 @@
 #pragma once
 
 #include <span>
+#include <string>
 #include <vector>
 
 #include "txn/merge/refresh_history.h"
@@ -17,6 +18,15 @@ struct AdoptedLoad {
   bool is_named = false;
   /// Its columns may be someone's additions to a frame, which a refresh must not remove.
   bool may_enrich = false;
+  /// Its frames are someone's additions, and so do not take the names of earlier ones.
+  bool is_addition = false;
+};
+
+struct Refresher {
+  std::string principal;
+  /// SourceVersions::first_refresh.
+  Position first_refresh;
+  std::span<const LoadSource> sources;
 };
 
 struct LoadChoice {
@@ -25,9 +35,9 @@ struct LoadChoice {
   /// LoadsSeen::waiting.
   std::vector<Position> waiting;
 };
-/// `known` are the suppliers so far, and `sources` the inputs of the refresh.
+/// `known` are the suppliers so far.
 LoadChoice choose_loads(const history::Store& store, std::vector<PastLoad> loads,
-                        const write::Suppliers& known, std::span<const LoadSource> sources);
+                        const write::Suppliers& known, const Refresher& refresher);
 
 /// Makes the inputs of the load the suppliers of what it wrote, as far as `rows` has that.
 Status add_suppliers(const history::Store& store, const manifest::Root& root,

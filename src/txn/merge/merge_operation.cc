@@ -11,6 +11,7 @@
 #include "txn/commit/protection.h"
 #include "txn/history/history.h"
 #include "txn/merge/join.h"
+#include "txn/merge/refresh_history.h"
 #include "txn/merge/request_endings.h"
 #include "txn/merge/schema_operation.h"
 #include "txn/merge/undo.h"
@@ -78,9 +79,19 @@ Result<MergePlan> plan_session_replay(const history::Store& store, const CommitV
                                           : history::find_by_prefix(*target.root, session.source));
   const Decisions decisions{strategy, &session.resolutions};
   const ReplayKind& kind = *session.replay;
-  if (!kind.undo)
-    return undo::plan_commit_replay(store, target, *commit, false, decisions, context);
-  return undo::plan_undo(store, target, {*kind.undo, commit, kind.principal}, decisions, context);
+  if (kind.undo)
+    return undo::plan_undo(store, target, {*kind.undo, commit, kind.principal}, decisions, context);
+  BRAID_ASSIGN(MergePlan plan,
+               undo::plan_commit_replay(store, target, *commit, false, decisions, context));
+  if (!plan.commit || plan.result.changes.empty()) return plan;
+  BRAID_ASSIGN(const PickedRefreshes picked, picked_refreshes(store, target, commit->position));
+  plan.commit->marks.insert(plan.commit->marks.end(), picked.marks.begin(), picked.marks.end());
+  if (!picked.is_whole) {
+    plan.result.warnings.emplace_back(
+        "this refresh follows one that the branch lacks, so later refreshes treat its changes as "
+        "corrections; refresh the branch from the same files, and they follow the files again");
+  }
+  return plan;
 }
 
 Result<PendingMerge> plan_pending(const history::Store& store, const CommitView& target,

@@ -12,6 +12,7 @@
 #include "formats/input/warnings.h"
 #include "storage/manifest/hidden_branch.h"
 #include "storage/table/mutation_builder.h"
+#include "txn/commit/batch.h"
 #include "txn/commit/conditions.h"
 #include "txn/commit/protection.h"
 #include "txn/merge/adopted_loads.h"
@@ -53,6 +54,23 @@ WriteOptions source_options(const WriteOptions& options) {
 
 bool is_expired(const Error& error) {
   return error.code() == ErrorCode::history_reclaimed || error.code() == ErrorCode::not_found;
+}
+
+/// Other resolutions would bring in whole rows, with what people have added to them.
+bool has_only_conflicts_of_values(const MergeResult& result) {
+  return result.unlisted_conflicts == 0 &&
+         std::ranges::all_of(result.conflicts, [](const MergeConflict& conflict) {
+           return !conflict.property.empty() &&
+                  (conflict.kind == MergeConflict::Kind::kDivergentUpdate ||
+                   conflict.kind == MergeConflict::Kind::kDivergentInsert);
+         });
+}
+
+bool has_same_inputs(const write::Suppliers& one, const write::Suppliers& other) {
+  const auto is_same = [](const auto& left, const auto& right) {
+    return left.first == right.first && left.second.name == right.second.name;
+  };
+  return one.defaults == other.defaults && std::ranges::equal(one.by_id, other.by_id, is_same);
 }
 
 std::uint64_t count_of(const write::RowIds& rows) {
@@ -130,22 +148,17 @@ Status Refresh::commit_on_source(const Planner& plan) {
   return Unit{};
 }
 
-Result<bool> Refresh::replay_on_source(const history::Revision& from, const history::Revision& to) {
+Result<bool> Refresh::replay_on_source(const VersionChange& change, bool is_of_target) {
+  const Decisions decisions{change.prevails ? MergeStrategy::kTheirs : MergeStrategy::kOurs};
   bool fits = true;
   BRAID_TRY(
       commit_on_source([&](const history::CommitView& source,
                            const PlanContext& context) -> Result<std::optional<PlannedCommit>> {
-        BRAID_ASSIGN(const auto earlier, history::view_of(store_, *source.root, from));
-        BRAID_ASSIGN(const auto later, history::view_of(store_, *source.root, to));
-        BRAID_ASSIGN(MergePlan plan, plan_replay(store_, source, earlier, later, {},
-                                                 {MergeStrategy::kTheirs}, context));
-        // Other resolutions would bring in whole rows, with what people have added to them.
-        fits = plan.commit && plan.result.unlisted_conflicts == 0 &&
-               std::ranges::all_of(plan.result.conflicts, [](const MergeConflict& conflict) {
-                 return !conflict.property.empty() &&
-                        (conflict.kind == MergeConflict::Kind::kDivergentUpdate ||
-                         conflict.kind == MergeConflict::Kind::kDivergentInsert);
-               });
+        BRAID_ASSIGN(const auto earlier, history::view_of(store_, *source.root, change.from));
+        BRAID_ASSIGN(const auto later, history::view_of(store_, *source.root, change.to));
+        BRAID_ASSIGN(MergePlan plan,
+                     plan_replay(store_, source, earlier, later, {}, decisions, context));
+        fits = plan.commit && (!is_of_target || has_only_conflicts_of_values(plan.result));
         if (!fits) return std::optional<PlannedCommit>();
         plan.commit->marks.clear();
         return std::move(plan.commit);
@@ -160,7 +173,7 @@ Status Refresh::move_source_to(const history::Revision& commit) {
   if (source == nullptr)
     return write::create_internal(writer_, manifest::kSourceBranch, commit, own_);
   if (source->head == commit) return Unit{};
-  BRAID_ASSIGN(const bool fits, replay_on_source(source->head, commit));
+  BRAID_ASSIGN(const bool fits, replay_on_source({source->head, commit, true}));
   if (fits) return Unit{};
   return Error(ErrorCode::history_reclaimed, "an earlier version of the inputs cannot be restored");
 }
@@ -193,16 +206,15 @@ Result<bool> Refresh::restore_versions(const history::CommitView& target) {
   const manifest::Branch* const source = target.root->branch(manifest::kSourceBranch);
   if (source == nullptr) return false;
   const history::AncestryIndex index(store_, *target.root);
-  for (const SourceVersions::Current& version : versions_.current) {
-    history::CommitSpan span{source->incarnation, {}, version.commit.position};
-    if (&version == &versions_.current.front()) {
-      BRAID_TRY(move_source_to(version.commit));
-    } else {
-      BRAID_ASSIGN(const bool fits, replay_on_source(version.common, version.commit));
-      if (!fits) return false;
-      if (version.common) span.after = version.common->position;
-    }
-    BRAID_TRY(read_supply_state(index, span, state_));
+  const manifest::CommitRef& oldest = versions_.current.front().commit;
+  BRAID_TRY(move_source_to(oldest));
+  BRAID_ASSIGN(state_, read_supply_state(index, source->incarnation, oldest));
+  for (const VersionChange& change : base_plan_.changes) {
+    BRAID_ASSIGN(const bool fits, replay_on_source(change));
+    if (!fits) return false;
+    BRAID_ASSIGN(const auto from, read_supply_state(index, source->incarnation, change.from));
+    BRAID_ASSIGN(const auto to, read_supply_state(index, source->incarnation, change.to));
+    state_.add_change(from, to, change.prevails);
   }
   return true;
 }
@@ -210,16 +222,18 @@ Result<bool> Refresh::restore_versions(const history::CommitView& target) {
 Result<bool> Refresh::replay_load(const manifest::Root& root, const PastLoad& load) {
   const Result<history::CommitView> parent = history::view_of(store_, root, load.parent);
   Result<bool> fits = parent ? adopt_schema(parent->version().catalog) : parent.error();
-  if (fits && *fits) fits = replay_on_source(load.parent, load.commit);
+  if (fits && *fits) fits = replay_on_source({load.parent, load.commit, true}, true);
   return !fits && is_expired(fits.error()) ? false : fits;
 }
 
 Result<bool> Refresh::adopt_loads(const history::CommitView& target,
                                   std::span<const LoadSource> sources) {
   const manifest::Root& root = *target.root;
-  BRAID_ASSIGN(std::vector<PastLoad> loads, past_loads(store_, target, versions_.loads));
-  auto [adopted, waiting] = choose_loads(store_, std::move(loads), state_.suppliers, sources);
-  loads_ = {target.branch.head.value_or(manifest::CommitRef()).position, std::move(waiting)};
+  const Refresher refresher{commit::principal_of(store_.graph, options_.actor),
+                            versions_.first_refresh, sources};
+  auto [adopted, waiting] =
+      choose_loads(store_, std::move(base_plan_.loads), state_.suppliers, refresher);
+  loads_.waiting = std::move(waiting);
   // The first loads need no copy: the source branch begins at the last of them.
   history::Revision fork;
   for (const AdoptedLoad& each : adopted) {
@@ -247,11 +261,12 @@ Result<bool> Refresh::adopt_loads(const history::CommitView& target,
 Status Refresh::restore_base(const history::CommitView& target,
                              std::span<const LoadSource> sources) {
   BRAID_ASSIGN(versions_, source_versions(store_, target));
+  BRAID_ASSIGN(base_plan_, plan_base(store_, target, versions_));
   const Result<bool> restored = versions_.current.empty() ? true : restore_versions(target);
   if (!restored && !is_expired(restored.error())) return restored.error();
   bool fits = restored && *restored;
   bool is_whole = false;
-  loads_ = versions_.loads;
+  loads_.seen = target.branch.head.value_or(manifest::CommitRef()).position;
   if (fits) {
     BRAID_ASSIGN(is_whole, adopt_loads(target, sources));
     BRAID_ASSIGN(fits, adopt_schema(target.version().catalog));
@@ -296,6 +311,7 @@ Status Refresh::load_previous(const history::CommitView& target,
                               const std::vector<LoadSource>& sources,
                               write::RefreshLoad::Settings settings) {
   settings.is_previous = true;
+  settings.follows_previous = false;
   std::vector<LoadSource> copies;
   for (const LoadSource& source : sources) {
     std::optional<LoadSource> copy = settings_.previous(source.name);
@@ -342,16 +358,24 @@ Status Refresh::prepare(std::string_view target_name, std::vector<LoadSource> so
   BRAID_TRY(restore_base(target, sources));
   write::RefreshLoad::Settings settings{settings_.source, options_.allow_empty,
                                         options_.skip_bad_rows};
-  if (settings_.previous) BRAID_TRY(load_previous(target, sources, settings));
   settings.follows_previous = settings_.previous != nullptr;
+  adopts_ = state_.is_from_loads || settings.follows_previous;
+  const bool is_rebased = adopts_ || !base_plan_.changes.empty() || versions_.current.empty();
+  BRAID_ASSIGN(const history::CommitView restored, head_of(manifest::kSourceBranch));
+  if (settings.follows_previous) {
+    BRAID_TRY(load_previous(target, sources, settings));
+  } else if (restored.branch.head &&
+             (is_rebased || restored.branch.head != versions_.current.front().commit)) {
+    BRAID_TRY(close_version({}));
+  }
   BRAID_ASSIGN(const history::CommitView base, head_of(manifest::kSourceBranch));
   before_ = base.branch.head;
-  const write::SupplyState earlier = state_;
+  base_state_ = state_;
   BRAID_TRY(load(target, std::move(sources), std::move(requested), settings));
   BRAID_ASSIGN(const history::CommitView loaded, head_of(manifest::kSourceBranch));
-  if (loaded.branch.head == before_ && leaving_.empty() && versions_.current.size() == 1 &&
-      !settings_.previous && !state_.is_from_loads && state_.suppliers == earlier.suppliers &&
-      claim_marks(earlier.claims, state_.claims, {}).empty())
+  if (loaded.branch.head == before_ && leaving_.empty() && !is_rebased &&
+      has_same_inputs(state_.suppliers, base_state_.suppliers) &&
+      claim_marks(base_state_.claims, state_.claims, {}).empty())
     return Unit{};
   if (!leaving_.empty() && !options_.dry_run && settings_.confirm)
     BRAID_TRY(write::call_out("confirm", [&] { return settings_.confirm(count_of(leaving_)); }));
@@ -361,18 +385,18 @@ Status Refresh::prepare(std::string_view target_name, std::vector<LoadSource> so
   return Unit{};
 }
 
-Status Refresh::keep_version() {
+Status Refresh::keep_version(const history::Revision& version, const write::Claims& claims) {
   BRAID_ASSIGN(const history::CommitView source, head_of(manifest::kSourceBranch));
-  if (!after_ || source.root->branch(keeper_name(after_->position)) != nullptr) return Unit{};
-  const table::CommitPlace place{source.branch.incarnation, after_->position};
+  if (!version || source.root->branch(keeper_name(version->position)) != nullptr) return Unit{};
+  const table::CommitPlace place{source.branch.incarnation, version->position};
   write::Claims stored;
   BRAID_TRY(read_claims(history::AncestryIndex(store_, *source.root),
                         {place.branch, {}, place.position}, stored));
   BRAID_ASSIGN(const write::Gateway gateway, writer_.enter(write::Method::load, own_));
   write::MarkWriter marks(store_, *gateway.operator->());
-  BRAID_TRY(marks.add(claim_marks(stored, state_.claims, place)));
+  BRAID_TRY(marks.add(claim_marks(stored, claims, place)));
   BRAID_TRY(marks.flush());
-  return write::create_internal(writer_, keeper_name(after_->position), after_, own_);
+  return write::create_internal(writer_, keeper_name(version->position), version, own_);
 }
 
 Status Refresh::check_unchanged(const history::CommitView& target) const {
@@ -416,9 +440,9 @@ Result<MergePlan> Refresh::plan(const history::CommitView& target,
     made.result.schema.clear();
     return made;
   }
-  made.commit->marks = {
-      {.kind = table::MarkKind::kRefreshed,
-       .detail = SourceVersion{*after_, versions_.to_supersede, loads_}.encode()}};
+  const SourceVersion version{*after_,          before_, versions_.to_supersede,
+                              base_plan_.lacks, loads_,  adopts_};
+  made.commit->marks = {{.kind = table::MarkKind::kRefreshed, .detail = version.encode()}};
   return made;
 }
 
@@ -440,7 +464,8 @@ Result<MergeResult> Refresh::preview(std::string_view target_name) const {
 }
 
 Result<MergeResult> Refresh::commit(std::string_view target_name, RevisionLock& lock) {
-  BRAID_TRY(keep_version());
+  if (after_) BRAID_TRY(keep_version(before_, base_state_.claims));
+  BRAID_TRY(keep_version(after_, state_.claims));
   const WriteOptions options = options_on(target_name);
   BRAID_ASSIGN(const write::Gateway gateway, writer_.enter(write::Method::load, options));
   MergeResult result;

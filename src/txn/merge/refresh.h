@@ -47,7 +47,7 @@ class Refresh {
   Status move_source_to(const history::Revision& commit);
   /// These two return false, and change nothing, if the rows of the source branch do not fit.
   Result<bool> adopt_schema(const std::shared_ptr<const schema::Catalog>& catalog);
-  Result<bool> replay_on_source(const history::Revision& from, const history::Revision& to);
+  Result<bool> replay_on_source(const VersionChange& change, bool is_of_target = false);
 
   Result<bool> restore_versions(const history::CommitView& target);
   Result<bool> replay_load(const manifest::Root& root, const PastLoad& load);
@@ -60,7 +60,8 @@ class Refresh {
                        write::RefreshLoad::Settings settings);
   /// Deletes the rows, and stores the suppliers.
   Status close_version(const write::RowIds& leaving);
-  Status keep_version();
+  /// Stores the claims of a closed version, and gives it its tag.
+  Status keep_version(const history::Revision& version, const write::Claims& claims);
   Result<MergePlan> plan(const history::CommitView& target, const PlanContext& context) const;
   Status check_unchanged(const history::CommitView& target) const;
 
@@ -73,8 +74,12 @@ class Refresh {
   /// For the writes to the source branch.
   WriteOptions own_;
   SourceVersions versions_;
+  BasePlan base_plan_;
   LoadsSeen loads_;
+  bool adopts_ = false;
   write::SupplyState state_;
+  /// Before the inputs were loaded.
+  write::SupplyState base_state_;
   write::RowIds leaving_;
   write::RowIds borrowed_;
   base::Digest request_{};

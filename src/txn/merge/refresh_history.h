@@ -25,41 +25,54 @@ struct LoadsSeen {
 
 /// The detail of a kRefreshed mark.
 struct SourceVersion {
-  /// The commit of the source branch that has what the inputs said.
+  /// The commits of the source branch that have what the inputs said, and what they had said
+  /// before.
   manifest::CommitRef commit = {};
+  history::Revision base = {};
   /// The earlier versions that it takes the place of.
   std::vector<Position> supersedes = {};
+  /// Those of all earlier versions whose change it lacks, because their refresh was undone.
+  std::vector<Position> lacks = {};
   LoadsSeen loads = {};
+  /// Its base has taken in ordinary loads or previous files.
+  bool adopts = false;
 
   std::string encode() const;
   static Result<SourceVersion> decode(std::string_view detail);
 };
 
 struct SourceVersions {
-  struct Current {
-    manifest::CommitRef commit;
-    /// The newest version from which both this and the first one descend.
-    history::Revision common;
-  };
   /// Oldest first. There are several if the branch has merged refreshes that were made side by
   /// side.
-  std::vector<Current> current = {};
-  LoadsSeen loads = {};
+  std::vector<SourceVersion> current = {};
   /// Those, and the versions whose refresh was undone. Ascending.
   std::vector<Position> to_supersede = {};
+  /// The branch's oldest refresh, and its newest undo. 0 if it has none.
+  Position first_refresh = {};
+  Position last_undo = {};
   friend bool operator==(const SourceVersions& one, const SourceVersions& other) {
-    return one.to_supersede == other.to_supersede && one.current.size() == other.current.size();
+    return one.to_supersede == other.to_supersede && one.last_undo == other.last_undo;
   }
 };
 Result<SourceVersions> source_versions(const history::Store& store,
                                        const history::CommitView& target);
-/// The versions that each branch needs for its next refresh, also if its last one is reverted.
+/// The versions that each branch and tag needs for its next refresh, also after a revert.
 Result<std::set<Position>> needed_source_versions(const history::AncestryIndex& index);
 
-/// Adds what the commits of `span` have stored on the source branch.
-Status read_supply_state(const history::AncestryIndex& index, const history::CommitSpan& span,
-                         write::SupplyState& state);
-/// The same for the claims alone.
+struct PickedRefreshes {
+  /// For the commit of the cherry-pick.
+  std::vector<table::Mark> marks = {};
+  /// False if one of them follows a refresh that the target lacks.
+  bool is_whole = true;
+};
+Result<PickedRefreshes> picked_refreshes(const history::Store& store,
+                                         const history::CommitView& target, Position commit);
+
+/// What the source branch had stored at the version.
+Result<write::SupplyState> read_supply_state(const history::AncestryIndex& index,
+                                             BranchIncarnation source,
+                                             const history::Revision& version);
+/// Adds the claims that the commits of `span` have stored.
 Status read_claims(const history::AncestryIndex& index, const history::CommitSpan& span,
                    write::Claims& claims);
 /// The marks that turn the claims `from` into `to`, at the commit `place`.
@@ -72,14 +85,31 @@ struct PastLoad {
   std::vector<manifest::TableCounts> tables;
   /// Absent if it has not recorded them.
   std::optional<std::vector<write::Supplier>> inputs;
+  std::string principal;
   /// Otherwise a merge has brought it.
   bool is_own = false;
   /// Only loads have written rows before it.
   bool follows_only_loads = false;
 };
-/// The target's ordinary loads that are new or waiting, and not undone, oldest first.
-Result<std::vector<PastLoad>> past_loads(const history::Store& store,
-                                         const history::CommitView& target,
-                                         const LoadsSeen& earlier);
+
+/// A change between two commits of the source branch.
+struct VersionChange {
+  history::Revision from;
+  history::Revision to;
+  /// It wins where the base has another change.
+  bool prevails = false;
+};
+
+/// How the oldest current version becomes the base of the next refresh.
+struct BasePlan {
+  /// In this order.
+  std::vector<VersionChange> changes = {};
+  /// SourceVersion::lacks of the result.
+  std::vector<Position> lacks = {};
+  /// The target's ordinary loads that are new or waiting, and not undone, oldest first.
+  std::vector<PastLoad> loads = {};
+};
+Result<BasePlan> plan_base(const history::Store& store, const history::CommitView& target,
+                           const SourceVersions& versions);
 
 }  // namespace braid::merge

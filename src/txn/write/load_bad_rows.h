@@ -52,7 +52,6 @@ class BadRows {
         nodes_(limits.seed, limits.map_bytes / 8),
         foreign_keys_(limits) {}
 
-  const LoadOptions& options() const { return options_; }
   ForeignKeys& foreign_keys() { return foreign_keys_; }
 
   /// Follows each LoadRows::begin_file(). Other methods take the index of that file as the source.

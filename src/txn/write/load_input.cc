@@ -221,8 +221,12 @@ class SourceReader {
     const bool may_update = target_.options.mode != LoadMode::kAppend;
     if (may_update && !with_implied_label_.empty())
       BRAID_TRY(check_implied_labels(target_.rows, target_.image(), with_implied_label_));
-    if (refresh != nullptr && !with_implied_label_.empty())
-      BRAID_TRY(check_implied_labels(target_.rows, refresh->target(), with_implied_label_));
+    if (refresh != nullptr && !with_implied_label_.empty()) {
+      const table::Image supplied = target_.image();
+      BRAID_TRY(
+          check_implied_labels(target_.rows, refresh->target(), with_implied_label_, &supplied));
+    }
+    target_.planned.stated_rows = target_.rows.size();
     if (creating_nodes_.empty()) return Unit{};
     if (target_.options.mode == LoadMode::kOverwrite) {
       if (target_.rows.size(false) > 0) return Unit{};  // the files state the nodes
@@ -241,6 +245,8 @@ class SourceReader {
     is_in_set_ = table.info != nullptr;
     target_.rows.begin_file(name_);
     target_.bad_rows.begin_file(source);
+    target_.planned.places.push_back(
+        {whole_path(input.options.directory, name_), input.options.is_listed && !is_in_set_});
     index_ = target_.rows.current_file();
     if (input.options.create_nodes) creating_nodes_[index_] = input.options;
     if (table.info == nullptr) return Unit{};

@@ -181,7 +181,7 @@ Result<bool> has_node_with_prefix(const table::Image& image, const std::string& 
 }
 
 Status check_implied_labels(const LoadRows& rows, const table::Image& image,
-                            const std::set<std::size_t>& sources) {
+                            const std::set<std::size_t>& sources, const table::Image* exempt) {
   return rows.for_each(false, [&](table::RowWrite& node, table::UnknownEndpoints) -> Status {
     if (!node.id || !sources.contains(rows.file_of(node.ordinal))) return Unit{};
     BRAID_ASSIGN(const auto pointer, image.find(node.type->id, *node.id));
@@ -192,6 +192,10 @@ Status check_implied_labels(const LoadRows& rows, const table::Image& image,
     for (auto& [index, value] : node.assigned) given.values[index] = std::move(value);
     const std::vector<std::string> labels = table::labels_or_type(stored.row);
     if (labels.empty() || table::has_label_or_type(given, labels)) return Unit{};
+    if (exempt != nullptr) {
+      BRAID_ASSIGN(const auto known, exempt->find(node.type->id, *node.id));
+      if (known) return Unit{};
+    }
     const std::string label = table::shown_type_name(*node.type, given);
     return rows.locate(
         Error(ErrorCode::key_conflict,

@@ -30,12 +30,14 @@ Result<std::vector<Supplier>> inputs_of(const PlannedRows& load, std::uint64_t s
   const LoadRows& rows = load.rows;
   std::map<InputName, Supplier> inputs;
   std::set<std::pair<std::size_t, TableId>> seen;
+  std::size_t ordinal = 0;
   for (std::size_t block = 0; block < rows.block_count(); ++block) {
     const std::size_t file = rows.file_of_block(block);
-    Supplier& input = inputs[InputName::of(salt, rows.files()[file])];
+    Supplier& input = inputs[InputName::of(salt, load.places[file].path)];
     const auto table = load.tables.find(file);
     for (const LoadRows::TypeRows& part : rows.types_in(block)) {
-      input.rows += part.rows;
+      (ordinal < load.stated_rows ? input.rows : input.created_nodes) += part.rows;
+      ordinal += part.rows;
       const schema::RecordType& type = *part.type;
       if (!seen.emplace(file, type.id).second) continue;
       if (!type.is_schemaless || table == load.tables.end() || !table->second.has_one_label) {
@@ -116,7 +118,7 @@ Result<std::vector<table::Mark>> LoadedInputs::marks() const {
   std::map<TableId, std::vector<std::pair<std::uint64_t, std::uint8_t>>> numbers;
   table::RowWrite row;
   for (const std::size_t block : blocks) {
-    const InputName name = InputName::of(salt_, rows.files()[rows.file_of_block(block)]);
+    const InputName name = InputName::of(salt_, load_.places[rows.file_of_block(block)].path);
     const auto number = std::ranges::find(inputs_, name, &Supplier::name) - inputs_.begin() + 1;
     BRAID_ASSIGN(const LoadRows::BlockRows read, rows.block(block));
     for (std::size_t i = 0; i < read.packed->size(); ++i) {

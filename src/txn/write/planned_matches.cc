@@ -17,7 +17,6 @@
 #include <fmt/ranges.h>
 
 #include "base/util/ascii.h"
-#include "braid/refresh.h"
 #include "formats/input/written_time.h"
 #include "txn/write/planned_rows.h"
 #include "txn/write/refresh_load.h"
@@ -74,6 +73,7 @@ class RowMatcher {
     if (row_count_ == 0) return Unit{};
     for (auto& [name, type] : types_) {
       if (type.match.empty()) type.match = type.columns;
+      if (load_.refresh != nullptr) omit_dropped_columns(type);
       type.plan = schema::find_plan(load_.plan, name.first, type.label);
     }
     if (load_.mode != table::WriteMode::append) {
@@ -93,7 +93,7 @@ class RowMatcher {
       return Unit{};
     }));
     for (const auto& [name, type] : types_) BRAID_TRY(report(type));
-    return report_shared_rows();
+    return Unit{};
   }
 
  private:
@@ -331,7 +331,6 @@ class RowMatcher {
     has_unpaired_ = has_unpaired_ || !id;
     if (!id) return Unit{};
     ++count;
-    if (text.starts_with(second(""))) BRAID_TRY(note_if_shared(row, *id));
     return map_.set_text({{}, std::to_string(row.ordinal), kPaired}, *id);
   }
 
@@ -364,13 +363,6 @@ class RowMatcher {
     BRAID_ASSIGN(const bool is_done, is_paired(row));
     if (is_done || !widened_.has(*row.type) || missing_column(type)) return Unit{};
     return pair(row, text_of(RowFields(row), type, false), type.updated);
-  }
-
-  Status note_if_shared(const table::RowWrite& row, const std::string& id) {
-    BRAID_ASSIGN(const auto stored, image_.row(row.type->id, id));
-    if (stored && !load_.refresh->is_supplied(*row.type, stored->row))
-      ++shared_rows_[load_.rows.file_of(row.ordinal)];
-    return Unit{};
   }
 
   Status identify(table::RowWrite& row, Type& type) {
@@ -436,6 +428,14 @@ class RowMatcher {
     return Unit{};
   }
 
+  /// A table that is matched by many columns keeps its rows when it loses a few.
+  static void omit_dropped_columns(Type& type) {
+    std::vector<std::string> kept = type.match;
+    std::erase_if(
+        kept, [&](const std::string& name) { return std::ranges::count(type.columns, name) == 0; });
+    if (4 * kept.size() >= 3 * type.match.size()) type.match = std::move(kept);
+  }
+
   static std::optional<std::string> missing_column(const Type& type) {
     for (const std::string& name : type.match) {
       if (std::ranges::count(type.columns, name) == 0) return name;
@@ -463,22 +463,6 @@ class RowMatcher {
                        type.file});
   }
 
-  /// The rows cannot tell a copy from a coincidence.
-  Status report_shared_rows() {
-    const auto& settings = load_.bad_rows.options().refresh;
-    if (settings != nullptr && settings->previous) return Unit{};
-    for (const auto& [file, count] : shared_rows_) {
-      BRAID_TRY(load_.warn(
-          {"matched_rows",
-           fmt::format("{} of the rows have no key and equal rows of another input, so they count "
-                       "as the same rows; if they are further rows, revert the refresh, and give "
-                       "the table a key or a column that tells them apart",
-                       count),
-           load_.rows.files()[file]}));
-    }
-    return Unit{};
-  }
-
   PlannedRows& load_;
   const table::Image& image_;
   const WidenedColumns& widened_;
@@ -493,8 +477,6 @@ class RowMatcher {
   /// Only of a refresh: the labels without a plan, and the files of Braid's own records.
   std::set<std::string> labels_;
   std::map<std::size_t, PlannedTable> records_;
-  /// By file, the rows that were paired with those of another input.
-  std::map<std::size_t, std::uint64_t> shared_rows_;
 };
 
 }  // namespace

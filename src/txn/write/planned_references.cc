@@ -361,20 +361,27 @@ class ReferenceEdges {
   }
 
   /// The edge that the target of a refresh already has for this key, unless the image has it too.
-  Result<std::optional<std::string>> edge_of_target(const PlannedReference& reference,
-                                                    const std::string& node,
-                                                    const std::string& other, bool is_list) const {
+  /// One to another node counts only if it has taken the place of the `outdated` one.
+  Result<std::optional<std::string>> edge_of_target(
+      const PlannedReference& reference, const std::string& node, const std::string& other,
+      bool is_list, const std::vector<table::RowImage>& outdated) const {
     std::optional<std::string> found;
+    if (load_.refresh == nullptr || reference.table->is_keyed()) return found;
     const table::Image& target = load_.refresh->target();
     const schema::RecordType* const type = table::type_of(target.schema(), reference.table->id);
     if (type == nullptr) return found;
+    bool may_differ = !is_list;
+    if (may_differ && !outdated.empty()) {
+      BRAID_ASSIGN(const auto kept, target.find(type->id, outdated.back().id));
+      may_differ = !kept;
+    }
     const auto consider = [&](const table::AdjacentEdge& edge) -> Status {
       BRAID_ASSIGN(const auto known, image_.find(type->id, edge.id));
       if (known) return Unit{};
       BRAID_ASSIGN(table::StoredRow stored, target.read(type->id, edge.pointer));
       const bool is_same = (reference.is_reversed ? stored.row.src : stored.row.dst) == other;
       if ((!type->is_schemaless || RowFields(*type, stored.row).has_label(reference.name)) &&
-          (is_same || (!is_list && !found)))
+          (is_same || (may_differ && !found)))
         found = std::move(stored.row.id);
       return Unit{};
     };
@@ -407,11 +414,10 @@ class ReferenceEdges {
         for (Value& value : outdated.back().values)
           edge.assigned.emplace_back(edge.assigned.size(), std::move(value));
       }
-      if (!is_list && !outdated.empty() && !type.is_keyed() && load_.can_move_edges) {
+      BRAID_ASSIGN(edge.id, edge_of_target(reference, node, target, is_list, outdated));
+      if (!edge.id && !is_list && !outdated.empty() && !type.is_keyed() && load_.can_move_edges) {
         edge.id = std::move(outdated.back().id);
         outdated.pop_back();
-      } else if (load_.refresh != nullptr && !type.is_keyed()) {
-        BRAID_ASSIGN(edge.id, edge_of_target(reference, node, target, is_list));
       }
       if (!edge.id && !reference.is_first_load) {
         // Without the target in the id, two branches that give one row different keys conflict.

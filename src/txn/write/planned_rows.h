@@ -33,6 +33,13 @@ struct PlannedTable {
   bool has_matched_ids = false;
 };
 
+struct InputPlace {
+  /// whole_path().
+  std::string path;
+  /// InputOptions::is_listed.
+  bool is_listed = false;
+};
+
 struct PlannedRows {
   LoadRows& rows;
   BadRows& bad_rows;
@@ -49,8 +56,11 @@ struct PlannedRows {
   schema::NamedList plan = {};
   /// In an overwrite, the ordinal of the first node that the plan creates. They replace no others.
   std::optional<std::size_t> first_created = {};
-  /// By LoadRows::file_of().
+  /// Both by LoadRows::file_of().
   std::map<std::size_t, PlannedTable> tables = {};
+  std::vector<InputPlace> places = {};
+  /// The rows that the inputs state. The nodes that are created for endpoints follow them.
+  std::size_t stated_rows = 0;
   /// Those that were reported.
   std::set<std::string> warnings = {};
 

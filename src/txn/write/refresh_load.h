@@ -21,14 +21,6 @@ namespace braid::write {
 
 using RowIds = std::map<TableId, std::vector<std::string>>;
 
-/// What the source branch knows besides its rows.
-struct SupplyState {
-  Suppliers suppliers = {};
-  Claims claims = {};
-  /// It was made from ordinary loads, so it may have rows that were deleted and loaded again.
-  bool is_from_loads = false;
-};
-
 class RefreshLoad {
  public:
   struct Settings {

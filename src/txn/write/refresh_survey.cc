@@ -30,6 +30,7 @@ class RefreshLoad::Survey {
     name_inputs();
     for (const bool of_edges : {false, true})
       BRAID_TRY(for_each_row(of_edges, &Survey::note_loaded));
+    BRAID_TRY(check_same_labels());
     BRAID_TRY(choose_released_kinds());
     for (const TableId table : tables_) {
       const schema::RecordType& type = *table::type_of(image_.schema(), table);
@@ -44,6 +45,8 @@ class RefreshLoad::Survey {
     if (has_leaving_nodes_) BRAID_TRY(for_each_row(true, &Survey::check_endpoints));
     BRAID_TRY(rewrite_rows());
     BRAID_TRY(report_kept_rows());
+    BRAID_TRY(report_shared_rows());
+    BRAID_TRY(report_dropped_columns());
     for (auto& [id, input] : named_) store_supplier(id, input);
     return Unit{};
   }
@@ -156,7 +159,7 @@ class RefreshLoad::Survey {
   Status note_loaded(table::RowWrite& row, std::size_t file) {
     const std::uint64_t id = ids_by_file_[file]->front();
     Named& input = named_.at(id);
-    ++input.now.rows;
+    if (row.ordinal < load_.stated_rows) ++input.now.rows;
     const Value* labels = nullptr;
     for (const auto& [index, value] : row.assigned) {
       if (row.type->is_schemaless && index == schema::kLabelsProperty) labels = &value;
@@ -179,6 +182,26 @@ class RefreshLoad::Survey {
       const std::string& label = is_source ? table->options.from_type : table->options.to_type;
       note_kind(input, kind_of_created(refresh_.salt_, type, label), id);
       BRAID_TRY(enter(type.id, is_source ? row.src : row.dst, ids_by_file_[file]));
+    }
+    return Unit{};
+  }
+
+  /// The new name of a source's file may have given its rows another label, which doubles them.
+  Status check_same_labels() const {
+    const std::string& source = refresh_.settings_.source;
+    if (source.empty() || ids_by_file_.empty()) return Unit{};
+    const std::uint64_t id = ids_by_file_.front()->front();
+    const auto& earlier = suppliers_.by_id.at(id).columns;
+    const auto& now = named_.at(id).now.columns;
+    for (const auto& [kind, columns] : now) {
+      if (kind.label == 0 || columns.empty() || earlier.contains(kind)) continue;
+      for (const auto& [other, other_columns] : earlier) {
+        if (other.table != kind.table || now.contains(other) || other_columns != columns) continue;
+        return Error(ErrorCode::bad_request,
+                     fmt::format("the source \"{}\" has supplied these columns under another type",
+                                 source))
+            .with("remedy", "pass the earlier type with <type>, or use another <source>"_refs);
+      }
     }
     return Unit{};
   }
@@ -336,13 +359,17 @@ class RefreshLoad::Survey {
   Status settle_loaded(Entry& entry, const schema::RecordType& type, const table::RowImage& row,
                        const SupplierIds& before, SupplierIds after) {
     std::erase(after, kUnknownSupplier);
+    if (!after.empty() && after == before) note_shared(entry, type);
     for (const std::uint64_t id : *entry.inputs) {
       if (entry.kinds != nullptr || releases(named_.at(id), *last_.kinds))
         after = united(after, {id});
     }
     if (entry.kinds == nullptr) return claim(type.id, entry.row, *last_.kinds, after);
     const RowSuppliers suppliers = row_suppliers(before, *entry.inputs);
-    if (SuppliedValues(refresh_.salt_, image_.schema(), type, row, suppliers).has_kept()) {
+    const SuppliedValues values(refresh_.salt_, image_.schema(), type, row, suppliers);
+    for (const std::string_view name : values.dropped())
+      dropped_columns_.emplace(load_.rows.file_of(entry.ordinal), name);
+    if (values.has_kept()) {
       entry.earlier = &*id_lists_.insert(before).first;
       has_kept_values_ = true;
     }
@@ -350,6 +377,14 @@ class RefreshLoad::Survey {
     // The row gets other labels, and so perhaps another default.
     refresh_.state_.claims[type.id][entry.row] = std::move(after);
     return memory_.grow(kRowEntryBytes);
+  }
+
+  /// The row was only that of other inputs until now.
+  void note_shared(const Entry& entry, const schema::RecordType& type) {
+    if (entry.kinds == nullptr || type.is_keyed()) return;
+    const std::size_t file = load_.rows.file_of(entry.ordinal);
+    const PlannedTable* const table = load_.table_in(file);
+    if (table != nullptr && table->has_matched_ids) ++shared_rows_[file];
   }
 
   Status leave(const schema::RecordType& type, const std::string& id) {
@@ -454,6 +489,32 @@ class RefreshLoad::Survey {
                      count)});
   }
 
+  /// The rows cannot tell a copy from a coincidence.
+  Status report_shared_rows() {
+    if (refresh_.settings_.is_previous || refresh_.settings_.follows_previous) return Unit{};
+    for (const auto& [file, count] : shared_rows_) {
+      BRAID_TRY(load_.warn(
+          {"matched_rows",
+           fmt::format("{} of the rows have no key and equal rows of another input, so they count "
+                       "as the same rows; if they are further rows, revert the refresh, and give "
+                       "the table a key or a column that tells them apart",
+                       count),
+           refresh_.inputs_[file].path}));
+    }
+    return Unit{};
+  }
+
+  Status report_dropped_columns() {
+    if (refresh_.settings_.is_previous) return Unit{};
+    for (const auto& [file, name] : dropped_columns_) {
+      BRAID_TRY(load_.warn({"dropped_column",
+                            "the table lacks this column or all its values now, so the values that "
+                            "it supplied are deleted",
+                            refresh_.inputs_[file].path, 0, name}));
+    }
+    return Unit{};
+  }
+
   void store_supplier(std::uint64_t id, Named& input) {
     Supplier& supplier = suppliers_.by_id.at(id);
     if (input.released.empty()) return;
@@ -486,6 +547,10 @@ class RefreshLoad::Survey {
   std::multimap<std::uint64_t, std::pair<RowKind, std::set<std::uint64_t>*>> learning_;
   /// The nodes that their edge lists no longer name.
   std::vector<std::pair<const schema::RecordType*, std::string>> unnamed_nodes_;
+  /// By file: the rows without a key that it now shares with another input.
+  std::map<std::size_t, std::uint64_t> shared_rows_;
+  /// Each with the index of its file.
+  std::set<std::pair<std::size_t, std::string>> dropped_columns_;
   load::BlockBuilder remainders_;
   std::uint64_t unknown_rows_ = 0;
   bool has_kept_values_ = false;

@@ -144,6 +144,12 @@ SuppliedValues::SuppliedValues(std::uint64_t salt, const schema::Schema& schema,
                          !has_column(suppliers.others, column));
     if (is_own && embed_of(position) == nullptr) {
       loses_values_ = true;
+      if (has_column(suppliers.now, column)) return;
+      if (type.is_schemaless) {
+        dropped_.emplace_back(table::schemaless_properties(stored).names[position]);
+      } else if (type.properties[position].default_value.is_null()) {
+        dropped_.emplace_back(type.properties[position].name);
+      }
     } else {
       kept_columns_.push_back(position);
     }

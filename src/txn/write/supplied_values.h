@@ -47,6 +47,8 @@ class SuppliedValues {
   void add_kept(table::RowWrite& row) const;
   /// For a row that is not loaded: the row with only those. Nullopt if it loses no value.
   std::optional<load::LoadRow> remainder() const;
+  /// The properties that it loses because no input has their column any longer.
+  const std::vector<std::string_view>& dropped() const { return dropped_; }
 
  private:
   bool has_column(const RowSuppliers::List& suppliers, std::uint64_t column) const;
@@ -59,6 +61,7 @@ class SuppliedValues {
   /// Positions in the row's values, or in its schemaless properties.
   std::vector<std::size_t> kept_columns_;
   std::vector<std::string> kept_labels_;
+  std::vector<std::string_view> dropped_;
   bool loses_values_ = false;
 };
 

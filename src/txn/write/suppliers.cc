@@ -55,6 +55,7 @@ void put_supplier(base::ByteWriter& out, const Supplier& supplier) {
   out.u64(supplier.name.file);
   out.u64(supplier.name.folder);
   out.varint(supplier.rows);
+  out.varint(supplier.created_nodes);
   out.varint(supplier.columns.size());
   for (const auto& [kind, columns] : supplier.columns) {
     put_kind(out, kind);
@@ -67,6 +68,7 @@ Supplier read_supplier(base::ByteReader& in) {
   supplier.name.file = in.u64();
   supplier.name.folder = in.u64();
   supplier.rows = in.varint();
+  supplier.created_nodes = in.varint();
   for (std::uint64_t left = in.varint(); left > 0 && !in.failed(); --left) {
     const RowKind kind = read_kind(in);
     const std::vector<std::uint64_t> columns = read_ascending(in);
@@ -75,7 +77,34 @@ Supplier read_supplier(base::ByteReader& in) {
   return supplier;
 }
 
+std::string_view without_leading_dots(std::string_view path) {
+  while (path.starts_with("./")) path.remove_prefix(2);
+  return path;
+}
+
+bool has_equal_claims(const SupplierIds* one, const SupplierIds* other) {
+  return one == nullptr || other == nullptr ? one == other : *one == *other;
+}
+
 }  // namespace
+
+bool is_frame_name(std::string_view path) {
+  return without_leading_dots(path).find_first_of("/.") == std::string_view::npos;
+}
+
+std::string whole_path(const std::string& directory, const std::string& name) {
+  if (directory.empty() || is_frame_name(name)) return name;
+  const std::string joined = name.starts_with('/') ? name : directory + '/' + name;
+  std::string path;
+  for (const std::string_view part : base::split_at(joined, '/')) {
+    if (part == "..") {
+      path.erase(std::min(path.rfind('/'), path.size()));
+    } else if (!part.empty() && part != ".") {
+      path.append("/").append(part);
+    }
+  }
+  return path;
+}
 
 std::vector<RowKind> kinds_of(std::uint64_t salt, const schema::RecordType& type,
                               const table::RowImage& row) {
@@ -88,7 +117,7 @@ std::vector<RowKind> kinds_of(std::uint64_t salt, const schema::RecordType& type
 }
 
 InputName InputName::of(std::uint64_t salt, std::string_view path) {
-  while (path.starts_with("./")) path.remove_prefix(2);
+  path = without_leading_dots(path);
   const std::size_t begin = path.rfind('/') + 1;
   return {table::row_mark_hash(salt, without_format(base::lower_case(path.substr(begin)))),
           table::row_mark_hash(salt, path.substr(0, begin))};
@@ -179,6 +208,38 @@ const SupplierIds* find_claim(const Claims& claims, TableId table, std::uint64_t
   if (rows == claims.end()) return nullptr;
   const auto found = rows->second.find(row);
   return found == rows->second.end() ? nullptr : &found->second;
+}
+
+void SupplyState::add_change(const SupplyState& from, const SupplyState& to, bool prevails) {
+  const std::map<std::uint64_t, Supplier>& earlier = from.suppliers.by_id;
+  for (const auto& [id, supplier] : to.suppliers.by_id) {
+    const auto was = earlier.find(id);
+    Supplier& own = suppliers.by_id.try_emplace(id, supplier).first->second;
+    if (was == earlier.end() ? prevails
+                             : was->second != supplier && (prevails || was->second == own))
+      own = supplier;
+  }
+  for (auto& [id, own] : suppliers.by_id) {
+    const auto was = earlier.find(id);
+    if (was != earlier.end() && was->second == own && !to.suppliers.by_id.contains(id))
+      own.rows = 0;
+  }
+  for (const auto& [kind, ids] : to.suppliers.defaults)
+    suppliers.defaults[kind] = united(suppliers.defaults[kind], ids);
+  const auto apply_claim = [&](TableId table, std::uint64_t row) {
+    const SupplierIds* const was = find_claim(from.claims, table, row);
+    const SupplierIds* const is = find_claim(to.claims, table, row);
+    if (has_equal_claims(was, is) ||
+        !(prevails || has_equal_claims(was, find_claim(claims, table, row))))
+      return;
+    claims[table].erase(row);
+    if (is != nullptr) claims[table].emplace(row, *is);
+  };
+  for (const Claims* const side : {&from.claims, &to.claims}) {
+    for (const auto& [table, rows] : *side) {
+      for (const auto& entry : rows) apply_claim(table, entry.first);
+    }
+  }
 }
 
 std::optional<std::string> input_trace(const std::vector<Supplier>& inputs) {

@@ -44,9 +44,9 @@ struct InputName {
 };
 
 /// The name of a frame has no folder and no suffix. Different tables often share it.
-inline bool is_frame_name(std::string_view path) {
-  return path.find_first_of("/.") == std::string_view::npos;
-}
+bool is_frame_name(std::string_view path);
+/// The path of a file from the root, if `directory` is not empty. Other names stay as they are.
+std::string whole_path(const std::string& directory, const std::string& name);
 
 struct Supplier {
   /// Among the columns of a kind: it has supplied the values that its rows have now.
@@ -54,6 +54,8 @@ struct Supplier {
 
   InputName name = {};
   std::uint64_t rows = 0;
+  /// Only of an ordinary load: the further nodes that it created for endpoints.
+  std::uint64_t created_nodes = 0;
   /// The columns are property ids, or salted hashes of the names of schemaless properties.
   std::map<RowKind, std::set<std::uint64_t>> columns = {};
   friend bool operator==(const Supplier&, const Supplier&) = default;
@@ -88,6 +90,18 @@ struct Suppliers {
 /// By table and table::row_mark_hash().
 using Claims = std::map<TableId, std::unordered_map<std::uint64_t, SupplierIds>>;
 const SupplierIds* find_claim(const Claims& claims, TableId table, std::uint64_t row);
+
+/// What the source branch knows besides its rows.
+struct SupplyState {
+  Suppliers suppliers = {};
+  Claims claims = {};
+  /// It was made from ordinary loads, so it may have rows that were deleted and loaded again.
+  bool is_from_loads = false;
+
+  /// Applies the difference between two other states. Unless that `prevails`, what already differs
+  /// from `from` stays.
+  void add_change(const SupplyState& from, const SupplyState& to, bool prevails);
+};
 
 /// The inputs of an ordinary load, without their columns, for its batch's `trace_id`. Nullopt if
 /// they do not fit.

@@ -154,7 +154,7 @@ class Tags(RetentionCase):
         for graph in (self.graph, self.folder / "copied", self.folder / "restored"):
             self.graph = graph
             self.drop_state()
-            self.assertEqual(self.disk_format(), 7)
+            self.assertEqual(self.disk_format(), 12)
             self.assertEqual(self.people("--at v1"), {"a": {"email": OLD}})
             self.assert_expired(between)
             self.verify()
@@ -201,7 +201,7 @@ class Branches(RetentionCase):
         self.braid("branch delete side --yes")
         self.clean()
         self.assertEqual(set(self.holders(OLD, GONE)), {OLD})
-        self.assertEqual(self.disk_format(), 7)
+        self.assertEqual(self.disk_format(), 12)
         self.drop_state()
         self.assert_expired(between)
         self.assertEqual(self.values("email", "--at v1"), {"a": OLD})

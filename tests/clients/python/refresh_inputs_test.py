@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """A refresh deletes only the rows and values that its own inputs have supplied."""
 
+import contextlib
 import unittest
 
 import braid
@@ -104,9 +105,50 @@ class Inputs(RefreshCase):
     def test_a_file_in_another_folder_is_a_copy_if_it_repeats_most_rows(self):
         self.load(FIRMS, "v1/firms.csv")
         self.refresh("id,name\n1,Alder\n2,Birch\n4,Damson\n", "v2/firms.csv")
-        self.assertEqual(self.ids(), [1, 2, 4])
+        self.assertEqual((self.ids(), self.has_warning("newer copy")), ([1, 2, 4], True))
         self.refresh("id,name\n4,Damson\n5,Elm\n6,Fir\n", "march/firms.csv")
         self.assertEqual(self.ids(), [1, 2, 4, 5, 6])
+
+    def test_rows_that_are_carried_over_make_no_copy(self):
+        self.load("id,name\n" + "".join(f"{i},x\n" for i in range(10)), "jan/firms.csv")
+        self.refresh("id,name\n8,x\n9,x\n10,x\n", "feb/firms.csv")
+        self.assertEqual(self.ids(), list(range(11)))
+
+    def test_a_relative_path_begins_at_the_working_directory(self):
+        for month, text, mode in ("jan", JANUARY, "append"), ("feb", FEBRUARY, "refresh"):
+            with contextlib.chdir(self.file(f"{month}/firms.csv", text).parent):
+                self.graph.load("firms.csv", "Firm", mode=mode)
+        self.assertEqual(self.ids(), [1, 2, 3, 4])
+        self.refresh("id,name\n7,G\n", "jan/firms.csv")
+        self.assertEqual(self.ids(), [3, 4, 7])
+
+    def refresh_folder(self, mode="refresh", **files):
+        for old in self.folder.glob("firms/*"):
+            old.unlink()
+        for name, ids in files.items():
+            self.file(f"firms/{name}.csv", "id,name\n" + "".join(f"{i},x\n" for i in ids))
+        self.graph.load(self.folder / "firms", "Firm", mode=mode)
+
+    def test_the_parts_of_a_directory_replace_the_earlier_parts(self):
+        self.refresh_folder("append", part_a=[1, 2, 3, 4], part_b=[5, 6, 7, 8])
+        self.refresh_folder(part_c=[1, 3, 5, 7], part_d=[2, 6, 9])
+        self.assertEqual(self.ids(), [1, 2, 3, 5, 6, 7, 9])
+        self.refresh_folder(part_e=[1, 2, 3, 5, 6])
+        self.assertEqual((self.ids(), self.has_warning("stay")), ([1, 2, 3, 5, 6], False))
+
+    def test_a_file_that_leaves_a_directory_keeps_its_rows_until_it_is_emptied(self):
+        self.refresh_folder(january=[1, 2])
+        self.refresh_folder(february=[3, 4])
+        self.assertEqual((self.ids(), self.has_warning("left this")), ([1, 2, 3, 4], True))
+        self.refresh("id,name\n", "firms/january.csv", allow_empty=True)
+        self.assertEqual(self.ids(), [3, 4])
+
+    def test_an_edited_copy_of_another_actor_is_a_correction(self):
+        self.load()
+        with braid.open(self.path, actor="ann") as ann:
+            self.load(FIRMS.replace("Alder", "Ash"), "edit/firms.csv", graph=ann, mode="merge")
+        self.refresh()
+        self.assertEqual(self.rows()[0][1], "Ash")
 
     def test_a_source_names_files_whose_names_change(self):
         self.refresh(FIRMS, "firms_01.csv", source="firms")
@@ -166,12 +208,89 @@ class Frames(RefreshCase):
         self.table([3, 4, 5], source="Firm")
         self.assertEqual(self.ids(), [3, 4, 5])
 
+    def test_a_few_rows_do_not_replace_a_large_table(self):
+        self.table(range(20))
+        self.fails(braid.InvalidError, self.table, [18, 19, 20])
+        self.assertEqual(len(self.ids()), 20)
+
+    def test_another_table_in_the_dictionary_changes_nothing(self):
+        for ids in [1, 2, 3], [4, 5, 6]:
+            self.graph.load({"Firm": [{"id": id} for id in ids], "Note": [{"text": "x"}]},
+                            mode="refresh")
+        self.assertEqual((self.ids(), self.has_warning("new input")), ([1, 2, 3, 4, 5, 6], True))
+
+    def test_a_list_replaces_each_batch(self):
+        self.table([1, 2, 3], "append")
+        self.table([4, 5, 6], "append")
+        batches = [braid.Input([{"id": id, "name": "x"} for id in ids]) for ids in ([1, 2], [4, 5])]
+        self.graph.load(batches, "Firm", mode="refresh")
+        self.assertEqual(self.ids(), [1, 2, 4, 5])
+
+    def test_what_is_loaded_between_refreshes_stays(self):
+        self.table([1, 2, 3], source="Firm")
+        self.table([1, 2, 3], "merge", name="corrected")
+        self.table([50], "append")
+        self.table([1, 2, 3, 4], source="Firm")
+        self.assertEqual([row[:2] for row in self.rows()],
+                         [*((id, "corrected") for id in (1, 2, 3)), (4, "x"), (50, "x")])
+
     def test_corrections_and_columns_that_were_merged_stay(self):
         self.table([1, 2, 3], "append")
         self.table([1, 2, 3], "merge", summary="kept")
         self.table([1], "merge", name="corrected")
         self.table([1, 2, 3, 4])
         self.assertEqual(self.rows()[:2], [(1, "corrected", "kept"), (2, "x", "kept")])
+
+
+class Labels(RefreshCase):
+    def test_a_source_does_not_double_its_rows_under_a_new_label(self):
+        self.refresh(name="firms_jan.csv", source="register")
+        self.fails(braid.InvalidError, self.refresh, name="firms_feb.csv", type=None,
+                   source="register")
+
+    def test_a_new_label_stays(self):
+        self.refresh(type=None)
+        self.graph.execute("MATCH (f {id: 2}) REMOVE f:Firm SET f:Lead")
+        self.refresh(FIRMS.replace("Birch", "Beech"), type=None)
+        self.assertEqual(self.rows("MATCH (f {id: 2}) RETURN labels(f), f.name"),
+                         [(["Lead"], "Beech")])
+
+    def test_a_foreign_key_that_a_person_corrected_has_one_edge(self):
+        orders = "id,firm_id\n11,{}\n12,{}\n"
+        self.graph.load([self.file("firms.csv", FIRMS),
+                         self.file("orders.csv", orders.format(1, 1))])
+        self.graph.execute("MATCH (o:Order)-[e]->(), (f:Firm {id: 2}) DELETE e SET o.firm_id = 2 "
+                           "CREATE (o)-[:HasFirm]->(f)")
+        edges = "MATCH (o)-->(f) RETURN o.id, f.id ORDER BY o.id"
+        self.refresh(orders.format(2, 1), "orders.csv", None)
+        self.assertEqual(self.rows(edges), [(11, 2), (12, 2)])
+        self.fails(braid.MergeConflictsError, self.refresh, orders.format(2, 3), "orders.csv", None)
+        self.refresh(orders.format(2, 3), "orders.csv", None, strategy="theirs")
+        self.assertEqual(self.rows(edges), [(11, 2), (12, 3)])
+
+    def test_an_edge_list_is_measured_without_its_nodes(self):
+        routes = "source,target\na,b\nc,d\n"
+        self.load(routes + "e,f\n", "v1/routes.csv", None)
+        self.refresh(routes + "e,g\n", "v2/routes.csv", None)
+        self.assertEqual(self.rows("MATCH ()-->(b) RETURN b.id ORDER BY b.id"),
+                         [("b",), ("d",), ("g",)])
+        self.assertIsNone(self.refresh(routes + "e,g\n", "v2/routes.csv", None).commit)
+        self.assertFalse(self.has_warning("another input"))
+
+    def test_rows_without_a_key_survive_a_dropped_and_an_added_column(self):
+        rows = "x,red,big,{0}\nx,blue,big,{0}\ny,red,big,{0}\ny,red,big,{0}\n"
+        self.load("kind,colour,size,old\n" + rows.format("o"), "items.csv", None)
+        self.graph.execute("MATCH (n {colour: 'blue'}) SET n.note = 'kept'")
+        self.refresh("kind,colour,size,new\n" + rows.format("n"), "items.csv", None)
+        self.assertEqual(self.rows("MATCH (n) RETURN count(*), count(n.new), collect(n.note)"),
+                         [(4, 4, ["kept"])])
+
+    def test_a_dry_run_with_conflicts_has_its_warnings(self):
+        self.load()
+        self.set(1, "f.name = 'Ash'")
+        self.expire()
+        self.assertEqual(len(self.refresh(dry_run=True).conflicts), 1)
+        self.assertTrue(self.has_warning("no longer knows"))
 
 
 class TypedInputs(Typed, Inputs):

@@ -90,6 +90,7 @@ class Rows(RefreshCase):
         self.set(1, "f.summary = 'kept'")
         self.refresh("id,name\n1,Alder\n")
         self.assertEqual(self.rows("MATCH (f:Firm) RETURN f.city, f.summary"), [(None, "kept")])
+        self.assertTrue(self.has_warning("city: the table lacks this column"))
 
     def test_a_retry_gets_its_receipt(self):
         self.load()

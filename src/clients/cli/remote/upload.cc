@@ -19,9 +19,11 @@ std::string flag_part(bool value) { return value ? "1" : "0"; }
 
 std::string argument_frames(const Arguments& arguments, Console& console) {
   std::string out;
-  local::append_frame(out, local::FrameKind::kTerminal,
-                      {flag_part(console.can_ask()), flag_part(console.prints_to_terminal()),
-                       flag_part(console.colours_messages())});
+  local::Parts terminal = {flag_part(console.can_ask()), flag_part(console.prints_to_terminal()),
+                           flag_part(console.colours_messages()), arguments.directory};
+  terminal.insert(terminal.end(), arguments.listed_directories.begin(),
+                  arguments.listed_directories.end());
+  local::append_frame(out, local::FrameKind::kTerminal, terminal);
   for (const Field& option : ops::fields(ops::kJson, arguments.operation().fields)) {
     if (!arguments.has(option)) continue;
     local::Parts parts = arguments.texts(option);
@@ -58,6 +60,10 @@ Result<Upload> Upload::prepare(Context& context, Arguments& arguments) {
   std::set<std::string> seen;
   local::Parts names;
   for (ops::FileGroup& group : arguments.file_groups) {
+    for (const std::string& name : group.files) {
+      if (const auto info = context.files().stat(name); info && info->is_directory)
+        arguments.listed_directories.push_back(name);
+    }
     BRAID_ASSIGN(group.files, context.expand_inputs(group.files));
     for (const std::string& file : group.files)
       BRAID_TRY(tabular::sqlite::check_journals(context.files(), file));

@@ -56,8 +56,9 @@ constexpr Field kMemory{.name = "memory",
                         .default_value = "1G",
                         .check = check_load_memory};
 constexpr Field kDryRun = flag_field("dry_run", "Check the rows and commit nothing");
-constexpr Field kAllowEmpty = flag_field(
-    "allow_empty", "With <mode overwrite>, let a table without rows empty its type"_refs);
+constexpr Field kAllowEmpty =
+    flag_field("allow_empty",
+               "With <mode overwrite> or <= refresh>, let a table without rows delete rows"_refs);
 constexpr Field kInfer =
     flag_field("infer", "Find the types, keys, edges and foreign keys from the content");
 constexpr Field kBase{

@@ -14,10 +14,11 @@ class Stored(kv_test.StoredGraph):
     def test_each_file_drops_its_own_row(self):
         self.unpack(pathlib.Path(__file__).with_name("graph.tar.gz"))
         self.assert_format(12)
-        self.assertEqual(self.totals(), [11, 20, 33, 40, 50, 60, 70, 80])
-        for month, row, totals in (("_feb", "3,30.5", [11, 20, 33, 50, 60, 70, 80]),
-                                   ("_apr", "8,88", [11, 20, 33, 50, 70, 88]),
-                                   ("", "2,20", [20, 33, 50, 70, 88])):
+        self.assertEqual(self.totals(), [11, 20, 33, 40, 50, 60, 70, 80, 90, 100, 110])
+        for month, row, totals in (
+                ("_feb", "3,30.5\n10,100", [11, 20, 33, 50, 60, 70, 80, 90, 100, 110]),
+                ("_apr", "8,88\n11,110", [11, 20, 33, 50, 70, 88, 90, 100, 110]),
+                ("", "2,20\n9,90", [20, 33, 50, 70, 88, 90, 100, 110])):
             name = f"orders{month}.csv"
             (self.folder / name).write_text(f"id,total\n{row}\n")
             self.write("load", "g", "--data", name, "--type", "Order", "--mode", "refresh", "--yes")
