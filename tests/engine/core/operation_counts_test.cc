@@ -352,12 +352,13 @@ TEST_P(ConfirmedOperationCounts, OfOverwritingAreAScanMoreThanOfMerging) {
             (Cost{3, 4, 1, 1, kKey + kRows + kScan}));
 }
 
-// Each piece has the two files of staged edges.
+// Each piece has the two files of staged edges. The sources have one name, because several names
+// would also raise the format.
 TEST_P(PiecewiseOperationCounts, OfEdgesAreTwoFilesForEachPiece) {
   constexpr std::uint64_t kKey = 2;
   constexpr std::uint64_t kScan = 1;  // of the unflushed nodes, however many edges there are
   std::vector<LoadSource> sources = rows_of(links(2));
-  sources.push_back(LoadSource::from_text("more", link("a", "old2") + link("a", "old3")));
+  sources.push_back(LoadSource::from_text("rows", link("a", "old2") + link("a", "old3")));
   EXPECT_EQ(cost_of([&] { return handle_of(*core_).load(std::move(sources), keyed(fresh_key())); }),
             (Cost{2, 6, 2, 4, kKey + kScan}));
 }
@@ -368,7 +369,7 @@ TEST_P(PiecewiseOperationCounts, AreAFileForEachPiece) {
   constexpr std::uint64_t kScan = 1;  // of the unflushed rows
   const auto cost_of_two_sources = [&](std::int64_t value, LoadMode mode) {
     std::vector<LoadSource> sources = rows_of(items("m", 2, value));
-    sources.push_back(LoadSource::from_text("more", items("n", 2, value)));
+    sources.push_back(LoadSource::from_text("rows", items("n", 2, value)));
     return cost_of(
         [&] { return handle_of(*core_).load(std::move(sources), keyed(fresh_key(), mode)); });
   };
