@@ -75,7 +75,8 @@ def main() -> None:
     parser.add_argument("--runs", type=int, default=3)
     options = parser.parse_args()
     print("graph", *COLUMNS, sep=" | ")
-    for name, flags in {"typed": [], "schemaless": ["--schemaless"]}.items():
+    for name in "typed", "schemaless":
+        flags = ["--schemaless"] if name == "schemaless" else []
         runs = []
         for _ in range(options.runs):
             with tempfile.TemporaryDirectory() as work:
