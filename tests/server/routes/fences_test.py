@@ -108,9 +108,7 @@ class Clearing(FenceCase):
             for graph in (*(self.folder / f"{stage}{n}" for n in "123"), original):
                 self.graph = graph
                 self.assertEqual(self.fences(), {"main": "7:7"})
-                # Without the file FORMAT, a repair assumes the newest format.
-                compare = self.assertGreater if graph.name == f"{stage}3" else self.assertEqual
-                compare(self.format(), 9)
+                self.assertEqual(self.format(), 12)  # the graph has a branch
                 self.assertEqual(
                     [(row["actor"], row["fence"]) for row in self.json("fence log")["rows"]],
                     [("operator", "3:3"), ("operator", "2:2")])
