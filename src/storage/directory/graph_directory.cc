@@ -8,6 +8,7 @@
 
 #include <fmt/format.h>
 
+#include "base/util/ascii.h"
 #include "base/util/error_reason.h"
 #include "base/util/references.h"
 #include "storage/directory/lock_wait.h"
@@ -37,6 +38,21 @@ std::vector<std::string_view> lines_of(std::string_view text) {
     text.remove_prefix(end + 1);
   }
   return lines;
+}
+
+/// A write that fails may leave the start of a stamp with two digits, and the rest of one with one.
+std::string with_whole_upgrade(std::string text) {
+  constexpr std::size_t kAfterDigits = std::string_view("braid graph\nformat: 10").size();
+  constexpr std::string_view kNew = "\ngraph:";
+  constexpr std::string_view kOld = "graph: ";
+  if (text.size() < kAfterDigits + kNew.size() || !base::is_digit(text[kAfterDigits - 1]))
+    return text;
+  for (std::size_t cut = 0; cut < kNew.size(); ++cut) {
+    if (text.compare(kAfterDigits, cut, kNew.substr(0, cut)) == 0 &&
+        text.compare(kAfterDigits + cut, kOld.size() - cut, kOld.substr(cut)) == 0)
+      return text.replace(kAfterDigits, kNew.size(), kNew);
+  }
+  return text;
 }
 
 // Removes the files of one level, then the directory; what is not there is fine.
@@ -90,7 +106,7 @@ Result<FormatStamp> parse_format_stamp(std::string_view text) {
 
 Result<std::string> GraphDirectory::read_stamp() const {
   auto text = env::read_file(env_->files, format_path(), kFormatBytesMax);
-  if (text) return text;
+  if (text) return with_whole_upgrade(*std::move(text));
   const auto info = env_->files.stat(format_path());
   const bool is_file = info && !info->is_directory && !info->is_special;
   if (info && (!is_file || info->size_bytes > kFormatBytesMax)) return not_a_stamp();
@@ -140,8 +156,8 @@ Status GraphDirectory::upgrade_format(std::uint32_t format) const {  // D4
   BRAID_ASSIGN(const auto file, env_->files.open(format_path(), env::OpenMode::kReadWrite));
   // An earlier process may have died between its write and its sync.
   if (stamp.format >= format) return file->sync();
-  BRAID_TRY(file->write_at(0, print({format, stamp.graph, stamp.ready})));
-  Status synced = file->sync();
+  Status synced = file->write_at(0, print({format, stamp.graph, stamp.ready}));
+  if (synced) synced = file->sync();
   // After a failed sync the cached page counts as clean: the next attempt must write it again.
   if (!synced) static_cast<void>(file->write_at(0, print(stamp)).ok());
   return synced;

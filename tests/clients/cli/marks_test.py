@@ -30,6 +30,16 @@ class Marks(KillCase):
             self.assertEqual(self.json("verify")["findings"], [])
         self.assertEqual(formats, {"11", "12"})
 
+    def test_a_graph_opens_after_a_write_of_its_new_format_has_failed(self):
+        self.create(KEYED, ())
+        stamp = self.graph / "FORMAT"
+        old = stamp.read_text()
+        new = old.replace("format: 1\ngraph: ", "format: 12\ngraph:")
+        self.assertNotEqual(old, new)
+        for cut in range(old.index("format"), old.index("graph: ") + 8):
+            stamp.write_text(new[:cut] + old[cut:])
+            self.assertEqual(self.query("MATCH (p:P) RETURN count(p) AS n"), [(0,)])
+
     def recreate(self, key):
         """Returns after a merge that only its marks tell from one without this row."""
         self.create(KEYED, (), ["idle"])
