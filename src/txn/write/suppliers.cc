@@ -254,7 +254,8 @@ std::optional<std::vector<Supplier>> parse_input_trace(std::string_view text) {
   std::string bytes;
   for (text.remove_prefix(kInputTracePrefix.size()); text.size() >= 2; text.remove_prefix(2)) {
     std::uint8_t byte = 0;
-    if (std::from_chars(text.data(), text.data() + 2, byte, 16).ptr != text.data() + 2)
+    const std::string_view digits = text.substr(0, 2);
+    if (std::from_chars(digits.begin(), digits.end(), byte, 16).ptr != digits.end())
       return std::nullopt;
     bytes += static_cast<char>(byte);
   }
