@@ -401,7 +401,12 @@ Status Refresh::keep_version(const history::Revision& version, const write::Clai
 
 Status Refresh::check_unchanged(const history::CommitView& target) const {
   BRAID_ASSIGN(const SourceVersions now, source_versions(store_, target));
-  bool is_unchanged = now == versions_;
+  bool is_unchanged =
+      now.to_supersede == versions_.to_supersede && now.current.size() == versions_.current.size();
+  if (is_unchanged && now.last_undo != versions_.last_undo) {
+    BRAID_ASSIGN(const BasePlan base, plan_base(store_, target, now));
+    is_unchanged = base.lacks == base_plan_.lacks;
+  }
   for (const auto& [table, ids] : borrowed_) {
     is_unchanged = is_unchanged && table::type_of(target.image.schema(), table) != nullptr;
     for (auto id = ids.begin(); is_unchanged && id != ids.end(); ++id) {

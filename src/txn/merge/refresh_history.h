@@ -50,9 +50,6 @@ struct SourceVersions {
   /// The branch's oldest refresh, and its newest undo. 0 if it has none.
   Position first_refresh = {};
   Position last_undo = {};
-  friend bool operator==(const SourceVersions& one, const SourceVersions& other) {
-    return one.to_supersede == other.to_supersede && one.last_undo == other.last_undo;
-  }
 };
 Result<SourceVersions> source_versions(const history::Store& store,
                                        const history::CommitView& target);
