@@ -5,6 +5,7 @@
 #include <charconv>
 #include <iterator>
 
+#include "base/env/name_tree.h"
 #include "base/util/ascii.h"
 #include "base/util/coding.h"
 #include "storage/table/marks.h"
@@ -94,16 +95,7 @@ bool is_frame_name(std::string_view path) {
 
 std::string whole_path(const std::string& directory, const std::string& name) {
   if (directory.empty() || is_frame_name(name)) return name;
-  const std::string joined = name.starts_with('/') ? name : directory + '/' + name;
-  std::string path;
-  for (const std::string_view part : base::split_at(joined, '/')) {
-    if (part == "..") {
-      path.erase(std::min(path.rfind('/'), path.size()));
-    } else if (!part.empty() && part != ".") {
-      path.append("/").append(part);
-    }
-  }
-  return path;
+  return env::normal_path(name.starts_with('/') ? name : directory + '/' + name);
 }
 
 std::vector<RowKind> kinds_of(std::uint64_t salt, const schema::RecordType& type,

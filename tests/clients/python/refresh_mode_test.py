@@ -331,6 +331,14 @@ class ThroughAServer(RefreshCase):
         super().create().close()
         return braid.open(self.serve(self.path).url)
 
+    def test_the_server_learns_which_directory_was_named(self):
+        old = self.file("firms/part_a.csv", FIRMS)
+        self.graph.load(old.parent, "Firm")
+        old.unlink()
+        self.file("firms/part_b.csv", "id,name\n1,Alder\n2,Birch\n")
+        self.graph.load(old.parent, "Firm", mode="refresh")
+        self.assertEqual(self.ids(), [1, 2])
+
     def test_files_and_conflicts(self):
         self.load()
         self.set(1, "f.name = 'Alder Ltd'")
