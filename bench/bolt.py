@@ -8,6 +8,7 @@ Both protocols run the same Cypher through one load generator, in turns, with 32
 import argparse
 import contextlib
 import json
+import os
 import pathlib
 import re
 import socket
@@ -74,6 +75,10 @@ class Server:
         with urllib.request.urlopen(f"{self.url}/graphs/bench/query", body) as response:
             return int(json.load(response)["rows"][0]["n"])
 
+    def processor_seconds(self) -> float:
+        fields = pathlib.Path(f"/proc/{self.process.pid}/stat").read_text().rpartition(")")[2]
+        return sum(map(int, fields.split()[11:13])) / os.sysconf("SC_CLK_TCK")
+
     def heap_mb(self) -> float:
         status = pathlib.Path(f"/proc/{self.process.pid}/status").read_text()
         return int(re.findall(r"RssAnon:\s*(\d+)", status)[0]) * 1024 / 1e6
@@ -101,23 +106,27 @@ def compare(options: argparse.Namespace, server: Server, writes: bool) -> None:
                                                      + statement(text), end, message(COMMIT),
                                                      b"\0\0"])}
     rates: dict[str, list[int]] = {name: [] for name in ways}
+    costs: dict[str, list[float]] = {name: [] for name in ways}
     first, keys, expected = FIRST_KEY, options.rows, server.count()
     for _ in range(options.repetitions):
         for name, (port, steps) in ways.items():
             if writes:
                 first, keys = first + 10**10, 10**10
+            used = server.processor_seconds()
             rate, rounds = map(int, subprocess.check_output(
                 [pathlib.Path(options.braid).with_name("replay_bench"),
                  *map(str, (port, CONNECTIONS, options.seconds, first, keys)),
                  *(step.hex() for step in steps)]).split())
             rates[name].append(rate)
+            costs[name].append((server.processor_seconds() - used) * 1e6 / rounds)
             expected += rounds * writes
     if server.count() != expected:
         sys.exit("not every insert was committed")
     for name, found in rates.items():
         median = statistics.median(found)
         print(f"{'inserts' if writes else 'lookups'}, {name}: {median:.0f}/s ({min(found)} to",
-              f"{max(found)}); {median / statistics.median(rates['HTTP']):.2f} of HTTP")
+              f"{max(found)}); {median / statistics.median(rates['HTTP']):.2f} of HTTP;",
+              f"{statistics.median(costs[name]):.0f} microseconds of the server's processor time")
 
 
 def main() -> None:

@@ -21,6 +21,10 @@
 
 namespace braid {
 
+namespace write {
+class Rehearsal;
+}  // namespace write
+
 // X(enumerator, name in policies)
 #define BRAID_ACTIONS(X)            \
   X(kRead, "read")                  \
@@ -121,6 +125,8 @@ struct ServerDescription {
   std::string address = {};
   /// Of the caller.
   std::vector<std::string> groups = {};
+  /// dbms.components() omits the row for Braid itself.
+  bool has_single_component = false;
 };
 
 /// An open transaction, or a running request outside of one.
@@ -132,6 +138,8 @@ struct ServerTransaction {
   std::string request_id = {};
   std::string statement = {};
   bool may_change_domains = false;
+  /// What its client has attached to it. May be null.
+  std::shared_ptr<const Value::Object> metadata = {};
 };
 
 struct Caller {
@@ -177,6 +185,10 @@ struct Caller {
   std::function<Result<bool>(std::string_view id)> terminate_transaction = {};
   /// Its statements cannot call the operations that are withheld from the tools of MCP.
   bool is_mcp = false;
+  /// Only the engine sets it, for a procedure that it runs before its transaction commits.
+  std::shared_ptr<write::Rehearsal> rehearsal = {};
+  /// Called before a write waits for the claims of a transaction, on the thread that waits.
+  std::function<void()> on_wait = {};
 };
 
 }  // namespace braid

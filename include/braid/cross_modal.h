@@ -22,9 +22,9 @@ namespace engine {
 struct PlannedLoad;
 }  // namespace engine
 
-/// It holds a snapshot and no lock. Destroying it discards what was staged. A call that fails
-/// stages nothing and leaves the transaction usable. After the transaction has ended, calls return
-/// `bad_request`.
+/// It holds a snapshot, and other writers of its rows wait for it for a limited time. Destroying it
+/// discards what was staged. A call that fails stages nothing and leaves the transaction usable.
+/// After the transaction has ended, calls return `bad_request`.
 class CrossModalTransaction {
  public:
   /// Takes a snapshot of `options.branch`. The language and limits of the options apply to each

@@ -146,6 +146,10 @@ class Graph {
   /// receipt has version 0. Errors: `bad_request`, `unsupported` {domain}, `resource_limit`, those
   /// of the operations and those of mutate().
   Result<Receipt> commit(const Transaction& transaction, const MutateOptions& options = {});
+  /// As commit(), and also returns the mutation's rows. A caller that may not read the branch
+  /// still commits, and gets `rows_unavailable`.
+  Result<StatementResult> execute(const Transaction& transaction,
+                                  const MutateOptions& options = {});
 
   /// Applies the operations in order and commits them atomically. Without effect there is no
   /// commit. `type_error`, `constraint_violation`, `key_conflict` and `bad_request` have the detail

@@ -60,6 +60,9 @@ struct QueryResult {
     /// Unset under EXPLAIN.
     std::optional<std::uint64_t> rows;
     std::vector<PlanStep> nested;
+    /// The variables that it uses, defines or passes on; a long list is cut short. The last step
+    /// of a plan has all columns of the statement instead.
+    std::vector<std::string> identifiers = {};
   };
   /// The plan that `profile` shows, or that the rows of EXPLAIN show in Cypher and .gq.
   std::vector<PlanStep> plan = {};

@@ -128,6 +128,11 @@ struct CheckResult {
   std::optional<Error> error = {};
 
   bool passed() const { return !error && found.rows.empty(); }
+  /// False for a caller with row rules. `error` then says so.
+  bool was_run() const {
+    const std::string* const reason = error ? error->detail("reason") : nullptr;
+    return reason == nullptr || *reason != "row_rules";
+  }
 };
 
 /// Why a request cannot be merged.

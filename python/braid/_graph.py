@@ -4,11 +4,12 @@
 import contextlib
 import datetime as dt
 import functools
+import json
 import os
 import pathlib
 import threading
 import weakref
-from collections.abc import Callable, Iterable, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping
 from typing import Any, Literal
 
 from . import _loading, _records, _review, _wording, errors
@@ -25,16 +26,27 @@ from ._transaction import Transaction
 from ._work import Worker, WorkItem, WorkReport
 
 _COMMANDS_ON_FILES = ("backup/", "backups/", "restore/", "copy/", "lint/", "schema/infer/")
+_FIELDS_THAT_WARN = {"node", "edge", "query", "query_file"}
+
+
+def _warnings_in(notices: Iterable[str]) -> Iterator[str]:
+    for notice in notices:
+        if notice.startswith("warning: "):
+            yield notice.removeprefix("warning: ")
+        elif notice.startswith('{"warning"'):
+            with contextlib.suppress(ValueError):  # a header escapes more than JSON does
+                members = json.loads(notice)
+                yield members.get("message", members["warning"])
 
 
 def _result(response: Response, route: str, fields: Options) -> Any:
-    """Also warns if an id has selected a row with another label than the given one."""
+    """Also warns about a statement, a load, or an id that has selected a row of another label."""
     result = response.decoded()
-    if route.endswith("erase") or fields.keys() & {"node", "edge"}:
-        in_headers = [notice.removeprefix("warning: ") for notice in response.notices
-                      if notice.startswith(("warning: ", '{"warning"'))]
-        for text in result.get("warnings", ()) if isinstance(result, dict) else in_headers:
-            _wording.warn(text, errors.QueryWarning)
+    is_load = route == "commands/load"
+    if is_load or route.endswith("erase") or fields.keys() & _FIELDS_THAT_WARN:
+        in_body = result.get("warnings") if isinstance(result, dict) and not is_load else None
+        for text in in_body or _warnings_in(response.notices):
+            _wording.warn(text, errors.LoadWarning if is_load else errors.QueryWarning)
     return result
 
 
@@ -261,7 +273,10 @@ class Graph:
     def commit(self, operations: Iterable[Params], text: str | None = None,
                params: Params | None = None, lang: Language | None = None,
                **write: str | int | None) -> Receipt:
-        """Commits operations such as `{"op": "kv.put", ...}` together with a mutation."""
+        """Commits operations such as `{"op": "kv.put", ...}` together with a mutation.
+
+        The receipt has the `rows` that the mutation returns.
+        """
         fields = given(operations=list(map(domain_operation, operations)), params=params)
         if text is not None:
             fields.update(query=text, lang=lang or language_of(text), branch=self.branch,
@@ -271,8 +286,8 @@ class Graph:
         except errors.Error as error:
             _wording.reword(error, _wording.STATEMENT)
             raise
-        Rows(parse_rows(response.body))._warned()
-        return _records.receipt(response.decoded())
+        rows = Rows(parse_rows(response.body), self._schema)._warned()
+        return _records.receipt(response.decoded(), rows)
 
     def load(self, data: Any, type: str | None = None, *,
              mode: Literal["append", "merge", "replace", "overwrite", "refresh"] = "append",

@@ -34,6 +34,7 @@ def _interruptibly(work: Callable[[], T], cancel: _braid.Cancellation | None = N
 
     def run(outcomes: "queue.SimpleQueue[Any]") -> None:
         try:
+            _braid.act_for_main_thread()
             outcomes.put(work())
         except BaseException as error:
             outcomes.put(error)

@@ -58,11 +58,10 @@ class WorkItem:
         fields = given(result=result, **self._ticket)
         if self.graph.branch == self._target.branch:
             return self._target.commit([{"op": "work.finish", **fields}], text, params, lang=lang)
-        if text is not None:
-            self.graph.mutate(text, params, lang=lang)
+        written = _records.Receipt() if text is None else self.graph.mutate(text, params, lang=lang)
         return _records.receipt(self._target.command(
             "work finish", merge=self.graph.branch, delete_branch=True,
-            branch=self._target.branch, **fields))
+            branch=self._target.branch, **fields), written.rows)
 
     def defer(self, seconds: float = 0) -> None:
         """Releases the item for later, and gives the attempt back."""

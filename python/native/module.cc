@@ -4,6 +4,7 @@
 #include <cstdio>
 #include <cstdlib>
 
+#include "base/env/main_thread.h"
 #include "blocking.h"
 #include "clients/capi/element_columns.h"
 #include "engine/api/domain_operations.h"
@@ -331,6 +332,7 @@ PYBIND11_MODULE(_braid, scope) {
   });
   scope.def("language_of", language_of);
   scope.def("writes", script_writes).def("split_cypher", split_cypher);
+  scope.def("act_for_main_thread", env::act_for_main_thread);
   scope.def("operation_fields", operation_fields);
   scope.def("spell", spell_references);
   scope.attr("MARKER") = api::own_marker();

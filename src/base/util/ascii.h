@@ -64,6 +64,16 @@ inline bool same_name(std::string_view left, std::string_view right) {
                     [](char a, char b) { return to_lower(a) == to_lower(b); });
 }
 
+/// The spelling in which the options of procedures are compared: `dry_run` for `dryRun`.
+inline std::string snake_case(std::string_view name) {
+  std::string out;
+  for (const char c : name) {
+    if (is_upper(c)) out += '_';
+    out += to_lower(c);
+  }
+  return out;
+}
+
 /// Ignores case.
 inline bool is_one_of(std::string_view text, std::initializer_list<std::string_view> words) {
   return std::any_of(words.begin(), words.end(),

@@ -6,6 +6,7 @@
 
 #include "engine/api/response.h"
 #include "engine/api/route_groups.h"
+#include "engine/core/handles.h"
 #include "engine/operations/groups/access.h"
 #include "engine/operations/groups/search.h"
 #include "engine/operations/reports.h"
@@ -47,6 +48,8 @@ Status handle_access(Call& call) {
   ops::access_group::add_allowed_actions(
       body, branch, call.text("target_branch", branch),
       [&](const ActionRequest& request) { return call.is_allowed(request); });
+  const auto& caller = engine::Handles::caller(call.graph());
+  if (caller != nullptr && caller->rows != nullptr) json::set(body, "has_row_rules", true);
   return call.reply(std::move(body));
 }
 
@@ -104,7 +107,8 @@ void add_graph_routes(Routes& routes) {
        .actions = {Action::kRead},
        .request = {branch(), text("target_branch", "The branch to create, delete or merge into")},
        .response = {required(text("actor_id")), required(text("graph_id")),
-                    required(list(text("graph_wide"))), required(list(text("actions")))},
+                    required(list(text("graph_wide"))), required(list(text("actions"))),
+                    flag("has_row_rules", "Row rules deny some of these actions")},
        .operation = "access",
        .handle = handle_access});
   routes.push_back(

@@ -15,35 +15,42 @@
 namespace braid::api {
 namespace {
 
-shape::Fields file_option_fields() {
-  using shape::choice, shape::flag, shape::integer, shape::list, shape::text;
+/// How the rows of any input become nodes or edges.
+shape::Fields row_option_fields() {
+  using shape::choice, shape::flag, shape::list, shape::text;
   return {text("type", "The node or edge type of all rows"),
-          choice("format",
-                 {"detect", "json", "csv", "parquet", "arrow", "graphml", "gexf", "gml", "mtx",
-                  "sqlite", "xlsx"},
-                 "Detected from the content by default"),
           text("from_column", "The column with an edge's source"),
           text("to_column", "The column with an edge's target"),
           text("from_type"),
           text("to_type"),
           text("id_column"),
+          choice("ids", {"braid", "omnigraph"}, "How JSON Lines records write keys as ids"),
           list(text("rename", "COLUMN=PROPERTY")),
           list(text("skip", "A column that is not loaded")),
           flag("create_nodes", "Create missing endpoints"),
+          text("list_delimiter"),
+          choice("decimal_mark", {".", ","}),
+          choice("date_order", {"detect", "dmy", "mdy"}),
+          flag("truncate_times", "Drop the part of a time that its property cannot hold"),
+          choice("time_unit", {"default", "days", "s", "ms", "us", "ns", "digits"}),
+          flag("foreign_key", "Read only the endpoints, and skip rows with a null endpoint"),
+          flag("skip_dangling", "With foreign_key, skip rows whose endpoint does not exist")};
+}
+
+/// How an input other than JSON Lines is read.
+shape::Fields format_option_fields() {
+  using shape::choice, shape::flag, shape::integer, shape::list, shape::text;
+  return {choice("format",
+                 {"detect", "json", "csv", "parquet", "arrow", "graphml", "gexf", "gml", "mtx",
+                  "sqlite", "xlsx"},
+                 "Detected from the content by default"),
           text("json_rows", "The member that holds the array of rows"),
           text("delimiter"),
           text("encoding"),
           flag("header", "Whether the CSV has a header"),
           list(text("columns", "The names of the CSV columns")),
           list(text("null", "A CSV field that means null")),
-          text("list_delimiter"),
-          choice("decimal_mark", {".", ","}),
-          choice("date_order", {"detect", "dmy", "mdy"}),
-          flag("truncate_times", "Drop the part of a time that its property cannot hold"),
-          choice("time_unit", {"default", "days", "s", "ms", "us", "ns", "digits"}),
           text("table", "The table of a database, the sheet of a workbook, or nodes or edges"),
-          flag("foreign_key", "Read only the endpoints, and skip rows with a null endpoint"),
-          flag("skip_dangling", "With foreign_key, skip rows whose endpoint does not exist"),
           flag("quotes", "Whether double quotes enclose CSV fields"),
           integer("skip_lines", "The number of lines or rows above the header"),
           choice("spaces", {"trim", "keep"}, "For spaces around an unquoted CSV field")};
@@ -51,7 +58,8 @@ shape::Fields file_option_fields() {
 
 Result<InputOptions> file_options(const Call& call) {
   InputOptions input;
-  for (const shape::Field& field : file_option_fields()) {
+  input.values.ids = call.presets().ids;
+  for (const shape::Field& field : shape::join(row_option_fields(), format_option_fields())) {
     std::string_view name = field.name;
     std::vector<std::string> values = call.texts(name);
     if (call.flag(name) && name != "quotes") values = {""};
@@ -127,10 +135,10 @@ void add_loaded_types(Value::Object& body, Call& call, const Receipt& receipt,
   json::set(body, "embedding_generation", Value());
 }
 
-Status run_load(Call& call, const LoadSource& source, InputOptions input) {
+Status run_load(Call& call, LoadSource source, InputOptions input) {
+  source.name = call.text("name", source.name);
   LoadNotes notes;
   BRAID_ASSIGN(const LoadOptions options, load_options(call, notes));
-  input.values.ids = call.presets().ids;
   const bool is_new_branch = !options.from.empty() && !options.dry_run &&
                              call.is_allowed({Action::kRead, options.branch}) &&
                              !call.graph().read(options.branch);
@@ -156,10 +164,14 @@ Status run_load(Call& call, const LoadSource& source, InputOptions input) {
 }
 
 Status handle_load(Call& call) {
-  return run_load(call, LoadSource::from_text("<data>", call.text("data")), {});
+  BRAID_ASSIGN(InputOptions input, file_options(call));
+  return run_load(call, LoadSource::from_text("<data>", call.text("data")), std::move(input));
 }
 
-Status handle_load_ndjson(Call& call) { return run_load(call, call.body(), {}); }
+Status handle_load_ndjson(Call& call) {
+  BRAID_ASSIGN(InputOptions input, file_options(call));
+  return run_load(call, call.body(), std::move(input));
+}
 
 Status handle_load_file(Call& call) {
   BRAID_ASSIGN(InputOptions input, file_options(call));
@@ -167,9 +179,7 @@ Status handle_load_file(Call& call) {
   if (input.format == InputFormat::kDetect && media != nullptr &&
       bare_media_type(*media) == kCsvMedia)
     input.format = InputFormat::kCsv;
-  LoadSource body = call.body();
-  body.name = call.text("name", body.name);
-  return run_load(call, body, std::move(input));
+  return run_load(call, call.body(), std::move(input));
 }
 
 }  // namespace
@@ -179,12 +189,17 @@ void add_load_routes(Routes& routes) {
       shape::list, shape::nullable, shape::object, shape::required, shape::text;
   // A refresh has fields and results of its own, which /commands/load has.
   const auto modes = std::span(ops::kLoadModeNames).first(std::size(ops::kLoadModeNames) - 1);
-  const Fields common{branch(),
-                      text("from", "Create the branch from this revision if it does not exist"),
-                      choice("mode", {modes.begin(), modes.end()},
-                             "How existing rows are treated; merge by default"),
-                      flag("dry_run", "Check the rows and commit nothing"),
-                      flag("skip_bad_rows", "Commit the valid rows instead of failing")};
+  const Fields common{
+      branch(),
+      text("from", "Create the branch from this revision if it does not exist"),
+      choice("mode", {modes.begin(), modes.end()},
+             "How existing rows are treated; merge by default"),
+      flag("dry_run", "Check the rows and commit nothing"),
+      flag("skip_bad_rows", "Commit the valid rows instead of failing"),
+      flag("allow_empty", "With the mode overwrite, let a table without rows empty its type"),
+      text("name", "The name of the file, which can give the type of its rows")};
+  const Fields of_rows = join(common, row_option_fields());
+  const Fields of_file = join(of_rows, format_option_fields());
   const Fields loaded{required(text("name")), required(integer("entities_loaded"))};
   const Fields response{text("uri"),
                         required(text("branch")),
@@ -204,7 +219,7 @@ void add_load_routes(Routes& routes) {
               .summary = "Load JSON Lines from a string as one commit",
               .actions = {Action::kChange, Action::kBranchCreate, Action::kRead},
               .body = Route::Body::kLargeJson,
-              .request = join({required(text("data", "One JSON record on each line"))}, common),
+              .request = join({required(text("data", "One JSON record on each line"))}, of_file),
               .response = join(response, receipt_shape()),
               .operation = "load",
               .handle = handle_load};
@@ -214,7 +229,7 @@ void add_load_routes(Routes& routes) {
   route.path = "/graphs/{graph}/load/ndjson";
   route.summary = "Load a body of JSON Lines as one commit";
   route.body = Route::Body::kBytes;
-  route.request = common;
+  route.request = of_rows;
   route.request_types = {std::string(kNdjsonMedia)};
   route.handle = handle_load_ndjson;
   routes.push_back(route);
@@ -222,11 +237,7 @@ void add_load_routes(Routes& routes) {
   route.name = "load_file";
   route.path = "/graphs/{graph}/load/file";
   route.summary = "Load a table, a graph file, a database or a workbook as one commit";
-  route.request = join(common, file_option_fields());
-  route.request.push_back(
-      flag("allow_empty", "With the mode overwrite, let a table without rows empty its type"));
-  route.request.push_back(
-      text("name", "The name of the file, which can give the type of its rows"));
+  route.request = of_file;
   for (const std::string_view media :
        {kBytesMedia, kCsvMedia, kJsonMedia, kParquetMedia, kArrowMedia, kArrowStreamMedia})
     route.request_types.emplace_back(media);

@@ -67,27 +67,38 @@ Status reply_with_written(Call& call, const StatementText& statement, const Muta
       engine::with_types(std::move(result.returned), call.graph(),
                          {statement.text, statement.name, statement.language}, statement.parameters,
                          options.branch, engine::wrote(receipt));
-  if (!rows.warnings.empty()) json::set(body, "warnings", text_list(rows.warnings));
-  QueryResult& returned = rows.result;
-  if (returned.rows_unavailable) json::set(body, "rows_unavailable", true);
-  if (call.flag(kTypedValues)) return call.reply_typed(body, rows);
-  if (is_branch && !receipt.key.empty() && returned.rows.size() == 1) {
+  const QueryResult& returned = rows.result;
+  if (is_branch && !receipt.key.empty() && returned.rows.size() == 1 && !call.flag(kTypedValues)) {
     json::set(body, "outcome", Value::Object{returned.columns, returned.rows.front()});
-  } else if (!returned.columns.empty()) {
-    add_rows(body, std::move(returned));
+    rows.result.columns.clear();
   }
+  return reply_with_returned(call, std::move(body), std::move(rows));
+}
+
+Status reply_with_returned(Call& call, Value::Object body, engine::TypedResult rows) {
+  if (!rows.warnings.empty()) json::set(body, "warnings", text_list(rows.warnings));
+  if (rows.result.rows_unavailable) json::set(body, "rows_unavailable", true);
+  if (call.flag(kTypedValues)) return call.reply_typed(body, rows);
+  if (!rows.result.columns.empty()) add_rows(body, std::move(rows.result));
   return call.reply(std::move(body));
 }
 
+shape::Fields returned_shape() {
+  using shape::integer, shape::list, shape::object, shape::text;
+  return {integer("row_count"),
+          list(text("columns")),
+          column_types_field(),
+          list(text("warnings", "Probable mistakes in the statement; absent if there are none")),
+          list(object("rows", {}, "What the statement returns")),
+          rows_unavailable_field()};
+}
+
 shape::Fields write_shape() {
-  using shape::integer, shape::join, shape::list, shape::object, shape::required, shape::text;
+  using shape::integer, shape::join, shape::object, shape::required, shape::text;
   return join(
       {required(text("branch")), required(text("query_name")), required(integer("affected_nodes")),
-       required(integer("affected_edges")), object("outcome", {}, "Of a branch statement"),
-       integer("row_count"), list(text("columns")), column_types_field(),
-       list(text("warnings", "Probable mistakes in the statement; absent if there are none")),
-       list(object("rows", {}, "What the statement returns")), rows_unavailable_field()},
-      receipt_shape());
+       required(integer("affected_edges")), object("outcome", {}, "Of a branch statement")},
+      join(returned_shape(), receipt_shape()));
 }
 
 shape::Field parameters_field() {

@@ -13,6 +13,10 @@ Result<StatementText> sent_statement(const Call& call);
 Status reply_with_write(Call& call, StatementText statement);
 Status reply_with_written(Call& call, const StatementText& statement, const MutateOptions& options,
                           StatementResult result, bool is_branch);
+/// Sends `body`, which describes a write, with the rows and warnings of its statement.
+Status reply_with_returned(Call& call, Value::Object body, engine::TypedResult rows);
+/// The members that reply_with_returned() adds.
+shape::Fields returned_shape();
 
 shape::Field parameters_field();
 shape::Field all_field();

@@ -5,12 +5,14 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "braid/query_warnings.h"
 #include "engine/api/domain_operations.h"
-#include "engine/api/query_response.h"
+#include "engine/api/query_routes.h"
 #include "engine/api/response.h"
 #include "engine/api/route_groups.h"
 #include "engine/api/typed_json.h"
+#include "engine/core/guarded.h"
+#include "engine/operations/call.h"
+#include "engine/operations/reports.h"
 #include "formats/json/json.h"
 
 namespace braid::api {
@@ -37,16 +39,22 @@ Status handle_transaction(Call& call) {
     BRAID_TRY(check_finish(call.graph(), *request));
     transaction.operations.push_back(*std::move(request));
   }
-  BRAID_ASSIGN(const Receipt receipt,
-               script.each([&](std::size_t) { return call.graph().commit(transaction, options); }));
+  BRAID_ASSIGN(StatementResult done, script.each([&](std::size_t) {
+    return call.graph().execute(transaction, options);
+  }));
+  const Receipt& receipt = done.receipt;
   Value::Object body = json::object({{"results", domain_results(receipt)}});
   add_receipt(body, receipt, options);
-  if (transaction.mutation) {
-    const auto warnings =
-        mutation_warnings(call.graph(), *transaction.mutation, transaction.parameters, options);
-    if (!warnings.empty()) json::set(body, "warnings", text_list(warnings));
-  }
-  return call.reply(std::move(body));
+  if (!transaction.mutation) return call.reply(std::move(body));
+  Status sent = engine::guarded([&] {
+    return reply_with_returned(
+        call, std::move(body),
+        engine::with_types(std::move(done.returned), call.graph(),
+                           {*transaction.mutation, options.name, options.language},
+                           transaction.parameters, options.branch, engine::wrote(receipt)));
+  });
+  if (sent || !ops::is_recorded(receipt)) return sent;
+  return ops::unprinted_commit(ops::receipt_object(receipt), sent.error());
 }
 
 }  // namespace
@@ -75,7 +83,7 @@ void add_transaction_routes(Routes& routes) {
        .commit_owners = {"commit", "mutate", "apply_schema"},
        .body = Route::Body::kJson,
        .request = join(request, limit_fields()),
-       .response = join({domain_results_field(), list(text("warnings"))}, receipt_shape()),
+       .response = join({domain_results_field()}, join(returned_shape(), receipt_shape())),
        .handle = handle_transaction});
 }
 

@@ -155,8 +155,6 @@ class GraphCore : public std::enable_shared_from_this<GraphCore> {
   bool has_directory_lock() const { return lock_ != nullptr; }
   /// A log in memory cannot be rewritten. Its returned rows before this position count as erased.
   Position returned_erased_at() const { return returned_erased_at_; }
-  /// The highest number of a merge request that an open transaction has been promised.
-  std::atomic<std::uint64_t>& reserved_request() { return reserved_request_; }
   /// SequencerParts::upgrade_format.
   Status upgrade_format(std::uint32_t format);
   /// Adds what one query did to queried().
@@ -274,7 +272,6 @@ class GraphCore : public std::enable_shared_from_this<GraphCore> {
   env::Mutex format_mutex_;  // held while FORMAT is rewritten
   std::atomic<std::uint32_t> durable_format_{0};
   std::atomic<Position> returned_erased_at_;
-  std::atomic<std::uint64_t> reserved_request_{0};
   std::atomic<bool> closed_{false};
 };
 

@@ -272,7 +272,10 @@ Status Call::reply_rows_and_receipt(const QueryResult& rows, Value::Object recei
 }
 
 Status Call::reply_returned(const StatementResult& result) {
-  Value::Object receipt = receipt_object(result.receipt);
+  return reply_returned(result, receipt_object(result.receipt));
+}
+
+Status Call::reply_returned(const StatementResult& result, Value::Object receipt) {
   if (result.returned.rows_unavailable) {
     append_field(receipt, "rows_unavailable", true);
     return is_recorded(result.receipt) ? reply_committed(receipt) : reply(receipt);

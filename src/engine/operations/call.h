@@ -121,6 +121,8 @@ class Call {
   Status reply_receipt(const Receipt& receipt, std::string_view unchanged_reason);
   /// The rows that a mutation returned together with its receipt. Fails as reply_committed().
   Status reply_returned(const StatementResult& result);
+  /// The same with another object in place of receipt_object().
+  Status reply_returned(const StatementResult& result, Value::Object receipt);
   /// Delivers the results so far.
   virtual Status flush() { return Unit{}; }
   /// The error to report if output has failed with `cause`.

@@ -6,6 +6,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -33,6 +34,8 @@ struct RunningRequest {
   bool may_change_domains = false;
   /// Identifies the open transaction that it uses, but gives no access to it. 0: none.
   std::uint64_t transaction = 0;
+  /// As in ServerTransaction, for a request outside an open transaction.
+  std::shared_ptr<const Value::Object> metadata = {};
 };
 
 /// An open transaction that takes the loads of a request.

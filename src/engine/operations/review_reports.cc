@@ -100,6 +100,11 @@ std::vector<MergeConflict> first_conflicts(const MergeResult& plan) {
           plan.conflicts.begin() + std::min(kListed, std::ssize(plan.conflicts))};
 }
 
+const char* outcome_of_check(const review::CheckResult& result) {
+  if (!result.was_run()) return "not run";
+  return result.passed() ? "passed" : "failed";
+}
+
 Value check_value(const review::CheckResult& result, bool keeps_types) {
   const QueryResult& found = result.found;
   Value::List rows;
@@ -133,9 +138,10 @@ Result<std::vector<Value>> assessment_cells(const Graph& graph, const review::Re
   if (!found && is_fault(found.error())) return found.error();
   if (!found) return cells;
   cells[1] = std::uint64_t{found->plan.conflicts.size()};
-  if (!found->checks.empty())
-    cells[2] =
-        std::ranges::all_of(found->checks, &review::CheckResult::passed) ? "passed" : "failed";
+  if (!found->checks.empty()) {
+    const auto failed = std::ranges::find_if_not(found->checks, &review::CheckResult::passed);
+    cells[2] = failed == found->checks.end() ? "passed" : outcome_of_check(*failed);
+  }
   cells[3] = found->blockers.empty();
   return cells;
 }
@@ -245,8 +251,7 @@ Result<std::string> readiness_text(const review::Readiness& readiness) {
     return Unit{};
   };
   for (const review::CheckResult& each : readiness.checks) {
-    text +=
-        fmt::format("check {}: {}\n", printable(each.name), each.passed() ? "passed" : "failed");
+    text += fmt::format("check {}: {}\n", printable(each.name), outcome_of_check(each));
     for (const std::string& warning : each.found.warnings)
       text += "warning: " + printable(warning) + "\n";
     if (!each.found.rows.empty()) BRAID_TRY(write_rows(append, each.found, {}));

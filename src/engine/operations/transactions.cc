@@ -11,9 +11,49 @@
 #include "engine/operations/changes.h"
 #include "engine/operations/reports.h"
 #include "engine/operations/table.h"
+#include "engine/operations/text/rows.h"
 #include "engine/operations/text/text.h"
+#include "engine/statements/result_types.h"
 
 namespace braid::ops {
+namespace {
+
+/// A result in JSON has them too, because MCP has no notices.
+void add_mutation_warnings(const Call& call, const std::vector<std::string>& warnings,
+                           Value::Object& printed) {
+  for (const std::string& text : warnings)
+    call.notify({{{"warning"}, {text}}, fmt::format("warning: {}\n", printable(text))});
+  if (!warnings.empty() && wants_json(call.arguments()))
+    append_field(printed, "warnings", Value::List(warnings.begin(), warnings.end()));
+}
+
+/// Scripts capture `text`, so the rows are a notice.
+Status reply_plain_field(Call& call, const StatementResult& done, const Value::Object& printed,
+                         const std::string& text) {
+  if (done.receipt.replayed)
+    call.note("this key was used before; this is its first result, and nothing was written");
+  BRAID_TRY(call.reply_committed(printed, text + '\n'));
+  if (done.returned.columns.empty()) return Unit{};
+  return write_rows(
+      [&](std::string_view piece) -> Status {
+        call.notify({.text = std::string(piece)});
+        return Unit{};
+      },
+      done.returned, {});
+}
+
+Status reply_transaction(Call& call, const StatementResult& done, Value::Object printed,
+                         std::string_view plain_field) {
+  const auto* const plain = columnar::find_field_as<std::string>(printed, plain_field);
+  if (plain != nullptr && !wants_json(call.arguments()))
+    return reply_plain_field(call, done, printed, *plain);
+  if (!done.returned.columns.empty() || done.returned.rows_unavailable)
+    return call.reply_returned(done, std::move(printed));
+  return done.receipt.commit || plain != nullptr ? call.reply_committed(printed)
+                                                 : call.reply(std::move(printed));
+}
+
+}  // namespace
 
 Value::Object readable_fields(Value::Object fields) {
   for (Value& value : fields.values) {
@@ -89,21 +129,23 @@ Status commit_transaction(Call& call, const std::function<Status(Graph&, Transac
       write.language = input.script->language();
     }
     BRAID_TRY(complete(graph, transaction));
-    Result<Receipt> receipt = graph.commit(transaction, write);
-    if (!receipt && receipt.error().code() == ErrorCode::confirmation_required) {
-      BRAID_TRY(call.confirm(receipt.error().message()));
+    Result<StatementResult> done = graph.execute(transaction, write);
+    if (!done && done.error().code() == ErrorCode::confirmation_required) {
+      BRAID_TRY(call.confirm(done.error().message()));
       write.all = true;
-      receipt = graph.commit(transaction, write);
+      done = graph.execute(transaction, write);
     }
-    if (!receipt && !has_mutation(arguments)) return receipt.error();
-    if (!receipt) return statement_error(input.script->placed(receipt.error(), 0), call, input);
-    const Value::Object printed = transaction_receipt(*receipt, has_mutation(arguments));
-    if (const auto* const plain = columnar::find_field_as<std::string>(printed, plain_field)) {
-      if (receipt->replayed && !wants_json(arguments))
-        call.note("this key was used before; this is its first result, and nothing was written");
-      return call.reply_committed(printed, *plain + '\n');
+    if (!done && !has_mutation(arguments)) return done.error();
+    if (!done) return statement_error(input.script->placed(done.error(), 0), call, input);
+    Value::Object printed = transaction_receipt(done->receipt, has_mutation(arguments));
+    if (transaction.mutation) {
+      engine::TypedResult rows = engine::with_types(
+          std::move(done->returned), graph, {*transaction.mutation, write.name, write.language},
+          transaction.parameters, write.branch, engine::wrote(done->receipt));
+      done->returned = std::move(rows.result);
+      add_mutation_warnings(call, rows.warnings, printed);
     }
-    return receipt->commit ? call.reply_committed(printed) : call.reply(printed);
+    return reply_transaction(call, *done, std::move(printed), plain_field);
   });
 }
 

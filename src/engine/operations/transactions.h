@@ -49,7 +49,8 @@ std::string check_transaction_fields(const Arguments& arguments);
 /// the write and of a mutation, the permissions, and that check unless the row has its own.
 Operation domain_write(Operation row);
 
-/// Commits the operation and the mutation that the fields give, and replies with the receipt.
+/// Commits the operation and the mutation that the fields give, and replies with the receipt and
+/// the mutation's rows.
 Status commit_operation(Call& call, DomainRequest operation);
 /// The same for an operation that needs the open graph: `complete` adds it to the transaction.
 /// If `plain_field` names a string of the result, only that is sent unless JSON is requested.

@@ -9,6 +9,7 @@
 
 #include "base/budget/budget.h"
 #include "base/env/memory_file_system.h"
+#include "base/util/ascii.h"
 #include "base/util/error_reason.h"
 #include "base/util/utf8.h"
 #include "base/value/value_text.h"
@@ -22,6 +23,7 @@
 #include "engine/procedures/procedures.h"
 #include "engine/statements/stored_rows.h"
 #include "formats/json/json.h"
+#include "txn/write/rehearsal.h"
 
 namespace braid::engine {
 namespace {
@@ -161,11 +163,15 @@ Result<Value::Object> given_fields(const ops::Operation& row, apoc::Routine& cal
   BRAID_ASSIGN(const Value options, call.graph.to_value(call[fields.names.size()]));
   const auto* const map = options.as<Value::Object>();
   for (std::size_t i = 0; map != nullptr && i < map->names.size(); ++i) {
-    if (is_argument(row.named(map->names[i])) || json::find(fields, map->names[i]) != nullptr)
-      return api::field_error(map->names[i], "is an argument, not an option");
+    std::string name = base::snake_case(map->names[i]);
+    if (row.find(name) == nullptr) name = map->names[i];
+    if (is_argument(row.named(name)))
+      return api::field_error(name, "is an argument, not an option");
+    if (json::find(fields, name) != nullptr)
+      return api::field_error(name, "is given in two spellings");
     const auto* const time = map->values[i].as<DateTime>();
-    const bool is_text = time != nullptr && row.named(map->names[i]).type == ops::FieldType::kText;
-    json::set(fields, map->names[i], is_text ? Value(columnar::to_text(*time)) : map->values[i]);
+    const bool is_text = time != nullptr && row.named(name).type == ops::FieldType::kText;
+    json::set(fields, name, is_text ? Value(columnar::to_text(*time)) : map->values[i]);
   }
   BRAID_TRY(api::check_fields(declared, fields));
   BRAID_TRY(add_origin(row, origin, fields));
@@ -189,9 +195,8 @@ Status add_write_options(const MutateOptions& how, ops::Arguments& arguments) {
   return Unit{};
 }
 
-/// Unless `runs`, it only checks the fields, and the result is one null.
 Result<QueryResult> call_row(const ops::Operation& row, const Value::Object& fields,
-                             const Graph& graph, const MutateOptions& how, bool runs,
+                             const Graph& graph, const MutateOptions& how,
                              base::Reservation* memory = nullptr) {
   QueryResult result;
   const Status done = [&]() -> Status {
@@ -200,8 +205,7 @@ Result<QueryResult> call_row(const ops::Operation& row, const Value::Object& fie
     BRAID_TRY(request.arguments.check_values());
     BRAID_TRY(request.arguments.check_together());
     ProcedureCall call(request, graph, result, memory);
-    if (!runs) result.rows.emplace_back(1);
-    return runs ? row.run(call) : Unit{};
+    return row.run(call);
   }();
   if (done) return result;
   constexpr std::size_t kDetailBytesMax = 16'384;
@@ -225,51 +229,36 @@ Status yield_values(const ops::Operation& row, apoc::Routine& call, StatementOri
   }
   BRAID_ASSIGN(const Value::Object fields, given_fields(row, call, origin));
   base::Reservation memory(call.budget);
-  BRAID_ASSIGN(const QueryResult result, call_row(row, fields, origin.graph, {}, true, &memory));
+  BRAID_ASSIGN(const QueryResult result, call_row(row, fields, origin.graph, {}, &memory));
   return emit_values(call, result.rows);
 }
 
-/// WriteOptions::resolved for a call with these fields.
-Result<std::optional<CommitId>> resolve_field(const ops::Operation& row,
-                                              const Value::Object& fields, const Graph& graph,
-                                              const MutateOptions& how) {
+/// WriteOptions::resolved for a call with these fields. The operation itself reports a revision
+/// that does not exist, and a merge takes its source from its rehearsal.
+std::optional<CommitId> resolve_field(const ops::Operation& row, const Value::Object& fields,
+                                      const Graph& graph, const MutateOptions& how) {
   const auto field = std::ranges::find_if(row.fields, [&](const ops::Field& each) {
-    return each.is_revision && json::find(fields, each.name) != nullptr;
+    return each.is_revision && each.name != "merge" && json::find(fields, each.name) != nullptr;
   });
-  if (field == row.fields.end()) return std::optional<CommitId>();
+  if (field == row.fields.end()) return std::nullopt;
   const auto& branch = json::member<std::string>(fields, "branch");
   const auto commit = graph.resolve(json::member<std::string>(fields, field->name),
                                     branch.empty() ? how.branch : branch);
-  if (commit) return std::optional(commit->value_or(CommitId{}));
-  // A retry gets its receipt although the revision is gone.
-  if (!how.key.empty() && commit.error().kind() != ErrorKind::kDenied) {
-    BRAID_ASSIGN(const auto use, graph.find_key(how.key, how.actor));
-    if (use) return std::optional<CommitId>();
-  }
-  return base::spell(commit.error(), spell_in_cypher);
+  return commit ? std::optional(commit->value_or(CommitId{})) : std::nullopt;
 }
 
 Result<BoundCommand> bind_row(const ops::Operation& row, apoc::Routine& call,
                               const StatementOrigin& origin) {
   BRAID_ASSIGN(const Value::Object fields, given_fields(row, call, origin));
   BoundCommand out;
-  out.needs_auto_commit = row.takes_leases;
+  out.takes_leases = row.takes_leases;
   out.replays_rows = true;
   const auto resolved = std::make_shared<std::optional<CommitId>>();
-  out.preview = [&row, fields, resolved](const Graph& graph,
-                                         const MutateOptions& how) -> Result<runtime::Rows> {
-    const bool is_dry_run = json::member<bool>(fields, "dry_run");
-    BRAID_ASSIGN(QueryResult result, call_row(row, fields, graph, how, is_dry_run));
-    if (!is_dry_run) {
-      BRAID_ASSIGN(*resolved, resolve_field(row, fields, graph, how));
-    }
-    return std::move(result.rows);
-  };
-  out.commit = [&row, fields, resolved](Graph& graph,
-                                        MutateOptions how) -> Result<StatementResult> {
+  out.run = [&row, fields, resolved](Graph& graph, MutateOptions how) -> Result<StatementResult> {
+    if (write::is_rehearsed(how) && !*resolved) *resolved = resolve_field(row, fields, graph, how);
     how.resolved = *resolved;
     StatementResult done;
-    BRAID_ASSIGN(done.returned, call_row(row, fields, graph, how, true));
+    BRAID_ASSIGN(done.returned, call_row(row, fields, graph, how));
     if (!done.returned.rows.empty())
       done.receipt = ops::receipt_in(*done.returned.rows.back().front().as<Value::Object>());
     return done;
@@ -279,6 +268,8 @@ Result<BoundCommand> bind_row(const ops::Operation& row, apoc::Routine& call,
 
 ProcedureFamily derive_procedures() {
   ProcedureFamily all = request_family();
+  all.readers.push_back(merge_preview_procedure());
+  all.commands.push_back(merge_procedure());
   const ProcedureFamily below{branch_readers(), branch_commands()};
   for (const ops::Operation& row : ops::all_operations()) {
     algebra::ProcedureSignature signature{
@@ -299,6 +290,7 @@ ProcedureFamily derive_procedures() {
     signature.arguments.push_back({"options", datum::Type::map});
     if (row.access.writes()) {
       all.commands.emplace_back(std::move(signature), std::bind_front(bind_row, std::cref(row)));
+      all.commands.back().may_share = row.access.actions.front() == Action::kDomainChange;
     } else {
       all.readers.push_back(
           define_reader(std::move(signature), std::bind_front(yield_values, std::cref(row))));

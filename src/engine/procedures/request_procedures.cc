@@ -1,16 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 // braid.request.*
 #include <algorithm>
+#include <iterator>
 #include <string>
 #include <utility>
 
 #include <fmt/format.h>
 
+#include "base/util/ascii.h"
 #include "braid/review.h"
-#include "engine/data/review/reserved_number.h"
 #include "engine/operations/changes.h"
+#include "engine/operations/review_reports.h"
 #include "engine/procedures/procedures.h"
 #include "engine/statements/branch_statement.h"
+#include "txn/write/rehearsal.h"
 
 namespace braid::engine {
 namespace request_procedures {
@@ -18,7 +21,7 @@ namespace {
 
 using datum::Datum;
 using datum::Type;
-using Columns = std::vector<algebra::ProcedureSignature::Field>;
+using Columns = ProcedureColumns;
 
 Result<std::uint64_t> number_of(const Datum& given, std::string_view name = "number") {
   if (given.is(Type::integer) && given.bits() >= 0) return static_cast<std::uint64_t>(given.bits());
@@ -44,17 +47,6 @@ Value verdict_cell(review::Verdict verdict) {
   return verdict == review::Verdict() ? Value() : Value(std::string(name_of(verdict)));
 }
 
-Value schema_cell(const std::vector<SchemaChange>& changes) {
-  Value::List out;
-  for (const SchemaChange& each : changes) {
-    out.emplace_back(
-        Value::Object{{"change", "type", "property", "before", "after"},
-                      {ops::schema_change_name(each.kind), each.type, text_cell(each.property),
-                       text_cell(each.before), text_cell(each.after)}});
-  }
-  return out;
-}
-
 Columns request_columns() {
   return {{"number", Type::integer},      {"title", Type::string},
           {"description", Type::string},  {"state", Type::string},
@@ -63,6 +55,24 @@ Columns request_columns() {
           {"sourceCommit", Type::string}, {"base", Type::string},
           {"mergeCommit", Type::string},  {"approvalsRequired", Type::integer},
           {"reviews", Type::list}};
+}
+
+/// These and page_columns() have the values of the command's members of the same names.
+Columns assessment_columns() {
+  return {{"approvals", Type::integer}, {"rejections", Type::integer}, {"size", Type::integer},
+          {"conflicts", Type::integer}, {"checks", Type::string},      {"ready", Type::boolean}};
+}
+
+Columns page_columns() {
+  return {{"properties", Type::list},
+          {"commits", Type::list},
+          {"hasMoreCommits", Type::boolean},
+          {"changesAvailable", Type::boolean},
+          {"approvals", Type::integer},
+          {"rejections", Type::integer},
+          {"checks", Type::list},
+          {"ended"},
+          {"endedBy", Type::string}};
 }
 
 std::vector<Value> request_row(const review::Request& request) {
@@ -106,15 +116,29 @@ Status yield_list(apoc::Routine& call, const StatementOrigin& origin) {
     options.state = static_cast<review::State>(found - std::begin(review::kStateNames));
   }
   BRAID_ASSIGN(const auto requests, review::list(origin.graph, options));
-  for (const review::Request& request : requests)
-    BRAID_TRY(emit_values(call, one_row(request_row(request))));
+  BRAID_ASSIGN(const QueryResult assessed, ops::request_rows(origin.graph, requests));
+  for (std::size_t i = 0; i < requests.size(); ++i) {
+    std::vector<Value> row = request_row(requests[i]);
+    const Value::Object report{assessed.columns, assessed.rows[i]};
+    for (const auto& column : assessment_columns()) row.push_back(report_cell(report, column.name));
+    BRAID_TRY(emit_values(call, one_row(std::move(row))));
+  }
   return Unit{};
+}
+
+Status emit_page(apoc::Routine& call, std::vector<Value> row, const ops::RequestPage& page) {
+  const Value::Object report = ops::request_object(page);
+  for (const auto& column : page_columns())
+    row.push_back(report_cell(report, base::snake_case(column.name)));
+  return emit_values(call, one_row(std::move(row)));
 }
 
 Status yield_request(apoc::Routine& call, const StatementOrigin& origin) {
   BRAID_ASSIGN(const std::uint64_t number, number_of(call[0]));
   BRAID_ASSIGN(const review::Request request, review::get(origin.graph, number));
   std::vector<Value> row = request_row(request);
+  ops::RequestPage page;
+  page.request = request;
   const bool is_open = request.state == review::State::kOpen;
   const Result<review::Changes> changes =
       is_open || request.ended ? review::changes(origin.graph, request)
@@ -125,7 +149,7 @@ Status yield_request(apoc::Routine& call, const StatementOrigin& origin) {
     if (code != ErrorCode::history_reclaimed && (is_open || code != ErrorCode::denied))
       return changes.error();
     row.resize(row.size() + 3);
-    return emit_values(call, one_row(std::move(row)));
+    return emit_page(call, std::move(row), page);
   }
   Value::List dropped;
   for (const review::DroppedData& each : changes->dropped) {
@@ -136,7 +160,8 @@ Status yield_request(apoc::Routine& call, const StatementOrigin& origin) {
   row.push_back(changes_cell({.changes = changes->totals}));
   row.push_back(schema_cell(changes->schema));
   row.emplace_back(std::move(dropped));
-  return emit_values(call, one_row(std::move(row)));
+  page.changes = *changes;
+  return emit_page(call, std::move(row), page);
 }
 
 Status yield_comments(apoc::Routine& call, const StatementOrigin& origin) {
@@ -159,24 +184,27 @@ Value check_cell(const review::CheckResult& check) {
   Value::List rows;
   for (const std::vector<Value>& row : check.found.rows)
     rows.emplace_back(Value::Object{check.found.columns, row});
-  return Value::Object{{"name", "passed", "rows", "hasMoreRows", "error"},
+  return Value::Object{{"name", "passed", "rows", "hasMoreRows", "error", "warnings"},
                        {check.name, check.passed(), std::move(rows), check.has_more_rows,
-                        check.error ? Value(check.error->message()) : Value()}};
+                        check.error ? Value(check.error->message()) : Value(),
+                        Value::List(check.found.warnings.begin(), check.found.warnings.end())}};
 }
 
 Status yield_readiness(apoc::Routine& call, const StatementOrigin& origin) {
   BRAID_ASSIGN(const std::uint64_t number, number_of(call[0]));
-  BRAID_ASSIGN(const review::Readiness found,
-               review::check(origin.graph, number, {.warns = false}));
+  BRAID_ASSIGN(const review::Readiness found, review::check(origin.graph, number, {}));
   Value::List blockers;
   for (const review::Blocker& each : found.blockers)
-    blockers.emplace_back(Value::Object{{"reason", "message"}, {each.reason, each.message}});
+    blockers.emplace_back(
+        Value::Object{{"reason", "message", "remedy"}, {each.reason, each.message, each.remedy}});
   Value::List checks;
   for (const review::CheckResult& each : found.checks) checks.push_back(check_cell(each));
   return emit_values(
-      call, one_row({found.blockers.empty(), commit_cell(found.plan.source), std::move(blockers),
-                     conflicts_cell(found.plan), std::move(checks), changes_cell(found.plan),
-                     schema_cell(found.plan.schema)}));
+      call,
+      with_report({found.blockers.empty(), commit_cell(found.plan.source), std::move(blockers),
+                   conflicts_cell(found.plan, false), std::move(checks), changes_cell(found.plan),
+                   schema_cell(found.plan.schema), commit_cell(found.plan.base)},
+                  found.plan));
 }
 
 Status yield_protections(apoc::Routine& call, const StatementOrigin& origin) {
@@ -185,40 +213,29 @@ Status yield_protections(apoc::Routine& call, const StatementOrigin& origin) {
     Value::List checks;
     for (const review::Check& check : each.checks)
       checks.emplace_back(Value::Object{{"name", "query"}, {check.name, text_cell(check.query)}});
-    BRAID_TRY(
-        emit_values(call, one_row({each.branch, count_cell(each.approvals), std::move(checks)})));
+    BRAID_TRY(emit_values(call, one_row({each.branch, count_cell(each.approvals), std::move(checks),
+                                         each.needs_independent})));
   }
   return Unit{};
 }
 
 using Write = std::function<Result<review::ReviewReceipt>(Graph&, const WriteOptions&)>;
 
-/// Yields `number`, and with `has_comment` also `comment`. What the commit assigns is null in the
-/// preview.
-BoundCommand command_of(std::uint64_t number, bool has_comment, Write write) {
-  const auto rows_of = [has_comment](const review::ReviewReceipt& done) {
-    std::vector<Value> row(has_comment ? 2 : 1);
-    row.front() = count_cell(done.number);
-    if (has_comment && done.comment != 0) row.back() = count_cell(done.comment);
-    return one_row(std::move(row));
-  };
-  BoundCommand out;
-  out.preview = [number, rows_of](const Graph& graph,
-                                  const MutateOptions&) -> Result<runtime::Rows> {
-    BRAID_TRY(review::get(graph, number));
-    return rows_of({.number = number});
-  };
-  out.commit = [apply = std::move(write), rows_of](
-                   Graph& graph, const MutateOptions& how) -> Result<StatementResult> {
+/// Yields `number`, and with `has_comment` also `comment`.
+BoundCommand review_command(bool has_comment, Write write) {
+  return {[has_comment, apply = std::move(write)](
+              Graph& graph, const MutateOptions& how) -> Result<StatementResult> {
     if (how.if_commit || how.if_version || how.fence) {
       return Error(ErrorCode::bad_request,
                    "this procedure changes no branch, so it takes no expected commit, version or "
                    "fence; leave it out");
     }
     BRAID_ASSIGN(const review::ReviewReceipt done, apply(graph, how));
-    return StatementResult{done.receipt, {{}, rows_of(done), done.warnings}};
-  };
-  return out;
+    std::vector<Value> row(has_comment ? 2 : 1);
+    row.front() = count_cell(done.number);
+    if (has_comment && done.comment != 0) row.back() = count_cell(done.comment);
+    return StatementResult{done.receipt, {{}, one_row(std::move(row)), done.warnings}};
+  }};
 }
 
 Result<BoundCommand> bind_open(apoc::Routine& call, const StatementOrigin& origin) {
@@ -233,16 +250,9 @@ Result<BoundCommand> bind_open(apoc::Routine& call, const StatementOrigin& origi
   BRAID_TRY(apoc::check_options(settings, {"title", "description"}));
   BRAID_ASSIGN(proposal.title, text_option(settings, "title"));
   BRAID_ASSIGN(proposal.description, text_option(settings, "description"));
-  const auto number = std::make_shared<ReservedNumber>();
-  BoundCommand out =
-      command_of(0, false, [proposal, number](Graph& graph, const WriteOptions& how) {
-        return review::open_numbered(graph, proposal, how, number->value());
-      });
-  out.preview = [number](const Graph& graph, const MutateOptions&) -> Result<runtime::Rows> {
-    BRAID_TRY(number->reserve(graph));
-    return one_row({count_cell(number->value())});
-  };
-  return out;
+  return review_command(false, [proposal](Graph& graph, const WriteOptions& how) {
+    return review::open(graph, proposal, how);
+  });
 }
 
 Result<BoundCommand> bind_comment(apoc::Routine& call, const StatementOrigin& /*origin*/) {
@@ -256,7 +266,7 @@ Result<BoundCommand> bind_comment(apoc::Routine& call, const StatementOrigin& /*
     BRAID_ASSIGN(name.id, text_option(call[2], "id"));
     BRAID_ASSIGN(name.is_edge, apoc::flag(call[2], "edge", false));
   }
-  return command_of(number, true, [number, text, row](Graph& graph, const WriteOptions& how) {
+  return review_command(true, [number, text, row](Graph& graph, const WriteOptions& how) {
     return review::comment(graph, number, text, row, how);
   });
 }
@@ -264,7 +274,7 @@ Result<BoundCommand> bind_comment(apoc::Routine& call, const StatementOrigin& /*
 Result<BoundCommand> bind_delete_comment(apoc::Routine& call, const StatementOrigin& /*origin*/) {
   BRAID_ASSIGN(const std::uint64_t number, number_of(call[0]));
   BRAID_ASSIGN(const std::uint64_t id, number_of(call[1], "comment"));
-  return command_of(number, false, [number, id](Graph& graph, const WriteOptions& how) {
+  return review_command(false, [number, id](Graph& graph, const WriteOptions& how) {
     Result<review::ReviewReceipt> done = review::delete_comment(graph, number, id, how);
     if (!done && done.error().code() == ErrorCode::denied) {
       done = Error(ErrorCode::denied, "a statement can delete only the caller's own comments")
@@ -283,23 +293,18 @@ Result<BoundCommand> bind_verdict(apoc::Routine& call, const StatementOrigin& /*
   if (kVerdict == review::Verdict::kApprove && !call[3].is_null()) {
     BRAID_ASSIGN(*base, commit_id_argument(call[3], "base"));
   }
-  BoundCommand out =
-      command_of(number, true, [number, head, text, base](Graph& graph, const WriteOptions& how) {
-        return review::give_verdict(graph, number, kVerdict, head, text, how, *base);
-      });
-  if (kVerdict != review::Verdict::kApprove || base->has_value()) return out;
-  // An approval covers the changes since the merge base at the call.
-  out.preview = [number, base](const Graph& graph, const MutateOptions&) -> Result<runtime::Rows> {
-    BRAID_ASSIGN(const review::Request request, review::get(graph, number));
-    *base = request.base;
-    return one_row({count_cell(number), Value()});
-  };
-  return out;
+  return review_command(true, [number, head, text, base](Graph& graph, const WriteOptions& how) {
+    // An approval covers the changes since the merge base at the call.
+    if (kVerdict == review::Verdict::kApprove && !*base && write::is_rehearsed(how)) {
+      if (const auto request = review::get(graph, number)) *base = request->base;
+    }
+    return review::give_verdict(graph, number, kVerdict, head, text, how, *base);
+  });
 }
 
 Result<BoundCommand> bind_close(apoc::Routine& call, const StatementOrigin& /*origin*/) {
   BRAID_ASSIGN(const std::uint64_t number, number_of(call[0]));
-  return command_of(number, false, [number](Graph& graph, const WriteOptions& how) {
+  return review_command(false, [number](Graph& graph, const WriteOptions& how) {
     return review::close(graph, number, how);
   });
 }
@@ -310,13 +315,8 @@ Result<BoundCommand> bind_merge(apoc::Routine& call, const StatementOrigin& /*or
   BRAID_TRY(apoc::check_options(call[2], {"deleteSource"}));
   BRAID_ASSIGN(const bool deletes_source, apoc::flag(call[2], "deleteSource", false));
   BoundCommand out;
-  // The checks may be slow, so only the commit runs them.
-  out.preview = [number](const Graph& graph, const MutateOptions&) -> Result<runtime::Rows> {
-    BRAID_TRY(review::get(graph, number));
-    return one_row({count_cell(number), Value()});
-  };
-  out.commit = [number, head, deletes_source](Graph& graph,
-                                              const MutateOptions& how) -> Result<StatementResult> {
+  out.run = [number, head, deletes_source](Graph& graph,
+                                           const MutateOptions& how) -> Result<StatementResult> {
     const WriteOptions& common = how;
     BRAID_ASSIGN(
         const MergeResult merged,
@@ -324,8 +324,12 @@ Result<BoundCommand> bind_merge(apoc::Routine& call, const StatementOrigin& /*or
     BRAID_TRY(check_no_conflicts(merged,
                                  "list them with braid.request.check(); then update the request"));
     const Receipt receipt = merged.receipt.value_or(Receipt());
-    return with_merge_warnings(
-        {receipt, {{}, one_row({count_cell(number), commit_cell(receipt.commit)})}}, merged);
+    runtime::Rows rows = with_report(
+        {count_cell(number), commit_cell(receipt.commit), merge_outcome_name(merged.outcome),
+         commit_cell(merged.source), commit_cell(merged.base), changes_cell(merged),
+         schema_cell(merged.schema), merged.source_deleted},
+        merged);
+    return with_merge_warnings({receipt, {{}, std::move(rows)}}, merged);
   };
   return out;
 }
@@ -335,6 +339,9 @@ apoc::Procedures readers() {
   Columns shown = request_columns();
   shown.insert(shown.end(),
                {{"changes", Type::list}, {"schema", Type::list}, {"dropped", Type::list}});
+  std::ranges::copy(page_columns(), std::back_inserter(shown));
+  Columns listed = request_columns();
+  std::ranges::copy(assessment_columns(), std::back_inserter(listed));
   const Columns comment = {{"comment", Type::integer},
                            {"actor", Type::string},
                            {"time"},
@@ -346,14 +353,16 @@ apoc::Procedures readers() {
   const Columns readiness = {{"ready", Type::boolean}, {"sourceCommit", Type::string},
                              {"blockers", Type::list}, {"conflicts", Type::list},
                              {"checks", Type::list},   {"changes", Type::list},
-                             {"schema", Type::list}};
-  const Columns protection = {
-      {"branch", Type::string}, {"approvals", Type::integer}, {"checks", Type::list}};
-  return {define_reader({"braid.request.list", {{"state", Type::string}}, 0, request_columns()},
-                        yield_list),
+                             {"schema", Type::list},   {"base", Type::string}};
+  const Columns protection = {{"branch", Type::string},
+                              {"approvals", Type::integer},
+                              {"checks", Type::list},
+                              {"independent", Type::boolean}};
+  return {define_reader({"braid.request.list", {{"state", Type::string}}, 0, listed}, yield_list),
           define_reader({"braid.request.show", number, 1, shown}, yield_request),
           define_reader({"braid.request.comments", number, 1, comment}, yield_comments),
-          define_reader({"braid.request.check", number, 1, readiness}, yield_readiness),
+          define_reader({"braid.request.check", number, 1, with_report_columns(readiness)},
+                        yield_readiness),
           define_reader({"braid.branch.protections", {}, 0, protection}, yield_protections)};
 }
 
@@ -365,6 +374,14 @@ std::vector<CommandProcedure> commands() {
   const Column text{"text", Type::string};
   const Column options{"options", Type::map};
   const Columns note = {number, {"comment", Type::integer}};
+  const Columns merged = with_report_columns({number,
+                                              {"commit", Type::string},
+                                              {"outcome", Type::string},
+                                              head,
+                                              {"base", Type::string},
+                                              {"changes", Type::list},
+                                              {"schema", Type::list},
+                                              {"sourceDeleted", Type::boolean}});
   return {{{"braid.request.open", {{"source", Type::string}, {"target"}, options}, 1, {number}},
            bind_open},
           {{"braid.request.comment", {number, text, {"row", Type::map}}, 2, note}, bind_comment},
@@ -373,8 +390,7 @@ std::vector<CommandProcedure> commands() {
            bind_verdict<kApprove>},
           {{"braid.request.reject", {number, head, text}, 2, note}, bind_verdict<kReject>},
           {{"braid.request.withdraw", {number, head, text}, 2, note}, bind_verdict<kWithdraw>},
-          {{"braid.request.merge", {number, head, options}, 2, {number, {"commit", Type::string}}},
-           bind_merge},
+          {{"braid.request.merge", {number, head, options}, 2, merged}, bind_merge},
           {{"braid.request.close", {number}, 1, {number}}, bind_close}};
 }
 

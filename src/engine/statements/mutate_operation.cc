@@ -15,6 +15,7 @@
 #include "engine/statements/request_digest.h"
 #include "engine/statements/schema_statement.h"
 #include "engine/statements/statement_write.h"
+#include "engine/statements/stored_rows.h"
 #include "query/lang/gq/compile.h"
 #include "query/runtime/table_writes.h"
 #include "storage/table/mutation_builder.h"
@@ -115,22 +116,50 @@ Result<Receipt> mutate_text(GraphCore& core, std::string_view text, const Parame
   return write_identified({text, options.name, options.language}, commit);
 }
 
-Result<Receipt> commit_with_operations(GraphCore& core, const Transaction& transaction,
-                                       const MutateOptions& options) {
-  BRAID_ASSIGN(const write::Writer* const side, core.writer());
-  if (!transaction.mutation)
-    return write::commit_operations(*side, transaction.operations, options);
-  if (transaction.operations.empty() &&
-      find_schema_statement(core, {*transaction.mutation, options.name, options.language},
-                            options.branch))
-    return mutate_text(core, *transaction.mutation, transaction.parameters, options);
-  return write_identified({*transaction.mutation, options.name, options.language},
-                          [&](const QueryText& query) {
-                            write::WriteRequest request =
-                                mutation_request(core, query, transaction.parameters, options);
-                            request.operations = transaction.operations;
-                            return write::commit_request(*side, request, options);
-                          });
+Result<StatementResult> commit_mutation(GraphCore& core, const QueryText& query,
+                                        const Transaction& transaction,
+                                        const MutateOptions& options, bool wants_rows) {
+  if (transaction.operations.empty()) {
+    if (const auto compiled = find_schema_statement(core, query, options.branch))
+      return execute_schema_statement(core, *compiled, query, transaction.parameters, options);
+  }
+  StatementResult result;
+  if (wants_rows) {
+    const Status may_read = returns_rows(core, query, options.branch)
+                                ? Permit(core, options.caller).check(need::read(options.branch))
+                                : Status(Unit{});
+    if (may_read)
+      return write_with_rows(core, query, transaction.parameters, options, transaction.operations);
+    if (may_read.error().kind() != ErrorKind::kDenied) return may_read.error();
+    result.returned = unavailable_rows("this caller may not read the branch");
+  }
+  write::WriteRequest request = mutation_request(core, query, transaction.parameters, options);
+  request.operations = transaction.operations;
+  BRAID_ASSIGN(result.receipt, core.write(request, options));
+  return result;
+}
+
+Result<StatementResult> commit_with_operations(const Graph& graph, const Transaction& transaction,
+                                               const MutateOptions& given, bool wants_rows) {
+  const Permit permit(graph);
+  const auto commit = [&](GraphCore& core) -> Result<StatementResult> {
+    BRAID_ASSIGN(const write::Writer* const side, core.writer());
+    const auto options = permit.options(given);
+    if (transaction.mutation) {
+      return write_identified(
+          {*transaction.mutation, given.name, given.language}, [&](const QueryText& query) {
+            return commit_mutation(core, query, transaction, *options, wants_rows);
+          });
+    }
+    StatementResult result;
+    BRAID_ASSIGN(result.receipt, write::commit_operations(*side, transaction.operations, *options));
+    return result;
+  };
+  const std::string_view method = transaction.mutation ? "mutate" : "commit";
+  return permit.run({need::operations(transaction.operations, method),
+                     need::change(given.branch, method)
+                         .only_if(transaction.mutation || transaction.operations.empty())},
+                    commit);
 }
 
 }  // namespace
@@ -212,15 +241,14 @@ Result<Receipt> Graph::mutate(std::string_view text, const Parameters& parameter
 }
 
 Result<Receipt> Graph::commit(const Transaction& transaction, const MutateOptions& options) {
-  const engine::Permit permit(*this);
-  const std::string_view method = transaction.mutation ? "mutate" : "commit";
-  return permit.run({need::operations(transaction.operations, method),
-                     need::change(options.branch, method)
-                         .only_if(transaction.mutation || transaction.operations.empty())},
-                    [&](engine::GraphCore& core) {
-                      return engine::commit_with_operations(core, transaction,
-                                                            *permit.options(options));
-                    });
+  BRAID_ASSIGN(StatementResult done,
+               engine::commit_with_operations(*this, transaction, options, false));
+  return std::move(done.receipt);
+}
+
+Result<StatementResult> Graph::execute(const Transaction& transaction,
+                                       const MutateOptions& options) {
+  return engine::commit_with_operations(*this, transaction, options, true);
 }
 
 }  // namespace braid

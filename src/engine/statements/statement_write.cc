@@ -13,9 +13,11 @@
 #include "engine/statements/procedures/command_statement.h"
 #include "engine/statements/query_run.h"
 #include "engine/statements/schema_statement.h"
+#include "engine/statements/session/deferred_reads.h"
 #include "engine/statements/stored_rows.h"
 #include "query/plan/external_calls.h"
 #include "txn/history/branches.h"
+#include "txn/write/rehearsal.h"
 
 namespace braid::engine {
 namespace {
@@ -95,6 +97,19 @@ struct StatementBuild {
     return execution.changes(table::MutationBuilder(image, {hash_salt, vectors.get()}));
   }
 };
+
+commit::BuildFunction with_foreseen_rows(commit::BuildFunction build,
+                                         std::shared_ptr<const QueryResult> returned,
+                                         write::Rehearsal& rehearsal) {
+  return [inner = std::move(build), result = std::move(returned),
+          &rehearsal](const table::Image& image) -> Result<table::BuiltChanges> {
+    BRAID_ASSIGN(table::BuiltChanges built, inner(image));
+    RowsFingerprint rows;
+    rows.add(result->rows);
+    BRAID_TRY(rehearsal.foresee({{"rows"}, {Value(rows.chain.low)}}));
+    return built;
+  };
+}
 
 std::uint64_t memory_limit_of(const MutateOptions& options) {
   return options.memory_bytes_max != 0 ? options.memory_bytes_max : default_query_memory_bytes();
@@ -191,8 +206,17 @@ Result<write::WriteRequest::Plan> plan_statement(
   if (compiled->is_volatile()) request.random_seed = env.random.u64();
   request.first_id = first_id != nullptr ? *first_id : env::make_ulid(env.clock, env.random);
   serve_load_csv(request, core.options().open, options.caller.get());
-  return plan_run(core, std::move(compiled), std::move(request), options, {std::move(returned)},
-                  std::move(vectors));
+  write::Rehearsal* const rehearsal = write::rehearsal_of(options);
+  if (rehearsal != nullptr) {
+    request.now = rehearsal->draws().now;
+    request.random_seed = rehearsal->draws().random_seed;
+    request.first_id = rehearsal->draws().first_id;
+  }
+  auto plan = plan_run(core, std::move(compiled), std::move(request), options, {returned},
+                       std::move(vectors));
+  if (plan && rehearsal != nullptr && returned != nullptr)
+    plan->build = with_foreseen_rows(std::move(plan->build), returned, *rehearsal);
+  return plan;
 }
 
 Result<write::WriteRequest::Plan> plan_run(GraphCore& core,
@@ -270,8 +294,16 @@ Result<StatementResult> execute_text(GraphCore& core, const QueryText& query,
     }
   }
   BRAID_TRY(permit.check(change));
+  return write_with_rows(core, query, parameters, options);
+}
+
+Result<StatementResult> write_with_rows(GraphCore& core, const QueryText& query,
+                                        const Parameters& parameters, const MutateOptions& options,
+                                        std::span<const DomainRequest> operations) {
+  StatementResult result;
   const auto returned = std::make_shared<QueryResult>();
   write::WriteRequest request = mutation_request(core, query, parameters, options, returned);
+  request.operations = operations;
   if (stores_rows(options)) store_returned(request, *returned, options.caller.get());
   BRAID_ASSIGN(result.receipt, core.write(request, options));
   if (!result.receipt.replayed) {

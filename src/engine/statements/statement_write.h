@@ -4,6 +4,7 @@
 #pragma once
 
 #include <memory>
+#include <span>
 
 #include "engine/statements/compiled_query.h"
 #include "query/runtime/execution.h"
@@ -16,6 +17,11 @@ class GraphCore;
 /// Graph::execute(), which authorises MutateOptions::caller itself.
 Result<StatementResult> execute_text(GraphCore& core, const QueryText& query,
                                      const Parameters& parameters, const MutateOptions& options);
+/// Commits a mutation with the operations, and returns its rows, also to a retry.
+/// Requires: the caller may change the branch, and may run the operations.
+Result<StatementResult> write_with_rows(GraphCore& core, const QueryText& query,
+                                        const Parameters& parameters, const MutateOptions& options,
+                                        std::span<const DomainRequest> operations = {});
 /// The request for a mutation. The arguments outlive it.
 write::WriteRequest mutation_request(GraphCore& core, const QueryText& query,
                                      const Parameters& parameters, const MutateOptions& options,

@@ -16,6 +16,7 @@
 #include "query/runtime/built_in_procedure.h"
 #include "txn/commit/record.h"
 #include "txn/history/history.h"
+#include "txn/history/visible_history.h"
 
 namespace braid::engine {
 namespace {
@@ -48,17 +49,28 @@ bool has_graph_element(const Value& value) {
 }
 
 /// `branch` is null if it has been deleted. `commit` is the position of the write.
-bool may_read_again(const Caller& caller, const commit::RowOrigin& origin,
-                    const manifest::Branch* branch, Position commit) {
+Result<bool> may_read_again(const history::Store& store,
+                            const std::shared_ptr<const manifest::Root>& root, const Caller& caller,
+                            const commit::RowOrigin& origin, const manifest::Branch* branch,
+                            Position commit) {
   if (origin.has_file && !caller.may_import) return false;
   // The permissions that these reads needed are not stored.
   if (origin.has_other_data && (caller.authorise || caller.rows != nullptr)) return false;
   if (caller.rows == nullptr) return true;
-  // A computed value cannot be traced to its rows, and any later commit may have hidden one.
-  return origin.rules.size() == sizeof(base::Digest) &&
-         origin.rules == digest_of_row_rules(&caller) && branch != nullptr &&
-         branch->incarnation.value <= commit.value &&
-         (!branch->head || branch->head->position <= commit);
+  if (origin.rules.size() != sizeof(base::Digest) || origin.rules != digest_of_row_rules(&caller) ||
+      branch == nullptr || branch->incarnation.value > commit.value)
+    return false;
+  if (!branch->head || branch->head->position <= commit) return true;
+  if (origin.has_other_versions) return false;
+  // A computed value cannot be traced to its rows, so every row that was visible counts.
+  const Result<bool> may_be_hidden =
+      history::may_have_hidden_rows(history::seen_by(store, &caller), root, *branch, commit);
+  if (may_be_hidden) return !*may_be_hidden;
+  const ErrorCode code = may_be_hidden.error().code();
+  if (code == ErrorCode::history_reclaimed || code == ErrorCode::resource_limit ||
+      code == ErrorCode::denied)
+    return false;
+  return may_be_hidden.error();
 }
 
 }  // namespace
@@ -173,7 +185,11 @@ Result<QueryResult> StoredRows::get(const MutateOptions& retry, std::string_view
   }
   const Caller* const caller = retry.caller.get();
   const manifest::Branch* const branch = root->branch(retry.branch);
-  if (caller != nullptr && !may_read_again(*caller, rows_->origin, branch, commit_)) {
+  BRAID_ASSIGN(const bool is_allowed,
+               caller == nullptr
+                   ? Result<bool>(true)
+                   : may_read_again(core_->store(), root, *caller, rows_->origin, branch, commit_));
+  if (!is_allowed) {
     return unavailable_rows(caller->rows == nullptr
                                 ? kNotAllowed
                                 : "the row rules, or a later commit, may have hidden them");

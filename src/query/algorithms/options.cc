@@ -4,11 +4,13 @@
 #include <algorithm>
 #include <cmath>
 #include <functional>
+#include <set>
 #include <span>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "base/util/ascii.h"
 #include "base/util/similar_name.h"
 
 namespace braid::algorithms {
@@ -74,13 +76,15 @@ struct GivenOption {
   }
 };
 
-Status check_option_name(const Algorithm& algorithm, std::string_view name) {
+/// The spelling of the documentation.
+Result<std::string_view> option_name(const Algorithm& algorithm, std::string_view name) {
   std::vector<std::string_view> known = {"labels", "types"};
   for (const std::string_view option : algorithm.options) {
     if (!option.empty()) known.push_back(option);
     if (option == "weight") known.emplace_back("defaultWeight");
   }
-  if (std::ranges::count(known, name) > 0) return Unit{};
+  const auto found = std::ranges::find(known, base::snake_case(name), base::snake_case);
+  if (found != known.end()) return *found;
   return base::suggesting(
       datum::invalid_argument(fmt::format("{} has no option `{}`; its options are {}",
                                           algorithm.procedure, name, fmt::join(known, ", "))),
@@ -95,9 +99,15 @@ Result<Options> parse_options(const Algorithm& algorithm, const Datum& given) {
   if (kind == Kind::louvain || kind == Kind::triangle_count || kind == Kind::core_number)
     options.direction = algebra::Direction::both;
   if (given.is_null()) return options;
+  std::set<std::string_view> seen;
   for (const auto& [name, value] : given.entries()) {
-    Status status = check_option_name(algorithm, name);
-    if (status && !value.is_null()) status = GivenOption{name, value}.read(options);
+    const Result<std::string_view> known = option_name(algorithm, name);
+    if (!known) return known.error().with("option", name);
+    if (value.is_null()) continue;
+    const Status status =
+        seen.insert(*known).second
+            ? GivenOption{*known, value}.read(options)
+            : Status(datum::invalid_argument("the option is given in two spellings"));
     if (!status) return status.error().with("option", name);
   }
   if (options.default_weight && !options.weight) {

@@ -8,6 +8,7 @@
 #include <fmt/ranges.h>
 
 #include "base/temporal/calendar.h"
+#include "base/util/ascii.h"
 #include "query/lang/cypher/writing_procedures.h"
 #include "query/plan/names.h"
 #include "query/runtime/graph/integer_ids.h"
@@ -44,8 +45,15 @@ Result<Names> names_in(const Datum& value) {
 }
 
 Result<Datum> option(const Datum& config, std::string_view name, Type type) {
-  const Datum* const found = config.is_null() ? nullptr : config.find(name);
-  if (found == nullptr || found->is_null()) return Datum();
+  if (config.is_null()) return Datum();
+  const Datum* found = nullptr;
+  for (const auto& [given, value] : config.entries()) {
+    if (value.is_null() || base::snake_case(given) != base::snake_case(name)) continue;
+    if (found != nullptr)
+      return invalid_argument(fmt::format("the option `{}` is given in two spellings", name));
+    found = &value;
+  }
+  if (found == nullptr) return Datum();
   if (type == Type::null || found->is(type)) return *found;
   // JavaScript's driver sends every plain number as a float.
   if (type == Type::integer && found->is(Type::real) && !std::isnan(found->as_real())) {
@@ -63,7 +71,8 @@ Result<bool> flag(const Datum& config, std::string_view name, bool otherwise) {
 Status check_options(const Datum& config, std::initializer_list<std::string_view> known) {
   if (config.is_null()) return Unit{};
   for (const auto& [name, value] : config.entries()) {
-    if (value.is_null() || std::ranges::count(known, name) > 0) continue;
+    if (value.is_null() || std::ranges::count(known, base::snake_case(name), base::snake_case) > 0)
+      continue;
     return Error(ErrorCode::unsupported,
                  fmt::format("the option {} is not supported", temporal::excerpt(name)))
         .with("remedy", fmt::format("use only {}", fmt::join(known, ", ")));

@@ -7,14 +7,6 @@
 namespace braid::apoc {
 namespace {
 
-/// Clients choose their statements by the first row, which many of them find by its name.
-Status list_components(Routine& call) {
-  const Datum edition = Datum::view("community");
-  BRAID_TRY(call.emit(
-      {Datum::view("Neo4j Kernel"), text_list(Names{functions::kCompatibleVersion}), edition}));
-  return call.emit({Datum::view("Braid"), text_list(Names{BRAID_VERSION}), edition});
-}
-
 Status validate(Routine& call) {
   if (call[0].is_null())
     return invalid_argument("the predicate is null; decide that case with coalesce()");
@@ -36,23 +28,18 @@ Status check_index(Routine& call) {
 Procedures system_procedures() {
   using enum Type;
   const auto nothing = [](Routine&) -> Status { return Unit{}; };
-  return {
-      define({"apoc.util.validate",
-              {{"predicate", boolean}, {"message", string}, {"params", list}},
-              3,
-              {}},
-             validate),
-      define({"db.awaitIndex", {{"indexName", string}, {"timeOutSeconds", integer}}, 1, {}},
-             check_index),
-      define({"db.awaitIndexes", {{"timeOutSeconds", integer}}, 0, {}}, nothing),
-      define({"db.resampleIndex", {{"indexName", string}}, 1, {}}, check_index),
-      define({"db.resampleOutdatedIndexes", {}, 0, {}}, nothing),
-      define({"db.ping", {}, 0, {{"success", boolean}}},
-             [](Routine& call) { return call.emit({Datum::boolean(true)}); }),
-
-      define(
-          {"dbms.components", {}, 0, {{"name", string}, {"versions", list}, {"edition", string}}},
-          list_components)};
+  return {define({"apoc.util.validate",
+                  {{"predicate", boolean}, {"message", string}, {"params", list}},
+                  3,
+                  {}},
+                 validate),
+          define({"db.awaitIndex", {{"indexName", string}, {"timeOutSeconds", integer}}, 1, {}},
+                 check_index),
+          define({"db.awaitIndexes", {{"timeOutSeconds", integer}}, 0, {}}, nothing),
+          define({"db.resampleIndex", {{"indexName", string}}, 1, {}}, check_index),
+          define({"db.resampleOutdatedIndexes", {}, 0, {}}, nothing),
+          define({"db.ping", {}, 0, {{"success", boolean}}},
+                 [](Routine& call) { return call.emit({Datum::boolean(true)}); })};
 }
 
 }  // namespace braid::apoc

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "query/plan/printer.h"
 
+#include <algorithm>
 #include <array>
 
 #include <fmt/format.h>
@@ -95,12 +96,16 @@ class PlanPrinter {
       : statement_(statement), schema_(schema), annotate_(annotate) {}
 
   void add(const Relation& relation, std::vector<PlanStep>& steps) const {
+    SlotSet live;
     for (const Operator& op : relation) {
       std::string head = line(op);
       while (head.back() == ' ') head.pop_back();
       PlanStep& step = steps.emplace_back();
       step.name = head.substr(0, head.find(' '));
       step.text = head + "  ";
+      add_slots(op, live);
+      step.identifiers = names_of(live);
+      for (const Slot slot : op.dropped) live.erase(slot);
       annotate_(op, step);
       const auto parts = parts_of(op);
       for (const Expression* expression : parts.expressions) add(*expression, step.nested);
@@ -109,6 +114,20 @@ class PlanPrinter {
   }
 
  private:
+  /// The limit keeps the size of a plan linear in that of its statement.
+  Words names_of(const SlotSet& slots) const {
+    constexpr std::size_t kNamesBytesMax = 4096;
+    Words names;
+    std::size_t bytes = 0;
+    for (const Slot slot : slots) {
+      std::string name = text(slot);
+      bytes += sizeof(std::string) + name.size();
+      if (bytes > kNamesBytesMax) break;
+      if (std::ranges::count(names, name) == 0) names.push_back(std::move(name));
+    }
+    return names;
+  }
+
   void add(const Expression& expression, std::vector<PlanStep>& steps) const {
     for (const Expression& operand : expression.operands) add(operand, steps);
     if (expression.relation) add(*expression.relation, steps);
@@ -280,6 +299,10 @@ std::vector<PlanStep> plan_steps(const Statement& statement, const schema::Schem
   };
   std::vector<PlanStep> steps;
   PlanPrinter(statement, schema, add_figures).add(statement.relation, steps);
+  if (steps.empty()) return steps;
+  Words& columns = steps.back().identifiers;
+  columns.clear();
+  for (const Statement::Output& output : statement.outputs) columns.push_back(output.name);
   return steps;
 }
 

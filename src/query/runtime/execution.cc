@@ -171,6 +171,7 @@ Result<table::BuiltChanges> Execution::changes(table::MutationBuilder builder) {
   if (context_.writer) BRAID_TRY(context_.writer->check_deleted_nodes());
   auto staged = stage_changes(context_.graph, std::move(builder));
   BRAID_TRY(context_.graph.damage());
+  if (staged && context_.writer) staged->merged_patterns = context_.writer->take_patterns();
   return staged;
 }
 

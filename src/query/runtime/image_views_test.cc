@@ -44,7 +44,9 @@ int age_in(const table::FragmentRows& rows, RowNumber row) {
 /// Hides the persons of age 0.
 class AgeFilter final : public table::RowFilter {
  public:
-  std::string_view scope(TableId /*table*/) const override { return "age"; }
+  std::string scope(TableId /*table*/, const std::vector<std::string>* /*labels*/) const override {
+    return "age";
+  }
   bool has_rules(TableId table) const override { return table == kPerson; }
   Result<std::vector<bool>> test(const table::Image& /*image*/, TableId table,
                                  std::span<const Row> rows) const override {

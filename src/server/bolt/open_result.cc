@@ -53,6 +53,7 @@ Status OpenResult::start(engine::ClientTransaction* transaction, const Parameter
   if (transaction != nullptr) {
     BRAID_TRY(start_in(*transaction, parameters));
   } else {
+    if (settings_.metadata != nullptr) request_.show_metadata(settings_.metadata);
     BRAID_TRY(statement_->writes ? start_write(parameters) : start_read(parameters));
   }
   while (statement_->is_explained) {  // the plan is in the summary after the last row
@@ -122,8 +123,10 @@ Status OpenResult::start_in(engine::ClientTransaction& transaction, const Parame
 }
 
 Value::List OpenResult::columns() const {
-  if (statement_->is_explained) return {};
-  const std::vector<std::string>& names = rows_->summary().columns;
+  const QueryResult& result = rows_->summary();
+  if (statement_->is_explained && result.plan.empty()) return {};
+  const std::vector<std::string>& names =
+      statement_->is_explained ? result.plan.back().identifiers : result.columns;
   return {names.begin(), names.end()};
 }
 

@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include "base/budget/budget.h"
 #include "base/util/ascii.h"
 #include "engine/operations/words.h"
 #include "formats/json/json.h"
@@ -61,6 +62,21 @@ std::vector<std::string> misspelt_names(const Value::Object& metadata) {
                     known.name));
   }
   return warnings;
+}
+
+/// The members that fit the memory that a transaction may use for them.
+std::shared_ptr<const Value::Object> shown_metadata(const Value::Object& metadata) {
+  constexpr std::uint64_t kShownBytesMax = std::uint64_t{64} << 10U;
+  Value::Object shown;
+  std::uint64_t left = kShownBytesMax;
+  for (std::size_t i = 0; i < metadata.names.size(); ++i) {
+    const std::uint64_t bytes = metadata.names[i].size() + base::memory_of(metadata.values[i]);
+    if (bytes > left) continue;
+    left -= bytes;
+    shown.names.push_back(metadata.names[i]);
+    shown.values.push_back(metadata.values[i]);
+  }
+  return std::make_shared<const Value::Object>(std::move(shown));
 }
 
 /// A read on any server sees all acknowledged commits, so there is nothing to wait for.
@@ -125,6 +141,7 @@ Result<Settings> Settings::parse(const Value::Object& extra, bool wants_warnings
   if (settings.timeout_ms != 0) settings.began_ms = net::steady_ms();
   BRAID_ASSIGN(settings.database, Database::parse(json::member<std::string>(extra, "db")));
   const auto& metadata = json::member<Value::Object>(extra, "tx_metadata");
+  if (!metadata.names.empty()) settings.metadata = shown_metadata(metadata);
   if (!metadata.names.empty() && settings.check_writable()) {
     BRAID_ASSIGN(WriteOptions write, parse_metadata(metadata));
     settings.write = {std::move(write)};

@@ -4,6 +4,7 @@
 #pragma once
 
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -38,6 +39,8 @@ struct Settings {
   bool is_read_only = false;
   /// Without the actor.
   MutateOptions write = {};
+  /// For SHOW TRANSACTIONS. Null if there is none.
+  std::shared_ptr<const Value::Object> metadata = {};
   /// 0: none.
   std::int64_t timeout_ms = 0;
   std::int64_t began_ms = 0;

@@ -28,7 +28,8 @@ Value::Object plan_operator(const algebra::PlanStep& step, Value::List children)
     const auto rounded = base::parse_number<double>(fmt::format("{:.3g}", *step.estimated_rows));
     if (rounded) json::set(arguments, "EstimatedRows", *rounded);
   }
-  Value::Object node = json::object({{"operatorType", step.name}, {"identifiers", Value::List()}});
+  Value::Object node = json::object({{"operatorType", step.name}});
+  json::set(node, "identifiers", Value::List(step.identifiers.begin(), step.identifiers.end()));
   if (step.rows) json::set(node, "rows", static_cast<std::int64_t>(*step.rows));
   json::set(node, "args", std::move(arguments));
   json::set(node, "children", std::move(children));
@@ -43,7 +44,8 @@ Value::Object plan_subtree(std::span<const algebra::PlanStep> steps, std::size_t
   if (depth == kPlanDepthMax) {
     while (!last->nested.empty()) last = &last->nested.back();
     const std::string text = "operators \n" + plan_text(steps, level);
-    return plan_operator({"operators", text, last->estimated_rows, last->rows, {}}, {});
+    return plan_operator(
+        {"operators", text, last->estimated_rows, last->rows, {}, steps.back().identifiers}, {});
   }
   Value::List children;
   if (steps.size() > 1)

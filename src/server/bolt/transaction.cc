@@ -43,7 +43,8 @@ Reply Transaction::begin() {
     options.is_read_only = settings_.is_read_only || database.is_past;
     if (database.is_past) options.at = database.at;
     auto id = service_.pipeline.transactions().begin(
-        request, std::move(options), static_cast<std::uint64_t>(settings_.timeout_ms));
+        request, std::move(options), static_cast<std::uint64_t>(settings_.timeout_ms),
+        settings_.metadata);
     if (!id) return as_missing_database(id.error());
     id_ = *std::move(id);
     return Unit{};

@@ -30,7 +30,8 @@ Status Admission::Ticket::enter(Lane lane, const identity::Identity& who) {
   const bool is_local = who.proof == identity::Identity::Proof::kLocal;
   if (!is_local) actor_ = who.tenant + '\0' + who.actor;
   const Limits& limits = admission_.limits_;
-  const LaneCounts capacity = {limits.reads_max, limits.writes_max, limits.streams_max};
+  const LaneCounts capacity = {limits.reads_max, limits.writes_max, limits.streams_max,
+                               limits.streams_max};
   const env::Lock lock(admission_.mutex_);
   if (!is_local && admission_.running_[index] >= capacity[index]) {
     return lane_full(ErrorCode::unavailable, "the server", index, capacity[index]);
@@ -59,6 +60,11 @@ void Admission::Ticket::show_statement(std::string_view text) {
   has_statement_.store(true, std::memory_order_release);
 }
 
+void Admission::Ticket::show_metadata(std::shared_ptr<const Value::Object> metadata) {
+  const env::Lock lock(admission_.mutex_);
+  metadata_ = std::move(metadata);
+}
+
 bool Admission::Ticket::is_on(std::string_view tenant, std::string_view graph) const {
   return !graph.empty() && label_.graph == graph && label_.tenant == tenant;
 }
@@ -75,11 +81,12 @@ std::vector<ops::RunningRequest> Admission::list(std::string_view tenant, std::s
   for (const Ticket* const other : tickets_) {
     if (other == own || !other->is_on(tenant, graph)) continue;
     const Label& label = other->label_;
-    found.push_back(
-        {other->public_id(), label.actor, label.tenant, label.graph, label.route->name,
-         std::max<std::int64_t>(now_ns - label.began_ns, 0) / 1'000'000,
-         base::share_bytes(label.memory), other->has_statement_ ? other->statement_ : std::string(),
-         std::ranges::count(label.route->actions, Action::kDomainChange) > 0, other->transaction_});
+    found.push_back({other->public_id(), label.actor, label.tenant, label.graph, label.route->name,
+                     std::max<std::int64_t>(now_ns - label.began_ns, 0) / 1'000'000,
+                     base::share_bytes(label.memory),
+                     other->has_statement_ ? other->statement_ : std::string(),
+                     std::ranges::count(label.route->actions, Action::kDomainChange) > 0,
+                     other->transaction_, other->metadata_});
   }
   std::ranges::sort(found, std::greater(), &ops::RunningRequest::age_ms);
   return found;

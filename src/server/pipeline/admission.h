@@ -44,8 +44,10 @@ struct Limits {
   std::uint64_t transaction_bytes_max = std::uint64_t{256} << 20U;
 };
 
-enum class Lane : std::uint8_t { kRead, kWrite, kStream };
-inline constexpr std::array<std::string_view, 3> kLaneNames = {"read", "write", "stream"};
+/// A write moves to kDelayed when it has to wait for the claim of a transaction.
+enum class Lane : std::uint8_t { kRead, kWrite, kStream, kDelayed };
+inline constexpr std::array<std::string_view, 4> kLaneNames = {"read", "write", "stream",
+                                                               "delayed_write"};
 using LaneCounts = std::array<std::size_t, kLaneNames.size()>;
 
 class Admission {
@@ -75,6 +77,8 @@ class Admission {
     void set_label(Label label) { label_ = std::move(label); }
     /// As in ops::Host.
     void show_statement(std::string_view text);
+    /// As in ops::RunningRequest.
+    void show_metadata(std::shared_ptr<const Value::Object> metadata);
     /// Enters a lane and leaves the previous one. `busy` at the actor's limit, `unavailable` at the
     /// server's. A local identity is counted, but never refused.
     Status enter(Lane lane, const identity::Identity& who);
@@ -106,7 +110,8 @@ class Admission {
     std::atomic<bool> has_statement_ = false;
     std::atomic<bool> is_cancelled_ = false;
     std::atomic<std::uint64_t> transaction_ = 0;
-    /// These two are guarded by the mutex. `index_` is the position in `tickets_`.
+    /// These three are guarded by the mutex. `index_` is the position in `tickets_`.
+    std::shared_ptr<const Value::Object> metadata_;
     std::uint64_t number_ = 0;
     std::size_t index_ = 0;
   };

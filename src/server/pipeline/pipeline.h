@@ -40,6 +40,8 @@ struct PipelineOptions {
   const PolicyWatch* policies = nullptr;
   /// Makes the call for a request in another dialect of the API, and returns null for the others.
   std::unique_ptr<RouteCall> (*adapt)(Pipeline& pipeline, net::Exchange& exchange) = nullptr;
+  /// As in ServerDescription.
+  bool has_single_component = false;
 };
 
 class Pipeline {

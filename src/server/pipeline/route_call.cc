@@ -2,6 +2,7 @@
 #include "server/pipeline/route_call.h"
 
 #include <algorithm>
+#include <tuple>
 #include <utility>
 
 #include "base/budget/request_memory.h"
@@ -347,8 +348,18 @@ std::shared_ptr<Caller> RouteCall::new_caller(const std::shared_ptr<Permissions>
   caller->time_ms_max = is_uploading_ ? 0 : time_ms_max_;
   if (pipeline_.options().limits.times_whole_request) caller->began_ns = began_ns_;
   if (!permissions_->is_local()) caller->actor = identity().actor;
-  caller->describe_server = [own = permissions ? permissions : permissions_] {
-    return own->describe_server();
+  caller->describe_server = [own = permissions ? permissions : permissions_,
+                             is_single = pipeline_.options().has_single_component] {
+    ServerDescription description = own->describe_server();
+    description.has_single_component = is_single;
+    return description;
+  };
+  // Waiting writers must not use up the capacity that the transaction in their way needs. A handle
+  // can outlive its request, or be used by a background thread.
+  static thread_local const char kThread = 0;
+  caller->on_wait = [this, request = std::weak_ptr(lifetime_), thread = &kThread] {
+    if (thread == &kThread && !request.expired())
+      std::ignore = ticket_.enter(Lane::kDelayed, identity());
   };
   adapt_caller(*caller);
   return caller;

@@ -60,6 +60,9 @@ class RouteCall : public Call, private ResponseChecks {
 
   Status hold(std::uint64_t bytes) override;
   void show_statement(std::string_view statement) override { ticket_.show_statement(statement); }
+  void show_metadata(const std::shared_ptr<const Value::Object>& metadata) {
+    ticket_.show_metadata(metadata);
+  }
   std::vector<ops::RunningRequest> running_requests() override { return ticket_.list(now_ns()); }
   void show_transaction(std::uint64_t number) override { ticket_.show_transaction(number); }
   bool cancel_request(std::string_view id) override { return ticket_.cancel(id); }
@@ -164,6 +167,7 @@ class RouteCall : public Call, private ResponseChecks {
   base::Budget budget_;
   base::Reservation held_{budget_};
   Admission::Ticket ticket_;
+  const std::shared_ptr<const Unit> lifetime_ = std::make_shared<const Unit>();
   /// Enforces the time limit on work that began during an upload, once that has ended.
   std::unique_ptr<env::Job> watchdog_;
   CheckedExchange exchange_;

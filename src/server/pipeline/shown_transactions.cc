@@ -18,7 +18,9 @@ std::vector<ServerTransaction> transactions_on(Pipeline& pipeline,
   for (const ops::RunningRequest& each :
        pipeline.admission().list(graph.tenant, graph.name, now_ns)) {
     if (each.transaction != 0 && !open.contains(each.transaction)) continue;
-    if (each.transaction == 0) all.push_back({each.id, each.actor, each.age_ms});
+    if (each.transaction == 0)
+      all.push_back(
+          {.id = each.id, .actor = each.actor, .age_ms = each.age_ms, .metadata = each.metadata});
     ServerTransaction& owner = each.transaction == 0 ? all.back() : open[each.transaction];
     owner.request_id = each.id;
     owner.statement = each.statement.substr(0, base::utf8_end(each.statement));

@@ -76,6 +76,7 @@ struct Transactions::Entry {
   const cluster::ServedGraph* graph = nullptr;
   std::int64_t began_ns = 0;
   std::uint64_t age_ms_max = 0;
+  std::shared_ptr<const Value::Object> metadata;
   std::unique_ptr<engine::ClientTransaction> transaction;
 
   // The mutex guards these.
@@ -135,7 +136,8 @@ Status Transactions::Use::begin_commit(const Call& call) const {
 }
 
 Result<std::string> Transactions::begin(Call& call, engine::ClientTransactionOptions options,
-                                        std::uint64_t age_ms_max) {
+                                        std::uint64_t age_ms_max,
+                                        std::shared_ptr<const Value::Object> metadata) {
   const auto entry = std::make_shared<Entry>();
   options.bytes_max = limits_.transaction_bytes_max;
   BRAID_ASSIGN(entry->transaction,
@@ -152,6 +154,7 @@ Result<std::string> Transactions::begin(Call& call, engine::ClientTransactionOpt
   entry->began_ns = entry->used_ns = clock_.steady_ns();
   entry->age_ms_max = limits_.transaction_age_ms_max;
   if (age_ms_max != 0) entry->age_ms_max = std::min(entry->age_ms_max, age_ms_max);
+  entry->metadata = std::move(metadata);
   BRAID_TRY(add(entry));
   return entry->id;
 }
@@ -315,8 +318,10 @@ std::map<std::uint64_t, ServerTransaction> Transactions::list(std::string_view t
   const std::int64_t now_ns = clock_.steady_ns();
   for (const auto& [id, entry] : open_) {
     if (entry->is_on(tenant, graph))
-      found[entry->number] = {entry->listed_id(), entry->who.actor,
-                              (now_ns - entry->began_ns) / 1'000'000};
+      found[entry->number] = {.id = entry->listed_id(),
+                              .actor = entry->who.actor,
+                              .age_ms = (now_ns - entry->began_ns) / 1'000'000,
+                              .metadata = entry->metadata};
   }
   return found;
 }

@@ -56,7 +56,8 @@ class Transactions {
   /// Returns an id that cannot be guessed. Sets `options.bytes_max`. `age_ms_max` lowers the
   /// server's limit unless it is 0. `busy` at the actor's limit, `unavailable` at the server's.
   Result<std::string> begin(Call& call, engine::ClientTransactionOptions options,
-                            std::uint64_t age_ms_max = 0);
+                            std::uint64_t age_ms_max = 0,
+                            std::shared_ptr<const Value::Object> metadata = {});
   /// `busy` while another request uses it. For one that the server has ended, the reason:
   /// `deadline_exceeded` {resource, limit}, or `unavailable` after a change of the identity, the
   /// policy or the graph's handle. `not_found` for one that is forgotten or is another caller's.

@@ -18,6 +18,7 @@
 #include "storage/state/keys.h"
 #include "storage/table/built_table.h"
 #include "storage/table/conflict_terms.h"
+#include "storage/table/row_filter.h"
 #include "storage/table/row_hash.h"
 #include "storage/table/schemaless_row.h"
 #include "storage/table/validators.h"
@@ -561,6 +562,7 @@ Result<BuiltChanges> build_changes(const RowSource& rows, const BuildOptions& op
   for (auto& [id, table] : std::move(pending).take()) {
     out.changes.tables.push_back({id, std::move(table.changes)});
   }
+  BRAID_TRY(mark_newly_ruled(image, options.hash_salt, out.changes, out.marks));
   out.changes.hash_parts = hash.parts();
   out.terms = written_terms(hash.labels(), out, image.schema());
   return out;

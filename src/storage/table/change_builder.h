@@ -72,6 +72,8 @@ struct BuiltChanges {
   std::vector<Mark> marks = {};
   /// They take the place of `marks` on the private fork of a transaction.
   WriteNotes notes = {};
+  /// A hash of each pattern that MERGE has created. Another MERGE of it waits for the commit.
+  std::vector<Term> merged_patterns = {};
 };
 
 /// A type that an overwrite replaces although it loads no row of it.

@@ -31,7 +31,7 @@ CommitPlace read_commit_place(base::ByteReader& reader) {
 
 MarkKind read_mark_kind(base::ByteReader& reader) {
   const std::uint8_t kind = reader.u8();
-  if (kind == 0 || kind > static_cast<std::uint8_t>(MarkKind::kSupplied)) reader.fail();
+  if (kind == 0 || kind > static_cast<std::uint8_t>(MarkKind::kRuled)) reader.fail();
   return static_cast<MarkKind>(kind);
 }
 
@@ -73,10 +73,20 @@ bool has_item(std::string_view detail, std::string_view item) {
   return false;
 }
 
+std::string ruled_item(std::string_view label, std::string_view scope) {
+  std::string item = confirmed_item(label).append(scope);
+  item.resize(kRuledItemBytes);
+  return item;
+}
+
 void MarkCollector::add_items(const Mark& mark, Group& group) {
-  if (mark.kind != MarkKind::kConfirmed && mark.kind != MarkKind::kReplayed) return;
-  const std::size_t size =
-      mark.kind == MarkKind::kConfirmed ? kConfirmedItemBytes : kReplayedItemBytes;
+  std::size_t size = kRuledItemBytes;
+  switch (mark.kind) {
+    case MarkKind::kConfirmed: size = kConfirmedItemBytes; break;
+    case MarkKind::kReplayed: size = kReplayedItemBytes; break;
+    case MarkKind::kRuled: break;
+    default: return;
+  }
   for (std::size_t at = 0; at + size <= mark.detail.size(); at += size)
     group.items.insert(mark.detail.substr(at, size));
 }

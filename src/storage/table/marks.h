@@ -62,6 +62,8 @@ enum class MarkKind : std::uint8_t {
   kRefreshed,
   /// `detail` has the inputs of a refresh that supply the row. Without a table it describes them.
   kSupplied,
+  /// The origin gave the node labels for which its writer had row rules. `detail` has them.
+  kRuled,
 };
 
 struct Mark {
@@ -86,6 +88,11 @@ std::uint64_t row_mark_hash(std::uint64_t salt, std::string_view id);
 /// The item for a property in the detail of a kConfirmed mark.
 std::string confirmed_item(std::string_view property);
 
+/// An item in the detail of a kRuled mark. It begins with the confirmed_item() of the label.
+/// `scope` is RowFilter::scope() of that label.
+std::string ruled_item(std::string_view label, std::string_view scope);
+inline constexpr std::size_t kRuledItemBytes = 16;
+
 /// An item in the detail of a kReplayed mark.
 struct Replay {
   /// Empty if the origin returned to an earlier version, and so reverted any number of commits.
@@ -107,7 +114,7 @@ class MarkCollector {
   /// A mark that stands for others of several origins gets `common_origin`.
   explicit MarkCollector(CommitPlace common_origin = {}) : common_origin_(common_origin) {}
 
-  /// Requires: the kind is kDeleted, kAbsorbed, kMoved, kConfirmed or kReplayed.
+  /// Requires: the kind is kDeleted, kAbsorbed, kMoved, kConfirmed, kReplayed or kRuled.
   void add(Mark mark);
   bool is_full() const { return bytes_ > kBytesMax; }
   std::vector<Mark> take() &&;

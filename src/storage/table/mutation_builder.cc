@@ -16,6 +16,7 @@
 #include "storage/table/embedded_vectors.h"
 #include "storage/table/endpoint_ids.h"
 #include "storage/table/numbered_rows.h"
+#include "storage/table/row_filter.h"
 
 namespace braid::table {
 namespace {
@@ -459,7 +460,9 @@ Result<BuiltChanges> MutationBuilder::finish() && {
   out.changes.hash_parts = hash_.parts();
   out.terms = written_terms(hash_.labels(), out, image_.schema());
   out.counts = counts_;
+  const std::uint64_t salt = marker_.salt();
   BRAID_TRY(std::move(marker_).finish(out.marks, out.notes));
+  BRAID_TRY(mark_newly_ruled(image_, salt, out.changes, out.marks));
   return out;
 }
 

@@ -1,10 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "storage/table/row_filter.h"
 
+#include <algorithm>
+#include <iterator>
 #include <utility>
 
 #include <fmt/format.h>
 
+#include "base/value/derived_id.h"
 #include "storage/state/keys.h"
 #include "storage/table/schemaless_row.h"
 #include "storage/table/validators.h"
@@ -21,6 +24,13 @@ Result<bool> satisfies_rules(const Image& image, TableId table, std::string_view
   if (VisibilityReads* const reads = image.visibility_reads()) reads->add_row(table, id);
   BRAID_ASSIGN(const std::vector<bool> passed, image.filter()->test(image, table, {&row, 1}));
   return bool{passed.front()};
+}
+
+bool has_ruled_labels(const Image& image, TableId table) {
+  const schema::Schema& types = image.schema();
+  const schema::NodeType* const nodes = types.node_type(table);
+  return image.is_restricted() && nodes != nullptr && nodes->is_schemaless &&
+         image.notes_assignments(*nodes);
 }
 
 }  // namespace
@@ -140,6 +150,50 @@ Status check_row_security(const Image& image, const RowRef& row) {
   return row_error(ErrorCode::key_conflict,
                    fmt::format("{} \"{}\" exists already", row.type.name, written.id), row.type,
                    row.ordinal, written.id);
+}
+
+std::string newly_ruled_labels(const Image& image, TableId table, const RowImage* before,
+                               const RowImage& after) {
+  std::string items;
+  if (!has_ruled_labels(image, table) ||
+      (before == nullptr && !columnar::DerivedId::parse(after.id)))
+    return items;
+  const auto earlier = before != nullptr ? labels_or_type(*before) : std::vector<std::string>();
+  for (const std::string& label : labels_or_type(after)) {
+    if (std::ranges::count(earlier, label) > 0) continue;
+    const std::vector<std::string> alone{label};
+    const std::string scope = image.filter()->scope(table, &alone);
+    if (!scope.empty()) items += ruled_item(label, scope);
+  }
+  return items;
+}
+
+Status mark_newly_ruled(const Image& image, std::uint64_t salt, const ChangeSet& changes,
+                        std::vector<Mark>& marks) {
+  if (!image.is_restricted() || image.branch().value >= kPrivateFork) return Unit{};
+  MarkCollector collector;
+  for (const TableChanges& changed : changes.tables) {
+    if (!has_ruled_labels(image, changed.table)) continue;
+    for (const RowChange& change : changed.rows) {
+      if (change.kind == ChangeKind::remove) continue;
+      std::optional<StoredRow> before;
+      if (change.kind != ChangeKind::insert) {
+        const std::vector<std::string> labels = labels_or_type(change.row);
+        if (image.filter()->scope(changed.table, &labels).empty()) continue;
+        BRAID_ASSIGN(before, image.whole().row(changed.table, change.row.id));
+      }
+      std::string items =
+          newly_ruled_labels(image, changed.table, before ? &before->row : nullptr, change.row);
+      if (items.empty()) continue;
+      collector.add({MarkKind::kRuled,
+                     changed.table,
+                     row_mark_hash(salt, change.row.id),
+                     {},
+                     std::move(items)});
+    }
+  }
+  std::ranges::move(std::move(collector).take(), std::back_inserter(marks));
+  return Unit{};
 }
 
 Error without_hidden_rows(const Image& image, const Error& error) {

@@ -14,10 +14,12 @@
 
 #include "base/env/mutex.h"
 #include "storage/table/footprint.h"
+#include "storage/table/marks.h"
 #include "storage/table/row_numbers.h"
 
 namespace braid::table {
 
+struct ChangeSet;
 struct RowRef;
 
 class RowFilter {
@@ -31,8 +33,9 @@ class RowFilter {
 
   virtual ~RowFilter() = default;
   virtual bool has_rules(TableId table) const = 0;
-  /// Equal for two filters that have the same rules and parameters for the table.
-  virtual std::string_view scope(TableId table) const = 0;
+  /// Equal for two filters that have the same rules and parameters for a row of the table, and
+  /// empty without any. `labels` are those of a schemaless row; if null, all rules count.
+  virtual std::string scope(TableId table, const std::vector<std::string>* labels) const = 0;
   /// Whether each row satisfies the rules. The answer depends on that row alone.
   virtual Result<std::vector<bool>> test(const Image& image, TableId table,
                                          std::span<const Row> rows) const = 0;
@@ -60,6 +63,14 @@ class VisibilityReads {
 /// `denied` if the writer could not see the row that it writes; `key_conflict` if a hidden row has
 /// the id of an inserted one.
 Status check_row_security(const Image& image, const RowRef& row);
+
+/// The detail of the mark kRuled for a write of a row: its new labels that have rules. Empty if no
+/// other branch can have the row without them. `before` is null for an insert.
+std::string newly_ruled_labels(const Image& image, TableId table, const RowImage* before,
+                               const RowImage& after);
+/// Appends those marks for the changes to `image`. `salt` is content_hash_salt().
+Status mark_newly_ruled(const Image& image, std::uint64_t salt, const ChangeSet& changes,
+                        std::vector<Mark>& marks);
 
 /// For a restricted image, removes the ids and counts from a unique or cardinality violation.
 Error without_hidden_rows(const Image& image, const Error& error);

@@ -58,6 +58,7 @@ class RowMarker {
   /// `image` has the rows before the write, and outlives the marker. `salt` is content_hash_salt().
   RowMarker(const Image& image, std::uint64_t salt) : image_(&image), salt_(salt) {}
 
+  std::uint64_t salt() const { return salt_; }
   /// Call it once for a row, also if its values end as they were.
   void add_row(const schema::RecordType& type, RowNote note, const RowImage& after,
                bool is_changed);

@@ -28,7 +28,7 @@ Sequencer::Barrier::Barrier(Sequencer& sequencer, const PreparedChange& owner,
     : sequencer_(sequencer),
       options_(options),
       owner_(owner.batch.batch_id),
-      request_(options.owner == BarrierOwner::kClient ? nullptr : owner.patience),
+      request_(owner.patience),
       branch_(owner.token.branch),
       keys_(hashes_of(owner.built.footprint.keys)),
       tables_(owner.built.footprint.tables) {}
@@ -129,14 +129,7 @@ Status Sequencer::wait_at_barrier(const PreparedChange& change) {  // C14
 bool Sequencer::wait_in_queue(const PreparedChange& change, const Barrier* own) {
   std::uint64_t awaited = 0;
   std::int64_t waited_ns = 0;
-  std::int64_t for_clients_ns = 0;
-  const auto is_turn = [](const Barrier* barrier) {
-    return barrier != nullptr && barrier->options_.owner == BarrierOwner::kClient;
-  };
   while (!closed_) {
-    constexpr std::int64_t kTurnsAwaitedMax = 5;
-    if (is_turn(own) && (own->number_ == 0 || for_clients_ns >= kTurnsAwaitedMax * kTurnNs))
-      return false;
     const Barrier* const standing = barrier_on(change.token.branch);
     if (standing == own) break;
     if (standing != nullptr && standing->number_ != awaited) {
@@ -145,20 +138,11 @@ bool Sequencer::wait_in_queue(const PreparedChange& change, const Barrier* own) 
       waited_ns = 0;
     }
     if (change.patience != nullptr && !change.patience->check()) return false;
-    // A commit waits that long for all turns together.
-    const bool is_client = is_turn(standing);
-    if (is_client && (is_turn(own) ? waited_ns : for_clients_ns) >= kTurnNs) {
-      standing->number_ = 0;
-      leave_queue(standing->branch_, standing->place_);
-      continue;
-    }
     if (standing != nullptr && waited_ns >= options_.barrier_wait_ns &&
         !standing->is_waited_out_by(change, own != nullptr))
       return false;
     ++at_barrier_;
-    const std::int64_t passed_ns = wait_for_news(is_client || change.patience != nullptr);
-    waited_ns += passed_ns;
-    for_clients_ns += is_client ? passed_ns : 0;
+    waited_ns += wait_for_news(change.patience != nullptr);
     --at_barrier_;
   }
   return true;

@@ -62,17 +62,6 @@ TEST(Barrier, StopsWhoWritesTheSameRowsAndNobodyElse) {
   EXPECT_EQ(bench.persons(), "a=3 b=1");
 }
 
-TEST(Barrier, OfAClientStopsOthersOnlyForOneTurn) {
-  Bench bench;
-  const BarrierOptions turn{BarrierOwner::kClient, true};
-  const auto idle = bench.sequencer->hold(bench.prepare({aged("a", 1)}, "idle"), turn);
-  const auto next = bench.sequencer->hold(bench.prepare({aged("a", 2)}, "next"), turn);
-  ASSERT_NE(next, nullptr);
-  std::string answer;
-  waiting_client(bench, answer, aged("b", 3)).join();
-  EXPECT_EQ(answer, "ok");
-}
-
 // C14: who relied on a whole table is disturbed by any row of it.
 TEST(Barrier, OfATableStopsWhoWritesToIt) {
   Bench bench;

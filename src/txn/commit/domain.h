@@ -25,6 +25,8 @@ class BlobSource;
 
 namespace braid::commit {
 
+class IdCounters;
+class Promise;
 class RecordTimes;
 struct CommitFacts;
 
@@ -42,6 +44,9 @@ struct DecideContext {
   const RecordTimes* times = nullptr;
   /// Only for the domain `review`, and only in the sequencer (protection.h).
   const CommitFacts* facts = nullptr;
+  /// For start_ms() and next_id() of promise.h. The first is set only in the sequencer.
+  IdCounters* counters = nullptr;
+  Promise* promise = nullptr;
 };
 
 struct Decision {

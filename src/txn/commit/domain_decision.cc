@@ -48,12 +48,16 @@ class DomainDecider {
         .with("actual", head.version);
   }
 
-  Status decide(const DomainRequest& request, bool is_last) {
+  Status decide(const DomainRequest& request, std::size_t index, bool is_last) {
     BRAID_ASSIGN(const DomainHandler* const handler, domains_.requested(request.domain));
     const DomainView view(point_.state.view(), request.domain, point_.position);
-    BRAID_ASSIGN(Decision decision,
-                 handler->decide(request, {view, point_.time_ms, point_.random, point_.blobs,
-                                           point_.receipt, point_.times, point_.facts}));
+    const DecideContext context{view,           point_.time_ms, point_.random, point_.blobs,
+                                point_.receipt, point_.times,   point_.facts,  point_.counters};
+    Promise* const promise =
+        index < point_.promises.size() ? point_.promises[index].get() : nullptr;
+    BRAID_ASSIGN(Decision decision, promise != nullptr ? promise->decide(*handler, request, context,
+                                                                         point_.counters == nullptr)
+                                                       : handler->decide(request, context));
     BRAID_ASSIGN(DomainSection* const section, section_for(request.domain));
     BRAID_TRY(columnar::check_fields(decision.result));
     if (decision.effect) {
@@ -131,13 +135,20 @@ void PendingState::add(const std::vector<state::StateWrite>& writes) {
   overlay_ = overlay_->with({next, next}, writes);
 }
 
+Status check_scopes(const DomainSet& domains, const MutationBatch& batch,
+                    std::span<const DomainRequest> operations, DecisionPoint point) {
+  DomainDecider decider(domains, batch, std::move(point));
+  for (const DomainRequest& request : operations) BRAID_TRY(decider.check_scope(request));
+  return Unit{};
+}
+
 Result<DomainDecision> decide_domains(const DomainSet& domains, const MutationBatch& batch,
                                       std::span<const DomainRequest> operations,
                                       DecisionPoint point) {
   DomainDecider decider(domains, batch, std::move(point));
   for (const DomainRequest& request : operations) BRAID_TRY(decider.check_scope(request));
   for (std::size_t i = 0; i < operations.size(); ++i) {
-    const Status decided = decider.decide(operations[i], i + 1 == operations.size());
+    const Status decided = decider.decide(operations[i], i, i + 1 == operations.size());
     if (!decided)
       return operations.size() == 1 ? decided.error() : decided.error().with("operation", i);
   }

@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "storage/state/overlay.h"
+#include "txn/commit/promise.h"
 #include "txn/commit/transaction.h"
 
 namespace braid::commit {
@@ -43,6 +44,9 @@ struct DecisionPoint {
   std::string_view receipt = {};
   const RecordTimes* times = nullptr;
   const CommitFacts* facts = nullptr;
+  /// Null in a rehearsal, which makes the promises that a commit keeps.
+  IdCounters* counters = nullptr;
+  Promises promises = {};
 };
 
 struct DomainDecision {
@@ -59,5 +63,8 @@ struct DomainDecision {
 Result<DomainDecision> decide_domains(const DomainSet& domains, const MutationBatch& batch,
                                       std::span<const DomainRequest> operations,
                                       DecisionPoint point);
+/// Only the fences and the expected version.
+Status check_scopes(const DomainSet& domains, const MutationBatch& batch,
+                    std::span<const DomainRequest> operations, DecisionPoint point);
 
 }  // namespace braid::commit

@@ -28,11 +28,9 @@ namespace {
 constexpr std::size_t kUsualMembers = 32;
 constexpr std::size_t kUsualWrites = 3;  // a member's key, commit and row
 
-bool has_branch(const PreparedChange& change) {
-  return change.batch.scope.kind == ScopeKind::graph;
-}
+}  // namespace
 
-bool is_graph_commit(const PreparedChange& change) {
+bool GroupDecision::is_graph_commit(const PreparedChange& change) {
   // An undo or a refresh that changes no row still decides what later ones do.
   const auto decides = [](const table::Mark& mark) {
     return mark.kind == table::MarkKind::kOmitted || mark.kind == table::MarkKind::kRefreshed ||
@@ -41,8 +39,6 @@ bool is_graph_commit(const PreparedChange& change) {
   return !change.revision.empty() || !change.built.changes.empty() || !change.pins.empty() ||
          std::ranges::any_of(change.built.marks, decides);
 }
-
-}  // namespace
 
 GroupDecision::GroupDecision(const SequencerParts& parts, const SequencerOptions& options,
                              RecentWrites& recent, std::shared_ptr<const manifest::Root> base,
@@ -122,8 +118,8 @@ PendingState GroupDecision::domain_state() const {
   return domain_state_.value_or(PendingState(root_->overlay, root_->state));
 }
 
-Result<GroupDecision::BoundDomains> GroupDecision::bind_domains(
-    const PreparedChange& change) const {
+Result<GroupDecision::BoundDomains> GroupDecision::bind_domains(const PreparedChange& change,
+                                                                bool is_rehearsal) const {
   const Position position = last().next();
   const RecordTimes::Pending own{first(), time_};
   const RecordTimes times(
@@ -137,10 +133,11 @@ Result<GroupDecision::BoundDomains> GroupDecision::bind_domains(
                               change.revision.merge, heads_.branches, std::move(hold)});
   }
   BoundDomains bound;
-  BRAID_ASSIGN(bound.decision, decide_domains(parts_.domains, change.batch, change.operations,
-                                              {domain_state(), position, time_.now_ms,
-                                               parts_.env.random, parts_.fragments.blobs(), receipt,
-                                               &times, facts ? &*facts : nullptr}));
+  BRAID_ASSIGN(bound.decision,
+               decide_domains(parts_.domains, change.batch, change.operations,
+                              {domain_state(), position, time_.now_ms, parts_.env.random,
+                               parts_.fragments.blobs(), receipt, &times, facts ? &*facts : nullptr,
+                               is_rehearsal ? nullptr : parts_.counters.get(), change.promises}));
   TransactionPart& part = bound.decision.part;
   part.header.committed_ms = commit_time(change);
   part.revision = change.revision;

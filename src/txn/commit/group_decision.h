@@ -37,6 +37,9 @@ class GroupDecision {
   /// fit into this group any more and can go into the next.
   Result<std::optional<Verdict>> decide(PreparedChange& change);
 
+  /// As Sequencer::rehearse(). The group stays empty.
+  Result<Outcome> rehearse(const PreparedChange& change, bool decides_operations);
+
   /// Decides folds or floors: `read_set_changed` if others changed the layers that they rest on.
   Result<std::optional<Verdict>> decide(const LayersRequest& request);
 
@@ -105,6 +108,10 @@ class GroupDecision {
     std::vector<state::StateWrite> writes;
   };
 
+  static bool has_branch(const PreparedChange& change) {
+    return change.batch.scope.kind == ScopeKind::graph;
+  }
+  static bool is_graph_commit(const PreparedChange& change);
   /// The verdict of this group or of the one in flight on the key, if any (C8).
   Result<std::optional<Verdict>> find_member(const MutationBatch& batch) const;
   /// The answer that the key was given before, by an earlier member of the group too (C8).
@@ -130,7 +137,7 @@ class GroupDecision {
   void note_commit(Member& member);
   /// Of a record without content. `batch`: as of a member.
   Verdict add_bare(log::RecordDraft draft, const MutationBatch* batch);
-  Result<BoundDomains> bind_domains(const PreparedChange& change) const;
+  Result<BoundDomains> bind_domains(const PreparedChange& change, bool is_rehearsal = false) const;
   /// The state with the domain writes of the group.
   PendingState domain_state() const;
   /// `busy` if a hold (hold.h) stops the change or, without one, the deletion of the branch.

@@ -23,6 +23,11 @@
 
 namespace braid::commit {
 
+class Promise;
+
+/// In the answer to a rehearsal, a number that only the commit assigns.
+inline constexpr std::uint64_t kUnassigned = UINT64_MAX;
+
 /// The inline budget: what one record carries.
 inline constexpr std::uint64_t kInlineBytesMax = std::uint64_t{1} << 20;
 inline constexpr std::uint64_t kInlineRowsMax = 4'096;
@@ -116,6 +121,8 @@ struct PreparedChange {
   /// Validated domain operations that commit with it; they outlive it. If the batch has a native
   /// scope there is nothing else, and the members for graph rows are unused.
   std::span<const DomainRequest> operations;
+  /// As Promises (promise.h).
+  std::span<const std::shared_ptr<Promise>> promises;
   /// The domain entries that its latest build has read; may be null.
   std::shared_ptr<const DomainReads> domain_reads;
   /// Of a merge or a schema change. Either makes a commit even if no row changes.

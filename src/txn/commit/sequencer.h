@@ -51,6 +51,7 @@
 #include "txn/commit/checkpoint.h"
 #include "txn/commit/intent_change.h"
 #include "txn/commit/prepared_change.h"
+#include "txn/commit/promise.h"
 #include "txn/commit/recent_writes.h"
 #include "txn/commit/replay.h"
 #include "txn/commit/state_applier.h"
@@ -83,6 +84,7 @@ struct SequencerParts {
   /// If set, called before a group that needs format 2 or later is appended: it durably
   /// raises the stored format, so that older versions refuse the graph. An error refuses the group.
   std::function<Status(std::uint32_t format)> upgrade_format = {};
+  std::shared_ptr<IdCounters> counters = std::make_shared<IdCounters>();
 };
 
 /// Decides who gives up after SequencerOptions::barrier_wait_ns.
@@ -90,10 +92,7 @@ enum class BarrierOwner : std::uint8_t {
   kBulk,       ///< those whom it stops, unless they have an intent
   kStatement,  ///< of those, only who have no Patience or prepare a multi-graph transaction
   kCallsOut,   ///< everybody: the owner runs a procedure, which may be the very one that waits
-  kClient,     ///< the owner, a client's transaction: who has waited for kTurnNs ends the barrier
 };
-
-inline constexpr std::int64_t kTurnNs = 1'000'000'000;
 
 struct BarrierOptions {
   BarrierOwner owner = BarrierOwner::kBulk;
@@ -142,6 +141,13 @@ class Sequencer {
   /// may fail on the way.
   Result<Outcome> take_step(IntentRequest request) BRAID_EXCLUDES(mutex_);
 
+  /// These two give the answer of commit() and change_branch() on the newest root, without the
+  /// check for conflicts, and append nothing. What a commit assigns is kUnassigned. Unless it
+  /// `decides_operations`, only their scopes are checked, and the receipt has no results.
+  Result<Outcome> rehearse(const PreparedChange& change, bool decides_operations) const;
+  Result<BranchOutcome> rehearse(BranchRequest request) const;
+  const std::shared_ptr<IdCounters>& counters() const { return parts_.counters; }
+
   /// Waits for the queued requests, then runs `work` while new requests wait. `work` may call only
   /// record_erasure(). Callers must not overlap.
   Status while_paused(const std::function<Status()>& work) BRAID_EXCLUDES(mutex_);
@@ -176,7 +182,7 @@ class Sequencer {
     const KeySet keys_;
     const std::vector<TableId> tables_;
     // Under the sequencer's mutex. The number is 0 unless it has a place.
-    mutable std::uint64_t number_ = 0;
+    std::uint64_t number_ = 0;
     BarrierQueue::iterator place_;
   };
   /// For a change that others disturbed too often to go on like that. When it returns, all that

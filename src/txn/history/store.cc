@@ -34,6 +34,11 @@ Store seen_by(const Store& store, const Caller* caller) {
   return seen;
 }
 
+Store proposed_by(Store store, const Caller* caller, bool is_ours) {
+  if (caller != nullptr) store.proposer = {caller->rows, is_ours};
+  return store;
+}
+
 table::Image image_seen_by(const Store& store, const Caller* caller,
                            const std::shared_ptr<const manifest::Root>& root,
                            const manifest::Branch& branch) {

@@ -30,6 +30,13 @@ struct Store;
 using RowFilterSource = std::function<std::shared_ptr<const table::RowFilter>(
     const Store& store, const table::SchemaVersion& version)>;
 
+/// A caller with row rules, for whom a step in the review of a branch is planned on all rows.
+struct Proposer {
+  std::shared_ptr<const RowPolicy> rows = {};
+  /// Its branch is the one that a merge writes to, as in an update.
+  bool is_ours = false;
+};
+
 /// Every part outlives the Store.
 struct Store {
   GraphId graph;
@@ -46,6 +53,8 @@ struct Store {
   std::shared_ptr<const RowPolicy> rows = {};
   /// If set, it limits all that is done through this Store.
   std::shared_ptr<base::Budget> budget = {};
+  /// With its `rows`, a plan fails if it involves a row that they hide (txn/merge/row_sight.h).
+  Proposer proposer = {};
 
   Status poll() const { return budget ? budget->poll() : Status(Unit{}); }
   /// For each turn of a loop over rows, or over commits.
@@ -82,6 +91,8 @@ class Charge {
 Store with_budget(const Store& store, const Caller* caller);
 /// The same under the caller's row policy.
 Store seen_by(const Store& store, const Caller* caller);
+/// The store with the caller, which may be null, as its `proposer`.
+Store proposed_by(Store store, const Caller* caller, bool is_ours = false);
 /// As image_of(seen_by(store, caller), root, branch).
 table::Image image_seen_by(const Store& store, const Caller* caller,
                            const std::shared_ptr<const manifest::Root>& root,

@@ -5,6 +5,8 @@
 #include <utility>
 
 #include "base/value/fields.h"
+#include "storage/table/row_filter.h"
+#include "storage/table/schemaless_row.h"
 #include "txn/history/diff.h"
 
 namespace braid::history {
@@ -60,7 +62,67 @@ Result<VisibleVersion> visible_version(const Store& store, const manifest::Root&
   return version;
 }
 
+/// Whether the rules of a type may judge its unchanged rows differently in the later version.
+bool may_judge_differently(const table::Image& earlier, const table::Image& later,
+                           schema::TypeRef type, const std::vector<SchemaChange>& changes) {
+  const std::string scope = earlier.filter()->scope(type->id, nullptr);
+  if (scope != later.filter()->scope(type->id, nullptr)) return true;
+  return !scope.empty() && !type->is_schemaless &&
+         std::ranges::count(changes, type->name, &SchemaChange::type) > 0;
+}
+
+/// Requires: the type has rules, and both images have it.
+Result<bool> loses_visible_row(const Store& store, const table::Image& earlier,
+                               const table::Image& later, schema::TypeRef type, IdMerge& ids) {
+  for (;;) {
+    BRAID_TRY(store.step_row());
+    BRAID_ASSIGN(const auto entry, ids.next());
+    if (!entry) return false;
+    BRAID_ASSIGN(const auto was, earlier.row(type->id, entry->first));
+    if (!was) continue;
+    BRAID_ASSIGN(const auto is, later.whole().row(type->id, entry->first));
+    if (is) {
+      BRAID_ASSIGN(const bool is_visible, later.is_visible(type->id, is->row));
+      if (is_visible) continue;
+    }
+    if (is || !type->is_schemaless) return true;
+    const std::vector<std::string> labels = table::labels_or_type(was->row);
+    if (!earlier.filter()->scope(type->id, &labels).empty()) return true;
+  }
+}
+
 }  // namespace
+
+// A condition reads only its own row, and an edge is hidden only by its rules or its endpoints. So
+// it is enough to test the written rows of the tables with rules.
+Result<bool> may_have_hidden_rows(const Store& store,
+                                  const std::shared_ptr<const manifest::Root>& root,
+                                  const manifest::Branch& branch, Position since) {
+  Revision then = branch.head;
+  while (then && then->position > since) {
+    BRAID_TRY(store.step_commit());
+    BRAID_ASSIGN(const CommitLinks links, links_at(store.log, then->position));
+    then = links.first_parent();
+  }
+  if (!then || then == branch.head) return false;
+  BRAID_ASSIGN(const CommitView earlier, view_of(store, *root, then));
+  const CommitView later{root, branch, image_of(store, root, branch)};
+  BRAID_ASSIGN(const WrittenRows written, WrittenRows::between(store, *root, earlier, later));
+  const auto changes = schema::list_changes(earlier.image.schema(), later.image.schema());
+  for (const schema::TypeRef type : schema::types_of(earlier.image.schema())) {
+    if (may_judge_differently(earlier.image, later.image, type, changes)) return true;
+    const schema::TypeRef now{table::type_of(later.image.schema(), type->id), type.is_edge};
+    // A merge may have given the type another id, under which it may have rules.
+    if (!now) return true;
+    if (!earlier.image.filter()->has_rules(type->id)) continue;
+    IdMerge ids;
+    BRAID_TRY(written.add_candidates(type, now, 0, ids));
+    BRAID_ASSIGN(const bool is_lost,
+                 loses_visible_row(store, earlier.image, later.image, type, ids));
+    if (is_lost) return true;
+  }
+  return false;
+}
 
 Result<std::vector<TypeChange>> visible_totals(const Store& store, const manifest::Root& root,
                                                const ReadCommit& read) {

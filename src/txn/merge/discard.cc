@@ -10,6 +10,7 @@
 #include "storage/schema/schemaless.h"
 #include "txn/history/ancestry.h"
 #include "txn/merge/merged_table.h"
+#include "txn/merge/row_sight.h"
 #include "txn/merge/row_text.h"
 #include "txn/merge/violations.h"
 
@@ -187,9 +188,12 @@ Result<MergePlan> plan_discard(const history::Store& store, const history::Commi
   BRAID_ASSIGN(const history::CommitView base, history::view_of(store, *source.root, commit));
   if (base.image.schema().is_schemaless() != source.image.schema().is_schemaless())
     return Error(ErrorCode::unsupported, "the branch was converted since the merge base");
+  // Without the target's versions, so that a change to a row that it has hidden can be taken back.
+  BRAID_TRY(check_proposal(store, source, *target, nullptr));
   Draft draft(store, source.image, source.image.schema());
   BRAID_TRY(Discarder(draft, base.image, what).run());
   BRAID_ASSIGN(const std::vector<Violation> violations, find_violations(draft));
+  BRAID_TRY(check_amendment(source, draft, violations));
   if (!violations.empty()) {
     const Violation& first = violations.front();
     const table::Image& image =

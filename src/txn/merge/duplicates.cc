@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Finds the rows that a merge would keep twice although they are likely to be one entity. It reads
 // the source's new rows, and of the target a number of rows that is in proportion to those.
+// Under row rules it uses no estimate or total, because those count hidden rows.
 #include <algorithm>
 #include <functional>
 #include <map>
@@ -25,6 +26,8 @@ constexpr std::uint64_t kDuplicateEntryBytes = 192;
 constexpr std::uint64_t kComparedRowsMax = 50'000;
 /// Beyond this many new rows, reading the target's costs less than a look-up for each.
 constexpr std::uint64_t kLookedUpRowsMax = 1'000;
+/// A value that more nodes have is common.
+constexpr std::uint64_t kValueHoldersMax = 64;
 
 /// One table of the two sides, and what its search may cost.
 class TableSearch {
@@ -39,6 +42,7 @@ class TableSearch {
 
   const table::Image& target() const { return rows.image(kOurs); }
   TableId target_table() const { return slot.types[kOurs]->id; }
+  bool may_hide() const { return target().may_hide(target_table()); }
   bool is_source_small() const { return source_rows_ <= kLookedUpRowsMax; }
   /// How many rows of the target each step may read.
   std::uint64_t rows_max() const { return std::min(kComparedRowsMax, 256 + (64 * source_rows_)); }
@@ -62,8 +66,9 @@ class TableSearch {
     std::uint64_t rows = 0;
     std::uint64_t new_rows = 0;
   };
-  /// Nullopt if that takes too many commits to tell.
+  /// Nullopt if that takes too many commits to tell, or if rows may be hidden.
   Result<std::optional<Writes>> target_writes() const {
+    if (may_hide()) return std::optional<Writes>();
     const history::Store& store = rows.store();
     BRAID_ASSIGN(const auto found, history::merge_bases(store, heads_.first, heads_.second));
     std::vector<history::Revision> bases(found.begin(), found.end());
@@ -132,6 +137,18 @@ class DuplicateEdges {
                                memory_of(edges.emplace_back(std::move(edge))));
   }
 
+  /// At most `limit`.
+  Result<std::uint64_t> degree_of(const End& end, std::uint64_t limit) {
+    const table::Image& image = search_.target();
+    if (!search_.may_hide())
+      return image.estimate_degree(search_.target_table(), end.first, end.second, limit);
+    const auto [known, is_new] = visible_degrees_.try_emplace(end);
+    if (is_new) {
+      BRAID_ASSIGN(known->second, image.degree(search_.target_table(), end.first, end.second));
+    }
+    return std::min(known->second, limit);
+  }
+
   /// Chooses an endpoint that has few edges in the target, without counting those of a hub.
   Status choose_end(const std::string& from, const std::string& to) {
     const std::array<std::pair<End, std::string>, 2> choices{
@@ -145,9 +162,7 @@ class DuplicateEdges {
     for (std::uint64_t limit = 8; limit <= entries_left_; limit *= 8) {
       for (const auto& [end, other] : choices) {
         BRAID_TRY(search_.rows.store().step_row());
-        BRAID_ASSIGN(
-            const std::uint64_t degree,
-            search_.target().estimate_degree(search_.target_table(), end.first, end.second, limit));
+        BRAID_ASSIGN(const std::uint64_t degree, degree_of(end, limit));
         if (degree == limit) continue;
         if (degree > 0) ends_[end].insert(other);
         entries_left_ -= degree;
@@ -218,6 +233,7 @@ class DuplicateEdges {
   /// The endpoints whose edges are read, each with the other endpoints that matter.
   std::map<End, std::set<std::string, std::less<>>> ends_;
   std::set<std::string> read_;
+  std::map<End, std::uint64_t> visible_degrees_;
   std::uint64_t entries_left_ = 0;
 };
 
@@ -312,7 +328,6 @@ class DuplicateNodes {
   }
 
   Status look_up(const ValueLookup& wanted) {
-    constexpr std::uint64_t kHoldersMax = 64;
     const auto is_settled = [&] {
       return std::ranges::all_of(wanted.hashes,
                                  [&](std::size_t hash) { return holders_.at(hash).has_third; });
@@ -320,26 +335,52 @@ class DuplicateNodes {
     if (is_settled()) return Unit{};
     BRAID_TRY(search_.rows.store().step_commit());
     const index::Lookup lookup{search_.target_table(), false, {wanted.property}, {wanted.value}};
-    index::IndexStore& indexes = search_.rows.store().fragments.indexes();
-    BRAID_ASSIGN(const std::uint64_t estimate, index::estimate(search_.target(), lookup, indexes));
+    BRAID_ASSIGN(const std::uint64_t estimate, count_holders(lookup));
     // The index has only the start of a long text, which different texts may share.
     const auto* const text = wanted.value.as<std::string>();
     const bool is_cut =
         text != nullptr && wanted.property.size() + text->size() + 8 > table::kIndexKeyBytesMax;
-    if (estimate > kHoldersMax && is_cut) return Unit{};
+    if (estimate > kValueHoldersMax && is_cut) return Unit{};
     for (const std::size_t hash : wanted.hashes) {
       holders_.at(hash).is_looked_up = true;
-      if (estimate > kHoldersMax) holders_.at(hash).has_third = true;  // whatever their labels
+      if (estimate > kValueHoldersMax) holders_.at(hash).has_third = true;  // whatever their labels
     }
-    if (estimate == 0 || estimate > kHoldersMax) return Unit{};
-    BRAID_ASSIGN(const auto cursor, index::open(search_.target(), lookup, indexes));
-    while (!is_settled()) {
+    if (estimate == 0 || estimate > kValueHoldersMax) return Unit{};
+    return for_each_holder(lookup, [&](const table::RowImage& node) -> Result<bool> {
+      BRAID_TRY(add_of_target(node));
+      return !is_settled();
+    });
+  }
+
+  /// Visits the visible nodes of the target until `visit` returns false.
+  Status for_each_holder(const index::Lookup& lookup,
+                         const std::function<Result<bool>(const table::RowImage&)>& visit) const {
+    const table::Image& image = search_.target();
+    const history::Store& store = search_.rows.store();
+    BRAID_ASSIGN(const auto cursor, index::open(image.whole(), lookup, store.fragments.indexes()));
+    for (bool goes_on = true; goes_on;) {
+      BRAID_TRY(store.step_row());
       BRAID_ASSIGN(const auto match, cursor->next());
       if (!match) break;
-      BRAID_ASSIGN(const auto node, search_.target().read(search_.target_table(), match->pointer));
-      BRAID_TRY(add_of_target(node.row));
+      BRAID_ASSIGN(const auto node, image.whole().read(search_.target_table(), match->pointer));
+      BRAID_ASSIGN(const bool is_visible, image.is_visible(search_.target_table(), node.row));
+      if (!is_visible) continue;
+      BRAID_ASSIGN(goes_on, visit(node.row));
     }
     return Unit{};
+  }
+
+  /// Roughly, or any number above kValueHoldersMax.
+  Result<std::uint64_t> count_holders(const index::Lookup& lookup) const {
+    if (!search_.may_hide()) {
+      return index::estimate(search_.target().whole(), lookup,
+                             search_.rows.store().fragments.indexes());
+    }
+    std::uint64_t count = 0;
+    BRAID_TRY(for_each_holder(lookup, [&](const table::RowImage&) -> Result<bool> {
+      return ++count <= kValueHoldersMax;
+    }));
+    return count;
   }
 
   /// Reads the target's new rows if they are few. A sample of the table then shows which values
@@ -347,16 +388,17 @@ class DuplicateNodes {
   Status search_without_index() {
     BRAID_ASSIGN(const auto writes, search_.target_writes());
     if (writes && writes->new_rows == 0) return Unit{};
-    const bool reads_new_rows = writes && writes->rows <= search_.rows_max();
+    bool reads_new_rows = writes ? writes->rows <= search_.rows_max() : search_.may_hide();
     if (reads_new_rows) {
+      std::uint64_t count = 0;
       BRAID_TRY(search_.rows.for_each(slot_, kOurs, [&](table::RowImage&& node) -> Result<bool> {
         BRAID_TRY(add_of_target(node));
-        return true;
+        return reads_new_rows = ++count <= search_.rows_max();
       }));
       const auto may_pair = [](const auto& each) {
         return each.second.is_open() && !each.second.ids[kOurs].empty();
       };
-      if (std::ranges::none_of(holders_, may_pair)) return Unit{};
+      if (reads_new_rows && std::ranges::none_of(holders_, may_pair)) return Unit{};
     }
     BRAID_ASSIGN(const bool is_whole,
                  visit_sample(search_.target(), search_.target_table(), search_.rows_max(),

@@ -13,6 +13,7 @@
 #include "storage/table/schemaless_row.h"
 #include "txn/merge/moved_edges.h"
 #include "txn/merge/new_rows.h"
+#include "txn/merge/row_sight.h"
 
 namespace braid::merge {
 namespace {
@@ -27,6 +28,41 @@ bool is_part_of(const schema::RecordType& type, const MaybeRow& row, const Maybe
   return std::ranges::all_of(plain_values(type, *row), [&](const auto& own) {
     return others.contains(own.first) && columnar::same_value(*own.second, *others.at(own.first));
   });
+}
+
+Result<NodeEdges> new_edges_among(const CorrectedSides& sides, const NodeEdges& edges) {
+  NodeEdges added;
+  for (const auto& entry : edges) {
+    BRAID_ASSIGN(const BaseRow base,
+                 sides.tables.at(entry.first.first).base_row(entry.first.second));
+    if (!base.row) added.insert(entry);
+  }
+  return added;
+}
+
+Status require_visible_edges(const CorrectedSides& sides, const NodeEdges& edges) {
+  const RowSight sight(sides.changes.store(), sides.inputs);
+  for (const auto& [edge, end] : edges)
+    BRAID_TRY(sight.require(sides.tables.at(edge.first), edge.second));
+  return Unit{};
+}
+
+/// For a node that both sides put under a row rule. The readers of the winner's version would
+/// otherwise see the edges that the loser gave to its own.
+Status drop_edges_of_loser(const CorrectedSides& sides, const MergedTable& table,
+                           const std::string& id, Draft& draft) {
+  BRAID_ASSIGN(const Sides<MaybeRow> rows, table.rows(id));
+  BRAID_ASSIGN(const Draft::Row* const node, draft.row(table.type()->id, id));
+  const Side loser = node->after == rows[kTheirs] ? kOurs : kTheirs;
+  BRAID_ASSIGN(const NodeEdges own,
+               own_edges(draft.store(), sides.inputs, sides.tables, loser, table, id));
+  BRAID_ASSIGN(const NodeEdges added, new_edges_among(sides, own));
+  BRAID_TRY(require_visible_edges(sides, added));
+  for (const auto& [edge, end] : added) {
+    BRAID_ASSIGN(Draft::Row* const row, draft.row(edge.first, edge.second));
+    row->after.reset();
+  }
+  return Unit{};
 }
 
 /// Examines what one side did to one table.
@@ -144,13 +180,11 @@ class HiddenChanges {
       BRAID_ASSIGN(edges[side],
                    own_edges(draft_.store(), sides_.inputs, sides_.tables, side, table_, id));
     }
-    bool is_touched = rows[other] != rows[kBase];
-    for (auto at = edges[other].begin(); !is_touched && at != edges[other].end(); ++at) {
-      BRAID_ASSIGN(const BaseRow earlier,
-                   sides_.tables.at(at->first.first).base_row(at->first.second));
-      is_touched = !earlier.row;
-    }
-    if (!is_touched) return Unit{};
+    BRAID_ASSIGN(const NodeEdges added, new_edges_among(sides_, edges[other]));
+    if (rows[other] == rows[kBase] && added.empty()) return Unit{};
+    BRAID_ASSIGN(const NodeEdges own, new_edges_among(sides_, edges[side_]));
+    for (const NodeEdges* const each : {&added, &own})
+      BRAID_TRY(require_visible_edges(sides_, *each));
     BRAID_ASSIGN(const Side winner,
                  resolve(id, rows, "deleted the node and merged one with its id",
                          "updated it or gave it an edge", "the other side's values and new edges"));
@@ -175,6 +209,11 @@ Status resolve_hidden_changes(const CorrectedSides& sides, Draft& draft, Conflic
     for (const auto& [id, table] : sides.tables) {
       if (is_shared(table)) BRAID_TRY(HiddenChanges(sides, table, side, draft, conflicts).run());
     }
+  }
+  if (sides.inputs.facts == nullptr) return Unit{};
+  for (const auto& [row, facts] : *sides.inputs.facts) {
+    if (facts.is_ruled_by_both)
+      BRAID_TRY(drop_edges_of_loser(sides, sides.tables.at(row.first), row.second, draft));
   }
   return Unit{};
 }

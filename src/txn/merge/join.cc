@@ -10,6 +10,7 @@
 #include "base/value/derived_id.h"
 #include "storage/table/effects.h"
 #include "txn/merge/new_rows.h"
+#include "txn/merge/row_sight.h"
 #include "txn/merge/violations.h"
 
 namespace braid::merge {
@@ -232,11 +233,13 @@ Result<MergePlan> plan_join(const history::Store& store, const history::CommitVi
   BRAID_ASSIGN(const history::CommitView target, head_view(store, source.root, what.target));
   NewRows rows(store, target, source);
   BRAID_TRY(rows.find_bases());
+  BRAID_TRY(check_proposal(store, source, target.branch, &target));
   Draft draft(store, source.image, source.image.schema());
   Joiner joiner(rows, draft, what);
   BRAID_TRY(joiner.run());
   // There are none, but the search records what a concurrent write must not change.
   BRAID_ASSIGN(const std::vector<Violation> violations, find_violations(draft));
+  BRAID_TRY(check_amendment(source, draft, violations));
   if (!violations.empty())
     return Error(ErrorCode::constraint_violation, "nothing was joined: " + violations[0].message);
   PlannedCommit commit{.rows = std::move(draft).finish(), .joined = joiner.take_joined()};

@@ -69,6 +69,8 @@ using BaseVersions = std::vector<const MergeInput*>;
 struct RowFacts {
   /// Both sides have deleted it and created it again.
   bool is_recreated = false;
+  /// Each side has put the node under a row rule, so its values may have other readers there.
+  bool is_ruled_by_both = false;
   /// Both sides have applied or reverted the same commit's change of a number.
   bool repeats_a_commit = false;
   /// For each side, the table::confirmed_item() of each property that it set with a later time.

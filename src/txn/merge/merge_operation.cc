@@ -10,12 +10,14 @@
 #include "txn/commit/conditions.h"
 #include "txn/commit/protection.h"
 #include "txn/history/history.h"
+#include "txn/merge/foreseen_plan.h"
 #include "txn/merge/join.h"
 #include "txn/merge/refresh_history.h"
 #include "txn/merge/request_endings.h"
 #include "txn/merge/schema_operation.h"
 #include "txn/merge/undo.h"
 #include "txn/write/branch_operation.h"
+#include "txn/write/rehearsal.h"
 #include "txn/write/write_operation.h"
 
 namespace braid::merge {
@@ -66,8 +68,8 @@ Result<MergePlan> plan_commit_merge(const history::Store& store, const CommitVie
 Result<MergePlan> plan_branch_merge(const history::Store& store, const CommitView& target,
                                     const MergeSession& session, MergeStrategy strategy,
                                     const PlanContext& context = {}, bool ignores_pending = false) {
-  BRAID_ASSIGN(const Revision source,
-               history::resolve(store, *target.root, session.source, target.branch.name));
+  BRAID_ASSIGN(const Revision source, history::resolve_once(store, *target.root, session.source,
+                                                            target.branch.name, context.source));
   return plan_commit_merge(store, target, session, source, strategy, context, ignores_pending);
 }
 
@@ -175,6 +177,28 @@ Status check_source_commit(std::string_view source, const MergeResult& plan,
       .with("actual", actual.to_string());
 }
 
+/// Each attempt merges the commit of the `first` one, or that of the rehearsal. But a branch that
+/// is deleted must be merged in full.
+Result<Revision> source_to_merge(const history::Store& store, const CommitView& target,
+                                 const MergeSession& session, const MergeOptions& options,
+                                 const std::optional<Revision>& first) {
+  const std::string& source = session.source;
+  BRAID_ASSIGN(Revision merged, history::resolve(store, *target.root, source, options.branch));
+  const auto rehearsed = options.if_source ? std::nullopt : rehearsed_source(options);
+  if (first && !session.delete_source) {
+    merged = *first;
+  } else if (rehearsed && !session.delete_source) {
+    BRAID_ASSIGN(merged,
+                 history::resolve_once(store, *target.root, source, options.branch, rehearsed));
+  }
+  const Status same =
+      history::check_unmoved(source, merged, options.resolved ? options.resolved : rehearsed);
+  if (same) return merged;
+  return Error(same.error().code(),
+               "a concurrent commit changed the source of the merge; run it again",
+               same.error().details());
+}
+
 Result<MergeSession> required_session(const CommitView& target) {
   BRAID_ASSIGN(std::optional<MergeSession> session, find_session(target));
   if (session) return *std::move(session);
@@ -246,6 +270,7 @@ Result<MergeResult> with_receipt(const history::Store& store, MergeResult result
   if (!is_commit) result.outcome = Outcome::kAlreadyUpToDate;
   // A concurrent commit turns a fast-forward into a merge.
   if (!is_commit || (!is_replayed && result.outcome != Outcome::kFastForward)) return result;
+  if (position.value == commit::kUnassigned) return result;
   const Result<history::ReadCommit> found = history::read_commit(store, position);
   if (!found)
     return base::after_commit("the merge is committed, but cannot be read back", found.error());
@@ -303,14 +328,8 @@ Result<MergeResult> merge_branch(const write::Writer& writer, RevisionLock& lock
     if (session.delete_source) BRAID_TRY(writer.authorise(write::Method::delete_branch, on_source));
     // Only the lock protects the session.
     if (pending || options.strategy == MergeStrategy::kManual) lock.keep();
-    BRAID_ASSIGN(const Revision now, history::resolve(store, *target.root, source, options.branch));
-    // Each attempt merges the same commit, but a branch that is deleted must be merged in full.
-    if (!merged || session.delete_source) merged.emplace(now);
-    if (const Status same = history::check_unmoved(source, *merged, options.resolved); !same) {
-      return Error(same.error().code(),
-                   "a concurrent commit changed the source of the merge; run it again",
-                   same.error().details());
-    }
+    BRAID_ASSIGN(const Revision now, source_to_merge(store, target, session, options, merged));
+    merged.emplace(now);
     BRAID_ASSIGN(MergePlan plan,
                  plan_commit_merge(store, target, session, *merged, options.strategy,
                                    {writer.options().inline_budget, &lock, options.progress}));
@@ -318,6 +337,7 @@ Result<MergeResult> merge_branch(const write::Writer& writer, RevisionLock& lock
     if (!plan.commit)  // resolving the conflicts would be in vain
       BRAID_TRY(
           commit::check_unprotected(target.root->view(), target.root->position, target.branch));
+    BRAID_TRY(foresee_plan(options, plan.result));
     result = std::move(plan.result);
     if (plan.commit) plan.commit->totals = &result.changes;
     merged_before.reset();
@@ -364,8 +384,10 @@ Result<MergeResult> commit_planned(const write::Writer& writer, RevisionLock& lo
   const Planner planner = [&](const CommitView& target) -> Result<std::optional<PlannedCommit>> {
     if (std::exchange(is_retry, true)) lock.keep();  // so that no other merge overtakes it again
     BRAID_TRY(history::check_unmoved(options.branch, target.branch.head, options.resolved));
-    BRAID_ASSIGN(MergePlan made,
-                 plan(store, target, {writer.options().inline_budget, &lock, options.progress}));
+    BRAID_ASSIGN(MergePlan made, plan(store, target,
+                                      {writer.options().inline_budget, &lock, options.progress,
+                                       rehearsed_source(options)}));
+    BRAID_TRY(foresee_plan(options, made.result));
     result = std::move(made.result);
     if (made.commit) made.commit->totals = &result.changes;
     return std::move(made.commit);
@@ -404,6 +426,7 @@ Result<MergeResult> replay_commit(const write::Writer& writer, RevisionLock& loc
     BRAID_ASSIGN(MergePlan plan,
                  plan_session_replay(store, target, found.session, options.strategy,
                                      {writer.options().inline_budget, &lock, options.progress}));
+    BRAID_TRY(foresee_plan(options, plan.result));
     result = std::move(plan.result);
     if (plan.commit) {
       plan.commit->totals = &result.changes;

@@ -24,6 +24,8 @@ struct PlanContext {
   RevisionLock* lock = nullptr;
   /// Only a bulk merge reports to it.
   ProgressFunction progress = {};
+  /// The commit to merge, if the source was resolved earlier.
+  std::optional<CommitId> source = {};
 };
 
 struct MergePlan {

@@ -52,7 +52,11 @@ class Migration {
     first_ordinal_ = first_ordinal;
   }
 
-  // The second pass is one of these two. Requires: there are no violations.
+  // The second pass is one of these three. Requires: there are no violations.
+  /// Without the rows.
+  Result<FinishedRows> count() {
+    return produce([](schema::TypeRef, const table::RowChange&) -> Status { return Unit{}; });
+  }
   Result<FinishedRows> build();
   /// The files are durable and named by `operation`, a bulk write that has begun.
   Result<WrittenMerge> write_files(const write::Writer& writer, const Ulid& operation);

@@ -11,14 +11,15 @@
 #include "storage/table/validators.h"
 #include "txn/history/earlier_marks.h"
 #include "txn/merge/merge_rules.h"
+#include "txn/merge/row_sight.h"
 #include "txn/merge/row_text.h"
 
 namespace braid::merge {
 
 NewRows::NewRows(const history::Store& store, const history::CommitView& ours,
                  const history::CommitView& theirs)
-    : ours_(ours),
-      theirs_(theirs),
+    : ours_(proposers_view(store, ours)),
+      theirs_(proposers_view(store, theirs)),
       inputs_{{}, &ours_, &theirs_},
       changes_(store, *ours.root),
       index_(store, *ours.root),
@@ -35,7 +36,7 @@ Status NewRows::find_bases() {
   std::vector<const schema::Schema*> schemas;
   for (const history::Revision& commit : commits) {
     BRAID_ASSIGN(history::CommitView view, history::view_of(store(), *target.root, commit));
-    inputs_.bases.push_back(&bases_.emplace_back(std::move(view)));
+    inputs_.bases.push_back(&bases_.emplace_back(proposers_view(store(), std::move(view))));
     const bool is_schemaless = schemas.emplace_back(&bases_.back().schema())->is_schemaless();
     if (is_schemaless != ours_.schema().is_schemaless() ||
         is_schemaless != theirs_.schema().is_schemaless())

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The rows that a target (ours) and a source (theirs) have each added since their merge bases.
-// Rows that joins have connected have one id, as in the merge.
+// Rows that joins have connected have one id, as in the merge. The rows that are hidden from
+// history::Store::proposer do not exist here.
 // Threads: one.
 #pragma once
 

@@ -13,6 +13,7 @@
 #include "base/util/hash.h"
 #include "storage/table/schemaless_row.h"
 #include "txn/merge/hidden_changes.h"
+#include "txn/merge/row_sight.h"
 #include "txn/merge/row_text.h"
 
 namespace braid::merge {
@@ -222,6 +223,10 @@ class ReplacedEdges {
                  const Sides<std::vector<PlacedEdge>>& own) {
     BRAID_ASSIGN(const bool needs_no_choice, is_settled(own));
     if (needs_no_choice) return Unit{};
+    const RowSight sight(draft_.store(), sides_.inputs);
+    for (const std::vector<PlacedEdge>& edges : own) {
+      for (const PlacedEdge& edge : edges) BRAID_TRY(sight.require(*edge.table, edge.row.id));
+    }
     MergeConflict conflict{
         .kind = MergeConflict::Kind::kDivergentUpdate,
         .type = place.type,

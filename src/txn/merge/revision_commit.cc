@@ -11,6 +11,7 @@
 #include "txn/merge/migration.h"
 #include "txn/merge/request_endings.h"
 #include "txn/write/callers_function.h"
+#include "txn/write/rehearsal.h"
 #include "txn/write/sorted_uniques.h"
 #include "txn/write/staged_write.h"
 #include "txn/write/write_operation.h"
@@ -69,6 +70,10 @@ Result<commit::Outcome> commit_migration(const write::Gateway& gateway,
                                          commit::PreparedChange& change, Migration& migration,
                                          table::Footprint reads) {
   const write::Writer& writer = gateway.writer();
+  if (gateway.is_rehearsing()) {
+    BRAID_ASSIGN(const FinishedRows counted, migration.count());
+    return write::rehearse_counted(gateway, change, counted.built.counts);
+  }
   BRAID_ASSIGN(const auto loan, writer.claim_space(false));
   write::StagedWrite staged(gateway);
   BRAID_ASSIGN(auto answered, staged.arm(change.batch));
@@ -78,6 +83,16 @@ Result<commit::Outcome> commit_migration(const write::Gateway& gateway,
   BRAID_TRY(prepare_files(writer, migration.store(), change.catalog, written, change));
   change.built.footprint = std::move(reads);
   return staged.commit(change);
+}
+
+/// Counts the rows of a bulk merge, and writes no files.
+Result<commit::Outcome> rehearse_bulk(const write::Gateway& gateway, commit::PreparedChange& change,
+                                      const PlannedCommit& planned) {
+  BRAID_ASSIGN(std::vector<TypeChange> totals, count_merge(*planned.bulk));
+  const table::RowCounts counts = write::counts_of(totals);
+  BRAID_TRY(gateway.rehearsal()->foresee(write::facts_of(counts)));
+  if (planned.totals != nullptr) *planned.totals = std::move(totals);
+  return write::rehearse_counted(gateway, change, counts);
 }
 
 // The read set names whole tables. The sequencer finds no write to them, because the commits up to
@@ -95,6 +110,8 @@ Result<commit::Outcome> commit_bulk(const write::Gateway& gateway, commit::Prepa
   if (answered) return *std::move(answered);
   BRAID_TRY(present_head(writer, change));  // from here on, the intent keeps erasures out
   BRAID_ASSIGN(WrittenMerge written, write_merge(bulk, writer, staged.id()));
+  if (write::Rehearsal* const rehearsal = gateway.rehearsal())
+    BRAID_TRY(rehearsal->foresee(write::facts_of(write::counts_of(written.rows.totals))));
   if (planned.totals != nullptr) *planned.totals = std::move(written.rows.totals);
   change.revision.moved_edges = std::move(written.rows.moved_edges);
   if (written.pins.empty()) {
@@ -136,6 +153,8 @@ Result<commit::Outcome> commit_plan(const write::Gateway& gateway, commit::Prepa
     BRAID_TRY(write::set_catalog(change, *planned.catalog, *target.version().catalog));
   change.revision.merge = planned.merge;
   change.revision.joined = std::move(planned.joined);
+  if (planned.bulk != nullptr && gateway.is_rehearsing())
+    return rehearse_bulk(gateway, change, planned);
   if (planned.bulk != nullptr) return commit_bulk(gateway, change, planned, target, lock);
   BRAID_TRY(relock(gateway.writer(), lock, change, planned));
   if (planned.migration != nullptr) {
@@ -154,6 +173,27 @@ Result<commit::Outcome> commit_plan(const write::Gateway& gateway, commit::Prepa
   };
   return write::commit_built(gateway, change, target.image, write::WhenTouched::kRefused,
                              env::Crew(gateway.writer().env().workers, 0));
+}
+
+/// Waits for the transactions that have claimed the plan's rows, without the lock, which all other
+/// merges need. Returns whether it has, and so must plan again. It does not wait if the lock is
+/// kept.
+Result<bool> await_claims(const write::Retry& retry, write::Claimant& claims, RevisionLock& lock,
+                          const PlannedCommit& planned, const history::CommitView& target) {
+  const table::BuiltChanges& built = planned.rows.built;
+  if (built.changes.empty() || retry.has_barrier()) return false;
+  const schema::Schema& types = planned.catalog ? planned.catalog->schema() : target.image.schema();
+  if (!claims.claim(write::terms_of_write(built, types, target.branch.incarnation))) return false;
+  lock.release();
+  if (!lock.reacquire()) {
+    claims.skip_wait();
+    return false;
+  }
+  lock.release();
+  const Status waited = retry.wait_for(claims);
+  lock.reacquire();
+  BRAID_TRY(waited);
+  return true;
 }
 
 }  // namespace
@@ -188,7 +228,9 @@ Result<std::optional<Receipt>> commit_revision(const write::Gateway& gateway,
   batch.request_digest = request;
   if (!operations.empty()) BRAID_TRY(gateway.add_operations(batch, operations));
   const CommitId id{env::make_ulid(writer.env().clock, writer.env().random)};
+  write::Claimant claims(writer.claims(), write::Claimant::Kind::kRequest);
   write::Retry retry(gateway, options, write::kAttemptsMax);
+  retry.use_claims(claims);
   for (int attempt = 1;; ++attempt) {
     BRAID_ASSIGN(const auto answered, gateway.find_answer(batch));
     if (answered) return std::optional(write::to_receipt(*answered, batch.idempotency_key));
@@ -214,6 +256,13 @@ Result<std::optional<Receipt>> commit_revision(const write::Gateway& gateway,
     if (planned->catalog != nullptr) {
       BRAID_TRY(
           check_callers_schema(options.caller.get(), *target.version().catalog, *planned->catalog));
+    }
+    if (lock != nullptr && attempt < write::kAttemptsMax && !gateway.is_rehearsing()) {
+      BRAID_ASSIGN(const bool has_waited, await_claims(retry, claims, *lock, *planned, target));
+      if (has_waited) {
+        BRAID_ASSIGN(root, writer.root());
+        continue;
+      }
     }
     BRAID_TRY(writer.store().names.remember(batch.context.principal, options.actor));
     commit::PreparedChange change = write::begin_change(commit::MutationBatch(batch), id, options,

@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "base/value/value_codec.h"
+#include "storage/table/schemaless_row.h"
 #include "txn/merge/merge_rules.h"
 #include "txn/merge/new_rows.h"
 
@@ -32,7 +33,10 @@ class FactFinder {
       BRAID_ASSIGN(wants_replays_, either_may_have(MarkKind::kReplayed));
       wants_replays_ = wants_replays_ || sides_.history.replay.has_value();
     }
-    if (!sides_.history.is_merge() || !is_shared(table_)) return wants_replays_;
+    if (type.is_schemaless && !table_.type().is_edge) {
+      BRAID_ASSIGN(wants_ruled_, either_may_have(MarkKind::kRuled));
+    }
+    if (!sides_.history.is_merge() || !is_shared(table_)) return wants_replays_ || wants_ruled_;
     if (has_rule(type, schema::MergeRule::greatest)) {
       BRAID_ASSIGN(wants_confirmed_, either_may_have(MarkKind::kConfirmed));
       for (const Side side : {kOurs, kTheirs}) {
@@ -42,14 +46,17 @@ class FactFinder {
       find_times(type);
     }
     BRAID_ASSIGN(wants_deletions_, sides_.may_both_have_deleted(table_));
-    return wants_replays_ || wants_confirmed_ || wants_deletions_ || wants_rewritten_[kOurs] ||
-           wants_rewritten_[kTheirs] || lacks_marks_ != Sides<bool>{};
+    return wants_replays_ || wants_ruled_ || wants_confirmed_ || wants_deletions_ ||
+           wants_rewritten_[kOurs] || wants_rewritten_[kTheirs] || lacks_marks_ != Sides<bool>{};
   }
 
   Result<RowFacts> facts_of(const std::string& id) const {
     RowFacts facts{.may_confirm_all = lacks_marks_};
     if (wants_deletions_) {
       BRAID_ASSIGN(facts.is_recreated, have_both_recreated(id));
+    }
+    if (wants_ruled_) {
+      BRAID_ASSIGN(facts.is_ruled_by_both, have_both_ruled(id));
     }
     if (wants_replays_) {
       BRAID_ASSIGN(facts.repeats_a_commit,
@@ -134,6 +141,46 @@ class FactFinder {
     return by_theirs ? sides_.has_recreated(table_, kOurs, id) : Result<bool>(false);
   }
 
+  /// The ruled_item()s of one side for a node, for those of its labels that are in `gained`.
+  Result<std::set<std::string>> ruled_items(Side side, const std::string& id,
+                                            const std::set<std::string>& gained) const {
+    BRAID_ASSIGN(const auto marks, sides_.marks(MarkKind::kRuled, table_, side, id));
+    std::set<std::string> items;
+    for (const table::Mark& mark : marks) {
+      for (std::size_t at = 0; at < mark.detail.size(); at += table::kRuledItemBytes) {
+        std::string item = mark.detail.substr(at, table::kRuledItemBytes);
+        if (std::ranges::any_of(gained, [&](const auto& label) { return item.starts_with(label); }))
+          items.insert(std::move(item));
+      }
+    }
+    return items;
+  }
+
+  /// A writer without row rules leaves no mark, so that of the other side counts for its label too.
+  Result<bool> have_both_ruled(const std::string& id) const {
+    BRAID_ASSIGN(const Sides<MaybeRow> rows, table_.rows(id));
+    if (!rows[kOurs] || !rows[kTheirs] || rows[kOurs] == rows[kTheirs]) return false;
+    if (!rows[kBase] && !sides_.history.is_merge()) return false;
+    Sides<std::set<std::string>> gained;
+    for (const Side side : {kOurs, kTheirs}) {
+      for (const std::string& label : table::labels_or_type(*rows[side])) {
+        if (!rows[kBase] || !table::has_label_or_type(*rows[kBase], {&label, 1}))
+          gained[side].insert(table::confirmed_item(label));
+      }
+      if (gained[side].empty()) return false;
+    }
+    Sides<std::set<std::string>> items;
+    for (const Side side : {kOurs, kTheirs}) {
+      BRAID_ASSIGN(items[side], ruled_items(side, id, gained[side]));
+    }
+    for (const Side side : {kOurs, kTheirs}) {
+      BRAID_ASSIGN(const auto shared, ruled_items(opposite(side), id, gained[side]));
+      if (items[side].empty() && shared.empty()) return false;
+    }
+    // Callers with the same rules have inserted one row, as the same MERGE does.
+    return rows[kBase] || items[kOurs] != items[kTheirs];
+  }
+
   Result<ReplayCounts> replays_of(Side side, const std::string& id) const {
     BRAID_ASSIGN(const auto marks, sides_.marks(MarkKind::kReplayed, table_, side, id));
     // Several merges may have repeated a mark.
@@ -186,6 +233,7 @@ class FactFinder {
   bool wants_deletions_ = false;
   bool wants_confirmed_ = false;
   bool wants_replays_ = false;
+  bool wants_ruled_ = false;
   Sides<bool> wants_rewritten_ = {};
   Sides<bool> lacks_marks_ = {};
   /// The confirmed_item() of each property with a GREATEST rule.

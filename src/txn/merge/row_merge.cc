@@ -42,10 +42,15 @@ class RowMerger {
       return std::move(
           rows_[winner_of(report(MergeConflict::Kind::kDeleteVsUpdate, nullptr, message))]);
     }
-    if (conflicts_.strategy() == MergeStrategy::kWholeRows && !are_equal) {
+    const bool is_ruled = facts_ != nullptr && facts_->is_ruled_by_both;
+    if ((is_ruled || conflicts_.strategy() == MergeStrategy::kWholeRows) && !are_equal) {
+      const char* const message =
+          is_ruled ? "both sides put the node under a row rule, so only one side's values and new "
+                     "edges can stay"
+                   : "the two sides' rows differ";
       const auto kind = rows_[kBase] ? MergeConflict::Kind::kDivergentUpdate
                                      : MergeConflict::Kind::kDivergentInsert;
-      return std::move(rows_[winner_of(report(kind, nullptr, "the two sides' rows differ"))]);
+      return std::move(rows_[winner_of(report(kind, nullptr, message))]);
     }
     return facts_ != nullptr && facts_->is_recreated ? merge_recreated() : merge_cells();
   }

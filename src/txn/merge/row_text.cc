@@ -14,6 +14,7 @@
 #include "storage/table/schemaless_row.h"
 #include "txn/merge/merge_rules.h"
 #include "txn/merge/new_rows.h"
+#include "txn/merge/row_sight.h"
 #include "txn/merge/suggested_rule.h"
 
 namespace braid::merge {
@@ -58,7 +59,7 @@ class ConflictDescriber {
  public:
   ConflictDescriber(const history::Store& store, const MergeInputs& inputs,
                     const MergedTables& tables)
-      : store_(store), inputs_(inputs), tables_(tables) {}
+      : store_(store), inputs_(inputs), tables_(tables), sight_(store, inputs) {}
 
   Status describe(const MergedTable& table, bool is_replay, MergeConflict& conflict) const {
     using Kind = MergeConflict::Kind;
@@ -85,7 +86,7 @@ class ConflictDescriber {
         text = "(" + element_text(*table.type().record, *row) + ")";
       subjects.insert(text);
       if (rows[opposite(side)]) continue;
-      BRAID_ASSIGN(const auto edges, own_edges(store_, inputs_, tables_, side, table, id));
+      BRAID_ASSIGN(const auto edges, visible_edges(side, table, id));
       std::size_t kept = 0;  // either choice deletes the others
       for (const auto& [edge, end] : edges) {
         BRAID_ASSIGN(const Sides<MaybeRow> versions, tables_.at(edge.first).rows(edge.second));
@@ -109,6 +110,18 @@ class ConflictDescriber {
     return fmt::format("{} edge{}", edges, edges == 1 ? "" : "s");
   }
 
+  /// own_edges() without those that are hidden from the proposer.
+  Result<NodeEdges> visible_edges(Side side, const MergedTable& nodes,
+                                  const std::string& id) const {
+    BRAID_ASSIGN(NodeEdges edges, own_edges(store_, inputs_, tables_, side, nodes, id));
+    for (auto at = edges.begin(); sight_.is_restricted() && at != edges.end();) {
+      BRAID_ASSIGN(const bool is_hidden,
+                   sight_.hides(tables_.at(at->first.first), at->first.second));
+      at = is_hidden ? edges.erase(at) : std::next(at);
+    }
+    return edges;
+  }
+
   /// The node is left with the winner's edges of this type.
   Status describe_edges(const MergedTable& counted, MergeConflict& conflict) const {
     for (const Side side : {kTheirs, kOurs}) {
@@ -120,7 +133,7 @@ class ConflictDescriber {
       for (const auto& [id, table] : tables_) {
         if (table.slot().types[side].record != &nodes) continue;
         BRAID_ASSIGN(const Sides<MaybeRow> rows, table.rows(conflict.row));
-        BRAID_ASSIGN(auto edges, own_edges(store_, inputs_, tables_, side, table, conflict.row));
+        BRAID_ASSIGN(auto edges, visible_edges(side, table, conflict.row));
         std::string& lost = side == kOurs ? conflict.theirs_deletes : conflict.ours_deletes;
         if (rows[opposite(side)]) {
           std::erase_if(edges, [&](const auto& edge) {
@@ -139,6 +152,7 @@ class ConflictDescriber {
   const history::Store& store_;
   const MergeInputs& inputs_;
   const MergedTables& tables_;
+  const RowSight sight_;
 };
 
 }  // namespace

@@ -11,6 +11,7 @@
 #include "base/util/references.h"
 #include "storage/schema/named_syntax.h"
 #include "txn/merge/conversion.h"
+#include "txn/merge/foreseen_plan.h"
 #include "txn/merge/migration.h"
 #include "txn/merge/revision_commit.h"
 #include "txn/merge/schema_successor.h"
@@ -101,6 +102,7 @@ Result<SchemaResult> apply_schema(const write::Writer& writer, std::string_view 
                                   const SchemaOptions& options) {
   BRAID_ASSIGN(const write::Gateway gateway, writer.enter(write::Method::apply_schema, options));
   const history::Store store = history::with_budget(writer.store(), options.caller.get());
+  std::vector<SchemaChange> planned;
   const Planner plan =
       [&](const history::CommitView& target) -> Result<std::optional<PlannedCommit>> {
     const bool is_conversion = is_conversion_to(target, text);
@@ -135,6 +137,8 @@ Result<SchemaResult> apply_schema(const write::Writer& writer, std::string_view 
           .with("remedy",
                 "if you meant to rename it, add @rename_from(\"OldName\") to the new declaration");
     }
+    planned = std::move(migration.plan.changes);
+    BRAID_TRY(foresee_schema(options, planned));
     return std::optional(std::move(migration.commit));
   };
   // `allow_drop` is consent and not part of the request, so a retry may omit it.
@@ -142,8 +146,11 @@ Result<SchemaResult> apply_schema(const write::Writer& writer, std::string_view 
                commit_revision(gateway, base::sha256({"schema apply\n", text}), options, plan));
   SchemaResult result{{}, *std::move(receipt)};
   // Not Writer::root(), which fails once the graph is closing: the commit has succeeded.
-  if (result.receipt.commit)
-    result.changes = schema_changes_at(*writer.store().roots.get(), result.receipt.position);
+  if (result.receipt.commit) {
+    result.changes = result.receipt.position.value == commit::kUnassigned
+                         ? std::move(planned)
+                         : schema_changes_at(*writer.store().roots.get(), result.receipt.position);
+  }
   return result;
 }
 

@@ -64,10 +64,23 @@ class SampledIds {
   bool has_all_ = true;
 };
 
+/// Hidden rows must not decide which rows are in the sample, or whether it is complete.
+Result<bool> visit_first_visible(const table::Image& image, TableId table, std::uint64_t rows_max,
+                                 const std::function<Status(const table::RowImage&)>& visit) {
+  std::uint64_t rows = 0;
+  const Status scanned = image.scan(table, [&](const table::StoredRow& stored) -> Status {
+    if (++rows > rows_max) return Error(ErrorCode::cancelled, "the sample is full");
+    return visit(stored.row);
+  });
+  if (rows <= rows_max) BRAID_TRY(scanned);
+  return rows <= rows_max;
+}
+
 }  // namespace
 
 Result<bool> visit_sample(const table::Image& image, TableId table, std::uint64_t rows_max,
                           const std::function<Status(const table::RowImage&)>& visit) {
+  if (image.may_hide(table)) return visit_first_visible(image, table, rows_max, visit);
   SampledIds sample(image, table, rows_max);
   BRAID_TRY(sample.read());
   for (const std::string& id : sample.ids()) {

@@ -16,6 +16,7 @@
 #include "txn/merge/replaced_edges.h"
 #include "txn/merge/restored_edges.h"
 #include "txn/merge/row_merge.h"
+#include "txn/merge/row_sight.h"
 #include "txn/merge/row_text.h"
 #include "txn/write/working_memory.h"
 
@@ -49,7 +50,22 @@ class ThreeWay {
         changes_(sides.changes),
         history_(sides.history),
         is_large_(sides.history.is_large),
-        context_(context) {}
+        context_(context),
+        sight_(store_, inputs_) {}
+
+  /// `denied` if the proposer's side changes a hidden row, or if a join or a revert reaches one.
+  Status check_proposer() const {
+    if (!sight_.is_restricted()) return Unit{};
+    BRAID_TRY(sight_.check_proposal());
+    if (overtaken_ != nullptr) {
+      for (const auto& [key, row] : overtaken_->rows) BRAID_TRY(sight_.require(key.table, key.id));
+    }
+    if (joined_ == nullptr) return Unit{};
+    for (const auto& [table, ids] : joined_->affected()) {
+      for (const std::string& id : ids) BRAID_TRY(sight_.require(table, id));
+    }
+    return Unit{};
+  }
 
   /// Nullopt if it must run again, with relaxed constraints or as a bulk merge.
   Result<std::optional<ThreeWayResult>> run(Conflicts conflicts, bool restores_edges) {
@@ -105,19 +121,42 @@ class ThreeWay {
       if (history_.replay) BRAID_TRY(add_changed_numbers(table, bulk ? nullptr : &draft, result));
     }
     if (conflicts.are_all_resolved()) {
+      BRAID_ASSIGN(FinishedRows rows, finish_rows(tables, bulk.get(), draft));
       result.plan.result.schema = schema::list_changes(ours_.image.schema(), catalog->schema());
       result.plan.commit =
-          PlannedCommit{.rows = std::move(draft).finish(),
+          PlannedCommit{.rows = std::move(rows),
                         .catalog = catalog == ours_.version().catalog ? nullptr : catalog,
                         .bulk = std::move(bulk),
                         .joined = renamed_rows(tables),
                         .marks = std::move(chosen)};
     }
-    std::move(conflicts).finish(result.plan.result);
+    BRAID_TRY(report(std::move(conflicts), tables, result.plan.result));
     return std::optional(std::move(result));
   }
 
  private:
+  /// `bulk` is null for a merge in `draft`. A proposer's update gets the totals of visible rows.
+  Result<FinishedRows> finish_rows(const MergedTables& tables, BulkMerge* bulk,
+                                   Draft& draft) const {
+    const auto row_of = [&](TableId table, const std::string& id) -> Result<MaybeRow> {
+      const Draft::Rows& rows = bulk != nullptr ? bulk->repairs(table) : draft.rows(table);
+      if (const auto found = rows.find(id); found != rows.end()) return found->second.after;
+      return bulk != nullptr ? bulk->rows().row(table, id) : tables.at(table).row(kOurs, id, {});
+    };
+    BRAID_TRY(sight_.check_result(draft.schema(), tables, row_of));
+    if (!sight_.is_restricted() || !store_.proposer.is_ours) return std::move(draft).finish();
+    BRAID_ASSIGN(std::vector<TypeChange> totals, sight_.visible_totals(tables, row_of));
+    FinishedRows rows = std::move(draft).finish();
+    rows.totals = std::move(totals);
+    return rows;
+  }
+
+  Status report(Conflicts&& conflicts, const MergedTables& tables, MergeResult& result) const {
+    const std::map<std::size_t, TableId> tables_of_conflicts = conflicts.tables();
+    std::move(conflicts).finish(result);
+    return sight_.check_conflicts(result, tables, tables_of_conflicts);
+  }
+
   /// With equal declarations there is nothing to relax: the resolutions contradict each other.
   static bool may_relax(const TypeSlot& slot, Side winner) {
     return slot.merged != slot.sides[winner] ||
@@ -243,6 +282,7 @@ class ThreeWay {
   const SideHistory& history_;
   bool is_large_;
   const PlanContext& context_;
+  const RowSight sight_;
   std::map<std::size_t, Side> relaxed_;
   RelaxedNames relaxed_names_;
 };
@@ -254,6 +294,7 @@ Result<ThreeWayResult> three_way(const ThreeWaySides& sides, const Decisions& de
   const Resolutions none;
   const Resolutions& resolutions = decisions.resolutions != nullptr ? *decisions.resolutions : none;
   ThreeWay merge(sides, context);
+  BRAID_TRY(merge.check_proposer());
   for (;;) {  // each further round but one relaxes one more type or named constraint
     Conflicts conflicts(decisions.strategy, resolutions, sides.history.replay.has_value());
     conflicts.limit_memory(write::working_bytes(sides.changes.store()));

@@ -108,7 +108,7 @@ Result<BranchReceipt> change_branch(const Gateway& gateway, std::string_view nam
   BRAID_ASSIGN(const auto loan, gateway.writer().claim_space(change.change.kind ==
                                                              commit::BranchChange::Kind::deleted));
   BRAID_TRY(gateway.writer().store().names.remember(change.batch.context.principal, options.actor));
-  BRAID_ASSIGN(const commit::BranchOutcome outcome, gateway->change_branch(std::move(change)));
+  BRAID_ASSIGN(const commit::BranchOutcome outcome, gateway.change_branch(std::move(change)));
   return receipt_of(outcome);
 }
 
@@ -201,7 +201,7 @@ Status delete_if_unmoved(const Gateway& gateway, const manifest::Branch& branch,
                           .caller = options.caller};
   commit::BranchRequest request{{}, {commit::BranchChange::Kind::deleted, branch}, true};
   BRAID_ASSIGN(request.batch, branch_batch(gateway, Method::delete_branch, branch.name, who, {}));
-  BRAID_TRY(gateway->change_branch(std::move(request)));
+  BRAID_TRY(gateway.change_branch(std::move(request)));
   return Unit{};
 }
 
@@ -256,7 +256,7 @@ Result<commit::Outcome> commit_on_new_branch(const Gateway& gateway, commit::Mut
   undo.batch = *std::move(undoing);
   undo.if_unmoved = true;
   // If it cannot go, or somebody writes to it by now, it stays as what it was forked from.
-  static_cast<void>(gateway->change_branch(std::move(undo)).ok());
+  static_cast<void>(gateway.change_branch(std::move(undo)).ok());
   return outcome;
 }
 
@@ -270,7 +270,7 @@ Status keep_closed_source(const Gateway& gateway, const manifest::Branch& source
   BRAID_ASSIGN(request.batch,
                branch_batch(gateway, Method::create_branch, reference.name, {.actor = actor}, {}));
   BRAID_ASSIGN(const auto loan, gateway.writer().claim_space(false));
-  const auto made = gateway->change_branch(std::move(request));
+  const auto made = gateway.change_branch(std::move(request));
   if (made || made.error().code() == ErrorCode::already_exists ||
       made.error().code() == ErrorCode::not_found)
     return Unit{};

@@ -18,6 +18,7 @@
 #include "txn/write/callers_function.h"
 #include "txn/write/first_fence.h"
 #include "txn/write/key_limit.h"
+#include "txn/write/rehearsal.h"
 #include "txn/write/restricted_write.h"
 #include "txn/write/writer.h"
 
@@ -122,7 +123,21 @@ Result<Gateway> Writer::enter(Method method, const WriteOptions& options,
   BRAID_TRY(authorise_method(options_.open, method, options));  // G14
   BRAID_TRY(authorise_scopes(options_.open, options, operations));
   BRAID_TRY(check_restricted_write(store(), options.caller.get(), method, operations));
-  return Gateway(method, *this, parts_.sequencer);
+  Rehearsal* const rehearsal = rehearsal_of(options);
+  if (rehearsal != nullptr) rehearsal->enter(method, options);
+  return Gateway(method, *this, parts_.sequencer, rehearsal);
+}
+
+bool Gateway::is_rehearsing() const { return rehearsal_ != nullptr && rehearsal_->is_rehearsing(); }
+
+Result<commit::Outcome> Gateway::commit(commit::PreparedChange&& change) const {
+  if (rehearsal_ != nullptr) return rehearsal_->commit(*this, change);
+  return sequencer_->commit(std::move(change));
+}
+
+Result<commit::BranchOutcome> Gateway::change_branch(commit::BranchRequest request) const {
+  if (rehearsal_ != nullptr) return rehearsal_->change_branch(*this, std::move(request));
+  return sequencer_->change_branch(std::move(request));
 }
 
 // The record must name a branch, so it names main and repeats its fence, which changes neither.
@@ -146,7 +161,7 @@ Status Gateway::append_marker(std::string_view surface, const WriteOptions& opti
     change.token.based_on = read_at;
     change.key_unused_at = {};
   }
-  BRAID_TRY(sequencer_->commit(std::move(change)));
+  BRAID_TRY(commit(std::move(change)));
   return Unit{};
 }
 

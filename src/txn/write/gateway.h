@@ -36,6 +36,7 @@
 
 namespace braid::write {
 
+class Rehearsal;
 class Writer;
 
 /// What a method writes. The rest follows from it.
@@ -101,6 +102,13 @@ class Gateway {
   const Writer& writer() const { return *writer_; }
   commit::Sequencer* operator->() const { return sequencer_; }
 
+  /// Null unless the write is rehearsed or performed (rehearsal.h).
+  Rehearsal* rehearsal() const { return rehearsal_; }
+  bool is_rehearsing() const;
+  /// Those of the sequencer. In a rehearsal they append nothing.
+  Result<commit::Outcome> commit(commit::PreparedChange&& change) const;
+  Result<commit::BranchOutcome> change_branch(commit::BranchRequest request) const;
+
   /// Without the digest of the request. `method`: its own, or one that takes back what it did.
   /// `bad_request`, `resource_limit`.
   Result<commit::MutationBatch> make_batch(Method method, const manifest::Branch& branch,
@@ -126,12 +134,13 @@ class Gateway {
 
  private:
   friend class Writer;
-  Gateway(Method method, const Writer& writer, commit::Sequencer& sequencer)
-      : method_(method), writer_(&writer), sequencer_(&sequencer) {}
+  Gateway(Method method, const Writer& writer, commit::Sequencer& sequencer, Rehearsal* rehearsal)
+      : method_(method), writer_(&writer), sequencer_(&sequencer), rehearsal_(rehearsal) {}
 
   Method method_;
   const Writer* writer_;
   commit::Sequencer* sequencer_;
+  Rehearsal* rehearsal_;
 };
 
 }  // namespace braid::write

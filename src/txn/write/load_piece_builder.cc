@@ -165,6 +165,9 @@ Result<bool> PieceBuilder::make_change(const table::StoredRow* stored) {
       note = table::note_of_load(write_, mode, stored->row, change_.row);
     BRAID_ASSIGN(differs, table::lay_over(write_, mode, *stored, change_));
     if (differs) out_.confirmed.add({.assigned = note.confirmed(type_)});
+    if (differs && plan_.image.is_restricted())
+      out_.ruled.insert(
+          table::newly_ruled_labels(plan_.image, type_.id, &stored->row, change_.row));
   } else if (type_.is_schemaless) {
     table::complete_schemaless_row(change_.row, nullptr);
   }

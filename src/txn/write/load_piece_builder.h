@@ -43,6 +43,8 @@ struct BuiltPiece {
   std::set<table::Term> labels;
   /// The properties that any row confirmed. A load in pieces has too many rows for a mark each.
   table::RowNote confirmed;
+  /// Each table::newly_ruled_labels() of a row.
+  std::set<std::string> ruled;
 };
 
 /// What all pieces share.

@@ -253,6 +253,8 @@ class Stager {
     move_to_end(std::move(piece.moved), out_.built.moved);
     out_.built.terms.labels->merge(piece.labels);
     if (!piece.confirmed.assigned.empty()) confirmed_[id].add(piece.confirmed);
+    piece.ruled.erase("");
+    ruled_[id].merge(piece.ruled);
   }
 
   // No transaction relies on a row with a generated id before this commit is visible.
@@ -287,6 +289,10 @@ class Stager {
     }
     for (const auto& [id, note] : confirmed_)
       out_.built.marks.push_back({table::MarkKind::kConfirmed, id, 0, {}, note.assigned});
+    for (const auto& [id, details] : ruled_) {
+      for (const std::string& detail : details)
+        out_.built.marks.push_back({table::MarkKind::kRuled, id, 0, {}, detail});
+    }
     std::vector<TableId>& read = out_.built.footprint.tables;
     std::set<TableId> tables(read.begin(), read.end());
     for (const auto& [id, table] : plan_.tables) {
@@ -307,6 +313,7 @@ class Stager {
   std::map<TableId, manifest::TableCounts> counts_;
   std::map<std::pair<TableId, PropertyId>, base::Hash128> hash_;
   std::map<TableId, table::RowNote> confirmed_;
+  std::map<TableId, std::set<std::string>> ruled_;
   StagedPieces out_;
 };
 

@@ -127,7 +127,7 @@ Status Writer::store_nonce(const std::shared_ptr<const Caller>& caller) const {
     WriteOptions who;
     who.actor = caller->actor;
     who.caller = caller;
-    appended = Gateway(Method::apply, *this, parts_.sequencer).append_marker("nonce", who);
+    appended = Gateway(Method::apply, *this, parts_.sequencer, nullptr).append_marker("nonce", who);
   }
 }
 

@@ -22,6 +22,12 @@ void back_off(env::Random& random, std::int64_t attempt_ns) {
   env::CondVar().wait_for(mutex, static_cast<std::int64_t>(pause_ns));
 }
 
+/// Such a write waits for claims before it takes that lock (txn/merge/revision_commit.cc).
+bool holds_revision_lock(Method method) {
+  return method != Method::load && method != Method::mutate && method != Method::apply &&
+         method != Method::replace && method != Method::commit;
+}
+
 /// What remains of the caller's time limit, at least 1. 0: no limit.
 std::uint64_t time_left_of(const Caller* caller, std::int64_t now_ns) {
   if (caller == nullptr || caller->time_ms_max == 0) return 0;
@@ -37,7 +43,8 @@ Retry::Retry(const Gateway& gateway, const WriteOptions& options, int conflicts_
       caller_(options.caller.get()),
       conflicts_max_(conflicts_max),
       began_ns_(gateway.writer().env().clock.steady_ns()),
-      time_ms_max_(time_left_of(caller_, began_ns_)) {}
+      time_ms_max_(time_left_of(caller_, began_ns_)),
+      own_claims_(gateway.writer().claims(), Claimant::Kind::kRequest) {}
 
 void Retry::observe(const Allowance& allowance) {
   owner_ = allowance.calls_out ? commit::BarrierOwner::kCallsOut : commit::BarrierOwner::kStatement;
@@ -94,6 +101,38 @@ Status Retry::wait() {
   }
   // A bulk write may take longer than a statement may; only its waiting is limited.
   return owner_ == commit::BarrierOwner::kBulk ? Status(Unit{}) : check();
+}
+
+Status Retry::claim(const commit::PreparedChange& change, const schema::Schema& schema) const {
+  if (change.built.changes.empty()) return Unit{};
+  if (!claimant_->claim(terms_of_write(change.built, schema, change.token.branch))) return Unit{};
+  // The transaction in its way may be one of the commits that a barrier or a hold stops.
+  if (barrier_ == nullptr && !commit::is_multi_graph_step(change) &&
+      !holds_revision_lock(gateway_.method()))
+    return wait_for(*claimant_);
+  claimant_->skip_wait();
+  return Unit{};
+}
+
+Status Retry::wait_for(Claimant& claimant) const {
+  constexpr std::uint64_t kWaitMsMax = std::uint64_t{1} << 32U;
+  constexpr std::int64_t kWaitNsPerMs = 750'000;
+  const std::uint64_t left_ms =
+      time_ms_max_ == 0 ? kWaitMsMax : time_ms_max_ - std::min(spent_ms(), time_ms_max_);
+  if (caller_ != nullptr && caller_->on_wait) caller_->on_wait();
+  const auto may_go_on = [this]() -> Status {
+    BRAID_TRY(gateway_.writer().check_open());
+    // A bulk write may take longer than a statement may.
+    const Status checked = check();
+    const bool is_late = !checked && checked.error().code() == ErrorCode::deadline_exceeded;
+    return is_late && owner_ == commit::BarrierOwner::kBulk ? Status(Unit{}) : checked;
+  };
+  return claimant.wait(may_go_on,
+                       static_cast<std::int64_t>(std::min(left_ms, kWaitMsMax)) * kWaitNsPerMs);
+}
+
+void Retry::note_commit(const Result<commit::Outcome>& outcome) const {
+  if (outcome && outcome->receipt.commit) claimant_->note_commit(outcome->receipt.position);
 }
 
 }  // namespace braid::write

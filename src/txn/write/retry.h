@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // What a request does between a conflict and its next attempt: first a short random pause, then a
 // barrier around what it read, then one around its branch
-// (docs/user/versions/transactions.md#conflicts). Threads: one.
+// (docs/user/versions/transactions.md#conflicts). It also has the request's claims, which last
+// through all of its attempts. Threads: one.
 #pragma once
 
 #include <cstdint>
@@ -10,6 +11,7 @@
 #include <string_view>
 
 #include "braid/query_types.h"
+#include "txn/write/claims.h"
 #include "txn/write/conflict_place.h"
 #include "txn/write/gateway.h"
 
@@ -56,6 +58,17 @@ class Retry final : public commit::Patience {
   Status wait();
   bool has_barrier() const { return barrier_ != nullptr; }
 
+  /// The request is the commit of this transaction, which outlives it.
+  void use_claims(Claimant& transaction) { claimant_ = &transaction; }
+  /// Claims what an attempt has built, and waits for the transactions that have claimed it before.
+  /// Errors: as of wait_for().
+  Status claim(const commit::PreparedChange& change, const schema::Schema& schema) const;
+  /// Waits for at most three quarters of the time that is left. Errors: those of check(), and
+  /// `unavailable` if the graph closes.
+  Status wait_for(Claimant& claimant) const;
+  /// The attempt has been answered with this outcome.
+  void note_commit(const Result<commit::Outcome>& outcome) const;
+
  private:
   std::uint64_t spent_ms() const;
 
@@ -71,6 +84,8 @@ class Retry final : public commit::Patience {
   /// Of the latest conflict, as much as a barrier needs. Null if it must not wait for one.
   std::unique_ptr<commit::PreparedChange> disturbed_;
   std::unique_ptr<commit::Sequencer::Barrier> barrier_;
+  Claimant own_claims_;
+  Claimant* claimant_ = &own_claims_;
 };
 
 }  // namespace braid::write

@@ -30,6 +30,10 @@ void StagedWrite::leave() {
 }
 
 Result<std::optional<commit::Outcome>> StagedWrite::arm(const commit::MutationBatch& batch) {
+  if (gateway_.is_rehearsing()) {
+    return Error(ErrorCode::unsupported, "this bulk write cannot be part of a transaction")
+        .with("remedy", "run its statement on its own");
+  }
   auto armed = gateway_->take_step(commit::arm_request(id(), batch, writer_.env().random));
   if (!armed && is_unknown(armed.error())) {
     leave();
@@ -81,7 +85,7 @@ Status StagedWrite::confirm(const commit::PreparedChange& change) {
 }
 
 Result<commit::Outcome> StagedWrite::publish(commit::PreparedChange& change) {
-  auto outcome = gateway_->commit(std::move(change));
+  auto outcome = gateway_.commit(std::move(change));
   if (!outcome) {
     if (is_unknown(outcome.error())) leave();
     return outcome;

@@ -8,6 +8,7 @@
 #include "txn/commit/conditions.h"
 #include "txn/history/branches.h"
 #include "txn/write/embedded_write.h"
+#include "txn/write/rehearsal.h"
 #include "txn/write/restricted_write.h"
 #include "txn/write/staged_write.h"
 #include "txn/write/writer.h"
@@ -39,6 +40,27 @@ Status stage(const Writer& writer, commit::PreparedChange& change, const schema:
   commit::prepare_staged(change, std::move(pins), rows.counts(), rows.keys(), schema,
                          writer.env().random);
   return Unit{};
+}
+
+Result<commit::Outcome> commit_staged(const Gateway& gateway, commit::PreparedChange& change,
+                                      const table::Image& image, const env::Crew& crew,
+                                      const Retry* statement) {
+  const Writer& writer = gateway.writer();
+  StagedWrite staged(gateway);
+  BRAID_ASSIGN(auto answered, staged.arm(change.batch));
+  if (answered) return *std::move(answered);
+  BRAID_TRY(writer.check_open());  // whoever opens the graph next waits for this call
+  BRAID_TRY(stage(writer, change, change.schema(image), staged.id(), crew, statement));
+  return staged.commit(change);
+}
+
+commit::BuildFunction foreseen_build(commit::BuildFunction build, Rehearsal& rehearsal) {
+  return [inner = std::move(build),
+          &rehearsal](const table::Image& image) -> Result<table::BuiltChanges> {
+    BRAID_ASSIGN(table::BuiltChanges built, inner(image));
+    BRAID_TRY(rehearsal.foresee(facts_of(built.counts)));
+    return built;
+  };
 }
 
 /// Whether the operations delete data, or let cleanup delete it.
@@ -148,21 +170,23 @@ Result<commit::Outcome> commit_built(const Gateway& gateway, commit::PreparedCha
   env::Env& env = writer.env();
   if (image.is_restricted())
     change.build = restricted_build(std::move(change.build), image.filter());
+  if (gateway.rehearsal() != nullptr && gateway.method() == Method::mutate)
+    change.build = foreseen_build(std::move(change.build), *gateway.rehearsal());
   const std::int64_t began_ns = env.clock.steady_ns();
   BRAID_ASSIGN(const bool is_inline,
                commit::prepare_inline(change, image, env.random, writer.options().inline_budget));
+  if (gateway.is_rehearsing()) return gateway.commit(std::move(change));
   change.is_build_measured = true;
   if (when_touched != WhenTouched::kPreparedAgain || image.is_restricted() ||
       env.clock.steady_ns() - began_ns > kCheapBuildNs)
     change.build = nullptr;
+  const auto* const request = dynamic_cast<const Retry*>(change.patience);
+  if (request != nullptr) BRAID_TRY(request->claim(change, change.schema(image)));
   BRAID_ASSIGN(const auto loan, writer.claim_space(only_deletes(change)));
-  if (is_inline) return gateway->commit(std::move(change));
-  StagedWrite staged(gateway);
-  BRAID_ASSIGN(auto answered, staged.arm(change.batch));
-  if (answered) return *std::move(answered);
-  BRAID_TRY(writer.check_open());  // whoever opens the graph next waits for this call
-  BRAID_TRY(stage(writer, change, change.schema(image), staged.id(), crew, statement));
-  return staged.commit(change);
+  auto outcome = is_inline ? gateway.commit(std::move(change))
+                           : commit_staged(gateway, change, image, crew, statement);
+  if (request != nullptr) request->note_commit(outcome);
+  return outcome;
 }
 
 Status set_catalog(commit::PreparedChange& change, const schema::Catalog& catalog,
@@ -297,6 +321,7 @@ Result<commit::Outcome> commit_planned(const Gateway& gateway, const WriteReques
     change.build = [&build, &change](const table::Image& on) { return build(change, on); };
     change.domain_reads = plan.domain_reads;
     change.operations = request.operations;
+    change.promises = request.promises;
     return commit_built(gateway, change, image, plan.when_touched,
                         env::Crew(writer.env().workers, 0),
                         plan.allowance != nullptr ? &retry : nullptr);
@@ -378,7 +403,7 @@ Result<Receipt> finish_operations(const Gateway& gateway, std::span<const Domain
   change.commit_id = CommitId{env::make_ulid(writer.env().clock, writer.env().random)};
   change.operations = operations;
   const std::string key = change.batch.idempotency_key;
-  BRAID_ASSIGN(const commit::Outcome outcome, gateway->commit(std::move(change)));
+  BRAID_ASSIGN(const commit::Outcome outcome, gateway.commit(std::move(change)));
   return to_receipt(outcome, key);
 }
 

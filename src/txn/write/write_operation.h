@@ -103,6 +103,8 @@ struct WriteRequest {
   bool digest_covers_operations = false;
   /// For a caller that makes the request anew after a conflict, which is noted here.
   Retry* retry = nullptr;
+  /// Of `operations`.
+  commit::Promises promises = {};
 };
 
 /// Commits what the request's plan builds. Errors: those of Graph::mutate().

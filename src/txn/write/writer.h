@@ -19,6 +19,7 @@
 #include "storage/table/row_hash.h"
 #include "txn/commit/sequencer.h"
 #include "txn/history/store.h"
+#include "txn/write/claims.h"
 #include "txn/write/clock_guard.h"
 #include "txn/write/gateway.h"
 #include "txn/write/intent_recovery.h"
@@ -106,9 +107,13 @@ class Writer {
   /// accepted, appends a record with its reading, so that later writers need not accept it.
   void record_accepted_clock(const Gateway& gateway, const WriteOptions& who) const;
 
+  const std::shared_ptr<ClaimTable>& claims() const { return claims_; }
   const history::Store& store() const { return parts_.store; }
   env::Env& env() const { return parts_.store.env; }
   fragments::FragmentStore& fragments() const { return parts_.store.fragments; }
+  const std::shared_ptr<commit::IdCounters>& counters() const {
+    return parts_.sequencer.counters();
+  }
   IntentRecovery& intents() const { return parts_.intents; }
   env::Failpoints& failpoints() const { return parts_.failpoints; }
   const WriterOptions& options() const { return options_; }
@@ -123,6 +128,8 @@ class Writer {
   std::string graph_text_ = parts_.store.graph.to_string();
   std::uint64_t hash_salt_ = table::content_hash_salt(parts_.store.graph);
   mutable NonceLedger nonces_{parts_.store};
+  /// An open transaction may outlive the Writer.
+  std::shared_ptr<ClaimTable> claims_ = std::make_shared<ClaimTable>(parts_.store.env.clock);
   ClockGuard clock_guard_{parts_.store.log, parts_.store.env.clock};
   /// When the graph's directory was last found at the path where it was opened.
   mutable std::atomic<std::int64_t> place_seen_ns_{INT64_MIN / 2};

@@ -48,7 +48,7 @@ interface RequestHead {
 export interface ListedRequest extends RequestHead {
   size?: number | null;
   conflicts?: number | null;
-  checks?: "passed" | "failed" | null;
+  checks?: "passed" | "failed" | "not run" | null;
 }
 export interface MergeRequest extends RequestHead, Proposal {
   description: string;
@@ -65,7 +65,7 @@ export interface CheckResult extends Table {
   passed: boolean;
   has_more_rows: boolean;
   warnings: string[];
-  error: { message: string } | null;
+  error: { message: string; details?: { reason?: string } } | null;
 }
 export interface Readiness extends Range, Findings {
   ready: boolean;
@@ -83,6 +83,7 @@ interface Access {
   actor_id: string;
   actions: string[];
   graph_wide: string[];
+  has_row_rules?: boolean;
 }
 
 export function isSameRange(a: Range, b: Range): boolean {
@@ -119,6 +120,7 @@ export async function rightsOn(api: GraphApi, { source, into }: Branches) {
   const [forward, backward] = await Promise.all([access(source, into), access(into, source)]);
   return {
     actor: forward.actor_id,
+    isRestricted: forward.has_row_rules === true,
     isAdmin: forward.graph_wide.includes("admin"),
     mayPropose: forward.actions.includes("change"),
     mayReview: forward.actions.includes("branch_review"),

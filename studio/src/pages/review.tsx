@@ -55,7 +55,7 @@ function RequestLink({ request }: { request: ListedRequest }) {
           {request.checks && (
             <span
               className="badge"
-              data-state={request.checks === "passed" ? "succeeded" : "failed"}
+              data-state={request.checks === "passed" ? "succeeded" : request.checks}
             >
               Checks {request.checks}
             </span>

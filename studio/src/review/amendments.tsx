@@ -25,6 +25,27 @@ export function UpdateSource({ review: { request, pin } }: { review: Review }) {
   );
 }
 
+/** For an actor who may not merge the target into the source by hand. */
+export function ResolveByUpdate({ review: { request, pin } }: { review: Review }) {
+  const commit = pin.shown.commit ?? "";
+  const update = useWrite((api, strategy: "ours" | "theirs", key) =>
+    api.post("commands/request/update", { request: request.request, commit, strategy }, { key }),
+  );
+  return (
+    <>
+      <div className="row">
+        <button disabled={update.isPending} onClick={() => update.mutate("ours")}>
+          <span className="clip">Update, keeping {request.source}</span>
+        </button>
+        <button disabled={update.isPending} onClick={() => update.mutate("theirs")}>
+          <span className="clip">Update, keeping {request.target}</span>
+        </button>
+      </div>
+      <Failure error={update.error} />
+    </>
+  );
+}
+
 /** Without pairs, it joins the rows that share a unique value. */
 export function JoinRows({
   branches,
@@ -79,7 +100,7 @@ export function DiscardRow({ review, change }: { review: Review; change: Change 
       { key },
     );
   });
-  if (request.state !== "open" || !rights.mayPropose || review.isRestricted) return null;
+  if (request.state !== "open" || !rights.mayPropose) return null;
   const names =
     change.op === "insert" ? Object.keys(change.after?.properties ?? {}) : change.changed;
   const close = () => setProperty(undefined);

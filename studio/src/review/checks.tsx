@@ -28,7 +28,9 @@ export function checksOf(review: Review) {
   const queries = review.request.state === "open" ? protection?.checks : [];
   return review.request.checks
     .map((name) => {
-      const result = found?.checks.find((one) => one.name === name);
+      const result = found?.checks.find(
+        (one) => one.name === name && one.error?.details?.reason !== "row_rules",
+      );
       const [tone, state] = stateOf(review, result);
       return { name, result, tone, state, query: queries?.find((one) => one.name === name)?.query };
     })

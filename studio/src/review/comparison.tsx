@@ -12,7 +12,7 @@ import { linkTo, navigate } from "../ui/location";
 import { Empty, Failure, Loaded } from "../ui/states";
 import { Conflicts, PendingMerge } from "./conflicts";
 import { Overlap } from "./findings";
-import { useHeads, usePin, usePolled, useProtection, useRestricted, useRights } from "./hooks";
+import { useHeads, usePin, usePolled, useProtection, useRights } from "./hooks";
 import { MergeDialog } from "./merge_dialog";
 import { Moved, Restricted, Share, Status, Tabs } from "./parts";
 import { Summary } from "./summary";
@@ -31,8 +31,7 @@ function useComparison(branches: Branches, latest: Proposal) {
   const error = read.error ?? heads.error;
   const isShown =
     !error && !pin.hasMoved && read.data?.source === commit && read.data.base === base;
-  const isRestricted = useRestricted(error);
-  const rights = useRights(branches, isRestricted);
+  const rights = useRights(branches);
   const { data: protection } = useProtection(branches.into);
   return {
     branches,
@@ -40,7 +39,7 @@ function useComparison(branches: Branches, latest: Proposal) {
     target,
     error,
     rights,
-    isRestricted,
+    isRestricted: !!rights.isRestricted,
     protection,
     plan: isShown ? read.data : null,
     mayMerge: !!rights.mayMerge && protection === null,

@@ -152,12 +152,8 @@ function Assessment({ review }: { review: Review }) {
     return (
       <>
         <Status tone="idle">Not checked</Status>
-        {!review.isRestricted && (
-          <>
-            <Failure error={error} />
-            <button onClick={rerun}>Check again</button>
-          </>
-        )}
+        <Failure error={error} />
+        <button onClick={rerun}>Check again</button>
       </>
     );
   }

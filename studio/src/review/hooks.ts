@@ -3,7 +3,7 @@
 import { keepPreviousData, useIsFetching, useQuery, useQueryClient } from "@tanstack/react-query";
 import { useEffect, useRef, useState } from "react";
 import type { Range } from "../api/changes";
-import { errorBody, type GraphApi } from "../api/client";
+import type { GraphApi } from "../api/client";
 import { useApi, useRead } from "../api/context";
 import { type Branches, headsOf } from "../api/merge";
 import {
@@ -23,13 +23,6 @@ const POLL_PAUSE = 30;
 /** A `staleTime` for a result that its key determines. Writes neither reload it nor wait for it. */
 export const keepsResult = ({ state }: { state: { data: unknown } }) =>
   state.data === undefined ? 0 : "static";
-
-/** Whether row rules have denied a read. It stays true while the read is repeated. */
-export function useRestricted(error: Error | null): boolean {
-  const [isRestricted, setRestricted] = useState(false);
-  if (!isRestricted && errorBody(error).details?.reason === "row_rules") setRestricted(true);
-  return isRestricted;
-}
 
 export function usePolled<T>(
   key: unknown[],
@@ -80,9 +73,10 @@ export function useProtection(branch: string) {
   return useRead(["protection", branch], (api) => protectionOf(api, branch));
 }
 
-export function useRights(branches: Branches, isRestricted: boolean): Rights {
+export function useRights(branches: Branches): Rights {
   const { data } = useRead(["rights", branches], (api) => rightsOn(api, branches));
-  return (isRestricted ? { actor: data?.actor, mayPropose: data?.mayPropose } : data) ?? {};
+  if (!data?.isRestricted) return data ?? {};
+  return { actor: data.actor, isRestricted: true, mayPropose: data.mayPropose };
 }
 
 export interface Pin<T = Proposal> {
@@ -145,8 +139,7 @@ export function useReview(request: MergeRequest) {
   const branches = { source: request.source, into: request.target };
   const pin = usePin(request);
   const readiness = useReadiness(pin, branches);
-  const isRestricted = useRestricted(readiness.error);
-  const rights = useRights(branches, isRestricted);
-  return { request, branches, pin, readiness, isRestricted, rights };
+  const rights = useRights(branches);
+  return { request, branches, pin, readiness, isRestricted: !!rights.isRestricted, rights };
 }
 export type Review = ReturnType<typeof useReview>;

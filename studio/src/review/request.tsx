@@ -7,6 +7,7 @@ import type { MergeRequest, Readiness } from "../api/review";
 import { sentence, shorten, timeOf } from "../ui/format";
 import { linkTo } from "../ui/location";
 import { Loaded } from "../ui/states";
+import { ResolveByUpdate } from "./amendments";
 import { CheckList, Checks, checksOf } from "./checks";
 import { Conversation } from "./comments";
 import { Conflicts, mirrored, PendingMerge } from "./conflicts";
@@ -33,6 +34,7 @@ function RequestConflicts({ review, found }: { review: Review; found: Readiness 
   const merge = updateOfSource(review);
   const commits = [found.commit, review.readiness.target];
   const mayResolve = !!review.rights.mayUpdateSource;
+  const mayUpdate = review.isRestricted && review.rights.mayPropose;
   const unlisted = found.conflict_count - found.conflicts.length;
   const needsPlan = mayResolve && unlisted === 0;
   const read = useRead(
@@ -48,8 +50,9 @@ function RequestConflicts({ review, found }: { review: Review; found: Readiness 
       <p className="muted">
         Resolving merges {target} into {source}. That makes a new commit to review, and earlier
         approvals lapse.
-        {!mayResolve && ` You may not merge into ${source}.`}
+        {!mayResolve && !mayUpdate && ` You may not merge into ${source}.`}
       </p>
+      {mayUpdate && <ResolveByUpdate review={review} />}
       <Loaded read={read}>
         {(conflicts) => (
           <Conflicts

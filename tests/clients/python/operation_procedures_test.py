@@ -83,7 +83,7 @@ class CallTest(LocalCase):
         self.assertEqual(values(self.graph, merge), ["conflicts"])
         self.fails(braid.InvalidError, self.graph.mutate, "CALL braid.branch.abort()", key="k")
         [conflict] = values(self.graph, "branch.conflicts()")[0]["conflicts"]
-        with self.graph.transaction() as transaction:
+        with self.assertWarns(braid.QueryWarning), self.graph.transaction() as transaction:
             values(transaction, "branch.resolve($id, {ours: true})", id=conflict["conflict"])
         with self.assertWarnsRegex(braid.QueryWarning, "merge draft again"):
             [done] = values(self.graph, "branch.resolve($id, {value: 3})", id=conflict["conflict"])
@@ -124,10 +124,24 @@ class CallTest(LocalCase):
             values(transaction, "tag.create('dropped')")
             raise KeyError
         with self.graph.transaction() as transaction:
-            self.assertEqual(values(transaction, "tag.create('kept')"), [None])
+            [tag] = values(transaction, "tag.create('kept')")
+            self.assertEqual((tag["tag"], tag["position"]), ("kept", None))
             self.assertEqual(values(self.graph, "tag.list()"), [])
         with self.graph.transaction() as transaction:
             self.assertEqual([row["tag"] for row in values(transaction, "tag.list()")], ["kept"])
+
+    def test_the_mutation_of_a_call_commits_the_rows_that_it_returned(self):
+        put = "kv.put('k', '1', {query: $query})"
+        with self.graph.transaction() as transaction:
+            [done] = values(transaction, put,
+                            query="CREATE (p:Person {name: randomUUID()}) RETURN p.name AS name")
+        [created] = set(names(self.graph)) - {"Ada", "Bob"}
+        self.assertIn(created, str(done))
+        with self.assertRaises(braid.ReadSetChangedError), self.graph.transaction() as transaction:
+            values(transaction, put,
+                   query="MATCH (p:Person {name: 'Ada'}) SET p.age = p.age + 1 RETURN p.age")
+            self.graph.mutate(SET_AGE, {"age": 1})
+        self.assertEqual(self.graph.query(AGE).column(), [1])
 
     def test_a_transaction_counts_its_snapshot(self):
         count = "count() YIELD value WHERE value.type = 'Person' RETURN value.count"
@@ -140,7 +154,9 @@ class CallTest(LocalCase):
         values(self.graph, "kv.put('k', '1')")
         read, write = "CALL braid.kv.get('k') YIELD value", "CREATE (:Person {name: 'Cy'})"
         for texts in ([read, write], [write, read], [f"{read} {write}"],
-                      [read, "CALL braid.kv.put('k', '2')"], ["CALL braid.work.claim(1)"]):
+                      [read, "CALL braid.kv.put('k', '2')"], [write, "CALL braid.tag.create('v')"],
+                      [write, "CALL braid.outbox.claim('c')"],
+                      [write, "CALL braid.kv.put('k', '2', {query: 'MATCH (p) SET p.age = 1'})"]):
             with self.subTest(texts), self.assertRaises(braid.UnsupportedError), \
                     self.graph.transaction() as transaction:
                 for text in texts:
@@ -154,7 +170,7 @@ class CallTest(LocalCase):
             "tag.create(null)": "name", "tag.create('')": "`name`: must not be empty",
             "tag.create('v', {as: 'root'})": '"as" is unknown',
             "tag.create('v', {name: 'w'})": "is an argument",
-            "branch.join('main', {dryRun: true})": "dry_run",
+            "branch.join('main', {dryrun: true})": "dry_run",
             "branch.resolve('c')": "one of `ours`, `theirs` and `value`",
         }.items():
             self.assertIn(expected, str(self.fails(braid.InvalidError, values, self.graph, text)))
@@ -240,16 +256,18 @@ class RevisionTest(FolderCase):
         values(self.main, "work.submit({queue: 'q', payload: 'p', id: 'w'})")
         values(self.main, "work.claim(1, {lease: '1h'})")
         bob = self.graph.query("MATCH (p:Person {name: 'Bob'}) RETURN p").scalar().id
-        for name, text in {"C": "branch.merge('draft')", "D": "branch.delete('draft')",
+        for name, text in {"C": "branch.merge('draft', {deleteSource: true})",
+                           "D": "branch.delete('draft')",
                            "E": f"branch.discard('draft', {{node: ['Person', '{bob}']}})",
                            "F": "branch.join('draft')",
-                           "G": "work.finish('w', 1, {merge: 'draft'})"}.items():
+                           "G": "work.finish('w', 1, {merge: 'draft', deleteBranch: true})",
+                           }.items():
             self.fails(braid.ReadSetChangedError, self.beside_a_commit, self.main, text,
                        self.graph, name)
         self.assertEqual((names(self.main), names(self.graph)),
                          (["Ada"], ["Ada", "Bob", *"CDEFG"]))
-        self.beside_a_commit(self.main, "work.finish('w', 1, {merge: 'draft'})", self.main, "H")
-        self.assertEqual(names(self.main), ["Ada", "Bob", *"CDEFGH"])
+        self.beside_a_commit(self.main, "work.finish('w', 1, {merge: 'draft'})", self.graph, "H")
+        self.assertEqual(names(self.main), ["Ada", "Bob", *"CDEFG"])
 
     def test_a_revision_must_exist_at_the_call(self):
         with self.main.transaction() as transaction:
@@ -272,7 +290,7 @@ class RevisionTest(FolderCase):
 
     def test_an_approval_fails_if_the_merge_base_has_moved(self):
         head = self.graph.mutate("CREATE (:Person {name: 'Cy'})").commit
-        self.main.open_request("draft", "New")
+        self.cli("request", "open", self.path, "draft", "--title", "New", "--as", "ann")
         with self.assertRaises(braid.PreconditionFailedError) as raised, \
                 self.main.transaction() as transaction:
             values(transaction, "request.approve(1, $head)", head=head)

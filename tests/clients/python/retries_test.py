@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Retries return their rows, and empty inputs overwrite, wherever the graph is."""
 
+import datetime as dt
 import pickle
 import unittest
 
@@ -16,6 +17,18 @@ class Local(LocalCase):
             rows = self.graph.execute(BIRTHDAY, key="k")
             self.assertEqual((rows.fetchall(), rows.receipt.replayed), ([(37,)], is_replay))
             self.assertFalse(rows.unavailable)
+
+    def test_a_write_with_an_operation_returns_typed_rows(self):
+        put = [{"op": "kv.put", "key": "a", "value": "b"}]
+        for is_replay in False, True:
+            receipt = self.graph.commit(put, BIRTHDAY + ", date('2001-02-03') AS day", key="k")
+            self.assertEqual((receipt.rows.fetchall(), receipt.replayed, receipt.results[0]["op"]),
+                             ([(37, dt.date(2001, 2, 3))], is_replay, "kv.put"))
+        large = BIRTHDAY + ", range(1, 9000) AS all"
+        self.graph.commit(put, large, key="large")
+        with self.assertWarnsRegex(braid.QueryWarning, "^rows_unavailable: "):
+            self.assertTrue(self.graph.commit(put, large, key="large").rows_unavailable)
+        self.assertEqual(self.graph.commit(put).rows.fetchall(), [])
 
     def test_missing_rows_cannot_be_read_as_empty(self):
         large = BIRTHDAY + ", range(1, 9000) AS all"

@@ -38,6 +38,17 @@ class WorkTest(LocalCase):
         self.assertEqual(self.show("flaky", "result"), "done")
         self.assertEqual(names(self.graph), ["Ada", "Bob", "flaky", "later"])
 
+    def test_finish_returns_the_rows_of_its_mutation(self):
+        def handle(item):
+            receipt = item.finish("CREATE (p:Person {name: $n}) RETURN p.name", {"n": item.payload})
+            returned.append(receipt.rows.scalar())
+
+        returned = []
+        for name, on_branch in ("Cy", False), ("Di", True):
+            self.graph.submit("q", name)
+            self.graph.work("q", handle, drain=True, on_branch=on_branch)
+        self.assertEqual(returned, ["Cy", "Di"])
+
     def test_threads_merge_only_successful_attempts(self):
         def handle(item):
             item.graph.mutate(CREATE, {"n": f"{item.payload}.{item.attempt}"})

@@ -38,16 +38,16 @@ class Reruns(ContentionCase):
 
     def test_ids_times_and_random_numbers_stay(self):
         shown = " RETURN elementId(x), properties(x)"
-        self.overtaken("MATCH (c:C) RETURN c.k, rand(), timestamp()", ADD,
+        self.overtaken("MATCH (c:C) RETURN c.k, rand(), timestamp()",
                        "CREATE (x:X {u: randomUUID(), t: timestamp()})" + shown).commit()
         self.assertEqual(rows(self.session, "MATCH (x:X)" + shown), self.seen[-1])
-        self.assertEqual(scalar(self.session, COUNT), 2)
+        self.assertEqual(scalar(self.session, COUNT), 1)
 
     def test_any_difference_that_the_client_has_seen_is_a_conflict(self):
         rows(self.session, "CREATE FULLTEXT INDEX t FOR (c:C) ON EACH [c.text]")
         search = "CALL db.index.fulltext.queryNodes('t', 'fox') YIELD node, score RETURN "
         for seen, other in (("MATCH (x) RETURN x.k ORDER BY x.n", ADD), (COUNT, ADD),
-                            (ADD + " RETURN c.n", ADD), ("MERGE (:M)", "MERGE (:M)"),
+                            ("MERGE (:M)", "CREATE (:M)"),
                             (search + "score", "CREATE (:C {text: 'a blue whale'})")):
             with self.subTest(seen):
                 self.assert_fails(OUTDATED, self.overtaken(seen, "CREATE (:X)", other=other).commit)
@@ -93,7 +93,8 @@ class RowRules(ContentionCase):
         add = "MATCH (x:Note) SET x.n = x.n + 1 RETURN x.owner"
         self.overtaken(add, other=add, session=bob).commit()
         self.assert_fails(OUTDATED, self.overtaken(
-            add, other="MATCH (x) SET x.owner = 'ada'", session=bob).commit)
+            "MATCH (x:Note) RETURN x.owner", "CREATE (:Note {owner: 'bob'})",
+            other="MATCH (x) SET x.owner = 'ada'", session=bob).commit)
         self.assertEqual(rows(self.session, "MATCH (x) RETURN x.n ORDER BY x.n"), [[1], [2]])
         rows(self.session, "CREATE CONSTRAINT FOR (x:Note) REQUIRE x.k IS UNIQUE")
         error = self.assert_fails(OUTDATED, self.overtaken(

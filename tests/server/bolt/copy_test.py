@@ -109,6 +109,32 @@ class FromBraidTest(CopyCase):
         with self.failure("ClientError.Schema.ConstraintValidationFailed"):
             copy.run("CREATE (:A {id: 7, one: 1.0})")
 
+    def test_merge_rules_and_load_plans(self):
+        self.create("schemaless", [])
+        (self.folder / "pages.csv").write_text("id,views\n1,0\n2,0\n")
+        self.braid("load --data pages.csv --infer")
+        source = self.connect(self.serve())
+        for rule in ("views FOR (n:Page) REQUIRE n.views MERGES BY SUM",
+                     "`MERGES BY SUM` FOR (n) REQUIRE n.`a SUM` MERGES BY LEAST",
+                     "tags FOR ()-[r:T]-() REQUIRE r.tags MERGES BY UNION",
+                     "seen FOR ()-[r]-() REQUIRE r.seen MERGES BY GREATEST"):
+            source.run(f"CREATE CONSTRAINT {rule}")
+        source.run("CREATE LOOKUP INDEX types FOR ()-[r]-() ON EACH type(r)")
+        report = self.copy(f"{self.server.bolt}/g1")
+        self.assertEqual((counts(report), [kind for kind, _ in omissions(report)]),
+                         ([2, 0, 4, 1], ["schema"]))
+        schema = self.run_program([BRAID, "schema", "show", "new"]).stdout
+        self.assertCountEqual(schema.splitlines(), self.output("schema show").splitlines())
+        self.assertIn(b"load node Page", schema)
+        self.graph = self.folder / "new"
+        self.assertEqual(self.json("load --data pages.csv --mode merge")["nodes_inserted"], 0)
+        self.braid("branch create side")
+        for branch in ("main", "side"):
+            self.braid(f"mutate --branch {branch} -e", "MATCH (p:Page) SET p.views = p.views + 1")
+        self.braid("branch merge side")
+        self.assertEqual(self.json("query -e", "MATCH (p:Page) RETURN p.views AS n")["rows"],
+                         [{"n": 2}] * 2)
+
     def test_typed_branch_with_one_key_in_two_types(self):
         self.create("node P { k: I32 @key\n f: F32? }\nnode C { k: I32 @key }\nedge In: P -> C",
                     [], ["a/b"])

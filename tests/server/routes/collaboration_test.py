@@ -23,12 +23,12 @@ class Tenants(IdentityCase):
         self.create("node Doc { name: String  team: String }\nnode Tag { name: String }", (), TEAMS)
         self.assertEqual(self.merged_teams(), ["blue", "red", None])
 
-    def test_all_rules_count_in_a_schemaless_graph(self) -> None:
+    def test_only_the_rules_of_its_labels_count_in_a_schemaless_graph(self) -> None:
         self.graph = self.folder / "g"
         self.braid("init --schemaless")
         for actor in TEAMS:
             self.braid(f"branch create {actor}")
-        self.assertEqual(self.merged_teams(), ["blue", "red", None, None])
+        self.assertEqual(self.merged_teams(), ["blue", "red", None])
 
     def merged_teams(self) -> list:
         self.configure(**identities(**{actor: {} for actor in [*TEAMS, "admin"]}))
@@ -42,7 +42,7 @@ class Tenants(IdentityCase):
 
 
 class Sources(ReviewCase):
-    def test_only_unrestricted_writers_of_the_source_change_it(self) -> None:
+    def test_only_writers_who_see_all_its_changes_amend_the_source(self) -> None:
         self.only("admin agent", "branch/discard", source="side", node=["Doc", "open"])
         self.only("admin agent", "request/update", request=1)
         self.only("admin agent", "branch/join", source="side")

@@ -116,7 +116,7 @@ class Access(PolicyCase):
         self.relaunch()
         self.assertEqual(self.edit(), ["of-ann", "of-bob"])
 
-    def test_under_row_rules_the_rules_and_the_branch_must_be_unchanged(self):
+    def test_under_row_rules_the_rules_must_be_unchanged_and_no_row_hidden(self):
         self.launch(row_rules=own_rows())
         self.assertEqual([self.edit(), self.edit()], [["of-ann"]] * 2)
         self.relaunch(row_rules=own_rows("editor"))

@@ -11,6 +11,8 @@
 #include "clients/cli/bolt/bolt_client.h"
 #include "formats/json/json.h"
 #include "query/lang/cypher/declaration_text.h"
+#include "storage/schema/named_syntax.h"
+#include "storage/schema/parser.h"
 #include "storage/schema/search_annotations.h"
 #include "storage/schema/text_analyzers.h"
 
@@ -21,6 +23,16 @@ using schema::NamedDeclaration;
 
 Error missing_feature(std::string_view what, std::string_view name) {
   return {ErrorCode::unsupported, fmt::format("Braid does not have the {} \"{}\"", what, name)};
+}
+
+/// Only the last word of the statement has it.
+Result<schema::MergeRule> shown_merge_rule(const Value::Object& row) {
+  const std::string statement = json::text_in(row, "createStatement");
+  const std::string keyword = statement.substr(statement.rfind(' ') + 1);
+  for (std::size_t i = 0; i < cypher::kMergeRuleKeywords.size(); ++i) {
+    if (cypher::kMergeRuleKeywords[i] == keyword) return static_cast<schema::MergeRule>(i);
+  }
+  return missing_feature("merge rule", keyword);
 }
 
 Result<NamedDeclaration> shown_declaration(const Value::Object& row) {
@@ -37,8 +49,11 @@ Result<NamedDeclaration> shown_declaration(const Value::Object& row) {
   if (type == "RELATIONSHIP_PROPERTY_UNIQUENESS") type = "RELATIONSHIP_UNIQUENESS";
   for (int kind = 0; kind <= static_cast<int>(NamedDeclaration::Kind::vector); ++kind) {
     declaration.kind = static_cast<NamedDeclaration::Kind>(kind);
-    if (declaration.kind == NamedDeclaration::Kind::merge) continue;  // no column has its rule
-    if (cypher::shown_type(declaration) == type) return declaration;
+    if (cypher::shown_type(declaration) != type) continue;
+    if (declaration.kind == NamedDeclaration::Kind::merge) {
+      BRAID_ASSIGN(declaration.rule, shown_merge_rule(row));
+    }
+    return declaration;
   }
   return missing_feature("type", type);
 }
@@ -126,6 +141,18 @@ Result<std::uint64_t> copy_constraints(std::span<const Value::Object> rows, Grap
 Result<std::uint64_t> copy_indexes(std::span<const Value::Object> rows, Graph& graph,
                                    const WriteOptions& write, std::vector<Omission>& omissions) {
   return declare_all_shown("index", rows, graph, write, omissions);
+}
+
+Status copy_load_plans(std::string_view schema, Graph& graph, const WriteOptions& write) {
+  BRAID_ASSIGN(const schema::Document document, schema::parse(schema));
+  std::string plans;
+  for (const NamedDeclaration& declaration : document.named) {
+    if (declaration.is_plan()) plans += '\n' + schema::print(declaration);
+  }
+  if (plans.empty() || !document.is_schemaless) return Unit{};
+  BRAID_ASSIGN(const Snapshot head, graph.read(write.branch));
+  BRAID_TRY(graph.apply_schema(head.schema() + plans + '\n', SchemaOptions{write}));
+  return Unit{};
 }
 
 }  // namespace braid::cli

@@ -16,6 +16,7 @@
 #include "engine/operations/reports.h"
 #include "engine/operations/table.h"
 #include "engine/operations/text/text.h"
+#include "formats/json/json.h"
 
 namespace braid::cli::copy_bolt_group {
 namespace {
@@ -39,9 +40,21 @@ std::string check_copy(const Arguments& arguments) {
   return copy_of_graph().check(arguments);
 }
 
+/// It has its own connection, because an older server fails the call and its transaction.
+Status copy_plans(const BoltUrl& url, std::uint32_t timeout_ms, Graph& graph,
+                  const WriteOptions& write) {
+  BRAID_ASSIGN(BoltClient source, BoltClient::open(url, timeout_ms));
+  BRAID_ASSIGN(const auto rows,
+               source.all_rows("CALL braid.schema.show() YIELD value RETURN value.schema AS text"));
+  BRAID_TRY(source.finish());
+  if (rows.empty()) return unexpected_response("a schema without text");
+  return copy_load_plans(json::text_in(rows.front(), "text"), graph, write);
+}
+
 Status copy_database(ops::Call& call, const BoltUrl& url, Graph& graph, Copied& copied) {
-  const auto timeout_ms = ops::milliseconds_of(call.arguments(), kTimeout);
-  BRAID_ASSIGN(BoltClient source, BoltClient::open(url, timeout_ms.value_or(kDefaultTimeoutMs)));
+  const auto timeout_ms =
+      ops::milliseconds_of(call.arguments(), kTimeout).value_or(kDefaultTimeoutMs);
+  BRAID_ASSIGN(BoltClient source, BoltClient::open(url, timeout_ms));
   BRAID_ASSIGN(const auto constraints, source.all_rows("SHOW CONSTRAINTS YIELD *"));
   BRAID_ASSIGN(const auto indexes, source.all_rows("SHOW INDEXES YIELD *"));
   WriteOptions write;
@@ -52,6 +65,8 @@ Status copy_database(ops::Call& call, const BoltUrl& url, Graph& graph, Copied& 
   BRAID_ASSIGN(copied.rows, copy_source_rows(call, source, graph, write));
   BRAID_ASSIGN(copied.indexes, copy_indexes(indexes, graph, write, copied.omissions));
   if (source.is_braid()) {
+    if (const Status plans = copy_plans(url, timeout_ms, graph, write); !plans)
+      copied.omissions.push_back({"plan", url.printable(), plans.error().message()});
     copied.omissions.push_back(
         {"schema", url.printable(),
          "if this Braid graph is typed, the copy lacks its types and annotations, such as @key and "

@@ -39,6 +39,8 @@ constexpr Field kBolt{.name = "bolt",
                       .help = "Also serve Bolt, for Neo4j's drivers; by default at 127.0.0.1:7687",
                       .check = check_bolt_address,
                       .bare_value = "127.0.0.1:7687"};
+constexpr Field kSingleComponent = ops::flag_field(
+    "single_component", "Omit Braid's row from dbms.components(), for tools that expect one row");
 constexpr Field kAdvertise{
     .name = "advertise",
     .placeholder = "URL",
@@ -210,6 +212,7 @@ server::ServerOptions server_options(const Context& context) {
   settings.cluster.open.storage.advertised_address = std::move(advertised);
   settings.retention = retention_of(arguments);
   settings.pipeline.adapt = omnigraph::adapt;
+  settings.pipeline.has_single_component = arguments.has(kSingleComponent);
   settings.reloads_on_hangup = true;
   settings.bolt.listen = arguments.text(kBolt);
   if (arguments.has(kBolt) && settings.bolt.listen.find(':') == std::string::npos)
@@ -261,12 +264,12 @@ void declare(Commands& commands) {
                     "braid serve people.braid --identities identities.yaml --policy policy.yaml",
                     "braid serve s3://graphs/people --older-than 30d",
                     "braid serve --print-routes"},
-       .fields = ops::fields(kGraphs, kListen, kBolt, kAdvertise, kCluster, kPolicy, kIdentities,
-                             kQueries, kImportDirectory, kCertificate, kPrivateKey, kNoTls,
-                             kAllowHost, kRequestSize, kLoadSize, kQueryMemory, kTotalTempSpace,
-                             kQueryTimeout, kClientTimeout, kTransactionIdle, kTransactionAge,
-                             kTransactionSize, kGrace, kReads, kWrites, kStreams, kPerActor,
-                             kConnections, kLog, kKeep, kOlderThan, kKeepWork, kBackupTo,
+       .fields = ops::fields(kGraphs, kListen, kBolt, kSingleComponent, kAdvertise, kCluster,
+                             kPolicy, kIdentities, kQueries, kImportDirectory, kCertificate,
+                             kPrivateKey, kNoTls, kAllowHost, kRequestSize, kLoadSize, kQueryMemory,
+                             kTotalTempSpace, kQueryTimeout, kClientTimeout, kTransactionIdle,
+                             kTransactionAge, kTransactionSize, kGrace, kReads, kWrites, kStreams,
+                             kPerActor, kConnections, kLog, kKeep, kOlderThan, kKeepWork, kBackupTo,
                              kCleanupInterval, kPrintRoutes, kPrintOpenApi, ops::kLockFields),
        .check = check_serve,
        .run = in_terminal<run_serve>});

@@ -21,16 +21,17 @@ namespace {
 constexpr std::size_t kRowFilterBatchRows = 2048;
 
 /// Derived ids depend on it (docs/formats/derived-ids.md).
-std::string scope_of_rules(const TableRules& rules) {
+std::string scope_of_rules(const TableRules& rules, const std::vector<std::string>* labels) {
   std::string text;
   for (const auto& [name, conditions] : rules) {
+    if (labels != nullptr && std::ranges::count(*labels, name) == 0) continue;
     table::append_text_key(text, name);
     std::set<std::string_view> sorted;
     for (const RowCondition& condition : conditions) sorted.insert(condition.identity());
     for (const std::string_view condition : sorted) text += condition;
     text += ';';
   }
-  return base::hex_of(base::sha256(text));
+  return text.empty() ? text : base::hex_of(base::sha256(text));
 }
 
 class PolicyFilter final : public table::RowFilter {
@@ -43,12 +44,13 @@ class PolicyFilter final : public table::RowFilter {
         schema_(std::move(schema)),
         rules_(std::move(rules)) {
     if (!rules_) return;
-    for (const auto& [id, of_table] : *rules_) scopes_[id] = scope_of_rules(of_table);
+    for (const auto& [id, of_table] : *rules_) scopes_[id] = scope_of_rules(of_table, nullptr);
   }
 
-  std::string_view scope(TableId table) const override {
+  std::string scope(TableId table, const std::vector<std::string>* labels) const override {
     const auto found = scopes_.find(table);
-    return found == scopes_.end() ? std::string_view() : found->second;
+    if (found == scopes_.end()) return {};
+    return labels == nullptr ? found->second : scope_of_rules(rules_->at(table), labels);
   }
 
   bool has_rules(TableId table) const override { return !rules_ || rules_->contains(table); }

@@ -170,8 +170,14 @@ Result<std::vector<review::CheckResult>> run_checks(GraphCore& core, const Calle
                                                     bool warns) {
   std::vector<review::CheckResult> results;
   if (checks.empty()) return results;
-  if (caller != nullptr && caller->rows != nullptr)
-    return Error(ErrorCode::denied, "checks read all rows, so they cannot run under row rules");
+  if (caller != nullptr && caller->rows != nullptr) {
+    const Error not_run =
+        Error(ErrorCode::denied, "not run, because a check reads the rows that row rules hide")
+            .with("reason", "row_rules");
+    for (const review::Check& check : checks)
+      results.push_back({.name = check.name, .error = not_run});
+    return results;
+  }
   const history::Store store = history::with_budget(core.store(), caller.get());
   const SnapshotCore head(core.shared_from_this(), target.root, target.branch,
                           SnapshotCore::Age::kLatest, caller);

@@ -9,6 +9,7 @@
 #include "engine/data/review/request_access.h"
 #include "txn/commit/protection.h"
 #include "txn/history/branches.h"
+#include "txn/write/rehearsal.h"
 
 namespace braid::review {
 namespace {
@@ -60,7 +61,8 @@ Result<Receipt> set_protection(Graph& graph, std::string_view branch, const Prot
       BRAID_ASSIGN(const Snapshot snapshot, graph.read(branch));
       if (protection == nullptr) return Unit{};
       BRAID_TRY(engine::validate_checks(snapshot, protection->checks));
-      if (!protection->needs_independent) return Unit{};
+      if (!protection->needs_independent || write::is_rehearsed(*permit.options(options)))
+        return Unit{};
       return core.upgrade_format(domain::kIndependentApprovalFormat);
     });
   };

@@ -59,6 +59,11 @@ Result<bool> changes_renamed_type(const engine::PresentRequest& present,
 }
 
 Blocker failed_check(const CheckResult& result) {
+  if (!result.was_run()) {
+    return {"checks",
+            fmt::format("the check \"{}\" was not run, because row rules apply", result.name),
+            "have an actor that may see all rows check or merge the request"};
+  }
   if (result.error) {
     return {"checks",
             fmt::format("the check \"{}\" could not run: {}", result.name, result.error->message()),
@@ -185,7 +190,8 @@ Result<Readiness> check(const Graph& graph, std::uint64_t number, const CheckOpt
   const engine::Permit permit(bulk);
   const auto work = [&](engine::GraphCore& core) -> Result<Readiness> {
     BRAID_ASSIGN(const auto root, core.root());
-    const history::Store store = history::with_budget(core.store(), permit.caller().get());
+    const history::Store store = history::proposed_by(
+        history::with_budget(core.store(), permit.caller().get()), permit.caller().get());
     BRAID_ASSIGN(auto stored, engine::readable_request(permit, *root, number));
     BRAID_ASSIGN(const auto present,
                  engine::assessed_request(permit, store, *root, std::move(stored)));
@@ -212,7 +218,7 @@ Result<Readiness> check(const Graph& graph, std::uint64_t number, const CheckOpt
     if (options.warns) BRAID_TRY(merge::find_duplicates(store, target, found.plan));
     return found;
   };
-  BRAID_ASSIGN(Readiness found, permit.run({need::all_rows(), need::any_branch()}, work));
+  BRAID_ASSIGN(Readiness found, permit.run({need::any_branch()}, work));
   for (Blocker& each : found.blockers)
     each.marked = std::exchange(each.remedy, base::plain(each.remedy));
   return found;

@@ -122,7 +122,10 @@ Result<std::vector<Comment>> comments(const Graph& graph, std::uint64_t number) 
     CommentedRows rows(store, *root);
     std::vector<Comment> found;
     for (std::uint64_t id = 1; id <= request.comment_count; ++id) {
-      BRAID_ASSIGN(Comment each, domain::read_comment(engine::review_entries(*root), number, id));
+      Result<Comment> stored = domain::read_comment(engine::review_entries(*root), number, id);
+      // A transaction has reserved the id, and has not committed.
+      if (!stored && stored.error().code() == ErrorCode::not_found) continue;
+      BRAID_ASSIGN(Comment each, std::move(stored));
       add_name(store, each.by);
       if (store.rows != nullptr && each.row && each.by.actor != permit.caller()->actor) {
         BRAID_ASSIGN(const bool is_visible,

@@ -8,7 +8,6 @@
 #include "engine/core/label_keys.h"
 #include "engine/core/row_resolver.h"
 #include "engine/data/review/approvers.h"
-#include "engine/data/review/reserved_number.h"
 #include "txn/domain/review/review_domain.h"
 #include "txn/history/branches.h"
 #include "txn/write/branch_operation.h"
@@ -123,11 +122,6 @@ Result<ReviewReceipt> write_to_request(
 }  // namespace
 
 Result<ReviewReceipt> open(Graph& graph, const Proposal& proposal, const WriteOptions& options) {
-  return open_numbered(graph, proposal, options, 0);
-}
-
-Result<ReviewReceipt> open_numbered(Graph& graph, const Proposal& proposal,
-                                    const WriteOptions& options, std::uint64_t number) {
   const engine::Permit permit(graph);
   const auto work = [&](engine::GraphCore& core) -> Result<ReviewReceipt> {
     BRAID_TRY(require_text(proposal.title, "title"));
@@ -137,9 +131,7 @@ Result<ReviewReceipt> open_numbered(Graph& graph, const Proposal& proposal,
           .with("remedy", "make the change on a new branch, and name that as the source");
     }
     BRAID_ASSIGN(const auto root, core.root());
-    const auto check_branches = [&](Value::Object& arguments) -> Status {
-      columnar::append_field(arguments, number != 0 ? "number" : "after",
-                             number != 0 ? number : core.reserved_request().load());
+    const auto check_branches = [&](Value::Object& /*arguments*/) -> Status {
       BRAID_ASSIGN(const auto* const source, history::find_branch(*root, proposal.source));
       BRAID_ASSIGN(const auto* const target, history::find_branch(*root, proposal.target));
       if (root->catalogs->schema_at(source->catalog).is_schemaless() ==

@@ -1,12 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 // review::update(), discard() and join(), which commit to the source of a proposal.
+#include <algorithm>
 #include <array>
+#include <deque>
 #include <string>
 #include <utility>
 
 #include <fmt/format.h>
 
 #include "base/util/coding.h"
+#include "base/util/error_reason.h"
 #include "base/value/fields.h"
 #include "engine/core/handles.h"
 #include "engine/core/merges.h"
@@ -14,8 +17,12 @@
 #include "engine/data/review/request_access.h"
 #include "storage/schema/evolution.h"
 #include "txn/domain/review/review_domain.h"
+#include "txn/history/visible_domains.h"
+#include "txn/history/visible_history.h"
 #include "txn/merge/discard.h"
 #include "txn/merge/join.h"
+#include "txn/merge/row_sight.h"
+#include "txn/write/rehearsal.h"
 
 namespace braid::review {
 namespace {
@@ -25,6 +32,75 @@ DomainRequest carry_verdicts(std::uint64_t number, const history::CommitView& so
           columnar::make_fields(
               {{"request", number},
                {"head", domain::commit_argument(history::info_of(source.branch).commit)}})};
+}
+
+/// The commit counts hidden rows, so the totals come from its plan, or for a retry from a diff.
+Status count_visible_rows(engine::GraphCore& core, const Caller& caller,
+                          std::vector<TypeChange> planned, MergeResult& result) {
+  if (!result.receipt || result.receipt->sequence == Sequence{}) return Unit{};
+  Receipt& receipt = *result.receipt;
+  result.changes = std::move(planned);
+  if (receipt.replayed) {
+    const history::Store store = history::seen_by(core.store(), &caller);
+    BRAID_ASSIGN(const auto root, core.root());
+    BRAID_ASSIGN(const history::ReadCommit read, history::read_commit(store, receipt.position));
+    BRAID_ASSIGN(result.changes, history::visible_totals(store, *root, read));
+  }
+  const table::RowCounts counts = write::counts_of(result.changes);
+  receipt.nodes_inserted = counts.nodes_inserted;
+  receipt.nodes_updated = counts.nodes_updated;
+  receipt.nodes_deleted = counts.nodes_deleted;
+  receipt.edges_inserted = counts.edges_inserted;
+  receipt.edges_updated = counts.edges_updated;
+  receipt.edges_deleted = counts.edges_deleted;
+  return Unit{};
+}
+
+/// Commits a plan to the source. The gateway refuses these methods under row rules. Here the plan
+/// answers to those rules instead, so the commit is made without them.
+Result<MergeResult> commit_to_source(engine::GraphCore& core, write::Method method,
+                                     std::string_view identity, MergeOptions options,
+                                     const merge::RequestPlanner& plan) {
+  const engine::CallerPointer caller = options.caller;
+  const bool is_restricted = caller != nullptr && caller->rows != nullptr;
+  if (is_restricted) {
+    Caller without_rules = *caller;
+    without_rules.rows = nullptr;
+    options.caller = std::make_shared<const Caller>(std::move(without_rules));
+    options.progress = {};  // it counts all rows
+  }
+  std::deque<history::Store> stores;  // each outlives its plan
+  std::vector<TypeChange> totals;
+  const auto checked = [&](const history::Store& store, const history::CommitView& source,
+                           const merge::PlanContext& context) {
+    stores.push_back(history::proposed_by(store, caller.get(), method == write::Method::merge));
+    Result<merge::MergePlan> made = plan(stores.back(), source, context);
+    if (made) totals = made->result.changes;
+    return made;
+  };
+  const auto land = [&](const write::Writer& writer, merge::RevisionLock& lock) {
+    return merge::commit_planned(writer, lock, identity, options, checked, method);
+  };
+  BRAID_ASSIGN(MergeResult result,
+               engine::run_merge(core, options.branch, engine::MergeWork(land)));
+  if (!is_restricted) return result;
+  const Status counted = count_visible_rows(core, *caller, std::move(totals), result);
+  if (!counted)
+    return base::after_commit("the change is committed, but cannot be counted", counted.error());
+  return result;
+}
+
+/// An update from a fork of the source would merge that fork, with its hidden rows.
+Status refuse_update_from_fork(const Caller* caller, const manifest::Root& root,
+                               const Request& request) {
+  const manifest::Branch* const source = root.branch(request.source);
+  const manifest::Branch* const target = root.branch(request.target);
+  if (source == nullptr || target == nullptr) return Unit{};
+  const bool is_fork = request.source == manifest::kMainBranch ||
+                       std::ranges::count(root.lineage(*target), source->incarnation,
+                                          &table::LineageStep::branch) > 0;
+  return is_fork ? history::require_all_rows(caller, "update a branch from one of its forks")
+                 : Unit{};
 }
 
 /// A merge::RequestPlanner.
@@ -44,7 +120,11 @@ struct RequestUpdate {
       return domain::refusal_of(request, *blocker);
     BRAID_ASSIGN(merge::MergePlan plan, merge::plan_requested_merge(store, source, request.target,
                                                                     false, context, strategy));
-    if (!plan.commit || !plan.commit->merge) return plan;
+    if (!plan.commit) return plan;
+    if (!plan.commit->merge) {
+      BRAID_TRY(merge::check_proposal(store, source, *root.branch(request.target), nullptr));
+      return plan;
+    }
     plan.commit->inherits_schema =
         request.target == manifest::kMainBranch && plan.commit->catalog != nullptr &&
         schema::list_changes(root.catalogs->schema_at(present.base_catalog), source.image.schema())
@@ -91,9 +171,11 @@ Result<merge::MergePlan> plan_named_discard(const history::Store& store,
     BRAID_ASSIGN(const history::Revision commit,
                  history::merge_base(store, target->head, source.branch.head));
     BRAID_ASSIGN(const history::CommitView base, history::view_of(store, *source.root, commit));
+    const table::Image now = merge::proposers_view(store, source).image;
+    const table::Image before = merge::proposers_view(store, base).image;
     for (RowName& row : what.rows) {
       BRAID_ASSIGN(const engine::FoundRow found,
-                   engine::resolve_row(store, std::array{&source.image, &base.image}, row));
+                   engine::resolve_row(store, std::array{&now, &before}, row));
       engine::warn_of_label(row, found, warnings);
       row.id = found.id;
     }
@@ -112,10 +194,11 @@ Result<merge::MergePlan> plan_named_join(const history::Store& store,
     return found.id;
   };
   if (source.image.schema().is_schemaless() && !what.pairs.empty()) {
-    BRAID_ASSIGN(const auto* const target, history::find_branch(*source.root, what.target));
-    const table::Image theirs = history::image_of(store, source.root, *target);
+    BRAID_ASSIGN(const auto target, merge::head_view(store, source.root, what.target));
+    const table::Image own = merge::proposers_view(store, source).image;
+    const table::Image theirs = merge::proposers_view(store, target).image;
     for (auto& [row, target_id, subject] : what.pairs) {
-      BRAID_ASSIGN(row.id, resolve(source.image, row));
+      BRAID_ASSIGN(row.id, resolve(own, row));
       BRAID_ASSIGN(target_id, resolve(theirs, {row.type, target_id, row.is_edge}));
     }
   }
@@ -149,6 +232,7 @@ Result<MergeResult> update(Graph& graph, std::uint64_t number,
     BRAID_ASSIGN(const auto root, core.root());
     BRAID_ASSIGN(const auto request, engine::readable_request(permit, *root, number));
     BRAID_TRY(permit.check(need::change(request.source, "merge")));
+    BRAID_TRY(refuse_update_from_fork(permit.caller().get(), *root, request));
     if (options.strategy > MergeStrategy::kTheirs || options.delete_source || options.if_source) {
       return Error(ErrorCode::bad_request,
                    "an update takes only the strategies fail, ours and theirs, and no options "
@@ -160,13 +244,10 @@ Result<MergeResult> update(Graph& graph, std::uint64_t number,
       own.purpose = fmt::format("Update request {} from {}", number, request.target);
     const std::string identity =
         fmt::format("update {} {}", number, commit ? commit->to_string() : "");
-    const auto land = [&](const write::Writer& writer, merge::RevisionLock& lock) {
-      return merge::commit_planned(writer, lock, identity, own,
-                                   RequestUpdate{number, commit, own.strategy});
-    };
-    return engine::run_merge(core, request.source, engine::MergeWork(land));
+    return commit_to_source(core, write::Method::merge, identity, own,
+                            RequestUpdate{number, commit, own.strategy});
   };
-  return permit.run({need::all_rows(), need::any_branch()}, work);
+  return permit.run({need::any_branch()}, work);
 }
 
 Result<MergeResult> discard(Graph& graph, const Discard& what, const WriteOptions& options) {
@@ -176,16 +257,13 @@ Result<MergeResult> discard(Graph& graph, const Discard& what, const WriteOption
                         const merge::PlanContext&) {
     return plan_named_discard(store, source, what);
   };
-  const auto land = [&](const write::Writer& writer, merge::RevisionLock& lock) {
-    return merge::commit_planned(writer, lock, identity_of_discard(what),
-                                 MergeOptions{*permit.options(options)}, plan,
-                                 write::Method::revert);
+  const auto work = [&](engine::GraphCore& core) {
+    return commit_to_source(core, write::Method::revert, identity_of_discard(what),
+                            MergeOptions{*permit.options(options)}, plan);
   };
-  return permit.run({need::all_rows(), need::change(options.branch, "revert"),
-                     need::read(options.branch), need::read(what.target)},
-                    [&](engine::GraphCore& core) {
-                      return engine::run_merge(core, options.branch, engine::MergeWork(land));
-                    });
+  return permit.run(
+      {need::change(options.branch, "revert"), need::read(options.branch), need::read(what.target)},
+      work);
 }
 
 Result<MergeResult> join(Graph& graph, const Join& what, const WriteOptions& options) {
@@ -195,19 +273,19 @@ Result<MergeResult> join(Graph& graph, const Join& what, const WriteOptions& opt
                         const merge::PlanContext&) {
     return plan_join_with_verdicts(store, source, what);
   };
-  const auto land = [&](const write::Writer& writer, merge::RevisionLock& lock) {
-    return merge::commit_planned(writer, lock, identity_of_join(what),
-                                 MergeOptions{*permit.options(options)}, plan, write::Method::join);
-  };
   const auto work = [&](engine::GraphCore& core) -> Result<MergeResult> {
-    if (!what.dry_run) return engine::run_merge(core, options.branch, engine::MergeWork(land));
+    if (!what.dry_run) {
+      return commit_to_source(core, write::Method::join, identity_of_join(what),
+                              MergeOptions{*permit.options(options)}, plan);
+    }
     BRAID_ASSIGN(auto root, core.root());
-    const history::Store store = history::with_budget(core.store(), permit.caller().get());
+    const history::Store store = history::proposed_by(
+        history::with_budget(core.store(), permit.caller().get()), permit.caller().get());
     BRAID_ASSIGN(const auto source, merge::head_view(store, std::move(root), options.branch));
     BRAID_ASSIGN(merge::MergePlan made, plan_named_join(store, source, what));
     return std::move(made.result);
   };
-  return permit.run({need::all_rows(), need::change(options.branch, "join").only_if(!what.dry_run),
+  return permit.run({need::change(options.branch, "join").only_if(!what.dry_run),
                      need::read(options.branch), need::read(what.target)},
                     work);
 }

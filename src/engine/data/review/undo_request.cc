@@ -9,6 +9,8 @@
 #include "base/util/hash.h"
 #include "base/util/references.h"
 #include "engine/data/review/request_access.h"
+#include "txn/merge/foreseen_plan.h"
+#include "txn/write/rehearsal.h"
 
 namespace braid::review {
 namespace {
@@ -50,7 +52,9 @@ class UndoSteps {
     BRAID_ASSIGN(const auto begun, graph_.find_key(stem_ + "/branch", options_.actor));
     if (!begun) {
       BRAID_ASSIGN(MergeResult plan, graph_.plan_undo(what_, options_));
+      BRAID_TRY(merge::foresee_plan(options_, plan));
       if (plan.outcome != MergeResult::Outcome::kMerged) return UndoRequest{std::move(plan)};
+      if (write::is_rehearsed(options_)) return rehearse(std::move(plan));
     }
     BRAID_ASSIGN(const BranchReceipt fork, graph_.create_branch(branch_, step_options("/branch")));
     Undo pinned = what_;
@@ -79,6 +83,23 @@ class UndoSteps {
             .actor = options_.actor,
             .purpose = options_.purpose,
             .key = stem_ + std::string(step)};
+  }
+
+  /// The later steps need the new branch, so the plan stands in for them.
+  Result<UndoRequest> rehearse(MergeResult plan) {
+    BRAID_TRY(graph_.create_branch(branch_, step_options("/branch")));
+    BRAID_ASSIGN(engine::GraphCore* const core,
+                 engine::Permit(graph_).core({need::change(branch_, engine::kReviewMethod)}));
+    BRAID_ASSIGN(const auto root, core->root());
+    BRAID_ASSIGN(
+        const std::uint64_t last,
+        domain::read_request_number(engine::review_entries(*root), domain::kLastRequestKey));
+    write::Rehearsal& rehearsal = *write::rehearsal_of(options_);
+    commit::Promise& opening =
+        rehearsal.stand_in_promise({kDomain, "open", std::string(domain::kRequestScope)});
+    plan.receipt = rehearsal.stand_in_receipt(plan.changes);
+    plan.receipt->key = options_.key;
+    return UndoRequest{std::move(plan), branch_, opening.reserve(domain::kRequestCounter, last)};
   }
 
   Result<UndoRequest> open_request(const Undo& pinned, MergeResult undone) {

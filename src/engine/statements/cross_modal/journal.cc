@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "engine/statements/cross_modal/journal.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "engine/core/graph_core.h"
 #include "engine/core/request_vectors.h"
 #include "engine/core/snapshot_core.h"
+#include "engine/statements/procedures/staged_command.h"
 #include "engine/statements/schema_statement.h"
 #include "engine/statements/statement_write.h"
 #include "txn/write/embedded_write.h"
@@ -41,6 +43,17 @@ void Journal::add(const DomainRequest& operation) {
 
 void Journal::add(const schema::NamedEdit& edit) {
   if (make_room(0)) steps_.emplace_back(edit);
+}
+
+void Journal::add(std::shared_ptr<StagedCommand> command) {
+  if (make_room(command->bytes())) steps_.emplace_back(std::move(command));
+}
+
+bool Journal::has_open_result() const {
+  return std::ranges::any_of(steps_, [](const auto& step) {
+    const auto* const statement = std::get_if<Statement>(&step);
+    return statement != nullptr && statement->run.rows->is_open;
+  });
 }
 
 Result<bool> Journal::repeat(Statement& step, const SnapshotCore& snapshot, StagingArea& area,
@@ -91,6 +104,8 @@ bool Journal::repeat(const SnapshotCore& snapshot, StagingArea& area, const Muta
       if (!is_same || !*is_same) return false;
     } else if (const auto* const edit = std::get_if<schema::NamedEdit>(&step)) {
       if (!preview_edit(edited, *edit)) return false;
+    } else if (const auto* const command = std::get_if<std::shared_ptr<StagedCommand>>(&step)) {
+      if (!(*command)->stage_in(area, options)) return false;
     } else if (!area.stage_operation(std::get<DomainRequest>(step))) {
       return false;
     }

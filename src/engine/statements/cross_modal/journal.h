@@ -20,6 +20,7 @@
 namespace braid::engine {
 
 struct QueryText;
+class StagedCommand;
 
 class Journal {
  public:
@@ -40,9 +41,13 @@ class Journal {
            const Caller* caller, Run run);
   void add(const DomainRequest& operation);
   void add(const schema::NamedEdit& edit);
+  void add(std::shared_ptr<StagedCommand> command);
   /// For a step that cannot run again, or to free the memory.
   void forget();
   bool is_complete() const { return !is_forgotten_; }
+  /// Whether the client can still read rows of one of the queries.
+  bool has_open_result() const;
+  std::size_t size() const { return steps_.size(); }
   /// An estimate.
   std::uint64_t bytes() const { return bytes_; }
 
@@ -67,7 +72,9 @@ class Journal {
                              MutateOptions options,
                              const std::shared_ptr<const schema::Catalog>& edited);
 
-  std::vector<std::variant<Statement, DomainRequest, schema::NamedEdit>> steps_;
+  std::vector<
+      std::variant<Statement, DomainRequest, schema::NamedEdit, std::shared_ptr<StagedCommand>>>
+      steps_;
   std::uint64_t bytes_ = 0;
   bool is_forgotten_ = false;
 };

@@ -83,8 +83,10 @@ Status OpenTransaction::admit_write() {
 }
 
 Status OpenTransaction::apply(const std::vector<GraphOperation>& operations) {
+  const Status staged =
+      stage_write(apply_request(core_, *writer_, operations, options_.caller.get()));
   journal_.forget();
-  BRAID_TRY(stage_write(apply_request(core_, *writer_, operations, options_.caller.get())));
+  BRAID_TRY(staged);
   counts_.graph_operations += operations.size();
   return Unit{};
 }
@@ -141,7 +143,7 @@ Result<Receipt> OpenTransaction::load(std::vector<LoadSource> sources, LoadOptio
   if (is_replay_ || is_planned) {
     BRAID_ASSIGN(unparsed, write::digest_of_load(*writer_, std::move(requested), given));
   }
-  if (!is_replay_) BRAID_TRY(area_->stage_rows(build));
+  if (!is_replay_) BRAID_TRY(stage_rows(build));
   if (!given.dry_run) {
     if (is_planned) add_to_digest("plan", {});
     add_rows_to_digest(unparsed.value_or(request));
@@ -160,9 +162,9 @@ Result<QueryResult> OpenTransaction::execute(const QueryText& query, const Compi
                                              const Parameters& parameters) {
   last_run_ = {};
   Result<QueryResult> result = run_statement(query, compiled, parameters);
-  if (!result || is_replay_ || command_) {
+  if (!result || is_replay_) {
     journal_.forget();  // an error may tell of any row
-  } else if ((*compiled)->schema_command() == nullptr &&
+  } else if ((*compiled)->schema_command() == nullptr && !(*compiled)->calls_command() &&
              (*compiled)->statement().mode != algebra::Statement::Mode::explain) {
     const auto rows = std::make_shared<RowsFingerprint>();
     rows->add(result->rows);
@@ -177,15 +179,8 @@ Result<QueryResult> OpenTransaction::run_statement(const QueryText& query, const
                                                    const Parameters& parameters) {
   if (!compiled && (!is_replay_ || is_branch_statement(query.text, query.language)))
     return compiled.error();
-  if (command_) return command_not_alone();
-  if (compiled && (*compiled)->calls_command()) {
-    if (uses_data_ || has_writes()) return command_not_alone();
-    BRAID_ASSIGN(StagedCommand staged,
-                 stage_command(core_, **compiled, query, parameters, options_));
-    command_ = std::move(staged.commit);
-    has_committed_ = staged.has_committed;
-    return std::move(staged.preview);
-  }
+  BRAID_TRY(share_command());
+  if (compiled && (*compiled)->calls_command()) return run_command(query, *compiled, parameters);
   const auto returned = std::make_shared<QueryResult>();
   // Such as CALL db.awaitIndexes(). Its request need not be one that may write.
   const bool only_reads =
@@ -223,7 +218,11 @@ Result<QueryResult> OpenTransaction::run_statement(const QueryText& query, const
 Result<QueryResult> OpenTransaction::rows_of_write(const QueryText& query, QueryResult returned) {
   // The digest covers all writes so far, so another transaction with this key finds no rows.
   if (!is_replay_) {
-    if (stores_rows(options_)) returned_.add(result_name(options_.branch, digest_), returned);
+    if (!stores_rows(options_) || returned.columns.empty()) return returned;
+    RowsFingerprint rows;
+    rows.add(returned.rows);
+    shown_.emplace_back(result_name(options_.branch, digest_), rows.chain);
+    returned_.add(shown_.back().first, returned);
     return returned;
   }
   if (!returns_rows(core_, query, options_.branch)) return returned;
@@ -293,7 +292,16 @@ Status OpenTransaction::stage(const DomainRequest& operation) {
 Status OpenTransaction::stage_operation(const DomainRequest& operation) {
   BRAID_TRY(admit_write());
   BRAID_TRY(use_data_repeatably());
-  if (operations_.size() + 1 == kTransactionOperationsMax) {  // the manifest is one more
+  BRAID_TRY(admit_operation(operation, operations_.size()));
+  if (!is_replay_) BRAID_TRY(area_->stage_operation(operation));
+  add_to_digest(operation.domain + ' ' + operation.operation + ' ' + operation.scope,
+                operation.arguments);
+  add_operation(operation);
+  return Unit{};
+}
+
+Status OpenTransaction::admit_operation(const DomainRequest& operation, std::size_t index) {
+  if (index + 1 >= kTransactionOperationsMax) {  // the manifest is one more
     return Error(ErrorCode::resource_limit, "the transaction has too many domain operations")
         .with("resource", "transaction_operations")
         .with("limit", kTransactionOperationsMax - 1);
@@ -303,11 +311,12 @@ Status OpenTransaction::stage_operation(const DomainRequest& operation) {
   if (const auto admitted = writer_->enter(write::Method::commit, options_, {&operation, 1});
       !admitted)
     return admitted.error();
-  if (!is_replay_) BRAID_TRY(area_->stage_operation(operation));
+  return Unit{};
+}
+
+void OpenTransaction::add_operation(const DomainRequest& operation) {
   operations_.push_back(operation);
   request_bytes_ += sizeof(operation) + base::memory_of(operation.arguments);
-  add_to_digest(operation.domain + ' ' + operation.operation + ' ' + operation.scope,
-                operation.arguments);
   const auto* const values = columnar::find_field_as<Value::List>(operation.arguments, "values");
   if (operation.domain == series::kDomain && values != nullptr) {
     counts_.measurements += values->size();
@@ -316,7 +325,6 @@ Status OpenTransaction::stage_operation(const DomainRequest& operation) {
   } else {
     ++counts_.other_operations;
   }
-  return Unit{};
 }
 
 Result<QueryResult> OpenTransaction::read(const DomainRequest& request) {
@@ -357,7 +365,7 @@ Status OpenTransaction::use_data() {
 
 Status OpenTransaction::begin_query() {
   BRAID_TRY(base_->check_not_erased());
-  if (command_) return command_not_alone();
+  BRAID_TRY(share_command());
   uses_data_ = true;
   return Unit{};
 }
@@ -416,7 +424,7 @@ Status OpenTransaction::run(write::WriteRequest::Plan plan,
     last_run_ = {request->now, request->random_seed, request->first_id, vectors};
     last_run_.sees_edits = edited_ != nullptr;
   }
-  const Status staged = area_->stage_rows(write::fetching_vectors(std::move(plan.build), vectors));
+  const Status staged = stage_rows(write::fetching_vectors(std::move(plan.build), vectors));
   if (plan.domain_reads != nullptr) area_->domain_reads()->add(std::move(*plan.domain_reads));
   if (staged) return Unit{};
   return write::with_embedding_remedy(staged.error(), snapshot_->image().schema(), *writer_);
@@ -467,7 +475,7 @@ Status OpenTransaction::update_property(const schema::NodeType& type, const std:
         .with("field", property);
   }
   const std::vector<std::pair<std::size_t, Value>> assigned{{*index, value}};
-  return area_->stage_rows([&](const table::Image& image) -> Result<table::BuiltChanges> {
+  return stage_rows([&](const table::Image& image) -> Result<table::BuiltChanges> {
     table::MutationBuilder builder(image, {writer_->hash_salt()});
     BRAID_TRY(builder.update(type.id, id, assigned));
     return std::move(builder).finish();

@@ -13,6 +13,7 @@
 #include "storage/state/keys.h"
 #include "storage/table/conflict_terms.h"
 #include "storage/table/effects.h"
+#include "storage/table/row_filter.h"
 #include "storage/table/row_hash.h"
 #include "txn/commit/record_time.h"
 #include "txn/write/operation_rows.h"
@@ -152,8 +153,11 @@ StagingArea::StagingArea(const SnapshotCore& snapshot)
 
 table::Image StagingArea::image() const {
   const manifest::Root& root = snapshot_.root();
-  return fork_.image(root.catalogs->at(snapshot_.branch().catalog),
-                     {root.layers, &store_.fragments});
+  table::Image staged =
+      fork_.image(root.catalogs->at(snapshot_.branch().catalog), {root.layers, &store_.fragments});
+  // A statement also claims the rows that it leaves unchanged, and only its notes name those.
+  staged.set_has_branches(true);
+  return staged;
 }
 
 void StagingArea::add_footprint(table::Footprint footprint, BranchIncarnation read_on) {
@@ -272,11 +276,28 @@ void StagingArea::add_note(table::NotedRow row, const table::RowNote& note) {
 }
 
 Status StagingArea::stage_rows(const commit::BuildFunction& build) {
-  const schema::Schema& schema = snapshot_.image().schema();
+  BRAID_ASSIGN(table::BuiltChanges built, build_rows(build));
+  return stage_built(std::move(built));
+}
+
+Result<table::BuiltChanges> StagingArea::build_rows(const commit::BuildFunction& build) {
   BRAID_ASSIGN(table::BuiltChanges built, build_on(image(), build));
+  BRAID_TRY(check_endpoints(built.changes));
+  return built;
+}
+
+Status StagingArea::stage_built(table::BuiltChanges built) {
+  const schema::Schema& schema = snapshot_.image().schema();
   const table::ChangeSet& changes = built.changes;
-  BRAID_TRY(check_endpoints(changes));
-  for (auto& [row, note] : built.notes.rows) add_note(std::move(row), note);
+  const bool has_branches = snapshot_.root().branches.visible_count() > 1;
+  for (auto& [row, note] : built.notes.rows) {
+    if (!has_branches && !table::type_of(schema, row.table)->has_greatest_rule)
+      note.assigned.clear();
+    if (note.is_recreated || !note.assigned.empty()) add_note(std::move(row), note);
+  }
+  merged_patterns_.insert(merged_patterns_.end(), built.merged_patterns.begin(),
+                          built.merged_patterns.end());
+  bytes_ += built.merged_patterns.size() * sizeof(table::Term);
   for (table::Absorption& each : built.notes.absorptions) {
     bytes_ += kStagedItemBytes + each.survivor.id.size() + each.absorbed.id.size();
     absorptions_.push_back(std::move(each));
@@ -299,7 +320,8 @@ Status StagingArea::stage_rows(const commit::BuildFunction& build) {
   return Unit{};
 }
 
-Status StagingArea::stage_operation(const DomainRequest& request) {
+Result<Value::Object> StagingArea::stage_operation(const DomainRequest& request,
+                                                   commit::Promise* promise) {
   BRAID_ASSIGN(const auto* const handler, store_.domains.requested(request.domain));
   BRAID_TRY(commit::check_request(request));
   BRAID_TRY(handler->validate(request));
@@ -308,20 +330,22 @@ Status StagingArea::stage_operation(const DomainRequest& request) {
   // Entries that this transaction has staged count as written now.
   const commit::RecordTimes::Pending staged{position_, commit::GroupTime::next(store_.log)};
   const commit::RecordTimes times(store_.log, staged, staged);
-  const auto decision = handler->decide(
-      request, {view, staged.time.now_ms, store_.env.random, store_.fragments.blobs(), {}, &times});
+  const commit::DecideContext context{
+      view, staged.time.now_ms, store_.env.random, store_.fragments.blobs(), {}, &times};
+  auto decision = promise != nullptr ? promise->decide(*handler, request, context, true)
+                                     : handler->decide(request, context);
   if (!decision) {
     // The caller has learnt something. An operation that succeeds is decided again at the commit.
     domain_reads_->add(std::move(reads));
     return decision.error();
   }
   const std::optional<Value::Object>& effect = decision->effect;
-  if (!effect) return Unit{};
+  if (!effect) return std::move(decision->result);
   std::vector<state::StateWrite> writes;
   commit::DomainWrites entries(request.domain, position_, writes);
   BRAID_TRY(handler->apply(request.scope, *effect, entries));
   fork_.add_entries(writes);
-  return Unit{};
+  return std::move(decision->result);
 }
 
 Result<QueryResult> StagingArea::read(const DomainRequest& request) {
@@ -368,7 +392,9 @@ Result<table::BuiltChanges> StagingArea::net_changes() const {
   }
   for (const table::Absorption& each : absorptions_) marker.add_absorption(each);
   BRAID_TRY(std::move(marker).finish(out.marks, out.notes));
+  BRAID_TRY(table::mark_newly_ruled(snapshot_.image(), salt, out.changes, out.marks));
   out.changes.hash_parts = hash.parts();
+  out.merged_patterns = merged_patterns_;
   out.terms = table::written_terms(hash.labels(), out, staged.schema());
   for (const auto& [key, parts] : keys_read_) {
     if (parts.empty()) out.footprint.keys.push_back(key);

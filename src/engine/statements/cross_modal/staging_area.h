@@ -47,6 +47,11 @@ class PrivateFork final : private table::ChangeSource {
   void add_entries(const std::vector<state::StateWrite>& writes,
                    const std::vector<state::BulkWrite>& bulk = {});
 
+  using Mark = std::shared_ptr<const state::Overlay>;
+  Mark mark() const { return overlay_; }
+  /// Requires: no record has been added since.
+  void remove_entries(Mark since) { overlay_ = std::move(since); }
+
   state::StateView view() const;
   /// It must not outlive the fork.
   table::Image image(const std::shared_ptr<const table::SchemaVersion>& version,
@@ -82,13 +87,21 @@ class StagingArea {
   /// Runs `build` on the staged graph and stages its changes. After an error nothing is staged, and
   /// every table counts as read, because the error may tell of any.
   Status stage_rows(const commit::BuildFunction& build);
+  /// The two halves of stage_rows(). What the first has read is recorded also without the second.
+  Result<table::BuiltChanges> build_rows(const commit::BuildFunction& build);
+  Status stage_built(table::BuiltChanges built);
   /// Runs `build` on the snapshot, without the staged rows, and records only what it reads.
   Status record_reads(const commit::BuildFunction& build);
   /// Runs `build` on the staged graph, and neither stages nor records anything.
   Status peek(const commit::BuildFunction& build) const;
   void record_all_tables();
   /// Decides the operation on the staged entries, and stages its effect.
-  Status stage_operation(const DomainRequest& request);
+  /// Returns its result, which it also proposes to `promise` unless that is null.
+  Result<Value::Object> stage_operation(const DomainRequest& request,
+                                        commit::Promise* promise = nullptr);
+  /// For a step that stages only operations: unstage() removes those after the mark.
+  PrivateFork::Mark mark() const { return fork_.mark(); }
+  void unstage(PrivateFork::Mark since) { fork_.remove_entries(std::move(since)); }
   Result<QueryResult> read(const DomainRequest& request);
 
   const std::shared_ptr<commit::DomainReads>& domain_reads() const { return domain_reads_; }
@@ -115,6 +128,7 @@ class StagingArea {
   /// What the statements did to rows besides leaving their values. It becomes the commit's marks.
   std::map<table::NotedRow, table::RowNote> notes_;
   std::vector<table::Absorption> absorptions_;
+  std::vector<table::Term> merged_patterns_;
 
   /// With the parts that were read, as in table::PartialRead; none if it was read whole.
   std::map<std::string, std::vector<std::optional<table::Term>>> keys_read_;

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-// How an OpenTransaction commits, and how it gets past conflicts.
+// How an OpenTransaction claims its rows, commits, and gets past conflicts.
+#include <algorithm>
 #include <utility>
 
 #include "engine/core/graph_core.h"
 #include "engine/statements/cross_modal/open_transaction.h"
-#include "engine/statements/cross_modal/turn_tickets.h"
 #include "engine/statements/front_end.h"
 #include "engine/statements/statement_write.h"
 
@@ -18,33 +18,74 @@ const std::string& OpenTransaction::commit_key() {
   return generated_key_;
 }
 
-Status OpenTransaction::begin_statement(const QueryText& query, const Parameters& parameters) {
-  if (ticket_ || uses_data_ || has_writes() || is_replay_) return Unit{};
-  const env::Clock& clock = core_.env().clock;
-  const base::Digest ticket = base::sha256(
-      {base::as_view(statement_digest(query, parameters)), options_.branch, "\n", options_.actor});
-  ticket_ = ticket;
-  began_ns_ = clock.steady_ns();
-  if (!core_.slot<TurnTickets>().has(ticket, began_ns_)) return Unit{};
-  const auto gateway = core_.enter(write::Method::apply, options_);
-  if (!gateway) return Unit{};  // it may only be going to read
-  write::Retry patience(*gateway, options_);
-  patience.observe({options_.time_ms_max, options_.cancellation});
-  commit::PreparedChange owner;
-  owner.batch.batch_id = commit::batch_id_of(
-      core_.graph(), core_.store().names.principal_of(core_.graph(), options_.actor), commit_key());
-  owner.token.branch = base_->branch().incarnation;
-  owner.patience = &patience;
-  auto turn = (*gateway)->hold(owner, {commit::BarrierOwner::kClient, /*is_whole_branch=*/true});
-  BRAID_TRY(patience.check());
-  began_ns_ = clock.steady_ns();
+OpenTransaction::~OpenTransaction() {
+  if (uses_data_ && !has_writes()) claims_.end_as_reader();
+}
+
+std::shared_ptr<const SnapshotCore> OpenTransaction::newer_snapshot() const {
   auto latest = core_.snapshot(options_.branch, options_.caller);
-  if (!latest || (*latest)->branch().incarnation != owner.token.branch) return Unit{};
-  BRAID_ASSIGN(is_replay_, is_key_committed(**latest, options_));
-  area_ = std::make_unique<StagingArea>(**latest);
-  snapshot_ = base_ = *std::move(latest);
-  turn_ = std::move(turn);
+  // After an erasure, its parameters may hold erased values.
+  if (!latest || (*latest)->branch().incarnation != base_->branch().incarnation ||
+      (*latest)->root().position == base_->root().position || !base_->check_not_erased())
+    return nullptr;
+  return *std::move(latest);
+}
+
+Status OpenTransaction::begin_statement(const QueryText& query, const Parameters& parameters) {
+  if (claims_.has_begun() || uses_data_ || has_writes() || is_replay_) return Unit{};
+  BRAID_ASSIGN(const bool has_claims, claims_.begin(query, parameters));
+  auto latest = has_claims ? newer_snapshot() : nullptr;
+  if (latest == nullptr) return Unit{};
+  BRAID_ASSIGN(is_replay_, is_key_committed(*latest, options_));
+  if (is_replay_) claims_.abandon();
+  area_ = std::make_unique<StagingArea>(*latest);
+  snapshot_ = base_ = std::move(latest);
   return Unit{};
+}
+
+Result<bool> OpenTransaction::advance(bool has_waited) {
+  // Unless it has waited, the steps of a long transaction run again only a few times each.
+  constexpr std::size_t kRepeatsPerStep = 4;
+  constexpr std::size_t kRepeatsFree = 1'024;
+  if (!journal_.is_complete() || *unrecorded_read_ ||
+      (!has_waited && steps_repeated_ > kRepeatsFree + (kRepeatsPerStep * journal_.size())) ||
+      journal_.has_open_result())
+    return false;
+  auto latest = newer_snapshot();
+  // The statement has been planned for this catalog.
+  if (latest == nullptr || latest->catalog() != base_->catalog()) return false;
+  BRAID_ASSIGN(const write::Gateway gateway, core_.enter(write::Method::apply, options_));
+  write::Retry patience(gateway, options_);
+  patience.observe({options_.time_ms_max, options_.cancellation});
+  steps_repeated_ += journal_.size();
+  auto again = std::make_unique<StagingArea>(*latest);
+  BRAID_ASSIGN(const bool is_committed, is_key_committed(*latest, options_));
+  if (is_committed || !journal_.repeat(*latest, *again, options_, patience)) {
+    BRAID_TRY(patience.check());
+    claims_.abandon();
+    return false;
+  }
+  area_ = std::move(again);
+  snapshot_ = base_ = std::move(latest);
+  return true;
+}
+
+Status OpenTransaction::stage_rows(const commit::BuildFunction& build) {
+  // Each run may write other rows than the one before it.
+  constexpr int kRunsMax = 64;
+  for (int run = 1;; ++run) {
+    BRAID_ASSIGN(table::BuiltChanges built, area_->build_rows(build));
+    using Rows = TransactionClaims::Rows;
+    BRAID_ASSIGN(const Rows rows,
+                 claims_.claim(write::terms_of_write(built, base_->image().schema(),
+                                                     base_->branch().incarnation),
+                               run > 1, base_->root().position));
+    bool has_moved = false;
+    if (rows != Rows::kCurrent && run < kRunsMax) {
+      BRAID_ASSIGN(has_moved, advance(rows == Rows::kAwaited));
+    }
+    if (!has_moved) return area_->stage_built(std::move(built));
+  }
 }
 
 Result<Receipt> OpenTransaction::commit_area(const std::shared_ptr<const SnapshotCore>& on,
@@ -56,6 +97,8 @@ Result<Receipt> OpenTransaction::commit_area(const std::shared_ptr<const Snapsho
   request.method = write::Method::apply;
   request.digest = digest_;
   request.operations = operations;
+  request.promises = promises_;
+  request.digest_covers_operations = has_shared_command_;  // a retry does not run its commands
   request.snapshot = {on, &on->root()};
   request.retry = &retry;
   request.plan = [&](const auto& /*catalog*/) -> Result<write::WriteRequest::Plan> {
@@ -74,12 +117,11 @@ Result<Receipt> OpenTransaction::commit_area(const std::shared_ptr<const Snapsho
 }
 
 Result<Receipt> OpenTransaction::commit_rows() {
-  const env::Clock& clock = core_.env().clock;
-  const bool fits_a_turn = clock.steady_ns() - began_ns_ < commit::kTurnNs;
   BRAID_ASSIGN(const write::Gateway gateway, core_.enter(write::Method::apply, options_));
   write::Retry retry(gateway, options_);
+  BRAID_ASSIGN(write::Claimant* const claimant, claims_.claimant());
+  if (claimant != nullptr) retry.use_claims(*claimant);
   Result<Receipt> receipt = commit_area(snapshot_, *area_, retry);
-  turn_.reset();
   const auto has_lost = [&] {
     return !receipt && receipt.error().code() == ErrorCode::read_set_changed;
   };
@@ -95,9 +137,13 @@ Result<Receipt> OpenTransaction::commit_rows() {
     if (!is_same) break;
     receipt = commit_area(latest, again, retry);
   }
-  if (has_lost() && ticket_ && fits_a_turn)
-    core_.slot<TurnTickets>().grant(*ticket_, clock.steady_ns());
-  if (!has_lost()) return receipt;
+  if (!has_lost()) {
+    claims_.end(receipt.ok());
+    return receipt;
+  }
+  BRAID_ASSIGN(const table::BuiltChanges lost, area_->net_changes());
+  claims_.end_after_conflict(lost.footprint, base_->branch().incarnation, base_->root().position,
+                             retry.first_conflict().table != TableId{});
   return with_conflicting_row(receipt.error(), retry.first_conflict(), *snapshot_, *area_);
 }
 
@@ -122,24 +168,48 @@ Result<Receipt> OpenTransaction::commit_schema() {
     return Error(ErrorCode::read_set_changed,
                  "others changed what this transaction has read; retry it");
   };
-  turn_.reset();
+  claims_.abandon();
   BRAID_ASSIGN(StatementResult done, commit_schema_edits(core_, write::Method::apply, schema_edits_,
                                                          digest_, options_, check_reads));
   return std::move(done.receipt);
 }
 
+Status OpenTransaction::check_reads_recorded() const {
+  if (!*unrecorded_read_) return Unit{};
+  return Error(ErrorCode::unsupported, "a transaction cannot write after it has read with braid.*")
+      .with("remedy", "call the procedure outside the transaction");
+}
+
+Result<bool> OpenTransaction::has_returned_stored_rows() {
+  if (command_) return !stores_rows(options_) || command_->has_returned_stored_rows(options_);
+  if (shown_.empty()) return true;
+  BRAID_ASSIGN(const StoredRows stored, StoredRows::of_key(core_, options_.key, options_.actor));
+  return std::ranges::all_of(shown_, [&](const auto& shown) {
+    const Result<QueryResult> first = stored.get(options_, shown.first);
+    RowsFingerprint rows;
+    if (first) rows.add(first->rows);
+    return first && !first->rows_unavailable && rows.chain == shown.second;
+  });
+}
+
 Result<Receipt> OpenTransaction::commit() {
   BRAID_TRY(snapshot_->permit().core({need::change(options_.branch, "apply").only_if(!command_)}));
   if (!has_writes() && options_.key.empty()) return read_receipt();
-  if (*unrecorded_read_ && has_writes()) {
-    return Error(ErrorCode::unsupported,
-                 "a transaction cannot write after it has read with braid.*")
-        .with("remedy", "call the procedure outside the transaction");
-  }
+  if (has_writes()) BRAID_TRY(check_reads_recorded());
   if (command_) options_.stores_rows = stores_rows(options_);  // not for a generated key
   options_.key = commit_key();
-  if (command_) return command_(core_, options_);
-  return schema_edits_.empty() ? commit_rows() : commit_schema();
+  // A second call may find the commit of the first one.
+  const bool may_be_overtaken = !std::exchange(has_sent_commit_, true) && !is_replay_;
+  Result<Receipt> receipt =
+      command_ ? commit_command() : (schema_edits_.empty() ? commit_rows() : commit_schema());
+  if (!receipt || !receipt->replayed || !may_be_overtaken) return receipt;
+  BRAID_ASSIGN(const bool is_same, has_returned_stored_rows());
+  if (is_same) return receipt;
+  return Error(ErrorCode::read_set_changed,
+               "a concurrent attempt with this idempotency key has committed, and the rows that "
+               "this attempt has returned may not be the stored ones")
+      .with("member", "idempotency_key")
+      .with("remedy", "run the transaction again with the same key, to get the stored rows");
 }
 
 }  // namespace braid::engine

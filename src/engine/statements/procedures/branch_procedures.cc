@@ -6,12 +6,8 @@
 #include <fmt/format.h>
 
 #include "engine/core/diff_reading.h"
-#include "engine/core/graph_calls.h"
 #include "engine/statements/branch_statement.h"
 #include "engine/statements/procedures/graph_procedure.h"
-#include "txn/commit/branch_change.h"
-#include "txn/history/ancestry.h"
-#include "txn/history/branches.h"
 
 namespace braid::engine {
 namespace {
@@ -45,137 +41,18 @@ Status yield_diff(apoc::Routine& call, const StatementOrigin& origin) {
   });
 }
 
-struct MergeCall {
-  std::string source;
-  std::string target;
-  MergeStrategy strategy = MergeStrategy::kFail;
-  bool deletes_source = false;
-  std::optional<CommitId> if_source;
-
-  static Result<MergeCall> of(const apoc::Routine& call, const StatementOrigin& origin) {
-    const bool omits_target = call[1].is(datum::Type::map) && call[2].is_null();
-    const datum::Datum& settings = call[omits_target ? 1 : 2];
-    MergeCall out;
-    BRAID_ASSIGN(out.source, revision_argument(call[0], "source", origin));
-    BRAID_ASSIGN(out.target, revision_argument(call[omits_target ? 2 : 1], "target", origin, true));
-    BRAID_TRY(apoc::check_options(settings, {"strategy", "deleteSource", "ifSource"}));
-    BRAID_ASSIGN(const datum::Datum pinned, apoc::option(settings, "ifSource"));
-    if (!pinned.is_null()) {
-      BRAID_ASSIGN(out.if_source, commit_id_argument(pinned, "ifSource"));
-    }
-    BRAID_ASSIGN(out.deletes_source, apoc::flag(settings, "deleteSource", false));
-    BRAID_ASSIGN(const datum::Datum name, apoc::option(settings, "strategy", datum::Type::string));
-    if (name.is_null() || name.text() == "fail") return out;
-    out.strategy = MergeStrategy::kManual;
-    if (name.text() == "manual") return out;
-    if (name.text() != "ours" && name.text() != "theirs")
-      return apoc::invalid_argument(
-          "the option `strategy` must be 'fail', 'ours', 'theirs' or 'manual'");
-    out.strategy = name.text() == "ours" ? MergeStrategy::kOurs : MergeStrategy::kTheirs;
-    return out;
-  }
-
-  MergeOptions options(const WriteOptions& common) const {
-    MergeOptions out{common, strategy, deletes_source, if_source};
-    out.branch = target;
-    return out;
-  }
-
-  runtime::Rows rows(const MergeResult& result) const {
-    runtime::Rows out;
-    out.push_back({target, merge_outcome_name(result.outcome),
-                   result.receipt ? commit_cell(result.receipt->commit) : Value(),
-                   commit_cell(result.source), commit_cell(result.base), changes_cell(result),
-                   conflicts_cell(result)});
-    return out;
-  }
-};
-
-Status yield_merge_preview(apoc::Routine& call, const StatementOrigin& origin) {
-  BRAID_ASSIGN(const MergeCall asked, MergeCall::of(call, origin));
-  BRAID_ASSIGN(const MergeResult plan, origin.graph.plan_merge(asked.source, asked.options({})));
-  return emit_values(call, asked.rows(plan));
-}
-
-Result<BoundCommand> bind_branch_merge(apoc::Routine& call, const StatementOrigin& origin) {
-  static constexpr const char* kConflictRemedy =
-      "list them with braid.branch.previewMerge(); resolve them with the option `strategy`";
-  BRAID_ASSIGN(const MergeCall asked, MergeCall::of(call, origin));
-  const auto previewed = std::make_shared<std::optional<CommitId>>();
-  BoundCommand out;
-  out.preview = [asked, previewed](const Graph& graph,
-                                   const MutateOptions& how) -> Result<runtime::Rows> {
-    BRAID_TRY(Permit(graph).core(
-        {need::on_target(Action::kBranchMerge, asked.source, asked.target, "merge"),
-         need::on_target(Action::kBranchDelete, {}, asked.source, "merge")
-             .only_if(asked.deletes_source)}));
-    BRAID_ASSIGN(const MergeResult plan, graph.plan_merge(asked.source, asked.options(how)));
-    if (asked.strategy != MergeStrategy::kManual)
-      BRAID_TRY(check_no_conflicts(plan, kConflictRemedy));
-    *previewed = plan.source.value_or(CommitId{});
-    return asked.rows(plan);
-  };
-  out.commit = [asked, previewed](Graph& graph,
-                                  const MutateOptions& how) -> Result<StatementResult> {
-    MergeOptions options = asked.options(how);
-    // A driver retries `read_set_changed`, which cannot help if the statement names the commit.
-    if (!asked.if_source) options.resolved = *previewed;
-    BRAID_ASSIGN(const MergeResult merged, graph.merge(asked.source, options));
-    if (asked.strategy != MergeStrategy::kManual)
-      BRAID_TRY(check_no_conflicts(merged, kConflictRemedy));
-    return with_merge_warnings({merged.receipt.value_or(Receipt()), {{}, asked.rows(merged)}},
-                               merged);
-  };
-  return out;
-}
-
-/// The branch as it would be created or deleted.
-Result<BranchInfo> preview_branch_change(const history::Store& store, const manifest::Root& root,
-                                         const std::string& name,
-                                         const std::optional<std::string>& from) {
-  if (!from) {
-    if (name == manifest::kMainBranch)
-      return Error(ErrorCode::bad_request, "the main branch cannot be deleted")
-          .with("branch", name);
-    BRAID_ASSIGN(const manifest::Branch* const branch, history::find_branch(root, name));
-    return history::info_of(*branch);
-  }
-  BRAID_TRY(manifest::check_branch_name(name));
-  BRAID_TRY(history::check_is_no_revision(name, "branch"));
-  commit::BranchChange change;
-  BRAID_ASSIGN(change.branch, history::forked_from(store, root, *from));
-  change.branch.name = name;
-  BRAID_TRY(commit::check_branch_change(commit::heads_of(root), change));
-  return history::info_of(change.branch);
-}
-
 /// Without `from`, it deletes the branch.
 BoundCommand branch_command(const std::string& name, const std::optional<std::string>& from) {
-  const auto previewed = std::make_shared<std::optional<CommitId>>();
-  BoundCommand out;
-  out.preview = [name, from, previewed](const Graph& graph,
-                                        const MutateOptions&) -> Result<runtime::Rows> {
-    const auto check = [&](const history::Store& store, const auto& root) {
-      return preview_branch_change(store, *root, name, from);
-    };
-    const std::string start = from.value_or("");
-    const Need action = from ? need::on_target(Action::kBranchCreate, start, name, "create_branch")
-                             : need::on_target(Action::kBranchDelete, {}, name, "delete_branch");
-    BRAID_ASSIGN(const BranchInfo branch,
-                 run_read(graph, {action, need::revision(start).only_if(from.has_value())}, check));
-    *previewed = branch.commit.value_or(CommitId{});
-    runtime::Rows rows;
-    rows.push_back({branch.name, commit_cell(branch.commit)});
-    return rows;
-  };
-  out.commit = [name, from, previewed](Graph& graph, MutateOptions how) -> Result<StatementResult> {
-    how.resolved = *previewed;
+  const auto rehearsed = std::make_shared<std::optional<CommitId>>();
+  return {[name, from, rehearsed](Graph& graph, MutateOptions how) -> Result<StatementResult> {
+    how.resolved = *rehearsed;
     BRAID_ASSIGN(StatementResult done, create_or_delete_branch(graph, name, from, how));
     std::vector<Value>& row = done.returned.rows.front();
     row.erase(row.begin());  // the column `kind`
+    const auto* const commit = row.back().as<std::string>();
+    *rehearsed = CommitId{Ulid::parse(commit != nullptr ? *commit : "").value_or(Ulid{})};
     return done;
-  };
-  return out;
+  }};
 }
 
 Result<BoundCommand> bind_branch_create(apoc::Routine& call, const StatementOrigin& origin) {
@@ -187,20 +64,6 @@ Result<BoundCommand> bind_branch_create(apoc::Routine& call, const StatementOrig
 Result<BoundCommand> bind_branch_delete(apoc::Routine& call, const StatementOrigin& /*origin*/) {
   BRAID_ASSIGN(const std::string name, branch_argument(call[0], "name"));
   return branch_command(name, std::nullopt);
-}
-
-algebra::ProcedureSignature merge_signature(std::string name) {
-  using datum::Type;
-  return {std::move(name),
-          {{"source", Type::string}, {"target"}, {"options", Type::map}},
-          1,
-          {{"branch", Type::string},
-           {"outcome", Type::string},
-           {"commit", Type::string},
-           {"sourceCommit", Type::string},
-           {"base", Type::string},
-           {"changes", Type::list},
-           {"conflicts", Type::list}}};
 }
 
 }  // namespace
@@ -237,8 +100,7 @@ apoc::Procedures branch_readers() {
            {{"source", kString}, {"target", kString}},
            1,
            {{"kind", kString}, {"type", kString}, {"id", kString}, {"before"}, {"after"}}},
-          yield_diff),
-      define_reader(merge_signature("braid.branch.previewMerge"), yield_merge_preview)};
+          yield_diff)};
 }
 
 std::vector<CommandProcedure> branch_commands() {
@@ -249,8 +111,7 @@ std::vector<CommandProcedure> branch_commands() {
       CommandProcedure({"braid.branch.create", {{"name", kString}, {"from", kString}}, 1, results},
                        bind_branch_create),
       CommandProcedure({"braid.branch.delete", {{"name", kString}}, 1, results},
-                       bind_branch_delete),
-      CommandProcedure(merge_signature("braid.branch.merge"), bind_branch_merge)};
+                       bind_branch_delete)};
 }
 
 }  // namespace braid::engine

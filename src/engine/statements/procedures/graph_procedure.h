@@ -22,15 +22,16 @@ Result<std::string> revision_argument(const datum::Datum& given, std::string_vie
                                       const StatementOrigin& origin, bool is_optional = false);
 Result<CommitId> commit_id_argument(const datum::Datum& given, std::string_view name);
 
-/// A command with its arguments. Both functions authorise the handle's caller.
+/// A command with its arguments.
 struct BoundCommand {
-  /// The rows that a commit would give now, or its error. Empty for a command that commits in
-  /// several steps, which cannot be foreseen or rolled back.
-  std::function<Result<runtime::Rows>(const Graph&, const MutateOptions&)> preview;
-  std::function<Result<StatementResult>(Graph&, const MutateOptions&)> commit;
-  /// Its caller needs the true rows, which a transaction could not return before its commit.
-  bool needs_auto_commit = false;
-  /// A retry of `commit` returns the first rows itself, so they need not be stored.
+  /// Authorises the handle's caller. Rehearsals (txn/write/rehearsal.h) may precede the call that
+  /// commits, and the first of them resolves the revisions for all.
+  std::function<Result<StatementResult>(Graph&, const MutateOptions&)> run;
+  /// It commits in steps that can be neither rehearsed nor rolled back.
+  bool commits_batches = false;
+  /// If its rehearsal finds nothing to lease, its transaction has nothing to commit.
+  bool takes_leases = false;
+  /// A retry of `run` returns the first rows itself, so they need not be stored.
   bool replays_rows = false;
 };
 
@@ -40,6 +41,8 @@ struct CommandProcedure : runtime::BuiltInProcedure {
   CommandProcedure(algebra::ProcedureSignature signature, Binder binder);
 
   Binder bind;
+  /// It changes a domain, and so can share a transaction unless its options prevent that.
+  bool may_share = false;
 };
 
 struct ProcedureFamily {

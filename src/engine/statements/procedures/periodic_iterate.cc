@@ -222,7 +222,8 @@ Result<BoundCommand> bind_iteration(apoc::Routine& call, const StatementOrigin& 
     (is_action ? iteration.action : iteration.input) = *std::move(parsed);
   }
   BRAID_TRY(iteration.configure(call[2], call.graph));
-  return BoundCommand{nullptr, std::bind_front(&Iteration::run, std::move(iteration))};
+  return BoundCommand{.run = std::bind_front(&Iteration::run, std::move(iteration)),
+                      .commits_batches = true};
 }
 
 }  // namespace

@@ -63,11 +63,6 @@ class SchemaAssertion {
     }
   }
 
-  Result<runtime::Rows> preview(const Graph& graph, const MutateOptions& options) const {
-    BRAID_TRY(authorise(graph, options));
-    return rows_;
-  }
-
   Result<StatementResult> apply(const Graph& graph, const MutateOptions& options) const {
     BRAID_ASSIGN(GraphCore* const core, authorise(graph, options));
     BRAID_ASSIGN(StatementResult done,
@@ -108,8 +103,7 @@ Result<BoundCommand> bind_schema_assertion(apoc::Routine& call, const StatementO
   BRAID_TRY(assertion.want(call[0], false));
   BRAID_TRY(assertion.want(call[1], true));
   assertion.compare(call.graph.schema().document(), call[2].is_null() || call[2].is_true());
-  return BoundCommand{std::bind_front(&SchemaAssertion::preview, assertion),
-                      std::bind_front(&SchemaAssertion::apply, assertion)};
+  return BoundCommand{std::bind_front(&SchemaAssertion::apply, assertion)};
 }
 
 }  // namespace

@@ -9,6 +9,8 @@
 #include "base/value/value_text.h"
 #include "engine/core/graph_core.h"
 #include "engine/statements/procedures/graph_procedure.h"
+#include "query/datum/convert.h"
+#include "query/datum/functions/apoc_values.h"
 #include "query/datum/temporal.h"
 #include "query/lang/cypher/errors.h"
 
@@ -139,6 +141,16 @@ Status yield_server_info(apoc::Routine& call, const StatementOrigin& /*origin*/)
   return emit_one_row(call, {Value(), kSystemDatabaseName, Value()});
 }
 
+/// Clients choose their statements by the first row, which many of them find by its name.
+Status yield_components(apoc::Routine& call, const StatementOrigin& origin) {
+  const auto add = [&call](const char* name, const char* version) {
+    return emit_one_row(call, {name, Value::List(1, Value(version)), "community"});
+  };
+  BRAID_TRY(add("Neo4j Kernel", functions::kCompatibleVersion));
+  if (described_server(origin).has_single_component) return Unit{};
+  return add("Braid", BRAID_VERSION);
+}
+
 template <bool HasFilter>
 Status yield_client_settings(apoc::Routine& call, const StatementOrigin& origin) {
   const std::string wanted =
@@ -165,6 +177,18 @@ Error without_transactions(const char* clause) {
       .with("remedy", "connect to a server, and name a graph as the database");
 }
 
+/// Omits a member that Cypher cannot hold, so that one client cannot make the whole list fail.
+datum::Datum metadata_map(const ServerTransaction& transaction) {
+  datum::Datum::Map entries;
+  const Value::Object* const given = transaction.metadata.get();
+  for (std::size_t i = 0; given != nullptr && i < given->names.size(); ++i) {
+    const auto alone =
+        datum::from_value(Value::Object{{given->names[i]}, Value::List(1, given->values[i])});
+    if (alone) entries.push_back(alone->entries().front());
+  }
+  return datum::Datum::map(std::move(entries));
+}
+
 Status yield_transactions(apoc::Routine& call, const StatementOrigin& origin) {
   using apoc::text_value;
   using datum::Datum;
@@ -174,21 +198,24 @@ Status yield_transactions(apoc::Routine& call, const StatementOrigin& origin) {
     return without_transactions("SHOW TRANSACTIONS");
   BRAID_ASSIGN(const apoc::Names wanted, apoc::names_in(call[0]));
   BRAID_ASSIGN(const auto all, caller->list_transactions());
-  // The literals of a statement may be data of any branch or scope.
+  // The literals of a statement, and metadata, may be data of any row, branch or scope.
+  BRAID_ASSIGN(const bool reads_rows, permit.allows(need::all_rows()));
   BRAID_ASSIGN(const bool reads_branches, permit.allows(need::all_branches()));
   BRAID_ASSIGN(const bool reads_domains, permit.allows(need::domain_read("", "")));
   BRAID_ASSIGN(GraphCore* const core, permit.core({need::checked_by("list_transactions")}));
   const Datum database = text_value(described_server(origin).database);
   for (const ServerTransaction& each : all) {
     if (!call[0].is_null() && std::ranges::count(wanted, each.id) == 0) continue;
-    const bool is_shown = reads_branches && (reads_domains || !each.may_change_domains);
+    const bool is_shown =
+        reads_rows && reads_branches && (reads_domains || !each.may_change_domains);
     const DateTime began{core->env().clock.now_ms() - each.age_ms};
     const temporal::Duration age{.seconds = each.age_ms / 1000,
                                  .nanos = each.age_ms % 1000 * 1'000'000};
-    BRAID_TRY(call.emit(
-        {database, text_value(each.id), text_value(each.request_id), Datum(), Datum(),
-         text_value(each.actor), is_shown ? text_value(each.statement) : Datum(),
-         text_value(columnar::to_text(began)), text_value("Running"), datum::from_temporal(age)}));
+    BRAID_TRY(
+        call.emit({database, text_value(each.id), text_value(each.request_id), Datum(), Datum(),
+                   text_value(each.actor), is_shown ? text_value(each.statement) : Datum(),
+                   text_value(columnar::to_text(began)), text_value("Running"),
+                   datum::from_temporal(age), is_shown ? metadata_map(each) : Datum()}));
   }
   return Unit{};
 }
@@ -241,6 +268,9 @@ apoc::Procedures server_readers() {
         "currentQuery", "startTime", "status"})
     transactions.push_back({name, Type::string});
   transactions.push_back({"elapsedTime", Type::duration});
+  transactions.push_back({"metaData", Type::map});
+  const Results components = {
+      {"name", Type::string}, {"versions", Type::list}, {"edition", Type::string}};
   const Results terminated = {
       {"transactionId", Type::string}, {"username", Type::string}, {"message", Type::string}};
   const Results ids = {{"ids", Type::null}};
@@ -250,6 +280,7 @@ apoc::Procedures server_readers() {
           define_reader({"SHOW CURRENT USER", {}, 0, user}, yield_shown_user),
           define_reader({"USE", {{"name", Type::string}}, 1, {}}, check_used_database),
           define_reader({"db.info", {}, 0, info}, yield_database_info),
+          define_reader({"dbms.components", {}, 0, components}, yield_components),
           define_reader({"dbms.info", {}, 0, info}, yield_server_info),
           define_reader({"dbms.showCurrentUser", {}, 0, flagged}, yield_user_with_flags),
           define_reader({"dbms.clientConfig", {}, 0, settings}, yield_client_settings<false>),

@@ -103,7 +103,12 @@ class CursorRows final : public StatementRows {
       : summary_{cursor->columns(), {}},
         shared_(std::make_shared<RevocableCursor>(std::move(cursor))),
         interruption_(std::move(interruption)),
-        returned_(std::move(returned)) {}
+        returned_(std::move(returned)) {
+    if (returned_ != nullptr) returned_->is_open = true;
+  }
+  ~CursorRows() override { close_fingerprint(); }
+  CursorRows(const CursorRows&) = delete;
+  CursorRows& operator=(const CursorRows&) = delete;
 
   const std::shared_ptr<RevocableCursor>& shared() const { return shared_; }
   const QueryResult& summary() const override { return summary_; }
@@ -116,6 +121,10 @@ class CursorRows final : public StatementRows {
   }
 
  private:
+  void close_fingerprint() {
+    if (returned_ != nullptr) returned_->is_open = false;
+  }
+
   Result<runtime::Rows> fetch() {
     const env::Lock lock(shared_->mutex);
     if (shared_->is_revoked) return Error(ErrorCode::cancelled, "the transaction has ended");
@@ -126,6 +135,7 @@ class CursorRows final : public StatementRows {
     summary_.warnings = shared_->cursor->warnings();
     summary_.plan = shared_->cursor->plan();
     shared_->cursor.reset();
+    close_fingerprint();
     return rows;
   }
 
@@ -194,7 +204,7 @@ class SteppedTransaction final : public ClientTransaction {
 
   Result<Snapshot> snapshot(const Graph& graph) const override {
     const Permit permit(graph);
-    return Snapshot(std::make_shared<const SnapshotCore>(*base_, permit.caller()));
+    return Snapshot(std::make_shared<const SnapshotCore>(*open_.snapshot(), permit.caller()));
   }
 
   Result<std::unique_ptr<StatementRows>> run(Graph& graph, std::string_view text, Language language,
@@ -227,6 +237,7 @@ class SteppedTransaction final : public ClientTransaction {
       const SnapshotCore& seen = *open_.snapshot();
       BRAID_TRY(seen.check(Action::kRead));
       open_.journal().forget();  // exactly these changes are to be committed
+      open_.end_claims();        // a person may be reviewing them
       BRAID_ASSIGN(const table::BuiltChanges net, open_.area().net_changes());
       history::TypeTotals totals;
       const auto count = [&](RowDiff row, const schema::Schema& types) -> Status {

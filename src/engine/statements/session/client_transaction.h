@@ -85,7 +85,7 @@ class ClientTransaction {
   /// As CrossModalTransaction::commit(), but without writes it ignores the key. After
   /// `outcome_unknown`, it returns only a receipt or that error again.
   virtual Result<Receipt> commit(Graph& graph) = 0;
-  /// The state at which it began, without its writes.
+  /// The state that it reads, without its writes.
   virtual Result<Snapshot> snapshot(const Graph& graph) const = 0;
 
   // Any thread may call these two, also during a step.

@@ -24,9 +24,10 @@ struct FingerprintWriter {
   template <class T>
     requires std::is_trivially_copyable_v<T>
   void operator()(const T& plain) {
-    out.append(reinterpret_cast<const char*>(&plain), sizeof(plain));
+    // The one byte of Null has no value.
+    if constexpr (!std::is_empty_v<T>)
+      out.append(reinterpret_cast<const char*>(&plain), sizeof(plain));
   }
-  void operator()(const Null& /*null*/) const {}
   void operator()(const std::string& text) {
     (*this)(text.size());
     out += text;
@@ -49,6 +50,15 @@ struct FingerprintWriter {
 };
 
 }  // namespace
+
+std::uint64_t hash_of_parameters(const Parameters& parameters) {
+  FingerprintWriter writer;
+  for (const auto& [name, value] : parameters) {
+    writer(name);
+    writer(value);
+  }
+  return base::xxh3_128(writer.out).low;
+}
 
 void RowsFingerprint::add(const runtime::Rows& rows) {
   constexpr std::uint64_t kRepeatedBytesMax = std::uint64_t{4} << 20U;

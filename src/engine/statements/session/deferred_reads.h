@@ -31,12 +31,16 @@ struct RowsFingerprint {
   base::Hash128 chain = {};
   /// False after an error, and for a result that is too large to compute again.
   bool is_known = true;
+  /// Rows may still be added.
+  bool is_open = false;
 
   void add(const runtime::Rows& rows);
   bool has_rows_of(const RowsFingerprint& other) const {
     return is_known && other.is_known && count == other.count && sum == other.sum;
   }
 };
+
+std::uint64_t hash_of_parameters(const Parameters& parameters);
 
 class DeferredReads {
  public:

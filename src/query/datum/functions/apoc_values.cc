@@ -61,7 +61,7 @@ template <Type Wanted>
 Result<Datum> parse_json_as(const Call& call) {
   if (call.text(0).empty()) return Datum();
   BRAID_ASSIGN(const JsonPath path, json_path_argument(call));
-  BRAID_ASSIGN(Datum value, from_json(call.text(0), call.budget(), path));
+  BRAID_ASSIGN(Datum value, from_json(call.text(0), call.budget(), path, JsonSyntax::kLenient));
   if (value.is(Wanted) || value.is_null()) return value;
   return wrong_type(call.label, "the JSON of " + describe(type_set(Wanted)), value);
 }

@@ -12,6 +12,7 @@
 #include "base/value/json_reader.h"
 #include "query/datum/budget.h"
 #include "query/datum/convert.h"
+#include "query/datum/functions/lenient_json.h"
 #include "query/datum/point.h"
 #include "query/datum/temporal.h"
 
@@ -74,12 +75,12 @@ struct JsonSelection {
   const std::deque<JsonOutline::Node>& nodes;
   const JsonPath& path;
   datum::Budget& budget;
+  columnar::PlainJson rules;
   Datum::List matches = {};
 
   /// Adds the value that `json` begins with.
   Status add(std::string_view json) {
     columnar::JsonCursor cursor(json);
-    columnar::PlainJson rules{datum::kDatumDepthMax};
     columnar::JsonReader<columnar::PlainJson, DatumTree> reader(cursor, rules);
     Datum match;
     if (columnar::JsonToken token; auto problem = reader.read(token, match)) return *problem;
@@ -155,22 +156,28 @@ Datum in_apoc_form(const Datum& value) {
 
 }  // namespace
 
-Result<Datum> from_json(std::string_view text, datum::Budget& budget, const JsonPath& path) {
+Result<Datum> from_json(std::string_view given, datum::Budget& budget, const JsonPath& path,
+                        JsonSyntax syntax) {
   constexpr std::uint64_t kBytesPerCharacterMax = 80;
-  BRAID_TRY(budget.check_room(text.size() * kBytesPerCharacterMax));
-  const auto invalid = [text](const Error& error) {
-    return temporal::invalid(temporal::excerpt(text) + " is not valid JSON: " + error.message());
+  BRAID_TRY(budget.check_room(given.size() * kBytesPerCharacterMax));
+  const bool is_lenient = syntax == JsonSyntax::kLenient;
+  const std::string rewritten = is_lenient ? rewrite_lenient_json(given) : std::string();
+  const std::string_view text = is_lenient ? std::string_view(rewritten) : given;
+  const columnar::PlainJson rules{.levels_max = datum::kDatumDepthMax,
+                                  .allows_non_finite = is_lenient};
+  const auto invalid = [given](const Error& error) {
+    return temporal::invalid(temporal::excerpt(given) + " is not valid JSON: " + error.message());
   };
   if (!path.steps.empty() || path.is_list) {
-    JsonOutline outline{{datum::kDatumDepthMax}, columnar::JsonCursor(text)};
+    JsonOutline outline{rules, columnar::JsonCursor(text)};
     columnar::JsonReader<JsonOutline, JsonOutline> reader(outline.cursor, outline);
     columnar::JsonToken token;
     if (Unit none;
         !reader.read(token, none) && base::trim(text.substr(outline.cursor.position())).empty())
-      return select_json({text, outline.nodes, path, budget});
-    return invalid(columnar::read_json<JsonOutline>(text, {datum::kDatumDepthMax}).error());
+      return select_json({text, outline.nodes, path, budget, rules});
+    return invalid(columnar::read_json<JsonOutline>(text, rules).error());
   }
-  Result<Datum> whole = columnar::read_json<DatumTree>(text, {datum::kDatumDepthMax});
+  Result<Datum> whole = columnar::read_json<DatumTree>(text, rules);
   return whole ? std::move(whole) : invalid(whole.error());
 }
 

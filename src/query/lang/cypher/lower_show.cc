@@ -40,7 +40,8 @@ constexpr auto kDetailColumns = std::to_array<std::string_view>({"signature",
                                                                  "lastStopTime",
                                                                  "store",
                                                                  "lastCommittedTxn",
-                                                                 "replicationLag"});
+                                                                 "replicationLag",
+                                                                 "metaData"});
 
 /// Those that the parser turns into other terms.
 constexpr auto kSyntaxFunctions = std::to_array<std::string_view>(

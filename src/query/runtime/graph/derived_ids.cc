@@ -105,8 +105,8 @@ Status DerivedIds::encode_row(const Row& row, char kind, Encoding& out) {
   const auto& filter = graph_.context().source.image.filter();
   out.rows.push_back(&row);
   out.bytes += kind;
-  table::append_text_key(out.bytes,
-                         filter == nullptr ? std::string_view() : filter->scope(type.id));
+  table::append_text_key(
+      out.bytes, filter == nullptr ? std::string() : filter->scope(type.id, row.draft->labels));
   if (row.labels == nullptr) {
     table::append_text_key(out.bytes, row.is_edge()
                                           ? lasting_name(type, graph_.schema().edge_types())

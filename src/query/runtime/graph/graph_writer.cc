@@ -5,6 +5,8 @@
 
 #include <fmt/format.h>
 
+#include "base/util/hash.h"
+#include "query/datum/compare.h"
 #include "query/plan/names.h"
 #include "query/runtime/graph/derived_ids.h"
 #include "query/runtime/graph/property_values.h"
@@ -17,6 +19,29 @@ Error schema_fault(std::string message) {
 }
 
 }  // namespace
+
+void GraphWriter::add_to_pattern(Element created, const std::vector<std::string>& labels) {
+  pattern_.rows.push_back(created);
+  for (const std::string& label : labels) pattern_.hash += base::xxh3_128(label).low;
+  const Draft& draft = graph_.changes().draft_of(created);
+  for (const Element end : {draft.source, draft.target}) {
+    if (end == kNoElement || std::ranges::count(pattern_.rows, end) > 0) continue;
+    pattern_.is_private = pattern_.is_private || graph_.changes().is_new(end);
+    if (!pattern_.is_private)
+      pattern_.hash += base::xxh3_128(graph_.id(end).text(), table_position(end)).high;
+  }
+}
+
+void GraphWriter::add_to_pattern(std::string_view property, const Datum& value) {
+  pattern_.hash += base::xxh3_128(property, datum::hash_of(value)).low;
+}
+
+void GraphWriter::end_pattern() {
+  if (!pattern_.is_private) patterns_.push_back(pattern_.hash);
+  pattern_.rows.clear();
+  pattern_.hash = 0;
+  pattern_.is_private = false;
+}
 
 void GraphWriter::derive_ids(const IdBasis& basis) {
   graph_.changes().derived_ids = std::make_shared<DerivedIds>(

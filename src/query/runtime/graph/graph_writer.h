@@ -61,6 +61,12 @@ class GraphWriter {
   /// `constraint_violation` if a deleted node still has an edge.
   Status check_deleted_nodes();
 
+  // These three describe a pattern that MERGE creates, for BuiltChanges::merged_patterns.
+  void add_to_pattern(Element created, const std::vector<std::string>& labels);
+  void add_to_pattern(std::string_view property, const Datum& value);
+  void end_pattern();
+  std::vector<std::uint64_t> take_patterns() { return std::move(patterns_); }
+
   /// Each assignment of a value counts, and each removal of something that exists.
   StatementCounts& counts() { return counts_; }
   const StatementCounts& counts() const { return counts_; }
@@ -84,6 +90,14 @@ class GraphWriter {
     Draft* draft = nullptr;
     TableChanges* table = nullptr;
   } last_;
+  /// The hash is a sum, so it does not depend on the order in which the pattern is written.
+  struct {
+    std::vector<Element> rows;
+    std::uint64_t hash = 0;
+    /// It has an edge at a node that the statement has created before it.
+    bool is_private = false;
+  } pattern_;
+  std::vector<std::uint64_t> patterns_;
   table::RowImage key_;
   std::vector<Hop> hops_;
   std::optional<EdgeReader> all_edges_;

@@ -56,6 +56,8 @@ Result<Element> ElementCreator::write(std::size_t row, Element source, Element t
   }
   GraphWriter::NewRows of_row{labels};
   BRAID_ASSIGN(const Element created, add_row(labels.empty() ? kind_ : of_row, source, target));
+  if (rejects_nulls_)
+    context_.writer->add_to_pattern(created, labels.empty() ? element_.labels : labels);
   if (derived_ids_ != nullptr) derived_ids_->add_row(created, element_.is_undirected);
   for (auto& [name, column] : names_) BRAID_TRY(assign(created, name, (*values_[column])[row]));
   if (!names_.empty() || values_.empty()) return created;
@@ -83,6 +85,7 @@ Status ElementCreator::assign(Element created, GraphWriter::PropertyName& name, 
                                     "NaN; assign it with SET instead",
                                     name.text));
   }
+  if (rejects_nulls_) context_.writer->add_to_pattern(name.text, value);
   if (!value.is_null()) ++context_.writer->counts().properties_set;
   BRAID_TRY(context_.writer->write_property(created, name, std::move(value)));
   if (derived_ids_ != nullptr) derived_ids_->add_property(name.text);
@@ -90,6 +93,7 @@ Status ElementCreator::assign(Element created, GraphWriter::PropertyName& name, 
 }
 
 void ElementCreator::end_pattern() {
+  if (rejects_nulls_) context_.writer->end_pattern();
   if (derived_ids_ != nullptr) derived_ids_->end_pattern();
 }
 

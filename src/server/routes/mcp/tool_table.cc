@@ -61,7 +61,8 @@ constexpr Note kReleasedTools[] = {
      "mutation."},
     {"load", kModifies,
      "A node is {\"type\":\"Person\",\"data\":{\"name\":\"Ada\"}}, and an edge is "
-     "{\"edge\":\"Knows\",\"from\":\"Ada\",\"to\":\"Bob\"}."},
+     "{\"edge\":\"Knows\",\"from\":\"Ada\",\"to\":\"Bob\"}. With `type`, `data` may be plain JSON "
+     "objects or CSV."},
     {"branches_create", kAdds,
      "It copies no data. Pass its name as `branch` to work without changing main."},
     {"branches_delete", kModifies, "Changes that were not merged are lost."},

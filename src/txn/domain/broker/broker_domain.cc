@@ -11,6 +11,7 @@
 #include <fmt/format.h>
 
 #include "base/value/fields.h"
+#include "txn/commit/promise.h"
 #include "txn/domain/arguments.h"
 #include "txn/domain/broker/stored_queue.h"
 #include "txn/domain/registry.h"
@@ -111,7 +112,7 @@ Result<Value::Object> decide_publish(const DomainRequest& request, EntryBuffer& 
   const std::uint64_t queues = names.size();
   if (queues == 0) return make_fields({{"id", Value()}, {"queues", queues}});
   Slot slot;
-  BRAID_ASSIGN(slot.id, add_content(entries, content, queues));
+  BRAID_ASSIGN(slot.id, add_content(entries, content, queues, request.scope, context));
   for (const std::string& name : names) {
     BRAID_ASSIGN(StoredQueue queue, StoredQueue::open(entries, name));
     IndexedTimers timers = queue.timers(context, request.scope);
@@ -146,7 +147,8 @@ bool is_exhausted(StoredQueue& queue, const Slot& slot) {
 }
 
 Result<Value::Object> decide_consume(const DomainRequest& request, StoredQueue& queue,
-                                     IndexedTimers& timers, std::int64_t now_ms) {
+                                     IndexedTimers& timers, std::int64_t now_ms,
+                                     std::int64_t start_ms) {
   Value::List messages;
   Value lease_until;
   std::uint64_t dead = 0;
@@ -174,7 +176,7 @@ Result<Value::Object> decide_consume(const DomainRequest& request, StoredQueue& 
       slot.lease.release();
       ++dead;
     } else {
-      slot.lease.grant(now_ms, count(request, "lease_ms"));
+      slot.lease.grant(start_ms, count(request, "lease_ms"));
       ++slot.attempts;
       lease_until = DateTime{slot.lease.until_ms};
       BRAID_ASSIGN(Value::Object message, queue.describe(slot));
@@ -190,7 +192,8 @@ Result<Value::Object> decide_consume(const DomainRequest& request, StoredQueue& 
 
 /// ack, nack and renew.
 Result<Value::Object> decide_under_lease(const DomainRequest& request, StoredQueue& queue,
-                                         IndexedTimers& timers, std::int64_t now_ms) {
+                                         IndexedTimers& timers, std::int64_t now_ms,
+                                         std::int64_t start_ms) {
   const auto fenced = [&](std::string_view why) {
     return Error(ErrorCode::fenced, std::string(why))
         .with("queue", argument<std::string>(request, "queue"))
@@ -209,7 +212,7 @@ Result<Value::Object> decide_under_lease(const DomainRequest& request, StoredQue
     return make_fields({{"id", slot.id}});
   }
   if (request.operation == "renew") {
-    slot.lease.renew(now_ms, count(request, "lease_ms"));
+    slot.lease.renew(start_ms, count(request, "lease_ms"));
     BRAID_TRY(queue.put(slot));
     return make_fields({{"id", slot.id}, {"lease_until", DateTime{slot.lease.until_ms}}});
   }
@@ -255,16 +258,17 @@ Result<Value::Object> decide_on_queue(const DomainRequest& request, EntryBuffer&
                StoredQueue::open(entries, argument<std::string>(request, "queue")));
   IndexedTimers timers = queue.timers(context, request.scope);
   BRAID_ASSIGN(const std::int64_t now_ms, timers.begin());
+  const std::int64_t start_ms = commit::start_ms(context, now_ms);
   if (!queue.exists() && name != "subscribe" && name != "configure") {
     // A consumer may start before the first publisher.
-    if (name == "consume") return decide_consume(request, queue, timers, now_ms);
+    if (name == "consume") return decide_consume(request, queue, timers, now_ms, start_ms);
     return no_such_queue(request);
   }
   Result<Value::Object> result = Value::Object{};
   if (name == "consume") {
-    result = decide_consume(request, queue, timers, now_ms);
+    result = decide_consume(request, queue, timers, now_ms, start_ms);
   } else if (name == "ack" || name == "nack" || name == "renew") {
-    result = decide_under_lease(request, queue, timers, now_ms);
+    result = decide_under_lease(request, queue, timers, now_ms, start_ms);
   } else if (name == "subscribe" || name == "unsubscribe") {
     result = decide_subscription(request, entries);
   } else if (name == "configure") {

@@ -7,6 +7,7 @@
 
 #include "base/util/coding.h"
 #include "base/value/fields.h"
+#include "txn/commit/promise.h"
 
 namespace braid::broker {
 namespace {
@@ -75,9 +76,11 @@ void save_topic(domain::EntryBuffer& entries, std::string_view topic,
 }
 
 Result<std::uint64_t> add_content(domain::EntryBuffer& entries, const Content& content,
-                                  std::uint64_t queues) {
-  BRAID_ASSIGN(std::uint64_t id, load_count(entries, kLastIdKey));
-  entries.put(kLastIdKey, varints({++id}));
+                                  std::uint64_t queues, const std::string& name_space,
+                                  const commit::DecideContext& context) {
+  BRAID_ASSIGN(const std::uint64_t last, load_count(entries, kLastIdKey));
+  const std::uint64_t id = commit::next_id(context, "message " + name_space, last);
+  entries.put(kLastIdKey, varints({std::max(last, id)}));
   base::ByteWriter writer;
   writer.varint(static_cast<std::uint64_t>(content.published_ms));
   writer.bytes(content.topic);

@@ -33,7 +33,8 @@ struct Content {
 };
 /// Stores the content once for all its queues, and returns the new message's id.
 Result<std::uint64_t> add_content(domain::EntryBuffer& entries, const Content& content,
-                                  std::uint64_t queues);
+                                  std::uint64_t queues, const std::string& name_space,
+                                  const commit::DecideContext& context);
 
 /// The state of one message in one queue.
 struct Slot {

@@ -9,6 +9,7 @@
 #include "base/util/references.h"
 #include "base/value/fields.h"
 #include "storage/manifest/branch.h"
+#include "txn/commit/promise.h"
 #include "txn/domain/arguments.h"
 #include "txn/domain/timers.h"
 
@@ -54,7 +55,8 @@ class ConsumerDecider {
     consumer_.lease.release();
     if (through) {
       ++consumer_.attempts;
-      consumer_.lease.grant(context_.time_ms, argument<std::uint64_t>(request_, "lease_ms"));
+      consumer_.lease.grant(commit::start_ms(context_, context_.time_ms),
+                            argument<std::uint64_t>(request_, "lease_ms"));
       set(kLeaseEntry, argument<Value::Object>(request_, "lease"));
     }
     commit::Decision decision = finish();

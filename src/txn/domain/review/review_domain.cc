@@ -10,6 +10,7 @@
 #include "base/value/fields.h"
 #include "storage/manifest/hidden_branch.h"
 #include "txn/commit/effect_secret.h"
+#include "txn/commit/promise.h"
 #include "txn/commit/protection.h"
 #include "txn/domain/arguments.h"
 #include "txn/domain/entry_buffer.h"
@@ -24,6 +25,7 @@ class ReviewDecider {
  public:
   ReviewDecider(const DomainRequest& operation, const commit::DecideContext& context)
       : operation_(operation),
+        context_(context),
         view_(context.view),
         facts_(*context.facts),
         by_{facts_.principal, {}, context.time_ms},
@@ -123,11 +125,7 @@ class ReviewDecider {
           .with("remedy", "use that request; it follows the new commits of its source");
     }
     BRAID_ASSIGN(const std::uint64_t last, read_request_number(view_, kLastRequestKey));
-    const auto* const reserved =
-        columnar::find_field_as<std::uint64_t>(operation_.arguments, "number");
-    const auto* const after = columnar::find_field_as<std::uint64_t>(operation_.arguments, "after");
-    const std::uint64_t number =
-        reserved != nullptr ? *reserved : std::max(last, after != nullptr ? *after : 0) + 1;
+    const std::uint64_t number = commit::next_id(context_, kRequestCounter, last);
     BRAID_ASSIGN(const auto taken, entries_.get(request_key(number)));
     if (taken) {
       return Error(ErrorCode::read_set_changed, "another merge request has taken the number; retry")
@@ -151,7 +149,9 @@ class ReviewDecider {
     const std::string& text = argument("text");
     if (stored_.comment_count >= review::kCommentsMax)
       return text.empty() ? Status(Unit{}) : too_many("comments", review::kCommentsMax);
-    const std::uint64_t id = ++stored_.comment_count;
+    const std::uint64_t id = commit::next_id(context_, "comment " + std::to_string(stored_.number),
+                                             stored_.comment_count);
+    stored_.comment_count = std::max(stored_.comment_count, id);
     comment_ = id;
     entries_.put(comment_key(stored_.number, id),
                  encode_comment({id, by_, present_.commit, verdict, text, std::move(row)}));
@@ -271,6 +271,7 @@ class ReviewDecider {
   }
 
   const DomainRequest& operation_;
+  const commit::DecideContext& context_;
   const commit::DomainView& view_;
   const commit::CommitFacts& facts_;
   review::Signature by_;
@@ -287,7 +288,7 @@ class ReviewHandler final : public commit::DomainHandler {
   commit::Domain durability_domain() const override { return commit::Domain::control_plane; }
   std::uint32_t format() const override { return 9; }
 
-  // The engine appends `head`, `base`, `identity`, `number` and `after` later, because they do not
+  // The engine appends `head`, `base` and `identity` later, because they do not
   // identify a retry.
   Status validate(const DomainRequest& request) const override {
     using enum Parameter::Type;

@@ -17,6 +17,8 @@ namespace braid::domain {
 inline constexpr std::uint32_t kIndependentApprovalFormat = 11;
 inline constexpr std::string_view kRequestScope = "requests";
 inline constexpr std::string_view kLastRequestKey = "last";
+/// For commit::next_id().
+inline constexpr const char* kRequestCounter = "request";
 std::string request_key(std::uint64_t number);
 /// The comment 0 is the description.
 std::string comment_key(std::uint64_t number, std::uint64_t id);

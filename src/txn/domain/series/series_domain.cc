@@ -9,6 +9,7 @@
 
 #include "base/value/fields.h"
 #include "base/value/value_text.h"
+#include "txn/commit/promise.h"
 #include "txn/domain/arguments.h"
 #include "txn/domain/registry.h"
 #include "txn/domain/series/stored_series.h"
@@ -256,7 +257,7 @@ class Handler final : public commit::DomainHandler {
                                   const commit::DecideContext& context) const override {
     const StoredSeries stored(context.view, request.scope, argument<std::string>(request, "node"));
     BRAID_ASSIGN(const Summary summary, stored.summary());
-    return Update(request, stored, summary, {context.time_ms}).decide();
+    return Update(request, stored, summary, {commit::start_ms(context, context.time_ms)}).decide();
   }
 
   Status apply(std::string_view scope, const Value::Object& effect,

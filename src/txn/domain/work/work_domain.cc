@@ -9,6 +9,7 @@
 
 #include "base/util/assert.h"
 #include "base/value/fields.h"
+#include "txn/commit/promise.h"
 #include "txn/domain/arguments.h"
 #include "txn/domain/work/item_store.h"
 #include "txn/domain/work/work_requests.h"
@@ -64,10 +65,12 @@ Value::Object claim_result(const char* outcome, const Item& item = {}) {
 class WorkDecider {
  public:
   WorkDecider(std::string_view tenant, const commit::DecideContext& context)
-      : store_(context.view, tenant), timers_(store_.timers(context)), random_(context.random) {}
+      : store_(context.view, tenant), timers_(store_.timers(context)), context_(context) {}
 
   Result<commit::Decision> decide(const Operation& operation) {
     BRAID_ASSIGN(now_ms_, timers_.begin());
+    start_ms_ = commit::start_ms(context_, now_ms_);
+    due_ms_ = operation.kind == Operation::Kind::kClaim ? now_ms_ : start_ms_;
     BRAID_ASSIGN(Value::Object result, dispatch(operation));
     timers_.save();
     Value::Object states;
@@ -153,7 +156,7 @@ class WorkDecider {
     BRAID_ASSIGN(std::optional<StoredItem> item, select(options));
     if (!item) return claim_result(is_behind_ ? "catching_up" : "empty");
     domain::Lease lease = item->lease();
-    lease.grant(now_ms_, options.lease_ms);
+    lease.grant(start_ms_, options.lease_ms);
     item->set_lease(lease);
     ++item->attempt;
     BRAID_TRY(move_to(*item, State::kLeased));
@@ -187,7 +190,7 @@ class WorkDecider {
           .with("remedy", "stop working on the item");
     }
     if (operation.kind == Operation::Kind::kRenew) {
-      lease.renew(now_ms_, operation.duration_ms);
+      lease.renew(start_ms_, operation.duration_ms);
       item.set_lease(lease);
       return move_to(item, State::kRunning);
     }
@@ -205,7 +208,7 @@ class WorkDecider {
       case Finish::Outcome::kCancelled: return move_to(item, State::kCancelled);
       case Finish::Outcome::kRetry: break;
     }
-    return retry_at(item, now_ms_ + backoff_ms(item));
+    return retry_at(item, start_ms_ + backoff_ms(item));
   }
 
   Status cancel(StoredItem& item, const std::string& reason) {
@@ -297,16 +300,16 @@ class WorkDecider {
     BRAID_ASSERT(is_permitted(item.state, state));
     item.state = state;
     item.updated_ms = now_ms_;
-    if (is_final(state) || item.not_before_ms <= now_ms_) item.not_before_ms = 0;
+    if (is_final(state) || item.not_before_ms <= due_ms_) item.not_before_ms = 0;
     changes_[item.number] = {item.id, state};
     return store_.save(item);
   }
 
   std::string new_id() {
     std::array<std::uint8_t, 10> bytes = {};
-    random_.fill(bytes.data(), bytes.size());
+    context_.random.fill(bytes.data(), bytes.size());
     constexpr std::uint64_t kTimeMask = (std::uint64_t{1} << 48U) - 1;
-    return Ulid::make(static_cast<std::uint64_t>(now_ms_) & kTimeMask, bytes).to_string();
+    return Ulid::make(static_cast<std::uint64_t>(start_ms_) & kTimeMask, bytes).to_string();
   }
   static void revoke(StoredItem& item, std::string_view reason) {
     domain::Lease lease = item.lease();
@@ -323,16 +326,20 @@ class WorkDecider {
     return item.deadline_ms != 0 && item.deadline_ms <= now_ms_;
   }
   std::int64_t after(std::uint64_t duration_ms) const {
-    return now_ms_ + static_cast<std::int64_t>(duration_ms);
+    return start_ms_ + static_cast<std::int64_t>(duration_ms);
   }
   std::int64_t backoff_ms(const Item& item) {
-    return domain::Backoff{item.backoff_ms, item.max_backoff_ms}.delay_ms(item.attempt, random_);
+    return domain::Backoff{item.backoff_ms, item.max_backoff_ms}.delay_ms(item.attempt,
+                                                                          context_.random);
   }
 
   ItemStore store_;
   domain::IndexedTimers timers_;
   std::int64_t now_ms_ = 0;
-  env::Random& random_;
+  std::int64_t start_ms_ = 0;
+  /// A delay that ends after this time keeps its timer, and the next claim ends it.
+  std::int64_t due_ms_ = 0;
+  const commit::DecideContext& context_;
   std::map<std::uint64_t, Change> changes_;
   /// Overdue items may remain.
   bool is_behind_ = false;
