@@ -13,3 +13,8 @@ if(TARGET braid_c AND NOT BRAID_SANITIZE AND NOT BRAID_COVERAGE)  # Python is no
 endif()
 braid_python_test(interfaces interfaces_test.py LABELS process interfaces engine server PACKAGE
   IMPORTS clients/recorded server/routes ENVIRONMENT ${environment})
+if(TARGET braid_python)
+  braid_python_test(interfaces.equivalence equivalence_test.py PACKAGE
+    LABELS process slow interfaces engine server clients bolt
+    IMPORTS clients/recorded server/routes server/bolt)
+endif()
