@@ -7,7 +7,7 @@
 braid::Result<braid::write::Gateway> run(braid::engine::GraphCore& core,
                                          braid::commit::Sequencer& sequencer) {
 #ifdef BRAID_MISTAKE
-  return braid::write::Gateway(braid::write::Method::load, **core.writer(), sequencer);
+  return braid::write::Gateway(braid::write::Method::load, **core.writer(), sequencer, nullptr);
 #else
   static_cast<void>(sequencer);
   return core.enter(braid::write::Method::load, {});

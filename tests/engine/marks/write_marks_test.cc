@@ -218,7 +218,10 @@ TEST_P(WriteMarks, CallerWithRowRulesThenOnlyItsOwnDeletionFreesAnId) {
 
   run("MATCH (t:Twin {k: 'z'}) SET t.age = 50");
   as_ann("CREATE (:Twin {k: 'z', age: 3})");
-  EXPECT_EQ(as_ann(again + "4"), Marks{});
+  // Only a schemaless node can get a label that has rules.
+  const Marks inserted = as_ann(again + "4");
+  EXPECT_EQ(inserted.size(), GetParam() ? 0U : 1U);
+  for (const Mark& each : inserted) EXPECT_EQ(each.kind, MarkKind::kRuled);
   EXPECT_EQ(id_of("(x:Twin {age: 50})"), id);
   EXPECT_NE(id_of("(x:Twin {age: 4})"), id);
 }

@@ -247,9 +247,12 @@ TEST_F(CrossModal, TheNextAttemptOfALoserStartsFromTheLatestCommit) {
   ASSERT_EQ(run(g_, "CREATE (:Doc {k: 'a', n: 0})"), "");
   auto first = begin();
   auto second = begin();
+  const std::string read = "MATCH (d:Doc) RETURN d.n";
   run(g_, add);
+  EXPECT_EQ(json(first.execute(read)), "[0]");
   EXPECT_EQ(json(first.execute(add)), "[1]");
   EXPECT_EQ(code_of(first.commit()), ErrorCode::read_set_changed);
+  EXPECT_EQ(json(second.execute(read)), "[1]");
   EXPECT_EQ(json(second.execute(add)), "[2]");
   EXPECT_GOOD(second.commit());
 }
