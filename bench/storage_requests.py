@@ -23,10 +23,16 @@ QUIET_LEASE_MS = 3_600_000
 IDLE_SECONDS = 10
 IDLE_GRAPHS = 6
 
+Rows = list[tuple[Any, ...]]
+
+
+def rows_of(result: Any) -> Rows:
+    return [tuple(row.values()) for row in result["rows"]]
+
 
 class Server:
-    def __init__(self, address: str, pid: int) -> None:
-        self.address, self.pid = address, pid
+    def __init__(self, address: str, pid: int, bolt: str | None = None) -> None:
+        self.address, self.pid, self.bolt = address, pid, bolt
         self.inserted = 0
 
     def call(self, path: str, body: object = None) -> Any:
@@ -58,6 +64,9 @@ class Server:
     def read(self) -> None:
         self.call("query", {"lang": "cypher", "query": "MATCH (t:T0) RETURN sum(t.n)"})
 
+    def rows(self, query: str) -> Rows:
+        return rows_of(self.call("query", {"lang": "cypher", "query": query}))
+
     def resources(self) -> Counter[str]:
         process = pathlib.Path(f"/proc/{self.pid}")
         status = dict(line.split(":", 1) for line in (process / "status").read_text().splitlines())
@@ -78,18 +87,42 @@ class Program:
                            stdout=subprocess.DEVNULL, check=True)
         return url
 
+    def run(self, *words: str, data: str = "") -> Any:
+        """The JSON result of a command."""
+        done = subprocess.run([self.binary, *words, "--json"], input=data, text=True,
+                              env=self.environment, capture_output=True, check=False)
+        if done.returncode != 0:
+            raise RuntimeError(f"{words}: status {done.returncode}: {done.stderr}")
+        return json.loads(done.stdout)
+
     @contextlib.contextmanager
-    def serve(self, urls: list[str], lease_ms: int = QUIET_LEASE_MS) -> Iterator[Server]:
+    def shell(self, url: str) -> Iterator[Callable[[str], Rows]]:
+        """Opens a graph for reading, and yields a function that runs a query."""
+        with subprocess.Popen([self.binary, "shell", url, "--json"], env=self.environment,
+                              stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as process:
+            def rows(query: str) -> Rows:
+                assert process.stdin and process.stdout
+                print(f"{query};", file=process.stdin, flush=True)
+                if not (line := process.stdout.readline()):
+                    raise RuntimeError(f"{query}: the shell ended with status {process.wait()}")
+                return rows_of(json.loads(line))
+
+            rows("RETURN 1")
+            yield rows
+
+    @contextlib.contextmanager
+    def serve(self, urls: list[str], lease_ms: int = QUIET_LEASE_MS,
+              options: tuple[str, ...] = ()) -> Iterator[Server]:
         """With an empty cache."""
         graphs = [f"g{number}={url}" for number, url in enumerate(urls)]
         with tempfile.TemporaryDirectory() as cache, subprocess.Popen(
-                [self.binary, "serve", *graphs, "--listen", "127.0.0.1:0", "--json"],
+                [self.binary, "serve", *graphs, "--listen", "127.0.0.1:0", "--json", *options],
                 env=self.environment | {"BRAID_CACHE_DIR": cache, "BRAID_LEASE_MS": str(lease_ms)},
                 stdout=subprocess.PIPE, stderr=subprocess.DEVNULL) as process:
             try:
                 assert process.stdout
-                url = json.loads(process.stdout.readline())["url"]
-                yield Server(url.partition("//")[2], process.pid)
+                started = json.loads(process.stdout.readline())
+                yield Server(started["url"].partition("//")[2], process.pid, started.get("bolt"))
             finally:
                 process.terminate()
 

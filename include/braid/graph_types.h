@@ -481,7 +481,7 @@ struct VerifyReport {
 };
 
 struct OptimizeOptions {
-  /// Writes every table again, into as few fragments as there can be.
+  /// Writes every table again, into full pieces without deleted rows.
   bool compact_all = false;
   /// Then copies the state, so that it is soon made again should it be lost; the background does so
   /// in long histories. `unsupported` for a graph in memory.

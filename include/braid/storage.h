@@ -36,6 +36,10 @@ struct WriterLease {
   std::string holder;
   std::string address;
   std::uint32_t lease_ms = 0;
+  /// The end of the log. It may be up to a lease period old.
+  Position last = {};
+  /// This process has seen no renewal for more than half a period.
+  bool is_late = false;
 };
 
 /// Asks the back end; nullopt for a graph in a directory or in memory. Expiry is found by asking

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Reads the input as an index file, as one block under correct checksums, and as lines that are
-// written to a file and must be read back.
+// Reads the input as an index file, as one block and as the fences of a summary under correct
+// checksums, and as lines that are written to a file and must be read back.
 #include "storage/index/index_file.h"
 
 #include <algorithm>
@@ -44,6 +44,20 @@ std::string file_of_block(std::uint64_t entries, std::string_view block) {
   return writer.view();
 }
 
+void read_as_fences(std::string_view fences) {
+  constexpr std::uint64_t kEntries = 5000;
+  constexpr std::uint64_t kSeed = 7;
+  base::ByteWriter checked{std::string(fences)};
+  checked.u64(fences.size());
+  checked.u64(1);
+  checked.u64(base::xxh3_128(checked.view(), kSeed - 1).low);
+  const std::string bytes = std::string(64, '\0') + checked.view();
+  const auto summary = *IndexSummary::open(bytes, kEntries, kSeed, nullptr);
+  if (!summary) return;
+  const auto [least, most] = summary->ranks_of(fences.substr(fences.size() / 2));
+  require(least <= most && most <= kEntries && summary->may_have(1));
+}
+
 void write_and_read(std::string_view text) {
   std::vector<std::string_view> keys;
   while (!text.empty() && keys.size() < 200) {
@@ -66,6 +80,8 @@ void write_and_read(std::string_view text) {
 
 void check_input(std::string_view bytes) {
   read_any(bytes);
+  read_as_fences(bytes);
+  require(IndexSummary::open(bytes, 5000, 0, nullptr).ok());
   write_and_read(bytes);
   if (bytes.empty()) return;
   const std::uint64_t entries = 1 + static_cast<std::uint8_t>(bytes[0]) % kBlockEntries;

@@ -14,6 +14,7 @@ namespace {
 /// The deleter of a request_share(), which all copies of that pointer have in common.
 struct PoolShare {
   std::shared_ptr<MemoryPool> pool;
+  std::shared_ptr<MemoryQueue::Place> place;
   std::uint64_t bytes = 0;
   void operator()(MemoryPool* /*unowned*/) const {}
 };
@@ -26,9 +27,10 @@ std::uint64_t add_to_share(const std::shared_ptr<MemoryPool>& pool, std::uint64_
 
 }  // namespace
 
-std::shared_ptr<MemoryPool> request_share(std::shared_ptr<MemoryPool> pool) {
+std::shared_ptr<MemoryPool> request_share(std::shared_ptr<MemoryPool> pool,
+                                          std::shared_ptr<MemoryQueue::Place> place) {
   MemoryPool* const same = pool.get();
-  return {same, PoolShare{std::move(pool)}};
+  return {same, PoolShare{std::move(pool), std::move(place)}};
 }
 
 std::uint64_t share_bytes(const std::shared_ptr<MemoryPool>& share) {
@@ -59,8 +61,13 @@ Status Budget::hold_shared(std::uint64_t bytes, std::uint64_t held) {
     if (env::has_room_for_work(held, total_max)) return Unit{};
     return exhausted(env::work_bytes()).with("cause", "other work of this process holds memory");
   }
-  if (pooled <= limits_.pool->bytes_max) return Unit{};
   if (own > limits_.pool->bytes_max) return exhausted(own);
+  bool fits = pooled <= limits_.pool->bytes_max;
+  if (const auto* const share = std::get_deleter<PoolShare>(limits_.pool);
+      share != nullptr && share->place != nullptr) {
+    BRAID_ASSIGN(fits, share->place->may_keep(own, [this] { return poll(); }));
+  }
+  if (fits) return Unit{};
   return Error(ErrorCode::unavailable,
                "other queries are using the available memory; try again later")
       .with("resource", "total_query_memory_bytes")

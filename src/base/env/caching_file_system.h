@@ -26,6 +26,9 @@ struct ExpectedFile {
 enum class Recheck : std::uint8_t {
   /// Skips a file that was read before, if the back end shows that it has not changed since.
   kIfChanged,
+  /// Reads only a file that the back end lacks, lists with another size, or shows to have changed
+  /// since an earlier check.
+  kIfSuspect,
   kAlways,
 };
 
@@ -53,6 +56,10 @@ class CachingFileSystem : public FileSystem {
   /// As map(), but downloads the file again if the cached copy is not the expected one. The result
   /// is still damaged if the stored copy is.
   virtual Result<std::shared_ptr<const MappedFile>> map_expected(const ExpectedFile& file) = 0;
+  /// As map_expected(), or as map() if `expected` is null. If the cache lacks a large file, the
+  /// result is a PartialFile (partial_file.h).
+  virtual Result<std::shared_ptr<const MappedFile>> map_partly(std::string_view path,
+                                                               const ExpectedFile* expected) = 0;
   /// As remove(), with few requests. Absent files are skipped.
   virtual Result<RemovedFiles> remove_all(std::span<const std::string> paths) = 0;
   /// While the result exists, no copy is evicted. Eviction compares only sizes with the back end,
@@ -65,6 +72,13 @@ class CachingFileSystem : public FileSystem {
 /// Null if the files are stored where they are read.
 inline CachingFileSystem* cache_of(FileSystem& files) {
   return dynamic_cast<CachingFileSystem*>(&files);
+}
+
+/// CachingFileSystem::map_partly(), or map() if there is no cache.
+inline Result<std::shared_ptr<const MappedFile>> map_partly(
+    FileSystem& files, std::string_view path, const ExpectedFile* expected = nullptr) {
+  CachingFileSystem* const cache = cache_of(files);
+  return cache == nullptr ? files.map(path) : cache->map_partly(path, expected);
 }
 
 /// Reads the file at `file.path`. `corrupt` {file} if it is missing or not the expected one.

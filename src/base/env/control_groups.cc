@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The memory limit of the process's control groups, versions 1 and 2. Sources: cgroups(7) and
-// proc_pid_mountinfo(5).
+// The memory and CPU limits of the process's control groups, versions 1 and 2. Sources: cgroups(7)
+// and proc_pid_mountinfo(5).
 #include <algorithm>
 #include <charconv>
 #include <cstdint>
@@ -30,11 +30,11 @@ std::string kernel_file(FileSystem& files, const std::string& path) {
   return text;
 }
 
-bool names_memory(std::string_view controllers) {
-  return std::ranges::count(base::split_at(controllers, ','), std::string_view("memory")) > 0;
+bool names_controller(std::string_view controllers, std::string_view wanted) {
+  return std::ranges::count(base::split_at(controllers, ','), wanted) > 0;
 }
 
-/// Version 2 writes "max" for no limit, and version 1 a number near 2^63.
+/// Version 2 writes "max" for no limit, and version 1 a number near 2^63, or -1.
 std::uint64_t group_limit_in(std::string_view text) {
   std::uint64_t bytes = 0;
   std::from_chars(text.data(), text.data() + text.size(), bytes);
@@ -61,52 +61,73 @@ struct GroupPlace {
 };
 
 /// A container often mounts only its own part of the hierarchy.
-GroupPlace place_of_group(std::string_view mounts, const std::string& group, bool is_unified) {
+GroupPlace place_of_group(std::string_view mounts, const std::string& group, bool is_unified,
+                          const std::string& controller) {
   for (const std::string_view line : base::split_at(mounts, '\n')) {
     if (line.find(is_unified ? " - cgroup2 " : " - cgroup ") == std::string_view::npos) continue;
     const auto fields = base::split_at(line, ' ');
-    if (fields.size() < 5 || (!is_unified && !names_memory(fields.back()))) continue;
+    if (fields.size() < 5 || (!is_unified && !names_controller(fields.back(), controller)))
+      continue;
     const std::string root = mount_path(fields[3]);
     if ((group + '/').starts_with(root + '/'))
       return {mount_path(fields[4]), group.substr(root.size())};
   }
-  return {is_unified ? "/sys/fs/cgroup" : "/sys/fs/cgroup/memory", group};
+  return {is_unified ? "/sys/fs/cgroup" : "/sys/fs/cgroup/" + controller, group};
 }
 
-std::uint64_t least_group_limit(FileSystem& files, GroupPlace place, bool is_unified) {
-  std::uint64_t least = kNoGroupLimit;
-  if (!is_unified) {  // includes the ancestors that are not mounted
-    constexpr std::string_view kKey = "hierarchical_memory_limit ";
-    const std::string stat = kernel_file(files, place.mount + place.below + "/memory.stat");
-    const std::size_t at = stat.find(kKey);
-    if (at != std::string::npos) least = group_limit_in(stat.substr(at + kKey.size()));
-  }
-  const char* const name = is_unified ? "/memory.max" : "/memory.limit_in_bytes";
-  for (;;) {
-    least = std::min(least, group_limit_in(kernel_file(files, place.mount + place.below + name)));
-    const std::size_t slash = place.below.rfind('/');
-    if (slash == std::string::npos) return least;
-    place.below.resize(slash);
-  }
-}
-
-}  // namespace
-
-std::uint64_t group_memory_bytes(FileSystem& files) {
+/// The least of `limit_of(directory, is_unified)` over the process's groups and their ancestors.
+template <class LimitOf>
+std::uint64_t least_group_limit(FileSystem& files, const std::string& controller,
+                                const LimitOf& limit_of) {
   std::string groups = kernel_file(files, "/proc/self/cgroup");
-  if (groups.empty()) groups = "0::/\n1:memory:/";
+  if (groups.empty()) groups = "0::/\n1:" + controller + ":/";
   const std::string mounts = kernel_file(files, "/proc/self/mountinfo");
   std::uint64_t least = kNoGroupLimit;
   for (const std::string_view line : base::split_at(groups, '\n')) {
     const auto fields = base::split_at(line, ':');
     const bool is_unified = line.starts_with("0::");
-    if (fields.size() < 3 || (!is_unified && !names_memory(fields[1]))) continue;
+    if (fields.size() < 3 || (!is_unified && !names_controller(fields[1], controller))) continue;
     std::string group(line.substr(fields[0].size() + fields[1].size() + 2));
     if (group == "/") group.clear();
-    least = std::min(
-        least, least_group_limit(files, place_of_group(mounts, group, is_unified), is_unified));
+    for (GroupPlace place = place_of_group(mounts, group, is_unified, controller);;) {
+      least = std::min(least, limit_of(place.mount + place.below, is_unified));
+      const std::size_t slash = place.below.rfind('/');
+      if (slash == std::string::npos) break;
+      place.below.resize(slash);
+    }
   }
   return least;
+}
+
+}  // namespace
+
+std::uint64_t group_memory_bytes(FileSystem& files) {
+  return least_group_limit(files, "memory", [&](const std::string& directory, bool is_unified) {
+    const auto limit_in = [&](const char* name) {
+      return group_limit_in(kernel_file(files, directory + name));
+    };
+    // Above memory.high, the kernel throttles the process until it nearly stands still.
+    if (is_unified) return std::min(limit_in("/memory.max"), limit_in("/memory.high"));
+    constexpr std::string_view kKey = "hierarchical_memory_limit ";  // also of unmounted ancestors
+    const std::string stat = kernel_file(files, directory + "/memory.stat");
+    const std::size_t at = stat.find(kKey);
+    return std::min(
+        limit_in("/memory.limit_in_bytes"),
+        at == std::string::npos ? kNoGroupLimit : group_limit_in(stat.substr(at + kKey.size())));
+  });
+}
+
+std::uint64_t group_processors(FileSystem& files) {
+  return least_group_limit(files, "cpu", [&](const std::string& directory, bool is_unified) {
+    const std::string quota =
+        kernel_file(files, directory + (is_unified ? "/cpu.max" : "/cpu.cfs_quota_us"));
+    const std::string period = is_unified ? quota.substr(std::min(quota.find(' '), quota.size()))
+                                          : kernel_file(files, directory + "/cpu.cfs_period_us");
+    const std::uint64_t quota_us = group_limit_in(quota);
+    const std::uint64_t period_us = group_limit_in(base::trim(period));
+    if (quota_us == kNoGroupLimit || period_us == kNoGroupLimit) return kNoGroupLimit;
+    return (quota_us + period_us - 1) / period_us;
+  });
 }
 
 }  // namespace braid::env

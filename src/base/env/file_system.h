@@ -121,6 +121,9 @@ class FileSystem {
   /// Whether the last name of the path is a symbolic link, wherever that leads. False also if the
   /// name is not there, or lies in a directory that is closed to us. After an error it may be one.
   virtual Result<bool> is_link(std::string_view path) = 0;
+  /// When the file or its inode was last changed; 0 if that is not known. It is no part of stat(),
+  /// because asking makes the next write to the file slower.
+  virtual std::int64_t changed_ns(std::string_view /*path*/) { return 0; }
 
   /// The same files, but all that lies below `directory` (an absolute path) is reached through the
   /// directory that has this name now, wherever it is moved and whatever takes its name. These very

@@ -166,6 +166,10 @@ class HttpTransfer final : public HttpStream {
     if (request_.is_direct && !set(CURLOPT_PROXY, "")) return false;
     const char* const ca_file = request_.ca_file.empty() ? curl_.ca_file : request_.ca_file.c_str();
     if (ca_file != nullptr && !set(CURLOPT_CAINFO, ca_file)) return false;
+    // Each new connection reads the authorities again. This is CURLOPT_CA_CACHE_TIMEOUT, which a
+    // libcurl before 7.87 lacks, as it lacks the cache.
+    constexpr int kCaCacheTimeout = CURLOPTTYPE_LONG + 321;
+    set(static_cast<CURLoption>(kCaCacheTimeout), 0L);
     return set(CURLOPT_URL, request_.url.c_str()) && set(CURLOPT_PROTOCOLS_STR, "http,https") &&
            set(CURLOPT_FOLLOWLOCATION, 0L) && set(CURLOPT_NOSIGNAL, 1L) &&
            set(CURLOPT_TIMEOUT_MS, CurlLong{request_.timeout_ms}) &&

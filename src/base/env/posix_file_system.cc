@@ -416,6 +416,13 @@ class PosixFileSystem final : public FileSystem {
     return std::string(found.get());
   }
 
+  std::int64_t changed_ns(std::string_view path) override {
+    const auto name = checked_path("stat", path);
+    struct ::statx info{};
+    if (!name || ::statx(AT_FDCWD, name->c_str(), 0, STATX_CTIME, &info) != 0) return 0;
+    return info.stx_ctime.tv_sec * 1'000'000'000 + info.stx_ctime.tv_nsec;
+  }
+
   Result<bool> is_link(std::string_view path) override {
     BRAID_ASSIGN(const auto name, checked_path("stat", path));
     char first = 0;

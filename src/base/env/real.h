@@ -39,5 +39,7 @@ bool is_real(const FileSystem& files);
 /// The least that one of them may have, as the kernel's files say; the most there is if they have
 /// no limit.
 std::uint64_t group_memory_bytes(FileSystem& files);
+/// Their least CPU quota in processors, rounded up; the most there is if they have none.
+std::uint64_t group_processors(FileSystem& files);
 
 }  // namespace braid::env

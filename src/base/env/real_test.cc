@@ -358,6 +358,44 @@ TEST(MemoryBytes, AreNoMoreThanAnyGroupAroundTheProcessMayHave) {
   EXPECT_EQ(group_memory_bytes(files), std::uint64_t{1} << 30);
 }
 
+TEST(Processors, FollowTheLeastQuotaOfTheControlGroupsRoundedUp) {
+  struct Case {
+    std::string groups;
+    std::vector<std::pair<std::string, std::string>> files;
+    std::uint64_t expected;
+  };
+  const std::string mounts =
+      "7 1 0:3 / /set rw - cgroup none rw,cpuset\n9 1 0:5 / /v1 rw - cgroup none rw,cpu,cpuacct\n"
+      "8 1 0:4 / /v2 rw - cgroup2 none rw\n";
+  const std::vector<Case> cases = {
+      {"0::/a\n", {{"/v2/a/cpu.max", "max 100000\n"}}, UINT64_MAX},
+      {"0::/a\n", {{"/v2/a/cpu.max", "1000 100000\n"}}, 1},
+      {"0::/a\n", {{"/v2/a/cpu.max", "200000 100000\n"}}, 2},
+      {"0::/a/b\n",
+       {{"/v2/a/b/cpu.max", "80000 10000\n"}, {"/v2/a/cpu.max", "250000 100000\n"}},
+       3},
+      {"0::/a\n", {{"/v2/a/cpu.max", "5 0\n"}, {"/v2/cpu.max", "5"}}, UINT64_MAX},
+      {"3:cpuset:/x\n2:cpu,cpuacct:/a/b\n",
+       {{"/v1/a/b/cpu.cfs_quota_us", "-1\n"},
+        {"/v1/a/b/cpu.cfs_period_us", "100000\n"},
+        {"/v1/a/cpu.cfs_quota_us", "200000\n"},
+        {"/v1/a/cpu.cfs_period_us", "50000\n"},
+        {"/v1/x/cpu.cfs_quota_us", "1000\n"},
+        {"/v1/x/cpu.cfs_period_us", "1000\n"}},
+       4}};
+  for (Case each : cases) {
+    MemoryFileSystem files;
+    each.files.emplace_back("/proc/self/cgroup", each.groups);
+    each.files.emplace_back("/proc/self/mountinfo", mounts);
+    for (const auto& [path, text] : each.files) {
+      for (std::size_t end = 0; (end = path.find('/', end + 1)) != std::string::npos;)
+        ASSERT_TRUE(ensure_directory(files, path.substr(0, end)));
+      ASSERT_TRUE(replace_file(files, path, text));
+    }
+    EXPECT_EQ(group_processors(files), each.expected) << each.files.front().second;
+  }
+}
+
 TEST(MemoryBytes, FollowBothVersionsOfControlGroupsWhereverTheyAreMounted) {
   struct Case {
     std::string groups;
@@ -386,6 +424,12 @@ TEST(MemoryBytes, FollowBothVersionsOfControlGroupsWhereverTheyAreMounted) {
        std::string(20'000, 'x') + "\n8 1 0:4 /a /my\\040groups rw - cgroup2 none rw\n",
        {{"/my groups/b/c/memory.max", "max\n"}, {"/my groups/b/memory.max", "400\n"}},
        400},
+      {"0::/a/b\n",
+       "",
+       {{"/sys/fs/cgroup/a/b/memory.max", "900\n"},
+        {"/sys/fs/cgroup/a/b/memory.high", "max\n"},
+        {"/sys/fs/cgroup/a/memory.high", "300\n"}},
+       300},
       {"0::\n:\n4:memory\n0::x", " - cgroup2 \n", {}, UINT64_MAX}};
   for (Case each : cases) {
     MemoryFileSystem files;

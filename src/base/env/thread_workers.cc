@@ -104,6 +104,12 @@ class ThreadWorkers final : public Workers {
   }
   // The processors that this process may use: a container or `taskset` gives fewer than there are.
   std::size_t parallelism() const override {
+    static const std::uint64_t kQuota = group_processors(posix_file_system());
+    return std::min<std::uint64_t>(allowed_processors(), kQuota);
+  }
+
+ private:
+  static std::size_t allowed_processors() {
     cpu_set_t allowed;
     if (sched_getaffinity(0, sizeof allowed, &allowed) == 0) {
       return static_cast<std::size_t>(std::max(CPU_COUNT(&allowed), 1));

@@ -7,7 +7,7 @@
 #include <utility>
 
 #include "base/util/coding.h"
-#include "storage/archive/archived_log.h"
+#include "storage/archive/packing.h"
 #include "storage/state/registry.h"
 #include "txn/maintenance/stored_files.h"
 
@@ -116,7 +116,7 @@ class GraphFileUsers final : public shared::FileUsers {
   std::uint64_t generation() override {
     if (is_past_) return 0;
     const auto root = store_.roots.get();
-    const Position truncation = archive::archive_of(log_)->generation()->record;
+    const Position truncation = archive::last_reduction(*archive::archive_of(log_)->generation());
     return std::max(root->layers->erased_at(),
                     truncation <= root->position ? truncation : Position{})
         .value;

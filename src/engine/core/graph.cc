@@ -199,8 +199,11 @@ Result<Receipt> engine::load_in_stages(Graph& graph, std::vector<LoadSource> sou
 }
 
 Result<bool> Graph::awaits_recovery() const {
-  return Permit(*this).run({need::any_branch()},
-                           [&](GraphCore& core) { return core.awaits_recovery(); });
+  return Permit(*this).run({need::any_branch()}, [&](GraphCore& core) -> Result<bool> {
+    if (core.shared_storage() == nullptr) return core.awaits_recovery();
+    BRAID_TRY(core.check_open());
+    return false;  // a shared log withholds nothing, and each read looks for its end
+  });
 }
 
 Status Graph::close() {

@@ -455,7 +455,7 @@ Result<std::shared_ptr<const manifest::Root>> GraphCore::root() {
 
 Result<std::shared_ptr<const manifest::Root>> GraphCore::follow() {
   if (shared_ != nullptr) {
-    BRAID_TRY(shared_->refreshes().run([this] { return follow_shared(); }));
+    BRAID_TRY(follow_shared());
     return roots_.get();
   }
   const env::Lock lock(follow_mutex_);
@@ -550,6 +550,7 @@ Status GraphCore::close() {
 }
 
 Status GraphCore::finish() {
+  if (image_copier_ != nullptr) image_copier_->stop();
   views_.stop();  // it reads the state, which whoever opens the graph next wants free
   if (options_.open.read_only) return Unit{};
   // It was not opened to the end: the system had no more threads, say.
@@ -557,8 +558,7 @@ Status GraphCore::finish() {
   fragments_->indexes().set_writable(false);
   projections_->stop();
   maintenance_->stop();
-  // Shared storage may be unreachable, and a graph in memory has no later reader.
-  if (shared_ == nullptr && !path_.empty()) maintenance_->flush_before_close();
+  if (!path_.empty()) maintenance_->flush_before_close();  // a graph in memory has no later reader
   intents_->stop();
   sequencer_->close();
   applier_->stop();

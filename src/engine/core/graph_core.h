@@ -36,6 +36,7 @@
 #include "storage/log/log_writer.h"
 #include "storage/manifest/root.h"
 #include "txn/commit/change_source.h"
+#include "txn/commit/replay.h"
 #include "txn/commit/sequencer.h"
 #include "txn/commit/state_applier.h"
 #include "txn/domain/registry.h"
@@ -199,6 +200,9 @@ class GraphCore : public std::enable_shared_from_this<GraphCore> {
                                                         const CoreOptions& options);
   Result<std::shared_ptr<state::State>> open_private_state();
   Status follow_shared();
+  /// Publishes the root at the log's tail, unless the state store proves to be outdated.
+  Status replay_shared() BRAID_REQUIRES(follow_mutex_);
+  bool is_state_outdated() const;
   /// Returns once the root has all that a handle of another process may have shown.
   Status await_shared_appends();
   void open_files(const backend::GraphDirectory& directory);
@@ -267,12 +271,15 @@ class GraphCore : public std::enable_shared_from_this<GraphCore> {
   env::Mutex follow_mutex_;  // one follower at a time, read-only cores only
   /// Bytes in memory at which to look at the writer's state.
   std::uint64_t reopen_at_bytes_ BRAID_GUARDED_BY(follow_mutex_) = 0;
+  /// What a follower of a shared log has in its overlay.
+  commit::Followed unapplied_ BRAID_GUARDED_BY(follow_mutex_);
   env::Mutex closing_mutex_;  // held while closing
   std::optional<Status> close_status_ BRAID_GUARDED_BY(closing_mutex_);
   env::Mutex format_mutex_;  // held while FORMAT is rewritten
   std::atomic<std::uint32_t> durable_format_{0};
   std::atomic<Position> returned_erased_at_;
   std::atomic<bool> closed_{false};
+  std::unique_ptr<env::Job> image_copier_;  // of a server of a shared graph
 };
 
 /// What an unopened graph's first record holds: the catalog and who made it.

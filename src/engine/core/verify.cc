@@ -113,13 +113,17 @@ Result<VerifyReport> run_verify(GraphCore& core, const Caller* caller) {
   if (core.maintenance() != nullptr) {
     core.maintenance()->while_paused(work);
   } else {
-    // A truncation by another process invalidates the replay. This root holds back a second one.
+    // A truncation by another process invalidates the replay. This root holds back a second
+    // cleanup, but no packing.
+    constexpr int kAttemptsMax = 5;
     const auto leased = core.root();
-    const Position image = archive::image_position(core.log());
-    work();
-    if (report && !report->findings.empty() &&
-        (archive::image_position(core.log()) != image || find_lapse(*report) != nullptr))
+    for (int attempt = 1; attempt <= kAttemptsMax; ++attempt) {
+      const Position image = archive::image_position(core.log());
       work();
+      if (!report || report->findings.empty()) break;
+      const bool has_lapsed = attempt == 1 && find_lapse(*report) != nullptr;
+      if (archive::image_position(core.log()) == image && !has_lapsed) break;
+    }
     if (report && find_lapse(*report) != nullptr) return *find_lapse(*report);
   }
   BRAID_TRY(Status(scratch->status()));

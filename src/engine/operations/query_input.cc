@@ -106,7 +106,9 @@ Status split_query(Call& call, const Graph& graph, QueryInput& input) {
   const Arguments& arguments = call.arguments();
   input.name = arguments.text(kQueryName);
   engine::SentText sent{input.text, input.name, stated_language(arguments)};
-  if (!sent.language) {
+  // On a reader of shared storage, a snapshot costs a request. Most texts show their language.
+  if (!sent.language && engine::detect_language(sent.text, Language::kGq) !=
+                            engine::detect_language(sent.text, Language::kCypher)) {
     // The statement reports a failure.
     if (const auto snapshot = graph.read()) sent.usual = default_language(snapshot->schema());
   }

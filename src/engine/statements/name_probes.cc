@@ -31,13 +31,16 @@ std::set<std::string> names_written_by(const algebra::Statement& statement) {
   return names;
 }
 
+index::NameSet name_set_of(const NameProbe& probe, const runtime::Source& source) {
+  const schema::Schema& schema = source.image.schema();
+  return {probe.of_edge ? schema.edge_types()[0].id : schema.node_types()[0].id, probe.is_property};
+}
+
 Status probe_name(const NameProbe& probe, const runtime::Source& source,
                   std::map<NameProbe, std::string>& missing) {
   constexpr std::size_t kMissingMax = 20;
   constexpr std::size_t kCandidatesMax = 1000;
-  const schema::Schema& schema = source.image.schema();
-  const index::NameSet set{probe.of_edge ? schema.edge_types()[0].id : schema.node_types()[0].id,
-                           probe.is_property};
+  const index::NameSet set = name_set_of(probe, source);
   BRAID_ASSIGN(const bool exists, index::has_name(source.image, set, probe.name, source.indexes));
   if (exists) missing.erase(probe);
   if (exists || missing.contains(probe) || missing.size() == kMissingMax) return Unit{};
@@ -141,6 +144,17 @@ Result<std::vector<std::string>> MissingNames::warnings(const algebra::Statement
       due = name_probes(statement);
       state.missing.clear();
     }
+    const env::ReadAhead ahead([&] {
+      env::ReadAhead::Reads reads;
+      for (const NameProbe& probe : due) {
+        reads.emplace_back([&probe, &source]() -> Status {
+          BRAID_TRY(index::has_name(source.image, name_set_of(probe, source), probe.name,
+                                    source.indexes));
+          return Unit{};
+        });
+      }
+      return reads;
+    });
     for (const NameProbe& probe : due) BRAID_TRY(probe_name(probe, source, state.missing));
     state.checked = now;
     const env::Lock lock(mutex_);

@@ -185,7 +185,7 @@ datum::Budget::Limits limits_of_run(const write::Allowance& allowance,
 
 Result<write::WriteRequest::Plan> plan_statement(
     GraphCore& core, std::shared_ptr<const CompiledQuery> compiled, const Parameters& parameters,
-    const MutateOptions& options, std::shared_ptr<QueryResult> returned,
+    const MutateOptions& options, const std::shared_ptr<QueryResult>& returned,
     std::shared_ptr<embedding::VectorTable> vectors, const Ulid* first_id) {
   if (compiled->calls_command()) return command_not_alone();
   if (compiled->schema_command() != nullptr && !is_optional_schema_statement(*compiled))

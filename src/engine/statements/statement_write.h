@@ -45,7 +45,7 @@ datum::Budget::Limits limits_of_run(const write::Allowance& allowance,
 /// Generated row ids start at `first_id`, if it is given.
 Result<write::WriteRequest::Plan> plan_statement(
     GraphCore& core, std::shared_ptr<const CompiledQuery> compiled, const Parameters& parameters,
-    const MutateOptions& options, std::shared_ptr<QueryResult> returned,
+    const MutateOptions& options, const std::shared_ptr<QueryResult>& returned,
     std::shared_ptr<embedding::VectorTable> vectors, const Ulid* first_id = nullptr);
 
 /// Where each run of a statement leaves its rows.

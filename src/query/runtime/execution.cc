@@ -116,6 +116,12 @@ Status Execution::fetch(Rows& out) {
   constexpr std::uint64_t kUncountedBytesMax = 4096;
   std::uint64_t uncounted = 0;
   Datum scratch;
+  const env::ReadAhead ahead([this] {
+    env::ReadAhead::Reads reads;
+    for (const algebra::Statement::Output& output : plan_.outputs)
+      context_.graph.plan_reads(*batch_.column(output.slot), std::nullopt, reads);
+    return reads;
+  });
   for (std::uint64_t total = 0; batch_row_ < batch_.size && total < kFetchedBytesMax;
        ++batch_row_) {
     std::vector<Value>& row = out.emplace_back();

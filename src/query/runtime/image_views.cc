@@ -2,8 +2,11 @@
 // Derives the views of one image from cached ones, and decides when a statement should use them.
 #include <algorithm>
 #include <cmath>
+#include <set>
 
 #include "query/runtime/views.h"
+#include "storage/index/edges_by_type.h"
+#include "storage/index/shared_topology.h"
 #include "storage/table/written_rows.h"
 
 namespace braid::exec {
@@ -21,6 +24,29 @@ constexpr double kViewLookupsMin = 16;
 constexpr double kUnflushedRowsPerLookup = 2;
 // Deriving a view over this many records is always worth it.
 constexpr std::uint64_t kNearRecords = 256;
+
+/// Opens the fragments of the three tables, and the stored topology.
+env::ReadAhead::Reads reads_of_topology(const table::Image& image, const schema::EdgeType& edge) {
+  env::ReadAhead::Reads reads;
+  const schema::Schema& schema = image.schema();
+  for (const TableId table :
+       std::set{edge.id, schema.from_type(edge).id, schema.to_type(edge).id}) {
+    reads.emplace_back([&image, table]() -> Status {
+      BRAID_ASSIGN(const auto fragments, table::FragmentRows::ordered_fragments(image, table));
+      BRAID_TRY(image.open_all(fragments));
+      return Unit{};
+    });
+  }
+  reads.emplace_back([&image, &edge]() -> Status {
+    const auto key = index::stored_topology_key(image, edge);
+    if (!key) return Unit{};
+    const auto file = index::TopologyFile::open(
+        image.fragment_source()->topology_file(*key->owner, key->identity.low), *key);
+    if (file && image.schema().is_schemaless()) index::EdgesByType::open(file->appendix(), *key);
+    return Unit{};
+  });
+  return reads;
+}
 
 }  // namespace
 
@@ -94,6 +120,7 @@ Result<index::Topology::Pointer> ImageViews::all_edges(const table::Image& image
                                                        const schema::EdgeType& edge,
                                                        const table::MayGoOn& may_go_on) {
   if (auto known = get(edge.id, &TableViews::all_edges)) return known;
+  const env::ReadAhead ahead([&] { return reads_of_topology(image.whole(), edge); });
   index::Topology::Tables tables;
   BRAID_ASSIGN(tables.edges, all_rows(image, edge.id, may_go_on));
   BRAID_ASSIGN(tables.sources, all_rows(image, image.schema().from_type(edge).id, may_go_on));

@@ -5,6 +5,7 @@
 #include "query/plan/optimizer/optimizer.h"
 #include "query/runtime/graph/row_finder.h"
 #include "query/runtime/schemaless/label_sample.h"
+#include "storage/index/index_store.h"
 #include "storage/table/statistics.h"
 
 namespace braid::runtime {
@@ -62,10 +63,12 @@ std::optional<optimizer::Degrees> merged_degrees(const Fragments& fragments, boo
 class SnapshotStatistics final : public optimizer::Statistics {
  public:
   // Statistics describe hidden rows too, and a plan could reveal their values.
-  SnapshotStatistics(const Source& source, const Options& options, const datum::Budget& budget)
+  SnapshotStatistics(const Source& source, const Options& options, const datum::Budget& budget,
+                     bool reads_files = true)
       : source_(source),
         views_(source, [&budget] { return budget.poll(); }),
-        is_detailed_(options.switches.use_statistics && !source.image.is_restricted()) {}
+        has_counts_(reads_files && !source.image.is_restricted()),
+        is_detailed_(options.switches.use_statistics && has_counts_) {}
 
   std::vector<PlannedSize> sizes() const {
     std::vector<PlannedSize> out;
@@ -111,7 +114,7 @@ class SnapshotStatistics final : public optimizer::Statistics {
   const optimizer::EdgeSample& edges_labelled(TableId table, const std::string& type) override {
     return sample_of(table, type).edges;
   }
-  bool has_counts() override { return !source_.image.is_restricted(); }
+  bool has_counts() override { return has_counts_; }
   double rows_found(const algebra::IndexLookup& lookup) override {
     Probe probe;
     for (const algebra::Expression& member : lookup.equal) probe.equal.push_back(member.value);
@@ -190,15 +193,14 @@ class SnapshotStatistics final : public optimizer::Statistics {
     Fragments out;
     const auto all = source_.image.fragments(table);
     if (!all || !is_detailed_) return out;
-    for (const table::PinnedFragment& pinned : *all) {
-      const auto fragment = source_.image.open(pinned);
-      if (fragment && (*fragment)->statistics() != nullptr) out.push_back(*fragment);
-    }
+    if (auto opened = source_.image.open_all(*all)) out = *std::move(opened);
+    std::erase_if(out, [](const auto& fragment) { return fragment->statistics() == nullptr; });
     return out;
   }
 
   const Source& source_;
   const exec::DerivedViews views_;
+  const bool has_counts_;
   const bool is_detailed_;
   std::map<std::pair<TableId, std::string>, std::shared_ptr<const exec::LabelSample>> samples_;
   std::map<std::tuple<TableId, std::string, std::string>, std::optional<optimizer::Distribution>>
@@ -224,6 +226,46 @@ void number_scanned_tables(const algebra::Relation& relation, const Source& sour
   algebra::visit_all(relation, {.on_operator = number});
 }
 
+// Whether the plan follows a few edges from one lookup, and no other node could be its start.
+bool has_one_start(const algebra::Relation& relation) {
+  using Kind = algebra::Expression::Kind;
+  constexpr std::size_t kHopsMax = 3;
+  const algebra::IndexLookup* start = nullptr;
+  std::size_t hops = 0;
+  bool has_choice = false;
+  const auto on_operator = [&](const algebra::Operator& op) {
+    if (const auto* const lookup = algebra::as<algebra::IndexLookup>(op)) {
+      has_choice |= std::exchange(start, lookup) != nullptr ||
+                    lookup->by > algebra::IndexLookup::By::properties ||
+                    lookup->properties.size() > 1 || (lookup->equal.empty() && !lookup->one_of);
+    } else if (const auto* const expand = algebra::as<algebra::Expand>(op)) {
+      has_choice |= expand->is_closing || ++hops > kHopsMax;
+    } else {
+      has_choice |= algebra::is<algebra::Scan, algebra::Join, algebra::DynamicMatch>(op);
+    }
+  };
+  algebra::visit_all(relation, {.on_operator = on_operator});
+  if (start == nullptr || has_choice) return false;
+  const auto on_expression = [&](const algebra::Expression& test) {
+    if (test.kind != Kind::in_list &&
+        (test.kind != Kind::compare || test.comparison != datum::Comparison::equal))
+      return;
+    for (const algebra::Slot slot : algebra::slots_of(test)) has_choice |= slot != start->slot;
+  };
+  algebra::visit_all(relation, {.on_expression = on_expression});
+  return !has_choice;
+}
+
+// The statistics of a schemaless graph are samples of its rows, which may have to be downloaded.
+bool has_remote_statistics(const Source& source) {
+  const schema::Schema& schema = source.image.schema();
+  if (!schema.is_schemaless() || source.image.is_restricted()) return false;
+  const auto fragments = source.image.fragments(schema.node_types()[0].id);
+  if (!fragments || fragments->empty()) return false;
+  const auto size_of = [](const table::PinnedFragment& pinned) { return pinned.pin->size_bytes; };
+  return source.indexes.is_remote(*std::ranges::max_element(*fragments, {}, size_of)->pin);
+}
+
 }  // namespace
 
 Result<algebra::Statement> make_plan(const algebra::Statement& statement, const Source& source,
@@ -232,6 +274,12 @@ Result<algebra::Statement> make_plan(const algebra::Statement& statement, const 
   constexpr int kAttemptsMax = 3;
   std::vector<PlannedSize> assumed;
   Result<algebra::Statement> plan = algebra::Statement();
+  if (has_remote_statistics(source)) {
+    SnapshotStatistics unread(source, options, budget, false);
+    plan = optimizer::optimize(statement, source.image.schema(), unread, options.switches, budget);
+    if (sizes != nullptr) *sizes = unread.sizes();
+    if (!plan || has_one_start(plan->relation)) return plan;
+  }
   for (int attempt = 0; attempt < kAttemptsMax; ++attempt) {
     SnapshotStatistics statistics(source, options, budget);
     plan =

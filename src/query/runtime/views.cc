@@ -80,6 +80,7 @@ Result<index::Topology::Pointer> Views::new_topology(const table::Image& image,
       rows.edges->end() / (is_stored ? kStoredEdgesPerPatchedEdge : kEdgesPerPatchedEdge);
   for (const Base& arrays : candidates) {
     if (is_stored && !arrays->lists->is_unpacked()) continue;
+    if (arrays->lists->needs_back_end()) continue;  // a cleanup may delete another image's files
     BRAID_TRY(may_go_on());
     // An error concerns the files of another image.
     const auto patch = index::TopologyPatch::of(*arrays, rows, edges_max);
@@ -118,7 +119,8 @@ std::shared_ptr<ImageViews> Views::of_image(const ImageKey& key) {
 }
 
 void Views::note_failure(const Error& error) {
-  if (error.code() != ErrorCode::corrupt) return;
+  // The views keep the error of a column that could not be downloaded, too.
+  if (error.code() != ErrorCode::corrupt && error.detail("batch") == nullptr) return;
   cache_.clear();
   forget_images();
 }

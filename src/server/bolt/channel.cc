@@ -68,6 +68,7 @@ void Channel::lend() {
   const env::Lock lock(mutex_);
   is_lent_ = true;
   scanned_bytes_ = 0;
+  silent_since_ms_ = 0;
 }
 
 bool Channel::take_back() {
@@ -79,9 +80,24 @@ void Channel::tend() {
   const env::Lock lock(mutex_);
   if (!is_lent_ || !transport_.is_writable()) return;
   look_ahead();
+  add_noop_if_due();
   std::string_view rest = unsent_;
   if (!rest.empty()) transport_.send(rest, false);
   unsent_.erase(0, unsent_.size() - rest.size());
+}
+
+// The output consists of whole messages, so the NOOP never ends one early.
+void Channel::add_noop_if_due() {
+  constexpr std::string_view kNoop("\0\0", 2);
+  const std::int64_t now_ms = net::steady_ms();
+  if (silent_since_ms_ == 0 || !unsent_.empty()) silent_since_ms_ = now_ms;
+  if (noop_gap_ms_ == 0 || now_ms - silent_since_ms_ < noop_gap_ms_) return;
+  silent_since_ms_ = now_ms;
+  if (websocket_) {
+    net::append_websocket_data(unsent_, kNoop);
+  } else {
+    unsent_ = kNoop;
+  }
 }
 
 void Channel::look_ahead() {

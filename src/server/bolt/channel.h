@@ -2,7 +2,8 @@
 // The bytes of a Bolt connection, directly or in a WebSocket.
 //
 // One worker serves a connection, and cannot read while it runs a statement. It therefore lends
-// the socket to the poller, which sends the finished replies and looks ahead for a RESET.
+// the socket to the poller, which sends the finished replies and looks ahead for a RESET. If
+// there is nothing to send, it sends empty chunks, so that the client can tell work from a hang.
 // Layer: bolt. Threads: the worker, except for tend() and cancel().
 #pragma once
 
@@ -45,6 +46,9 @@ class Channel {
   void shrink();
   void end_output() { transport_.end_output(); }
 
+  /// While the socket is lent, a NOOP is sent after this much silence. 0: never.
+  void keep_alive_every(std::uint32_t gap_ms) { noop_gap_ms_ = gap_ms; }
+
   /// Requires: unread() begins at a message.
   void lend() BRAID_EXCLUDES(mutex_);
   /// Returns whether the socket was lent.
@@ -67,6 +71,7 @@ class Channel {
  private:
   void frame_output();
   void read_frames();
+  void add_noop_if_due() BRAID_REQUIRES(mutex_);
   void look_ahead() BRAID_REQUIRES(mutex_);
 
   // The poller uses these while the socket is lent, and the worker otherwise.
@@ -77,6 +82,7 @@ class Channel {
   std::string_view unread_;
   std::string unsent_;
   bool has_input_ended_ = false;
+  std::uint32_t noop_gap_ms_ = 0;
 
   const std::uint32_t patience_ms_;
   std::string output_;
@@ -87,6 +93,8 @@ class Channel {
   env::Mutex mutex_;
   bool is_lent_ BRAID_GUARDED_BY(mutex_) = false;
   std::size_t scanned_bytes_ BRAID_GUARDED_BY(mutex_) = 0;
+  /// 0 until the poller has come by since lend().
+  std::int64_t silent_since_ms_ BRAID_GUARDED_BY(mutex_) = 0;
   Cancellation cancellation_ BRAID_GUARDED_BY(mutex_);
 };
 

@@ -66,14 +66,29 @@ Status OpenResult::start(engine::ClientTransaction* transaction, const Parameter
 
 Status OpenResult::start_read(const Parameters& parameters) {
   BRAID_ASSIGN(const Snapshot snapshot, request_.snapshot_of(settings_.database));
-  // The session closes an idle result.
-  const QueryOptions options{.name = {}, .language = Language::kCypher, .idle_ms_max = 0};
-  BRAID_ASSIGN(rows_, engine::stream_rows(snapshot, statement_->text, parameters, options));
+  snapshot_ = snapshot;
+  if (!statement_->is_explained) request_.allow_restarts();
+  BRAID_TRY(open_rows(parameters));
   if (settings_.wants_warnings)
     warnings_ = engine::read_warnings(snapshot, statement_->text, parameters, Language::kCypher,
                                       statement_->added_lines());
   if (!settings_.database.is_system) bookmark_ = snapshot.commit();
   return Unit{};
+}
+
+Status OpenResult::open_rows(const Parameters& parameters) {
+  // The session closes an idle result.
+  const QueryOptions options{.name = {}, .language = Language::kCypher, .idle_ms_max = 0};
+  for (;;) {
+    auto opened = snapshot_ ? engine::stream_rows(*snapshot_, statement_->text, parameters, options)
+                            : read_only_transaction_->run(request_.graph(), statement_->text,
+                                                          Language::kCypher, parameters);
+    if (opened || !request_.should_restart(opened.error())) {
+      BRAID_ASSIGN(rows_, std::move(opened));
+      return Unit{};
+    }
+    BRAID_TRY(request_.await_turn());
+  }
 }
 
 Status OpenResult::start_write(const Parameters& parameters) {
@@ -109,7 +124,13 @@ Status OpenResult::start_in(engine::ClientTransaction& transaction, const Parame
         .with("remedy", "use session.run()");
   }
   Graph& graph = request_.graph();
-  BRAID_ASSIGN(rows_, transaction.run(graph, statement_->text, Language::kCypher, parameters));
+  if (settings_.is_read_only && !statement_->is_explained) {  // others record what they read
+    read_only_transaction_ = &transaction;
+    request_.allow_restarts();
+    BRAID_TRY(open_rows(parameters));
+  } else {
+    BRAID_ASSIGN(rows_, transaction.run(graph, statement_->text, Language::kCypher, parameters));
+  }
   if (!settings_.wants_warnings) return Unit{};
   if (transaction.has_writes()) {
     warnings_ = engine::write_warnings(graph, statement_->text, parameters, settings_.write,
@@ -148,7 +169,17 @@ Result<bool> OpenResult::has_row() {
   if (statement_->is_explained) return false;
   batch_.clear();
   next_row_ = 0;
-  BRAID_ASSIGN(batch_, rows_->next());
+  auto rows = rows_->next();
+  while (!rows && can_restart() && request_.should_restart(rows.error())) {
+    rows_.reset();
+    BRAID_TRY(request_.await_turn());
+    BRAID_TRY(open_rows(parameters_));
+    rows = rows_->next();
+  }
+  request_.end_restarts();
+  snapshot_.reset();
+  read_only_transaction_ = nullptr;
+  BRAID_ASSIGN(batch_, std::move(rows));
   has_had_rows_ = has_had_rows_ || !batch_.empty();
   return !batch_.empty();
 }

@@ -7,6 +7,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "engine/statements/session/client_transaction.h"
@@ -33,6 +34,10 @@ class OpenResult {
   Status admit(const std::string& text, std::uint64_t parameter_bytes);
   /// Without a transaction, a write commits here.
   Status start(engine::ClientTransaction* transaction, const Parameters& parameters);
+  /// After start(). A read runs again with them if it lacks memory before its first row.
+  void keep_parameters(Parameters parameters) {
+    if (can_restart()) parameters_ = std::move(parameters);
+  }
   bool has_committed() const { return has_committed_; }
   bool has_guard() const { return statement_->has_guard; }
   Value::List columns() const;
@@ -48,6 +53,8 @@ class OpenResult {
 
  private:
   Status start_read(const Parameters& parameters);
+  bool can_restart() const { return snapshot_ || read_only_transaction_ != nullptr; }
+  Status open_rows(const Parameters& parameters);
   Status start_write(const Parameters& parameters);
   Status start_in(engine::ClientTransaction& transaction, const Parameters& parameters);
   Status check_may_continue();
@@ -58,6 +65,10 @@ class OpenResult {
   Settings& settings_;
   Request request_;
   std::shared_ptr<const Statement> statement_;
+  /// A read that can still run again has one of these. The transaction is in use during each call.
+  std::optional<Snapshot> snapshot_;
+  engine::ClientTransaction* read_only_transaction_ = nullptr;
+  Parameters parameters_;
   std::unique_ptr<engine::StatementRows> rows_;
   std::vector<std::vector<Value>> batch_;
   std::size_t next_row_ = 0;

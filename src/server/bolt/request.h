@@ -66,7 +66,12 @@ class Request final : private RequestOrigin, public server::RouteCall {
   Status check_writer() const;
   Result<Snapshot> snapshot_of(const Database& database);
   /// For a request that waits for its client.
-  Status become_stream() { return move_to(server::Lane::kStream); }
+  Status become_stream() {
+    leave_queue();
+    return move_to(server::Lane::kStream);
+  }
+  using RouteCall::allow_restarts, RouteCall::await_turn, RouteCall::end_restarts,
+      RouteCall::should_restart;
   using RouteCall::check_still_allowed;
 
   /// Logs and counts it. Returns the outcome as the client may see it.

@@ -40,6 +40,7 @@ Result<Value::Object> routing_table(const Service& service, const Request& reque
   for (const cluster::BoltServer& other : others) {
     const Value address = other.address;
     const bool is_writer = lease.state == WriterLease::State::kHeld && lease.address == other.url;
+    if (lease.state == WriterLease::State::kExpired && lease.address == other.url) continue;
     if (is_writer) writers = {address};
     if ((is_writer || other.is_current) && std::ranges::count(all, address) == 0)
       all.push_back(address);

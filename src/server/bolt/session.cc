@@ -23,6 +23,14 @@ constexpr const char* kServerAgent = "Neo4j/5.26.0-compatible-Braid-" BRAID_VERS
 constexpr ProtocolVersion kLogonVersion = {5, 1};
 /// Its ROUTE ends with the name of the database, where later ones have a map.
 constexpr ProtocolVersion kFirstRouteVersion = {4, 3};
+constexpr ProtocolVersion kHintsVersion = {4, 3};
+constexpr std::uint32_t kNoopsPerTimeout = 4;
+
+/// After this much silence a driver gives the server up. The default, 20, is within the 30 seconds
+/// for which drivers retry a transaction.
+std::uint32_t receive_timeout_seconds(std::uint32_t client_timeout_ms) {
+  return std::clamp<std::uint32_t>(client_timeout_ms / 500, 4, 120);
+}
 
 struct MessageForm {
   Signature signature;
@@ -117,7 +125,9 @@ bool Session::handle(Inbox& inbox) {
   }
   const Signature signature = message ? message->signature : Signature::kRun;
   if (!is_logged_on() || signature == Signature::kLogoff || signature == Signature::kReset) {
+    if (signature != Signature::kHello) channel_.lend();  // a logon may wait for a token's issuer
     Reply reply = perform(*message, inbox);
+    channel_.take_back();
     const bool stays_open = reply.ok();
     send(std::move(reply));
     return stays_open;
@@ -191,10 +201,16 @@ Reply Session::hello(const Value::Object& extra) {
   wants_warnings_ = allows_warnings(extra, true);
   state_ = State::kLogon;
   if (version < kLogonVersion) BRAID_TRY(log_on(extra));
+  Value::Object hints;
+  if (version >= kHintsVersion) {
+    const std::uint32_t seconds = receive_timeout_seconds(service_.client_timeout_ms);
+    json::set(hints, "connection.recv_timeout_seconds", std::int64_t{seconds});
+    channel_.keep_alive_every(seconds * 1000 / kNoopsPerTimeout);
+  }
   Value::Object reply =
       json::object({{"server", kServerAgent},
                     {"connection_id", fmt::format("bolt-{}", ++service_.session_count)},
-                    {"hints", Value::Object()}});
+                    {"hints", std::move(hints)}});
   if (version >= ProtocolVersion{5, 7})
     json::set(reply, "protocol_version", fmt::format("{}.{}", version.major, version.minor));
   const Value utc = "utc";
@@ -248,7 +264,7 @@ Reply Session::run(Value::List& fields, Inbox& inbox) {
   Parameters parameters;
   for (std::size_t i = 0; i < given.names.size(); ++i)
     parameters.insert_or_assign(std::move(given.names[i]), std::move(given.values[i]));
-  return transaction_->run(*fields[0].as<std::string>(), parameters, inbox.clear());
+  return transaction_->run(*fields[0].as<std::string>(), std::move(parameters), inbox.clear());
 }
 
 Reply Session::route(const Value::List& fields) {

@@ -73,7 +73,7 @@ Status Transaction::start(OpenResult& result, const Parameters& parameters) {
   return Unit{};
 }
 
-Reply Transaction::run(const std::string& text, const Parameters& parameters,
+Reply Transaction::run(const std::string& text, Parameters parameters,
                        std::uint64_t parameter_bytes) {
   BRAID_TRY(pause());
   const std::int64_t received_ms = net::steady_ms();
@@ -82,6 +82,7 @@ Reply Transaction::run(const std::string& text, const Parameters& parameters,
   Status started = result.admit(text, parameter_bytes);
   if (started) started = start(result, parameters);
   if (!started) return result.end(started).error();
+  result.keep_parameters(std::move(parameters));
   used_ms_ = net::steady_ms();
   Value::Object reply = json::object({{"t_first", used_ms_ - received_ms}, {"fields", Value()}});
   reply.values.back() = result.columns();

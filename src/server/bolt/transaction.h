@@ -29,7 +29,7 @@ class Transaction {
 
   /// Makes it explicit.
   Reply begin();
-  Reply run(const std::string& text, const Parameters& parameters, std::uint64_t parameter_bytes);
+  Reply run(const std::string& text, Parameters parameters, std::uint64_t parameter_bytes);
   /// PULL, or with `skips`, DISCARD.
   Reply pull(const Value::Object& extra, bool skips);
   Reply commit();

@@ -18,12 +18,14 @@ constexpr std::int64_t kEntryRenewalMs = 10'000;
 constexpr std::int64_t kEntryCurrentMs = 3 * kEntryRenewalMs;
 constexpr std::int64_t kEntryKeptMs = 3'600'000;
 
+std::string entry_key(const std::string& url) {
+  return kServersFolder + base::hex_of(base::sha256(url)).substr(0, 32);
+}
+
 }  // namespace
 
 BoltServers::BoltServers(std::shared_ptr<store::ObjectStore> objects, BoltServer own)
-    : objects_(std::move(objects)),
-      own_(std::move(own)),
-      key_(kServersFolder + base::hex_of(base::sha256(own_.url)).substr(0, 32)) {}
+    : objects_(std::move(objects)), own_(std::move(own)), key_(entry_key(own_.url)) {}
 
 Status BoltServers::announce() {
   const env::Clock& clock = env::real_env().clock;
@@ -37,6 +39,11 @@ Status BoltServers::announce() {
 }
 
 Status BoltServers::withdraw() { return objects_->remove(key_); }
+
+Status BoltServers::strike_off(const std::string& url) {
+  if (url.empty() || url == own_.url) return Unit{};
+  return objects_->remove(entry_key(url));
+}
 
 Result<std::vector<BoltServer>> BoltServers::list() const {
   std::vector<BoltServer> servers;

@@ -33,6 +33,8 @@ class BoltServers {
   /// Writes this server's entry if that is due.
   Status announce();
   Status withdraw();
+  /// Deletes the entry of a server that seems to hang. That server writes it again if it resumes.
+  Status strike_off(const std::string& url);
   /// The other servers. It deletes the entries of those that have long been silent.
   Result<std::vector<BoltServer>> list() const;
 

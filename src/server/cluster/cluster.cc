@@ -14,6 +14,7 @@
 #include "server/cluster/shared_graph.h"
 #include "server/cluster/watched_policy.h"
 #include "server/policy/binding.h"
+#include "storage/remote/store/aws_credentials.h"
 
 namespace braid::cluster {
 namespace {
@@ -165,11 +166,14 @@ class OpenCluster final : public Cluster {
   std::vector<GraphStatus> statuses() const override { return registry_.statuses(); }
   const std::string& catalog_path() const override { return catalog_path_; }
   Administration& administration() override { return administration_; }
+  std::vector<Error> reload() override;
   Status close() override;
 
  private:
   Result<ServedGraph> open_fixed(const GraphStatus& graph, const std::string& argument);
   Status serve_fixed(const GraphStatus& graph, ServedGraph served);
+  Result<StoredQueries> read_queries(const GraphStatus& graph, const Graph& handle) const;
+  Status reload_queries(const GraphStatus& graph) const;
 
   ClusterOptions options_;
   WatchedPolicy policy_;
@@ -194,7 +198,8 @@ Result<ServedGraph> OpenCluster::open_fixed(const GraphStatus& graph, const std:
   return fixed_.emplace_back(std::move(opened)).served(options_, {graph.tenant, graph.name});
 }
 
-Status OpenCluster::serve_fixed(const GraphStatus& graph, ServedGraph served) {
+Result<StoredQueries> OpenCluster::read_queries(const GraphStatus& graph,
+                                                const Graph& handle) const {
   SourceFiles files = SourceFiles::on_disk();
   std::vector<SourceFile> queries;
   for (const std::string& argument : options_.query_paths) {
@@ -203,8 +208,31 @@ Status OpenCluster::serve_fixed(const GraphStatus& graph, ServedGraph served) {
     BRAID_ASSIGN(const auto found, files.read_queries(path));
     queries.insert(queries.end(), found.begin(), found.end());
   }
-  BRAID_ASSIGN(const Snapshot snapshot, served.graph.read());
-  BRAID_ASSIGN(served.queries, compile_queries(queries, snapshot.schema()));
+  BRAID_ASSIGN(const Snapshot snapshot, handle.read());
+  return compile_queries(queries, snapshot.schema());
+}
+
+Status OpenCluster::reload_queries(const GraphStatus& graph) const {
+  BRAID_ASSIGN(const auto served, registry_.find({graph.tenant, graph.name}));
+  BRAID_ASSIGN(StoredQueries queries, read_queries(graph, served->graph));
+  served->queries.replace(std::move(queries));
+  return Unit{};
+}
+
+std::vector<Error> OpenCluster::reload() {
+  std::vector<Error> failures;
+  if (const Status keys = store::CredentialProvider::reload_all(); !keys)
+    failures.push_back(keys.error().prefixed("the keys of S3"));
+  for (const GraphStatus& graph : registry_.statuses()) {
+    if (options_.query_paths.empty() || graph.failure || !graph.incarnation.empty()) continue;
+    if (const Status read = reload_queries(graph); !read)
+      failures.push_back(read.error().prefixed("the stored queries of " + graph.name));
+  }
+  return failures;
+}
+
+Status OpenCluster::serve_fixed(const GraphStatus& graph, ServedGraph served) {
+  BRAID_ASSIGN(served.queries, read_queries(graph, served.graph));
   if (const auto rules = policy_of(served))
     BRAID_TRY(policy::check_rules_ever_fit(*rules, graph.name, served.graph));
   if (SharedGraph* const shared = served.shared) {
@@ -219,6 +247,8 @@ Status OpenCluster::start(const std::vector<GraphStatus>& fixed) {
   BRAID_TRY(policy_.open(options_.policy_file));
   Status damage = Unit{};
   for (std::size_t i = 0; i < fixed.size(); ++i) {
+    if (options_.is_stopping && options_.is_stopping())
+      return Error(ErrorCode::cancelled, "the server is shutting down");
     const GraphStatus& graph = fixed[i];
     first_graphs_.try_emplace(graph.tenant, graph.name);
     auto handle = open_fixed(graph, options_.graphs[i]);

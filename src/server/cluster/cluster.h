@@ -30,7 +30,7 @@ struct ServedGraph {
   Graph graph;
   /// Its own. Requests use Cluster::policy_of().
   std::shared_ptr<const policy::Policy> policy = {};
-  StoredQueries queries = {};
+  QuerySlot queries = {};
   /// The key of cursor MACs. It survives a restart.
   std::string cursor_secret = {};
   /// Null for a directory. It lives as long as the cluster.
@@ -67,6 +67,8 @@ struct ClusterOptions {
       on_event = {};
   /// HOST:PORT, for the routing tables of the other servers. Empty: this one does not serve Bolt.
   std::string bolt_address = {};
+  /// Asked before each of `graphs` is opened. If true, the opening fails with `cancelled`.
+  std::function<bool()> is_stopping = {};
 
   bool has_shared_graphs() const;
 };
@@ -107,6 +109,9 @@ class Cluster {
   /// The canonical path of the catalog graph, which may not exist yet; empty if there can be none.
   virtual const std::string& catalog_path() const = 0;
   virtual Administration& administration() = 0;
+  /// Reads ClusterOptions::query_paths and the keys of S3 again. Returns an error for each thing
+  /// that stays as it was.
+  virtual std::vector<Error> reload() = 0;
   virtual Status close() = 0;
 };
 

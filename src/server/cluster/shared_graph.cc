@@ -24,6 +24,11 @@ constexpr std::int64_t kStaleMsMin = 10'000;
 /// Failover takes a lease period and up to two of a reader's polls.
 constexpr std::int64_t kReaderPollsPerLease = 8;
 constexpr std::int64_t kWriterPollsPerLease = 2;
+/// After this many periods without activity, a reader polls once in this percentage of a period.
+/// That is longer than the time between two renewals, so each poll takes one request.
+constexpr std::int64_t kLeasesUntilIdle = 2;
+constexpr std::int64_t kIdlePollPercent = 75;
+constexpr std::int64_t kLeasesBetweenIdleReads = 20;
 
 /// The first server's conditional write decides the key, whether or not it is the writer.
 Result<std::string> shared_cursor_secret(const store::Stores& stores) {
@@ -132,9 +137,19 @@ env::NextStep SharedGraph::step() {
     if (polled) log_event("info", "storage_available", "the back end answers again");
     if (!polled) log_event("error", "storage_unavailable", to_string(polled.error()));
   }
-  return env::NextStep::after_ms(placement_.lease.lease_ms / (served_->is_writer && polled
-                                                                  ? kWriterPollsPerLease
-                                                                  : kReaderPollsPerLease));
+  return env::NextStep::after_ms(served_->is_writer && polled
+                                     ? placement_.lease.lease_ms / kWriterPollsPerLease
+                                     : reader_pause_ms(placement_.lease, !polled));
+}
+
+std::int64_t SharedGraph::reader_pause_ms(const WriterLease& lease, bool has_failed) {
+  const WriterLease before = std::exchange(seen_, lease);
+  if (is_wanted_.exchange(false) || has_failed || lease.state != WriterLease::State::kHeld ||
+      lease.is_late || lease.last != before.last || lease.placement_epoch != before.placement_epoch)
+    active_ms_ = net::steady_ms();
+  const std::int64_t period_ms = lease.lease_ms;
+  const bool is_idle = net::steady_ms() - active_ms_ >= kLeasesUntilIdle * period_ms;
+  return is_idle ? period_ms * kIdlePollPercent / 100 : period_ms / kReaderPollsPerLease;
 }
 
 Result<WriterLease> SharedGraph::read_lease(const Graph& graph) {
@@ -176,6 +191,9 @@ Status SharedGraph::poll() {
     return reopen_as_reader();
   }
   if (should_promote(lease)) {
+    // Otherwise routing tables would send drivers to the silent writer for their reads.
+    if (lease.state == State::kExpired && bolt_servers_)
+      std::ignore = bolt_servers_->strike_off(lease.address);
     const Status promoted = promote();
     if (promoted) return Unit{};
     if (promoted.error().code() != ErrorCode::locked) {
@@ -184,7 +202,8 @@ Status SharedGraph::poll() {
     }
     BRAID_TRY(reopen_as_reader());
     BRAID_TRY(read_lease(served_->graph));
-  } else if (net::steady_ms() - caught_up_ms_ >= lease.lease_ms) {
+  } else if (net::steady_ms() - caught_up_ms_ >=
+             lease.lease_ms * (caught_up_ms_ > active_ms_ ? kLeasesBetweenIdleReads : 1)) {
     // Otherwise the first request after a quiet period would have to replay all of it.
     BRAID_TRY(served_->graph.read());
     caught_up_ms_ = net::steady_ms();

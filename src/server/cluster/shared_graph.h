@@ -58,6 +58,7 @@ class SharedGraph {
   Result<std::shared_ptr<store::ObjectStore>> connect() const;
   /// For a request that found the placement outdated.
   void poll_soon() {
+    is_wanted_ = true;
     if (job_ != nullptr) job_->wake();
   }
   void stop_promoting() { may_promote_ = false; }
@@ -68,6 +69,8 @@ class SharedGraph {
  private:
   env::NextStep step();
   Status poll();
+  /// The time until a reader's next poll.
+  std::int64_t reader_pause_ms(const WriterLease& lease, bool has_failed);
   /// Whether another server with the same graphs is, or may soon be, the anchor's writer.
   bool belongs_elsewhere() const;
   bool should_promote(const WriterLease& lease);
@@ -89,12 +92,17 @@ class SharedGraph {
   std::string fingerprint_;
   std::optional<BoltServers> bolt_servers_;
   std::atomic<bool> may_promote_ = true;
+  std::atomic<bool> is_wanted_ = false;
 
   // Only the job uses these while it runs.
   std::shared_ptr<const ServedGraph> served_;
   bool needs_new_handle_ = false;
   std::int64_t polled_ms_ = 0;
   std::int64_t caught_up_ms_ = 0;
+  /// When the log last moved, the lease was not held, or a request looked for the writer.
+  std::int64_t active_ms_ = 0;
+  /// The lease at the previous poll.
+  WriterLease seen_;
   std::int64_t next_promotion_ms_ = 0;
   std::int64_t next_yield_ms_ = 0;
   std::optional<ErrorCode> logged_failure_;

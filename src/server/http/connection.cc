@@ -259,7 +259,10 @@ Status Connection::finish() {
 }
 
 bool Connection::pause(std::uint32_t milliseconds) {
-  if (head_.method == "HEAD") return false;
+  return head_.method != "HEAD" && wait(milliseconds);
+}
+
+bool Connection::wait(std::uint32_t milliseconds) {
   const env::Lock lock(mutex_);
   const auto is_over = [this] { return is_retired_ || cancellation_.is_cancelled(); };
   if (!is_over()) interrupted_.wait_for(mutex_, std::int64_t{milliseconds} * 1'000'000);

@@ -41,6 +41,7 @@ class Connection final : public Exchange, public ServedConnection {
     cancel();
   }
   bool pause(std::uint32_t milliseconds) override;
+  bool wait(std::uint32_t milliseconds) override;
   void on_stall(const std::function<bool()>& notify) override { request_.on_stall = notify; }
 
  private:

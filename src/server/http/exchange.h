@@ -62,6 +62,8 @@ class Exchange {
   virtual void interrupt() { cancellation().cancel(); }
   /// Waits. False as soon as the client has gone or the server is shutting down.
   virtual bool pause(std::uint32_t milliseconds) = 0;
+  /// As pause(), which is for a streamed response, but it also waits for a HEAD request.
+  virtual bool wait(std::uint32_t milliseconds) { return pause(milliseconds); }
   /// `notify` is called once if this exchange has to wait noticeably for a slow client. If it
   /// returns false, the read or write fails.
   virtual void on_stall(const std::function<bool()>& /*notify*/) {}

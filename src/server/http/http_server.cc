@@ -51,6 +51,18 @@ class EpollServer final : public HttpServer {
     });
   }
 
+  void start_protocols() override {
+    const Lock lock(mutex_);
+    serves_protocols_ = true;  // the next sweep accepts the clients that have waited
+  }
+
+  void replace_tls(const TlsContext& tls) override {
+    const Lock lock(mutex_);
+    for (auto& [id, listener] : listeners_) {
+      if (listener.tls != nullptr) listener.tls = tls;
+    }
+  }
+
   void stop(std::uint32_t grace_ms) override {
     Lock lock(mutex_);
     is_stopping_ = true;
@@ -164,6 +176,7 @@ class EpollServer final : public HttpServer {
   }
 
   void accept_all(const Listener& listener) {
+    if (listener.protocol && !serves_protocols_) return;
     const bool is_tcp = listener.path.empty();
     for (int i = 0; i < SOMAXCONN; ++i) {
       Address peer;
@@ -260,6 +273,7 @@ class EpollServer final : public HttpServer {
   std::size_t busy_ = 0;
   std::size_t attached_ = 0;
   Id last_id_ = 0;
+  bool serves_protocols_ = false;
   bool is_stopping_ = false;
 };
 

@@ -37,8 +37,12 @@ class HttpServer {
   virtual Status add_socket(const std::string& path) = 0;
   /// Also deletes the file. The socket's connections get no further requests served.
   virtual void remove_socket(const std::string& path) = 0;
-  /// Until then, clients wait in the listeners' queues.
+  /// For the later connections of the listeners that have TLS.
+  virtual void replace_tls(const TlsContext& tls) = 0;
+  /// Starts to serve HTTP. Until then, clients wait in the listeners' queues.
   virtual void start() = 0;
+  /// The same for the other protocols.
+  virtual void start_protocols() = 0;
   /// Stops listening, cancels the requests that outlast `grace_ms`, and waits for all handlers.
   virtual void stop(std::uint32_t grace_ms) = 0;
   virtual std::size_t connection_count() const = 0;

@@ -28,6 +28,8 @@ bool wait_for_stop_signal(int milliseconds) {
   return has_stop_signal;
 }
 
+void exit_at_once() { ::_exit(0); }
+
 void catch_hangup_signal() {
   struct sigaction action = {};
   action.sa_handler = [](int) { has_hangup_signal = true; };

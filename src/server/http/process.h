@@ -12,6 +12,8 @@ namespace braid::net {
 void catch_stop_signals();
 /// True if such a signal has arrived by the end of the wait.
 bool wait_for_stop_signal(int milliseconds);
+/// Ends the process with status 0, although other threads are still working.
+[[noreturn]] void exit_at_once();
 /// From now on SIGHUP is only recorded.
 void catch_hangup_signal();
 /// True if it has arrived since the last call.

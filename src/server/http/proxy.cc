@@ -181,6 +181,15 @@ Result<Transport> Proxy::connect(const ProxyRequest& request) {
   return transport;
 }
 
+Status Proxy::reload_authorities() {
+  const std::string file = env::environment_variable("BRAID_CA_FILE").value_or("");
+  const env::Lock lock(mutex_);
+  if (!tls_ && file.empty()) return Unit{};
+  BRAID_ASSIGN(tls_, load_client_tls(file));
+  idle_.clear();  // the previous authorities vouched for these
+  return Unit{};
+}
+
 Result<int> Proxy::relay(const ProxyRequest& request) {
   BRAID_ASSIGN(Transport server, connect(request));
   Relay transfer(request, server);

@@ -44,6 +44,8 @@ class Proxy {
   /// Sends the request at most once, and returns the status of the response. `outcome_unknown` if
   /// it fails after any of the request was sent.
   Result<int> relay(const ProxyRequest& request) BRAID_EXCLUDES(mutex_);
+  /// Reads the certificate authorities again. After an error, the previous ones stay in use.
+  Status reload_authorities() BRAID_EXCLUDES(mutex_);
 
  private:
   struct IdleConnection {

@@ -32,10 +32,12 @@ Status add_plain_token(const std::string& actor, std::string_view token, Credent
   return Unit{};
 }
 
-Status add_token_map(std::string_view text, const std::string& source, Credentials& tokens) {
+Status add_token_map(std::string_view text, const std::string& source, Credentials& tokens,
+                     bool may_be_empty = false) {
   BRAID_ASSIGN(const config::Node root, config::Node::parse(text, source));
   const auto members = root.members();
-  if (!members || members->empty()) return root.error(R"(expected {"ACTOR": "TOKEN", ...})");
+  if (!members || (members->empty() && !may_be_empty))
+    return root.error(R"(expected {"ACTOR": "TOKEN", ...})");
   for (const auto& [actor, field] : *members) {
     BRAID_ASSIGN(const std::string token, field.text());
     BRAID_TRY(field.locate(add_plain_token(actor, token, tokens)));
@@ -43,8 +45,9 @@ Status add_token_map(std::string_view text, const std::string& source, Credentia
   return Unit{};
 }
 
-/// An empty variable is an error, so that a missing secret does not turn authentication off.
-Result<Credentials> environment_tokens(env::FileSystem& files) {
+/// An empty variable is an error, so that a missing secret does not turn authentication off. On
+/// a reload, a file with `{}` revokes its last token.
+Result<Credentials> environment_tokens(env::FileSystem& files, bool is_reload = false) {
   Credentials tokens;
   for (const std::string prefix : {"BRAID", "OMNIGRAPH"}) {
     const std::string name = prefix + "_SERVER_BEARER_TOKEN";
@@ -58,7 +61,7 @@ Result<Credentials> environment_tokens(env::FileSystem& files) {
     if (const auto path = env::environment_variable(name + "S_FILE")) {
       const auto text = env::read_file(files, *path, kIdentityFileBytesMax);
       if (!text) return text.error().prefixed(name + "S_FILE");
-      BRAID_TRY(add_token_map(*text, *path, tokens));
+      BRAID_TRY(add_token_map(*text, *path, tokens, is_reload));
     }
   }
   return tokens;
@@ -82,8 +85,8 @@ class FileAuthenticator final : public Authenticator {
   FileAuthenticator(env::Env& env, std::string path, Credentials tokens)
       : env_(env),
         path_(std::move(path)),
-        environment_tokens_(std::move(tokens)),
-        keys_(env.clock) {}
+        keys_(env.clock),
+        tokens_(std::make_shared<const Credentials>(std::move(tokens))) {}
 
   /// Notices another file or size at once, and any other edit within a second.
   Result<std::shared_ptr<const IdentityFile>> current_file() BRAID_EXCLUDES(mutex_) {
@@ -120,11 +123,18 @@ class FileAuthenticator final : public Authenticator {
     }
     return check_file();
   }
+  Status reload_tokens() override {
+    BRAID_ASSIGN(Credentials tokens, environment_tokens(env_.files, true));
+    const env::Lock lock(mutex_);
+    tokens_ = std::make_shared<const Credentials>(std::move(tokens));
+    named_file_ = nullptr;
+    return Unit{};
+  }
   std::shared_ptr<const KnownNames> known_names() override {
     const auto file = current_file();
     if (!file) return nullptr;
     const env::Lock lock(mutex_);
-    if (std::exchange(named_file_, *file) != *file) names_ = names_in(**file, environment_tokens_);
+    if (std::exchange(named_file_, *file) != *file) names_ = names_in(**file, *tokens_);
     return names_;
   }
 
@@ -142,7 +152,8 @@ class FileAuthenticator final : public Authenticator {
   Result<std::vector<Identity>> present_identities(const Identity& earlier) override {
     BRAID_ASSIGN(const auto file, file_for_client());
     std::vector<Identity> found;
-    for (const Credentials* const known : {&file->tokens, &file->keys, &environment_tokens_}) {
+    const auto more = current_tokens();
+    for (const Credentials* const known : {&file->tokens, &file->keys, more.get()}) {
       for (const auto& [id, each] : *known) {
         if (each.identity.actor == earlier.actor && each.identity.tenant == earlier.tenant &&
             each.identity_at(env_.clock.now_ms()))
@@ -159,6 +170,11 @@ class FileAuthenticator final : public Authenticator {
   }
 
  private:
+  std::shared_ptr<const Credentials> current_tokens() BRAID_EXCLUDES(mutex_) {
+    const env::Lock lock(mutex_);
+    return tokens_;
+  }
+
   Result<std::shared_ptr<const IdentityFile>> file_for_client() {
     if (auto file = current_file()) return file;
     // The previous contents are not used, because the faulty edit may have been a revocation.
@@ -197,7 +213,8 @@ class FileAuthenticator final : public Authenticator {
     }
     const std::string_view token = base::trim(header.substr(kScheme.size()));
     const std::string hash = token_hash(token);  // so the lookup's timing reveals no token
-    for (const Credentials* const known : {&file.tokens, &environment_tokens_}) {
+    const auto more = current_tokens();
+    for (const Credentials* const known : {&file.tokens, more.get()}) {
       const auto found = known->find(hash);
       if (found != known->end()) return found->second.identity_at(now_ms);
     }
@@ -212,11 +229,12 @@ class FileAuthenticator final : public Authenticator {
 
   env::Env& env_;
   const std::string path_;
-  const Credentials environment_tokens_;
   KeyCache keys_;
   NonceCache nonces_;
 
   env::Mutex mutex_;
+  /// Those of the environment.
+  std::shared_ptr<const Credentials> tokens_ BRAID_GUARDED_BY(mutex_);
   Result<std::shared_ptr<const IdentityFile>> file_ BRAID_GUARDED_BY(mutex_) =
       std::make_shared<const IdentityFile>();
   std::optional<std::string> text_ BRAID_GUARDED_BY(mutex_);

@@ -75,6 +75,8 @@ class Authenticator {
   virtual Status check_file() { return Unit{}; }
   /// Reads the file at once, even if it seems unchanged, and then does check_file().
   virtual Status reload() { return Unit{}; }
+  /// Reads the token files of the environment again. After an error, the previous tokens stay.
+  virtual Status reload_tokens() { return Unit{}; }
   /// The same object until the file changes. Null if they are not known.
   virtual std::shared_ptr<const KnownNames> known_names() { return nullptr; }
   virtual Result<SignIn> sign_in() { return SignIn(); }

@@ -232,14 +232,15 @@ class OmnigraphCall final : public server::RouteCall {
       if (statement && statement->kind == gq::syntax::BranchStatement::Kind::merge)
         return merge_whole_rows(statement->name, statement->other);
     }
-    return route.handle(*this);
+    return RouteCall::run_route(route, given);
   }
 
   void keep_declared_parameters(Value::Object& given) {
     Parameters parameters = api::requested_parameters(*this);
     if (is({"queries_invoke"})) {
-      const auto stored = served().queries.find(text("name"));
-      if (stored == served().queries.end() || stored->second.language != Language::kGq) return;
+      const auto queries = served().queries.get();
+      const auto stored = queries->find(text("name"));
+      if (stored == queries->end() || stored->second.language != Language::kGq) return;
       drop_undeclared(stored->second.text, stored->first, parameters);
     } else if (api::requested_language(*this) == Language::kGq) {
       query_name_ = drop_undeclared(text("query"), text("name"), parameters);

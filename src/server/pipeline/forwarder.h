@@ -25,6 +25,7 @@ class Forwarder {
   /// Refuses a request that was forwarded for another graph, which happens if this server has the
   /// address of that graph's former writer. `graph` is null if the path names none.
   Status check_recipient(const net::RequestHead& head, const cluster::ServedGraph* graph) const;
+  Status reload_authorities() { return proxy_.reload_authorities(); }
   std::uint64_t forwarded_count() const { return forwarded_count_; }
 
  private:

@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "base/budget/memory_queue.h"
 #include "server/pipeline/admission.h"
 #include "server/pipeline/call.h"
 #include "server/pipeline/event_log.h"
@@ -16,6 +17,7 @@
 #include "server/pipeline/metrics.h"
 #include "server/pipeline/retention.h"
 #include "server/pipeline/router.h"
+#include "server/pipeline/storage_watch.h"
 #include "server/pipeline/transactions.h"
 
 namespace braid::server {
@@ -67,6 +69,10 @@ class Pipeline {
   Transactions& transactions() { return transactions_; }
   Forwarder& forwarder() { return forwarder_; }
   const std::shared_ptr<MemoryPool>& memory() const { return memory_; }
+  const std::shared_ptr<base::MemoryQueue>& memory_queue() const { return memory_queue_; }
+  StorageWatch& storage_watch() { return storage_watch_; }
+  /// A request's time does not count before this, while the graphs were opening.
+  std::int64_t started_ns() const { return started_ns_; }
   const Metrics& metrics() const { return metrics_; }
   void record(const RequestRecord& request);
 
@@ -80,6 +86,10 @@ class Pipeline {
   const std::string openapi_text_;
   Admission admission_;
   std::shared_ptr<MemoryPool> memory_;
+  const std::shared_ptr<base::MemoryQueue> memory_queue_ =
+      std::make_shared<base::MemoryQueue>(memory_, env::real_env().clock);
+  const std::int64_t started_ns_ = options_.clock->steady_ns();
+  StorageWatch storage_watch_{*options_.clock};
   Metrics metrics_;
   Forwarder forwarder_{cluster_};
   Transactions transactions_{cluster_, options_.limits, *options_.clock};
@@ -91,6 +101,9 @@ Routes complete_routes(Routes table, Pipeline* pipeline = nullptr);
 
 /// The local socket of a graph directory.
 std::string socket_path_of(const std::string& graph_path);
+
+/// The body of /healthz.
+Value::Object health_body();
 
 /// Only the handlers use `pipeline`.
 Routes service_routes(Pipeline* pipeline);

@@ -90,9 +90,12 @@ RouteCall::RouteCall(Pipeline& pipeline, net::Exchange& transport)
     : pipeline_(pipeline),
       transport_(transport),
       started_ns_(now_ns()),
-      began_ns_(transport.head().began_ns == 0 ? started_ns_ : transport.head().began_ns),
+      began_ns_(transport.head().began_ns == 0
+                    ? started_ns_
+                    : std::max(transport.head().began_ns, pipeline.started_ns())),
       permissions_(std::make_shared<Permissions>(pipeline.cluster())),
-      memory_(base::request_share(pipeline.memory())),
+      place_(std::make_shared<base::MemoryQueue::Place>(pipeline.memory_queue(), started_ns_)),
+      memory_(base::request_share(pipeline.memory(), place_)),
       budget_(*pipeline.options().clock, {.memory_bytes = UINT64_MAX, .pool = memory_}),
       ticket_(pipeline.admission(), transport),
       exchange_(transport, *this) {}
@@ -157,6 +160,7 @@ Status RouteCall::run_or_forward(const Match& match) {
 }
 
 Status RouteCall::require_writer() {
+  place_->set_mode(base::MemoryQueue::Place::Mode::kNeverWaits);
   if (!permissions_->graph || served().is_writer) {
     may_have_written_ = true;
     return Unit{};
@@ -282,6 +286,8 @@ Status RouteCall::admit() {
   }
   ticket_.set_label({&route, identity().tenant, identity().actor,
                      permissions_->graph ? served().name : std::string(), began_ns_, memory_});
+  if (route.admission == Route::Admission::kRead)
+    place_->set_mode(base::MemoryQueue::Place::Mode::kWaits);
   return enter_lane();
 }
 
@@ -289,24 +295,6 @@ Status RouteCall::enter_lane() {
   // A slow client counts as a stream, so that it cannot use up the capacity for reads and writes.
   transport_.on_stall([this] { return ticket_.enter(Lane::kStream, identity()).ok(); });
   return ticket_.enter(lane_of(*permissions_->route), identity());
-}
-
-Status RouteCall::hold(std::uint64_t bytes) {
-  if (cancellation().is_cancelled())
-    return Error(ErrorCode::cancelled, "the request was cancelled");
-  BRAID_TRY(check_time());
-  Status held = held_.grow(bytes);
-  if (held || held.error().code() != ErrorCode::resource_limit) return held;
-  return Error(ErrorCode::resource_limit,
-               "the request's data, once parsed, or its response exceeds the server's memory limit",
-               held.error().details())
-      .with("remedy",
-            "send or ask for less at a time, or see <serve.max_query_memory> of <@serve>"_refs);
-}
-
-void RouteCall::release() {
-  held_.clear();
-  ticket_.release();
 }
 
 bool RouteCall::has_raw_body() {
@@ -410,6 +398,8 @@ Status RouteCall::run_handler() {
 
 void RouteCall::conclude(const Status& outcome) {
   const Status in_time = std::exchange(watchdog_, nullptr) ? check_time() : Unit{};
+  place_->set_mode(base::MemoryQueue::Place::Mode::kNeverWaits);
+  leave_queue();
   exchange_.set_muted(false);
   store_nonce();
   if (!outcome) {
@@ -445,11 +435,13 @@ Status RouteCall::send(int status, const net::Headers& headers, std::string_view
   if (body.size() > kSmallBytes) {
     // An error, and the report of what is committed, are counted but never refused.
     if (status >= 400 || may_have_written_) {
+      place_->set_mode(base::MemoryQueue::Place::Mode::kNeverWaits);
       static_cast<void>(held_.grow(body.size()).ok());
     } else {
       BRAID_TRY(hold(body.size()));
     }
   }
+  leave_queue();
   return exchange_.send(status, headers, body);
 }
 

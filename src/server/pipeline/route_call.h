@@ -86,16 +86,19 @@ class RouteCall : public Call, private ResponseChecks {
   Value::Object error_body(const Error& error) override { return response_to(report(error)).body; }
   Status send(int status, const net::Headers& headers, std::string_view body) override;
   Status begin(int status, const net::Headers& headers) override {
+    end_restarts();
     return exchange_.begin(status, headers);
   }
-  Status write(std::string_view bytes) override { return exchange_.write(bytes); }
+  Status write(std::string_view bytes) override {
+    leave_queue();
+    return exchange_.write(bytes);
+  }
   bool pause(std::uint32_t milliseconds) override { return exchange_.pause(milliseconds); }
 
  protected:
-  /// Runs the handler. It may change `given`, which is fields().
-  virtual Status run_route(const Route& route, Value::Object& /*given*/) {
-    return route.handle(*this);
-  }
+  /// Runs the handler, and again if a read had to give its memory to another. An override may
+  /// change `given`, which is fields().
+  virtual Status run_route(const Route& route, Value::Object& given);
   virtual ErrorResponse response_to(const Error& error) const;
   /// Whether a body is read as JSON. Its type is ignored, so that a plain `curl -d` works.
   virtual bool is_json() const { return true; }
@@ -110,6 +113,14 @@ class RouteCall : public Call, private ResponseChecks {
   std::shared_ptr<Caller> new_caller(const std::shared_ptr<Permissions>& permissions = {});
   virtual void adapt_caller(Caller& /*caller*/) const {}
   Status check_still_allowed() override;
+  /// From allow_restarts() to end_restarts(), a read that lacks memory may fail so that it frees
+  /// what it holds. If should_restart() then, the caller runs it again after await_turn().
+  void allow_restarts();
+  void end_restarts();
+  bool should_restart(const Error& error) const;
+  Status await_turn();
+  /// Before the request waits for its client.
+  void leave_queue() { place_->leave(); }
   /// For the log and the metrics.
   void set_status(int status) { exchange_.set_status(status); }
 
@@ -161,11 +172,13 @@ class RouteCall : public Call, private ResponseChecks {
   cluster::SharedGraph* needs_writer_of_ = nullptr;
   std::string_view forwarded_graph_;
   std::shared_ptr<Permissions> permissions_;
+  const std::shared_ptr<base::MemoryQueue::Place> place_;
   /// The request's share of the server's pool.
   const std::shared_ptr<MemoryPool> memory_;
   /// For the body and the response. The work on the graph has its own budgets.
   base::Budget budget_;
   base::Reservation held_{budget_};
+  std::uint64_t held_bytes_ = 0;
   Admission::Ticket ticket_;
   const std::shared_ptr<const Unit> lifetime_ = std::make_shared<const Unit>();
   /// Enforces the time limit on work that began during an upload, once that has ended.

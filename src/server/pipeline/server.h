@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Runs a server: opens the graphs, listens, and shuts down on SIGINT or SIGTERM.
+// Runs a server: listens, opens the graphs, and shuts down on SIGINT or SIGTERM.
 // Layer: pipeline. Threads: the main thread.
 #pragma once
 
@@ -36,12 +36,13 @@ struct ServerOptions {
   cluster::ClusterOptions cluster;
   PipelineOptions pipeline;
   RetentionPolicy retention = {};
-  /// SIGHUP reads the policy and the identities again, instead of ending the process.
+  /// SIGHUP reads the configured files again, instead of ending the process.
   bool reloads_on_hangup = false;
   BoltOptions bolt = {};
 };
 
-/// Calls `on_ready` once requests are accepted. Returns after the graphs are closed.
+/// Calls `on_ready` once the graphs are open, and returns after they are closed. If a stop signal
+/// arrives while a graph takes long to open, it ends the process with status 0 instead.
 Status serve(ServerOptions options, Routes routes,
              const std::function<Status(const std::string& url)>& on_ready);
 

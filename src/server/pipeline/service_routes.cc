@@ -9,9 +9,11 @@
 
 #include "base/env/cache_memory.h"
 #include "base/env/cache_pool.h"
+#include "base/env/disk_usage.h"
 #include "base/env/heap_watch.h"
 #include "base/env/real.h"
 #include "engine/core/clock_status.h"
+#include "engine/core/storage_status.h"
 #include "formats/json/json.h"
 #include "server/cluster/shared_graph.h"
 #include "server/cluster/watched_policy.h"
@@ -23,11 +25,7 @@
 namespace braid::server {
 namespace {
 
-Status send_health(Call& call) {
-  return call.reply(json::object({{"status", "ok"},
-                                  {"version", BRAID_VERSION},
-                                  {"internal_schema_version", backend::kFormat}}));
-}
+Status send_health(Call& call) { return call.reply(health_body()); }
 
 /// Of the graphs in shared storage. Readiness is public, so it names none of them.
 struct PlacementSummary {
@@ -58,7 +56,7 @@ struct PlacementSummary {
   }
 };
 
-/// The server answers only after it has opened its graphs, so none is loading.
+/// StartupGate answers while the graphs open, so none is loading here.
 Status send_readiness(const Pipeline& pipeline, Call& call) {
   std::uint64_t ready = 0;
   std::uint64_t blocked = 0;
@@ -104,7 +102,8 @@ std::string metric_head(std::string_view name, std::string_view help) {
                      name.ends_with("_total") ? "counter" : "gauge");
 }
 
-/// Of shared storage and the retention policy. It names only the graphs of `tenant`.
+/// Of disks, maintenance, shared storage and the retention policy. It names only the graphs of
+/// `tenant`.
 std::string storage_metrics(Pipeline& pipeline, std::string_view tenant) {
   std::map<std::string_view, std::string> families;
   const auto add = [&](std::string_view name, std::string_view help, std::uint64_t value,
@@ -114,9 +113,24 @@ std::string storage_metrics(Pipeline& pipeline, std::string_view tenant) {
     lines += fmt::format("braid_{}{} {}\n", name, labels, value);
   };
   for (const auto& graph : pipeline.cluster().graphs()) {
-    if (graph->shared == nullptr || graph->tenant != tenant) continue;
+    if (graph->tenant != tenant) continue;
+    const std::string name = json::to_text(graph->name);
+    const std::string label = fmt::format("{{graph={}}}", name);
+    if (const auto status = engine::storage_status(graph->graph)) {
+      add("log_unpacked_records", "Log records after the last packing", status->unpacked_records,
+          label);
+      for (const engine::StorageStatus::Failures& failures : status->failures) {
+        add("maintenance_failures_total", "Background maintenance that failed", failures.count,
+            fmt::format(R"({{graph={},task="{}"}})", name, failures.task));
+      }
+      if (const auto free_bytes = env::free_disk_bytes(status->directory)) {
+        add("disk_bytes", "Disk space of the graph's directory, or of its cache",
+            pipeline.storage_watch().disk_bytes(status->directory), label);
+        add("disk_free_bytes", "Free space on that disk", *free_bytes, label);
+      }
+    }
+    if (graph->shared == nullptr) continue;
     const cluster::Placement now = graph->shared->placement();
-    const std::string label = fmt::format("{{graph={}}}", json::to_text(graph->name));
     add("writer", "Whether this server is the writer", graph->is_writer ? 1U : 0U, label);
     add("placement_epoch", "The epoch of the writer's lease", now.lease.placement_epoch, label);
     add("storage_up", "Whether the back end answers", now.is_reachable ? 1U : 0U, label);
@@ -176,6 +190,8 @@ Status send_metrics(Pipeline& pipeline, Call& call) {
         commit_time_ahead_seconds(call.cluster(), call.identity().tenant));
   gauge("query_memory_bytes", "Memory of running statements", pipeline.memory()->bytes_used);
   gauge("query_memory_limit_bytes", "The limit of that memory", pipeline.memory()->bytes_max);
+  gauge("queued_reads", "Reads that take turns for that memory", pipeline.memory_queue()->size());
+  gauge("processors", "The processors that queries may use", env::real_env().workers.parallelism());
   const env::CachePool& caches = env::CachePool::of_process();
   gauge("memory_limit_bytes", "The memory budget of the process", env::memory_bytes());
   gauge("work_memory_bytes", "Memory of statements and index builds", env::work_bytes());
@@ -194,6 +210,12 @@ Status send_metrics(Pipeline& pipeline, Call& call) {
 }
 
 }  // namespace
+
+Value::Object health_body() {
+  return json::object({{"status", "ok"},
+                       {"version", BRAID_VERSION},
+                       {"internal_schema_version", backend::kFormat}});
+}
 
 Routes service_routes(Pipeline* pipeline) {
   using Type = Field::Type;

@@ -37,8 +37,9 @@ Status handle_invoke(server::Call& call, bool is_conditional) {
   const std::string name = call.text("name");
   const Status allowed = call.authorise({Action::kInvokeQuery});
   if (!allowed && allowed.error().code() != ErrorCode::denied) return allowed.error();
-  const auto found = call.served().queries.find(name);
-  if (!allowed || found == call.served().queries.end()) return unavailable_query(call);
+  const auto queries = call.served().queries.get();
+  const auto found = queries->find(name);
+  if (!allowed || found == queries->end()) return unavailable_query(call);
   const cluster::StoredQuery& stored = found->second;
   if (call.field("expect_mutation") != nullptr &&
       call.flag("expect_mutation") != stored.is_mutation) {
@@ -68,7 +69,8 @@ Status handle_invoke(server::Call& call, bool is_conditional) {
 Status handle_queries(server::Call& call) {
   BRAID_TRY(call.authorise({Action::kRead, call.text("branch", "main")}));
   Value::List queries;
-  for (const auto& entry : call.served().queries) queries.emplace_back(entry.second.description);
+  const auto stored = call.served().queries.get();
+  for (const auto& entry : *stored) queries.emplace_back(entry.second.description);
   return call.reply(json::object({{"queries", std::move(queries)}}));
 }
 

@@ -124,7 +124,7 @@ Status ArchivedLog::truncate_below(Position keep_from) {
   return live_->truncate_below(std::min(keep_from, image_position(*this).next()));
 }
 
-Result<Removed> ArchivedLog::remove_replaced() {
+Result<Removed> ArchivedLog::remove_replaced(bool spares_images) {
   BRAID_ASSIGN(const auto names, folder_.list());
   Removed removed;
   if (names.empty()) return removed;
@@ -145,6 +145,11 @@ Result<Removed> ArchivedLog::remove_replaced() {
   for (const std::string& name : unused) {
     const auto info = folder_.env.files.stat(folder_.path_of(name));
     if (!name.starts_with('0') || (info && info->is_directory)) continue;  // not written by Braid
+    if (spares_images && name.ends_with(".image") && info &&
+        info->size_bytes > kWholeFileBytesMax) {
+      removed.has_spared = true;
+      continue;
+    }
     const Status gone = folder_.env.files.remove(folder_.path_of(name));
     if (!gone && gone.error().code() != ErrorCode::not_found) return gone.error();
     removed.files += 1;

@@ -27,6 +27,7 @@ struct Generation {
 struct Removed {
   std::uint64_t files = 0;
   std::uint64_t bytes = 0;
+  bool has_spared = false;
 };
 
 class ArchivedLog final : public log::CommitLog {
@@ -51,7 +52,8 @@ class ArchivedLog final : public log::CommitLog {
   Status with_generation(const std::function<Status(const Generation&)>& work) const;
   /// Truncates the live log behind the archive, and deletes the archive files that the newest
   /// record does not name. Safe to repeat. Requires: no append has an unknown outcome.
-  Result<Removed> remove_replaced();
+  /// `spares_images`: keeps the images that a reader may still be reading in parts.
+  Result<Removed> remove_replaced(bool spares_images = false);
   /// Reports each archive file that is missing or altered.
   void verify_files(const std::function<void(const Error&)>& found) const;
 

@@ -3,14 +3,17 @@
 // Threads: a writer belongs to one thread; a BlockFile may be read by any.
 #pragma once
 
+#include <atomic>
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
 #include <vector>
 
 #include "base/env/env.h"
+#include "base/env/partial_file.h"
 #include "base/util/coding.h"
 #include "storage/archive/manifest.h"
 
@@ -18,6 +21,8 @@ namespace braid::archive {
 
 /// A block ends with the item that brings it to this size, before compression.
 inline constexpr std::size_t kRawBlockBytes = std::size_t{32} << 10;
+/// In shared storage, a larger file is downloaded in ranges.
+inline constexpr std::uint64_t kWholeFileBytesMax = std::uint64_t{256} << 10;
 
 /// An archive directory. `env` outlives it.
 struct Folder {
@@ -33,6 +38,8 @@ struct Folder {
   Status check(const FileRef& file) const;
 };
 
+/// Whether the name or path is that of a packing's image (packing.h).
+bool is_packed_image(std::string_view name);
 /// `corrupt` {file, remedy}.
 Error damaged(const std::string& path, std::string_view what);
 
@@ -47,12 +54,15 @@ class BlockWriter {
 
   /// `key` is stored in the index, and must not descend.
   Status add(std::uint64_t key, std::string_view raw);
+  /// Adds a last block that reads as empty, except through BlockFile::read_appendix().
+  Status add_appendix(std::string_view raw);
   std::uint64_t size_bytes() const { return size_bytes_; }
   /// Makes the file durable under its name.
   Result<FileRef> finish();
 
  private:
   Status append(std::string_view bytes);
+  Status append_block(std::uint64_t key, std::string_view frame);
   std::string temporary_path() const { return folder_.path_of(name_ + ".tmp"); }
 
   const Folder folder_;
@@ -74,14 +84,29 @@ class BlockFile {
 
   /// `corrupt` {file} if the file is missing or its index is damaged.
   static Result<std::shared_ptr<const BlockFile>> open(const Folder& folder, const FileRef& file);
+  /// The same, but in shared storage only the blocks that are read are downloaded.
+  static Result<std::shared_ptr<const BlockFile>> open_partly(const Folder& folder,
+                                                              const FileRef& file);
 
   const std::string& path() const { return path_; }
   const std::vector<Block>& blocks() const { return blocks_; }
   Result<std::string> read(const Block& block) const;
+  /// Downloads the blocks from `first` to `last` together.
+  Status load(const Block& first, const Block& last) const;
+  /// Nothing if the last block is no appendix.
+  Result<std::optional<std::string>> read_appendix() const;
 
  private:
+  Status read_index(std::uint64_t size_bytes);
+  Result<std::string> bytes_at(std::uint64_t offset, std::uint64_t size_bytes) const;
+  /// The block as it is stored, with a correct checksum.
+  Result<std::string> frame_of(const Block& block) const;
+
   std::string path_;
+  /// One of the two is set.
   std::unique_ptr<env::File> file_;
+  std::shared_ptr<const env::PartialFile> partial_;
+  mutable std::atomic<int> missed_blocks_{0};
   std::vector<Block> blocks_;
 };
 

@@ -1,21 +1,71 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "storage/archive/entry_file.h"
 
+#include <algorithm>
+
 #include "storage/state/keys.h"
 
 namespace braid::archive {
 
 Status EntryWriter::add(const state::StateWrite& entry) {
+  if (block_.size() == 0) first_keys_.bytes(entry.key);
   block_.bytes(entry.key);
   block_.varint(entry.value ? entry.value->size() + 1 : 0);
   if (entry.value) block_.raw(*entry.value);
-  if (block_.size() < kRawBlockBytes) return Unit{};
-  return file_.add(0, std::exchange(block_, {}).view());
+  return block_.size() < kRawBlockBytes ? Status(Unit{}) : end_block();
+}
+
+Status EntryWriter::end_block() {
+  return block_.size() == 0 ? Status(Unit{}) : file_.add(0, std::exchange(block_, {}).view());
 }
 
 Result<FileRef> EntryWriter::finish() {
-  if (block_.size() > 0) BRAID_TRY(file_.add(0, block_.view()));
+  BRAID_TRY(end_block());
   return file_.finish();
+}
+
+Result<FileRef> EntryWriter::finish_sorted() {
+  BRAID_TRY(end_block());
+  if (file_.size_bytes() > kWholeFileBytesMax) BRAID_TRY(file_.add_appendix(first_keys_.view()));
+  return file_.finish();
+}
+
+Result<ImageParts> ImageParts::open(const Folder& folder, const FileRef& image) {
+  ImageParts parts;
+  BRAID_ASSIGN(parts.file_, BlockFile::open_partly(folder, image));
+  BRAID_ASSIGN(const auto appendix, parts.file_->read_appendix());
+  if (!appendix) {
+    BRAID_TRY(folder.check(image));
+    BRAID_ASSIGN(parts.file_, BlockFile::open(folder, image));
+    parts.begins_.emplace_back();
+    return parts;
+  }
+  base::ByteReader reader(*appendix);
+  while (reader.remaining() > 0) parts.begins_.emplace_back(reader.bytes());
+  if (reader.failed() || parts.begins_.empty() || !std::ranges::is_sorted(parts.begins_) ||
+      parts.begins_.size() + 1 != parts.file_->blocks().size())
+    return damaged(parts.file_->path(), "has a damaged list of keys");
+  parts.begins_.front().clear();
+  return parts;
+}
+
+std::size_t ImageParts::part_of(std::string_view key) const {
+  const auto after = std::ranges::upper_bound(begins_, key, std::less<>());
+  return static_cast<std::size_t>(after - begins_.begin()) - 1;
+}
+
+Status ImageParts::read(std::size_t first, std::size_t last,
+                        const std::function<Status(state::StateWrite&)>& visit) const {
+  const std::vector<BlockFile::Block>& blocks = file_->blocks();
+  const std::size_t end = count() == 1 ? blocks.size() : last + 1;
+  if (first < end) BRAID_TRY(file_->load(blocks[first], blocks[end - 1]));
+  for (std::size_t i = first; i < end; ++i) {
+    BRAID_ASSIGN(const std::string block, file_->read(blocks[i]));
+    auto entries = decode_entries(block);
+    if (!entries) return damaged(file_->path(), "has a malformed entry");
+    for (state::StateWrite& entry : *entries) BRAID_TRY(visit(entry));
+  }
+  return Unit{};
 }
 
 Result<std::vector<state::StateWrite>> decode_entries(std::string_view block) {

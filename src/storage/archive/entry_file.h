@@ -21,10 +21,36 @@ class EntryWriter {
 
   Status add(const state::StateWrite& entry);
   Result<FileRef> finish();
+  /// The same for entries that were added in key order. A large file lists the first key of each
+  /// block in its appendix.
+  Result<FileRef> finish_sorted();
 
  private:
+  Status end_block();
+
   BlockWriter file_;
   base::ByteWriter block_;
+  base::ByteWriter first_keys_;
+};
+
+/// An image as consecutive ranges of keys, which can be read separately. Threads: any.
+class ImageParts {
+ public:
+  static Result<ImageParts> open(const Folder& folder, const FileRef& image);
+
+  /// A file that is small or from an earlier release has only one part.
+  std::size_t count() const { return begins_.size(); }
+  /// The part that has the key, if the image does.
+  std::size_t part_of(std::string_view key) const;
+  /// The lower bound of the part's keys, and the upper bound of those of the previous part.
+  const std::string& begin_of(std::size_t part) const { return begins_[part]; }
+  /// Visits the entries of the parts from `first` to `last`.
+  Status read(std::size_t first, std::size_t last,
+              const std::function<Status(state::StateWrite&)>& visit) const;
+
+ private:
+  std::shared_ptr<const BlockFile> file_;
+  std::vector<std::string> begins_;
 };
 
 Result<std::vector<state::StateWrite>> decode_entries(std::string_view block);

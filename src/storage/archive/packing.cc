@@ -37,6 +37,16 @@ std::optional<Position> base_record_of(const Manifest& manifest) {
   return base;
 }
 
+Position last_reduction(const Generation& generation) {
+  return base_record_of(generation.manifest).value_or(generation.record);
+}
+
+bool is_of_packed_image(const Error& error) {
+  const std::string* const file = error.detail("file");
+  return (error.code() == ErrorCode::corrupt || error.code() == ErrorCode::io_error) &&
+         file != nullptr && is_packed_image(*file);
+}
+
 Result<std::shared_ptr<const Generation>> replay_base(const ArchivedLog& log) {
   std::shared_ptr<const Generation> found = log.generation();
   if (const std::optional<Position> record = base_record_of(found->manifest)) {

@@ -16,6 +16,11 @@ namespace braid::archive {
 std::string packed_image_kind(Position base);
 /// That position, which is 0 if the log is whole. Nothing unless a packing wrote the archive.
 std::optional<Position> base_record_of(const Manifest& manifest);
+/// The position of the last truncation record that is no packing, or 0. Every later record is
+/// unchanged, so a state store that has passed it needs no image.
+Position last_reduction(const Generation& generation);
+/// Whether the error says that the image of a packing is missing or damaged.
+bool is_of_packed_image(const Error& error);
 
 /// The base of the newest truncation; that truncation itself if it is no packing, or if the base
 /// is damaged. Earlier releases delete the files of a base.

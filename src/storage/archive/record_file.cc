@@ -131,7 +131,7 @@ RecordCache::Records RecordCache::find(Position position) {
 Result<std::shared_ptr<const BlockFile>> RecordCache::open(const Folder& folder,
                                                            const FileRef& file) {
   if (auto opened = files_.get(file.name)) return opened;
-  BRAID_ASSIGN(auto opened, BlockFile::open(folder, file));
+  BRAID_ASSIGN(auto opened, BlockFile::open_partly(folder, file));
   files_.put(file.name, opened, opened->blocks().size() * sizeof(BlockFile::Block));
   return opened;
 }

@@ -45,8 +45,9 @@ Result<std::shared_ptr<const table::FragmentEdges>> FragmentStore::edges(
   }
   BRAID_ASSIGN(const auto rows, fragment(pin, type, true));
   if (rows->is_packed()) {
-    const auto packed = std::make_shared<const index::PackedAdjacency>(
-        rows, pin.digest, map_derived(index_path_of(pin.object)));
+    BRAID_ASSIGN(const arrow::Buffer file, map_derived(index_path_of(pin.object)));
+    BRAID_TRY(index::PackedAdjacency::load_directory(*rows, file));
+    const auto packed = std::make_shared<const index::PackedAdjacency>(rows, pin.digest, file);
     const env::Lock lock(mutex_);
     open_packed_[pin.object] = packed;
     return std::shared_ptr<const table::FragmentEdges>(packed);
@@ -70,7 +71,9 @@ Status FragmentStore::ensure_adjacency(const table::Pin& pin,
   if (files_.stat(path)) {
     BRAID_ASSIGN(const auto rows, fragment(pin, type, true));
     if (rows->is_packed()) {
-      if (index::PackedAdjacency(rows, pin.digest, map_derived(path)).is_file_intact())
+      const auto file = files_.map(path);
+      if (file &&
+          index::PackedAdjacency(rows, pin.digest, {(*file)->bytes(), *file}).is_file_intact())
         return Unit{};
     } else if (const auto stored = open_index(pin);
                stored && *stored != nullptr && (*stored)->check()) {

@@ -12,6 +12,7 @@ namespace arrow = columnar::arrow;
 
 // Smaller fragments gain little, and remain readable by Arrow tools and by earlier releases.
 constexpr std::size_t kPackedRowsMin = 8192;
+constexpr std::uint64_t kPackedBytesMin = std::uint64_t{1} << 20U;
 
 // Hands on to a file, and sums what goes by.
 class DigestSink final : public arrow::Sink {
@@ -65,6 +66,7 @@ Status FragmentFile::open(const table::FragmentOptions& options) {
   stored.with_compact_vectors = true;
   stored.with_statistics = true;
   stored.packed_rows_min = kPackedRowsMin;
+  stored.packed_bytes_min = kPackedBytesMin;
   stored.store_blob = [this](std::string_view bytes) -> Result<table::BlobManifest> {
     if (!parts_->chunks) parts_->chunks.emplace(store_.chunks());
     BRAID_TRY(parts_->chunks->append(bytes));
@@ -77,6 +79,8 @@ Status FragmentFile::open(const table::FragmentOptions& options) {
 }
 
 Status FragmentFile::append(const table::FragmentRow& row) { return parts_->writer->append(row); }
+
+bool FragmentFile::is_full() const { return parts_->writer->is_full(); }
 
 table::FragmentWriter& FragmentFile::writer() { return *parts_->writer; }
 

@@ -11,6 +11,7 @@
 #include "base/util/hash.h"
 #include "storage/fragments/run_file.h"
 #include "storage/index/index_store.h"
+#include "storage/table/fragment_ranges.h"
 
 namespace braid::fragments {
 namespace {
@@ -92,15 +93,18 @@ std::string FragmentStore::index_path_of(std::string_view object) const {
                    std::string(base) + std::string(kIndexSuffix));
 }
 
-Result<std::shared_ptr<const env::MappedFile>> FragmentStore::map(const table::Pin& pin) const {
+Result<std::shared_ptr<const env::MappedFile>> FragmentStore::map(const table::Pin& pin,
+                                                                  Extent extent) const {
   // What a record names is a name, never a path to somewhere else.
   if (pin.object.find('/') != std::string::npos || !pin.object.ends_with(kSuffix)) {
     return wrong_file(pin.object, "named as none is");
   }
   const std::string path = path_of(pin.object);
   env::CachingFileSystem* const cache = env::cache_of(files_);
-  auto mapped =
-      cache == nullptr ? files_.map(path) : cache->map_expected({path, pin.size_bytes, pin.digest});
+  const env::ExpectedFile expected{path, pin.size_bytes, pin.digest};
+  auto mapped = cache != nullptr && extent == Extent::kWhole
+                    ? cache->map_expected(expected)
+                    : env::map_partly(files_, path, &expected);
   if (!mapped) {
     const ErrorCode code = mapped.error().code();
     if (code == ErrorCode::not_found) return wrong_file(path, "missing");
@@ -132,12 +136,23 @@ Result<std::shared_ptr<const table::Fragment>> FragmentStore::fragment(
 Result<std::shared_ptr<const table::Fragment>> FragmentStore::uncached_fragment(
     const table::Pin& pin, const std::shared_ptr<const schema::RecordType>& type,
     bool is_edge) const {
-  BRAID_ASSIGN(const auto mapped, map(pin));
-  auto fragment =
-      table::Fragment::open(mapped->bytes(), mapped, type, is_edge, path_of(pin.object), blobs());
-  if (!fragment) return in_file(fragment.error(), path_of(pin.object));
+  const std::string path = path_of(pin.object);
+  BRAID_ASSIGN(auto mapped, map(pin, Extent::kRanges));
+  if (const auto partial = env::partial_of(mapped)) {
+    if (const Status loaded = table::load_footer(*partial, type->properties.size()); loaded) {
+      auto fragment =
+          table::Fragment::open(mapped->bytes(), mapped, type, is_edge, path, blobs(), partial);
+      if (fragment && (*fragment)->rows() == pin.summary.rows) return fragment;
+    } else if (loaded.error().code() != ErrorCode::corrupt) {
+      return loaded.error();
+    }
+    // It is a plain fragment, or the range is damaged. The whole file is compared with its digest.
+    BRAID_ASSIGN(mapped, map(pin));
+  }
+  auto fragment = table::Fragment::open(mapped->bytes(), mapped, type, is_edge, path, blobs());
+  if (!fragment) return in_file(fragment.error(), path);
   if ((*fragment)->rows() != pin.summary.rows) {
-    return wrong_file(path_of(pin.object), "of another number of rows than its pin says");
+    return wrong_file(path, "of another number of rows than its pin says");
   }
   return fragment;
 }
@@ -256,9 +271,11 @@ Status FragmentStore::replace_index(const std::string& path, std::string_view by
   return put_index(path, bytes);
 }
 
-arrow::Buffer FragmentStore::map_derived(const std::string& path) const {
-  const auto mapped = files_.map(path);
-  return mapped ? arrow::Buffer((*mapped)->bytes(), *mapped) : arrow::Buffer();
+Result<arrow::Buffer> FragmentStore::map_derived(const std::string& path) const {
+  const auto mapped = env::map_partly(files_, path);
+  if (mapped) return arrow::Buffer((*mapped)->bytes(), *mapped, env::partial_of(*mapped).get());
+  if (env::calls_for_rebuild(mapped.error())) return arrow::Buffer();
+  return mapped.error();
 }
 
 Result<std::unique_ptr<FragmentFile>> FragmentStore::begin(
@@ -316,57 +333,6 @@ Result<std::string> RunFile::read(std::uint64_t offset, std::size_t size) const 
   BRAID_ASSIGN(const std::size_t read, file_->read_at(offset, bytes.data(), size));
   if (read == size) return bytes;
   return wrong_file(path_, "cut short");
-}
-
-Result<std::unique_ptr<FragmentFile>> FragmentStore::write_rows(
-    const Ulid& operation, std::size_t ordinal, const table::TableChanges& changes,
-    const schema::Schema& schema, const std::function<Status()>& may_go_on) {
-  constexpr std::size_t kRowsBetweenChecks = 1'024;
-  // Of the caller's schema, which lives as long as this call.
-  const std::shared_ptr<const schema::RecordType> type(std::shared_ptr<const void>(),
-                                                       table::type_of(schema, changes.table));
-  BRAID_ASSERT(type != nullptr);
-  table::FragmentOptions options;
-  for (const table::RowChange& change : changes.rows) {
-    if (change.kind == table::ChangeKind::insert) continue;
-    options.with_previous = true;
-    options.with_removed = options.with_removed || change.kind == table::ChangeKind::remove;
-  }
-  const bool is_edge = schema.edge_type(type->id) != nullptr;
-  BRAID_ASSIGN(auto file, begin(operation, ordinal, type, is_edge, options));
-  table::FragmentRow row;  // one for all: its memory is used again
-  std::size_t rows = 0;
-  for (const table::RowChange& change : changes.rows) {
-    if (may_go_on && rows++ % kRowsBetweenChecks == 0) BRAID_TRY(may_go_on());
-    row.row = change.row;
-    row.previous = change.previous;
-    row.removed = change.kind == table::ChangeKind::remove;
-    BRAID_TRY(file->append(row));
-  }
-  return file;
-}
-
-Result<std::vector<table::Pin>> FragmentStore::stage(
-    const Ulid& operation, const std::vector<table::TableChanges>& changes,
-    const schema::Schema& schema, const StageOptions& options) {
-  const auto stage_one = [&](std::size_t i) -> Result<table::Pin> {
-    BRAID_ASSIGN(const auto file, write_rows(operation, options.first_ordinal + i, changes[i],
-                                             schema, options.may_go_on));
-    if (options.written) options.written(i);
-    return file->finish();
-  };
-  std::vector<table::Pin> pins(changes.size());
-  std::vector<Status> statuses(changes.size(), Unit{});
-  options.crew.run(changes.size(), [&](std::size_t i) {
-    auto pin = stage_one(i);
-    if (pin) {
-      pins[i] = *std::move(pin);
-    } else {
-      statuses[i] = std::move(pin).error();
-    }
-  });
-  for (Status& status : statuses) BRAID_TRY(std::move(status));
-  return pins;
 }
 
 FragmentStore::Operation::Operation(FragmentStore& store, const Ulid& id) : store_(store), id_(id) {

@@ -125,17 +125,17 @@ class FragmentStore : public table::FragmentSource {
 
   struct StageOptions {
     env::Crew crew = {};
-    /// The files of one operation have ordinals of their own.
-    std::size_t first_ordinal = 0;
-    /// Told once the rows of the table at this place are not needed here any more, before its index
-    /// is made: by whoever of the crew wrote them.
+    /// The bytes of the fragments that a table has already, for the size of its pieces.
+    std::function<std::uint64_t(TableId)> stored_bytes = nullptr;
+    /// Told once the rows of the table at this place are not needed here any more, by the thread of
+    /// the crew that wrote them.
     std::function<void(std::size_t)> written = nullptr;
     /// Called at intervals, from any thread of the crew. Its error ends the writing.
     std::function<Status()> may_go_on = nullptr;
   };
-  /// Writes the rows of each table into a fragment of its own, all of them durable (G3), and the
-  /// indexes of those with edges as far as that succeeds (G5). After an error, discard() what was
-  /// written.
+  /// Writes the rows of each table into pieces of its own (table/piece_writer.h), all of them
+  /// durable (G3), and the indexes of those with edges as far as that succeeds (G5). After an
+  /// error, discard() what was written.
   Result<std::vector<table::Pin>> stage(const Ulid& operation,
                                         const std::vector<table::TableChanges>& changes,
                                         const schema::Schema& schema, const StageOptions& options);
@@ -206,13 +206,15 @@ class FragmentStore : public table::FragmentSource {
   Status put_index(const std::string& path, std::string_view bytes);
   /// The same for a fragment that was written earlier.
   Status replace_index(const std::string& path, std::string_view bytes);
-  /// Empty if the file cannot be mapped.
-  columnar::arrow::Buffer map_derived(const std::string& path) const;
+  /// It may have to be loaded in ranges. Empty if the file must be made again.
+  Result<columnar::arrow::Buffer> map_derived(const std::string& path) const;
   std::string topology_path_of(const table::Pin& pin, std::uint64_t identity) const;
   Status verify_topologies(const table::Pin& pin) const;
   std::string path_of(std::string_view object) const;
   std::string deletes_path_of(std::string_view object) const;
-  Result<std::shared_ptr<const env::MappedFile>> map(const table::Pin& pin) const;
+  enum class Extent : std::uint8_t { kWhole, kRanges };
+  Result<std::shared_ptr<const env::MappedFile>> map(const table::Pin& pin,
+                                                     Extent extent = Extent::kWhole) const;
   /// The whole file of a deletion vector, of the size and digest that its pin says.
   Result<std::string> read_deletes(const table::DeletesPin& pin) const;
   /// Makes the folders of `root` and of the file in it.
@@ -225,11 +227,6 @@ class FragmentStore : public table::FragmentSource {
       BRAID_REQUIRES(mutex_);
   void close_idle(std::string_view opened) const BRAID_REQUIRES(mutex_);
   Result<std::shared_ptr<const index::Adjacency>> open_index(const table::Pin& pin) const;
-  /// All rows of one table; not yet finished.
-  Result<std::unique_ptr<FragmentFile>> write_rows(const Ulid& operation, std::size_t ordinal,
-                                                   const table::TableChanges& changes,
-                                                   const schema::Schema& schema,
-                                                   const std::function<Status()>& may_go_on);
   Status write_index(const table::Pin& pin, const std::shared_ptr<const schema::RecordType>& type);
   struct FoundFile {
     std::string path;
@@ -291,6 +288,7 @@ class FragmentFile : public table::FragmentTarget {
                std::shared_ptr<const schema::RecordType> type, bool is_edge);
   ~FragmentFile() override;
   Status append(const table::FragmentRow& row) override;
+  bool is_full() const override;
   /// For rows that are not FragmentRows. Valid until finish().
   table::FragmentWriter& writer();
   /// And the index of edges as far as that succeeds (G5).

@@ -8,6 +8,7 @@
 
 #include <fmt/format.h>
 
+#include "base/env/caching_file_system.h"
 #include "storage/fragments/fragment_store.h"
 #include "storage/index/index_store.h"
 
@@ -21,9 +22,15 @@ class FragmentStore::SecondaryFiles final : public index::IndexDirectory {
     return fmt::format("{}{:016x}.idx", stem_of(pin), index);
   }
 
-  Result<std::shared_ptr<const env::MappedFile>> map(const table::Pin& pin,
-                                                     std::uint64_t index) const override {
-    return store_.files_.map(path(pin, index));
+  Result<std::shared_ptr<const env::MappedFile>> map(const table::Pin& pin, std::uint64_t index,
+                                                     bool is_whole) const override {
+    return is_whole ? store_.files_.map(path(pin, index))
+                    : env::map_partly(store_.files_, path(pin, index));
+  }
+
+  bool is_remote(const table::Pin& pin) const override {
+    constexpr std::uint64_t kQuickDownloadBytes = std::uint64_t{1} << 20U;
+    return pin.size_bytes > kQuickDownloadBytes && env::cache_of(store_.files_) != nullptr;
   }
 
   Status write(const table::Pin& pin, std::uint64_t index, std::string_view bytes) override {

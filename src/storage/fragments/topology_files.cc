@@ -36,8 +36,9 @@ struct MissingTopology {
 bool is_current_topology(const columnar::arrow::Buffer& bytes, const index::TopologyKey& key,
                          bool is_schemaless) {
   const auto file = index::TopologyFile::open(bytes, key);
-  return file && file->has_directory() && index::TopologyFile::is_intact(bytes.bytes()) &&
-         (!is_schemaless || !file->appendix().empty());
+  if (!file || !file->has_directory()) return false;
+  const Result<bool> is_intact = file->is_intact();
+  return is_intact && *is_intact && (!is_schemaless || !file->appendix().empty());
 }
 
 // Edge types that are built at the same time and share the hash tables of their nodes.
@@ -98,7 +99,8 @@ std::string FragmentStore::topology_path_of(const table::Pin& pin, std::uint64_t
 
 columnar::arrow::Buffer FragmentStore::topology_file(const table::Pin& pin,
                                                      std::uint64_t identity) const {
-  return map_derived(topology_path_of(pin, identity));
+  auto file = map_derived(topology_path_of(pin, identity));
+  return file ? *std::move(file) : columnar::arrow::Buffer();
 }
 
 bool FragmentStore::store_topologies(const table::Image& image, const TopologyOptions& options) {

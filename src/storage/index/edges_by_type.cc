@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <numeric>
 
+#include "base/env/partial_file.h"
 #include "base/util/hash.h"
 #include "storage/index/row_shapes.h"
 #include "storage/schema/schemaless.h"
@@ -194,6 +195,13 @@ Result<std::string> EdgesByType::encode(const table::Image& image, const Topolog
 
 std::shared_ptr<const EdgesByType> EdgesByType::open(const columnar::arrow::Buffer& appendix,
                                                      const TopologyKey& key) {
+  constexpr std::size_t kAroundListBytes = 24;
+  const auto load = [&appendix](std::uint64_t list_bytes) {
+    const std::size_t size =
+        std::min<std::uint64_t>(list_bytes, appendix.size()) + kAroundListBytes;
+    return env::load_range(appendix.partial(), appendix.bytes().substr(0, size)).ok();
+  };
+  if (!load(0) || !load(base::ByteReader(appendix.bytes()).varint())) return nullptr;
   base::ByteReader files(appendix.bytes());
   const std::string_view list = files.bytes();
   if (files.u64() != type_list_checksum(list, key)) return nullptr;
@@ -221,7 +229,8 @@ const EdgesByType::Type* EdgesByType::find(std::span<const std::string> names) c
 }
 
 std::shared_ptr<const FragmentTopology> EdgesByType::lists_of(const Type& type) const {
-  auto file = TopologyFile::open(type.file, key_, &type.spans);
+  if (!env::load_range(type.file.partial(), type.file.bytes())) return nullptr;
+  auto file = TopologyFile::open({type.file.bytes(), type.file.owner()}, key_, &type.spans);
   if (!file || !file->has_directory() || !TopologyFile::is_intact(file->bytes())) return nullptr;
   return FragmentTopology::of(*std::move(file), type.spans);
 }

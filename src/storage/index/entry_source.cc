@@ -5,6 +5,7 @@
 #include <string>
 #include <utility>
 
+#include "base/env/read_together.h"
 #include "storage/index/index_store.h"
 #include "storage/state/keys.h"
 #include "storage/state/range.h"
@@ -24,6 +25,8 @@ constexpr std::uint64_t kLivenessSamples = 8;
 constexpr std::uint64_t kDeadEntriesBeforeSkipping = 4;
 // Indexing a log record in memory costs about as much as reading this many entries.
 constexpr std::uint64_t kFlushedEntriesPerRecord = 32;
+// With more fragments, a lookup first asks the summaries of their index files.
+constexpr std::size_t kSearchedFragmentsMax = 2;
 
 // Seeks past the runs of dead entries that earlier lookups have found.
 class SkippingSource : public EntrySource {
@@ -66,7 +69,7 @@ class UnflushedSource final : public SkippingSource {
   }
   std::string_view key() const override { return entry_->key; }
 
-  Result<std::uint64_t> estimate() override {
+  Result<std::uint64_t> estimate(bool /*samples*/) override {
     std::vector<StateEntries::Entry> sample;
     std::uint64_t rows = 0;
     for (std::uint64_t i = 0; i < kSampleEntries; ++i) {
@@ -145,10 +148,10 @@ class UnflushedSource final : public SkippingSource {
 // Reads a range of ranks: of an index file, or of the rows themselves if the id is the key.
 class FragmentEntries final : public SkippingSource {
  public:
-  FragmentEntries(IndexRead& read, const table::PinnedFragment& pinned,
-                  std::shared_ptr<const table::Fragment> rows)
-      : read_(read), pinned_(pinned), rows_(std::move(rows)) {}
+  FragmentEntries(IndexRead& read, const table::PinnedFragment& pinned)
+      : read_(read), pinned_(pinned) {}
 
+  // These three leave what the sources share unchanged, so several threads may call them.
   Status seek(const KeyRange& range) {
     if (!read_.definition.has_files()) {
       BRAID_ASSIGN(begin_, rank_of_id(range.begin));
@@ -156,16 +159,27 @@ class FragmentEntries final : public SkippingSource {
       end_ = std::max(begin_, end_);
       return Unit{};
     }
-    BRAID_ASSIGN(file_, read_.store.file(target(), range));
+    BRAID_ASSIGN(file_, read_.store.stored(*pinned_.pin, read_.definition.id));
+    if (!file_) {
+      BRAID_TRY(open_rows());
+      BRAID_ASSIGN(file_, read_.store.file(target(), range));
+    }
     return with_repair([&]() -> Status {
       BRAID_ASSIGN(begin_, file_->rank(range.begin));
       BRAID_ASSIGN(end_, file_->rank(range.end, begin_));
       return Unit{};
     });
   }
+  bool is_empty() const { return begin_ == end_; }
+  /// Reads what the first advance() needs.
+  Status prepare() {
+    BRAID_TRY(open_rows());
+    return file_ ? read_block((read_.descending ? end_ - 1 : begin_) / kBlockEntries) : Unit{};
+  }
 
   Result<bool> advance() override {
     if (begin_ == end_) return false;
+    BRAID_TRY(open_rows());
     const std::uint64_t rank = read_.descending ? --end_ : begin_++;
     if (!file_) {
       ordinal_ = static_cast<std::uint32_t>(rank);
@@ -174,19 +188,20 @@ class FragmentEntries final : public SkippingSource {
       key_ = id_;
       return true;
     }
-    if (block_number_ != rank / kBlockEntries) {
-      BRAID_TRY(with_repair([&] { return file_->read(rank / kBlockEntries, block_); }));
-      block_number_ = rank / kBlockEntries;
-    }
+    BRAID_TRY(read_block(rank / kBlockEntries));
     key_ = block_.key(rank % kBlockEntries);
     ordinal_ = block_.ordinal(rank % kBlockEntries);
     return true;
   }
   std::string_view key() const override { return key_; }
 
-  Result<std::uint64_t> estimate() override {
+  Result<std::uint64_t> estimate(bool samples) override {
     const std::uint64_t entries = end_ - begin_;
     if (entries < kSampleEntries * kSampleFactor) return entries;
+    if (!samples || (file_ && file_->is_partial())) {
+      const std::uint64_t deleted = pinned_.deletes == nullptr ? 0 : pinned_.deletes->rows;
+      return entries - (entries * deleted / pinned_.pin->summary.rows);
+    }
     std::uint64_t live = 0;
     for (std::uint64_t i = 0; i < kLivenessSamples; ++i) {
       begin_ += entries / kLivenessSamples - 1;
@@ -198,6 +213,19 @@ class FragmentEntries final : public SkippingSource {
   }
 
  private:
+  Status open_rows() {
+    if (rows_ != nullptr) return Unit{};
+    BRAID_ASSIGN(rows_, read_.image.open(pinned_));
+    return Unit{};
+  }
+
+  Status read_block(std::uint64_t number) {
+    if (block_number_ == number) return Unit{};
+    BRAID_TRY(with_repair([&] { return file_->read(number, block_); }));
+    block_number_ = number;
+    return Unit{};
+  }
+
   Result<std::optional<Match>> read_row() override {
     if (pinned_.deletes != nullptr && deletes_ == nullptr) {
       BRAID_ASSIGN(deletes_, read_.image.deletes_of(pinned_));
@@ -247,17 +275,19 @@ class FragmentEntries final : public SkippingSource {
   template <class Read>
   Status with_repair(const Read& read_file) {
     Status status = read_file();
-    if (status) return status;
+    if (status || !env::calls_for_rebuild(status.error())) return status;
     const std::uint64_t entries = file_->entries();
+    BRAID_TRY(open_rows());
     BRAID_ASSIGN(file_, read_.store.repair(target()));
     if (file_->entries() != entries) return status;  // the ranks would be meaningless
     return read_file();
   }
 
-  Result<std::uint64_t> rank_of_id(std::string_view id) const {
+  Result<std::uint64_t> rank_of_id(std::string_view id) {
     const table::FragmentSummary& summary = pinned_.pin->summary;
     if (id <= summary.first_id) return std::uint64_t{0};
     if (id > summary.last_id) return summary.rows;
+    BRAID_TRY(open_rows());
     table::FragmentCursor cursor(rows_);
     BRAID_TRY(cursor.seek(id));
     return std::uint64_t{cursor.ordinal()};
@@ -265,7 +295,8 @@ class FragmentEntries final : public SkippingSource {
 
   IndexRead& read_;
   const table::PinnedFragment& pinned_;
-  const std::shared_ptr<const table::Fragment> rows_;
+  /// Null until open_rows().
+  std::shared_ptr<const table::Fragment> rows_;
   std::shared_ptr<const table::DeletionVector> deletes_;
   std::optional<IndexFile> file_;
   /// The ranks that have not been read.
@@ -316,9 +347,15 @@ Result<TableParts> TableParts::of(const table::Image& image, TableId table) {
                        const table::LayersAt& layers) -> Status {
     const LogWindow window{step.branch, layers.folded_up_to, step.up_to};
     if (!window.is_empty()) parts.unflushed_.push_back(window);
-    for (const auto& pinned : layers.pinned) parts.fragments_.push_back({&pinned, false});
+    const std::size_t folded = layers.fold == nullptr ? 0 : layers.fold->fragments.size();
+    parts.fragments_.reserve(parts.fragments_.size() + layers.pinned.size() + folded);
+    parts.unfolded_.reserve(parts.unfolded_.size() + layers.pinned.size());
+    for (const auto& pinned : layers.pinned) {
+      parts.fragments_.push_back(&pinned);
+      parts.unfolded_.push_back(&pinned);
+    }
     if (layers.fold == nullptr) return Unit{};
-    for (const auto& pinned : layers.fold->fragments) parts.fragments_.push_back({&pinned, true});
+    for (const auto& pinned : layers.fold->fragments) parts.fragments_.push_back(&pinned);
     return Unit{};
   };
   BRAID_TRY(image.for_each_step(table, add));
@@ -344,27 +381,40 @@ Result<bool> TableParts::is_replaced(std::string_view id, Position stamp) {
     BRAID_ASSIGN(const auto newest, state::newest_at(image_->view(), versions, window.up_to));
     if (newest && newest->position > std::max(stamp, window.after)) return true;
   }
-  for (const Part& part : fragments_) {
-    // A fold is older than all other parts, and has each row once (T15).
-    if (part.is_in_fold || part.pinned->position <= stamp || !part.pinned->pin->may_have(id))
-      continue;
-    BRAID_ASSIGN(const auto rows, image_->open(*part.pinned));
+  // A fold is older than all other parts, and has each row once (T15).
+  for (const table::PinnedFragment* const pinned : unfolded_) {
+    if (pinned->position <= stamp || !pinned->pin->may_have(id)) continue;
+    BRAID_ASSIGN(const auto rows, image_->open(*pinned));
     BRAID_ASSIGN(const auto place, rows->find(id));
     if (!place) continue;
     BRAID_ASSIGN(const auto other_stamp, rows->stamp(*place));
-    if (other_stamp.value_or(part.pinned->position) > stamp) return true;
+    if (other_stamp.value_or(pinned->position) > stamp) return true;
   }
   return false;
 }
 
-Result<EntrySources> open_sources(IndexRead& read, const KeyRange& range) {
-  EntrySources sources;
-  for (const TableParts::Part& part : read.parts.fragments()) {
-    BRAID_ASSIGN(auto rows, read.image.open(*part.pinned));
-    auto source = std::make_unique<FragmentEntries>(read, *part.pinned, std::move(rows));
-    BRAID_TRY(source->seek(range));
-    sources.push_back(std::move(source));
+Result<EntrySources> open_sources(IndexRead& read, const KeyRange& range, bool reads_all) {
+  const std::vector<const table::PinnedFragment*>& fragments = read.parts.fragments();
+  std::shared_ptr<const IndexStore::TableFiles> stored;
+  std::optional<std::uint64_t> hash;
+  if (read.definition.has_files() && fragments.size() > kSearchedFragmentsMax) {
+    BRAID_ASSIGN(stored, read.store.stored(fragments, read.definition.id));
+    if (read.is_exact && range.begin.size() < table::kIndexKeyBytesMax)
+      hash = IndexSummary::hash_of(range.begin);
   }
+  EntrySources sources(fragments.size());
+  BRAID_TRY(env::read_together(fragments.size(), [&](std::size_t i) -> Status {
+    if (stored != nullptr && stored->files[i] &&
+        !stored->files[i]->may_have(range.begin, range.end, hash))
+      return Unit{};
+    auto source = std::make_unique<FragmentEntries>(read, *fragments[i]);
+    BRAID_TRY(source->seek(range));
+    if (source->is_empty()) return Unit{};
+    if (reads_all) BRAID_TRY(source->prepare());
+    sources[i] = std::move(source);
+    return Unit{};
+  }));
+  std::erase(sources, nullptr);
   for (const LogWindow& window : read.parts.unflushed())
     BRAID_TRY(open_unflushed(read, window, range, sources));
   return sources;

@@ -24,15 +24,10 @@ namespace braid::index {
 /// Where the rows of one table of a snapshot are stored.
 class TableParts {
  public:
-  struct Part {
-    /// Owned by the image.
-    const table::PinnedFragment* pinned = nullptr;
-    bool is_in_fold = false;
-  };
-
   static Result<TableParts> of(const table::Image& image, TableId table);
 
-  const std::vector<Part>& fragments() const { return fragments_; }
+  /// Owned by the image.
+  const std::vector<const table::PinnedFragment*>& fragments() const { return fragments_; }
   const std::vector<LogWindow>& unflushed() const { return unflushed_; }
   /// Whether a row of a fragment has been updated or removed in the log or in another fragment.
   Result<bool> is_replaced(std::string_view id, Position stamp);
@@ -43,7 +38,9 @@ class TableParts {
 
   const table::Image* image_;
   TableId table_;
-  std::vector<Part> fragments_;
+  std::vector<const table::PinnedFragment*> fragments_;
+  /// Those that are in no fold.
+  std::vector<const table::PinnedFragment*> unfolded_;
   std::vector<LogWindow> unflushed_;
   std::uint64_t rows_checked_ = 0;
 };
@@ -56,6 +53,8 @@ struct IndexRead {
   table::IndexDefinition definition;
   TableParts parts;
   bool descending = false;
+  /// Whether each range has only the key that it begins with.
+  bool is_exact = false;
 };
 
 class EntrySource {
@@ -68,13 +67,15 @@ class EntrySource {
   /// The row of the entry, unless the snapshot shows another version or none. It must be called
   /// once for each entry.
   virtual Result<std::optional<Match>> live_row() = 0;
-  /// The approximate number of live rows. Called in place of advance().
-  virtual Result<std::uint64_t> estimate() = 0;
+  /// The approximate number of live rows. Called in place of advance(). Unless it `samples`, it
+  /// reads no row of a fragment.
+  virtual Result<std::uint64_t> estimate(bool samples) = 0;
 };
 
 using EntrySources = std::vector<std::unique_ptr<EntrySource>>;
 
-/// `range`: of stored keys.
-Result<EntrySources> open_sources(IndexRead& read, const KeyRange& range);
+/// `range`: of stored keys. Fragments without entries in it have no source. If the caller
+/// `reads_all` sources, their first rows are downloaded together.
+Result<EntrySources> open_sources(IndexRead& read, const KeyRange& range, bool reads_all = false);
 
 }  // namespace braid::index

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "base/env/cache_memory.h"
+#include "base/env/read_together.h"
 #include "base/util/assert.h"
 #include "storage/index/edges_by_type.h"
 #include "storage/index/shared_topology.h"
@@ -100,9 +101,11 @@ Status FragmentTopology::unpack() const {
   const env::Lock lock(mutex_);
   if (is_unpacked()) return Unit{};
   // TopologyFile::open() has verified a file that has no directory.
-  if (tables_.edges != nullptr && file_ && file_->has_directory() &&
-      !TopologyFile::is_intact(file_->bytes())) {
-    BRAID_ASSIGN(built_, tables_.build(table::go_on));
+  if (tables_.edges != nullptr && file_ && file_->has_directory()) {
+    BRAID_ASSIGN(const bool is_intact, file_->is_intact());
+    if (!is_intact) {
+      BRAID_ASSIGN(built_, tables_.build(table::go_on));
+    }
   }
   if (has_loops()) loops_.resize(std::size_t{std::ranges::max(facts_.loops)} + 1);
   for (const RowNumber node : facts_.loops) loops_[node] = true;
@@ -134,6 +137,12 @@ Result<FragmentTopology::Range> FragmentTopology::read_in_place(
   if (slice && charge(slice->size)) {
     buffer.resize(std::size_t{2} * slice->size);
     const std::span both(buffer);
+    if (file_->is_partial() && slice->size > 0) {
+      BRAID_TRY(env::read_together(2, [&](std::size_t half) -> Status {
+        file_->read(side + kNodes + half, slice->begin, both.subspan(half * slice->size, 1));
+        return Unit{};
+      }));
+    }
     if (file_->read(side + kNodes, slice->begin, both.first(slice->size)) &&
         file_->read(side + kEdges, slice->begin, both.last(slice->size)))
       return Range{both.first(slice->size), both.last(slice->size)};

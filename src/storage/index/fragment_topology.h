@@ -71,6 +71,8 @@ class FragmentTopology {
 
   /// Once true, it stays true.
   bool is_unpacked() const { return is_unpacked_.load(std::memory_order_acquire); }
+  /// Whether a read may still have to download from its files.
+  bool needs_back_end() const { return !is_unpacked() && file_->is_partial(); }
   /// Verifies the whole file. Each array is then decoded on its first use.
   Status unpack() const BRAID_EXCLUDES(mutex_);
   /// Calls unpack() if that is cheaper than reading this many more nodes in place.

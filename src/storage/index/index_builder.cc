@@ -183,8 +183,10 @@ Result<IndexFile> build_index(const FragmentIndex& target, const KeyRange& range
   if (&target.definition == &shape_index()) return build_shape_index(target);
   BRAID_ASSIGN(KeyGroups groups, collect_keys(target, range));
   IndexFileWriter writer(target.identity());
-  for (auto group = groups.begin(); group != groups.end(); group = groups.erase(group))
+  for (auto group = groups.begin(); group != groups.end(); group = groups.erase(group)) {
     group->second.write(group->first, writer);
+    writer.end_group();
+  }
   const auto bytes = std::make_shared<const std::string>(std::move(writer).finish());
   return IndexFile::open(*bytes, bytes, target.identity());
 }

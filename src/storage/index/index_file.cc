@@ -11,6 +11,10 @@ constexpr std::string_view kIndexMagic = "BRAIDIX1";
 constexpr std::size_t kIdentityBytes = 56;
 constexpr std::size_t kIndexHeaderBytes = 80;
 constexpr std::size_t kWordBytes = 8;
+/// A search of a partial file loads blocks or offsets at once when no more than this is left.
+constexpr std::size_t kSearchedAtOnceBytes = 32'768;
+/// Holds the first key of a block with its two lengths.
+constexpr std::size_t kFirstKeyBytes = 272;
 
 std::uint64_t checksum_of(std::string_view bytes, std::uint64_t seed = 0) {
   return base::xxh3_128(bytes, seed).low;
@@ -47,9 +51,11 @@ IndexFileWriter::IndexFileWriter(const IndexIdentity& identity)
 }
 
 void IndexFileWriter::append(std::string_view key, std::uint32_t ordinal) {
-  const auto shared = static_cast<std::size_t>(
-      std::mismatch(key.begin(), key.end(), previous_.begin(), previous_.end()).first -
-      key.begin());
+  const auto shared =
+      entries_ % kBlockEntries == 0
+          ? std::size_t{0}
+          : static_cast<std::size_t>(std::ranges::mismatch(key, previous_).in1 - key.begin());
+  summary_.add(key);
   out_.varint(shared);
   out_.bytes(key.substr(shared));
   out_.varint(ordinal);
@@ -62,11 +68,11 @@ void IndexFileWriter::end_block() {
   out_.u64(checksum_of(std::string_view(out_.view()).substr(block_begin_), seed_ + number));
   block_begin_ = out_.size();
   offsets_.u64(block_begin_);
-  previous_.clear();
 }
 
 std::string IndexFileWriter::finish() && {
   if (entries_ % kBlockEntries != 0) end_block();
+  summary_.finish(previous_, seed_, out_);
   out_.raw(offsets_.view());
   std::string bytes = std::move(out_).take();
   index_header(bytes.substr(0, kIdentityBytes), entries_, bytes.size())
@@ -75,7 +81,8 @@ std::string IndexFileWriter::finish() && {
 }
 
 Result<IndexFile> IndexFile::open(std::string_view bytes, std::shared_ptr<const void> owner,
-                                  const IndexIdentity& identity) {
+                                  const IndexIdentity& identity, const env::PartialFile* partial) {
+  BRAID_TRY(env::load_range(partial, bytes.substr(0, kIndexHeaderBytes)));
   base::ByteReader reader(bytes);
   IndexFile file;
   file.seed_ = checksum_of(reader.raw(kIdentityBytes));
@@ -90,14 +97,54 @@ Result<IndexFile> IndexFile::open(std::string_view bytes, std::shared_ptr<const 
   file.bytes_ = bytes;
   file.offsets_begin_ = bytes.size() - (file.blocks() + 1) * kWordBytes;
   file.rows_ = identity.rows;
+  file.partial_ = partial;
+  // The offsets of a small file come in one request with the fences, which precede them.
+  if (bytes.size() - file.offsets_begin_ <= kSearchedAtOnceBytes / 4) {
+    const std::size_t fences = std::min(file.offsets_begin_, IndexSummary::kFencesGuessBytes);
+    BRAID_TRY(env::load_range(partial, bytes.substr(file.offsets_begin_ - fences)));
+  }
+  BRAID_ASSIGN(auto summary, IndexSummary::open(bytes.substr(0, file.offsets_begin_), file.entries_,
+                                                file.seed_, partial));
+  if (summary) file.summary_ = std::make_shared<const IndexSummary>(*std::move(summary));
   return file;
 }
 
+bool IndexFile::may_have(std::string_view begin, std::string_view end,
+                         std::optional<std::uint64_t> hash) const {
+  if (summary_ == nullptr) return entries_ > 0;
+  // The filter costs less than the fences, unless it has to be downloaded.
+  if (hash && partial_ == nullptr) return summary_->may_have(*hash);
+  const IndexSummary::Ranks first = summary_->ranks_of(begin);
+  const IndexSummary::Ranks last = summary_->ranks_of(end);
+  if (first.least >= last.most) return false;
+  return !hash || first.most < last.least || summary_->may_have(*hash);
+}
+
+std::size_t IndexFile::offset_of(std::uint64_t block) const {
+  const std::uint64_t offset =
+      base::ByteReader(bytes_.substr(offsets_begin_ + block * kWordBytes)).u64();
+  return std::min<std::size_t>(offset, offsets_begin_);
+}
+
+Status IndexFile::load_probe(std::uint64_t low, std::uint64_t middle, std::uint64_t high) const {
+  const bool has_few_blocks = (high - low) * kWordBytes <= kSearchedAtOnceBytes;
+  const std::uint64_t first = has_few_blocks ? low : middle;
+  const std::uint64_t count = has_few_blocks ? high - low + 1 : 1;
+  BRAID_TRY(partial_->load(bytes_.substr(offsets_begin_ + first * kWordBytes, count * kWordBytes)));
+  if (has_few_blocks && offset_of(high) - offset_of(low) <= kSearchedAtOnceBytes)
+    BRAID_TRY(partial_->load(bytes_.substr(offset_of(low), offset_of(high) - offset_of(low))));
+  return partial_->load(bytes_.substr(offset_of(middle), kFirstKeyBytes));
+}
+
 Result<std::string_view> IndexFile::checked_block(std::uint64_t number) const {
-  base::ByteReader offsets(bytes_.substr(offsets_begin_ + number * kWordBytes));
+  const std::string_view bounds =
+      bytes_.substr(offsets_begin_ + number * kWordBytes, 2 * kWordBytes);
+  if (partial_ != nullptr) BRAID_TRY(partial_->load_ahead(bounds));
+  base::ByteReader offsets(bounds);
   const std::uint64_t begin = offsets.u64();
   const std::uint64_t end = offsets.u64();
   if (end > offsets_begin_ || begin > end || end - begin < kWordBytes) return damaged_block(number);
+  if (partial_ != nullptr) BRAID_TRY(partial_->load_ahead(bytes_.substr(begin, end - begin)));
   base::ByteReader reader(bytes_.substr(begin));
   const std::string_view block = reader.raw(end - begin - kWordBytes);
   if (reader.u64() != checksum_of(block, seed_ + number)) return damaged_block(number);  // I6
@@ -126,18 +173,20 @@ Status IndexFile::read(std::uint64_t number, IndexBlock& block) const {
 Result<std::uint64_t> IndexFile::rank(std::string_view key, std::uint64_t from) const {
   if (from >= entries_) return entries_;
   // Finds the last block that starts below the key. Most ranges end in the block they begin in.
-  std::uint64_t low = from / kBlockEntries;
-  std::uint64_t high = blocks();
+  const auto [least, most] =
+      summary_ == nullptr ? IndexSummary::Ranks{0, entries_} : summary_->ranks_of(key);
+  if (std::max(from, least) >= most) return std::max(from, least);
+  std::uint64_t low = std::max(from, least) / kBlockEntries;
+  std::uint64_t high = std::min(blocks(), most / kBlockEntries + 1);
   const auto is_below = [key](std::string_view block) {
     base::ByteReader reader(block);
     reader.varint();  // the first key shares nothing
     return reader.bytes() < key;
   };
-  for (bool is_near = from != 0; high - low > 1; is_near = false) {
+  for (bool is_near = from != 0 && from >= least; high - low > 1; is_near = false) {
     const std::uint64_t middle = low + (is_near ? 1 : (high - low) / 2);
-    const std::uint64_t begin =
-        base::ByteReader(bytes_.substr(offsets_begin_ + middle * kWordBytes)).u64();
-    (is_below(bytes_.substr(std::min(begin, offsets_begin_))) ? low : high) = middle;
+    if (partial_ != nullptr) BRAID_TRY(load_probe(low, middle, high));
+    (is_below(bytes_.substr(offset_of(middle))) ? low : high) = middle;
   }
   // I6: the result rests only on the block in which the search ends, and on the next one.
   BRAID_ASSIGN(const std::string_view encoded, checked_block(low));
@@ -160,6 +209,13 @@ Result<std::uint64_t> IndexFile::rank(std::string_view key, std::uint64_t from) 
 }
 
 Status IndexFile::check() const {
+  BRAID_TRY(env::load_range(partial_, bytes_));
+  const std::size_t summary_bytes = summary_ == nullptr ? 0 : summary_->bytes().size();
+  const std::size_t end = offsets_begin_ - summary_bytes;
+  if (offset_of(blocks()) > end ||
+      !base::is_zero(bytes_.substr(offset_of(blocks()), end - offset_of(blocks()))) ||
+      (summary_ != nullptr && !summary_->is_filter_intact()))
+    return Error(ErrorCode::corrupt, "the summary of an index file is damaged");
   if (base::ByteReader(bytes_.substr(offsets_begin_)).u64() != kIndexHeaderBytes)
     return damaged_block(0);
   IndexBlock block;

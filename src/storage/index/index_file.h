@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The sorted (key, row ordinal) entries of one secondary index of one fragment, read in place
-// (docs/formats/indexes.md). Opening reads only the header.
+// (docs/formats/indexes.md). Opening reads only the header and the fences of the summary.
 //
 // Invariants
 //   I6  A block is compared with its checksum whenever it is used. The checksum depends on the
@@ -11,6 +11,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -18,6 +19,7 @@
 #include "base/util/coding.h"
 #include "base/util/hash.h"
 #include "braid/result.h"
+#include "storage/index/index_summary.h"
 
 namespace braid::index {
 
@@ -36,6 +38,8 @@ class IndexFileWriter {
   explicit IndexFileWriter(const IndexIdentity& identity);
   /// Requires: entries ascend by key, then by ordinal.
   void append(std::string_view key, std::uint32_t ordinal);
+  /// Follows the entries of one property or label.
+  void end_group() { summary_.end_group(previous_); }
   std::string finish() &&;
 
  private:
@@ -47,6 +51,7 @@ class IndexFileWriter {
   std::size_t block_begin_ = 0;
   std::uint64_t entries_ = 0;
   std::string previous_;
+  IndexSummaryWriter summary_;
 };
 
 /// The decoded entries of a block.
@@ -69,18 +74,24 @@ class IndexBlock {
   std::vector<Entry> entries_;
 };
 
-/// Errors: `corrupt`. Copies share the bytes.
+/// Errors: `corrupt`, and those of loading a partial file. Copies share the bytes.
 class IndexFile {
  public:
-  /// `owner` keeps `bytes` alive.
+  /// `owner` keeps `bytes` alive, and `partial`, if they are those of such a file.
   static Result<IndexFile> open(std::string_view bytes, std::shared_ptr<const void> owner,
-                                const IndexIdentity& identity);
+                                const IndexIdentity& identity,
+                                const env::PartialFile* partial = nullptr);
 
   std::string_view bytes() const { return bytes_; }
   std::uint64_t entries() const { return entries_; }
+  bool is_partial() const { return partial_ != nullptr; }
   /// The number of entries whose key is below `key`. The search starts near the entry `from`, if
   /// that is not 0. Requires: all entries before `from` are below `key`.
   Result<std::uint64_t> rank(std::string_view key, std::uint64_t from = 0) const;
+  /// False only if the summary shows that no key lies in [begin, end). If only the key `begin` is
+  /// of interest, `hash` is its IndexSummary::hash_of().
+  bool may_have(std::string_view begin, std::string_view end,
+                std::optional<std::uint64_t> hash) const;
   /// Requires: number * kBlockEntries < entries().
   Status read(std::uint64_t number, IndexBlock& block) const;
   /// Reads every block.
@@ -90,6 +101,10 @@ class IndexFile {
   IndexFile() = default;
   std::uint64_t blocks() const { return (entries_ + kBlockEntries - 1) / kBlockEntries; }
   Result<std::string_view> checked_block(std::uint64_t number) const;
+  /// Unverified, but within the file. Requires: it is loaded.
+  std::size_t offset_of(std::uint64_t block) const;
+  /// Loads what the search of blocks [low, high) reads next, which is the first key of `middle`.
+  Status load_probe(std::uint64_t low, std::uint64_t middle, std::uint64_t high) const;
 
   std::shared_ptr<const void> owner_;
   std::string_view bytes_;
@@ -97,6 +112,9 @@ class IndexFile {
   std::uint64_t seed_ = 0;
   std::uint64_t entries_ = 0;
   std::uint64_t rows_ = 0;
+  /// Null if the file has none.
+  std::shared_ptr<const IndexSummary> summary_;
+  const env::PartialFile* partial_ = nullptr;
 };
 
 }  // namespace braid::index

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "storage/index/index_store.h"
 
+#include <algorithm>
+
+#include "base/env/read_together.h"
 #include "storage/index/row_shapes.h"
 
 namespace braid::index {
@@ -9,6 +12,8 @@ namespace {
 // A handle that cannot save a missing file filters the rows for its first lookups, which is several
 // times faster than sorting them all.
 constexpr int kPartialBuildsMax = 4;
+// Branches and past commits have other fragments.
+constexpr std::size_t kVersionsOfTableMax = 16;
 
 }  // namespace
 
@@ -22,50 +27,93 @@ bool IndexStore::is_writable() {
   return is_writable_;
 }
 
-Result<IndexFile> IndexStore::map(const table::Pin& pin, std::uint64_t index) const {
+Result<IndexFile> IndexStore::map(const table::Pin& pin, std::uint64_t index, bool is_whole) const {
   if (directory_ == nullptr) return Error(ErrorCode::not_found, "there are no index files");
-  BRAID_ASSIGN(const auto mapped, directory_->map(pin, index));
-  return IndexFile::open(mapped->bytes(), mapped, {pin.digest, pin.summary.rows, index});
+  BRAID_ASSIGN(const auto mapped, directory_->map(pin, index, is_whole));
+  const auto partial = env::partial_of(mapped);
+  auto file = IndexFile::open(mapped->bytes(), mapped, {pin.digest, pin.summary.rows, index},
+                              partial.get());
+  if (file || partial == nullptr || !env::calls_for_rebuild(file.error())) return file;
+  return map(pin, index, true);
 }
 
-IndexStore::Slot IndexStore::slot_of(const FragmentIndex& target) {
-  const SlotName name(target.pin.object, target.definition.id);
+IndexStore::Slot IndexStore::slot_of(const table::Pin& pin, std::uint64_t index) {
+  const SlotName name(pin.object, index);
   const env::Lock lock(mutex_);
   return slots_[name];
 }
 
-IndexFile IndexStore::keep(const FragmentIndex& target, Slot slot) {
+IndexFile IndexStore::keep(const table::Pin& pin, std::uint64_t index, Slot slot) {
   const env::Lock lock(mutex_);
-  Slot& kept = slots_[{target.pin.object, target.definition.id}];
+  Slot& kept = slots_[{pin.object, index}];
   kept = std::move(slot);
   return *kept.file;
 }
 
+Result<std::optional<IndexFile>> IndexStore::stored(const table::Pin& pin, std::uint64_t index) {
+  if (Slot slot = slot_of(pin, index); slot.file) {
+    if (slot.range != KeyRange()) slot.file.reset();
+    return std::move(slot.file);
+  }
+  const auto mapped = map(pin, index, false);
+  if (mapped) return std::optional(keep(pin, index, {*mapped}));
+  if (env::calls_for_rebuild(mapped.error())) return std::optional<IndexFile>();
+  return mapped.error();
+}
+
+Result<std::shared_ptr<const IndexStore::TableFiles>> IndexStore::stored(
+    std::span<const table::PinnedFragment* const> fragments, std::uint64_t index) {
+  const std::pair key(fragments.front()->pin->table, index);
+  {
+    const env::Lock lock(mutex_);
+    for (const auto& known : tables_[key]) {
+      if (std::ranges::equal(known->pins, fragments, {}, {}, &table::PinnedFragment::pin))
+        return known;
+    }
+  }
+  const auto opened = std::make_shared<TableFiles>();
+  for (const table::PinnedFragment* const pinned : fragments) opened->pins.push_back(pinned->pin);
+  opened->files.resize(fragments.size());
+  BRAID_TRY(env::read_together(fragments.size(), [&](std::size_t i) -> Status {
+    BRAID_ASSIGN(opened->files[i], stored(*opened->pins[i], index));
+    return Unit{};
+  }));
+  const env::Lock lock(mutex_);
+  auto& versions = tables_[key];
+  versions.insert(versions.begin(), opened);
+  if (versions.size() > kVersionsOfTableMax) versions.pop_back();
+  return std::shared_ptr<const TableFiles>(opened);
+}
+
 Result<IndexFile> IndexStore::file(const FragmentIndex& target, const KeyRange& range) {
-  Slot slot = slot_of(target);
+  const std::uint64_t index = target.definition.id;
+  Slot slot = slot_of(target.pin, index);
   if (slot.file && slot.range.begin <= range.begin && range.end <= slot.range.end)
     return *std::move(slot.file);
-  if (const auto mapped = map(target.pin, target.definition.id)) return keep(target, {*mapped});
+  const auto mapped = map(target.pin, index, false);
+  if (mapped) return keep(target.pin, index, {*mapped});
+  if (!env::calls_for_rebuild(mapped.error())) return mapped.error();
   if (slot.partial_builds >= kPartialBuildsMax || is_writable()) return repair(target);  // I7
   BRAID_ASSIGN(const IndexFile partial, build_index(target, range));
-  return keep(target, {partial, range, slot.partial_builds + 1, true});
+  return keep(target.pin, index, {partial, range, slot.partial_builds + 1, true});
 }
 
 Result<IndexFile> IndexStore::repair(const FragmentIndex& target) {
+  const std::uint64_t index = target.definition.id;
   const env::Lock lock(build_mutex_);
   const auto map_if_sound = [&] {
-    auto mapped = map(target.pin, target.definition.id);
+    auto mapped = map(target.pin, index);
     return mapped && mapped->check() ? std::optional(*std::move(mapped)) : std::nullopt;
   };
-  if (const auto sound = map_if_sound()) return keep(target, {sound});
-  Slot slot = slot_of(target);
+  if (const auto sound = map_if_sound()) return keep(target.pin, index, {sound});
+  Slot slot = slot_of(target.pin, index);
   if (!slot.is_in_memory || slot.range != KeyRange()) {
     BRAID_ASSIGN(slot.file, build_index(target));
   }
-  if (is_writable_ && directory_->write(target.pin, target.definition.id, slot.file->bytes())) {
-    if (const auto saved = map_if_sound()) return keep(target, {saved});
+  if (is_writable_ && directory_->write(target.pin, index, slot.file->bytes())) {
+    if (const auto saved = map_if_sound()) return keep(target.pin, index, {saved});
   }
-  return keep(target, {.file = slot.file, .is_in_memory = true});
+  return keep(target.pin, index, {.file = slot.file, .is_in_memory = true});
 }
 
 Status IndexStore::create(const FragmentIndex& target) {
@@ -171,7 +219,8 @@ Status IndexStore::verify(const table::Pin& pin, const table::Fragment& rows,
 
 void IndexStore::close(const std::function<bool(const std::string&)>& is_removed) {
   const env::Lock lock(mutex_);
-  std::erase_if(slots_, [&](const auto& slot) { return is_removed(slot.first.first); });
+  if (std::erase_if(slots_, [&](const auto& slot) { return is_removed(slot.first.first); }) > 0)
+    tables_.clear();
 }
 
 }  // namespace braid::index

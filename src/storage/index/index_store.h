@@ -12,6 +12,7 @@
 #include <memory>
 #include <optional>
 #include <set>
+#include <span>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -31,8 +32,12 @@ class IndexDirectory {
  public:
   virtual ~IndexDirectory() = default;
   virtual std::string path(const table::Pin& pin, std::uint64_t index) const = 0;
+  /// Unless `is_whole`, the result may be an env::PartialFile.
   virtual Result<std::shared_ptr<const env::MappedFile>> map(const table::Pin& pin,
-                                                             std::uint64_t index) const = 0;
+                                                             std::uint64_t index,
+                                                             bool is_whole) const = 0;
+  /// Whether reading the fragment and its indexes may take many requests to a back end.
+  virtual bool is_remote(const table::Pin& pin) const = 0;
   /// Creates or replaces the file atomically.
   virtual Status write(const table::Pin& pin, std::uint64_t index, std::string_view bytes) = 0;
   /// The indexes of the fragment that have a file.
@@ -49,6 +54,21 @@ class IndexStore {
   /// Whether rebuilt files are saved. Waits for a running build. Requires: a directory.
   void set_writable(bool is_writable) BRAID_EXCLUDES(build_mutex_);
 
+  bool is_remote(const table::Pin& pin) const {
+    return directory_ != nullptr && directory_->is_remote(pin);
+  }
+  /// The file with all entries, if it is open or stored. It needs no fragment.
+  Result<std::optional<IndexFile>> stored(const table::Pin& pin, std::uint64_t index)
+      BRAID_EXCLUDES(mutex_);
+  /// The stored() files of many fragments of one table, in their order. They are kept together, so
+  /// that a lookup need not search for each.
+  struct TableFiles {
+    std::vector<std::shared_ptr<const table::Pin>> pins;
+    std::vector<std::optional<IndexFile>> files;
+  };
+  Result<std::shared_ptr<const TableFiles>> stored(
+      std::span<const table::PinnedFragment* const> fragments, std::uint64_t index)
+      BRAID_EXCLUDES(mutex_);
   /// A file with at least the entries within `range`. Errors: those of reading the fragment.
   Result<IndexFile> file(const FragmentIndex& target, const KeyRange& range)
       BRAID_EXCLUDES(mutex_, build_mutex_);
@@ -78,9 +98,9 @@ class IndexStore {
   };
   using SlotName = std::pair<std::string, std::uint64_t>;
 
-  Result<IndexFile> map(const table::Pin& pin, std::uint64_t index) const;
-  Slot slot_of(const FragmentIndex& target) BRAID_EXCLUDES(mutex_);
-  IndexFile keep(const FragmentIndex& target, Slot slot) BRAID_EXCLUDES(mutex_);
+  Result<IndexFile> map(const table::Pin& pin, std::uint64_t index, bool is_whole = true) const;
+  Slot slot_of(const table::Pin& pin, std::uint64_t index) BRAID_EXCLUDES(mutex_);
+  IndexFile keep(const table::Pin& pin, std::uint64_t index, Slot slot) BRAID_EXCLUDES(mutex_);
   bool is_writable() BRAID_EXCLUDES(build_mutex_);
   Status backfill_table(const table::Image& image, const schema::RecordType& type,
                         std::set<SlotName>& done);
@@ -93,6 +113,9 @@ class IndexStore {
   bool is_writable_ BRAID_GUARDED_BY(build_mutex_) = false;
   env::Mutex mutex_;
   std::map<SlotName, Slot> slots_ BRAID_GUARDED_BY(mutex_);
+  /// By table and index, the newest first.
+  std::map<std::pair<TableId, std::uint64_t>, std::vector<std::shared_ptr<const TableFiles>>>
+      tables_ BRAID_GUARDED_BY(mutex_);
 };
 
 }  // namespace braid::index

@@ -3,29 +3,40 @@
 
 #include <algorithm>
 
+#include "base/env/read_together.h"
 #include "storage/table/schemaless_row.h"
 
 namespace braid::index {
 
-Result<LabelEntries> LabelEntries::open(const table::Image& image,
-                                        const table::PinnedFragment& pinned,
-                                        const std::string& label, IndexStore& store) {
-  LabelEntries out;
-  out.store_ = &store;
-  out.type_ = table::type_of(image.schema(), pinned.pin->table);
-  out.pin_ = pinned.pin;
-  out.label_ = label;
-  BRAID_ASSIGN(out.rows_, image.open(pinned));
-  if (!out.seek(false)) BRAID_TRY(out.seek(true));  // I7
-  return out;
+Result<std::vector<LabelEntries>> LabelEntries::open(
+    const table::Image& image, std::span<const table::PinnedFragment> fragments,
+    const std::string& label, IndexStore& store) {
+  std::vector<LabelEntries> all(fragments.size(), LabelEntries());
+  BRAID_TRY(env::read_together(all.size(), [&](std::size_t i) {
+    LabelEntries& out = all[i];
+    out.image_ = &image;
+    out.store_ = &store;
+    out.pinned_ = fragments[i];
+    out.label_ = label;
+    const Status found = out.seek(false);
+    return found || !env::calls_for_rebuild(found.error()) ? found : out.seek(true);  // I7
+  }));
+  return all;
 }
 
 Status LabelEntries::seek(bool repairs) {
-  const table::IndexDefinition definition = table::indexes_of(*type_).front();
-  const FragmentIndex target{*pin_, *rows_, *type_, definition};
+  const schema::RecordType& type = *table::type_of(image_->schema(), pinned_.pin->table);
+  const table::IndexDefinition definition = table::indexes_of(type).front();
   const std::string key = table::label_key(label_).substr(0, table::kIndexKeyBytesMax);
   const KeyRange range{key, key + '\0'};
-  BRAID_ASSIGN(file_, repairs ? store_->repair(target) : store_->file(target, range));
+  if (!repairs) {
+    BRAID_ASSIGN(file_, store_->stored(*pinned_.pin, definition.id));
+  }
+  if (repairs || !file_) {
+    BRAID_ASSIGN(const auto rows, fragment());
+    const FragmentIndex target{*pinned_.pin, *rows, type, definition};
+    BRAID_ASSIGN(file_, repairs ? store_->repair(target) : store_->file(target, range));
+  }
   BRAID_ASSIGN(begin_, file_->rank(range.begin));
   BRAID_ASSIGN(end_, file_->rank(range.end, begin_));
   return Unit{};
@@ -33,7 +44,10 @@ Status LabelEntries::seek(bool repairs) {
 
 Result<std::uint32_t> LabelEntries::ordinal(std::uint64_t position) {
   const auto number = [&] { return (begin_ + position) / kBlockEntries; };
-  if (block_number_ != number() && !file_->read(number(), block_)) {
+  if (const Status read =
+          block_number_ == number() ? Status(Unit{}) : file_->read(number(), block_);
+      !read) {
+    if (!env::calls_for_rebuild(read.error())) return read.error();
     BRAID_TRY(seek(true));  // I7
     if (position >= size())
       return Error(ErrorCode::corrupt, "an index file does not match the rows of its data file");
@@ -44,8 +58,9 @@ Result<std::uint32_t> LabelEntries::ordinal(std::uint64_t position) {
 }
 
 Result<bool> LabelEntries::has_label(std::uint32_t row) const {
-  BRAID_ASSIGN(const table::FragmentPlace place, rows_->place_of(row));
-  BRAID_ASSIGN(const table::FragmentRow stored, rows_->read(place));
+  BRAID_ASSIGN(const auto rows, fragment());
+  BRAID_ASSIGN(const table::FragmentPlace place, rows->place_of(row));
+  BRAID_ASSIGN(const table::FragmentRow stored, rows->read(place));
   return table::has_label_or_type(stored.row, {&label_, 1});
 }
 

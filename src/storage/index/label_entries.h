@@ -8,7 +8,9 @@
 #include <functional>
 #include <memory>
 #include <optional>
+#include <span>
 #include <string>
+#include <vector>
 
 #include "storage/index/index_store.h"
 #include "storage/table/row_numbers.h"
@@ -17,11 +19,12 @@ namespace braid::index {
 
 class LabelEntries {
  public:
-  /// `image` and `store` outlive the result.
-  static Result<LabelEntries> open(const table::Image& image, const table::PinnedFragment& pinned,
-                                   const std::string& label, IndexStore& store);
+  /// One for each fragment. `image` and `store` outlive the result.
+  static Result<std::vector<LabelEntries>> open(const table::Image& image,
+                                                std::span<const table::PinnedFragment> fragments,
+                                                const std::string& label, IndexStore& store);
 
-  const table::Fragment& fragment() const { return *rows_; }
+  Result<std::shared_ptr<const table::Fragment>> fragment() const { return image_->open(pinned_); }
   // For a label that is longer than an index key, these two include others with the same start.
   std::uint64_t size() const { return end_ - begin_; }
   /// Ascending. Requires: position < size().
@@ -36,10 +39,9 @@ class LabelEntries {
   Status seek(bool repairs);
   Result<bool> has_label(std::uint32_t row) const;
 
+  const table::Image* image_ = nullptr;
   IndexStore* store_ = nullptr;
-  const schema::RecordType* type_ = nullptr;
-  std::shared_ptr<const table::Pin> pin_;
-  std::shared_ptr<const table::Fragment> rows_;
+  table::PinnedFragment pinned_;
   std::string label_;
   std::optional<IndexFile> file_;
   std::uint64_t begin_ = 0;

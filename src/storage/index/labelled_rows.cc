@@ -4,6 +4,7 @@
 #include <bit>
 #include <utility>
 
+#include "base/env/read_together.h"
 #include "storage/index/label_entries.h"
 #include "storage/schema/schemaless.h"
 
@@ -27,9 +28,17 @@ Result<BitmapWords> rows_with_labels(const table::Image& image, const table::Fra
   set_bit_range(all, 0, rows.end());
   for (const std::string& label : labels) {
     BitmapWords one(all.size());
-    for (std::size_t i = 0; i < rows.fragments().size(); ++i) {
+    BRAID_ASSIGN(auto parts, LabelEntries::open(image, rows.fragments(), label, store));
+    const env::ReadAhead ahead([&parts] {
+      env::ReadAhead::Reads reads;
+      for (const LabelEntries& part : parts)
+        reads.emplace_back(
+            [own = part]() mutable { return own.for_each_run([](auto, auto) {}, table::go_on); });
+      return reads;
+    });
+    for (std::size_t i = 0; i < parts.size(); ++i) {
       BRAID_TRY(may_go_on());
-      BRAID_ASSIGN(auto entries, LabelEntries::open(image, rows.fragments()[i], label, store));
+      LabelEntries entries = parts[i];
       const std::uint64_t offset = rows.first_of(i);
       const auto add = [&](std::uint32_t first, std::uint32_t count) {
         set_bit_range(one, offset + first, offset + first + count);

@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "base/columns/packed/text_page.h"
+#include "base/env/partial_file.h"
 
 namespace braid::index {
 namespace {
@@ -114,6 +115,7 @@ struct EndpointSearch {
          page != pages.end(); ++page) {
       if (page->offset > file.size()) return damage();
       const std::string_view bytes = file.bytes().substr(page->offset, page->size_bytes);
+      if (file.partial() != nullptr) BRAID_TRY(file.partial()->load_ahead(bytes));
       if (base::crc32c(bytes) != page->sum) return damage();
       const std::size_t first = static_cast<std::size_t>(page - pages.begin()) * kOrdinalsPerPage;
       BRAID_TRY(
@@ -158,14 +160,23 @@ Result<Buffer> PackedAdjacency::build(const table::Fragment& fragment, const bas
   return Buffer(*bytes, bytes);
 }
 
+Status PackedAdjacency::load_directory(const table::Fragment& fragment, const Buffer& file) {
+  Status loaded =
+      env::load_range(file.partial(), file.bytes().substr(0, directory_end(fragment) + 4));
+  return loaded || env::calls_for_rebuild(loaded.error()) ? Status(Unit{}) : loaded;
+}
+
 PackedAdjacency::PackedAdjacency(std::shared_ptr<const table::Fragment> fragment,
                                  const base::Digest& digest, Buffer file)
     : fragment_(std::move(fragment)), digest_(digest) {
   base::ByteReader in(file.bytes());
   const std::string_view directory = in.raw(directory_end(*fragment_));
   if (in.u32() == base::crc32c(directory) && directory.starts_with(kPackedMagic) &&
-      directory.substr(kPackedMagic.size()).starts_with(base::as_view(digest)))
+      directory.substr(kPackedMagic.size()).starts_with(base::as_view(digest))) {
     file_ = std::move(file);
+  } else if (file.partial() != nullptr) {
+    file.partial()->discard();
+  }
 }
 
 bool PackedAdjacency::is_file_intact() const {
@@ -209,7 +220,10 @@ Result<std::span<const std::uint32_t>> PackedAdjacency::edges_of(
     std::string_view node, state::Direction direction, std::vector<std::uint32_t>& scratch) const {
   const EndpointSearch search{
       *fragment_, direction == state::Direction::kOut ? IdColumn::src : IdColumn::dst, node};
-  if (file_.empty() || !search.in_file(file_, scratch)) {
+  const Status found = file_.empty() ? EndpointSearch::damage() : search.in_file(file_, scratch);
+  if (!found) {
+    if (!env::calls_for_rebuild(found.error())) return found.error();
+    if (file_.partial() != nullptr) file_.partial()->discard();
     const env::Lock lock(mutex_);
     if (rebuilt_.empty()) {
       BRAID_ASSIGN(rebuilt_, build(*fragment_, digest_));

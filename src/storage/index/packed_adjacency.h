@@ -23,6 +23,10 @@ class PackedAdjacency final : public table::FragmentEdges {
   static Result<columnar::arrow::Buffer> build(const table::Fragment& fragment,
                                                const base::Digest& digest);
 
+  /// Call it before the constructor, if the file may be read in ranges.
+  static Status load_directory(const table::Fragment& fragment,
+                               const columnar::arrow::Buffer& file);
+
   /// A `file` that is empty, damaged or another fragment's is rebuilt in memory when a search
   /// notices it.
   PackedAdjacency(std::shared_ptr<const table::Fragment> fragment, const base::Digest& digest,

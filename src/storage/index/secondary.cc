@@ -82,7 +82,7 @@ class MergingCursor final : public Cursor {
 
   Status open_next_range() {
     const KeyRange range = stored_range(read_.definition, ranges_[ranges_opened_++]);
-    BRAID_ASSIGN(sources_, open_sources(read_, range));
+    BRAID_ASSIGN(sources_, open_sources(read_, range, true));
     for (const auto& source : sources_) BRAID_TRY(push_next_entry(*source));
     return Unit{};
   }
@@ -158,13 +158,25 @@ class VisibleRowCursor final : public Cursor {
   TableId table_;
 };
 
+// The keys of strings and numbers are prefixes of no other key.
+bool is_exact_lookup(const schema::RecordType& type, const table::IndexDefinition& definition,
+                     const Lookup& lookup) {
+  const auto is_plain = [](const Value& value) {
+    return value.tag() == Value::Tag::kNone &&
+           (value.is<std::string>() || value.is<std::int64_t>() || value.is<double>());
+  };
+  return lookup.equal.size() == (type.is_schemaless ? 1 : definition.properties.size()) &&
+         std::ranges::all_of(lookup.equal, is_plain);
+}
+
 Result<IndexRead> begin_read(const table::Image& image, const Lookup& lookup, IndexStore& store) {
   const schema::RecordType* const type = table::type_of(image.schema(), lookup.table);
   BRAID_ASSERT(type != nullptr);
   BRAID_ASSIGN(table::IndexDefinition definition, choose_index(*type, lookup));
   BRAID_ASSIGN(TableParts parts, TableParts::of(image.whole(), lookup.table));
-  return IndexRead{image.whole(),    store, *type, std::move(definition), std::move(parts),
-                   lookup.descending};
+  const bool is_exact = is_exact_lookup(*type, definition, lookup);
+  return IndexRead{image.whole(),     store,   *type, std::move(definition), std::move(parts),
+                   lookup.descending, is_exact};
 }
 
 KeyRange range_of_name(NameSet set, std::string_view name) {
@@ -210,12 +222,14 @@ Result<std::uint64_t> estimate(const table::Image& image, const Lookup& lookup, 
   BRAID_ASSIGN(IndexRead read, begin_read(image, lookup, store));
   if (as_unique_lookup(read.type, lookup)) return std::uint64_t{1};
   read.descending = false;  // the faster direction
+  constexpr std::size_t kSampledSourcesMax = 6;
   std::uint64_t total = 0;
   for (const KeyRange& range : ranges_of(read.type, read.definition, lookup)) {
     BRAID_ASSIGN(const EntrySources sources,
                  open_sources(read, stored_range(read.definition, range)));
     for (const auto& source : sources) {
-      BRAID_ASSIGN(const std::uint64_t rows, source->estimate());
+      BRAID_ASSIGN(const std::uint64_t rows,
+                   source->estimate(sources.size() <= kSampledSourcesMax));
       total += rows;
     }
   }

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "base/columns/packed/integers.h"
+#include "base/env/partial_file.h"
 
 namespace braid::index {
 namespace {
@@ -13,6 +14,11 @@ constexpr std::string_view kTopologyMagic = "BRAIDCSR";
 constexpr std::size_t kTopologyRun = 256;
 constexpr std::size_t kRunEntryBytes = 16;
 constexpr std::size_t kTopologyTrailerBytes = 8;
+/// More than a varint takes, and than a run of 32-bit numbers does.
+constexpr std::size_t kTopologyVarintBytes = 16;
+constexpr std::size_t kTopologyRunBytesMax = (4 * kTopologyRun) + 64;
+/// A directory up to this size is downloaded at once, which spares each later read a request.
+constexpr std::size_t kWholeDirectoryBytesMax = 524'288;
 
 // It depends on the file and on the run's number, so a misplaced run or entry is damage as well.
 std::uint32_t run_checksum(std::string_view run, std::uint32_t header_sum, std::size_t number,
@@ -35,14 +41,6 @@ std::string pack_array(std::span<const std::uint32_t> values, bool is_offsets) {
     columnar::packed::write_integers({run.data(), count}, out);
   }
   return std::move(out).take();
-}
-
-std::vector<table::RowNumber> read_row_list(base::ByteReader& in, std::uint64_t end) {
-  std::vector<table::RowNumber> rows;
-  for (std::uint64_t left = in.varint(); left > 0 && !in.failed(); --left) {
-    if (rows.emplace_back(in.u32()) >= end) in.fail();
-  }
-  return rows;
 }
 
 }  // namespace
@@ -116,19 +114,68 @@ bool TopologyFile::is_intact(std::string_view bytes) {
   return in.u32() == sum;
 }
 
+Result<bool> TopologyFile::is_intact() const {
+  if (const Status loaded = env::load_range(bytes_.partial(), bytes()); !loaded) {
+    if (env::calls_for_rebuild(loaded.error())) return false;
+    return loaded.error();
+  }
+  if (is_intact(bytes())) return true;
+  if (is_partial()) bytes_.partial()->discard();
+  return false;
+}
+
+bool TopologyFile::load(std::string_view range) const {
+  return !is_partial() || bytes_.partial()->load(range).ok();
+}
+
+bool TopologyFile::load(std::size_t offset, std::size_t size) const {
+  return load(bytes().substr(std::min(offset, bytes_.size()), size));
+}
+
+bool TopologyFile::read_facts(base::ByteReader& in, const TopologyKey& key) {
+  facts_.has_parallel = in.u8() != 0;
+  for (const auto& [rows, end] :
+       {std::pair(&facts_.loops, key.sources), std::pair(&facts_.unresolved, key.edges)}) {
+    std::uint64_t left = in.varint();
+    if (left > in.remaining() || !load(in.offset(), (4 * left) + kTopologyVarintBytes))
+      return false;
+    for (; left > 0 && !in.failed(); --left) {
+      if (rows->emplace_back(in.u32()) >= end) in.fail();
+    }
+  }
+  return !in.failed();
+}
+
+bool TopologyFile::find_directory(base::ByteReader in, std::size_t runs) {
+  const std::size_t tail_bytes =
+      std::min(in.remaining(), (runs * kRunEntryBytes) + kTopologyTrailerBytes);
+  const std::size_t loaded_bytes =
+      tail_bytes <= kWholeDirectoryBytesMax ? tail_bytes : kRunEntryBytes + kTopologyTrailerBytes;
+  if (!load(bytes_.size() - loaded_bytes, loaded_bytes)) return false;
+  in.raw(in.remaining() - tail_bytes);
+  const std::string_view directory = in.raw(runs * kRunEntryBytes);
+  if (in.u32() != header_sum_ || in.failed()) return false;
+  directory_ = directory;
+  return true;
+}
+
 std::optional<TopologyFile> TopologyFile::open(columnar::arrow::Buffer bytes,
                                                const TopologyKey& key, const NodeSpans* spans) {
-  const std::string_view all = bytes.bytes();
-  base::ByteReader in(all);
-  if (in.raw(kTopologyMagic.size()) != kTopologyMagic) return std::nullopt;
+  constexpr std::size_t kBeforeFactsBytes = 64;
+  TopologyFile file;
+  file.bytes_ = std::move(bytes);
+  const auto refuse = [&file] {
+    if (file.is_partial()) file.bytes_.partial()->discard();
+    return std::nullopt;
+  };
+  base::ByteReader in(file.bytes());
+  if (!file.load(0, kBeforeFactsBytes) || in.raw(kTopologyMagic.size()) != kTopologyMagic)
+    return refuse();
   const base::Hash128 identity{in.u64(), in.u64()};
   const std::uint64_t edges = in.varint();
-  if (identity != key.identity || edges > key.edges) return std::nullopt;
-  TopologyFile file;
-  file.facts_ = {in.u8() != 0, read_row_list(in, key.sources), read_row_list(in, key.edges)};
-  if (in.failed()) return std::nullopt;
+  if (identity != key.identity || edges > key.edges || !file.read_facts(in, key)) return refuse();
   file.header_bytes_ = in.offset();
-  file.header_sum_ = base::crc32c(all.substr(0, in.offset()));
+  file.header_sum_ = base::crc32c(file.bytes().substr(0, in.offset()));
   file.sections_ = {{{key.sources + 1, edges},
                      {edges, key.targets - 1},
                      {edges, key.edges - 1},
@@ -142,26 +189,30 @@ std::optional<TopologyFile> TopologyFile::open(columnar::arrow::Buffer bytes,
     section.first_run = runs;
     runs += (section.size + kTopologyRun - 1) / kTopologyRun;
   }
-  base::ByteReader tail = in;
-  tail.raw(in.remaining() -
-           std::min(in.remaining(), runs * kRunEntryBytes + kTopologyTrailerBytes));
-  file.directory_ = tail.raw(runs * kRunEntryBytes);
-  if (tail.u32() != file.header_sum_ || tail.failed()) {
-    file.directory_ = {};
-    for (std::size_t i = 0; i < kTopologyArrays; ++i) in.bytes();
-    if (in.remaining() != 4 || !is_intact(all)) return std::nullopt;
-  }
-  file.bytes_ = std::move(bytes);
-  return file;
+  if (file.find_directory(in, runs)) return file;
+  if (const Result<bool> is_whole = file.is_intact(); !is_whole || !*is_whole) return std::nullopt;
+  for (std::size_t i = 0; i < kTopologyArrays; ++i) in.bytes();
+  return in.remaining() == 4 ? std::optional(std::move(file)) : std::nullopt;
 }
 
 columnar::arrow::Buffer TopologyFile::appendix() const {
+  constexpr std::size_t kTypeListGuessBytes = 2048;
   if (!has_directory()) return {};
   base::ByteReader in(
       bytes().substr(0, static_cast<std::size_t>(directory_.data() - bytes().data())));
-  in.raw(header_bytes_);
-  for (std::size_t i = 0; i < kTopologyArrays; ++i) in.bytes();
-  return bytes_.part(in.offset(), in.remaining());
+  if (const std::size_t edges = size(kTopologyArrays - 1); edges > 0) {
+    // It begins where the last run ends.
+    in.raw(base::ByteReader(directory_.substr(directory_.size() - kRunEntryBytes)).u64());
+    if (!load(in.offset(), kTopologyRunBytesMax + kTypeListGuessBytes)) return {};
+    static_cast<void>(columnar::packed::Integers(in, ((edges - 1) % kTopologyRun) + 1));
+  } else {
+    in.raw(header_bytes_);
+    for (std::size_t i = 0; i < kTopologyArrays; ++i) {
+      if (!load(in.offset(), kTopologyVarintBytes)) return {};
+      in.bytes();
+    }
+  }
+  return in.failed() ? columnar::arrow::Buffer() : bytes_.part(in.offset(), in.remaining());
 }
 
 struct TopologyFile::Run {
@@ -173,8 +224,12 @@ struct TopologyFile::Run {
 std::optional<TopologyFile::Run> TopologyFile::run_at(std::size_t array,
                                                       std::size_t position) const {
   const std::size_t number = sections_[array].first_run + position / kTopologyRun;
-  base::ByteReader entry(directory_.substr(number * kRunEntryBytes));
+  const std::string_view listed = directory_.substr(number * kRunEntryBytes, kRunEntryBytes);
+  if (!load(listed)) return std::nullopt;
+  base::ByteReader entry(listed);
   const std::string_view rest = bytes().substr(std::min<std::size_t>(entry.u64(), bytes_.size()));
+  if (is_partial() && !bytes_.partial()->load_ahead(rest.substr(0, kTopologyRunBytesMax)))
+    return std::nullopt;
   base::ByteReader in(rest);
   const std::size_t first = position - position % kTopologyRun;
   const Run run{{in, std::min(kTopologyRun, size(array) - first)}, entry.u32()};

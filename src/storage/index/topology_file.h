@@ -64,6 +64,8 @@ class TopologyFile {
                             std::string_view appendix = {});
   /// Whether the checksum matches.
   static bool is_intact(std::string_view bytes);
+  /// The same for this file, all of which it loads. A damaged copy leaves the cache.
+  Result<bool> is_intact() const;
   /// Nothing unless the file has this key. Verifies the header of a file that has a directory of
   /// its runs, and all of any other file. Without `spans`, the offsets cover all nodes.
   static std::optional<TopologyFile> open(columnar::arrow::Buffer bytes, const TopologyKey& key,
@@ -75,7 +77,9 @@ class TopologyFile {
   bool has_directory() const { return !directory_.empty(); }
   const TopologyFacts& facts() const { return facts_; }
   std::size_t size(std::size_t array) const { return sections_[array].size; }
+  bool is_partial() const { return bytes_.partial() != nullptr; }
   /// Writes size() numbers. Whatever the bytes are, offsets ascend and all numbers are in range.
+  /// Requires: is_intact() has loaded the file.
   void unpack(std::size_t array, std::uint32_t* out) const;
 
   /// Positions in the arrays of neighbours and of edges.
@@ -84,7 +88,7 @@ class TopologyFile {
     std::uint32_t size = 0;
   };
   // These three require has_directory(). They verify the runs that they read, and return nothing
-  // or false if one is damaged.
+  // or false if one is damaged or cannot be loaded.
   /// From an array of offsets.
   std::optional<Slice> slice_of(std::size_t array, table::RowNumber node) const;
   /// The part of a sorted slice that has this value.
@@ -98,6 +102,12 @@ class TopologyFile {
     std::size_t first_run = 0;
   };
   struct Run;
+  /// These two are false if the bytes are not there and cannot be downloaded.
+  bool load(std::string_view range) const;
+  bool load(std::size_t offset, std::size_t size) const;
+  /// Reads the facts, which follow the identity.
+  bool read_facts(base::ByteReader& in, const TopologyKey& key);
+  bool find_directory(base::ByteReader in, std::size_t runs);
   std::optional<Run> run_at(std::size_t array, std::size_t position) const;
 
   columnar::arrow::Buffer bytes_;

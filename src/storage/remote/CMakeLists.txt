@@ -1,3 +1,3 @@
 # SPDX-License-Identifier: Apache-2.0
 braid_layer(remote DEPS util env value log directory LIBS OpenSSL::Crypto PkgConfig::expat PkgConfig::simdjson
-  fmt::fmt)
+  PkgConfig::zstd fmt::fmt)

@@ -16,6 +16,7 @@ namespace {
 
 constexpr std::string_view kChecksumNote = "sum";
 constexpr std::string_view kLastCopyNote = "last";
+constexpr std::size_t kDetachedCopiesMax = 128;
 
 std::string note_path(const std::string& root, std::string_view name, std::string_view kind) {
   const base::Hash128 hash = base::xxh3_128(name);
@@ -49,6 +50,7 @@ bool is_shared_name(std::string_view name) {
 }
 
 bool is_essential(std::string_view name) {
+  if (name.ends_with(kPartialSuffix)) return false;
   return name.starts_with("archive/") ||
          (name.starts_with("objects/") && !name.starts_with("objects/index/"));
 }
@@ -84,6 +86,9 @@ void CacheCopies::adopt(const std::string& folder) {
       std::ignore = env::remove_tree(files_, path);
     } else if (info->is_directory) {
       adopt(name);
+    } else if (name.ends_with(kPartialSuffix)) {
+      const auto sizes = PartialCopy::sizes_of(files_, path);
+      budget_.record(path, sizes ? sizes->loaded_bytes : info->size_bytes);
     } else {
       budget_.record(path, info->size_bytes);
     }
@@ -128,6 +133,7 @@ void CacheCopies::add(const std::string& name, std::uint64_t size_bytes, Checksu
     known_[name] = {sum, now_ns};
   }
   budget_.record(root_ + name, size_bytes);
+  if (const std::string part = name + std::string(kPartialSuffix); has(part)) drop(part);
 }
 
 std::optional<std::int64_t> CacheCopies::added_ns(const std::string& name) {
@@ -136,7 +142,50 @@ std::optional<std::int64_t> CacheCopies::added_ns(const std::string& name) {
   return found == known_.end() ? std::nullopt : found->second.added_ns;
 }
 
+Result<std::shared_ptr<PartialCopy>> CacheCopies::partial(
+    const std::string& name, const std::function<Result<std::shared_ptr<PartialCopy>>()>& open) {
+  const env::Lock lock(partial_mutex_);
+  std::ignore = has(name);
+  if (const auto found = partial_.find(name); found != partial_.end()) {
+    if (auto copy = found->second.lock(); copy != nullptr && copy->is_in_cache()) return copy;
+  }
+  BRAID_ASSIGN(std::shared_ptr<PartialCopy> copy, open());
+  if (copy == nullptr) return copy;
+  partial_[name] = copy;
+  if (!has(name)) budget_.record(root_ + name, PartialCopy::kBlockBytes);
+  return copy;
+}
+
+void CacheCopies::note_growth(const std::string& name, std::uint64_t size_bytes) {
+  if (has(name)) budget_.record(root_ + name, size_bytes);
+}
+
+void CacheCopies::evict_partial(const std::string& name) {
+  {
+    const env::Lock lock(partial_mutex_);
+    std::erase_if(detached_, [](const auto& copy) { return copy.expired(); });
+    const auto found = partial_.find(name);
+    if (detached_.size() >= kDetachedCopiesMax && found != partial_.end() &&
+        !found->second.expired()) {
+      exempt(name);
+      return;
+    }
+  }
+  drop(name);
+}
+
 void CacheCopies::drop(const std::string& name) {
+  if (name.ends_with(kPartialSuffix)) {
+    const env::Lock lock(partial_mutex_);
+    const auto entry = partial_.extract(name);
+    if (const auto copy = entry.empty() ? nullptr : entry.mapped().lock()) {
+      copy->detach();
+      detached_.push_back(copy);
+    }
+    budget_.remove(root_ + name);
+    return;
+  }
+  if (const std::string part = name + std::string(kPartialSuffix); has(part)) drop(part);
   budget_.remove(root_ + name);
   std::ignore = files_.remove(note_path(root_, name, kChecksumNote));
   mark_last_copy(files_, root_, name, false);
@@ -147,7 +196,8 @@ void CacheCopies::drop(const std::string& name) {
 void CacheCopies::drop_if(const std::function<bool(const std::string&)>& is_dropped) {
   for (const std::string& path : budget_.paths()) {
     const std::string name = path.substr(root_.size());
-    if (is_dropped(name)) drop(name);
+    const std::size_t suffix_bytes = name.ends_with(kPartialSuffix) ? kPartialSuffix.size() : 0;
+    if (is_dropped(name.substr(0, name.size() - suffix_bytes))) drop(name);
   }
 }
 

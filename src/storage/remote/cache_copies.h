@@ -7,6 +7,7 @@
 #include <cstdint>
 #include <functional>
 #include <map>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -15,6 +16,7 @@
 #include "base/env/file_system.h"
 #include "base/env/mutex.h"
 #include "storage/remote/cache_budget.h"
+#include "storage/remote/partial_copy.h"
 
 namespace braid::shared {
 
@@ -23,6 +25,8 @@ inline constexpr std::array<std::string_view, 4> kSharedFolders = {"archive", "n
                                                                    "projections"};
 inline constexpr std::string_view kCacheNotesFolder = "notes";
 inline constexpr std::string_view kCheckedName = "CHECKED";
+/// Ends the name of a copy that has only some ranges of a file (partial_copy.h).
+inline constexpr std::string_view kPartialSuffix = ".part";
 /// Whether the file or folder belongs in the object store.
 bool is_shared_name(std::string_view name);
 /// Whether the file cannot be derived from others. Such a file never changes.
@@ -54,8 +58,20 @@ class CacheCopies {
       BRAID_EXCLUDES(mutex_);
   /// When add() was called, if it was by this object.
   std::optional<std::int64_t> added_ns(const std::string& name) BRAID_EXCLUDES(mutex_);
-  void drop(const std::string& name) BRAID_EXCLUDES(mutex_);
+  bool has(const std::string& name) { return budget_.use(root_ + name); }
+  /// A partial copy that is in use goes on working, outside the cache.
+  void drop(const std::string& name) BRAID_EXCLUDES(mutex_, partial_mutex_);
+  /// `is_dropped` gets the name of the stored file, also for a partial copy.
   void drop_if(const std::function<bool(const std::string& name)>& is_dropped);
+
+  // The names of these three end with kPartialSuffix.
+  /// The copy that is in use, or else the result of `open`, which may be null.
+  Result<std::shared_ptr<PartialCopy>> partial(
+      const std::string& name, const std::function<Result<std::shared_ptr<PartialCopy>>()>& open)
+      BRAID_EXCLUDES(partial_mutex_);
+  void note_growth(const std::string& name, std::uint64_t size_bytes);
+  /// As drop(), unless too many copies would then keep their files open.
+  void evict_partial(const std::string& name) BRAID_EXCLUDES(mutex_, partial_mutex_);
 
   /// As CacheBudget::excess() and exempt(), by name.
   std::map<std::string, std::uint64_t> excess() const;
@@ -79,6 +95,10 @@ class CacheCopies {
   CacheBudget budget_;
   env::Mutex mutex_;
   std::map<std::string, Known> known_ BRAID_GUARDED_BY(mutex_);
+  /// Held while a partial copy is created or deleted.
+  env::Mutex partial_mutex_;
+  std::map<std::string, std::weak_ptr<PartialCopy>> partial_ BRAID_GUARDED_BY(partial_mutex_);
+  std::vector<std::weak_ptr<PartialCopy>> detached_ BRAID_GUARDED_BY(partial_mutex_);
 };
 
 }  // namespace braid::shared

@@ -64,6 +64,12 @@ std::shared_ptr<const void> SharedFiles::pause_eviction() {
   return {nullptr, [this](const void*) { --eviction_pauses_; }};
 }
 
+void SharedFiles::evict_partial_copies() {
+  for (const auto& [name, size_bytes] : copies_.excess()) {
+    if (name.ends_with(kPartialSuffix)) copies_.evict_partial(name);
+  }
+}
+
 void SharedFiles::evict() {
   if (!copies_.is_over_limit()) return;
   // Asking whether a file is needed may read other files, and so come here again.
@@ -74,6 +80,8 @@ void SharedFiles::evict() {
   for (const auto& [name, size_bytes] : excess) {
     if (is_essential(name)) {
       essential.push_back(name);
+    } else if (name.ends_with(kPartialSuffix)) {
+      copies_.evict_partial(name);
     } else {
       copies_.drop(name);
     }

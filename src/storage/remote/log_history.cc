@@ -69,7 +69,13 @@ Result<store::SlotEntry> LogHistory::fetch(Position position, Position last) {
     from -= (from - 1) % kNeighbourPositions;
     to = from + kNeighbourPositions - 1;
   }
-  BRAID_ASSIGN(auto entries, store_.read({from, 0}, {to, UINT32_MAX}));
+  std::vector<store::SlotEntry> entries;
+  if (bundles_ != nullptr) {
+    BRAID_ASSIGN(entries, bundles_->read(position, last));
+  }
+  if (entries.empty()) {
+    BRAID_ASSIGN(entries, store_.read_records({from, 0}, {to, UINT32_MAX}));
+  }
   std::optional<store::SlotEntry> wanted;
   for (store::SlotEntry& entry : entries) {
     // A damaged neighbour is reported to whoever needs it.

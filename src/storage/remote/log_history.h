@@ -5,15 +5,17 @@
 #include <deque>
 #include <memory>
 
+#include "storage/remote/log_bundles.h"
 #include "storage/remote/log_mirror.h"
 
 namespace braid::shared {
 
 class LogHistory {
  public:
-  /// `storage`: EntryHeader::storage of this log.
-  LogHistory(store::LogStore& store, LogMirror& mirror, const Ulid& storage)
-      : store_(store), mirror_(mirror), storage_(storage) {}
+  /// `storage`: EntryHeader::storage of this log. `bundles` may be null.
+  LogHistory(store::LogStore& store, LogMirror& mirror, const Ulid& storage,
+             const LogBundles* bundles)
+      : store_(store), mirror_(mirror), storage_(storage), bundles_(bundles) {}
 
   /// Requires: `last` is durable. `history_reclaimed` if a truncation has removed a record.
   Status read(Position first, Position last, const log::RecordVisitor& visit);
@@ -33,6 +35,7 @@ class LogHistory {
   store::LogStore& store_;
   LogMirror& mirror_;
   const Ulid storage_;
+  const LogBundles* const bundles_;
   env::Mutex mutex_;
   std::deque<EntryPointer> decoded_ BRAID_GUARDED_BY(mutex_);
 };

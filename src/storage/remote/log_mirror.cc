@@ -131,8 +131,18 @@ std::optional<store::SlotEntry> LogMirror::newest() {
   return find_in(paths.back(), block->places.rbegin()->first);
 }
 
+std::uint64_t LogMirror::size_bytes() {
+  const env::Lock lock(mutex_);
+  std::uint64_t bytes = 0;
+  for (const std::string& path : budget_.paths()) {
+    if (const auto info = files_.stat(path)) bytes += info->size_bytes;
+  }
+  return bytes;
+}
+
 void LogMirror::remove_before(Position first) {
   const env::Lock lock(mutex_);
+  if (first < first_) return;  // a concurrent refresh has seen a later truncation
   first_ = first;
   const std::string cache_path = env::parent_of(directory_);
   if (first > std::max(Position{1}, noted_first(files_, cache_path))) {

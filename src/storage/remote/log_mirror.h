@@ -22,6 +22,7 @@ class LogMirror {
   /// The entry with this record. Its checksum holds.
   std::optional<store::SlotEntry> find(Position position);
   std::optional<store::SlotEntry> newest();
+  std::uint64_t size_bytes();
   /// Removes the entries before `first`, and notes that the log was truncated there.
   void remove_before(Position first);
   /// The latest truncation that any cache directory of the graph on this machine has noted. It is

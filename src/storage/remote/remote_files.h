@@ -31,6 +31,11 @@ class RemoteFiles {
 
   Status put(const std::string& name, std::string_view bytes);
   Result<bool> download(const std::string& name, env::File& to);
+  /// Requires: it is no blob chunk.
+  Result<std::optional<store::ObjectRange>> get_range(const std::string& name, std::uint64_t offset,
+                                                      std::uint64_t size) {
+    return objects_.get_range(name, offset, size);
+  }
   Result<std::optional<std::uint64_t>> size(const std::string& name);
   bool is_reusable(const std::string& name);
   Status remove(const std::string& name);

@@ -12,7 +12,6 @@
 namespace braid::shared {
 namespace {
 
-constexpr std::string_view kCheckpointsFolder = "checkpoints/";
 /// `checkpoints/POSITION.whole` is written last, and sorts before the checkpoint's files.
 constexpr std::string_view kWholeSuffix = ".whole";
 
@@ -37,8 +36,8 @@ std::optional<Position> checkpoint_named(std::string_view name) {
 
 Status upload_checkpoint(env::FileSystem& files, const std::string& directory,
                          store::ObjectStore& objects, Position position) {
-  BRAID_ASSIGN(const Position previous, newest_checkpoint(objects, position));
-  BRAID_TRY(remove_checkpoints_before(objects, previous));
+  BRAID_ASSIGN(const auto found, list_checkpoints(objects));
+  BRAID_TRY(remove_checkpoints_before(objects, newest_checkpoint(found, position)));
   BRAID_ASSIGN(const auto names, files.list(directory));
   for (const std::string& name : names) {
     BRAID_ASSIGN(const auto file, files.map(env::join(directory, name)));
@@ -47,8 +46,11 @@ Status upload_checkpoint(env::FileSystem& files, const std::string& directory,
   return objects.put(checkpoint_key(position) + std::string(kWholeSuffix), "");
 }
 
-Result<Position> newest_checkpoint(store::ObjectStore& objects, Position last) {
-  BRAID_ASSIGN(const auto found, objects.list({.prefix = std::string(kCheckpointsFolder)}));
+Result<std::vector<store::ObjectInfo>> list_checkpoints(store::ObjectStore& objects) {
+  return objects.list({.prefix = std::string(kCheckpointsFolder)});
+}
+
+Position newest_checkpoint(const std::vector<store::ObjectInfo>& found, Position last) {
   Position newest;
   for (const store::ObjectInfo& object : found) {
     const Position position = position_in(object.key);
@@ -75,7 +77,7 @@ Status download_checkpoint(store::ObjectStore& objects, Position position, env::
 }
 
 Status remove_checkpoints_before(store::ObjectStore& objects, Position end) {
-  BRAID_ASSIGN(const auto found, objects.list({.prefix = std::string(kCheckpointsFolder)}));
+  BRAID_ASSIGN(const auto found, list_checkpoints(objects));
   std::vector<std::string> marks;
   std::vector<std::string> files;
   for (const store::ObjectInfo& object : found) {

@@ -7,11 +7,14 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "braid/ids.h"
 #include "storage/remote/store/object_store.h"
 
 namespace braid::shared {
+
+inline constexpr std::string_view kCheckpointsFolder = "checkpoints/";
 
 /// The position in `checkpoints/POSITION`.
 std::optional<Position> checkpoint_named(std::string_view name);
@@ -19,8 +22,10 @@ std::optional<Position> checkpoint_named(std::string_view name);
 /// Also removes all older checkpoints but one, which a starting process may be reading.
 Status upload_checkpoint(env::FileSystem& files, const std::string& directory,
                          store::ObjectStore& objects, Position position);
+/// Their objects, and the bundles of log entries (log_bundles.h).
+Result<std::vector<store::ObjectInfo>> list_checkpoints(store::ObjectStore& objects);
 /// The newest whole one that is not after `last`; 0 if there is none.
-Result<Position> newest_checkpoint(store::ObjectStore& objects, Position last);
+Position newest_checkpoint(const std::vector<store::ObjectInfo>& found, Position last);
 /// Into `root`/checkpoints/POSITION, replacing what is there.
 Status download_checkpoint(store::ObjectStore& objects, Position position, env::FileSystem& files,
                            const std::string& root);

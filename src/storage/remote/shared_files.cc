@@ -8,6 +8,7 @@
 #include <tuple>
 #include <utility>
 
+#include "base/env/read_together.h"
 #include "base/util/error_reason.h"
 #include "base/util/hash.h"
 #include "storage/remote/cache_directory.h"
@@ -146,6 +147,7 @@ auto SharedFiles::read_copy(const std::string& name, const env::ExpectedFile* ex
   if (is_usable(name, expected)) {
     if (auto opened = read(path)) return opened;
   }
+  env::before_download(workers_);
   const env::Lock lock(mutex_of(name));
   if (is_usable(name, expected)) {
     if (auto opened = read(path)) return opened;
@@ -166,11 +168,16 @@ template <class Read>
 auto SharedFiles::with_copy(const std::string& name, const env::ExpectedFile* expected,
                             const Read& read) -> decltype(read(name)) {
   auto opened = read_copy(name, expected, read);
-  if (opened) evict();
+  if (!opened) return explained(name, opened.error());
+  evict();
+  return opened;
+}
+
+Error SharedFiles::explained(const std::string& name, const Error& error) {
   FileUsers* const users = users_;
-  if (opened || opened.error().code() != ErrorCode::not_found || is_writer_ || users == nullptr ||
+  if (error.code() != ErrorCode::not_found || is_writer_ || users == nullptr ||
       !name.starts_with("objects/") || !is_essential(name) || !users->may_be_reclaimed(name))
-    return opened;
+    return error;
   return Error(ErrorCode::history_reclaimed,
                "cleanup deleted a file that this read still needed, because the reader's lease "
                "had lapsed or could not be written")

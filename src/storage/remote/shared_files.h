@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Shows a shared graph as a directory. Files in `objects/`, `archive/`, `names/` and `projections/`
-// are uploaded when they get their final name, and downloaded when they are opened. A finished
-// checkpoint is uploaded too. All other paths are local.
+// are uploaded when they get their final name, and downloaded when they are opened, whole or in
+// ranges. A finished checkpoint is uploaded too. All other paths are local.
 // Threads: as FileSystem.
 #pragma once
 
@@ -73,6 +73,10 @@ class SharedFiles final : public env::CachingFileSystem {
       const env::ExpectedFile& file) override;
   Result<env::RemovedFiles> remove_all(std::span<const std::string> paths) override;
 
+  // partial_files.cc
+  Result<std::shared_ptr<const env::MappedFile>> map_partly(
+      std::string_view path, const env::ExpectedFile* expected) override;
+
   // stored_copies.cc
   Result<std::vector<env::DamagedFile>> check_stored(std::span<const env::ExpectedFile> files,
                                                      env::Recheck recheck) override;
@@ -112,7 +116,17 @@ class SharedFiles final : public env::CachingFileSystem {
                             env::File* to);
   /// Replaces the cached copy, but only after a whole download. Requires: mutex_of(name).
   Result<Download> fetch(const std::string& name, const env::ExpectedFile* expected);
+  /// Gives `not_found` its cause, if a cleanup has deleted the file under this reader.
+  Error explained(const std::string& name, const Error& error);
   Status write_format_file();
+
+  /// `not_found` if the file is absent.
+  Result<store::ObjectRange> download_range(const std::string& name, std::uint64_t offset,
+                                            std::uint64_t size);
+  PartialCopy::Origin origin_of(const std::string& name, const env::ExpectedFile* expected);
+  /// Null if the file must be downloaded whole.
+  Result<std::shared_ptr<PartialCopy>> open_partial(const std::string& name,
+                                                    const env::ExpectedFile* expected);
 
   /// `corrupt` unless the stored copy is intact. With `fills_cache` it also replaces a damaged
   /// cached copy, and adds one if the cache has room.
@@ -124,6 +138,8 @@ class SharedFiles final : public env::CachingFileSystem {
 
   /// Brings the cache within its limit, but keeps what may be the last copy of a needed file.
   void evict();
+  /// The part of that which sends no request and reads no file, for use in the middle of a read.
+  void evict_partial_copies();
   Result<FileSizes> stored_sizes(const std::vector<std::string>& names);
   /// Returns whether it could tell for each copy if it is needed.
   bool drop_unneeded(CacheCopies& copies);
@@ -141,7 +157,11 @@ class SharedFiles final : public env::CachingFileSystem {
   std::unique_ptr<FileUsers> owned_users_;
   std::atomic<FileUsers*> users_{nullptr};
   /// By the hash of a name, so that a file is downloaded once.
-  std::array<env::Mutex, 64> file_mutexes_;
+  std::array<env::Mutex, 1024> file_mutexes_;
+  /// Set once the back end has answered a range with a whole object.
+  std::atomic<bool> ignores_ranges_{false};
+  /// Lets a partial copy, which may outlive this object, tell that the graph is closed.
+  const std::shared_ptr<SharedFiles> self_{this, [](SharedFiles* /*unowned*/) {}};
   /// An eviction pauses the others.
   std::atomic<int> eviction_pauses_{0};
   std::atomic<std::int64_t> prune_at_ns_{0};

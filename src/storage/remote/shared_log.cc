@@ -2,19 +2,26 @@
 #include "storage/remote/shared_log.h"
 
 #include <algorithm>
+#include <cstdlib>
 #include <system_error>
 #include <tuple>
 #include <utility>
 
+#include "base/env/crew.h"
 #include "base/util/error_reason.h"
 #include "storage/log/append_result.h"
+#include "storage/remote/log_tail.h"
 #include "storage/remote/store/object_log.h"
 #include "storage/remote/store/requests.h"
 
 namespace braid::shared {
 namespace {
 
-constexpr std::uint32_t kRenewalsPerPeriod = 3;
+/// Renewals are this many percent of the period apart.
+constexpr std::int64_t kRenewalIntervalPercent = 40;
+constexpr std::uint64_t kRenewalsPerClockRead = 32;
+constexpr std::int64_t kClockJumpMsMin = 20;
+constexpr std::int64_t kBusyNs = 10'000'000'000;
 /// A tenth of the period allows for clocks that run at different rates.
 constexpr std::int64_t kValidNsPerMs = 900'000;
 constexpr std::int64_t kWaiterCheckNs = 250'000'000;
@@ -46,7 +53,10 @@ bool is_loss(const Error& error) {
 SharedLog::SharedLog(Parts parts, EntryHeader head)
     : parts_(std::move(parts)),
       graph_(head.stamp.graph),
-      history_(*parts_.stores.log, parts_.mirror, head.storage),
+      bundles_(parts_.stores.log->reads_singly()
+                   ? std::make_unique<LogBundles>(parts_.stores, parts_.env.workers, head.storage)
+                   : nullptr),
+      history_(*parts_.stores.log, parts_.mirror, head.storage, bundles_.get()),
       head_(std::move(head)) {
   parts_.mirror.remove_before(head_.first);
   read_store_clock();
@@ -61,7 +71,7 @@ SharedLog::SharedLog(Parts parts, const HeldLease& lease)
   parts_.stores.log->rely_on(lease.head.slot, encode_header(lease.head));
   renewer_ = parts_.env.workers.start("lease", [this, is_first = true]() mutable {
     if (!std::exchange(is_first, false)) return renewal_step();
-    return env::NextStep::after_ms(own_->period_ms / kRenewalsPerPeriod);
+    return env::NextStep::after_ms(own_->period_ms * kRenewalIntervalPercent / 100);
   });
   renewer_->wake();
 }
@@ -85,11 +95,21 @@ std::int64_t SharedLog::clock_ms() const { return std::max(tail().time_ms, wall_
 
 std::int64_t SharedLog::wall_ms() const { return parts_.env.clock.now_ms() + clock_offset_ms_; }
 
+std::int64_t SharedLog::clock_origin_ms() const {
+  return parts_.env.clock.now_ms() - (parts_.env.clock.steady_ns() / 1'000'000);
+}
+
+bool SharedLog::has_clock_jumped() const {
+  return std::abs(clock_origin_ms() - clock_origin_ms_) >= kClockJumpMsMin;
+}
+
 void SharedLog::read_store_clock() {
   if (!parts_.uses_store_clock) return;
+  const std::int64_t origin_ms = clock_origin_ms();
   const std::int64_t before_ms = parts_.env.clock.now_ms();
   const auto store_ms = parts_.stores.log->clock_ms();
   const std::int64_t after_ms = parts_.env.clock.now_ms();
+  if (store_ms) clock_origin_ms_ = origin_ms;
   // The smallest offset that agrees with the measurement.
   if (store_ms && *store_ms && before_ms <= after_ms)
     clock_offset_ms_ = **store_ms - std::clamp(**store_ms, before_ms - 1, after_ms + 1);
@@ -100,10 +120,20 @@ Status SharedLog::read(Position first, Position last, const log::RecordVisitor& 
   return history_.read(first, std::min(last, tail().last), visit);
 }
 
+bool SharedLog::is_busy() const {
+  const std::int64_t moved_at_ns = moved_at_ns_;
+  return moved_at_ns != env::kNever && parts_.env.clock.steady_ns() - moved_at_ns < kBusyNs;
+}
+
 Result<log::LogTail> SharedLog::refresh() {
   if (own_) return tail();
   const EntryHeader known = head();
-  BRAID_ASSIGN(EntryHeader latest, read_head_after(*parts_.stores.log, known));
+  BRAID_ASSIGN(EntryHeader latest, read_tail(*parts_.stores.log, parts_.env.workers, parts_.mirror,
+                                             known, is_busy() ? moved_records_ + 1 : 0));
+  if (const std::uint64_t added = latest.tail().last.value - known.tail().last.value; added > 0) {
+    moved_records_ = is_busy() ? std::max(added, moved_records_ * 3 / 4) : added;
+    moved_at_ns_ = parts_.env.clock.steady_ns();
+  }
   if (latest.first > known.first) parts_.mirror.remove_before(latest.first);
   const Position next = known.tail().last.next();
   if (next >= latest.first) {
@@ -258,7 +288,24 @@ log::AppendResult SharedLog::append(Position first, std::span<const log::RecordD
   EntryHeader header = next_header();
   if (first.value != header.slot.position) return log::lost(Position{header.slot.position}, first);
   header.time_ms = std::max(header.time_ms, time_ms);
-  return put(std::move(header), group);
+  if (bundles_ == nullptr || !bundles_->count_entry()) return put(std::move(header), group);
+  // Beside the append, so that it adds no time; and before the reply, so that a kill does not
+  // prevent it.
+  const Position kept = header.first;
+  std::optional<log::AppendResult> appended;
+  env::Crew(parts_.env.workers, 2).run(2, [&](std::size_t task) BRAID_NO_THREAD_ANALYSIS {
+    if (task == 0) appended = put(std::move(header), group);
+    if (task == 1) bundles_->write(parts_.mirror, kept, first);
+  });
+  // A successor may have erased rows, and deleted the bundles before this one arrived.
+  if (appended && appended->outcome == log::AppendOutcome::kLost) bundles_->withdraw_last();
+  return appended.value_or(log::refused(log::closed_error()));
+}
+
+void SharedLog::note_bundles(const std::vector<store::ObjectInfo>& stored) {
+  if (!own_ || bundles_ == nullptr) return;
+  const env::Lock appending(append_mutex_);
+  bundles_->start_writing(stored, first(), tail().last);
 }
 
 // A marker in the slot makes sure that the attempt can never arrive. If the slot is taken, its
@@ -322,7 +369,10 @@ Status SharedLog::truncate_below(Position keep_from) {
   {
     const env::Lock appending(append_mutex_);
     EntryHeader marker = next_header();
-    if (std::exchange(marker.first, kept) < kept) BRAID_TRY(status_of(put(std::move(marker))));
+    if (std::exchange(marker.first, kept) < kept) {
+      BRAID_TRY(status_of(put(std::move(marker))));
+      if (bundles_ != nullptr) bundles_->restart(parts_.mirror, kept, tail().last.next());
+    }
   }
   parts_.mirror.remove_before(kept);
   // The markers of takeovers stay: each blocks a deposed writer that may still be running.
@@ -451,19 +501,19 @@ Status SharedLog::renew() {
     const store::RequestScope requests(std::clamp(own_->period_ms / kRenewalAttemptShare,
                                                   kRenewalAttemptMsMin, kRenewalAttemptMsMax));
     // In this order; see take_lease().
-    BRAID_TRY(
-        parts_.stores.objects->put(renewal_key(own_->epoch), std::to_string(++renewal_count_)));
+    BRAID_TRY(parts_.stores.objects->put(renewal_key(own_->epoch),
+                                         renewal_text(++renewal_count_, head().slot)));
     BRAID_TRY(check_no_successor());
     BRAID_TRY(check_nothing_lost());
     extend_lease(start_ns);
-    read_store_clock();
+    if (renewal_count_ % kRenewalsPerClockRead == 0 || has_clock_jumped()) read_store_clock();
     return Unit{};
   });
 }
 
 env::NextStep SharedLog::renewal_step() {
   if (!check_writer()) return env::NextStep::when_woken();
-  const std::int64_t interval_ms = own_->period_ms / kRenewalsPerPeriod;
+  const std::int64_t interval_ms = own_->period_ms * kRenewalIntervalPercent / 100;
   const std::int64_t start_ns = parts_.env.clock.steady_ns();
   const bool is_renewed = renew().ok();
   if (parts_.stores.objects->has_seen_versions() && renewal_count_ >= next_sweep_) wake_sweeper();
@@ -505,19 +555,35 @@ Status SharedLog::check_lease() {
 
 Result<WriterLease> SharedLog::describe_lease() {
   using State = WriterLease::State;
-  const auto described = [](const Lease& lease, State state) {
-    return WriterLease{state, lease.epoch.value, lease.holder, lease.address, lease.period_ms};
+  const auto described = [](const EntryHeader& last, State state) {
+    const Lease& lease = last.lease;
+    return WriterLease{state,         lease.epoch.value, lease.holder,
+                       lease.address, lease.period_ms,   last.tail().last};
   };
   if (own_) {
     const Status held = check_lease();
-    if (held) return described(*own_, State::kOwn);
+    if (held) return described(head(), State::kOwn);
     if (held.error().code() != ErrorCode::fenced) return held.error();
   }
-  BRAID_ASSIGN(const EntryHeader latest, read_head_after(*parts_.stores.log, head()));
-  if (latest.lease.is_released) return described(latest.lease, State::kReleased);
-  BRAID_ASSIGN(const bool is_expired,
-               has_expired(parts_.env.clock, *parts_.stores.objects, latest));
-  return described(latest.lease, is_expired ? State::kExpired : State::kHeld);
+  const EntryHeader known = head();
+  const std::int64_t now_ns = parts_.env.clock.steady_ns();
+  // If a renewal has been due since the last call, it alone can show that nothing has changed.
+  const std::int64_t asked_ns = described_at_ns_.exchange(now_ns);
+  if (!own_ && asked_ns != env::kNever &&
+      (now_ns - asked_ns) / 1'000'000 > known.lease.period_ms * kRenewalIntervalPercent / 100) {
+    BRAID_ASSIGN(const bool is_same,
+                 is_renewed_in_place(parts_.env.clock, *parts_.stores.objects, known));
+    if (is_same) return described(known, State::kHeld);
+  }
+  BRAID_ASSIGN(const EntryHeader latest, read_head_after(*parts_.stores.log, known));
+  if (latest.slot != known.slot || latest.lease.is_released) described_at_ns_ = env::kNever;
+  if (latest.lease.is_released) return described(latest, State::kReleased);
+  BRAID_ASSIGN(const std::int64_t silence_ms,
+               silent_ms(parts_.env.clock, *parts_.stores.objects, latest));
+  const std::int64_t period_ms = latest.lease.period_ms;
+  WriterLease lease = described(latest, silence_ms >= period_ms ? State::kExpired : State::kHeld);
+  lease.is_late = silence_ms > period_ms / 2;
+  return lease;
 }
 
 bool SharedLog::has_waiting_writer() {

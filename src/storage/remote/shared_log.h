@@ -63,6 +63,10 @@ class SharedLog final : public log::CommitLog {
   /// Waits until the group in flight is shown, because followers may already see it. False if the
   /// outcome of an append is unknown.
   bool await_shown();
+  /// The size of this machine's copies of the entries that are not truncated.
+  std::uint64_t cached_bytes() const { return parts_.mirror.size_bytes(); }
+  /// Tells a writer which bundles exist. It writes none before. `stored`: list_checkpoints().
+  void note_bundles(const std::vector<store::ObjectInfo>& stored);
   /// The next entry carries it.
   void raise_format(std::uint32_t format);
 
@@ -72,6 +76,8 @@ class SharedLog final : public log::CommitLog {
   Status finish_creation();
 
  private:
+  /// Whether the log has moved a moment ago, so that a refresh will probably find more.
+  bool is_busy() const;
   Status check_writer() const;
   EntryHeader next_header() const;
   log::AppendResult put(EntryHeader header, std::span<const log::RecordDraft> records = {},
@@ -96,16 +102,28 @@ class SharedLog final : public log::CommitLog {
   env::NextStep sweep_step();
   void extend_lease(std::int64_t from_ns);
   void read_store_clock();
+  /// The wall time at which the monotonic clock began.
+  std::int64_t clock_origin_ms() const;
+  /// Whether this machine's clock was set since the store's was last read.
+  bool has_clock_jumped() const;
 
   const Parts parts_;
   const GraphId graph_;
   /// Absent in a follower.
   std::optional<Lease> own_;
+  /// Null if the store reads many entries with one request. Appends lock append_mutex_ for it.
+  const std::unique_ptr<LogBundles> bundles_;
   mutable LogHistory history_;
+  /// Of a follower: when a refresh last found new entries, and how many records they had.
+  std::atomic<std::int64_t> moved_at_ns_{env::kNever};
+  std::atomic<std::uint64_t> moved_records_{0};
+  /// When describe_lease() last found the log at this handle's head.
+  std::atomic<std::int64_t> described_at_ns_{env::kNever};
   SingleFlight renewals_;
   std::atomic<std::uint64_t> renewal_count_{0};
   std::atomic<std::int64_t> valid_until_ns_{0};
   std::atomic<std::int64_t> clock_offset_ms_{0};
+  std::atomic<std::int64_t> clock_origin_ms_{0};
   std::atomic<std::int64_t> waiter_check_ns_{0};
   std::atomic<bool> has_waiter_{false};
 

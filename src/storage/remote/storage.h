@@ -58,7 +58,8 @@ class Storage {
   std::unique_ptr<SharedLog> owned_log_;
   SharedLog* log_ = nullptr;
   std::unique_ptr<SharedFiles> files_;
-  SingleFlight refreshes_;
+  static constexpr std::uint64_t kRefreshesMax = 4;
+  SingleFlight refreshes_{kRefreshesMax};
 };
 
 /// The store at `location`, or that of `stores` if it is empty.

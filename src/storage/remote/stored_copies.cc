@@ -21,50 +21,70 @@ namespace {
 constexpr std::size_t kCheckThreads = 8;
 constexpr std::uint64_t kCheckedBytesMax = std::uint64_t{1} << 30;
 
-/// The stored objects that were read and found intact, each as a hash of its key, size and
-/// fingerprint. Damage to this list only causes downloads.
+/// What earlier checks have seen of the stored objects, as a list of hashes
+/// (docs/formats/stores.md). Damage to this list never lets a replacement go unchecked.
 class CheckedObjects {
  public:
   CheckedObjects(env::FileSystem& files, std::string path,
                  const std::map<std::string, store::ObjectInfo>& inventory)
       : files_(files), path_(std::move(path)) {
     const auto bytes = env::read_file(files_, path_, kCheckedBytesMax);
-    std::set<std::uint64_t> earlier;
     for (base::ByteReader in(bytes ? std::string_view(*bytes) : ""); in.remaining() >= 8;)
-      earlier.insert(in.u64());
-    for (const auto& [name, object] : inventory) {
-      if (object.fingerprint.empty()) continue;
-      const std::uint64_t hash =
-          base::xxh3_128(fmt::format("{} {}", object.key, object.fingerprint), object.size_bytes)
-              .low;
-      objects_[name] = {hash, earlier.contains(hash)};
+      earlier_.insert(in.u64());
+    for (const auto& [name, listed] : inventory) {
+      Object& object = objects_[name];
+      object.size_bytes = listed.size_bytes;
+      object.key = base::xxh3_128(listed.key).low;
+      object.version =
+          base::xxh3_128(fmt::format("{} {}", listed.key, listed.fingerprint), listed.size_bytes);
+      object.has_fingerprint = !listed.fingerprint.empty();
+      object.is_intact = object.has_fingerprint && earlier_.contains(object.version.low);
+      object.is_suspect = earlier_.contains(object.key) && !earlier_.contains(object.version.high);
     }
   }
 
-  bool is_intact(const std::string& name) const {
+  bool needs_read(const std::string& name, std::uint64_t size_bytes, env::Recheck recheck) const {
     const auto found = objects_.find(name);
-    return found != objects_.end() && found->second.is_intact;
+    if (recheck == env::Recheck::kAlways || found == objects_.end()) return true;
+    const Object& object = found->second;
+    if (recheck == env::Recheck::kIfChanged) return !object.is_intact;
+    return object.is_suspect || object.size_bytes != size_bytes;
   }
   void set_intact(const std::string& name, bool is_intact) {
-    if (const auto found = objects_.find(name); found != objects_.end())
-      found->second.is_intact = is_intact;
+    const auto found = objects_.find(name);
+    if (found == objects_.end()) return;
+    found->second.is_intact = is_intact && found->second.has_fingerprint;
+    found->second.is_suspect = !is_intact;
   }
   void save() const {
-    base::ByteWriter out;
+    std::set<std::uint64_t> hashes;
     for (const auto& [name, object] : objects_) {
-      if (object.is_intact) out.u64(object.hash);
+      hashes.insert(object.key);
+      if (!object.is_suspect) hashes.insert(object.version.high);
+      if (object.is_intact) hashes.insert(object.version.low);
     }
+    if (hashes == earlier_) return;
+    base::ByteWriter out;
+    for (const std::uint64_t hash : hashes) out.u64(hash);
     if (!env::replace_file(files_, path_, out.view())) std::ignore = files_.remove(path_);
   }
 
  private:
   struct Object {
-    std::uint64_t hash = 0;
+    std::uint64_t size_bytes = 0;
+    /// A hash of its key.
+    std::uint64_t key = 0;
+    /// A hash of its key, size and fingerprint.
+    base::Hash128 version;
+    bool has_fingerprint = false;
     bool is_intact = false;
+    /// It was damaged when it was read, or has changed since it was listed.
+    bool is_suspect = false;
   };
 
   env::FileSystem& files_;
   const std::string path_;
+  std::set<std::uint64_t> earlier_;
   std::map<std::string, Object> objects_;
 };
 
@@ -135,7 +155,8 @@ Result<std::vector<env::DamagedFile>> SharedFiles::check_stored(
   std::vector<const env::ExpectedFile*> unknown;
   for (const env::ExpectedFile& file : files) {
     const std::string name = name_of(file.path).value_or("");
-    if (reads_all || !checked || !checked->is_intact(name) || copies_.is_last_copy(name))
+    if (!checked || checked->needs_read(name, file.size_bytes, recheck) ||
+        copies_.is_last_copy(name))
       unknown.push_back(&file);
   }
   std::vector<std::optional<Status>> outcomes(unknown.size());
@@ -160,7 +181,7 @@ Result<std::vector<env::DamagedFile>> SharedFiles::check_stored(
     if (whole->error().code() != ErrorCode::corrupt) failure = *whole;
     damaged.push_back({*unknown[i], whole->error()});
   }
-  if (checked && !unknown.empty()) checked->save();
+  if (checked) checked->save();
   BRAID_TRY(failure);
   return damaged;
 }

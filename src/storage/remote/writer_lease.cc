@@ -23,6 +23,9 @@ struct Observation {
   std::string renewal;
   std::int64_t since_ns = 0;
   bool has_expired = false;
+  /// When the last request was sent, and whether it found a renewal of the last period.
+  std::int64_t asked_ns = 0;
+  bool is_fresh = false;
 };
 
 /// The observations outlive handles, so that a reader that saw a lease expire can close the graph
@@ -39,8 +42,12 @@ Result<Observation> observe(const env::Clock& clock, store::ObjectStore& objects
   const std::string renewal = stored.value_or("");
   const env::Lock lock(mutex);
   Observation& seen = observations[head.storage];
+  const bool is_fresh = seen.slot == head.slot && seen.renewal != renewal &&
+                        (clock.steady_ns() - seen.asked_ns) / 1'000'000 < head.lease.period_ms;
   if (seen.slot != head.slot || seen.renewal != renewal)
     seen = {head.slot, renewal, clock.steady_ns()};
+  seen.asked_ns = asked_ns;
+  seen.is_fresh = is_fresh;
   seen.has_expired = (asked_ns - seen.since_ns) / 1'000'000 >= head.lease.period_ms;
   return seen;
 }
@@ -171,10 +178,20 @@ Result<bool> append_first_marker(store::LogStore& store, EntryHeader& marker,
   return last == marker.slot;
 }
 
-Result<bool> has_expired(const env::Clock& clock, store::ObjectStore& objects,
-                         const EntryHeader& head) {
+Result<std::int64_t> silent_ms(const env::Clock& clock, store::ObjectStore& objects,
+                               const EntryHeader& head) {
   BRAID_ASSIGN(const Observation seen, observe(clock, objects, head));
-  return seen.has_expired;
+  return (seen.asked_ns - seen.since_ns) / 1'000'000;
+}
+
+std::string renewal_text(std::uint64_t count, store::Slot last) {
+  return fmt::format("{} {}.{}", count, last.position, last.step);
+}
+
+Result<bool> is_renewed_in_place(const env::Clock& clock, store::ObjectStore& objects,
+                                 const EntryHeader& head) {
+  BRAID_ASSIGN(const Observation seen, observe(clock, objects, head));
+  return seen.is_fresh && seen.renewal.ends_with(renewal_text(0, head.slot).substr(1));
 }
 
 Result<HeldLease> take_lease(const env::Env& env, const store::Stores& stores, EntryHeader head,

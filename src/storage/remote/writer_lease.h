@@ -33,9 +33,16 @@ Result<HeldLease> take_lease(const env::Env& env, const store::Stores& stores, E
 Result<bool> append_first_marker(store::LogStore& store, EntryHeader& marker,
                                  const EntryHeader* predecessor = nullptr);
 
-/// Whether this process has seen neither an entry nor a renewal for a whole period.
-Result<bool> has_expired(const env::Clock& clock, store::ObjectStore& objects,
-                         const EntryHeader& head);
+/// For how long this process has seen neither an entry nor a renewal.
+Result<std::int64_t> silent_ms(const env::Clock& clock, store::ObjectStore& objects,
+                               const EntryHeader& head);
+
+/// The content of a renewal. `last` is the slot of the holder's last entry.
+std::string renewal_text(std::uint64_t count, store::Slot last);
+/// One request. Whether the holder of `head` has renewed its lease within the last period, and had
+/// appended nothing after `head` by then. False also if this process cannot tell.
+Result<bool> is_renewed_in_place(const env::Clock& clock, store::ObjectStore& objects,
+                                 const EntryHeader& head);
 
 /// The slots of all takeovers of unreleased leases up to `head`, as far as their markers exist.
 Result<std::vector<store::Slot>> all_takeovers(store::LogStore& store, const EntryHeader& head);

@@ -25,6 +25,18 @@ bool fits_fragment(const VectorSegment& vectors, const table::Pin& pin, const Fi
          (vectors.dimensions == field.dimensions && vectors.rows.back() < pin.summary.rows);
 }
 
+env::ReadAhead::Reads reads_of_segments(const SegmentFiles& files, const table::FragmentRows& rows,
+                                        const Field& field) {
+  env::ReadAhead::Reads reads;
+  for (const table::PinnedFragment& pinned : rows.fragments()) {
+    reads.emplace_back([&files, &pinned, &field]() -> Status {
+      BRAID_TRY(files.read(pinned.pin->digest, field));
+      return Unit{};
+    });
+  }
+  return reads;
+}
+
 Result<TextSegment> text_of_fragment(const SegmentFiles& files, const table::FragmentRows& rows,
                                      std::size_t fragment, const Field& field,
                                      const MayGoOn& may_go_on) {
@@ -87,6 +99,7 @@ Result<TextView> SegmentCache::build_text(const table::NumberedRows& rows, const
                                           const MayGoOn& may_go_on) {
   const table::FragmentRows& stored = *rows.base();
   std::vector<TextView::Part> parts;
+  const env::ReadAhead ahead([&] { return reads_of_segments(files_, stored, field); });
   for (std::size_t i = 0; i < stored.fragments().size(); ++i) {
     BRAID_TRY(may_go_on());
     const Key key(base::as_view(stored.fragments()[i].pin->digest), field.identity);
@@ -171,6 +184,7 @@ Result<std::shared_ptr<const StoredVectors>> SegmentCache::stored_vectors(
     if (uses_graphs) {
       BRAID_ASSIGN(out->graph_names, files_.graph_names(field));
     }
+    const env::ReadAhead ahead([&] { return reads_of_segments(files_, *base, field); });
     for (std::size_t i = 0; i < base->fragments().size(); ++i) {
       BRAID_ASSIGN(out->segments.emplace_back(), vectors_of(base, i, field, may_go_on));
     }

@@ -2,6 +2,10 @@
 #include "storage/table/fold_builder.h"
 
 #include <algorithm>
+#include <deque>
+#include <functional>
+#include <map>
+#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -9,6 +13,7 @@
 #include "base/env/real.h"
 #include "base/util/assert.h"
 #include "base/util/merge_heap.h"
+#include "storage/table/piece_writer.h"
 
 namespace braid::table {
 namespace {
@@ -49,6 +54,7 @@ Result<std::uint64_t> mean_weight(const Fragment& fragment, const schema::Record
 /// The rows of a table, several versions of some.
 struct Source {
   PinnedFragment pinned;
+  /// Both are null until the fragment is read.
   std::shared_ptr<const Fragment> fragment;
   std::shared_ptr<const DeletionVector> deletes;
   /// Of an earlier fold: no row of it replaces another.
@@ -60,11 +66,16 @@ struct Source {
   std::vector<bool> dead;
   /// Written by an ancestor, which goes on using it.
   bool is_inherited = false;
+  /// Less than half a piece.
   bool is_small = false;
+  /// A full piece that is merged with others, because too many of them overlap.
+  bool is_scattered = false;
+  /// Where its rows go if they are not mixed with those of other sources.
+  PieceWriter* own_pieces = nullptr;
   bool was_searched = false;
 
   std::uint64_t live_rows() const {
-    return pinned.pin->summary.rows - (deletes == nullptr ? 0 : deletes->count());
+    return pinned.pin->summary.rows - (pinned.deletes == nullptr ? 0 : pinned.deletes->rows);
   }
   void bury(std::uint32_t ordinal) {
     dead.resize(pinned.pin->summary.rows);
@@ -77,81 +88,71 @@ bool has_many_small(const std::vector<Source>& sources, const FoldOptions& optio
                           options.small_fragments_max);
 }
 
-void choose_rewritten(std::vector<Source>& sources, bool has_deltas, const FoldOptions& options) {
-  const bool many_small = has_many_small(sources, options);
-  for (Source& source : sources) {
-    const bool is_sparse =
-        source.live_rows() * 100 < source.pinned.pin->summary.rows * options.live_percent_min;
-    source.is_rewritten = options.compact_all || (is_sparse && !source.is_inherited) ||
-                          (many_small && source.is_small);
-  }
-  // One fragment alone with all of its rows is as compact as it gets.
-  if (sources.size() == 1 && sources.front().deletes == nullptr && !has_deltas) {
-    sources.front().is_rewritten = false;
-  }
-  for (Source& source : sources) {
-    if (std::ranges::count(options.rewritten, source.pinned.pin->object) > 0)
-      source.is_rewritten = true;
-  }
-}
-
-// The first flush after a large load must not read that load. The fragments of one record have each
-// id once, so only their ids that occur elsewhere need a decision.
-void choose_probed(std::vector<Source>& sources, std::uint64_t delta_rows) {
-  constexpr std::uint64_t kRowsPerProbe = 8;
-  if (sources.empty() || std::ranges::any_of(sources, &Source::is_folded)) return;
-  const Position largest =
-      std::ranges::max_element(sources, {}, &Source::live_rows)->pinned.position;
-  const auto can_probe = [largest](const Source& source) {
-    return source.pinned.position == largest && !source.is_rewritten && source.deletes == nullptr &&
-           !source.fragment->has_removed();
+// Rows that arrive in no order give pieces that each span the whole table, and a lookup asks them
+// all. The pieces are divided into runs with disjoint ranges. The first run has the most pieces and
+// stays. The other runs are merged if they are small and many.
+void choose_scattered(std::vector<Source>& sources, const FoldOptions& options) {
+  struct Run {
+    std::vector<Source*> pieces;
+    std::uint64_t rows = 0;
+    std::uint64_t bytes = 0;
   };
-  std::uint64_t probes = delta_rows;
-  std::uint64_t rows = 0;
-  for (const Source& source : sources) (can_probe(source) ? rows : probes) += source.live_rows();
-  if (probes * kRowsPerProbe > rows) return;
-  for (Source& source : sources) source.is_probed = can_probe(source);
+  std::vector<Source*> pieces;
+  for (Source& source : sources) {
+    if (!source.is_small && !source.is_inherited) pieces.push_back(&source);
+  }
+  const auto last_id = [](const Source* piece) -> std::string_view {
+    return piece->pinned.pin->summary.last_id;
+  };
+  std::ranges::stable_sort(pieces, {}, last_id);
+  std::vector<Run> runs;
+  for (Source* const piece : pieces) {
+    const auto found = std::ranges::find_if(runs, [&](const Run& run) {
+      return last_id(run.pieces.back()) < piece->pinned.pin->summary.first_id;
+    });
+    Run& run = found == runs.end() ? runs.emplace_back() : *found;
+    run.pieces.push_back(piece);
+    run.rows += piece->live_rows();
+    run.bytes += live_bytes(piece->pinned);
+  }
+  std::vector<Source*> chosen;
+  std::vector<PinnedFragment> ranges;
+  for (std::size_t i = 1; i < runs.size(); ++i) {
+    if (runs[i].rows >= options.small_rows || runs[i].bytes >= kSmallWeightMax / 2) continue;
+    for (Source* const piece : runs[i].pieces) {
+      chosen.push_back(piece);
+      ranges.push_back(piece->pinned);
+    }
+  }
+  if (overlap_of(ranges) <= std::max<std::size_t>(options.small_fragments_max, 1)) return;
+  for (Source* const piece : chosen) piece->is_scattered = true;
 }
 
-/// Writes rows into fragments of limited size.
-class RowsOut {
+/// The sources that are searched for ascending ids, by their ranges.
+class SourcesInRange {
  public:
-  RowsOut(FoldSink& sink, std::shared_ptr<const schema::RecordType> type, bool is_edge,
-          const FoldOptions& options)
-      : sink_(sink), type_(std::move(type)), is_edge_(is_edge), options_(options) {}
-
-  Status append(RowImage row, Position stamp) {
-    if (target_ == nullptr) {
-      BRAID_ASSIGN(target_, sink_.begin_fragment(type_, is_edge_, {.with_stamps = true}));
-    }
-    weight_ += weight_of(row);
-    BRAID_TRY(target_->append({std::move(row), {}, stamp, false}));
-    const bool is_full = ++rows_ >= options_.fragment_rows_max || weight_ >= weight_max_;
-    return is_full ? end_fragment() : Status(Unit{});
+  void add(Source& source) { ahead_.push_back(&source); }
+  /// Call it once, after the last add().
+  void sort() {
+    std::ranges::stable_sort(ahead_, std::greater<>(), [](const Source* source) {
+      return std::string_view(source->pinned.pin->summary.first_id);
+    });
   }
-  Result<std::vector<Pin>> finish() && {
-    if (target_ != nullptr) BRAID_TRY(end_fragment());
-    return std::move(pins_);
+  /// Those that may have the id. It closes those that the ids have passed.
+  const std::vector<Source*>& at(std::string_view id) {
+    for (; !ahead_.empty() && ahead_.back()->pinned.pin->summary.first_id <= id; ahead_.pop_back())
+      current_.push_back(ahead_.back());
+    std::erase_if(current_, [id](Source* source) {
+      if (id <= source->pinned.pin->summary.last_id) return false;
+      source->fragment = nullptr;
+      return true;
+    });
+    return current_;
   }
 
  private:
-  Status end_fragment() {
-    BRAID_ASSIGN(Pin pin, target_->finish());
-    pins_.push_back(std::move(pin));
-    target_ = nullptr;
-    rows_ = weight_ = 0;
-    return Unit{};
-  }
-
-  FoldSink& sink_;
-  const std::shared_ptr<const schema::RecordType> type_;
-  const bool is_edge_;
-  const FoldOptions& options_;
-  std::unique_ptr<FragmentTarget> target_;
-  std::uint64_t rows_ = 0;
-  std::uint64_t weight_ = 0;
-  const std::uint64_t weight_max_ = fragment_weight_max();
-  std::vector<Pin> pins_;
+  std::vector<Source*> ahead_;
+  std::vector<Source*> current_;
 };
 
 }  // namespace
@@ -164,19 +165,22 @@ class FoldBuilder {
         options_(options),
         sink_(sink),
         type_(image.schema_, type_of(image.schema(), table)),
-        is_edge_(image.schema().edge_type(table) != nullptr) {}
+        is_edge_(image.schema().edge_type(table) != nullptr),
+        size_{{is_edge_, type_ != nullptr && type_->is_schemaless}} {}
 
   Result<std::optional<Fold>> build() {
     BRAID_ASSIGN(deltas_, image_.uncached().delta_versions(table_));
     BRAID_TRY(collect_sources());
     BRAID_TRY(choose_small());
-    choose_rewritten(sources_, !deltas_.empty(), options_);
+    choose_scattered(sources_, options_);
+    choose_rewritten();
     if (!is_worth_it()) return std::optional<Fold>();
-    choose_probed(sources_, deltas_.size());
+    BRAID_TRY(choose_probed());
     BRAID_ASSERT(type_ != nullptr);
-    RowsOut out(sink_, type_, is_edge_, options_);
-    BRAID_TRY(merge(out));
-    BRAID_ASSIGN(std::vector<Pin> pins, std::move(out).finish());
+    plan_pieces();
+    BRAID_TRY(merge());
+    std::vector<Pin> pins;
+    for (PieceWriter& pieces : outputs_) BRAID_TRY(pieces.finish(pins));
     return make_fold(std::move(pins));
   }
 
@@ -191,19 +195,16 @@ class FoldBuilder {
   };
 
   Status collect_sources() {
-    const auto add = [&](std::span<const PinnedFragment> layer, bool is_folded) -> Status {
-      for (const PinnedFragment& pinned : layer) {
-        BRAID_ASSIGN(auto fragment, image_.open(pinned));
-        BRAID_ASSIGN(auto deletes, image_.deletes_of(pinned));
-        sources_.push_back(
-            {pinned, std::move(fragment), std::move(deletes), is_folded, false, false, {}});
-      }
-      return Unit{};
+    const auto add = [&](std::span<const PinnedFragment> layer, bool is_folded) {
+      for (const PinnedFragment& pinned : layer)
+        sources_.push_back({pinned, nullptr, nullptr, is_folded, false, false, {}});
+      table_bytes_ += bytes_of(layer);
     };
     BRAID_TRY(image_.for_each_step(
         table_, [&](const LineageStep&, std::size_t, const LayersAt& layers) -> Status {
-          BRAID_TRY(add(layers.pinned, false));
-          return layers.fold == nullptr ? Status(Unit{}) : add(layers.fold->fragments, true);
+          add(layers.pinned, false);
+          if (layers.fold != nullptr) add(layers.fold->fragments, true);
+          return Unit{};
         }));
     std::stable_sort(sources_.begin(), sources_.end(), [](const Source& a, const Source& b) {
       return a.pinned.position < b.pinned.position;
@@ -215,6 +216,8 @@ class FoldBuilder {
   Status reopen(Source& source) const {
     BRAID_ASSIGN(source.fragment,
                  image_.pinned_.source->uncached_fragment(*source.pinned.pin, type_, is_edge_));
+    if (source.deletes != nullptr) return Unit{};
+    BRAID_ASSIGN(source.deletes, image_.deletes_of(source.pinned));
     return Unit{};
   }
 
@@ -222,11 +225,20 @@ class FoldBuilder {
     return std::exchange(source.was_searched, true) ? Status(Unit{}) : reopen(source);
   }
 
+  /// Whether the table has far more fragments than its size calls for, as after many small loads.
+  bool is_crowded() const {
+    return sources_.size() / 2 >
+           piece_count(table_bytes_, size_.kind) + FoldOptions().small_fragments_max;
+  }
+
   Status choose_small() {
+    // The first pieces of a large table are as small as those of a small one.
+    const std::uint64_t small_bytes = piece_bytes(is_crowded() ? table_bytes_ : 0, size_.kind) / 2;
     for (Source& source : sources_) {
       source.is_inherited =
           image_.lineage_.size() > 1 && source.pinned.position <= image_.lineage_[1].up_to;
-      source.is_small = !source.is_inherited && source.live_rows() < options_.small_rows;
+      source.is_small = !source.is_inherited && source.live_rows() < options_.small_rows &&
+                        live_bytes(source.pinned) < small_bytes;
     }
     if (!has_many_small(sources_, options_)) return Unit{};
     // A fragment that is full of wide rows must not be rewritten by every fold.
@@ -242,6 +254,110 @@ class FoldBuilder {
     return Unit{};
   }
 
+  bool is_half_piece(const Source& source) const {
+    return live_bytes(source.pinned) >= piece_bytes(0, size_.kind) / 2;
+  }
+
+  bool is_split(const Source& source) const {
+    return source.live_rows() > 1 &&
+           is_oversized(live_bytes(source.pinned), table_bytes_, size_.kind);
+  }
+
+  /// Whether writing everything again would give about the same pieces.
+  bool is_compact() const {
+    std::vector<PinnedFragment> ranges;
+    std::size_t short_pieces = 0;
+    for (const Source& source : sources_) {
+      if (source.pinned.deletes != nullptr || is_split(source)) return false;
+      ranges.push_back(source.pinned);
+      if (!is_half_piece(source)) ++short_pieces;
+    }
+    return deltas_.empty() && short_pieces <= 1 && overlap_of(ranges) <= 1 && !is_crowded();
+  }
+
+  void choose_rewritten() {
+    const bool many_small = has_many_small(sources_, options_);
+    const bool is_settled = is_compact();
+    for (Source& source : sources_) {
+      const Pin& pin = *source.pinned.pin;
+      const bool is_sparse =
+          source.live_rows() * 100 < pin.summary.rows * options_.live_percent_min;
+      const bool is_merged = !is_settled && (options_.compact_all || source.is_scattered ||
+                                             (many_small && source.is_small));
+      source.is_rewritten = is_merged || (is_sparse && !source.is_inherited) ||
+                            std::ranges::count(options_.rewritten, pin.object) > 0;
+      // Mixed with distant rows, a piece would overlap all pieces in between.
+      if (source.is_rewritten && !is_merged && is_half_piece(source)) alone_.push_back(&source);
+    }
+  }
+
+  // The first flush after a large load must not read that load. The fragments of one record have
+  // each id once, so only their ids that occur elsewhere need a decision.
+  Status choose_probed() {
+    constexpr std::uint64_t kRowsPerProbe = 8;
+    if (sources_.empty() || std::ranges::any_of(sources_, &Source::is_folded)) return Unit{};
+    std::map<Position, std::uint64_t> rows_of_record;
+    for (const Source& source : sources_)
+      rows_of_record[source.pinned.position] += source.live_rows();
+    const Position largest = std::ranges::max_element(rows_of_record, {}, [](const auto& rows) {
+                               return rows.second;
+                             })->first;
+    // A row that the oldest record removes has a delta row too, so a probe finds it.
+    const bool is_oldest = largest == sources_.front().pinned.position;
+    std::uint64_t probes = deltas_.size();
+    std::uint64_t rows = 0;
+    for (Source& source : sources_) {
+      source.is_probed = source.pinned.position == largest && !source.is_rewritten &&
+                         source.pinned.deletes == nullptr;
+      if (source.is_probed && !is_oldest) {
+        BRAID_ASSIGN(const auto fragment, image_.open(source.pinned));
+        source.is_probed = !fragment->has_removed();
+      }
+      (source.is_probed ? rows : probes) += source.live_rows();
+    }
+    if (probes * kRowsPerProbe <= rows) return Unit{};
+    for (Source& source : sources_) source.is_probed = false;
+    return Unit{};
+  }
+
+  PieceWriter& add_output(TableSize* size, std::uint64_t rows_expected) {
+    const auto begin = [this](const FragmentOptions& format) {
+      return sink_.begin_fragment(type_, is_edge_, format);
+    };
+    return outputs_.emplace_back(
+        begin, PieceWriter::Limits{size, options_.fragment_rows_max, weight_max_, rows_expected});
+  }
+
+  void plan_pieces() {
+    std::uint64_t mixed_rows = deltas_.size();
+    for (const Source& source : sources_) {
+      if (source.is_rewritten) {
+        mixed_rows += source.live_rows();
+      } else {
+        size_.bytes += source.pinned.pin->size_bytes;
+      }
+    }
+    for (const Source* const source : alone_) mixed_rows -= source->live_rows();
+    add_output(&size_, mixed_rows);
+    for (Source* const source : alone_)
+      source->own_pieces = &add_output(is_split(*source) ? &size_ : nullptr, source->live_rows());
+  }
+
+  /// `source` is null for a delta row.
+  Status write_row(RowImage row, Position stamp, const Source* source) {
+    const std::uint64_t weight = weight_of(row);
+    if (weight_written_ >= weight_max_ || rows_written_ >= options_.fragment_rows_max) {
+      weight_written_ = rows_written_ = 0;
+      BRAID_TRY(sink_.go_on_compacting());
+    }
+    weight_written_ += weight;
+    ++rows_written_;
+    const bool is_alone = source != nullptr && source->own_pieces != nullptr;
+    PieceWriter& pieces = is_alone ? *source->own_pieces : outputs_.front();
+    BRAID_ASSIGN(FragmentTarget* const piece, pieces.next_row(format_, weight));
+    return piece->append({std::move(row), {}, stamp, false});
+  }
+
   bool is_worth_it() const {
     const auto changes = [](const Source& source) {
       return source.is_rewritten || !source.is_folded;
@@ -250,7 +366,7 @@ class FoldBuilder {
   }
 
   // Row by row, ascending by id, all versions that this pass meets of one id together.
-  Status merge(RowsOut& out) {
+  Status merge() {
     BRAID_TRY(open_cursors());
     auto delta = deltas_.begin();
     for (std::uint64_t count = 0; delta != deltas_.end() || !heap_.empty(); ++count) {
@@ -265,15 +381,18 @@ class FoldBuilder {
       const std::string id(is_delta ? std::string_view(delta->first) : heap_.front()->rows.id());
       const Image::Version* newest_delta = nullptr;
       if (delta != deltas_.end() && delta->first == id) newest_delta = &(delta++)->second;
-      BRAID_TRY(settle(id, newest_delta, out));
+      BRAID_TRY(settle(id, newest_delta));
+      for (; !ended_.empty(); ended_.pop_back()) BRAID_TRY(ended_.back()->flush());
     }
     return Unit{};
   }
 
   Status open_cursors() {
     for (Source& source : sources_) {
-      if (source.is_probed) probed_.push_back(&source);
-      if (source.is_probed || (source.is_folded && !source.is_rewritten)) continue;
+      if (source.is_probed || (source.is_folded && !source.is_rewritten)) {
+        (source.is_probed ? probed_ : folded_).add(source);
+        continue;
+      }
       // Damage must not pass for what was committed.
       if (source.is_rewritten) {
         BRAID_TRY(image_.pinned_.source->check_whole(*source.pinned.pin));
@@ -283,6 +402,8 @@ class FoldBuilder {
       BRAID_TRY(cursor->rows.seek(""));
       if (cursor->rows.valid()) heap_.push(std::move(cursor));
     }
+    probed_.sort();
+    folded_.sort();
     return Unit{};
   }
 
@@ -300,6 +421,7 @@ class FoldBuilder {
     std::vector<Candidate> candidates;
     /// The newest, if it stands in a fragment that is written again.
     std::unique_ptr<FragmentRow> row;
+    const Source* row_source = nullptr;
   };
 
   static Status take_row(Source& source, FragmentPlace place, Versions& versions) {
@@ -317,12 +439,12 @@ class FoldBuilder {
     if (!source.is_rewritten || versions.is_removed) return Unit{};
     BRAID_ASSIGN(FragmentRow row, fragment.read(place));
     versions.row = std::make_unique<FragmentRow>(std::move(row));
+    versions.row_source = &source;
     return Unit{};
   }
 
   Status take_fragment_rows(const std::string& id, Versions& versions) {
-    for (Source* const source : probed_) {
-      if (!source->pinned.pin->may_have(id)) continue;
+    for (Source* const source : probed_.at(id)) {
       BRAID_TRY(prepare_search(*source));
       BRAID_ASSIGN(const auto place, source->fragment->find(id));
       if (place) BRAID_TRY(take_row(*source, *place, versions));
@@ -333,14 +455,17 @@ class FoldBuilder {
         BRAID_TRY(take_row(*cursor.source, cursor.rows.place(), versions));
       }
       BRAID_TRY(cursor.rows.next());
-      if (!cursor.rows.valid()) cursor.source->fragment = nullptr;
+      if (!cursor.rows.valid()) {
+        cursor.source->fragment = nullptr;
+        if (cursor.source->own_pieces != nullptr) ended_.push_back(cursor.source->own_pieces);
+      }
       heap_.update_front(cursor.rows.valid());
     }
     return Unit{};
   }
 
   // The newest version of the row stays or is written, all others die.
-  Status settle(const std::string& id, const Image::Version* delta, RowsOut& out) {
+  Status settle(const std::string& id, const Image::Version* delta) {
     Versions versions;
     versions.may_replace = delta != nullptr;
     if (delta != nullptr) versions.newest = delta->stamp;
@@ -350,7 +475,8 @@ class FoldBuilder {
       if (!counts) candidate.source->bury(candidate.ordinal);  // T15
     }
     if (versions.may_replace) BRAID_TRY(bury_folded(id, versions.newest));
-    if (versions.row != nullptr) return out.append(std::move(versions.row->row), versions.newest);
+    if (versions.row != nullptr)
+      return write_row(std::move(versions.row->row), versions.newest, versions.row_source);
     if (delta == nullptr || delta->stamp != versions.newest || !delta->place) return Unit{};
     BRAID_ASSIGN(StoredRow stored, image_.read(table_, {delta->stamp, *delta->place}));
     if (stored.row.id != id) {
@@ -358,13 +484,13 @@ class FoldBuilder {
           .with("id", id)
           .with("position", delta->stamp.value);
     }
-    return out.append(std::move(stored.row), versions.newest);
+    return write_row(std::move(stored.row), versions.newest, nullptr);
   }
 
   // What an earlier fold has of the row is older than anything met here.
   Status bury_folded(const std::string& id, Position newest) {
-    for (Source& source : sources_) {
-      if (!source.is_folded || source.is_rewritten || !source.pinned.pin->may_have(id)) continue;
+    for (Source* const candidate : folded_.at(id)) {
+      Source& source = *candidate;
       BRAID_TRY(prepare_search(source));
       BRAID_ASSIGN(const auto place, source.fragment->find(id));
       if (!place) continue;
@@ -411,7 +537,22 @@ class FoldBuilder {
   const bool is_edge_;
   Image::DeltaVersions deltas_;
   std::vector<Source> sources_;
-  std::vector<Source*> probed_;
+  std::uint64_t table_bytes_ = 0;
+  SourcesInRange probed_;
+  /// Those of an earlier fold that stay.
+  SourcesInRange folded_;
+  /// Those that are written again, each into pieces of its own.
+  std::vector<Source*> alone_;
+  TableSize size_;
+  const FragmentOptions format_{.with_stamps = true};
+  const std::uint64_t weight_max_ = fragment_weight_max();
+  /// The first one takes the rows of all sources that have none of their own.
+  std::deque<PieceWriter> outputs_;
+  /// Those whose source has no further row.
+  std::vector<PieceWriter*> ended_;
+  /// Since the last FoldSink::go_on_compacting().
+  std::uint64_t weight_written_ = 0;
+  std::uint64_t rows_written_ = 0;
   base::MergeHeap<Cursor> heap_;
 };
 

@@ -5,7 +5,8 @@
 // calls publishes the fold by a record, or discards the files.
 //
 // Cost: one pass over the delta rows, the fragments pinned since the last fold and those that are
-// written again; of others, a look-up for each row that may be replaced.
+// written again; of others, a look-up for each row that may be replaced. A fragment whose range has
+// no such row is not opened.
 //
 // Threads: one.
 #pragma once
@@ -26,6 +27,8 @@ class FragmentTarget {
  public:
   virtual ~FragmentTarget() = default;
   virtual Status append(const FragmentRow& row) = 0;
+  /// FragmentWriter::is_full()
+  virtual bool is_full() const { return false; }
   /// Once, last. The file is durable under its name.
   virtual Result<Pin> finish() = 0;
 };
@@ -41,17 +44,19 @@ class FoldSink {
   /// Asked every few thousand rows, whether they are written or only looked at: an error ends the
   /// fold.
   virtual Status go_on() { return Unit{}; }
+  /// The same for a large fold, each time that it has written as much as fits into memory.
+  virtual Status go_on_compacting() { return Unit{}; }
 };
 
 struct FoldOptions {
-  /// A new fragment ends here.
+  /// A new fragment ends here, if it is no full piece before (piece_writer.h).
   std::uint64_t fragment_rows_max = std::uint64_t{1} << 22;
   /// A fragment is written again if fewer of its rows count than this share, in percent.
   std::uint32_t live_percent_min = 70;
   /// Small fragments are written again together, as soon as there are more of them than so many.
   std::size_t small_fragments_max = 8;
   std::uint64_t small_rows = std::uint64_t{1} << 16;
-  /// Writes everything again, into as few fragments as there can be.
+  /// Writes everything again, into full pieces whose ranges are disjoint.
   bool compact_all = false;
   /// Fragments to write again in any case, by object name.
   std::vector<std::string> rewritten = {};

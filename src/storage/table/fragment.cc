@@ -8,9 +8,11 @@
 
 #include "base/columns/arrow/property_column.h"
 #include "base/columns/packed/column.h"
+#include "base/env/read_together.h"
 #include "base/util/assert.h"
 #include "base/value/convert.h"
 #include "storage/table/fragment_columns.h"
+#include "storage/table/fragment_ranges.h"
 #include "storage/table/fragment_sums.h"
 #include "storage/table/statistics.h"
 
@@ -100,7 +102,7 @@ Fragment::~Fragment() = default;
 Result<std::shared_ptr<const Fragment>> Fragment::open(
     std::string_view bytes, std::shared_ptr<const void> owner,
     std::shared_ptr<const schema::RecordType> type, bool is_edge, std::string file_name,
-    const BlobSource* blobs) {
+    const BlobSource* blobs, std::shared_ptr<const env::PartialFile> partial) {
   // The digest of the file is verify's business; a reader must not touch every row.
   BRAID_ASSIGN(auto file, unsupported_as_damage(arrow::FileReader::open(bytes, owner)));
   BRAID_TRY(unsupported_as_damage(
@@ -111,6 +113,8 @@ Result<std::shared_ptr<const Fragment>> Fragment::open(
   BRAID_TRY(fragment->read_footer({bytes, std::move(owner)}));
   BRAID_TRY(fragment->resolve_columns());
   fragment->open_ = decltype(open_)(fragment->batch_count_ * fragment->column_count_);
+  if (partial != nullptr && !fragment->is_packed()) return not_a_fragment("packed columns");
+  if (partial != nullptr) fragment->read_in_ranges(std::move(partial));
   return std::shared_ptr<const Fragment>(fragment);
 }
 
@@ -247,8 +251,18 @@ Status Fragment::resolve_columns() {
 Result<std::unique_ptr<const Fragment::Column>> Fragment::open_stored(std::size_t batch,
                                                                       std::size_t index) const {
   if (is_packed()) {
-    return Column::open(packed_[batch * column_count_ + index], file_->schema().fields[index].type,
-                        batch_ends_[batch] - (batch == 0 ? 0 : batch_ends_[batch - 1]));
+    const std::size_t slot = batch * column_count_ + index;
+    const arrow::DataType& type = file_->schema().fields[index].type;
+    Column::LoadPage load;
+    if (ranges_ != nullptr) {
+      using columnar::packed::Encoding;
+      BRAID_TRY(
+          ranges_->load_header(slot, columnar::packed::encoding_of(type.id()) != Encoding::arrow));
+      load = [this, slot](std::string_view page) { return ranges_->load_page(slot, page); };
+    }
+    return Column::open(packed_[slot], type,
+                        batch_ends_[batch] - (batch == 0 ? 0 : batch_ends_[batch - 1]),
+                        std::move(load));
   }
   BRAID_ASSIGN(const arrow::RecordBatch stored,
                unsupported_as_damage(file_->read(batch, std::array{index})));
@@ -289,11 +303,24 @@ auto Fragment::with_column(std::size_t batch, std::size_t index, const Use& use)
     return use(*opened);
   };
   auto result = column != nullptr ? use(*column) : open_and_use();
-  if (!result) {
-    result = note_damage(
-        result.error().with("batch", batch).with("column", file_->schema().fields[index].name));
+  if (!result) [[unlikely]] {
+    const Status repaired = repair_after(result.error());
+    result = repaired ? open_and_use() : decltype(result)(repaired.error());
+    if (!result) result = note_damage(located(result.error(), batch, index));
   }
   return result;
+}
+
+Error Fragment::located(const Error& error, std::size_t batch, std::size_t index) const {
+  return error.with("batch", batch).with("column", file_->schema().fields[index].name);
+}
+
+Status Fragment::load(FragmentPlace place, std::optional<std::size_t> property) const {
+  if (ranges_ == nullptr || (property && !columns_.properties[*property])) return Unit{};
+  return env::read_together(property ? 1 : column_count_, [&](std::size_t index) {
+    return with_column(place.batch, property ? *columns_.properties[*property] : index,
+                       [&](const Column& column) { return column.check(place.row); });
+  });
 }
 
 Result<std::size_t> Fragment::batch_rows(std::size_t batch) const {
@@ -382,9 +409,10 @@ Result<std::uint64_t> Fragment::key(FragmentPlace place, IdColumn which) const {
 
 Status Fragment::append_keys(std::size_t batch, IdColumn which,
                              std::vector<std::uint64_t>& out) const {
+  const std::size_t before = out.size();
   return with_column(batch, static_cast<std::size_t>(which), [&](const Column& ids) {
-    out.resize(out.size() + ids.rows());
-    return ids.keys(&out[out.size() - ids.rows()]);
+    out.resize(before + ids.rows());
+    return ids.keys(&out[before]);
   });
 }
 
@@ -426,6 +454,9 @@ Result<std::optional<FragmentPlace>> Fragment::find(std::string_view id) const {
 
 Result<FragmentRow> Fragment::read(FragmentPlace place) const {
   FragmentRow out;
+  // The first row of a batch would otherwise wait for its columns one after another.
+  if (ranges_ != nullptr && open_[((place.batch + 1) * column_count_) - 1] == nullptr)
+    BRAID_TRY(load(place));
   const std::array ids = {&out.row.id, &out.row.src, &out.row.dst};
   for (std::size_t i = 0; i < leading_columns(is_edge_); ++i) {
     BRAID_ASSIGN(const std::string_view id, text(place, static_cast<IdColumn>(i), *ids[i]));
@@ -530,33 +561,6 @@ Result<std::string> Fragment::id_at(FragmentPlace place) const {
   std::string scratch;
   BRAID_ASSIGN(const std::string_view id, text(place, IdColumn::id, scratch));
   return std::string(id);
-}
-
-Status FragmentCursor::seek(std::string_view from) {
-  BRAID_ASSIGN(place_, fragment_->lower_bound(from));
-  BRAID_ASSIGN(ordinal_, fragment_->ordinal_of(place_));
-  return enter();
-}
-
-Status FragmentCursor::next() {
-  BRAID_ASSERT(valid());
-  ++ordinal_;
-  if (++place_.row < batch_rows_) return read_id();
-  place_ = {place_.batch + 1, 0};
-  return enter();
-}
-
-Status FragmentCursor::enter() {
-  batch_rows_ = 0;
-  if (place_.batch == fragment_->batch_count()) return Unit{};
-  BRAID_ASSIGN(batch_rows_, fragment_->batch_rows(place_.batch));
-  return read_id();
-}
-
-Status FragmentCursor::read_id() {
-  BRAID_ASSIGN(const std::string_view text, fragment_->text(place_, IdColumn::id, id_));
-  if (text.data() != id_.data()) id_ = text;
-  return Unit{};
 }
 
 Status Fragment::check() const {

@@ -46,6 +46,7 @@ class Column;
 
 namespace braid::table {
 
+class FragmentRanges;
 struct FragmentStatistics;
 struct RowView;
 class StatisticsBuilder;
@@ -83,8 +84,11 @@ struct FragmentOptions {
   /// If set, stores a large Blob value as chunks, and the fragment holds only its manifest.
   std::function<Result<BlobManifest>(std::string_view bytes)> store_blob = nullptr;
   bool with_statistics = false;
-  /// The fragment is packed if its first batch has at least this many rows.
+  /// The fragment is packed if its first batch has at least this many rows, or this many bytes.
   std::size_t packed_rows_min = SIZE_MAX;
+  std::uint64_t packed_bytes_min = UINT64_MAX;
+  /// Unless it is 0, a batch also ends where the file is expected to reach this size.
+  std::uint64_t file_bytes = 0;
 };
 
 /// The disk format that a packed fragment needs.
@@ -141,6 +145,8 @@ class FragmentWriter {
   Result<FragmentSummary> finish();
   /// What the rows that are not written yet hold in memory.
   std::size_t memory_bytes() const;
+  /// Whether the file has about FragmentOptions::file_bytes. It still takes further rows.
+  bool is_full() const { return is_full_; }
   /// Valid after finish().
   bool is_packed() const { return is_packed_; }
   bool has_point() const { return has_point_; }
@@ -154,6 +160,8 @@ class FragmentWriter {
   Status append_value(std::size_t property, const Value& value);
   Status end_row(Position previous, Position stamp, bool removed);
   Status write_batch();
+  /// Decides after each batch how large the next one may be.
+  void plan_batch();
   Status write_packed(std::span<const columnar::arrow::ArrayPointer> columns);
 
   columnar::arrow::Sink& sink_;
@@ -166,7 +174,13 @@ class FragmentWriter {
   std::size_t batch_rows_ = 0;
   /// An upper estimate of what was appended since memory_bytes() was last compared with the limit.
   std::size_t unmeasured_bytes_ = 0;
+  /// The bytes before packing: of the current batch, their limit, and of the earlier batches.
+  std::uint64_t raw_bytes_ = 0;
+  std::uint64_t raw_bytes_max_ = UINT64_MAX;
+  std::uint64_t earlier_raw_bytes_ = 0;
+  std::uint64_t packed_bytes_ = 0;
   std::size_t batches_ = 0;
+  bool is_full_ = false;
   bool is_packed_ = false;
   bool has_point_ = false;
   /// The row counts and column sizes of the packed batches.
@@ -198,10 +212,12 @@ class Fragment {
   /// `bytes` is the whole file and stays as long as `owner` is kept; `file`: what errors of reading
   /// call it. `corrupt` unless it is a fragment of this type's table; `format_mismatch` for one of
   /// a later format. `blobs` outlives all reads; without it, chunked values cannot be read.
+  /// With `partial`, which is the same file, it must be packed and load_footer() must have
+  /// succeeded.
   static Result<std::shared_ptr<const Fragment>> open(
       std::string_view bytes, std::shared_ptr<const void> owner,
       std::shared_ptr<const schema::RecordType> type, bool is_edge, std::string file = {},
-      const BlobSource* blobs = nullptr);
+      const BlobSource* blobs = nullptr, std::shared_ptr<const env::PartialFile> partial = nullptr);
 
   std::uint64_t rows() const { return rows_; }
   /// Of the type that it was opened with.
@@ -213,6 +229,12 @@ class Fragment {
   const FragmentStatistics* statistics() const BRAID_EXCLUDES(mutex_);
   /// Whether a read has met damage. Another file may have its name by now, a good copy.
   bool is_damaged() const { return is_damaged_.load(std::memory_order_relaxed); }
+
+  // These two matter only to a fragment that is read in ranges (fragment_ranges.h).
+  /// Downloads one property of a row, or all of it.
+  Status load(FragmentPlace place, std::optional<std::size_t> property = std::nullopt) const;
+  /// Says that a scan reads `next` after this fragment.
+  void precede(const Fragment& next) const;
 
   Result<std::optional<FragmentPlace>> find(std::string_view id) const;
   /// Counts the rows of all batches from 0. Requires: a place of this fragment.
@@ -291,6 +313,10 @@ class Fragment {
   Status read_directory(const columnar::arrow::Buffer& file);
   /// T14
   Status check_sum(std::size_t batch, std::size_t index, const columnar::arrow::Array& array) const;
+  void read_in_ranges(std::shared_ptr<const env::PartialFile> partial);
+  /// Succeeds if the read that failed is worth another attempt.
+  Status repair_after(const Error& error) const;
+  Error located(const Error& error, std::size_t batch, std::size_t index) const;
   /// Gives the error with the name of the file.
   Error note_damage(const Error& error) const;
   Result<std::unique_ptr<const Column>> open_stored(std::size_t batch, std::size_t index) const;
@@ -322,6 +348,8 @@ class Fragment {
   std::vector<columnar::arrow::Buffer> packed_;
   /// Of each batch, of each column; empty: the file has none.
   std::vector<std::uint32_t> sums_;
+  /// Null if the whole file is there.
+  std::shared_ptr<FragmentRanges> ranges_;
   std::uint64_t rows_ = 0;
   ChunkedCells chunked_;
   const BlobSource* blobs_ = nullptr;

@@ -3,6 +3,7 @@
 #include <span>
 #include <utility>
 
+#include "base/budget/budget.h"
 #include "base/columns/arrow/property_column.h"
 #include "base/columns/packed/column.h"
 #include "base/util/assert.h"
@@ -51,6 +52,13 @@ Status append_property(arrow::ArrayBuilder& builder, const columnar::PropertyTyp
   auto& list = static_cast<arrow::ListBuilder&>(builder);
   static_cast<arrow::FixedBuilder<float>&>(list.element()).append(std::span(*vector));
   return list.close();
+}
+
+/// The bytes of the texts in a builder; nothing if it holds other values.
+std::optional<std::size_t> text_bytes_in(const arrow::ArrayBuilder& builder) {
+  const arrow::TypeId type = builder.type().id();
+  if (type != arrow::TypeId::utf8 && type != arrow::TypeId::binary) return std::nullopt;
+  return static_cast<const arrow::BytesBuilder&>(builder).value_bytes();
 }
 
 }  // namespace
@@ -103,6 +111,7 @@ FragmentWriter::FragmentWriter(Token, arrow::Sink& sink, const schema::RecordTyp
     builders_.push_back(arrow::make_builder(field.type));
   }
   if (options.with_statistics) statistics_ = std::make_unique<StatisticsBuilder>(type, is_edge);
+  if (options.file_bytes != 0) raw_bytes_max_ = options.file_bytes;
 }
 
 FragmentWriter::~FragmentWriter() = default;
@@ -145,6 +154,7 @@ Status FragmentWriter::insert(const RowView& row) {
       BRAID_TRY(append_value(i, cell.value));
     } else {
       unmeasured_bytes_ += cell.bytes.size();
+      raw_bytes_ += cell.bytes.size();
       BRAID_TRY(append_text(builder, cell.bytes));
     }
   }
@@ -156,7 +166,9 @@ Status FragmentWriter::begin_row(std::string_view id, std::string_view src, std:
   if (summary_.rows == 0) summary_.first_id = id;
   if (summary_.last_id.size() != id.size()) summary_.last_id.resize(id.size());
   id.copy(summary_.last_id.data(), id.size());
-  unmeasured_bytes_ += id.size() + src.size() + dst.size() + 8 * builders_.size();
+  const std::size_t row_bytes = id.size() + src.size() + dst.size() + 8 * builders_.size();
+  unmeasured_bytes_ += row_bytes;
+  raw_bytes_ += row_bytes;
   if (is_edge_) {
     BRAID_TRY(append_text(*builders_[kSourceColumn], src));
     BRAID_TRY(append_text(*builders_[kTargetColumn], dst));
@@ -170,8 +182,14 @@ Status FragmentWriter::append_value(std::size_t property, const Value& value) {
   unmeasured_bytes_ = kUnmeasuredBytesMax;
   const Blob* const blob = value.as<Blob>();
   if (blob == nullptr || blob->bytes.size() <= kInlineBlobBytesMax || !options_.store_blob ||
-      type.kind != columnar::ScalarKind::blob || chunk_count_ >= kFragmentChunksMax)
-    return append_property(*builders_[column], type, value);
+      type.kind != columnar::ScalarKind::blob || chunk_count_ >= kFragmentChunksMax) {
+    arrow::ArrayBuilder& builder = *builders_[column];
+    const std::optional<std::size_t> before = text_bytes_in(builder);
+    BRAID_TRY(append_property(builder, type, value));
+    raw_bytes_ += before ? text_bytes_in(builder).value_or(*before) - *before
+                         : base::memory_of(value) - sizeof(Value);
+    return Unit{};
+  }
   BRAID_ASSIGN(BlobManifest manifest, options_.store_blob(blob->bytes));
   chunk_count_ += manifest.chunks.size();
   chunked_.emplace(FragmentCell{batches_, batch_rows_, column}, std::move(manifest));
@@ -184,7 +202,7 @@ Status FragmentWriter::end_row(Position previous, Position stamp, bool removed) 
   if (options_.with_stamps) append_number(*builders_[column++], stamp.value);
   if (options_.with_removed) append_number(*builders_[column], removed ? 1 : 0);
   ++summary_.rows;
-  if (++batch_rows_ >= options_.batch_rows) return write_batch();
+  if (++batch_rows_ >= options_.batch_rows || raw_bytes_ >= raw_bytes_max_) return write_batch();
   if (unmeasured_bytes_ < kUnmeasuredBytesMax) return Unit{};
   unmeasured_bytes_ = 0;
   if (memory_bytes() < options_.batch_bytes) return Unit{};
@@ -211,6 +229,7 @@ Status FragmentWriter::write_packed(std::span<const arrow::ArrayPointer> columns
                  columnar::packed::encode_column(columns[i], i < leading_columns(is_edge_)));
     BRAID_TRY(sink_.append(bytes));
     directory.varint(bytes.size());
+    packed_bytes_ += bytes.size();
   }
   directory_ = std::move(directory).take();
   return Unit{};
@@ -226,10 +245,15 @@ Status FragmentWriter::write_batch() {
     has_point_ = columnar::encoded_document_contains_point(documents.bytes(row));
   }
   if (batches_++ == 0) {
-    is_packed_ = batch_rows_ >= options_.packed_rows_min &&
-                 options_.batch_rows <= columnar::packed::kColumnRowsMax;
+    is_packed_ =
+        (batch_rows_ >= options_.packed_rows_min || raw_bytes_ >= options_.packed_bytes_min) &&
+        options_.batch_rows <= columnar::packed::kColumnRowsMax;
   }
-  if (is_packed_) return write_packed(columns);
+  if (is_packed_) {
+    BRAID_TRY(write_packed(columns));
+    plan_batch();
+    return Unit{};
+  }
   for (const arrow::ArrayPointer& column : columns) {
     const std::uint32_t sum = sum_of(*column);
     sums_.push_back(sum);
@@ -237,7 +261,23 @@ Status FragmentWriter::write_batch() {
   BRAID_ASSIGN(
       const arrow::RecordBatch batch,
       arrow::RecordBatch::make(schema_, std::exchange(batch_rows_, 0), std::move(columns)));
-  return writer_->append(batch);
+  BRAID_TRY(writer_->append(batch));
+  plan_batch();
+  return Unit{};
+}
+
+void FragmentWriter::plan_batch() {
+  earlier_raw_bytes_ += std::exchange(raw_bytes_, 0);
+  const std::uint64_t wanted = options_.file_bytes;
+  if (wanted == 0) return;
+  const std::uint64_t written = writer_->size_bytes() + packed_bytes_;
+  is_full_ = written >= wanted - wanted / 6;
+  // The next rows may not compress as the earlier ones did, so the estimate has a limit.
+  raw_bytes_max_ = 2 * wanted;
+  if (is_full_) return;
+  const double ratio = static_cast<double>(earlier_raw_bytes_) / static_cast<double>(written);
+  raw_bytes_max_ = std::min(
+      raw_bytes_max_, static_cast<std::uint64_t>(static_cast<double>(wanted - written) * ratio));
 }
 
 Result<FragmentSummary> FragmentWriter::finish() {

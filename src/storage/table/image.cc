@@ -5,6 +5,7 @@
 #include <map>
 #include <utility>
 
+#include "base/env/read_together.h"
 #include "base/util/assert.h"
 #include "base/util/merge_heap.h"
 #include "storage/state/keys.h"
@@ -41,6 +42,21 @@ Result<std::shared_ptr<const Fragment>> Image::open(const PinnedFragment& pinned
   }
   const std::shared_ptr<const schema::RecordType> shared(schema_, type);
   return pinned_.source->fragment(*pinned.pin, shared, schema_->edge_type(table) != nullptr);
+}
+
+Result<std::vector<std::shared_ptr<const Fragment>>> Image::open_all(
+    std::span<const PinnedFragment> fragments) const {
+  std::vector<std::shared_ptr<const Fragment>> opened(fragments.size());
+  BRAID_TRY(env::read_together(2 * fragments.size(), [&](std::size_t i) -> Status {
+    if (i >= fragments.size()) {
+      BRAID_TRY(deletes_of(fragments[i - fragments.size()]));
+    } else {
+      BRAID_ASSIGN(opened[i], open(fragments[i]));
+    }
+    return Unit{};
+  }));
+  for (std::size_t i = 1; i < opened.size(); ++i) opened[i - 1]->precede(*opened[i]);
+  return opened;
 }
 
 Result<std::shared_ptr<const DeletionVector>> Image::deletes_of(
@@ -93,8 +109,32 @@ Result<std::optional<Image::Version>> Image::newest_pinned(
   return newest;
 }
 
+env::ReadAhead::Reads Image::reads_in(TableId table,
+                                      const std::function<Status(const PinnedFragment&)>& read,
+                                      std::optional<std::string_view> id) const {
+  env::ReadAhead::Reads reads;
+  const auto all = fragments(table);
+  if (!all) return reads;
+  for (const PinnedFragment& pinned : *all) {
+    if (!id || pinned.pin->may_have(*id))
+      reads.emplace_back([read, pinned] { return read(pinned); });
+  }
+  if (reads.size() == 1) reads.clear();  // the caller is at it
+  return reads;
+}
+
 Result<std::optional<RowPointer>> Image::find(TableId table, std::string_view id) const {
   std::optional<Version> found;
+  const std::pair wanted(table, id);
+  const env::ReadAhead ahead([this, &wanted] {
+    return reads_in(
+        wanted.first,
+        [&](const PinnedFragment& pinned) -> Status {
+          BRAID_TRY(find_in(pinned, wanted.second));
+          return Unit{};
+        },
+        wanted.second);
+  });
   // What a branch wrote is younger than whatever it was forked from: the nearest step answers.
   BRAID_TRY(for_each_step(
       table, [&](const LineageStep& step, std::size_t, const LayersAt& layers) -> Status {
@@ -266,19 +306,13 @@ Status Image::scan(TableId table, const std::function<Status(const StoredRow&)>&
                    std::string_view first_id) const {
   BRAID_ASSIGN(const DeltaVersions deltas, delta_versions(table, first_id));
   FragmentMerge fragments;
-  const auto add = [&](std::span<const PinnedFragment> layer) -> Status {
-    for (const PinnedFragment& pinned : layer) {
-      BRAID_ASSIGN(auto fragment, open(pinned));
-      BRAID_ASSIGN(auto deletes, deletes_of(pinned));
-      BRAID_TRY(fragments.add(pinned.position, std::move(fragment), std::move(deletes), first_id));
-    }
-    return Unit{};
-  };
-  BRAID_TRY(
-      for_each_step(table, [&](const LineageStep&, std::size_t, const LayersAt& layers) -> Status {
-        BRAID_TRY(add(layers.pinned));
-        return layers.fold == nullptr ? Status(Unit{}) : add(layers.fold->fragments);
-      }));
+  BRAID_ASSIGN(std::vector<PinnedFragment> pins, this->fragments(table));
+  std::erase_if(pins, [&](const auto& pinned) { return pinned.pin->summary.last_id < first_id; });
+  BRAID_ASSIGN(const auto opened, open_all(pins));
+  for (std::size_t i = 0; i < pins.size(); ++i) {
+    BRAID_ASSIGN(auto deletes, deletes_of(pins[i]));
+    BRAID_TRY(fragments.add(pins[i].position, opened[i], std::move(deletes), first_id));
+  }
   auto delta = deltas.begin();
   while (delta != deltas.end() || fragments.valid()) {
     const bool delta_first = delta != deltas.end() &&

@@ -27,6 +27,7 @@
 #include <variant>
 #include <vector>
 
+#include "base/env/read_together.h"
 #include "braid/result.h"
 #include "storage/schema/schema.h"
 #include "storage/state/state_view.h"
@@ -202,6 +203,9 @@ class Image {
   Status delta_rows(TableId table, const std::function<Status(std::string_view id, Position stamp,
                                                               const RowPlace* place)>& visit) const;
   Result<std::shared_ptr<const Fragment>> open(const PinnedFragment& pinned) const;
+  /// Opens them and their deletion vectors together, for a reader that may scan them in this order.
+  Result<std::vector<std::shared_ptr<const Fragment>>> open_all(
+      std::span<const PinnedFragment> fragments) const;
   /// nullptr: all of its rows count.
   Result<std::shared_ptr<const DeletionVector>> deletes_of(const PinnedFragment& pinned) const;
   /// Of a fragment of edges.
@@ -224,6 +228,11 @@ class Image {
   /// The newest entry of the prefixes that `prefix_on` makes, along the lineage.
   Result<std::optional<state::VersionedEntry>> newest(
       const std::function<std::string(BranchIncarnation)>& prefix_on) const;
+
+  /// A read for each fragment of the table, or for each that may have the id.
+  env::ReadAhead::Reads reads_in(TableId table,
+                                 const std::function<Status(const PinnedFragment&)>& read,
+                                 std::optional<std::string_view> id = std::nullopt) const;
 
   /// What the delta rows or the fragments say last of a row.
   struct Version {

@@ -155,6 +155,12 @@ Status Image::collect_pinned_edges(const PinnedFragment& pinned, NodeEdges& edge
 Result<Image::NodeEdges> Image::node_edges(TableId table, std::string_view node,
                                            state::Direction direction) const {
   NodeEdges edges(node, direction);
+  const env::ReadAhead ahead([&] {
+    return reads_in(table, [&](const PinnedFragment& pinned) {
+      NodeEdges unused(node, direction);
+      return collect_pinned_edges(pinned, unused);
+    });
+  });
   BRAID_TRY(for_each_step(
       table, [&](const LineageStep& step, std::size_t ordinal, const LayersAt& layers) -> Status {
         edges.step = ordinal;
@@ -224,6 +230,12 @@ Result<std::uint64_t> Image::estimate_degree(TableId edge_table, std::string_vie
                                              state::Direction direction,
                                              std::uint64_t limit) const {
   std::uint64_t entries = 0;
+  const env::ReadAhead ahead([this, edge_table] {
+    return reads_in(edge_table, [this](const PinnedFragment& pinned) -> Status {
+      BRAID_TRY(adjacency_of(pinned));
+      return Unit{};
+    });
+  });
   const auto add = [&](std::span<const PinnedFragment> layer) -> Status {
     for (const PinnedFragment& pinned : layer) {
       BRAID_ASSIGN(const auto adjacency, adjacency_of(pinned));

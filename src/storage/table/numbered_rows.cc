@@ -51,6 +51,16 @@ Result<NumberedRows::Pointer> NumberedRows::after(const Pointer& earlier, Positi
   }
   auto rows = std::make_shared<NumberedRows>(*earlier);
   std::size_t applied = 0;
+  const env::ReadAhead ahead([&] {
+    env::ReadAhead::Reads reads;
+    for (const WrittenRow& row : std::span(written).subspan(applied)) {
+      reads.emplace_back([base = earlier->base_.get(), id = row.id] {
+        if (const RowNumber stored = base->newest(id); stored != kNoRow) base->stamp(stored);
+        return base->damage();
+      });
+    }
+    return reads;
+  });
   for (WrittenRow& row : written) {  // T20: by first write
     if (++applied % kRowsBetweenAsking == 0) BRAID_TRY(may_go_on());
     BRAID_TRY(rows->apply(image, table, std::move(row)));
@@ -152,6 +162,12 @@ NumberedRows::Pointer NumberedRows::restricted_after(const NumberedRows& all,
 
 std::string_view NumberedRows::id(RowNumber row) const {
   return row < base_->end() ? base_->id(row) : deltas_[row]->row.id;
+}
+
+Status NumberedRows::load(RowNumber row, std::optional<std::size_t> property) const {
+  if (row >= base_->end() || deltas_[row] != nullptr) return Unit{};
+  const RowBlock& block = base_->block_of(row);
+  return block.source->load({block.batch, row - block.first}, property);
 }
 
 RowNumber NumberedRows::find_added(std::string_view id) const {

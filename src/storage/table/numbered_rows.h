@@ -87,6 +87,8 @@ class NumberedRows {
     return next_changed(block.first, block.first + block.rows) < block.first + block.rows;
   }
   std::string_view id(RowNumber row) const;
+  /// Fragment::load() of a row that is in a fragment.
+  Status load(RowNumber row, std::optional<std::size_t> property) const;
   /// Of a live row; kNoRow if there is none.
   RowNumber find(std::string_view id) const;
 

@@ -109,9 +109,10 @@ Result<std::shared_ptr<const FragmentRows>> FragmentRows::of(const Image& image,
                                                              const MayGoOn& may_go_on) {
   auto rows = std::make_shared<FragmentRows>(Token{});
   BRAID_ASSIGN(rows->fragments_, ordered_fragments(image, table));
-  for (const PinnedFragment& pinned : rows->fragments_) {
+  BRAID_ASSIGN(const auto opened, image.open_all(rows->fragments_));
+  for (std::size_t i = 0; i < opened.size(); ++i) {
     BRAID_TRY(may_go_on());
-    BRAID_TRY(rows->add(image, pinned));
+    BRAID_TRY(rows->add(opened[i], rows->fragments_[i].position));
   }
   rows->live_ = RowBits(rows->end_);
   rows->counts_ = RowBits(rows->end_);
@@ -123,8 +124,7 @@ Result<std::shared_ptr<const FragmentRows>> FragmentRows::of(const Image& image,
   return std::shared_ptr<const FragmentRows>(std::move(rows));
 }
 
-Status FragmentRows::add(const Image& image, const PinnedFragment& pinned) {
-  BRAID_ASSIGN(const auto fragment, image.open(pinned));
+Status FragmentRows::add(const std::shared_ptr<const Fragment>& fragment, Position pinned) {
   if (fragment->rows() >= kNoRow - end_) {
     return Error(ErrorCode::resource_limit, "a table has more rows than can be numbered")
         .with("resource", "table_rows")
@@ -138,7 +138,7 @@ Status FragmentRows::add(const Image& image, const PinnedFragment& pinned) {
     block.batch = batch;
     block.first = end_;
     block.rows = static_cast<std::uint32_t>(rows);
-    block.pinned = pinned.position;
+    block.pinned = pinned;
     block.ordinal = end_ - firsts_.back();
     block.fragment = static_cast<std::uint32_t>(firsts_.size() - 1);
     end_ += block.rows;
@@ -172,13 +172,17 @@ Status FragmentRows::drop_removed() {
 Status FragmentRows::drop_replaced(const Image& image, TableId table, const MayGoOn& may_go_on) {
   BRAID_ASSIGN(const FragmentGroups grouped, group_fragments(image, table, fragments_));
   const auto& [groups, largest, other_rows] = grouped;
-  if (other_rows * (fragments_.size() - 1) * kRowsPerSearch > end_) return keep_newest(may_go_on);
+  // Of the pieces of one group, only one can have an id.
+  const std::uint64_t searches = other_rows * (overlap_of(fragments_) - 1);
+  if (searches * kRowsPerSearch + other_rows * fragments_.size() / kRowsPerSearch > end_)
+    return keep_newest(may_go_on);
   for (const RowBlock& block : blocks_) {
     for (std::uint32_t i = 0; groups[block.fragment] != largest && i < block.rows; ++i) {
       if (i % kRowsBetweenAsking == 0) BRAID_TRY(may_go_on());
+      const std::string_view text = id(block.first + i);
       for (std::size_t other = 0; other < groups.size() && counts_[block.first + i]; ++other) {
         if (groups[other] != groups[block.fragment])
-          drop_older(block.first + i, find_in(other, id(block.first + i)));
+          drop_older(block.first + i, find_in(other, text));
       }
     }
   }

@@ -158,7 +158,7 @@ class FragmentRows {
   explicit FragmentRows(Token) {}
 
  private:
-  Status add(const Image& image, const PinnedFragment& pinned);
+  Status add(const std::shared_ptr<const Fragment>& fragment, Position pinned);
   void remove(RowNumber row) {
     if (!live_[row]) return;
     live_.clear(row);

@@ -156,7 +156,10 @@ Status Maintenance::purge(const CleanupOptions& options, CleanupReport& report) 
   }
   if ((!expires && !follows_erasure) || yields()) return Unit{};
   BRAID_ASSIGN(const Position confirmed, earliest_confirmed(parts_.writer.store(), root));
-  if (expires) BRAID_TRY(truncate_log(options, confirmed, report));
+  if (expires) {
+    BRAID_TRY(parts_.sweeper->ensure_flushed(root, parts_.log));
+    BRAID_TRY(truncate_log(options, confirmed, report));
+  }
   // Without an image, verify expects these entries.
   if (archive::image_position(parts_.log) == Position{}) return Unit{};
   recovery::ObsoleteEntries obsolete(root, parts_.log, parts_.writer.fragments());
@@ -245,6 +248,9 @@ Result<CleanupReport> Maintenance::cleanup(const CleanupOptions& options, const 
     should_yield_ = should_yield;
     const auto forget = [](ShouldYield* callback) { *callback = nullptr; };
     const std::unique_ptr<ShouldYield, decltype(forget)> until_return(&should_yield_, forget);
+    const Sweeper::Cleanup checks(*parts_.sweeper, plan.before_erasure != nullptr
+                                                       ? plan.before_erasure
+                                                       : parts_.roots.get()->layers);
     BRAID_ASSIGN(report, remove_unneeded(options));
     // Without the file, the next cleanup reads more of the log.
     if (plan.expires()) static_cast<void>(plan.cache->save().ok());

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The part of Maintenance that truncates and packs the log.
+// The part of Maintenance that truncates the log.
 #include <algorithm>
 #include <optional>
 #include <utility>
@@ -16,6 +16,8 @@
 namespace braid::maintenance {
 namespace {
 
+constexpr std::uint64_t kSharedRecordFileBytes = std::uint64_t{1} << 20U;
+
 void reduce_with(const RecordReducer& reducer, CleanupCache& cache, TruncationPlan& plan) {
   plan.reduce = [&](log::Record& record) -> Result<Reduction> {
     BRAID_ASSIGN(Reduction reduction, reducer.reduce(record));
@@ -26,6 +28,12 @@ void reduce_with(const RecordReducer& reducer, CleanupCache& cache, TruncationPl
     const CleanupCache::Commit* const known = cache.find(position);
     return known != nullptr && reducer.is_unexpired(known->branch, position, known->awaits);
   };
+}
+
+/// No backup has the image of a packing.
+Status with_image_remedy(const Status& checked) {
+  if (checked || !archive::is_of_packed_image(checked.error())) return checked;
+  return archive::damaged(*checked.error().detail("file"), "is missing or damaged");
 }
 
 }  // namespace
@@ -48,19 +56,30 @@ Status Maintenance::remove_truncated(CleanupReport& report) {
   if (log == nullptr) return Unit{};
   BRAID_ASSIGN(const auto names, log->folder().list());
   if (names.empty()) return Unit{};
-  BRAID_TRY(recovery::repair_key_files(*log));
+  BRAID_TRY(recovery::repair_nearby_key_files(*log));
   BRAID_TRY(parts_.sequencer.recover_log());  // a truncation record may have an unknown outcome
   BRAID_TRY(show_what_went());
   BRAID_TRY(log->adopt_newest());
   const ExpectedFiles kept = archive_files(*log);
   env::CachingFileSystem* const cache = env::cache_of(log->folder().env.files);
   const bool has_base_image = archive::base_record_of(log->generation()->manifest) > Position{};
+  const bool has_replaced = names.size() > kept.size() + (has_base_image ? 1 : 0);
   // In shared storage, an interrupted truncation may have left entries before the first position.
-  if (cache != nullptr || names.size() > kept.size() + (has_base_image ? 1 : 0) ||
-      log->live().first() <= archive::image_position(*log))
-    BRAID_TRY(parts_.sweeper->ensure_files(kept, env::Recheck::kIfChanged));
+  if (cache != nullptr || has_replaced || log->live().first() <= archive::image_position(*log)) {
+    const auto recheck = cache == nullptr ? env::Recheck::kIfChanged : env::Recheck::kIfSuspect;
+    BRAID_TRY(with_image_remedy(parts_.sweeper->ensure_files(kept, recheck)));
+  }
+  // An older reader may copy from a replaced image (recovery::LazyState). No erasure waits for it.
+  const Position record = log->generation()->record;
+  std::optional<Position> reader;
+  if (cache != nullptr && has_replaced &&
+      parts_.roots.get()->layers->erased_at().next() != record) {
+    BRAID_ASSIGN(reader, parts_.oldest_reader());
+  }
   BRAID_ASSIGN(const archive::Removed removed,
-               finish_truncation(*log, parts_.checkpoints ? *parts_.checkpoints : nullptr));
+               finish_truncation(*log, parts_.checkpoints ? *parts_.checkpoints : nullptr,
+                                 reader && *reader < record));
+  if (removed.has_spared) report.kept_for_reader = reader;
   report.files_removed += removed.files;
   report.bytes_removed += removed.bytes;
   if (cache != nullptr) cache->prune();
@@ -116,6 +135,7 @@ TruncationPlan Maintenance::truncation_plan() const {
   TruncationPlan plan;
   plan.go_on = [this] { return parts_.writer.check_open(); };
   plan.file_bytes = options_.archive_file_bytes;
+  if (options_.shared) plan.record_file_bytes_max = kSharedRecordFileBytes;
   plan.sort_bytes = 4 * options_.archive_file_bytes;
   return plan;
 }
@@ -158,58 +178,6 @@ Result<bool> Maintenance::is_purge_due(const CleanupOptions& options) {
   TruncationPlan plan;
   reduce_with(reducer, *plan_->cache, plan);
   return can_reduce_archive(*log, plan);
-}
-
-// A packing rewrites the image, so it waits until the live log takes about as much space as that.
-bool Maintenance::is_pack_due(std::uint64_t records_min) const {
-  constexpr std::uint64_t kLiveRecordBytes = 4096;
-  const archive::ArchivedLog* const log = archive::archive_of(parts_.log);
-  if (log == nullptr) return false;
-  const auto current = log->generation();
-  std::uint64_t bytes = current->manifest.image.size_bytes;
-  for (const archive::FileRef& file : current->manifest.keys) bytes += file.size_bytes;
-  return log->tail().last.value - current->manifest.up_to.last.value >=
-         std::max(records_min, bytes / kLiveRecordBytes);
-}
-
-Status Maintenance::pack_log(std::uint64_t records_min) {
-  if (!options_.packs_log) return Unit{};
-  const env::Lock archiving(archive_mutex_);
-  if (stopped_ || !is_pack_due(records_min) || !parts_.writer.check_writable() ||
-      parts_.writer.borrow_space() != nullptr)
-    return Unit{};
-  const Status packed = [&]() -> Status {
-    CleanupReport removed;
-    TruncationPlan plan = truncation_plan();
-    {
-      const env::Lock lock(mutex_);
-      BRAID_TRY(remove_truncated(removed));  // also settles which truncation is the newest
-      BRAID_ASSIGN(plan.base, archive::replay_base(*archive::archive_of(parts_.log)));
-      plan.oldest_read = parts_.roots.get()->position;
-      BRAID_TRY(show_what_went());
-      BRAID_ASSIGN(const std::optional<Position> reader, parts_.oldest_reader());
-      if (reader) plan.oldest_read = std::min(plan.oldest_read, *reader);
-      BRAID_ASSIGN(plan.up_to, parts_.log.start_segment());
-    }
-    const Result<WrittenArchive> written = write_archive(parts_.writer.store(), plan);
-    const env::Lock lock(mutex_);
-    return commit_archive(written, removed);
-  }();
-  return packed || packed.error().code() == ErrorCode::no_space ? Status(Unit{}) : packed;
-}
-
-env::NextStep Maintenance::pack_step() {
-  constexpr std::int64_t kIntervalMs = 10'000;
-  constexpr std::int64_t kRetryMs = 600'000;
-  constexpr std::int64_t kPausePerWork = 10;
-  // A short process would end before the packing does.
-  if (!std::exchange(has_pack_job_waited_, true)) return env::NextStep::after_ms(kIntervalMs);
-  const env::Clock& clock = parts_.writer.env().clock;
-  const std::int64_t start_ns = clock.steady_ns();
-  const Status packed = pack_log(options_.background_pack_records);  // optimize reports a failure
-  const std::int64_t work_ms = (clock.steady_ns() - start_ns) / 1'000'000;
-  return env::NextStep::after_ms(
-      std::max(packed ? kIntervalMs : kRetryMs, kPausePerWork * work_ms));
 }
 
 }  // namespace braid::maintenance

@@ -1,10 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 // The part of Maintenance::cleanup that checks the files which replace expired history (G7).
+#include <algorithm>
+#include <map>
 #include <set>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
+#include "txn/history/history.h"
 #include "txn/maintenance/maintenance.h"
 #include "txn/maintenance/sweeper.h"
 
@@ -30,12 +34,43 @@ std::set<std::string> objects_at_floor(const table::Layers::Table& layers, Posit
   return objects;
 }
 
+/// The fragments of bulk writes that have only inserted rows. They replace no other data.
+class InsertedFiles {
+ public:
+  /// Both outlive it.
+  InsertedFiles(const table::Layers& layers, const log::CommitLog& log) : log_(log) {
+    for (const auto& [key, files] : layers.tables()) {
+      for (const table::PinnedFragment& file : files->pinned) pinned_.insert(file.pin->object);
+    }
+  }
+
+  bool contains(const table::PinnedFragment& file) {
+    if (!pinned_.contains(file.pin->object)) return false;
+    const auto [known, is_new] = only_inserts_.try_emplace({file.position, file.pin->table}, false);
+    if (!is_new) return known->second;
+    const auto meta = history::meta_at(log_, file.position);
+    known->second =
+        meta && std::ranges::all_of(meta->tables, [&](const auto& counts) {
+          return counts.table != file.pin->table || counts.updated + counts.removed == 0;
+        });
+    return known->second;
+  }
+
+ private:
+  const log::CommitLog& log_;
+  std::set<std::string_view> pinned_;
+  std::map<std::pair<Position, TableId>, bool> only_inserts_;
+};
+
 }  // namespace
 
 Status Maintenance::check_folds(std::vector<table::Floor>& floors) {
+  if (floors.empty()) return Unit{};
   const auto root = parts_.roots.get();
+  InsertedFiles inserted(*root->layers, parts_.log);
   const bool is_shared = env::cache_of(parts_.writer.store().env.files) != nullptr;
-  // What the new floor takes over from the old one is the only copy of its rows already.
+  // What the new floor takes over from the old one or from a load is the only copy of its rows
+  // already.
   std::vector<table::PinnedFragment> replacing;
   std::vector<table::PinnedFragment> taken_over;
   ExpectedFiles new_deletes;
@@ -45,7 +80,7 @@ Status Maintenance::check_folds(std::vector<table::Floor>& floors) {
     Sweeper& sweeper = *parts_.sweeper;
     BRAID_TRY(sweeper.ensure_fragments(*root, std::exchange(replacing, {}), env::Recheck::kAlways));
     BRAID_TRY(sweeper.ensure_files(std::exchange(new_deletes, {}), env::Recheck::kAlways));
-    return sweeper.ensure_fragments(*root, std::exchange(taken_over, {}), env::Recheck::kIfChanged);
+    return sweeper.ensure_fragments(*root, std::exchange(taken_over, {}), env::Recheck::kIfSuspect);
   };
   for (std::size_t i = 0; i < floors.size(); ++i) {
     const table::Floor& floor = floors[i];
@@ -59,11 +94,13 @@ Status Maintenance::check_folds(std::vector<table::Floor>& floors) {
           floors.resize(i);
           return floors.empty() ? Status(Unit{}) : check_waiting();
         }
-        const bool is_old = old.contains(fragment.pin->object);
+        const bool is_original = inserted.contains(fragment);
+        if (is_original) parts_.sweeper->note_original(*fragment.pin);
+        const bool is_old = is_original || old.contains(fragment.pin->object);
         (is_old ? taken_over : replacing).push_back(fragment);
         if (is_old && fragment.deletes != nullptr && !old.contains(fragment.deletes->object))
           new_deletes.push_back(deletes_file(parts_.sweeper->directory(), *fragment.deletes));
-        waiting_bytes += fragment.pin->size_bytes;
+        if (!is_old) waiting_bytes += fragment.pin->size_bytes;
         if (!is_shared || waiting_bytes >= kSharedCheckBytes) BRAID_TRY(check_waiting());
       }
     }

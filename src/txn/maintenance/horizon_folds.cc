@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "storage/state/keys.h"
+#include "storage/table/piece_writer.h"
 #include "storage/table/row_hash.h"
 #include "txn/history/history.h"
 
@@ -24,6 +25,13 @@ bool span_has_file(const table::Layers::Table& layers, Span span, const std::str
     if (std::ranges::any_of((*fold)->fragments, is_it)) return true;
   }
   return false;
+}
+
+Result<std::vector<std::uint32_t>> deleted_ordinals(const table::FragmentSource& source,
+                                                    const table::PinnedFragment& file) {
+  if (file.deletes == nullptr) return std::vector<std::uint32_t>();
+  BRAID_ASSIGN(const auto deletes, source.deletes(file));
+  return deletes->ordinals();
 }
 
 /// Old versions share their files: a compaction for each of them would copy the same rows.
@@ -143,67 +151,35 @@ bool HorizonFolds::has_expired_data(const table::Fold& fold,
 
 Result<HorizonFolds::Replacement> HorizonFolds::rewrite(const table::Fold& fold,
                                                         const table::PinnedFragment& file) const {
-  constexpr std::uint32_t kRowsBetweenChecks = 4'096;
   const auto schema = root_.catalogs->at(branch_.catalog)->as_of(fold.up_to).schema();
   const std::shared_ptr<const schema::RecordType> type(schema, table::type_of(*schema, table_));
   if (type == nullptr) return Error(ErrorCode::corrupt, "a fold of a dropped table has rows");
   const bool is_edge = schema->edge_type(table_) != nullptr;
-  BRAID_TRY(store_.fragments.check_whole(*file.pin));  // a copy must not give damage a digest
-  BRAID_ASSIGN(const auto rows, store_.fragments.uncached_fragment(*file.pin, type, is_edge));
-  Replacement out;
-  if (file.deletes != nullptr) {
-    BRAID_ASSIGN(const auto deletes, store_.fragments.deletes(file));
-    out.dropped = deletes->ordinals();
-  }
-  BRAID_ASSIGN(const auto target, sink_.begin_fragment(type, is_edge, {.with_stamps = true}));
-  auto dropped = out.dropped.begin();
-  table::FragmentCursor cursor(rows);
-  BRAID_TRY(cursor.seek(""));
-  while (cursor.valid()) {
-    if (cursor.ordinal() % kRowsBetweenChecks == 0) BRAID_TRY(sink_.go_on());
-    if (dropped != out.dropped.end() && *dropped == cursor.ordinal()) {
-      ++dropped;
-    } else {
-      BRAID_ASSIGN(table::FragmentRow row, cursor.row());
-      BRAID_TRY(target->append({std::move(row.row), {}, row.stamp.value_or(file.position), false}));
-    }
-    BRAID_TRY(cursor.next());
-  }
-  BRAID_ASSIGN(table::Pin pin, target->finish());
-  out.file = {fold.up_to, std::make_shared<const table::Pin>(std::move(pin))};
-  return out;
+  BRAID_ASSIGN(std::vector<std::uint32_t> dead, deleted_ordinals(store_.fragments, file));
+  BRAID_ASSIGN(auto copy,
+               table::RewrittenFragment::write(store_.fragments,
+                                               {*file.pin, type, is_edge, std::move(dead),
+                                                file.position, table::bytes_of(fold.fragments)},
+                                               sink_));
+  return Replacement{fold.up_to, std::move(copy)};
 }
 
 Result<HorizonFolds::FoldPointer> HorizonFolds::with_replacements(const table::Fold& fold) {
-  table::Fold replaced = fold;
-  for (table::PinnedFragment& file : replaced.fragments) {
-    const auto found = replacements_.find(file.pin->object);
-    if (found == replacements_.end()) continue;
-    const table::PinnedFragment old = std::exchange(file, found->second.file);
-    const std::vector<std::uint32_t>& dropped = found->second.dropped;
-    if (old.deletes == nullptr && dropped.empty()) continue;
-    std::vector<std::uint32_t> dead;
-    if (old.deletes != nullptr) {
-      BRAID_ASSIGN(const auto deletes, store_.fragments.deletes(old));
-      dead = deletes->ordinals();
+  table::Fold replaced{fold.table, fold.branch, fold.up_to, {}};
+  for (const table::PinnedFragment& old : fold.fragments) {
+    const auto found = replacements_.find(old.pin->object);
+    if (found == replacements_.end()) {
+      replaced.fragments.push_back(old);
+      continue;
     }
-    if (!std::ranges::includes(dead, dropped)) {  // T15
+    auto& [position, copy] = found->second;
+    BRAID_ASSIGN(const std::vector<std::uint32_t> dead, deleted_ordinals(store_.fragments, old));
+    if (!std::ranges::includes(dead, copy.dropped())) {  // T15
       return Error(ErrorCode::corrupt, "a fold has a row that an earlier fold has deleted")
           .with("object", old.pin->object);
     }
-    if (dead.size() == dropped.size()) continue;
-    auto& renumbered = renumbered_[old.deletes->object];
-    if (renumbered == nullptr) {
-      std::vector<std::uint32_t> ordinals;
-      std::ranges::set_difference(dead, dropped, std::back_inserter(ordinals));
-      for (std::uint32_t& ordinal : ordinals) {
-        ordinal -= static_cast<std::uint32_t>(std::ranges::lower_bound(dropped, ordinal) -
-                                              dropped.begin());
-      }
-      BRAID_ASSIGN(table::DeletesPin pin, sink_.put_deletes(*table::DeletionVector::of(ordinals)));
-      renumbered = std::make_shared<const table::DeletesPin>(std::move(pin));
-    }
-    file.deletes = renumbered;
+    BRAID_TRY(copy.renumber_deletes(store_.fragments, old, sink_));
+    copy.append_pieces(old, position, replaced.fragments);
   }
   return std::make_shared<const table::Fold>(std::move(replaced));
 }

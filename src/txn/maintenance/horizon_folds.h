@@ -12,7 +12,7 @@
 #include <string>
 #include <vector>
 
-#include "storage/table/fold_builder.h"
+#include "storage/table/rewritten_fragment.h"
 #include "txn/history/store.h"
 #include "txn/maintenance/kept_versions.h"
 
@@ -36,9 +36,9 @@ class HorizonFolds {
  private:
   /// A file that is written again without some rows.
   struct Replacement {
-    table::PinnedFragment file;
-    /// The ordinals of these rows in the old file, ascending.
-    std::vector<std::uint32_t> dropped;
+    /// Of the fold that it was written for.
+    Position position;
+    table::RewrittenFragment file;
   };
 
   const schema::RecordType* type_at(Position position) const;
@@ -69,9 +69,8 @@ class HorizonFolds {
   std::set<std::string> settled_;
   /// The commits that wrote rows to the log; read on first use.
   std::optional<std::set<Position>> written_;
-  /// Both by the name of the old object.
+  /// By the name of the old object.
   std::map<std::string, Replacement> replacements_;
-  std::map<std::string, std::shared_ptr<const table::DeletesPin>> renumbered_;
 };
 
 }  // namespace braid::maintenance

@@ -127,7 +127,7 @@ Result<archive::FileRef> ImageWriter::merge(std::size_t first) {
     BRAID_ASSIGN(const bool keeps, first == 0 ? is_kept(entry) : Result<bool>(true));
     if (keeps) BRAID_TRY(image.add(entry));
   }
-  return image.finish();
+  return first == 0 ? image.finish_sorted() : image.finish();
 }
 
 Status ImageWriter::finish(archive::Manifest& next) {

@@ -48,6 +48,8 @@ struct RetentionPlan {
   Position kept_after = table::kNoLimit;
   /// Null unless it expires().
   std::shared_ptr<CleanupCache> cache;
+  /// If the cleanup completes an erasure, the data files of before that erasure.
+  std::shared_ptr<const table::Layers> before_erasure = nullptr;
 
   bool expires() const { return !horizons.empty(); }
 };

@@ -64,7 +64,6 @@ class StoppableFolds final : public table::FoldSink {
       const std::shared_ptr<const schema::RecordType>& type, bool is_edge,
       const table::FragmentOptions& options) override {
     BRAID_TRY(go_on());
-    if (std::exchange(has_fragment_, true)) BRAID_TRY(check_room_to_compact());
     table::FragmentOptions bounded = options;
     bounded.batch_bytes = std::min<std::uint64_t>(options.batch_bytes, env::memory_bytes() / 8);
     return files_.begin_fragment(type, is_edge, bounded);
@@ -74,11 +73,11 @@ class StoppableFolds final : public table::FoldSink {
     return files_.put_deletes(deletes);
   }
   Status go_on() override { return check_not_cancelled(stopped_); }
+  Status go_on_compacting() override { return check_room_to_compact(); }
 
  private:
   fragments::FoldFiles files_;
   const std::atomic<bool>& stopped_;
-  bool has_fragment_ = false;
 };
 
 // T15: a fold of a fork copies what its parent has; not before the fork has something of its own.
@@ -177,8 +176,10 @@ Maintenance::Maintenance(const Parts& parts, const MaintenanceOptions& options)
     plan_checkpoint_after(
         std::max((*parts_.checkpoints)->last_attempt(), options_.shared_checkpoint));
   }
-  if (options_.packs_log && archive::archive_of(parts_.log) != nullptr)
-    pack_job_at_ = archive::image_position(parts_.log).value + options_.background_pack_records;
+  if (options_.packs_log && archive::archive_of(parts_.log) != nullptr) {
+    const std::uint64_t records = options_.shared ? 0 : options_.background_pack_records;
+    pack_job_at_ = archive::image_position(parts_.log).value + records;
+  }
   job_ = parts_.writer.env().workers.start("maintenance", [this] { return step(); });
   if (options_.in_background) job_->wake();
 }
@@ -472,7 +473,8 @@ env::NextStep Maintenance::step() {
   if (stopped_ || !options_.in_background) return env::NextStep::when_woken();
   if (is_checkpoint_due() && parts_.writer.check_writable()) {
     const env::Lock lock(mutex_);
-    if (is_checkpoint_due()) static_cast<void>(checkpoint().ok());  // R4: nothing depends on it
+    if (is_checkpoint_due())
+      failures_.note(Task::kCheckpoint, checkpoint());  // R4: nothing depends on it
   }
   if (parts_.state.applied().position.value >= pack_job_at_) {
     pack_job_at_ = UINT64_MAX;
@@ -496,6 +498,7 @@ env::NextStep Maintenance::step() {
   const env::Lock lock(mutex_);
   const Status room = counted < options_.fold_bytes ? check_room_to_compact() : Unit{};
   const auto folded = room ? fold(*table, options_.fold) : room.error();
+  if (room) failures_.note(Task::kFlush, folded);
   if (folded) forget_metered({{*table, counted}});
   // One that cannot be folded, or need not be, keeps no other one from it.
   if (!folded || !*folded) {
@@ -537,7 +540,9 @@ bool Maintenance::flush_early(BranchIncarnation branch) {
     // A closing process would not rebuild the search indexes of a large file that it rewrites.
     if (stopped_)
       options.live_percent_min = std::min(options.live_percent_min, kClosingLivePercent);
-    if (const auto folded = fold(table, options); !folded || !*folded) continue;
+    const auto folded = fold(table, options);
+    failures_.note(Task::kFlush, folded);
+    if (!folded || !*folded) continue;
     forget_metered({{table, counted}});
     has_flushed = true;
     if (has_sparse_fragment(parts_.roots.get()->layers->of(type->id, branch), options))
@@ -564,21 +569,6 @@ bool Maintenance::run_early_flushes() {
   const env::Lock lock(meter_mutex_);
   schedule_->finish(clock.steady_ns());
   return schedule_->has_work();
-}
-
-void Maintenance::flush_before_close() {
-  if (!options_.in_background || !parts_.applier.drain()) return;
-  const env::Lock lock(mutex_);
-  std::vector<BranchIncarnation> branches;
-  {
-    const env::Lock metering(meter_mutex_);
-    branches = schedule_->due_at_close(parts_.roots.get()->position);
-  }
-  is_cancelled_ = false;
-  for (const BranchIncarnation branch : branches) {
-    if (flush_early(branch)) restore_topologies(branch, kEarlyFlushEdgesMax);
-  }
-  if (interrupted_ && !branches.empty()) restore_topologies(*interrupted_, kEarlyFlushEdgesMax);
 }
 
 void Maintenance::forget_metered(const std::map<Table, std::uint64_t>& folded) {

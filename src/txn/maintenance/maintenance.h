@@ -33,11 +33,20 @@
 #include "storage/table/fold_builder.h"
 #include "txn/commit/sequencer.h"
 #include "txn/commit/state_applier.h"
+#include "txn/maintenance/failure_counts.h"
 #include "txn/maintenance/kept_versions.h"
 #include "txn/recovery/checkpoints.h"
 #include "txn/write/writer.h"
 
 namespace braid::maintenance {
+
+/// In shared storage, every new machine downloads and replays the records that are not packed.
+struct SharedPacking {
+  /// The size of these records. It sends no request.
+  std::function<std::uint64_t()> unpacked_bytes;
+  /// False for a server, which packs in the background, and whose successor waits while it closes.
+  bool packs_at_close = true;
+};
 
 struct MaintenanceOptions {
   /// Folds without being asked.
@@ -65,6 +74,7 @@ struct MaintenanceOptions {
   bool packs_log = false;
   std::uint64_t pack_records = 512;
   std::uint64_t background_pack_records = 2048;
+  std::optional<SharedPacking> shared = {};
 };
 
 class FlushSchedule;
@@ -116,7 +126,14 @@ class Maintenance {
   /// later hears `unavailable`.
   void stop() BRAID_EXCLUDES(mutex_);
   /// After stop(): the early flushes of a process that ends before they run in the background.
+  /// In shared storage it also packs the log, if that is due.
   void flush_before_close() BRAID_EXCLUDES(mutex_);
+  /// Flushes and packs now, if earlier writers were killed long after a packing became due.
+  void pack_if_overdue() BRAID_EXCLUDES(mutex_);
+  /// Replaces the damaged image of the newest packing by packing again from its base. `corrupt` if
+  /// the base or a later record is damaged too.
+  Status repack() BRAID_EXCLUDES(mutex_);
+  const FailureCounts& failures() const { return failures_; }
 
  private:
   using Table = std::pair<TableId, BranchIncarnation>;
@@ -159,9 +176,14 @@ class Maintenance {
       BRAID_REQUIRES(mutex_);
   /// False if nothing has expired since the last purge, and the live log is short.
   Result<bool> is_purge_due(const CleanupOptions& options) BRAID_REQUIRES(mutex_);
-  bool is_pack_due(std::uint64_t records_min) const;
+  /// The unpacked log in percent of the size at which a packing is due.
+  std::uint64_t unpacked_percent(std::uint64_t records_min) const;
+  bool is_pack_due(std::uint64_t records_min) const { return unpacked_percent(records_min) >= 100; }
   /// Moves the log into the archive without removing data, if that is due and there is space.
   Status pack_log(std::uint64_t records_min) BRAID_EXCLUDES(mutex_);
+  Status pack(bool starts_at_base) BRAID_REQUIRES(archive_mutex_) BRAID_EXCLUDES(mutex_);
+  /// The same in the foreground of a short process, after the early flushes of all branches.
+  void flush_and_pack() BRAID_EXCLUDES(mutex_);
   env::NextStep pack_step() BRAID_EXCLUDES(mutex_);
   Status remove_truncated(CleanupReport& report) BRAID_REQUIRES(mutex_);
   /// Truncates the log, and removes the remaining expired data from the state store's files.
@@ -174,7 +196,7 @@ class Maintenance {
                                 Confirmed confirmed) BRAID_REQUIRES(mutex_);
   /// The floors and gaps that cover the other versions, as far as folds allow (G7).
   Result<std::vector<table::Floor>> floors_to_raise(Confirmed confirmed) BRAID_REQUIRES(mutex_);
-  /// `corrupt` {file} unless all files of the folds at these floors are what was written (G7).
+  /// `corrupt` {file} unless the files that replace what these floors expire are intact (G7).
   /// If it yields, it drops the floors that it has not checked.
   Status check_folds(std::vector<table::Floor>& floors) BRAID_REQUIRES(mutex_);
   Status raise(std::vector<table::Floor> floors) BRAID_REQUIRES(mutex_);
@@ -252,6 +274,7 @@ class Maintenance {
   /// About how many bytes of delta rows came since the last fold.
   std::map<Table, std::uint64_t> delta_bytes_ BRAID_GUARDED_BY(meter_mutex_);
   std::unique_ptr<FlushSchedule> schedule_ BRAID_GUARDED_BY(meter_mutex_);
+  FailureCounts failures_;
   std::unique_ptr<env::Job> job_;
   /// Started by `job_` when the state has reached `pack_job_at_`.
   std::unique_ptr<env::Job> pack_job_;

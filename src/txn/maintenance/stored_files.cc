@@ -8,6 +8,7 @@
 
 #include "base/util/coding.h"
 #include "storage/archive/archived_log.h"
+#include "storage/fragments/fragment_chunks.h"
 #include "txn/domain/blob/blob_domain.h"
 
 namespace braid::maintenance {
@@ -53,12 +54,8 @@ std::set<TableId> tables_with_blobs(const manifest::Root& root) {
 
 Status add_chunks_in(env::FileSystem& files, const std::string& directory,
                      const env::ExpectedFile& fragment, ExpectedFiles& out) {
-  env::CachingFileSystem* const cache = env::cache_of(files);
-  BRAID_ASSIGN(const auto mapped,
-               cache == nullptr ? files.map(fragment.path) : cache->map_expected(fragment));
-  const auto cells = table::chunked_cells_in(mapped->bytes(), mapped);
-  if (!cells) return cells.error().with("file", fragment.path);
-  for (const auto& [cell, blob] : *cells) add_chunk_files(directory, blob, out);
+  BRAID_ASSIGN(const table::ChunkedCells cells, fragments::read_chunked_cells(files, fragment));
+  for (const auto& [cell, blob] : cells) add_chunk_files(directory, blob, out);
   return Unit{};
 }
 

@@ -19,7 +19,7 @@ env::ExpectedFile deletes_file(const std::string& directory, const table::Delete
 /// The fragments and their deletion vectors. No list has a file twice.
 ExpectedFiles data_files(const std::string& directory,
                          std::span<const table::PinnedFragment> fragments);
-/// The chunks of the fragments' large Blob values. Reads the fragments that can have any.
+/// The chunks of the fragments' large Blob values. Reads the footers of those that can have any.
 Result<ExpectedFiles> value_chunks(env::FileSystem& files, const std::string& directory,
                                    const manifest::Root& root,
                                    std::span<const table::PinnedFragment> fragments);

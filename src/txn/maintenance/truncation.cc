@@ -10,14 +10,20 @@
 #include "base/env/caching_file_system.h"
 #include "base/util/assert.h"
 #include "storage/archive/packing.h"
+#include "storage/state/registry.h"
 #include "txn/maintenance/image_writer.h"
 #include "txn/maintenance/kept_versions.h"
 #include "txn/maintenance/record_reducer.h"
 #include "txn/recovery/archive_keys.h"
 #include "txn/recovery/image.h"
+#include "txn/recovery/lazy_state.h"
 
 namespace braid::maintenance {
 namespace {
+
+std::uint64_t record_file_bytes(const TruncationPlan& plan) {
+  return std::min(plan.file_bytes, plan.record_file_bytes_max);
+}
 
 Result<bool> can_reduce_file(const log::CommitLog& log, const archive::RecordFile& part,
                              const TruncationPlan& plan) {
@@ -42,7 +48,8 @@ Result<std::vector<bool>> files_to_rewrite(const log::CommitLog& log,
     const archive::RecordFile& part = previous.records[i];
     if (plan.base != nullptr && part.last <= plan.base->manifest.up_to.last) break;
     const std::uint64_t count = part.last.value - part.first.value + 1;
-    const bool is_small = part.file.size_bytes < plan.file_bytes / 2 && count <= 2 * following;
+    const bool is_small =
+        part.file.size_bytes < record_file_bytes(plan) / 2 && count <= 2 * following;
     BRAID_ASSIGN(const bool has_expired, can_reduce_file(log, part, plan));
     // A gap that begins and ends in the file may lie between its witnesses.
     const bool has_gap = std::ranges::any_of(new_gaps, [&](const table::Gap& gap) {
@@ -73,7 +80,7 @@ class RecordFiles {
       hash_before_ = record.previous_hash;
     }
     BRAID_TRY(file_->add(record));
-    return file_->size_bytes() < plan_.file_bytes ? Status(Unit{}) : end_file();
+    return file_->size_bytes() < record_file_bytes(plan_) ? Status(Unit{}) : end_file();
   }
 
   Status end_file() {
@@ -110,7 +117,8 @@ Status ensure_archive_stored(const archive::Folder& folder, const archive::Manif
     if (is_shared || std::ranges::find(earlier, file) == earlier.end())
       files.push_back({folder.path_of(file.name), file.size_bytes, file.digest});
   }
-  return env::ensure_stored(folder.env.files, files, env::Recheck::kIfChanged);
+  // The cached copies of the new files have been read back, and the upload has a checksum.
+  return env::ensure_stored(folder.env.files, files, env::Recheck::kIfSuspect);
 }
 
 /// The gaps that no truncation has applied yet. `imaged` are the layers of the newest image.
@@ -131,7 +139,8 @@ Result<WrittenArchive> write_files(const history::Store& store, const archive::A
   BRAID_TRY(env::refuse_link(folder.env.files, folder.path));
   WrittenArchive out;
   RecordFiles records(folder, plan, out);
-  BRAID_ASSIGN(commit::Heads heads, recovery::heads_of_image(folder, previous, log));
+  const archive::Manifest& start = plan.starts_at_base ? plan.base->manifest : previous;
+  BRAID_ASSIGN(commit::Heads heads, recovery::heads_of_image(folder, start, log));
   std::vector<table::Gap> gaps;
   if (plan.base == nullptr) {
     BRAID_ASSIGN(gaps, unapplied_gaps(log, *heads.layers, *store.roots.get()->layers));
@@ -151,16 +160,15 @@ Result<WrittenArchive> write_files(const history::Store& store, const archive::A
   commit::Replay replay(store.graph, std::move(heads), store.fragments, store.domains);
   std::vector<state::BulkWrite> bulk;
   replay.collect_bulk_writes(bulk);
-  ImageWriter image(folder, previous, plan);
+  ImageWriter image(folder, start, plan);
   std::vector<state::StateWrite> writes;
-  BRAID_TRY(
-      log.read(previous.up_to.last.next(), plan.up_to, [&](const log::Record& record) -> Status {
-        out.manifest.up_to = {record.position, record.hash, record.epoch, record.time_ms};
-        BRAID_TRY(replay.apply(record, writes));
-        for (; !bulk.empty(); bulk.pop_back()) BRAID_TRY(image.add_bulk(bulk.back()));
-        BRAID_TRY(image.add(std::exchange(writes, {})));
-        return records.add(record);
-      }));
+  BRAID_TRY(log.read(start.up_to.last.next(), plan.up_to, [&](const log::Record& record) -> Status {
+    out.manifest.up_to = {record.position, record.hash, record.epoch, record.time_ms};
+    BRAID_TRY(replay.apply(record, writes));
+    for (; !bulk.empty(); bulk.pop_back()) BRAID_TRY(image.add_bulk(bulk.back()));
+    BRAID_TRY(image.add(std::exchange(writes, {})));
+    return record.position > previous.up_to.last ? records.add(record) : plan.go_on();
+  }));
   BRAID_ASSERT(out.manifest.up_to.last == plan.up_to);
   BRAID_TRY(replay.finish());
   BRAID_TRY(records.end_file());
@@ -175,6 +183,17 @@ Result<WrittenArchive> write_files(const history::Store& store, const archive::A
   BRAID_TRY(recovery::heads_of_image(folder, out.manifest, log));
   BRAID_TRY(ensure_archive_stored(folder, out.manifest, previous));
   return out;
+}
+
+/// The writer's state store must not depend on entries that the next image leaves out.
+Status copy_dropped_entries(const history::Store& store, const archive::ArchivedLog& log,
+                            const TruncationPlan& plan) {
+  const auto state = store.roots.get()->state;
+  const recovery::LazyState* const lazy = recovery::lazy_of(*state);
+  if (lazy == nullptr) return Unit{};
+  if (plan.base == nullptr || plan.base->record != archive::last_reduction(*log.generation()))
+    return lazy->copy();
+  return lazy->copy(std::string(1, static_cast<char>(state::KeyFamily::domain_entry)));
 }
 
 }  // namespace
@@ -192,7 +211,8 @@ Result<WrittenArchive> write_archive(const history::Store& store, const Truncati
   const archive::ArchivedLog* const log = archive::archive_of(store.log);
   BRAID_ASSERT(log != nullptr);
   BRAID_TRY(log->adopt_newest());
-  BRAID_TRY(recovery::repair_key_files(*log));
+  BRAID_TRY(recovery::repair_nearby_key_files(*log));
+  BRAID_TRY(copy_dropped_entries(store, *log, plan));
   if (plan.reduce) return write_files(store, *log, plan);
   // A later cleanup still needs witnesses.
   TruncationPlan keeping = plan;
@@ -202,8 +222,9 @@ Result<WrittenArchive> write_archive(const history::Store& store, const Truncati
 }
 
 Result<archive::Removed> finish_truncation(archive::ArchivedLog& log,
-                                           const recovery::Checkpoints* checkpoints) {
-  BRAID_ASSIGN(const archive::Removed removed, log.remove_replaced());
+                                           const recovery::Checkpoints* checkpoints,
+                                           bool spares_images) {
+  BRAID_ASSIGN(const archive::Removed removed, log.remove_replaced(spares_images));
   if (checkpoints != nullptr) BRAID_TRY(checkpoints->remove_up_to(log.generation()->record));
   return removed;
 }

@@ -46,6 +46,8 @@ struct TruncationPlan {
   std::function<bool(Position)> is_unexpired = {};
   /// Set for a packing: archive::replay_base(). Requires: no `reduce`, `rewrite` or `amend`.
   std::shared_ptr<const archive::Generation> base = nullptr;
+  /// For a packing: makes the image from that of `base`, because the newest is damaged.
+  bool starts_at_base = false;
   /// If set, all record files are written again, and it sees each record in order, after `reduce`.
   std::function<Status(log::Record&)> rewrite = {};
   /// Whether the image leaves the entry out.
@@ -58,6 +60,8 @@ struct TruncationPlan {
   std::function<Status()> go_on = [] { return Status(Unit{}); };
   /// A record file or key file ends at about this size.
   std::uint64_t file_bytes = std::uint64_t{16} << 20;
+  /// A lower limit for record files, which a cleanup writes again for a single expired record.
+  std::uint64_t record_file_bytes_max = UINT64_MAX;
   /// New image entries are sorted in pieces of this size.
   std::uint64_t sort_bytes = std::uint64_t{64} << 20;
 };
@@ -76,6 +80,7 @@ Result<WrittenArchive> write_archive(const history::Store& store, const Truncati
 /// Adopts the newest truncation record, and deletes old segments, archive files and checkpoints.
 /// Safe to repeat. `checkpoints` may be null. Requires: as ArchivedLog::remove_replaced().
 Result<archive::Removed> finish_truncation(archive::ArchivedLog& log,
-                                           const recovery::Checkpoints* checkpoints);
+                                           const recovery::Checkpoints* checkpoints,
+                                           bool spares_images);
 
 }  // namespace braid::maintenance

@@ -20,7 +20,7 @@ namespace {
 constexpr std::size_t kRangesMax = 4;
 constexpr std::uint64_t kRangeBytesMin = std::uint64_t{12} << 20U;
 
-/// What the tables of a merge add to. Helper threads change only `next_ordinal`.
+/// What the tables of a merge add to. Helper threads change only `next_ordinal` and `size`.
 struct MergeOutput {
   /// At most one of these two is set; neither if the rows are only counted.
   const write::Writer* writer = nullptr;
@@ -28,6 +28,8 @@ struct MergeOutput {
   Ulid operation;
   history::Charge memory;
   std::atomic<std::size_t> next_ordinal = 0;
+  /// Of the table that is being written.
+  table::TableSize size = {};
   ChangeSummary summary = {};
   columnar::ContentHash hash = {};
   std::vector<table::Pin> pins = {};
@@ -284,7 +286,7 @@ class MergedTableWriter {
     count(change.kind, 1);
     if (out_.writer == nullptr && out_.temporary == nullptr) return Unit{};
     if (!files_) {
-      files_.emplace(store_, out_.writer, *type_.record, memory_bytes_,
+      files_.emplace(store_, out_.writer, *type_.record, memory_bytes_, out_.size,
                      [this](const table::FragmentOptions& options) { return begin(options); });
     }
     return files_->append(std::move(change));
@@ -325,6 +327,8 @@ Status produce_table(BulkMerge& merge, schema::TypeRef type, MergeOutput& out) {
   const std::size_t ranges = std::clamp<std::size_t>(
       std::min<std::uint64_t>(samples.size() / kSamplesPerRangeMin, memory_bytes / kRangeBytesMin),
       1, merge.is_thread_safe() ? kRangesMax : 1);
+  out.size.kind = {type.is_edge, type->is_schemaless};
+  out.size.bytes = table::table_bytes(merge.rows().image(kOurs), type->id);
   std::deque<MergedTableWriter> parts;
   for (std::size_t i = 0; i <= ranges; ++i) parts.emplace_back(merge, type, out);
   BRAID_TRY(parts.back().write_adopted());

@@ -343,12 +343,15 @@ Result<FinishedRows> Migration::build() {
 
 Result<WrittenMerge> Migration::write_files(const write::Writer& writer, const Ulid& operation) {
   WrittenMerge out;
+  table::TableSize size;
   std::unique_ptr<RowFiles> files;
   std::size_t ordinal = first_ordinal_;
   const auto append = [&](schema::TypeRef type, table::RowChange change) -> Status {
     if (out.tables.empty() || out.tables.back().table != type->id) {
       if (files != nullptr) BRAID_TRY(files->finish(out.pins));
       out.tables.push_back({type->id});
+      size.kind = {type.is_edge, type->is_schemaless};
+      size.bytes = 0;
       const auto begin = [&, type](const table::FragmentOptions& options)
           -> Result<std::unique_ptr<table::FragmentTarget>> {
         BRAID_ASSIGN(auto file,
@@ -357,7 +360,7 @@ Result<WrittenMerge> Migration::write_files(const write::Writer& writer, const U
         return std::unique_ptr<table::FragmentTarget>(std::move(file));
       };
       files = std::make_unique<RowFiles>(store_, &writer, *type.record,
-                                         write::working_bytes(store_) / 2, begin);
+                                         write::working_bytes(store_) / 2, size, begin);
     }
     ++(is_conversion_ ? out.tables.back().inserted : out.tables.back().updated);
     return files->append(std::move(change));

@@ -2,7 +2,6 @@
 #include "txn/merge/row_files.h"
 
 #include <algorithm>
-#include <iterator>
 #include <utility>
 
 #include "txn/write/load_piece_builder.h"
@@ -36,8 +35,14 @@ std::uint64_t stored_bytes(const table::RowImage& row) {
 }
 
 RowFiles::RowFiles(const history::Store& store, const write::Writer* writer,
-                   const schema::RecordType& type, std::uint64_t memory_bytes, Begin begin)
-    : writer_(writer), memory_bytes_max_(memory_bytes), begin_(std::move(begin)), memory_(store) {
+                   const schema::RecordType& type, std::uint64_t memory_bytes,
+                   table::TableSize& size, const table::PieceWriter::Begin& begin)
+    : writer_(writer),
+      memory_bytes_max_(memory_bytes),
+      format_{.batch_bytes = std::min(kFileBatchBytesMax, memory_bytes / 4), .with_previous = true},
+      memory_(store),
+      files_{table::PieceWriter(begin, {&size, kFileRowsMax}),
+             table::PieceWriter(begin, {&size, kFileRowsMax})} {
   const write::FragmentCost cost(type);
   memory_per_row_ = cost.per_row;
   memory_per_byte_ = cost.per_packed_byte;
@@ -45,38 +50,23 @@ RowFiles::RowFiles(const history::Store& store, const write::Writer* writer,
 
 Status RowFiles::append(table::RowChange change) {
   const bool is_removed = change.kind == table::ChangeKind::remove;
-  OpenFile& open = files_[is_removed ? 1 : 0];
-  if (writer_ != nullptr && open.rows % write::kRowsPerPoll == 0) BRAID_TRY(writer_->check_open());
-  if (open.file == nullptr) {
-    const table::FragmentOptions options{
-        .batch_bytes = std::min(kFileBatchBytesMax, memory_bytes_max_ / 4),
-        .with_previous = true,
-        .with_removed = is_removed};
-    BRAID_ASSIGN(open.file, begin_(options));
-  }
+  if (writer_ != nullptr && rows_++ % write::kRowsPerPoll == 0) BRAID_TRY(writer_->check_open());
   const table::RowImage& row = change.row;
-  open.memory_bytes += memory_per_row_ + row.id.size() + row.src.size() + row.dst.size() +
-                       memory_per_byte_ * stored_bytes_of(row.values);
-  const std::uint64_t both_bytes = files_[0].memory_bytes + files_[1].memory_bytes;
+  const std::uint64_t weight = memory_per_row_ + row.id.size() + row.src.size() + row.dst.size() +
+                               memory_per_byte_ * stored_bytes_of(row.values);
+  format_.with_removed = is_removed;
+  BRAID_ASSIGN(table::FragmentTarget* const file,
+               files_[is_removed ? 1 : 0].next_row(format_, weight));
+  const std::uint64_t both_bytes = files_[0].weight() + files_[1].weight();
   BRAID_TRY(write::grow_to(memory_, std::min({both_bytes, memory_bytes_max_, kFileBatchBytesMax})));
-  BRAID_TRY(open.file->append({std::move(change.row), change.previous, {}, is_removed}));
-  if (++open.rows == kFileRowsMax) return close(open);
+  BRAID_TRY(file->append({std::move(change.row), change.previous, {}, is_removed}));
   if (both_bytes < memory_bytes_max_) return Unit{};
-  return close(*std::ranges::max_element(files_, {}, &OpenFile::memory_bytes));
-}
-
-Status RowFiles::close(OpenFile& open) {
-  if (open.file == nullptr) return Unit{};
-  BRAID_ASSIGN(table::Pin pin, open.file->finish());
-  pins_.push_back(std::move(pin));
-  open = {};
-  return Unit{};
+  return std::ranges::max_element(files_, {}, &table::PieceWriter::weight)->flush();
 }
 
 Status RowFiles::finish(std::vector<table::Pin>& pins) {
-  for (OpenFile& open : files_) BRAID_TRY(close(open));
+  for (table::PieceWriter& files : files_) BRAID_TRY(files.finish(pins));
   memory_.release(memory_.bytes());
-  std::ranges::move(pins_, std::back_inserter(pins));
   return Unit{};
 }
 

@@ -9,6 +9,7 @@
 #include <memory>
 #include <vector>
 
+#include "storage/table/piece_writer.h"
 #include "txn/merge/change_summary.h"
 #include "txn/write/writer.h"
 
@@ -27,13 +28,11 @@ std::uint64_t stored_bytes(const table::RowImage& row);
 
 class RowFiles {
  public:
-  using Begin =
-      std::function<Result<std::unique_ptr<table::FragmentTarget>>(const table::FragmentOptions&)>;
-
   /// The statistics and indexes of a file take memory for each row, so `memory_bytes` limits the
-  /// size of the files. `writer` is null if they do not belong to the graph.
+  /// size of the files. `writer` is null if they do not belong to the graph. `size` outlives it.
   RowFiles(const history::Store& store, const write::Writer* writer, const schema::RecordType& type,
-           std::uint64_t memory_bytes, Begin begin);
+           std::uint64_t memory_bytes, table::TableSize& size,
+           const table::PieceWriter::Begin& begin);
 
   /// Requires: the ids ascend.
   Status append(table::RowChange change);
@@ -41,22 +40,15 @@ class RowFiles {
   Status finish(std::vector<table::Pin>& pins);
 
  private:
-  struct OpenFile {
-    std::unique_ptr<table::FragmentTarget> file;
-    std::uint64_t rows = 0;
-    std::uint64_t memory_bytes = 0;
-  };
-  Status close(OpenFile& open);
-
   const write::Writer* writer_;
   std::uint64_t memory_bytes_max_;
   std::uint64_t memory_per_row_ = 0;
   std::uint64_t memory_per_byte_ = 0;
-  Begin begin_;
+  table::FragmentOptions format_;
+  std::uint64_t rows_ = 0;
   history::Charge memory_;
   /// For live rows and for removed rows. The next flush drops the second kind of file.
-  std::array<OpenFile, 2> files_;
-  std::vector<table::Pin> pins_;
+  std::array<table::PieceWriter, 2> files_;
 };
 
 }  // namespace braid::merge

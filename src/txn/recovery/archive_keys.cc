@@ -4,6 +4,7 @@
 #include <charconv>
 #include <utility>
 
+#include "base/env/caching_file_system.h"
 #include "base/env/memory_file_system.h"
 #include "base/util/references.h"
 #include "storage/state/keys.h"
@@ -35,6 +36,19 @@ Status derive_keys(const GraphId& graph, const archive::Manifest& manifest,
 bool is_unreadable(const Status& checked) {
   return !checked && (checked.error().code() == ErrorCode::corrupt ||
                       checked.error().code() == ErrorCode::io_error);
+}
+
+Status repair_key_files_up_to(const archive::ArchivedLog& log, std::uint64_t size_bytes_max) {
+  const archive::Folder& folder = log.folder();
+  const auto current = log.generation();
+  for (const archive::FileRef& file : current->manifest.keys) {
+    if (file.size_bytes > size_bytes_max || !is_unreadable(folder.check(file))) continue;
+    BRAID_ASSIGN(const std::string bytes,
+                 rebuild_key_file(log.graph(), current->manifest, file,
+                                  std::bind_front(&archive::ArchivedLog::read, &log)));
+    BRAID_TRY(env::replace_file(folder.env.files, folder.path_of(file.name), bytes));
+  }
+  return Unit{};
 }
 
 }  // namespace
@@ -91,16 +105,12 @@ Result<std::string> rebuild_key_file(const GraphId& graph, const archive::Manife
 }
 
 Status repair_key_files(const archive::ArchivedLog& log) {
-  const archive::Folder& folder = log.folder();
-  const auto current = log.generation();
-  for (const archive::FileRef& file : current->manifest.keys) {
-    if (!is_unreadable(folder.check(file))) continue;
-    BRAID_ASSIGN(const std::string bytes,
-                 rebuild_key_file(log.graph(), current->manifest, file,
-                                  std::bind_front(&archive::ArchivedLog::read, &log)));
-    BRAID_TRY(env::replace_file(folder.env.files, folder.path_of(file.name), bytes));
-  }
-  return Unit{};
+  return repair_key_files_up_to(log, UINT64_MAX);
+}
+
+Status repair_nearby_key_files(const archive::ArchivedLog& log) {
+  const bool is_shared = env::cache_of(log.folder().env.files) != nullptr;
+  return repair_key_files_up_to(log, is_shared ? archive::kWholeFileBytesMax : UINT64_MAX);
 }
 
 }  // namespace braid::recovery

@@ -30,5 +30,7 @@ Result<std::string> rebuild_key_file(const GraphId& graph, const archive::Manife
 /// Writes each missing or damaged key file again. Errors: as rebuild_key_file(). Requires: the
 /// caller is the graph's writer, and no truncation is running.
 Status repair_key_files(const archive::ArchivedLog& log);
+/// The same, but in shared storage without the large files, which it would have to download.
+Status repair_nearby_key_files(const archive::ArchivedLog& log);
 
 }  // namespace braid::recovery

@@ -53,6 +53,17 @@ Result<bool> ObsoleteEntries::contains(std::string_view key, std::string_view va
 
 Result<bool> ObsoleteEntries::is_superseded(const table::Fold& fold, std::string_view key,
                                             std::string_view id, Position written) {
+  BRAID_ASSIGN(const bool is_dropped, seems_superseded(fold, key, id, written));
+  if (!is_dropped) return false;
+  // Damage must not look like a deletion.
+  for (const table::PinnedFragment& pinned : fold.fragments) {
+    if (pinned.pin->may_have(id)) BRAID_TRY(fragments_.check_whole(*pinned.pin));
+  }
+  return true;
+}
+
+Result<bool> ObsoleteEntries::seems_superseded(const table::Fold& fold, std::string_view key,
+                                               std::string_view id, Position written) {
   auto& [schema, changed_at] = schemas_[fold.up_to];
   if (schema == nullptr) {
     BRAID_ASSIGN(const log::Record record, log::read_one(log_, fold.up_to));
@@ -63,7 +74,6 @@ Result<bool> ObsoleteEntries::is_superseded(const table::Fold& fold, std::string
   }
   for (const table::PinnedFragment& pinned : fold.fragments) {
     if (!pinned.pin->may_have(id)) continue;
-    BRAID_TRY(fragments_.check_whole(*pinned.pin));  // damage must not look like a deletion
     BRAID_ASSIGN(const auto fragment, commit::open_pinned(*pinned.pin, schema, fragments_));
     BRAID_ASSIGN(const auto place, fragment->find(id));
     if (!place) continue;

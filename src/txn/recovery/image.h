@@ -38,6 +38,9 @@ class ObsoleteEntries {
   /// the row does not make the unique entry `key`.
   Result<bool> is_superseded(const table::Fold& fold, std::string_view key, std::string_view id,
                              Position written);
+  /// The same, without a check of the data files' digests.
+  Result<bool> seems_superseded(const table::Fold& fold, std::string_view key, std::string_view id,
+                                Position written);
 
   const manifest::Root& root_;
   const log::CommitLog& log_;

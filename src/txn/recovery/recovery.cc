@@ -3,6 +3,7 @@
 
 #include <map>
 
+#include "base/env/caching_file_system.h"
 #include "base/util/coding.h"
 #include "base/util/references.h"
 #include "storage/archive/archived_log.h"
@@ -181,6 +182,15 @@ bool lacks_erasure(const state::State& state, const archive::Generation& current
   return !erased_at || *erased_at != image.next();
 }
 
+// In a directory, a reader takes the writer's state store instead, which costs less than a replay.
+bool needs_image(const state::State& state, const archive::Generation& current,
+                 const archive::ArchivedLog& log) {
+  const Position applied = state.applied().position;
+  if (applied >= current.manifest.up_to.last) return lacks_erasure(state, current, log);
+  return env::cache_of(log.folder().env.files) == nullptr || applied == Position{} ||
+         applied < archive::last_reduction(current);
+}
+
 Error with_way_out(const Error& error, Position refused) {
   const bool has_none = error.code() == ErrorCode::corrupt && error.detail("remedy") == nullptr;
   if (!has_none || refused == Position{1}) return error;
@@ -234,10 +244,7 @@ Result<commit::Heads> heads_of_state(const state::State& state, const log::Commi
 
 bool is_behind_image(const state::State& state, const log::CommitLog& log) {
   const archive::ArchivedLog* const archived = archive::archive_of(log);
-  if (archived == nullptr) return false;
-  const auto current = archived->generation();
-  return state.applied().position < current->manifest.up_to.last ||
-         lacks_erasure(state, *current, log);
+  return archived != nullptr && needs_image(state, *archived->generation(), *archived);
 }
 
 Result<commit::Heads> read_heads(const state::State& state, const GraphId& graph,
@@ -376,15 +383,10 @@ Result<std::shared_ptr<manifest::Root>> recover_root(const log::CommitLog& log,
   if (archived == nullptr)
     return replay_rest(log, std::move(state), into, fragments, limits, domains);
   std::shared_ptr<manifest::Root> root;
-  BRAID_TRY(archived->with_generation([&](const archive::Generation& newest) -> Status {
-    std::shared_ptr<const archive::Generation> base;
-    if (limits.up_to != Position{} && limits.up_to < newest.manifest.up_to.last) {
-      BRAID_ASSIGN(base, archive::replay_base(*archived));
-    }
-    const archive::Generation& current = base == nullptr ? newest : *base;
-    const Position image = current.manifest.up_to.last;
-    const bool is_usable = limits.up_to == Position{} || limits.up_to >= image;
-    if (is_usable && (state->applied().position < image || lacks_erasure(*state, current, log))) {
+  const auto start_at = [&](const archive::Generation& current) -> Status {
+    const bool is_usable =
+        limits.up_to == Position{} || limits.up_to >= current.manifest.up_to.last;
+    if (is_usable && needs_image(*state, current, *archived)) {
       // Only a reader can be overtaken by a truncation.
       if (into == ReplayInto::overlay || state->applied().position != Position{})
         state = std::make_shared<state::MemoryState>(log.graph());
@@ -395,11 +397,29 @@ Result<std::shared_ptr<manifest::Root>> recover_root(const log::CommitLog& log,
     }
     BRAID_ASSIGN(root, replay_rest(log, state, into, fragments, limits, domains));
     return Unit{};
-  }));
+  };
+  const auto start_at_base = [&]() -> Status {
+    BRAID_ASSIGN(const auto base, archive::replay_base(*archived));
+    return start_at(*base);
+  };
+  const Status started = archived->with_generation([&](const archive::Generation& newest) {
+    const bool is_past = limits.up_to != Position{} && limits.up_to < newest.manifest.up_to.last;
+    return is_past ? start_at_base() : start_at(newest);
+  });
+  // A packing removes no record, so its image only saves time.
+  BRAID_TRY(!started && archive::is_of_packed_image(started.error()) ? start_at_base() : started);
   // The state may be newer than the archive that this reader has opened.
   if (root->layers->erased_at() > archived->generation()->record)
     BRAID_TRY(archived->adopt_newest());
   return root;
+}
+
+Status apply_followed(commit::Followed effects, manifest::Root& root, state::State& state) {
+  BRAID_TRY(state::apply_bulk_writes(effects.bulk, state));
+  commit::append_branch_effects(commit::heads_of(root), effects.writes);
+  BRAID_TRY(state.apply(effects.writes, {root.position, root.hash}));
+  root.overlay = state::Overlay::empty();
+  return Unit{};
 }
 
 }  // namespace braid::recovery

@@ -24,6 +24,7 @@
 #include "storage/manifest/root.h"
 #include "storage/state/state.h"
 #include "txn/commit/domain.h"
+#include "txn/commit/replay.h"
 
 namespace braid::recovery {
 
@@ -85,5 +86,9 @@ Result<std::shared_ptr<manifest::Root>> recover_root(const log::CommitLog& log,
                                                      const table::FragmentSource& fragments,
                                                      const ReplayLimits& limits = {},
                                                      const commit::DomainSet& domains = {});
+
+/// Moves the overlay of a follower's `root` into its own `state`. `effects` are those of all
+/// records between the two.
+Status apply_followed(commit::Followed effects, manifest::Root& root, state::State& state);
 
 }  // namespace braid::recovery

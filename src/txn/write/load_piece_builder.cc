@@ -44,7 +44,13 @@ PieceBuilder::PieceBuilder(PieceContext& context, const TablePlan& table, std::u
       hash_(plan_.options.build.hash_salt),
       checks_(context.checks),
       uniques_(context.uniques, type_),
+      // A piece is larger than planned if its rows vary in size, or if it removes rows.
+      files_([this](const table::FragmentOptions& format) { return begin_file(format); },
+             {.table = &context.sizes.at(type_.id),
+              .weight_max = plan_.options.piece_bytes / 4 * 5 + 1,
+              .crew = plan_.options.build.crew}),
       origin_{type_.id, number << 36U} {
+  format_.batch_bytes = std::min<std::uint64_t>(format_.batch_bytes, plan_.options.piece_bytes / 3);
   out_.counts.table = type_.id;
 }
 
@@ -261,30 +267,25 @@ Status PieceBuilder::write_change() {
 Status PieceBuilder::prepare_file(std::size_t packed_bytes) {
   const PieceOptions& options = plan_.options;
   if (options.is_dry_run || context_.error.ordinal() != table::kNoOrdinal) {
-    file_.reset();
+    file_ = nullptr;
+    files_.abandon();
     return Unit{};
   }
-  // A piece is larger than planned if its rows vary in size, or if it removes rows.
-  if (file_bytes_ > options.piece_bytes / 4 * 5) BRAID_TRY(end_file());
-  file_bytes_ += cost_.bytes(1, packed_bytes);
-  if (file_ != nullptr) return Unit{};
-  table::FragmentOptions format;
-  format.batch_bytes = std::min<std::uint64_t>(format.batch_bytes, options.piece_bytes / 3);
-  format.with_previous = stored_.valid() && (options.build.mode != table::WriteMode::append ||
-                                             (is_edge_ && options.build.derived != nullptr));
-  format.with_removed = stored_.valid() && (table_.is_overwritten || table_.may_lose_edges);
-  // The schema of the image outlives the file.
-  BRAID_ASSIGN(file_,
-               context_.store.begin(context_.operation, context_.files++,
-                                    {std::shared_ptr<const void>(), &type_}, is_edge_, format));
+  format_.with_previous = stored_.valid() && (options.build.mode != table::WriteMode::append ||
+                                              (is_edge_ && options.build.derived != nullptr));
+  format_.with_removed = stored_.valid() && (table_.is_overwritten || table_.may_lose_edges);
+  BRAID_TRY(files_.next_row(format_, cost_.bytes(1, packed_bytes)));
   return Unit{};
 }
 
-Status PieceBuilder::end_file() {
-  file_bytes_ = 0;
-  BRAID_ASSIGN(table::Pin pin, std::exchange(file_, nullptr)->finish());
-  out_.pins.push_back(std::move(pin));
-  return Unit{};
+Result<std::unique_ptr<table::FragmentTarget>> PieceBuilder::begin_file(
+    const table::FragmentOptions& format) {
+  // The schema of the image outlives the file.
+  BRAID_ASSIGN(auto file,
+               context_.store.begin(context_.operation, context_.files++,
+                                    {std::shared_ptr<const void>(), &type_}, is_edge_, format));
+  file_ = file.get();
+  return std::unique_ptr<table::FragmentTarget>(std::move(file));
 }
 
 Result<BuiltPiece> PieceBuilder::finish(std::optional<std::string_view> end_id) {
@@ -292,7 +293,7 @@ Result<BuiltPiece> PieceBuilder::finish(std::optional<std::string_view> end_id) 
   if (table_.is_overwritten) BRAID_TRY(remove_before(end_id));
   BRAID_TRY(checks_.finish());
   BRAID_TRY(uniques_.finish());
-  if (file_ != nullptr) BRAID_TRY(end_file());
+  BRAID_TRY(files_.finish(out_.pins));
   out_.hash_parts = hash_.parts();
   out_.labels = hash_.labels();
   return std::move(out_);

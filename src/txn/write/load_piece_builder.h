@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 // Builds one piece of a load: the rows of one table within a range of ids. It joins them with the
-// stored rows, validates them and writes them to a fragment, and holds one row at a time.
+// stored rows, validates them and writes them to fragments, and holds one row at a time.
 // Layer: write. Threads: one.
 #pragma once
 
 #include <atomic>
 #include <cstdint>
+#include <map>
 #include <memory>
 #include <optional>
 #include <set>
@@ -13,6 +14,7 @@
 #include <string_view>
 #include <vector>
 
+#include "storage/table/piece_writer.h"
 #include "storage/table/row_hash.h"
 #include "storage/table/row_view.h"
 #include "txn/write/load_node_checks.h"
@@ -57,6 +59,8 @@ struct PieceContext {
   std::atomic<std::size_t> files = 0;
   std::atomic<std::uint64_t> moved_bytes = 0;
   FirstRowError error = {};
+  /// Of each table of the plan. No entry is added while pieces are built.
+  std::map<TableId, table::TableSize> sizes = {};
 };
 
 /// An estimate of the memory that the statistics and indexes of a fragment need while it is
@@ -106,7 +110,7 @@ class PieceBuilder {
   Status write_change();
   /// Leaves `file_` null if the row is not to be written.
   Status prepare_file(std::size_t packed_bytes);
-  Status end_file();
+  Result<std::unique_ptr<table::FragmentTarget>> begin_file(const table::FragmentOptions& format);
 
   PieceContext& context_;
   const LoadPlan& plan_;
@@ -121,8 +125,10 @@ class PieceBuilder {
   table::RowHash hash_;
   NodeChecks::Writer checks_;
   UniqueChecks::Writer uniques_;
-  std::unique_ptr<fragments::FragmentFile> file_;
-  std::uint64_t file_bytes_ = 0;
+  table::FragmentOptions format_;
+  table::PieceWriter files_;
+  /// The last one of `files_`.
+  fragments::FragmentFile* file_ = nullptr;
   BuiltPiece out_;
   std::string previous_id_;
   // Of the current row.

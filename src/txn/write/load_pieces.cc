@@ -62,6 +62,11 @@ class Stager {
                            fragments::spill_to(store, new_id()))),
         context_{plan, checks_, uniques_, store, operation} {
     out_.built.terms.labels.emplace();
+    for (const auto& [id, planned] : plan.tables) {
+      table::TableSize& size = context_.sizes[id];
+      size.kind = {planned.edge != nullptr, planned.type->is_schemaless};
+      size.bytes = planned.is_overwritten ? 0 : table::table_bytes(plan.image, id);
+    }
   }
 
   Result<StagedPieces> run() && {

@@ -5,6 +5,7 @@
 
 #include "storage/schema/evolution.h"
 #include "storage/table/effects.h"
+#include "storage/table/piece_writer.h"
 #include "txn/commit/conditions.h"
 #include "txn/history/branches.h"
 #include "txn/write/embedded_write.h"
@@ -22,8 +23,9 @@ constexpr std::int64_t kCheapBuildNs = 1'000'000;
 constexpr std::uint64_t kSequencerRunMs = 3;
 
 /// Puts the rows of a change that was built into fragments, which the change pins then.
-Status stage(const Writer& writer, commit::PreparedChange& change, const schema::Schema& schema,
+Status stage(const Writer& writer, commit::PreparedChange& change, const table::Image& image,
              const Ulid& operation, const env::Crew& crew, const Retry* statement) {
+  const schema::Schema& schema = change.schema(image);
   std::vector<table::TableChanges>& tables = change.built.changes.tables;
   commit::StagedRows rows(change.built.changes, change.token.branch);
   const auto written = [&](std::size_t i) {
@@ -35,8 +37,10 @@ Status stage(const Writer& writer, commit::PreparedChange& change, const schema:
   const auto may_go_on = [statement]() -> Status {
     return statement == nullptr ? Unit{} : statement->check_while("its rows were being stored");
   };
-  BRAID_ASSIGN(auto pins, writer.fragments().stage(operation, tables, schema,
-                                                   {crew.for_files(), 0, written, may_go_on}));
+  const auto stored_bytes = [&image](TableId id) { return table::table_bytes(image, id); };
+  BRAID_ASSIGN(auto pins,
+               writer.fragments().stage(operation, tables, schema,
+                                        {crew.for_files(), stored_bytes, written, may_go_on}));
   commit::prepare_staged(change, std::move(pins), rows.counts(), rows.keys(), schema,
                          writer.env().random);
   return Unit{};
@@ -50,7 +54,7 @@ Result<commit::Outcome> commit_staged(const Gateway& gateway, commit::PreparedCh
   BRAID_ASSIGN(auto answered, staged.arm(change.batch));
   if (answered) return *std::move(answered);
   BRAID_TRY(writer.check_open());  // whoever opens the graph next waits for this call
-  BRAID_TRY(stage(writer, change, change.schema(image), staged.id(), crew, statement));
+  BRAID_TRY(stage(writer, change, image, staged.id(), crew, statement));
   return staged.commit(change);
 }
 

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """A packed log is restored, exported and repaired as an unpacked one is."""
 
+import pathlib
 import shutil
 import unittest
 
@@ -50,6 +51,22 @@ class Packing(BackupCase, TruncationCase):
         flip(self.file("g/archive/*.records"))
         self.assertGreater(self.ask("repair g --into saved")["records_lost"], COMMITS // 3)
         self.assertEqual(self.items("saved", f"--at {early}"), [1])
+
+    def test_repair_rebuilds_the_image_of_a_packing(self):
+        commits = [self.add(1)]
+        for n, harm in (2, flip), (3, pathlib.Path.unlink):
+            self.grow(1000 * n)
+            self.ask("optimize g")
+            commits.append(self.add(n))
+            harm(self.images()[-1])
+            [finding, *_] = self.ask("verify g", status=6)["findings"]
+            self.assertIn("braid repair", str(finding))
+            shutil.rmtree(self.folder / "g/state")
+            self.assertEqual(self.items("g"), list(range(1, n + 1)))
+            self.ask("repair g")
+            self.intact("g")
+            self.assertEqual(self.items("g", f"--at {commits[-2]}"), list(range(1, n)))
+            self.truncate()  # the next packing has a base
 
     def test_the_points_since_a_truncation_stay_until_the_next(self):
         self.kv("put", "k", secret(0))

@@ -3,7 +3,7 @@
 if(TARGET braid)
   set(options LABELS process failover MAY_SKIP)
   braid_python_tests(failover checker forwarding replication review
-    s3_writer request_counts ${options})
+    s3_writer request_counts costs ${options})
   braid_python_test(failover.faults run ${options} ARGS --loopback --seconds 0 --lease-ms 1000
     --cleanup-interval 3s --faults kill-writer pause-writer restart-storage)
   braid_python_test(failover.plants run ${options} ARGS --loopback --seconds 0 --rate 10

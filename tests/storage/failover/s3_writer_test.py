@@ -52,9 +52,9 @@ class BucketCase(ServerCase):
         return self.request("POST", "/graphs/g/mutate", body, {"Idempotency-Key": name}).status
 
     def renewals(self):
-        """Of the only lease. Its object holds their number."""
+        """Of the only lease. Its object begins with their number."""
         keys = [key for key in self.minio.keys(self.name) if key.startswith("lease/")]
-        return int(self.minio.read(self.name, keys[0])) if keys else 0
+        return int(self.minio.read(self.name, keys[0]).split()[0]) if keys else 0
 
     def events(self, name):
         return [event for event in self.server.events() if event.get("event") == name]

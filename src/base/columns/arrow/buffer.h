@@ -15,6 +15,10 @@
 
 #include "base/util/assert.h"
 
+namespace braid::env {
+class PartialFile;
+}  // namespace braid::env
+
 namespace braid::columnar::arrow {
 
 /// Where buffers begin, in memory and in files: a cache line.
@@ -29,15 +33,16 @@ class Buffer {
  public:
   Buffer() = default;
   /// Borrows `bytes` for as long as `owner` is kept.
-  Buffer(std::string_view bytes, std::shared_ptr<const void> owner)
-      : bytes_(bytes), owner_(std::move(owner)) {}
+  Buffer(std::string_view bytes, std::shared_ptr<const void> owner,
+         const env::PartialFile* partial = nullptr)
+      : bytes_(bytes), owner_(std::move(owner)), partial_(partial) {}
   /// Its own aligned copy.
   static Buffer copy_of(std::string_view bytes);
 
   /// `size` of its bytes from `begin`, with the same owner. Requires: they are there.
   Buffer part(std::size_t begin, std::size_t size) const {
     if (size == 0) return {};
-    return {bytes_.substr(begin, size), owner_};
+    return {bytes_.substr(begin, size), owner_, partial_};
   }
 
   std::string_view bytes() const { return bytes_; }
@@ -45,6 +50,8 @@ class Buffer {
   bool empty() const { return bytes_.empty(); }
   const std::uint8_t* data() const { return reinterpret_cast<const std::uint8_t*>(bytes_.data()); }
   const std::shared_ptr<const void>& owner() const { return owner_; }
+  /// Unless it is null, the bytes are in this file, and must be loaded before they are read.
+  const env::PartialFile* partial() const { return partial_; }
 
   bool is_aligned(std::size_t alignment) const {
     return reinterpret_cast<std::uintptr_t>(bytes_.data()) % alignment == 0;
@@ -58,6 +65,7 @@ class Buffer {
  private:
   std::string_view bytes_;
   std::shared_ptr<const void> owner_;
+  const env::PartialFile* partial_ = nullptr;
 };
 
 /// Appends bytes to aligned storage that is never cleared first and at least doubles.

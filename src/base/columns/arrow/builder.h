@@ -157,6 +157,7 @@ class BytesBuilder final : public ArrayBuilder {
   }
   void reserve(std::size_t rows) override { offsets_.reserve(rows * sizeof(std::int32_t)); }
   void reserve_bytes(std::size_t size) { values_.reserve(size); }
+  std::size_t value_bytes() const { return values_.size(); }
   std::size_t memory_bytes() const override {
     return values_.capacity() + offsets_.capacity() + validity_bytes();
   }

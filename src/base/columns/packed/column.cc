@@ -72,8 +72,14 @@ Value integer_value(ScalarKind kind, std::uint64_t bits) {
 
 }  // namespace
 
+std::uint64_t Column::header_size(std::string_view bytes) {
+  constexpr std::uint64_t kSizeAndSumBytes = 12;
+  return kSizeAndSumBytes + std::min<std::uint64_t>(base::ByteReader(bytes).u64(), bytes.size());
+}
+
 Result<std::unique_ptr<const Column>> Column::open(const arrow::Buffer& bytes,
-                                                   const arrow::DataType& type, std::size_t rows) {
+                                                   const arrow::DataType& type, std::size_t rows,
+                                                   LoadPage load) {
   base::ByteReader in(bytes.bytes());
   const std::uint64_t header_bytes = in.u64();
   const std::uint32_t sum = in.u32();
@@ -87,6 +93,7 @@ Result<std::unique_ptr<const Column>> Column::open(const arrow::Buffer& bytes,
   }
   auto column = std::make_unique<Column>(arrow::ArrayParts{.type = type, .length = rows});
   column->pages_ = {in.raw(in.remaining()), bytes.owner()};
+  column->load_ = std::move(load);
   BRAID_TRY(column->read_header(header));
   return std::unique_ptr<const Column>(std::move(column));
 }
@@ -141,6 +148,11 @@ Result<std::string_view> Column::checked_page(std::size_t page) const {
   const std::uint32_t begin = entry(page).end;
   const std::string_view bytes = pages_.bytes().substr(begin, entry(page + 1).end - begin);
   if (has(page, kChecked)) return bytes;
+  if (load_ != nullptr) {
+    const bool is_scan =
+        page >= 3 && has(page - 1, kChecked) && has(page - 2, kChecked) && has(page - 3, kChecked);
+    BRAID_TRY(is_scan ? load_all() : load_(bytes));
+  }
   if (base::crc32c(bytes) != entry(page + 1).sum) return damaged_column();
   if (encoding_ == Encoding::text) {
     if (!TextPage(bytes, rows_in(page)).is_valid()) return damaged_column();
@@ -153,7 +165,13 @@ Result<std::string_view> Column::checked_page(std::size_t page) const {
   return bytes;
 }
 
+Status Column::check(std::size_t row) const {
+  if (!states_.empty()) BRAID_TRY(checked_page(row >> shift_));
+  return Unit{};
+}
+
 Status Column::check() const {
+  BRAID_TRY(load_all());
   for (std::size_t page = 0; page < states_.size(); ++page) BRAID_TRY(checked_page(page));
   return Unit{};
 }
@@ -228,6 +246,7 @@ Status Column::decode_kept(std::size_t begin, std::size_t end) const {
 
 Result<const arrow::Array*> Column::all() const {
   if (const arrow::Array* const whole = whole_) return whole;
+  BRAID_TRY(load_all());
   BRAID_TRY(decode_kept(0, states_.size()));
   whole_ = array_.get();
   return array_.get();
@@ -276,6 +295,7 @@ Result<const arrow::Array*> Column::around(std::size_t row) const {
 
 Result<arrow::ArrayPointer> Column::copy() const {
   if (whole_ != nullptr) return array_;
+  BRAID_TRY(load_all());
   BRAID_ASSIGN(arrow::ArrayPointer array, allocate(false));
   for (std::size_t page = 0; page < states_.size(); ++page) {
     BRAID_TRY(decode(page, *array));
@@ -350,6 +370,7 @@ Result<std::uint64_t> Column::key(std::size_t row) const {
 }
 
 Status Column::keys(std::uint64_t* out) const {
+  BRAID_TRY(load_all());
   std::size_t row = 0;
   for (; encoding_ == Encoding::text && row < rows(); row += rows_in(row >> shift_)) {
     BRAID_ASSIGN(const std::string_view bytes, checked_page(row >> shift_));

@@ -11,6 +11,7 @@
 #include <atomic>
 #include <cstdint>
 #include <forward_list>
+#include <functional>
 #include <memory>
 #include <span>
 #include <string>
@@ -39,9 +40,15 @@ Result<std::string> encode_column(const arrow::ArrayPointer& array, bool is_sear
 
 class Column {
  public:
+  /// For a file that is read in ranges: loads one page, or all of them if the argument is empty.
+  using LoadPage = std::function<Status(std::string_view page)>;
+  /// How many bytes open() reads. It takes that from the first eight.
+  static std::uint64_t header_size(std::string_view bytes);
+
   /// Verifies only the header of a paged column. `bytes` are aligned to 8.
   static Result<std::unique_ptr<const Column>> open(const arrow::Buffer& bytes,
-                                                    const arrow::DataType& type, std::size_t rows);
+                                                    const arrow::DataType& type, std::size_t rows,
+                                                    LoadPage load = nullptr);
   /// Wraps an array that needs no decoding.
   explicit Column(arrow::ArrayPointer array)
       : parts_(array->parts()), array_(std::move(array)), whole_(array_.get()) {}
@@ -59,6 +66,8 @@ class Column {
   Result<arrow::ArrayPointer> copy() const;
   /// Verifies the checksums of all pages.
   Status check() const;
+  /// Loads and verifies the page of one row.
+  Status check(std::size_t row) const;
 
   bool is_null(std::size_t row) const {
     return parts_.null_count > 0 && !arrow::BitmapView(parts_.validity.data(), 0, rows())[row];
@@ -99,6 +108,7 @@ class Column {
     return (states_[page].load(std::memory_order_acquire) & state) != 0;
   }
   Result<std::string_view> checked_page(std::size_t page) const;
+  Status load_all() const { return load_ == nullptr ? Status(Unit{}) : load_({}); }
   /// Counts a read. Whether the page should be decoded for it.
   bool is_page_due(std::size_t page) const BRAID_EXCLUDES(mutex_);
   Result<arrow::ArrayPointer> allocate(bool is_kept) const;
@@ -113,6 +123,7 @@ class Column {
   unsigned shift_ = 0;
   std::string_view entries_;
   arrow::Buffer pages_;
+  LoadPage load_;
   mutable env::Mutex mutex_;
   /// Set once under the mutex, before any page is marked as decoded.
   mutable arrow::ArrayPointer array_;

@@ -195,9 +195,13 @@ class EntityFinder {
            kPrefix < pin.summary.last_id;
   }
 
+  Result<std::shared_ptr<const table::Fragment>> open(const AffectedFile& file) const {
+    return store_.fragments.fragment(*file.pin, file.type, file.is_edge);
+  }
+
   Status add_derived_ids(const AffectedFile& file) {
     if (!may_have_derived_ids(*file.pin)) return Unit{};
-    BRAID_ASSIGN(const auto rows, store_.fragments.fragment(*file.pin, file.type, file.is_edge));
+    BRAID_ASSIGN(const auto rows, open(file));
     table::FragmentCursor cursor(rows);
     BRAID_TRY(cursor.seek(columnar::DerivedId::kPrefix));
     while (cursor.valid() && cursor.id().starts_with(columnar::DerivedId::kPrefix)) {
@@ -210,10 +214,10 @@ class EntityFinder {
   // Reads the endpoints themselves: a stale or damaged adjacency index must not hide an edge.
   Status search_file(const AffectedFile& file) {
     const TableId table = file.pin->table;
-    BRAID_ASSIGN(const auto rows, store_.fragments.fragment(*file.pin, file.type, file.is_edge));
     if (const auto named = entity_.named.find(table); named != entity_.named.end()) {
       for (const std::string& id : named->second) {
         if (!file.pin->may_have(id)) continue;
+        BRAID_ASSIGN(const auto rows, open(file));
         BRAID_ASSIGN(const auto place, rows->find(id));
         if (place) entity_.rows[table].insert(id);
       }
@@ -221,6 +225,7 @@ class EntityFinder {
     if (!entity_.incident.contains({table, state::Direction::kOut}) &&
         !entity_.incident.contains({table, state::Direction::kIn}))
       return Unit{};
+    BRAID_ASSIGN(const auto rows, open(file));
     table::FragmentCursor cursor(rows);
     std::string scratch;
     BRAID_TRY(cursor.seek(""));
@@ -237,9 +242,9 @@ class EntityFinder {
   }
 
   Status find_ordinals(AffectedFile& file) const {
-    BRAID_ASSIGN(const auto rows, store_.fragments.fragment(*file.pin, file.type, file.is_edge));
     for (const std::string& id : entity_.rows.at(file.pin->table)) {
       if (!file.pin->may_have(id)) continue;
+      BRAID_ASSIGN(const auto rows, open(file));
       BRAID_ASSIGN(const auto place, rows->find(id));
       if (!place) continue;
       BRAID_ASSIGN(const std::uint32_t ordinal, rows->ordinal_of(*place));

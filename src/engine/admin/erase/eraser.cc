@@ -212,6 +212,7 @@ Status Eraser::replace_history(const write::Gateway& gateway, const manifest::Ro
   const auto request = std::make_shared<commit::ErasureRequest>();
   const std::shared_ptr<table::Layers> layers = files.replace(*root.layers, request->writes);
   layers->set_erased_at(root.position.next());
+  old_layers_ = root.layers;
   request->based_on = root.position;
   request->layers = layers;
   request->writes.push_back(
@@ -292,7 +293,9 @@ Status Eraser::delete_old_files() {
   core_.changes_->clear();
   core_.segments().clear();
   core_.slot<RdfIndexCache>().clear();
-  BRAID_ASSIGN(const CleanupReport cleaned, core_.maintenance_->cleanup({}, {}, {}));
+  maintenance::RetentionPlan keeps_all;
+  keeps_all.before_erasure = old_layers_;
+  BRAID_ASSIGN(const CleanupReport cleaned, core_.maintenance_->cleanup({}, keeps_all, {}));
   if (cleaned.lacked_space) return Error(ErrorCode::no_space, "the disk is full");
   if (!is_held && !cleaned.kept_for_reader) return Unit{};
   return Error(ErrorCode::busy, "a reader still has an earlier snapshot");

@@ -40,6 +40,8 @@ class Eraser {
   const EraseOptions& options_;
   commit::Erasure erasure_;
   EraseReport report_;
+  /// The data files that the erasure began with.
+  std::shared_ptr<const table::Layers> old_layers_;
 };
 
 }  // namespace braid::engine

@@ -2,50 +2,25 @@
 #include "engine/admin/erase/file_replacements.h"
 
 #include <algorithm>
+#include <cstdint>
 #include <utility>
 
 #include "storage/state/keys.h"
+#include "storage/table/piece_writer.h"
 
 namespace braid::engine {
 namespace {
 
-Result<std::optional<table::Pin>> copy_remaining_rows(const fragments::FragmentStore& store,
-                                                      const AffectedFile& file,
-                                                      table::FoldSink& sink) {
-  if (file.ordinals.size() == file.pin->summary.rows) return std::optional<table::Pin>();
-  BRAID_TRY(store.check_whole(*file.pin));  // the copy must not give damage a valid digest
-  BRAID_ASSIGN(const auto rows, store.fragment(*file.pin, file.type, file.is_edge));
-  table::FragmentCursor cursor(rows);
-  BRAID_TRY(cursor.seek(""));
-  BRAID_ASSIGN(const std::optional<Position> stamp, cursor.stamp());
-  table::FragmentOptions options;
-  options.with_stamps = stamp.has_value();  // only flushed files have stamps
-  options.with_previous = !options.with_stamps;
-  options.with_removed = rows->has_removed();
-  BRAID_ASSIGN(const auto target, sink.begin_fragment(file.type, file.is_edge, options));
-  while (cursor.valid()) {
-    if (!std::ranges::binary_search(file.ordinals, cursor.ordinal())) {
-      BRAID_ASSIGN(const table::FragmentRow row, cursor.row());
-      BRAID_TRY(target->append(row));
-    }
-    BRAID_TRY(cursor.next());
+/// The size of each table on the branch where it is largest.
+std::map<TableId, std::uint64_t> largest_table_bytes(const table::Layers& layers) {
+  std::map<TableId, std::uint64_t> sizes;
+  for (const auto& [key, files] : layers.tables()) {
+    const auto head = layers.at(key.first, key.second, table::kNoLimit);
+    if (!head) continue;
+    const std::uint64_t folded = head->fold == nullptr ? 0 : table::bytes_of(head->fold->fragments);
+    sizes[key.first] = std::max(sizes[key.first], folded + table::bytes_of(head->pinned));
   }
-  BRAID_ASSIGN(table::Pin pin, target->finish());
-  return std::optional(std::move(pin));
-}
-
-Result<std::shared_ptr<const table::DeletesPin>> renumber_deletes(
-    const table::DeletionVector& deletes, const std::vector<std::uint32_t>& erased,
-    table::FoldSink& sink) {
-  std::vector<std::uint32_t> ordinals;
-  for (const std::uint32_t ordinal : deletes.ordinals()) {
-    const auto next = std::ranges::lower_bound(erased, ordinal);
-    if (next == erased.end() || *next != ordinal)
-      ordinals.push_back(ordinal - static_cast<std::uint32_t>(next - erased.begin()));
-  }
-  if (ordinals.empty()) return std::shared_ptr<const table::DeletesPin>();
-  BRAID_ASSIGN(table::DeletesPin pin, sink.put_deletes(*table::DeletionVector::of(ordinals)));
-  return std::make_shared<const table::DeletesPin>(std::move(pin));
+  return sizes;
 }
 
 }  // namespace
@@ -55,52 +30,73 @@ Result<FileReplacements> FileReplacements::write(fragments::FragmentStore& store
                                                  const ErasedEntity& entity) {
   FileReplacements made;
   fragments::FoldFiles sink(store, operation);
-  const std::vector<table::PinnedFragment> all = layers.all();
-  for (const table::PinnedFragment& pinned : all) made.files_[pinned.pin->object] = *pinned.pin;
+  std::map<TableId, std::uint64_t> sizes = largest_table_bytes(layers);
   for (const AffectedFile& file : entity.files) {
-    BRAID_ASSIGN(made.files_[file.pin->object], copy_remaining_rows(store, file, sink));
-    for (const table::PinnedFragment& pinned : all) {
-      if (pinned.pin->object != file.pin->object || pinned.deletes == nullptr ||
-          made.deletes_.contains(pinned.deletes->object))
-        continue;
-      BRAID_ASSIGN(const auto deletes, store.deletes(pinned));
-      BRAID_ASSIGN(made.deletes_[pinned.deletes->object],
-                   renumber_deletes(*deletes, file.ordinals, sink));
-    }
+    BRAID_ASSIGN(auto copy,
+                 table::RewrittenFragment::write(store,
+                                                 {*file.pin, file.type, file.is_edge, file.ordinals,
+                                                  std::nullopt, sizes[file.pin->table]},
+                                                 sink));
+    made.copies_.emplace(file.pin->object, std::move(copy));
+  }
+  for (const table::PinnedFragment& pinned : layers.all()) {
+    made.retained_.insert(pinned.pin->object);
+    if (const auto copy = made.copies_.find(pinned.pin->object); copy != made.copies_.end())
+      BRAID_TRY(copy->second.renumber_deletes(store, pinned, sink));
   }
   return made;
-}
-
-std::optional<table::Pin> FileReplacements::replace(const table::Pin& pin) const {
-  const auto found = files_.find(pin.object);
-  if (found != files_.end()) return found->second;
-  // Cleanup has deleted the file, but its first or last id may be an erased one.
-  table::Pin deleted = pin;
-  deleted.summary.first_id.clear();
-  deleted.summary.last_id = "\xff";
-  return deleted;
 }
 
 std::vector<table::Pin> FileReplacements::replace(const std::vector<table::Pin>& pins) const {
   std::vector<table::Pin> replaced;
   for (const table::Pin& pin : pins) {
-    if (auto kept = replace(pin)) replaced.push_back(*std::move(kept));
+    if (const auto copy = copies_.find(pin.object); copy != copies_.end()) {
+      for (const auto& piece : copy->second.pieces()) replaced.push_back(*piece);
+      continue;
+    }
+    table::Pin& kept = replaced.emplace_back(pin);
+    if (retained_.contains(pin.object)) continue;
+    // Cleanup has deleted the file, but its first or last id may be an erased one.
+    kept.summary.first_id.clear();
+    kept.summary.last_id = "\xff";
   }
   return replaced;
 }
 
 std::shared_ptr<const table::Fold> FileReplacements::replace(const table::Fold& fold) const {
   table::Fold replaced{fold.table, fold.branch, fold.up_to, {}};
-  for (table::PinnedFragment fragment : fold.fragments) {
-    std::optional<table::Pin> pin = replace(*fragment.pin);
-    if (!pin) continue;
-    if (fragment.deletes != nullptr && pin->object != fragment.pin->object)
-      fragment.deletes = deletes_.at(fragment.deletes->object);
-    if (fragment.deletes != nullptr && fragment.deletes->rows == pin->summary.rows) continue;
-    fragment.pin = std::make_shared<const table::Pin>(*std::move(pin));
-    replaced.fragments.push_back(std::move(fragment));
+  for (const table::PinnedFragment& fragment : fold.fragments) {
+    if (const auto copy = copies_.find(fragment.pin->object); copy != copies_.end()) {
+      copy->second.append_pieces(fragment, fragment.position, replaced.fragments);
+    } else {
+      replaced.fragments.push_back(fragment);
+    }
   }
   return std::make_shared<const table::Fold>(std::move(replaced));
+}
+
+std::vector<table::PinnedFragment> FileReplacements::replace(
+    const std::vector<table::PinnedFragment>& pinned) const {
+  std::map<Position, std::uint32_t> last_ordinals;
+  for (const table::PinnedFragment& file : pinned)
+    last_ordinals[file.position] = std::max(last_ordinals[file.position], file.ordinal);
+  std::vector<table::PinnedFragment> replaced;
+  for (const table::PinnedFragment& file : pinned) {
+    const auto copy = copies_.find(file.pin->object);
+    if (copy == copies_.end()) {
+      replaced.push_back(file);
+      continue;
+    }
+    for (const auto& piece : copy->second.pieces()) {
+      const bool is_first = piece == copy->second.pieces().front();
+      replaced.push_back({file.position, piece, nullptr,
+                          is_first ? file.ordinal : ++last_ordinals[file.position]});
+    }
+  }
+  std::ranges::stable_sort(replaced, {}, [](const table::PinnedFragment& file) {
+    return std::pair(file.position, file.ordinal);
+  });
+  return replaced;
 }
 
 std::shared_ptr<table::Layers> FileReplacements::replace(
@@ -108,12 +104,17 @@ std::shared_ptr<table::Layers> FileReplacements::replace(
   auto replaced = std::make_shared<table::Layers>();
   for (const auto& [key, files] : layers.tables()) {
     const auto [table, branch] = key;
-    for (const table::PinnedFragment& pinned : files->pinned) {
-      const std::optional<table::Pin> pin = replace(*pinned.pin);
-      if (pin) replaced->add(pinned.position, branch, *pin, pinned.ordinal);
-      if (pin == *pinned.pin) continue;
-      writes.push_back({state::pin_key({table, branch, pinned.position, pinned.ordinal}),
-                        pin ? std::optional(table::encode_pins({*pin})) : std::nullopt});
+    for (const table::PinnedFragment& old : files->pinned) {
+      const auto copy = copies_.find(old.pin->object);
+      if (copy != copies_.end() && copy->second.pieces().empty())
+        writes.push_back(
+            {state::pin_key({table, branch, old.position, old.ordinal}), std::nullopt});
+    }
+    for (const table::PinnedFragment& file : replace(files->pinned)) {
+      replaced->add(file.position, branch, *file.pin, file.ordinal);
+      if (retained_.contains(file.pin->object)) continue;
+      writes.push_back({state::pin_key({table, branch, file.position, file.ordinal}),
+                        table::encode_pins({*file.pin})});
     }
     for (const auto& old : files->folds) {
       const table::StoredFold fold = files->stored(replace(*old));

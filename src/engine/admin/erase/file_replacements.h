@@ -6,11 +6,12 @@
 
 #include <map>
 #include <memory>
-#include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
 #include "engine/admin/erase/erased_entity.h"
+#include "storage/table/rewritten_fragment.h"
 
 namespace braid::engine {
 
@@ -20,7 +21,7 @@ class FileReplacements {
   static Result<FileReplacements> write(fragments::FragmentStore& store, const Ulid& operation,
                                         const table::Layers& layers, const ErasedEntity& entity);
 
-  // These omit a file that has no rows left.
+  // These omit a file that has no rows left, and may give several pieces for a large one.
   std::vector<table::Pin> replace(const std::vector<table::Pin>& pins) const;
   /// Also appends the changes to the state store's entries.
   std::shared_ptr<table::Layers> replace(const table::Layers& layers,
@@ -28,12 +29,14 @@ class FileReplacements {
 
  private:
   std::shared_ptr<const table::Fold> replace(const table::Fold& fold) const;
-  std::optional<table::Pin> replace(const table::Pin& pin) const;
+  /// The files of one table that commits have published, in the order of their state entries.
+  std::vector<table::PinnedFragment> replace(
+      const std::vector<table::PinnedFragment>& pinned) const;
 
-  /// Every retained data file by its old name.
-  std::map<std::string, std::optional<table::Pin>> files_;
-  /// The retained deletion vectors of affected files; null if one has become empty.
-  std::map<std::string, std::shared_ptr<const table::DeletesPin>> deletes_;
+  /// The names of all retained data files.
+  std::set<std::string> retained_;
+  /// By the old name.
+  std::map<std::string, table::RewrittenFragment> copies_;
 };
 
 }  // namespace braid::engine

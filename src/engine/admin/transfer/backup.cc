@@ -5,10 +5,12 @@
 #include <algorithm>
 #include <map>
 #include <set>
+#include <tuple>
 #include <utility>
 
 #include "base/value/fields.h"
 #include "engine/admin/transfer/backup_store.h"
+#include "engine/admin/transfer/checked_objects.h"
 #include "engine/admin/transfer/graph_source.h"
 #include "engine/core/graph_core.h"
 #include "txn/write/progress_counter.h"
@@ -80,7 +82,8 @@ class BackupWriter {
       : backups_(backups),
         capture_(capture),
         options_(options),
-        progress_(options.progress, Progress::Measure::kBytes) {
+        progress_(options.progress, Progress::Measure::kBytes),
+        checked_(backups.objects()) {
     next_.number = backups.newest() + 1;
     next_.taken_ms = capture.taken_ms;
     next_.origin = capture.source.origin();
@@ -89,6 +92,7 @@ class BackupWriter {
 
   Result<BackupReport> run() {
     BRAID_TRY(read_previous());
+    BRAID_TRY(checked_.load(previous_));
     FileSet published;
     BRAID_TRY(progress_.begin("backing up the log"));
     BRAID_TRY(add_records(published));
@@ -99,6 +103,7 @@ class BackupWriter {
       BRAID_TRY(add_file({path, base::sha256(bytes)}, Use::kLoose));
     BRAID_TRY(mark_if_partial());
     BRAID_TRY(write_manifest());
+    std::ignore = checked_.save(next_);  // otherwise the next backup reads more
     report_.backup = next_.info();
     report_.awaits_recovery = capture_.awaits_recovery;
     return report_;
@@ -131,9 +136,10 @@ class BackupWriter {
     return Unit{};
   }
 
-  /// Reads the object, once.
+  /// Reads the object once, unless it is unchanged since an earlier backup has checked it.
   Result<bool> is_intact(const ObjectRef& object) {
     if (const auto known = intact_.find(object.key()); known != intact_.end()) return known->second;
+    if (checked_.is_unchanged(object)) return true;
     const auto bytes = backups_.read(object);
     if (!bytes && !is_damage(bytes.error())) return bytes.error();
     if (!bytes && object.backup != next_.number) report_.findings.push_back(bytes.error());
@@ -144,7 +150,10 @@ class BackupWriter {
 
   Result<ObjectRef> store_object(std::string_view bytes) {
     const ObjectRef object{next_.number, base::sha256(bytes), bytes.size()};
-    if (left_over_.contains(object.key())) BRAID_TRY(is_intact(object));
+    if (left_over_.contains(object.key())) {
+      BRAID_ASSIGN(const bool is_usable, is_intact(object));
+      if (is_usable) return object;
+    }
     bool& is_stored = intact_[object.key()];
     if (is_stored) return object;
     stored_ = backups_.objects().put(object.key(), bytes);
@@ -293,6 +302,7 @@ class BackupWriter {
   Capture& capture_;
   const BackupOptions& options_;
   write::ProgressCounter progress_;
+  CheckedObjects checked_;
   /// The last whole backup, if its objects may be shared.
   BackupManifest previous_;
   BackupManifest next_;

@@ -4,10 +4,12 @@
 #include <map>
 #include <set>
 #include <string>
+#include <tuple>
 
 #include "base/util/references.h"
 #include "braid/backup.h"
 #include "engine/admin/transfer/backup_store.h"
+#include "engine/admin/transfer/checked_objects.h"
 #include "engine/core/guarded.h"
 #include "txn/write/retention_pause.h"
 
@@ -92,7 +94,11 @@ Result<PruneReport> prune_location(std::string_view location, const PruneOptions
   const auto kept = select_kept(backups, options);
   if (!kept) return not_pruned(kept.error());
   for (const auto& [key, object] : kept->whole) {
-    if (const auto bytes = backups.read(object); !bytes) return not_pruned(bytes.error());
+    const auto bytes = backups.read(object);
+    if (bytes) continue;
+    // The store may not show the damage, so the next backup must read the objects that it shares.
+    if (is_damage(bytes.error())) std::ignore = backups.objects().remove(kCheckedObjectsKey);
+    return not_pruned(bytes.error());
   }
   PruneReport report{kept->expired_count};
   BRAID_ASSIGN(const auto listed, backups.objects().list({.prefix = "data/"}));

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "base/util/references.h"
+#include "engine/admin/transfer/checked_objects.h"
 #include "storage/remote/store/stores.h"
 
 namespace braid::engine::transfer {
@@ -51,7 +52,9 @@ Status BackupStore::check_unused() const {
   }
   BRAID_ASSIGN(const auto found, objects_->list({.count_max = kKeysChecked}));
   for (const store::ObjectInfo& object : found) {
-    if (backup_of_key(object.key) || object.key.starts_with("probe/")) continue;
+    if (backup_of_key(object.key) || object.key.starts_with("probe/") ||
+        object.key == kCheckedObjectsKey)
+      continue;
     return Error(ErrorCode::already_exists,
                  store::printable(location_) + " is not empty and holds no backup")
         .with("entry", object.key)

@@ -12,7 +12,7 @@
 #include "engine/core/graph_core.h"
 #include "engine/core/guarded.h"
 #include "engine/core/handles.h"
-#include "storage/archive/archived_log.h"
+#include "storage/archive/packing.h"
 #include "storage/directory/new_directory.h"
 #include "storage/remote/store/stores.h"
 #include "txn/maintenance/stored_files.h"
@@ -128,11 +128,29 @@ Status restore_files(const std::string& location, const OpenOptions& open) {
   return core->close();
 }
 
+/// A packing removes no record, so another one replaces its damaged image.
+Status repack(const std::string& location, OpenOptions open) {
+  open.read_only = true;
+  {
+    // Without the base, the state store is the last copy of the image.
+    BRAID_ASSIGN(const auto reader, open_idle(location, open));
+    BRAID_ASSIGN(const auto base, archive::replay_base(*archive::archive_of(reader->log())));
+    if (archive::base_record_of(base->manifest)) return Unit{};
+  }
+  open.read_only = false;
+  open.renew_state = store::kind_of(location) != store::LocationKind::kDirectory;
+  BRAID_ASSIGN(const auto core, open_idle(location, open));
+  BRAID_TRY(core->maintenance()->repack());
+  return core->close();
+}
+
 /// Whether restore_files() may help.
 bool may_restore_files(const std::string& location, const std::vector<Error>& findings) {
   const bool is_shared = store::kind_of(location) != store::LocationKind::kDirectory;
+  if (!is_shared && std::ranges::none_of(findings, is_key_file)) return false;
   return std::ranges::all_of(findings, [&](const Error& finding) {
-    return is_key_file(finding) || (is_shared && finding.detail("file") != nullptr);
+    return is_key_file(finding) || archive::is_of_packed_image(finding) ||
+           (is_shared && finding.detail("file") != nullptr);
   });
 }
 
@@ -188,6 +206,13 @@ Result<RepairReport> repair_location(const std::string& location, const RepairOp
     const Status restored = restore_files(location, options.open);
     // A salvage needs no write access.
     if (!restored && !is_damage(restored.error()) && options.into.empty()) return restored.error();
+    BRAID_ASSIGN(diagnosis, diagnose(location, options.open));
+    for (const Error& finding : diagnosis.findings) add_once(report.findings, finding);
+  }
+  if (options.into.empty() && !diagnosis.losses.empty() &&
+      std::ranges::all_of(diagnosis.losses, archive::is_of_packed_image)) {
+    const Status repacked = repack(location, options.open);
+    if (!repacked && !is_damage(repacked.error())) return repacked.error();
     BRAID_ASSIGN(diagnosis, diagnose(location, options.open));
     for (const Error& finding : diagnosis.findings) add_once(report.findings, finding);
   }

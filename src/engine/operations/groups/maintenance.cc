@@ -13,7 +13,7 @@
 namespace braid::ops::maintenance_group {
 namespace {
 
-constexpr Field kAll = flag_field("all", "Rewrite every table into as few files as possible");
+constexpr Field kAll = flag_field("all", "Rewrite every table into full, ordered files");
 constexpr Field kCheckpoint = flag_field("checkpoint", "Also save a checkpoint of the state store");
 constexpr Field kKeep =
     positive_field("keep", "N", "Keep the last N commits of each branch readable");

@@ -343,6 +343,7 @@ Status EdgeReader::append(Element node, Element end, std::vector<Hop>& out) {
   const Changes& changes = graph_.changes();
   const bool has_changes = !changes.empty();
   std::size_t followed = 0;
+  const env::ReadAhead ahead([this, node] { return plan_reads(node); });
   for (Route& route : routes_) {
     if (table_position(node) != table_position(route.near->first())) continue;
     if (end != kNoElement && table_position(end) != table_position(route.far->first())) continue;

@@ -32,6 +32,9 @@ class EdgeReader {
   /// Announces that the edges of so many nodes are about to be read, and how many edges the
   /// plan expects in all.
   Status expect(std::size_t nodes, double estimated_edges);
+  /// Names the nodes of the following append() calls, so that their edges can be downloaded
+  /// together. The column must stay until the next call.
+  void expect(const Column* nodes) { expected_ = nodes; }
   /// Appends the edges of `node`; only those that lead to `end`, unless that is kNoElement. Those
   /// between two nodes cost no more than the smaller degree.
   Status append(Element node, Element end, std::vector<Hop>& out);
@@ -75,6 +78,10 @@ class EdgeReader {
   Status keep_wanted(const Route& route, Element node, std::size_t begin, Selected known,
                      std::vector<Hop>& out);
 
+  /// Reads that download the edges of `node` and of the expected nodes after it.
+  env::ReadAhead::Reads plan_reads(Element node) const;
+  std::function<Status()> read_of(const Route& route, Element node) const;
+
   Status count_lookups(Route& route, std::size_t lookups);
   Result<bool> is_end_smaller(const Route& route, Element node, Element end);
   Status append_between(Route& route, Element node, Element end, std::vector<Hop>& out);
@@ -92,6 +99,7 @@ class EdgeReader {
   /// Of the hops that append_stored() has just added.
   Selected appended_ = Selected::none;
   std::vector<Route> routes_;
+  const Column* expected_ = nullptr;
   std::vector<table::RowNumber> buffer_;
   std::vector<Element> created_;
   /// The nodes for which the statement has created an edge that this reader finds.

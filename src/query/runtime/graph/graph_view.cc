@@ -10,6 +10,7 @@
 #include "query/runtime/graph/property_reader.h"
 #include "query/runtime/schemaless/label_reader.h"
 #include "query/runtime/schemaless/member_reader.h"
+#include "storage/schema/schemaless.h"
 
 namespace braid::runtime {
 
@@ -133,7 +134,30 @@ Result<std::optional<Column>> GraphView::read_with_changes(const Column& element
   return std::optional(std::move(values));
 }
 
+void GraphView::plan_reads(const Column& elements, std::optional<std::string_view> name,
+                           env::ReadAhead::Reads& reads) {
+  const Type type = elements.packed_type();
+  if ((type != Type::node && type != Type::edge) || elements.is_sequence()) return;
+  for (std::size_t i = 0; i < elements.bits().size(); ++i) {
+    if (elements.is_null(i)) continue;
+    const TableReader* const reader = tables_[table_position(elements.bits()[i])].get();
+    if (reader == nullptr) continue;
+    std::optional<std::size_t> position;
+    if (name) {
+      position = reader->type().is_schemaless ? schema::kPropertiesProperty
+                                              : reader->type().property_index(*name);
+    }
+    if (position || !name) reader->plan_read(elements.bits()[i], position, reads);
+  }
+}
+
 Result<Column> GraphView::property(const Column& elements, std::string_view name) {
+  const std::pair wanted(&elements, name);
+  const env::ReadAhead ahead([this, &wanted] {
+    env::ReadAhead::Reads reads;
+    plan_reads(*wanted.first, wanted.second, reads);
+    return reads;
+  });
   const std::span<const Element> bits = elements.bits();
   const bool is_by_position = changes_.empty() && !schema().is_schemaless();
   constexpr std::size_t kManyRows = 32;

@@ -55,6 +55,10 @@ class GraphView {
   Result<Datum> property(Element element, std::string_view name);
   /// `elements`: a packed column of nodes or edges. Checks that they exist.
   Result<Column> property(const Column& elements, std::string_view name);
+  /// Adds the reads that download a property of these elements, or all of their properties. It adds
+  /// none for a scan, which fragments notice by themselves, or if the column has no elements.
+  void plan_reads(const Column& elements, std::optional<std::string_view> name,
+                  env::ReadAhead::Reads& reads);
   /// Those that are not null.
   Result<Datum::Map> properties(Element element);
   /// The labels of a node, or the type of an edge. They are valid until the next call or change.

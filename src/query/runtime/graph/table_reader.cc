@@ -74,10 +74,9 @@ Status TableReader::count_lookup() {
 table::RowNumber TableReader::locate(std::string_view id, const table::RowPointer* pointer) {
   const auto* const at = pointer ? std::get_if<table::FragmentPointer>(&pointer->place) : nullptr;
   if (at == nullptr) return rows_->find(id);
-  for (std::size_t i = 0; i < rows_->base()->fragments().size(); ++i) {
-    const table::RowBlock* const blocks = &rows_->base()->block_of(rows_->base()->first_of(i));
-    if (blocks->source != at->fragment) continue;
-    const auto row = blocks[at->place.batch].first + static_cast<table::RowNumber>(at->place.row);
+  for (const table::RowBlock& block : rows_->base()->blocks()) {
+    if (block.source != at->fragment || block.batch != at->place.batch) continue;
+    const auto row = block.first + static_cast<table::RowNumber>(at->place.row);
     if (rows_->is_live(row)) return row;
   }
   return rows_->find(id);
@@ -128,6 +127,12 @@ std::string_view TableReader::id(Element element) const {
   return rows_ != nullptr ? rows_->id(number_of(element)) : *local(element).id;
 }
 
+std::function<std::string()> TableReader::deferred_id(Element element) const {
+  if ((element & kLocalBit) != 0 && locals_ != nullptr)
+    return [id = *local(element).id] { return id; };
+  return [rows = rows_, number = number_of(element)] { return std::string(rows->id(number)); };
+}
+
 Status TableReader::load(Local& entry) {
   const table::Image& image = context_.source.image;
   if (!entry.pointer) {
@@ -148,6 +153,28 @@ Status TableReader::load(Local& entry) {
   }
   entry.row = {nullptr, &block, at->place.row};
   return Unit{};
+}
+
+void TableReader::plan_read(Element element, std::optional<std::size_t> property,
+                            env::ReadAhead::Reads& reads) const {
+  const bool is_local = (element & kLocalBit) != 0;
+  if (is_local && (locals_ == nullptr || locals_->rows[row_number(element)] == nullptr)) return;
+  if (rows_ != nullptr) {
+    if (is_local && row_number(element) >= numbers_.size()) return;
+    reads.emplace_back([rows = rows_, number = number_of(element), property] {
+      return rows->load(number, property);
+    });
+    return;
+  }
+  reads.emplace_back([&image = context_.source.image.whole(), table = type_->id, property,
+                      id = *local(element).id,
+                      pointer = local(element).pointer]() mutable -> Status {
+    if (!pointer) {
+      BRAID_ASSIGN(pointer, image.find(table, id));
+    }
+    const auto* const at = pointer ? std::get_if<table::FragmentPointer>(&pointer->place) : nullptr;
+    return at == nullptr ? Status(Unit{}) : at->fragment->load(at->place, property);
+  });
 }
 
 const table::RowBlock& TableReader::block_of(table::RowNumber row) {

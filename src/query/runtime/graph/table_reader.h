@@ -95,7 +95,13 @@ class TableReader {
   Result<Element> allocate();
 
   std::string_view id(Element element) const;
+  /// Returns id() when it is called, which any thread may do.
+  std::function<std::string()> deferred_id(Element element) const;
   Result<StoredRow> row(Element element);
+  /// Adds a read that downloads a property of a committed row, or all of it. It reads nothing
+  /// itself.
+  void plan_read(Element element, std::optional<std::size_t> property,
+                 env::ReadAhead::Reads& reads) const;
   /// A decoded copy with its stamp, unless only another lookup would tell that. Records no read.
   Result<std::optional<table::StoredRow>> copy_of(Element element) const;
   /// Of a schemaless row, until the next call. The caller must cover the result in the read set.

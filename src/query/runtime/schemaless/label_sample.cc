@@ -2,6 +2,7 @@
 #include "query/runtime/schemaless/label_sample.h"
 
 #include <algorithm>
+#include <atomic>
 
 #include "base/columns/packed/text_page.h"
 #include "base/value/document.h"
@@ -19,22 +20,34 @@ constexpr std::uint64_t kSampledEdges = 16;
 constexpr std::uint64_t kSampledEndpoints = 64;
 constexpr std::size_t kSampledPropertiesMax = 256;
 
-/// Visits one row from each of at most `count` equal parts of the entries.
-template <class Visit>
-Status visit_sample(std::span<index::LabelEntries> parts, std::uint64_t count, const Visit& visit) {
+struct SampledRow {
+  std::shared_ptr<const table::Fragment> rows;
+  table::FragmentPlace place;
+};
+
+/// Returns `read(row)` for one row from each of at most `count` equal parts of the entries. Several
+/// threads may call `read` at once.
+template <class T, class Read>
+Result<std::vector<T>> read_sample(std::span<const index::LabelEntries> parts, std::uint64_t count,
+                                   const Read& read) {
+  std::vector<std::uint64_t> ends;
   std::uint64_t total = 0;
-  for (const index::LabelEntries& part : parts) total += part.size();
-  count = std::min(count, total);
-  for (std::uint64_t i = 0, skipped = 0; i < count; ++i) {
+  for (const index::LabelEntries& part : parts) ends.push_back(total += part.size());
+  std::vector<T> out(std::min(count, total));
+  BRAID_TRY(env::read_together(out.size(), [&](std::size_t i) -> Status {
     const std::uint64_t position =
-        i * total / count + columnar::packed::mix_bits(i + 1) % (total / count);
-    for (; parts.size() > 1 && position - skipped >= parts[0].size(); parts = parts.subspan(1))
-      skipped += parts[0].size();
-    BRAID_ASSIGN(const std::uint32_t ordinal, parts[0].ordinal(position - skipped));
-    BRAID_ASSIGN(const table::FragmentPlace place, parts[0].fragment().place_of(ordinal));
-    BRAID_TRY(visit(parts[0].fragment(), place));
-  }
-  return Unit{};
+        i * total / out.size() + columnar::packed::mix_bits(i + 1) % (total / out.size());
+    const auto at =
+        static_cast<std::size_t>(std::ranges::upper_bound(ends, position) - ends.begin());
+    index::LabelEntries part = parts[at];
+    BRAID_ASSIGN(const std::uint32_t ordinal, part.ordinal(position - (ends[at] - part.size())));
+    SampledRow row;
+    BRAID_ASSIGN(row.rows, part.fragment());
+    BRAID_ASSIGN(row.place, row.rows->place_of(ordinal));
+    BRAID_ASSIGN(out[i], read(row));
+    return Unit{};
+  }));
+  return out;
 }
 
 Status sample_properties(const table::Fragment& rows, table::FragmentPlace place,
@@ -67,33 +80,45 @@ Result<std::vector<std::string>> sampled_labels(const table::Image& image, Table
   return table::labels_or_type(row);
 }
 
-Status sample_ends(const table::Image& image, TableId nodes, std::span<index::LabelEntries> parts,
-                   LabelSample& out) {
-  constexpr std::array kEnds{table::IdColumn::src, table::IdColumn::dst};
-  for (std::size_t side = 0; side < 2; ++side) {
-    std::vector<std::uint64_t> keys;
-    const auto add_key = [&](const table::Fragment& rows, table::FragmentPlace place) -> Status {
-      BRAID_ASSIGN(keys.emplace_back(), rows.key(place, kEnds[side]));
-      return Unit{};
-    };
-    BRAID_TRY(visit_sample(parts, kSampledEndpoints, add_key));
-    out.edges.same_end[side] = collision_rate(std::move(keys), 1);  // one pair may be chance
-  }
-  std::string scratch;
-  const auto add_labels = [&](const table::Fragment& rows, table::FragmentPlace place) -> Status {
-    std::array<std::vector<std::string>, 2> ends;
-    for (std::size_t side = 0; side < 2; ++side) {
-      BRAID_ASSIGN(const std::string_view id, rows.text(place, kEnds[side], scratch));
-      BRAID_ASSIGN(const auto pointer, image.find(nodes, id));
+Status sample_ends(const table::Image& image, TableId nodes,
+                   std::span<const index::LabelEntries> parts, LabelSample& out) {
+  static constexpr std::array kEnds{table::IdColumn::src, table::IdColumn::dst};
+  using Labels = std::array<std::vector<std::string>, 2>;
+  const auto labels_of = [&](const SampledRow& row) -> Result<std::optional<Labels>> {
+    Labels ends;
+    std::atomic<bool> has_both = true;
+    BRAID_TRY(env::read_together(2, [&](std::size_t side) -> Status {
+      std::string scratch;
+      BRAID_ASSIGN(const std::string_view id, row.rows->text(row.place, kEnds[side], scratch));
+      BRAID_ASSIGN(const auto pointer, image.whole().find(nodes, id));
+      if (!pointer) has_both = false;
       if (!pointer) return Unit{};
       BRAID_ASSIGN(ends[side], sampled_labels(image, nodes, *pointer));
-      for (const std::string& label : ends[side])
-        out.memory_bytes += sizeof(std::string) + label.size();
-    }
-    out.edges.labels.push_back(std::move(ends));
-    return Unit{};
+      return Unit{};
+    }));
+    return has_both ? std::optional(std::move(ends)) : std::nullopt;
   };
-  return visit_sample(parts, kSampledEdges, add_labels);
+  std::vector<std::optional<Labels>> labels;
+  BRAID_TRY(env::read_together(3, [&](std::size_t task) -> Status {
+    if (task == 2) {
+      BRAID_ASSIGN(labels, read_sample<std::optional<Labels>>(parts, kSampledEdges, labels_of));
+      return Unit{};
+    }
+    const auto key_of = [&](const SampledRow& row) {
+      return row.rows->key(row.place, kEnds[task]);
+    };
+    BRAID_ASSIGN(auto keys, read_sample<std::uint64_t>(parts, kSampledEndpoints, key_of));
+    out.edges.same_end[task] = collision_rate(std::move(keys), 1);  // one pair may be chance
+    return Unit{};
+  }));
+  for (std::optional<Labels>& ends : labels) {
+    if (!ends) continue;
+    for (const std::vector<std::string>& side : *ends) {
+      for (const std::string& label : side) out.memory_bytes += sizeof(std::string) + label.size();
+    }
+    out.edges.labels.push_back(*std::move(ends));
+  }
+  return Unit{};
 }
 
 }  // namespace
@@ -102,17 +127,17 @@ Result<std::shared_ptr<const LabelSample>> LabelSample::of(const table::Image& i
                                                            const std::string& label,
                                                            index::IndexStore& store) {
   BRAID_ASSIGN(const auto fragments, table::FragmentRows::ordered_fragments(image, table));
-  std::vector<index::LabelEntries> parts;
-  for (const table::PinnedFragment& pinned : fragments) {
-    BRAID_ASSIGN(auto entries, index::LabelEntries::open(image, pinned, label, store));
-    parts.push_back(std::move(entries));
-  }
+  BRAID_ASSIGN(const auto parts, index::LabelEntries::open(image, fragments, label, store));
   LabelSample out;
   const schema::EdgeType* const edge = image.schema().edge_type(table);
-  const auto add = [&out](const table::Fragment& rows, table::FragmentPlace place) {
-    return sample_properties(rows, place, out);
+  const auto load = [](const SampledRow& row) -> Result<SampledRow> {
+    BRAID_TRY(row.rows->load(row.place, schema::kPropertiesProperty));
+    return row;
   };
-  BRAID_TRY(visit_sample(parts, edge == nullptr ? kSampledNodes : kSampledEdges, add));
+  BRAID_ASSIGN(
+      const auto sample,
+      read_sample<SampledRow>(parts, edge == nullptr ? kSampledNodes : kSampledEdges, load));
+  for (const SampledRow& row : sample) BRAID_TRY(sample_properties(*row.rows, row.place, out));
   if (edge != nullptr) BRAID_TRY(sample_ends(image, image.schema().to_type(*edge).id, parts, out));
   return std::make_shared<const LabelSample>(std::move(out));
 }

@@ -51,6 +51,7 @@ class ExpandStage final : public RowExpander {
     nodes_.clear();
     edges_.clear();
     starts_ = input_.column(expand_.pattern.from).get();
+    reader_.expect(starts_);
     BRAID_TRY(reader_.expect(input_.size, op_.estimated_rows));
     BRAID_ASSIGN(uses_lists_, by_lists_.start(input_));
     return Unit{};

@@ -206,11 +206,13 @@ const server::Route* Tools::route_of(const BuiltInTool& tool) const {
 std::vector<Tools::StoredTool> Tools::stored_tools() {
   std::vector<StoredTool> tools;
   for (const auto& graph : graphs_) {
-    if (graph->queries.empty() || !is_allowed_on(call_, graph, {Action::kInvokeQuery})) continue;
-    for (const auto& [name, query] : graph->queries) {
+    const auto queries = graph->queries.get();
+    if (queries->empty() || !is_allowed_on(call_, graph, {Action::kInvokeQuery})) continue;
+    for (const auto& [name, query] : *queries) {
       tools.push_back({default_graph_.empty() ? portable_name(graph->name + "__" + name)
                                               : stored_tool_name(name),
-                       graph.get(), &query});
+                       graph.get(),
+                       {queries, &query}});
     }
   }
   return tools;

@@ -29,7 +29,7 @@ class Tools {
   struct StoredTool {
     std::string name;
     const cluster::ServedGraph* graph;
-    const cluster::StoredQuery* query;
+    std::shared_ptr<const cluster::StoredQuery> query;
   };
   const server::Route* route_of(const BuiltInTool& tool) const;
   std::vector<StoredTool> stored_tools();

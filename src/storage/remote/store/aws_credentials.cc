@@ -12,6 +12,7 @@
 
 #include "base/env/captured_process.h"
 #include "base/env/env.h"
+#include "base/env/fork.h"
 #include "base/env/http.h"
 #include "base/env/real.h"
 #include "base/util/ascii.h"
@@ -219,6 +220,24 @@ bool is_plain_keys(const CredentialSource& source) {
   return source.kind == SourceKind::kKeys && source.roles.empty();
 }
 
+/// The providers whose keys may have come from a file.
+class KeyProviders {
+ public:
+  void add(const std::shared_ptr<CredentialProvider>& provider) {
+    const env::Lock lock(mutex_);
+    std::erase_if(providers_, [](const auto& known) { return known.expired(); });
+    providers_.push_back(provider);
+  }
+  std::vector<std::weak_ptr<CredentialProvider>> list() {
+    const env::Lock lock(mutex_);
+    return providers_;
+  }
+
+ private:
+  env::Mutex mutex_;
+  std::vector<std::weak_ptr<CredentialProvider>> providers_ BRAID_GUARDED_BY(mutex_);
+};
+
 }  // namespace
 
 std::optional<std::int64_t> parse_expiration(std::string_view text) {
@@ -289,12 +308,25 @@ std::string quote_message(std::string message, std::initializer_list<std::string
 std::shared_ptr<CredentialProvider> CredentialProvider::of(const AwsSettings& settings) {
   auto fresh = std::make_shared<CredentialProvider>(settings);
   const CredentialSource& source = settings.source;
+  if (source.kind == SourceKind::kKeys) env::per_process<KeyProviders>().add(fresh);
   if (is_plain_keys(source)) return fresh;
   std::string key = fmt::format(
       "credentials\n{}\n{}\n{}\n{}\n{}\n{}\n{}", static_cast<int>(source.kind), source.address,
       source.token_file, source.token, source.web_role, source.keys.access_key, settings.sts_url);
   for (const std::string& role : source.roles) key.append("\n").append(role);
   return std::static_pointer_cast<CredentialProvider>(share_in_process(key, std::move(fresh)));
+}
+
+Status CredentialProvider::reload_all() {
+  Status outcome = Unit{};
+  for (const auto& known : env::per_process<KeyProviders>().list()) {
+    const auto provider = known.lock();
+    if (provider == nullptr) continue;
+    BRAID_TRY(load_aws_settings());
+    const Cached next = provider->renew(provider->cached());
+    if (next.failure) outcome = *next.failure;
+  }
+  return outcome;
 }
 
 CredentialProvider::CredentialProvider(AwsSettings settings) : settings_(std::move(settings)) {

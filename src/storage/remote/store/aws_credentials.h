@@ -40,6 +40,9 @@ class CredentialProvider {
   /// Asks the source again after the store has refused these. Returns whether there are others now.
   bool replace(const AwsCredentials& refused, bool is_token_error)
       BRAID_EXCLUDES(mutex_, fetch_mutex_);
+  /// Makes each provider of this process that has keys from the AWS files read them again. If a
+  /// file is invalid, they keep their keys.
+  static Status reload_all();
 
  private:
   struct Cached {

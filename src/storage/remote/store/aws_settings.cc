@@ -108,6 +108,35 @@ Status choose_endpoints(AwsProfile& profile, AwsSettings& settings) {
   return Unit{};
 }
 
+Result<std::map<std::string, std::string>> encryption_headers_from_settings() {
+  const std::string header = "x-amz-server-side-encryption";
+  const std::string key_id = first_given({setting("BRAID_S3_KMS_KEY_ID")});
+  const std::string bucket_key = first_given({setting("BRAID_S3_BUCKET_KEY")});
+  const bool needs_kms = !key_id.empty() || !bucket_key.empty();
+  const std::string method =
+      first_given({setting("BRAID_S3_ENCRYPTION"), needs_kms ? "aws:kms" : ""});
+  std::map<std::string, std::string> headers;
+  if (method.empty()) return headers;
+  if (method != "AES256" && method != "aws:kms" && method != "aws:kms:dsse") {
+    return Error(
+        ErrorCode::bad_request,
+        fmt::format("BRAID_S3_ENCRYPTION must be AES256, aws:kms or aws:kms:dsse, not '{}'",
+                    method));
+  }
+  if (needs_kms && method == "AES256") {
+    return Error(ErrorCode::bad_request,
+                 "BRAID_S3_KMS_KEY_ID and BRAID_S3_BUCKET_KEY need BRAID_S3_ENCRYPTION=aws:kms");
+  }
+  if (std::ranges::any_of(key_id, [](char c) { return c <= ' ' || c > '~'; }))
+    return Error(ErrorCode::bad_request, "BRAID_S3_KMS_KEY_ID must be a key's id, ARN or alias");
+  headers[header] = method;
+  if (!key_id.empty()) headers[header + "-aws-kms-key-id"] = key_id;
+  if (bucket_key.empty()) return headers;
+  BRAID_ASSIGN(const bool has_bucket_key, flag_of("BRAID_S3_BUCKET_KEY", ""));
+  headers[header + "-bucket-key-enabled"] = has_bucket_key ? "true" : "false";
+  return headers;
+}
+
 Error profile_refusal(std::string_view name, std::string_view problem) {
   return {ErrorCode::permission, fmt::format("the AWS profile '{}' {}", name, problem)};
 }
@@ -358,6 +387,7 @@ Result<AwsSettings> load_aws_settings() {
   BRAID_TRY(choose_endpoints(profile, settings));
   BRAID_ASSIGN(settings.source, choose_source(profile, name));
   settings.ca_file = first_given({setting("AWS_CA_BUNDLE"), profile["ca_bundle"]});
+  BRAID_ASSIGN(settings.encryption_headers, encryption_headers_from_settings());
   BRAID_ASSIGN(settings.retry, retry_policy_from_settings());
   const std::string attempts = first_given({setting("AWS_MAX_ATTEMPTS"), profile["max_attempts"]});
   BRAID_ASSIGN(settings.retry.attempts_max,

@@ -44,6 +44,8 @@ struct AwsSettings {
   std::string aws_host;
   std::string sts_url;
   std::string ca_file;
+  /// For each request that creates an object. Empty: the bucket's default applies.
+  std::map<std::string, std::string> encryption_headers;
   RetryPolicy retry;
 };
 /// Sends no request.

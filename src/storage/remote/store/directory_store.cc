@@ -72,6 +72,17 @@ class DirectoryStore final : public ObjectStore {
     return true;
   }
 
+  Result<std::optional<ObjectRange>> get_range(std::string_view key, std::uint64_t offset,
+                                               std::uint64_t size) override {
+    BRAID_ASSIGN(const auto file, open(key));
+    if (file == nullptr) return std::nullopt;
+    ObjectRange range{0, offset, {}};
+    BRAID_ASSIGN(range.object_bytes, file->size());
+    size = std::min(size, range.object_bytes - std::min(offset, range.object_bytes));
+    BRAID_ASSIGN(range.bytes, env::read_exactly(*file, path_of(key), offset, size));
+    return std::optional(std::move(range));
+  }
+
   Result<std::optional<std::uint64_t>> size(std::string_view key) override {
     BRAID_TRY(check_key(key));
     const auto info = files_.stat(path_of(key));
@@ -91,7 +102,11 @@ class DirectoryStore final : public ObjectStore {
       pending.pop_back();
       const bool is_after = next.key > listing.start_after;
       if (!next.key.empty() && !next.key.ends_with('/')) {
-        if (is_after) found.push_back(std::move(next));
+        if (!is_after) continue;
+        const std::int64_t changed_ns =
+            listing.with_fingerprints ? files_.changed_ns(path_of(next.key)) : 0;
+        if (changed_ns != 0) next.fingerprint = std::to_string(changed_ns);
+        found.push_back(std::move(next));
       } else if (is_after || listing.start_after.starts_with(next.key)) {
         BRAID_ASSIGN(const auto entries, children(next.key));
         pending.insert(pending.end(), entries.rbegin(), entries.rend());

@@ -66,6 +66,12 @@ class LogStore {
   /// The entries from `first` to `last`, inclusive, in order; fetched in parallel or in one
   /// statement. Stops after about 16 MiB. Callers ask for a few thousand positions at most.
   virtual Result<std::vector<SlotEntry>> read(Slot first, Slot last) = 0;
+  /// The same, but it may leave out entries without records.
+  virtual Result<std::vector<SlotEntry>> read_records(Slot first, Slot last) {
+    return read(first, last);
+  }
+  /// Whether read() takes a request for each entry.
+  virtual bool reads_singly() const { return false; }
   /// Removes the entries before `end`, except those in `kept`, in batches, older ones first.
   virtual Status remove_before(Slot end, const std::vector<Slot>& kept) = 0;
   /// The server's time in milliseconds since the Unix epoch, if it has a precise clock.

@@ -18,7 +18,7 @@ namespace braid::store {
 namespace {
 
 constexpr std::string_view kLogPrefix = "log/";
-constexpr std::size_t kLogReadThreads = 8;
+constexpr std::size_t kLogReadThreads = 16;
 constexpr std::size_t kLogPageKeys = 1000;
 
 /// Begins at `slot` and continues with the earlier slots.
@@ -62,6 +62,41 @@ class ObjectLog final : public LogStore {
 
   Result<std::vector<SlotEntry>> read(Slot first, Slot last) override {
     BRAID_ASSIGN(const auto listed, list_between(first, last));
+    return get_all(listed);
+  }
+
+  // Only the last entry at a position can have records.
+  Result<std::vector<SlotEntry>> read_records(Slot first, Slot last) override {
+    BRAID_ASSIGN(const auto listed, list_between(first, last));
+    std::vector<Listed> last_ones;
+    for (const Listed& entry : listed) {
+      if (!last_ones.empty() && last_ones.back().slot.position == entry.slot.position)
+        last_ones.pop_back();
+      last_ones.push_back(entry);
+    }
+    return get_all(last_ones);
+  }
+
+  bool reads_singly() const override { return true; }
+
+  Status remove_before(Slot end, const std::vector<Slot>& kept) override {
+    BRAID_ASSIGN(const auto listed, list_between({}, end));
+    std::vector<std::string> keys;
+    for (const Listed& entry : listed) {
+      if (entry.slot == end || std::ranges::find(kept, entry.slot) != kept.end()) continue;
+      keys.push_back(key_of_slot(entry.slot));
+      if (keys.size() == kRemoveBatchKeys) BRAID_TRY(objects_->remove_all(std::exchange(keys, {})));
+    }
+    return objects_->remove_all(keys);
+  }
+
+ private:
+  struct Listed {
+    Slot slot;
+    std::uint64_t size_bytes = 0;
+  };
+
+  Result<std::vector<SlotEntry>> get_all(const std::vector<Listed>& listed) {
     std::size_t count = 0;
     for (std::uint64_t bytes = 0; count < listed.size() && bytes < kLogReadBytes; ++count)
       bytes += listed[count].size_bytes;
@@ -83,23 +118,6 @@ class ObjectLog final : public LogStore {
     }
     return entries;
   }
-
-  Status remove_before(Slot end, const std::vector<Slot>& kept) override {
-    BRAID_ASSIGN(const auto listed, list_between({}, end));
-    std::vector<std::string> keys;
-    for (const Listed& entry : listed) {
-      if (entry.slot == end || std::ranges::find(kept, entry.slot) != kept.end()) continue;
-      keys.push_back(key_of_slot(entry.slot));
-      if (keys.size() == kRemoveBatchKeys) BRAID_TRY(objects_->remove_all(std::exchange(keys, {})));
-    }
-    return objects_->remove_all(keys);
-  }
-
- private:
-  struct Listed {
-    Slot slot;
-    std::uint64_t size_bytes = 0;
-  };
 
   /// Oldest first. A listing has no end key, so the pages start small and grow.
   Result<std::vector<Listed>> list_between(Slot first, Slot last) {

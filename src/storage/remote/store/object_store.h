@@ -37,6 +37,13 @@ struct ObjectVersion {
   bool is_delete_marker = false;
 };
 
+/// A part of an object.
+struct ObjectRange {
+  std::uint64_t object_bytes = 0;
+  std::uint64_t offset = 0;
+  std::string bytes;
+};
+
 /// The most keys that one request removes.
 inline constexpr std::size_t kRemoveBatchKeys = 1000;
 
@@ -59,6 +66,10 @@ class ObjectStore {
   virtual Result<std::optional<std::string>> get(std::string_view key) = 0;
   /// Writes the object to an empty file with bounded memory, and does not sync. False if absent.
   virtual Result<bool> download(std::string_view key, env::File& to) = 0;
+  /// The bytes from `offset` on, fewer than `size` only at the object's end, or else the whole
+  /// object, which a server may send instead. Nothing if it is absent. Requires: size > 0.
+  virtual Result<std::optional<ObjectRange>> get_range(std::string_view key, std::uint64_t offset,
+                                                       std::uint64_t size) = 0;
   virtual Result<std::optional<std::uint64_t>> size(std::string_view key) = 0;
   /// Whole keys at any depth, in byte order.
   virtual Result<std::vector<ObjectInfo>> list(const Listing& listing) = 0;

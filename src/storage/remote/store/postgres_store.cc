@@ -298,6 +298,29 @@ class PostgresObjects final : public ObjectStore {
     return fetch(key, Lane::kTransfer, pieces_into(to));
   }
 
+  /// The chunks are not compressed, so the server reads only the pages that hold the range.
+  Result<std::optional<ObjectRange>> get_range(std::string_view key, std::uint64_t offset,
+                                               std::uint64_t size) override {
+    BRAID_TRY(check_key(key));
+    static_assert(kChunkBytes == 1'048'576);
+    constexpr std::string_view kSql = R"(
+      SELECT size, substr(bytes, greatest($3 - chunk * 1048576, 0)::int + 1,
+        (least($4, (chunk + 1) * 1048576) - greatest($3, chunk * 1048576))::int)
+      FROM braid_objects o LEFT JOIN braid_chunks c
+        ON c.id = o.id AND chunk BETWEEN $3::bigint / 1048576 AND ($4::bigint - 1) / 1048576
+      WHERE graph = $1 AND key = $2 ORDER BY chunk)";
+    BRAID_ASSIGN(const auto rows,
+                 query_rows(*pool_, {"postgresql.get", Lane::kTransfer}, kSql,
+                            {graph_, key, to_bigint(offset), to_bigint(offset + size)}, 1));
+    pool_->note_transfer_progress();
+    if (rows.empty()) return std::nullopt;
+    ObjectRange range{rows[0].numbers[0], offset, {}};
+    for (const Record& chunk : rows) range.bytes += chunk.bytes;
+    size = std::min(size, range.object_bytes - std::min(offset, range.object_bytes));
+    if (range.bytes.size() == size) return std::optional(std::move(range));
+    return Error(ErrorCode::corrupt, fmt::format("braid_chunks lacks a part of {}", key));
+  }
+
   Result<std::optional<std::uint64_t>> size(std::string_view key) override {
     BRAID_TRY(check_key(key));
     constexpr std::string_view kSql =

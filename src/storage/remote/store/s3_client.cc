@@ -151,6 +151,12 @@ void add_checksum(std::string_view body, const base::Digest& sha256, env::HttpHe
   }
 }
 
+/// Only these take encryption headers. S3 refuses them on a read and on a part of an upload.
+bool creates_object(const S3Request& request) {
+  return request.method == "PUT" ? !request.query.contains("uploadId")
+                                 : request.method == "POST" && request.query.contains("uploads");
+}
+
 /// A request that was delayed succeeds with a new signature. The difference between the clocks is
 /// not compensated, because commit times and retention follow this machine's clock.
 bool is_stale_signature(const Error& error) {
@@ -235,6 +241,8 @@ env::HttpRequest S3Client::sign(const S3Request& request, const AwsCredentials& 
   if (request.method != "GET") http.headers.emplace("content-type", "application/octet-stream");
   if (request.method == "PUT" || request.query.contains("delete"))
     add_checksum(request.body, body_digest, http.headers);
+  if (creates_object(request))
+    http.headers.insert(settings_.encryption_headers.begin(), settings_.encryption_headers.end());
   sign_aws_request(http, body_hash, keys, settings_.region, "s3");
   return http;
 }
@@ -272,6 +280,11 @@ Result<std::unique_ptr<env::HttpStream>> S3Client::open(const S3Request& request
     if (stream->head().status / 100 == 2) return stream;
     BRAID_ASSIGN(const env::HttpResponse response, read_response(*stream));
     Error error = s3_error(response, keys);
+    if (creates_object(request) && *error.detail("s3_code") == "AccessDenied") {
+      error = error.with("remedy",
+                         "if the bucket requires encryption, check BRAID_S3_ENCRYPTION and "
+                         "BRAID_S3_KMS_KEY_ID, and the permission to use that key");
+    }
     // The refusal of a repeated write says nothing about the first.
     if (request.method != "GET" && stream->head().sent_count > 1 &&
         error.code() != ErrorCode::precondition_failed)

@@ -40,6 +40,19 @@ Error malformed_reply(std::string_view expected) {
 /// An ETag that is too short for a digest may be the same for different contents.
 std::string fingerprint_of(const std::string& etag) { return etag.size() < 32 ? "" : etag; }
 
+/// `unavailable` unless the reply has the range that was asked for, or the whole object.
+Result<ObjectRange> range_in(env::HttpResponse reply, std::uint64_t offset, std::uint64_t size) {
+  if (reply.status != 206) return ObjectRange{reply.body.size(), 0, std::move(reply.body)};
+  const std::string stated = header_of(reply, "content-range");
+  const auto total = base::parse_number<std::uint64_t>(stated.substr(stated.find('/') + 1));
+  if (!total || *total <= offset) return malformed_reply("Content-Range");
+  size = std::min(size, *total - offset);
+  if (stated != fmt::format("bytes {}-{}/{}", offset, offset + size - 1, *total))
+    return malformed_reply("Content-Range");
+  if (reply.body.size() != size) return malformed_reply("range");
+  return ObjectRange{*total, offset, std::move(reply.body)};
+}
+
 class S3Store final : public ObjectStore {
  public:
   S3Store(env::Workers& workers, S3Location location, AwsSettings settings, BucketAddress address)
@@ -72,6 +85,28 @@ class S3Store final : public ObjectStore {
 
   Result<bool> download(std::string_view key, env::File& to) override {
     return fetch(key, pieces_into(to));
+  }
+
+  Result<std::optional<ObjectRange>> get_range(std::string_view key, std::uint64_t offset,
+                                               std::uint64_t size) override {
+    BRAID_ASSIGN(const std::string path, path_of(key));
+    S3Request request{"s3.get", "GET", path};
+    request.headers["range"] = fmt::format("bytes={}-{}", offset, offset + size - 1);
+    Retry retry = client_.retry(Effect::kRead);
+    ObjectRange range{0, offset, {}};
+    const Status status = retry.run([&]() -> Status {
+      BRAID_ASSIGN(env::HttpResponse response, client_.send(request, retry));
+      BRAID_ASSIGN(range, range_in(std::move(response), offset, size));
+      return Unit{};
+    });
+    if (status) return std::optional(std::move(range));
+    if (status.error().code() == ErrorCode::not_found) return std::nullopt;
+    const std::string* const refusal = status.error().detail("status");
+    if (refusal == nullptr || *refusal != "416") return located(status.error(), path);
+    BRAID_ASSIGN(const auto object_bytes, this->size(key));  // the object ends before `offset`
+    if (!object_bytes) return std::nullopt;
+    if (*object_bytes > offset) return located(malformed_reply("range"), path);
+    return std::optional(ObjectRange{*object_bytes, offset, {}});
   }
 
   Result<std::optional<std::uint64_t>> size(std::string_view key) override {
