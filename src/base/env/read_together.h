@@ -36,10 +36,10 @@ class DownloadScope {
  public:
   DownloadScope(const DownloadScope&) = delete;
   DownloadScope& operator=(const DownloadScope&) = delete;
+  virtual ~DownloadScope();
 
  protected:
   DownloadScope();
-  virtual ~DownloadScope();
 
  private:
   friend void before_download(Workers& workers);

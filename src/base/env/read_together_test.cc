@@ -60,7 +60,7 @@ TEST(ReadTogether, AnotherThreadMeetsAnExceptionThenTheCallerGetsTheException) {
   const auto read = [&](std::size_t i) -> Status {
     before_download(thread_workers());
     both_begun.arrive_and_wait();
-    if (i == 1) static_cast<void>(std::vector<int>().at(i));
+    if (i == 1) std::vector<int>().at(i) = 0;
     return Unit{};
   };
 

@@ -235,7 +235,7 @@ class RunningServer {
       if (is_stopped) events_.add("info", "stopping", "");
       http_->stop(options_.pipeline.shutdown_grace_ms);
     }
-    const Status closed = graphs ? (*graphs)->close() : Unit{};
+    Status closed = graphs ? (*graphs)->close() : Unit{};
     BRAID_TRY(status);
     events_.add("info", "stopped", "");
     events_.flush();

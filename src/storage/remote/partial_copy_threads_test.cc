@@ -8,6 +8,7 @@
 
 #include <gtest/gtest.h>
 
+#include "base/env/env.h"
 #include "base/env/memory_file_system.h"
 #include "base/env/real.h"
 #include "storage/remote/partial_copy.h"
@@ -24,7 +25,7 @@ class PartialCopies : public testing::Test {
     for (std::size_t i = 0; i < (100 * kTestBlockBytes) + 77; ++i)
       stored_.push_back(static_cast<char>(1 + (i % 251)));
   }
-  ~PartialCopies() override { std::ignore = env::remove_tree(files_, directory_); }
+  void TearDown() override { std::ignore = env::remove_tree(files_, directory_); }
 
   std::string path() const { return directory_ + "/file.part"; }
   PartialCopy::Origin origin() {

@@ -103,9 +103,10 @@ Status FragmentRanges::load_header(std::size_t column, bool is_paged) {
       size += columns_[end].bytes.size();
     if (end < column + names_.size())
       size += std::min(columns_[end].bytes.size(), kColumnHeaderGuessBytes);
+    const auto offset = static_cast<std::size_t>(bytes.begin() - file_->bytes().begin());
     const Place next = end > column ? after(column) : Place();
     if (next.ranges != nullptr) next.get().run = columns_[column].run + 1;
-    BRAID_TRY(file_->load({bytes.data(), size}));
+    BRAID_TRY(file_->load(file_->bytes().substr(offset, size)));
   }
   if (!is_paged || bytes.size() <= kBytesPerRequest || columns_[column].run >= kScanRunMin)
     return load_column(column);

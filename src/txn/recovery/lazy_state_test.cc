@@ -90,6 +90,7 @@ class LazyStateTest : public testing::Test {
     return entries;
   }
 
+  // NOLINTNEXTLINE(bugprone-random-generator-seed): the test must repeat
   std::mt19937 random_{7};  // NOLINT(cert-msc32-c,cert-msc51-cpp): the test must repeat
   env::MemoryFileSystem files_;
   env::Env env_{files_, env::real_env().clock, env::real_env().random, env::real_env().workers};
