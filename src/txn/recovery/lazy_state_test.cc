@@ -78,7 +78,9 @@ class LazyStateTest : public testing::Test {
                          std::size_t count_max = SIZE_MAX) {
     Entries found;
     EXPECT_TRUE(state.scan(from, prefix, [&](std::string_view key, std::string_view value) {
-      if (!state::is_meta_key(key)) EXPECT_TRUE(found.emplace(key, value).second);
+      if (!state::is_meta_key(key)) {
+        EXPECT_TRUE(found.emplace(key, value).second);
+      }
       return found.size() < count_max;
     }));
     return found;
@@ -90,8 +92,7 @@ class LazyStateTest : public testing::Test {
     return entries;
   }
 
-  // NOLINTNEXTLINE(bugprone-random-generator-seed): the test must repeat
-  std::mt19937 random_{7};  // NOLINT(cert-msc32-c,cert-msc51-cpp): the test must repeat
+  std::mt19937 random_{7};  // NOLINT(bugprone-random-generator-seed): the test must repeat
   env::MemoryFileSystem files_;
   env::Env env_{files_, env::real_env().clock, env::real_env().random, env::real_env().workers};
   GraphId graph_{env::make_ulid(env_.clock, env_.random)};

@@ -153,7 +153,9 @@ TEST_F(LogBundlesTest, BusyFollowerGetsNewEntriesWithItsSearchForTheEnd) {
       counter_->entries = counter_->searches = 0;
       EXPECT_EQ(follower->refresh()->last.value, bodies_.size());
       EXPECT_EQ(body_of(*read_one(*follower, follower->tail().last)), bodies_.back());
-      if (count < 40) EXPECT_EQ(counter_->entries + counter_->searches, is_single ? 1U : 0U);
+      if (count < 40) {
+        EXPECT_EQ(counter_->entries + counter_->searches, is_single ? 1U : 0U);
+      }
     }
   }
 }
@@ -164,7 +166,9 @@ TEST_F(LogBundlesTest, BusyFollowerDoesNotTakeATruncatedSlotForTheEnd) {
     const auto follower = place_.follow();
     for (const int count : {1, 2, 5, 30}) {
       write(count);
-      if (count > 1) ASSERT_GOOD(log_->truncate_below(log_->tail().last));
+      if (count > 1) {
+        ASSERT_GOOD(log_->truncate_below(log_->tail().last));
+      }
       EXPECT_EQ(follower->refresh()->last.value, bodies_.size());
       EXPECT_EQ(follower->first(), log_->first());
     }
