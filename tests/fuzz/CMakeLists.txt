@@ -20,7 +20,7 @@ function(braid_fuzz_program program)
   target_include_directories(${program} PRIVATE ${PROJECT_SOURCE_DIR}/src ${PROJECT_SOURCE_DIR}/tests)
   target_link_libraries(${program} PRIVATE ${libraries} braid_arrow_support braid_ir_support braid_simulators)
   # Its flags change the layout of its parser, whose inline functions the program shares with the layers.
-  target_link_libraries(${program} PRIVATE PkgConfig::simdjson)
+  target_link_libraries(${program} PRIVATE PkgConfig::simdjson PkgConfig::zstd)
 endfunction()
 
 set(declarations "")

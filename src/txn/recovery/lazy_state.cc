@@ -150,7 +150,9 @@ Result<CopiedKeys> CopiedKeys::decode(std::string_view bytes) {
   CopiedKeys copied{Position{in.u64()}, Position{in.u64()}, in.u8() != 0};
   while (in.remaining() > 0) {
     std::string begin(in.bytes());
-    copied.add(std::move(begin), std::string(in.bytes()));
+    std::string end(in.bytes());
+    if (end < begin) in.fail();
+    if (!in.failed()) copied.add(std::move(begin), std::move(end));
   }
   BRAID_TRY(in.finish("the list of copied keys"));
   return copied;
