@@ -1,19 +1,23 @@
 # SPDX-License-Identifier: Apache-2.0
 """Shows results and diffs in a notebook. The size of the HTML does not grow with the data."""
 
+import base64
 import collections
 import html
 import itertools
 from collections.abc import Iterable, Mapping, Sequence
 from typing import TYPE_CHECKING, Any
 
+from . import _picture, _sample
 from ._values import Edge, Node, Path
+from ._vectors import abridged, is_vector
 
 if TYPE_CHECKING:
     from ._records import Change, Diff
     from ._rows import Rows
 
 _ROWS_MAX, _COLUMNS_MAX, _CHARACTERS_MAX, _CHANGES_MAX, _PROPERTIES_MAX = 20, 30, 160, 10, 8
+_DRAWN_ROWS_MAX = 1000
 # Translucent, for light and dark themes. Deletions come first.
 _COLOURS = {"deleted": "rgba(230,60,60,.22)", "updated": "rgba(230,170,30,.2)",
             "inserted": "rgba(50,180,90,.2)"}
@@ -53,7 +57,7 @@ def _literal(value: Any) -> str:
     if isinstance(value, Mapping):
         return "{" + _joined(f"{name}: {_literal(item)}" for name, item in value.items()) + "}"
     if isinstance(value, list):
-        return f"[{_joined(map(_literal, value))}]"
+        return repr(abridged(value)) if is_vector(value) else f"[{_joined(map(_literal, value))}]"
     return repr(value[:_CHARACTERS_MAX]) if isinstance(value, str | bytes) else str(value)
 
 
@@ -82,10 +86,29 @@ def _total(count: int, noun: str, shown: int) -> str:
     return _counted(count, noun) + f" (the first {shown} are shown)" * (count > shown)
 
 
+def _figure(rows: "Rows") -> list[str]:
+    """The picture is an image, because viewers that sanitise HTML remove an inline SVG."""
+    if not {"Json", "Time"} & set(rows._table.types()):  # no other column holds nodes or edges
+        return []
+    sample = _sample.of_rows(rows._table.rows(0, _DRAWN_ROWS_MAX, tuple), rows._schema)
+    if not sample.vertices:
+        return []
+    counts = ((sum(vertex.is_returned for vertex in sample.vertices), sample.node_count, "node"),
+              (len(sample.arrows), sample.edge_count, "edge"))
+    caption = "The picture shows " + " and ".join(
+        f"{shown} of " * (shown < count) + _counted(count, noun)
+        for shown, count, noun in counts if count)
+    caption += f" from the first {_DRAWN_ROWS_MAX:,} rows." if len(rows) > _DRAWN_ROWS_MAX else "."
+    image = base64.b64encode(_picture.draw(sample).encode()).decode()
+    return [f'<img src="data:image/svg+xml;base64,{image}" alt="The result as a graph" '
+            'style="max-width:100%"/>', f"<p>{caption}</p>"]
+
+
 def of_rows(rows: "Rows") -> str:
     parts = []
     if rows.columns or rows.receipt is None:
-        parts = [_table(rows.columns[:_COLUMNS_MAX],
+        parts = [*_figure(rows),
+                 _table(rows.columns[:_COLUMNS_MAX],
                         (map(_value_cell, row[:_COLUMNS_MAX]) for row in rows[:_ROWS_MAX])),
                  f"<p>{_total(len(rows), 'row', _ROWS_MAX)}, "
                  f"{_total(len(rows.columns), 'column', _COLUMNS_MAX)}</p>"]

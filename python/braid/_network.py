@@ -9,20 +9,30 @@ from typing import Any
 
 from ._frames import require
 from ._values import Edge, Node, Path, element
+from ._vectors import is_vector
 from .errors import InvalidError
 
 
-def _elements(value: Any) -> Iterator[Node | Edge]:
+def elements(value: Any) -> Iterator[Node | Edge]:
     if isinstance(value, (Node, Edge)):
         yield value
     elif isinstance(value, Path):
         yield from value.nodes
         yield from value.edges
     elif isinstance(value, dict):  # .gq returns elements as maps
-        yield from [element(value)] if "@id" in value else _elements(list(value.values()))
-    elif isinstance(value, (list, tuple)):
+        yield from [element(value)] if "@id" in value else elements(list(value.values()))
+    elif isinstance(value, (list, tuple)) and not is_vector(value):
         for item in value:
-            yield from _elements(item)
+            yield from elements(item)
+
+
+def declared_ends(schema: str, edge_type: str) -> list[set[str]]:
+    """The node types of an edge's source and of its target. An empty set stands for any type."""
+    declared = re.search(rf"^edge {re.escape(edge_type)}:([^@{{\n]*)", schema, re.M)
+    pairs = re.findall(r"(\w+) -> (\w+)", declared[1] if declared else "")
+    types = set(re.findall(r"^node (\w+)", schema, re.M))
+    sides = ({pair[side] for pair in pairs} for side in (0, 1))
+    return [names if names <= types else set() for names in sides]  # or else there is an interface
 
 
 def _ambiguous(node_id: str) -> InvalidError:
@@ -38,7 +48,7 @@ class _NodeKeys:
         nodes: dict[str, dict[tuple[str, ...], Node]] = defaultdict(dict)
         for node in (each for row in rows for each in row if isinstance(each, Node)):
             first = nodes[node.id].setdefault(node.labels, node)
-            if not node.labels and repr(first) != repr(node):  # unlike ==, this accepts NaN
+            if not node.labels and str(first) != str(node):  # unlike ==, this accepts NaN
                 raise _ambiguous(node.id)
         self._has_types = any(len(found) > 1 for found in nodes.values())
 
@@ -48,13 +58,11 @@ class _NodeKeys:
     def of_ends(self, edge: Edge, row: list[Node | Edge]) -> list[Any]:
         if not self._has_types:
             return [edge.source, edge.target]
-        declared = re.search(rf"^edge {re.escape(edge.type)}:([^@{{\n]*)", self._schema(), re.M)
-        pairs = re.findall(r"(\w+) -> (\w+)", declared[1] if declared else "")
         ends = []
-        for side, node_id in enumerate((edge.source, edge.target)):
-            keys = {(pair[side], node_id) for pair in pairs}
-            types = set(re.findall(r"^node (\w+)", self._schema(), re.M))
-            if len(keys) != 1 or pairs[0][side] not in types:  # several pairs, or an interface
+        for node_id, types in zip((edge.source, edge.target),
+                                  declared_ends(self._schema(), edge.type), strict=True):
+            keys = {(name, node_id) for name in types}
+            if len(keys) != 1:
                 near = {self.of_node(n) for n in row if isinstance(n, Node) and n.id == node_id}
                 keys = near & keys or near
             if len(keys) != 1:
@@ -65,7 +73,7 @@ class _NodeKeys:
 
 def from_elements(result: Iterable[Any], schema: Callable[[], str]) -> Any:
     network = require("networkx").MultiDiGraph()
-    rows = [list(_elements(row)) for row in result]
+    rows = [list(elements(row)) for row in result]
     if rows and not any(rows):
         raise InvalidError("the result has no nodes, edges or paths",
                            remedy="return some, or pass the names of a source and a target column")

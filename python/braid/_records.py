@@ -11,6 +11,7 @@ from typing import Any, ClassVar
 from . import _html, _wording, errors
 from ._braid import parse_rows, to_json
 from ._rows import Rows
+from ._vectors import brief_repr, complete_repr
 
 Json = dict[str, Any]
 _NO_ROWS = Rows(parse_rows(b"{}"))
@@ -120,6 +121,9 @@ class Blame:
     merge_commit: str | None
     complete: bool
 
+    __repr__ = brief_repr
+    __str__ = complete_repr
+
 
 @dataclass(frozen=True)
 class Change:
@@ -133,6 +137,9 @@ class Change:
     changed: list[str]
     source: str | None
     target: str | None
+
+    __repr__ = brief_repr
+    __str__ = complete_repr
 
 
 class Diff(list[Change]):
@@ -197,6 +204,9 @@ class Conflict:
     """Whether `Graph.command("branch join", source=...)` would keep the rows of both sides."""
     suggested_rule: str = field(default="", repr=False)
     """The statement that declares a merge rule for the property, if one seems to fit."""
+
+    __repr__ = brief_repr
+    __str__ = complete_repr
 
 
 @dataclass(frozen=True)

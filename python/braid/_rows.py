@@ -11,6 +11,8 @@ from typing import TYPE_CHECKING, Any, ClassVar, cast, overload
 
 from . import _frames, _html, _network
 from ._braid import Table, table_of_pieces
+from ._values import Edge, Node, Path
+from ._vectors import abridged, complete_repr
 from ._wording import warn
 from .errors import ClosedError, Error, GoneError, InvalidError, QueryWarning, UnsupportedError
 
@@ -55,7 +57,11 @@ class Row(tuple[Any, ...]):
         return _make_row(self._fields, tuple(cells))
 
     def __repr__(self) -> str:
-        return f"Row({', '.join(f'{n}={v!r}' for n, v in zip(self._fields, self, strict=True))})"
+        cells = (f"{name}={abridged(value)!r}"
+                 for name, value in zip(self._fields, self, strict=True))
+        return f"Row({', '.join(cells)})"
+
+    __str__ = complete_repr
 
     def __reduce__(self) -> tuple[Any, ...]:
         return _make_row, (self._fields, tuple(self))
@@ -261,7 +267,9 @@ class Rows(Sequence[Row]):
             return "(rows unavailable)"
 
         def shown(value: Any) -> str:
-            text = str(value) if str(value).isprintable() else repr(value)
+            value = abridged(value)
+            text = repr(value) if isinstance(value, Node | Edge | Path) else str(value)
+            text = text if text.isprintable() else repr(value)
             width = max(_LINE_WIDTH // len(self.columns), _CELL_WIDTH_MIN)
             return text if len(text) <= width else text[:width - 3] + "..."
 

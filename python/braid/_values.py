@@ -15,6 +15,7 @@ from collections.abc import Mapping, Set
 from dataclasses import dataclass, field
 from typing import Any
 
+from ._vectors import brief_repr, complete_repr
 from .errors import TypeCheckError
 
 # The index of a name is its Value::Tag.
@@ -36,6 +37,9 @@ class Node:
     labels: tuple[str, ...]
     properties: dict[str, Any] = field(hash=False)
 
+    __repr__ = brief_repr
+    __str__ = complete_repr
+
     def __getitem__(self, name: str) -> Any:
         return self.properties[name]
 
@@ -53,6 +57,9 @@ class Edge:
     target: str
     properties: dict[str, Any] = field(hash=False)
 
+    __repr__ = brief_repr
+    __str__ = complete_repr
+
     def __getitem__(self, name: str) -> Any:
         return self.properties[name]
 
@@ -66,6 +73,8 @@ class Path:
 
     nodes: tuple[Node, ...]
     edges: tuple[Edge, ...]
+
+    __str__ = complete_repr
 
 
 @dataclass(frozen=True, slots=True)
