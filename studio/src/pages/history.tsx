@@ -1,13 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 import { Clock, GitBranch, History, Undo2 } from "lucide-react";
 import { useState } from "react";
-import { loadCommit } from "../api/changes";
+import { loadCommit, type Page } from "../api/changes";
 import { errorBody, type GraphApi, type Table } from "../api/client";
 import { useRead } from "../api/context";
 import type { Total } from "../api/transaction";
 import { Changes } from "../ui/changes";
+import { subtitleOf, titleOf } from "../ui/commit_title";
 import { PageHeading, Segments } from "../ui/controls";
-import { counted, heading, timeOf } from "../ui/format";
+import { counted, timeOf } from "../ui/format";
 import { navigate, useLocation } from "../ui/location";
 import { Empty, Loaded } from "../ui/states";
 import { paletteColor } from "../ui/theme";
@@ -18,6 +19,8 @@ import { assignLanes, type LaneRow } from "./commit_lanes";
 const BRANCHES_MAX = 20;
 /** The server computes a whole diff in memory, so a larger one is loaded only on request. */
 const AUTOMATIC_DIFF_ROWS = 100_000;
+/** The title of each commit without changed rows takes one more request. */
+const DESCRIBED_COMMITS = 20;
 const ROW_HEIGHT = 56;
 
 export interface Commit {
@@ -66,11 +69,23 @@ async function loadHistory(api: GraphApi, hasAllBranches: boolean, limit: number
   return { heads, own, rows, lastLane, hasMore: commits.length > limit };
 }
 
-export function titleOf({ purpose, parents, branch, surface, changes }: Commit): string {
-  if (purpose) return purpose;
-  if (parents.length > 1) return `Merge into ${branch}`;
-  const types = (changes ?? []).map((change) => change.type ?? change.edge);
-  return `${surface === "mutate" ? "Change" : heading(surface)} ${types.join(", ")}`;
+/** Adds the changes of the schema to the latest commits that have nothing else for a title. */
+function useSchemaChanges<T extends Commit>(commits: T[]): T[] {
+  const ids = commits
+    .filter(({ purpose, changes }) => !purpose && !changes?.length)
+    .slice(0, DESCRIBED_COMMITS)
+    .map(({ commit }) => commit);
+  const load = async (api: GraphApi) => {
+    const pages = new Map<string, Page | undefined>();
+    for (const id of ids) {
+      // The history before a commit may have expired.
+      const page = api.get("commits/{id}/changes", { limit: 1 }, { id }).catch(() => undefined);
+      pages.set(id, (await page) as Page | undefined);
+    }
+    return pages;
+  };
+  const { data } = useRead(["schema changes", ids], load, { keepsPrevious: true });
+  return commits.map((one) => ({ ...one, schemaChanges: data?.get(one.commit)?.schema_changes }));
 }
 
 function Lanes({ row, lastLane }: { row: LaneRow; lastLane: number }) {
@@ -191,7 +206,8 @@ function Commits({
   history: Awaited<ReturnType<typeof loadHistory>>;
   onMore: () => void;
 }) {
-  const { heads, own, rows, lastLane, hasMore } = history;
+  const { heads, own, lastLane, hasMore } = history;
+  const rows = useSchemaChanges(history.rows);
   const chosen = useLocation().get("commit") || rows[0]?.commit;
   const selected = rows.find((row) => row.commit === chosen);
   if (!chosen) return <Empty icon={History} title="No commits yet" />;
@@ -208,9 +224,11 @@ function Commits({
             >
               <Lanes row={row} lastLane={lastLane} />
               <span className="grow">
-                <strong className="clip">{titleOf(row)}</strong>
+                <strong className="clip" title={titleOf(row)}>
+                  {titleOf(row)}
+                </strong>
                 <span className="muted small clip">
-                  {row.actor} · {timeOf(row.committed)}
+                  {[row.actor, timeOf(row.committed), subtitleOf(row)].filter(Boolean).join(" · ")}
                 </span>
               </span>
               {heads

@@ -6,11 +6,12 @@ import { type ReactNode, useMemo, useState } from "react";
 import type { Table } from "../api/client";
 import { ApiContext, useApi, useRead, useSchema } from "../api/context";
 import type { Schema } from "../api/schema";
+import { titleOf } from "../ui/commit_title";
 import { closeMenu, Form, Menu } from "../ui/controls";
 import { timeOf } from "../ui/format";
 import { navigate } from "../ui/location";
 import { Failure, Loaded } from "../ui/states";
-import { type Commit, titleOf, useRevision } from "./history";
+import { type Commit, useRevision } from "./history";
 
 function CommitChoice() {
   const api = useApi();

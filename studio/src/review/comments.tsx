@@ -5,10 +5,12 @@ import { type ReactNode, useState } from "react";
 import { type Change, typeOf } from "../api/changes";
 import { useWrite } from "../api/context";
 import type { Comment, RowName } from "../api/review";
-import { type Commit, titleOf } from "../pages/history";
+import type { Commit } from "../pages/history";
 import { ChangedRow } from "../ui/changes";
+import { titleOf } from "../ui/commit_title";
 import { Dialog, Form, IconButton } from "../ui/controls";
 import { timeOf } from "../ui/format";
+import { Markdown } from "../ui/markdown";
 import { Failure } from "../ui/states";
 import { DiscardRow } from "./amendments";
 import type { Review } from "./hooks";
@@ -139,7 +141,7 @@ function CommentCard({
         <time className="muted small">{timeOf(comment.time)}</time>
       </header>
       {subject}
-      {text && <p className="prose">{text}</p>}
+      {text && (id === 0 ? <Markdown text={text} /> : <p className="prose">{text}</p>)}
       {deleted && (
         <p className="prose muted">
           <em>This comment was deleted.</em>

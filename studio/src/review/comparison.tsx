@@ -88,7 +88,7 @@ function NewRequest({ comparison: { branches, pin, rights } }: { comparison: Com
           />
           <textarea
             aria-label="Description"
-            placeholder="What should reviewers know?"
+            placeholder="What should reviewers know? You can use Markdown."
             value={description}
             onChange={(event) => setDescription(event.target.value)}
           />

@@ -4,8 +4,9 @@ import { ArrowRight, CircleAlert } from "lucide-react";
 import { useRead } from "../api/context";
 import { planMerge, withTypes } from "../api/merge";
 import type { MergeRequest, Readiness } from "../api/review";
-import { sentence, shorten, timeOf } from "../ui/format";
+import { sentence, timeOf } from "../ui/format";
 import { linkTo } from "../ui/location";
+import { Markdown } from "../ui/markdown";
 import { Loaded } from "../ui/states";
 import { ResolveByUpdate } from "./amendments";
 import { CheckList, Checks, checksOf } from "./checks";
@@ -27,7 +28,8 @@ import {
 import { Summary } from "./summary";
 import { proposalTabs } from "./views";
 
-const EXCERPT_LENGTH = 280;
+/** A longer description is clipped beside the changes. */
+const [EXCERPT_LENGTH, EXCERPT_LINES] = [280, 8];
 
 function RequestConflicts({ review, found }: { review: Review; found: Readiness }) {
   const { source, target } = review.request;
@@ -140,6 +142,8 @@ function Request({ request }: { request: MergeRequest }) {
   const review = useReview(request);
   const { shown } = review.pin;
   const { description } = request;
+  const isLong =
+    description.length > EXCERPT_LENGTH || description.split("\n").length > EXCERPT_LINES;
   return (
     <>
       <Heading review={review} />
@@ -153,10 +157,8 @@ function Request({ request }: { request: MergeRequest }) {
           {description && (
             <section className="card panel">
               <h2>Description</h2>
-              <p className="prose">{shorten(description, EXCERPT_LENGTH)}</p>
-              {description.length > EXCERPT_LENGTH && (
-                <a href={linkTo({ view: "conversation" })}>Read all of it</a>
-              )}
+              <Markdown text={description} isClipped={isLong} />
+              {isLong && <a href={linkTo({ view: "conversation" })}>Read all of it</a>}
             </section>
           )}
         </aside>

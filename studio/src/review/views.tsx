@@ -3,8 +3,9 @@
 import { History } from "lucide-react";
 import { groupsOf, loadCommit, rowCount } from "../api/changes";
 import type { Proposal } from "../api/review";
-import { type Commit, titleOf } from "../pages/history";
+import type { Commit } from "../pages/history";
 import { Changes } from "../ui/changes";
+import { titleOf } from "../ui/commit_title";
 import { timeOf } from "../ui/format";
 import { Empty } from "../ui/states";
 import { Totals } from "../write/commit";
