@@ -131,6 +131,10 @@ export function Shell(props: Props) {
   const { graph, branch } = useApi();
   const wanted = useLocation().get("page");
   const current = PAGES.find((page) => page.name === wanted) ?? PAGES[0];
+  // Once it has been shown, the query page stays mounted, which keeps its result.
+  const place = JSON.stringify([graph, branch]);
+  const [queried, setQueried] = useState<string>();
+  if (current === PAGES[0] && queried !== place) setQueried(place);
   return (
     <div className="shell">
       <title>{`${current.title} · ${graph} · Braid Studio`}</title>
@@ -155,8 +159,7 @@ export function Shell(props: Props) {
         </a>
       </nav>
       <TopBar {...props} />
-      {/* The query page stays mounted, which keeps its result. */}
-      {[...new Set([PAGES[0], current])].map((page) => (
+      {[...new Set([queried === place ? PAGES[0] : current, current])].map((page) => (
         <main key={JSON.stringify([graph, branch, page.name])} hidden={page !== current}>
           <ErrorBoundary>{page.view}</ErrorBoundary>
         </main>

@@ -12,6 +12,9 @@ function load(file) {
 }
 const { contrast, versionOf } = await load("ui/contrast.ts");
 const { placeCaptions } = await load("graph/placement.ts");
+const { nameOfNode } = await load("graph/names.ts");
+const { titleOf } = await load("ui/commit_title.ts");
+const { briefText } = await load("ui/vectors.ts");
 
 const lines = (...values) =>
   contrast(values.map((value) => versionOf(value, true))).map(({ pieces, label }) =>
@@ -62,4 +65,65 @@ test("captions cover neither a node nor each other", () => {
   for (const a of captions.values())
     for (const b of [...nodes, ...captions.values()])
       assert.ok(a === b || isApart(a, b, "x", "width") || isApart(a, b, "y", "height"));
+});
+
+test("a node is named by its most telling property", () => {
+  const ulid = "01ARZ3NDEKTSV4RRFFQ69G5FAV";
+  for (const [expected, label, properties, id = "7"] of [
+    ["Tandem", "Product", { brand_name: "Acme", product_id: 7, product_name: "Tandem" }],
+    ["Tandem", "Item", { product_id: 7, productName: "Tandem" }],
+    ["Quay", "Store", { Id: 7, Name: "Quay", Title: "Flagship" }],
+    ["Tea", "Categories", { aliasName: "Chai", CATEGORY_NAME: "Tea" }],
+    ["Ann Lee", "Employee", { FirstName: "Ann", LastName: "Lee", Title: "Manager" }],
+    ["Dune", "Book", { name: " ", title: "Dune", authorName: "Herbert" }],
+    ["Oslo", "Resource", { "rdfs:label": ["Oslo", "Christiania"] }],
+    ["東京", "都市", { 名前: "東京" }],
+    ["OSL", "Airport", { city: "Oslo", code: "OSL", desc: "Gardermoen" }],
+    ["Order 7", "Order", { id: 7, customer_id: 3, placed: "2024-02-29T10:00:00Z" }],
+    ["Order 7", "Order", { id: 7, shipName: "Ann", shipCity: "Oslo", shipCountry: "Norway" }],
+    ["Order 7: Ann", "Order", { order_id: 7, customer_id: 3, customer_name: "Ann" }, ulid],
+    ["Animal 7: Lion", "Animal", { species: "Lion", weight: 190 }],
+    ["Lion", "Animal", { species: "Lion" }, ulid],
+    ["Reading …9G5FAV", "Reading", { value: 3, name: null }, ulid],
+    ["AB-1", "Part", { colour: "red" }, "AB-1"],
+  ])
+    assert.equal(nameOfNode([label], properties, id), expected);
+});
+
+test("a commit without a purpose is named by its changes", () => {
+  const title = (surface, changes, parents = ["a"]) =>
+    titleOf({
+      ...{ purpose: null, branch: "main", surface, parents },
+      changes: changes.map((one) => ({ inserted: 0, updated: 0, deleted: 0, ...one })),
+    });
+  const stops = { type: "Stop", deleted: 1, inserted: 2 };
+  assert.equal(
+    title("mutate", [{ edge: "Bus", deleted: 3 }, stops]),
+    "Delete 1 Stop node, 3 Bus edges and add 2 Stop nodes",
+  );
+  const types = ["A", "B", "C", "D"].map((type, index) => ({ type, inserted: 200 * (index + 1) }));
+  assert.equal(title("load", types), "Load: add 2,000 nodes (D, C, …)");
+  assert.equal(
+    title("merge", [{ type: "", updated: 1 }], ["a", "b"]),
+    "Merge into main: update 1 node",
+  );
+  assert.equal(title("schema apply", []), "Change the schema");
+  const index = { type_name: "Stop", before: "index i on node Stop (code) range", after: null };
+  const schemaChanges = [{ change: "add", type_name: "Stop", property: "zone" }, index];
+  assert.equal(
+    titleOf({ parents: [], schemaChanges }),
+    "Schema: add Stop.zone, drop an index on Stop (code)",
+  );
+});
+
+test("vectors appear by their size, and different ones still differ", () => {
+  const vector = (last) => [...Array(63).fill(0.5), last];
+  const ids = Array.from({ length: 40 }, (_, index) => index);
+  assert.equal(briefText({ a: [vector(1)], b: [0.5] }), '{"a":[<vector of 64 numbers>],"b":[0.5]}');
+  for (const list of [ids, vector("text")]) assert.equal(briefText(list), JSON.stringify(list));
+  assert.deepEqual(lines(vector(1), vector(2), vector(1)), [
+    "<vector of 64 numbers> variant 1",
+    "<vector of 64 numbers> variant 2",
+    "<vector of 64 numbers> variant 1",
+  ]);
 });

@@ -94,6 +94,7 @@ async function expandWheel() {
   await see("1 node · 0 edges");
   // A single node is in the centre.
   await (await settledGraph(page)).click();
+  await click("Expand");
   await see("4 nodes · 3 edges");
   await settledGraph(page);
 }
@@ -102,7 +103,7 @@ async function editOnBranch() {
   await click("New branch");
   await field("Branch name").fill("fix/wheel");
   await submit("Create branch");
-  await see("Run a query to explore");
+  await see("A sample of the graph");
   await expandWheel();
   await checkpoint("graph");
   await click("Edit");
@@ -121,7 +122,7 @@ async function editOnBranch() {
 async function retryLostWrite() {
   const serial = () => firstRow("parts", `${WHEEL} RETURN n.serial`);
   await field("Branch").selectOption("main");
-  await see("Run a query to explore");
+  await see("A sample of the graph");
   await runQuery(page, `${WHEEL} SET n.serial = n.serial + 4, n.note = 'Rear wheel'`);
   await see("Nothing has been written yet");
   assert.equal(serial(), "9007199254740993");
@@ -236,6 +237,7 @@ async function denyReader() {
 
 async function openEmptyGraphByLink() {
   await page.goto(await harness.start("studio empty --no-open"));
+  await see("There are no nodes to show");
   await click("Run");
   await see("No results");
   assert.doesNotMatch(page.url(), /link=/);

@@ -232,7 +232,7 @@ async function queryThePast() {
   await runQuery(page, `${HARBOUR} SET n.zone = 0`);
   await see("A past commit cannot be changed");
   await click("Back to the present");
-  await see("Run a query to explore");
+  await see("A sample of the graph");
 }
 
 async function propose(branch) {

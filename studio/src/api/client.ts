@@ -23,6 +23,7 @@ export interface Table<T = Row> {
   rows: T[];
   /** The rows are only the first of the result. */
   hasMore?: boolean;
+  warnings?: string[];
 }
 export interface Span {
   line: number;
@@ -52,7 +53,7 @@ interface RequestOptions {
   key?: string;
   purpose?: string;
   signal?: AbortSignal;
-  /** Returns the body as a stream of NDJSON. */
+  /** Asks for NDJSON, and returns the response with its body unread. */
   streams?: boolean;
 }
 
@@ -87,10 +88,10 @@ export async function request(
     method: string,
     path: string,
     options: object,
-  ) => Promise<{ data?: string }>;
+  ) => Promise<{ data?: string; response: Response }>;
   // The steps of a transaction use the key of its first request.
   const hasKey = method === "post" && !path.includes("/transactions/");
-  const { data } = await send(method, path, {
+  const { data, response } = await send(method, path, {
     ...options,
     headers: {
       ...(hasKey && { "Idempotency-Key": key ?? newKey() }),
@@ -100,7 +101,7 @@ export async function request(
     bodySerializer: stringify,
     parseAs: streams ? "stream" : "text",
   });
-  return streams ? data : parse(data || "null", isTyped);
+  return streams ? response : parse(data || "null", isTyped);
 }
 
 export class GraphApi {

@@ -30,6 +30,19 @@ async function readLines(stream: ReadableStream<BufferSource>, count: number) {
   return lines;
 }
 
+/** The headers have only the first warnings, shortened and in ASCII. The plan has them in full. */
+async function warningsOf(
+  api: GraphApi,
+  query: Body<"query">,
+  { headers }: Response,
+  signal: AbortSignal,
+) {
+  const notice = headers.get("Braid-Notice");
+  if (notice === null) return [];
+  const plan = api.post("query", { ...query, explain: true }, { signal }) as Promise<Table>;
+  return (await plan.catch(() => undefined))?.warnings ?? [notice];
+}
+
 export async function firstRows(
   api: GraphApi,
   query: Body<"query">,
@@ -37,14 +50,14 @@ export async function firstRows(
   signal: AbortSignal,
 ): Promise<Table> {
   const body = { ...query, ...api.state };
-  const stream = (await api.post("query", body, { signal, streams: true })) as
-    ReadableStream<BufferSource> | undefined;
+  const response = (await api.post("query", body, { signal, streams: true })) as Response;
   try {
-    const lines = stream ? await readLines(stream, limit + 1) : [];
+    const lines = response.body ? await readLines(response.body, limit + 1) : [];
     // A proxy may end a broken stream as if it were complete.
     if (lines.at(-1)?.startsWith('{"@error":')) throw new Error("the query failed");
     const rows = lines.slice(0, limit).map((line) => parse(line) as Row);
-    return { columns: columnsOf(lines[0] ?? ""), rows, hasMore: lines.length > limit };
+    const warnings = await warningsOf(api, body, response, signal);
+    return { columns: columnsOf(lines[0] ?? ""), rows, hasMore: lines.length > limit, warnings };
   } catch {
     // A query that fails after its first rows breaks the stream, and the browser then discards the
     // line with the reason. A plain request reports it.

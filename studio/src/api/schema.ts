@@ -31,11 +31,14 @@ export const SAMPLED_TYPES = 50;
 /** Reads the text as the server prints it, with one declaration or property on each line. */
 function declarations(source: string) {
   const types = new Map<string, Pick<GraphType, "properties" | "pairs">>();
+  const implementers = new Map<string, string[]>();
   let properties: Property[] = [];
   for (const line of source.replace(/"(?:[^"\\]|\\.)*"/g, '""').split("\n")) {
     const [heading] = /^(?:node|edge|interface) \w+/.exec(line) ?? [];
     if (heading) {
       const interfaces = / implements ([^{]*)/.exec(line)?.[1]?.match(/\w+/g) ?? [];
+      for (const name of interfaces)
+        implementers.set(name, [...(implementers.get(name) ?? []), heading.replace("node ", "")]);
       properties = structuredClone(
         interfaces.flatMap((name) => types.get(`interface ${name}`)?.properties ?? []),
       );
@@ -54,7 +57,14 @@ function declarations(source: string) {
     const key = /^\s+@key\((.*)\)/.exec(line)?.[1]?.split(", ");
     for (const property of properties) property.isKey ||= key?.includes(property.name);
   }
+  // An endpoint that is an interface stands for each node type that implements it.
+  const ends = (name: string) =>
+    types.has(`node ${name}`) ? [name] : (implementers.get(name) ?? []);
   for (const type of types.values()) {
+    const pairs = type.pairs.flatMap(([from, to]) =>
+      ends(from).flatMap((source) => ends(to).map((target): [string, string] => [source, target])),
+    );
+    type.pairs = [...new Map(pairs.map((pair) => [pair.join(), pair])).values()];
     type.properties = [...new Map(type.properties.map((one) => [one.name, one])).values()];
   }
   return types;
@@ -82,6 +92,28 @@ export async function loadSchema(api: GraphApi): Promise<Schema> {
     nodes: typesOf("node"),
     edges: typesOf("edge"),
   };
+}
+
+/** The number of edges of a type between two node types. */
+export interface Arrow {
+  type: string;
+  from: string;
+  to: string;
+  count: number;
+}
+
+/** Reads every edge of the types that can join several pairs, so it is slow on a large graph. */
+export async function countArrows(api: GraphApi, schema: Schema): Promise<Arrow[]> {
+  const types = schema.edges.filter(({ count, pairs }) => count > 0 && pairs.length !== 1);
+  if (types.length === 0) return [];
+  const names = schema.isTyped ? `:${types.map(({ name }) => identifier(name)).join("|")}` : "";
+  const { rows } = await api.cypher<Arrow>(
+    `MATCH (a)-[r${names}]->(b)
+     WITH type(r) AS type, labels(a) AS sources, labels(b) AS targets, count(*) AS edges
+     UNWIND sources AS source UNWIND targets AS target
+     RETURN type, source AS from, target AS to, sum(edges) AS count ORDER BY type, from, to`,
+  );
+  return rows;
 }
 
 /** Adds the properties and endpoints that a sample of a schemaless graph has. */

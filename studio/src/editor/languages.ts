@@ -63,10 +63,25 @@ export function languagesOf(schema: Schema): Language[] {
     : ["cypher", "sql", "sparql"];
 }
 
+/** Quotes a name only if it needs that. */
+function cypherName(name: string): string {
+  const isKeyword = LANGUAGES.cypher.keywords.includes(name.toUpperCase());
+  return /^[a-z_]\w*$/i.test(name) && !isKeyword ? name : identifier(name);
+}
+
+export function nodesQuery(label?: string): string {
+  return `MATCH (n${label === undefined ? "" : `:${cypherName(label)}`})\nRETURN n LIMIT 100`;
+}
+
+export function edgesQuery(type?: string): string {
+  const edge = type === undefined ? "r" : `r:${cypherName(type)}`;
+  return `MATCH (a)-[${edge}]->(b)\nRETURN a, r, b LIMIT 50`;
+}
+
 export function firstQuery(language: Language, schema: Schema): string {
   const type = schema.nodes[0]?.name ?? "Node";
   return {
-    cypher: "MATCH (n)\nOPTIONAL MATCH (n)-[r]->(m)\nRETURN n, r, m LIMIT 100",
+    cypher: schema.edges.some(({ count }) => count > 0) ? edgesQuery() : nodesQuery(),
     gq: `query sample() {\n  match { $n: ${type} }\n  return { $n } limit 100\n}`,
     sql: `SELECT * FROM "${schema.isTyped ? type : "nodes"}" LIMIT 100`,
     graphql: `{\n  ${lowerFirst(type)}List(limit: 100) { _id }\n}`,

@@ -3,6 +3,8 @@
 import { member, type Row, textOf } from "../api/json";
 import { shorten } from "../ui/format";
 import { store, stored, useStored } from "../ui/stored";
+import { briefText } from "../ui/vectors";
+import { nameOfNode } from "./names";
 
 const KEY = "braid-captions";
 
@@ -20,11 +22,14 @@ export function useCaptions(): unknown {
   return useStored<Row>(KEY, {});
 }
 
+/** The graph view asks for every caption each time that it draws. */
+const names = new WeakMap<Row, string>();
+
 export function captionFor(labels: string[], properties: Row, id: string): string {
   const chosen = captionProperty(labels[0] ?? "");
   const value = chosen === "@id" ? id : member(properties, chosen);
-  return shorten(
-    textOf(value ?? properties.name ?? properties.title ?? properties.label ?? id),
-    40,
-  );
+  if (value !== null) return shorten(briefText(value), 40);
+  const name = names.get(properties) ?? shorten(nameOfNode(labels, properties, id), 40);
+  names.set(properties, name);
+  return name;
 }

@@ -2,9 +2,10 @@
 // Converts between a node's properties and the fields of its form.
 import { BraidError } from "braid-client";
 import { type GraphApi, identifier } from "../api/client";
-import { member, parseInput, type Row, stringify, textOf } from "../api/json";
+import { member, parseInput, type Row, stringify, textOf, type Value } from "../api/json";
 import type { Schema } from "../api/schema";
 import { Transaction } from "../api/transaction";
+import { briefText, vectorText } from "../ui/vectors";
 import { type GraphNode, matchNode } from "./model";
 
 /** Each is also the name of a Cypher function. The first pattern that matches determines the type. */
@@ -24,6 +25,8 @@ export interface Field {
   type: string;
   /** Null for a property that is not set. */
   text: string | null;
+  /** Shown instead of a text with vectors, until the user asks for it. It is never written. */
+  brief?: string;
   isReadOnly?: boolean;
   isNew?: boolean;
   isChanged?: boolean;
@@ -47,6 +50,19 @@ export async function loadNode(api: Pick<GraphApi, "cypher">, schema: Schema, no
   return { version: stringify(rows), fields: fieldsOf(schema, node, rows[0]) };
 }
 
+function briefOf(value: Value): string | undefined {
+  const brief = briefText(value);
+  return brief === textOf(value) ? undefined : brief;
+}
+
+/** Writes 1.0 in a vector of floats, so that an edit of another item leaves it a float. */
+function jsonOf(value: Value): string {
+  const items = vectorText(value) ? (value as Value[]) : [];
+  if (!items.some((item) => typeof item === "number" && !Number.isInteger(item)))
+    return stringify(value);
+  return `[${items.map((item) => stringify(item).replace(/^-?\d+$/, "$&.0")).join()}]`;
+}
+
 function fieldsOf(schema: Schema, node: GraphNode, { n, described }: StoredNode): Field[] {
   if (schema.isTyped) {
     const declared = schema.nodes.find((type) => type.name === node.labels[0])?.properties ?? [];
@@ -55,13 +71,24 @@ function fieldsOf(schema: Schema, node: GraphNode, { n, described }: StoredNode)
       .map(({ name, type, isKey }) => {
         const value = member(n, name);
         const text = type.startsWith("Json") ? stringify(value) : textOf(value);
-        return { name, type, text: value === null ? null : text, isReadOnly: isKey };
+        return {
+          name,
+          type,
+          text: value === null ? null : text,
+          brief: briefOf(value),
+          isReadOnly: isKey,
+        };
       });
   }
   return described.map(({ name, text, isString }) => {
     const value = member(n, name);
     if (typeof value !== "string")
-      return { name, type: "JSON", text: typeof value === "number" ? text : stringify(value) };
+      return {
+        name,
+        type: "JSON",
+        text: typeof value === "number" ? text : jsonOf(value),
+        brief: briefOf(value),
+      };
     const temporal = Object.entries(TEMPORAL_TYPES).find(([, pattern]) => pattern.test(value));
     return { name, type: !isString && temporal ? temporal[0] : "String", text: value };
   });

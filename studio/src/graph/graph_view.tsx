@@ -5,7 +5,7 @@ import { Dot, IconButton } from "../ui/controls";
 import { shorten } from "../ui/format";
 import { useTheme } from "../ui/theme";
 import { useCaptions } from "./captions";
-import type { Coloring, GraphElement, ResultGraph } from "./model";
+import type { Coloring, GraphElement, GraphNode, ResultGraph } from "./model";
 import { Renderer } from "./renderer";
 
 interface Props {
@@ -17,6 +17,8 @@ interface Props {
   ref?: RefObject<Renderer | null>;
   selected?: GraphElement;
   onClick: (element?: GraphElement) => void;
+  /** A double click on a node. */
+  onOpen?: (node: GraphNode) => void;
 }
 
 const KEYS: Record<string, (renderer: Renderer) => void> = {
@@ -37,6 +39,7 @@ export function GraphView({
   ref,
   selected,
   onClick,
+  onOpen,
 }: Props) {
   const container = useRef<HTMLDivElement>(null);
   const renderer = useRef<Renderer>(null);
@@ -45,16 +48,16 @@ export function GraphView({
   const { order, size } = model.graph;
   useEffect(() => {
     if (!container.current) return;
-    const created = new Renderer(container.current, model.graph, onClick);
+    const created = new Renderer(container.current, model.graph, onClick, onOpen);
     renderer.current = created;
     if (ref) ref.current = created;
     return () => created.destroy();
-  }, [model, onClick, ref]);
+  }, [model, onClick, onOpen, ref]);
   useEffect(
     () => renderer.current?.style((coloring ?? model.coloring(colorBy)).colorOf, selected),
-    [model, onClick, colorBy, coloring, captions, selected, theme, order, size],
+    [model, onClick, onOpen, colorBy, coloring, captions, selected, theme, order, size],
   );
-  useEffect(() => renderer.current?.layOut(), [model, onClick, order, size]);
+  useEffect(() => renderer.current?.layOut(), [model, onClick, onOpen, order, size]);
   const press = ({ key }: Pick<KeyboardEvent, "key">) => {
     if (renderer.current) KEYS[key]?.(renderer.current);
   };
@@ -69,13 +72,15 @@ export function GraphView({
         onKeyDown={press}
       />
       <div className="legend row wrap">
-        {(coloring ?? model.coloring(colorBy)).groups.slice(0, 8).map(({ name, count, color }) => (
-          <span className="chip" key={name}>
-            <Dot color={color} />
-            {shorten(name, 24)}
-            <span className="muted">{count.toLocaleString("en")}</span>
-          </span>
-        ))}
+        {(coloring ?? model.coloring(colorBy)).groups
+          .slice(0, colorBy ? 8 : 10)
+          .map(({ name, count, color }) => (
+            <span className="chip" key={name}>
+              <Dot color={color} />
+              {shorten(name, 24)}
+              <span className="muted">{count.toLocaleString("en")}</span>
+            </span>
+          ))}
       </div>
       <div className="zoom">
         <IconButton icon={Plus} label="Zoom in" onClick={() => press({ key: "+" })} />

@@ -73,7 +73,9 @@ function NodeDetails({
     return found;
   });
   const node = read.data ?? element;
-  useEffect(() => model.put(node), [model, node]);
+  useEffect(() => {
+    if (model.has(node)) model.put(node);
+  }, [model, node]);
   return (
     <>
       <Heading type={node.labels.join(", ") || "Node"} title={captionOf(node)} onClose={onClose} />

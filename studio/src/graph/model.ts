@@ -5,6 +5,7 @@ import { type GraphApi, identifier } from "../api/client";
 import { isRow, member, type Row, textOf, type Value } from "../api/json";
 import type { Schema } from "../api/schema";
 import { paletteColor } from "../ui/theme";
+import { briefText } from "../ui/vectors";
 import { captionFor } from "./captions";
 
 export interface GraphNode {
@@ -98,7 +99,10 @@ export function matchNode(schema: Schema, node: GraphNode): string {
 export class ResultGraph {
   readonly graph = new MultiDirectedGraph<NodeAttributes, EdgeAttributes>();
   /** For each expanded node, the number of edges read and whether it has more. */
-  readonly expansions = new Map<string, { count: number; hasMore: boolean }>();
+  expansions = new Map<string, { count: number; hasMore: boolean }>();
+  /** Increases with each expansion, dismissal and undo. */
+  revision = 0;
+  private readonly undos: (() => void)[] = [];
 
   constructor(
     private readonly schema: Schema,
@@ -107,19 +111,69 @@ export class ResultGraph {
     this.add(rows);
   }
 
+  get canUndo() {
+    return this.undos.length > 0;
+  }
+
+  has(element: GraphElement): boolean {
+    return element.kind === "node"
+      ? this.graph.hasNode(element.key)
+      : this.keyOfEdge(element) !== undefined;
+  }
+
   async expand(api: GraphApi, node: GraphNode) {
-    const { count = 0, hasMore = true } = this.expansions.get(node.key) ?? {};
+    const { graph } = this;
+    const expansion = this.expansions.get(node.key);
+    const { count = 0, hasMore = true } = expansion ?? {};
     if (!hasMore) return;
+    const wasDrawn = this.has(node);
     const { rows } = await api.cypher(
       `${matchNode(this.schema, node)} MATCH (n)-[r]-(m)
        RETURN n, r, m ORDER BY elementId(r) SKIP $skip LIMIT ${EXPANDED_EDGES + 1}`,
       { id: node.id, skip: count },
     );
-    this.add(rows.slice(0, EXPANDED_EDGES), this.graph.getNodeAttributes(node.key));
+    // Another step has overtaken this one.
+    if (wasDrawn !== this.has(node) || expansion !== this.expansions.get(node.key)) return;
+    const nodes = new Set(graph.nodes());
+    const edges = new Set(graph.filterEdges((_, edge) => !edge.isImplied));
+    const implied = new Set(graph.filterEdges((_, edge) => edge.isImplied));
+    if (!wasDrawn) this.put(node);
+    this.add(rows.slice(0, EXPANDED_EDGES), graph.getNodeAttributes(node.key));
+    const newNodes = graph.filterNodes((key) => !nodes.has(key));
+    const newEdges = graph
+      .filterEdges((key, edge) => !edge.isImplied && !edges.has(key))
+      .map((key) => ({ key, wasImplied: implied.has(key) }));
+    this.record(() => {
+      for (const { key, wasImplied } of newEdges) {
+        if (wasImplied) graph.setEdgeAttribute(key, "isImplied", true);
+        else graph.dropEdge(key);
+      }
+      for (const key of newNodes) graph.dropNode(key);
+    });
     this.expansions.set(node.key, {
       count: count + EXPANDED_EDGES,
       hasMore: rows.length > EXPANDED_EDGES,
     });
+  }
+
+  /** Removes a node and its edges from the picture. Expanding a neighbour brings it back. */
+  dismiss({ key }: GraphNode) {
+    const { graph } = this;
+    if (!graph.hasNode(key)) return;
+    const attributes = graph.getNodeAttributes(key);
+    const edges = graph.mapEdges(key, (_, edge, source, target) => ({ ...edge, source, target }));
+    this.record(() => {
+      graph.addNode(key, attributes);
+      for (const { element, source, target, isImplied } of edges)
+        this.link(element, source, target, isImplied);
+    });
+    for (const other of [key, ...graph.neighbors(key)]) this.expansions.delete(other);
+    graph.dropNode(key);
+  }
+
+  /** Reverses the last expansion or dismissal. */
+  undo() {
+    this.undos.pop()?.();
   }
 
   /** Adds the edges between the nodes, and returns whether there are more than it may add. */
@@ -146,16 +200,14 @@ export class ResultGraph {
   /** `source` and `target` are the keys of nodes in the graph. */
   link(element: GraphEdge, source: string, target: string, isImplied = false) {
     const key = JSON.stringify([element.type, element.id, source, target]);
-    if (isImplied && this.graph.hasEdge(key)) return;
+    const hasEnds = this.graph.hasNode(source) && this.graph.hasNode(target);
+    if (!hasEnds || (isImplied && this.graph.hasEdge(key))) return;
     this.graph.mergeEdgeWithKey(key, source, target, { element, isImplied });
   }
 
   /** The captions of the nodes that an edge joins, or their ids if it is not drawn. */
   endsOf(edge: GraphEdge): string[] {
-    const names = ["type", "id", "source", "target"] as const;
-    const key = this.graph.findEdge((_, { element }) =>
-      names.every((name) => element[name] === edge[name]),
-    );
+    const key = this.keyOfEdge(edge);
     if (key === undefined) return [edge.source, edge.target];
     return this.graph
       .extremities(key)
@@ -176,7 +228,7 @@ export class ResultGraph {
   /** Groups the nodes by a property, or by their first label if `property` is empty. */
   coloring(property: string): Coloring {
     const groupOf = (node: GraphNode) =>
-      property ? textOf(member(node.properties, property)) : (node.labels[0] ?? "No label");
+      property ? briefText(member(node.properties, property)) : (node.labels[0] ?? "No label");
     const counts = new Map<string, number>();
     this.graph.forEachNode((_, { element }) => {
       const name = groupOf(element);
@@ -187,13 +239,31 @@ export class ResultGraph {
       .map(([name, count], index) => ({
         name,
         count,
-        color: property ? paletteColor(Math.min(index, 8)) : labelColor(this.schema, name),
+        color: property ? paletteColor(index < 8 ? index : -1) : labelColor(this.schema, name),
       }));
     const colors = new Map(groups.map(({ name, color }) => [name, color]));
     return {
       groups,
       colorOf: (element) => (element.kind === "node" ? colors.get(groupOf(element)) : undefined),
     };
+  }
+
+  private keyOfEdge(edge: GraphEdge) {
+    const names = ["type", "id", "source", "target"] as const;
+    return this.graph.findEdge((_, { element }) =>
+      names.every((name) => element[name] === edge[name]),
+    );
+  }
+
+  /** Call it before the step changes `expansions`. */
+  private record(reverse: () => void) {
+    const expansions = new Map(this.expansions);
+    this.revision++;
+    this.undos.push(() => {
+      reverse();
+      this.expansions = expansions;
+      this.revision++;
+    });
   }
 
   private add(rows: Row[], origin?: NodeAttributes) {

@@ -5,6 +5,7 @@ import { useRead } from "../api/context";
 import type { Schema } from "../api/schema";
 import { versionOf } from "../ui/contrast";
 import { Dialog, IconButton, Select } from "../ui/controls";
+import { VectorButton } from "../ui/data_table";
 import { Difference, isSame } from "../ui/difference";
 import { Loaded } from "../ui/states";
 import { CommitStatus, MessageInput, useCommit } from "../write/commit";
@@ -21,6 +22,8 @@ function FieldRow({
   onChange: (field: Field) => void;
 }) {
   const { name, type, text, isReadOnly } = field;
+  const [isOpen, setOpen] = useState(false);
+  const brief = isOpen || field.isChanged ? undefined : field.brief;
   const change = (changes: Partial<Field>) => onChange({ ...field, ...changes, isChanged: true });
   return (
     <div className="field">
@@ -39,15 +42,21 @@ function FieldRow({
           {isTyped && <p className="muted small">{type}</p>}
         </div>
       )}
-      <textarea
-        aria-label={name || "Value"}
-        rows={1}
-        disabled={isReadOnly}
-        placeholder={text === null ? "null" : ""}
-        value={text ?? ""}
-        onChange={(event) => change({ text: event.target.value })}
-      />
-      {!isTyped && (
+      {brief ? (
+        <div className="grow clip">
+          <VectorButton text={brief} onClick={() => setOpen(true)} />
+        </div>
+      ) : (
+        <textarea
+          aria-label={name || "Value"}
+          rows={1}
+          disabled={isReadOnly}
+          placeholder={text === null ? "null" : ""}
+          value={text ?? ""}
+          onChange={(event) => change({ text: event.target.value })}
+        />
+      )}
+      {!isTyped && !brief && (
         <Select
           label={`Type of ${name}`}
           options={FIELD_TYPES}
@@ -72,13 +81,23 @@ function rebased({ fields }: NodeForm, latest: NodeForm): NodeForm {
 }
 
 function Differences({ before, changed }: { before: Field[]; changed: Field[] }) {
-  const version = ({ text = null, type = "" }: Partial<Field> = {}) =>
-    text === null ? versionOf(null) : { text, type: type.toLowerCase().replace("?", "") };
+  const version = ({ text = null, type = "", brief }: Partial<Field> = {}, isBrief = false) =>
+    text === null
+      ? versionOf(null)
+      : {
+          text,
+          type: type.toLowerCase().replace("?", ""),
+          brief: brief && isBrief ? { text: brief, vectors: [text] } : undefined,
+        };
   return (
     <div className="card change" role="group" aria-label="Changes">
       {changed.map((field, index) => {
+        // An edited vector is compared number by number, and a cleared one appears by its size.
         const [old, now] = [
-          version(before.find(({ name }) => name === field.name)),
+          version(
+            before.find(({ name }) => name === field.name),
+            field.text === null,
+          ),
           version(field),
         ];
         return (

@@ -20,6 +20,7 @@ import {
   type Coloring,
   type EdgeAttributes,
   type GraphElement,
+  type GraphNode,
   type NodeAttributes,
   type ResultGraph,
 } from "./model";
@@ -78,6 +79,7 @@ export class Renderer {
     private readonly container: HTMLElement,
     private readonly graph: ResultGraph["graph"],
     onClick: (element?: GraphElement) => void,
+    onOpen?: (node: GraphNode) => void,
   ) {
     try {
       this.sigma = new Sigma<NodeAttributes, EdgeAttributes>(graph, container, {
@@ -95,8 +97,7 @@ export class Renderer {
     } catch (cause) {
       throw new Error("the graph view needs WebGL; enable it, or use the table", { cause });
     }
-    this.sigma.on("clickNode", ({ node }) => onClick(graph.getNodeAttribute(node, "element")));
-    this.sigma.on("clickStage", ({ event }) => onClick(this.edgeAt(event)));
+    this.listen(onClick, onOpen);
     this.layer = this.sigma.createCanvas("curves", { beforeLayer: "nodes" }).getContext("2d");
     const text = this.sigma.createCanvas("captions", { afterLayer: "nodes" }).getContext("2d");
     this.sigma.resize(true);
@@ -122,7 +123,7 @@ export class Renderer {
     const { graph, isDetailed } = this;
     const selectedKey = selected?.kind === "node" ? selected.key : "";
     const [plain, active] = [themeColor(isDetailed ? "edge" : "border"), themeColor("accent")];
-    const radius = Math.max(isDetailed ? 3.5 : 2, Math.min(11, 42 / Math.sqrt(graph.order)));
+    const radius = Math.max(isDetailed ? 3.5 : 2, Math.min(11, 42 / Math.sqrt(graph.order || 1)));
     this.selectedKey = selectedKey;
     this.slots = slotsOf(graph);
     const needsLayer = (key: string) =>
@@ -224,10 +225,28 @@ export class Renderer {
     void camera.animate({ x: x + right * ratio, y: y + up * ratio }, { easing: "quadraticOut" });
   }
 
+  focus() {
+    this.container.focus();
+  }
+
   destroy() {
     this.stop();
     this.observer.disconnect();
     this.sigma.kill();
+  }
+
+  private listen(onClick: (element?: GraphElement) => void, onOpen?: (node: GraphNode) => void) {
+    let clicked: GraphElement | undefined;
+    this.sigma.on("clickNode", ({ node }) =>
+      onClick((clicked = this.graph.getNodeAttribute(node, "element"))),
+    );
+    this.sigma.on("clickStage", ({ event }) => onClick((clicked = this.edgeAt(event))));
+    // The first click opens the inspector, which moves the node away from the second.
+    this.sigma.getMouseCaptor().on("doubleClick", (event) => {
+      if (!onOpen || clicked?.kind !== "node") return;
+      event.preventSigmaDefault();
+      onOpen(clicked);
+    });
   }
 
   private disc(key: string): Drawn {

@@ -1,85 +1,38 @@
 // SPDX-License-Identifier: Apache-2.0
 // A query result as a table or a graph, with an inspector for the selected element.
-import { useMutation, useQuery } from "@tanstack/react-query";
-import { ArrowRight, SearchX, Waypoints } from "lucide-react";
+import { useQuery } from "@tanstack/react-query";
+import { SearchX, Undo2 } from "lucide-react";
 import { memo, useCallback, useId, useRef, useState } from "react";
 import type { Table } from "../api/client";
 import { useApi } from "../api/context";
 import type { Schema } from "../api/schema";
-import { Dot, Segments } from "../ui/controls";
-import { DataTable } from "../ui/data_table";
+import { Segments } from "../ui/controls";
 import { counted } from "../ui/format";
-import { Empty, ErrorBoundary, Failure } from "../ui/states";
+import { Empty, ErrorBoundary, Failure, Warnings } from "../ui/states";
 import { useCaptions } from "./captions";
+import { NodeSteps, useExploration } from "./exploration";
 import { GraphView } from "./graph_view";
 import { Inspector } from "./inspector";
-import {
-  captionOf,
-  CONNECTED_EDGES,
-  elementOf,
-  type GraphElement,
-  type GraphNode,
-  labelColor,
-  ResultGraph,
-} from "./model";
+import { CONNECTED_EDGES, type GraphNode, ResultGraph } from "./model";
 import type { Renderer } from "./renderer";
 import { DisplayMenu, DownloadMenu, useConnects } from "./result_menus";
-
-function ElementButton({
-  schema,
-  element,
-  onClick,
-}: {
-  schema: Schema;
-  element: GraphElement;
-  onClick: (element: GraphElement) => void;
-}) {
-  return (
-    <button className="chip" onClick={() => onClick(element)}>
-      {element.kind === "edge" ? (
-        <>
-          <ArrowRight />
-          {element.type}
-        </>
-      ) : (
-        <>
-          <Dot color={labelColor(schema, element.labels[0])} />
-          {captionOf(element)}
-        </>
-      )}
-    </button>
-  );
-}
+import { ResultTable } from "./result_table";
 
 interface Props {
   table: Table;
   schema: Schema;
   elapsedMs?: number;
   prefersTable?: boolean;
-}
-
-function ResultTable({
-  table,
-  schema,
-  onSelect,
-}: Props & { onSelect: (element: GraphElement) => void }) {
-  return (
-    <DataTable
-      table={table}
-      cell={(column, row) => {
-        const element = elementOf(schema, row[column]);
-        return element && <ElementButton schema={schema} element={element} onClick={onSelect} />;
-      }}
-    />
-  );
+  /** The rows are nodes that the studio has chosen, and always get their edges. */
+  isSample?: boolean;
 }
 
 /** Keeps the edges between the nodes of `model` in step with its nodes and the user's choice. */
-function useConnection(model: ResultGraph, isShown: boolean) {
+function useConnection(model: ResultGraph, isShown: boolean, isSample = false) {
   const api = useApi();
-  const connects = useConnects();
+  const connects = useConnects() || isSample;
   return useQuery({
-    queryKey: [useId(), connects, model.graph.order],
+    queryKey: [useId(), connects, model.revision],
     queryFn({ signal }) {
       if (connects) return model.connect(api, signal);
       model.disconnect();
@@ -98,32 +51,24 @@ function summaryOf({ graph }: ResultGraph, isGraph: boolean, { table, elapsedMs 
   return [...parts, ...(elapsedMs === undefined ? [] : [`${elapsedMs} ms`])].join(" · ");
 }
 
-/** The graph is built once, so give each result its own key. */
-export const Results = memo(function Results(props: Props) {
-  const { table, schema, prefersTable } = props;
-  const api = useApi();
+function Rows(props: Props) {
+  const { table, schema, prefersTable, isSample } = props;
   const [model] = useState(() => new ResultGraph(schema, table.rows));
-  const hasNodes = model.graph.order > 0;
+  const [hasNodes] = useState(model.graph.order > 0);
   const [view, setView] = useState(hasNodes && !prefersTable ? "Graph" : "Table");
   const isGraph = view === "Graph";
   const [colorBy, onColorBy] = useState("");
-  const [selected, setSelected] = useState<GraphElement>();
   const renderer = useRef<Renderer>(null);
-  const connection = useConnection(model, isGraph);
+  const { selected, select, expand, dismiss, undo, press, error } = useExploration(model, renderer);
+  const connection = useConnection(model, isGraph, isSample);
   useCaptions();
-  const { mutate: expand, error } = useMutation({
-    mutationFn: (node: GraphNode) => model.expand(api, node),
-  });
   const open = useCallback(
-    (element?: GraphElement) => {
+    (node: GraphNode) => {
       setView("Graph");
-      setSelected(element);
-      if (element?.kind === "node") expand(element);
+      expand(node);
     },
     [expand],
   );
-  if (table.rows.length === 0) return <Empty icon={SearchX} title="No results" />;
-  const expansion = selected?.kind === "node" ? model.expansions.get(selected.key) : undefined;
   return (
     <>
       <header className="bar">
@@ -131,37 +76,63 @@ export const Results = memo(function Results(props: Props) {
           <Segments label="View" options={["Graph", "Table"]} value={view} onChange={setView} />
         )}
         <span className="muted grow" role="status">
+          {isSample && "A sample of the graph · "}
           {summaryOf(model, isGraph, props)}
           {connection.data && isGraph && ` · connected by ${counted(CONNECTED_EDGES, "edge")} only`}
         </span>
+        {isGraph && (
+          <button className="quiet" disabled={!model.canUndo} title="Ctrl Z" onClick={undo}>
+            <Undo2 />
+            Undo
+          </button>
+        )}
         {hasNodes && <DisplayMenu {...{ model, schema, colorBy, onColorBy }} />}
         <DownloadMenu table={table} image={isGraph ? () => renderer.current?.image() : undefined} />
       </header>
       <Failure error={error ?? connection.error} />
-      <div className="split">
+      <div className="split" onKeyDown={isGraph ? press : undefined}>
         <div className="column">
           <ErrorBoundary key={view}>
             {isGraph ? (
-              <GraphView ref={renderer} {...{ model, colorBy, selected }} onClick={open} />
+              <GraphView
+                ref={renderer}
+                {...{ model, colorBy, selected }}
+                onClick={select}
+                onOpen={open}
+              />
             ) : (
-              <ResultTable table={table} schema={schema} onSelect={setSelected} />
+              <ResultTable table={table} schema={schema} onSelect={select} />
             )}
           </ErrorBoundary>
         </div>
         {selected && (
-          <Inspector
-            element={selected}
-            schema={schema}
-            model={model}
-            onClose={() => setSelected(undefined)}
-          >
-            <button disabled={expansion?.hasMore === false} onClick={() => open(selected)}>
-              <Waypoints />
-              {expansion?.hasMore ? "Expand more" : "Expand"}
-            </button>
+          <Inspector {...{ schema, model }} element={selected} onClose={() => select(undefined)}>
+            {selected.kind === "node" && (
+              <NodeSteps
+                model={model}
+                node={selected}
+                onExpand={open}
+                onDismiss={isGraph ? dismiss : undefined}
+              />
+            )}
           </Inspector>
         )}
       </div>
     </>
+  );
+}
+
+/** The graph is built once, so give each result its own key. */
+export const Results = memo(function Results(props: Props) {
+  const warnings = <Warnings warnings={props.table.warnings} />;
+  return props.table.rows.length > 0 ? (
+    <>
+      {warnings}
+      <Rows {...props} />
+    </>
+  ) : (
+    <Empty icon={SearchX} title="No results">
+      {warnings}
+    </Empty>
   );
 });

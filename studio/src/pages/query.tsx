@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { useIsMutating, useMutation } from "@tanstack/react-query";
-import { Braces, Clock, ListTree, Play, Square, Waypoints } from "lucide-react";
+import { Braces, Clock, ListTree, Play, Square } from "lucide-react";
 import { type KeyboardEvent, useEffect, useRef, useState } from "react";
 import { errorBody } from "../api/client";
 import { useApi, useRead } from "../api/context";
@@ -16,6 +16,7 @@ import { counted } from "../ui/format";
 import { useLocation } from "../ui/location";
 import { Empty, Failure, Loading } from "../ui/states";
 import { WritePreview } from "../write/preview";
+import { Sample, TypeCounts } from "./overview";
 import { Past, PastMenu } from "./past";
 
 const FIRST_ROWS = 1_000;
@@ -31,6 +32,8 @@ function useDraft(schema: Schema) {
   const { graph } = useApi();
   const [drafts, setDrafts] = useState<Record<string, string>>({});
   const [recalled, setRecalled] = useState<Statement>();
+  // The editor keeps the text that it began with, also after the graph has changed.
+  const [firstSchema] = useState(schema);
   const keyOf = (name: string) => JSON.stringify(["braid-draft", graph, name]);
   const get = (name: string) => drafts[name] ?? sessionStorage.getItem(keyOf(name));
   const set = (texts: Record<string, string>) => {
@@ -41,7 +44,7 @@ function useDraft(schema: Schema) {
   const hasParameters = get("panel") === "open";
   const statement: Statement = {
     lang,
-    query: get(lang) ?? firstQuery(lang, schema),
+    query: get(lang) ?? firstQuery(lang, firstSchema),
     parameters: (hasParameters && get("parameters")) || "",
   };
   const recall = (entry: Statement) => {
@@ -91,7 +94,8 @@ function useExecution() {
     recent.add({ lang, query, parameters });
     read.mutate(request);
   };
-  return { read, recent, run, stop };
+  const clear = () => isWriting || stop();
+  return { read, recent, run, stop, clear };
 }
 
 function Outcome({
@@ -150,14 +154,7 @@ function Outcome({
         onDiscard={stop}
       />
     );
-  return (
-    <Empty icon={Waypoints} title="Run a query to explore the graph">
-      <p>Return nodes, edges or paths to draw them. Click a node to add its neighbours.</p>
-      <p>
-        <kbd>Ctrl Enter</kbd> runs the query, and <kbd>Ctrl Space</kbd> completes a name.
-      </p>
-    </Empty>
-  );
+  return <Sample schema={schema} />;
 }
 
 function RunButtons({
@@ -179,7 +176,7 @@ function RunButtons({
           Stop
         </button>
       ) : (
-        <button className="primary" onClick={() => run(statement)}>
+        <button className="primary" title="Ctrl Enter" onClick={() => run(statement)}>
           <Play />
           Run
         </button>
@@ -209,7 +206,7 @@ function Workbench({ schema }: { schema: Schema }) {
   const { lang, query } = statement;
   const sampled = useRead(["samples", schema], (api) => withSamples(api, schema));
   const execution = useExecution();
-  const { read, recent, run } = execution;
+  const { read, recent, run, clear } = execution;
   const isCurrent = read.variables !== undefined && isSame(read.variables, statement);
   const press = ({ key, ctrlKey, metaKey }: KeyboardEvent) => {
     if (key === "Enter" && (ctrlKey || metaKey)) run(statement);
@@ -219,8 +216,14 @@ function Workbench({ schema }: { schema: Schema }) {
     const next = entries[index + (key === "ArrowUp" ? 1 : -1)];
     if (next) recall(next);
   };
+  const runCypher = (text: string) => {
+    const entry = { lang: "cypher", query: text, parameters: "" } as const;
+    recall(entry);
+    run(entry);
+  };
   return (
     <>
+      <TypeCounts schema={schema} showsSample={read.isIdle} onSample={clear} onRun={runCypher} />
       <section className="card" onKeyDown={press}>
         <header className="bar">
           <Segments<Language>

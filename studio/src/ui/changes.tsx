@@ -38,9 +38,10 @@ export function Ends({ ends: [from, to] }: { ends: [NamedNode, NamedNode] }) {
 /** Captions are not unique, so the id of a node follows its caption. */
 export function NodeName({ node }: { node: NamedNode }) {
   const [caption, id] = [nodeCaption(node), reveal(node.id)];
+  const isRepeated = [id, `${node.labels?.[0] ?? node.type} ${id}`].includes(caption);
   return (
     <>
-      <bdi>{caption}</bdi> {caption !== id && <bdi className="row-id">{id}</bdi>}
+      <bdi>{caption}</bdi> {!isRepeated && <bdi className="row-id">{id}</bdi>}
     </>
   );
 }

@@ -4,6 +4,7 @@ import { diffArrays } from "diff";
 import { isRow, stringify, type Value } from "../api/json";
 import { unwrap } from "../api/typed";
 import { counted } from "./format";
+import { vectorText } from "./vectors";
 
 /** In UTF-16 units. */
 const [CONTEXT, SHORT_TEXT, EXCERPT, DIFFED_TEXT] = [50, 240, 2000, 1_000_000];
@@ -28,6 +29,8 @@ export const SIGN = /(⟨[A-Z][A-Z+\d]+⟩)/;
 export interface Version {
   text: string;
   type: string;
+  /** Present if the value has vectors: the text with their sizes, and their own texts. */
+  brief?: { text: string; vectors: string[] };
 }
 export interface Piece {
   text: string;
@@ -37,16 +40,33 @@ export interface Piece {
 }
 type Line = Version & { flags: Uint8Array };
 
+function joined(items: Version[], type: string, write: (texts: string[]) => string): Version {
+  const text = write(items.map((item) => item.text));
+  const vectors = items.flatMap((item) => item.brief?.vectors ?? []);
+  if (vectors.length === 0) return { text, type };
+  return {
+    text,
+    type,
+    brief: { text: write(items.map((item) => (item.brief ?? item).text)), vectors },
+  };
+}
+
 /** `isTyped`: the value is typed JSON. Undefined stands for a property that is absent. */
 export function versionOf(given: Value | undefined, isTyped = false, isNested = false): Version {
   if (given === undefined || given === null)
     return { text: given === null ? "null" : "not set", type: "" };
   const [marker, value] = isTyped ? unwrap(given) : [undefined, given];
-  const inner = (item: Value) => versionOf(item, isTyped, true).text;
-  if (Array.isArray(value)) return { text: `[${value.map(inner).join(", ")}]`, type: "list" };
+  const inner = (item: Value) => versionOf(item, isTyped, true);
+  if (Array.isArray(value)) {
+    const list = joined(value.map(inner), "list", (texts) => `[${texts.join(", ")}]`);
+    const size = vectorText(value);
+    return size ? { ...list, brief: { text: size, vectors: [list.text] } } : list;
+  }
   if (isRow(value)) {
-    const members = Object.entries(value).map(([name, item]) => `${inner(name)}: ${inner(item)}`);
-    return { text: `{${members.join(", ")}}`, type: "map" };
+    const names = Object.keys(value).map((name) => inner(name).text);
+    const write = (texts: string[]) =>
+      `{${texts.map((text, at) => `${names[at]}: ${text}`).join(", ")}}`;
+    return joined(Object.values(value).map(inner), "map", write);
   }
   if (typeof value === "boolean") return { text: String(value), type: "boolean" };
   if (typeof value !== "string")
@@ -159,13 +179,29 @@ function piecesOf(line: Line, isWhole: boolean): Piece[] {
   return text ? pieces : [{ text: "⟨EMPTY⟩", isChanged: false, isGap: false }];
 }
 
-/** Marks in each version what differs from any other. `label` is its type, where that matters. */
+/** Numbers the versions by their vectors, if those differ. Their sizes alone would look equal. */
+function variantsOf(versions: Version[]): string[] {
+  const keys = versions.map(({ brief }) => brief?.vectors.join());
+  const distinct = [...new Set(keys)].filter((key) => key !== undefined);
+  return keys.map((key) =>
+    key && distinct.length > 1 ? `variant ${distinct.indexOf(key) + 1}` : "",
+  );
+}
+
+/**
+ * Marks in each version what differs from any other. `label` is its type or variant, where that
+ * matters. Vectors appear by their size unless `isWhole`.
+ */
 export function contrast(versions: Version[], isWhole = false) {
-  const lines = versions.map((one) => ({ ...one, flags: new Uint8Array(one.text.length) }));
+  const variants = isWhole ? [] : variantsOf(versions);
+  const lines = versions.map(({ type, brief, text: whole }) => {
+    const text = brief && !isWhole ? brief.text : whole;
+    return { type, text, flags: new Uint8Array(text.length) };
+  });
   const present = lines.filter(({ type }) => type);
   for (const [index, line] of present.entries())
     for (const other of present.slice(index + 1)) flagDifferences(line, other);
-  return lines.map((line) => {
+  return lines.map((line, index) => {
     const { text, type } = line;
     // A string that could pass for a missing value, or beside one for another type.
     const isDisguised =
@@ -173,6 +209,7 @@ export function contrast(versions: Version[], isWhole = false) {
       (/^(null|not set|No such row)$/.test(text) ||
         (present.length < lines.length && /^(true|false|-?[\d.]+)$/.test(text)));
     const hasLabel = isDisguised || present.some((other) => other.type !== type);
-    return { type, label: hasLabel ? type : "", pieces: piecesOf(line, isWhole) };
+    const label = [hasLabel && type, variants[index]].filter(Boolean).join(", ");
+    return { type, label, pieces: piecesOf(line, isWhole) };
   });
 }

@@ -23,6 +23,9 @@ export function useContrast(versions: Version[]) {
   const [isWhole, setWhole] = useState(false);
   const key = JSON.stringify(versions);
   const lines = useMemo(() => contrast(JSON.parse(key), isWhole), [key, isWhole]);
+  const isPartial =
+    versions.some(({ brief }) => brief) ||
+    lines.some(({ pieces }) => pieces.some(({ isGap }) => isGap));
   return {
     lines: lines.map(({ type, label, pieces }, side) => (
       <span key={side} className="value" data-type={type || "blank"}>
@@ -32,7 +35,7 @@ export function useContrast(versions: Version[]) {
         {label && <small> {label}</small>}
       </span>
     )),
-    toggle: (isWhole || lines.some(({ pieces }) => pieces.some(({ isGap }) => isGap))) && (
+    toggle: (isWhole || isPartial) && (
       <button type="button" className="link" onClick={() => setWhole(!isWhole)}>
         {isWhole ? "Show less" : "Show all"}
       </button>

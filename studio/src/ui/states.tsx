@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // What a view shows while it is empty, loading, denied or broken.
 import type { UseQueryResult } from "@tanstack/react-query";
-import { CircleAlert, LoaderCircle, Lock, type LucideIcon } from "lucide-react";
+import { CircleAlert, LoaderCircle, Lock, type LucideIcon, TriangleAlert } from "lucide-react";
 import { Component, type ReactNode } from "react";
 import { errorBody } from "../api/client";
 import { counted, sentence } from "./format";
@@ -55,6 +55,21 @@ export function Failure({
         )}
         {commits > 0 && <p>The graph keeps {counted(commits, "commit")} from before this error.</p>}
         {details?.remedy && <p>{sentence(details.remedy)}.</p>}
+      </div>
+    </div>
+  );
+}
+
+/** The probable mistakes that the server has found in a statement. */
+export function Warnings({ warnings = [] }: { warnings?: string[] }) {
+  if (warnings.length === 0) return null;
+  return (
+    <div className="notice warning strip warnings" role="note" aria-label="Warnings">
+      <TriangleAlert />
+      <div>
+        {warnings.map((warning, index) => (
+          <p key={index}>{sentence(warning)}</p>
+        ))}
       </div>
     </div>
   );

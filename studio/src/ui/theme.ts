@@ -11,6 +11,14 @@ const PALETTE = [
   "#84ad32",
   "#b165dd",
   "#e2604f",
+  "#c9a80e",
+  "#1fb6d4",
+  "#a5714b",
+  "#2f9147",
+  "#d447c4",
+  "#3d68c4",
+  "#f09a8c",
+  "#7c8a4d",
   "#8391a7",
 ] as const;
 const system = matchMedia("(prefers-color-scheme: dark)");

@@ -9,9 +9,10 @@ import type { Schema } from "../api/schema";
 import { type Total, Transaction } from "../api/transaction";
 import { Results } from "../graph/results";
 import { Changes } from "../ui/changes";
+import { describeTotals } from "../ui/commit_title";
 import { Form } from "../ui/controls";
 import { sentence, shorten } from "../ui/format";
-import { Empty, Failure, Loading } from "../ui/states";
+import { Empty, Failure, Loading, Warnings } from "../ui/states";
 import { type Commit, CommitStatus, MessageInput, Totals, useCommit } from "./commit";
 
 type Statement = Body<"transactions/{id}/run">;
@@ -142,8 +143,7 @@ function isRefusal(error: Error | null): boolean {
 }
 
 function titleOf(totals: Total[] = []): string {
-  const types = totals.map(({ type, edge }) => edge ?? (type || "nodes"));
-  return types.length > 0 ? shorten(`Change ${types.join(", ")}`, 72) : "Run a statement";
+  return shorten(sentence(describeTotals(totals)), 120) || "Run a statement";
 }
 
 interface Props {
@@ -165,7 +165,7 @@ function Finished({
   table?: Partial<Table>;
   schema: Schema;
 }) {
-  const { columns = [], rows = [] } = table ?? {};
+  const { columns = [], rows = [], warnings } = table ?? {};
   return (
     <>
       <div className="notice" role="status">
@@ -173,6 +173,7 @@ function Finished({
         {text}
         <Totals totals={totals} />
       </div>
+      <Warnings warnings={warnings} />
       {rows.length > 0 && <Results table={{ columns, rows }} schema={schema} />}
     </>
   );
@@ -214,6 +215,7 @@ export function WritePreview({ statement, schema, isCurrent, onDiscard }: Props)
   };
   return (
     <>
+      <Warnings warnings={staged?.table.warnings} />
       {staged && <StagedRows key={staged.transaction.id} {...{ staged, commit, schema }} />}
       {obstacle && <Obstacle reason={obstacle} branch={api.branch} />}
       {!staged && !obstacle && <Loading />}
