@@ -51,7 +51,8 @@ def _name_by_key(label: str, key: str, strings: dict[str, str]) -> str:
     is_generated = _GENERATED_ID.fullmatch(key)
     if not is_generated and not re.fullmatch("[0-9]+", key):
         return key
-    texts = [text for name, text in strings.items() if re.match(r"[^0-9]*[^\W\d_]", text)
+    texts = [text for name, text in strings.items() if re.search(r"[^\W\d_]", text)
+             and not re.match(r"[0-9]+-[0-9]{2}-[0-9]{2}", text)
              and not _GENERATED_ID.fullmatch(text) and not name.endswith("id")]
     if is_generated and texts:
         return texts[0]
