@@ -294,6 +294,33 @@ class FurtherAttempts(ClaimsCase):
             self.assertEqual(self.attempts_of(job), 2)
         self.assertEqual(self.alone(READ, k=1), [[writer.result() + 1_000_000]])
 
+    def test_attempts_commit_although_their_parameters_change(self):
+        for first in ("CREATE (:Note {at: $at})",
+                      "MATCH (c:C {k: 1}) WHERE $at > 0 RETURN c.n"):
+            def job(transaction, first=first):
+                rows(transaction, first, at=time.time())
+                seen = scalar(transaction, READ, k=1)
+                time.sleep(0.3)
+                rows(transaction, SET, k=2, n=seen)
+            with self.subTest(first), self.steadily(ADD):
+                self.assertIn(self.attempts_of(job), (3, 4))
+
+    def test_conflicts_about_one_row_do_not_make_transactions_about_others_wait(self):
+        for seconds in (0, 3):  # the claims last twice as long as the slower attempt
+            loser = self.holding(READ, k=1, at=seconds)
+            self.alone(ADD, k=1)
+            rows(loser, SET, k=1, n=9)
+            time.sleep(seconds)
+            self.assertRaises(neo4j.exceptions.TransientError, loser.commit)
+        first, second = self.holding(READ, k=2), self.holding(READ, k=3)
+        rows(second, SET, k=3, n=6)
+        second.commit()
+        writer = self.waiter(self.alone, ADD, k=1)  # so the claims of the first one have not lapsed
+        rows(first, SET, k=2, n=5)
+        first.commit()
+        writer.result()
+        self.assertEqual([self.alone(READ, k=k) for k in (1, 2, 3)], [[[3]], [[5]], [[6]]])
+
     def test_the_next_attempt_claims_the_label_that_the_first_one_counted(self):
         def job(transaction):
             count = scalar(transaction, "MATCH (t:Topic) RETURN count(t)")

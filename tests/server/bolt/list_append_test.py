@@ -29,7 +29,7 @@ SEED = int(os.environ.get("BRAID_SEED", "1"))
 TRANSACTIONS = int(os.environ.get("BRAID_APPEND_TRANSACTIONS", sized("20", "100")))
 KEYS = 5
 # The driver's own limit is about six attempts, with pauses that let the others finish.
-ATTEMPTS_MAX = 20
+ATTEMPTS_MAX = 10
 READ = "MATCH (l:List {k: $k}) RETURN l.items"
 APPEND = "MERGE (l:List {k: $k}) SET l.items = coalesce(l.items, []) + $item"
 

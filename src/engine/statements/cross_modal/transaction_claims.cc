@@ -5,6 +5,7 @@
 #include <array>
 #include <atomic>
 #include <map>
+#include <span>
 
 #include "engine/core/graph_core.h"
 #include "engine/statements/session/deferred_reads.h"
@@ -15,13 +16,29 @@ namespace {
 
 constexpr std::int64_t kReservationNsMin = 1'000'000'000;
 constexpr std::int64_t kReservationNsMax = 60'000'000'000;
+/// Longer than the first pauses of a driver between its attempts.
+constexpr std::int64_t kNextAttemptNs = 10'000'000'000;
+
+// The entries about all transactions with one first statement, whatever its parameters are. Each
+// key is an offset from the hash of that statement.
+/// A next attempt has had the same parameters, so the other two entries are not needed.
+constexpr std::uint64_t kRepeatsParametersKey = 1;
+/// The terms that have caused conflicts.
+constexpr std::uint64_t kConflictsKey = 2;
+/// What they claim after two conflicts about one term.
+constexpr std::uint64_t kAnyParametersKey = 3;
+
+bool shares_term(std::span<const table::Term> terms, const std::vector<table::Term>& sorted) {
+  return std::ranges::any_of(
+      terms, [&](table::Term term) { return std::ranges::binary_search(sorted, term); });
+}
 
 /// What the transactions that have lost a conflict leave for their next attempts. Threads: any.
 class LostAttempts {
  public:
   struct Entry {
     /// Sorted.
-    std::vector<table::Term> terms;
+    std::vector<table::Term> terms = {};
     std::uint64_t age = 0;
     std::int64_t limit_ns = 0;
     /// Going ahead of the others has not been enough for an attempt.
@@ -50,7 +67,7 @@ class LostAttempts {
              entry.age == 0 ? lost.age : entry.age,
              std::max(entry.limit_ns, lost.limit_ns),
              entry.must_wait || lost.must_wait,
-             now_ns + kValidNs};
+             std::max(entry.expiry_ns, lost.expiry_ns)};
   }
 
   /// After a commit, so that a steady stream of equal transactions does not stay the oldest.
@@ -70,8 +87,6 @@ class LostAttempts {
 
  private:
   static constexpr std::size_t kEntriesMax = 4'096;
-  /// Longer than the first pauses of a driver between its attempts.
-  static constexpr std::int64_t kValidNs = 10'000'000'000;
 
   mutable env::Mutex mutex_;
   std::map<std::uint64_t, Entry> entries_ BRAID_GUARDED_BY(mutex_);
@@ -84,14 +99,24 @@ Result<bool> TransactionClaims::begin(const QueryText& query, const Parameters& 
   const env::Clock& clock = core_.env().clock;
   began_ns_ = clock.steady_ns();
   statement_ = base::xxh3_128(query.text, base::xxh3_128(options_.actor).low).low;
-  attempts_ = base::xxh3_128(options_.branch, statement_).low + hash_of_parameters(parameters);
+  on_branch_ = base::xxh3_128(options_.branch, statement_).low;
+  attempts_ = on_branch_ + hash_of_parameters(parameters);
   auto& all = core_.slot<LostAttempts>();
-  std::optional<LostAttempts::Entry> lost = all.find(attempts_, *began_ns_);
+  std::uint64_t key = attempts_;
+  std::optional<LostAttempts::Entry> lost = all.find(key, *began_ns_);
+  if (lost) {
+    all.add(on_branch_ + kRepeatsParametersKey, {.expiry_ns = *began_ns_ + kReservationNsMax},
+            *began_ns_);
+  } else if (!all.find(on_branch_ + kRepeatsParametersKey, *began_ns_)) {
+    key = on_branch_ + kAnyParametersKey;
+    lost = all.find(key, *began_ns_);
+  }
   // It may only be going to read.
   if (!lost || !core_.enter(write::Method::apply, options_)) return false;
-  is_further_attempt_ = true;
+  followed_ = key;
   BRAID_ASSIGN(write::Claimant* const own, claimant());
-  const bool may_wait = lost->must_wait || !all.has_reader(statement_);
+  // With other parameters, it may be about other rows.
+  const bool may_wait = lost->must_wait || (key == attempts_ && !all.has_reader(statement_));
   if (own->reserve(std::move(lost->terms), lost->age, lost->limit_ns, may_wait)) BRAID_TRY(wait());
   began_ns_ = clock.steady_ns();
   return true;
@@ -146,8 +171,8 @@ void TransactionClaims::end_as_reader() {
 }
 
 void TransactionClaims::end(bool has_committed) {
-  if (has_committed && is_further_attempt_ && claimant_)
-    core_.slot<LostAttempts>().set_age(attempts_, claimant_->table().next_age());
+  if (has_committed && followed_ && claimant_)
+    core_.slot<LostAttempts>().set_age(*followed_, claimant_->table().next_age());
   abandon();
 }
 
@@ -164,15 +189,31 @@ void TransactionClaims::end_after_conflict(const table::Footprint& read, BranchI
   terms.erase(std::unique(terms.begin(), terms.end()), terms.end());
   const auto unchanged = std::ranges::partition(
       terms, [&](table::Term term) { return table.was_written({&term, 1}, snapshot); });
-  if (unchanged.size() == terms.size()) {
-    const std::vector<table::Term> scanned = write::terms_of_scans(read, branch);
-    terms.insert(terms.begin(), scanned.begin(), scanned.end());
+  std::vector<table::Term> causes(terms.begin(), unchanged.begin());
+  if (causes.empty()) {
+    causes = write::terms_of_scans(read, branch);
+    terms.insert(terms.begin(), causes.begin(), causes.end());
   }
   const std::uint64_t age = claimant_->age() != 0 ? claimant_->age() : table.next_age();
   const std::int64_t limit_ns =
       std::clamp(claimant_->needed_ns(*began_ns_), kReservationNsMin, kReservationNsMax);
-  core_.slot<LostAttempts>().add(attempts_, {std::move(terms), age, limit_ns, is_further_attempt_},
-                                 core_.env().clock.steady_ns());
+  auto& all = core_.slot<LostAttempts>();
+  const std::int64_t now_ns = core_.env().clock.steady_ns();
+  const std::int64_t expiry_ns = now_ns + kNextAttemptNs;
+  const auto has_cause = [&](std::uint64_t key) {
+    const auto earlier = all.find(on_branch_ + key, now_ns);
+    return earlier && shares_term(causes, earlier->terms);
+  };
+  if (followed_ != attempts_) {
+    if (has_cause(kConflictsKey)) {
+      const bool must_wait = followed_ && has_cause(kAnyParametersKey);
+      all.add(on_branch_ + kAnyParametersKey, {terms, age, limit_ns, must_wait, expiry_ns}, now_ns);
+    }
+    // The next conflict comes only at the end of the next attempt.
+    all.add(on_branch_ + kConflictsKey, {.terms = causes, .expiry_ns = expiry_ns + limit_ns},
+            now_ns);
+  }
+  all.add(attempts_, {std::move(terms), age, limit_ns, followed_ == attempts_, expiry_ns}, now_ns);
 }
 
 }  // namespace braid::engine

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // The claims of one transaction (txn/write/claims.h), and what it leaves for its next attempt if it
-// loses a conflict. The next attempt has the same actor, branch and first statement.
+// loses a conflict. The next attempt has the same actor, branch, first statement and parameters.
+// Parameters may change between attempts, as a time does. So after two conflicts about one row,
+// any parameters count, unless an attempt has recently repeated those of an earlier one.
 // Threads: one at a time.
 #pragma once
 
@@ -55,10 +57,12 @@ class TransactionClaims {
   /// The exclusive terms of its statements.
   std::vector<table::Term> written_;
   std::optional<std::int64_t> began_ns_;
-  /// Hashes of its first statement, with and without the parameters.
-  std::uint64_t attempts_ = 0;
+  /// Hashes of its actor and first statement: alone, with the branch, and also with the parameters.
   std::uint64_t statement_ = 0;
-  bool is_further_attempt_ = false;
+  std::uint64_t on_branch_ = 0;
+  std::uint64_t attempts_ = 0;
+  /// The key of the lost attempt whose claims it has begun with.
+  std::optional<std::uint64_t> followed_;
 };
 
 }  // namespace braid::engine
