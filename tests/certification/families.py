@@ -6,7 +6,9 @@ from, which the steps in FIXTURES make. They are entries of the same form.
 A family's `setup` lists further steps of its own.
 """
 
+import base64
 import dataclasses
+import hashlib
 import json
 import typing
 
@@ -35,9 +37,16 @@ INDEXED_SCHEMA = SCHEMA.replace("name: String", "name: String @index  email: Str
 
 # More text than a record of the log takes (1 MiB): such a change goes into files first.
 LONG = "long text " * 4000
+
+
+def noise(seed, length):
+    """Text that keeps three quarters of its size in a compressed file."""
+    return base64.b64encode(hashlib.shake_128(str(seed).encode()).digest(length // 4 * 3)).decode()
+
+
 # 17 rows of this are more than 64 MiB. Files of that size are confirmed before they are published:
 # from then on whoever comes next finishes the change.
-HUGE = "a very long text " * (1 << 18)
+HUGE = noise(0, 5_400_000)
 
 # Recovers the log, and adds nothing to it.
 IDLE_WRITER = ["mutate", "graph", "--json", "-e", 'query q() { delete City where slug = "none" }']

@@ -9,12 +9,10 @@ import crashes
 import takeover
 import tracing
 from checks import demand
+from families import noise
 
 # name: bytes of input, at least; memory
-SIZES = {"2GB": (2 << 30, "1G"), "100MB": (100 << 20, "64M")}
-NOTE = "a note of some length " * 17
-# Its multiples do not compress. A load is confirmed only if its files have 64 MiB.
-NOISE = 3 ** 161
+SIZES = {"2GB": (2 << 30, "1G"), "120MB": (120 << 20, "64M")}
 NEXT_WRITER = ["mutate", "graph", "--json", "-e",
                'query q() { insert Person { slug: "l1-next", name: "Next", count: 1 } }']
 
@@ -26,7 +24,7 @@ def write_input(path, size):
         while file.tell() < size:
             file.write("".join(
                 f'{{"type":"Person","data":{{"slug":"l{i}","name":"L","count":{i},'
-                f'"note":"{i} {NOTE}{i * NOISE % 2 ** 256:064x}"}}}}\n'
+                f'"note":"{i} {noise(i, 440)}"}}}}\n'
                 f'{{"edge":"Knows","from":"l{i}","to":"l{i // 2}","data":{{}}}}\n'
                 for i in range(people, people + 1000)))
             people += 1000

@@ -67,7 +67,7 @@ PARTS = {
                             quick=["load_staged", "load_confirmed"]),
     "recoveries": Part(list(recoveries.SUBJECTS), recoveries.points, recoveries.judge,
                        quick=["abandoned", "refused"]),
-    "large": Part(list(large.SIZES), large.points, large.judge, is_sampled=False, quick=["100MB"]),
+    "large": Part(list(large.SIZES), large.points, large.judge, is_sampled=False, quick=["120MB"]),
     "kills": of_families(crashes.kills, crashes.judge_kill, is_raced=True),
     "server": Part([servers.CONCURRENT, *servers.SERVED], servers.points, servers.judge,
                    quick=[servers.CONCURRENT, "cypher", "load_staged", "merge_delete"]),

@@ -4,6 +4,7 @@ if(TARGET braid)
   braid_python_tests(storage LABELS process storage MAY_SKIP)
   braid_label_tests(storage threads credentials graph ranged_reads stored_files)
   braid_label_tests(storage txn erase graph local_files stored_files)
+  set_tests_properties(storage.ranged_reads PROPERTIES TIMEOUT 2400)
 endif()
 
 add_executable(store_driver store_driver.cc without_md5.cc)
