@@ -18,7 +18,7 @@ namespace {
 
 void read_as_key_list(const archive::Folder& folder, std::string_view bytes) {
   archive::BlockWriter writer(folder, "image");
-  for (const std::string_view entry : {"\1a\2x", "\1m\2y", "\1t\2z"})
+  for (const std::string_view entry : {"\1a\2x", "\1r\2y", "\1t\2z"})
     if (!writer.add(0, entry)) std::abort();
   if (!writer.add_appendix(bytes)) std::abort();
   const auto parts = archive::ImageParts::open(folder, *writer.finish());
