@@ -165,6 +165,8 @@ class GraphCore : public std::enable_shared_from_this<GraphCore> {
   const history::Names& names() const { return *names_; }
   /// The root that readers get: of a read-only core, after looking for what the writer has done.
   Result<std::shared_ptr<const manifest::Root>> root();
+  /// As engine::catch_up().
+  Status catch_up();
   /// `unavailable` once close() has begun.
   Status check_open() const;
   /// `read_only` for a graph that was opened for reading.

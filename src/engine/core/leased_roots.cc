@@ -3,6 +3,7 @@
 
 #include <utility>
 
+#include "engine/core/access/permit.h"
 #include "engine/core/graph_core.h"
 #include "storage/remote/storage.h"
 
@@ -52,6 +53,23 @@ Result<std::shared_ptr<const manifest::Root>> GraphCore::follow_with_lease() {
   }
   if (present->layers != before->layers) fragments_->close_unnamed(*present->layers);
   return LeasedRoots::attach(present, std::move(pin));
+}
+
+Status GraphCore::catch_up() {
+  BRAID_TRY(check_open());
+  if (leased_roots_ != nullptr) {
+    const auto before = roots_.get();
+    const auto present = follow();
+    if (present && (*present)->layers != before->layers)
+      fragments_->close_unnamed(*(*present)->layers);
+    if (present) return Unit{};
+  }
+  BRAID_TRY(root());  // a cleanup may have deleted what the replay needed
+  return Unit{};
+}
+
+Status catch_up(const Graph& graph) {
+  return Permit(graph).run({need::any_branch()}, [](GraphCore& core) { return core.catch_up(); });
 }
 
 Result<std::optional<Position>> GraphCore::oldest_reader() {

@@ -7,6 +7,7 @@
 #include <set>
 
 #include "base/env/mutex.h"
+#include "braid/graph.h"
 #include "storage/directory/reader_leases.h"
 #include "storage/manifest/root.h"
 
@@ -32,5 +33,9 @@ class LeasedRoots : public std::enable_shared_from_this<LeasedRoots> {
   env::Mutex mutex_;
   std::multiset<Position> pinned_ BRAID_GUARDED_BY(mutex_);
 };
+
+/// Replays what the writer has done, so that the next read need not. It reads no rows, so it takes
+/// no lease, and a cleanup that runs meanwhile keeps nothing for it.
+Status catch_up(const Graph& graph);
 
 }  // namespace braid::engine

@@ -11,6 +11,7 @@
 #include "base/util/coding.h"
 #include "base/util/hash.h"
 #include "braid/schemaless.h"
+#include "engine/core/leased_roots.h"
 #include "server/http/served_connection.h"
 #include "storage/remote/store/stores.h"
 
@@ -205,7 +206,7 @@ Status SharedGraph::poll() {
   } else if (net::steady_ms() - caught_up_ms_ >=
              lease.lease_ms * (caught_up_ms_ > active_ms_ ? kLeasesBetweenIdleReads : 1)) {
     // Otherwise the first request after a quiet period would have to replay all of it.
-    BRAID_TRY(served_->graph.read());
+    BRAID_TRY(engine::catch_up(served_->graph));
     caught_up_ms_ = net::steady_ms();
   }
   return Unit{};

@@ -28,6 +28,8 @@ constexpr int kMissedBlocksMax = 3;
 constexpr std::uint64_t kScatteredFileBytesMax = std::uint64_t{2} << 20;
 
 Error missing_as_damage(const Error& error, const std::string& path) {
+  if (error.code() == ErrorCode::corrupt && error.detail("remedy") == nullptr)
+    return damaged(path, "cannot be read whole").with("cause", error.message());
   return error.code() == ErrorCode::not_found ? damaged(path, "is missing") : error;
 }
 

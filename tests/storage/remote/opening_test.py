@@ -122,6 +122,23 @@ class OnEveryBackEnd:
         self.wait_until(lambda: follower.request("POST", "/graphs/g/commands/mutate", {
             "query": claim("other", 99)}).status == 422)
 
+    def test_a_server_without_queries_follows_the_log_without_a_lease(self):
+        self.create(rows=[node("a")])
+        self.environment["BRAID_LEASE_MS"] = "1000"
+        writer = self.serve(graphs=[f"g={self.graph}"])
+        self.use_machine("follower")
+        self.serve(graphs=[f"g={self.graph}"])
+
+        def leases():
+            return [key for key in self.service.keys(self.name) if key.startswith("readers/")]
+
+        self.wait_until(lambda: not leases())
+        for number in range(10):  # it follows once in each lease period
+            writer.request("POST", "/graphs/g/commands/mutate", {"query": claim(number, number)})
+            time.sleep(0.25)
+            self.assertEqual(leases(), [])
+        self.assertEqual(self.count(), 11)
+
     @extended
     def test_repair_rebuilds_a_lost_image(self):
         self.create(rows=[node("a")])
@@ -201,6 +218,21 @@ class PostgresTest(OnEveryBackEnd, OpeningCase):
     @classmethod
     def setUpClass(cls):
         cls.service = cls.enterClassContext(Postgres())
+
+    @extended
+    def test_repair_rebuilds_an_image_that_lacks_a_chunk(self):
+        self.create(rows=[node("a")])
+        self.load(people(0))
+        self.service.sql(
+            "DELETE FROM braid_chunks WHERE chunk = 0 AND id IN (SELECT id FROM braid_objects "
+            "WHERE graph = :'g' AND key = :'k')", g=self.name, k=self.images()[-1])
+        self.use_machine("other")
+        self.assertEqual(self.count(), 1 + PEOPLE)
+        self.assertIn("braid repair", str(self.json("verify", status=6)["findings"]))
+        self.braid("repair")
+        self.use_machine("new")
+        self.check_taken(5)
+        self.verify()
 
 
 if __name__ == "__main__":
