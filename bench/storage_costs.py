@@ -17,6 +17,7 @@ from collections.abc import Callable
 from storage_workload import (
     DEFAULT_LEASE_MS,
     PACKED_COMMITS,
+    PACKING_ROUNDS_MAX,
     Documents,
     Graph,
     Site,
@@ -87,16 +88,22 @@ class Column:
 
             def read_across_packing() -> None:
                 with repeating(lambda: across.append(read())):
-                    graph.pack_on(writer)
+                    packed.append(graph.packs_on(writer))
                     time.sleep(1)
                 across.append(read())
 
             before: list[float] = []
             across: list[float] = []
-            graph.commit_on(writer, PACKED_COMMITS)
+            packed: list[bool] = []
             read()
             self.site.measure(lambda: before.extend(read() for _ in range(10)))
-            traffic = self.site.measure(read_across_packing)
+            while not any(packed):
+                if len(packed) == PACKING_ROUNDS_MAX:
+                    raise AssertionError("the log was not packed")
+                graph.commit_on(writer, PACKED_COMMITS)
+                read()
+                across.clear()
+                traffic = self.site.measure(read_across_packing)
         return (f"Slowest read {max(across) * 1000:.0f} ms (before: {max(before) * 1000:.0f} ms), "
                 f"{megabytes(traffic.down)}"), traffic
 

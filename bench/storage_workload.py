@@ -31,6 +31,7 @@ DEFAULT_LEASE_MS = 3000
 SETTLING_SECONDS = 12  # servers count as idle after ten seconds without a write
 EDGES_PER_NODE = 5
 PACKED_COMMITS = 600  # `optimize` packs 512 or more
+PACKING_ROUNDS_MAX = 30  # of so many commits; a packing is due after at most 8,192
 SCHEMA = """
 node Doc { k: I64 @key, n: I64 @index, body: String }
 edge Link: Doc -> Doc
@@ -225,11 +226,11 @@ class Graph:
         name = self.url.replace("=", "/").rpartition("/")[2]
         return {key for key in self.site.service.keys(name) if key.startswith("archive/")}
 
-    def pack_on(self, server: Server) -> None:
+    def packs_on(self, server: Server) -> bool:
+        """Runs `optimize`, which packs only after enough commits for the size of the image."""
         before = self.archive()
         server.call("commands/optimize", {})
-        if not self.archive() - before:
-            raise AssertionError("the log was not packed")
+        return bool(self.archive() - before)
 
     @contextlib.contextmanager
     def three_servers(self, *options: str) -> Iterator[list[Server]]:

@@ -259,11 +259,8 @@ bool has_one_start(const algebra::Relation& relation) {
 // The statistics of a schemaless graph are samples of its rows, which may have to be downloaded.
 bool has_remote_statistics(const Source& source) {
   const schema::Schema& schema = source.image.schema();
-  if (!schema.is_schemaless() || source.image.is_restricted()) return false;
-  const auto fragments = source.image.fragments(schema.node_types()[0].id);
-  if (!fragments || fragments->empty()) return false;
-  const auto size_of = [](const table::PinnedFragment& pinned) { return pinned.pin->size_bytes; };
-  return source.indexes.is_remote(*std::ranges::max_element(*fragments, {}, size_of)->pin);
+  return schema.is_schemaless() && !source.image.is_restricted() &&
+         has_remote_fragments(source, schema.node_types()[0].id);
 }
 
 }  // namespace
@@ -327,6 +324,13 @@ double flushed_rows(const table::Image& image, TableId table) {
   for (const table::PinnedFragment& pinned : *fragments)
     rows += pinned.pin->summary.rows - (pinned.deletes == nullptr ? 0 : pinned.deletes->rows);
   return static_cast<double>(rows);
+}
+
+bool has_remote_fragments(const Source& source, TableId table) {
+  const auto fragments = source.image.fragments(table);
+  if (!fragments || fragments->empty()) return false;
+  const auto size_of = [](const table::PinnedFragment& pinned) { return pinned.pin->size_bytes; };
+  return source.indexes.is_remote(*std::ranges::max_element(*fragments, {}, size_of)->pin);
 }
 
 }  // namespace braid::runtime

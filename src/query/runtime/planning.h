@@ -26,6 +26,8 @@ bool have_sizes_changed(const std::vector<PlannedSize>& sizes, const Source& sou
 
 /// The rows in a table's fragments, including those that were replaced after the last flush.
 double flushed_rows(const table::Image& image, TableId table);
+/// Whether reading the table may take many requests to a back end.
+bool has_remote_fragments(const Source& source, TableId table);
 /// Reads no row. It includes the unflushed rows if a statement has numbered them.
 double estimated_rows(const Source& source, TableId table);
 

@@ -40,6 +40,8 @@ struct LookUps {
   double count = 0;
   /// About how many take as long as it takes to number the table.
   double worth = 0;
+  /// Each may wait for a back end several times, which takes longer than opening a stored view.
+  bool are_remote = false;
 };
 
 class ImageViews : public std::enable_shared_from_this<ImageViews> {

@@ -15,6 +15,7 @@ sys.path += [str(SOURCE / "bench"), str(SOURCE / "tests/support")]
 from storage_workload import (  # noqa: E402
     EDGES_PER_NODE,
     PACKED_COMMITS,
+    PACKING_ROUNDS_MAX,
     Documents,
     Graph,
     Site,
@@ -129,14 +130,17 @@ class Costs:
             query, rows = graph.load_unique_values(values)
             with graph.writer_and_reader() as (writer, reader):
                 for event in "packing", "cleanup":
-                    graph.commit_on(writer, PACKED_COMMITS)
-                    expect(reader.rows(query), rows)
-                    with self.site.proxy.meter.measure(in_waves=True) as traffic:
-                        if event == "packing":
-                            graph.pack_on(writer)
-                        else:
-                            writer.call("commands/cleanup", {"keep": 1, "yes": True})
+                    for _ in range(PACKING_ROUNDS_MAX):
+                        graph.commit_on(writer, PACKED_COMMITS)
                         expect(reader.rows(query), rows)
+                        with self.site.proxy.meter.measure(in_waves=True) as traffic:
+                            if event == "cleanup":
+                                writer.call("commands/cleanup", {"keep": 1, "yes": True})
+                            has_happened = event == "cleanup" or graph.packs_on(writer)
+                            expect(reader.rows(query), rows)
+                        if has_happened:
+                            break
+                    self.assertTrue(has_happened, "the log was not packed")
                     with self.subTest(event, values=values):
                         self.check(traffic, requests=OPEN_REQUESTS, round_trips=READ_ROUND_TRIPS,
                                    down=OVERHEAD_BYTES + PACKED_COMMITS * KB)

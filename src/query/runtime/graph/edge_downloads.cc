@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // What an EdgeReader downloads ahead when its graph is in shared storage.
 #include <algorithm>
+#include <string>
 #include <utility>
+#include <vector>
 
 #include "query/runtime/graph/edge_reader.h"
 #include "storage/schema/schemaless.h"
@@ -11,6 +13,35 @@ namespace {
 
 /// A limit may end the statement before it gets to the later nodes.
 constexpr std::size_t kNodesAheadMax = 256;
+/// Of one node, when its edges are looked up by its id. More edges make the topology due.
+constexpr std::size_t kEndsAheadMax = 32;
+
+Status load_labels(const table::RowPointer& row) {
+  const auto* const at = std::get_if<table::FragmentPointer>(&row.place);
+  return at == nullptr ? Status(Unit{}) : at->fragment->load(at->place, schema::kLabelsProperty);
+}
+
+/// In a schemaless graph, it also loads the labels of the edges and of their other ends.
+Status load_edges(const table::Image& image, const schema::EdgeType& type, std::string_view node,
+                  state::Direction direction) {
+  std::vector<std::pair<table::RowPointer, std::string>> edges;
+  BRAID_TRY(image.edges(type.id, node, direction, [&](const table::AdjacentEdge& found) -> Status {
+    if (type.is_schemaless && edges.size() < kEndsAheadMax)
+      edges.emplace_back(found.pointer, found.other);
+    return Unit{};
+  }));
+  return env::read_together(2 * edges.size(), [&](std::size_t i) -> Status {
+    const table::RowPointer& edge = edges[i / 2].first;
+    if (i % 2 == 0) return load_labels(edge);
+    std::string end = edges[i / 2].second;
+    if (end.empty()) {
+      BRAID_ASSIGN(const table::StoredRow stored, image.read(type.id, edge));
+      end = direction == state::Direction::kOut ? stored.row.dst : stored.row.src;
+    }
+    BRAID_ASSIGN(const auto row, image.find(image.schema().from_type(type).id, end));
+    return row ? load_labels(*row) : Status(Unit{});
+  });
+}
 
 }  // namespace
 
@@ -39,9 +70,9 @@ std::function<Status()> EdgeReader::read_of(const Route& route, Element node) co
   const bool tests_labels = far_labels_ != nullptr;
   const bool tests_types = !types_.empty();
   if (route.topology == nullptr) {
-    return [&image = graph_.context().source.image.whole(), table = route.edges->type().id,
+    return [&image = graph_.context().source.image.whole(), &type = *route.edges->edge_type(),
             direction = route.direction, id = route.near->deferred_id(node)] {
-      return image.edges(table, id(), direction, [](const auto&) { return Status(Unit{}); });
+      return load_edges(image, type, id(), direction);
     };
   }
   if (narrowest(route).first != route.topology.get()) return nullptr;  // a selection is in memory

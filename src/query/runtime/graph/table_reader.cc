@@ -27,11 +27,12 @@ bool LookupMeter::is_view_due(TableId table, std::uint64_t lookups, const ReadCo
     if (const schema::EdgeType* const edge = image.schema().edge_type(table)) {
       rows += flushed_rows(image, image.schema().from_type(*edge).id);
       rows += flushed_rows(image, image.schema().to_type(*edge).id);
+      are_remote_ = has_remote_fragments(context.source, table);
     }
     worth_ = rows / context.options.rows_per_lookup;
   }
-  return context.source.views.are_many({table, static_cast<double>(count_), worth_}, image,
-                                       context.source.keeps_image);
+  return context.source.views.are_many({table, static_cast<double>(count_), worth_, are_remote_},
+                                       image, context.source.keeps_image);
 }
 
 TableReader::TableReader(std::size_t position, ReadContext& context)

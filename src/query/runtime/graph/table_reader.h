@@ -54,6 +54,7 @@ class LookupMeter {
   std::uint64_t count_ = 0;
   std::uint64_t next_check_ = 0;
   double worth_ = 0;
+  bool are_remote_ = false;
 };
 
 class TableReader {
