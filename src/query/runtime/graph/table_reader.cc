@@ -27,7 +27,8 @@ bool LookupMeter::is_view_due(TableId table, std::uint64_t lookups, const ReadCo
     if (const schema::EdgeType* const edge = image.schema().edge_type(table)) {
       rows += flushed_rows(image, image.schema().from_type(*edge).id);
       rows += flushed_rows(image, image.schema().to_type(*edge).id);
-      are_remote_ = has_remote_fragments(context.source, table);
+      are_remote_ = has_remote_fragments(context.source, table) ||
+                    has_remote_fragments(context.source, image.schema().from_type(*edge).id);
     }
     worth_ = rows / context.options.rows_per_lookup;
   }
