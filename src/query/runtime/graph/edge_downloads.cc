@@ -13,7 +13,7 @@ namespace {
 
 /// A limit may end the statement before it gets to the later nodes.
 constexpr std::size_t kNodesAheadMax = 256;
-/// Of one node, when its edges are looked up by its id. More edges make the topology due.
+/// The most edges of one node whose other ends are looked up ahead.
 constexpr std::size_t kEndsAheadMax = 32;
 
 Status load_labels(const table::RowPointer& row) {
@@ -21,7 +21,8 @@ Status load_labels(const table::RowPointer& row) {
   return at == nullptr ? Status(Unit{}) : at->fragment->load(at->place, schema::kLabelsProperty);
 }
 
-/// In a schemaless graph, it also loads the labels of the edges and of their other ends.
+/// In a schemaless graph, it also loads the labels of the edges and of their other ends. Such a
+/// graph has one table of nodes, so the direction does not decide where an end is.
 Status load_edges(const table::Image& image, const schema::EdgeType& type, std::string_view node,
                   state::Direction direction) {
   std::vector<std::pair<table::RowPointer, std::string>> edges;
