@@ -44,7 +44,7 @@ class StandardConsole final : public Console {
 
   void show_progress(std::string_view text) override {
     if (!env::is_terminal(env::StandardStream::error)) return;
-    if (is_dumb_terminal()) return;
+    if (is_dumb_terminal() || env::environment_variable("BRAID_PROGRESS") == "0") return;
     shows_progress_ = !text.empty();
     static_cast<void>(
         env::write_standard(env::StandardStream::error, fmt::format("\r{}\x1b[K", text)));
