@@ -229,6 +229,10 @@ struct Receipt {
   bool replayed = false;
   /// One for each operation of a Transaction, in order.
   std::vector<DomainResult> results = {};
+  /// The vectors (embedding.h) that were not computed because no endpoint is configured, and those
+  /// that stayed although they may belong to another text. Neither count is stored for a replay.
+  std::uint64_t vectors_missing = 0;
+  std::uint64_t vectors_stale = 0;
   friend bool operator==(const Receipt&, const Receipt&) = default;
 };
 

@@ -40,6 +40,10 @@ Value shown_index_options(const schema::NamedDeclaration& index) {
       settings = columnar::make_fields({{"vector.dimensions", std::int64_t{index.dimensions}}});
     columnar::append_field(settings, "vector.similarity_function",
                            std::string(cypher::similarity_name(index.metric)));
+    if (index.computes_vectors())
+      columnar::append_field(settings, "embed.source", index.embed_source);
+    if (!index.embed_model.empty())
+      columnar::append_field(settings, "embed.model", index.embed_model);
   }
   return columnar::make_fields(
       {{"indexConfig", std::move(settings)}, {"indexProvider", index_provider(index)}});

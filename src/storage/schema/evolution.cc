@@ -202,10 +202,9 @@ class TypeComparison {
 
   Annotations with_embed(TypeRef type, std::size_t property, bool is_earlier) const {
     Annotations out = annotations_of(*type.record, property);
-    if (const Embed* const embed = type.is_edge ? nullptr : type.node()->embed_of(property)) {
-      out["embed"] = embed_text(
-          member_name(type, {Member::Kind::property, embed->source}, is_earlier), embed->model);
-    }
+    const Embed* const embed = type.is_edge ? nullptr : type.node()->embed_of(property);
+    if (embed != nullptr && embed->index == nullptr)
+      out["embed"] = embed_text(member_name(type, embed->text(), is_earlier), embed->model);
     return out;
   }
 

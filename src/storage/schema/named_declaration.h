@@ -90,6 +90,10 @@ struct NamedDeclaration {
   /// Of a vector index. The metric is cosine or l2. Zero dimensions admit vectors of any length.
   Metric metric = Metric::cosine;
   std::uint32_t dimensions = 0;
+  /// Of a vector index that computes its vectors (Embed): the property with the text, and the
+  /// model, which is empty for the configured one.
+  std::string embed_source;
+  std::string embed_model;
   /// Of Kind::merge.
   MergeRule rule = MergeRule::greatest;
   /// Of Kind::load.
@@ -103,13 +107,15 @@ struct NamedDeclaration {
   bool is_unique() const { return kind == Kind::unique || kind == Kind::key; }
   /// Whether table::validate_row() checks it.
   bool constrains_values() const { return restricts_rows() && kind != Kind::unique; }
+  bool computes_vectors() const { return !embed_source.empty(); }
   bool is_greatest_rule() const { return kind == Kind::merge && rule == MergeRule::greatest; }
 
   friend bool operator==(const NamedDeclaration& a, const NamedDeclaration& b) {
     return a.name == b.name && a.kind == b.kind && a.is_edge == b.is_edge && a.labels == b.labels &&
            a.properties == b.properties && a.types == b.types && a.analyzer == b.analyzer &&
            a.metric == b.metric && a.dimensions == b.dimensions && a.rule == b.rule &&
-           a.clauses == b.clauses;
+           a.clauses == b.clauses && a.embed_source == b.embed_source &&
+           a.embed_model == b.embed_model;
   }
 };
 

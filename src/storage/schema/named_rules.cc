@@ -11,6 +11,7 @@
 
 #include "base/util/ascii.h"
 #include "base/util/utf8.h"
+#include "storage/schema/embedding_index.h"
 #include "storage/schema/evolution.h"
 #include "storage/schema/named_syntax.h"
 #include "storage/schema/schemaless.h"
@@ -93,7 +94,7 @@ bool is_tied(const RecordType& type, bool is_edge, std::size_t property) {
     return std::ranges::count(members, Member{Member::Kind::property, property}) > 0;
   };
   const auto embeds_it = [&](const Embed& embed) {
-    return embed.source == property || embed.property == property;
+    return embed.index == nullptr && (embed.source == property || embed.property == property);
   };
   return has_it(type.key) || std::ranges::any_of(own_uniques(type), has_it) ||
          (!is_edge && std::ranges::any_of(static_cast<const NodeType&>(type).embeds, embeds_it));
@@ -183,6 +184,7 @@ void attach_to_table(const NamedPointer& declaration, RecordType& type) {
   type.named.push_back(declaration);
   if (declaration->constrains_values()) type.has_named_value_constraints = true;
   if (declaration->is_greatest_rule()) type.has_greatest_rule = true;
+  if (declaration->computes_vectors()) attach_embed(declaration, static_cast<NodeType&>(type));
   if (type.is_schemaless) {
     if (declaration->restricts_rows()) attach_to_label(declaration, type);
   } else if (declaration->is_unique()) {
@@ -204,6 +206,7 @@ void attach_to_table(const NamedPointer& declaration, RecordType& type) {
 /// Leaves the table as if only the others had been attached.
 void detach_from_table(const NamedPointer& gone, RecordType& type) {
   type.named.erase(std::ranges::find(type.named, gone).index());
+  if (gone->computes_vectors()) detach_embed(static_cast<NodeType&>(type));
   type.has_named_value_constraints =
       type.has_named_value_constraints &&
       std::ranges::any_of(type.named, &NamedDeclaration::constrains_values);
@@ -299,6 +302,8 @@ Status check_named(const NamedDeclaration& declaration) {
                               is_search_index(declaration)));
   }
   BRAID_TRY(check_name_list(declaration, declaration.properties, "property", may_be_composite));
+  if (const std::string problem = problem_of_embed(declaration); !problem.empty())
+    return named_error(declaration, problem);
   if (declaration.kind != NamedKind::fulltext) return Unit{};
   const auto language = language_of_analyzer(declaration.analyzer);
   if (!language)
@@ -347,6 +352,10 @@ Status Schema::add_named(const NamedDeclaration& declaration) {
                                         ? "it is declared twice; keep one"
                                         : "another index or constraint has this name; rename one");
   BRAID_ASSIGN(const auto tables, checked_tables(*this, declaration));
+  for (std::size_t i = 0; i < tables.size() && declaration.computes_vectors(); ++i) {
+    const std::string problem = problem_of_embed(declaration, node_types_[tables[i]]);
+    if (!problem.empty()) return named_error(declaration, problem);
+  }
   named_labels_ += label_count(declaration);
   named_members_ += tables.size() * declaration.properties.size();
   if (named_.size() == kNamedDeclarationsMax || named_members_ > kAttachedMembersMax ||

@@ -101,6 +101,23 @@ Status read_search_settings(TokenReader& tokens, NamedDeclaration& out) {
   return Unit{};
 }
 
+Status read_embed(TokenReader& tokens, NamedDeclaration& out) {
+  BRAID_ASSIGN(const bool has_embed, tokens.next_is(TokenKind::identifier, "embed"));
+  if (!has_embed) return Unit{};
+  BRAID_TRY(tokens.next());
+  BRAID_TRY(tokens.expect_symbol("(", "\"(\" and the property with the text"));
+  BRAID_ASSIGN(Token source, read_quotable(tokens, "the property with the text"));
+  if (source.text.empty()) return expected(source, "the property with the text");
+  out.embed_source = std::move(source.text);
+  BRAID_ASSIGN(const bool has_model, tokens.take_symbol(","));
+  if (has_model) {
+    BRAID_ASSIGN(Token model, read_quotable(tokens, "a model's name"));
+    out.embed_model = std::move(model.text);
+  }
+  BRAID_TRY(tokens.expect_symbol(")", "\")\""));
+  return Unit{};
+}
+
 std::string quoted_if_needed(const std::string& name) {
   return base::is_identifier(name) && name != "lookup" ? name : string_literal(name);
 }
@@ -146,6 +163,7 @@ Result<NamedDeclaration> parse_named(TokenReader& tokens, bool is_constraint) {
   }
   if (out.kind == Kind::fulltext || out.kind == Kind::vector)
     BRAID_TRY(read_search_settings(tokens, out));
+  if (out.kind == Kind::vector) BRAID_TRY(read_embed(tokens, out));
   return out;
 }
 
@@ -196,6 +214,11 @@ std::string print(const NamedDeclaration& declaration) {
   if (declaration.kind == Kind::vector) {
     out += fmt::format("({}", kMetricWords[static_cast<std::size_t>(declaration.metric)]);
     out += declaration.dimensions == 0 ? ")" : fmt::format(", {})", declaration.dimensions);
+  }
+  if (declaration.computes_vectors()) {
+    const std::string& model = declaration.embed_model;
+    out += fmt::format(" embed({}{})", quoted_if_needed(declaration.embed_source),
+                       model.empty() ? "" : ", " + string_literal(model));
   }
   return out;
 }

@@ -377,6 +377,7 @@ Status RecordBuilder::add_embed(std::size_t property, const Annotation& annotati
   BRAID_ASSIGN(const std::string source, embed_source(annotation, place));
   Embed embed;
   embed.property = property;
+  embed.dimensions = type.vector_size;
   BRAID_ASSIGN(embed.model, embed_model(annotation, place));
   const auto found = by_name_.find(source);
   if (found == by_name_.end()) {

@@ -42,4 +42,8 @@ bool has_revisable_plan(const Document& document) {
   return std::ranges::any_of(document.named, has_revisable_syntax);
 }
 
+bool has_embedding_index(const Document& document) {
+  return std::ranges::any_of(document.named, &NamedDeclaration::computes_vectors);
+}
+
 }  // namespace braid::schema

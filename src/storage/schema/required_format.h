@@ -20,12 +20,16 @@ inline constexpr std::uint32_t kPairsAnalyzerFormat = 11;
 inline constexpr std::uint32_t kManyNamedFormat = 11;
 /// Adds the clauses of a plan for guessed types, the layout of files, and refreshes.
 inline constexpr std::uint32_t kRevisablePlanFormat = 12;
+/// Adds vector indexes that compute their vectors.
+inline constexpr std::uint32_t kEmbeddingIndexFormat = 13;
 
 /// Whether the text has a default value, a type in lower case or a property with a capital.
 bool has_open_graph_syntax(const Document& document);
 bool has_revisable_plan(const Document& document);
+bool has_embedding_index(const Document& document);
 
 inline std::uint32_t required_format(const Schema& schema) {
+  if (has_embedding_index(schema.document())) return kEmbeddingIndexFormat;
   if (has_revisable_plan(schema.document())) return kRevisablePlanFormat;
   if (schema.has_many_named()) return kManyNamedFormat;
   for (const NamedDeclaration& declaration : schema.document().named) {

@@ -75,7 +75,16 @@ void RecordType::rebuild_lookups() {
 
 const Embed* NodeType::embed_of(std::size_t property_position) const {
   const auto found = std::find_if(embeds.begin(), embeds.end(), [&](const Embed& embed) {
-    return embed.property == property_position;
+    return !is_schemaless && embed.property == property_position;
+  });
+  return found == embeds.end() ? nullptr : &*found;
+}
+
+const Embed* NodeType::embed_of(std::string_view label, std::string_view property_name) const {
+  const auto found = std::ranges::find_if(embeds, [&](const Embed& embed) {
+    if (!is_schemaless) return properties[embed.property].name == property_name;
+    return embed.vector_field == property_name &&
+           (label.empty() || std::ranges::count(embed.index->labels, label) > 0);
   });
   return found == embeds.end() ? nullptr : &*found;
 }

@@ -100,14 +100,27 @@ struct Cardinality {
   friend bool operator==(const Cardinality&, const Cardinality&) = default;
 };
 
-/// `@embed`: the vector is computed from a text of the same row.
+/// A vector that is computed from a text of the same node, as `@embed` or a vector index declares.
 struct Embed {
-  /// The vector property.
+  /// The columns of the vector and of the String. In a schemaless table, that of the properties.
   std::size_t property = 0;
-  /// The String property.
   std::size_t source = 0;
   /// Empty: the configured default.
   std::string model;
+  std::size_t dimensions = 0;
+  /// Null for `@embed`. In a schemaless table, a node needs one of its labels.
+  std::shared_ptr<const NamedDeclaration> index = nullptr;
+  /// The names within the column, in a schemaless table. Otherwise empty.
+  std::string vector_field = {};
+  std::string text_field = {};
+
+  Member vector() const { return member_at(property, vector_field); }
+  Member text() const { return member_at(source, text_field); }
+
+ private:
+  static Member member_at(std::size_t column, const std::string& field) {
+    return {field.empty() ? Member::Kind::property : Member::Kind::field, column, field};
+  }
 };
 
 /// What a schemaless table requires of the rows with one label or edge type.
@@ -188,9 +201,13 @@ struct NodeType : RecordType {
   /// Index into Schema::node_types().
   std::size_t position = 0;
   std::vector<std::string> interfaces;
+  /// Those of `@embed`, and then those of indexes by name.
   std::vector<Embed> embeds;
-  /// The embed that fills a vector property, or nullptr.
+  /// The embed that fills a property of a typed table, or nullptr.
   const Embed* embed_of(std::size_t property_position) const;
+  /// The embed that fills a property of the nodes with a label, in any table, or nullptr. Only a
+  /// schemaless table looks at the label, and an empty one then stands for any.
+  const Embed* embed_of(std::string_view label, std::string_view property_name) const;
 };
 
 /// The table of the edges of one type between one pair of node types. An edge type that joins

@@ -36,6 +36,15 @@ enum class WriteMode : std::uint8_t {
   replace,    ///< upsert of the whole row: omitted properties become null, and an edge can move
 };
 
+/// What a write could not do for computed vectors (embedded_vectors.h).
+struct VectorGaps {
+  /// Null for want of an endpoint.
+  std::uint64_t missing = 0;
+  /// Left as they were, although they may belong to another text.
+  std::uint64_t stale = 0;
+  friend bool operator==(const VectorGaps&, const VectorGaps&) = default;
+};
+
 struct RowCounts {
   std::uint64_t nodes_inserted = 0;
   std::uint64_t nodes_updated = 0;
@@ -44,6 +53,8 @@ struct RowCounts {
   /// With those that went because their node did.
   std::uint64_t nodes_deleted = 0;
   std::uint64_t edges_deleted = 0;
+  /// Not stored.
+  VectorGaps vector_gaps = {};
   friend bool operator==(const RowCounts&, const RowCounts&) = default;
 };
 

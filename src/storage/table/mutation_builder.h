@@ -39,7 +39,7 @@ class MutationBuilder {
   struct Options {
     /// content_hash_salt() of the graph.
     std::uint64_t hash_salt = 0;
-    /// Computes the `@embed` vectors of inserts and updates. Null: none is computed.
+    /// Computes the vectors of inserts and updates. Null: that of a changed text is cleared.
     VectorSource* vectors = nullptr;
   };
   /// The image outlives the builder.
@@ -115,7 +115,7 @@ class MutationBuilder {
   void read_existence(TableId table, std::string_view id);
   void read_declarations() { footprint_.has_declarations = true; }
 
-  /// The table's type if this builder computes `@embed` vectors for it, otherwise null.
+  /// The table's type if it has computed vectors, otherwise null.
   const schema::NodeType* embedding_type(TableId table) const;
 
   /// Checks every constraint on the final image (T7). No changes if every row ends as it was.

@@ -144,7 +144,8 @@ PropertyDefinition define_property(schema::TypeRef type, std::size_t index,
   property.name = type->properties[index].name;
   property.type = type->properties[index].type;
   property.annotations = schema::annotations_of(*type.record, index);
-  if (const schema::Embed* const embed = type.is_edge ? nullptr : type.node()->embed_of(index))
+  const schema::Embed* const embed = type.is_edge ? nullptr : type.node()->embed_of(index);
+  if (embed != nullptr && embed->index == nullptr)
     property.embed = {property_slots[embed->source], embed->model};
   return property;
 }

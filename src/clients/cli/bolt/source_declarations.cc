@@ -78,6 +78,10 @@ Result<std::vector<std::string>> take_index_settings(const Value::Object& row,
     } else if (name == "vector.dimensions" && number != nullptr &&
                std::in_range<std::uint32_t>(*number)) {
       index.dimensions = static_cast<std::uint32_t>(*number);
+    } else if (name == "embed.source") {
+      index.embed_source = json::text_in(*settings, name);
+    } else if (name == "embed.model") {
+      index.embed_model = json::text_in(*settings, name);
     } else if (settings->values[i] != Value(false)) {
       others.push_back(name);
     }

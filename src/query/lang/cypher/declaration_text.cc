@@ -28,6 +28,17 @@ constexpr std::array<std::pair<datum::Type, std::string_view>, 11> kConstraintTy
     {datum::Type::point, "POINT"},
 }};
 
+/// Empty if the value is.
+std::string further_setting(std::string_view name, std::string_view value) {
+  if (value.empty()) return {};
+  std::string out = fmt::format(", `{}`: '", name);
+  for (const char c : value) {
+    if (c == '\'' || c == '\\') out += '\\';
+    out += c;
+  }
+  return out + '\'';
+}
+
 /// Returns the types that a constraint cannot name.
 functions::TypeSet add_constraint_types(functions::TypeSet types, bool is_list,
                                         std::vector<schema::ValueType>& out) {
@@ -68,11 +79,14 @@ std::string statement_end(const schema::NamedDeclaration& declaration) {
                          properties, schema::shown_analyzer(declaration.analyzer));
     case Kind::vector:
       return fmt::format(
-          "ON ({}) OPTIONS {{indexConfig: {{{}`vector.similarity_function`: '{}'}}}}", properties,
+          "ON ({}) OPTIONS {{indexConfig: {{{}`vector.similarity_function`: '{}'{}{}}}}}",
+          properties,
           declaration.dimensions == 0
               ? ""
               : fmt::format("`vector.dimensions`: {}, ", declaration.dimensions),
-          similarity_name(declaration.metric));
+          similarity_name(declaration.metric),
+          further_setting("embed.source", declaration.embed_source),
+          further_setting("embed.model", declaration.embed_model));
     default: return "ON (" + properties + ")";
   }
 }
