@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "braid/graph_types.h"
+#include "braid/progress.h"
 
 namespace braid {
 
@@ -56,6 +57,8 @@ struct BackfillOptions {
   std::optional<Cancellation> cancellation = {};
   /// Called after each commit, on the caller's thread.
   std::function<void(const BackfillReport&)> progress = {};
+  /// Receives the rows that are done and their total, which takes a further scan.
+  ProgressFunction stages = {};
 };
 
 /// Computes the null vectors of existing rows, in a series of commits. After a failure the earlier

@@ -15,6 +15,7 @@
 #include "clients/cli/remote/endpoint.h"
 #include "engine/operations/common_fields.h"
 #include "engine/operations/embedding_environment.h"
+#include "engine/operations/progress_meter.h"
 #include "engine/statements/session/session.h"
 
 namespace braid::cli {
@@ -61,16 +62,13 @@ void advance_after_command(const Context& context, Graph& graph) {
   const std::string_view command = context.arguments().operation().name;
   const bool is_bulk = command == "load" || command == "init" || command == "schema apply";
   if (!is_bulk && context.arguments().session != nullptr) return;  // left to the background
-  bool has_shown_progress = false;
-  ProjectionOptions how{.yields_to_writers = true};
-  how.progress = [&](const std::string& name) {
-    has_shown_progress = true;
-    context.console().show_progress(
-        fmt::format("committed; building the {} projection (safe to interrupt)", name));
+  const auto advance = [&] {
+    return advance_projections(graph, {.yields_to_writers = true},
+                               is_bulk ? ProjectionEffort::kAll : ProjectionEffort::kBrief);
   };
-  const Status advanced =
-      advance_projections(graph, how, is_bulk ? ProjectionEffort::kAll : ProjectionEffort::kBrief);
-  if (has_shown_progress) context.console().show_progress("");
+  const Status advanced = is_bulk ? ops::ProgressMeter(context).watch_projections(
+                                        graph, advance, "committed, safe to interrupt; ")
+                                  : advance();
   if (advanced || advanced.error().detail("projection") == nullptr) return;
   context.note("the command succeeded, but a projection was not advanced: " +
                to_string(advanced.error()));

@@ -18,6 +18,7 @@
 #include "storage/table/mutation_builder.h"
 #include "txn/commit/protection.h"
 #include "txn/write/callers_function.h"
+#include "txn/write/progress_counter.h"
 
 namespace braid::engine {
 namespace {
@@ -74,6 +75,7 @@ class Backfill {
     const manifest::Root& root = snapshot->root();
     BRAID_TRY(commit::check_unprotected(root.view(), root.position, snapshot->branch()));
     BRAID_ASSIGN(const auto types, types_to_backfill(snapshot->image().schema(), options_.types));
+    if (options_.stages) BRAID_TRY(begin_counting(snapshot->image(), types));
     for (const schema::NodeType* const type : types) {
       const Status filled = fill(snapshot->image(), *type);
       if (!filled) return with_progress(filled.error());
@@ -107,14 +109,34 @@ class Backfill {
     return options_.all && (has_text || type.properties[embed.property].type.nullable);
   }
 
-  Status fill(const table::Image& image, const schema::NodeType& type) {
-    BRAID_TRY(image.scan(type.id, [&](const table::StoredRow& stored) -> Status {
+  Status scan_due(const table::Image& image, const schema::NodeType& type,
+                  const std::function<Status(const std::string& id)>& visit) const {
+    return image.scan(type.id, [&](const table::StoredRow& stored) -> Status {
       if (options_.cancellation && options_.cancellation->is_cancelled())
         return Error(ErrorCode::cancelled, "the backfill was cancelled");
       const auto is_due = [&](const schema::Embed& embed) {
         return needs_update(type, embed, stored.row);
       };
-      if (std::ranges::any_of(type.embeds, is_due)) ids_.push_back(stored.row.id);
+      return std::ranges::any_of(type.embeds, is_due) ? visit(stored.row.id) : Unit{};
+    });
+  }
+
+  Status begin_counting(const table::Image& image,
+                        const std::vector<const schema::NodeType*>& types) {
+    std::uint64_t total = 0;
+    const auto count = [&total](const std::string& /*id*/) -> Status {
+      ++total;
+      return Unit{};
+    };
+    for (const schema::NodeType* const type : types) BRAID_TRY(scan_due(image, *type, count));
+    vectors_->on_answer([this] { counter_.add_one_below(rows_taken_); });
+    return total == 0 ? Status(Unit{}) : counter_.begin("computing vectors", total);
+  }
+
+  Status fill(const table::Image& image, const schema::NodeType& type) {
+    BRAID_TRY(scan_due(image, type, [&](const std::string& id) -> Status {
+      ids_.push_back(id);
+      ++rows_taken_;
       return ids_.size() < options_.rows_per_commit ? Status(Unit{}) : commit_rows(type.id);
     }));
     return ids_.empty() ? Status(Unit{}) : commit_rows(type.id);
@@ -183,6 +205,7 @@ class Backfill {
       if (refusal_lines_.size() < kRefusedRowsListed) refusal_lines_.push_back(error.message());
     }
     vectors_->trim(kVectorCacheBytes);
+    if (!has_endpoint_failed_) BRAID_TRY(counter_.reach(rows_taken_));
     if (!receipt.commit) return Unit{};
     report_ = {report_.nodes_updated + receipt.nodes_updated, report_.commits + 1, receipt.commit};
     return write::call_out("progress", [&]() -> Status {
@@ -201,6 +224,9 @@ class Backfill {
   Refusals pending_;
   bool has_endpoint_failed_ = false;
   BackfillReport report_;
+  write::ProgressCounter counter_{options_.stages};
+  /// Those of the earlier commits and of the next one.
+  std::uint64_t rows_taken_ = 0;
   std::uint64_t refused_rows_ = 0;
   std::optional<Error> first_refusal_;
   std::vector<std::string> refusal_lines_;

@@ -34,6 +34,7 @@ class ServedCall : public ops::Call {
     return api::seal_stream(outer_, options);
   }
   LoadSource stream_input(const std::string& name) final;
+  void show_progress(std::string_view text) const override { outer_.show_progress(text); }
   env::FileSystem& files() const final { return no_files_; }
 
  protected:

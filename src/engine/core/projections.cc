@@ -8,6 +8,7 @@
 #include "engine/core/access/permit.h"
 #include "engine/core/graph_core.h"
 #include "engine/core/guarded.h"
+#include "engine/core/projection_work.h"
 #include "engine/core/readable_commits.h"
 #include "engine/core/row_resolver.h"
 #include "engine/core/snapshot_core.h"
@@ -74,6 +75,14 @@ void GraphCore::open_projections() {
   segments_ =
       std::make_shared<search::SegmentCache>(search::SegmentFiles(host.files, host.directory));
   projections_ = std::make_unique<projection::Runner>(host, all_projections(host));
+}
+
+Result<ProjectionWork> projection_work(const Graph& graph) {
+  const Permit permit(graph);
+  BRAID_ASSIGN(auto* const core,
+               permit.core({need::all_rows(),
+                            need::action({.action = Action::kMaintain, .method = "optimize"})}));
+  return ProjectionWork([core] { return core->projections().running_work(); });
 }
 
 }  // namespace engine

@@ -45,6 +45,7 @@ class FramedCall final : public api::ServedCall, public engine::OutputTarget {
   }
   void notify(const ops::Notice& notice) const override { message(text_of(notice)); }
   void show_progress(std::string_view text) const override {
+    ServedCall::show_progress(text);
     static_cast<void>(emit({FrameKind::kProgress, {std::string(text)}}));
   }
   bool can_ask() const override { return request_.terminal.can_ask; }

@@ -171,11 +171,13 @@ Status Guest::send(GuestRequest request) {
 
 Result<RouteResponse> Guest::exchange(GuestRequest request) {
   auto answer = [&]() -> Result<RouteResponse> {
+    const auto received = std::exchange(request.received, {});
     BRAID_TRY(send(std::move(request)));
     RouteResponse response = begun_response(head_.status, headers_);
     std::string piece(kPieceBytes, '\0');
     for (std::size_t count = 1; count > 0; response.body.append(piece, 0, count)) {
       BRAID_ASSIGN(count, read(piece.data(), piece.size()));
+      if (received) received(std::string_view(piece).substr(0, count));
     }
     return response;
   }();

@@ -34,6 +34,8 @@ struct GuestRequest {
   LoadSource body = {};
   /// Called many times a second. An error abandons the request and is returned.
   env::LocalSocket::Poll poll = [] { return Status(Unit{}); };
+  /// Sees each piece of the response's body as Guest::exchange() receives it.
+  std::function<void(std::string_view)> received = {};
 };
 
 /// One request and its response. After `unavailable`, the request may or may not have run.

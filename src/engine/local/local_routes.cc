@@ -152,6 +152,10 @@ class LibraryCall final : public api::Call {
   }
   const Cancellation& cancellation() const override { return cancellation_; }
 
+  void show_progress(std::string_view line) override {
+    if (request_.show_progress) request_.show_progress(line);
+  }
+
   Graph& graph() override { return graph_; }
   const std::string& graph_name() const override { return name_; }
   const std::string& location() const override { return location_; }

@@ -61,6 +61,8 @@ class Host {
   }
   /// For the list of requests. Only the first call has an effect.
   virtual void show_statement(std::string_view /*text*/) {}
+  /// Takes the line of progress that is not a part of the response. Any thread, one at a time.
+  virtual void show_progress(std::string_view /*line*/) {}
   /// The other requests on this request's graph, oldest first. These two check no permission.
   virtual std::vector<RunningRequest> running_requests() { return {}; }
   /// False if none of them has this id.

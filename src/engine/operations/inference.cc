@@ -113,14 +113,16 @@ Result<Inference> Inference::of_files(Call& call, const std::vector<InputFile>& 
   const Arguments& arguments = call.arguments();
   Inference inference;
   inference.paths_ = paths_of(files);
-  BRAID_ASSIGN(inference.open_, tabular::infer::rereadable(sources_of(call, files)));
+  std::vector<LoadSource> sources = sources_of(call, files);
+  const std::uint64_t total_bytes = total_input_bytes(call, sources);
+  BRAID_ASSIGN(inference.open_, tabular::infer::rereadable(std::move(sources)));
   InferOptions options{.skip_bad_rows = arguments.has(kRejects), .is_schemaless = is_schemaless};
   options.memory_bytes = memory_of(arguments.text(kInferMemory)).value_or(options.memory_bytes);
   ProgressMeter meter(call);
   options.progress = [&](const LoadProgress& progress) -> Status {
     if (arguments.cancellation && arguments.cancellation->is_cancelled())
       return Error(ErrorCode::cancelled, "the inference was cancelled");
-    meter.show({"examining", Progress::Measure::kRows, progress.rows_parsed});
+    meter.show(reading_progress("examining", progress, total_bytes));
     return call.host().hold(0);
   };
   context.hold = call.host().holder();

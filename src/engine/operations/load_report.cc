@@ -3,7 +3,6 @@
 
 #include <algorithm>
 #include <cstdint>
-#include <optional>
 #include <string_view>
 #include <utility>
 
@@ -19,24 +18,6 @@
 namespace braid::ops {
 namespace {
 
-/// The size of the input, if the bytes that a load has read show how far it is.
-std::optional<std::uint64_t> total_input_bytes(const std::vector<LoadSource>& sources,
-                                               env::FileSystem& files) {
-  std::uint64_t bytes = 0;
-  for (const LoadSource& source : sources) {
-    const std::string& path = source.path;
-    if (path.empty()) return {};
-    for (const std::string_view suffix :
-         {".gz", ".zst", ".bz2", ".xz", ".parquet", ".xlsx", ".db", ".sqlite", ".sqlite3"}) {
-      if (path.ends_with(suffix)) return {};
-    }
-    const auto info = files.stat(path);
-    if (!info) return {};
-    bytes += info->size_bytes;
-  }
-  return bytes;
-}
-
 /// Adds a detail `warning` for each of the first few. One of them often names the remedy.
 Error with_warnings(Error error, std::span<const LoadWarning> warnings) {
   constexpr std::size_t kWarningsMax = 20;
@@ -50,11 +31,35 @@ Error with_warnings(Error error, std::span<const LoadWarning> warnings) {
 
 }  // namespace
 
+std::uint64_t total_input_bytes(const Call& call, const std::vector<LoadSource>& sources) {
+  // The inputs of a request are not in its file system, which is empty.
+  env::FileSystem& files = call.holds_graph() ? env::real_env().files : call.files();
+  std::uint64_t bytes = 0;
+  for (const LoadSource& source : sources) {
+    if (source.path.empty()) return 0;
+    for (const std::string_view suffix :
+         {".gz", ".zst", ".bz2", ".xz", ".parquet", ".xlsx", ".db", ".sqlite", ".sqlite3"}) {
+      if (source.path.ends_with(suffix) || source.name.ends_with(suffix)) return 0;
+    }
+    const auto info = files.stat(source.path);
+    if (!info) return 0;
+    bytes += info->size_bytes;
+  }
+  return bytes;
+}
+
+Progress reading_progress(std::string_view stage, const LoadProgress& read,
+                          std::uint64_t total_bytes) {
+  // Some formats are read in full before their first row, and others not as a stream at all.
+  if (read.bytes_read > 0 && (read.rows_parsed == 0 || read.bytes_read < total_bytes))
+    return {stage, Progress::Measure::kBytes, read.bytes_read, total_bytes};
+  return {stage, Progress::Measure::kRows, read.rows_parsed};
+}
+
 Result<Receipt> load_and_report(Call& call, Graph& graph, std::vector<LoadSource> sources,
                                 LoadOptions load, std::span<const LoadWarning> reported,
                                 std::vector<LoadSource> requested) {
-  using enum Progress::Measure;
-  const std::uint64_t total_bytes = total_input_bytes(sources, call.files()).value_or(0);
+  const std::uint64_t total_bytes = total_input_bytes(call, sources);
   ProgressMeter meter(call);
   bool is_reading = true;
   const ProgressFunction stages = [&](const Progress& progress) {
@@ -62,13 +67,7 @@ Result<Receipt> load_and_report(Call& call, Graph& graph, std::vector<LoadSource
     meter.show(progress);
   };
   load.progress = [&, also = std::move(load.progress)](const LoadProgress& progress) {
-    // Some formats are read in full before their first row, and others not as a stream at all.
-    const bool counts_bytes =
-        progress.bytes_read > 0 && (progress.rows_parsed == 0 || progress.bytes_read < total_bytes);
-    if (is_reading) {
-      meter.show(counts_bytes ? Progress{"reading", kBytes, progress.bytes_read, total_bytes}
-                              : Progress{"reading", kRows, progress.rows_parsed});
-    }
+    if (is_reading) meter.show(reading_progress("reading", progress, total_bytes));
     if (also) also(progress);
   };
   // With --json, the standard error of a failed operation is one object, so warnings wait for

@@ -13,6 +13,11 @@
 
 namespace braid::ops {
 
+/// The size of the inputs, or 0 if the bytes that were read do not show how far a load is.
+std::uint64_t total_input_bytes(const Call& call, const std::vector<LoadSource>& sources);
+Progress reading_progress(std::string_view stage, const LoadProgress& read,
+                          std::uint64_t total_bytes);
+
 /// Graph::load() with progress and warnings. If it fails, the bad rows are reported with the
 /// operation's error. The warnings in `reported` are not repeated.
 Result<Receipt> load_and_report(Call& call, Graph& graph, std::vector<LoadSource> sources,

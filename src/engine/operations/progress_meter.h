@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
-// Shows the progress of a load, a merge or a backup to the caller of an operation.
+// Shows the progress of a load, a merge, a backup or an index build to the caller of an operation.
 // Layer: operations.
 // Threads: one at a time.
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <string>
+#include <string_view>
 
 #include "braid/progress.h"
 #include "engine/operations/call.h"
@@ -30,16 +32,24 @@ class ProgressMeter {
     return result;
   }
 
+  /// Returns `work()`, and meanwhile shows how far the projections of `graph` are, after `prefix`.
+  Status watch_projections(const Graph& graph, const std::function<Status()>& work,
+                           std::string_view prefix = {});
+
  private:
   const Call& call_;
   std::string stage_;
+  std::uint64_t total_ = 0;
+  /// Not 0 if the stage began before it was first shown.
+  std::uint64_t first_done_ = 0;
   std::int64_t stage_began_ns_ = 0;
   std::int64_t next_line_ns_ = 0;
   bool is_shown_ = false;
 };
 
-/// The stage and the work done; with a total, also a bar and the time left. `elapsed_ns` counts
-/// from the start of the stage.
-std::string progress_line(const Progress& progress, std::int64_t elapsed_ns);
+/// The stage and the work done; with a total, also the time left, and a bar if it fits in 80
+/// columns. `elapsed_ns` counts from the moment at which `first_done` was done.
+std::string progress_line(const Progress& progress, std::int64_t elapsed_ns,
+                          std::uint64_t first_done = 0);
 
 }  // namespace braid::ops

@@ -43,7 +43,7 @@ base::Digest digest_of_members(const GraphMembers& members) {
 
 Result<SegmentBytes> segment_file(const table::Pin& pin,
                                   const std::shared_ptr<const table::Fragment>& fragment,
-                                  const Field& field, const MayGoOn& may_go_on) {
+                                  const Field& field, const MayGoOn& may_go_on, Tally& tally) {
   std::vector<table::RowBlock> blocks(fragment->batch_count());
   std::uint32_t ordinal = 0;
   for (std::size_t i = 0; i < blocks.size(); ++i) {
@@ -55,7 +55,7 @@ Result<SegmentBytes> segment_file(const table::Pin& pin,
     block.ordinal = std::exchange(ordinal, ordinal + block.rows);
   }
   if (field.kind == Kind::text) {
-    BRAID_ASSIGN(std::string bytes, build_text_segment(blocks, field, may_go_on));
+    BRAID_ASSIGN(std::string bytes, build_text_segment(blocks, field, may_go_on, &tally));
     bytes.insert(0, segment_header(pin.digest, field, bytes));
     return SegmentBytes::of(std::move(bytes));
   }
@@ -81,8 +81,8 @@ std::string graph_name(const GraphMembers& members, const Field& field) {
                      kGraphSuffix);
 }
 
-Result<std::string> build_text_segment(Blocks blocks, const Field& field,
-                                       const MayGoOn& may_go_on) {
+Result<std::string> build_text_segment(Blocks blocks, const Field& field, const MayGoOn& may_go_on,
+                                       Tally* tally) {
   BRAID_ASSIGN(Analyzer analyzer, Analyzer::make(field.language));
   TextSegmentBuilder builder(std::move(analyzer), may_go_on);
   Texts texts;
@@ -91,6 +91,7 @@ Result<std::string> build_text_segment(Blocks blocks, const Field& field,
     for (std::size_t row = 0; row < block.rows; ++row) {
       BRAID_TRY(values.read_texts(row, texts));
       BRAID_TRY(builder.add_all(texts));
+      if (tally != nullptr) ++tally->done;
     }
   }
   return std::move(builder).finish();

@@ -8,17 +8,19 @@
 #include <string>
 
 #include "base/env/file_system.h"
+#include "storage/search/tally.h"
 #include "storage/search/vector_graph.h"
 
 namespace braid::search {
 
 std::string segment_name(const base::Digest& fragment, const Field& field);
 std::string graph_name(const GraphMembers& members, const Field& field);
-Result<std::string> build_text_segment(Blocks blocks, const Field& field, const MayGoOn& may_go_on);
+Result<std::string> build_text_segment(Blocks blocks, const Field& field, const MayGoOn& may_go_on,
+                                       Tally* tally = nullptr);
 // These two return a body with its header.
 Result<SegmentBytes> segment_file(const table::Pin& pin,
                                   const std::shared_ptr<const table::Fragment>& fragment,
-                                  const Field& field, const MayGoOn& may_go_on);
+                                  const Field& field, const MayGoOn& may_go_on, Tally& tally);
 std::string graph_file(std::string body, const Field& field);
 
 class SegmentFiles {

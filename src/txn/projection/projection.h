@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "braid/projection_types.h"
+#include "storage/search/tally.h"
 #include "txn/history/store.h"
 #include "txn/projection/folder.h"
 
@@ -31,6 +32,8 @@ class Projection {
 
   std::string_view name() const { return folder_.name(); }
   const Folder& folder() const { return folder_; }
+  /// Of the running step of advance().
+  search::Tally& tally() { return tally_; }
 
   virtual std::string_view description() const = 0;
   /// Whether it is advanced only after the user has enabled it.
@@ -50,6 +53,9 @@ class Projection {
  protected:
   const history::Store& store_;
   const Folder folder_;
+
+ private:
+  search::Tally tally_;
 };
 
 /// The branches that have a commit, oldest first, without tags. history::image_of() reads them.

@@ -98,6 +98,17 @@ Result<std::vector<ProjectionStatus>> Runner::status(const RootPointer& root,
   return statuses;
 }
 
+std::optional<Progress> Runner::running_work() const {
+  const env::Lock lock(mutex_);
+  std::optional<Progress> found;
+  for (const Slot& slot : slots_) {
+    if (!slot.is_running || (found && found->total != 0)) continue;
+    const search::Tally& tally = slot.projection->tally();
+    found = Progress{slot.projection->name(), Progress::Measure::kRows, tally.done, tally.total};
+  }
+  return found;
+}
+
 Status Runner::read_directory() {
   if (has_read_directory_) return Unit{};
   BRAID_ASSIGN(const auto names, names_in(host_.files, host_.directory));
@@ -195,6 +206,7 @@ Status Runner::run(Slot& slot, const std::function<Status()>& work) {
 
 Status Runner::run_claimed(Slot& slot, const std::function<Status()>& work) {
   Status done = without_exceptions(work);
+  slot.projection->tally().begin(0);
   const env::Lock lock(mutex_);
   slot.is_running = false;
   changed_.notify_all();

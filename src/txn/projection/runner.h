@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "base/env/mutex.h"
+#include "braid/progress.h"
 #include "txn/projection/projection.h"
 
 namespace braid::projection {
@@ -35,6 +36,9 @@ class Runner {
   Result<std::vector<ProjectionInfo>> list(const manifest::Root& root) const;
   Result<std::vector<ProjectionStatus>> status(const RootPointer& root,
                                                std::string_view name) const;
+
+  /// The work that is running, on request or in the background. Its stage is a projection's name.
+  std::optional<Progress> running_work() const BRAID_EXCLUDES(mutex_);
 
   // The rest is for handles that write. An empty name selects all active projections.
   Status advance(std::string_view name, ProjectionEffort effort, const Poll& poll = {});

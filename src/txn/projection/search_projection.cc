@@ -56,6 +56,7 @@ class SearchProjection final : public Projection {
     BRAID_ASSIGN(const std::vector<std::string> present, folder_.list());
     std::uint64_t bytes_left = is_brief ? kBriefTextBytes : UINT64_MAX;
     std::vector<std::string> kept;
+    if (kind_ == search::Kind::text) tally().begin(rows_without_segment(needs, present));
     for (const auto& [file, segment] : needs.segments) {
       kept.push_back(file);
       const table::Pin& pin = *segment.fragment.pin;
@@ -63,14 +64,15 @@ class SearchProjection final : public Projection {
       bytes_left -= pin.size_bytes;
       BRAID_ASSIGN(const auto rows,
                    history::image_of(store_, root, *segment.branch).open(segment.fragment));
-      BRAID_ASSIGN(const auto built, search::segment_file(pin, rows, segment.field, may_go_on));
+      BRAID_ASSIGN(const auto built,
+                   search::segment_file(pin, rows, segment.field, may_go_on, tally()));
       BRAID_TRY(folder_.put(file, built.bytes));
     }
     if (kind_ == search::Kind::text) return kept == present ? Unit{} : folder_.keep_only(kept);
     if (present == settled_files_ && needs.heads == settled_heads_) return Unit{};
     for (const auto& [key, index] : needs.vectors) {
       BRAID_ASSIGN(const auto graphs,
-                   VectorGraphs(folder_, index.field, index.heads).advance(may_go_on));
+                   VectorGraphs(folder_, index.field, index.heads).advance(may_go_on, tally()));
       kept.insert(kept.end(), graphs.begin(), graphs.end());
     }
     BRAID_TRY(folder_.keep_only(kept));
@@ -97,6 +99,15 @@ class SearchProjection final : public Projection {
     /// A hash of each head in `vectors`, with its identity.
     std::set<std::uint64_t> heads;
   };
+
+  static std::uint64_t rows_without_segment(const Needs& needs,
+                                            const std::vector<std::string>& present) {
+    std::uint64_t rows = 0;
+    for (const auto& [file, segment] : needs.segments) {
+      if (!std::ranges::binary_search(present, file)) rows += segment.fragment.pin->summary.rows;
+    }
+    return rows;
+  }
 
   std::vector<std::pair<TableId, search::Field>> fields_of(const schema::Schema& schema) const {
     std::vector<std::pair<TableId, search::Field>> out;

@@ -115,7 +115,9 @@ Status VectorGraphs::absorb(Cover& cover, GraphMembers& members) {
   return Unit{};
 }
 
-Status VectorGraphs::build(const GraphMembers& members, const MayGoOn& may_go_on) {
+Status VectorGraphs::build(const GraphMembers& members, const MayGoOn& may_go_on,
+                           search::Tally& tally) {
+  tally.begin(vector_count(members));
   const auto open_if_sound = [this](const GraphMembers& graph) {
     const auto opened = open(search::graph_name(graph, field_));
     return opened ? *opened : nullptr;
@@ -137,7 +139,8 @@ Status VectorGraphs::build(const GraphMembers& members, const MayGoOn& may_go_on
   return Unit{};
 }
 
-Result<std::set<std::string>> VectorGraphs::advance(const MayGoOn& may_go_on) {
+Result<std::set<std::string>> VectorGraphs::advance(const MayGoOn& may_go_on,
+                                                    search::Tally& tally) {
   BRAID_TRY(list_graphs());
   for (const Head& head : heads_) {
     BRAID_TRY(may_go_on());
@@ -145,7 +148,7 @@ Result<std::set<std::string>> VectorGraphs::advance(const MayGoOn& may_go_on) {
     for (const auto& [length, rest] : cover.rest) {
       for (GraphMembers& members : graph_groups(rest)) {
         BRAID_TRY(absorb(cover, members));
-        BRAID_TRY(build(members, may_go_on));
+        BRAID_TRY(build(members, may_go_on, tally));
       }
     }
     for (const auto& [name, own] : cover.graphs) {

@@ -22,7 +22,7 @@ class VectorGraphs {
   /// Verifies all files, and returns the fragments that still lack a segment or a graph.
   Result<std::set<base::Digest>> pending();
   /// Requires: the segments exist. Returns the names of the graphs to keep.
-  Result<std::set<std::string>> advance(const MayGoOn& may_go_on);
+  Result<std::set<std::string>> advance(const MayGoOn& may_go_on, search::Tally& tally);
 
  private:
   struct Cover {
@@ -37,7 +37,7 @@ class VectorGraphs {
   Result<search::VectorGraph::Pointer> open(const std::string& name);
   Result<Cover> cover_of(const Head& head);
   Status absorb(Cover& cover, search::GraphMembers& members);
-  Status build(const search::GraphMembers& members, const MayGoOn& may_go_on);
+  Status build(const search::GraphMembers& members, const MayGoOn& may_go_on, search::Tally& tally);
 
   const Folder& folder_;
   const search::SegmentFiles files_;

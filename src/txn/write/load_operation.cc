@@ -204,8 +204,7 @@ class LoadAttempts {
     std::optional<LoadVectors> vectors = make_vectors(image);
     BRAID_TRY(screen(image, bad_rows, vectors));
     if (!vectors || bad_rows.failure() != nullptr) return Unit{};
-    BRAID_TRY(limits_.progress.begin("computing vectors"));
-    BRAID_TRY(vectors->fill(rows_, bad_rows));
+    BRAID_TRY(vectors->fill(rows_, bad_rows, limits_.progress));
     if (!vectors->has_refusals() || !options_.skip_bad_rows) return Unit{};
     // Other rows may depend on the refused ones, as their edges do.
     return bad_rows.screen(rows_, image, build_.mode, nullptr);

@@ -93,14 +93,18 @@ Status LoadVectors::fill_group(std::span<table::RowWrite> group, const BadRows& 
       .with("remedy", "correct the texts, or raise <memory>"_refs);
 }
 
-Status LoadVectors::fill(LoadRows& rows, BadRows& bad_rows) {
+Status LoadVectors::fill(LoadRows& rows, BadRows& bad_rows, ProgressCounter& progress) {
+  BRAID_TRY(progress.begin("computing vectors", rows.size()));
+  vectors_.on_answer([this, &progress] { progress.add_one_below(next_row_); });
   const std::uint64_t row_bytes = embedded_bytes_max(rows, image_.schema());
   constexpr std::uint64_t kGroupBytesMax = std::uint64_t{64} << 20;
   const std::uint64_t group_bytes =
       std::min(options_.memory_bytes / kVectorGroupDivisor, kGroupBytesMax);
-  BRAID_TRY(
-      rows.rewrite(std::max<std::uint64_t>(group_bytes / row_bytes, 1),
-                   [&](std::span<table::RowWrite> group) { return fill_group(group, bad_rows); }));
+  BRAID_TRY(rows.rewrite(std::max<std::uint64_t>(group_bytes / row_bytes, 1),
+                         [&](std::span<table::RowWrite> group) -> Status {
+                           BRAID_TRY(fill_group(group, bad_rows));
+                           return progress.reach(next_row_);
+                         }));
   for (const auto& [ordinal, error] : refusals_) BRAID_TRY(bad_rows.reject(rows, ordinal, error));
   return Unit{};
 }

@@ -15,6 +15,7 @@
 #include "storage/table/image.h"
 #include "txn/write/load_bad_rows.h"
 #include "txn/write/load_rows.h"
+#include "txn/write/progress_counter.h"
 #include "txn/write/writer.h"
 
 namespace braid::write {
@@ -32,7 +33,7 @@ class LoadVectors {
   /// Fetches and adds the vectors of all rows that are not rejected, and rejects those whose text
   /// the endpoint refuses. A dry run adds placeholders instead. Errors: also those of
   /// BadRows::add().
-  Status fill(LoadRows& rows, BadRows& bad_rows);
+  Status fill(LoadRows& rows, BadRows& bad_rows, ProgressCounter& progress);
   bool has_refusals() const { return !refusals_.empty(); }
 
  private:

@@ -22,6 +22,21 @@ Status ProgressCounter::add(std::uint64_t done) {
   return send(progress_);
 }
 
+void ProgressCounter::add_one_below(std::uint64_t limit) {
+  if (!report_) return;
+  const env::Lock lock(mutex_);
+  if (progress_.done >= limit) return;
+  ++progress_.done;
+  static_cast<void>(send(progress_).ok());  // reach() follows, and returns such an error
+}
+
+Status ProgressCounter::reach(std::uint64_t done) {
+  if (!report_) return Unit{};
+  const env::Lock lock(mutex_);
+  progress_.done = done;
+  return send(progress_);
+}
+
 Status ProgressCounter::send(Progress progress) const {
   return call_out("progress", [&]() -> Status {
     report_(progress);

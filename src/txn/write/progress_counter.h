@@ -25,6 +25,9 @@ class ProgressCounter {
   /// `stage` is a literal. A total of 0 is unknown.
   Status begin(std::string_view stage, std::uint64_t total = 0) BRAID_EXCLUDES(mutex_);
   Status add(std::uint64_t done) BRAID_EXCLUDES(mutex_);
+  /// For work whose parts only approximate rows: counts one, unless `limit` is reached.
+  void add_one_below(std::uint64_t limit) BRAID_EXCLUDES(mutex_);
+  Status reach(std::uint64_t done) BRAID_EXCLUDES(mutex_);
   /// Counts one row in `own`, which belongs to the calling thread, and reports now and then.
   Status step(std::uint64_t& own) { return ++own % kStepRows == 0 ? add(kStepRows) : Unit{}; }
 

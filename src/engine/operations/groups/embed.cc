@@ -1,10 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // Operations: embed.
-#include <fmt/format.h>
-
 #include "braid/embedding.h"
 #include "engine/operations/call.h"
 #include "engine/operations/common_fields.h"
+#include "engine/operations/progress_meter.h"
 #include "engine/operations/table.h"
 
 namespace braid::ops::embed_group {
@@ -21,21 +20,19 @@ constexpr Field kRowsPerCommit =
 Status run_embed(Call& call) {
   const Arguments& arguments = call.arguments();
   const WriteOptions writing = write_options_of(arguments);
-  const BackfillOptions backfill{
-      .types = arguments.texts(kType),
-      .all = arguments.has(kAll),
-      .rows_per_commit = arguments.number(kRowsPerCommit).value_or(0),
-      .branch = writing.branch,
-      .actor = writing.actor,
-      .purpose = writing.purpose,
-      .fence = writing.fence,
-      .cancellation = arguments.cancellation,
-      .progress = [&](const BackfillReport& done) {
-        call.show_progress(fmt::format("{} nodes updated", done.nodes_updated));
-      }};
+  ProgressMeter meter(call);
+  const BackfillOptions backfill{.types = arguments.texts(kType),
+                                 .all = arguments.has(kAll),
+                                 .rows_per_commit = arguments.number(kRowsPerCommit).value_or(0),
+                                 .branch = writing.branch,
+                                 .actor = writing.actor,
+                                 .purpose = writing.purpose,
+                                 .fence = writing.fence,
+                                 .cancellation = arguments.cancellation,
+                                 .stages = [&](const Progress& progress) { meter.show(progress); }};
   return call.write_graph([&](Graph& graph) -> Status {
     const auto done = backfill_embeddings(graph, backfill);
-    call.show_progress("");
+    meter.clear();
     if (!done) return done.error();
     const std::optional<CommitId>& last = done->last_commit;
     const Value::Object object{

@@ -5,6 +5,7 @@
 #include "engine/operations/call.h"
 #include "engine/operations/changes.h"
 #include "engine/operations/common_fields.h"
+#include "engine/operations/progress_meter.h"
 #include "engine/operations/table.h"
 #include "engine/operations/text/rows.h"
 #include "engine/operations/text/text.h"
@@ -25,8 +26,11 @@ constexpr Field kPreview =
 Status run_optimize(Call& call) {
   const Arguments& arguments = call.arguments();
   return call.write_graph([&](Graph& graph) -> Status {
-    BRAID_ASSIGN(const OptimizeReport report,
-                 graph.optimize({arguments.has(kAll), arguments.has(kCheckpoint)}));
+    OptimizeReport report;
+    BRAID_TRY(ProgressMeter(call).watch_projections(graph, [&]() -> Status {
+      BRAID_ASSIGN(report, graph.optimize({arguments.has(kAll), arguments.has(kCheckpoint)}));
+      return Unit{};
+    }));
     Value::Object object{{"tables_folded", "fragments_before", "fragments_after"},
                          {report.tables_folded, report.fragments_before, report.fragments_after}};
     if (report.checkpoint) append_field(object, "checkpoint", report.checkpoint->value);

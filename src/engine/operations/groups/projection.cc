@@ -3,6 +3,7 @@
 #include "braid/projections.h"
 #include "engine/operations/call.h"
 #include "engine/operations/common_fields.h"
+#include "engine/operations/progress_meter.h"
 #include "engine/operations/table.h"
 
 namespace braid::ops::projection_group {
@@ -53,7 +54,8 @@ Status run_status(Call& call) {
 
 Status run_change(Call& call, Status (*change)(Graph&, const ProjectionOptions&)) {
   return call.write_graph([&](Graph& graph) -> Status {
-    BRAID_TRY(change(graph, {.name = call.arguments().text(kName)}));
+    const ProjectionOptions which{.name = call.arguments().text(kName)};
+    BRAID_TRY(ProgressMeter(call).watch_projections(graph, [&] { return change(graph, which); }));
     return reply_status(call, graph);
   });
 }

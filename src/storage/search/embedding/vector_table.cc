@@ -62,6 +62,7 @@ Status VectorTable::fetch() {
       has_refusal = has_refusal || !vector;
       vectors_[model].emplace(texts[index], std::move(vector));
       stored_bytes_ += entry_bytes(texts[index], model.second);
+      if (on_answer_) on_answer_();
     };
     BRAID_TRY(client_.embed({texts, model.first, model.second, after_refusal_, poll_, deliver}));
     if (has_refusal && after_refusal_ == AfterRefusal::kStop) break;

@@ -44,6 +44,8 @@ class VectorTable final : public table::VectorSource {
 
   /// For a caller that skips the rows whose texts are refused.
   void continue_after_refusals() { after_refusal_ = AfterRefusal::kContinue; }
+  /// fetch() calls it for each text that the endpoint has answered.
+  void on_answer(std::function<void()> count) { on_answer_ = std::move(count); }
   /// Requests the missing vectors, each once. Errors: those of Client::embed(), after which the
   /// vectors that have arrived are known.
   Status fetch();
@@ -57,6 +59,7 @@ class VectorTable final : public table::VectorSource {
 
   Client& client_;
   Poll poll_;
+  std::function<void()> on_answer_;
   std::uint64_t memory_bytes_max_;
   AfterRefusal after_refusal_ = AfterRefusal::kStop;
   std::map<Model, std::map<std::string, Result<Value::Vector>, std::less<>>> vectors_;
