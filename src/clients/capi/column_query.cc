@@ -344,7 +344,13 @@ Result<Table> query_columns(const Snapshot& snapshot, const engine::QueryText& q
   if (const auto& find = compiled->statement().warnings) table.warnings = find(parameters, 0);
   if (core->catalog()->schema().is_schemaless())
     table.warnings = query_warnings(snapshot, query.text, parameters, query.language);
-  table.warnings.insert(table.warnings.end(), run->warnings().begin(), run->warnings().end());
+  if (table.size() <= 1 && core->catalog()->schema().is_schemaless()) {
+    runtime::Rows rows(table.size());
+    for (std::size_t i = 0; !rows.empty() && i < table.columns.size(); ++i)
+      rows.front().push_back(table.cell(0, i));
+    run->note_first_rows(rows);
+  }
+  for (std::string& text : run->warnings()) table.warnings.push_back(std::move(text));
   return table;
 }
 

@@ -5,6 +5,7 @@
 #include <bit>
 
 #include "engine/statements/front_end.h"
+#include "engine/statements/pattern_probes.h"
 #include "engine/statements/procedures/command_statement.h"
 #include "engine/statements/procedures/graph_procedure.h"
 #include "engine/statements/schema_statement.h"
@@ -16,6 +17,20 @@
 #include "query/runtime/context.h"
 
 namespace braid::engine {
+namespace {
+
+void add_arrow_warnings(algebra::Statement& statement, const schema::Schema& schema) {
+  std::vector<std::string> arrows = arrow_warnings(statement, schema);
+  if (arrows.empty()) return;
+  statement.warnings = [others = std::move(statement.warnings), more = std::move(arrows)](
+                           const Parameters& given, std::uint32_t added_lines) {
+    std::vector<std::string> all = others ? others(given, added_lines) : std::vector<std::string>();
+    all.insert(all.end(), more.begin(), more.end());
+    return all;
+  };
+}
+
+}  // namespace
 
 Result<std::shared_ptr<const CompiledQuery>> CompiledQuery::compile(
     const QueryText& query, std::shared_ptr<const schema::Catalog> catalog,
@@ -35,6 +50,7 @@ Result<std::shared_ptr<const CompiledQuery>> CompiledQuery::compile(
     }
     BRAID_ASSIGN(statement, cypher::compile(query.text, schema, procedures, built_in_procedures()));
     statement.may_skip_errors = true;
+    if (!schema.is_schemaless()) add_arrow_warnings(statement, schema);
     if (statement.relation.empty() && statement.mode != algebra::Statement::Mode::explain) {
       BRAID_ASSIGN(out->schema_command_, cypher::schema_command_of(query.text));
       if (out->schema_command_ != nullptr) statement.parameters = out->schema_command_->parameters;

@@ -5,6 +5,7 @@
 #include "engine/core/handles.h"
 #include "engine/core/request_vectors.h"
 #include "engine/statements/branch_statement.h"
+#include "engine/statements/empty_answer.h"
 #include "engine/statements/import/load_csv.h"
 #include "engine/statements/schema_statement.h"
 #include "query/plan/printer.h"
@@ -73,7 +74,10 @@ Result<std::unique_ptr<QueryRun>> QueryRun::start(const SnapshotCore& snapshot,
   runtime::Source source = snapshot.source();
   BRAID_ASSIGN(run->plan_, compiled.plan(source, snapshot.root().layers, request,
                                          datum::Budget(clock, request.limits)));
+  if (source.image.schema().is_schemaless() && !compiled.writes())
+    run->unanswered_.emplace(Unanswered{snapshot, request.parameters, options.cancellation});
   if (mode == Mode::explain) {
+    run->note_first_rows({});
     const schema::Schema& types = source.image.schema();
     auto steps = algebra::plan_steps(*run->plan_, types, source.image.is_restricted());
     run->result_ = plan_result(steps);
@@ -158,11 +162,28 @@ Status QueryRun::read_batches(const runtime::Execution::BatchReader& read) {
   return done;
 }
 
+void QueryRun::note_first_rows(const runtime::Rows& rows) {
+  if (!unanswered_) return;
+  const algebra::Statement& statement = compiled_->statement();
+  if (rows.empty() || (rows.size() == 1 && is_empty_summary(statement, rows.front()))) {
+    reasons_ = explain_empty_answer(unanswered_->snapshot, statement, unanswered_->parameters,
+                                    unanswered_->cancellation);
+  }
+  unanswered_.reset();
+}
+
+std::vector<std::string> QueryRun::warnings() const {
+  std::vector<std::string> all = execution_ ? execution_->warnings() : result_.warnings;
+  all.insert(all.end(), reasons_.begin(), reasons_.end());
+  return all;
+}
+
 Result<runtime::Rows> QueryRun::next() {
   if (stream_) return next_streamed();
   if (!execution_) return std::exchange(result_.rows, {});
   auto rows = execution_->next();
   if (!rows || rows->empty()) note_end(rows);
+  if (rows) note_first_rows(*rows);
   return rows;
 }
 
@@ -176,9 +197,10 @@ Result<QueryResult> QueryRun::collect() {
     auto rows = execution_->collect();
     note_end(rows);
     BRAID_ASSIGN(result_.rows, std::move(rows));
-    result_.warnings = execution_->warnings();
+    note_first_rows(result_.rows);
     if (keeps_profile_) result_.profile = algebra::print(result_.plan);
   }
+  result_.warnings = warnings();
   return std::move(result_);
 }
 

@@ -29,9 +29,7 @@ class QueryRun {
 
   const std::vector<std::string>& columns() const { return result_.columns; }
   /// QueryResult::warnings, for the rows so far.
-  const std::vector<std::string>& warnings() const {
-    return execution_ ? execution_->warnings() : result_.warnings;
-  }
+  std::vector<std::string> warnings() const;
   /// QueryResult::plan, after the last row.
   const std::vector<algebra::PlanStep>& plan() const { return result_.plan; }
   /// Empty after the last row.
@@ -44,6 +42,9 @@ class QueryRun {
     return execution_ && !columns().empty() ? compiled_.get() : nullptr;
   }
   Status read_batches(const runtime::Execution::BatchReader& read);
+  /// Adds warnings if a result that begins with these rows is an empty answer. Only a reader of
+  /// batches calls it; two rows suffice.
+  void note_first_rows(const runtime::Rows& rows);
 
  private:
   Status execute(runtime::Source source, runtime::Request request);
@@ -63,6 +64,15 @@ class QueryRun {
   std::uint64_t rows_max_ = 0;
   std::uint64_t rows_streamed_ = 0;
   bool keeps_profile_ = false;
+  /// What note_first_rows() needs. It is set until then, in a schemaless graph.
+  struct Unanswered {
+    const SnapshotCore& snapshot;
+    std::vector<datum::Datum> parameters;
+    std::optional<Cancellation> cancellation;
+  };
+  std::optional<Unanswered> unanswered_;
+  /// Why the answer is empty.
+  std::vector<std::string> reasons_;
   /// Has rows only if there is no execution.
   QueryResult result_;
 };

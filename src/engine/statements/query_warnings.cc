@@ -5,6 +5,7 @@
 #include "engine/core/graph_core.h"
 #include "engine/core/snapshot_core.h"
 #include "engine/statements/compiled_query.h"
+#include "engine/statements/empty_answer.h"
 #include "engine/statements/rdf/sparql_context.h"
 #include "engine/statements/result_types.h"
 #include "engine/statements/statement_write.h"
@@ -26,13 +27,24 @@ Result<WarningTexts> cypher_warnings(engine::GraphCore& core,
 }
 
 Result<WarningTexts> name_warnings(const engine::SnapshotCore& snapshot, std::string_view text,
+                                   const Parameters& parameters,
                                    engine::Wrote what = engine::Wrote::kNothing) {
   BRAID_ASSIGN(const auto compiled,
                engine::queries_of(*snapshot.core())
                    .compile({text, {}, Language::kCypher}, snapshot.catalog()));
   if (what == engine::Wrote::kCommit && engine::may_remove_names(compiled->statement()))
     return WarningTexts();
-  return compiled->missing_names().warnings(compiled->statement(), snapshot.source());
+  BRAID_ASSIGN(WarningTexts texts,
+               compiled->missing_names().warnings(compiled->statement(), snapshot.source()));
+  // The run of a read explains its own empty answer.
+  if (!compiled->writes() || what != engine::Wrote::kNothing || !snapshot.check(Action::kRead))
+    return texts;
+  const auto bound = compiled->bind(parameters);
+  std::span<const datum::Datum> values;
+  if (bound) values = *bound;
+  for (std::string& reason : engine::explain_empty_answer(snapshot, compiled->statement(), values))
+    texts.push_back(std::move(reason));
+  return texts;
 }
 
 Result<WarningTexts> sparql_warnings(std::string_view text, const Parameters& parameters) {
@@ -58,7 +70,7 @@ std::vector<std::string> engine::read_warnings(const Snapshot& snapshot, std::st
   const auto found = engine::guarded([&]() -> Result<WarningTexts> {
     BRAID_ASSIGN(const auto* const core, engine::authorised_core(snapshot, Action::kRead));
     if (language == Language::kSparql) return sparql_warnings(text, parameters);
-    if (core->catalog()->schema().is_schemaless()) return name_warnings(*core, text);
+    if (core->catalog()->schema().is_schemaless()) return name_warnings(*core, text, parameters);
     return cypher_warnings(*core->core(), core->catalog(), text, parameters, added_lines);
   });
   return found ? *found : WarningTexts();
@@ -83,7 +95,7 @@ std::vector<std::string> engine::write_warnings(const Graph& graph, std::string_
       const bool is_long = text.size() > QueryCache::kTextBytesMax;
       if (what == Wrote::kStaged || (what == Wrote::kCommit && is_long)) return WarningTexts();
       BRAID_ASSIGN(const auto head, core.snapshot(options.branch, permit.caller()));
-      BRAID_ASSIGN(WarningTexts texts, name_warnings(*head, text, what));
+      BRAID_ASSIGN(WarningTexts texts, name_warnings(*head, text, parameters, what));
       if (!texts.empty()) BRAID_TRY(head->check(Action::kRead));
       return texts;
     }

@@ -26,7 +26,6 @@ std::string names_of(TypeSet types) {
 
 std::string_view remedy_for(TypeSet wanted, TypeSet actual) {
   const TypeSet both = wanted | actual;
-  if ((both & ~kInstant) == 0) return "a Date is its midnight in UTC; take the day with date()";
   if ((both & kList) != 0) return "test the elements of a list with IN";
   if ((both & kInstant) != 0) return "convert one side with date() or datetime()";
   if ((both & kBoolean) != 0) return "convert one side with toBoolean()";
@@ -34,11 +33,16 @@ std::string_view remedy_for(TypeSet wanted, TypeSet actual) {
   return "convert one side with toInteger(), toFloat() or toString()";
 }
 
+std::string never_matches(TypeSet wanted, TypeSet actual, std::string_view remedy) {
+  return fmt::format("{} is compared with {}, which never matches; {}", names_of(wanted),
+                     names_of(actual), remedy);
+}
+
 Problem type_problem(TypeSet wanted, TypeSet actual, TypeSet converted = 0) {
   const TypeSet comparable = wanted | converted | ((wanted & kNumber) != 0 ? kNumber : 0);
   if (wanted == 0 || actual == 0 || (comparable & actual) != 0) return std::nullopt;
-  return fmt::format("{} is compared with {}, which never matches; {}", names_of(wanted),
-                     names_of(actual), remedy_for(wanted, actual));
+  if (((wanted | actual) & ~kInstant) != 0) return mismatch_of(wanted, actual);
+  return never_matches(wanted, actual, "a Date is its midnight in UTC; take the day with date()");
 }
 
 Problem word_problem(const Expectation& expectation, std::string_view text) {
@@ -104,6 +108,10 @@ void add_warning(const Problem& problem, SourceSpan span, std::string_view about
 }
 
 }  // namespace
+
+std::string mismatch_of(TypeSet held, TypeSet given) {
+  return never_matches(held, given, remedy_for(held, given));
+}
 
 void Warnings::check(const Expectation& expectation, const StaticType& type) {
   const StaticType& beside = expectation.beside;

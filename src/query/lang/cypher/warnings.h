@@ -60,6 +60,9 @@ class Warnings {
   std::vector<std::pair<Expectation, std::shared_ptr<const ParameterPart>>> later_;
 };
 
+/// "Integer is compared with String, which never matches", and a remedy.
+std::string mismatch_of(TypeSet held, TypeSet given);
+
 /// Warnings::problems() of a statement. Errors: those of compile().
 Result<std::vector<std::string>> problems_of(std::string_view text, const schema::Schema& schema);
 
