@@ -34,8 +34,7 @@ constexpr Note kReleasedTools[] = {
      "20. The same in .gq: query q($min: I32) { match { $p: Person $p.age > $min } return { "
      "$p.name } limit 20 }. With `name` and no `query`, it runs that stored query. Results are "
      "limited to 96 KiB."},
-    {"search", kReads,
-     "Give `type`, and either `text_property` and `text`, or `vector_property` and `vector`."},
+    {"search", kReads, "Give `type`, and a question as `text`, a `vector`, or both."},
     {"snapshot"},
     {"access", kReads,
      "Without `branch` and `target_branch`, it also returns `branches`, the ones that you may "
@@ -128,6 +127,11 @@ constexpr Note kNotes[] = {
      "Types and properties that the text lacks are dropped, so call `schema_plan` first."},
 };
 
+constexpr std::string_view kProposingTools[] = {
+    "graphs",          "schema",       "query",          "search",         "access",
+    "branches_create", "mutate",       "branches_diff",  "branches_join",  "request_open",
+    "request_check",   "request_show", "request_update", "request_comment"};
+
 /// "branch resolve" becomes branches_resolve, beside the released branches_merge.
 std::string tool_name_of(const ops::Operation& row) {
   std::string name(row.name);
@@ -165,6 +169,8 @@ std::vector<BuiltInTool> derive_tools() {
     tool->row = &row;
     if (!tool->writes() && row.find(ops::kFormat.name) != nullptr) tool->list = "rows";
   }
+  for (BuiltInTool& tool : tools)
+    tool.proposes = std::ranges::count(kProposingTools, tool.name) > 0;
   return tools;
 }
 

@@ -28,11 +28,17 @@ struct BuiltInTool {
   bool is_released = false;
   /// Null if it has none.
   const ops::Operation* row = nullptr;
+  /// Whether it is in the set kProposeTools.
+  bool proposes = false;
 
   bool writes() const { return effect != Effect::kReads; }
 };
 
 inline constexpr std::string_view kBuiltInPrefix = "builtin_";
+
+/// The short set of tools for an agent that proposes changes. They omit vectors by default.
+inline constexpr std::string_view kProposeTools = "propose";
+inline constexpr std::string_view kToolSets[] = {"all", kProposeTools};
 
 std::span<const BuiltInTool> built_in_tools();
 /// Null if there is none.
