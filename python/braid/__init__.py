@@ -31,6 +31,7 @@ from ._review import (
     Review,
 )
 from ._rows import Row, Rows
+from ._serving import Server, serve
 from ._transaction import Transaction
 from ._values import Edge, Node, Path, Point, Temporal
 from ._work import PermanentFailure, WorkItem, WorkReport
@@ -80,7 +81,7 @@ __all__ = [
     "Node", "NotFoundError", "OURS", "OutcomeUnknownError", "ParseError", "Path",
     "PermanentFailure", "Point", "PreconditionFailedError", "Protection", "QueryWarning",
     "ReadOnlyError", "ReadSetChangedError", "Readiness", "Receipt", "RequestSummary", "Review",
-    "Row", "Rows", "StaleFenceError", "Statement", "THEIRS", "Temporal", "Transaction",
+    "Row", "Rows", "Server", "StaleFenceError", "Statement", "THEIRS", "Temporal", "Transaction",
     "TypeCheckError", "UnauthenticatedError", "UnavailableError", "UnsupportedError", "WorkItem",
-    "WorkReport", "connect", "infer_schema", "init", "open",
+    "WorkReport", "connect", "infer_schema", "init", "open", "serve",
 ]

@@ -112,13 +112,13 @@ class Command:
     Another option may be a list of sources too. Their settings are not sent.
     """
 
-    def __init__(self, operation: str, files: str, options: dict[str, Any],
+    def __init__(self, operation: str, files: str | None, options: dict[str, Any],
                  sources: list[Source]) -> None:
         fields = fields_of(operation)
         self.route = "/".join(["commands", *operation.split()])
         self._contents: dict[str, pathlib.Path | Pieces] = {}
         words = {}
-        for name, value in (options | {files: sources}).items():
+        for name, value in (options if files is None else options | {files: sources}).items():
             if isinstance(value, list) and all(isinstance(each, Source) for each in value):
                 self._contents |= {source.name: source.content for source in value}
                 words[name] = [source.name for source in value]

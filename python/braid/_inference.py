@@ -61,7 +61,8 @@ def infer_schema(data: Any, type: str | None = None, **options: Any) -> Inferred
     settings, fields = split_options(given(type=type, **options), _OPTIONS)
     with Inputs(infers=True) as inputs:
         inputs.add(data, settings)
-        body = _propose(fields, _sources(inputs, fields))
+        with _loading.progress_of(inputs.parts):
+            body = _propose(fields, _sources(inputs, fields))
     _loading.report(body, inputs.parts)
     schema = InferredSchema(_SCHEMALESS if fields.get("schemaless") else body["schema"])
     schema.plan = _loading.plan_of(body)
@@ -104,19 +105,21 @@ def create_loaded(location: str, create: Callable[[str], Graph], data: Any,
         schema = _SCHEMALESS
         if not fields.pop("schemaless", False):
             # The load finds the plan again, and reports its guesses.
-            schema = _without_readings(_propose(fields, sources)["schema"])
+            with _loading.progress_of(inputs.parts):
+                schema = _without_readings(_propose(fields, sources)["schema"])
             if schema.startswith(_SCHEMALESS):
                 sources = _sources(inputs, {"schemaless": True})
         fields["infer"] = True
         is_url = "://" in location
         if is_url:  # a graph there cannot be removed, so the rows are checked first
-            with _scratch(schema) as trial:
+            with _scratch(schema) as trial, _loading.progress_of(inputs.parts):
                 _loading.run(_sender(trial, {}), {**fields, "dry_run": True}, sources)
         directory = os.path.abspath(location)
         before = os.listdir(directory) if os.path.isdir(directory) else None
         graph = _create_anywhere(create, schema)
         try:
-            body = _loading.run(_sender(graph._backend, {}), fields, sources)
+            with _loading.progress_of(inputs.parts):
+                body = _loading.run(_sender(graph._backend, {}), fields, sources)
             graph.receipt = _loading.receipt_of(body, inputs.parts)
         except BaseException as error:
             with contextlib.suppress(errors.Error):

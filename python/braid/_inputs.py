@@ -55,6 +55,10 @@ class Part:
     """Of the dictionary, if the input has no name of its own."""
     is_listed: bool = False
 
+    def row_count(self) -> int | None:
+        is_sized = self.kind in (Kind.DICTIONARIES, Kind.PANDAS, Kind.POLARS, Kind.TABLE)
+        return len(self.data) if is_sized else None
+
     def frame_size(self) -> tuple[int, float] | None:
         """The rows and the approximate bytes of a frame."""
         if self.kind is Kind.PANDAS:

@@ -8,7 +8,7 @@ import os
 from collections.abc import Callable, Mapping
 from typing import Any
 
-from . import _records, errors
+from . import _progress, _records, errors
 from ._backend import Options, Response
 from ._command import Command, Source, fields_of
 from ._inputs import Inputs, Kind, Part, readable, split_options
@@ -66,6 +66,11 @@ def with_rejects(fields: Options) -> Options:
     if fields.pop("skip_bad_rows", False) | bool(fields.pop("rejects", False)):
         fields["rejects"] = "bad_rows"
     return fields
+
+
+def progress_of(parts: list[Part]) -> contextlib.AbstractContextManager[None]:
+    counts = [part.row_count() for part in parts]
+    return _progress.shown(0 if None in counts else sum(filter(None, counts)))
 
 
 def run(send: Send, fields: Options, sources: list[Source]) -> Options:
@@ -184,7 +189,8 @@ def load(send: Send, schema: Callable[[], str], data: Any, infer: bool | None,
         if fields["auto"]:
             inputs.copy_pipes()
         try:
-            body = _run_parts(send, fields, inputs, target)
+            with progress_of(inputs.parts):
+                body = _run_parts(send, fields, inputs, target)
         except errors.KeyConflictError as error:
             if mode == "append":
                 error.details.setdefault("remedy", 'mode="merge" updates existing rows')

@@ -12,7 +12,7 @@ import weakref
 from collections.abc import Callable
 from typing import Any, TypeVar, cast
 
-from . import _braid
+from . import _braid, _progress
 from ._backend import Backend, Exported, Options, Response
 from ._command import Command, Readers, unframed
 from .errors import AlreadyExistsError, ClosedError, ConstraintViolationError, UnsupportedError
@@ -72,9 +72,9 @@ def _opened() -> "list[Local]":
     return [graph for reference in _open_graphs.valuerefs() if (graph := reference())]
 
 
-def is_open_here(location: str) -> bool:
+def writers_here(location: str) -> "list[Local]":
     directory = _identity(location)
-    return directory is not None and any(own.written_directory == directory for own in _opened())
+    return [own for own in _opened() if directory and own.written_directory == directory]
 
 
 def was_open_in_parent(location: str) -> bool:
@@ -82,13 +82,11 @@ def was_open_in_parent(location: str) -> bool:
 
 
 def _connect(location: str, schema: str | None, options: Options) -> _braid.Connection:
-    directory = None if options.get("read_only") else _identity(location)
-    for other in _opened():
-        if directory is not None and other.written_directory == directory:
-            with contextlib.suppress(ClosedError):
-                if schema is not None:
-                    check_existing(other, schema, options["if_not_exists"])
-                return other.statements.share(options)
+    for other in [] if options.get("read_only") else writers_here(location):
+        with contextlib.suppress(ClosedError):
+            if schema is not None:
+                check_existing(other, schema, options.get("if_not_exists", False))
+            return other.statements.share(options)
     for variable, name in _BUNDLED.items():
         if (path := pathlib.Path(__file__).parent / name).exists():
             os.environ.setdefault(variable, str(path))
@@ -96,6 +94,11 @@ def _connect(location: str, schema: str | None, options: Options) -> _braid.Conn
 
 
 class Local:
+    is_here = True
+    leaving_for: str | None = None
+    """The graph's path, once `braid.serve` wants the graph or has taken it."""
+    has_left = False
+
     def __init__(self, location: str, schema: str | None, options: Options) -> None:
         self.statements = _connect(location, schema, options)
         self.written_directory = None if options.get("read_only") else _identity(location)
@@ -104,11 +107,11 @@ class Local:
 
     def call(self, route: str, fields: Options, write: Options | None = None,
              body: Command | None = None, *, as_json: bool = False) -> Response:
-        cancel = _braid.Cancellation()
+        cancel, progress = _braid.Cancellation(), _progress.line_taker()
         if body is not None:
             return self.run_command(body, write or {}, cancel)
         response = Response(*_interruptibly(lambda: self.statements.call(
-            route, fields, write or {}, cancel, not as_json), cancel))
+            route, fields, write or {}, cancel, not as_json, progress), cancel))
         if response.status >= 400:
             raise response.error()
         return response
@@ -119,13 +122,30 @@ class Local:
 
     def run_command(self, command: Command, write: Options, cancel: _braid.Cancellation,
                     transaction: int = 0) -> Response:
+        progress = _progress.line_taker()
         with Readers() as readers:
             frames, inputs = command.lent(readers)
             response = Response(*unframed(_interruptibly(lambda: self.statements.run_command(
-                command.route, frames, inputs, write, cancel, transaction), cancel)))
+                command.route, frames, inputs, write, cancel, transaction, progress), cancel)))
         if response.status >= 400:
             raise response.error()
         return response
+
+    def hand_over(self, path: str) -> None:
+        """Closes the graph unless it is in use. Its Directory holds new calls back meanwhile."""
+        self.leaving_for = path
+        if self.statements.close_if_idle():
+            self.has_left = True
+            _open_graphs.pop(id(self), None)
+
+    def stay_if_open(self) -> None:
+        try:
+            self.statements.share({}).close()
+        except ClosedError:  # Ctrl-C may have cut hand_over() short
+            self.has_left = True
+            _open_graphs.pop(id(self), None)
+        else:
+            self.leaving_for = None
 
     def close(self) -> None:
         _open_graphs.pop(id(self), None)

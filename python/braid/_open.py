@@ -56,10 +56,10 @@ def _storage(path: str, schema: str | None, options: Options, wait: float | None
     actor = options["actor"] = options["actor"] or _user()
     settled = 0 if was_open_in_parent(path) else SETTLED_SECONDS
     place = find(path, schema, options, seconds, settled if wait is None else None)
-    if isinstance(place, Local):
+    if isinstance(place, Local) and (place.written_directory is None or path == ":memory:"):
         return Graph(place)
     directory = Directory(path, place, actor, seconds)
-    if schema is not None:
+    if schema is not None and not isinstance(place, Local):
         check_existing(directory, schema, options["if_not_exists"])
     return Graph(directory)
 

@@ -16,7 +16,7 @@ import weakref
 from collections.abc import Callable
 from typing import Any
 
-from . import errors
+from . import _progress, errors
 from ._backend import Exported, Options, Params, Response, generated_key, given
 from ._braid import MARKER, Cancellation, Export, Table, from_json, parse_rows, to_json
 from ._command import FRAMES_TYPE, Command, unframed
@@ -73,6 +73,18 @@ def _received(response: http.client.HTTPResponse, export: Export) -> Response:
     return Response(200, FRAMES_TYPE, b"", [], files)
 
 
+def _body_of(response: http.client.HTTPResponse) -> bytes:
+    take = _progress.response_taker()
+    if take is None or not response.chunked or response.headers.get_content_type() != FRAMES_TYPE:
+        return response.read()
+    pieces = []
+    while piece := response.read1(_BLOCK_BYTES):
+        pieces.append(piece)
+        with contextlib.suppress(errors.Error):  # unframed() reports a malformed frame
+            take(piece)
+    return b"".join(pieces)
+
+
 def _exchange(connection: _Connection, path: str, headers: Options, body: Body | None,
               export: Export | None) -> Response:
     data = body.carried() if isinstance(body, Command) else body
@@ -82,7 +94,8 @@ def _exchange(connection: _Connection, path: str, headers: Options, body: Body |
     if export is not None and response.headers.get_content_type() == FRAMES_TYPE:
         return _received(response, export)
     return Response(*unframed((response.status, response.headers.get_content_type(),
-                               response.read(), response.headers.get_all("Braid-Notice") or [])))
+                               _body_of(response),
+                               response.headers.get_all("Braid-Notice") or [])))
 
 
 def with_value(response: Response) -> Response:
@@ -115,6 +128,8 @@ def statement_fields(text: str, params: Params | None, options: Options) -> Opti
 
 class RoutedStatements(abc.ABC):
     """Runs statements through the routes of another process."""
+
+    is_here = False
 
     @abc.abstractmethod
     def _post(self, route: str, fields: Options, write: Options | None,
@@ -259,6 +274,9 @@ class Remote(RoutedStatements):
 
     def call(self, route: str, fields: Options, write: Options | None = None,
              body: Command | None = None, *, as_json: bool = False) -> Response:
+        if body is None and (framed := _progress.in_frames(
+                route, fields, lambda command: self.call(route, {}, write, command))):
+            return framed
         path = f"{self.path}/{urllib.parse.quote(route)}"
         if body is None:
             return with_rows(route, fields, self.request(

@@ -47,6 +47,24 @@ inline local::ReadBytes bytes_from(py::handle read) {
   };
 }
 
+/// `take(bytes)` must outlive the result. Its exceptions are ignored.
+inline std::function<void(std::string_view)> bytes_to(py::handle take) {
+  if (take.is_none()) return {};
+  return [take](std::string_view bytes) {
+    try {
+      const PyGILState_STATE state = PyGILState_Ensure();
+      PyObject* const piece =
+          PyBytes_FromStringAndSize(bytes.data(), static_cast<Py_ssize_t>(bytes.size()));
+      if (piece != nullptr) Py_DecRef(PyObject_CallOneArg(take.ptr(), piece));
+      PyErr_Clear();
+      Py_DecRef(piece);
+      PyGILState_Release(state);
+    } catch (const abi::__forced_unwind&) {
+      for (;;) ::pause();  // as in ~WithoutGil()
+    }
+  };
+}
+
 /// The result must not outlive `bytes`.
 inline local::ReadBytes bytes_in(std::string_view bytes) {
   return [bytes](char* out, std::size_t size) mutable -> Result<std::size_t> {

@@ -10,6 +10,7 @@
 #include "engine/api/domain_operations.h"
 #include "engine/api/typed_json.h"
 #include "engine/local/holder.h"
+#include "engine/operations/progress_meter.h"
 #include "engine/statements/language.h"
 #include "exports.h"
 #include "formats/json/json.h"
@@ -183,9 +184,11 @@ py::tuple answer_of(const local::RouteResponse& response) {
 
 /// None if the answer was lost or abandoned.
 py::object ask_holder(local::Guest& guest, const std::string& path, const std::string& fields,
-                      const py::dict& given, py::handle read_frames, const py::tuple& tokens) {
+                      const py::dict& given, py::handle read_frames, const py::tuple& tokens,
+                      py::handle take_response) {
   local::GuestRequest request{
       .path = path, .fields = fields, .body = {"", bytes_from(read_frames)}};
+  request.received = bytes_to(take_response);
   request.headers.emplace_back(api::kMarkerHeader, api::own_marker());
   if (request.body.read) request.headers.emplace_back("content-type", local::kFramesType);
   for (const auto& [name, value] : given) {
@@ -206,8 +209,9 @@ py::object ask_holder(local::Guest& guest, const std::string& path, const std::s
 /// `transaction` is 0 outside of one.
 py::tuple run_command(Connection& connection, const std::string& path, const py::bytes& frames,
                       const py::dict& inputs, const py::dict& given, const Cancellation& token,
-                      std::uint64_t transaction) {
+                      std::uint64_t transaction, py::handle take_progress) {
   local::RouteRequest request = framed_request(path, frames, inputs);
+  request.show_progress = bytes_to(take_progress);
   const Options options = with_token(to_options(given), token);
   return answer_of(unwrap(without_gil([&] {
     if (transaction == 0) return connection.call(std::move(request), options);
@@ -216,8 +220,10 @@ py::tuple run_command(Connection& connection, const std::string& path, const py:
 }
 
 py::tuple run_route(Connection& connection, const std::string& path, const py::dict& fields,
-                    const py::dict& given, const Cancellation& token, bool passes_values) {
+                    const py::dict& given, const Cancellation& token, bool passes_values,
+                    py::handle take_progress) {
   local::RouteRequest request{path, fields_of(fields, passes_values), {}, passes_values, true};
+  request.show_progress = bytes_to(take_progress);
   const Options options = with_token(to_options(given), token);
   local::RouteResponse response =
       unwrap(without_gil([&] { return connection.call(std::move(request), options); }));
@@ -261,6 +267,9 @@ void bind_connection(py::module_& scope) {
   ConnectionClass type(scope, "Connection");
   type.def("query", run_query).def("mutate", run_mutation).def("call", run_route);
   type.def("close", [](Connection& self) { unwrap(without_gil([&] { return self.close(); })); });
+  type.def("close_if_idle", [](Connection& self) {
+    return unwrap(without_gil([&] { return self.close_if_idle(); }));
+  });
   type.def("share", [](Connection& self, const py::dict& given) {
     return unwrap(self.share(to_options(given)));
   });
@@ -337,6 +346,10 @@ PYBIND11_MODULE(_braid, scope) {
   scope.def("spell", spell_references);
   scope.attr("MARKER") = api::own_marker();
   bind_export(scope);
+  scope.def("progress_line", [](std::string_view stage, std::uint64_t done, std::uint64_t total,
+                                std::int64_t elapsed_ns) {
+    return ops::progress_line({stage, Progress::Measure::kRows, done, total}, elapsed_ns);
+  });
   scope.def("guard_exit", guard_exit);
 }
 

@@ -242,6 +242,18 @@ Status Connection::close() {
   return shared->graph.close();
 }
 
+Result<bool> Connection::close_if_idle() {
+  if (is_inherited()) return true;
+  {
+    const env::Activity activity(env::Activity::Kind::kRequest);
+    const env::Lock lock(mutex_);
+    if (!running_.empty() || !transactions_.empty()) return false;
+    is_closed_ = true;
+  }
+  BRAID_TRY(close());
+  return true;
+}
+
 Result<Statement> Connection::prepare(std::string_view text, local::Options options) {
   return run(options, [&](Shared& shared) -> Result<Statement> {
     BRAID_ASSIGN(engine::Script script, script_of({text}, {}, options));

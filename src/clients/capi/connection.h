@@ -53,6 +53,8 @@ class Connection {
   Result<std::shared_ptr<Connection>> share(const local::Options& options);
   /// Cancels the running calls, waits for them, and rolls the open transactions back.
   Status close();
+  /// False, and nothing changes, while a call is running or a transaction is open.
+  Result<bool> close_if_idle();
   /// Whether a parent process opened it. This one lacks its threads, and must not touch its files.
   bool is_inherited() const { return fork_depth_ != env::fork_depth(); }
 

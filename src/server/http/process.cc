@@ -12,6 +12,7 @@ namespace {
 
 std::atomic<bool> has_stop_signal = false;
 std::atomic<bool> has_hangup_signal = false;
+std::atomic<pid_t> needed_parent = 0;
 
 }  // namespace
 
@@ -23,8 +24,11 @@ void catch_stop_signals() {
   ::sigaction(SIGTERM, &action, nullptr);
 }
 
+void stop_without_parent(pid_t parent) { needed_parent = parent; }
+
 bool wait_for_stop_signal(int milliseconds) {
   if (!has_stop_signal) ::poll(nullptr, 0, milliseconds);
+  if (needed_parent != 0 && ::getppid() != needed_parent) has_stop_signal = true;
   return has_stop_signal;
 }
 

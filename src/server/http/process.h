@@ -5,11 +5,15 @@
 
 #include <cstddef>
 #include <string_view>
+#include <sys/types.h>
 
 namespace braid::net {
 
 /// From now on the first SIGINT or SIGTERM is only recorded. Repeating it ends the process.
 void catch_stop_signals();
+/// From now on it counts as such a signal that `parent` is not the parent of this process. Unlike
+/// the end of a pipe, that does not wait for the parent's other children.
+void stop_without_parent(pid_t parent);
 /// True if such a signal has arrived by the end of the wait.
 bool wait_for_stop_signal(int milliseconds);
 /// Ends the process with status 0, although other threads are still working.

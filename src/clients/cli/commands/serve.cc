@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // braid serve.
+#include <algorithm>
+#include <limits>
 #include <utility>
 
 #include "base/env/spill_space.h"
@@ -13,6 +15,7 @@
 #include "engine/operations/words.h"
 #include "formats/json/json.h"
 #include "server/bolt/connection.h"
+#include "server/http/process.h"
 #include "server/omnigraph/adapter.h"
 #include "server/pipeline/openapi.h"
 #include "server/pipeline/server.h"
@@ -111,6 +114,8 @@ constexpr Field kTransactionSize =
 constexpr Field kGrace =
     ops::seconds_field("shutdown_grace", "How long requests may continue after SIGTERM")
         .with_default("10");
+constexpr Field kParent =
+    ops::positive_field("parent", "PID", "Stop as soon as this process is not the parent");
 constexpr Field kReads =
     ops::positive_field("max_reads", "N", "Concurrent reads").with_default("256");
 constexpr Field kWrites =
@@ -230,6 +235,10 @@ Status run_serve(Context& context) {
     const Value document = server::openapi_document(server::complete_routes(std::move(routes)));
     return context.reply_bytes(json::to_text(document) + '\n');
   }
+  if (const auto parent = context.arguments().number(kParent)) {
+    constexpr std::uint64_t kIdMax = std::numeric_limits<pid_t>::max();
+    net::stop_without_parent(static_cast<pid_t>(std::min(*parent, kIdMax)));
+  }
   BRAID_TRY(ops::embedding_from_environment());
   if (context.arguments().has(kImportDirectory))
     BRAID_TRY(context.files().list(context.arguments().text(kImportDirectory)));
@@ -264,13 +273,13 @@ void declare(Commands& commands) {
                     "braid serve people.braid --identities identities.yaml --policy policy.yaml",
                     "braid serve s3://graphs/people --older-than 30d",
                     "braid serve --print-routes"},
-       .fields = ops::fields(kGraphs, kListen, kBolt, kSingleComponent, kAdvertise, kCluster,
-                             kPolicy, kIdentities, kQueries, kImportDirectory, kCertificate,
-                             kPrivateKey, kNoTls, kAllowHost, kRequestSize, kLoadSize, kQueryMemory,
-                             kTotalTempSpace, kQueryTimeout, kClientTimeout, kTransactionIdle,
-                             kTransactionAge, kTransactionSize, kGrace, kReads, kWrites, kStreams,
-                             kPerActor, kConnections, kLog, kKeep, kOlderThan, kKeepWork, kBackupTo,
-                             kCleanupInterval, kPrintRoutes, kPrintOpenApi, ops::kLockFields),
+       .fields = ops::fields(
+           kGraphs, kListen, kBolt, kSingleComponent, kAdvertise, kCluster, kPolicy, kIdentities,
+           kQueries, kImportDirectory, kCertificate, kPrivateKey, kNoTls, kAllowHost, kRequestSize,
+           kLoadSize, kQueryMemory, kTotalTempSpace, kQueryTimeout, kClientTimeout,
+           kTransactionIdle, kTransactionAge, kTransactionSize, kGrace, kParent, kReads, kWrites,
+           kStreams, kPerActor, kConnections, kLog, kKeep, kOlderThan, kKeepWork, kBackupTo,
+           kCleanupInterval, kPrintRoutes, kPrintOpenApi, ops::kLockFields),
        .check = check_serve,
        .run = in_terminal<run_serve>});
 }

@@ -1,0 +1,181 @@
+# SPDX-License-Identifier: Apache-2.0
+"""A server for Neo4j's drivers and frameworks, which ends with this process."""
+
+import atexit
+import contextlib
+import os
+import re
+import weakref
+
+from . import _open, errors
+from ._backend import milliseconds
+from ._directory import WAIT_SECONDS
+from ._graph import Graph
+from ._handover import handover, make_private_folder
+from ._launcher import STOP_SECONDS, Address, Child, TemporaryFolder, add_token, running_address
+from ._local import Local
+
+_ACTOR_BYTES_MAX = 512
+
+
+class _Service:
+    """One run of a server, as the handles of this process share it."""
+
+    def __init__(self, path: str, address: Address, child: Child | None,
+                 temporary: TemporaryFolder | None) -> None:
+        self.path, self.address, self.child, self.temporary = path, address, child, temporary
+        self.tokens: dict[str, str] = {}
+        self.handles: weakref.WeakSet[Server] = weakref.WeakSet()
+
+    def stop_if_unused(self) -> None:
+        with contextlib.ExitStack() as stack:
+            has_handover = False
+            with contextlib.suppress(OSError, errors.LockedError):  # the graph may be deleted
+                stack.enter_context(handover(self.path, STOP_SECONDS))
+                has_handover = True
+            if self.handles or _services.pop(self.address, None) is None or self.child is None:
+                return
+            self.child.stop()
+            if has_handover:
+                self.child.remove_files()
+        if self.temporary is not None:
+            self.temporary.remove()
+
+
+_services: dict[Address, _Service] = {}
+"""A server outlives a handle that is only garbage collected, as in `serve(path).bolt_url`."""
+_processes_of_parent: list[object] = []
+"""They are kept, because collecting them would warn that they are still running."""
+
+
+class Server:
+    """From `braid.serve`. A `with` block closes it."""
+
+    bolt_url: str
+    """For Neo4j's drivers. The database "neo4j" is the branch main, and "neo4j/NAME" another."""
+    url: str
+    """Of the HTTP API and of MCP, which take a token of `auth` as a bearer token."""
+    path: str
+    """The graph's directory."""
+    graph: Graph
+    """The graph with the rights of its owner, to create branches, review and merge."""
+
+    def __init__(self, service: _Service) -> None:
+        self._service = service
+        self.bolt_url, self.url = service.address.bolt_url, service.address.url
+        self.path = service.path
+        service.handles.add(self)
+
+    def auth(self, actor: str) -> tuple[str, str]:
+        """The user and the password of an agent, whose commits then have this name."""
+        if not isinstance(actor, str):
+            raise TypeError(f"the actor must be a str, not {type(actor).__name__}")
+        if (not actor.strip() or re.search("[\0-\x1f\x7f\ud800-\udfff]", actor)
+                or len(actor.encode()) > _ACTOR_BYTES_MAX):
+            raise errors.InvalidError(
+                f"an actor's name has 1 to {_ACTOR_BYTES_MAX} bytes of UTF-8, no control "
+                "characters, and not only spaces", actor=repr(actor))
+        service = self._service
+        if self not in service.handles:
+            raise errors.ClosedError("the server is closed")
+        if running_address(service.path) != service.address:
+            raise errors.UnavailableError("the server has ended", remedy="call braid.serve() again")
+        if actor not in service.tokens:
+            service.tokens.setdefault(actor, add_token(service.path, actor))
+        return actor, service.tokens[actor]
+
+    def close(self) -> None:
+        """Closes `graph`. The last handle in the process that started the server stops it."""
+        self.graph.close()
+        self._release()
+
+    def _release(self) -> None:
+        if self in self._service.handles:
+            self._service.handles.discard(self)
+            self._service.stop_if_unused()
+
+    def __enter__(self) -> "Server":
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        self.close()
+
+    def __repr__(self) -> str:
+        return f"<braid.Server of {self.path!r} at {self.bolt_url}>"
+
+    def __reduce__(self) -> str:
+        raise errors.UnsupportedError("a server cannot be copied or pickled",
+                                      remedy="call braid.serve(server.path) in the other process")
+
+
+def _create_if_missing(path: str, actor: str | None) -> None:
+    """Does not wait for the lock, which the winner of a race may already have given to a server."""
+    marker = os.path.join(path, "FORMAT")
+    for is_last in [False] * (10 * WAIT_SECONDS) + [True]:
+        if os.path.exists(marker):
+            return
+        try:
+            Local(path, "schemaless", {"actor": actor, "wait_ms": 100}).close()
+        except errors.Error as error:
+            is_race = isinstance(error, errors.LockedError) and not is_last
+            if not is_race and not os.path.exists(marker):
+                raise
+
+
+def _join_or_start(path: str, wait: float, temporary: TemporaryFolder | None) -> Server:
+    make_private_folder(path)
+    with handover(path, wait + STOP_SECONDS):
+        child, address = None, running_address(path)
+        if address is None:
+            child = Child(path, wait, temporary)
+            address = child.address
+        return Server(_services.setdefault(address, _Service(path, address, child, temporary)))
+
+
+def serve(location: str | os.PathLike[str] | None = None, *, actor: str | None = None,
+          wait: float = WAIT_SECONDS) -> Server:
+    """Serves a graph directory over Bolt and HTTP on loopback, until `close` or this process ends.
+
+    It creates a schemaless graph if there is none, and a temporary one without a location. If an
+    earlier call in any process serves the graph, it returns that server. `actor` is that of
+    `Server.graph`, and `wait` the seconds to wait for the graph's lock.
+    """
+    wait = milliseconds(wait) / 1000
+    path = ":memory:" if location is None else os.path.expanduser(os.fsdecode(location))
+    if not path or "\0" in path:
+        raise errors.InvalidError("the location is empty or contains a NUL character",
+                                  remedy="pass a path, or nothing for a temporary graph")
+    if "://" in path:
+        raise errors.UnsupportedError("braid.serve() takes a directory, not a URL",
+                                      remedy='run "braid serve --bolt" on the command line')
+    with contextlib.ExitStack() as undo:
+        temporary = TemporaryFolder() if path == ":memory:" else None
+        if temporary is not None:
+            undo.callback(temporary.remove)
+            path = os.path.join(temporary.path, "neo4j")
+        path = os.path.abspath(path)
+        _create_if_missing(path, actor)
+        server = _join_or_start(path, wait, temporary)
+        undo.callback(server._release)
+        server.graph = _open.open(path, actor=actor)
+        undo.pop_all()
+    return server
+
+
+def _stop_all() -> None:
+    for service in list(_services.values()):
+        service.handles.clear()
+        service.stop_if_unused()
+
+
+def _after_fork() -> None:
+    """The servers stay those of the parent."""
+    for service in _services.values():
+        if service.temporary is not None:
+            service.temporary.pipe.close()
+        _processes_of_parent.append((service.child, service.temporary))
+        service.child = service.temporary = None
+
+
+atexit.register(_stop_all)
+os.register_at_fork(after_in_child=_after_fork)
