@@ -31,9 +31,8 @@ Result<table::RowImage> IndexedTable::image_of(Element element) {
     const std::optional<search::Field>& field = properties_[i].field;
     if (!field) continue;
     BRAID_ASSIGN(const Datum value, graph.property(element, index_->properties[i]));
-    if (field->member != nullptr) members.names.push_back(*field->member);
-    Value& target =
-        field->member != nullptr ? members.values.emplace_back() : image.values[field->property];
+    if (field->member) members.names.push_back(*field->member);
+    Value& target = field->member ? members.values.emplace_back() : image.values[field->property];
     BRAID_ASSIGN(target, graph.to_value(value));
   }
   if (!table_.type().is_schemaless) return image;
