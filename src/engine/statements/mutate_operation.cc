@@ -104,7 +104,7 @@ Result<Receipt> mutate_text(GraphCore& core, std::string_view text, const Parame
       return std::move(done.receipt);
     }
     if (!uses_front_end(query.language))
-      return core.write(mutation_request(core, query, parameters, options), options);
+      return write_alone(core, mutation_request(core, query, parameters, options), options);
     BRAID_ASSIGN(const bool writes, front_end_writes(query));
     if (!writes) {
       return Error(ErrorCode::bad_request, "this query changes nothing; run it as a query")
@@ -135,7 +135,7 @@ Result<StatementResult> commit_mutation(GraphCore& core, const QueryText& query,
   }
   write::WriteRequest request = mutation_request(core, query, transaction.parameters, options);
   request.operations = transaction.operations;
-  BRAID_ASSIGN(result.receipt, core.write(request, options));
+  BRAID_ASSIGN(result.receipt, write_alone(core, std::move(request), options));
   return result;
 }
 

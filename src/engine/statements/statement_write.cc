@@ -71,6 +71,8 @@ struct StatementBuild {
     };
     runtime::Request limited = request;
     limited.limits = limits_of_run(*allowance, std::move(limited.limits));
+    if (compiled->is_volatile() && !allowance->is_in_sequencer)
+      limited.workers = &core.env().workers;
     if (notes_reads) note_other_reads(source, limited, *domain_reads);
     BRAID_ASSIGN(const auto plan, compiled->plan(source, layers, request,
                                                  datum::Budget(request.clock, limited.limits)));
@@ -297,6 +299,26 @@ Result<StatementResult> execute_text(GraphCore& core, const QueryText& query,
   return write_with_rows(core, query, parameters, options);
 }
 
+Result<Receipt> write_alone(GraphCore& core, write::WriteRequest request,
+                            const MutateOptions& options, QueryResult* returned) {
+  std::shared_ptr<runtime::EffectsHolder> effects;
+  request.plan = [&effects, inner = std::move(request.plan)](const auto& catalog) {
+    Result<write::WriteRequest::Plan> plan = inner(catalog);
+    auto* const build = plan ? plan->build.template target<StatementBuild>() : nullptr;
+    if (build == nullptr || !build->compiled->is_volatile()) return plan;
+    if (effects == nullptr) effects = std::make_shared<runtime::EffectsHolder>();
+    build->request.effects = effects;
+    return plan;
+  };
+  BRAID_ASSIGN(Receipt receipt, core.write(request, options));
+  if (receipt.replayed || effects == nullptr || effects->staged == nullptr) return receipt;
+  if (const Status published = effects->staged->publish(); !published && returned != nullptr) {
+    returned->warnings.push_back("the write is committed, but no projection has changed: " +
+                                 published.error().message());
+  }
+  return receipt;
+}
+
 Result<StatementResult> write_with_rows(GraphCore& core, const QueryText& query,
                                         const Parameters& parameters, const MutateOptions& options,
                                         std::span<const DomainRequest> operations) {
@@ -305,7 +327,7 @@ Result<StatementResult> write_with_rows(GraphCore& core, const QueryText& query,
   write::WriteRequest request = mutation_request(core, query, parameters, options, returned);
   request.operations = operations;
   if (stores_rows(options)) store_returned(request, *returned, options.caller.get());
-  BRAID_ASSIGN(result.receipt, core.write(request, options));
+  BRAID_ASSIGN(result.receipt, write_alone(core, std::move(request), options, returned.get()));
   if (!result.receipt.replayed) {
     result.returned = std::move(*returned);
   } else if (returns_rows(core, query, options.branch)) {

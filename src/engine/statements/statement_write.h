@@ -22,6 +22,10 @@ Result<StatementResult> execute_text(GraphCore& core, const QueryText& query,
 Result<StatementResult> write_with_rows(GraphCore& core, const QueryText& query,
                                         const Parameters& parameters, const MutateOptions& options,
                                         std::span<const DomainRequest> operations = {});
+/// Commits the request of a statement that is a transaction of its own, and then publishes its side
+/// effects. If those conflict, `returned` gets a warning, unless it is null.
+Result<Receipt> write_alone(GraphCore& core, write::WriteRequest request,
+                            const MutateOptions& options, QueryResult* returned = nullptr);
 /// The request for a mutation. The arguments outlive it.
 write::WriteRequest mutation_request(GraphCore& core, const QueryText& query,
                                      const Parameters& parameters, const MutateOptions& options,

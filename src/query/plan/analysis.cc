@@ -158,9 +158,10 @@ bool has_call(const Expression& expression, FunctionFlag flag) {
 
 bool has_call(const Operator& op, FunctionFlag flag) {
   if (is<ProcedureCall, DynamicMatch>(op)) return true;
-  if (const auto* aggregate = as<Aggregate>(op); aggregate && flag == &datum::Function::can_fail) {
+  if (const auto* aggregate = as<Aggregate>(op)) {
     for (const Aggregate::Call& each : aggregate->calls) {
-      if (each.function) return true;
+      if (each.built_in != nullptr || (each.function && flag == &datum::Function::can_fail))
+        return true;
     }
   }
   const auto parts = parts_of(op);
@@ -263,6 +264,20 @@ std::span<const TableId> tables_of(const Operator& op) {
 Direction reverse(Direction direction) {
   if (direction == Direction::both) return direction;
   return direction == Direction::outgoing ? Direction::incoming : Direction::outgoing;
+}
+
+Effect effect_of(const Operator& op) {
+  Effect greatest = Effect::none;
+  const auto add = [&greatest](const ProcedureSignature* called) {
+    if (called != nullptr) greatest = std::max(greatest, called->effect);
+  };
+  visit_all(op, {[&](const Operator& each) {
+              if (const auto* const call = as<ProcedureCall>(each)) add(call->built_in);
+              if (const auto* const aggregate = as<Aggregate>(each)) {
+                for (const Aggregate::Call& call : aggregate->calls) add(call.built_in);
+              }
+            }});
+  return greatest;
 }
 
 bool writes(const Operator& op) {

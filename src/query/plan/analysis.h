@@ -71,6 +71,8 @@ bool can_fail_on_a_row(const Expression& condition);
 bool is_volatile(const Expression& expression);
 bool is_volatile(const Operator& op);
 
+/// The greatest of any call in it, at any depth.
+Effect effect_of(const Operator& op);
 bool writes(const Operator& op);
 bool writes(const Relation& relation);
 /// Whether a Limit among these operators, or one after them, can end their input early.

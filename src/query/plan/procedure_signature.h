@@ -4,13 +4,27 @@
 #pragma once
 
 #include <cstddef>
+#include <cstdint>
 #include <span>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "query/datum/datum.h"
 
 namespace braid::algebra {
+
+/// What a call does besides returning rows and changing the graph. No plan skips such a call.
+enum class Effect : std::uint8_t {
+  none,
+  checks,   ///< it may reject the statement
+  changes,  ///< it may stage changes outside the graph (runtime/side_effects.h)
+};
+
+/// A procedure whose name has one of these prefixes implements the function with the rest of that
+/// name. It has one result. A scalar function returns one row for each call.
+inline constexpr std::string_view kFunctionPrefix = "function ";
+inline constexpr std::string_view kAggregatePrefix = "aggregate ";
 
 /// In a statement that is executed, this is the base of a runtime::BuiltInProcedure.
 struct ProcedureSignature {
@@ -29,6 +43,7 @@ struct ProcedureSignature {
   std::vector<Field> results;
   /// It changes the graph, for one input row after the other.
   bool writes = false;
+  Effect effect = Effect::none;
 };
 
 /// The signatures must outlive the statements that are compiled with them.

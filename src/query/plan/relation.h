@@ -297,6 +297,8 @@ struct Aggregate {
     std::vector<Expression> arguments = {};
     bool is_distinct = false;
     SourceSpan span = {};
+    /// If set, it supplies the accumulator, and `function` only the name.
+    const ProcedureSignature* built_in = nullptr;
   };
   std::vector<Binding> keys = {};
   std::vector<Call> calls = {};
@@ -445,6 +447,8 @@ struct Statement {
   bool may_skip_errors = false;
   /// Whether id() is Expression::Kind::integer_id.
   bool has_integer_ids = false;
+  /// The greatest of any call in it.
+  Effect effect = Effect::none;
   /// If set, finds what is probably a mistake, given the values of the parameters by name.
   /// Positions do not count the first `added_lines` of the text.
   std::function<std::vector<std::string>(const std::map<std::string, Value, std::less<>>&,

@@ -5,6 +5,7 @@
 #include <array>
 
 #include "query/plan/analysis.h"
+#include "query/runtime/built_in_procedure.h"
 
 namespace braid::runtime {
 
@@ -14,7 +15,11 @@ CallState::CallState(const algebra::Aggregate::Call& call, Context& context, boo
       is_grouped_(is_grouped),
       seen_(context.budget),
       memory_(context.budget) {
-  if (call.function) accumulator_ = call.function->start(context.budget);
+  if (call.built_in != nullptr) {
+    accumulator_ = static_cast<const BuiltInProcedure*>(call.built_in)->accumulate(context);
+  } else if (call.function) {
+    accumulator_ = call.function->start(context.budget);
+  }
 }
 
 Result<CallInput> CallState::input_of(const Batch& batch, std::shared_ptr<const Selection> groups,

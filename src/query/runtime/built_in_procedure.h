@@ -7,6 +7,7 @@
 #include <functional>
 #include <memory>
 
+#include "query/datum/function.h"
 #include "query/plan/procedure_signature.h"
 
 namespace braid::runtime {
@@ -32,6 +33,8 @@ class ProcedureCursor {
 struct BuiltInProcedure : algebra::ProcedureSignature {
   /// The context outlives the cursor.
   std::function<std::unique_ptr<ProcedureCursor>(Context& context)> open;
+  /// In place of `open`, under algebra::kAggregatePrefix.
+  std::function<std::unique_ptr<datum::Accumulator>(Context& context)> accumulate = {};
 };
 
 }  // namespace braid::runtime

@@ -14,6 +14,7 @@
 
 #include "query/runtime/eval/evaluator.h"
 #include "query/runtime/graph/graph_writer.h"
+#include "query/runtime/side_effects.h"
 
 namespace braid::runtime {
 
@@ -58,6 +59,8 @@ struct Request {
   std::function<Source()> use_snapshot = {};
   /// Of a transaction without writes. A read that no read set covers sets it, which forbids them.
   std::shared_ptr<std::atomic<bool>> has_unrecorded_read = {};
+  /// Null: nothing would publish side effects, so procedures refuse to stage any.
+  std::shared_ptr<EffectsHolder> effects = {};
 };
 
 /// What one operator has returned.
@@ -89,8 +92,11 @@ struct Context {
         graph({source, request.options, budget, plan.f32_as}),
         evaluator(*this),
         may_skip_errors(plan.may_skip_errors),
-        takes_integer_ids(plan.has_integer_ids || request.has_bolt_results) {
+        takes_integer_ids(plan.has_integer_ids || request.has_bolt_results),
+        has_integer_ids(plan.has_integer_ids),
+        has_effects(plan.effect != algebra::Effect::none) {
     spilling.plan = plan.relation;
+    if (request.effects) request.effects->staged = request.effects->earlier;
     graph.context().is_profiled_with_rules = request.wants_profile && source.image.is_restricted();
     if (!request.first_id) return;
     graph.context().reads.emplace();
@@ -138,6 +144,12 @@ struct Context {
   bool may_skip_errors = false;
   /// Whether a procedure takes a number for the integer id of a node or edge.
   bool takes_integer_ids = false;
+  /// algebra::Statement::has_integer_ids.
+  bool has_integer_ids = false;
+  /// Whether algebra::Statement::effect is set.
+  bool has_effects = false;
+  /// What the procedures `gds.*` share during this run.
+  std::shared_ptr<void> gds_state;
   /// Whether a tentative filter has kept rows because of an error. Only the root's is used.
   std::atomic<bool> has_deferred_error{false};
   std::map<const algebra::Operator*, Measured> measured;

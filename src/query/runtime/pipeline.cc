@@ -50,6 +50,7 @@ void Pipeline::make_steps() {
   may_restart_ = !is_external_ && spill::is_allowed(context_) &&
                  (runs_once_ || std::any_of(relation_.begin(), relation_.end(), spill::can_spill));
   steps_.reserve(relation_.size());
+  first_effect_ = SIZE_MAX;
   std::vector<Segment> segments;
   if (runs_once_ && !is_external_) segments = parallel_segments(relation_, context_);
   auto segment = segments.begin();
@@ -59,13 +60,20 @@ void Pipeline::make_steps() {
       StagePointer sink =
           at < relation_.size() ? make_stage(context_, relation_.subspan(at)) : nullptr;
       steps_.push_back({make_parallel(context_, relation_, *segment++, sink.get())});
+      if (sink != nullptr && context_.has_effects &&
+          algebra::effect_of(relation_[at]) != algebra::Effect::none)
+        first_effect_ = std::min(first_effect_, steps_.size());
       if (sink != nullptr) steps_.push_back({std::move(sink), &relation_[at]});
       continue;
     }
     const Operator& op = relation_[at];
-    const bool writes = context_.writer && algebra::writes(op);
+    const auto effect = context_.has_effects ? algebra::effect_of(op) : algebra::Effect::none;
+    const bool writes =
+        (context_.writer && algebra::writes(op)) ||
+        (effect == algebra::Effect::changes && !algebra::is<algebra::Aggregate>(op));
     if (writes && !steps_.empty() && steps_.back().op)
       steps_.push_back({make_barrier(context_, op)});
+    if (effect != algebra::Effect::none) first_effect_ = std::min(first_effect_, steps_.size());
     steps_.push_back({make_stage(context_, relation_.subspan(at)), &op});
     if (writes) steps_.push_back({make_barrier(context_, op)});
   }
@@ -87,6 +95,8 @@ bool Pipeline::restart_after(const Error& error) {
   for (std::size_t i = older_threads_; runs_once_ && i < context_.thread_contexts.size(); ++i) {
     for (auto& entry : context_.thread_contexts[i]->join_tables) entry.second.reset();
   }
+  if (first_effect_ != SIZE_MAX && context_.request.effects)
+    context_.request.effects->staged = restart_effects_;
   context_.spilling.is_on = true;
   make_steps();
   start(std::exchange(restart_argument_, {}));
@@ -96,6 +106,8 @@ bool Pipeline::restart_after(const Error& error) {
 void Pipeline::start(Batch argument) {
   for (Step& step : steps_) step.stage->reset(argument);
   if (may_restart_) restart_argument_ = argument;
+  if (first_effect_ != SIZE_MAX && context_.request.effects)
+    restart_effects_ = context_.request.effects->staged;
   has_returned_rows_ = false;
   argument_ = std::move(argument);
   source_ = 0;
@@ -148,7 +160,7 @@ Status Pipeline::push(std::size_t position, Batch batch) {
   BRAID_TRY(step.stage->push(std::move(batch)));
   if (++step.batches % kBatchesBetweenForecasts == 0)
     BRAID_TRY(check_room(position, step.stage->bytes_per_row()));
-  if (position > 0 && !step.stage->is_satisfied()) return Unit{};
+  if (position > 0 && (position > first_effect_ || !step.stage->is_satisfied())) return Unit{};
   source_ = position;
   return step.stage->finish();
 }

@@ -65,6 +65,9 @@ class Pipeline {
   bool may_restart_ = false;
   bool has_returned_rows_ = false;
   Batch restart_argument_;
+  std::shared_ptr<const SideEffects> restart_effects_;
+  /// The first step that has an algebra::Effect. A limit after it does not end its input early.
+  std::size_t first_effect_ = SIZE_MAX;
   std::vector<Step> steps_;
   Batch argument_;
   /// The last stage whose input has ended. Those before it are done.

@@ -83,6 +83,7 @@ Result<bool> Journal::repeat(Statement& step, const SnapshotCore& snapshot, Stag
                                       first.vectors, first.first_id ? &*first.first_id : nullptr));
     runtime::Request& request = *request_of(plan);
     if (first.sees_edits) request.declared = edited;
+    request.effects = first.effects;
     request.now = first.now;
     request.random_seed = first.random_seed;
     if (compiled->is_query()) request.rows_max = first.rows->count + 1;

@@ -34,6 +34,7 @@ class Journal {
     StatementCounts counts = {};
     /// Whether it saw the declarations that the transaction had edited.
     bool sees_edits = false;
+    std::shared_ptr<runtime::EffectsHolder> effects = {};
   };
 
   /// `caller` may be null.

@@ -162,8 +162,9 @@ Result<QueryResult> OpenTransaction::execute(const QueryText& query, const Compi
                                              const Parameters& parameters) {
   last_run_ = {};
   Result<QueryResult> result = run_statement(query, compiled, parameters);
-  if (!result || is_replay_) {
-    journal_.forget();  // an error may tell of any row
+  // An error may tell of any row, and a second run would stage other side effects.
+  if (!result || is_replay_ || effects_ != nullptr) {
+    journal_.forget();
   } else if ((*compiled)->schema_command() == nullptr && !(*compiled)->calls_command() &&
              (*compiled)->statement().mode != algebra::Statement::Mode::explain) {
     const auto rows = std::make_shared<RowsFingerprint>();
@@ -419,13 +420,17 @@ void OpenTransaction::add_to_digest(std::string_view kind, const Value::Object& 
 Status OpenTransaction::run(write::WriteRequest::Plan plan,
                             const std::shared_ptr<embedding::VectorTable>& vectors) {
   BRAID_TRY(begin_query());
+  std::shared_ptr<runtime::EffectsHolder> holder;
   if (runtime::Request* const request = request_of(plan)) {
     request->declared = edited_;
+    holder = std::make_shared<runtime::EffectsHolder>(runtime::EffectsHolder{effects_, effects_});
     last_run_ = {request->now, request->random_seed, request->first_id, vectors};
+    last_run_.effects = request->effects = holder;
     last_run_.sees_edits = edited_ != nullptr;
   }
   const Status staged = stage_rows(write::fetching_vectors(std::move(plan.build), vectors));
   if (plan.domain_reads != nullptr) area_->domain_reads()->add(std::move(*plan.domain_reads));
+  if (staged && holder != nullptr) effects_ = holder->staged;
   if (staged) return Unit{};
   return write::with_embedding_remedy(staged.error(), snapshot_->image().schema(), *writer_);
 }

@@ -92,6 +92,10 @@ class OpenTransaction {
   Result<Receipt> commit();
   /// Of a transaction without writes, whose reads were consistent at the snapshot.
   Receipt read_receipt() const;
+  /// What its statements have staged outside the graph. May be null. commit() publishes them.
+  const std::shared_ptr<const runtime::SideEffects>& effects() const { return effects_; }
+  /// The commit of a transaction without writes.
+  Result<Receipt> commit_reads();
 
  private:
   Result<QueryResult> run_statement(const QueryText& query, const Compiled& compiled,
@@ -163,6 +167,7 @@ class OpenTransaction {
   Journal journal_;
   /// Of the latest call of run().
   Journal::Run last_run_;
+  std::shared_ptr<const runtime::SideEffects> effects_;
   TransactionClaims claims_{core_, options_};
   /// How many steps advance() has run again.
   std::size_t steps_repeated_ = 0;

@@ -13,6 +13,7 @@
 #include "storage/state/keys.h"
 #include "storage/table/conflict_terms.h"
 #include "storage/table/effects.h"
+#include "storage/table/embedded_vectors.h"
 #include "storage/table/row_filter.h"
 #include "storage/table/row_hash.h"
 #include "txn/commit/record_time.h"
@@ -302,6 +303,8 @@ Status StagingArea::stage_built(table::BuiltChanges built) {
     bytes_ += kStagedItemBytes + each.survivor.id.size() + each.absorbed.id.size();
     absorptions_.push_back(std::move(each));
   }
+  vector_gaps_.missing += built.counts.vector_gaps.missing;
+  vector_gaps_.stale += built.counts.vector_gaps.stale;
   if (changes.empty()) return Unit{};
   const table::RecordPlace place = fork_.add_record(changes, schema);
   if (!built.moved.empty()) {
@@ -352,10 +355,19 @@ Result<QueryResult> StagingArea::read(const DomainRequest& request) {
   return read_recorded(store_.domains, fork_.view(), request, *domain_reads_);
 }
 
+void StagingArea::add_vector_warnings(const table::VectorGaps& earlier, QueryResult& result) const {
+  // `earlier` may be of an area that this one has replaced.
+  table::VectorGaps added = vector_gaps_;
+  added.missing -= std::min(added.missing, earlier.missing);
+  added.stale -= std::min(added.stale, earlier.stale);
+  table::add_vector_warnings(added, result.warnings);
+}
+
 Result<table::BuiltChanges> StagingArea::net_changes() const {
   const table::Image staged = image();
   table::BuiltChanges out;
   table::RowCounts& counts = out.counts;
+  counts.vector_gaps = vector_gaps_;
   const std::uint64_t salt = table::content_hash_salt(store_.graph);
   table::RowHash hash(salt);
   table::RowMarker marker(snapshot_.image(), salt);

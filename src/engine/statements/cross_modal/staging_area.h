@@ -107,6 +107,10 @@ class StagingArea {
   const std::shared_ptr<commit::DomainReads>& domain_reads() const { return domain_reads_; }
   /// The net change to the snapshot. Its predicates must not outlive this object.
   Result<table::BuiltChanges> net_changes() const;
+  /// The sums over all that has been staged.
+  const table::VectorGaps& vector_gaps() const { return vector_gaps_; }
+  /// Adds the warnings for what has been staged since vector_gaps() was `earlier`.
+  void add_vector_warnings(const table::VectorGaps& earlier, QueryResult& result) const;
   /// An estimate of the memory of what is staged and recorded.
   std::uint64_t bytes() const;
 
@@ -129,6 +133,7 @@ class StagingArea {
   std::map<table::NotedRow, table::RowNote> notes_;
   std::vector<table::Absorption> absorptions_;
   std::vector<table::Term> merged_patterns_;
+  table::VectorGaps vector_gaps_;
 
   /// With the parts that were read, as in table::PartialRead; none if it was read whole.
   std::map<std::string, std::vector<std::optional<table::Term>>> keys_read_;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // How an OpenTransaction claims its rows, commits, and gets past conflicts.
 #include <algorithm>
+#include <tuple>
 #include <utility>
 
 #include "engine/core/graph_core.h"
@@ -192,9 +193,15 @@ Result<bool> OpenTransaction::has_returned_stored_rows() {
   });
 }
 
+Result<Receipt> OpenTransaction::commit_reads() {
+  if (effects_ != nullptr) BRAID_TRY(std::exchange(effects_, nullptr)->publish());
+  return read_receipt();
+}
+
 Result<Receipt> OpenTransaction::commit() {
   BRAID_TRY(snapshot_->permit().core({need::change(options_.branch, "apply").only_if(!command_)}));
-  if (!has_writes() && options_.key.empty()) return read_receipt();
+  if (!has_writes() && options_.key.empty()) return commit_reads();
+  if (effects_ != nullptr && !has_sent_commit_) BRAID_TRY(effects_->check());
   if (has_writes()) BRAID_TRY(check_reads_recorded());
   if (command_) options_.stores_rows = stores_rows(options_);  // not for a generated key
   options_.key = commit_key();
@@ -202,6 +209,8 @@ Result<Receipt> OpenTransaction::commit() {
   const bool may_be_overtaken = !std::exchange(has_sent_commit_, true) && !is_replay_;
   Result<Receipt> receipt =
       command_ ? commit_command() : (schema_edits_.empty() ? commit_rows() : commit_schema());
+  // The commit stands even if another statement has taken a projection's name since the check.
+  if (receipt && effects_ != nullptr) std::ignore = std::exchange(effects_, nullptr)->publish();
   if (!receipt || !receipt->replayed || !may_be_overtaken) return receipt;
   BRAID_ASSIGN(const bool is_same, has_returned_stored_rows());
   if (is_same) return receipt;

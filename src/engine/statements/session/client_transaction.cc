@@ -261,7 +261,7 @@ class SteppedTransaction final : public ClientTransaction {
   Result<Receipt> commit(Graph& graph) override {
     if (phase_ == Phase::kEnded) return has_ended();
     Result<Receipt> receipt = step(graph, [&]() -> Result<Receipt> {
-      if (!has_writes()) return open_.read_receipt();
+      if (!has_writes()) return open_.commit_reads();
       if (!is_replay()) reads_.record_in(open_, bytes_max_);
       return open_.commit();
     });
@@ -349,7 +349,8 @@ class SteppedTransaction final : public ClientTransaction {
                !statement.is_query() &&
                (statement.writes() || statement.schema_command() != nullptr)) {
       BRAID_TRY(check_writable());
-    } else if (!has_writes()) {
+    } else if (!has_writes() &&
+               (is_read_only_ || statement.statement().effect != algebra::Effect::changes)) {
       return stream(query, *compiled, parameters);
     }
     BRAID_ASSIGN(QueryResult result, open_.execute(query, compiled, parameters));
@@ -404,6 +405,7 @@ class SteppedTransaction final : public ClientTransaction {
       if (is_read_only_) return;
       record_domain_reads(source);
       request.has_unrecorded_read = open_.unrecorded_read();
+      if (request.effects != nullptr) request.effects->earlier = open_.effects();
       returned = reads_.add(compiled, query.text.size(), parameters, request);
       open_.journal().add(
           *compiled, query, parameters, given.caller.get(),

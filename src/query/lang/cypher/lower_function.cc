@@ -82,6 +82,8 @@ Typed Lowerer::lower_intrinsic(const Term& term, const Scope& scope) {
   if (std::ranges::count(kDegreeFunctions, term.name) > 0) return lower_apoc_degree(term, scope);
   const auto* intrinsic = std::ranges::find(kIntrinsics, term.name, &Intrinsic::name);
   if (intrinsic == std::end(kIntrinsics)) {
+    if (const auto* const signature = find_implementation(term))
+      return lower_procedure_function(term, *signature, scope);
     check(unknown_function(term));
     return {};
   }

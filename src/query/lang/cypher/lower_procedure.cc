@@ -3,6 +3,7 @@
 #include <iterator>
 #include <utility>
 
+#include "base/util/ascii.h"
 #include "base/util/similar_name.h"
 #include "query/lang/cypher/lowerer.h"
 #include "query/plan/analysis.h"
@@ -158,6 +159,66 @@ ResultColumns Lowerer::call_registered(const Clause& clause,
   return results;
 }
 
+std::vector<Expression> Lowerer::lower_arguments(const algebra::ProcedureSignature& signature,
+                                                 std::span<const Term* const> terms,
+                                                 const Scope& scope) {
+  statement_.effect = std::max(statement_.effect, signature.effect);
+  std::vector<Expression> arguments;
+  for (std::size_t index = 0; index < terms.size(); ++index) {
+    const auto& field = signature.arguments[index];
+    const TypeSet wanted = field.type == datum::Type::real ? kInteger | kFloat : field_types(field);
+    arguments.push_back(
+        lower_as(*terms[index], wanted, "the argument " + cited(field.name), scope).value);
+  }
+  return arguments;
+}
+
+const algebra::ProcedureSignature* Lowerer::find_implementation(const Term& term) const {
+  const std::string_view prefix =
+      term.kind == Term::Kind::aggregate ? algebra::kAggregatePrefix : algebra::kFunctionPrefix;
+  for (const algebra::ProcedureSignature* signature : built_ins_) {
+    if (signature->name.starts_with(prefix) &&
+        base::lower_case(signature->name.substr(prefix.size())) == term.name)
+      return signature;
+  }
+  return nullptr;
+}
+
+Typed Lowerer::lower_procedure_function(const Term& term,
+                                        const algebra::ProcedureSignature& signature,
+                                        const Scope& scope) {
+  if (!check_arity(term.name, term.operands.size(), signature.required_arguments,
+                   signature.arguments.size(), term.span))
+    return {};
+  const Slot result = statement_.add_slot();
+  Relation call;
+  emit(call, algebra::ProcedureCall{.arguments = lower_arguments(signature, term.operands, scope),
+                                    .slots = {result},
+                                    .span = term.span,
+                                    .built_in = &signature});
+  ++query_terms_;
+  return {nested_relation(Expression::Kind::scalar, std::move(call), result),
+          {field_types(signature.results.front())}};
+}
+
+StaticType Lowerer::lower_procedure_aggregate(const Term& term, const Scope& scope,
+                                              algebra::Aggregate::Call& call) {
+  call.built_in = find_implementation(term);
+  if (call.built_in == nullptr) {
+    check(*missing_routine(term.name, false, term.span));
+    return {};
+  }
+  if (term.is_distinct)
+    fail("InvalidAggregation", cited(term.name) + " does not take DISTINCT", term.span);
+  if (!check_arity(term.name, term.operands.size(), call.built_in->required_arguments,
+                   call.built_in->arguments.size(), term.span))
+    return {};
+  call.function = std::make_shared<const datum::AggregateFunction>(
+      datum::AggregateFunction{.name = term.name, .start = nullptr});
+  call.arguments = lower_arguments(*call.built_in, term.operands, scope);
+  return {field_types(call.built_in->results.front())};
+}
+
 ResultColumns Lowerer::call_by_signature(const Clause& clause,
                                          const algebra::ProcedureSignature& signature,
                                          const Scope& scope, Relation& out) {
@@ -170,12 +231,8 @@ ResultColumns Lowerer::call_by_signature(const Clause& clause,
   for (std::size_t index = 0; !clause.has_parentheses && index < signature.required_arguments;
        ++index)
     call.arguments.push_back(parameter(signature.arguments[index].name));
-  for (std::size_t index = 0; index < clause.terms.size(); ++index) {
-    const auto& field = signature.arguments[index];
-    const TypeSet wanted = field.type == datum::Type::real ? kInteger | kFloat : field_types(field);
-    call.arguments.push_back(
-        lower_as(*clause.terms[index], wanted, "the argument " + cited(field.name), scope).value);
-  }
+  for (Expression& argument : lower_arguments(signature, clause.terms, scope))
+    call.arguments.push_back(std::move(argument));
   ResultColumns results;
   for (const auto& field : signature.results) {
     call.slots.push_back(statement_.add_slot(field.name));
@@ -208,7 +265,9 @@ ResultColumns Lowerer::call_built_in(const Clause& clause, const Scope& scope, R
     NameSet known(std::begin(kSearchProcedures), std::end(kSearchProcedures));
     for (const BuiltInProcedure& procedure : kBuiltInProcedures) known.insert(procedure.name);
     for (const auto& procedure : procedures_) known.insert(procedure->name);
-    for (const auto* signature : built_ins_) known.insert(signature->name);
+    for (const auto* signature : built_ins_) {
+      if (signature->name.find(' ') == std::string::npos) known.insert(signature->name);
+    }
     const Error error = datum::fault("ProcedureError", "ProcedureNotFound",
                                      "there is no procedure " + cited(clause.name));
     check(base::suggesting(error.at(clause.span), clause.name, known, std::identity{}));

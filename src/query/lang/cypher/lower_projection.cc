@@ -242,12 +242,14 @@ void Lowerer::add_aggregates(const Term& term, const Scope& input, Scope& groupe
   }
   if (grouped.find_computed(term) != nullptr) return;
   const functions::Definition count{nullptr, nullptr, {kAnyType}, 0, kInteger};
-  const functions::Definition& definition =
-      term.name == "count" ? count : *functions::find(term.name);
-  algebra::Aggregate::Call call{
-      statement_.add_slot(), definition.aggregate, {}, term.is_distinct, term.span};
+  const functions::Definition* const definition =
+      term.name == "count" ? &count : functions::find(term.name);
+  algebra::Aggregate::Call call{statement_.add_slot(), nullptr, {}, term.is_distinct, term.span};
+  if (definition != nullptr) call.function = definition->aggregate;
   const bool was_in_aggregate = std::exchange(is_in_aggregate_, true);
-  const StaticType type = lower_arguments(term, definition, input, call.arguments);
+  const StaticType type = definition == nullptr
+                              ? lower_procedure_aggregate(term, input, call)
+                              : lower_arguments(term, *definition, input, call.arguments);
   is_in_aggregate_ = was_in_aggregate;
   grouped.computed.insert({term.hash, {&term, {call.slot, type}}});
   out.calls.push_back(std::move(call));

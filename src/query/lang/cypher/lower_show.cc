@@ -167,6 +167,13 @@ ResultColumns Lowerer::list_routines(const Clause& clause, Relation& out) {
   ShownRoutines routines;
   if (lists_functions) {
     routines = shown_functions();
+    ShownRoutines implemented;
+    add_shown_procedures(built_ins_, implemented);
+    for (auto& [name, routine] : implemented) {
+      routine.is_aggregate = name.starts_with(algebra::kAggregatePrefix);
+      if (routine.is_aggregate || name.starts_with(algebra::kFunctionPrefix))
+        routines[name.substr(name.find(' ') + 1)] = std::move(routine);
+    }
   } else {
     for (const std::string_view name : intrinsic_procedure_names()) routines[name] = {};
     add_shown_procedures(built_ins_, routines);

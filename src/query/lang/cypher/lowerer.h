@@ -245,6 +245,14 @@ class Lowerer {
   // lower_function.cc
   Typed lower_call(const Term& term, const Scope& scope);
   Typed lower_intrinsic(const Term& term, const Scope& scope);
+  /// The procedure that implements this function, or null. See algebra::kFunctionPrefix.
+  const algebra::ProcedureSignature* find_implementation(const Term& term) const;
+  std::vector<Expression> lower_arguments(const algebra::ProcedureSignature& signature,
+                                          std::span<const Term* const> terms, const Scope& scope);
+  Typed lower_procedure_function(const Term& term, const algebra::ProcedureSignature& signature,
+                                 const Scope& scope);
+  StaticType lower_procedure_aggregate(const Term& term, const Scope& scope,
+                                       algebra::Aggregate::Call& call);
   /// Returns the type of the result.
   StaticType lower_arguments(const Term& term, const functions::Definition& definition,
                              const Scope& scope, std::vector<Expression>& out);

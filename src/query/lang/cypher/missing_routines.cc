@@ -17,7 +17,7 @@ std::optional<Error> missing_routine(std::string_view name, bool is_procedure, S
       {"apoc.load.", "use LOAD CSV or `<@load>`"_refs},
       {"apoc.export.", "use `<@export>`"_refs},
       {"apoc.", "SHOW PROCEDURES and SHOW FUNCTIONS list the APOC routines that Braid has"},
-      {"gds.", "SHOW PROCEDURES lists the graph algorithms that Braid has"},
+      {"gds.", "CALL gds.list() lists the GDS routines that Braid has"},
       {"uuid.", "use randomUUID(), which returns a String"}};
   const std::string path = base::lower_case(name) + '.';
   for (const auto& [prefix, remedy] : kRemedies) {

@@ -12,7 +12,8 @@ namespace {
 
 bool is_aggregate_name(std::string_view name) {
   const functions::Definition* definition = functions::find(name);
-  return name == "count" || (definition != nullptr && definition->aggregate);
+  return name == "count" || name == "gds.graph.project" ||
+         (definition != nullptr && definition->aggregate);
 }
 
 }  // namespace

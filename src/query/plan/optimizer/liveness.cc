@@ -106,7 +106,7 @@ class Liveness {
     using ApplyKind = algebra::Apply::Kind;
     if (!duplicates.may_collapse || !switches_.factorize || apply.kind > ApplyKind::optional)
       return;
-    if (algebra::writes(apply.inner)) return;
+    if (algebra::writes(apply.inner) || statement_.effect != algebra::Effect::none) return;
     for (const Slot slot : apply.defined) {
       if (slot != apply.marker && live.contains(slot)) return;
     }

@@ -30,7 +30,7 @@ class ExternalAggregate final : public Stage {
         by_number_(context, op, 1) {
     for (const algebra::Aggregate::Call& call : aggregate_.calls) {
       // The states that can be merged have a fixed size.
-      if (call.is_distinct ||
+      if (call.is_distinct || call.built_in != nullptr ||
           (call.function && !call.function->start(context.budget)->can_merge(Type::integer)))
         keeps_values_ = true;
       first_argument_.push_back(width_);
