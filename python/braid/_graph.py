@@ -323,13 +323,18 @@ class Graph:
 
     def search(self, type: str, text: str | None = None, *, text_property: str | None = None,
                vector: Iterable[float] | None = None, vector_property: str | None = None,
-               limit: int = 10, where: Params | None = None, **options: Any) -> Rows:
-        """Ranks nodes by text, vector or both. A row has `node`, and `score` or `distance`."""
+               limit: int = 10, where: Params | None = None, width: int | None = None,
+               **options: Any) -> Rows:
+        """Ranks nodes by a question, a vector or both. A row has `node`, and `score` or `distance`.
+
+        The properties are inferred unless they are named. `where` filters before the ranking.
+        A greater `width` makes a vector index slower and more accurate.
+        """
         fields = given(type=type, text=text, text_property=text_property, limit=limit, where=where,
                        vector=None if vector is None else list(map(float, vector)),
                        vector_property=vector_property, branch=self.branch, snapshot=self._at,
-                       typed_values=True, **options)
-        return Rows(self._backend.call("search", fields).value)
+                       width=width, typed_values=True, **options)
+        return Rows(self._backend.call("search", fields).value, self._schema)._warned()
 
     def schema(self) -> str:
         return self._schema()

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "engine/statements/name_probes.h"
 
+#include <span>
+
 #include <fmt/format.h>
 
 #include "base/util/ascii.h"
@@ -102,11 +104,13 @@ std::set<NameProbe> name_probes(const algebra::Statement& statement) {
   };
   algebra::visit_all(statement.relation, {.on_operator = in_projection});
   const auto in_expression = [&](const algebra::Expression& read) {
-    if (read.kind != Kind::property && read.kind != Kind::has_labels) return;
+    const bool is_search = read.kind >= Kind::text_match && read.kind <= Kind::vector_distance;
+    if (read.kind != Kind::property && read.kind != Kind::has_labels && !is_search) return;
     // Any other owner may be a map or a date.
     const algebra::Expression& owner = read.operands.front();
     if (owner.kind != Kind::slot || !is_edge.contains(owner.slot)) return;
-    add(owner.slot, read.kind == Kind::property, read.names);
+    if (!is_search) return add(owner.slot, read.kind == Kind::property, read.names);
+    if (!read.names[0].empty()) add(owner.slot, true, std::span(read.names).first(1));
   };
   algebra::visit_all(statement.relation, {.on_expression = in_expression});
   return probes;

@@ -11,7 +11,9 @@
 
 namespace braid::algebra {
 
-/// `field` is a property expression. Arguments that are left out are null.
+/// `field` is a property expression. Its names may go on with the label whose rows are searched in
+/// a schemaless graph, or an empty one, and then with further text properties, whose scores are
+/// added. Arguments that are left out are null.
 Expression search_of(Expression::Kind kind, Expression field, std::vector<Expression> arguments);
 /// Whether two searches have the same property and arguments. It may give false for equal ones.
 bool is_same_search(const Expression& left, const Expression& right);

@@ -8,6 +8,7 @@
 #include "base/util/coding.h"
 #include "base/util/hash.h"
 #include "storage/schema/schemaless.h"
+#include "storage/schema/text_analyzers.h"
 #include "storage/search/analyzer.h"
 
 namespace braid::search {
@@ -23,24 +24,76 @@ bool has_own_index(const schema::RecordType& type, std::size_t property) {
       });
 }
 
-bool can_be_searched(Kind kind, const columnar::PropertyType& type) {
+bool can_have_own_index(Kind kind, const columnar::PropertyType& type) {
   if (kind == Kind::vector) return type.shape == columnar::Shape::vector;
   return type.kind == columnar::ScalarKind::string && type.shape != columnar::Shape::list;
+}
+
+/// The properties that the index holds for searches of this kind.
+std::span<const std::string> searched_properties(Kind kind, const schema::NamedDeclaration& index) {
+  using Declared = schema::NamedDeclaration::Kind;
+  if (index.kind != (kind == Kind::text ? Declared::fulltext : Declared::vector)) return {};
+  return std::span(index.properties).first(kind == Kind::text ? index.properties.size() : 1);
+}
+
+/// The analyzer that an index chose, as the language of `@fulltext` if there is such a language.
+std::string_view label_language(const schema::RecordType& type, std::string_view label,
+                                std::string_view property) {
+  for (const auto& index : covering_indexes(Kind::text, type, label, property)) {
+    if (index->analyzer == schema::kDefaultAnalyzer) continue;
+    const auto languages = schema::search_languages();
+    const auto same = std::ranges::find(languages, index->analyzer);
+    if (same != languages.end()) return *same;
+    if (const auto own = schema::language_of_analyzer(index->analyzer)) return *own;
+  }
+  return schema::kDefaultLanguage;
+}
+
+// A text field has the identity of an index with the same analysis and label, and shares its files.
+Field schemaless_field(Kind kind, const schema::RecordType& type, std::string_view label,
+                       std::string_view property) {
+  Field field{.kind = kind,
+              .property = schema::kPropertiesProperty,
+              .member = std::string(property),
+              .has_any_length = true};
+  base::ByteWriter identity;
+  identity.u64(type.properties[field.property].id.value);
+  if (kind == Kind::text) {
+    field.language = label_language(type, label, property);
+    identity.u32(Analyzer::version());
+    identity.bytes(field.language);
+  } else {
+    identity.u8(UINT8_MAX);  // in place of the metric of an index
+  }
+  identity.bytes(property);
+  if (!label.empty()) identity.bytes(field.labels.emplace_back(label));
+  field.identity = base::xxh3_128(identity.view()).low;
+  return field;
 }
 
 }  // namespace
 
 std::string_view name_of(Kind kind) { return kind == Kind::text ? "text" : "vector"; }
 
+bool is_searchable(Kind kind, const columnar::PropertyType& type) {
+  using columnar::ScalarKind;
+  if (kind == Kind::text) return type.kind == ScalarKind::string;
+  const bool is_number = columnar::is_integer(type.kind) || type.kind == ScalarKind::f32 ||
+                         type.kind == ScalarKind::f64;
+  return type.shape == columnar::Shape::vector ||
+         (type.shape == columnar::Shape::list && is_number);
+}
+
 Result<Field> field_of(Kind kind, const schema::RecordType& type, std::size_t property) {
   const schema::Property& declared = type.properties[property];
-  if (!can_be_searched(kind, declared.type)) {
+  if (!is_searchable(kind, declared.type)) {
     return Error(ErrorCode::type_error,
                  fmt::format("{} search needs a {}, but {}.{} has the type {}", name_of(kind),
-                             kind == Kind::text ? "String" : "Vector", type.name, declared.name,
-                             columnar::to_string(declared.type)));
+                             kind == Kind::text ? "String" : "Vector or a list of numbers",
+                             type.name, declared.name, columnar::to_string(declared.type)));
   }
   Field field{kind, property, has_own_index(type, property)};
+  field.has_any_length = declared.type.shape == columnar::Shape::list;
   base::ByteWriter identity;
   identity.u64(declared.id.value);
   if (kind == Kind::text) {
@@ -56,8 +109,29 @@ Result<Field> field_of(Kind kind, const schema::RecordType& type, std::size_t pr
     identity.u8(static_cast<std::uint8_t>(field.metric));
     identity.u8(kVectorSegmentLayout);
   }
+  field.is_indexed = field.is_indexed && can_have_own_index(kind, declared.type);
   field.identity = base::xxh3_128(identity.view()).low;
   return field;
+}
+
+Result<std::optional<Field>> field_named(Kind kind, const schema::RecordType& type,
+                                         std::string_view label, std::string_view property) {
+  if (type.is_schemaless) return std::optional(schemaless_field(kind, type, label, property));
+  const auto position = type.property_index(property);
+  if (!position) return std::optional<Field>();
+  BRAID_ASSIGN(Field field, field_of(kind, type, *position));
+  return std::optional(std::move(field));
+}
+
+std::vector<std::shared_ptr<const schema::NamedDeclaration>> covering_indexes(
+    Kind kind, const schema::RecordType& type, std::string_view label, std::string_view property) {
+  std::vector<std::shared_ptr<const schema::NamedDeclaration>> out;
+  for (const auto& index : type.named) {
+    if (std::ranges::count(searched_properties(kind, *index), property) > 0 &&
+        (!type.is_schemaless || std::ranges::count(index->labels, label) > 0))
+      out.push_back(index);
+  }
+  return out;
 }
 
 std::optional<Field> field_of(const std::shared_ptr<const schema::NamedDeclaration>& index,
@@ -66,7 +140,7 @@ std::optional<Field> field_of(const std::shared_ptr<const schema::NamedDeclarati
   const auto position =
       type.is_schemaless ? schema::kPropertiesProperty : type.property_index(name);
   if (!position) return std::nullopt;
-  Field field{.property = *position, .is_indexed = true, .index = index};
+  Field field{.property = *position, .is_indexed = true, .index = index, .has_any_length = true};
   base::ByteWriter identity;
   identity.u64(type.properties[*position].id.value);
   if (index->kind == schema::NamedDeclaration::Kind::vector) {
@@ -86,7 +160,8 @@ std::optional<Field> field_of(const std::shared_ptr<const schema::NamedDeclarati
     identity.bytes(field.language);
   }
   if (type.is_schemaless) {
-    field.member = &name;
+    field.member = name;
+    field.labels = index->labels;
     identity.bytes(name);
     for (const std::string& label : index->labels) identity.bytes(label);
   }
@@ -97,15 +172,18 @@ std::optional<Field> field_of(const std::shared_ptr<const schema::NamedDeclarati
 std::vector<Field> indexed_fields(Kind kind, const schema::RecordType& type) {
   std::vector<Field> fields;
   for (std::size_t i = 0; i < type.properties.size() && !type.is_schemaless; ++i) {
-    if (!can_be_searched(kind, type.properties[i].type)) continue;
     const Result<Field> field = field_of(kind, type, i);
     if (field && field->is_indexed) fields.push_back(*field);
   }
-  using Declared = schema::NamedDeclaration::Kind;
   for (const auto& index : type.named) {
-    if (index->kind != (kind == Kind::text ? Declared::fulltext : Declared::vector)) continue;
-    for (std::size_t i = 0; i < (kind == Kind::text ? index->properties.size() : 1); ++i) {
+    for (std::size_t i = 0; i < searched_properties(kind, *index).size(); ++i) {
       if (auto field = field_of(index, type, i)) fields.push_back(*std::move(field));
+      if (kind != Kind::text || !type.is_schemaless || index->is_edge) continue;
+      for (const std::string& label : index->labels) {
+        Field field = schemaless_field(kind, type, label, index->properties[i]);
+        if (std::ranges::count(fields, field.identity, &Field::identity) == 0)
+          fields.push_back(std::move(field));
+      }
     }
   }
   return fields;

@@ -20,10 +20,11 @@ using Floats = std::span<const float>;
 constexpr double kNoNumber = std::numeric_limits<double>::infinity();
 
 const Value* field_value(const table::RowImage& row, const Field& field) {
-  if (field.member == nullptr) return &row.values[field.property];
+  if (!field.member) return &row.values[field.property];
   const Value* const value =
       columnar::find_member(table::schemaless_properties(row), *field.member);
-  return value != nullptr && table::has_label_or_type(row, field.index->labels) ? value : nullptr;
+  if (value == nullptr) return nullptr;
+  return field.labels.empty() || table::has_label_or_type(row, field.labels) ? value : nullptr;
 }
 
 double coordinate_of(const Value& value) {
@@ -52,8 +53,19 @@ bool has_ordinary_norm(Floats vector) {
 Floats accepted_vector(Floats vector, const Field& field, std::vector<float>& buffer) {
   if (vector.empty() || (field.dimensions != 0 && vector.size() != field.dimensions)) return {};
   if (has_ordinary_norm(vector)) return vector;
+  if (field.index == nullptr) {
+    const auto is_finite = [](float each) { return std::isfinite(each); };
+    return std::ranges::all_of(vector, is_finite) ? vector : Floats();
+  }
   if (vector.data() != buffer.data()) buffer.assign(vector.begin(), vector.end());
   return prepare_vector(field.metric, buffer) ? Floats(buffer) : Floats();
+}
+
+template <class Number>
+void append_numbers(const columnar::arrow::Array& numbers, columnar::arrow::ListRange range,
+                    std::vector<float>& out) {
+  for (const Number each : numbers.values<Number>().subspan(range.begin, range.size))
+    out.push_back(narrowed(static_cast<double>(each)));
 }
 
 }  // namespace
@@ -92,7 +104,7 @@ Floats read_vector(const table::RowImage& row, const Field& field, std::vector<f
   const Value* const value = field_value(row, field);
   if (value == nullptr) return {};
   if (const auto* vector = value->as<Value::Vector>())
-    return field.index == nullptr ? Floats(*vector) : accepted_vector(*vector, field, buffer);
+    return field.has_any_length ? accepted_vector(*vector, field, buffer) : Floats(*vector);
   const auto* const list = value->as<Value::List>();
   if (list == nullptr) return {};
   buffer.resize(list->size());
@@ -101,37 +113,39 @@ Floats read_vector(const table::RowImage& row, const Field& field, std::vector<f
 }
 
 Result<BlockValues> BlockValues::of(const table::RowBlock& block, const Field& field) {
-  BlockValues out(field);
-  if (field.member != nullptr) {
-    BRAID_ASSIGN(const auto* const labels, block.values(schema::kLabelsProperty));
-    if (labels == nullptr) return out;
-    const bool is_edge = field.index->is_edge;
-    const columnar::arrow::Array& names = is_edge ? *labels : labels->child();
-    out.is_labelled_.resize(block.rows);
-    bool has_any = false;
-    for (std::size_t row = 0; row < block.rows; ++row) {
-      if (labels->is_null(row)) continue;
-      const auto range = is_edge ? columnar::arrow::ListRange{row, 1} : labels->list(row);
-      for (std::size_t i = range.begin; i < range.begin + range.size; ++i) {
-        if (std::ranges::count(field.index->labels, names.bytes(i)) > 0)
-          out.is_labelled_[row] = has_any = true;
-      }
-    }
-    if (!has_any) return out;
+  BlockValues out(block, field);
+  if (!field.labels.empty()) {
+    BRAID_ASSIGN(out.labels_, block.values(schema::kLabelsProperty));
   }
-  BRAID_ASSIGN(out.values_, column_of(block, field));
   return out;
 }
 
-bool BlockValues::has_value(std::size_t row) const {
-  return values_ != nullptr && !values_->is_null(row) &&
-         (is_labelled_.empty() || is_labelled_[row]);
+bool BlockValues::has_label(std::size_t row) const {
+  if (field_->labels.empty()) return true;
+  if (labels_ == nullptr || labels_->is_null(row)) return false;
+  const bool is_edge = labels_->type().id() != columnar::arrow::TypeId::list;
+  const columnar::arrow::Array& names = is_edge ? *labels_ : labels_->child();
+  const auto range = is_edge ? columnar::arrow::ListRange{row, 1} : labels_->list(row);
+  for (std::size_t i = range.begin; i < range.begin + range.size; ++i) {
+    if (std::ranges::count(field_->labels, names.bytes(i)) > 0) return true;
+  }
+  return false;
+}
+
+Result<const columnar::arrow::Array*> BlockValues::column_with(std::size_t row) const {
+  constexpr const columnar::arrow::Array* kNone = nullptr;
+  if (!has_label(row)) return kNone;
+  if (values_ == nullptr) {
+    BRAID_ASSIGN(values_, column_of(*block_, *field_));
+  }
+  return values_ == nullptr || values_->is_null(row) ? kNone : values_;
 }
 
 Status BlockValues::read_texts(std::size_t row, Texts& out) const {
   out.clear();
-  if (!has_value(row)) return Unit{};
-  if (field_->member != nullptr) {
+  BRAID_ASSIGN(const auto* const column, column_with(row));
+  if (column == nullptr) return Unit{};
+  if (field_->member) {
     BRAID_ASSIGN(const auto member, columnar::find_member(values_->bytes(row), *field_->member));
     if (!member) return Unit{};
     const auto add = [&out](std::string_view bytes) {
@@ -153,9 +167,10 @@ Status BlockValues::read_texts(std::size_t row, Texts& out) const {
 }
 
 Result<Floats> BlockValues::read_vector(std::size_t row, std::vector<float>& buffer) const {
-  if (!has_value(row)) return Floats();
+  BRAID_ASSIGN(const auto* const column, column_with(row));
+  if (column == nullptr) return Floats();
   buffer.clear();
-  if (field_->member != nullptr) {
+  if (field_->member) {
     BRAID_ASSIGN(const auto member, columnar::find_member(values_->bytes(row), *field_->member));
     if (!member || columnar::view_document(*member).kind != DocumentView::Kind::kList)
       return Floats();
@@ -173,11 +188,18 @@ Result<Floats> BlockValues::read_vector(std::size_t row, std::vector<float>& buf
   for (std::size_t i = 0; numbers.null_count() > 0 && i < range.size; ++i) {
     if (numbers.is_null(range.begin + i)) return Floats();
   }
-  if (numbers.type().id() == columnar::arrow::TypeId::f32)
-    return accepted_vector(numbers.values<float>().subspan(range.begin, range.size), *field_,
-                           buffer);
-  for (const double each : numbers.values<double>().subspan(range.begin, range.size))
-    buffer.push_back(narrowed(each));
+  using columnar::arrow::TypeId;
+  switch (numbers.type().id()) {
+    case TypeId::f32:
+      return accepted_vector(numbers.values<float>().subspan(range.begin, range.size), *field_,
+                             buffer);
+    case TypeId::f64: append_numbers<double>(numbers, range, buffer); break;
+    case TypeId::i32: append_numbers<std::int32_t>(numbers, range, buffer); break;
+    case TypeId::u32: append_numbers<std::uint32_t>(numbers, range, buffer); break;
+    case TypeId::i64: append_numbers<std::int64_t>(numbers, range, buffer); break;
+    case TypeId::u64: append_numbers<std::uint64_t>(numbers, range, buffer); break;
+    default: break;
+  }
   return accepted_vector(buffer, *field_, buffer);
 }
 

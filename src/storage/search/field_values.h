@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Reads the texts and vectors of a field. A row has none if it lacks the labels of a named index,
+// Reads the texts and vectors of a field. A row has none if it lacks the field's labels,
 // or if its value is of another kind. Layer: search. Threads: pure functions.
 #pragma once
 
@@ -21,27 +21,28 @@ bool prepare_vector(Metric metric, std::span<float> vector);
 float narrowed(double number);
 
 void read_texts(const table::RowImage& row, const Field& field, Texts& out);
-/// Empty for null, and unless a named index accepts it. It points into the row or into `buffer`.
+/// Empty for null, and unless the field accepts it. It points into the row or into `buffer`.
 std::span<const float> read_vector(const table::RowImage& row, const Field& field,
                                    std::vector<float>& buffer);
 
-/// The same for the rows of one batch of a fragment.
+/// The same for the rows of one batch of a fragment. An object is for one thread.
 class BlockValues {
  public:
   static Result<BlockValues> of(const table::RowBlock& block, const Field& field);
 
   Status read_texts(std::size_t row, Texts& out) const;
   Result<std::span<const float>> read_vector(std::size_t row, std::vector<float>& buffer) const;
+  bool has_label(std::size_t row) const;
 
  private:
-  explicit BlockValues(const Field& field) : field_(&field) {}
-  bool has_value(std::size_t row) const;
+  BlockValues(const table::RowBlock& block, const Field& field) : block_(&block), field_(&field) {}
+  /// Null if the row has no value. A batch without one of the labels is never read.
+  Result<const columnar::arrow::Array*> column_with(std::size_t row) const;
 
+  const table::RowBlock* block_;
   const Field* field_;
-  /// Null if no row has a value.
-  const columnar::arrow::Array* values_ = nullptr;
-  /// In a schemaless table, whether each row has one of the labels.
-  std::vector<bool> is_labelled_;
+  const columnar::arrow::Array* labels_ = nullptr;
+  mutable const columnar::arrow::Array* values_ = nullptr;
 };
 
 }  // namespace braid::search

@@ -5,27 +5,15 @@
 
 namespace braid::search {
 
-Result<const float*> VectorReader::at(RowNumber row) {
-  if (const table::RowImage* const image = rows_.is_plain() ? nullptr : rows_.delta(row)) {
-    const auto* const vector = image->values[field_.property].as<Value::Vector>();
-    return vector == nullptr ? nullptr : vector->data();
-  }
-  if (block_ == nullptr || row - block_->first >= block_->rows) {
-    const table::RowBlock& block = rows_.base()->block_of(row);
-    BRAID_ASSIGN(column_, column_of(block, field_));
-    block_ = &block;
-  }
-  return vector_at(column_, row - block_->first, field_);
-}
-
 NearestRows::NearestRows(const table::NumberedRows& rows, const Field& field,
-                         std::vector<float> query, VectorIndex index)
+                         std::vector<float> query, VectorIndex index, std::uint64_t width)
     : rows_(rows),
       vectors_(rows, field),
       metric_(field.metric),
       distance_(field.metric, field.dimensions),
       query_(std::move(query)),
       index_(std::move(index)),
+      width_(std::min<std::uint64_t>(width, UINT32_MAX)),
       parts_(query_.empty() ? 0 : index_.stored->parts.size()) {}
 
 void NearestRows::add(RowNumber row, const float* vector) {
@@ -44,7 +32,8 @@ void NearestRows::measure_pending() {
 }
 
 bool NearestRows::search_graph(const StoredVectors::Part& stored, Part& part) {
-  const std::size_t beam = stored.graph == nullptr ? 0 : stored.graph->trailer().beam;
+  if (stored.graph == nullptr) return false;
+  const std::size_t beam = width_ != 0 ? width_ : stored.graph->default_beam();
   // The dot product is not a metric, and its graph leads reliably only to the very best rows.
   if (beam == 0 || (metric_ == Metric::dot && rounds_ > 0)) return false;
   const auto number_of = [&](std::uint32_t member, std::uint32_t offset) {
@@ -127,8 +116,8 @@ Result<RowNumber> NearestRows::next(const MayGoOn& may_go_on) {
     if (next_null_ % table::kRowsBetweenAsking == 0) BRAID_TRY(may_go_on());
     if (!rows_.is_live(next_null_)) continue;
     if (query_.empty()) return next_null_++;
-    BRAID_ASSIGN(const float* const vector, vectors_.at(next_null_));
-    if (vector == nullptr) return next_null_++;
+    BRAID_ASSIGN(const bool is_null, vectors_.lacks_only_vector(next_null_));
+    if (is_null) return next_null_++;
   }
   return table::kNoRow;
 }

@@ -4,23 +4,10 @@
 // Layer: search. Threads: one.
 #pragma once
 
+#include "storage/search/vector_reader.h"
 #include "storage/search/vector_view.h"
 
 namespace braid::search {
-
-/// Reads the vectors of live rows.
-class VectorReader {
- public:
-  VectorReader(const table::NumberedRows& rows, const Field& field) : rows_(rows), field_(field) {}
-  /// Returns nullptr for a null vector. Requires: the field is not of a named index.
-  Result<const float*> at(RowNumber row);
-
- private:
-  const table::NumberedRows& rows_;
-  const Field field_;
-  const table::RowBlock* block_ = nullptr;
-  const columnar::arrow::Array* column_ = nullptr;
-};
 
 struct VectorIndex {
   std::shared_ptr<const StoredVectors> stored;
@@ -31,11 +18,13 @@ struct VectorIndex {
 
 class NearestRows {
  public:
-  /// An empty query is equally far from all rows, and needs no index.
+  /// An empty query is equally far from all rows, and needs no index. A `width` other than 0
+  /// replaces the measured beam of each graph.
   NearestRows(const table::NumberedRows& rows, const Field& field, std::vector<float> query,
-              VectorIndex index);
+              VectorIndex index, std::uint64_t width = 0);
 
-  /// kNoRow after the last. Rows without a vector come after all others.
+  /// kNoRow after the last. Rows without a vector come after all others, unless they
+  /// lack the labels of the field.
   Result<RowNumber> next(const MayGoOn& may_go_on);
   /// The next row that has a vector, with its distance.
   Result<std::optional<Hit>> next_hit(const MayGoOn& may_go_on);
@@ -60,6 +49,7 @@ class NearestRows {
   const Distance distance_;
   const std::vector<float> query_;
   const VectorIndex index_;
+  const std::size_t width_;
   std::vector<Part> parts_;
   /// A heap with the nearest row on top.
   std::vector<Hit> waiting_;

@@ -167,6 +167,11 @@ Result<std::vector<std::string>> SegmentFiles::graph_names(const Field& field) c
   return names;
 }
 
+Result<VectorGraph::Trailer> SegmentFiles::trailer_of(const std::string& name) const {
+  BRAID_ASSIGN(const SegmentBytes file, map(Kind::vector, name));
+  return VectorGraph::trailer_in(body_of(file.bytes));
+}
+
 Result<GraphMembers> SegmentFiles::members_of(const std::string& name) const {
   if (!name.ends_with(kGraphSuffix)) return GraphMembers();
   BRAID_ASSIGN(const SegmentBytes file, map(Kind::vector, name));

@@ -40,6 +40,8 @@ class SegmentFiles {
       const std::function<Result<VectorSegment::Pointer>(const base::Digest&)>& vectors_of) const;
 
   Result<std::vector<std::string>> graph_names(const Field& field) const;
+  /// Reads only the end of the file, and does not verify it.
+  Result<VectorGraph::Trailer> trailer_of(const std::string& name) const;
   /// Reads only the start of the file. Empty if that is missing, damaged or not of a graph.
   Result<GraphMembers> members_of(const std::string& name) const;
   /// The same for all that have members, the smallest graph first.

@@ -66,7 +66,8 @@ Result<std::vector<QueryWord>> query_words(std::string_view language, const Text
   for (std::uint32_t i = 0; i < tokens.size(); ++i) {
     BRAID_ASSIGN(Word word, analyzer.analyze(tokens[i]));
     const bool is_prefix = query.mode == Mode::prefix && i + 1 == tokens.size();
-    if (word.is_stop_word && !is_prefix && query.mode != Mode::phrase) continue;
+    const bool needs_stop_words = query.mode == Mode::phrase && !analyzer.is_named();
+    if (word.is_stop_word && !is_prefix && !needs_stop_words) continue;
     words.push_back({std::move(word), i, is_prefix});
   }
   return words;

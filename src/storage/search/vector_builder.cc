@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Builds the links of a vector graph with hnswlib, and measures the beam that searches need.
+// Builds the links of a vector graph with hnswlib.
 #include <algorithm>
 #include <array>
 #include <cstring>
@@ -15,16 +15,13 @@
 
 #include "base/env/memory_limit.h"
 #include "base/util/hash.h"
+#include "storage/search/vector_beam.h"
 #include "storage/search/vector_graph.h"
 
 namespace braid::search {
 namespace {
 
 constexpr std::size_t kBuildBeam = 128;
-constexpr std::size_t kSampleQueries = 200;
-constexpr std::size_t kSampleNeighbours = 10;
-constexpr std::size_t kSampleMissesMax = kSampleQueries * kSampleNeighbours / 200;  // recall 0.995
-constexpr std::size_t kBeamMin = 32;
 /// The beam is measured again once one node in so many has changed.
 constexpr std::size_t kNodesPerUnmeasured = 16;
 /// One call inserts about this many vectors, or half as many as it keeps.
@@ -233,69 +230,6 @@ Status link_nodes(const GraphNodes& nodes, Distance distance, const VectorGraph*
   return Unit{};
 }
 
-/// Some nodes, each with the exact distance to its tenth neighbour. Reads each vector once.
-Result<std::vector<Hit>> sample_nodes(const VectorGraph& graph, const MayGoOn& may_go_on) {
-  const auto nodes = graph.nodes();
-  std::vector<Hit> samples;
-  std::vector<const float*> vectors;
-  for (std::size_t i = 0; i < kSampleQueries; ++i) {
-    samples.push_back({static_cast<std::uint32_t>(i * nodes.size() / kSampleQueries),
-                       std::numeric_limits<float>::infinity()});
-    vectors.push_back(nodes[samples.back().row]);
-  }
-  std::vector nearest(kSampleQueries, std::vector(kSampleNeighbours, samples[0].value));
-  for (std::size_t node = 0; node < nodes.size(); ++node) {
-    if (node % 64 == 0) BRAID_TRY(may_go_on());
-    graph.distance().to_each(nodes[node], vectors, [&](std::size_t i, float value) {
-      if (value >= samples[i].value || node == samples[i].row) return;
-      *std::ranges::max_element(nearest[i]) = value;
-      samples[i].value = std::ranges::max(nearest[i]);
-    });
-  }
-  return samples;
-}
-
-// Each sample is searched for as if it were not in the graph, since its own links would lead
-// straight to its neighbours. Nothing if most searches cost more than a scan.
-Result<std::optional<std::size_t>> count_misses(const VectorGraph& graph,
-                                                std::span<const Hit> samples, std::size_t beam,
-                                                const MayGoOn& may_go_on) {
-  std::size_t misses = 0;
-  std::size_t scans = 0;
-  std::size_t visits = 0;
-  for (const Hit& sample : samples) {
-    BRAID_TRY(may_go_on());
-    const auto hits = graph.search(
-        {graph.nodes()[sample.row], beam, graph.nodes().size(), {}, sample.row}, visits);
-    if (!hits) {
-      if (++scans > kSampleQueries / 2) return std::optional<std::size_t>();
-      continue;
-    }
-    const auto found = static_cast<std::size_t>(
-        std::ranges::count_if(*hits, [&](const Hit& hit) { return hit.value <= sample.value; }));
-    misses += kSampleNeighbours - std::min(found, kSampleNeighbours);
-    if (misses > kSampleMissesMax) break;
-  }
-  return std::optional(misses);
-}
-
-// Separate graphs would each contribute only their very nearest rows, which are rarely missed. To
-// match that, a graph of several fragments gets up to twice the beam while it misses any.
-Result<std::uint32_t> measure_beam(const VectorGraph& graph, const MayGoOn& may_go_on) {
-  BRAID_ASSIGN(const std::vector<Hit> samples, sample_nodes(graph, may_go_on));
-  std::uint32_t best = 0;
-  std::uint32_t beam_max = UINT32_MAX;
-  for (std::uint32_t beam = kBeamMin; beam <= beam_max; beam += beam / 4) {
-    BRAID_ASSIGN(const auto misses, count_misses(graph, samples, beam, may_go_on));
-    if (!misses) break;
-    if (*misses > kSampleMissesMax) continue;
-    best = beam;
-    if (*misses == 0 || graph.members().size() == 1) break;
-    beam_max = std::min(beam_max, 2 * beam);
-  }
-  return best;
-}
-
 /// Nothing if the removal of nodes has left a much worse graph than the earlier one.
 Result<std::optional<std::string>> build_from(const GraphMembers& members, Metric metric,
                                               const VectorGraph* earlier,
@@ -317,15 +251,16 @@ Result<std::optional<std::string>> build_from(const GraphMembers& members, Metri
   const auto before = earlier != nullptr ? earlier->trailer() : VectorGraph::Trailer();
   const std::size_t removed = nodes.of_earlier.size() - nodes.kept;
   const std::size_t changed = before.unmeasured + removed + nodes.vectors.size() - nodes.kept;
-  const bool is_due = changed * kNodesPerUnmeasured >= nodes.vectors.size();
+  const bool is_due =
+      !before.is_for_mixtures || changed * kNodesPerUnmeasured >= nodes.vectors.size();
   const std::size_t beam_at = out.size();
   out.u32(before.beam);
-  out.u32(is_due ? 0 : static_cast<std::uint32_t>(changed));
+  out.u32(VectorGraph::kMixturesBit | (is_due ? 0 : static_cast<std::uint32_t>(changed)));
   out.u32(static_cast<std::uint32_t>(before.removed + removed));
   std::optional<std::string> body = std::move(out).take();
   if (!is_due) return body;
   BRAID_ASSIGN(const VectorGraph graph, VectorGraph::open({*body, nullptr}, nodes.members, metric));
-  BRAID_ASSIGN(const std::uint32_t beam, measure_beam(graph, may_go_on));
+  BRAID_ASSIGN(const std::uint32_t beam, measure_beam(graph, metric, may_go_on));
   std::memcpy(&(*body)[beam_at], &beam, sizeof beam);
   if (removed > 0 && before.beam > 0 && (beam == 0 || beam > 4 * before.beam)) body.reset();
   return body;

@@ -11,12 +11,30 @@ namespace {
 constexpr std::size_t kScannedPerVisit = 3;
 /// A snapshot does not use a graph of which it has less than one part in so many.
 constexpr std::size_t kOwnShareMin = 4;
+/// The beam on the lowest level is so many times that on level 1.
+constexpr std::size_t kBeamPerEntry = 2;
+
+/// `best` is a heap with the farthest node on top.
+void keep_nearest(std::vector<Hit>& best, Hit hit, std::size_t count) {
+  best.push_back(hit);
+  std::ranges::push_heap(best, {}, &Hit::value);
+  if (best.size() <= count) return;
+  std::ranges::pop_heap(best, {}, &Hit::value);
+  best.pop_back();
+}
 
 GraphMembers read_graph_members(base::ByteReader& in) {
   GraphMembers out;
   for (std::uint32_t left = in.u32(); left > 0 && !in.failed(); --left)
     out.push_back({in.array<base::Digest>(), in.u32()});
   return in.failed() ? GraphMembers() : out;
+}
+
+VectorGraph::Trailer read_graph_trailer(base::ByteReader& in) {
+  VectorGraph::Trailer out{in.u32(), in.u32(), in.u32(), in.u32()};
+  out.is_for_mixtures = (out.unmeasured & VectorGraph::kMixturesBit) != 0;
+  out.unmeasured &= ~VectorGraph::kMixturesBit;
+  return out;
 }
 
 }  // namespace
@@ -49,6 +67,12 @@ std::optional<std::size_t> choose_graph(std::span<const GraphMembers> graphs,
 GraphMembers VectorGraph::members_in(std::string_view body) {
   base::ByteReader in(body);
   return read_graph_members(in);
+}
+
+VectorGraph::Trailer VectorGraph::trailer_in(std::string_view body) {
+  constexpr std::size_t kBytes = 4 * sizeof(std::uint32_t);
+  base::ByteReader in(body.substr(body.size() - std::min(body.size(), kBytes)));
+  return read_graph_trailer(in);
 }
 
 void VectorGraph::read_nodes(base::ByteReader& in, std::size_t count) {
@@ -105,15 +129,21 @@ Result<VectorGraph> VectorGraph::open(SegmentBytes body, GraphMembers members, M
   out.first_lists_ = read_numbers<std::uint32_t>(in, count + 1);
   out.upper_links_ =
       read_numbers<std::uint32_t>(in, in.failed() ? 0 : out.first_lists_.back() * kUpperLinks);
-  out.trailer_ = {in.u32(), in.u32(), in.u32(), in.u32()};
+  out.trailer_ = read_graph_trailer(in);
   if (!in.failed() && !out.has_valid_links()) in.fail();
   BRAID_TRY(in.finish("a vector index"));
   return out;
 }
 
+std::size_t VectorGraph::default_beam() const {
+  // A beam that was measured only with stored vectors is too narrow for other queries.
+  constexpr std::size_t kWidening = 4;
+  return trailer_.is_for_mixtures ? trailer_.beam : kWidening * trailer_.beam;
+}
+
 Hit VectorGraph::descend(const Probe& probe) const {
   Hit best{trailer_.entry, distance_(probe.query, nodes_[trailer_.entry])};
-  for (std::size_t level = top_level(best.row); level > 0;) {
+  for (std::size_t level = top_level(best.row); level > 1;) {
     const std::uint32_t from = best.row;
     for (const std::uint32_t node : links(from, level)) {
       if (node == kNoLink || node == probe.without) continue;
@@ -123,6 +153,32 @@ Hit VectorGraph::descend(const Probe& probe) const {
     if (best.row == from) --level;
   }
   return best;
+}
+
+// A query can be near to several clusters, of which a greedy descent reaches only one. Level 1 has
+// a sixteenth of the nodes, so a narrow beam there spans several clusters.
+std::vector<Hit> VectorGraph::entry_nodes(const Probe& probe, std::vector<bool>& is_visited) const {
+  const std::size_t beam = std::max<std::size_t>(probe.beam / kBeamPerEntry, 1);
+  std::vector<Hit> seen{descend(probe)};
+  is_visited[seen[0].row] = true;
+  if (top_level(seen[0].row) == 0) return seen;
+  std::vector<Hit> waiting = seen;  // a heap with the nearest node on top
+  std::vector<Hit> best = seen;     // a heap with the farthest node on top
+  while (!waiting.empty() && waiting.front().value <= best.front().value) {
+    const std::uint32_t from = waiting.front().row;
+    std::ranges::pop_heap(waiting, std::greater{}, &Hit::value);
+    waiting.pop_back();
+    for (const std::uint32_t node : links(from, 1)) {
+      if (node == kNoLink || is_visited[node]) continue;
+      is_visited[node] = true;
+      const Hit hit = seen.emplace_back(Hit{node, distance_(probe.query, nodes_[node])});
+      if (best.size() == beam && hit.value >= best.front().value) continue;
+      waiting.push_back(hit);
+      std::ranges::push_heap(waiting, std::greater{}, &Hit::value);
+      keep_nearest(best, hit, beam);
+    }
+  }
+  return seen;
 }
 
 bool VectorGraph::has_wanted_row(std::uint32_t node, const Probe& probe) const {
@@ -157,16 +213,12 @@ std::optional<std::vector<Hit>> VectorGraph::search(const Probe& probe, std::siz
     waiting.push_back(hit);
     std::ranges::push_heap(waiting, std::greater{}, &Hit::value);
     __builtin_prefetch(&base_links_[hit.row * kBaseLinks]);
-    if (!has_wanted_row(hit.row, probe)) return;
-    best.push_back(hit);
-    std::ranges::push_heap(best, {}, &Hit::value);
-    if (best.size() <= probe.beam) return;
-    std::ranges::pop_heap(best, {}, &Hit::value);
-    best.pop_back();
+    if (has_wanted_row(hit.row, probe)) keep_nearest(best, hit, probe.beam);
   };
-  offer(descend(probe));
-  is_visited[waiting.front().row] = true;
   if (probe.without != kNoLink) is_visited[probe.without] = true;
+  const std::vector<Hit> entries = entry_nodes(probe, is_visited);
+  std::ranges::for_each(entries, offer);
+  visits += entries.size();
   std::array<Hit, kBaseLinks> fresh{};
   std::array<const float*, kBaseLinks> vectors{};
   while (!waiting.empty()) {

@@ -46,7 +46,12 @@ class VectorGraph {
     std::uint32_t unmeasured = 0;
     /// The nodes that were removed from the graphs that it was derived from.
     std::uint32_t removed = 0;
+    /// Whether the beam was also measured with queries that lie between the stored vectors.
+    bool is_for_mixtures = false;
   };
+  /// Stores Trailer::is_for_mixtures in the number `unmeasured`. An earlier release reads that as
+  /// a great count, so it measures again and clears the bit when it derives a graph.
+  static constexpr std::uint32_t kMixturesBit = std::uint32_t{1} << 31U;
   struct Probe {
     const float* query = nullptr;
     /// How many of the nearest nodes are kept and followed.
@@ -61,11 +66,15 @@ class VectorGraph {
 
   /// Without their vectors. Empty if the body is malformed.
   static GraphMembers members_in(std::string_view body);
+  /// Reads only the end of the body.
+  static Trailer trailer_in(std::string_view body);
   /// `corrupt` unless it is a graph of the vectors of these members.
   static Result<VectorGraph> open(SegmentBytes body, GraphMembers members, Metric metric);
 
   const GraphMembers& members() const { return members_; }
   const Trailer& trailer() const { return trailer_; }
+  /// The beam of a search that sets none; 0 if a scan is better.
+  std::size_t default_beam() const;
   const Distance& distance() const { return distance_; }
   /// The vector of each node.
   std::span<const float* const> nodes() const { return nodes_; }
@@ -91,8 +100,10 @@ class VectorGraph {
   explicit VectorGraph(Distance distance) : distance_(distance) {}
   void read_nodes(base::ByteReader& in, std::size_t count);
   bool has_valid_links() const;
-  /// The node at which the search of the lowest level starts.
+  /// The node at which the search of level 1 starts.
   Hit descend(const Probe& probe) const;
+  /// The nodes at which the search of the lowest level starts. Marks them as visited.
+  std::vector<Hit> entry_nodes(const Probe& probe, std::vector<bool>& is_visited) const;
   bool has_wanted_row(std::uint32_t node, const Probe& probe) const;
   std::vector<Hit> rows_of(std::vector<Hit> found, const Probe& probe) const;
 

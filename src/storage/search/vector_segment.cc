@@ -12,7 +12,7 @@
 namespace braid::search {
 namespace {
 
-/// For a named index.
+/// For a field with Field::has_any_length.
 Result<VectorSegment> accepted_vectors(Blocks blocks, const Field& field,
                                        const MayGoOn& may_go_on) {
   struct Group {
@@ -53,7 +53,7 @@ Result<VectorSegment> accepted_vectors(Blocks blocks, const Field& field,
 
 Result<VectorSegment> VectorSegment::of(Blocks blocks, const Field& field,
                                         const MayGoOn& may_go_on) {
-  if (field.index != nullptr) return accepted_vectors(blocks, field, may_go_on);
+  if (field.has_any_length) return accepted_vectors(blocks, field, may_go_on);
   VectorSegment out{field.dimensions};
   for (const table::RowBlock& block : blocks) {
     BRAID_TRY(may_go_on());

@@ -139,6 +139,16 @@ Status VectorGraphs::build(const GraphMembers& members, const MayGoOn& may_go_on
   return Unit{};
 }
 
+Status VectorGraphs::measure_if_outdated(const std::string& name, const MayGoOn& may_go_on) {
+  BRAID_ASSIGN(const search::VectorGraph::Trailer trailer, files_.trailer_of(name));
+  if (trailer.is_for_mixtures) return Unit{};
+  const auto graph = open(name);
+  if (!graph || *graph == nullptr) return Unit{};  // pending() reports the damage
+  BRAID_ASSIGN(std::string body, search::build_vector_graph((*graph)->members(), field_.metric,
+                                                            graph->get(), may_go_on));
+  return folder_.put(name, search::graph_file(std::move(body), field_));
+}
+
 Result<std::set<std::string>> VectorGraphs::advance(const MayGoOn& may_go_on,
                                                     search::Tally& tally) {
   BRAID_TRY(list_graphs());
@@ -155,6 +165,7 @@ Result<std::set<std::string>> VectorGraphs::advance(const MayGoOn& may_go_on,
       if (!own.empty()) kept_.insert(name);
     }
   }
+  for (const std::string& name : kept_) BRAID_TRY(measure_if_outdated(name, may_go_on));
   return kept_;
 }
 

@@ -37,6 +37,8 @@ class VectorGraphs {
   Result<search::VectorGraph::Pointer> open(const std::string& name);
   Result<Cover> cover_of(const Head& head);
   Status absorb(Cover& cover, search::GraphMembers& members);
+  /// Rewrites a graph whose beam an earlier release measured.
+  Status measure_if_outdated(const std::string& name, const MayGoOn& may_go_on);
   Status build(const search::GraphMembers& members, const MayGoOn& may_go_on, search::Tally& tally);
 
   const Folder& folder_;

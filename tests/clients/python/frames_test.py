@@ -29,6 +29,21 @@ ITEMS = f"MATCH (i:Item) RETURN {', '.join(f'i.{name} AS {name}' for name in ROW
 
 
 class FramesTest(LocalCase):
+    def test_a_column_of_vectors_can_be_searched(self):
+        vectors = np.random.default_rng(1).normal(size=(20, 8))
+        narrow = vectors.astype("f4")
+        nearest = np.argsort(((vectors - vectors[7]) ** 2).sum(axis=1))[:3].tolist()
+        fixed = pa.FixedSizeListArray.from_arrays(pa.array(narrow.ravel()), 8)
+        for number, (make, column) in enumerate([
+                (pd.DataFrame, list(narrow)), (pd.DataFrame, vectors.tolist()),
+                (pl.DataFrame, narrow), (pl.DataFrame, vectors), (pa.table, fixed)]):
+            data = {"Chunk": make({"id": list(range(20)), "embedding": column})}
+            with braid.init(f"{self.path}{number}", infer=data) as typed, braid.connect() as free:
+                free.load(data)
+                for graph in (typed, free):
+                    hits = graph.search("Chunk", vector=vectors[7], limit=3)
+                    self.assertEqual([hit.node["id"] for hit in hits], nearest, number)
+
     def test_an_empty_frame_or_file_empties_its_type(self):
         self.graph.load(ROWS, "Item")
         frame = pl.DataFrame({"n": [1]}).clear()

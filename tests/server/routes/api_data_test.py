@@ -182,7 +182,7 @@ class Documents(ApiCase):
             rows = self.post("search", body)["rows"]
             self.assertEqual("".join(row["node"]["name"] for row in rows), names, body)
         for odd in ({"type": 'Doc", "body", "graph") //'}, {"text_property": "body\\"},
-                    {"text": None}, {"vector": [1, 2]}, {"limit": 0}):
+                    {"text": None}, {"vector": [1, 2, 3]}, {"width": 64}, {"limit": 0}):
             self.post("search", text | odd, status=400)
         quoted = self.request("POST", "search",
                               text | {"where": {"year` = 1 OR n.`year": 2}}).json()

@@ -26,7 +26,7 @@ class OnDirectory(ApiCase):
                                (vector + " --distance dot --properties name --exact", "cba")]:
             rows = self.json(f"search Doc {options}")["rows"]
             self.assertEqual("".join(row["node"]["name"] for row in rows), names, options)
-        for options in ("", text + " --limit 0", text + " --where [1]", text + " --vector [1,2]",
+        for options in ("", text + " --limit 0", text + " --where [1]", text + " --width 64",
                         "--vector-property v --vector 1,2"):
             self.refused("usage", f"search Doc {options}")
 

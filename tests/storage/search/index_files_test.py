@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """The files of the text and vector projections: sharing, damage, loss and kills."""
 
+import ctypes
 import random
 import shutil
 import struct
@@ -74,6 +75,22 @@ class IndexFiles(ref.SearchCase):
         self.braid("optimize")
         self.assertEqual(self.files(), self.built)
 
+    def test_a_graph_of_an_earlier_release_is_used_and_measured_again(self):
+        class Hash(ctypes.Structure):
+            _fields_ = (("low", ctypes.c_uint64), ("high", ctypes.c_uint64))
+
+        checksum = ctypes.CDLL("libxxhash.so.0").XXH3_128bits
+        checksum.restype = Hash
+        [file] = self.graph.glob("projections/vector/*.hnsw")
+        built = self.built[file]
+        body = built[64:-12] + struct.pack("<3I", 8, 0, 0)  # a narrow beam, and no highest bit
+        low = checksum(body, ctypes.c_size_t(len(body))).low
+        file.write_bytes(built[:56] + struct.pack("<Q", low) + body)
+        self.assertNotIn(file.name, str(self.json("verify")))
+        self.check()
+        self.braid("optimize")
+        self.assertEqual(self.files(), self.built)
+
     def links(self):
         """The number of fragments of the only graph, the links of its nodes, and its trailer."""
         [file] = self.graph.glob("projections/vector/*.hnsw")
@@ -99,7 +116,7 @@ class IndexFiles(ref.SearchCase):
         self.braid("mutate", "-e", "MATCH (d:Doc) WHERE d.k < -2000 DELETE d")
         self.change("MATCH (d:Doc) SET d.body = 'again'")
         _, third, (_, _, unmeasured, removed) = self.links()
-        self.assertEqual((len(third), unmeasured, removed), (len(second) - 100, 100, 100))
+        self.assertEqual((len(third), unmeasured - 2**31, removed), (len(second) - 100, 100, 100))
         self.assert_ranking(self.ask(QUERIES["vector"]), self.expected["vector"])
         self.assertEqual(self.projection("status", "vector")["rows"][0]["rows_pending"], 0)
 

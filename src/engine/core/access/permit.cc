@@ -294,6 +294,10 @@ const schema::Schema& snapshot_schema(const Snapshot& snapshot) {
   return Handles::core(snapshot)->catalog()->schema();
 }
 
+bool has_embedding_endpoint(const Snapshot& snapshot) {
+  return Handles::core(snapshot)->core()->embedder() != nullptr;
+}
+
 Graph with_actor(const Graph& graph, std::string actor) {
   const CallerPointer& caller = Handles::caller(graph);
   if (caller != nullptr && !caller->actor.empty()) return graph;

@@ -10,5 +10,7 @@ namespace braid::engine {
 
 /// Valid as long as the snapshot.
 const schema::Schema& snapshot_schema(const Snapshot& snapshot);
+/// Whether a query of the snapshot can embed the text of a vector search.
+bool has_embedding_endpoint(const Snapshot& snapshot);
 
 }  // namespace braid::engine

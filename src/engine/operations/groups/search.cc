@@ -14,6 +14,7 @@
 #include "engine/core/access/snapshot_schema.h"
 #include "engine/operations/call.h"
 #include "engine/operations/common_fields.h"
+#include "engine/operations/groups/search_properties.h"
 #include "engine/operations/table.h"
 #include "engine/operations/text/text.h"
 #include "engine/operations/words.h"
@@ -40,10 +41,10 @@ constexpr FieldType kText = FieldType::kText;
 constexpr FieldType kInteger = FieldType::kInteger;
 constexpr Field kSearchFields[] = {
     {.name = "type", .help = "The node type or label", .is_required = true, .is_positional = true},
-    {"text_property", kText, "NAME", "The String property to rank with BM25"},
-    {"text", kText, "TEXT", "The words to find; embedded if <vector> is absent"_refs, {}, nullptr},
-    {"vector_property", kText, "NAME", "The Vector property; with both, the search is hybrid"},
-    {"vector", FieldType::kJson, "JSON", "The query vector", {}, check_json<Value::List>},
+    {"text_property", kText, "NAME", kTextPropertyHelp},
+    {"text", kText, "TEXT", kSearchTextHelp, {}, nullptr},
+    {"vector_property", kText, "NAME", kVectorPropertyHelp},
+    {"vector", FieldType::kJson, "JSON", kSearchVectorHelp, {}, check_json<Value::List>},
     {"limit", kInteger, "N", "The number of nodes", "10", check_limit},
     {"where",
      FieldType::kJson,
@@ -61,6 +62,7 @@ constexpr Field kSearchFields[] = {
      .placeholder = "NAME",
      .help = "How vectors are compared",
      .choices = kDistances},
+    {"width", kInteger, "N", kSearchWidthHelp, {}, check_number},
     {"k", kInteger, "N", "The constant of rank fusion", {}, check_number},
     {"candidates",
      kInteger,
@@ -93,12 +95,13 @@ std::string check_options(const Arguments& arguments) {
 }
 
 Status run_search(Call& call) {
-  const Statement statement = search_statement(json_fields(call.arguments()));
   BRAID_ASSIGN(const Snapshot snapshot, call.read_version());
   QueryOptions options;
   options.language = Language::kCypher;
   options.exact_search = call.arguments().has(kExact);
   options.cancellation = call.arguments().cancellation;
+  BRAID_ASSIGN(const Statement statement, search_statement(snapshot, json_fields(call.arguments()),
+                                                           options, &call.arguments().operation()));
   const Result<QueryResult> rows = snapshot.query(statement.text, statement.parameters, options);
   if (!rows) return without_position(rows.error());
   for (const std::string& warning :
@@ -138,74 +141,146 @@ Status run_count(Call& call) {
   return call.reply_rows(rows);
 }
 
-}  // namespace
+/// The fields of one request.
+struct SearchRequest {
+  const Value::Object& given;
+  const Operation* command = nullptr;
 
-Status check_search(const Value::Object& given, const Operation* command) {
-  const auto has = [&](std::string_view name) { return json::find(given, name) != nullptr; };
-  const auto spelled = [&](std::string_view name) {
+  const Value* find(std::string_view name) const { return json::find(given, name); }
+  bool has(std::string_view name) const { return find(name) != nullptr; }
+  const std::string& text(std::string_view name) const {
+    return json::member<std::string>(given, name);
+  }
+  /// Whether it leaves the choice between a text search and a hybrid one to Braid.
+  bool is_question() const {
+    return !has("text_property") && !has("vector_property") && !has("vector");
+  }
+  std::string spelled(std::string_view name) const {
     return command == nullptr ? fmt::format("\"{}\"", name) : command->named(name).reference();
-  };
-  const auto refuse = [&](const char* field, std::string_view problem) {
+  }
+  Error refuse(const char* field, std::string_view problem) const {
     return Error(ErrorCode::bad_request, fmt::format("{} {}", spelled(field), problem))
         .with("field", field);
-  };
-  const std::string text = spelled("text_property");
-  const std::string vector = spelled("vector_property");
-  if (!has("text_property") && !has("vector_property"))
-    return refuse("text_property", "or " + vector + " must name the property to search");
-  if (!has("vector_property") && has("vector")) return refuse("vector", "needs " + vector);
-  if (!has("text_property") && has("vector") && has("text"))
-    return refuse("text", fmt::format("needs {} when {} is given", text, spelled("vector")));
-  if (has("text_property") && !has("text")) return refuse("text", "is required with " + text);
-  if (!has("text") && !has("vector"))
-    return refuse("vector", "or " + spelled("text") + " is required");
-  if (has("where") && !json::find(given, "where")->is<Value::Object>())
-    return refuse("where", "must be an object");
-  return Unit{};
+  }
+};
+
+using PropertyNames = SearchProperties::Names;
+
+// Both return no name if the search does not use that kind. If no node has the label, they return
+// an empty name: the statement then reports an unknown type, or finds nothing.
+Result<PropertyNames> text_properties_of(const SearchRequest& request,
+                                         const SearchProperties& properties) {
+  constexpr std::size_t kTextPropertiesMax = 64;
+  if (request.has("text_property")) return PropertyNames{request.text("text_property")};
+  if (!request.has("text") || (request.has("vector_property") && !request.has("vector")))
+    return PropertyNames();
+  BRAID_ASSIGN(PropertyNames names, properties.texts());
+  const std::string label = base::in_backticks(request.text("type"));
+  if (names.size() > kTextPropertiesMax) {
+    return request.refuse("text_property", fmt::format("is required, because {} has {} properties",
+                                                       label, names.size()));
+  }
+  if (!names.empty()) return names;
+  BRAID_ASSIGN(const bool has_label, properties.has_label());
+  if (!has_label) return PropertyNames{""};
+  return request.refuse("text", fmt::format("cannot be used: {} has no text property", label));
 }
 
-Statement search_statement(const Value::Object& given) {
-  Statement out;
-  const auto bind = [&](const Value& value) {
-    const std::string name = fmt::format("p{}", out.parameters.size());
-    out.parameters.emplace(name, value);
-    return '$' + name;
-  };
-  const auto find = [&](std::string_view name) { return json::find(given, name); };
-  std::string options =
-      "limit: " + bind(find("limit") == nullptr ? Value(std::int64_t{10}) : *find("limit"));
-  for (const char* name : {"mode", "edits", "distance", "k", "candidates"}) {
-    if (find(name) != nullptr) options += fmt::format(", {}: {}", name, bind(*find(name)));
+Result<PropertyNames> vector_properties_of(const SearchRequest& request,
+                                           const SearchProperties& properties) {
+  if (request.has("vector_property")) return PropertyNames{request.text("vector_property")};
+  const std::string label = base::in_backticks(request.text("type"));
+  PropertyNames names;
+  if (request.is_question() && !request.has("mode")) names = properties.embeddings();
+  if (request.has("vector")) {
+    const std::size_t length = json::member<Value::List>(request.given, "vector").size();
+    BRAID_ASSIGN(names, properties.vectors(length));
+    if (names.empty()) {
+      BRAID_ASSIGN(const bool has_label, properties.has_label());
+      if (!has_label) return PropertyNames{""};
+      return request.refuse("vector",
+                            fmt::format("cannot be used: {} has no list of numbers", label));
+    }
   }
-  const auto& wanted = json::member<Value::Object>(given, "where");
+  if (names.size() <= 1) return names;
+  std::ranges::transform(names, names.begin(), base::in_backticks);
+  return request.refuse("vector_property",
+                        fmt::format("is required, because {} has several vectors: {}", label,
+                                    fmt::join(names, ", ")));
+}
+
+std::string bind_value(const Value& value, Statement& statement) {
+  const std::string name = fmt::format("p{}", statement.parameters.size());
+  statement.parameters.emplace(name, value);
+  return '$' + name;
+}
+
+/// Returns the members of the procedure's options. Starts the statement with its filter.
+std::string bind_search_options(const SearchRequest& request, bool has_vector, Statement& out) {
+  std::string options =
+      "limit: " +
+      bind_value(request.has("limit") ? *request.find("limit") : Value(std::int64_t{10}), out);
+  for (const std::string_view name : {"mode", "edits", "distance", "width", "k", "candidates"}) {
+    const bool is_unused =
+        request.is_question() && !has_vector && name != "mode" && name != "edits";
+    if (request.has(name) && !is_unused)
+      options += fmt::format(", {}: {}", name, bind_value(*request.find(name), out));
+  }
+  const auto& wanted = json::member<Value::Object>(request.given, "where");
   std::vector<std::string> conditions;
   for (std::size_t i = 0; i < wanted.names.size(); ++i) {
     const Value& value = wanted.values[i];
     conditions.push_back("n." + base::in_backticks(wanted.names[i]) +
-                         (value.is_null() ? " IS NULL" : " = " + bind(value)));
+                         (value.is_null() ? " IS NULL" : " = " + bind_value(value, out)));
   }
-  const auto& type = json::member<std::string>(given, "type");
-  if (!conditions.empty()) {
-    out.text = fmt::format("MATCH (n:{}) WHERE {} WITH collect(n) AS eligible ",
-                           base::in_backticks(type), fmt::join(conditions, " AND "));
-    options += ", among: eligible";
+  if (conditions.empty()) return options;
+  out.text = fmt::format("MATCH (n:{}) WHERE {} WITH collect(n) AS eligible ",
+                         base::in_backticks(request.text("type")), fmt::join(conditions, " AND "));
+  return options + ", among: eligible";
+}
+
+}  // namespace
+
+Status check_search(const Value::Object& given, const Operation* command) {
+  const SearchRequest request{given, command};
+  if (request.has("text_property") && !request.has("text"))
+    return request.refuse("text", "is required with " + request.spelled("text_property"));
+  if (!request.has("text") && !request.has("vector"))
+    return request.refuse("vector", "or " + request.spelled("text") + " is required");
+  if (request.has("where") && !request.find("where")->is<Value::Object>())
+    return request.refuse("where", "must be an object");
+  if (request.has("width") && request.has("text_property") && !request.has("vector") &&
+      !request.has("vector_property"))
+    return request.refuse("width", "applies only to a search by vector");
+  return Unit{};
+}
+
+Result<Statement> search_statement(const Snapshot& snapshot, const Value::Object& given,
+                                   const QueryOptions& options, const Operation* command) {
+  const SearchRequest request{given, command};
+  const SearchProperties properties(snapshot, request.text("type"), options);
+  BRAID_ASSIGN(PropertyNames texts, text_properties_of(request, properties));
+  BRAID_ASSIGN(const PropertyNames vectors, vector_properties_of(request, properties));
+  Statement out;
+  const std::string settings = bind_search_options(request, !vectors.empty(), out);
+  std::string arguments = json::to_text(request.text("type"));
+  for (std::string& name : texts) name = json::to_text(name);
+  if (!texts.empty()) {
+    arguments +=
+        fmt::format(", [{}], {}", fmt::join(texts, ", "), bind_value(*request.find("text"), out));
   }
-  const Value* const text = find("text_property");
-  const Value* const vector = find("vector_property");
-  std::string arguments = json::to_text(type);
-  if (text != nullptr) arguments += ", " + json::to_text(*text) + ", " + bind(*find("text"));
-  if (vector != nullptr) {
-    arguments += ", " + json::to_text(*vector) + ", " +
-                 bind(*find(find("vector") != nullptr ? "vector" : "text"));
+  if (!vectors.empty()) {
+    arguments += ", " + json::to_text(vectors[0]) + ", " +
+                 bind_value(*request.find(request.has("vector") ? "vector" : "text"), out);
   }
   std::vector<std::string> members;
   for (const Value& name : json::member<Value::List>(given, "properties"))
     members.push_back(fmt::format("{0}: node.{0}", base::in_backticks(*name.as<std::string>())));
-  const char* const with_text = vector == nullptr ? "text" : "hybrid";
+  const char* const with_text = vectors.empty() ? "text" : "hybrid";
   out.text +=
       fmt::format("CALL search.{0}({1}, {{{2}}}) YIELD node, {3} RETURN {4} AS node, {3}",
-                  text == nullptr ? "vector" : with_text, arguments, options,
-                  text == nullptr ? "distance" : "score",
+                  texts.empty() ? "vector" : with_text, arguments, settings,
+                  texts.empty() ? "distance" : "score",
                   members.empty() ? "node" : fmt::format("{{{}}}", fmt::join(members, ", ")));
   return out;
 }
@@ -231,16 +306,15 @@ Result<std::vector<RowCount>> count_rows(const Snapshot& snapshot) {
 }
 
 void declare(Operations& table) {
-  table.push_back(
-      {.name = "search",
-       .summary = "Find nodes by text, by vector or by both",
-       .examples = {"braid search shop.braid Product --text-property name --text lamp",
-                    "braid search shop.braid Product --vector-property look --vector '[1,0]'"},
-       .fields = fields(kGraph, kSearchFields, kExact, kReadFields, kRowFields),
-       .access = reads_graph(),
-       .check = check_options,
-       .run = run_search,
-       .not_in = {.cypher = "Cypher has the search procedures"}});
+  table.push_back({.name = "search",
+                   .summary = "Find nodes by text, by vector or by both",
+                   .examples = {"braid search shop.braid Product --text 'a lamp for reading'",
+                                "braid search shop.braid Product --vector '[1,0]'"},
+                   .fields = fields(kGraph, kSearchFields, kExact, kReadFields, kRowFields),
+                   .access = reads_graph(),
+                   .check = check_options,
+                   .run = run_search,
+                   .not_in = {.cypher = "Cypher has the search procedures"}});
   table.push_back({.name = "count",
                    .summary = "Count the rows of each type",
                    .examples = {"braid count shop.braid"},

@@ -14,6 +14,16 @@ namespace braid::ops::search_group {
 
 inline constexpr std::uint64_t kSearchLimitMax = 10'000;
 
+inline constexpr const char* kSearchTextHelp = "A question or some words; it has no operators";
+inline constexpr const char* kSearchVectorHelp =
+    "The query vector; with a text, the search is hybrid";
+inline constexpr const char* kTextPropertyHelp =
+    "The property to rank with BM25; by default those with a full-text index, or else all";
+inline constexpr const char* kVectorPropertyHelp =
+    "The property with the vectors, if several fit; without a vector, the text is embedded";
+inline constexpr const char* kSearchWidthHelp =
+    "The candidates that a vector index keeps; more are slower and miss fewer nodes";
+
 /// `given` has the fields of the operation as JSON. `bad_request` {field} if they do not go
 /// together; the message spells them as the options of `command`, if that is not null.
 Status check_search(const Value::Object& given, const Operation* command = nullptr);
@@ -23,8 +33,10 @@ struct Statement {
   std::string text;
   Parameters parameters;
 };
-/// Requires: check_search() passes.
-Statement search_statement(const Value::Object& given);
+/// Chooses the properties that `given` does not name, by queries with these options. `bad_request`
+/// {field} if none fits, or several vectors do. Requires: check_search() passes.
+Result<Statement> search_statement(const Snapshot& snapshot, const Value::Object& given,
+                                   const QueryOptions& options, const Operation* command = nullptr);
 /// A position would refer to a text that the caller has never seen.
 Status without_position(const Status& outcome);
 

@@ -24,7 +24,7 @@ const Term* search_option(const Term* options, std::string_view name) {
 Status check_search_options(const Term& options, bool has_text, bool has_vector) {
   std::vector<std::string_view> known = {"limit", "among"};
   if (has_text) known.insert(known.end(), {"mode", "edits"});
-  if (has_vector) known.emplace_back("distance");
+  if (has_vector) known.insert(known.end(), {"distance", "width"});
   if (has_text && has_vector) known.insert(known.end(), {"k", "candidates"});
   const auto is_known = [&](std::string_view name) { return std::ranges::count(known, name) > 0; };
   if (options.kind == Term::Kind::map && std::ranges::all_of(options.names, is_known))
@@ -36,12 +36,12 @@ Status check_search_options(const Term& options, bool has_text, bool has_vector)
       options.span);
 }
 
-Status check_searchable(const schema::Schema& schema, SourceSpan span) {
-  if (!schema.is_schemaless()) return Unit{};
-  return unsupported("search in a schemaless graph without a named index",
-                     "create a FULLTEXT or VECTOR index, and call db.index.fulltext.queryNodes() "
-                     "or db.index.vector.queryNodes()",
-                     span);
+/// In a schemaless graph, the rows with this label give the statistics of a text search, and the
+/// label selects the indexes. Empty if the expression requires none.
+std::string searched_label(const Term* labels) {
+  if (labels == nullptr) return {};
+  if (labels->kind == Term::Kind::all_of) return searched_label(labels->operands.front());
+  return labels->kind == Term::Kind::label ? labels->name : std::string();
 }
 
 Status check_search_names(const schema::Schema& schema, const Term& label, const Term& property) {
@@ -61,8 +61,7 @@ Status check_search_names(const schema::Schema& schema, const Term& label, const
 Typed Lowerer::lower_search_function(const Term& term, const Scope& scope) {
   using Kind = Expression::Kind;
   const bool is_distance = term.name == "search.distance";
-  check(check_searchable(schema_, term.span));
-  if (!check_arity(term.name, term.operands.size(), 2, is_distance ? 3 : 4, term.span)) return {};
+  if (!check_arity(term.name, term.operands.size(), 2, 4, term.span)) return {};
   const Term& field = *term.operands[0];
   if (field.kind != Term::Kind::property)
     return fail("InvalidArgumentType", "expected a property, such as d.title", field.span);
@@ -73,16 +72,21 @@ Typed Lowerer::lower_search_function(const Term& term, const Scope& scope) {
     arguments.push_back(lower(*operand, scope).value);
   Kind kind = term.name == "search.matches" ? Kind::text_match : Kind::text_score;
   if (is_distance) kind = Kind::vector_distance;
-  return {algebra::search_of(kind, algebra::property(std::move(owner.value), field.name),
-                             std::move(arguments)),
+  Expression searched = algebra::property(std::move(owner.value), field.name);
+  if (schema_.is_schemaless()) searched.names.push_back(searched_label(owner.type.labels));
+  return {algebra::search_of(kind, std::move(searched), std::move(arguments)),
           {kind == Kind::text_match ? kBoolean : kFloat}};
 }
 
 Expression Lowerer::lower_search_arm(const Clause& clause, std::size_t first, Expression::Kind kind,
                                      const Term* options, const Scope& scope, Relation& rows) {
   const Term& label = *clause.terms[0];
-  const Term& property = *clause.terms[first];
-  check(check_search_names(schema_, label, property));
+  const bool is_text = kind == Expression::Kind::text_score;
+  const Term* const named = clause.terms[first];
+  const bool is_list = is_text && named->kind == Term::Kind::list && !named->operands.empty();
+  const auto properties = is_list ? std::span<const Term* const>(named->operands)
+                                  : std::span<const Term* const>(&named, 1);
+  for (const Term* property : properties) check(check_search_names(schema_, label, *property));
   if (error_) return {};
   const Slot node = statement_.add_slot("node");
   if (const Term* const among = search_option(options, "among")) {
@@ -90,15 +94,17 @@ Expression Lowerer::lower_search_arm(const Clause& clause, std::size_t first, Ex
     emit(rows, algebra::Distinct{{node}});
   }
   emit(rows, algebra::Match{{algebra::NodePattern{node, {std::string(label.value.text())}}}});
-  const bool is_text = kind == Expression::Kind::text_score;
   std::vector<Expression> arguments;
   for (const Term* term :
        {clause.terms[first + 1], search_option(options, is_text ? "mode" : "distance"),
-        search_option(options, "edits")}) {
+        search_option(options, is_text ? "edits" : "width")}) {
     arguments.push_back(term == nullptr ? Expression() : lower(*term, scope).value);
   }
   Expression field =
-      algebra::property(algebra::slot_value(node), std::string(property.value.text()));
+      algebra::property(algebra::slot_value(node), std::string(properties[0]->value.text()));
+  field.names.emplace_back(schema_.is_schemaless() ? label.value.text() : "");
+  for (const Term* property : properties.subspan(1))
+    field.names.emplace_back(property->value.text());
   field.span = clause.span;
   return algebra::search_of(kind, std::move(field), std::move(arguments));
 }
@@ -107,7 +113,6 @@ ResultColumns Lowerer::call_search(const Clause& clause, const Scope& scope, Rel
   const bool has_text = clause.name != "search.vector";
   const bool has_vector = clause.name != "search.text";
   const std::size_t count = has_text && has_vector ? 5 : 3;
-  check(check_searchable(schema_, clause.span));
   if (!check_arity(clause.name, clause.terms.size(), count, count + 1, clause.span)) return {};
   const Term* const options = clause.terms.size() > count ? clause.terms.back() : nullptr;
   if (options != nullptr) check(check_search_options(*options, has_text, has_vector));

@@ -80,6 +80,7 @@ class AccessChooser {
       consider_automatic_indexes(*type);
       if (best_) best_->lookup.labels = labels_;
       if (best_ && labels_.size() == 1 && !labels_[0].empty()) best_->lookup.label = labels_[0][0];
+      consider_searches(*type);
       return best_;
     }
     for (const Names& index : context_.statistics.indexes(*type)) {
@@ -246,6 +247,10 @@ class AccessChooser {
     if (element.kind != Kind::slot || element.slot != slot_ || algebra::is_volatile(search))
       return std::nullopt;
     Candidate out{{.slot = slot_, .table = table_, .by = by, .properties = search.names}};
+    if (Names& names = out.lookup.properties; names.size() > 1) {
+      out.lookup.label = names[1];
+      names.erase(names.begin() + 1);
+    }
     out.lookup.equal.assign(search.operands.begin() + 1, search.operands.end());
     for (const Expression& argument : out.lookup.equal) {
       for (const Slot slot : algebra::slots_of(argument)) {
@@ -269,7 +274,10 @@ class AccessChooser {
     }
     if (ranking == nullptr || ranking->kind != Kind::vector_distance) return;
     std::optional<Candidate> found = by_search(IndexLookup::By::vector, *ranking);
-    if (!found || type.property(ranking->names[0]) == nullptr) return;
+    if (!found || (!type.is_schemaless && type.property(ranking->names[0]) == nullptr)) return;
+    // Comparing the few nodes of a rare label is exact, and reads no others.
+    if (best_ && best_->lookup.by == IndexLookup::By::label && context_.statistics.has_counts())
+      return;
     found->rows = table_rows_;
     found->lookup.is_ordered = true;
     offer(*std::move(found));

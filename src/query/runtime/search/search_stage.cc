@@ -37,11 +37,12 @@ class SearchStage final : public RowExpander {
 
   Status open(const Datum::List& arguments) {
     Searcher& searcher = Searcher::of(context_);
+    const Searcher::Target target{table_, lookup_.label, lookup_.properties};
     if (lookup_.by == algebra::IndexLookup::By::vector) {
-      BRAID_ASSIGN(nearest_, searcher.nearest(table_, lookup_.properties[0], arguments));
+      BRAID_ASSIGN(nearest_, searcher.nearest(target, arguments));
       return Unit{};
     }
-    BRAID_ASSIGN(const auto matches, searcher.matches(table_, lookup_.properties[0], arguments));
+    BRAID_ASSIGN(const auto matches, searcher.matches(target, arguments));
     hits_.assign(matches->hits.rbegin(), matches->hits.rend());
     if (lookup_.is_ordered) std::ranges::make_heap(hits_, {}, &search::Hit::value);
     return memory_.resize(hits_.size() * sizeof(search::Hit));

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <iterator>
 #include <limits>
 
 #include <fmt/format.h>
@@ -32,6 +33,42 @@ Result<search::TextQuery> text_query_of(const Datum::List& arguments) {
   }
   query.edits = static_cast<std::size_t>(edits.bits());
   return query;
+}
+
+Result<std::uint64_t> search_width_of(const Datum& width) {
+  if (width.is_null()) return std::uint64_t{0};
+  if (width.is(Type::integer) && width.bits() >= 1) return static_cast<std::uint64_t>(width.bits());
+  return Error(ErrorCode::type_error, "the width of a search must be an integer of 1 or more");
+}
+
+Error wrong_query_length(const Searcher::Target& target, std::size_t stored, std::size_t given) {
+  const schema::RecordType& type = target.table.type();
+  const std::string& owner = type.is_schemaless ? target.label : type.name;
+  return Error(ErrorCode::type_error,
+               fmt::format("{}{}{} has {} dimensions, but the query vector has {}", owner,
+                           owner.empty() ? "" : ".", target.properties[0], stored, given))
+      .with("remedy", "compute the query vector with the model of the stored vectors");
+}
+
+/// Both lists are sorted by row.
+void add_text_hits(std::vector<search::Hit>& total, std::vector<search::Hit> more) {
+  if (total.empty()) return total.swap(more);
+  std::vector<search::Hit> both;
+  std::ranges::merge(total, more, std::back_inserter(both), {}, &search::Hit::row,
+                     &search::Hit::row);
+  total.clear();
+  for (const search::Hit& hit : both) {
+    if (total.empty() || total.back().row != hit.row) total.push_back({hit.row});
+    total.back().value += hit.value;
+  }
+}
+
+Searcher::Target target_of(const Expression& search, TableReader& table) {
+  Searcher::Target out{table, {}, search.names};
+  if (out.properties.size() == 1) return out;
+  out.label = search.names[1];
+  out.properties.erase(out.properties.begin() + 1);
+  return out;
 }
 
 /// Cheap; it may return false for equal values.
@@ -87,112 +124,171 @@ Result<std::deque<IndexedTable>*> Searcher::tables_of(const schema::NamedDeclara
   return &tables;
 }
 
-Result<std::optional<search::Field>> Searcher::open(search::Kind kind, TableReader& table,
+search::MayGoOn Searcher::poller() const {
+  return [this] { return context_.budget.poll(); };
+}
+
+Result<std::optional<search::Field>> Searcher::open(search::Kind kind, const Target& target,
                                                     std::string_view property) {
-  if (table.type().is_schemaless || context_.source.segments == nullptr)
-    return Error(ErrorCode::unsupported, "text and vector search need a graph with a schema");
+  TableReader& table = target.table;
+  const schema::RecordType& type = table.type();
+  if (context_.source.segments == nullptr)
+    return Error(ErrorCode::unsupported, "this statement cannot search by text or vector");
   if (context_.graph.changes().of_table(table_position(table.first())) != nullptr) {
+    const char* const rows = table.edge_type() == nullptr ? "nodes" : "edges";
     return Error(ErrorCode::unsupported,
-                 "a statement cannot search " + table.type().name + " after changing it")
+                 type.is_schemaless
+                     ? fmt::format("a statement cannot search {} after changing one", rows)
+                     : "a statement cannot search " + type.name + " after changing it")
         .with("remedy", "search before the change, or in the next statement");
   }
   BRAID_TRY(table.numbered());
-  if (auto& reads = context_.graph.context().reads) reads->add_table(table.type().id);
-  const auto position = table.type().property_index(property);
-  if (!position) return std::optional<search::Field>();
-  BRAID_ASSIGN(const search::Field field, search::field_of(kind, table.type(), *position));
-  return std::optional(field);
+  if (auto& reads = context_.graph.context().reads) reads->add_label(type.id, target.label);
+  return search::field_named(kind, type, target.label, property);
 }
 
-Result<std::shared_ptr<const Searcher::Matches>> Searcher::matches(TableReader& table,
-                                                                   std::string_view property,
+Result<std::shared_ptr<const Searcher::Matches>> Searcher::matches(const Target& target,
                                                                    const Datum::List& arguments) {
   BRAID_ASSIGN(const search::TextQuery query, text_query_of(arguments));
-  BRAID_ASSIGN(const auto field, open(search::Kind::text, table, property));
-  if (!field) return std::make_shared<const Matches>(context_.budget);
-  TextKey key(table.type().id, field->property, query);
+  std::vector<search::Field> fields;
+  for (const std::string& property : target.properties) {
+    BRAID_ASSIGN(auto field, open(search::Kind::text, target, property));
+    if (field) fields.push_back(*std::move(field));
+  }
+  TextKey key(target.table.type().id, target.label, target.properties, query);
   for (const auto& [known, found] : matches_) {
     if (known == key) return found;
   }
-  const search::MayGoOn poll = [this] { return context_.budget.poll(); };
-  const Source& source = context_.source;
-  BRAID_ASSIGN(const auto view, source.segments->text(table.shared_rows(), *field, poll));
   auto found = std::make_shared<Matches>(context_.budget);
-  BRAID_ASSIGN(found->hits, search::find_text(*view, query, poll));
-  BRAID_TRY(found->memory.grow(found->hits.size() * sizeof(search::Hit)));
+  for (const search::Field& field : fields) {
+    BRAID_ASSIGN(const auto view,
+                 context_.source.segments->text(target.table.shared_rows(), field, poller()));
+    BRAID_ASSIGN(std::vector<search::Hit> hits, search::find_text(*view, query, poller()));
+    add_text_hits(found->hits, std::move(hits));
+    BRAID_TRY(found->memory.resize(found->hits.size() * sizeof(search::Hit)));
+  }
   if (matches_.size() == kCachedSearchesMax) matches_.pop_back();
   return matches_.emplace_front(std::move(key), std::move(found)).second;
 }
 
-Result<std::vector<float>> Searcher::embed(const TableReader& table, const search::Field& field,
-                                           std::string_view text) {
+Result<std::size_t> Searcher::first_length(const Target& target, const search::Field& field) {
+  const std::tuple key(target.table.type().id, field.identity, field.dimensions);
+  if (const auto known = first_lengths_.find(key); known != first_lengths_.end())
+    return known->second;
+  BRAID_ASSIGN(const std::size_t length,
+               search::VectorReader(*target.table.shared_rows(), field).first_length(poller()));
+  return first_lengths_[key] = length;
+}
+
+Result<std::vector<float>> Searcher::embed(const Target& target, const search::Field& field,
+                                           std::size_t dimensions, std::string_view text) {
   if (!context_.request.embed) {
     return Error(ErrorCode::bad_request, "a vector search for a text needs an embedding endpoint")
         .with("remedy", "pass a vector, or set BRAID_EMBED_URL (OpenOptions::embedding)");
   }
-  const schema::NodeType* const type = context_.graph.schema().node_type(table.type().id);
-  const schema::Embed* const declared = type == nullptr ? nullptr : type->embed_of(field.property);
+  if (dimensions == 0) {
+    BRAID_ASSIGN(dimensions, first_length(target, field));
+    if (dimensions == 0) return std::vector<float>();
+  }
+  const schema::NodeType* const type = context_.graph.schema().node_type(target.table.type().id);
+  const schema::Embed* const declared =
+      type == nullptr ? nullptr : type->embed_of(target.label, target.properties[0]);
   const std::string model = declared == nullptr ? "" : declared->model;
-  std::vector<float>& vector = embedded_[{model, field.dimensions, std::string(text)}];
+  std::vector<float>& vector = embedded_[{model, dimensions, std::string(text)}];
   if (vector.empty()) {
-    BRAID_TRY(context_.budget.hold(text.size() + field.dimensions * sizeof(float)));
-    BRAID_ASSIGN(vector, context_.request.embed(text, model, field.dimensions));
+    BRAID_TRY(context_.budget.hold(text.size() + (dimensions * sizeof(float))));
+    BRAID_ASSIGN(vector, context_.request.embed(text, model, dimensions));
   }
   return vector;
 }
 
-Result<Searcher::VectorQuery> Searcher::vector_query(TableReader& table, std::string_view property,
+Result<Searcher::VectorQuery> Searcher::vector_query(const Target& target,
                                                      const Datum::List& arguments) {
-  BRAID_ASSIGN(const auto field, open(search::Kind::vector, table, property));
+  const std::string& property = target.properties[0];
+  BRAID_ASSIGN(const auto field, open(search::Kind::vector, target, property));
   VectorQuery query{field.value_or(search::Field())};
-  const Datum& target = arguments[0];
-  if (!field || target.is_null()) return query;
+  BRAID_ASSIGN(query.width, search_width_of(arguments[2]));
+  const Datum& given = arguments[0];
+  if (!field || given.is_null()) return query;
+  const schema::RecordType& type = target.table.type();
+  const auto indexes = search::covering_indexes(search::Kind::vector, type, target.label, property);
+  // A Vector declares its own distance and length. A list has those of its named index.
+  const bool follows_index = field->has_any_length && !indexes.empty();
+  const std::size_t declared = follows_index ? indexes[0]->dimensions : field->dimensions;
+  if (follows_index) query.field.metric = indexes[0]->metric;
   if (const Datum& name = arguments[1]; !name.is_null()) {
     if (!name.is(Type::string)) return datum::wrong_type("the distance", "a String", name);
     BRAID_ASSIGN(query.field.metric, schema::metric_named(name.text()));
   }
-  if (query.field.metric != field->metric || context_.request.is_search_exact)
-    query.field.is_indexed = false;
-  BRAID_ASSIGN(query.vector, target.is(Type::string) ? embed(table, *field, target.text())
-                                                     : query_vector_of(target));
-  if (query.vector.size() == field->dimensions) return query;
-  return Error(ErrorCode::type_error,
-               fmt::format("{}.{} has {} dimensions, but the query vector has {}",
-                           table.type().name, property, field->dimensions, query.vector.size()));
+  const bool is_exact = context_.request.is_search_exact;
+  if (query.field.metric != field->metric || is_exact) query.field.is_indexed = false;
+  BRAID_ASSIGN(query.vector, given.is(Type::string) ? embed(target, *field, declared, given.text())
+                                                    : query_vector_of(given));
+  const std::size_t length = query.vector.size();
+  if (declared != 0 && length != declared) return wrong_query_length(target, declared, length);
+  if (length == 0 && !given.is(Type::string))
+    return Error(ErrorCode::type_error, "the query vector must not be empty");
+  query.field.dimensions = length;
+  for (const auto& index : indexes) {
+    if (is_exact || query.field.is_indexed || index->metric != query.field.metric) continue;
+    if (index->dimensions != 0 && index->dimensions != length) continue;
+    query.named = search::field_of(index, type, 0);
+    if (query.named) query.named->dimensions = length;
+  }
+  return query;
 }
 
-Result<std::unique_ptr<search::NearestRows>> Searcher::nearest(TableReader& table,
-                                                               std::string_view property,
+Result<std::unique_ptr<search::NearestRows>> Searcher::nearest(const Target& target,
                                                                const Datum::List& arguments) {
-  BRAID_ASSIGN(VectorQuery query, vector_query(table, property, arguments));
-  const table::NumberedRows& rows = *table.shared_rows();
+  BRAID_ASSIGN(VectorQuery query, vector_query(target, arguments));
+  const auto& rows = target.table.shared_rows();
+  search::SegmentCache& segments = *context_.source.segments;
   search::VectorIndex index;
-  if (!query.vector.empty()) {
-    const search::MayGoOn poll = [this] { return context_.budget.poll(); };
-    BRAID_ASSIGN(index, context_.source.segments->vectors(table.shared_rows(), query.field, poll));
+  if (query.named && !query.vector.empty() && rows->base()->end() >= search::kGraphVectorsMin) {
+    BRAID_ASSIGN(index, segments.vectors(rows, *query.named, poller()));
   }
-  return std::make_unique<search::NearestRows>(rows, query.field, std::move(query.vector),
-                                               std::move(index));
+  // A named index of the cosine lacks the zero vectors, so it serves only if it has a graph.
+  if (query.named && index.stored != nullptr && index.stored->parts.size() > 1) {
+    query.field = *std::move(query.named);
+  } else if (!query.vector.empty()) {
+    BRAID_ASSIGN(index, segments.vectors(rows, query.field, poller()));
+  }
+  return std::make_unique<search::NearestRows>(*rows, query.field, std::move(query.vector),
+                                               std::move(index), query.width);
+}
+
+Result<Searcher::Scorer> Searcher::distance_scorer(const Target& target,
+                                                   const Datum::List& arguments) {
+  BRAID_ASSIGN(VectorQuery query, vector_query(target, arguments));
+  if (query.vector.empty()) return Scorer([](table::RowNumber) { return Datum(); });
+  search::Field all_lengths = query.field;
+  if (all_lengths.has_any_length) all_lengths.dimensions = 0;
+  const search::Distance distance(query.field.metric, query.field.dimensions);
+  search::VectorReader vectors(*target.table.shared_rows(), std::move(all_lengths));
+  return Scorer([this, target, distance, query = std::move(query),
+                 vectors = std::move(vectors)](table::RowNumber row) mutable -> Result<Datum> {
+    BRAID_ASSIGN(const std::span<const float> vector, vectors.read(row));
+    if (vector.empty()) return Datum();
+    if (vector.size() == query.vector.size())
+      return Datum::real(double{distance(query.vector.data(), vector.data())});
+    // Lists may differ in length. The query is wrong only if no row has its length.
+    BRAID_ASSIGN(const std::size_t found, first_length(target, query.field));
+    if (found != 0) return Datum();
+    return wrong_query_length(target, vector.size(), query.vector.size());
+  });
 }
 
 Result<Searcher::Scorer> Searcher::scorer(const Expression& expression, TableReader& table,
                                           const Datum::List& arguments) {
-  if (expression.kind != Expression::Kind::vector_distance) {
-    BRAID_ASSIGN(const auto found, matches(table, expression.names[0], arguments));
-    return Scorer([found, kind = expression.kind](table::RowNumber row) {
-      const auto hit = std::ranges::lower_bound(found->hits, row, {}, &search::Hit::row);
-      const bool is_match = hit != found->hits.end() && hit->row == row;
-      if (kind == Expression::Kind::text_match) return Datum::boolean(is_match);
-      return Datum::real(is_match ? double{hit->value} : 0);
-    });
-  }
-  BRAID_ASSIGN(VectorQuery query, vector_query(table, expression.names[0], arguments));
-  return Scorer([vectors = search::VectorReader(*table.shared_rows(), query.field),
-                 distance = search::Distance(query.field.metric, query.field.dimensions),
-                 target = std::move(query.vector)](table::RowNumber row) mutable -> Result<Datum> {
-    if (target.empty()) return Datum();
-    BRAID_ASSIGN(const float* const vector, vectors.at(row));
-    return vector == nullptr ? Datum() : Datum::real(double{distance(target.data(), vector)});
+  const Target target = target_of(expression, table);
+  if (expression.kind == Expression::Kind::vector_distance)
+    return distance_scorer(target, arguments);
+  BRAID_ASSIGN(const auto found, matches(target, arguments));
+  return Scorer([found, kind = expression.kind](table::RowNumber row) {
+    const auto hit = std::ranges::lower_bound(found->hits, row, {}, &search::Hit::row);
+    const bool is_match = hit != found->hits.end() && hit->row == row;
+    if (kind == Expression::Kind::text_match) return Datum::boolean(is_match);
+    return Datum::real(is_match ? double{hit->value} : 0);
   });
 }
 

@@ -1,0 +1,159 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "engine/operations/groups/search_properties.h"
+
+#include <algorithm>
+#include <set>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "base/util/ascii.h"
+#include "engine/core/access/snapshot_schema.h"
+#include "storage/search/field.h"
+
+namespace braid::ops::search_group {
+namespace {
+
+using SearchedNames = std::set<std::string>;
+
+std::vector<const schema::NodeType*> tables_with(const Snapshot& snapshot, std::string_view label) {
+  std::vector<const schema::NodeType*> out;
+  for (const schema::NodeType& type : engine::snapshot_schema(snapshot).node_types()) {
+    if (type.is_schemaless || type.name == label || std::ranges::count(type.interfaces, label) > 0)
+      out.push_back(&type);
+  }
+  return out;
+}
+
+struct DeclaredProperties {
+  /// Empty in a schemaless graph.
+  SearchedNames all;
+  SearchedNames indexed;
+};
+
+bool has_own_search_index(search::Kind kind, const schema::RecordType& type, std::size_t position) {
+  if (kind == search::Kind::vector) {
+    const auto field = search::field_of(kind, type, position);
+    return field && field->is_indexed;
+  }
+  // `@index` on a String serves lookups too, so only `@fulltext` marks it as the text to search.
+  const auto language =
+      schema::declared_language(type.properties[position].notes.unknown_annotations);
+  return !language || language->has_value();
+}
+
+DeclaredProperties declared_for(search::Kind kind, const Snapshot& snapshot,
+                                std::string_view label) {
+  DeclaredProperties out;
+  for (const schema::NodeType* type : tables_with(snapshot, label)) {
+    for (std::size_t i = 0; i < type->properties.size() && !type->is_schemaless; ++i) {
+      if (!search::is_searchable(kind, type->properties[i].type)) continue;
+      out.all.insert(type->properties[i].name);
+      if (has_own_search_index(kind, *type, i)) out.indexed.insert(type->properties[i].name);
+    }
+    for (const auto& index : type->named) {
+      for (const std::string& name : index->properties) {
+        if ((type->is_schemaless || out.all.contains(name)) &&
+            !search::covering_indexes(kind, *type, label, name).empty())
+          out.indexed.insert(name);
+      }
+    }
+  }
+  return out;
+}
+
+std::size_t length_if_numbers(const Value& value) {
+  if (const auto* const vector = value.as<Value::Vector>()) return vector->size();
+  const auto* const list = value.as<Value::List>();
+  const auto is_numeric = [](const Value& each) {
+    return each.is<double>() || each.is<float>() || each.is<std::int64_t>() ||
+           each.is<std::uint64_t>();
+  };
+  return list != nullptr && std::ranges::all_of(*list, is_numeric) ? list->size() : 0;
+}
+
+}  // namespace
+
+SearchProperties::SearchProperties(const Snapshot& snapshot, std::string label,
+                                   QueryOptions options)
+    : snapshot_(snapshot), label_(std::move(label)), options_(std::move(options)) {
+  options_.language = Language::kCypher;
+}
+
+Result<QueryResult> SearchProperties::query_nodes(const std::string& clauses) const {
+  return snapshot_.query(fmt::format("MATCH (n:{}) {}", base::in_backticks(label_), clauses), {},
+                         options_);
+}
+
+Result<bool> SearchProperties::has_label() const {
+  if (!engine::snapshot_schema(snapshot_).is_schemaless())
+    return !tables_with(snapshot_, label_).empty();
+  BRAID_ASSIGN(const QueryResult found, query_nodes("RETURN 1 LIMIT 1"));
+  return !found.rows.empty();
+}
+
+Result<SearchProperties::Names> SearchProperties::keys() const {
+  BRAID_ASSIGN(const QueryResult found,
+               query_nodes("WITH DISTINCT keys(n) AS names UNWIND names AS name "
+                           "RETURN DISTINCT name"));
+  Names out;
+  for (const std::vector<Value>& row : found.rows) out.push_back(*row[0].as<std::string>());
+  std::ranges::sort(out);
+  return out;
+}
+
+Result<SearchProperties::Names> SearchProperties::texts() const {
+  const DeclaredProperties declared = declared_for(search::Kind::text, snapshot_, label_);
+  if (!declared.indexed.empty()) return Names(declared.indexed.begin(), declared.indexed.end());
+  if (engine::snapshot_schema(snapshot_).is_schemaless()) return keys();
+  return Names(declared.all.begin(), declared.all.end());
+}
+
+Result<std::size_t> SearchProperties::vector_length(const std::string& property) const {
+  BRAID_ASSIGN(
+      const QueryResult found,
+      query_nodes(fmt::format("WHERE n.{0} IS NOT NULL AND n.{0} <> [] RETURN n.{0} LIMIT 8",
+                              base::in_backticks(property))));
+  for (const std::vector<Value>& row : found.rows) {
+    if (const std::size_t length = length_if_numbers(row[0]); length != 0) return length;
+  }
+  return std::size_t{0};
+}
+
+Result<SearchProperties::Names> SearchProperties::vectors(std::size_t length) const {
+  const DeclaredProperties declared = declared_for(search::Kind::vector, snapshot_, label_);
+  Names fitting;
+  for (const std::string& name : declared.indexed) {
+    BRAID_ASSIGN(const std::size_t found, vector_length(name));
+    if (found == length) fitting.push_back(name);
+  }
+  if (!fitting.empty()) return fitting;
+  const bool is_schemaless = engine::snapshot_schema(snapshot_).is_schemaless();
+  Names candidates(declared.all.begin(), declared.all.end());
+  if (is_schemaless) {
+    BRAID_ASSIGN(candidates, keys());
+  }
+  Names others;
+  for (const std::string& name : candidates) {
+    BRAID_ASSIGN(const std::size_t found, vector_length(name));
+    if (found != 0 || !is_schemaless) (found == length ? fitting : others).push_back(name);
+  }
+  if (!fitting.empty()) return fitting;
+  return declared.indexed.empty() ? others
+                                  : Names(declared.indexed.begin(), declared.indexed.end());
+}
+
+SearchProperties::Names SearchProperties::embeddings() const {
+  SearchedNames names;
+  if (!engine::has_embedding_endpoint(snapshot_)) return {};
+  for (const schema::NodeType* type : tables_with(snapshot_, label_)) {
+    for (const schema::Embed& embed : type->embeds) {
+      const std::string& name = embed.index == nullptr ? type->properties[embed.property].name
+                                                       : embed.index->properties.front();
+      if (type->embed_of(label_, name) != nullptr) names.insert(name);
+    }
+  }
+  return {names.begin(), names.end()};
+}
+
+}  // namespace braid::ops::search_group
