@@ -7,6 +7,7 @@
 
 #include "base/columns/arrow/ipc_writer.h"
 #include "braid/graph.h"
+#include "engine/admin/result_files.h"
 #include "engine/core/guarded.h"
 #include "engine/core/snapshot_core.h"
 #include "engine/statements/query_run.h"
@@ -144,16 +145,20 @@ class AnswerFile {
 
 }  // namespace
 
-Status SnapshotCore::query_arrow(std::string_view text, const Parameters& parameters,
-                                 const QueryOptions& options, const ExportSink& sink) const {
-  BRAID_ASSIGN(const auto started,
-               QueryRun::start(*this, {text, options.name, options.language}, parameters, options));
-  BRAID_ASSIGN(const TypedResult answer, started->collect_with_types());
+Status write_arrow_result(const TypedResult& answer, const ExportSink& sink) {
   output::BufferedSink pieces(sink);
   BRAID_ASSIGN(AnswerFile file, AnswerFile::begin(pieces, answer));
   for (const std::vector<Value>& row : answer.result.rows) BRAID_TRY(file.append(row));
   BRAID_TRY(file.finish());
   return pieces.flush();
+}
+
+Status SnapshotCore::query_arrow(std::string_view text, const Parameters& parameters,
+                                 const QueryOptions& options, const ExportSink& sink) const {
+  BRAID_ASSIGN(const auto started,
+               QueryRun::start(*this, {text, options.name, options.language}, parameters, options));
+  BRAID_ASSIGN(const TypedResult answer, started->collect_with_types());
+  return write_arrow_result(answer, sink);
 }
 
 Status SnapshotCore::export_arrow(std::string_view type, const ExportSink& sink) const {

@@ -7,6 +7,7 @@
 
 #include "braid/export.h"
 #include "engine/admin/output_files.h"
+#include "engine/admin/result_files.h"
 #include "engine/core/access/permit.h"
 #include "engine/core/guarded.h"
 #include "engine/core/snapshot_core.h"
@@ -147,8 +148,9 @@ class ExportRun {
   ExportReport report_;
 };
 
-Status write_parquet_result(QueryRun& run, const ExportSink& sink) {
-  BRAID_ASSIGN(TypedResult answer, run.collect_with_types());
+}  // namespace
+
+Status write_parquet_result(TypedResult answer, const ExportSink& sink) {
   const std::vector<columnar::PropertyType> types = choose_column_types(answer);
   std::vector<tabular::ParquetColumn> columns;
   columns.reserve(types.size());
@@ -161,8 +163,6 @@ Status write_parquet_result(QueryRun& run, const ExportSink& sink) {
   }
   return writer->finish();
 }
-
-}  // namespace
 
 Result<ExportReport> export_to(OutputTarget& target, const Snapshot& snapshot, ExportFormat format,
                                const ExportOptions& options, std::string_view path,
@@ -205,7 +205,8 @@ Status query_parquet(const Snapshot& snapshot, std::string_view text, const Para
     BRAID_ASSIGN(const auto run,
                  engine::QueryRun::start(*readable, {text, options.name, options.language},
                                          parameters, options));
-    return engine::write_parquet_result(*run, write::catching(sink));
+    BRAID_ASSIGN(engine::TypedResult answer, run->collect_with_types());
+    return engine::write_parquet_result(std::move(answer), write::catching(sink));
   });
 }
 

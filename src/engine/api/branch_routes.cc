@@ -2,6 +2,7 @@
 // Branches and merges.
 #include <utility>
 
+#include "engine/api/query_response.h"
 #include "engine/api/response.h"
 #include "engine/api/route_groups.h"
 #include "engine/api/typed_json.h"
@@ -108,6 +109,7 @@ Status handle_merge(Call& call) {
   json::set(body, "merge_conflicts", conflict_list(result));
   json::set(body, "changes", ops::changes_value(result.changes));
   ops::append_combined(body, result, true);
+  apply_vectors_field(call, body);
   return call.reply(std::move(body));
 }
 
@@ -140,6 +142,7 @@ void add_merge_routes(Routes& routes) {
       flag("delete_branch", "Delete the source"),
       flag("dry_run", "Report the outcome and change nothing"),
       flag("as_commit", "Not supported"),
+      vectors_field(),
       extended_json_field()};
   const Fields merged{
       required(choice("outcome", {"already_up_to_date", "fast_forward", "merged"})),
@@ -153,7 +156,8 @@ void add_merge_routes(Routes& routes) {
       list(object("equal_updates", {}, "Numbers without a rule that both sides set alike")),
       object("duplicates", {}, "Of a dry run: rows that are likely to be one entity"),
       shape::integer("unlisted_conflicts", "Resolved conflicts that were too many to list"),
-      list(text("warnings", "Such as a sum that has turned negative"))};
+      list(text("warnings", "Such as a sum that has turned negative")),
+      omitted_vectors_field()};
   routes.push_back({.name = "branches_merge",
                     .method = "POST",
                     .path = "/graphs/{graph}/branches/merge",

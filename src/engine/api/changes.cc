@@ -11,6 +11,7 @@
 #include "base/util/ascii.h"
 #include "base/util/utf8.h"
 #include "engine/api/header_values.h"
+#include "engine/api/query_response.h"
 #include "engine/api/response.h"
 #include "engine/operations/changes.h"
 #include "engine/operations/reports.h"
@@ -69,7 +70,7 @@ void shorten_to_fit(Value& change, const Value::Object& body, std::size_t bytes_
 }
 
 /// With the properties that can serve as a caption.
-Value endpoint_value(const engine::DiffCursor::Endpoint& node) {
+Value endpoint_value(const engine::DiffCursor::Endpoint& node, bool omits) {
   constexpr std::size_t kCaptionBytesMax = 200;
   const Value::Object& all = node.state.properties;
   Value::Object properties;
@@ -83,6 +84,7 @@ Value endpoint_value(const engine::DiffCursor::Endpoint& node) {
       ops::append_field(properties, all.names[i], value);
     }
   }
+  if (omits) ops::VectorOmitter().omit(properties);
   Value::Object out =
       json::object({{"type", node.type}, {"id", node.id}, {"properties", std::move(properties)}});
   if (!node.state.labels.empty()) json::set(out, "labels", text_list(node.state.labels));
@@ -98,7 +100,7 @@ struct PageNodes {
     BRAID_ASSIGN(const auto nodes, cursor.endpoints_of(edge));
     for (const engine::DiffCursor::Endpoint& node : nodes) {
       if (!names.emplace(node.type, node.id).second) continue;
-      room.spend(values.emplace_back(endpoint_value(node)));
+      room.spend(values.emplace_back(endpoint_value(node, omits_vectors(call))));
       BRAID_TRY(call.hold(base::memory_of(values.back())));
     }
     return Unit{};
@@ -202,6 +204,18 @@ Result<PageToken> open_page_token(const Call& call, const std::string& binding) 
                    swap_url_signs(std::string(parts[3]))};
 }
 
+Value shown_change(Call& call, RowDiff row, const schema::Schema& types) {
+  ops::VectorOmitter omitter;
+  for (std::optional<RowState>* const state : {&row.before, &row.after}) {
+    if (*state && omits_vectors(call)) omitter.omit((*state)->properties);
+  }
+  Value change = call.change_value(std::move(row), types);
+  if (omitter.names().empty()) return change;
+  Value::Object members = *change.as<Value::Object>();
+  omitter.report(members);
+  return members;
+}
+
 shape::Fields changes_shape() {
   using shape::Fields, shape::choice, shape::list, shape::object, shape::required, shape::text;
   const Fields image{required(object("properties")), list(text("labels")),
@@ -214,7 +228,8 @@ shape::Fields changes_shape() {
                       object("before", image),
                       object("after", image),
                       list(text("changed")),
-                      list(text("changed_before", "Their earlier names, if one was renamed"))};
+                      list(text("changed_before", "Their earlier names, if one was renamed")),
+                      omitted_vectors_field()};
   return {required(list(object("changes", change))), list(object("schema_changes"))};
 }
 
@@ -248,7 +263,7 @@ Result<bool> add_changes(Value::Object& body, Call& call, engine::DiffCursor& cu
     if (has_more && room.entries() > 0) {
       BRAID_ASSIGN(std::vector<RowDiff> next, cursor.next(1));
       if (has_nodes && next.front().is_edge) BRAID_TRY(nodes.add(call, cursor, next.front(), room));
-      Value change = call.change_value(std::move(next.front()), cursor.later_schema());
+      Value change = shown_change(call, std::move(next.front()), cursor.later_schema());
       if (changes.empty()) shorten_to_fit(change, body, call.presets().response_bytes_max);
       BRAID_ASSIGN(const bool fits, room.take(change));
       if (fits) {

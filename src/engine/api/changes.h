@@ -60,6 +60,8 @@ std::string seal_page_token(const Call& call, const std::string& binding, const 
 /// Empty without the field `page_token`.
 Result<PageToken> open_page_token(const Call& call, const std::string& binding);
 
+/// Call::change_value(). If the request omits vectors, the change names those that it lacks.
+Value shown_change(Call& call, RowDiff row, const schema::Schema& types);
 shape::Fields changes_shape();
 Value schema_change_list(const Diff& diff);
 /// Adds the rows that fit as `changes`, and `schema_changes` at the start of a diff. `cursor` began

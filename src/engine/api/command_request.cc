@@ -13,6 +13,7 @@
 #include "base/value/fields.h"
 #include "engine/operations/common_fields.h"
 #include "engine/operations/input_options.h"
+#include "engine/operations/vectors.h"
 #include "formats/json/json.h"
 
 namespace braid::api {
@@ -27,8 +28,8 @@ Field::Type field_type_of(const ops::Field& option) {
   using enum Field::Type;
   // By ops::FieldType.
   constexpr Field::Type kTypes[] = {kString, kBoolean, kInteger, kNumber, kAny, kAny};
-  return option.name == kRejectsOption.name ? kBoolean
-                                            : kTypes[static_cast<std::size_t>(option.type)];
+  const bool is_boolean = option.name == kRejectsOption.name || option.name == ops::kVectors.name;
+  return is_boolean ? kBoolean : kTypes[static_cast<std::size_t>(option.type)];
 }
 
 /// An operation that no server runs also takes the files that only the command line would name.
@@ -40,6 +41,7 @@ std::string field_help_of(const ops::Field& option) {
   if (option.name == kFromFileOption.name) return "The value is in base 64";
   if (option.name == kRejectsOption.name) return "Load the good rows, and return the others";
   if (option.name == ops::kActor.name) return "Refuse the request unless the caller is this actor";
+  if (option.name == ops::kVectors.name) return ops::kVectorsHelp;
   if (!option.is_file()) return option.description();
   return R"(The contents of a file: a string, or an object with "text" or "base64", and "name")";
 }
@@ -52,7 +54,7 @@ std::span<const Value> items_in(const Value& value) {
 /// A flag that is set has one empty word.
 Words option_words(const ops::Field& option, const Value& value) {
   if (option.is_flag()) return value == Value(true) ? Words(1) : Words();
-  if (value == Value(false)) return {};
+  if (value == Value(false) && option.name != ops::kVectors.name) return {};
   Words words;
   for (const Value& item : items_in(value))
     words.push_back(item.is<std::string>() ? *item.as<std::string>() : json::to_exact_text(item));

@@ -7,6 +7,7 @@
 
 #include "base/env/env.h"
 #include "engine/api/changes.h"
+#include "engine/api/query_response.h"
 #include "engine/api/response.h"
 #include "engine/api/route_groups.h"
 #include "engine/operations/changes.h"
@@ -145,7 +146,7 @@ class FeedEvents {
                        json::to_text(cause_value(commit))),
            ",", fmt::format("]{}}}\n\n", diff.schema.empty() ? "" : declarations)},
           [&](RowDiff row) {
-            return json::to_text(call_.change_value(std::move(row), cursor.later_schema()));
+            return json::to_text(shown_change(call_, std::move(row), cursor.later_schema()));
           },
           [&](std::string_view piece) { return write(piece); }));
       next_.cursor = commit.id.to_string();
@@ -193,7 +194,7 @@ void add_feed_routes(Routes& routes) {
       shape::object, shape::required, shape::text;
   const Fields start =
       join({branch(), text("start", "now (the default), beginning or after:COMMIT"),
-            text("cursor", "Continue after an earlier poll, event or baseline")},
+            text("cursor", "Continue after an earlier poll, event or baseline"), vectors_field()},
            filter_fields());
   routes.push_back(
       {.name = "changes_poll",

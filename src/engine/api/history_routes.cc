@@ -4,6 +4,7 @@
 
 #include "braid/review.h"
 #include "engine/api/changes.h"
+#include "engine/api/query_response.h"
 #include "engine/api/response.h"
 #include "engine/api/route_groups.h"
 #include "engine/operations/changes.h"
@@ -144,9 +145,10 @@ void add_diff_routes(Routes& routes, const shape::Fields& filter, const shape::F
 void add_history_routes(Routes& routes) {
   using shape::Fields, shape::branch, shape::choice, shape::join, shape::list, shape::nullable,
       shape::object, shape::required, shape::text;
-  const Fields filter = join(join(filter_fields(), page_fields()),
-                             {shape::flag("exact_type", "Match type against all labels, as A:B"),
-                              shape::flag("endpoints", "Also return the nodes of the edges")});
+  const Fields filter =
+      join(join(filter_fields(), page_fields()),
+           {shape::flag("exact_type", "Match type against all labels, as A:B"),
+            shape::flag("endpoints", "Also return the nodes of the edges"), vectors_field()});
   const Fields node{required(text("type")), required(text("id")), required(object("properties")),
                     list(text("labels"))};
   const Fields page = join(changes_shape(), {text("next_page_token"), list(object("nodes", node))});

@@ -8,12 +8,13 @@
 #include "base/budget/budget.h"
 #include "base/util/coding.h"
 #include "base/value/value_text.h"
-#include "braid/export.h"
 #include "braid/query_warnings.h"
+#include "engine/admin/result_files.h"
 #include "engine/api/header_values.h"
 #include "engine/api/response.h"
 #include "engine/api/typed_json.h"
 #include "engine/operations/reports.h"
+#include "engine/operations/vectors.h"
 #include "formats/json/json.h"
 
 namespace braid::api {
@@ -48,6 +49,37 @@ Result<QueryOptions> query_options(const Call& call, const StatementText& statem
   return options;
 }
 
+/// Appends rows through a RowWriter, without their vectors if the request omits them.
+class RowAppender {
+ public:
+  RowAppender(const Read& read, const RowWriter& writer)
+      : writer_(writer),
+        omits_(omits_vectors(read.call)),
+        is_typed_(read.call.flag(kTypedValues)) {}
+
+  void append(std::string& out, const std::vector<std::string>& columns,
+              const std::vector<Value>& row) {
+    if (!omits_) {
+      writer_.append_row(out, columns, row);
+      return;
+    }
+    Value::Object rest{columns, row};
+    if (is_typed_) {
+      omitter_.omit(columns, rest.values);
+    } else {
+      omitter_.omit(rest);
+    }
+    writer_.append_row(out, rest.names, rest.values);
+  }
+  Value::List omitted() const { return omitter_.names(); }
+
+ private:
+  const RowWriter& writer_;
+  bool omits_;
+  bool is_typed_;
+  ops::VectorOmitter omitter_;
+};
+
 Status send_json_rows(const Read& read, RowWriter& writer) {
   Call& call = read.call;
   BRAID_ASSIGN(engine::TypedResult rows, run_read(read));
@@ -74,9 +106,10 @@ Status send_json_rows(const Read& read, RowWriter& writer) {
   out += ",\"rows\":[";
   static const Headers headers{{"Content-Type", std::string(kJsonMedia)}};
   bool has_begun = false;
+  RowAppender appender(read, writer);
   for (std::size_t i = 0; i < result.rows.size(); ++i) {
     if (i > 0) out += ',';
-    writer.append_row(out, result.columns, result.rows[i]);
+    appender.append(out, result.columns, result.rows[i]);
     if (out.size() < kJsonPieceBytes) continue;
     if (!std::exchange(has_begun, true)) {
       std::uint64_t bytes = 0;  // they stay for as long as the client takes
@@ -89,28 +122,50 @@ Status send_json_rows(const Read& read, RowWriter& writer) {
     BRAID_TRY(call.write(out));
     out.clear();
   }
-  out += "]}\n";
+  out += ']';
+  if (const Value::List omitted = appender.omitted(); !omitted.empty())
+    out.append(",\"").append(ops::kOmittedVectors).append("\":").append(json::to_text(omitted));
+  out += "}\n";
   return has_begun ? call.write(out) : call.send(200, headers, out);
 }
 
-Status write_ndjson_rows(const Read& read, RowWriter& writer, BodyStream& body) {
+Headers rows_headers(const Read& read, const std::vector<std::string>& warnings) {
+  Headers headers = snapshot_headers(read.snapshot);
+  for (const std::string& warning : warnings) {
+    if (headers.size() < kHeadersMax) headers.emplace_back("Braid-Notice", header_text(warning));
+  }
+  return headers;
+}
+
+Status send_ndjson_rows(const Read& read, RowWriter& writer) {
+  const StatementText& statement = read.statement;
   BRAID_ASSIGN(QueryCursor cursor,
-               read.snapshot.stream(read.statement.text, read.statement.parameters, read.options));
+               read.snapshot.stream(statement.text, statement.parameters, read.options));
   std::vector<std::string> columns = cursor.columns();
   writer.name_columns(columns);
-  for (std::string out;; out.clear()) {
-    BRAID_ASSIGN(const auto rows, cursor.next());
-    if (rows.empty()) return Unit{};
-    for (const std::vector<Value>& row : rows) {
-      writer.append_row(out, columns, row);
-      out += '\n';
+  // The first rows tell whether the answer is empty.
+  BRAID_ASSIGN(auto rows, cursor.next());
+  std::vector<std::string> warnings =
+      query_warnings(read.snapshot, statement.text, statement.parameters, statement.language);
+  warnings.insert(warnings.end(), cursor.warnings().begin(), cursor.warnings().end());
+  BodyStream body(read.call, kNdjsonMedia, rows_headers(read, warnings));
+  RowAppender appender(read, writer);
+  const auto write_all = [&]() -> Status {
+    for (std::string out; !rows.empty(); out.clear()) {
+      for (const std::vector<Value>& row : rows) {
+        appender.append(out, columns, row);
+        out += '\n';
+      }
+      BRAID_TRY(body.write(out));
+      BRAID_ASSIGN(rows, cursor.next());
     }
-    BRAID_TRY(body.write(out));
-  }
+    return Unit{};
+  };
+  return body.end(write_all());
 }
 
 /// An Arrow file is a signature, a stream, a footer, the footer's length and a second signature.
-Status write_arrow_stream(const Read& read, BodyStream& body) {
+Status write_arrow_stream(const engine::TypedResult& rows, BodyStream& body) {
   constexpr std::size_t kTrailerBytes = 10;
   constexpr std::size_t kHeldBytes = std::size_t{1} << 20U;
   std::size_t start = 8;
@@ -124,8 +179,7 @@ Status write_arrow_stream(const Read& read, BodyStream& body) {
     start = 0;
     return Unit{};
   };
-  BRAID_TRY(read.snapshot.query_arrow(read.statement.text, read.statement.parameters, read.options,
-                                      sink));
+  BRAID_TRY(engine::write_arrow_result(rows, sink));
   base::ByteReader trailer(std::string_view(held).substr(held.size() - kTrailerBytes));
   const std::size_t footer_bytes = trailer.u32() + kTrailerBytes;
   if (start + footer_bytes > held.size())
@@ -135,6 +189,20 @@ Status write_arrow_stream(const Read& read, BodyStream& body) {
 }
 
 }  // namespace
+
+shape::Field vectors_field() { return shape::flag("vectors", ops::kVectorsHelp); }
+
+shape::Field omitted_vectors_field() {
+  return shape::list(shape::text(ops::kOmittedVectors, "Where `vectors: false` omitted a vector"));
+}
+
+bool omits_vectors(const Call& call) {
+  return call.field(ops::kVectors.name) != nullptr && !call.flag(ops::kVectors.name);
+}
+
+void apply_vectors_field(const Call& call, Value::Object& body) {
+  if (omits_vectors(call)) ops::omit_vectors(body);
+}
 
 shape::Fields limit_fields() {
   return {shape::integer("timeout_ms", "A time limit below the server's"),
@@ -147,7 +215,7 @@ shape::Fields read_option_fields() {
                flag("profile", "Run the query, and return the plan with row counts"),
                flag("exact", "Compare every vector instead of using an approximate index"),
                flag("safe_integers", "Write integers beyond 2^53 as strings"),
-               integer("max_rows", "Fail if the result has more rows")},
+               integer("max_rows", "Fail if the result has more rows"), vectors_field()},
               limit_fields());
 }
 
@@ -161,7 +229,8 @@ shape::Fields read_shape() {
           required(list(text("columns"))),
           column_types_field(),
           list(text("warnings", "Probable mistakes in the query; absent if there are none")),
-          required(list(object("rows")))};
+          required(list(object("rows"))),
+          omitted_vectors_field()};
 }
 
 std::vector<std::string> row_media_types() {
@@ -224,27 +293,28 @@ Status reply_rows_as_value(const Read& read) {
                     {"graph_commit_id", ops::commit_value(head_of(read.snapshot))},
                     {"version", read.snapshot.version().value}});
   add_rows(body, std::move(rows.result), rows.warnings);
+  apply_vectors_field(call, body);
   return call.reply(std::move(body));
 }
 
 Status send_rows(const Read& read, RowWriter& writer) {
   Call& call = read.call;
-  const StatementText& statement = read.statement;
   const std::string_view media = preferred_media(call.header("accept"), kRowMedia);
   if (media == kJsonMedia) return send_json_rows(read, writer);
-  Headers headers = snapshot_headers(read.snapshot);
-  for (const std::string& warning :
-       query_warnings(read.snapshot, statement.text, statement.parameters, statement.language)) {
-    if (headers.size() < kHeadersMax) headers.emplace_back("Braid-Notice", header_text(warning));
-  }
-  BodyStream body(call, media, std::move(headers));
-  if (media == kNdjsonMedia) return body.end(write_ndjson_rows(read, writer, body));
-  if (media == kArrowStreamMedia) return body.end(write_arrow_stream(read, body));
-  if (media == kArrowMedia)
-    return body.end(
-        read.snapshot.query_arrow(statement.text, statement.parameters, read.options, body.sink()));
-  return body.end(query_parquet(read.snapshot, statement.text, statement.parameters, read.options,
-                                body.sink()));
+  if (media == kNdjsonMedia) return send_ndjson_rows(read, writer);
+  BRAID_ASSIGN(engine::TypedResult rows, run_read(read));
+  if (omits_vectors(call)) ops::VectorOmitter().omit(rows.result);
+  BodyStream body(call, media, rows_headers(read, rows.warnings));
+  if (media == kArrowStreamMedia) return body.end(write_arrow_stream(rows, body));
+  if (media == kArrowMedia) return body.end(engine::write_arrow_result(rows, body.sink()));
+  return body.end(engine::write_parquet_result(std::move(rows), body.sink()));
+}
+
+Status reply_with_typed(Call& call, Value::Object& head, engine::TypedResult rows) {
+  ops::VectorOmitter omitter;
+  if (omits_vectors(call)) omitter.omit(rows.result);
+  omitter.report(head);
+  return call.reply_typed(head, rows);
 }
 
 shape::Field rows_unavailable_field() {

@@ -27,6 +27,13 @@ struct StatementText {
   }
 };
 
+/// `vectors` of a request, and `omitted_vectors` of its response.
+shape::Field vectors_field();
+shape::Field omitted_vectors_field();
+bool omits_vectors(const Call& call);
+/// Omits the vectors of a whole response if the request asks for that.
+void apply_vectors_field(const Call& call, Value::Object& body);
+
 /// The request fields that reply_with_rows() reads.
 shape::Fields read_option_fields();
 shape::Fields limit_fields();
@@ -65,6 +72,8 @@ Result<engine::TypedResult> run_read(const Read& read);
 Status send_rows(const Read& read, RowWriter& writer);
 /// The same JSON through Call::reply(), unless the request chooses how values are spelled.
 Status reply_rows_as_value(const Read& read);
+/// Call::reply_typed(), without the vectors if the request omits them.
+Status reply_with_typed(Call& call, Value::Object& head, engine::TypedResult rows);
 shape::Field rows_unavailable_field();
 /// Adds `row_count`, `columns`, any `warnings`, and `rows`.
 void add_rows(Value::Object& body, QueryResult result,

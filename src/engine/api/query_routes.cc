@@ -78,8 +78,9 @@ Status reply_with_written(Call& call, const StatementText& statement, const Muta
 Status reply_with_returned(Call& call, Value::Object body, engine::TypedResult rows) {
   if (!rows.warnings.empty()) json::set(body, "warnings", text_list(rows.warnings));
   if (rows.result.rows_unavailable) json::set(body, "rows_unavailable", true);
-  if (call.flag(kTypedValues)) return call.reply_typed(body, rows);
+  if (call.flag(kTypedValues)) return reply_with_typed(call, body, std::move(rows));
   if (!rows.result.columns.empty()) add_rows(body, std::move(rows.result));
+  apply_vectors_field(call, body);
   return call.reply(std::move(body));
 }
 
@@ -90,7 +91,8 @@ shape::Fields returned_shape() {
           column_types_field(),
           list(text("warnings", "Probable mistakes in the statement; absent if there are none")),
           list(object("rows", {}, "What the statement returns")),
-          rows_unavailable_field()};
+          rows_unavailable_field(),
+          omitted_vectors_field()};
 }
 
 shape::Fields write_shape() {
@@ -127,16 +129,17 @@ void add_query_routes(Routes& routes) {
                     .response_types = row_media_types(),
                     .operation = "query",
                     .handle = handle_statement<reply_with_rows>});
-  routes.push_back({.name = "mutate",
-                    .method = "POST",
-                    .path = "/graphs/{graph}/mutate",
-                    .summary = "Run a mutation as one commit",
-                    .admission = Route::Admission::kWrite,
-                    .body = Route::Body::kJson,
-                    .request = join(statement, join({branch(), all_field()}, limit_fields())),
-                    .response = write_shape(),
-                    .operation = "mutate",
-                    .handle = handle_statement<reply_with_write>});
+  routes.push_back(
+      {.name = "mutate",
+       .method = "POST",
+       .path = "/graphs/{graph}/mutate",
+       .summary = "Run a mutation as one commit",
+       .admission = Route::Admission::kWrite,
+       .body = Route::Body::kJson,
+       .request = join(statement, join({branch(), all_field(), vectors_field()}, limit_fields())),
+       .response = write_shape(),
+       .operation = "mutate",
+       .handle = handle_statement<reply_with_write>});
 }
 
 }  // namespace braid::api

@@ -3,6 +3,7 @@
 
 #include <utility>
 
+#include "engine/api/query_response.h"
 #include "engine/core/access/snapshot_schema.h"
 #include "engine/operations/changes.h"
 #include "engine/operations/reports.h"
@@ -162,10 +163,12 @@ Value conflict_list(const MergeResult& result) {
 }
 
 Status reply_with_conflicts(Call& call, const MergeResult& result) {
+  Value::Object members = json::object({{"merge_conflicts", conflict_list(result)},
+                                        {"source_commit_id", ops::commit_value(result.source)}});
+  apply_vectors_field(call, members);
   return call.reply_error(Error(ErrorCode::merge_conflicts,
                                 "the merge has unresolved conflicts; the target is unchanged"),
-                          json::object({{"merge_conflicts", conflict_list(result)},
-                                        {"source_commit_id", ops::commit_value(result.source)}}));
+                          members);
 }
 
 BodyStream::BodyStream(Call& call, std::string_view media, Headers headers, int status)

@@ -6,6 +6,7 @@
 #include <fmt/ranges.h>
 
 #include "engine/api/domain_operations.h"
+#include "engine/api/query_response.h"
 #include "engine/api/query_routes.h"
 #include "engine/api/response.h"
 #include "engine/api/route_groups.h"
@@ -82,7 +83,7 @@ void add_transaction_routes(Routes& routes) {
                    Action::kSchemaApply},
        .commit_owners = {"commit", "mutate", "apply_schema"},
        .body = Route::Body::kJson,
-       .request = join(request, limit_fields()),
+       .request = join(join(request, {vectors_field()}), limit_fields()),
        .response = join({domain_results_field()}, join(returned_shape(), receipt_shape())),
        .handle = handle_transaction});
 }

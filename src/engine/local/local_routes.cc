@@ -21,6 +21,7 @@
 #include "engine/local/frames.h"
 #include "engine/operations/common_fields.h"
 #include "engine/operations/table.h"
+#include "engine/operations/vectors.h"
 #include "formats/json/json.h"
 
 namespace braid::local {
@@ -212,6 +213,7 @@ class LibraryCall final : public api::Call {
     if (!flag(api::kTypedValues)) return api::reply_rows_as_value(query);
     response_ = {200};
     BRAID_ASSIGN(response_.rows, api::run_read(query));
+    if (api::omits_vectors(*this)) ops::VectorOmitter().omit(response_.rows->result);
     return Unit{};
   }
   Status send(int status, const api::Headers& headers, std::string_view bytes) override {

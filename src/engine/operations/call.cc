@@ -13,6 +13,7 @@
 #include "engine/operations/common_fields.h"
 #include "engine/operations/embedding_environment.h"
 #include "engine/operations/reports.h"
+#include "engine/operations/vectors.h"
 #include "engine/operations/words.h"
 
 namespace braid::ops {
@@ -60,6 +61,36 @@ Value::Object short_receipt(Value::Object object) {
       continue;
     append_field(out, name, value);
   }
+  return out;
+}
+
+/// For the formats table and kv. The latter gives each member of an object a line.
+QueryResult rows_with_vector_sizes(const QueryResult& rows, Format format) {
+  QueryResult shown{rows.columns, {}};
+  for (const std::vector<Value>& row : rows.rows) {
+    std::vector<Value>& cells = shown.rows.emplace_back();
+    for (const Value& cell : row) {
+      const auto* const object = cell.as<Value::Object>();
+      if (format == Format::table || object == nullptr || cell.tag() == Value::Tag::kPath) {
+        cells.push_back(with_vector_sizes(cell));
+        continue;
+      }
+      Value::Object members{object->names, {}};
+      for (const Value& member : object->values)
+        members.values.push_back(with_vector_sizes(member));
+      cells.push_back(Value::tagged(cell.tag(), std::move(members)));
+    }
+  }
+  return shown;
+}
+
+/// `columns`, and `rows` as objects.
+Value::Object rows_as_object(const QueryResult& rows) {
+  Value::List objects;
+  for (const auto& row : rows.rows) objects.emplace_back(Value::Object{rows.columns, row});
+  Value::Object out;
+  append_field(out, "columns", Value::List(rows.columns.begin(), rows.columns.end()));
+  append_field(out, "rows", std::move(objects));
   return out;
 }
 
@@ -201,11 +232,13 @@ Status Call::send_rows(const QueryResult& rows, bool continues) {
 
 Status Call::reply(Value::Object object) {
   has_begun_ = has_output_ = true;
+  if (omits_vectors(arguments_)) omit_vectors(object);
   return send({std::move(object)});
 }
 
 Status Call::reply(Value::Object object, std::string_view text) {
   has_begun_ = has_output_ = true;
+  if (omits_vectors(arguments_)) omit_vectors(object);
   return send({std::move(object), text});
 }
 
@@ -216,7 +249,24 @@ Status Call::reply_record(Value::Object object) {
 
 Status Call::reply_rows(const QueryResult& rows, bool continues) {
   has_begun_ = true;
-  return send_rows(rows, continues);
+  const Format format = format_of(arguments_);
+  const bool is_for_people = format == Format::table || format == Format::kv;
+  if (is_for_people && shown_vectors(arguments_) == Vectors::kSize)
+    return send_rows(rows_with_vector_sizes(rows, format), continues);
+  if (!omits_vectors(arguments_)) return send_rows(rows, continues);
+  if (format == Format::json) return reply(rows_as_object(rows));
+  VectorOmitter omitter;
+  if (is_csv(format)) {
+    QueryResult rest = rows;
+    omitter.omit(rest);
+    return send_rows(rest, continues);
+  }
+  for (const std::vector<Value>& row : rows.rows) {
+    Value::Object object{rows.columns, row};
+    omitter.omit(object);
+    BRAID_TRY(reply_bytes(json_line(std::move(object), arguments_.has(kJsonSafeIntegers))));
+  }
+  return Unit{};
 }
 
 Status Call::reply_bytes(std::string_view bytes) {
@@ -254,10 +304,7 @@ Status Call::reply_receipt(const Receipt& receipt, std::string_view unchanged_re
 Status Call::reply_rows_and_receipt(const QueryResult& rows, Value::Object receipt) {
   const Format format = format_of(arguments_);
   if (format == Format::json) {
-    Value::List objects;
-    for (const auto& row : rows.rows) objects.emplace_back(Value::Object{rows.columns, row});
-    append_field(receipt, "columns", Value::List(rows.columns.begin(), rows.columns.end()));
-    append_field(receipt, "rows", std::move(objects));
+    append_fields(receipt, rows_as_object(rows));
     return reply(std::move(receipt));
   }
   BRAID_TRY(reply_rows(rows));

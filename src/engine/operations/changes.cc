@@ -24,9 +24,9 @@ namespace {
 
 using columnar::make_fields;
 
-std::string json_text(const Value& value) {
+std::string json_text(const Value& value, Vectors shown) {
   std::string out;
-  columnar::append_json(out, as_exported(value));
+  append_shown_json(out, as_exported(value), shown);
   return out;
 }
 
@@ -56,10 +56,10 @@ Value property_of(const RowState& state, const std::string& name) {
   return value == nullptr ? Value() : *value;
 }
 
-std::string value_change_text(const Value& before, const Value& after) {
-  const std::string was = json_text(before);
-  const std::string is = json_text(after);
-  if (was != is) return was + " -> " + is;
+std::string value_change_text(const Value& before, const Value& after, Vectors shown) {
+  const std::string was = json_text(before, shown);
+  const std::string is = json_text(after, shown);
+  if (was != is || was != json_text(before, Vectors::kWhole)) return was + " -> " + is;
   std::string out;  // only their types differ, as with 1 and 1.0
   columnar::append_extended_json(out, before);
   out += " -> ";
@@ -191,7 +191,7 @@ Value::Object row_diff_object(const RowDiff& row, bool keeps_blobs) {
   return out;
 }
 
-std::string row_diff_text(const RowDiff& row) {
+std::string row_diff_text(const RowDiff& row, Vectors shown) {
   std::string out = fmt::format("{} {} {}", sign_of(row.kind), type_text(row.type), row.id);
   const std::optional<RowState>& state = row.after ? row.after : row.before;
   if (row.is_edge && state) out += endpoints_text(*state);
@@ -202,10 +202,10 @@ std::string row_diff_text(const RowDiff& row) {
     for (std::size_t i = 0; i < row.changed.size(); ++i) {
       out += fmt::format("{}{}: {}", std::exchange(separator, ", "), row.changed[i],
                          value_change_text(property_of(*row.before, row.changed_before[i]),
-                                           property_of(*row.after, row.changed[i])));
+                                           property_of(*row.after, row.changed[i]), shown));
     }
   } else if (state) {
-    out += ' ' + json_text(state->properties);
+    out += ' ' + json_text(state->properties, shown);
   }
   return printable(out) + '\n';
 }
@@ -303,7 +303,7 @@ Value conflicts_value(const std::vector<MergeConflict>& conflicts, bool keeps_bl
   return out;
 }
 
-std::string conflicts_text(const std::vector<MergeConflict>& conflicts) {
+std::string conflicts_text(const std::vector<MergeConflict>& conflicts, Vectors shown) {
   std::string out;
   const auto add_line = [&](const std::string& line) { out += printable(line) + '\n'; };
   std::set<std::string_view> suggested;
@@ -316,9 +316,9 @@ std::string conflicts_text(const std::vector<MergeConflict>& conflicts) {
     add_line(fmt::format("conflict {} {} {}", conflict.id, name_of(conflict.kind), subject));
     if (!conflict.subject.empty()) add_line("  " + conflict.subject);
     if (!conflict.message.empty()) add_line("  " + conflict.message);
-    add_line("  base:     " + json_text(conflict.base));
-    add_line("  ours:     " + json_text(conflict.ours));
-    add_line("  theirs:   " + json_text(conflict.theirs));
+    add_line("  base:     " + json_text(conflict.base, shown));
+    add_line("  ours:     " + json_text(conflict.ours, shown));
+    add_line("  theirs:   " + json_text(conflict.theirs, shown));
     if (!conflict.ours_deletes.empty())
       add_line("  choosing ours deletes " + conflict.ours_deletes);
     if (!conflict.theirs_deletes.empty())
@@ -329,8 +329,10 @@ std::string conflicts_text(const std::vector<MergeConflict>& conflicts) {
       add_line(fmt::format("  if {}, declare a merge rule:", when_rule_fits(conflict)));
       add_line("    " + conflict.suggested_rule);
     }
-    if (conflict.resolution)
-      add_line("  resolved: " + cell_text(resolution_value(conflict.resolution)));
+    if (!conflict.resolution) continue;
+    const Value resolved = resolution_value(conflict.resolution);
+    add_line("  resolved: " +
+             cell_text(shown == Vectors::kSize ? with_vector_sizes(resolved) : resolved));
   }
   return out;
 }

@@ -13,6 +13,7 @@
 #include "base/value/fields.h"
 #include "braid/graph.h"
 #include "braid/review_types.h"
+#include "engine/operations/vectors.h"
 
 namespace braid::history {
 class DiffCursor;
@@ -49,7 +50,7 @@ void append_labels_and_types(Value::Object& object, const std::string& type, con
 /// Unless `keeps_blobs`, a Blob is the text that export writes.
 Value::Object row_diff_object(const RowDiff& row, bool keeps_blobs = false);
 /// One line: `~ Person ann role: "designer" -> "engineer"`.
-std::string row_diff_text(const RowDiff& row);
+std::string row_diff_text(const RowDiff& row, Vectors shown = Vectors::kWhole);
 
 /// A longer text of changed rows is written in pieces of about this size.
 inline constexpr std::size_t kChangesPieceBytes = std::size_t{256} << 10U;
@@ -69,7 +70,7 @@ Value::Object review_changes_object(const review::Changes& changes);
 
 Value conflicts_value(const std::vector<MergeConflict>& conflicts, bool keeps_blobs);
 /// A paragraph per conflict.
-std::string conflicts_text(const std::vector<MergeConflict>& conflicts);
+std::string conflicts_text(const std::vector<MergeConflict>& conflicts, Vectors shown);
 
 /// Appends those of `subject`, `ours_deletes`, `theirs_deletes`, `suggested_rule` and `can_join`
 /// that are set.

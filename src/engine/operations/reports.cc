@@ -76,18 +76,20 @@ Value row_value(const RowChange& row) {
 }
 
 /// ` role: "designer" -> "engineer", born: null -> "1989-09-22"`.
-std::string changed_values(const RowChange& row) {
+std::string changed_values(const RowChange& row, Vectors shown) {
   std::string out;
   for (std::size_t i = 0; i < row.before->names.size(); ++i) {
     const std::string& name = row.before->names[i];
     const auto after = std::find(row.after.names.begin(), row.after.names.end(), name);
     out += fmt::format("{} {}: ", i == 0 ? "" : ",", name);
-    columnar::append_json(out, row.before->values[i]);
+    append_shown_json(out, row.before->values[i], shown);
     out += " -> ";
-    columnar::append_json(
-        out, after == row.after.names.end()
-                 ? Value()
-                 : row.after.values[static_cast<std::size_t>(after - row.after.names.begin())]);
+    append_shown_json(
+        out,
+        after == row.after.names.end()
+            ? Value()
+            : row.after.values[static_cast<std::size_t>(after - row.after.names.begin())],
+        shown);
   }
   return out;
 }
@@ -352,27 +354,26 @@ Value::Object detail_object(const CommitDetail& detail) {
   return out;
 }
 
-std::string row_text(const RowChange& row) {
+std::string row_text(const RowChange& row, Vectors shown) {
   std::string out = fmt::format("{} {} {}", sign_of(row.kind), type_text(row.type), row.id);
   if (row.is_edge) out += endpoints_text(heading_of(row));
   if (row.labels_before) out += earlier_labels_text(*row.labels_before);
   if (row.kind == RowChange::Kind::kUpdated && row.before) {
-    out += changed_values(row);
+    out += changed_values(row, shown);
   } else if (row.kind != RowChange::Kind::kDeleted || row.before) {
     out += ' ';
-    columnar::append_json(out,
-                          Value(row.kind == RowChange::Kind::kDeleted ? *row.before : row.after));
+    append_shown_json(out, row.kind == RowChange::Kind::kDeleted ? *row.before : row.after, shown);
   }
   return printable(out) + '\n';
 }
 
-std::string detail_text(const CommitDetail& detail) {
+std::string detail_text(const CommitDetail& detail, Vectors shown) {
   Value::Object head = commit_object(detail.info);
   head.values.back() = changes_text(detail.info.changes);
   std::string out = object_lines(head);
   if (!detail.rows.empty() || !detail.schema.empty()) out += '\n';
   out += schema_changes_text(detail.schema);
-  for (const RowChange& row : detail.rows) out += row_text(row);
+  for (const RowChange& row : detail.rows) out += row_text(row, shown);
   return out;
 }
 

@@ -13,6 +13,7 @@
 #include "braid/graph.h"
 #include "braid/value.h"
 #include "engine/operations/text/error_text.h"
+#include "engine/operations/vectors.h"
 #include "query/lang/gq/lint.h"
 #include "storage/schema/lint.h"
 #include "storage/schema/schema.h"
@@ -47,8 +48,8 @@ QueryResult short_commit_rows(const std::vector<CommitInfo>& commits);
 /// The commit's members and `rows`, one object a changed row.
 Value::Object detail_object(const CommitDetail& detail);
 /// `name: value` lines, then a line a changed row: `+ Person ann {…}`.
-std::string detail_text(const CommitDetail& detail);
-std::string row_text(const RowChange& row);
+std::string detail_text(const CommitDetail& detail, Vectors shown = Vectors::kWhole);
+std::string row_text(const RowChange& row, Vectors shown);
 
 /// `status` (ok, damaged), counts, and `findings`, one error object each.
 Value::Object verify_object(const VerifyReport& report);

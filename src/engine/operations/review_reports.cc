@@ -237,7 +237,7 @@ Value::Object readiness_object(const review::Readiness& readiness, bool keeps_ty
   return object;
 }
 
-Result<std::string> readiness_text(const review::Readiness& readiness) {
+Result<std::string> readiness_text(const review::Readiness& readiness, Vectors shown) {
   const MergeResult& plan = readiness.plan;
   Value::Object head = make_fields({{"ready", readiness.blockers.empty()}});
   if (plan.source) append_field(head, "commit", commit_value(plan.source));
@@ -245,7 +245,7 @@ Result<std::string> readiness_text(const review::Readiness& readiness) {
   if (!plan.conflicts.empty())
     append_field(head, "conflicts", std::uint64_t{plan.conflicts.size()});
   std::string text = object_lines(head) + schema_changes_text(plan.schema) + combined_text(plan) +
-                     conflicts_text(first_conflicts(plan));
+                     conflicts_text(first_conflicts(plan), shown);
   const auto append = [&](std::string_view piece) -> Status {
     text += piece;
     return Unit{};
@@ -254,7 +254,11 @@ Result<std::string> readiness_text(const review::Readiness& readiness) {
     text += fmt::format("check {}: {}\n", printable(each.name), outcome_of_check(each));
     for (const std::string& warning : each.found.warnings)
       text += "warning: " + printable(warning) + "\n";
-    if (!each.found.rows.empty()) BRAID_TRY(write_rows(append, each.found, {}));
+    QueryResult found = each.found;
+    for (std::vector<Value>& row : found.rows) {
+      if (shown == Vectors::kSize) std::ranges::transform(row, row.begin(), with_vector_sizes);
+    }
+    if (!found.rows.empty()) BRAID_TRY(write_rows(append, found, {}));
     if (each.has_more_rows) text += "(more rows are not listed)\n";
   }
   for (const review::Blocker& each : readiness.blockers)

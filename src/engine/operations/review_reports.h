@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "braid/review.h"
+#include "engine/operations/vectors.h"
 
 namespace braid::ops {
 
@@ -25,7 +26,7 @@ std::string request_text(const RequestPage& page);
 
 /// Both list the first 1,000 conflicts.
 Value::Object readiness_object(const review::Readiness& readiness, bool keeps_types);
-Result<std::string> readiness_text(const review::Readiness& readiness);
+Result<std::string> readiness_text(const review::Readiness& readiness, Vectors shown);
 
 /// `fields`, followed by what a receipt says of a write without a graph commit.
 Value::Object review_receipt_object(Value::Object fields, const Receipt& receipt);

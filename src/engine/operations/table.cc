@@ -3,6 +3,8 @@
 
 #include <algorithm>
 
+#include "engine/operations/vectors.h"
+
 namespace braid::ops {
 namespace {
 
@@ -28,6 +30,14 @@ void widen_mutate(Operations& table) {
   }
 }
 
+void offer_vectors(Operations& table) {
+  constexpr std::string_view kWithRows[] = {"query", "mutate", "search", "log", "show", "feed"};
+  for (Operation& row : table) {
+    if (row.has_property_values || std::ranges::count(kWithRows, row.name) > 0)
+      row.fields.push_back(kVectors);
+  }
+}
+
 }  // namespace
 
 const Operations& all_operations() {
@@ -37,6 +47,7 @@ const Operations& all_operations() {
     BRAID_OPERATION_GROUPS(BRAID_ADD_GROUP)
 #undef BRAID_ADD_GROUP
     widen_mutate(table);
+    offer_vectors(table);
     return table;
   }();
   return kAll;

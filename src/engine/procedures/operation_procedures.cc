@@ -29,8 +29,8 @@ namespace braid::engine {
 namespace {
 
 /// The statement decides these, or they concern text or several commits.
-constexpr std::string_view kNoOptions[] = {
-    "as", "idempotency_key", "format", "json_safe_integers", "raw", "split"};
+constexpr std::string_view kNoOptions[] = {"as",  "idempotency_key", "format", "json_safe_integers",
+                                           "raw", "split",           "vectors"};
 constexpr std::string_view kRevisionFields[] = {"at", "from", "commit", "source", "into"};
 
 /// A revision that options can replace stays an argument, which is then null.

@@ -118,8 +118,9 @@ Status run_in_transaction(server::Call& call) {
   return take_transaction_step(call, run, [&] {
     if (!typed.warnings.empty()) json::set(body, "warnings", api::text_list(typed.warnings));
     if (typed.result.rows_unavailable) json::set(body, "rows_unavailable", true);
-    if (call.flag(api::kTypedValues)) return call.reply_typed(body, typed);
+    if (call.flag(api::kTypedValues)) return api::reply_with_typed(call, body, std::move(typed));
     api::add_rows(body, std::move(typed.result));
+    api::apply_vectors_field(call, body);
     return call.reply(std::move(body));
   });
 }
@@ -147,7 +148,7 @@ Status list_staged_changes(server::Call& call) {
     Value::List changes;
     const auto add = [&](RowDiff row, const schema::Schema& types) -> Status {
       if (count++ < *first || room.entries() == 0) return Unit{};
-      Value change = call.change_value(std::move(row), types);
+      Value change = api::shown_change(call, std::move(row), types);
       BRAID_ASSIGN(const bool fits, room.take(change));
       if (fits) changes.push_back(std::move(change));
       return Unit{};
@@ -273,13 +274,15 @@ void add_open_transaction_routes(server::Routes& routes) {
       {required(text("id")), required(text("key", "Its idempotency key")),
        required(flag("is_replay", "The key has committed, so writes are not executed"))},
       begin_transaction);
-  allow_statements(add("run", "Run a statement in a transaction",
-                       {required(text("query", "One statement; only Cypher and .gq can read")),
-                        api::parameters_field(), api::language_field(), api::typed_values_field()},
-                       {has_writes, required(integer("row_count")), required(list(text("columns"))),
-                        api::column_types_field(), list(text("warnings")),
-                        required(list(object("rows"))), api::rows_unavailable_field()},
-                       run_in_transaction));
+  allow_statements(
+      add("run", "Run a statement in a transaction",
+          {required(text("query", "One statement; only Cypher and .gq can read")),
+           api::parameters_field(), api::language_field(), api::typed_values_field(),
+           api::vectors_field()},
+          {has_writes, required(integer("row_count")), required(list(text("columns"))),
+           api::column_types_field(), list(text("warnings")), required(list(object("rows"))),
+           api::rows_unavailable_field(), api::omitted_vectors_field()},
+          run_in_transaction));
   const std::string help =
       fmt::format("`op` ({}) and its arguments", fmt::join(api::domain_operation_names(), ", "));
   add("stage", "Add a domain operation to a transaction",
@@ -287,7 +290,8 @@ void add_open_transaction_routes(server::Routes& routes) {
       .actions = {kDomainChange, kChange, kRead, kDomainRead};
   routes.push_back(as_transaction_step(*std::ranges::find(routes, "load_file", &Route::name),
                                        "Load a file in a transaction"));
-  add("changes", "List what a transaction would change", api::page_fields(), staged_changes_shape(),
+  add("changes", "List what a transaction would change",
+      join(api::page_fields(), {api::vectors_field()}), staged_changes_shape(),
       list_staged_changes);
   allow_statements(add(
       "commit", "Commit a transaction; it may be sent again",

@@ -35,6 +35,12 @@ constexpr Field kWrite{.name = "write",
                        .type = FieldType::kFlag,
                        .help = "Also offer the tools that write (the default)",
                        .excludes = "read_only"};
+constexpr Field kTools{
+    .name = "tools",
+    .placeholder = "SET",
+    .help = "Offer all tools, or with propose only those that propose changes for review",
+    .default_value = "all",
+    .choices = routes::mcp::kToolSets};
 constexpr std::size_t kReadBytes = std::size_t{64} << 10U;
 
 /// Only a server knows its stored queries, so any tool that is not built in may write.
@@ -101,6 +107,7 @@ class Relay {
 Status Relay::prepare() {
   const Arguments& arguments = context_.arguments();
   session_ = {arguments.text(ops::kActor), arguments.has(kReadOnly)};
+  if (arguments.has(kTools)) session_.tools = arguments.text(kTools);
   if (ops::is_server_url(path_)) {
     BRAID_ASSIGN(url_, remote::Endpoint::of_url(arguments));
     return Unit{};
@@ -169,6 +176,7 @@ Result<std::string> Relay::ask_url(const std::string& line, const net::Headers& 
       .timeout_ms = kAnswerMs};
   request.headers.insert(mirrored.begin(), mirrored.end());
   if (!url_.graph_name.empty()) request.url += "&graph=" + url_.graph_name;
+  if (!session_.tools.empty()) request.url += "&tools=" + session_.tools;
   const std::size_t bytes_max = request.response_bytes_max;
   is_sent_ = true;
   BRAID_ASSIGN(const auto response,
@@ -305,9 +313,10 @@ void declare(Commands& commands) {
   commands.push_back(
       {.name = "mcp",
        .summary = "Serve a graph to an agent over standard input and output",
-       .examples = {"braid mcp shop.braid --as assistant", "braid mcp shop.braid --read-only"},
-       .fields = ops::fields(ops::kGraph, ops::kActor, kPolicy, kStoredQueries, kReadOnly, kWrite,
-                             ops::kLockFields),
+       .examples = {"braid mcp shop.braid --as assistant", "braid mcp shop.braid --read-only",
+                    "braid mcp shop.braid --as assistant --tools propose"},
+       .fields = ops::fields(ops::kGraph, ops::kActor, kPolicy, kStoredQueries, kTools, kReadOnly,
+                             kWrite, ops::kLockFields),
        .check = check_mcp,
        .run = in_terminal<run_mcp>,
        .has_json = false});

@@ -20,6 +20,7 @@
 #include "engine/operations/query_input.h"
 #include "engine/operations/text/text.h"
 #include "engine/operations/transactions.h"
+#include "engine/operations/vectors.h"
 #include "engine/operations/words.h"
 #include "formats/json/json.h"
 
@@ -50,6 +51,7 @@ constexpr std::string_view kHelp =
     "  .params JSON               Replace all parameters\n"
     "  .timer [on|off]   \\timing  Show how long each statement takes\n"
     "  .pager [on|off]            Show long output through $PAGER\n"
+    "  .vectors [on|off]          Show every number of a vector, not only its size\n"
     "  .quit             \\q       Exit the shell (or press Ctrl-D)\n"
     "  .COMMAND …                 Run a braid command on this graph, such as .verify\n";
 
@@ -58,7 +60,7 @@ constexpr std::string_view kFencedBranch =
 
 constexpr std::string_view kOwnCommands[] = {".describe", ".expanded", ".format", ".lang",
                                              ".pager",    ".params",   ".quit",   ".set",
-                                             ".timer",    ".unset"};
+                                             ".timer",    ".unset",    ".vectors"};
 
 constexpr std::pair<std::string_view, std::string_view> kAliases[] = {
     {"\\?", ".help"},        {"\\h", ".help"},           {"\\c", ".branch"},
@@ -266,6 +268,7 @@ class Shell {
     if (!arguments.statement) arguments.parameters = parameters_;
     if (stated_.value_or(Language::kGq) != Language::kGq && arguments.has(ops::kQueryText))
       supply(ops::kLanguage, {std::string(engine::language_name(*stated_))});
+    if (shows_vectors_) supply(ops::kVectors, {"true"});
     const Field* const format = target.find(ops::kFormat.name);
     if (format != nullptr && format->is_row_format) {
       supply(ops::kFormat, {std::string(ops::kFormatNames[static_cast<std::size_t>(format_)])});
@@ -317,6 +320,7 @@ class Shell {
     if (name == ".describe") return print(describe(rest));
     if (name == ".timer") return set_switch("The timer", shows_time_, rest);
     if (name == ".pager") return set_switch("The pager", uses_pager_, rest);
+    if (name == ".vectors") return set_switch("Display of whole vectors", shows_vectors_, rest);
     if (name == ".expanded") return set_expanded(rest);
     if (name == ".set") return rest.empty() ? list_parameters() : set_parameter(rest);
     if (name == ".unset")
@@ -432,6 +436,7 @@ class Shell {
   Parameters parameters_;
   bool shows_time_ = false;
   bool uses_pager_ = true;
+  bool shows_vectors_ = false;
   Statement statement_{1};
   std::uint32_t line_number_ = 0;
   std::optional<int> exit_status_;

@@ -9,6 +9,7 @@
 #include "engine/operations/row_warnings.h"
 #include "engine/operations/table.h"
 #include "engine/operations/text/rows.h"
+#include "engine/operations/vectors.h"
 
 namespace braid::ops::blame_group {
 namespace {
@@ -21,10 +22,11 @@ Value actor_value(const CommitInfo& commit) {
   return commit.actor ? Value(*commit.actor) : Value();
 }
 
-/// A long text or a vector would push the other columns of a table off the screen.
-std::string short_text(const Value& value) {
+/// A long text would push the other columns of a table off the screen.
+std::string short_text(const Value& value, Vectors shown) {
   constexpr std::size_t kCharactersMax = 40;
-  std::string text = cell_text(value);
+  if (shown == Vectors::kWhole && vector_size(value) != 0) return cell_text(value);
+  std::string text = cell_text(with_vector_sizes(value));
   std::size_t characters = 0;
   for (std::size_t i = 0; i < text.size(); ++i) {
     if ((static_cast<unsigned char>(text[i]) & 0xC0U) == 0x80U) continue;
@@ -44,7 +46,8 @@ Status run_blame(Call& call) {
                     "purpose",  "merged_by", "merge_commit", "complete"};
   for (PropertyBlame& one : all) {
     const CommitInfo& commit = one.commit;
-    if (format_of(arguments) == Format::table) one.value = short_text(one.value);
+    if (format_of(arguments) == Format::table)
+      one.value = short_text(one.value, shown_vectors(arguments));
     result.rows.push_back(
         {std::move(one.property), std::move(one.value), commit.id.to_string(), actor_value(commit),
          DateTime{commit.committed_ms}, commit.purpose.empty() ? Value() : Value(commit.purpose),

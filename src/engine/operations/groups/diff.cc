@@ -52,8 +52,11 @@ Status reply_diff(Call& call, engine::DiffCursor& cursor) {
   const bool is_json = wants_json(call.arguments());
   const bool is_stat = call.arguments().has(kStat);
   std::string text = schema_changes_text(cursor.summary().schema);
+  const auto text_of = [shown = shown_vectors(call.arguments())](const RowDiff& row) {
+    return row_diff_text(row, shown);
+  };
   if (!is_json && !is_stat)
-    return write_changed_rows(cursor, {std::move(text)}, row_diff_text, call.output_sink());
+    return write_changed_rows(cursor, {std::move(text)}, text_of, call.output_sink());
   Diff diff;
   BRAID_TRY(history::collect_into(diff, is_stat)(cursor));
   if (!is_json) {
@@ -124,6 +127,11 @@ Result<std::string> reply_baseline(Call& call, const Graph& graph, const std::st
 /// Replies with commits until the consumer has caught up or `left` is 0, and advances the cursor.
 Status reply_commits(Call& call, const Graph& graph, FeedOptions& next, std::uint64_t& left) {
   const std::string suffix = rules_suffix(graph);
+  const auto text_of = [omits = omits_vectors(call.arguments())](const RowDiff& row) {
+    Value::Object change = row_diff_object(row);
+    if (omits) omit_vectors(change);
+    return json::to_text(std::move(change));
+  };
   const auto reply = [&](CommitInfo commit, engine::DiffCursor& cursor) -> Result<bool> {
     if (!suffix.empty()) {
       BRAID_ASSIGN(commit.changes, cursor.totals());
@@ -133,10 +141,8 @@ Status reply_commits(Call& call, const Graph& graph, FeedOptions& next, std::uin
                                    {"commit", commit_object(commit)},
                                    {"schema", schema_changes_value(cursor.summary().schema)}}));
     head.back() = ',';
-    BRAID_TRY(write_changed_rows(
-        cursor, {head + R"("rows":[)", ",", "]}\n"},
-        [](const RowDiff& row) { return json::to_text(row_diff_object(row)); },
-        call.output_sink()));
+    BRAID_TRY(write_changed_rows(cursor, {head + R"("rows":[)", ",", "]}\n"}, text_of,
+                                 call.output_sink()));
     return --left > 0;
   };
   for (std::uint64_t before = 0; left > 0 && left != before;) {
@@ -147,6 +153,11 @@ Status reply_commits(Call& call, const Graph& graph, FeedOptions& next, std::uin
     BRAID_ASSIGN(next.cursor, std::move(last));
   }
   return Unit{};
+}
+
+std::string check_feed(const Arguments& arguments) {
+  if (!arguments.has(kBaseline) || !omits_vectors(arguments)) return {};
+  return "<baseline> is a whole copy of the graph, which cannot omit vectors"_refs;
 }
 
 Status run_feed(Call& call) {
@@ -185,6 +196,7 @@ void declare(Operations& table) {
                     "braid feed shop.braid --cursor 01ARZ3NDEKTSV4RRFFQ69G5FAV --follow"},
        .fields = fields(kGraph, kCursor, kBaseline, kFollow, kLimit, kBranch),
        .access = {{kRead, kExport}},
+       .check = check_feed,
        .run = run_feed,
        .not_in = {.cypher = "it is a stream"},
        .output = Operation::Output::kRecords});

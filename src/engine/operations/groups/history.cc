@@ -70,7 +70,7 @@ Status reply_row_history(Call& call, const RowHistory& row) {
     text += printable(fmt::format(
         "{} {} {} {}", entry.commit.id.to_string(), cell_text(DateTime{entry.commit.committed_ms}),
         entry.commit.actor.value_or(entry.commit.principal), entry.commit.surface));
-    text += "\n  " + row_diff_text(entry.change);
+    text += "\n  " + row_diff_text(entry.change, shown_vectors(call.arguments()));
   }
   if (format_of(call.arguments()) == Format::table) return call.reply_bytes(text);
   QueryResult rows = commit_rows(commits);
@@ -105,20 +105,21 @@ Status run_log(Call& call) {
 }
 
 Status reply_commit_text(Call& call, const Graph& graph, const std::string& commit) {
+  const Vectors shown = shown_vectors(call.arguments());
   std::string text;
   const auto add = [&](const CommitDetail& head, RowChange row) -> Status {
     if (text.empty()) {
       CommitDetail first = head;
       first.rows.push_back(std::move(row));
-      text = detail_text(first);
+      text = detail_text(first, shown);
       return Unit{};
     }
     if (text.size() >= kChangesPieceBytes) BRAID_TRY(call.reply_bytes(std::exchange(text, {})));
-    text += row_text(row);
+    text += row_text(row, shown);
     return Unit{};
   };
   BRAID_ASSIGN(const CommitDetail detail, engine::read_commit(graph, commit, add));
-  return call.reply_bytes((text.empty() ? detail_text(detail) : text) +
+  return call.reply_bytes((text.empty() ? detail_text(detail, shown) : text) +
                           domain_changes_text(detail));
 }
 

@@ -343,7 +343,8 @@ Status reply_result(Call& call, Value::Object object, const MergeResult& result,
                                                      : call.reply(object));
   if (is_json) return Unit{};
   return call.reply_bytes(schema_changes_text(result.schema) + combined_text(result) +
-                          built_on_text(result) + conflicts_text(result.conflicts));
+                          built_on_text(result) +
+                          conflicts_text(result.conflicts, shown_vectors(call.arguments())));
 }
 
 Status reply_outcome(Call& call, const MergeResult& result, std::string_view remedy) {

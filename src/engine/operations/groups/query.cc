@@ -1,18 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 // Operations: query, mutate.
 #include <algorithm>
+#include <utility>
 
 #include <fmt/format.h>
 
-#include "braid/export.h"
 #include "braid/query_warnings.h"
 #include "braid/rdf.h"
 #include "braid/statement.h"
+#include "engine/admin/result_files.h"
 #include "engine/core/access/permit.h"
 #include "engine/operations/call.h"
 #include "engine/operations/common_fields.h"
 #include "engine/operations/query_input.h"
 #include "engine/operations/text/text.h"
+#include "engine/operations/vectors.h"
 #include "engine/operations/words.h"
 #include "engine/statements/result_types.h"
 #include "query/lang/sparql/rdf/formats.h"
@@ -105,6 +107,22 @@ void reply_query_warnings(const Call& call, const std::vector<std::string>& warn
   }
 }
 
+/// Requires: the script has one statement.
+Status reply_result_file(Call& call, const Snapshot& snapshot, const QueryInput& input,
+                         const QueryOptions& query) {
+  BRAID_ASSIGN(engine::TypedResult rows,
+               engine::query_with_types(
+                   snapshot, {input.script->statement(0).text, query.name, query.language},
+                   input.parameters, query));
+  if (omits_vectors(call.arguments())) VectorOmitter().omit(rows.result);
+  const std::vector<std::string> warnings = rows.result.warnings;
+  BRAID_TRY(call.arguments().text(kQueryFormat) == "arrow"
+                ? engine::write_arrow_result(rows, call.output_sink())
+                : engine::write_parquet_result(std::move(rows), call.output_sink()));
+  reply_query_warnings(call, warnings, input, 0);
+  return Unit{};
+}
+
 Status reply_query_result(Call& call, const Snapshot& snapshot, const QueryInput& input,
                           std::size_t i) {
   const Arguments& arguments = call.arguments();
@@ -116,6 +134,8 @@ Status reply_query_result(Call& call, const Snapshot& snapshot, const QueryInput
   if (results || syntax) {
     if (input.script->language() != Language::kSparql)
       return Error(ErrorCode::bad_request, "this <format> requires <lang sparql>"_refs);
+    if (omits_vectors(arguments))
+      return Error(ErrorCode::bad_request, "this <format> cannot omit vectors; use json"_refs);
     SparqlQueryOptions standard{query};
     standard.format = results.value_or(standard.format);
     standard.syntax = syntax.value_or(standard.syntax);
@@ -127,10 +147,8 @@ Status reply_query_result(Call& call, const Snapshot& snapshot, const QueryInput
     };
     return query_sparql(snapshot, text, input.parameters, standard, call.output_sink());
   }
-  if (arguments.text(kQueryFormat) == "arrow")
-    return snapshot.query_arrow(text, input.parameters, query, call.output_sink());
-  if (arguments.text(kQueryFormat) == "parquet")
-    return query_parquet(snapshot, text, input.parameters, query, call.output_sink());
+  if (arguments.text(kQueryFormat) == "arrow" || arguments.text(kQueryFormat) == "parquet")
+    return reply_result_file(call, snapshot, input, query);
   // A result beyond --limit-rows replies with nothing.
   if (is_streamable(format_of(arguments)) && query.rows_max == 0) {
     BRAID_ASSIGN(QueryCursor cursor, snapshot.stream(text, input.parameters, query));

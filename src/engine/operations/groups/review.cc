@@ -154,7 +154,7 @@ Status run_check(Call& call) {
   BRAID_ASSIGN(const Graph graph, call.open_for_reading());
   BRAID_ASSIGN(review::Readiness found,
                review::check(graph, number_of(call), {write_options_of(call.arguments()).fence}));
-  BRAID_ASSIGN(const std::string text, readiness_text(found));
+  BRAID_ASSIGN(const std::string text, readiness_text(found, shown_vectors(call.arguments())));
   for (review::Blocker& each : found.blockers) each.remedy = call.host().for_caller(each.marked);
   return call.reply(readiness_object(found, call.keeps_types()), text);
 }

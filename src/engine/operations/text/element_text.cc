@@ -8,6 +8,7 @@
 #include "base/value/value_text.h"
 #include "braid/elements.h"
 #include "engine/operations/text/rows.h"
+#include "engine/operations/vectors.h"
 
 namespace braid::ops {
 namespace {
@@ -22,7 +23,7 @@ void append_cypher_name(std::string& out, std::string_view name) {
 }
 
 void append_element_body(std::string& out, const std::vector<std::string>& labels,
-                         const PropertyMap& properties) {
+                         const PropertyMap& properties, Vectors shown) {
   for (const std::string& label : labels) {
     out += ':';
     append_cypher_name(out, label);
@@ -32,25 +33,25 @@ void append_element_body(std::string& out, const std::vector<std::string>& label
     out += std::exchange(separator, ", ");
     append_cypher_name(out, name);
     out += ": ";
-    columnar::append_json(out, value);
+    append_shown_json(out, value, shown);
   }
   if (!properties.empty()) out += '}';
 }
 
-void append_element(std::string& out, const NodeValue& node) {
+void append_element(std::string& out, const NodeValue& node, Vectors shown) {
   out += '(';
-  append_element_body(out, node.labels, node.properties);
+  append_element_body(out, node.labels, node.properties, shown);
   out += ')';
 }
 
-void append_element(std::string& out, const EdgeValue& edge) {
+void append_element(std::string& out, const EdgeValue& edge, Vectors shown) {
   out += '[';
-  append_element_body(out, {edge.type}, edge.properties);
+  append_element_body(out, {edge.type}, edge.properties, shown);
   out += ']';
 }
 
-void append_element(std::string& out, const PathValue& path) {
-  append_element(out, path.nodes[0]);
+void append_element(std::string& out, const PathValue& path, Vectors shown) {
+  append_element(out, path.nodes[0], shown);
   for (std::size_t i = 0; i < path.edges.size(); ++i) {
     const NodeValue& before = path.nodes[i];
     const NodeValue& after = path.nodes[i + 1];
@@ -58,21 +59,26 @@ void append_element(std::string& out, const PathValue& path) {
     const bool is_known = before.id != after.id || before.labels == after.labels;
     const bool is_forward = path.edges[i].from == before.id;
     out += is_forward ? "-" : "<-";
-    append_element(out, path.edges[i]);
+    append_element(out, path.edges[i], shown);
     out += is_forward && is_known ? "->" : "-";
-    append_element(out, after);
+    append_element(out, after, shown);
   }
 }
 
 }  // namespace
 
 void append_readable(std::string& out, const Value& value) {
+  append_readable(out, value, Vectors::kWhole);
+}
+
+void append_readable(std::string& out, const Value& value, Vectors shown) {
   const auto* list = value.as<Value::List>();
   const auto* object = value.as<Value::Object>();
-  if (list == nullptr && object == nullptr) return columnar::append_json(out, value);
-  if (const auto node = as_node(value)) return append_element(out, *node);
-  if (const auto edge = as_edge(value)) return append_element(out, *edge);
-  if (const auto path = as_path(value)) return append_element(out, *path);
+  if ((list == nullptr && object == nullptr) || vector_size(value) != 0)
+    return append_shown_json(out, value, shown);
+  if (const auto node = as_node(value)) return append_element(out, *node, shown);
+  if (const auto edge = as_edge(value)) return append_element(out, *edge, shown);
+  if (const auto path = as_path(value)) return append_element(out, *path, shown);
   const Value::List& members = list != nullptr ? *list : object->values;
   out += list != nullptr ? '[' : '{';
   for (std::size_t i = 0; i < members.size(); ++i) {
@@ -81,7 +87,7 @@ void append_readable(std::string& out, const Value& value) {
       columnar::append_json_string(out, object->names[i]);
       out += ':';
     }
-    append_readable(out, members[i]);
+    append_readable(out, members[i], shown);
   }
   out += list != nullptr ? ']' : '}';
 }

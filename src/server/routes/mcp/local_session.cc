@@ -26,7 +26,8 @@ Status handle_local_session(server::Call& call) {
                        call.flag("read_only"),
                        cluster::decode_file(member<Value::Object>(call.fields(), "policy")),
                        {},
-                       call.text("schema")};
+                       call.text("schema"),
+                       call.text("tools")};
   for (const auto& file : json::objects_in(call.fields(), "queries"))
     session.queries.push_back(cluster::decode_file(file));
   cluster::ServedGraph graph = call.served();
@@ -72,22 +73,24 @@ Result<std::string> LocalSession::answer(cluster::ServedGraph graph, const serve
   server::Pipeline pipeline(*graphs, std::move(used));
   const auto parsed = json::parse(message);
   const net::Headers headers = parsed ? mirrored_headers(*parsed) : net::Headers();
+  Value::Object fields = json::object({{"read_only", is_read_only}});
+  if (!tools.empty()) json::set(fields, "tools", tools);
   return pipeline
-      .dispatch(who,
-                {"mcp", json::object({{"read_only", is_read_only}}), headers, message, SIZE_MAX},
-                cancellation)
+      .dispatch(who, {"mcp", std::move(fields), headers, message, SIZE_MAX}, cancellation)
       .body;
 }
 
 Value LocalSession::request(const std::string& message) const {
   Value::List files;
   for (const cluster::SourceFile& file : queries) files.push_back(cluster::encode_file(file));
-  return json::object({{"message", message},
-                       {"actor", actor},
-                       {"read_only", is_read_only},
-                       {"policy", cluster::encode_file(policy)},
-                       {"queries", files},
-                       {"schema", schema}});
+  Value::Object body = json::object({{"message", message},
+                                     {"actor", actor},
+                                     {"read_only", is_read_only},
+                                     {"policy", cluster::encode_file(policy)},
+                                     {"queries", files},
+                                     {"schema", schema}});
+  if (!tools.empty()) json::set(body, "tools", tools);
+  return body;
 }
 
 server::Route local_session_route() {
@@ -100,7 +103,7 @@ server::Route local_session_route() {
           .body = server::Route::Body::kJson,
           .request = {shape::text("message"), shape::text("actor"), shape::flag("read_only"),
                       shape::object("policy"), shape::list(shape::object("queries")),
-                      shape::text("schema")},
+                      shape::text("schema"), shape::text("tools")},
           .response = {shape::text("answer"), shape::flag("has_policy")},
           .handle = handle_local_session};
 }

@@ -20,6 +20,8 @@ struct LocalSession {
   std::vector<cluster::SourceFile> queries = {};
   /// The schema that the queries were checked against.
   std::string schema = {};
+  /// One of kToolSets, or empty for the default.
+  std::string tools = {};
 
   /// Empty if the message needs no answer.
   Result<std::string> answer(cluster::ServedGraph graph, const server::Routes& routes,

@@ -34,6 +34,21 @@ constexpr const char* kInstructions =
     "with `revert`. Give each write a `purpose` for the history, and a unique `idempotency_key` "
     "that you repeat when you retry. If a result has `next_page_token`, pass it as `page_token` to "
     "get the rest.";
+constexpr const char* kProposeInstructions =
+    "Braid is a graph database with branches. You propose changes, and a reviewer merges them. "
+    "Read "
+    "`schema` first, and look for existing nodes with `search` and `query`. Call "
+    "`branches_create`, "
+    "write to that branch with `mutate`, check it with `branches_diff`, and call `request_open`. "
+    "Then fix on your branch what `request_check` and the comments in `request_show` report, and "
+    "answer with `request_comment`. Give each write a `purpose` for the history, and a unique "
+    "`idempotency_key` that you repeat when you retry. Results omit vectors, so set single "
+    "properties instead of replacing a whole node. If a result has `next_page_token`, pass it as "
+    "`page_token` to get the rest.";
+
+const char* instructions_for(const server::Call& call) {
+  return call.text("tools") == kProposeTools ? kProposeInstructions : kInstructions;
+}
 
 struct GraphResource {
   const char* name;
@@ -64,13 +79,13 @@ Value capabilities() {
 }
 Value server_info() { return object({{"name", "braid"}, {"version", BRAID_VERSION}}); }
 
-Value initialize(const Value::Object& parameters) {
+Value initialize(const server::Call& call, const Value::Object& parameters) {
   const auto& wanted = member<std::string>(parameters, "protocolVersion");
   return object(
       {{"protocolVersion", has_handshake(wanted) ? wanted : std::string(kProtocolVersions[1])},
        {"capabilities", capabilities()},
        {"serverInfo", server_info()},
-       {"instructions", kInstructions}});
+       {"instructions", instructions_for(call)}});
 }
 
 std::string resource_uri(const std::string& graph, const GraphResource& resource) {
@@ -87,7 +102,7 @@ void add_resources(const char* uri_member, const std::string& graph, Value::List
 
 Result<Value> resource_contents(Tools& tools, const std::string& uri, const GraphResource& resource,
                                 const Value::Object& arguments) {
-  BRAID_ASSIGN(const Value result, tools.run(resource.tool, arguments));
+  BRAID_ASSIGN(const Value result, tools.run_for_resource(resource.tool, arguments));
   const auto& body = member<Value::Object>(*result.as<Value::Object>(), "structuredContent");
   if (member<bool>(*result.as<Value::Object>(), "isError")) {
     return Error(ErrorCode::not_found,
@@ -177,7 +192,8 @@ Value answer_message(server::Call& call, const Value& message) {
   if (members == nullptr || id.is_null()) return {};
   const auto& method = member<std::string>(*members, "method");
   const auto& parameters = member<Value::Object>(*members, "params");
-  Result<Value> result = method == "initialize" ? initialize(parameters) : Value(Value::Object());
+  Result<Value> result =
+      method == "initialize" ? initialize(call, parameters) : Value(Value::Object());
   if (method != "initialize" && method != "ping") result = run_method(call, method, parameters);
   if (!result) return error_response(id, result.error());
   return object({{"jsonrpc", "2.0"}, {"id", id}, {"result", *result}});
@@ -188,7 +204,7 @@ Result<Value> run_stateless_method(server::Call& call, const std::string& method
   if (method == "server/discover") {
     return object({{"supportedVersions", protocol_versions()},
                    {"capabilities", capabilities()},
-                   {"instructions", kInstructions}});
+                   {"instructions", instructions_for(call)}});
   }
   if (method == "subscriptions/listen") {
     const Value* filter = json::find(parameters, "notifications");
@@ -324,7 +340,9 @@ server::Route protocol_route() {
           .admission = server::Route::Admission::kAdapter,
           .body = server::Route::Body::kBytes,
           .request = {shape::text("graph", "Offer only this graph"),
-                      shape::flag("read_only", "Offer only the tools that read")},
+                      shape::flag("read_only", "Offer only the tools that read"),
+                      shape::choice("tools", {std::begin(kToolSets), std::end(kToolSets)},
+                                    "The set of tools; propose is short, and omits vectors")},
           .request_types = {"application/json"},
           .handle = handle_message};
 }

@@ -9,10 +9,12 @@
 
 #include "base/util/hash.h"
 #include "engine/api/fields.h"
+#include "engine/api/query_response.h"
 #include "engine/api/shape.h"
 #include "engine/api/typed_json.h"
 #include "engine/operations/call.h"
 #include "engine/operations/common_fields.h"
+#include "engine/operations/vectors.h"
 #include "formats/json/json.h"
 #include "server/pipeline/openapi.h"
 #include "server/routes/mcp/branch_access.h"
@@ -32,6 +34,10 @@ constexpr std::size_t kListBytesMax = std::size_t{128} << 20U;
 /// Fields of routes that are of no use to an agent.
 constexpr std::string_view kUnlistedFields[] = {"as",  "format",   "json_safe_integers",
                                                 "raw", "settings", "typed_values"};
+/// The short set also accepts these, but does not list them.
+constexpr std::string_view kTuningFields[] = {"profile",    "exact",      "safe_integers",
+                                              "max_rows",   "timeout_ms", "max_memory_bytes",
+                                              "exact_type", "endpoints",  "fence"};
 /// The arguments of a write that travel as headers.
 constexpr std::pair<std::string_view, const char*> kHeaderArguments[] = {
     {"idempotency_key", "idempotency-key"},
@@ -96,13 +102,41 @@ shape::Fields parameter_fields(const cluster::StoredQuery& query) {
 }
 
 shape::Fields stored_options(const cluster::StoredQuery& query) {
-  if (query.is_mutation) return {shape::branch(), key_field(), head_field(), purpose_field()};
-  return {shape::branch(), shape::snapshot()};
+  if (!query.is_mutation) return {shape::branch(), shape::snapshot(), api::vectors_field()};
+  return {shape::branch(), key_field(), head_field(), purpose_field(), api::vectors_field()};
 }
 
-Value describe_stored(const std::string& name, const cluster::StoredQuery& query) {
+shape::Fields for_short_set(shape::Fields fields) {
+  std::erase_if(
+      fields, [](const Field& field) { return std::ranges::count(kTuningFields, field.name) > 0; });
+  for (Field& field : fields) {
+    if (field.name == ops::kVectors.name) field.help = "If true, also return vectors";
+  }
+  return fields;
+}
+
+/// Whether a result, or one of its changes, names omitted vectors.
+bool lacks_vectors(const Value::Object& body) {
+  if (json::find(body, ops::kOmittedVectors) != nullptr) return true;
+  for (const char* const list : {"blocks", "changes"}) {
+    for (const Value& entry : member<Value::List>(body, list)) {
+      if (entry.is<Value::Object>() && lacks_vectors(*entry.as<Value::Object>())) return true;
+    }
+  }
+  return false;
+}
+
+/// Whether a query has asked for nothing but vectors.
+bool has_only_empty_rows(const Value::Object& body) {
+  const auto& rows = member<Value::List>(body, "rows");
+  return !rows.empty() && std::ranges::count(rows, Value(Value::Object())) == std::ssize(rows);
+}
+
+Value describe_stored(const std::string& name, const cluster::StoredQuery& query, bool is_short) {
   shape::Fields fields = parameter_fields(query);
-  for (Field& option : stored_options(query)) add_field(fields, std::move(option));
+  const shape::Fields options = stored_options(query);
+  for (Field& option : is_short ? for_short_set(options) : shape::Fields(options))
+    add_field(fields, std::move(option));
   std::string description = member<std::string>(query.description, "description");
   if (description.empty())
     description =
@@ -173,7 +207,10 @@ std::string stored_tool_name(const std::string& query) {
 }
 
 Tools::Tools(server::Call& call)
-    : call_(call), is_read_only_(call.flag("read_only")), default_graph_(call.text("graph")) {
+    : call_(call),
+      is_read_only_(call.flag("read_only")),
+      only_proposes_(call.text("tools") == kProposeTools),
+      default_graph_(call.text("graph")) {
   const std::string& tenant = call.identity().tenant;
   if (default_graph_.empty()) {
     graphs_ = call.cluster().graphs();
@@ -201,6 +238,10 @@ const server::Route* Tools::route_of(const BuiltInTool& tool) const {
     if (route.name == tool.route) return &route;
   }
   return nullptr;
+}
+
+bool Tools::offers(const BuiltInTool& tool) const {
+  return !only_proposes_ || (tool.proposes && (tool.name != "graphs" || default_graph_.empty()));
 }
 
 std::vector<Tools::StoredTool> Tools::stored_tools() {
@@ -246,18 +287,26 @@ Value::List Tools::list() {
   const std::vector<StoredTool> stored = stored_tools();
   for (const BuiltInTool& tool : built_in_tools()) {
     const server::Route* route = route_of(tool);
-    if (route == nullptr || (is_read_only_ && tool.writes())) continue;
+    if (route == nullptr || !offers(tool) || (is_read_only_ && tool.writes())) continue;
     const bool is_taken = std::ranges::count(stored, tool.name, &StoredTool::name) > 0;
     const std::string name = fmt::format("{}{}", is_taken ? kBuiltInPrefix : "", tool.name);
     if (std::ranges::count(stored, name, &StoredTool::name) > 0) continue;
+    shape::Fields fields =
+        reworded_fields({tool.row, fields_of(tool, *route), only_proposes_}, tool.is_released);
+    std::string_view guidance = tool.guidance;
+    if (only_proposes_) {
+      fields = for_short_set(std::move(fields));
+      if (!default_graph_.empty())
+        std::erase_if(fields, [](const Field& field) { return field.name == "graph"; });
+      if (tool.name == "request_show") guidance = "Pages divide the comments.";
+    }
     out.push_back(tool_entry(
-        name,
-        fmt::format("{}.{}{}", route->summary, tool.guidance.empty() ? "" : " ", tool.guidance),
-        reworded_fields({tool.row, fields_of(tool, *route)}, tool.is_released), tool.effect));
+        name, fmt::format("{}.{}{}", route->summary, guidance.empty() ? "" : " ", guidance), fields,
+        tool.effect));
   }
   for (const StoredTool& tool : stored) {
     if (!is_read_only_ || !tool.query->is_mutation)
-      out.push_back(describe_stored(tool.name, *tool.query));
+      out.push_back(describe_stored(tool.name, *tool.query, only_proposes_));
   }
   return out;
 }
@@ -368,6 +417,45 @@ Answer Tools::run_built_in(const BuiltInTool& tool, const server::Route& route,
   return {200, object({{"graphs", entries}})};
 }
 
+Answer Tools::choose_vectors(Value::Object arguments, bool writes,
+                             const std::function<Answer(const Value::Object&)>& attempt) const {
+  const bool is_stated = json::find(arguments, ops::kVectors.name) != nullptr;
+  if (!is_stated && only_proposes_) json::set(arguments, ops::kVectors.name, false);
+  Answer answer = attempt(arguments);
+  std::string_view cause = "Vectors are omitted; `vectors: true` returns them.";
+  if (!is_stated && !only_proposes_ && !writes && answer.status >= 400 &&
+      member<std::string>(answer.body, "code") == "result_too_large") {
+    json::set(arguments, ops::kVectors.name, false);
+    Answer shorter = attempt(arguments);
+    if (shorter.status >= 400 || has_only_empty_rows(shorter.body)) return answer;
+    answer = std::move(shorter);
+    cause = "Vectors are omitted, because the result would exceed 96 KiB with them.";
+  }
+  if (!lacks_vectors(answer.body)) return answer;
+  json::set(
+      answer.body, "note",
+      fmt::format("{} To keep a stored vector, set single properties instead of replacing the "
+                  "whole node or edge.",
+                  cause));
+  return answer;
+}
+
+Value Tools::result_of(const BuiltInTool& tool, const server::Route& route,
+                       const Value::Object& arguments) {
+  const auto attempt = [&](const Value::Object& given) { return run_built_in(tool, route, given); };
+  return tool_result(has_field(route.request, ops::kVectors.name)
+                         ? choose_vectors(arguments, tool.writes(), attempt)
+                         : attempt(arguments),
+                     {tool.row, fields_of(tool, route), only_proposes_});
+}
+
+Result<Value> Tools::run_for_resource(const std::string& name, const Value::Object& arguments) {
+  const BuiltInTool* const tool = find_tool(name);
+  const server::Route* const route = tool == nullptr ? nullptr : route_of(*tool);
+  if (route == nullptr) return Error(ErrorCode::not_found, "this server has no such resource");
+  return result_of(*tool, *route, arguments);
+}
+
 Value Tools::run_stored(const StoredTool& tool, const Value::Object& arguments) {
   const cluster::StoredQuery& query = *tool.query;
   const shape::Fields declared = parameter_fields(query);
@@ -383,7 +471,11 @@ Value Tools::run_stored(const StoredTool& tool, const Value::Object& arguments) 
     target.values.push_back(arguments.values[i]);
   }
   json::set(fields, "params", std::move(parameters));
-  return tool_result(dispatch("queries_invoke", fields, query.is_mutation), {nullptr, options});
+  const auto attempt = [&](const Value::Object& given) {
+    return dispatch("queries_invoke", given, query.is_mutation);
+  };
+  return tool_result(choose_vectors(std::move(fields), query.is_mutation, attempt),
+                     {nullptr, options, only_proposes_});
 }
 
 Result<Value> Tools::run(const std::string& name, const Value::Object& arguments) {
@@ -393,9 +485,8 @@ Result<Value> Tools::run(const std::string& name, const Value::Object& arguments
       if (stored.name == name) return run_stored(stored, arguments);
     }
   }
-  if (const server::Route* const route = tool == nullptr ? nullptr : route_of(*tool))
-    return tool_result(run_built_in(*tool, *route, arguments),
-                       {tool->row, fields_of(*tool, *route)});
+  const server::Route* const route = tool == nullptr || !offers(*tool) ? nullptr : route_of(*tool);
+  if (route != nullptr) return result_of(*tool, *route, arguments);
   return Error(ErrorCode::bad_request,
                fmt::format("unknown tool \"{}\"; tools/list names the tools", name));
 }

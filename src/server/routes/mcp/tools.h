@@ -4,6 +4,7 @@
 // Layer: routes. Threads: as the call.
 #pragma once
 
+#include <functional>
 #include <memory>
 #include <string>
 #include <vector>
@@ -16,12 +17,14 @@ namespace braid::routes::mcp {
 
 class Tools {
  public:
-  /// The call's fields `graph` and `read_only` restrict the tools.
+  /// The call's fields `graph`, `read_only` and `tools` restrict the tools.
   explicit Tools(server::Call& call);
 
   Value::List list();
   /// A failure of the tool is a result with `isError`. Only an unknown tool is an error.
   Result<Value> run(const std::string& name, const Value::Object& arguments);
+  /// The same for a resource, whose tool need not be offered.
+  Result<Value> run_for_resource(const std::string& name, const Value::Object& arguments);
   /// The names of the graphs that the caller may use.
   std::vector<std::string> graphs();
 
@@ -32,9 +35,15 @@ class Tools {
     std::shared_ptr<const cluster::StoredQuery> query;
   };
   const server::Route* route_of(const BuiltInTool& tool) const;
+  bool offers(const BuiltInTool& tool) const;
   std::vector<StoredTool> stored_tools();
   shape::Fields fields_of(const BuiltInTool& tool, const server::Route& route) const;
   Answer run_built_in(const BuiltInTool& tool, const server::Route& route, Value::Object arguments);
+  Value result_of(const BuiltInTool& tool, const server::Route& route,
+                  const Value::Object& arguments);
+  /// For a tool with the field `vectors`. Decides its value if the arguments do not.
+  Answer choose_vectors(Value::Object arguments, bool writes,
+                        const std::function<Answer(const Value::Object&)>& attempt) const;
   Value run_stored(const StoredTool& tool, const Value::Object& arguments);
   Answer read_access(const Value::Object& arguments);
   Answer dispatch(std::string route, const Value::Object& arguments, bool writes,
@@ -42,6 +51,7 @@ class Tools {
 
   server::Call& call_;
   bool is_read_only_;
+  bool only_proposes_;
   std::vector<std::shared_ptr<const cluster::ServedGraph>> graphs_;
   /// Empty if each call must name its graph.
   std::string default_graph_;

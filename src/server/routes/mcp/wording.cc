@@ -49,7 +49,8 @@ void append_reference(const base::Reference& found, const Vocabulary& words, std
   std::string name = found.name;
   if (found.is_operation) {
     const auto tool = std::ranges::find_if(built_in_tools(), [&](const BuiltInTool& each) {
-      return each.row != nullptr && each.row->name == found.name;
+      return each.row != nullptr && each.row->name == found.name &&
+             (each.proposes || !words.only_proposes);
     });
     name = tool == built_in_tools().end() ? "" : tool->name;
   } else if (api::find_field(words.fields, name) == nullptr) {

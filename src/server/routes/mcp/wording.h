@@ -14,6 +14,8 @@ struct Vocabulary {
   /// May be null.
   const ops::Operation* row = nullptr;
   shape::Fields fields;
+  /// Only the tools of kProposeTools exist.
+  bool only_proposes = false;
 };
 
 /// A file becomes a string, but that of a released tool keeps its other forms.
